@@ -48,16 +48,16 @@ func (s Inbox) Released(ctx context.Context, after HeldPayload, limit int) ([]He
 }
 
 // QueueHeldBy calls found for every variant whose payload is p: its key, the
-// delivery that brought it, and whether anything under the key forbids purging. It
+// delivery that brought it, its state, and whether anything under the key forbids purging. It
 // is read twice: to know the keys, and again under their locks.
-func QueueHeldBy(b *pgx.Batch, p HeldPayload, found func(r Ref, delivery uuid.UUID, holds bool)) {
+func QueueHeldBy(b *pgx.Batch, p HeldPayload, found func(r Ref, delivery uuid.UUID, state State, holds bool)) {
 	b.Queue(`
-		select partner_id, message_id, delivery_id,
+		select partner_id, message_id, delivery_id, state,
 			hold <> 0 or exists (select from legal_hold h where h.partner_id = i.partner_id and h.message_id = i.message_id)
 		from inbox i
 		where partner_id = $1 and payload_id = $2 and payload_month = '9999-01-01'
 		union all
-		select v.partner_id, v.message_id, v.delivery_id,
+		select v.partner_id, v.message_id, v.delivery_id, v.state,
 			i.hold <> 0 or exists (select from legal_hold h where h.partner_id = i.partner_id and h.message_id = i.message_id)
 		from variant v join inbox i on i.partner_id = v.partner_id and i.message_id = v.message_id
 		where v.partner_id = $1 and v.payload_id = $2 and v.payload_month = '9999-01-01'`,
@@ -65,9 +65,10 @@ func QueueHeldBy(b *pgx.Batch, p HeldPayload, found func(r Ref, delivery uuid.UU
 	).Query(func(rows pgx.Rows) error {
 		var r Ref
 		var delivery uuid.UUID
+		var state State
 		var holds bool
-		_, err := pgx.ForEachRow(rows, []any{&r.Partner, &r.ID, &delivery, &holds}, func() error {
-			found(r, delivery, holds)
+		_, err := pgx.ForEachRow(rows, []any{&r.Partner, &r.ID, &delivery, &state, &holds}, func() error {
+			found(r, delivery, state, holds)
 			return nil
 		})
 		return err

@@ -94,7 +94,7 @@ func (g *Gateway) release(ctx context.Context, p dedup.HeldPayload) (bool, error
 	defer s.end()
 	s.batch.Queue("set local lock_timeout = '200ms'") // whoever works on a key goes first
 	var refs []dedup.Ref
-	dedup.QueueHeldBy(s.batch, p, func(r dedup.Ref, _ uuid.UUID, _ bool) { refs = append(refs, r) })
+	dedup.QueueHeldBy(s.batch, p, func(r dedup.Ref, _ uuid.UUID, _ dedup.State, _ bool) { refs = append(refs, r) })
 	if err := s.flush(ctx); err != nil {
 		return false, fmt.Errorf("release a payload of %s: %w", p.Partner, err)
 	}
@@ -111,8 +111,14 @@ func (g *Gateway) release(ctx context.Context, p dedup.HeldPayload) (bool, error
 		return false, errStartAgain
 	}
 	var deliveries []uuid.UUID
+	var keep time.Duration // the longest that one of its variants asks for
 	needed, more := false, false
-	dedup.QueueHeldBy(s.batch, p, func(r dedup.Ref, delivery uuid.UUID, holds bool) {
+	dedup.QueueHeldBy(s.batch, p, func(r dedup.Ref, delivery uuid.UUID, state dedup.State, holds bool) {
+		if state == dedup.Refused {
+			keep = max(keep, owner.Retention.Quarantine)
+		} else {
+			keep = max(keep, owner.Retention.Payloads)
+		}
 		deliveries = append(deliveries, delivery)
 		needed = needed || holds
 		more = more || !slices.Contains(refs, r)
@@ -126,7 +132,7 @@ func (g *Gateway) release(ctx context.Context, p dedup.HeldPayload) (bool, error
 	case needed || len(deliveries) == 0:
 		return false, nil
 	}
-	to := month(g.Now(), owner, owner.Retention.Payloads)
+	to := month(g.Now(), owner, keep)
 	journal.QueueRelease(s.batch, p.Partner, p.ID, to, deliveries)
 	dedup.QueuePayloadMonth(s.batch, p, to)
 	return true, s.commit(ctx)

@@ -59,8 +59,12 @@ func TestPayloadsAreReleased(t *testing.T) {
 			sweep(t, r, 0)
 			r.decide(c)
 			check(t, r, "decided", payloads{Released: 2})
-			if n := r.count(`select count(*) from payload where purge_month = '2027-02-01'`); n != 2 {
-				t.Errorf("%d payloads in the month of their purge, want 2", n)
+			want := [2]int{1, 1} // what was refused is kept by `quarantine`
+			if c == gateway.Replace {
+				want = [2]int{2, 0}
+			}
+			if got := [2]int{r.count(`select count(*) from payload where purge_month = '2027-02-01'`), r.count(`select count(*) from payload where purge_month = '2027-05-01'`)}; got != want {
+				t.Errorf("payloads in the months of 90 and of 180 days: %v, want %v", got, want)
 			}
 		})
 	}
