@@ -388,9 +388,7 @@ func TestPurgeWithoutItsDatabase(t *testing.T) {
 			g.reached(t, "purge batch", 1)
 			between.refuse(true)
 			between.cutAll()
-			eventually(t, "the run is given up", func() bool {
-				return strings.Contains(g.said(), "end a purge") || strings.Contains(g.said(), `"msg":"purge"`)
-			})
+			g.givesUp(t)
 			between.refuse(false)
 			a.clock.Advance(3 * time.Minute)
 			a.ended(t, g)
@@ -401,6 +399,7 @@ func TestPurgeWithoutItsDatabase(t *testing.T) {
 			g.begin(t)
 			g.reached(t, "purge batch", 1)
 			pgtest.Stop(t, a.server)
+			g.givesUp(t)
 			a.again(t)
 			a.clock.Advance(3 * time.Minute)
 			a.ended(t, g)
@@ -424,6 +423,14 @@ func TestPurgeWithoutItsDatabase(t *testing.T) {
 			a.ended(t, g)
 		})
 	}
+}
+
+// givesUp waits until a run that has lost its database has ended.
+func (g *purging) givesUp(t *testing.T) {
+	t.Helper()
+	eventually(t, "the run is given up", func() bool {
+		return strings.Contains(g.said(), "end a purge") || strings.Contains(g.said(), `"msg":"purge"`)
+	})
 }
 
 // newAgedOnItsOwn is newAged on a server of its own.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/months"
@@ -25,34 +26,51 @@ var (
 	DeliveryTable        = months.Table{Name: "delivery", ID: "delivery_id"}
 )
 
-// Ahead is how many months of partitions are made ahead; a retention beyond
-// them goes to the default partition and is moved when its month is made.
+// Ahead is how many months of partitions are made ahead for everybody; those of a longer
+// retention are made by EnsureMonths.
 const Ahead = 16
 
 // EnsurePartitions makes the month partitions of the tables partitioned by
-// purge month, from this month on. Several processes may do it at once. A month
-// for which rows already stand in the default partition is left to the purge.
+// purge month, from this month on. Several processes may do it at once.
 func EnsurePartitions(ctx context.Context, pool *pgxpool.Pool, tables ...string) error {
+	var now time.Time
+	if err := pool.QueryRow(ctx, `select now()`).Scan(&now); err != nil {
+		return fmt.Errorf("look for partitions: %w", err)
+	}
+	coming := make([]time.Time, Ahead)
+	for i := range coming {
+		coming[i] = Month(now, 0).AddDate(0, i, 0)
+	}
 	for _, table := range tables {
-		for i := range Ahead {
-			var exists bool
-			var from time.Time
-			err := pool.QueryRow(ctx, `
-				select m.from_, to_regclass(format('%I', $1::text || to_char(m.from_, '_YYYYMM'))) is not null
-				from (select (date_trunc('month', now() at time zone 'utc') + make_interval(months => $2))::date as from_) m`,
-				table, i).Scan(&from, &exists)
-			if err != nil {
-				return fmt.Errorf("look for the partition of %s: %w", table, err)
-			}
-			if exists {
-				continue
-			}
-			name := table + from.Format("_200601")
-			sql := fmt.Sprintf(`create table if not exists %s partition of %s for values from ('%s') to ('%s')`,
-				name, table, from.Format(time.DateOnly), from.AddDate(0, 1, 0).Format(time.DateOnly))
-			if _, err := pool.Exec(ctx, sql); err != nil && !madeMeanwhile(err) {
-				return fmt.Errorf("make partition %s: %w", name, err)
-			}
+		if err := EnsureMonths(ctx, pool, table, coming); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// EnsureMonths makes the partitions of a table for months, each given by its first day. A
+// month of which rows stand in the default partition is left to the purge; that is looked
+// for beforehand, since PostgreSQL would find it out under a lock that stops deliveries.
+func EnsureMonths(ctx context.Context, pool *pgxpool.Pool, table string, list []time.Time) error {
+	rows, err := pool.Query(ctx, `
+		select month from unnest($2::date[]) as month
+		where case when to_regclass(format('%I', $1::text || to_char(month, '_YYYYMM'))) is null
+			then not exists (select from `+pgx.Identifier{table + "_default"}.Sanitize()+` where purge_month = month) end
+		order by month`, table, list)
+	if err != nil {
+		return fmt.Errorf("look for the partitions of %s: %w", table, err)
+	}
+	missing, err := pgx.CollectRows(rows, pgx.RowTo[time.Time])
+	if err != nil {
+		return fmt.Errorf("look for the partitions of %s: %w", table, err)
+	}
+	for _, from := range missing {
+		name := table + from.Format("_200601")
+		sql := fmt.Sprintf(`create table if not exists %s partition of %s for values from ('%s') to ('%s')`,
+			name, table, from.Format(time.DateOnly), from.AddDate(0, 1, 0).Format(time.DateOnly))
+		if _, err := pool.Exec(ctx, sql); err != nil && !madeMeanwhile(err) {
+			return fmt.Errorf("make partition %s: %w", name, err)
 		}
 	}
 	return nil

@@ -26,6 +26,9 @@ type Directory struct {
 	Store *Store
 	Every time.Duration // how often Watch looks; 0 is a second
 	Log   *slog.Logger  // nil is slog.Default
+	// Prepare is given the partners of a Load before anything is received under their
+	// settings; nil: nothing is to be done.
+	Prepare func(context.Context, []*Partner)
 
 	loading sync.Mutex // of loads: an older one never replaces a newer
 	current atomic.Pointer[view]
@@ -96,6 +99,9 @@ func (d *Directory) Load(ctx context.Context) error {
 		for _, address := range o.Identifiers {
 			v.organisations[id][address] = true
 		}
+	}
+	if d.Prepare != nil {
+		d.Prepare(ctx, slices.Collect(maps.Values(v.partners)))
 	}
 	d.current.Store(v)
 	return nil
