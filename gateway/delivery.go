@@ -91,8 +91,7 @@ type Receipt struct {
 	AlertID  uuid.UUID
 	Posted   int // documents posted
 
-	Taken     []Taken // interchanges that are positively answered, the first ones
-	MoreTaken int
+	Taken []Taken // all interchanges that are positively answered: maxInterchanges at most
 }
 
 // Taken is a key and a content that the answer tells the partner to be with us.
@@ -101,16 +100,9 @@ type Taken struct {
 	SHA256 [32]byte
 }
 
-// namedTaken bounds the interchanges that a receipt names as taken.
-const namedTaken = 50
-
 // take notes an interchange that is positively answered.
 func (r *Receipt) take(res *result) {
 	if res.p == nil || res.key == nil || res.variant == nil || !res.item.Answer.positive() {
-		return
-	}
-	if len(r.Taken) == namedTaken {
-		r.MoreTaken++
 		return
 	}
 	r.Taken = append(r.Taken, Taken{dedup.Ref{Partner: res.key.Partner, ID: res.key.ID}, res.p.ic.PayloadSHA256})

@@ -39,6 +39,8 @@ type Report struct {
 	Looked   int       `json:"looked"`  // acknowledged messages
 	Missing  int       `json:"missing"` // of them
 	Partners []Partner `json:"partners"`
+
+	listed int // interchanges
 }
 
 // Return is one time that the database went back.
@@ -75,8 +77,8 @@ type Message struct {
 	SHA256       receiptlog.Digest        `json:"payload_sha256"`
 	Outcome      string                   `json:"outcome"`
 	Interchanges []receiptlog.Interchange `json:"interchanges,omitempty"` // that are missing
-	More         int                      `json:"more,omitempty"`
-	Replaced     bool                     `json:"replaced,omitempty"` // other content stands under an id of it
+	More         int                      `json:"more,omitempty"`         // that are missing and not listed
+	Replaced     bool                     `json:"replaced,omitempty"`     // other content stands under an id of it
 
 	partner string
 }
@@ -85,7 +87,11 @@ const (
 	listedMessages = 1000
 	returnsKept    = 90 * 24 * time.Hour // that are reported
 	markSlack      = time.Minute         // before the last mark that stood
-	lookedAtOnce   = 500
+	lookedAtOnce   = 500                 // keys
+
+	// A report lists so many interchanges, and from then on the first ones of each message.
+	listedInterchanges = 20_000
+	alwaysListed       = 50
 )
 
 // Report looks for what was acknowledged since a time, or since the points to which the
@@ -102,9 +108,10 @@ func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error)
 	missing := map[string]*Partner{}
 	seen := map[string]bool{} // an answer that was given again is one message
 	var batch []*receiptlog.Entry
+	keys := 0 // of batch
 	look := func() error {
 		err := r.look(ctx, batch, rep, missing)
-		batch = batch[:0]
+		batch, keys = nil, 0
 		return err
 	}
 	begins, err := receiptlog.Read(r.Dir, *rep.Since, *rep.Until, func(e *receiptlog.Entry) error {
@@ -113,7 +120,8 @@ func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error)
 			return nil
 		}
 		seen[name] = true
-		if batch = append(batch, e); len(batch) < lookedAtOnce {
+		batch = append(batch, e)
+		if keys += len(keysOf(e)); keys < lookedAtOnce {
 			return nil
 		}
 		return look()
@@ -191,7 +199,12 @@ func (r Recovery) look(ctx context.Context, batch []*receiptlog.Entry, rep *Repo
 			p = &Partner{Partner: m.partner, First: m.At, Last: m.At}
 			missing[m.partner] = p
 		}
-		p.add(m)
+		if most := max(alwaysListed, listedInterchanges-rep.listed); len(m.Interchanges) > most {
+			m.Interchanges, m.More = slices.Clone(m.Interchanges[:most]), len(m.Interchanges)-most
+		}
+		if p.add(m); p.More == 0 {
+			rep.listed += len(m.Interchanges)
+		}
 	}
 	return nil
 }
@@ -209,7 +222,7 @@ func absent(ctx context.Context, q dedup.Querier, batch []*receiptlog.Entry) (li
 		return nil, err
 	}
 	for _, e := range batch {
-		m := Message{At: e.At, Delivery: e.Delivery, MessageID: e.MessageID, SHA256: e.SHA256, Outcome: e.Outcome, More: e.More, partner: e.Partner}
+		m := Message{At: e.At, Delivery: e.Delivery, MessageID: e.MessageID, SHA256: e.SHA256, Outcome: e.Outcome, partner: e.Partner}
 		for _, i := range keysOf(e) {
 			k := found[dedup.Ref{Partner: i.Partner, ID: i.MessageID}]
 			if k != nil && (k.Find(i.SHA256) != nil || k.Imported() != nil) {
@@ -268,7 +281,10 @@ func textFor(p *Partner) string {
 				ids = append(ids, i.MessageID)
 			}
 		}
-		fmt.Fprintf(&b, "- %s %s\n", m.At.UTC().Format(form), strings.Join(append([]string{m.MessageID}, ids[:min(len(ids), 5)]...), ", "))
+		if n := len(ids) - 5; n > 0 {
+			ids = append(ids[:5], fmt.Sprintf("and %d more", n+m.More))
+		}
+		fmt.Fprintf(&b, "- %s %s\n", m.At.UTC().Format(form), strings.Join(append([]string{m.MessageID}, ids...), ", "))
 	}
 	if n := p.Missing - min(len(p.Messages), 100); n > 0 {
 		fmt.Fprintf(&b, "and %d more.\n", n)

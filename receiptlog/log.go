@@ -38,8 +38,8 @@ type Entry struct {
 	SHA256       Digest        `json:"payload_sha256"`
 	Verdict      string        `json:"verdict"`
 	Outcome      string        `json:"outcome"`
-	Interchanges []Interchange `json:"interchanges,omitempty"` // the first ones
-	More         int           `json:"more,omitempty"`         // interchanges
+	Interchanges []Interchange `json:"interchanges,omitempty"` // all that were taken
+	More         int           `json:"more,omitempty"`         // not noted: earlier programs stopped at 50
 }
 
 // Interchange is a key that was acknowledged.

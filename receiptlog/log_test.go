@@ -246,3 +246,14 @@ func TestManyWriteAtOnce(t *testing.T) {
 		t.Errorf("%d lines of 400", len(got))
 	}
 }
+
+func TestTheLastLineIsReadHoweverLong(t *testing.T) {
+	l, long := open(t, t.TempDir()), entry(2)
+	long.Interchanges[0].MessageID = strings.Repeat("x", lastBytes)
+	l.Append(entry(1))
+	l.Append(long)
+	lines := 0
+	if err := Last(l.Dir, long.At, func(*Entry) { lines++ }); err != nil || lines != 1 {
+		t.Errorf("%d lines, %v", lines, err)
+	}
+}

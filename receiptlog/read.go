@@ -72,7 +72,7 @@ func read(f file, since, until time.Time, each func(*Entry) error) (first time.T
 	}
 }
 
-// What Last reads of a file at most, and how far a node's clock may be from the database's
+// What Last decodes of a file, in whole lines, and how far a node's clock may be from the database's
 // for a file to be looked at.
 const (
 	lastBytes = 4 << 20
@@ -80,7 +80,7 @@ const (
 )
 
 // Last gives the lines since a time that is not long ago: of each file only its end is
-// read.
+// decoded.
 func Last(dir string, since time.Time, each func(*Entry)) error {
 	files, err := list(dir)
 	if err != nil {
@@ -106,18 +106,21 @@ func last(f file, since time.Time, each func(*Entry)) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, in.Close()) }()
-	if _, err := in.Seek(max(0, f.size-lastBytes), io.SeekStart); err != nil {
-		return err
-	}
-	text, err := io.ReadAll(in)
-	if err != nil {
-		return err
-	}
-	for line := range bytes.Lines(text) { // the first may be the rest of one, which is none
+	lines := bufio.NewReaderSize(in, 64<<10)
+	for left := f.size; ; { // from its start: the line of a large delivery may begin long before the end
+		line, err := lines.ReadBytes('\n')
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if left -= int64(len(line)); left >= lastBytes {
+			continue
+		}
 		var e Entry
-		if bytes.HasSuffix(line, []byte("\n")) && json.Unmarshal(bytes.TrimSpace(line), &e) == nil && !e.At.Before(since) {
+		if json.Unmarshal(bytes.TrimSpace(line), &e) == nil && !e.At.Before(since) {
 			each(&e)
 		}
 	}
-	return nil
 }

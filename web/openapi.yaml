@@ -2986,7 +2986,7 @@ components:
                     message_id: {type: string}
                     payload_sha256: {type: string}
                     outcome: {type: string}
-                    more: {type: integer, description: Interchanges of it that were not noted}
+                    more: {type: integer, description: Interchanges of it that are missing and not listed}
                     replaced: {type: boolean, description: Other content stands under an id of it}
                     interchanges:
                       type: array

@@ -84,8 +84,8 @@ func tellRecovery(a *app, r *node.Report) error {
 			for _, i := range m.Interchanges {
 				ids = append(ids, i.MessageID)
 			}
-			if n := len(ids) - 3; n > 0 {
-				ids = append(ids[:3], strconv.Itoa(n)+" more")
+			if n := len(ids) + m.More - 3; n > 0 {
+				ids = append(ids[:min(len(ids), 3)], strconv.Itoa(n)+" more")
 			}
 			rows = append(rows, []string{p.Partner, clock(m.At), m.MessageID, strings.Join(ids, " "), m.Outcome, note})
 		}

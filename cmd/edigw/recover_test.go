@@ -1,6 +1,9 @@
 package main
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -68,5 +71,29 @@ func TestReceiptLogOff(t *testing.T) {
 	}
 	if _, text := g.get("/metrics"); !strings.Contains(text, "\nedigw_receipt_log_lost_total 0\n") {
 		t.Error("the metric is missing")
+	}
+}
+
+func TestRecoverReportKnowsEveryInterchangeOfADelivery(t *testing.T) {
+	g := serveGateway(t)
+	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
+	one, err := os.ReadFile("testdata/invoice.edi")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var many []byte
+	for n := range 60 {
+		many = append(many, strings.NewReplacer("REF000709", fmt.Sprint("REF", n), "RG-44", fmt.Sprint("RG-", n)).Replace(string(one))...)
+	}
+	file := filepath.Join(t.TempDir(), "many.edi")
+	if err := os.WriteFile(file, many, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	g.must(nil, "ingest", file, "--partner", "acme")
+	if tag, err := pgtest.Pool(t, g.url).Exec(t.Context(), `delete from inbox where message_id like '%REF59%'`); err != nil || tag.RowsAffected() != 1 {
+		t.Fatal(tag, err)
+	}
+	if told := g.do("recover", "report", "--since", "2020-01-01T00:00:00Z"); told.code != exitFindings || !strings.Contains(told.out, "REF59") {
+		t.Errorf("exit %d\n%s%s", told.code, told.out, told.stderr)
 	}
 }
