@@ -67,9 +67,9 @@ var layout = []rule{
 	{"outbox", sql, []string{"edi", "columns", "lease", "months"}},
 	{"partners", sql, []string{"edi", "cms", "jsontext", "documents/checks", "documents/roles"}}, // cms: certificates that crypto/x509 refuses
 
-	{"receiptlog", nothing, nil},                                        // what was acknowledged, outside the database
-	{"node", sql, []string{"dedup", "journal", "outbox", "receiptlog"}}, // whether the database went back, and what it lost
-	{"habits", sql, stores},                                             // what partners usually do, read from the journal after the answer
+	{"receiptlog", nothing, nil}, // what was acknowledged, outside the database
+	{"node", sql, []string{"dedup", "journal", "outbox", "partners", "receiptlog"}}, // whether the database went back, and what it lost
+	{"habits", sql, stores}, // what partners usually do, read from the journal after the answer
 
 	{"gateway", sql, slices.Concat(stores, contents)}, // formats and transports reach it as values
 	{"accounts", sql, slices.Concat(stores, contents)},

@@ -36,8 +36,9 @@ type Report struct {
 	LogBegins *time.Time `json:"log_begins,omitempty"`
 	LogOff    bool       `json:"log_off,omitempty"`
 
-	Looked   int       `json:"looked"`  // acknowledged messages
-	Missing  int       `json:"missing"` // of them
+	Looked   int       `json:"looked"`            // acknowledged messages
+	Missing  int       `json:"missing"`           // of them
+	Expired  int       `json:"expired,omitempty"` // of them: gone with their dedup_window, and not missing
 	Partners []Partner `json:"partners"`
 
 	listed int // interchanges
@@ -80,7 +81,7 @@ type Message struct {
 	More         int                      `json:"more,omitempty"`         // that are missing and not listed
 	Replaced     bool                     `json:"replaced,omitempty"`     // other content stands under an id of it
 
-	partner string
+	entry *receiptlog.Entry // until it is listed
 }
 
 const (
@@ -105,12 +106,16 @@ func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error)
 	if rep.Since == nil || rep.LogOff {
 		return rep, nil
 	}
+	old, err := r.expiry(ctx, rep)
+	if err != nil {
+		return nil, err
+	}
 	missing := map[string]*Partner{}
 	seen := map[string]bool{} // an answer that was given again is one message
 	var batch []*receiptlog.Entry
 	keys := 0 // of batch
 	look := func() error {
-		err := r.look(ctx, batch, rep, missing)
+		err := r.look(ctx, batch, old, rep, missing)
 		batch, keys = nil, 0
 		return err
 	}
@@ -186,18 +191,25 @@ func (rep *Report) span(since *time.Time, now time.Time) {
 }
 
 // look asks the database for what was acknowledged.
-func (r Recovery) look(ctx context.Context, batch []*receiptlog.Entry, rep *Report, missing map[string]*Partner) error {
+func (r Recovery) look(ctx context.Context, batch []*receiptlog.Entry, old *expiry, rep *Report, missing map[string]*Partner) error {
 	rep.Looked += len(batch)
 	list, err := absent(ctx, r.Pool, batch)
 	if err != nil {
 		return err
 	}
 	for _, m := range list {
+		e := m.entry
+		m.entry = nil
+		m.Interchanges = slices.Clone(slices.DeleteFunc(m.Interchanges, func(i receiptlog.Interchange) bool { return old.expired(e, i) }))
+		if len(m.Interchanges) == 0 {
+			rep.Expired++
+			continue
+		}
 		rep.Missing++
-		p := missing[m.partner]
+		p := missing[e.Partner]
 		if p == nil {
-			p = &Partner{Partner: m.partner, First: m.At, Last: m.At}
-			missing[m.partner] = p
+			p = &Partner{Partner: e.Partner, First: m.At, Last: m.At}
+			missing[e.Partner] = p
 		}
 		if most := max(alwaysListed, listedInterchanges-rep.listed); len(m.Interchanges) > most {
 			m.Interchanges, m.More = slices.Clone(m.Interchanges[:most]), len(m.Interchanges)-most
@@ -222,7 +234,7 @@ func absent(ctx context.Context, q dedup.Querier, batch []*receiptlog.Entry) (li
 		return nil, err
 	}
 	for _, e := range batch {
-		m := Message{At: e.At, Delivery: e.Delivery, MessageID: e.MessageID, SHA256: e.SHA256, Outcome: e.Outcome, partner: e.Partner}
+		m := Message{At: e.At, Delivery: e.Delivery, MessageID: e.MessageID, SHA256: e.SHA256, Outcome: e.Outcome, entry: e}
 		for _, i := range keysOf(e) {
 			k := found[dedup.Ref{Partner: i.Partner, ID: i.MessageID}]
 			if k != nil && (k.Find(i.SHA256) != nil || k.Imported() != nil) {

@@ -7,9 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/receiptlog"
 )
 
@@ -69,5 +72,47 @@ func TestAReportCountsTheInterchangesThatItDoesNotList(t *testing.T) {
 	}
 	if strings.Count(p.Text, "and 9995 more") != 3 {
 		t.Error(p.Text)
+	}
+}
+
+const fortyDays = `kind: Organisation
+id: north
+name: North
+identifiers: [{qualifier: "14", id: "9520002000019"}]
+---
+kind: Partner
+id: acme
+name: ACME
+organisation: north
+identifiers: [{qualifier: "14", id: "9520001000010"}]
+retention: {dedup_window: 40d, retry_window: 10d, payloads: 20d, acknowledgements: 20d, quarantine: 20d, deliveries: 40d}
+`
+
+func TestAReportDoesNotAskForWhatWasPurged(t *testing.T) {
+	n := newNotes(t)
+	specs, err := partners.Reader{}.Read("acme.yaml", []byte(fortyDays))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := pgx.BeginFunc(t.Context(), n.pool, func(tx pgx.Tx) error {
+		_, err := (&partners.Store{Pool: n.pool}).Apply(t.Context(), tx, specs)
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	n.exec(`insert into node_return (return_id, node_id, back_to, found_at) values (gen_random_uuid(), $1, $2, $3)`, uuid.Nil, daysAgo(60), daysAgo(55))
+	n.acknowledge(daysAgo(70), "purged", "unb:1")
+	n.acknowledge(daysAgo(58), "lost, however old", "unb:2")
+	n.acknowledge(daysAgo(57), "lost at first", "unb:3")
+	n.acknowledge(daysAgo(50), "came again, and was purged", "unb:3")
+	n.acknowledge(daysAgo(39), "within its window", "unb:4")
+	for since, want := range map[*time.Time][]string{nil: {"lost, however old"}, new(daysAgo(80)): {"lost, however old", "within its window"}} {
+		var got []string
+		for _, m := range n.report(since).Partners[0].Messages {
+			got = append(got, m.MessageID)
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("since %v (-want +got)\n%s", since, diff)
+		}
 	}
 }

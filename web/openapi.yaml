@@ -2961,6 +2961,7 @@ components:
         log_off: {type: boolean, description: Nothing is noted}
         looked: {type: integer, description: Acknowledged messages that were looked for}
         missing: {type: integer, description: Those of them that do not stand}
+        expired: {type: integer, description: Those that are taken for purged since their dedup_window has passed; not counted as missing}
         partners:
           type: array
           items:

@@ -63,6 +63,9 @@ func tellRecovery(a *app, r *node.Report) error {
 	default:
 		fmt.Fprintf(&b, "Acknowledged by the gateways of this data folder from %s to %s: %s, of which %d not in the database.\n",
 			clock(*r.Since), clock(*r.Until), plural(r.Looked, "message"), r.Missing)
+		if r.Expired > 0 {
+			fmt.Fprintf(&b, "Besides, taken for purged since the dedup_window has passed, and not to be asked for: %s.\n", plural(r.Expired, "message"))
+		}
 		if r.LogBegins == nil || r.LogBegins.After(*r.Since) {
 			fmt.Fprintf(&b, "What was acknowledged before %s is not noted.\n", timeOr(r.LogBegins, "now"))
 		}
