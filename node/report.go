@@ -22,6 +22,7 @@ type Recovery struct {
 	Dir  string           // of the log of receipts; "" where it is switched off
 	Node func() uuid.UUID // which gateway this is
 	Now  func() time.Time
+	Own  *receiptlog.Log // of this process; may be nil
 }
 
 // Report is what was acknowledged by the gateways of one data folder and does not stand.
@@ -35,6 +36,8 @@ type Report struct {
 	// LogBegins: what was acknowledged before that is not known.
 	LogBegins *time.Time `json:"log_begins,omitempty"`
 	LogOff    bool       `json:"log_off,omitempty"`
+	// Holes: what was acknowledged in them is not all known.
+	Holes []receiptlog.Hole `json:"holes,omitempty"`
 
 	Looked   int       `json:"looked"`            // acknowledged messages
 	Missing  int       `json:"missing"`           // of them
@@ -119,12 +122,16 @@ func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error)
 		batch, keys = nil, 0
 		return err
 	}
+	var cut receiptlog.Hole // lines that do not name all their interchanges
 	begins, err := receiptlog.Read(r.Dir, *rep.Since, *rep.Until, func(e *receiptlog.Entry) error {
 		name := e.Partner + "\t" + e.MessageID + "\t" + string(e.SHA256[:])
 		if seen[name] {
 			return nil
 		}
 		seen[name] = true
+		if e.More > 0 {
+			cut.Widen(e.At)
+		}
 		batch = append(batch, e)
 		if keys += len(keysOf(e)); keys < lookedAtOnce {
 			return nil
@@ -134,8 +141,14 @@ func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error)
 	if err == nil {
 		err = look()
 	}
+	if err == nil {
+		rep.Holes, err = receiptlog.Holes(r.Dir, r.Own, *rep.Since, *rep.Until)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read the log of receipts: %w", err)
+	}
+	if cut.Answers > 0 {
+		rep.Holes = append(rep.Holes, cut)
 	}
 	if !begins.IsZero() {
 		rep.LogBegins = &begins

@@ -3,6 +3,7 @@ package node_test
 import (
 	"fmt"
 	"log/slog"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -48,7 +49,7 @@ func (n *notes) acknowledge(at time.Time, id string, keys ...string) {
 
 func (n *notes) report(since *time.Time) *node.Report {
 	n.t.Helper()
-	rep, err := node.Recovery{Pool: n.pool, Dir: n.log.Dir, Node: func() uuid.UUID { return uuid.Nil }, Now: time.Now}.Report(n.t.Context(), since)
+	rep, err := node.Recovery{Pool: n.pool, Dir: n.log.Dir, Node: func() uuid.UUID { return uuid.Nil }, Now: time.Now, Own: n.log}.Report(n.t.Context(), since)
 	if err != nil {
 		n.t.Fatal(err)
 	}
@@ -115,4 +116,37 @@ func TestAReportDoesNotAskForWhatWasPurged(t *testing.T) {
 			t.Errorf("since %v (-want +got)\n%s", since, diff)
 		}
 	}
+}
+
+func TestAReportTellsWhenNothingCouldBeNoted(t *testing.T) {
+	n := newNotes(t)
+	if err := os.Remove(n.log.Dir); err != nil {
+		t.Fatal(err)
+	}
+	hole := receiptlog.Hole{From: daysAgo(3), Until: daysAgo(2), Answers: 2}
+	n.acknowledge(hole.From, "http:1")
+	n.acknowledge(hole.Until, "http:2")
+	tells := func(when string, days int, want ...receiptlog.Hole) {
+		t.Helper()
+		if diff := cmp.Diff(want, n.report(new(daysAgo(days))).Holes); diff != "" {
+			t.Errorf("%s (-want +got)\n%s", when, diff)
+		}
+	}
+	tells("while the folder takes nothing", 4, hole)
+	if err := os.Mkdir(n.log.Dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	n.acknowledge(daysAgo(0), "http:3")
+	if err := n.log.Close(); err != nil {
+		t.Fatal(err)
+	}
+	n.log = &receiptlog.Log{Dir: n.log.Dir, Days: 14, Cap: 1 << 30}
+	if err := n.log.Open(); err != nil {
+		t.Fatal(err)
+	}
+	tells("after a restart", 4, hole)
+	tells("of a later time", 1)
+	at := daysAgo(0)
+	n.log.Append(&receiptlog.Entry{At: at, Partner: "acme", MessageID: "http:4", More: 10})
+	tells("of a line that stops at 50 interchanges", 1, receiptlog.Hole{From: at, Until: at, Answers: 1})
 }

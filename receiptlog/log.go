@@ -89,6 +89,10 @@ type Log struct {
 	told  time.Time             // of the last failure
 	had   map[[24]byte]struct{} // what has a line of this process
 	order [][24]byte
+
+	hole        Hole // the latest
+	holeFile    string
+	holeUnsaved bool
 }
 
 // Open makes the folder, and removes what is too old or too much.
@@ -140,6 +144,7 @@ func (l *Log) Append(e *Entry) {
 	}
 	l.lost.Add(1)
 	l.mu.Lock()
+	l.miss(e.At)
 	tell := time.Since(l.told) > again
 	if tell {
 		l.told = time.Now()
@@ -189,7 +194,7 @@ func (l *Log) begin() error {
 	if _, err := rand.Read(b); err != nil {
 		return err
 	}
-	name := time.Now().UTC().Format("20060102T150405.000000") + "-" + hex.EncodeToString(b) + suffix
+	name := time.Now().UTC().Format(nameTime) + "-" + hex.EncodeToString(b) + suffix
 	f, err := os.OpenFile(filepath.Join(l.Dir, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
@@ -198,7 +203,10 @@ func (l *Log) begin() error {
 	return nil
 }
 
-const suffix = ".jsonl"
+const (
+	nameTime = "20060102T150405.000000"
+	suffix   = ".jsonl"
+)
 
 func (l *Log) end() error {
 	if l.file == nil {
@@ -232,6 +240,7 @@ func (l *Log) Run(ctx context.Context) {
 
 func (l *Log) sync() error {
 	l.mu.Lock()
+	l.saveHole()
 	f, dirty := l.file, l.dirty
 	l.dirty = false
 	l.mu.Unlock()
@@ -261,6 +270,7 @@ func (l *Log) Close() error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.saveHole()
 	return l.end()
 }
 
@@ -291,7 +301,7 @@ func (l *Log) trim() error {
 		}
 		total -= f.size
 	}
-	return nil
+	return l.trimHoles(files)
 }
 
 type file struct {

@@ -178,6 +178,9 @@ func TestADiskThatIsFullStopsNobody(t *testing.T) {
 	if l.Lost() != 3 || strings.Count(told.String(), "not noted") != 1 {
 		t.Errorf("%d lost, told:\n%s", l.Lost(), &told)
 	}
+	if holes, err := Holes(dir, nil, noon, noon); err != nil || !cmp.Equal(holes, []Hole{{noon, entry(2).At, 3}}) {
+		t.Errorf("a process that is killed now leaves the holes %v, %v", holes, err)
+	}
 	if l.Repeat(entry(1)) {
 		t.Error("what was not written has a line")
 	}

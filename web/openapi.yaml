@@ -2959,6 +2959,17 @@ components:
         until: {type: string, format: date-time}
         log_begins: {type: string, format: date-time, description: What was acknowledged before is not noted}
         log_off: {type: boolean, description: Nothing is noted}
+        holes:
+          type: array
+          description: Times in which answers were not noted or not whole; more may be missing of them than is told
+          items:
+            type: object
+            additionalProperties: false
+            required: [from, until, answers]
+            properties:
+              from: {type: string, format: date-time}
+              until: {type: string, format: date-time}
+              answers: {type: integer}
         looked: {type: integer, description: Acknowledged messages that were looked for}
         missing: {type: integer, description: Those of them that do not stand}
         expired: {type: integer, description: Those that are taken for purged since their dedup_window has passed; not counted as missing}

@@ -63,7 +63,7 @@ func receiptLine(g *gateway.Gateway, r *gateway.Receipt, database uuid.UUID) *re
 
 // recovery finds what was acknowledged and does not stand any more.
 func (s *started) recovery(g *gateway.Gateway, f receiptFlags, dataDir string) node.Recovery {
-	return node.Recovery{Pool: s.database.pool, Now: g.Now, Node: s.database.node, Dir: f.dir(dataDir)}
+	return node.Recovery{Pool: s.database.pool, Now: g.Now, Node: s.database.node, Dir: f.dir(dataDir), Own: s.receipts}
 }
 
 // dir is where notes are kept, "" where none are.

@@ -70,6 +70,10 @@ func tellRecovery(a *app, r *node.Report) error {
 			fmt.Fprintf(&b, "What was acknowledged before %s is not noted.\n", timeOr(r.LogBegins, "now"))
 		}
 	}
+	for _, h := range r.Holes {
+		fmt.Fprintf(&b, "Not noted, or not whole, from %s to %s: %s. More may be missing: ask all partners for what they sent in that time.\n",
+			clock(h.From), clock(h.Until), plural(h.Answers, "answer"))
+	}
 	if r.Since != nil && len(r.Others) > 0 {
 		fmt.Fprintf(&b, "Other gateways have marked this database; each has notes of its own, ask them as well: %d.\n", len(r.Others))
 	}
