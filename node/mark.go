@@ -81,7 +81,8 @@ const (
 	every     = 5 * time.Second
 	beatTime  = 5 * time.Second
 	checkTime = 5 * time.Second
-	// staleAfter is how old a mark may be that says something: rows are kept for longer.
+	// staleAfter is how old a mark may be that says something of a database that others use
+	// too: rows are kept for longer.
 	staleAfter = 90 * 24 * time.Hour
 )
 
@@ -147,7 +148,7 @@ func (m *Mark) begin(ctx context.Context) error {
 	}
 	at, err := readMark(m.file(identity))
 	switch {
-	case err == nil && now.Sub(at.MarkedAt) < staleAfter:
+	case err == nil && (m.Alone || now.Sub(at.MarkedAt) < staleAfter):
 		return m.settle(ctx, m.conn, &known{at: at, identity: identity})
 	case err != nil && !errors.Is(err, os.ErrNotExist):
 		m.Log.Warn("the mark of this gateway cannot be read; it is made anew", "file", m.file(identity), "err", err)

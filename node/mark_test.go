@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -293,4 +294,31 @@ func TestAMarkThatCannotBeReadIsMadeAnew(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+func TestAnEmbeddedDatabaseThatWasOffForLongIsHeldOnlyIfItWentBack(t *testing.T) {
+	w := newWatcher(t)
+	w.alone = true
+	w.close(w.open())
+	w.exec(keepMarks)
+	for _, back := range []bool{false, true} {
+		files, err := filepath.Glob(filepath.Join(w.dir, "*.json"))
+		if err != nil || len(files) != 1 {
+			t.Fatal(files, err)
+		}
+		text, err := os.ReadFile(files[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		text = regexp.MustCompile(`"marked_at":"\d+`).ReplaceAll(text, []byte(`"marked_at":"2020`))
+		if err := os.WriteFile(files[0], text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if back {
+			w.exec(goBack)
+		}
+		if w.close(w.open()); w.held() != back {
+			t.Errorf("went back %t, held %t", back, w.held())
+		}
+	}
 }
