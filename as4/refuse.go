@@ -65,7 +65,7 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 		return o.errors(statusError, &Error{Code: code, Detail: text})
 	case errors.Is(err, gateway.ErrBusy):
 		return o.errors(statusAgain, faulty(DeliveryFailure, "the first copy of this message is still being processed; send it again later"))
-	case errors.As(err, &fast):
+	case errors.As(err, &fast) && o.proved != nil: // anybody may use the name: he is told the next, and no figures
 		return o.errors(statusAgain, faulty(DeliveryFailure, "more messages than %s were sent, which are taken of you at most; send it again after %d seconds", fast.Rate, fast.Seconds()))
 	case errors.Is(err, gateway.ErrCrowded):
 		return o.errors(statusAgain, faulty(DeliveryFailure, "more of your messages are on their way than are taken at once; send it again later"))
