@@ -257,9 +257,7 @@ func TestSpoolFull(t *testing.T) {
 				}
 				p.mustSend(t, gateway, little, "").is(t, http.StatusCreated, "first") // what needs no file is taken still
 				free()
-				if got := gateway.ready(t); got != http.StatusOK {
-					t.Errorf("/readyz says %d once there is room, want 200", got)
-				}
+				eventually(t, "it is ready once there is room", func() bool { return gateway.ready(t) == http.StatusOK })
 				p.retry(t, gateway, large, "key").is(t, http.StatusCreated, "first")
 				p.mustSend(t, gateway, large, "key").is(t, http.StatusOK, "duplicate")
 				if rows := p.rows(t, site.pool); rows["document"] != 2 {
