@@ -295,7 +295,7 @@ func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 	if _, mine := o.spooled.Payload.InMemory(); mine && isCMS(outerEntity(r.Header, nil).ContentType()) {
 		body = bytes.Clone(body) // it is decrypted where it lies, and what came is kept where that fails; it is small
 	}
-	opener := &Opener{Partner: o.partner, Leads: h.Leads, Now: h.now(), Max: limits.MaxOpened, Room: taken.need,
+	opener := &Opener{Partner: o.partner, Leads: h.Leads, Now: h.now(), Max: min(limits.MaxOpened, limits.MaxBody), Room: taken.need,
 		Keys: func() ([]cms.Key, error) { return h.opens(r.Context(), o.partner.Organisation) }}
 	o.m, err = opener.Open(outerEntity(r.Header, body), o.wanted)
 	if err == nil && len(o.m.Parts) > 1 { // they are put behind each other
