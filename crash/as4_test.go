@@ -127,6 +127,7 @@ type as4Message struct {
 	invoices int
 	payload  string
 	plain    bool // not compressed
+	gzipped  bool // the payload is compressed already
 	times    int  // it was signed
 	composed *as4.Composed
 }
@@ -152,6 +153,9 @@ func (m *as4Message) anew(t *testing.T) *as4.Composed {
 	}
 	content := as4.Bytes([]byte(m.payload), "application/edifact")
 	content.Compress = !m.plain
+	if m.gzipped {
+		content.Compress, content.Properties = false, []as4.Property{{Name: "CompressionType", Value: as4.GZIP}}
+	}
 	c, err := as4.Compose(u, []as4.Payload{content}, &wssec.Signing{Key: m.site.key, Certificate: m.site.cert}, &wssec.Encrypting{Recipient: m.site.ours})
 	if err != nil {
 		t.Fatal(err)
