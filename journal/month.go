@@ -69,9 +69,25 @@ func EnsureMonths(ctx context.Context, pool *pgxpool.Pool, table string, list []
 		name := table + from.Format("_200601")
 		sql := fmt.Sprintf(`create table if not exists %s partition of %s for values from ('%s') to ('%s')`,
 			name, table, from.Format(time.DateOnly), from.AddDate(0, 1, 0).Format(time.DateOnly))
-		if _, err := pool.Exec(ctx, sql); err != nil && !madeMeanwhile(err) {
+		if err := briefly(ctx, pool, sql); err != nil && !madeMeanwhile(err) {
 			return fmt.Errorf("make partition %s: %w", name, err)
 		}
 	}
 	return nil
+}
+
+// briefly runs a statement that needs a table to itself. Deliveries queue behind one that
+// waits, as for a dump of the database: so it waits little, rests, and tries again.
+func briefly(ctx context.Context, pool *pgxpool.Pool, sql string) error {
+	for try := 1; ; try++ {
+		_, err := pool.Exec(ctx, `set local lock_timeout = '200ms'; `+sql) // one message, one transaction
+		if !months.Busy(err) || try == 15 {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(200 * time.Millisecond):
+		}
+	}
 }

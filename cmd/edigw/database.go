@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -22,7 +21,6 @@ import (
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
 	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/partners"
 )
 
 // databaseFlags say which database is used.
@@ -170,38 +168,6 @@ func (db *database) migrate(ctx context.Context, log *slog.Logger) error {
 		return err
 	}
 	return journal.EnsurePartitions(ctx, db.pool, monthly...)
-}
-
-// monthsFor makes the months that lie beyond those made for everybody and in which rows of
-// these partners may come to stand: from those of a partner's first day, which a longer
-// window moves, to those of a month from now. A month that is missing stops nothing.
-func (db *database) monthsFor(ctx context.Context, list []*partners.Partner, now time.Time, log *slog.Logger) {
-	beyond := journal.Month(now, 0).AddDate(0, journal.Ahead, 0)
-	needed := map[string][]time.Time{}
-	for _, p := range list {
-		r := p.Retention
-		for table, windows := range map[string][]time.Duration{
-			"payload": {r.Payloads, r.Quarantine}, "evidence": {r.Payloads, r.Quarantine}, "acknowledgement": {r.Acknowledgements},
-			"delivery": {r.Deliveries, r.Quarantine}, "outbox": {r.Payloads, r.Acknowledgements},
-		} {
-			for _, keep := range windows {
-				first := journal.Month(p.Connected, keep)
-				for m := journal.Month(now, keep).AddDate(0, 1, 0); !m.Before(first) && !m.Before(beyond); m = m.AddDate(0, -1, 0) {
-					if !slices.Contains(needed[table], m) {
-						needed[table] = append(needed[table], m)
-					}
-				}
-			}
-		}
-	}
-	for table, months := range needed {
-		if err := journal.EnsureMonths(ctx, db.pool, table, months); err != nil {
-			if ctx.Err() == nil {
-				log.Error("months of a long retention were not made; it is tried again tomorrow, and at the next start", "err", err)
-			}
-			return
-		}
-	}
 }
 
 // migrated says what to do if the schema is not there yet.

@@ -33,10 +33,11 @@ func TestAConnectionThatTheServerEndedIsNotUsed(t *testing.T) {
 func TestLongWindowsHaveTheirMonths(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour
-	db := &database{pool: pgtest.New(t)}
+	far := newFarMonths(pgtest.New(t), time.Now, slog.New(slog.DiscardHandler))
 	now := time.Now()
 	p := &partners.Partner{Connected: now.Add(-100 * day), Retention: partners.Retention{Payloads: 3650 * day, Acknowledgements: 90 * day}}
-	db.monthsFor(t.Context(), []*partners.Partner{p}, now, slog.New(slog.DiscardHandler))
+	far.prepare(t.Context(), []*partners.Partner{p})
+	far.make(t.Context(), <-far.changed, func(p *partners.Partner) time.Time { return p.Connected })
 	for _, c := range []struct {
 		what, table string
 		came        time.Time
@@ -50,7 +51,7 @@ func TestLongWindowsHaveTheirMonths(t *testing.T) {
 		{"a table with a short window", "acknowledgement", now, false},
 	} {
 		name, made := c.table+journal.Month(c.came, 3650*day).Format("_200601"), false
-		if err := db.pool.QueryRow(t.Context(), `select to_regclass($1) is not null`, name).Scan(&made); err != nil || made != c.want {
+		if err := far.pool.QueryRow(t.Context(), `select to_regclass($1) is not null`, name).Scan(&made); err != nil || made != c.want {
 			t.Errorf("%s: %s is made: %v, %v", c.what, name, made, err)
 		}
 	}

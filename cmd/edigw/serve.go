@@ -160,7 +160,8 @@ func (a *app) start(c *serveCommand, log *slog.Logger) (_ *started, err error) {
 		return nil, err
 	}
 	store := &partners.Store{Pool: pool, Now: clock.Now, Refuses: guard.Refuse}
-	directory := &partners.Directory{Store: store, Log: log, Prepare: func(ctx context.Context, list []*partners.Partner) { db.monthsFor(ctx, list, clock.Now(), log) }}
+	far := newFarMonths(pool, clock.Now, log)
+	directory := &partners.Directory{Store: store, Log: log, Prepare: far.prepare}
 	if err := directory.Load(a.ctx); err != nil {
 		return nil, err
 	}
@@ -258,7 +259,8 @@ func (a *app) start(c *serveCommand, log *slog.Logger) (_ *started, err error) {
 	}
 	go directory.Watch(background)
 	go s.admin.ring.Watch(background)
-	go makePartitions(background, db, directory, log)
+	go makePartitions(background, db, log)
+	go far.keep(background)
 	go watchOutgoing(background, pool, log)
 	go expiryWatch{pool, directory.Partners, s.admin.ring.Store.List, clock.Now, clock.NewID, log}.run(background)
 	go g.KeepReleasing(background)
@@ -308,7 +310,7 @@ func checks(db *database) []web.Check {
 // makePartitions makes those of the coming months, daily: one that is missing
 // does not stop receipt, but its rows have to be moved later. Effects that are done
 // go with the month of their event, at the start too: a process may never live for a day.
-func makePartitions(ctx context.Context, db *database, directory *partners.Directory, log *slog.Logger) {
+func makePartitions(ctx context.Context, db *database, log *slog.Logger) {
 	t := time.NewTicker(24 * time.Hour)
 	defer t.Stop()
 	for {
@@ -329,6 +331,5 @@ func makePartitions(ctx context.Context, db *database, directory *partners.Direc
 		if err := journal.EnsurePartitions(ctx, db.pool, monthly...); err != nil && ctx.Err() == nil {
 			log.Error("partitions of the coming months were not made", "err", err)
 		}
-		directory.Prepare(ctx, directory.Partners())
 	}
 }
