@@ -56,16 +56,16 @@ func TestDiskLow(t *testing.T) {
 		late.once(t, site.pool, 1, "")
 		gateway.noPanic(t)
 	})
-	run(t, "a process whose spool is low is not ready, and takes what needs no file", func(t *testing.T) {
+	run(t, "a process whose spool is low stays ready, and takes what needs no file", func(t *testing.T) {
 		site := newSite(t, 1)
 		p := site.partner(t)
 		gateway := start(t, site.url, "EDIGW_DISK_LOW=4611686018427387904") // the database's volume is not known to it
-		eventually(t, "it is not ready", func() bool { return gateway.ready(t) == http.StatusServiceUnavailable })
-		if !strings.Contains(gateway.metrics(t), `edigw_ready{check="volume of the spool"} 0`) {
-			t.Error("no metric tells why")
-		}
+		eventually(t, "the spool is found low", func() bool { return strings.Contains(gateway.said(), "spool") })
 		p.mustSend(t, gateway, p.long("REF1", "RG-1", 1500<<10), "").tryAgain(t)
 		p.nothing(t, site.pool)
+		if got := gateway.ready(t); got != http.StatusOK {
+			t.Errorf("/readyz says %d: whoever fills a spool would take the process from all partners", got)
+		}
 		p.retry(t, gateway, p.interchange("REF2", "RG-2"), "").is(t, http.StatusCreated, "first")
 	})
 }

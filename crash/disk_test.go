@@ -257,7 +257,9 @@ func TestSpoolFull(t *testing.T) {
 				}
 				p.mustSend(t, gateway, little, "").is(t, http.StatusCreated, "first") // what needs no file is taken still
 				free()
-				eventually(t, "it is ready once there is room", func() bool { return gateway.ready(t) == http.StatusOK })
+				if got := gateway.ready(t); got != http.StatusOK {
+					t.Errorf("/readyz says %d once there is room, want 200", got)
+				}
 				p.retry(t, gateway, large, "key").is(t, http.StatusCreated, "first")
 				p.mustSend(t, gateway, large, "key").is(t, http.StatusOK, "duplicate")
 				if rows := p.rows(t, site.pool); rows["document"] != 2 {

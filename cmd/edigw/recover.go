@@ -44,7 +44,7 @@ func (c *recoverReport) Run(a *app) error {
 	} else {
 		err = tellRecovery(a, &r)
 	}
-	if err == nil && r.Missing > 0 {
+	if err == nil && (r.Missing > 0 || len(r.Holes) > 0) {
 		err = findings()
 	}
 	return err
