@@ -58,8 +58,12 @@ func TestUnproved(t *testing.T) {
 			return r.gateway.AdmitUnproved(&paced, address)
 		}
 		r.received(r.compose(message("m1"), gzipped(interchange("REF1", "R-1", "1.00"))))
-		a := r.send(r.compose(message("m2"), gzipped(interchange("REF2", "R-2", "1.00"))))
-		if a.Receipt || a.Status != 503 || !strings.Contains(string(a.body), "EBMS:0202") || !strings.Contains(string(a.body), "more messages than 1/h") {
+		c := r.compose(message("m2"), gzipped(interchange("REF2", "R-2", "1.00")))
+		if a := r.post(c.ContentType, r.wireOf(c)); a.status != 503 || a.told() != "EBMS:0202, fault Receiver" || !strings.Contains(a.body, "more messages than 1/h") {
+			t.Errorf("who is proved is told the rate: %d\n%s", a.status, a.body)
+		}
+		a := r.send(c) // in chunks, and so refused before its signature is looked at: no figures
+		if a.Receipt || a.Status != 503 || !strings.Contains(string(a.body), "EBMS:0202") || strings.Contains(string(a.body), " 1/h") || strings.Contains(string(a.body), " seconds") {
 			t.Errorf("%d, %v\n%s", a.Status, a.err, a.body)
 		}
 		if n := r.posted(); n != 1 {
