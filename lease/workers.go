@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -17,6 +18,7 @@ type Workers struct {
 	Log    *slog.Logger
 
 	turns turns
+	blind atomic.Bool // what is due could not be asked the last time: told once, not by each worker each second
 	wake  chan struct{}
 	stop  chan struct{} // closed: nothing more is taken
 	ended sync.WaitGroup
@@ -123,13 +125,18 @@ func (w *Workers) take() (Piece, string) {
 		ask = func(context.Context) ([]string, error) { return nil, nil }
 		if err == nil {
 			w.turns.took(time.Since(began))
+			if w.blind.Swap(false) {
+				w.Log.Info("what is due is known again", "work", w.Source.Name)
+			}
 		}
 		return due, err
 	}
 	for !w.stopped() {
 		partner, err := w.turns.next(w.ctx, w.Poll, once)
 		if err != nil {
-			w.Log.Error("what is due is not known", "work", w.Source.Name, "err", err)
+			if !w.blind.Swap(true) {
+				w.Log.Error("what is due is not known", "work", w.Source.Name, "err", err)
+			}
 			return nil, ""
 		}
 		if partner == "" {

@@ -272,7 +272,7 @@ func TestWorkers(t *testing.T) {
 			w.Start()
 			time.Sleep(5 * time.Second)
 			w.Stop(t.Context())
-			if len(s.done) != 1 || strings.Count(log.String(), "no database") != 2 {
+			if len(s.done) != 1 || strings.Count(log.String(), "no database") != 1 {
 				t.Errorf("done %d, log:\n%s", len(s.done), log.String())
 			}
 		})
