@@ -156,6 +156,7 @@ func (p Partition) Drop(ctx context.Context, pool *pgxpool.Pool, tries int, chec
 			for _, sql := range []string{
 				fmt.Sprintf(`set local lock_timeout = %d`, lockPatience.Milliseconds()),
 				fmt.Sprintf(`set local statement_timeout = %d`, underLock.Milliseconds()),
+				`set local jit = off`, // compiling alone takes longer than that
 				`lock table only ` + p.Table.sanitized() + ` in access exclusive mode`,
 				`lock table ` + pgx.Identifier{p.Name}.Sanitize() + ` in access exclusive mode`,
 			} {

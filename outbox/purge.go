@@ -25,31 +25,36 @@ type Needed struct {
 // NeededIn gives events of a month that must not go, of each partner in order of id after
 // one: an effect of theirs is not done, a subscription has them set aside, or has not come
 // to them. A subscription reads the partners that are configured.
+//
+// It is asked under the lock that drops the month, so it reads only what it finds: the
+// outbox stands in lateral subqueries with an order or a limit, of which no plan makes a join.
 func NeededIn(ctx context.Context, q months.Querier, month time.Time, configured []string, afterPartner string, after uuid.UUID, limit int) ([]Needed, error) {
 	rows, err := q.Query(ctx, `
-		with passed as (
-			select p.id, (select e.xid from (
-				select coalesce(t.xid, s.from_xid) as xid
+		with passed as materialized (
+			select p.id, slowest.xid, slowest.event_id
+			from unnest($2::text[]) as p (id) cross join lateral (
+				select coalesce(t.xid, s.from_xid) as xid, coalesce(t.event_id, '00000000-0000-0000-0000-000000000000') as event_id
 				from subscription s left join subscription_stream t on t.partner_id = p.id and t.subscription = s.name
-				where coalesce(jsonb_array_length(nullif(s.spec->'partners', 'null')), 0) = 0 or s.spec->'partners' ? p.id) e order by e.xid limit 1) as at
-			from unnest($2::text[]) as p (id)),
+				where coalesce(jsonb_array_length(nullif(s.spec->'partners', 'null')), 0) = 0 or s.spec->'partners' ? p.id
+				order by 1, 2 limit 1) as slowest),
 		needed as (
 			select partner_id, event_id, 'undelivered_effect' as reason from effect where event_month = $1 and state <> 3
 			union all
 			select partner_id, event_id, 'undelivered_event' from subscription_event where event_month = $1
 			union all
 			select o.partner_id, o.event_id, 'unread_event'
-			from passed p join outbox o on o.partner_id = p.id and o.purge_month = $1 and o.xid >= p.at
-			where exists (
-				select from subscription s left join subscription_stream t on t.partner_id = p.id and t.subscription = s.name
-				where (coalesce(jsonb_array_length(nullif(s.spec->'partners', 'null')), 0) = 0 or s.spec->'partners' ? p.id)
-					and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, '00000000-0000-0000-0000-000000000000'))))
-		select n.partner_id, n.event_id, min(n.reason), (
-			select pg_column_size(o.body) + 120 from outbox o where o.partner_id = n.partner_id and o.event_id = n.event_id and o.purge_month = $1)
-		from needed n
-		where (n.partner_id, n.event_id) > ($3 collate "C", $4)
-			and exists (select from outbox o where o.partner_id = n.partner_id and o.event_id = n.event_id and o.purge_month = $1)
-		group by n.partner_id, n.event_id order by n.partner_id, n.event_id limit $5`, month, configured, afterPartner, after, limit)
+			from passed p cross join lateral (
+				select partner_id, event_id from outbox
+				where partner_id = p.id and purge_month = $1 and (xid, event_id) > (p.xid, p.event_id)
+				order by xid, event_id) as o)
+		select n.partner_id, n.event_id, n.reason, o.bytes
+		from (
+			select partner_id, event_id, min(reason) as reason from needed
+			where (partner_id, event_id) > ($3 collate "C", $4) group by partner_id, event_id order by partner_id, event_id) as n
+		cross join lateral (
+			select pg_column_size(body) + 120 as bytes from outbox
+			where partner_id = n.partner_id and event_id = n.event_id and purge_month = $1 limit 1) as o
+		order by n.partner_id, n.event_id limit $5`, month, configured, afterPartner, after, limit)
 	if err != nil {
 		return nil, fmt.Errorf("read events that are needed: %w", err)
 	}

@@ -26,6 +26,7 @@ const (
 	purgePartners = 20
 	purgeClients  = 32
 	purgeBar      = 0.8
+	lastPurge     = "purge-rest" // goes to the end when nobody receives any more, and needs no rests
 )
 
 // purging is receiving beside a purge, as a share of receiving without one.
@@ -99,7 +100,11 @@ func purgeProcess(args []string) error {
 		return err
 	}
 	defer pool.Close()
-	r, err := purgerOn(pool, args[1]).Run(ctx, "")
+	purger := purgerOn(pool, args[1])
+	if args[1] == lastPurge {
+		purger.Rest = 0
+	}
+	r, err := purger.Run(ctx, "")
 	switch {
 	case errors.Is(err, purge.ErrElsewhere):
 		fmt.Println(`"elsewhere"`)
@@ -229,7 +234,7 @@ func (x *purging) rest(ctx context.Context) error {
 		return err
 	}
 	since := time.Now()
-	w, err := x.worker(ctx, "purge-rest")
+	w, err := x.worker(ctx, lastPurge)
 	if err != nil {
 		return err
 	}
