@@ -1,6 +1,6 @@
 // Package accounts knows who may do what on the operators' side: people with
-// their roles, API tokens and the audit log. It owns the tables account, api_token
-// and audit_entry.
+// their roles, passwords and sessions, API tokens and the audit log. It owns the tables
+// account, account_link, account_session, api_token and audit_entry.
 //
 // Who acts is a person; a token only proves which. That is why "never the
 // proposer" compares persons: two tokens of one person are not two people.

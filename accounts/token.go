@@ -34,9 +34,10 @@ var ErrUnfit = errors.New("cannot be made as asked")
 
 // Identity is who acts.
 type Identity struct {
-	Person  string
-	Role    Role      // the lesser of the token's and the person's
-	TokenID uuid.UUID // zero if no token was used
+	Person   string
+	Role     Role      // the lesser of the token's and the person's
+	TokenID  uuid.UUID // zero if no token was used
+	Payloads Right
 }
 
 // Token is what we keep of an API token: never its text.
@@ -234,9 +235,9 @@ func (s *Store) Authenticate(ctx context.Context, plain string) (Identity, error
 	var mayBe *Role // the person's
 	var expires, lastUsed, revoked, disabled *time.Time
 	err := s.Pool.QueryRow(ctx, `
-		select t.token_id, t.person, t.role, t.expires_at, t.last_used_at, t.revoked_at, a.role, a.disabled_at
+		select t.token_id, t.person, t.role, t.expires_at, t.last_used_at, t.revoked_at, a.role, a.disabled_at, coalesce(a.payloads, '')
 		from api_token t left join account a on a.person = t.person collate "C" where t.sha256 = $1`, sum[:]).
-		Scan(&who.TokenID, &who.Person, &who.Role, &expires, &lastUsed, &revoked, &mayBe, &disabled)
+		Scan(&who.TokenID, &who.Person, &who.Role, &expires, &lastUsed, &revoked, &mayBe, &disabled, &who.Payloads)
 	switch {
 	case errors.Is(err, pgx.ErrNoRows):
 		return Identity{}, fmt.Errorf("%w: unknown token", ErrNotAuthenticated)
@@ -252,6 +253,9 @@ func (s *Store) Authenticate(ctx context.Context, plain string) (Identity, error
 		return Identity{}, fmt.Errorf("%w: token %s of %s has expired", ErrNotAuthenticated, who.TokenID, who.Person)
 	}
 	who.Role = least(who.Role, *mayBe)
+	if who.Payloads == Granted && who.Role != *mayBe { // a token made for less stays for less
+		who.Payloads = ByRole
+	}
 	if lastUsed == nil || now.Sub(*lastUsed) >= time.Minute {
 		_, err := s.Pool.Exec(ctx, `
 			update api_token set last_used_at = $2

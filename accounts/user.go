@@ -22,31 +22,38 @@ type User struct {
 	Created  time.Time  `json:"created"`
 	Disabled *time.Time `json:"disabled,omitempty"`
 	Tokens   int        `json:"tokens"` // that prove the person now
+	Payloads Right      `json:"payloads"`
+	Password string     `json:"-"` // its argon2id; "": the person cannot sign in
 }
 
 // AddUser adds a person. by is who asks for it. The error wraps ErrUnfit if the
 // name is unfit or taken, by a disabled person too, or the role unknown.
-func (s *Store) AddUser(ctx context.Context, by Identity, person string, role Role) (User, error) {
+func (s *Store) AddUser(ctx context.Context, by Identity, person string, role Role) (u User, err error) {
+	err = s.people(ctx, func(tx pgx.Tx, all []User) error {
+		u, err = s.addUser(ctx, tx, all, by, person, role)
+		return err
+	})
+	if err != nil {
+		return User{}, fmt.Errorf("add %s: %w", person, err)
+	}
+	return u, nil
+}
+
+func (s *Store) addUser(ctx context.Context, tx pgx.Tx, all []User, by Identity, person string, role Role) (User, error) {
 	if _, err := ParseRole(string(role)); err != nil {
 		return User{}, fmt.Errorf("%w: %w", ErrUnfit, err)
 	}
 	if !oneLine(person, 100) || strings.TrimSpace(person) != person {
 		return User{}, fmt.Errorf("%w: a person's name must be printable, on one line, of at most 100 characters, without space around it", ErrUnfit)
 	}
-	u := User{Person: person, Role: role, Created: s.now().Truncate(time.Microsecond)}
-	err := s.people(ctx, func(tx pgx.Tx, all []User) error {
-		if other := find(all, person); other != nil {
-			return fmt.Errorf("%w: there is %s already", ErrUnfit, other)
-		}
-		if _, err := tx.Exec(ctx, `insert into account (person, role, created_at) values ($1, $2, $3)`, u.Person, string(u.Role), u.Created); err != nil {
-			return err
-		}
-		return s.auditUser(ctx, tx, by, "user.added", u.Person, map[string]any{"role": role})
-	})
-	if err != nil {
-		return User{}, fmt.Errorf("add %s: %w", person, err)
+	if other := find(all, person); other != nil {
+		return User{}, fmt.Errorf("%w: there is %s already", ErrUnfit, other)
 	}
-	return u, nil
+	u := User{Person: person, Role: role, Payloads: ByRole, Created: s.now().Truncate(time.Microsecond)}
+	if _, err := tx.Exec(ctx, `insert into account (person, role, created_at) values ($1, $2, $3)`, u.Person, string(u.Role), u.Created); err != nil {
+		return User{}, err
+	}
+	return u, s.auditUser(ctx, tx, by, "user.added", u.Person, map[string]any{"role": role})
 }
 
 // SetRole gives a person another role. Tokens that were made for more allow no
@@ -64,7 +71,7 @@ func (s *Store) SetRole(ctx context.Context, by Identity, person string, role Ro
 }
 
 // Disable ends what a person may do, at once and with every token: those are
-// revoked, so that whoever is enabled again gets new ones. Errors are those of
+// revoked, so that whoever is enabled again gets new ones, and a new password. Errors are those of
 // SetRole.
 func (s *Store) Disable(ctx context.Context, by Identity, person string) (User, error) {
 	return s.change(ctx, by, person, "user.disabled", func(u *User) map[string]any {
@@ -73,7 +80,7 @@ func (s *Store) Disable(ctx context.Context, by Identity, person string) (User, 
 			u.Disabled = &now
 		}
 		revoked := u.Tokens
-		u.Tokens = 0
+		u.Tokens, u.Password = 0, ""
 		return map[string]any{"tokens_revoked": revoked}
 	})
 }
@@ -102,11 +109,14 @@ func (s *Store) change(ctx context.Context, by Identity, person, action string, 
 		if before.mayAdd() && !anyAdmin(all) {
 			return fmt.Errorf("%s: %w; make another one first", u.Person, ErrLastAdmin)
 		}
-		if _, err := tx.Exec(ctx, `update account set role = $2, disabled_at = $3 where person = $1`, u.Person, string(u.Role), u.Disabled); err != nil {
+		if _, err := tx.Exec(ctx, `update account set role = $2, disabled_at = $3, payloads = $4 where person = $1`, u.Person, string(u.Role), u.Disabled, string(u.Payloads)); err != nil {
 			return err
 		}
 		if u.Disabled != nil {
 			if _, err := tx.Exec(ctx, `update api_token set revoked_at = $2 where person = $1 and revoked_at is null`, u.Person, *u.Disabled); err != nil {
+				return err
+			}
+			if err := replacePassword(ctx, tx, u.Person, ""); err != nil {
 				return err
 			}
 		}
@@ -161,14 +171,14 @@ type querier interface {
 
 func (s *Store) readUsers(ctx context.Context, q querier) ([]User, error) {
 	rows, err := q.Query(ctx, `
-		select a.person, a.role, a.created_at, a.disabled_at,
+		select a.person, a.role, a.created_at, a.disabled_at, a.payloads, coalesce(a.password, ''),
 			(select count(*) from api_token t where t.person = a.person and t.revoked_at is null and (t.expires_at is null or t.expires_at > $1))
 		from account a order by a.person`, s.now())
 	if err != nil {
 		return nil, err
 	}
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (u User, err error) {
-		err = row.Scan(&u.Person, &u.Role, &u.Created, &u.Disabled, &u.Tokens)
+		err = row.Scan(&u.Person, &u.Role, &u.Created, &u.Disabled, &u.Payloads, &u.Password, &u.Tokens)
 		u.Created = u.Created.UTC()
 		if u.Disabled != nil {
 			*u.Disabled = u.Disabled.UTC()

@@ -14,8 +14,23 @@ CREATE TABLE public.account (
     role text NOT NULL,
     created_at timestamp with time zone NOT NULL,
     disabled_at timestamp with time zone,
+    password text,
+    payloads text DEFAULT 'by_role'::text NOT NULL,
     CONSTRAINT account_person_check CHECK ((person <> ''::text)),
     CONSTRAINT account_role_check CHECK ((role = ANY (ARRAY['viewer'::text, 'consumer'::text, 'operator'::text, 'approver'::text, 'admin'::text])))
+);
+
+CREATE TABLE public.account_link (
+    person text NOT NULL COLLATE pg_catalog."C",
+    sha256 bytea NOT NULL,
+    expires_at timestamp with time zone NOT NULL
+);
+
+CREATE TABLE public.account_session (
+    sha256 bytea NOT NULL,
+    person text NOT NULL COLLATE pg_catalog."C",
+    created_at timestamp with time zone NOT NULL,
+    last_used_at timestamp with time zone NOT NULL
 );
 
 CREATE TABLE public.acknowledgement (
@@ -930,8 +945,14 @@ ALTER TABLE ONLY public.payload ATTACH PARTITION public.payload_default DEFAULT;
 
 ALTER TABLE ONLY public.payload ATTACH PARTITION public.payload_held FOR VALUES FROM ('9999-01-01') TO (MAXVALUE);
 
+ALTER TABLE ONLY public.account_link
+    ADD CONSTRAINT account_link_pkey PRIMARY KEY (person);
+
 ALTER TABLE ONLY public.account
     ADD CONSTRAINT account_pkey PRIMARY KEY (person);
+
+ALTER TABLE ONLY public.account_session
+    ADD CONSTRAINT account_session_pkey PRIMARY KEY (sha256);
 
 ALTER TABLE ONLY public.acknowledgement
     ADD CONSTRAINT acknowledgement_pkey PRIMARY KEY (partner_id, ack_id, purge_month);

@@ -1,0 +1,151 @@
+package accounts
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// A session ends when it was not used for SessionIdle, and SessionLife after its sign-in.
+const (
+	SessionIdle = 2 * time.Hour
+	SessionLife = 12 * time.Hour
+)
+
+// SignIn checks a password and gives the secret of a new session. from is the address that
+// asked, for the audit log. The error wraps ErrNotAuthenticated alike where the person is
+// unknown, disabled, without a password or has another.
+func (s *Store) SignIn(ctx context.Context, person, password, from string) (session string, err error) {
+	u, err := s.proved(ctx, person, password)
+	if err != nil {
+		return "", err
+	}
+	err = s.people(ctx, func(tx pgx.Tx, all []User) error {
+		if err := stillProved(all, u); err != nil {
+			return err
+		}
+		session, err = s.beginSession(ctx, tx, u, from)
+		return err
+	})
+	return session, err
+}
+
+// ChangePassword gives a person who knows the password another one, ends all of the person's
+// sessions and begins a new one. Errors are those of SignIn, and ErrUnfit for the new password.
+func (s *Store) ChangePassword(ctx context.Context, person, old, password, from string) (session string, err error) {
+	u, err := s.proved(ctx, person, old)
+	if err != nil {
+		return "", err
+	}
+	hash, err := hashPassword(ctx, u.Person, password)
+	if err != nil {
+		return "", err
+	}
+	err = s.people(ctx, func(tx pgx.Tx, all []User) error {
+		if err := stillProved(all, u); err != nil {
+			return err
+		}
+		session, err = s.setPassword(ctx, tx, u, hash, from)
+		return err
+	})
+	return session, err
+}
+
+// proved gives whose password it is. It holds no lock meanwhile: that takes its time.
+func (s *Store) proved(ctx context.Context, person, password string) (User, error) {
+	u, err := s.User(ctx, person)
+	if err != nil && !errors.Is(err, ErrUnknown) {
+		return User{}, err
+	}
+	right, err := isPassword(ctx, u.Password, password)
+	switch {
+	case err != nil:
+		return User{}, fmt.Errorf("check a password: %w", err)
+	case u.Person == "": // not named: people type their password there
+		return User{}, fmt.Errorf("%w: unknown person", ErrNotAuthenticated)
+	case !right || u.Disabled != nil:
+		return User{}, fmt.Errorf("%w: not the password of %s", ErrNotAuthenticated, u)
+	}
+	return u, nil
+}
+
+func stillProved(all []User, u User) error {
+	if now := find(all, u.Person); now == nil || now.Disabled != nil || now.Password != u.Password {
+		return fmt.Errorf("%w: %s was changed meanwhile", ErrNotAuthenticated, u.Person)
+	}
+	return nil
+}
+
+func (s *Store) setPassword(ctx context.Context, tx pgx.Tx, u User, hash, from string) (session string, err error) {
+	if err := replacePassword(ctx, tx, u.Person, hash); err != nil {
+		return "", err
+	}
+	if err := s.auditUser(ctx, tx, Identity{Person: u.Person, Role: u.Role}, "user.password", u.Person, map[string]any{"from": from}); err != nil {
+		return "", err
+	}
+	return s.beginSession(ctx, tx, u, from)
+}
+
+// replacePassword ends all that was let in before it; "" leaves the person without one.
+func replacePassword(ctx context.Context, tx pgx.Tx, person, hash string) error {
+	_, err := tx.Exec(ctx, `
+		with sessions as (delete from account_session where person = $1),
+			links as (delete from account_link where person = $1)
+		update account set password = nullif($2, '') where person = $1`, person, hash)
+	return err
+}
+
+func (s *Store) beginSession(ctx context.Context, tx pgx.Tx, u User, from string) (string, error) {
+	session, now := rand.Text(), s.now()
+	if _, err := tx.Exec(ctx, `
+		with ended as (delete from account_session where created_at < $4)
+		insert into account_session (sha256, person, created_at, last_used_at) values ($1, $2, $3, $3)`,
+		digest(session), u.Person, now, now.Add(-SessionLife)); err != nil {
+		return "", fmt.Errorf("begin a session of %s: %w", u.Person, err)
+	}
+	return session, s.auditUser(ctx, tx, Identity{Person: u.Person, Role: u.Role}, "user.signed_in", u.Person, map[string]any{"from": from})
+}
+
+// Session finds whose session it is, with the role and rights that the person has now. used
+// says that the person asks, and not a page that keeps itself up to date. The error wraps
+// ErrNotAuthenticated where there is none, or it has ended.
+func (s *Store) Session(ctx context.Context, session string, used bool) (who Identity, err error) {
+	now := s.now()
+	var last time.Time
+	err = s.Pool.QueryRow(ctx, `
+		select a.person, a.role, a.payloads, s.last_used_at
+		from account_session s join account a on a.person = s.person
+		where s.sha256 = $1 and s.created_at > $2 and s.last_used_at > $3 and a.disabled_at is null`,
+		digest(session), now.Add(-SessionLife), now.Add(-SessionIdle)).Scan(&who.Person, &who.Role, &who.Payloads, &last)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return Identity{}, fmt.Errorf("%w: no session", ErrNotAuthenticated)
+	}
+	if err != nil {
+		return Identity{}, fmt.Errorf("look for a session: %w", err)
+	}
+	if used && now.Sub(last) >= time.Minute {
+		if _, err := s.Pool.Exec(ctx, `update account_session set last_used_at = $2 where sha256 = $1`, digest(session), now); err != nil {
+			// A database whose disk is full must not keep its operators out.
+			s.log().Warn("last use of a session not noted", "person", who.Person, "error", err)
+		}
+	}
+	return who, nil
+}
+
+// SignOut ends a session, if there is one.
+func (s *Store) SignOut(ctx context.Context, session string) error {
+	if _, err := s.Pool.Exec(ctx, `delete from account_session where sha256 = $1`, digest(session)); err != nil {
+		return fmt.Errorf("end a session: %w", err)
+	}
+	return nil
+}
+
+func digest(secret string) []byte {
+	sum := sha256.Sum256([]byte(secret))
+	return sum[:]
+}
