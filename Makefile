@@ -53,12 +53,16 @@ xmlsec:
 phive:
 	@deploy/phive
 
+.PHONY: chromium screenshots
+chromium:
+	@deploy/chromium
+
 .PHONY: rules
 rules:
 	@deploy/promtool
 	@deploy/linters
 
-test: setup postgresql-next checker xmlsec phive rules ## Run every test (PACKAGES=./dedup for some)
+test: setup postgresql-next checker xmlsec phive rules chromium ## Run every test (PACKAGES=./dedup for some)
 	go test $(PACKAGES)
 
 verify: setup bin/$(STATICCHECK) ## Check format, vet, staticcheck, go.mod, arrows, table owners, schema.sql
@@ -113,6 +117,9 @@ torture: setup ## SEEDS runs in which everything fails at once, then every invar
 
 torture-planted: setup ## Plant each bug of torture/planted in turn: the checker has to find it
 	go run ./torture -planted all $(ARGS)
+
+screenshots: setup chromium ## Every page of the console, light and dark, wide and at 360 px, into bin/screenshots
+	go test -count=1 -timeout 0 -run '^TestEveryPage$$' ./browser -screenshots $(CURDIR)/bin/screenshots
 
 api-fuzz: setup ## Hold the API against its document with schemathesis, API_FUZZ requests made up for each operation
 	@deploy/schemathesis

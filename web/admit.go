@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -24,8 +25,8 @@ func (c *call) admit() error {
 		if err := c.authenticate(); err != nil {
 			return err
 		}
-		if !c.who.Role.AtLeast(rt.Role) {
-			return &problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this needs the role %s; the token has the role %s", rt.Role, c.who.Role)}
+		if err := c.allowed(); err != nil {
+			return err
 		}
 	}
 	if err := c.acceptable(); err != nil {
@@ -34,6 +35,27 @@ func (c *call) admit() error {
 	var err error
 	c.query, err = parseQuery(c.r.URL.EscapedPath(), c.r.URL.RawQuery, rt.Query)
 	return err
+}
+
+// ofPayloads are the routes that give what stands in payloads: the right to see them decides
+// there, which is the role's unless it was granted or withheld.
+var ofPayloads = []string{
+	"/messages/{partner}/{message_id}/raw",
+	"/messages/{partner}/{message_id}/evidence",
+	"/deliveries/{partner}/{delivery_id}/raw",
+}
+
+// allowed refuses who is known and may not.
+func (c *call) allowed() error {
+	rt := c.route
+	switch reads := slices.Contains(ofPayloads, rt.Path); {
+	case reads && c.who.SeesPayloads():
+	case rt.Role != "" && !c.who.Role.AtLeast(rt.Role):
+		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this needs the role %s; the token has the role %s", rt.Role, c.who.Role)}
+	case reads:
+		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this needs the right to see payloads, which an administrator grants"}
+	}
+	return nil
 }
 
 // authenticate reads the bearer token (RFC 6750 §2.1). Missing, unknown, expired

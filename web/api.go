@@ -1,10 +1,13 @@
-// Package web is the operations side over HTTP: the API below /api/v1, metrics
+// Package web is the operations side over HTTP: the console, the API below /api/v1, metrics
 // and health. It asks the packages that own the tables and holds no SQL; what
 // must be atomic over several of them comes in as a func that the wiring makes.
 //
 // The API is described by openapi.yaml (OpenAPI 3.1), which is written by hand;
 // a test holds routes, parameters, roles and real responses against it. Errors
 // are application/problem+json (RFC 9457).
+//
+// The console (console*.go, templates, texts, assets) is a client of that API inside the
+// process: a page asks routes as the person who is signed in, and can do nothing else.
 package web
 
 import (
@@ -104,6 +107,13 @@ type API struct {
 	// Compare reads two payloads and says how the second differs; a nil original
 	// is one that is no longer kept.
 	Compare func(original, later []byte) *compare.Result
+
+	// ConsoleURL is where people reach this listener, without a slash at its end.
+	ConsoleURL func() string
+	// Client gives the address that a request came from, behind trusted proxies too.
+	Client func(*http.Request) string
+	// Stopping is closed when the process stops: live pages end then. nil: never.
+	Stopping <-chan struct{}
 
 	Checks  []Check      // for /readyz
 	Metrics http.Handler // for /metrics

@@ -201,11 +201,13 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 			{"POST", "/users", "application/json", `{"person":"q","role":"viewer"}`},
 			{"POST", "/users", "application/json", `{"person":"P","role":"admin"}`},
 		},
-		"POST /users/{person}/role":    {{"POST", "/users/p/role", "application/json", `{"role":"operator"}`}, {"POST", "/users/p/role", "application/json", `{"role":"root"}`}},
-		"POST /users/{person}/disable": {{"POST", "/users/q/disable", "", ""}, {"POST", "/users/p.%20admin/disable", "", ""}, {"POST", "/users/nobody/disable", "", ""}},
-		"POST /users/{person}/enable":  {{"POST", "/users/q/enable", "", ""}},
-		"GET /tokens":                  {{"GET", "/tokens", "", ""}},
-		"POST /tokens":                 {{"POST", "/tokens", "application/json", `{"person":"p","role":"viewer","label":"l","expires_at":"` + expires + `"}`}, {"POST", "/tokens", "application/json", `{"person":"p"}`}},
+		"POST /users/{person}/role":     {{"POST", "/users/p/role", "application/json", `{"role":"operator"}`}, {"POST", "/users/p/role", "application/json", `{"role":"root"}`}},
+		"POST /users/{person}/disable":  {{"POST", "/users/q/disable", "", ""}, {"POST", "/users/p.%20admin/disable", "", ""}, {"POST", "/users/nobody/disable", "", ""}},
+		"POST /users/{person}/enable":   {{"POST", "/users/q/enable", "", ""}},
+		"POST /users/{person}/payloads": {{"POST", "/users/p/payloads", "application/json", `{"payloads":"granted"}`}},
+		"POST /users/{person}/link":     {{"POST", "/users/p/link", "", ""}, {"POST", "/users/nobody/link", "", ""}},
+		"GET /tokens":                   {{"GET", "/tokens", "", ""}},
+		"POST /tokens":                  {{"POST", "/tokens", "application/json", `{"person":"p","role":"viewer","label":"l","expires_at":"` + expires + `"}`}, {"POST", "/tokens", "application/json", `{"person":"p"}`}},
 	}
 	for _, d := range drift.Items {
 		calls["GET /drift/{alert_id}"] = append(calls["GET /drift/{alert_id}"], struct{ method, path, contentType, body string }{"GET", "/drift/" + d.ID, "", ""})

@@ -146,7 +146,7 @@ func (c *call) mayCompare(a *dedup.Alert, out *driftDetail) error {
 	if out.Comparison == nil {
 		return nil
 	}
-	if !c.who.Role.AtLeast(valuesFrom) {
+	if !c.who.SeesPayloads() {
 		out.Comparison, out.Withheld = out.Comparison.WithoutValues(), true
 		if out.Note == "" {
 			out.Note = fmt.Sprintf("what changed and where; the values need the role %s", valuesFrom)

@@ -18,10 +18,19 @@ var methods = []string{http.MethodGet, http.MethodHead, http.MethodPost, http.Me
 func (a *API) Handler() http.Handler {
 	mux := chi.NewRouter()
 	mux.Use(a.paced, headers, middleware.GetHead)
+	console := newConsole(a)
 	mux.NotFound(func(w http.ResponseWriter, r *http.Request) {
+		if isForPeople(r) {
+			console.nowhere(w, r)
+			return
+		}
 		a.render(w, r, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "there is nothing at " + r.URL.Path + "; /api/v1/openapi.json lists what there is"})
 	})
 	mux.MethodNotAllowed(func(w http.ResponseWriter, r *http.Request) {
+		if isForPeople(r) { // the address of a form that was sent, opened again
+			console.nowhere(w, r)
+			return
+		}
 		offered := offered(mux, r)
 		w.Header().Set("Allow", strings.Join(offered, ", ")) // RFC 9110 §15.5.6
 		if r.Method == http.MethodOptions {                  // §9.3.7: nothing but what the document says
@@ -30,7 +39,7 @@ func (a *API) Handler() http.Handler {
 		}
 		a.render(w, r, &problem{Status: http.StatusMethodNotAllowed, Type: "method-not-allowed", Detail: r.Method + " is not offered here, but " + strings.Join(offered, ", ") + "; /api/v1/openapi.json lists what is"})
 	})
-	mux.Get("/", a.index)
+	console.mount(mux)
 	mux.Get("/livez", a.livez)
 	mux.Get("/readyz", a.readyz)
 	mux.Method(http.MethodGet, "/metrics", a.Metrics)

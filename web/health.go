@@ -74,25 +74,6 @@ func RunChecks(ctx context.Context, checks []Check) map[string]error {
 	return found
 }
 
-// index names what is served here.
-func (a *API) index(w http.ResponseWriter, r *http.Request) {
-	var b strings.Builder
-	fmt.Fprintf(&b, "edigw %s, operations listener\n\n", a.Version)
-	for _, line := range []string{
-		"/api/v1/openapi.json  what the API offers (OpenAPI 3.1)",
-		"/api/v1/messages      what came in, and its outcome",
-		"/api/v1/drift         known ids that came with other content",
-		"/api/v1/documents     invoices and despatch advices",
-		"/api/v1/partners      who may send",
-		"/metrics              for Prometheus",
-		"/livez  /readyz       health; /readyz?verbose lists the checks",
-	} {
-		fmt.Fprintln(&b, line)
-	}
-	b.WriteString("\nThe API needs a token: edigw tokens create --role viewer\n")
-	a.plain(w, r, http.StatusOK, b.String())
-}
-
 func (a *API) plain(w http.ResponseWriter, r *http.Request, status int, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.WriteHeader(status)

@@ -1726,6 +1726,53 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/User"}
         default: {$ref: "#/components/responses/Problem"}
+  /users/{person}/payloads:
+    parameters:
+      - {$ref: "#/components/parameters/personInPath"}
+    post:
+      operationId: setUserPayloads
+      summary: Grant or withhold the right to see payloads
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [payloads]
+              properties:
+                payloads: {$ref: "#/components/schemas/PayloadRight"}
+            example: {payloads: granted}
+      responses:
+        "200":
+          description: The person
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/User"}
+        default: {$ref: "#/components/responses/Problem"}
+  /users/{person}/link:
+    parameters:
+      - {$ref: "#/components/parameters/personInPath"}
+    post:
+      operationId: createUserLink
+      summary: Make a link by which a person chooses a password for the console
+      description: It holds for a day and for one use, and takes the place of an earlier one.
+      x-role: admin
+      responses:
+        "201":
+          description: The link, this once
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [person, url, expires_at]
+                properties:
+                  person: {type: string}
+                  url: {type: string}
+                  expires_at: {$ref: "#/components/schemas/Time"}
+        default: {$ref: "#/components/responses/Problem"}
   /users/{person}/disable:
     parameters:
       - {$ref: "#/components/parameters/personInPath"}
@@ -3721,13 +3768,19 @@ components:
     User:
       type: object
       additionalProperties: false
-      required: [person, role, created_at, tokens]
+      required: [person, role, created_at, tokens, payloads, has_password]
       properties:
         person: {type: string, description: Names that differ in case alone are one person's}
         role: {$ref: "#/components/schemas/Role"}
         created_at: {$ref: "#/components/schemas/Time"}
         disabled_at: {$ref: "#/components/schemas/Time"}
         tokens: {type: integer, minimum: 0, description: That prove the person now}
+        payloads: {$ref: "#/components/schemas/PayloadRight"}
+        has_password: {type: boolean, description: The person can sign in to the console}
+    PayloadRight:
+      type: string
+      enum: [by_role, granted, withheld]
+      description: Whether the person sees what stands in payloads; by_role is from operator on
     UserPage:
       type: object
       additionalProperties: false

@@ -175,6 +175,10 @@ func (a *API) write(w http.ResponseWriter, r *http.Request, status int, v any) {
 
 // reply sends what a route found.
 func (c *call) reply(status int, v any) error {
+	if to, ok := c.w.(*kept); ok { // the console asks
+		to.value = v
+		return nil
+	}
 	c.api.write(c.w, c.r, status, v)
 	return nil
 }

@@ -150,6 +150,7 @@ func newRig(t *testing.T) *rig {
 		Habits:  habits.Store{Pool: r.pool}, DismissGap: func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change {
 			return habits.Dismiss(p, id, person, reason, time.Now(), uuid.Must(uuid.NewV7()))
 		},
+		ConsoleURL: func() string { return "http://example.com" }, Client: func(r *http.Request) string { return source(r.RemoteAddr).Addr().String() },
 		Compare: compareTexts, Metrics: http.NotFoundHandler(), Version: "test", Log: log,
 	}
 	r.handler = r.api.Handler()

@@ -9,15 +9,17 @@ import (
 
 // userItem is a person who may act.
 type userItem struct {
-	Person   string        `json:"person"`
-	Role     accounts.Role `json:"role"`
-	Created  time.Time     `json:"created_at"`
-	Disabled *time.Time    `json:"disabled_at,omitempty"`
-	Tokens   int           `json:"tokens"` // that prove the person now
+	Person   string         `json:"person"`
+	Role     accounts.Role  `json:"role"`
+	Created  time.Time      `json:"created_at"`
+	Disabled *time.Time     `json:"disabled_at,omitempty"`
+	Tokens   int            `json:"tokens"` // that prove the person now
+	Payloads accounts.Right `json:"payloads"`
+	Password bool           `json:"has_password"`
 }
 
 func userOf(u accounts.User) userItem {
-	return userItem{Person: u.Person, Role: u.Role, Created: u.Created, Disabled: u.Disabled, Tokens: u.Tokens}
+	return userItem{Person: u.Person, Role: u.Role, Created: u.Created, Disabled: u.Disabled, Tokens: u.Tokens, Payloads: u.Payloads, Password: u.Password != ""}
 }
 
 // roles are those of people and of their tokens.
@@ -69,6 +71,42 @@ func (c *call) setUserRole() error {
 	return c.changeUser(func(person string) (accounts.User, error) {
 		return c.api.Accounts.SetRole(c.ctx(), c.who, person, asked.Role)
 	})
+}
+
+func (c *call) setUserPayloads() error {
+	var asked struct {
+		Payloads accounts.Right `json:"payloads"`
+	}
+	if err := c.decode(&asked); err != nil {
+		return err
+	}
+	return c.changeUser(func(person string) (accounts.User, error) {
+		return c.api.Accounts.SetPayloads(c.ctx(), c.who, person, asked.Payloads)
+	})
+}
+
+// userLink lets a person choose a password for the console, once.
+type userLink struct {
+	Person  string    `json:"person"`
+	URL     string    `json:"url"`
+	Expires time.Time `json:"expires_at"`
+}
+
+// LinkURL is the address of a link's page, at a console.
+func LinkURL(console string, l accounts.Link) string {
+	return console + link("/welcome", "link", l.Secret)
+}
+
+func (c *call) createUserLink() error {
+	person, err := c.path("person")
+	if err != nil {
+		return err
+	}
+	l, err := c.api.Accounts.NewLink(c.ctx(), c.who, person)
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusCreated, userLink{l.Person, LinkURL(c.api.ConsoleURL(), l), l.Expires})
 }
 
 func (c *call) disableUser() error {

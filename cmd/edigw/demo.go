@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"embed"
 	"encoding/json"
@@ -362,6 +363,7 @@ func (d *demo) farewell() {
 	d.line("\nThe gateway keeps running; Ctrl-C ends it.")
 	d.line("  ingress     %s", ingress)
 	d.line("  operations  %s", d.access.URL)
+	d.line("  console     %s", cmp.Or(d.setupLink(d.ctx), d.consoleURL()))
 	d.line("\nTry by hand in another terminal (curl twice, then with a changed byte):")
 	d.line("  export EDIGW_DATA_DIR=%s INGRESS=%s TOKEN=%s", quoted(d.grammar.DataDir), ingress, d.tokens[demoPartner])
 	d.line("  curl -i -H \"Authorization: Bearer $TOKEN\" --data-binary @%s $INGRESS", quoted(sample))

@@ -98,6 +98,8 @@ var commandOf = map[string]string{
 	"GET /users":                                  "users list",
 	"POST /users":                                 "users add",
 	"POST /users/{person}/role":                   "users role",
+	"POST /users/{person}/payloads":               "users payloads",
+	"POST /users/{person}/link":                   "users link",
 	"POST /users/{person}/disable":                "users disable",
 	"POST /users/{person}/enable":                 "users enable",
 	"GET /tokens":                                 "tokens list",

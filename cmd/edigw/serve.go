@@ -45,6 +45,7 @@ type serveCommand struct {
 	as2Flags
 	logFlags
 	PublicURL   string        `setting:"" name:"public-url" placeholder:"URL" help:"Where partners reach --listen from outside, for their sheets, like https://edi.example."`
+	ConsoleURL  string        `setting:"" name:"console-url" placeholder:"URL" help:"Where people reach --ops-listen, for links in mails and to choose a password, like https://edigw.example."`
 	StopTimeout time.Duration `setting:"" default:"30s" help:"How long deliveries that are being received may take when the gateway stops."`
 }
 
@@ -65,6 +66,9 @@ func (c *serveCommand) Run(a *app) error {
 	s, err := a.start(c, log)
 	if err != nil {
 		return err
+	}
+	if link := s.setupLink(a.ctx); link != "" {
+		log.Warn("open this link to become the first administrator of the console", "link", link, "holds", accounts.LinkLife.String())
 	}
 	log.Info("ready", "ingress", s.access.Ingress, "operations", s.access.URL, "version", programVersion())
 	manager := newSystemd(a.env, log)
@@ -107,6 +111,9 @@ type started struct {
 	failed <-chan error // a part that cannot be done without has ended
 	log    *slog.Logger
 
+	console  string             // --console-url
+	stopLive context.CancelFunc // ends the live pages, which would keep the listener from stopping
+
 	ingress, operations *listener
 	database            *database
 	later               *journal.Batch
@@ -131,6 +138,10 @@ func (a *app) start(c *serveCommand, log *slog.Logger) (_ *started, err error) {
 	if err != nil {
 		return nil, err
 	}
+	console, err := consoleAt(c.ConsoleURL)
+	if err != nil {
+		return nil, err
+	}
 	master, err := c.master()
 	if err != nil {
 		return nil, err
@@ -140,7 +151,8 @@ func (a *app) start(c *serveCommand, log *slog.Logger) (_ *started, err error) {
 		return nil, err
 	}
 	background, cancel := context.WithCancel(context.WithoutCancel(a.ctx))
-	s := &started{log: log, database: db, cancel: cancel}
+	live, stopLive := context.WithCancel(background)
+	s := &started{log: log, database: db, cancel: cancel, console: console, stopLive: stopLive}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, s.stop(time.Second))
@@ -224,6 +236,7 @@ func (a *app) start(c *serveCommand, log *slog.Logger) (_ *started, err error) {
 		return nil, err
 	}
 	api := &web.API{
+		ConsoleURL: s.consoleURL, Client: addressBehind(proxies), Stopping: live.Done(),
 		Accounts: people, Partners: store, Inbox: dedup.Inbox{Pool: pool}, Alerts: dedup.Alerts{Pool: pool},
 		Journal: journal.Reader{Pool: pool}, Documents: documents.Store{Pool: pool}, Effects: outbox.Effects{Pool: pool}, Feed: outbox.Feed{Pool: pool}, Outgoing: outbox.Outgoing{Pool: pool}, Acknowledgements: outbox.Acknowledgements{Pool: pool},
 		Subscriptions: outbox.Subscriptions{Pool: pool}, Change: s.admin.change, RefuseTarget: guard.RefuseSpec, Jobs: dedup.Jobs{Pool: pool}, Gateway: g,
@@ -281,6 +294,7 @@ func (a *app) start(c *serveCommand, log *slog.Logger) (_ *started, err error) {
 func (s *started) stop(within time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), within)
 	defer cancel()
+	s.stopLive()
 	err := errors.Join(s.ingress.stop(ctx), s.operations.stop(ctx))
 	s.stopWork(ctx)
 	s.purging.stop()

@@ -1,0 +1,254 @@
+//go:build linux
+
+// Package browser_test uses the console as people do: in Chromium, against the built
+// program on a real PostgreSQL. deploy/chromium installs what it needs.
+package browser_test
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	bench "github.com/edigw/edigw/bench/site"
+	"github.com/edigw/edigw/pgtest"
+)
+
+// patience is how long anything may take on a busy machine.
+var patience = flag.Duration("patience", time.Minute, "how long to wait for anything")
+
+// program is the gateway, built so that it can be told to fail.
+var program string
+
+func TestMain(m *testing.M) {
+	flag.Parse()
+	dir, err := os.MkdirTemp("", "edigw-browser-")
+	if err == nil {
+		defer os.RemoveAll(dir)
+		program = filepath.Join(dir, "edigw")
+		err = bench.Build(context.Background(), program, "-tags", "faults", "-ldflags", "-s -w")
+	}
+	if err == nil {
+		var stop func()
+		stop, err = startChromium()
+		defer stop()
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	m.Run()
+}
+
+// site is a running gateway on a database of its own.
+type site struct {
+	t                *testing.T
+	pool             *pgxpool.Pool
+	database, dir    string
+	ingress, console string            // URLs
+	setup            string            // the link that the last start printed
+	admin            string            // the token of its command line
+	tokens           map[string]string // of partners
+	cmd              *exec.Cmd
+}
+
+// newSite starts a gateway for the first time. env are settings, like EDIGW_WORKERS=0.
+func newSite(t *testing.T, env ...string) *site { return newSiteOn(t, pgtest.URL(t), env...) }
+
+func newSiteOn(t *testing.T, database string, env ...string) *site {
+	t.Helper()
+	s := &site{t: t, database: database, pool: pgtest.Pool(t, database), dir: t.TempDir(), tokens: map[string]string{}}
+	t.Cleanup(s.stop)
+	s.start(env...)
+	return s
+}
+
+// start starts the gateway, anew if it runs. Its ports are others then; sessions go on.
+func (s *site) start(env ...string) {
+	s.t.Helper()
+	s.stop()
+	log, err := os.Create(filepath.Join(s.dir, "log"))
+	check(s.t, err)
+	defer log.Close()
+	s.cmd = exec.Command(program, "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--log-format", "json")
+	s.cmd.Env = append([]string{"EDIGW_DATA_DIR=" + s.dir, "EDIGW_DATABASE_URL=" + s.database, "EDIGW_DATABASE_CONNECTIONS=8"}, env...)
+	s.cmd.Stderr, s.cmd.SysProcAttr = log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	check(s.t, s.cmd.Start())
+	s.setup = ""
+	eventually(s.t, "the gateway is ready", func() bool {
+		for line := range strings.Lines(read(s.t, log.Name())) {
+			var said struct{ Msg, Link, Ingress, Operations string }
+			if json.Unmarshal([]byte(line), &said) == nil && said.Link != "" {
+				s.setup = said.Link
+			}
+			if s.ingress, s.console = said.Ingress, said.Operations; said.Msg == "ready" {
+				return true
+			}
+		}
+		return false
+	})
+	var access struct{ Token string }
+	check(s.t, json.Unmarshal([]byte(read(s.t, filepath.Join(s.dir, "api.json"))), &access))
+	s.admin = access.Token
+}
+
+// stop ends it in order. No page may have failed on its side.
+func (s *site) stop() {
+	if s.cmd == nil {
+		return
+	}
+	_ = s.cmd.Process.Signal(syscall.SIGTERM) // Wait tells of one that has ended
+	if err := s.cmd.Wait(); err != nil {
+		s.t.Errorf("the gateway ended with %v", err)
+	}
+	s.cmd = nil
+	for line := range strings.Lines(read(s.t, filepath.Join(s.dir, "log"))) {
+		if strings.Contains(line, `"request failed"`) || strings.Contains(line, "http: panic") || !strings.HasPrefix(line, "{") && s.t.Failed() {
+			s.t.Error(line)
+		}
+	}
+}
+
+// run runs a command of the program on the gateway's machine, and gives its output.
+func (s *site) run(args ...string) string {
+	s.t.Helper()
+	var told strings.Builder
+	cmd := exec.Command(program, args...)
+	cmd.Env, cmd.Stderr = s.cmd.Env, &told
+	out, err := cmd.Output()
+	if err != nil {
+		s.t.Fatalf("edigw %v: %v: %s%s", args, err, out, &told)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// apply applies YAML as a file.
+func (s *site) apply(yaml string) {
+	s.t.Helper()
+	s.api("PUT", "/partners", yaml, nil, "Content-Type", "application/yaml")
+}
+
+// withPartners applies those of the demo: muster-kaffee, papierwerk and cedar-mill.
+func (s *site) withPartners() *site {
+	s.apply(read(s.t, "../cmd/edigw/demo/partners.yaml"))
+	return s
+}
+
+// api asks as an administrator, and reads the answer into v unless that is nil.
+func (s *site) api(method, path, body string, v any, headers ...string) {
+	s.t.Helper()
+	status, answer := s.request(method, s.console+"/api/v1"+path, s.admin, body, append([]string{"Content-Type", "application/json"}, headers...)...)
+	if status >= 300 {
+		s.t.Fatalf("%s %s: %d %s", method, path, status, answer)
+	}
+	if v != nil {
+		check(s.t, json.Unmarshal([]byte(answer), v))
+	}
+}
+
+// send has a partner deliver a payload over HTTP, and gives the answer, which must be of that status.
+func (s *site) send(partner, payload string, want int, headers ...string) string {
+	s.t.Helper()
+	if s.tokens[partner] == "" {
+		var made struct{ Token string }
+		s.api("POST", "/partners/"+partner+"/tokens", `{"label": "erp"}`, &made)
+		s.tokens[partner] = made.Token
+	}
+	var status int
+	var answer string
+	eventually(s.t, "an answer other than: try again", func() bool {
+		status, answer = s.request("POST", s.ingress+"/in/"+partner, s.tokens[partner], payload, headers...)
+		return status == want || status != http.StatusServiceUnavailable
+	})
+	if status != want {
+		s.t.Fatalf("%s is answered %d, want %d: %s", partner, status, want, answer)
+	}
+	return answer
+}
+
+func (s *site) request(method, to, token, body string, headers ...string) (int, string) {
+	s.t.Helper()
+	r, err := http.NewRequestWithContext(s.t.Context(), method, to, strings.NewReader(body))
+	check(s.t, err)
+	r.Header.Set("Authorization", "Bearer "+token)
+	for i := 0; i < len(headers); i += 2 {
+		r.Header.Set(headers[i], headers[i+1])
+	}
+	resp, err := http.DefaultClient.Do(r)
+	check(s.t, err)
+	defer resp.Body.Close()
+	answer, err := io.ReadAll(resp.Body)
+	check(s.t, err)
+	return resp.StatusCode, string(answer)
+}
+
+// count runs a query that gives one number.
+func (s *site) count(sql string, args ...any) (n int) {
+	s.t.Helper()
+	check(s.t, s.pool.QueryRow(s.t.Context(), sql, args...).Scan(&n))
+	return n
+}
+
+// password is everybody's.
+const password = "ledger lantern orchard"
+
+// signedIn adds a person and gives the browser in which the person has chosen a password.
+func (s *site) signedIn(person, role string) *browser {
+	s.t.Helper()
+	var link struct{ URL string }
+	s.api("POST", "/users", fmt.Sprintf(`{"person": %q, "role": %q}`, person, role), nil)
+	s.api("POST", "/users/"+url.PathEscape(person)+"/link", "", &link)
+	b := s.browser()
+	b.open(link.URL)
+	b.choosePassword(password)
+	return b
+}
+
+// sample is an interchange of the demo, with texts in it replaced, old and new in turn:
+// invoice.edi is muster-kaffee's, despatch.edi papierwerk's, those in X12 are cedar-mill's.
+func sample(t *testing.T, name, reference, number string, replaced ...string) string {
+	text := strings.NewReplacer("@REFERENCE@", reference, "@NUMBER@", number).Replace(read(t, "../cmd/edigw/demo/"+name))
+	return strings.NewReplacer(replaced...).Replace(text)
+}
+
+func read(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	check(t, err)
+	return string(text)
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func eventually(t *testing.T, what string, is func() bool) {
+	t.Helper()
+	if !comes(is) {
+		t.Fatalf("not after %v: %s", *patience, what)
+	}
+}
+
+func comes(is func() bool) bool {
+	for end := time.Now().Add(*patience); !is(); time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(end) {
+			return false
+		}
+	}
+	return true
+}

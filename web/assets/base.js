@@ -1,0 +1,118 @@
+// What all pages share: local times, keys, copying, live parts. Every page works without it.
+"use strict";
+(() => {
+  const all = (selector, root = document) => [...root.querySelectorAll(selector)];
+  const seen = (selector) => all(selector).filter((e) => e.checkVisibility());
+
+  // Swedish writes ISO 8601 with a space. A time with data-clock shows hour and minute alone.
+  const whole = new Intl.DateTimeFormat("sv", { dateStyle: "short", timeStyle: "medium" });
+  const clock = new Intl.DateTimeFormat("sv", { timeStyle: "short" });
+  function enhance(root) {
+    for (const e of all("time[datetime$=Z]", root)) e.textContent = ("clock" in e.dataset ? clock : whole).format(new Date(e.dateTime));
+    for (const e of all("[data-scripted]", root)) e.hidden = false;
+  }
+  enhance(document);
+
+  document.addEventListener("click", (event) => {
+    const button = event.target.closest("[data-copy]");
+    if (!button) return;
+    const source = button.previousElementSibling;
+    getSelection().selectAllChildren(source); // without TLS there is no clipboard: it is selected at least
+    navigator.clipboard?.writeText(source.textContent).then(() => (button.textContent = button.dataset.copy), () => {});
+  });
+
+  // Keys: data-key="d" or "g d" on what a key presses or enters; j and k go through
+  // data-row, n and p through data-change. They can be turned off (WCAG 2.1.4).
+  const off = document.getElementById("keys-off");
+  if (off) {
+    off.checked = localStorage.getItem("keys") === "off";
+    off.addEventListener("change", () => localStorage.setItem("keys", off.checked ? "off" : "on"));
+  }
+  const fields = "textarea, select, input:not([type=radio], [type=checkbox])";
+  function step(selector, by) {
+    const list = seen(selector);
+    const now = list.findIndex((e) => e.contains(document.activeElement));
+    const next = list[now < 0 ? 0 : now + by];
+    if (!next) return;
+    const target = next.querySelector("a[href]") ?? next;
+    if (target === next) next.tabIndex = -1;
+    target.focus({ preventScroll: true });
+    next.scrollIntoView({ block: "center" });
+  }
+  const moves = new Map([
+    ["j", () => step("[data-row]", 1)],
+    ["k", () => step("[data-row]", -1)],
+    ["n", () => step("[data-change]", 1)],
+    ["p", () => step("[data-change]", -1)],
+    ["x", () => document.activeElement.closest("[data-row]")?.querySelector("[type=checkbox]")?.click()],
+  ]);
+  let before = "";
+  document.addEventListener("keydown", (event) => {
+    if (event.target.matches(fields)) {
+      if (event.key === "Escape") event.target.blur();
+      return;
+    }
+    if (!off || off.checked || event.ctrlKey || event.metaKey || event.altKey) return;
+    const key = before + event.key;
+    before = key === "g" ? "g " : "";
+    const target = seen("[data-key]").find((e) => e.dataset.key === key);
+    if (!target && !moves.has(key)) return;
+    event.preventDefault();
+    if (!target) return moves.get(key)();
+    if (event.repeat) return; // a key that is held must not act on the next page too
+    target.focus();
+    if (!target.matches(fields)) target.click();
+  });
+
+  // The live part is not replaced under somebody's hands, and a tab that nobody sees
+  // holds no connection: a browser has six to a host.
+  const live = document.getElementById("live");
+  const toggle = document.getElementById("live-switch");
+  if (!live || !toggle) return;
+  let source, retry, waiting, paused = false;
+  let shown = live.innerHTML;
+  function tell(state) {
+    toggle.dataset.state = state;
+    toggle.textContent = toggle.dataset[state];
+  }
+  function replace() {
+    if (!waiting || paused) return;
+    if (waiting.innerHTML.trim() !== shown.trim()) {
+      const selection = getSelection();
+      if (live.matches(":focus-within, :active") || live.querySelector("[type=checkbox]:checked") || (!selection.isCollapsed && live.contains(selection.anchorNode))) return tell("stale");
+      const open = all("details", live).map((e) => e.open);
+      shown = waiting.innerHTML;
+      live.replaceChildren(...waiting.childNodes);
+      all("details", live).forEach((e, i) => (e.open ||= open[i]));
+    }
+    waiting = null;
+    tell("on");
+  }
+  function connect() {
+    source?.close();
+    clearTimeout(retry);
+    if (paused || document.hidden) return tell("paused");
+    source = new EventSource(location.pathname + location.search);
+    source.onmessage = (event) => {
+      waiting = document.createElement("div");
+      waiting.innerHTML = JSON.parse(event.data);
+      enhance(waiting);
+      replace();
+    };
+    source.onerror = () => {
+      source.close();
+      waiting = null;
+      tell("stale");
+      retry = setTimeout(connect, 5000);
+    };
+  }
+  toggle.hidden = false;
+  toggle.addEventListener("click", () => {
+    if (toggle.dataset.state === "stale") return location.reload();
+    paused = !paused;
+    connect();
+  });
+  document.addEventListener("visibilitychange", connect);
+  setInterval(replace, 1000);
+  connect();
+})();

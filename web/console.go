@@ -1,0 +1,179 @@
+package web
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/edigw/edigw/accounts"
+)
+
+// Page is one thing the console shows or does.
+type Page struct {
+	Method, Path string
+	Role         accounts.Role // the least that may; "" needs no session. The routes it asks have their own say
+	Live         bool          // its template "live" is sent again whenever it comes out otherwise
+
+	do    func(*visit) error
+	again func(*visit) error // of a form: shows it once more, with what was typed and why it was refused
+}
+
+// Pages is the whole console: what there is, and who may.
+var Pages = slices.Concat(signInPages, operationsPages, driftPages, messagesPages, partnersPages, peoplePages)
+
+// consolePolicy lets a page load our own files and nothing else: no inline script or style.
+const consolePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
+
+// maxForm is read of a form at most, files included, in bytes; maxBody of a stranger's.
+const maxForm = 4 << 20
+
+// console serves Pages.
+type console struct {
+	api     *API
+	routes  *chi.Mux // finds the route of the API that a page asks
+	origins http.CrossOriginProtection
+	guesses guesses
+	streams chan struct{} // one for each live page that is open
+}
+
+func newConsole(a *API) *console {
+	c := &console{api: a, routes: chi.NewRouter(), guesses: newGuesses(), streams: make(chan struct{}, maxStreams)}
+	for _, rt := range Routes {
+		c.routes.Method(rt.Method, rt.Path, http.NotFoundHandler())
+	}
+	return c
+}
+
+func (c *console) mount(mux *chi.Mux) {
+	mux.Get("/assets/{name}", serveAsset)
+	for i := range Pages {
+		mux.MethodFunc(Pages[i].Method, Pages[i].Path, func(w http.ResponseWriter, r *http.Request) { c.serve(&Pages[i], w, r) })
+	}
+}
+
+// isForPeople reports whether a browser asks for a page.
+func isForPeople(r *http.Request) bool {
+	return r.Method == http.MethodGet && !strings.HasPrefix(r.URL.Path, "/api/") && strings.Contains(r.Header.Get("Accept"), "text/html")
+}
+
+// nowhere answers a browser that asks for a page that there is not.
+func (c *console) nowhere(w http.ResponseWriter, r *http.Request) {
+	c.serve(&Page{Role: accounts.Viewer, do: func(*visit) error { return objection(http.StatusNotFound, "error.nowhere") }}, w, r)
+}
+
+// visit is one request on its way through a page.
+type visit struct {
+	*console
+	page *Page
+	w    http.ResponseWriter
+	r    *http.Request
+	who  accounts.Identity
+
+	problem  *problem    // why the form that is shown again was refused
+	answered http.Header // of the route that was asked last
+	part     *string     // of a live page: takes what it shows
+}
+
+func (v *visit) ctx() context.Context { return v.r.Context() }
+
+// serve is the one way in to a page: from where, who, may he; then the work, and the one
+// place where its error is shown.
+func (c *console) serve(p *Page, w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Content-Security-Policy", consolePolicy)
+	w.Header().Set("Cross-Origin-Opener-Policy", "same-origin")
+	w.Header().Set("Referrer-Policy", "same-origin") // under no-referrer our own forms have the Origin null
+	v := &visit{console: c, page: p, w: w, r: r}
+	err := v.admit()
+	switch {
+	case errors.Is(err, accounts.ErrNotAuthenticated):
+		err = v.toSignIn()
+	case err != nil:
+	case v.isStream():
+		v.stream()
+	default:
+		if err = p.do(v); err != nil && p.again != nil {
+			v.problem = v.explain(err)
+			err = p.again(v)
+		}
+	}
+	if err == nil {
+		return
+	}
+	if p := v.explain(err); v.problem == nil {
+		v.problem = p
+	}
+	if err := v.show("error", nil); err != nil {
+		c.api.render(w, r, err)
+	}
+}
+
+func (v *visit) admit() (err error) {
+	// A proxy may give the request another Host than the browser knows.
+	if v.origins.Check(v.r) != nil && v.r.Header.Get("Origin") != v.api.ConsoleURL() {
+		return objection(http.StatusForbidden, "error.origin")
+	}
+	if v.page.Role == "" {
+		return v.readForm(maxBody)
+	}
+	if err := v.identify(); err != nil {
+		return err
+	}
+	return v.readForm(maxForm)
+}
+
+// identify finds who is signed in, and refuses a role that is not enough.
+func (v *visit) identify() (err error) {
+	session := v.cookie(sessionCookie)
+	if session == "" {
+		return accounts.ErrNotAuthenticated
+	}
+	if v.who, err = v.api.Accounts.Session(v.ctx(), session, !v.isStream()); err != nil {
+		return err
+	}
+	if !v.who.Role.AtLeast(v.page.Role) {
+		return &problem{Status: http.StatusForbidden, Needs: v.page.Role}
+	}
+	return nil
+}
+
+func (v *visit) readForm(limit int64) error {
+	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, limit)
+	err := v.r.ParseForm()
+	if err == nil {
+		err = v.r.ParseMultipartForm(limit)
+	}
+	if _, large := errors.AsType[*http.MaxBytesError](err); large {
+		return objection(http.StatusRequestEntityTooLarge, "error.large", sizeInWords(limit))
+	}
+	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	return nil
+}
+
+// objection is a refusal in the console's own words.
+func objection(status int, key string, args ...any) *problem {
+	return &problem{Status: status, Detail: say(key, args...)}
+}
+
+// explain says how an error is shown. What is ours is logged, and only its id told.
+func (v *visit) explain(err error) *problem {
+	p := *asProblem(err)
+	if _, why, unfit := strings.Cut(p.Detail, accounts.ErrUnfit.Error()+": "); unfit {
+		p.Detail = why
+	}
+	switch {
+	case p.Status >= 500:
+		p.Status, p.RequestID = http.StatusServiceUnavailable, requestID(v.r)
+		if v.ctx().Err() == nil {
+			v.api.Log.ErrorContext(v.ctx(), "request failed", "request_id", p.RequestID, "method", v.r.Method, "path", v.r.URL.Path, "err", err)
+		}
+	case p.Needs != "":
+		p.Detail = say("error.role", wordOf("role", p.Needs), wordOf("role", v.who.Role))
+	}
+	return &p
+}

@@ -1,0 +1,209 @@
+package web
+
+import (
+	"errors"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-chi/httprate"
+
+	"github.com/edigw/edigw/accounts"
+)
+
+// signInPages are the only ones that ask no route: the API knows tokens, not passwords.
+var signInPages = []Page{
+	{Method: http.MethodGet, Path: "/sign-in", do: (*visit).signInForm},
+	{Method: http.MethodPost, Path: "/sign-in", do: (*visit).signIn, again: (*visit).signInForm},
+	{Method: http.MethodGet, Path: "/welcome", do: (*visit).welcomeForm},
+	{Method: http.MethodPost, Path: "/welcome", do: (*visit).welcome, again: (*visit).welcomeForm},
+	{Method: http.MethodGet, Path: "/account", Role: accounts.Viewer, do: (*visit).account},
+	{Method: http.MethodPost, Path: "/account", Role: accounts.Viewer, do: (*visit).changePassword, again: (*visit).account},
+	{Method: http.MethodPost, Path: "/account/theme", Role: accounts.Viewer, do: (*visit).chooseTheme},
+	{Method: http.MethodPost, Path: "/sign-out", Role: accounts.Viewer, do: (*visit).signOut},
+}
+
+// toSignIn sends who has no session there, and back afterwards: from a form to its page.
+func (v *visit) toSignIn() error {
+	if v.isStream() {
+		v.w.WriteHeader(http.StatusNoContent) // HTML §9.2.3: do not connect again
+		return nil
+	}
+	if v.r.Method == http.MethodPost {
+		return v.done(link("/sign-in", "next", v.referrer()), say("signin.not_done"))
+	}
+	return v.done(link("/sign-in", "next", v.r.URL.RequestURI()), "")
+}
+
+// referrer is the address, without its host, of the page that a form stood on; "" if unknown.
+func (v *visit) referrer() string {
+	u, err := url.Parse(v.r.Referer())
+	if err != nil || u.Path == "" || strings.HasPrefix(u.Path, "//") {
+		return ""
+	}
+	return u.RequestURI()
+}
+
+func (v *visit) signInForm() error { return v.show("signin", nil) }
+
+func (v *visit) signIn() error {
+	if err := v.mayGuess(v.field("person")); err != nil {
+		return err
+	}
+	session, err := v.api.Accounts.SignIn(v.ctx(), v.field("person"), v.r.PostForm.Get("password"), v.api.Client(v.r))
+	if err != nil {
+		return v.unproved(err, "signin.wrong")
+	}
+	v.setCookie(sessionCookie, session)
+	return v.done(v.field("next"), "")
+}
+
+// unproved tells the log why somebody was not let in, and the visitor only the text.
+func (v *visit) unproved(err error, key string) error {
+	if !errors.Is(err, accounts.ErrNotAuthenticated) {
+		return err
+	}
+	v.api.Log.WarnContext(v.ctx(), "sign-in refused", "remote", v.api.Client(v.r), "err", err)
+	return objection(http.StatusUnprocessableEntity, key)
+}
+
+// passwordForm is where one is chosen.
+type passwordForm struct {
+	Person   string // "": the first administrator
+	Shortest int
+}
+
+func (v *visit) welcomeForm() error {
+	if v.guesses.ofAddress.OnLimit(v.w, v.r, v.network()) {
+		return objection(http.StatusTooManyRequests, "signin.too_many")
+	}
+	person, err := v.api.Accounts.LinkOf(v.ctx(), v.field("link"))
+	if err != nil {
+		return v.unproved(err, "welcome.gone")
+	}
+	return v.show("welcome", passwordForm{person, accounts.ShortestPassword})
+}
+
+func (v *visit) welcome() error {
+	password, err := v.newPassword(v.field("link"))
+	if err != nil {
+		return err
+	}
+	session, err := v.api.Accounts.UseLink(v.ctx(), v.field("link"), v.field("person"), password, v.api.Client(v.r))
+	if err != nil {
+		return v.unproved(err, "welcome.gone")
+	}
+	v.setCookie(sessionCookie, session)
+	return v.done("/", say("welcome.done"))
+}
+
+// newPassword reads one that was typed twice.
+func (v *visit) newPassword(whose string) (string, error) {
+	password := v.r.PostForm.Get("password")
+	if password != v.r.PostForm.Get("again") {
+		return "", objection(http.StatusUnprocessableEntity, "password.differs")
+	}
+	return password, v.mayGuess(whose)
+}
+
+func (v *visit) account() error {
+	return v.show("account", passwordForm{v.who.Person, accounts.ShortestPassword})
+}
+
+func (v *visit) changePassword() error {
+	password, err := v.newPassword(v.who.Person)
+	if err != nil {
+		return err
+	}
+	session, err := v.api.Accounts.ChangePassword(v.ctx(), v.who.Person, v.r.PostForm.Get("old"), password, v.api.Client(v.r))
+	if err != nil {
+		return v.unproved(err, "password.wrong")
+	}
+	v.setCookie(sessionCookie, session)
+	return v.done("/account", say("password.changed"))
+}
+
+func (v *visit) chooseTheme() error {
+	theme := v.field("theme")
+	if !slices.Contains([]string{"light", "dark"}, theme) {
+		theme = ""
+	}
+	v.setCookie(themeCookie, theme)
+	return v.done("/account", "")
+}
+
+func (v *visit) signOut() error {
+	if err := v.api.Accounts.SignOut(v.ctx(), v.cookie(sessionCookie)); err != nil {
+		return err
+	}
+	v.setCookie(sessionCookie, "")
+	return v.done("/sign-in", say("signin.out"))
+}
+
+// Passwords that one process tries in a minute. One address cannot use up what a name has, so
+// that it cannot lock the person out.
+const (
+	guessesOfBoth    = 10 // for one name from one address
+	guessesOfAddress = 60
+	guessesOfName    = 60
+)
+
+type guesses struct{ ofAddress, ofBoth, ofName *httprate.RateLimiter }
+
+func newGuesses() guesses {
+	limiter := func(n int) *httprate.RateLimiter {
+		return httprate.NewRateLimiter(n, time.Minute, httprate.WithResponseHeaders(httprate.ResponseHeaders{RetryAfter: "Retry-After"}))
+	}
+	return guesses{limiter(guessesOfAddress), limiter(guessesOfBoth), limiter(guessesOfName)}
+}
+
+// mayGuess counts a try before it is made: many at once count as many.
+func (v *visit) mayGuess(name string) error {
+	g, from, name := v.guesses, v.network(), strings.ToLower(strings.ToUpper(name))
+	if g.ofAddress.OnLimit(v.w, v.r, from) || g.ofBoth.OnLimit(v.w, v.r, from+" "+name) || g.ofName.OnLimit(v.w, v.r, name) {
+		return objection(http.StatusTooManyRequests, "signin.too_many")
+	}
+	return nil
+}
+
+func (v *visit) network() string { return source(net.JoinHostPort(v.api.Client(v.r), "0")).String() }
+
+// The console's cookies; no script reads one.
+const (
+	sessionCookie = "edigw_session"
+	noticeCookie  = "edigw_notice"
+	themeCookie   = "edigw_theme"
+)
+
+// cookieOf says how a cookie is sent. Lax, since the link in an alert mail has to find the
+// session; over TLS with the prefix that keeps other hosts of the domain from setting it.
+func (v *visit) cookieOf(name string) *http.Cookie {
+	c := &http.Cookie{Name: name, Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode}
+	if v.r.TLS != nil || strings.HasPrefix(v.api.ConsoleURL(), "https:") {
+		c.Name, c.Secure = "__Host-"+name, true
+	}
+	return c
+}
+
+func (v *visit) cookie(name string) string {
+	c, err := v.r.Cookie(v.cookieOf(name).Name)
+	if err != nil {
+		return ""
+	}
+	return c.Value
+}
+
+// setCookie sets one; "" takes it away.
+func (v *visit) setCookie(name, value string) {
+	c := v.cookieOf(name)
+	switch c.Value = value; {
+	case value == "":
+		c.MaxAge = -1
+	case name == themeCookie:
+		c.MaxAge = 365 * 24 * 60 * 60
+	}
+	http.SetCookie(v.w, c)
+}

@@ -1,0 +1,67 @@
+# Words of the frame, and those that many pages use.
+language: en
+product: edigw
+
+actions: Actions
+any: Any
+cancel: Cancel
+copy: Copy
+copy.done: Copied
+details: Details
+filter: Filter
+never: Never
+partner: Partner
+person: Person
+save: Save
+state: State
+time: Time
+yes.true: "Yes"
+yes.false: "No"
+size.bytes: "{0} B"
+size.kib: "{0} KiB"
+size.mib: "{0} MiB"
+size.gib: "{0} GiB"
+pager.first: First page
+pager.next: Next page
+
+section.overview: Overview
+section.drift: Drift
+section.messages: Messages
+section.deadletters: Dead letters
+section.acknowledgements: Acknowledgements
+section.outbox: Outbox
+section.partners: Partners
+section.retention: Retention
+section.users: Users
+section.tokens: API tokens
+section.audit: Audit log
+section.settings: Settings
+
+layout.skip: Skip to the content
+layout.sections: Sections
+layout.search: Find a message
+layout.search_hint: Document number, key or digest
+layout.sign_out: Sign out
+live.on: ● Live
+live.paused: ‖ Paused
+live.stale: ▲ Not up to date
+live.switch: Pause or resume live updates
+keys.title: Keys
+keys.rows: Next and previous row; Enter opens it
+keys.select: Select the row
+keys.escape: Esc
+keys.leave: Leave a field
+keys.off: Turn these keys off in this browser
+
+error.forbidden: Not allowed
+error.missing: Not found
+error.ours: The gateway could not answer
+error.refused: That did not work
+error.home: Go to the overview
+error.nowhere: There is no page at this address.
+error.origin: This form was sent from another site, so nothing was done. Open the console and try again there.
+error.role: This needs the role {0}, and yours is {1}. An administrator can change that.
+error.large: The form is larger than {0}. Send a smaller file.
+error.form: The request could not be read. Load the page again and repeat it.
+error.line: "Line {0}:"
+error.request: "Request id in the log:"

@@ -1,0 +1,108 @@
+# Signing in, users, tokens and the audit log.
+signin.title: Sign in
+signin.wrong: The name or the password is wrong.
+signin.too_many: Too many tries. Wait a minute, then try again.
+signin.not_done: Your session had ended, so nothing was changed. Sign in and repeat the last step.
+signin.out: You are signed out.
+signin.lost: No password, or forgot it?
+signin.lost_how: "An administrator can make you a link to choose one. The first start of the gateway prints the link for the first administrator. If that is gone, run this on the gateway's machine:"
+signin.lost_commands: "edigw users add NAME --role admin\nedigw users link NAME"
+
+welcome.title: Choose your password
+welcome.first: Set up the console
+welcome.first_lead: You become the first administrator. This link works once.
+welcome.name_hint: You sign in with it, and the audit log shows it.
+welcome.submit: Save and sign in
+welcome.done: Your password is saved, and you are signed in.
+welcome.gone: This link has been used or has expired. Ask an administrator for a new one, or run “edigw users link NAME” on the gateway's machine.
+
+password: Password
+password.old: Current password
+password.new: New password
+password.again: New password again
+password.hint: At least {0} characters. A few words make a good one.
+password.differs: The two new passwords differ. Type them again.
+password.wrong: The current password is wrong.
+password.change: Change password
+password.changed: Your password is changed, and your other sessions have ended.
+
+account.title: Your account
+theme: Appearance
+theme.system: As the system
+theme.light: Light
+theme.dark: Dark
+
+role.viewer: Viewer
+role.consumer: Consumer
+role.operator: Operator
+role.approver: Approver
+role.admin: Administrator
+role_means.viewer: Looks at messages, documents and drift. Changes nothing.
+role_means.consumer: Also exports documents and reports on them. Meant for an ERP's token.
+role_means.operator: Also reads payloads, decides drift and replays dead letters.
+role_means.approver: Also approves what another person proposed.
+role_means.admin: Also changes partners, retention, users and tokens.
+right.by_role: By role
+right.granted: Granted
+right.withheld: Withheld
+
+users.lead: People who may use the console and the API.
+users.alone: A decision that posts an invoice needs two people, one of them an approver or administrator. So far no such two can sign in.
+users.name: Name
+users.role: Role
+users.payloads: Sees payloads
+users.added: Added
+users.active: Can sign in
+users.no_password: No password
+users.disabled: Disabled
+users.add: Add a user
+users.add_submit: Add and make a link
+users.unknown: There is no user “{0}”.
+users.changed: Saved for {0}. It applies at once.
+users.tokens.one: "{0} API token"
+users.tokens.other: "{0} API tokens"
+users.rights: Role and rights
+users.rights_hint: By role, operators, approvers and administrators see payloads. Every look at one is audited.
+users.save_role: Save role
+users.save_right: Save right
+users.access: Access
+users.link: Make a password link
+users.link_hint: With a link the person chooses a password, the first one or a new one.
+users.link_title: Password link for {0}
+users.link_once: Give this link to the person alone. It works once, and is not shown again.
+users.link_url: Link
+users.back: Back to users
+users.disable: Disable this user
+users.disable_hint: Sessions, password and API tokens end at once and for good. The name stays in the audit log.
+users.disable_now: Disable now
+users.enable: Enable
+users.enable_hint: Once enabled, the person needs a new password link and new tokens.
+
+tokens.lead: For programs and the command line. Partners' tokens are on each partner's page.
+tokens.label: Label
+tokens.label_hint: What will use it.
+tokens.role_hint: At most the person's own.
+tokens.expires: Expires
+tokens.used: Last used
+tokens.create: Create a token
+tokens.once: Copy the token now. It is not shown again.
+tokens.none: No token matches.
+tokens.revoke: Revoke
+tokens.revoke_now: Revoke for good
+tokens.revoked: The token is revoked.
+token_state.valid: Valid
+token_state.expired: Expired
+token_state.revoked: Revoked
+token_days.7: In 7 days
+token_days.30: In 30 days
+token_days.90: In 90 days
+token_days.365: In a year
+token_days.never: Never
+
+audit.lead: Who did what, the latest first. Entries cannot be changed or removed.
+audit.action: Action
+audit.subject: Subject
+audit.from: From (UTC)
+audit.to: To (UTC)
+audit.none: No entry matches.
+audit.bad_day: “{0}” is not a day. Write it like 2026-11-28.
