@@ -152,7 +152,7 @@ func TestUsers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want := []accounts.User{{Person: "ada", Role: accounts.Admin}, {Person: "grace", Role: accounts.Viewer}, {Person: "hedy", Role: accounts.Operator}}
+		want := []accounts.User{{Person: "ada", Role: accounts.Admin, Payloads: accounts.ByRole}, {Person: "grace", Role: accounts.Viewer, Payloads: accounts.ByRole}, {Person: "hedy", Role: accounts.Operator, Payloads: accounts.ByRole}}
 		if diff := cmp.Diff(want, got, cmpopts.IgnoreFields(accounts.User{}, "Created", "Tokens")); diff != "" {
 			t.Error(diff)
 		}

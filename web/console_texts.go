@@ -16,9 +16,9 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// texts are all words of the console by their keys: texts/en, a file for each group of pages.
+// consoleTexts are all words of the console by their keys: texts/en, a file for each group of pages.
 // {0}, {1} stand for values, in whatever order a language needs them.
-var texts = sync.OnceValues(func() (map[string]string, error) {
+var consoleTexts = sync.OnceValues(func() (map[string]string, error) {
 	all := map[string]string{}
 	return all, fs.WalkDir(consoleFiles, "texts/en", func(file string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -43,7 +43,7 @@ var texts = sync.OnceValues(func() (map[string]string, error) {
 })
 
 func textOf(key string, args ...any) (string, error) {
-	all, err := texts()
+	all, err := consoleTexts()
 	if err != nil {
 		return key, err
 	}

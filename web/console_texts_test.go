@@ -9,7 +9,7 @@ import (
 )
 
 func TestAllWordsStandInTheTexts(t *testing.T) {
-	all, err := texts()
+	all, err := consoleTexts()
 	if err != nil {
 		t.Fatal(err)
 	}
