@@ -1,10 +1,8 @@
 package dedup
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/google/uuid"
@@ -132,48 +130,6 @@ func scanAlert(row pgx.CollectableRow) (*Alert, error) {
 		a.Decided = &d
 	}
 	return &a, err
-}
-
-// AlertFilter narrows List; empty fields do not.
-type AlertFilter struct {
-	Partner, State, Kind, Class, Severity, MessageID string
-	Before                                           uuid.UUID // cursor: alerts opened before this one
-	Limit                                            int
-}
-
-// List gives alerts, newest first.
-func (s Alerts) List(ctx context.Context, f AlertFilter) ([]*Alert, error) {
-	rows, err := s.Pool.Query(ctx, `
-		select `+alertColumns+`
-		from drift_alert a
-		where ($1 = '' or partner_id = $1) and ($2 = '' or state = $2) and ($3 = '' or kind = $3) and ($4 = '' or class = $4)
-			and ($5 = '' or severity = $5) and ($6 = '' or message_id = $6) and ($7::uuid is null or alert_id < $7)
-		order by alert_id desc limit $8`,
-		f.Partner, f.State, f.Kind, f.Class, f.Severity, f.MessageID, id(f.Before), f.Limit)
-	if err != nil {
-		return nil, fmt.Errorf("list drift alerts: %w", err)
-	}
-	alerts, err := pgx.CollectRows(rows, scanAlert)
-	if err != nil {
-		return nil, fmt.Errorf("list drift alerts: %w", err)
-	}
-	return alerts, nil
-}
-
-// Get gives one alert by its id. partner may be empty.
-func (s Alerts) Get(ctx context.Context, partner string, alert uuid.UUID) (*Alert, error) {
-	rows, err := s.Pool.Query(ctx, `select `+alertColumns+` from drift_alert a where ($1 = '' or partner_id = $1) and alert_id = $2`, partner, alert)
-	if err != nil {
-		return nil, fmt.Errorf("get drift alert: %w", err)
-	}
-	a, err := pgx.CollectExactlyOneRow(rows, scanAlert)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return nil, ErrNoAlert
-	}
-	if err != nil {
-		return nil, fmt.Errorf("get drift alert: %w", err)
-	}
-	return a, nil
 }
 
 // QueueOpenDrifts reads, for keys under lock, the alerts that wait for a

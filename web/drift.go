@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"slices"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
@@ -20,10 +22,12 @@ const maxCompared = 32 << 20
 var driftFilters = append([]Parameter{
 	{"partner", Text, nil},
 	{"message_id", Text, nil},
-	{"state", Text, []string{"open", "in_review", "awaiting_approval", "resolved", "auto_resolved"}},
+	{"state", Text, []string{dedup.Undecided, "open", "in_review", "awaiting_approval", "resolved", "auto_resolved"}},
 	{"kind", Text, []string{dedup.KindTransport, dedup.KindInterchange, dedup.KindDocument}},
 	{"class", Text, []string{string(compare.Formatting), string(compare.Envelope), string(compare.Business), string(compare.DifferentDocument), string(compare.Unparseable), string(compare.OriginalPurged)}},
 	{"severity", Text, []string{string(compare.Info), string(compare.Low), string(compare.Medium), string(compare.High), string(compare.Critical)}},
+	{"assignee", Text, nil},
+	{"alert_id", ID, nil},
 }, paging...)
 
 // alert is a drift in the list: what changed stands in words.
@@ -55,10 +59,14 @@ func (c *call) listDrift() error {
 	if err != nil {
 		return err
 	}
-	list, err := c.api.Alerts.List(c.ctx(), dedup.AlertFilter{
+	f := dedup.AlertFilter{
 		Partner: c.text["partner"], MessageID: c.text["message_id"], State: c.text["state"], Kind: c.text["kind"],
-		Class: c.text["class"], Severity: c.text["severity"], Before: before, Limit: c.limit + 1,
-	})
+		Class: c.text["class"], Severity: c.text["severity"], Assignee: c.text["assignee"], Before: before, Limit: c.limit + 1,
+	}
+	if id, err := uuid.Parse(c.text["alert_id"]); err == nil {
+		f.ID = &id
+	}
+	list, err := c.api.Alerts.List(c.ctx(), f)
 	if err != nil {
 		return err
 	}

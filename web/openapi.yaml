@@ -526,7 +526,8 @@ paths:
         - {$ref: "#/components/parameters/messageID"}
         - name: state
           in: query
-          schema: {enum: [open, in_review, awaiting_approval, resolved, auto_resolved]}
+          description: undecided stands for open, in_review and awaiting_approval
+          schema: {enum: [undecided, open, in_review, awaiting_approval, resolved, auto_resolved]}
         - name: kind
           in: query
           schema: {enum: [transport, interchange, document]}
@@ -536,6 +537,13 @@ paths:
         - name: severity
           in: query
           schema: {enum: [info, low, medium, high, critical]}
+        - name: assignee
+          in: query
+          schema: {type: string, minLength: 1}
+        - name: alert_id
+          in: query
+          description: One alert, without the comparison for which its payloads are read
+          schema: {type: string, format: uuid}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
       responses:

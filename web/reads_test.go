@@ -327,7 +327,7 @@ func TestDrift(t *testing.T) {
 		}
 	})
 	t.Run("is filtered", func(t *testing.T) {
-		for query, want := range map[string]int{"partner=acme": 3, "partner=bolt": 0, "kind=document": 1, "state=resolved": 0, "severity=critical": 2, "class=different_document": 1, "message_id=" + url.QueryEscape(keyOf1): 1} {
+		for query, want := range map[string]int{"partner=acme": 3, "partner=bolt": 0, "kind=document": 1, "state=resolved": 0, "state=undecided": 3, "assignee=dora": 0, "severity=critical": 2, "class=different_document": 1, "message_id=" + url.QueryEscape(keyOf1): 1} {
 			r.get(accounts.Viewer, "/drift?"+query, &list)
 			if len(list.Items) != want {
 				t.Errorf("%s: %d, want %d", query, len(list.Items), want)
