@@ -616,7 +616,8 @@ CREATE TABLE public.organisation (
     organisation_id text NOT NULL COLLATE pg_catalog."C",
     spec jsonb NOT NULL,
     applied_at timestamp with time zone NOT NULL,
-    revision integer DEFAULT 1 NOT NULL
+    revision integer DEFAULT 1 NOT NULL,
+    managed_by text DEFAULT 'file'::text NOT NULL
 );
 
 CREATE TABLE public.organisation_revision (
@@ -695,7 +696,8 @@ CREATE TABLE public.partner (
     connected_on date NOT NULL,
     spec jsonb NOT NULL,
     earlier_keys jsonb NOT NULL,
-    applied_at timestamp with time zone NOT NULL
+    applied_at timestamp with time zone NOT NULL,
+    managed_by text DEFAULT 'file'::text NOT NULL
 );
 
 CREATE TABLE public.partner_identifier (

@@ -53,8 +53,8 @@ type API struct {
 	// Apply brings partners to what the YAML says and writes the audit line, in
 	// one transaction. The error is partners.Faults where the text is wrong, and a
 	// *partners.MovedError where the configuration is not at the number on, if that is
-	// not nil.
-	Apply func(ctx context.Context, by accounts.Identity, text []byte, on *int64) (partners.Changes, error)
+	// not nil. All that it names is managedBy partners.ByFile or partners.ByConsole then.
+	Apply func(ctx context.Context, by accounts.Identity, text []byte, on *int64, managedBy string) (partners.Changes, error)
 	Front Front // what partners see
 	// PatchPartner changes what a merge patch names, if the partner is at the
 	// revision, and writes the audit line, in one transaction.

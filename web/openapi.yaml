@@ -84,6 +84,10 @@ paths:
         Else it is 412, and errors name who changed what meanwhile.
       x-role: admin
       parameters:
+        - name: managed_by
+          in: query
+          description: Where all that the YAML names is kept from now on; without it, in a file
+          schema: {type: string, enum: [file, console]}
         - name: If-Match
           in: header
           required: false
@@ -2162,12 +2166,13 @@ components:
         id: {type: string, description: "0004, ISA06"}
     PartnerItem:
       type: object
-      required: [id, name, state, organisation, revision, connected_on, identifiers, types]
+      required: [id, name, state, organisation, managed_by, revision, connected_on, identifiers, types]
       properties:
         id: {type: string}
         name: {type: string}
         state: {enum: [active, paused]}
         organisation: {type: string}
+        managed_by: {enum: [file, console], description: Where it is kept; what is kept in a file is read-only in the console}
         revision: {type: integer, description: Counts changes of the configuration}
         connected_on: {$ref: "#/components/schemas/Date"}
         identifiers: {type: array, items: {$ref: "#/components/schemas/Identifier"}}

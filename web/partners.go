@@ -16,6 +16,7 @@ type partnerItem struct {
 	Name         string                `json:"name"`
 	State        string                `json:"state"`
 	Organisation string                `json:"organisation"`
+	ManagedBy    string                `json:"managed_by"` // partners.ByFile or partners.ByConsole
 	Revision     int32                 `json:"revision"`
 	Connected    string                `json:"connected_on"`
 	Identifiers  []partners.Identifier `json:"identifiers"`
@@ -63,9 +64,14 @@ func (c *call) listPartners() error {
 	if err != nil {
 		return err
 	}
+	managed, err := c.api.Partners.Managed(c.ctx())
+	if err != nil {
+		return err
+	}
 	var items []partnerItem
 	for _, p := range list {
 		if item := itemOf(p); c.wantsPartner(item) {
+			item.ManagedBy = managed.Partners[p.ID]
 			items = append(items, item)
 		}
 	}
@@ -97,6 +103,11 @@ func (c *call) showPartner() error {
 		return err
 	}
 	detail := partnerDetail{partnerItem: itemOf(p), Tokens: []partnerToken{}}
+	managed, err := c.api.Partners.Managed(c.ctx())
+	if err != nil {
+		return err
+	}
+	detail.ManagedBy = managed.Partners[id]
 	if detail.Configuration, err = c.configuration(id); err != nil {
 		return err
 	}
@@ -138,6 +149,9 @@ func withoutTokens(spec partners.PartnerSpec) (json.RawMessage, error) {
 	return json.Marshal(keys)
 }
 
+// applyChoices are those of PUT /partners.
+var applyChoices = []Parameter{{"managed_by", Text, []string{partners.ByFile, partners.ByConsole}}}
+
 // applyPartners takes YAML, one or several documents; with If-Match only if the
 // configuration is what it was when it was read.
 func (c *call) applyPartners() error {
@@ -151,7 +165,7 @@ func (c *call) applyPartners() error {
 	if err != nil {
 		return err
 	}
-	changes, err := c.api.Apply(c.ctx(), c.who, text, on)
+	changes, err := c.api.Apply(c.ctx(), c.who, text, on, orWord(c.text["managed_by"], partners.ByFile))
 	if moved := (*partners.MovedError)(nil); errors.As(err, &moved) {
 		p := &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + err.Error() + "; read it again, and make the change on that"}
 		for _, m := range moved.Since {

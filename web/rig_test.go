@@ -194,10 +194,10 @@ func (r *rig) change(ctx context.Context, by accounts.Identity, e accounts.Entry
 }
 
 func (r *rig) apply(ctx context.Context, by accounts.Identity, text []byte) (partners.Changes, error) {
-	return r.applyOn(ctx, by, text, nil)
+	return r.applyOn(ctx, by, text, nil, partners.ByFile)
 }
 
-func (r *rig) applyOn(ctx context.Context, by accounts.Identity, text []byte, on *int64) (changes partners.Changes, err error) {
+func (r *rig) applyOn(ctx context.Context, by accounts.Identity, text []byte, on *int64, managedBy string) (changes partners.Changes, err error) {
 	specs, err := partners.Reader{}.Read("", text)
 	if err != nil {
 		return nil, err
@@ -207,6 +207,9 @@ func (r *rig) applyOn(ctx context.Context, by accounts.Identity, text []byte, on
 			changes, err = store.ApplyOn(ctx, tx, *on, specs)
 		} else {
 			changes, err = store.Apply(ctx, tx, specs)
+		}
+		if err == nil {
+			_, err = r.api.Partners.ManageTx(ctx, tx, specs, managedBy)
 		}
 		return err
 	})

@@ -23,7 +23,7 @@ var Routes = []Route{
 	{http.MethodGet, schemaPath, "", nil, (*call).documentSchema},
 
 	{http.MethodGet, "/partners", accounts.Viewer, partnerFilters, (*call).listPartners},
-	{http.MethodPut, "/partners", accounts.Admin, nil, (*call).applyPartners},
+	{http.MethodPut, "/partners", accounts.Admin, applyChoices, (*call).applyPartners},
 	{http.MethodGet, "/partners/{partner}", accounts.Viewer, nil, (*call).showPartner},
 	{http.MethodPatch, "/partners/{partner}", accounts.Admin, nil, (*call).patchPartner},
 	{http.MethodGet, "/partners/{partner}/sheet", accounts.Viewer, nil, (*call).partnerSheet},

@@ -59,7 +59,7 @@ func (s *administration) act(ctx context.Context, by accounts.Identity, e accoun
 }
 
 // apply reads YAML as a server must: without its own environment and files.
-func (s *administration) apply(ctx context.Context, by accounts.Identity, text []byte, on *int64) (changes partners.Changes, err error) {
+func (s *administration) apply(ctx context.Context, by accounts.Identity, text []byte, on *int64, managedBy string) (changes partners.Changes, err error) {
 	specs, err := partners.Reader{}.Read("", text)
 	if err != nil {
 		return nil, err
@@ -70,7 +70,15 @@ func (s *administration) apply(ctx context.Context, by accounts.Identity, text [
 		} else {
 			changes, err = store.Apply(ctx, tx, specs)
 		}
-		return map[string]any{"changes": changes}, err
+		if err != nil {
+			return nil, err
+		}
+		detail := map[string]any{"changes": changes}
+		marked, err := s.partners.ManageTx(ctx, tx, specs, managedBy)
+		if len(marked) > 0 {
+			detail["now_managed_by_"+managedBy] = marked
+		}
+		return detail, err
 	})
 	return changes, err
 }

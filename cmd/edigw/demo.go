@@ -19,6 +19,7 @@ import (
 	"unicode"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/partners"
 )
 
 //go:embed demo
@@ -132,7 +133,7 @@ func (d *demo) prepare() error {
 	if err != nil {
 		return err
 	}
-	if _, err := d.admin.apply(d.ctx, by, text, nil); err != nil {
+	if _, err := d.admin.apply(d.ctx, by, text, nil, partners.ByConsole); err != nil {
 		return err
 	}
 	d.tokens = map[string]string{}

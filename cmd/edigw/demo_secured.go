@@ -87,7 +87,7 @@ func (d *demo) prepareSecured(by accounts.Identity) error {
 	for place, key := range map[string]as2.Key{"@AS2@": d.as2Key, "@AS4@": d.as4Key} {
 		text = bytes.ReplaceAll(text, []byte(place), []byte(base64.StdEncoding.EncodeToString(key.Certificates[0].Raw)))
 	}
-	_, err = d.admin.apply(d.ctx, by, text, nil)
+	_, err = d.admin.apply(d.ctx, by, text, nil, partners.ByConsole)
 	return err
 }
 

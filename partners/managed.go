@@ -1,0 +1,51 @@
+package partners
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// Where a partner or an organisation is kept. The console leaves alone what is kept in a
+// file, since the next apply would undo the change. No delivery is judged by it, so it is
+// no part of a spec and makes no revision.
+const (
+	ByFile    = "file"
+	ByConsole = "console"
+)
+
+// Managed says ByFile or ByConsole of each, by id.
+type Managed struct {
+	Partners, Organisations map[string]string
+}
+
+// Managed gives where all are kept.
+func (s *Store) Managed(ctx context.Context) (m Managed, err error) {
+	err = s.Pool.QueryRow(ctx, `
+		select (select jsonb_object_agg(partner_id, managed_by) from partner),
+			(select jsonb_object_agg(organisation_id, managed_by) from organisation)`).Scan(&m.Partners, &m.Organisations)
+	if err != nil {
+		return m, fmt.Errorf("read where partners are kept: %w", err)
+	}
+	return m, nil
+}
+
+// ManageTx notes where all that specs name is kept, after Apply and under its lock. It gives
+// those whose mark it changed, like "partner acme".
+func (s *Store) ManageTx(ctx context.Context, tx pgx.Tx, specs []Spec, by string) (marked []string, err error) {
+	ids := map[string][]string{}
+	for _, spec := range specs {
+		kind, id := spec.name()
+		ids[kind] = append(ids[kind], id)
+	}
+	err = tx.QueryRow(ctx, `
+		with o as (update organisation set managed_by = $1 where organisation_id = any($2) and managed_by <> $1 returning organisation_id),
+			p as (update partner set managed_by = $1 where partner_id = any($3) and managed_by <> $1 returning partner_id)
+		select array(select 'organisation ' || organisation_id from o union all select 'partner ' || partner_id from p order by 1)`,
+		by, ids["Organisation"], ids["Partner"]).Scan(&marked)
+	if err != nil {
+		return nil, fmt.Errorf("note where partners are kept: %w", err)
+	}
+	return marked, nil
+}
