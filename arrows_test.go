@@ -55,7 +55,7 @@ var layout = []rule{
 	{"migrations", sql, nil},
 	{"pgtest", sql, []string{"embeddedpg", "migrations"}}, // in no list above: for tests alone
 
-	{"columns", sql, nil}, // rows as arrays, for the stores
+	{"columns", sql, nil}, // rows as arrays and pages of lists, for the stores
 	{"months", sql, nil},  // partitions by month of purge, for the stores
 
 	{"documents/roles", nothing, []string{"edi"}},     // what qualifiers stand for, by guide: for who reads documents and for the settings of a partner

@@ -4,7 +4,10 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/columns"
 )
 
 // Inbox reads keys for people: the API, the console, the command line.
@@ -19,4 +22,24 @@ func (s Inbox) Get(ctx context.Context, r Ref) (*Key, error) {
 		return nil, fmt.Errorf("get key: %w", err)
 	}
 	return keys[r], nil
+}
+
+// GetAll gives those of the keys that are known.
+func (s Inbox) GetAll(ctx context.Context, refs []Ref) (map[Ref]*Key, error) {
+	if len(refs) < 2 {
+		return Load(ctx, s.Pool, refs)
+	}
+	partners, ids := make([]string, len(refs)), make([]string, len(refs))
+	for i, r := range refs {
+		partners[i], ids[i] = r.Partner, r.ID
+	}
+	known, err := columns.Page(ctx, s.Pool, `
+		select distinct i.partner_id, i.message_id
+		from unnest($1::text[], $2::text[]) as k (partner, id),
+			lateral (select partner_id, message_id from inbox where partner_id = k.partner and message_id = k.id offset 0) as i`,
+		[]any{partners, ids}, pgx.RowToStructByPos[Ref])
+	if err != nil {
+		return nil, fmt.Errorf("get keys: %w", err)
+	}
+	return Load(ctx, s.Pool, known)
 }

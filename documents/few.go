@@ -2,7 +2,12 @@ package documents
 
 import (
 	"context"
+	"fmt"
 	"strconv"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
 )
 
 // numbered adds that the number begins so: a range is served by the index whatever the
@@ -53,4 +58,20 @@ func (s Store) few(ctx context.Context, f *Filter, look int) (bool, error) {
 		}
 	}
 	return false, nil
+}
+
+// Bringer is the interchange that brought a document.
+type Bringer struct{ Partner, MessageID string }
+
+// Bringers gives those of the partners' latest documents of a number, up to most.
+func (s Store) Bringers(ctx context.Context, partners []string, number string, most int) ([]Bringer, error) {
+	list, err := columns.Page(ctx, s.Pool, `
+		select p.id, d.message_id
+		from unnest($1::text[]) as p (id),
+			lateral (select document_id, message_id from document where partner_id = p.id and number = $2 offset 0) as d
+		order by d.document_id desc limit $3`, []any{partners, number, most}, pgx.RowToStructByPos[Bringer])
+	if err != nil {
+		return nil, fmt.Errorf("look for document %q: %w", number, err)
+	}
+	return list, nil
 }

@@ -1151,9 +1151,39 @@ ALTER TABLE ONLY public.subscription_stream
 ALTER TABLE ONLY public.variant
     ADD CONSTRAINT variant_pkey PRIMARY KEY (partner_id, message_id, payload_sha256);
 
+CREATE INDEX audit_entry_action ON public.audit_entry USING btree (action, at, entry_id);
+
 CREATE INDEX audit_entry_at ON public.audit_entry USING btree (at, entry_id);
 
 CREATE INDEX audit_entry_partner ON public.audit_entry USING btree (partner_id, at) WHERE (partner_id IS NOT NULL);
+
+CREATE INDEX audit_entry_subject ON public.audit_entry USING btree ("left"(subject, 200), at, entry_id);
+
+CREATE INDEX audit_entry_who ON public.audit_entry USING btree ("left"(who, 200), at, entry_id);
+
+CREATE INDEX delivery_digest ON ONLY public.delivery USING btree (substr(payload_sha256, 1, 7));
+
+CREATE INDEX delivery_default_digest ON public.delivery_default USING btree (substr(payload_sha256, 1, 7));
+
+CREATE INDEX delivery_latest ON ONLY public.delivery USING btree ((
+CASE transport
+    WHEN 'as2'::text THEN 1
+    WHEN 'as4'::text THEN 2
+    WHEN 'worker'::text THEN 3
+    ELSE 0
+END), delivery_id, seq);
+
+CREATE INDEX delivery_default_latest ON public.delivery_default USING btree ((
+CASE transport
+    WHEN 'as2'::text THEN 1
+    WHEN 'as4'::text THEN 2
+    WHEN 'worker'::text THEN 3
+    ELSE 0
+END), delivery_id, seq);
+
+CREATE INDEX delivery_outcome ON ONLY public.delivery USING btree (outcome, delivery_id, seq, ((partner_id || ''::text)), transport, verdict) WHERE (outcome <> 'accepted'::text);
+
+CREATE INDEX delivery_default_outcome ON public.delivery_default USING btree (outcome, delivery_id, seq, ((partner_id || ''::text)), transport, verdict) WHERE (outcome <> 'accepted'::text);
 
 CREATE INDEX delivery_message ON ONLY public.delivery USING btree (partner_id, message_id);
 
@@ -1163,9 +1193,33 @@ CREATE INDEX delivery_refused ON ONLY public.delivery USING btree (partner_id, d
 
 CREATE INDEX delivery_default_refused ON public.delivery_default USING btree (partner_id, delivery_id) INCLUDE (received_at, bytes, payload_id) WHERE ((verdict = 'refused'::text) OR ((message_id IS NULL) AND (transport_id IS NULL)));
 
+CREATE INDEX delivery_transport ON ONLY public.delivery USING btree ((((partner_id || ' '::text) || transport)), delivery_id, seq);
+
+CREATE INDEX delivery_default_transport ON public.delivery_default USING btree ((((partner_id || ' '::text) || transport)), delivery_id, seq);
+
+CREATE INDEX delivery_verdict ON ONLY public.delivery USING btree (verdict, delivery_id, seq, ((partner_id || ''::text)), transport, outcome) WHERE (verdict <> 'first'::text);
+
+CREATE INDEX delivery_default_verdict ON public.delivery_default USING btree (verdict, delivery_id, seq, ((partner_id || ''::text)), transport, outcome) WHERE (verdict <> 'first'::text);
+
+CREATE INDEX delivery_held_digest ON public.delivery_held USING btree (substr(payload_sha256, 1, 7));
+
+CREATE INDEX delivery_held_latest ON public.delivery_held USING btree ((
+CASE transport
+    WHEN 'as2'::text THEN 1
+    WHEN 'as4'::text THEN 2
+    WHEN 'worker'::text THEN 3
+    ELSE 0
+END), delivery_id, seq);
+
+CREATE INDEX delivery_held_outcome ON public.delivery_held USING btree (outcome, delivery_id, seq, ((partner_id || ''::text)), transport, verdict) WHERE (outcome <> 'accepted'::text);
+
 CREATE INDEX delivery_held_partner_id_message_id_idx ON public.delivery_held USING btree (partner_id, message_id);
 
 CREATE INDEX delivery_held_refused ON public.delivery_held USING btree (partner_id, delivery_id) INCLUDE (received_at, bytes, payload_id) WHERE ((verdict = 'refused'::text) OR ((message_id IS NULL) AND (transport_id IS NULL)));
+
+CREATE INDEX delivery_held_transport ON public.delivery_held USING btree ((((partner_id || ' '::text) || transport)), delivery_id, seq);
+
+CREATE INDEX delivery_held_verdict ON public.delivery_held USING btree (verdict, delivery_id, seq, ((partner_id || ''::text)), transport, outcome) WHERE (verdict <> 'first'::text);
 
 CREATE INDEX document_key_purge ON public.document_key USING btree (purge_on);
 
@@ -1181,9 +1235,13 @@ CREATE INDEX document_purge ON public.document USING btree (purge_on) WHERE (pur
 
 CREATE INDEX drift_alert_key ON public.drift_alert USING btree (partner_id, message_id);
 
+CREATE INDEX drift_alert_latest ON public.drift_alert USING btree (alert_id, state, severity, class, kind);
+
 CREATE INDEX drift_alert_open ON public.drift_alert USING btree (state, severity, opened_at) WHERE (state = ANY (ARRAY['open'::text, 'in_review'::text, 'awaiting_approval'::text]));
 
 CREATE INDEX drift_alert_undecided ON public.drift_alert USING btree (partner_id, message_id) WHERE (state = ANY (ARRAY['open'::text, 'in_review'::text, 'awaiting_approval'::text]));
+
+CREATE INDEX drift_alert_waiting ON public.drift_alert USING btree (alert_id) WHERE (state = ANY (ARRAY['open'::text, 'in_review'::text, 'awaiting_approval'::text]));
 
 CREATE INDEX drift_copy_opened ON public.drift_copy USING btree (opened_at);
 
@@ -1193,9 +1251,15 @@ CREATE INDEX effect_done ON public.effect USING btree (event_month) WHERE (state
 
 CREATE INDEX effect_due ON public.effect USING btree (target, partner_id, due_at) WHERE (state = ANY (ARRAY[1, 2]));
 
+CREATE INDEX effect_latest ON public.effect USING btree (event_id NULLS FIRST, partner_id, target);
+
 CREATE INDEX effect_open_month ON public.effect USING btree (event_month) WHERE (state <> 3);
 
 CREATE INDEX effect_stuck ON public.effect USING btree (partner_id, event_id) WHERE (state = ANY (ARRAY[4, 5]));
+
+CREATE INDEX functional_acknowledgement_acceptance ON public.functional_acknowledgement USING btree (acceptance, event_id NULLS FIRST, partner_id) WHERE (acceptance <> ''::text);
+
+CREATE INDEX functional_acknowledgement_latest ON public.functional_acknowledgement USING btree (event_id NULLS FIRST, partner_id);
 
 CREATE INDEX functional_acknowledgement_message ON public.functional_acknowledgement USING btree (partner_id, message_id);
 
@@ -1261,17 +1325,37 @@ ALTER INDEX public.acknowledgement_pkey ATTACH PARTITION public.acknowledgement_
 
 ALTER INDEX public.acknowledgement_pkey ATTACH PARTITION public.acknowledgement_held_pkey;
 
+ALTER INDEX public.delivery_digest ATTACH PARTITION public.delivery_default_digest;
+
+ALTER INDEX public.delivery_latest ATTACH PARTITION public.delivery_default_latest;
+
+ALTER INDEX public.delivery_outcome ATTACH PARTITION public.delivery_default_outcome;
+
 ALTER INDEX public.delivery_message ATTACH PARTITION public.delivery_default_partner_id_message_id_idx;
 
 ALTER INDEX public.delivery_pkey ATTACH PARTITION public.delivery_default_pkey;
 
 ALTER INDEX public.delivery_refused ATTACH PARTITION public.delivery_default_refused;
 
+ALTER INDEX public.delivery_transport ATTACH PARTITION public.delivery_default_transport;
+
+ALTER INDEX public.delivery_verdict ATTACH PARTITION public.delivery_default_verdict;
+
+ALTER INDEX public.delivery_digest ATTACH PARTITION public.delivery_held_digest;
+
+ALTER INDEX public.delivery_latest ATTACH PARTITION public.delivery_held_latest;
+
+ALTER INDEX public.delivery_outcome ATTACH PARTITION public.delivery_held_outcome;
+
 ALTER INDEX public.delivery_message ATTACH PARTITION public.delivery_held_partner_id_message_id_idx;
 
 ALTER INDEX public.delivery_pkey ATTACH PARTITION public.delivery_held_pkey;
 
 ALTER INDEX public.delivery_refused ATTACH PARTITION public.delivery_held_refused;
+
+ALTER INDEX public.delivery_transport ATTACH PARTITION public.delivery_held_transport;
+
+ALTER INDEX public.delivery_verdict ATTACH PARTITION public.delivery_held_verdict;
 
 ALTER INDEX public.evidence_pkey ATTACH PARTITION public.evidence_default_pkey;
 

@@ -65,6 +65,14 @@ func (s *Store) List(ctx context.Context) ([]*Partner, error) {
 	return list, nil
 }
 
+// IDs gives the ids of List without reading the configuration.
+func (s *Store) IDs(ctx context.Context) (ids []string, err error) {
+	if err := s.Pool.QueryRow(ctx, `select array(select partner_id from partner order by partner_id)`).Scan(&ids); err != nil {
+		return nil, fmt.Errorf("list partners: %w", err)
+	}
+	return ids, nil
+}
+
 // Get gives one partner; the error wraps ErrUnknown if there is none.
 func (s *Store) Get(ctx context.Context, id string) (*Partner, error) {
 	c, err := s.snapshotOf(ctx, id)

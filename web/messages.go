@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,6 +23,8 @@ var messageFilters = append([]Parameter{
 	{"verdict", Text, verdicts},
 	{"outcome", Text, outcomes},
 	{"document", Text, nil},
+	{"sha256", Digest, nil},
+	{"acknowledgement", Text, []string{"delivered", "pending", "failed"}},
 	{"after", Time, nil},
 	{"before", Time, nil},
 }, paging...)
@@ -65,7 +66,7 @@ func messagePath(partner, messageID string) string {
 // listMessages gives the journal, the latest first.
 func (c *call) listMessages() error {
 	f := journal.Filter{
-		Transport: c.text["transport"], Verdict: c.text["verdict"], Outcome: c.text["outcome"],
+		Transport: c.text["transport"], Verdict: c.text["verdict"], Outcome: c.text["outcome"], SHA256: c.digest,
 		After: c.times["after"], Before: c.times["before"], Limit: c.limit + 1,
 	}
 	var err error
@@ -76,19 +77,22 @@ func (c *call) listMessages() error {
 		return err
 	}
 	if id := c.text["message_id"]; id != "" {
-		if err := c.under(&f, id); err != nil {
+		if err := c.searchByKey(&f, id); err != nil {
 			return err
 		}
 	}
 	if number := c.text["document"]; number != "" {
-		brought, err := c.messagesOf(f.Partners, number)
-		if err != nil {
+		if err := c.searchByDocument(&f, number); err != nil {
 			return err
 		}
-		f.MessageIDs = both(f.MessageIDs, brought)
+	}
+	if state := c.text["acknowledgement"]; state != "" {
+		if err := c.searchByAcknowledgement(&f, state); err != nil {
+			return err
+		}
 	}
 	var list []*journal.Delivery
-	if f.MessageIDs == nil || len(f.MessageIDs) > 0 {
+	if f.Keys == nil || len(f.Keys) > 0 {
 		if list, err = c.api.Journal.List(c.ctx(), f); err != nil {
 			return err
 		}
@@ -110,32 +114,7 @@ func (c *call) partners() ([]string, error) {
 	if p := c.text["partner"]; p != "" {
 		return []string{p}, nil
 	}
-	list, err := c.api.Partners.List(c.ctx())
-	if err != nil {
-		return nil, err
-	}
-	ids := make([]string, len(list))
-	for i, p := range list {
-		ids[i] = p.ID
-	}
-	return ids, nil
-}
-
-// under narrows f to what came under a key, or names it. The journal is indexed
-// by interchange keys: which came under a transport key is known to that key.
-func (c *call) under(f *journal.Filter, id string) error {
-	f.MessageIDs = []string{id}
-	for _, partner := range f.Partners {
-		k, err := c.api.Inbox.Get(c.ctx(), dedup.Ref{Partner: partner, ID: id})
-		if err != nil {
-			return err
-		}
-		if k != nil && k.Kind == dedup.Transport {
-			underKey(f, k)
-			return nil
-		}
-	}
-	return nil
+	return c.api.Partners.IDs(c.ctx())
 }
 
 func underKey(f *journal.Filter, k *dedup.Key) {
@@ -153,30 +132,6 @@ func underKey(f *journal.Filter, k *dedup.Key) {
 		return
 	}
 	f.Under = k.ID
-}
-
-// messagesOf gives the keys of the interchanges that brought documents of that
-// number.
-func (c *call) messagesOf(partners []string, number string) ([]string, error) {
-	ids := []string{}
-	for _, partner := range partners {
-		list, err := c.documentsOf(partner, number)
-		if err != nil {
-			return nil, err
-		}
-		for _, d := range list {
-			ids = append(ids, d.MessageID)
-		}
-	}
-	return ids, nil
-}
-
-// both gives what stands in a and b; a nil list is everything.
-func both(a, b []string) []string {
-	if a == nil {
-		return b
-	}
-	return slices.DeleteFunc(slices.Clone(a), func(s string) bool { return !slices.Contains(b, s) })
 }
 
 func position(cursor string) (*journal.Position, error) {

@@ -382,6 +382,14 @@ paths:
           in: query
           description: Number of a document that the interchange brought
           schema: {type: string, minLength: 1}
+        - name: sha256
+          in: query
+          description: Digest of the interchange as it came, payload_sha256 of an item
+          schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
+        - name: acknowledgement
+          in: query
+          description: It left in the response or was delivered; is still tried; was given up or has an unknown end. Of several the worst counts
+          schema: {enum: [delivered, pending, failed]}
         - name: after
           in: query
           description: Received then or later

@@ -29,6 +29,8 @@ type messagesList struct {
 	Verdict   string    `placeholder:"WORD" help:"first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, or refused: what failed verification."`
 	Outcome   string    `placeholder:"WORD" help:"accepted, partly, rejected, quarantined, received or dead."`
 	Document  string    `placeholder:"NUMBER" help:"Only what brought a document of this number."`
+	SHA256    string    `name:"sha256" placeholder:"DIGEST" help:"Only payloads of this SHA-256, 64 hex digits."`
+	Ack       string    `name:"acknowledgement" placeholder:"WORD" help:"delivered, pending or failed: how far its acknowledgements are."`
 	After     time.Time `placeholder:"TIME" help:"Received then or later, like 2026-11-28T09:14:00Z."`
 	Before    time.Time `placeholder:"TIME" help:"Received earlier than that."`
 	listing
@@ -78,7 +80,7 @@ func deliveryRow(d delivery) []string {
 
 func (c *messagesList) Run(a *app) error {
 	q := c.filters("partner", c.Partner, "message_id", c.MessageID, "transport", c.Transport, "verdict", c.Verdict,
-		"outcome", c.Outcome, "document", c.Document, "after", instant(c.After), "before", instant(c.Before))
+		"outcome", c.Outcome, "document", c.Document, "sha256", c.SHA256, "acknowledgement", c.Ack, "after", instant(c.After), "before", instant(c.Before))
 	return list(a, c.listing, "/messages", q, deliveryTitles, deliveryRow)
 }
 

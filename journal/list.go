@@ -1,0 +1,190 @@
+package journal
+
+import (
+	"bytes"
+	"context"
+	"encoding/hex"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/columns"
+)
+
+// Position is where a page of the journal ends: the delivery and the interchange
+// in it that stood last.
+type Position struct {
+	ID  uuid.UUID
+	Seq int32
+}
+
+// Key is a partner's interchange key. Without ID it stands for the partner's lines that have none.
+type Key struct{ Partner, ID string }
+
+// Subject is what an acknowledgement speaks of: all that came under a transport key, or
+// one payload under an interchange key.
+type Subject struct {
+	Partner, ID string
+	SHA256      []byte
+}
+
+// Filter narrows List. Zero fields take everything, but Partners: only theirs is given.
+type Filter struct {
+	Partners   []string
+	Keys       []Key     // only lines under these; nil: any
+	MessageIDs []string  // interchange keys, of any of Partners; nil: any
+	Under      string    // transport key: with MessageIDs, also what came under it without an interchange
+	Unkeyed    [][]byte  // with MessageIDs, also payloads of these digests that came without any key
+	SHA256     []byte    // of the line's payload
+	Of, NotOf  []Subject // lines of one of the first, and of none of the second; Keys has to find those Of
+	Transport  string    // http, as2, as4, worker
+	Verdict    string    // of gateway.Verdict
+	Outcome    string    // word of gateway.Told
+	After      time.Time // received then or later
+	Before     time.Time // received earlier than that
+	From       *Position // the last one of the page before
+	Limit      int
+}
+
+// List gives deliveries, the latest first; of one with several interchanges
+// each, the last first.
+func (r Reader) List(ctx context.Context, f Filter) ([]*Delivery, error) {
+	if len(f.Partners) == 0 {
+		return nil, nil
+	}
+	var s columns.Search
+	sql := f.statement(&s)
+	ds, err := columns.Page(ctx, r.Pool, sql, s.Args, scanDelivery)
+	if err != nil {
+		return nil, fmt.Errorf("list deliveries: %w", err)
+	}
+	return ds, nil
+}
+
+// lane is what the index delivery_latest begins with; lanes has those that are not 0.
+const lane = `case transport when 'as2' then 1 when 'as4' then 2 when 'worker' then 3 else 0 end`
+
+var lanes = map[string]int32{"as2": 1, "as4": 2, "worker": 3}
+
+// statement chooses the index, that of the condition which leaves least, by writing its
+// expression or predicate (migration 00040) and no other's.
+func (f *Filter) statement(s *columns.Search) string {
+	const lines = `select ` + deliveryColumns + ` from `
+	latest := s.Bind(` order by delivery_id desc, seq desc limit ?`, f.Limit)
+	f.conditions(s)
+	f.window(s)
+	source, one := `delivery`, len(f.Partners) == 1
+	switch {
+	case f.SHA256 != nil:
+		source = s.Bind(`(`+lines+`delivery where substr(payload_sha256, 1, 7) = substr(?::bytea, 1, 7) offset 0) as d`, f.SHA256)
+		if f.Keys != nil {
+			keyed, ids, bare := f.sought()
+			s.If(true, `((partner_id, message_id) in (select unnest(?::text[]), unnest(?::text[])) or message_id is null and partner_id = any(?))`, keyed, ids, bare)
+		}
+	case f.Keys != nil || f.MessageIDs != nil:
+		keyed, ids, bare := f.sought()
+		source = s.Bind(lines+`unnest(?::text[], ?::text[]) as k (partner, id),
+			lateral (`+lines+`delivery where partner_id = k.partner and message_id = k.id offset 0) as d`, keyed, ids)
+		if bare != nil {
+			source += s.Bind(` union all `+lines+`unnest(?::text[]) as k (partner),
+				lateral (`+lines+`delivery where partner_id = k.partner and message_id is null order by message_id offset 0) as d`, bare)
+		}
+		source = `(` + source + `) as d`
+	// Duplicates are many beside what is rejected; all of a deferred partner's is received.
+	case f.Verdict != "" && f.Verdict != "first" && (f.Verdict != "duplicate" || f.Outcome == "" || f.Outcome == "accepted" || f.Outcome == "received"):
+		s.If(true, `verdict <> 'first'`)
+	case f.Outcome != "" && f.Outcome != "accepted":
+		s.If(true, `outcome <> 'accepted'`)
+	case one && f.Transport != "":
+		s.Is(`partner_id || ' ' || transport`, f.Partners[0]+" "+f.Transport)
+	case one:
+		s.Is(`partner_id`, f.Partners[0])
+	case f.Transport != "":
+		s.If(true, lane+` = ?`, lanes[f.Transport])
+	default:
+		s.If(true, lane+` = l.lane`)
+		return lines + `generate_series(0, 3) as l (lane), lateral (` + lines + source + s.Where() + latest + `) as d` + latest
+	}
+	return lines + source + s.Where() + latest
+}
+
+// conditions writes what a line has to meet, whichever index finds it.
+func (f *Filter) conditions(s *columns.Search) {
+	s.If(len(f.Partners) == 1, `partner_id || '' = ?`, f.Partners[0])
+	s.If(len(f.Partners) > 1, `array_position(?::text[], partner_id) is not null`, f.Partners)
+	s.If(f.MessageIDs != nil, `(message_id = any(?) or message_id is null and (transport_id = nullif(?, '') or transport_id is null and payload_sha256 = any(?)))`,
+		f.MessageIDs, f.Under, f.Unkeyed)
+	s.Is(`transport_id`, f.Under)
+	s.Is(`transport`, f.Transport)
+	s.Is(`verdict`, f.Verdict)
+	s.Is(`outcome`, f.Outcome)
+	s.If(f.SHA256 != nil, `payload_sha256 = ?`, f.SHA256)
+	if len(f.Of) > 0 {
+		s.If(true, among(s, f.Of))
+	}
+	if len(f.NotOf) > 0 {
+		s.If(true, `not `+among(s, f.NotOf))
+	}
+}
+
+// among is the condition that a line is of one of the subjects. What failed verification
+// is of none: the key it names may be another's.
+func among(s *columns.Search, subjects []Subject) string {
+	keys, payloads := make([]string, len(subjects)), make([]string, len(subjects))
+	for i, x := range subjects {
+		keys[i] = x.Partner + " " + x.ID
+		payloads[i] = keys[i] + " " + hex.EncodeToString(x.SHA256)
+	}
+	return s.Bind(`(verdict <> 'refused' and (concat(partner_id, ' ', transport_id) in (select unnest(?::text[]))
+		or concat(partner_id, ' ', message_id, ' ', encode(payload_sha256, 'hex')) in (select unnest(?::text[]))))`, keys, payloads)
+}
+
+// idSlack is more than lies between a delivery's id and its time, which are taken from one
+// clock, one after the other.
+const idSlack = time.Minute
+
+// window writes time and cursor as bounds of the id, by which the indexes are ordered. Of
+// two upper ends only the nearer is written: PostgreSQL might begin at the other.
+func (f *Filter) window(s *columns.Search) {
+	idAt := func(t time.Time) uuid.UUID { return firstID(time.UnixMilli(max(t.UnixMilli(), 0))) }
+	s.If(!f.After.IsZero(), `received_at >= ? and delivery_id >= ?`, f.After, idAt(f.After.Add(-idSlack)))
+	end := f.From
+	if !f.Before.IsZero() {
+		s.If(true, `received_at < ?`, f.Before)
+		if id := idAt(f.Before.Add(idSlack)); end == nil || bytes.Compare(id[:], end.ID[:]) < 0 {
+			end = &Position{ID: id}
+		}
+	}
+	if end != nil {
+		s.If(true, `(delivery_id, seq) < (?, ?)`, end.ID, end.Seq)
+	}
+}
+
+// sought gives the keys to look up, each once, as partners beside ids; and the partners
+// whose lines without a key are looked through.
+func (f *Filter) sought() (keyed, ids, bare []string) {
+	keys := f.Keys
+	if keys == nil {
+		for _, p := range f.Partners {
+			for _, id := range f.MessageIDs {
+				keys = append(keys, Key{p, id})
+			}
+			if f.Under != "" || f.Unkeyed != nil {
+				keys = append(keys, Key{Partner: p})
+			}
+		}
+	}
+	seen := make(map[Key]bool, len(keys))
+	for _, k := range keys {
+		switch {
+		case seen[k]:
+		case k.ID == "":
+			bare = append(bare, k.Partner)
+		default:
+			keyed, ids = append(keyed, k.Partner), append(ids, k.ID)
+		}
+		seen[k] = true
+	}
+	return keyed, ids, bare
+}

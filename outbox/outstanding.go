@@ -1,0 +1,37 @@
+package outbox
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+)
+
+// Outstanding is an acknowledgement that is not known to have arrived.
+type Outstanding struct {
+	Partner, MessageID string
+	SHA256             []byte
+	Receipt            bool // of a transport: MessageID is a transport key
+	Failed             bool // given up, or nobody knows; else it is still tried
+}
+
+// Outstanding gives up to most of the partners', in no order: those that failed, and with
+// tried those that are still tried too. Effects that are done are not read.
+func (s Acknowledgements) Outstanding(ctx context.Context, partners []string, tried bool, most int) ([]Outstanding, error) {
+	states := []State{GivenUp, Unknown}
+	if tried {
+		states = append(states, Pending, Started)
+	}
+	list, err := columns.Page(ctx, s.Pool, `
+		select e.partner_id, a.message_id, a.payload_sha256, e.target = $3, e.state in (4, 5)
+		from (select partner_id, event_id, target, state from effect e where e.state <> 3`+inStates(states)+` offset 0) as e,
+			lateral (select message_id, payload_sha256 from functional_acknowledgement where partner_id = e.partner_id and event_id = e.event_id offset 0) as a
+		where e.partner_id = any($1)
+		limit $2`, []any{partners, most, MDNTarget}, pgx.RowToStructByPos[Outstanding])
+	if err != nil {
+		return nil, fmt.Errorf("list outstanding acknowledgements: %w", err)
+	}
+	return list, nil
+}
