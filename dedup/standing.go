@@ -40,6 +40,26 @@ func (a Alerts) Undecided(ctx context.Context) ([]DriftStanding, error) {
 	return list, nil
 }
 
+// Desk counts undecided alerts as one person meets them.
+type Desk struct {
+	Undecided int `json:"undecided"`
+	Critical  int `json:"critical"`
+	Assigned  int `json:"assigned"`   // to the person
+	ToApprove int `json:"to_approve"` // what others proposed
+}
+
+// DeskOf counts those of test messages too, as the list has them.
+func (a Alerts) DeskOf(ctx context.Context, person string) (d Desk, err error) {
+	if err := a.Pool.QueryRow(ctx, `
+		select count(*), count(*) filter (where severity = 'critical'), count(*) filter (where assignee = $1),
+			count(*) filter (where state = 'awaiting_approval' and proposed_by <> $1)
+		from drift_alert
+		where state in ('open', 'in_review', 'awaiting_approval')`, person).Scan(&d.Undecided, &d.Critical, &d.Assigned, &d.ToApprove); err != nil {
+		return d, fmt.Errorf("count the drift that waits for %s: %w", person, err)
+	}
+	return d, nil
+}
+
 // DeadKeys counts the keys under which a message is dead, of all partners: those that
 // `edigw deadletters list` shows.
 func DeadKeys(ctx context.Context, pool *pgxpool.Pool) (count int, err error) {

@@ -118,6 +118,7 @@ func QueueAcknowledgements(b *pgx.Batch, list []Acknowledgement) {
 type AcknowledgementFilter struct {
 	Partner, MessageID, Reference, Acceptance string
 	AnswerID                                  string           // key of an interchange that answers them
+	Undelivered                               bool             // only those that are not known to have arrived
 	Before                                    *Acknowledgement // cursor: those before it
 	Limit                                     int
 }
@@ -137,7 +138,7 @@ func (s Acknowledgements) List(ctx context.Context, f AcknowledgementFilter) ([]
 		select a.partner_id, a.event_id, a.reference, a.type, a.by, a.message_id, a.created_at,
 			coalesce(e.state, 3), coalesce(e.attempts, 0), coalesce(e.failure, ''), e.ended_at,
 			a.answered_by, a.acceptance, a.answer_id, a.answered_at, a.group_reference, a.message_reference
-		from functional_acknowledgement a left join effect e on e.partner_id = a.partner_id and e.event_id = a.event_id
+		from `+f.source()+` a left join effect e on e.partner_id = a.partner_id and e.event_id = a.event_id
 		where ($1 = '' or a.partner_id = $1) and ($2 = '' or a.message_id = $2) and ($3 = '' or a.reference = $3) and ($7 = '' or a.acceptance = $7)
 			and ($8 = '' or exists (select from functional_answer x where x.partner_id = a.partner_id and x.answer_id = $8 and x.event_id = a.event_id))
 			and (a.event_id, a.partner_id) < ($4, $5)
@@ -154,4 +155,26 @@ func (s Acknowledgements) List(ctx context.Context, f AcknowledgementFilter) ([]
 		return nil, fmt.Errorf("list acknowledgements: %w", err)
 	}
 	return list, s.answersOf(ctx, list)
+}
+
+// source is where List looks, so that its two common uses do not read all that was ever sent.
+func (f AcknowledgementFilter) source() string {
+	switch {
+	case f.Undelivered: // from the index of the few effects that are not done
+		return `(
+			select x.* from effect o cross join lateral (
+				select * from functional_acknowledgement where partner_id = o.partner_id and event_id = o.event_id limit 1) as x
+			where o.state <> 3)`
+	case f.MessageID+f.Reference+f.Acceptance+f.AnswerID == "": // the latest of each partner, by the primary key
+		return `(
+			with recursive p (id) as (
+				select min(partner_id) from functional_acknowledgement where partner_id >= $1
+				union all
+				select (select min(partner_id) from functional_acknowledgement where partner_id > p.id) from p where p.id is not null and $1 = '')
+			select x.* from p cross join lateral (
+				select * from functional_acknowledgement
+				where partner_id = p.id and event_id <= $4 and (event_id, partner_id) < ($4, $5)
+				order by event_id desc limit $6) as x)`
+	}
+	return `functional_acknowledgement`
 }

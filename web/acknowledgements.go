@@ -16,6 +16,7 @@ var acknowledgementFilters = append([]Parameter{
 	{"partner", Text, nil},
 	{"message_id", Text, nil},
 	{"reference", Text, nil},
+	{"state", Text, []string{"undelivered"}},
 	{"acceptance", Text, acceptances},
 	{"answer_message_id", Text, nil},
 }, paging...)
@@ -30,6 +31,7 @@ type sentAcknowledgement struct {
 // listAcknowledgements gives them, the latest first.
 func (c *call) listAcknowledgements() error {
 	f := outbox.AcknowledgementFilter{Partner: c.text["partner"], MessageID: c.text["message_id"], Reference: c.text["reference"], Acceptance: c.text["acceptance"], AnswerID: c.text["answer_message_id"], Limit: c.limit + 1}
+	f.Undelivered = c.text["state"] == "undelivered"
 	if c.cursor != "" {
 		id, partner, _ := strings.Cut(c.cursor, "\t")
 		event, err := uuid.Parse(id)

@@ -102,6 +102,10 @@ type API struct {
 	// Recover finds what was acknowledged since a time, or since the database went back,
 	// and does not stand in it.
 	Recover func(ctx context.Context, since *time.Time) (*node.Report, error)
+	// Expiries gives the ends of certificates that none follows, of active partners and of our keys.
+	Expiries func(ctx context.Context, now time.Time) ([]outbox.Expiry, error)
+	// Settings gives those of the process, without the values of secrets.
+	Settings func() []Setting
 	// Record writes an audit line on its own.
 	Record func(ctx context.Context, e accounts.Entry) error
 	// Compare reads two payloads and says how the second differs; a nil original
@@ -120,6 +124,7 @@ type API struct {
 	Version string
 	Log     *slog.Logger
 
+	overviews    overviews
 	foreseeing   sync.Mutex    // one preview of a purge at a time
 	tries        tries         // of tokens that proved nobody
 	unread, pace time.Duration // of bodies; 0 are the defaults

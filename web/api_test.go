@@ -127,6 +127,8 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 			{"POST", "/effects/resolve", "application/json", `{"partner":"acme","event_id":"` + uuid.NewString() + `","target":"folder","as":"repeat","note":"no file"}`},
 			{"POST", "/effects/resolve", "application/json", `{"partner":"acme","event_id":"` + uuid.NewString() + `","target":"folder","as":"gone","note":"no file"}`},
 		},
+		"GET /overview":                              {{"GET", "/overview", "", ""}},
+		"GET /settings":                              {{"GET", "/settings", "", ""}},
 		"GET /outgoing":                              {{"GET", "/outgoing", "", ""}},
 		"POST /outgoing/hold":                        {{"POST", "/outgoing/hold", "application/json", `{"reason":"the ERP moves"}`}, {"POST", "/outgoing/hold", "application/json", `{"reason":" "}`}},
 		"POST /outgoing/confirm":                     {{"POST", "/outgoing/confirm", "application/json", `{"note":"it has moved"}`}, {"POST", "/outgoing/confirm", "application/json", `{"note":"it has moved"}`}, {"POST", "/outgoing/confirm", "application/json", `{"note":""}`}},

@@ -771,6 +771,30 @@ paths:
         "204":
           description: It is as it was said
         default: {$ref: "#/components/responses/Problem"}
+  /overview:
+    get:
+      operationId: showOverview
+      summary: What waits for people, what arrived in 24 hours, and how the process stands
+      x-role: viewer
+      responses:
+        "200":
+          description: Drift as it is now; the rest may have been counted ten seconds ago
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Overview"}
+        default: {$ref: "#/components/responses/Problem"}
+  /settings:
+    get:
+      operationId: showSettings
+      summary: Version and settings of the process that answers
+      x-role: admin
+      responses:
+        "200":
+          description: Every setting with its origin
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ProcessSettings"}
+        default: {$ref: "#/components/responses/Problem"}
   /outgoing:
     get:
       operationId: showOutgoing
@@ -1096,6 +1120,10 @@ paths:
           in: query
           description: Control reference of our interchange
           schema: {type: string, minLength: 1}
+        - name: state
+          in: query
+          description: Only those that are not known to have arrived
+          schema: {enum: [undelivered]}
         - name: acceptance
           in: query
           description: What the partner's answers come to
@@ -2969,6 +2997,97 @@ components:
         started_at: {type: string, format: date-time}
         ended_at: {type: string, format: date-time}
         next_try: {type: string, format: date-time}
+    Overview:
+      type: object
+      additionalProperties: false
+      required: [drift, dead_letters, undelivered_acknowledgements, stuck_effects, events_set_aside, failing_streams, gaps, certificates, silent_partners, partners, received, hours, hours_complete, checks, purge, version]
+      properties:
+        drift:
+          type: object
+          additionalProperties: false
+          required: [undecided, critical, assigned, to_approve]
+          properties:
+            undecided: {type: integer}
+            critical: {type: integer}
+            assigned: {type: integer, description: "To who asks"}
+            to_approve: {type: integer, description: "Proposed by others, if who asks may approve"}
+        dead_letters: {type: integer, description: "Keys with a dead message"}
+        undelivered_acknowledgements: {type: integer}
+        stuck_effects: {type: integer}
+        events_set_aside: {type: integer}
+        failing_streams: {type: integer, description: "Streams whose next event was not taken, and targets that cannot be opened"}
+        gaps: {type: integer, description: "Open ones, without those of test interchanges"}
+        certificates:
+          type: array
+          description: Those that end within 30 days and that none follows
+          items:
+            type: object
+            additionalProperties: false
+            required: [whose, ours, label, ends_at, ended]
+            properties:
+              whose: {type: string, description: "Partner or organisation"}
+              ours: {type: boolean}
+              label: {type: string}
+              ends_at: {type: string, format: date-time}
+              ended: {type: boolean}
+        silent_partners:
+          type: array
+          description: Those that were expected and have sent nothing
+          items:
+            type: object
+            additionalProperties: false
+            required: [partner]
+            properties:
+              partner: {type: string}
+              expected_by: {type: string, format: date-time}
+        partners: {type: integer}
+        received: {type: boolean, description: "Anything was received of them"}
+        hours:
+          type: array
+          description: This hour and the 23 before it, the oldest first
+          items:
+            type: object
+            additionalProperties: false
+            required: [from, outcomes, duplicates]
+            properties:
+              from: {type: string, format: date-time}
+              outcomes: {type: object, additionalProperties: {type: integer}, description: Interchanges by outcome; refused is what failed verification}
+              duplicates: {type: integer, description: "Among them"}
+        hours_complete: {type: boolean, description: "False while earlier hours are not counted yet; ask again"}
+        checks:
+          type: array
+          description: Those of /readyz
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, vital]
+            properties:
+              name: {type: string}
+              failure: {type: string}
+              vital: {type: boolean, description: "The process is not ready while it fails"}
+        purge: {enum: [none, running, done, refused, failed, stopped, paused]}
+        purged_at: {type: string, format: date-time, description: "When the last run ended that did all"}
+        version: {type: string}
+    ProcessSettings:
+      type: object
+      additionalProperties: false
+      required: [version, ingress_url, console_url, settings]
+      properties:
+        version: {type: string}
+        ingress_url: {type: string}
+        console_url: {type: string}
+        settings:
+          type: array
+          description: By key
+          items:
+            type: object
+            additionalProperties: false
+            required: [key, value, origin]
+            properties:
+              key: {type: string}
+              value: {type: string, description: "Of a secret only that there is one"}
+              origin: {type: string, description: "flag, $NAME, the file, or default"}
+              secret: {type: boolean}
     Outgoing:
       type: object
       additionalProperties: false

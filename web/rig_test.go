@@ -89,6 +89,9 @@ func newRig(t *testing.T) *rig {
 		IssueToken: func(ctx context.Context, _ accounts.Identity, p, label string, e time.Time) (string, error) {
 			return store.IssueToken(ctx, p, label, e)
 		},
+		Expiries: someExpiries, Settings: func() []Setting {
+			return []Setting{{"database_url", "(not shown)", "$EDIGW_DATABASE_URL", true}, {"workers", "2", "default", false}}
+		},
 		RevokeToken: func(ctx context.Context, _ accounts.Identity, p, label string) error {
 			return store.RevokeToken(ctx, p, label)
 		},

@@ -67,6 +67,9 @@ var Routes = []Route{
 	{http.MethodGet, "/effects", accounts.Viewer, effectFilters, (*call).listEffects},
 	{http.MethodPost, "/effects/resolve", accounts.Operator, nil, (*call).resolveEffect},
 
+	{http.MethodGet, "/overview", accounts.Viewer, nil, (*call).showOverview},
+	{http.MethodGet, "/settings", accounts.Admin, nil, (*call).showSettings},
+
 	{http.MethodGet, "/outgoing", accounts.Viewer, nil, (*call).showOutgoing},
 	{http.MethodPost, "/outgoing/hold", accounts.Operator, nil, (*call).holdOutgoing},
 	{http.MethodPost, "/outgoing/confirm", accounts.Admin, nil, (*call).confirmOutgoing},

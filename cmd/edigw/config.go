@@ -10,6 +10,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/edigw/edigw/partners/keys"
+	"github.com/edigw/edigw/web"
 )
 
 type configCommand struct {
@@ -79,6 +80,14 @@ func (a *app) origins() []setting {
 			s.Value = hidden
 		}
 		list = append(list, s)
+	}
+	return list
+}
+
+// settingsTold is origins for the API.
+func (a *app) settingsTold() (list []web.Setting) {
+	for _, s := range a.origins() {
+		list = append(list, web.Setting{Key: s.Key, Value: s.Value, Origin: s.Origin, Secret: s.Secret})
 	}
 	return list
 }

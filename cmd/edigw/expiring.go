@@ -57,6 +57,14 @@ func (w expiryWatch) tell(ctx context.Context) (int, error) {
 	return outbox.TellExpiring(ctx, w.pool, append(list, keysExpiring(all, now)...), now, w.newID)
 }
 
+// expiries gives the API the ends that expiryWatch looks at.
+func expiries(all func() []*partners.Partner, store *keys.Store) func(context.Context, time.Time) ([]outbox.Expiry, error) {
+	return func(ctx context.Context, now time.Time) ([]outbox.Expiry, error) {
+		ours, err := store.List(ctx)
+		return append(partnersExpiring(all(), now), keysExpiring(ours, now)...), err
+	}
+}
+
 // partnersExpiring gives the ends of active partners' certificates.
 func partnersExpiring(list []*partners.Partner, now time.Time) (ends []outbox.Expiry) {
 	for _, p := range list {

@@ -53,6 +53,8 @@ var commandOf = map[string]string{
 	"GET /partners/{partner}/habits":        "partners habits",
 	"GET /effects":                          "effects list",
 	"POST /effects/resolve":                 "effects resolve",
+	"GET /overview":                         "- it adds up for the console what the lists and doctor show",
+	"GET /settings":                         "- config print shows them without a server",
 	"GET /outgoing":                         "outgoing show",
 	"POST /outgoing/hold":                   "outgoing hold",
 	"POST /outgoing/confirm":                "outgoing confirm",

@@ -240,6 +240,7 @@ func (a *app) start(c *serveCommand, log *slog.Logger) (_ *started, err error) {
 		Accounts: people, Partners: store, Inbox: dedup.Inbox{Pool: pool}, Alerts: dedup.Alerts{Pool: pool},
 		Journal: journal.Reader{Pool: pool}, Documents: documents.Store{Pool: pool}, Effects: outbox.Effects{Pool: pool}, Feed: outbox.Feed{Pool: pool}, Outgoing: outbox.Outgoing{Pool: pool}, Acknowledgements: outbox.Acknowledgements{Pool: pool},
 		Subscriptions: outbox.Subscriptions{Pool: pool}, Change: s.admin.change, RefuseTarget: guard.RefuseSpec, Jobs: dedup.Jobs{Pool: pool}, Gateway: g,
+		Expiries: expiries(directory.Partners, &keys.Store{Pool: pool, Master: &keys.Master{}}), Settings: a.settingsTold,
 		Recover: s.recovery(g, c.receiptFlags, a.grammar.DataDir).Report,
 		Habits:  habits.Store{Pool: pool}, DismissGap: func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change {
 			return habits.Dismiss(p, id, person, reason, clock.Now(), clock.NewID())
