@@ -2,6 +2,207 @@
 
 package browser_test
 
-import "testing"
+import (
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+)
 
-func partnersTour(t *testing.T) {}
+func partnersTour(t *testing.T) {
+	s := newSite(t, "EDIGW_MASTER_KEY=MDEyMzQ1Njc4OWFiY2RlZmdoaWprbG1ub3BxcnN0dXY=")
+	b := s.signedIn("ada", "admin")
+	partnersFirstMessage(t, s, b)
+	partnersSecured(t, s, b)
+	partnersChanged(t, s, b)
+	partnersFromFiles(t, s, b)
+}
+
+// partnersFirstMessage goes from an empty gateway to a message that is seen arriving.
+func partnersFirstMessage(t *testing.T, s *site, b *browser) {
+	b.open("/partners")
+	b.sees("No partners yet")
+	b.look("partners-empty")
+	b.follow("#new")
+	b.submit("#partner", "name", "Muster Kaffee & Söhne", "id", "Muster Kaffee", "our.name", "Nordhandel AG", "our.identifiers", "14:9520002000019",
+		"certificates", "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----")
+	b.sees("Partner id: ", "Identifiers: this is required", "Organisation id: this is required", "holds a private key")
+	b.lacks("c2VjcmV0")
+	b.look("partner-new-faults")
+	b.submit("#partner", "id", "muster-kaffee", "identifiers", "14:9520001000010\nZZ:MUSTER", "our.id", "nordhandel")
+	b.sees("Token for Muster Kaffee & Söhne")
+	b.look("partner-token")
+	token, invoice := b.text("#secret code"), sample(t, "invoice.edi", "4711", "RE-20931")
+	s.tokens["muster-kaffee"] = token
+
+	b.open("/partners/muster-kaffee/test")
+	b.partnersDrop("payload", []byte(invoice))
+	b.submit("#test")
+	b.sees("Accepted", "201")
+
+	b.open("/partners/muster-kaffee")
+	b.sees("Waiting for the first message", "Nothing has arrived")
+	b.lacks(token)
+	s.request("POST", s.ingress+"/in/muster", token, invoice)
+	s.request("POST", s.ingress+"/in/muster-kaffee", token[:20], invoice)
+	s.send("muster-kaffee", sample(t, "invoice.edi", "4710", "RE-20930", "9520001000010", "9520001000999"), http.StatusForbidden)
+	b.awaits("9520001000999")
+	b.awaits("The token is wrong")
+	b.sees("Waiting for the first message", "an id that no partner has", "Last attempt failed")
+	b.look("partner-waiting")
+	s.send("muster-kaffee", invoice, http.StatusCreated)
+	b.awaits("Receiving")
+	b.sees("Accepted")
+	b.lacks("Waiting for the first message")
+
+	b.submit("#state")
+	s.send("muster-kaffee", invoice, http.StatusUnauthorized)
+	b.submit("#state")
+	s.send("muster-kaffee", invoice, http.StatusOK)
+
+	b.open("/partners/muster-kaffee/tokens")
+	b.click("tbody summary")
+	b.follow("[name=revoke]")
+	s.send("muster-kaffee", invoice, http.StatusUnauthorized)
+	b.look("partner-tokens")
+	b.submit("#issue", "label", "second", "days", "365")
+	s.tokens["muster-kaffee"] = b.text("#secret code")
+	s.send("muster-kaffee", invoice, http.StatusOK)
+}
+
+// partnersSecured makes partners for AS2 and AS4, and changes a certificate.
+func partnersSecured(t *testing.T, s *site, b *browser) {
+	old, next := partnersCertificate(t, 12), partnersCertificate(t, 600)
+	pasted := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: old}))
+	b.open("/partners/_new")
+	b.submit("#partner", "name", "Papierwerk Lindau Verpackungs- und Wellpappenerzeugnisse GmbH & Co. KG <Werk Süd>", "id", "muster-kaffee",
+		"identifiers", "14:9520001000010", "transport", "as2", "as2.names", "PAPIERWERK", "certificates", pasted)
+	b.sees("muster-kaffee exists already", "Our AS2 name: this is required")
+	b.submit("#partner", "id", "papierwerk", "our.as2.names", "NORDHANDEL")
+	b.sees("belongs to partner muster-kaffee")
+	b.submit("#partner", "identifiers", "14:9520001000027")
+	b.sees("Certificate ends in 12 days", "lacks a key")
+	s.run(strings.Fields(b.text(".note.warn code"))[1:]...)
+	s.request("POST", s.ingress+"/as2", "", sample(t, "despatch.edi", "1", "LS-1"),
+		"AS2-From", "PAPIERWERK", "AS2-To", "NORDHANDEL", "AS2-Version", "1.2", "Message-ID", "<1@papierwerk.example>", "Content-Type", "application/EDIFACT")
+	b.awaits("not signed or encrypted as agreed")
+
+	b.open("/partners/papierwerk/certificates")
+	b.partnersDrop("certificates", next)
+	b.submit("#add", "label", "successor", "from", "2999-01-01")
+	b.sees("is never used")
+	b.submit("#add", "from", "") // the file need not be dropped again
+	b.sees("Ends in 12 days", "Overlaps with successor")
+	b.click(".partners-certificate summary")
+	b.look("partner-certificates")
+	b.follow("[value=retire]")
+	b.open("/partners/papierwerk/test")
+	b.submit("#test", "certificates", pasted, "payload", sample(t, "despatch.edi", "2", "LS-2"))
+	b.sees("AS2 signatures Refused The certificate has expired or was retired")
+	b.look("partner-test")
+	b.open("/partners/papierwerk/certificates")
+	b.click(".partners-certificate summary")
+	b.follow("[value=remove]")
+	b.lacks("Ended")
+	b.open("/partners/papierwerk/sheet")
+	b.sees(s.ingress+"/as2", "(AS2-To) NORDHANDEL", "Your certificate successor", "BEGIN CERTIFICATE")
+	b.lacks("lacks a key")
+	b.look("partner-sheet")
+
+	b.open("/partners/_new")
+	b.submit("#partner", "name", "Fjord Access Point", "id", "fjord", "identifiers", "ZZ:FJORD", "transport", "as4", "as4.profile", "peppol",
+		"as4.from.id", "PNO000101", "as4.to.id", "PDE000202", "certificates", pasted)
+	b.open("/partners/fjord/sheet")
+	b.sees("PNO000101 Type: urn:fdc:peppol.eu", "AS4 signatures")
+}
+
+// partnersChanged changes a partner by form, by YAML and by going back.
+func partnersChanged(t *testing.T, s *site, b *browser) {
+	b.open("/partners/muster-kaffee/settings")
+	b.submit("#settings", "on_drift", "hold", "silence", "soon")
+	b.sees("Report silence after: must be")
+	b.look("partner-settings")
+	b.submit("#settings", "silence", "72h")
+	s.api("PATCH", "/partners/muster-kaffee", `{"share": 40}`, nil, "If-Match", `"4"`)
+	b.submit("#settings", "name", "Too late")
+	b.sees("Someone changed this partner")
+
+	b.open("/partners/muster-kaffee/yaml")
+	text := eval[string](b, `() => document.querySelector("[name=yaml]").value`)
+	b.submit("#yaml", "yaml", text+"---\nkind: Partner\nid: fjord\norganisation: nordhandel\n")
+	b.sees("changes only the partner muster-kaffee")
+	b.submit("#yaml", "yaml", strings.Replace(text, "attempts: 5", "attempts: 6", 1))
+	b.sees("attempts 5 6")
+	b.look("partner-yaml")
+	b.fill("#yaml", "yaml", strings.Replace(text, "attempts: 5", "attempts: 7", 1))
+	b.follow("[name=seen]")
+	b.sees("Nothing was applied", "attempts 5 7")
+	b.follow("[name=seen]")
+
+	b.open("/partners/muster-kaffee/revisions")
+	b.sees("attempts 5 7", `on_drift "reject" "hold"`)
+	b.click("summary:has(+ form)")
+	b.look("partner-revisions")
+	b.follow("[name=restore]")
+	b.sees("attempts 7 5")
+}
+
+// partnersFromFiles has a file take a partner over while each form is open: it is the server
+// that refuses.
+func partnersFromFiles(t *testing.T, s *site, b *browser) {
+	_, file := s.request("GET", s.console+"/api/v1/configuration?partner=papierwerk", s.admin, "")
+	const revisions = `select count(*) from partner_revision`
+	before := s.count(revisions)
+	for tab, button := range map[string]string{"settings": "#settings button", "yaml": "#yaml button", "certificates": "[value=remove]", "revisions": "[name=restore]"} {
+		s.api("PUT", "/partners?managed_by=console", file, nil, "Content-Type", "application/yaml")
+		b.open("/partners/papierwerk/" + tab)
+		s.apply(file)
+		eval[bool](b, `(s) => !!document.querySelector(s).closest("details")?.toggleAttribute("open")`, button)
+		b.follow(button)
+		b.sees("cannot be changed here", "From a file, read-only")
+		if forms := b.text("main form"); b.status != http.StatusConflict || forms != "" {
+			t.Errorf("%s of a partner from a file: %d, with the forms %q", tab, b.status, forms)
+		}
+	}
+	if after := s.count(revisions); after != before {
+		t.Errorf("%d revisions, and %d before", after, before)
+	}
+	b.open("/partners/papierwerk/settings")
+	b.look("partner-read-only")
+	b.open("/partners/fjord/yaml")
+	b.lacks("kind: Organisation")
+	b.submit("#yaml", "yaml", "kind: Organisation\nid: nordhandel\n")
+	b.sees("nordhandel is applied from a file")
+
+	b.open("/partners/papierwerk")
+	b.submit("#state")
+	b.sees("is paused.", "From a file, read-only")
+	b.open("/partners")
+	b.sees("Receiving", "No messages yet", "Certificate ends in 12 days")
+	b.look("partners")
+}
+
+// partnersDrop drops a file on a field.
+func (b *browser) partnersDrop(field string, content []byte) {
+	eval[bool](b, `(field, base64) => {
+		const dataTransfer = new DataTransfer();
+		dataTransfer.items.add(new File([Uint8Array.from(atob(base64), (c) => c.charCodeAt(0))], "dropped"));
+		return document.getElementsByName(field)[0].dispatchEvent(new DragEvent("drop", {dataTransfer, bubbles: true, cancelable: true}));
+	}`, field, content)
+}
+
+// partnersCertificate is one in DER that ends within so many days.
+func partnersCertificate(t *testing.T, days time.Duration) []byte {
+	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	check(t, err)
+	end := time.Now().Add((24*days - 1) * time.Hour)
+	c := &x509.Certificate{Subject: pkix.Name{CommonName: "edi.papierwerk.example"}, NotBefore: end.AddDate(0, 0, -620), NotAfter: end}
+	der, err := x509.CreateCertificate(rand.Reader, c, c, key.Public(), key)
+	check(t, err)
+	return der
+}

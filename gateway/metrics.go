@@ -24,6 +24,7 @@ type Metrics struct {
 	rejections *prometheus.CounterVec
 	seconds    *prometheus.HistogramVec
 	last       *prometheus.GaugeVec
+	away       turnedAway
 }
 
 // NewMetrics makes the metrics and registers them with r.
@@ -83,6 +84,9 @@ func (m *Metrics) Count(l *Line, now time.Time) {
 	m.deliveries.WithLabelValues(l.Transport, l.Partner, l.Outcome()).Inc()
 	if reason := l.reason(); reason != "" {
 		m.rejections.WithLabelValues(l.Transport, l.named(), reason).Inc()
+		if l.Receipt == nil {
+			m.away.note(l, reason, now)
+		}
 	}
 	if l.Partner == UnknownPartner {
 		return // how fast strangers are turned away would drown the rest

@@ -56,6 +56,8 @@ type API struct {
 	// not nil. All that it names is managedBy partners.ByFile or partners.ByConsole then.
 	Apply func(ctx context.Context, by accounts.Identity, text []byte, on *int64, managedBy string) (partners.Changes, error)
 	Front Front // what partners see
+	// Receiving knows whom this process turned away.
+	Receiving *gateway.Metrics
 	// PatchPartner changes what a merge patch names, if the partner is at the
 	// revision, and writes the audit line, in one transaction.
 	PatchPartner func(ctx context.Context, by accounts.Identity, partner string, revision int32, patch []byte) (partners.Changes, error)

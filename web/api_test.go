@@ -78,7 +78,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 
 	calls := map[string][]struct{ method, path, contentType, body string }{
 		"GET /openapi.json":                         {{"GET", "/openapi.json", "", ""}},
-		"GET /partners":                             {{"GET", "/partners", "", ""}},
+		"GET /partners":                             {{"GET", "/partners", "", ""}, {"GET", "/partners?with=health", "", ""}},
 		"PUT /partners":                             {{"PUT", "/partners", "application/yaml", strings.NewReplacer("Bolt", "Bolt GmbH", "ACME", "ACME Ltd").Replace(configuration)}, {"PUT", "/partners", "application/yaml", "kind: Partner\nid: x\nnane: y\n"}},
 		"POST /partners/{partner}/tokens":           {{"POST", "/partners/acme/tokens", "application/json", `{"label":"a","expires_at":"` + expires + `"}`}, {"POST", "/partners/acme/tokens", "application/json", `{"label":"b"}`}},
 		"GET /partners/{partner}":                   {{"GET", "/partners/acme", "", ""}, {"GET", "/partners/nobody", "", ""}},
@@ -194,6 +194,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"GET /partners/{partner}/revisions/{revision}":          {{"GET", "/partners/acme/revisions/1", "", ""}, {"GET", "/partners/acme/revisions/99", "", ""}, {"GET", "/partners/acme/revisions/x", "", ""}},
 		"POST /partners/{partner}/revisions/{revision}/restore": {{"POST", "/partners/acme/revisions/1/restore", "", ""}, {"POST", "/partners/acme/revisions/99/restore", "", ""}},
 		"GET /organisations/{organisation}/revisions":           {{"GET", "/organisations/north/revisions", "", ""}, {"GET", "/organisations/nobody/revisions", "", ""}},
+		"GET /organisations":                                    {{"GET", "/organisations", "", ""}},
 		"GET /configuration":                                    {{"GET", "/configuration", "", ""}, {"GET", "/configuration?partner=acme", "", ""}, {"GET", "/configuration?partner=nobody", "", ""}},
 		"POST /configuration/diff":                              {{"POST", "/configuration/diff", "application/yaml", "kind: Organisation\nid: south\n"}, {"POST", "/configuration/diff", "application/yaml", "kind: Organisation\nid: SOUTH\n"}},
 		"GET /audit":                                            {{"GET", "/audit", "", ""}, {"GET", "/audit?limit=1&partner=acme", "", ""}},

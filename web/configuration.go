@@ -164,6 +164,9 @@ func (c *call) restorePartner() error {
 	if err != nil {
 		return err
 	}
+	if err := c.leavesFiles(id, nil); err != nil {
+		return err
+	}
 	changes, left, err := c.api.RestorePartner(c.ctx(), c.who, id, number, c.text["credentials"] == "true")
 	if err != nil {
 		return err
@@ -186,6 +189,9 @@ func (c *call) patchPartner() error {
 	}
 	patch, err := c.body(partners.MaxText, "application/merge-patch+json", "application/json")
 	if err != nil {
+		return err
+	}
+	if err := c.leavesFiles(id, patch); err != nil {
 		return err
 	}
 	changes, err := c.api.PatchPartner(c.ctx(), c.who, id, int32(min(revision, math.MaxInt32)), patch)

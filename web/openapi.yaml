@@ -61,6 +61,10 @@ paths:
           in: query
           description: A message type that it may send
           schema: {type: string, minLength: 1}
+        - name: with
+          in: query
+          description: Adds how the connection stands
+          schema: {type: string, enum: [health]}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
       responses:
@@ -118,6 +122,11 @@ paths:
       operationId: showPartner
       summary: One partner with all its settings and its tokens
       x-role: viewer
+      parameters:
+        - name: with
+          in: query
+          description: Adds how the connection stands
+          schema: {type: string, enum: [health]}
       responses:
         "200":
           description: The partner
@@ -257,6 +266,23 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Changes"}
+        default: {$ref: "#/components/responses/Problem"}
+  /organisations:
+    get:
+      operationId: listOrganisations
+      summary: The companies we receive for, by id
+      x-role: viewer
+      parameters:
+        - {$ref: "#/components/parameters/cursor"}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        "200":
+          description: A page
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OrganisationPage"}
+          links:
+            next: {operationId: listOrganisations, parameters: {cursor: $response.body#/next}}
         default: {$ref: "#/components/responses/Problem"}
   /organisations/{organisation}/revisions:
     parameters:
@@ -2215,11 +2241,51 @@ components:
         types: {type: array, items: {type: string}}
         configuration: {type: object, description: All settings under the keys of docs/reference/partners.md}
         tokens: {type: array, items: {$ref: "#/components/schemas/PartnerToken"}}
+        health: {$ref: "#/components/schemas/PartnerHealth"}
       additionalProperties: false
     Partner:
       allOf:
         - {$ref: "#/components/schemas/PartnerItem"}
         - {type: object, required: [configuration, tokens]}
+    PartnerHealth:
+      type: object
+      additionalProperties: false
+      required: [last_try_refused, silent, open_gaps]
+      properties:
+        last_delivery_at: {type: string, format: date-time, description: Of the latest row in its journal}
+        last_try_refused: {type: boolean, description: "The latest request under its name was refused or rejected, whoever sent it"}
+        silent: {type: boolean}
+        open_gaps: {type: integer}
+        certificates_end_at: {type: string, format: date-time, description: From then on one of the purposes of its certificates has none}
+        turned_away: {type: array, items: {$ref: "#/components/schemas/TurnedAway"}}
+        strangers: {type: array, description: What could be put down to no partner; not in the list, items: {$ref: "#/components/schemas/TurnedAway"}}
+    TurnedAway:
+      type: object
+      description: Requests refused without a receipt by the process that answers, since it started
+      additionalProperties: false
+      required: [transport, reason, count, last_at, remote]
+      properties:
+        transport: {type: string}
+        reason: {type: string}
+        count: {type: integer}
+        last_at: {type: string, format: date-time}
+        remote: {type: string, description: Of the last one}
+    OrganisationPage:
+      type: object
+      additionalProperties: false
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [id, managed_by, configuration]
+            properties:
+              id: {type: string}
+              managed_by: {enum: [file, console]}
+              configuration: {type: object, description: All settings under the keys of docs/reference/partners.md}
+        next: {type: string}
     PartnerPage:
       type: object
       additionalProperties: false

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -21,6 +22,7 @@ type partnerItem struct {
 	Connected    string                `json:"connected_on"`
 	Identifiers  []partners.Identifier `json:"identifiers"`
 	Types        []string              `json:"types"`
+	Health       *partnerHealth        `json:"health,omitempty"` // where it was asked for
 }
 
 // partnerDetail is a partner with all its settings and its tokens.
@@ -56,6 +58,7 @@ var partnerFilters = append([]Parameter{
 	{"state", Text, []string{"active", "paused"}},
 	{"identifier", Text, nil},
 	{"type", Text, nil},
+	withHealth,
 }, paging...)
 
 // listPartners gives those that fit, by id. The configuration is held whole.
@@ -75,7 +78,11 @@ func (c *call) listPartners() error {
 			items = append(items, item)
 		}
 	}
-	return c.reply(http.StatusOK, pageByName(&c.query, items, func(p partnerItem) string { return p.ID }))
+	shown := pageByName(&c.query, items, func(p partnerItem) string { return p.ID })
+	if err := c.addHealth(shown.Items, list...); err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, shown)
 }
 
 // wantsPartner reports whether a partner is what the list was asked for. An
@@ -102,7 +109,14 @@ func (c *call) showPartner() error {
 	if err != nil {
 		return err
 	}
-	detail := partnerDetail{partnerItem: itemOf(p), Tokens: []partnerToken{}}
+	one := []partnerItem{itemOf(p)}
+	if err := c.addHealth(one, p); err != nil {
+		return err
+	}
+	detail := partnerDetail{partnerItem: one[0], Tokens: []partnerToken{}}
+	if detail.Health != nil {
+		detail.Health.Strangers = c.api.Receiving.TurnedAway(gateway.UnknownPartner)
+	}
 	managed, err := c.api.Partners.Managed(c.ctx())
 	if err != nil {
 		return err
@@ -199,12 +213,14 @@ func (c *call) issuePartnerToken() error {
 	if err != nil {
 		return err
 	}
-	return c.reply(http.StatusCreated, struct {
-		Partner string     `json:"partner"`
-		Label   string     `json:"label"`
-		Expires *time.Time `json:"expires_at,omitempty"`
-		Token   string     `json:"token"` // this once
-	}{partner, asked.Label, asked.Expires, plain})
+	return c.reply(http.StatusCreated, issuedPartnerToken{partner, asked.Label, asked.Expires, plain})
+}
+
+type issuedPartnerToken struct {
+	Partner string     `json:"partner"`
+	Label   string     `json:"label"`
+	Expires *time.Time `json:"expires_at,omitempty"`
+	Token   string     `json:"token"` // this once
 }
 
 func (c *call) revokePartnerToken() error {

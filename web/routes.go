@@ -24,7 +24,7 @@ var Routes = []Route{
 
 	{http.MethodGet, "/partners", accounts.Viewer, partnerFilters, (*call).listPartners},
 	{http.MethodPut, "/partners", accounts.Admin, applyChoices, (*call).applyPartners},
-	{http.MethodGet, "/partners/{partner}", accounts.Viewer, nil, (*call).showPartner},
+	{http.MethodGet, "/partners/{partner}", accounts.Viewer, []Parameter{withHealth}, (*call).showPartner},
 	{http.MethodPatch, "/partners/{partner}", accounts.Admin, nil, (*call).patchPartner},
 	{http.MethodGet, "/partners/{partner}/sheet", accounts.Viewer, nil, (*call).partnerSheet},
 	{http.MethodGet, "/partners/{partner}/habits", accounts.Viewer, nil, (*call).partnerHabits},
@@ -32,6 +32,7 @@ var Routes = []Route{
 	{http.MethodGet, "/partners/{partner}/revisions", accounts.Viewer, paging, (*call).listPartnerRevisions},
 	{http.MethodGet, "/partners/{partner}/revisions/{revision}", accounts.Viewer, nil, (*call).showPartnerRevision},
 	{http.MethodPost, "/partners/{partner}/revisions/{revision}/restore", accounts.Admin, restoreChoices, (*call).restorePartner},
+	{http.MethodGet, "/organisations", accounts.Viewer, paging, (*call).listOrganisations},
 	{http.MethodGet, "/organisations/{organisation}/revisions", accounts.Viewer, paging, (*call).listOrganisationRevisions},
 	{http.MethodGet, "/configuration", accounts.Admin, configurationFilters, (*call).exportConfiguration},
 	{http.MethodPost, "/configuration/diff", accounts.Admin, nil, (*call).diffConfiguration},

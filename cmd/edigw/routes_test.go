@@ -25,6 +25,7 @@ var commandOf = map[string]string{
 	"GET /partners/{partner}/revisions/{revision}":          "partners history",
 	"POST /partners/{partner}/revisions/{revision}/restore": "partners restore",
 	"GET /organisations/{organisation}/revisions":           "partners history",
+	"GET /organisations":                                    "- partners export gives them as YAML",
 	"GET /configuration":                                    "partners export",
 	"POST /configuration/diff":                              "partners diff",
 	"POST /partners/{partner}/tokens":                       "partners token",

@@ -1,0 +1,121 @@
+package web
+
+import (
+	"crypto/sha256"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/partners"
+)
+
+// partnersDiff says what YAML would change, and on which state of the configuration.
+func (v *visit) partnersDiff(text []byte) (changes partners.Changes, on string, err error) {
+	told, err := ask[changesTold](v, http.MethodPost, "/configuration/diff", text, "Content-Type", "application/yaml")
+	return told.Changes, v.answered.Get("ETag"), err
+}
+
+// partnersApply makes all that the text names the console's: it must name nothing of a file.
+func (v *visit) partnersApply(text []byte, on string) (changesTold, error) {
+	told, err := ask[changesTold](v, http.MethodPut, link("/partners", "managed_by", partners.ByConsole), text, "Content-Type", "application/yaml", "If-Match", on)
+	if err != nil && asProblem(err).Status == http.StatusPreconditionFailed {
+		err = objection(http.StatusPreconditionFailed, "partners.raced")
+	}
+	return told, err
+}
+
+// partnersText is the editor.
+type partnersText struct {
+	Text    string
+	Changes partners.Changes
+	Seen    string // names the text and the configuration that Changes are between
+}
+
+// OfRetention reports whether a change is about how long things are kept.
+func (t partnersText) OfRetention() bool {
+	return slices.ContainsFunc(t.Changes, func(c partners.Change) bool {
+		return slices.ContainsFunc(c.Fields, func(f partners.FieldChange) bool { return strings.HasPrefix(f.Key, "retention") })
+	})
+}
+
+// partnersOwnOrganisation reports whether the partner's organisation is the console's.
+func (v *visit) partnersOwnOrganisation(p partnersView) (bool, error) {
+	all, err := getAll[organisationItem](v, "/organisations")
+	return slices.ContainsFunc(all, func(o organisationItem) bool { return o.ID == p.Organisation && o.ManagedBy == partners.ByConsole }), err
+}
+
+func (v *visit) partnersYAML() error {
+	return v.partnersTab("yaml", func(p partnersView) (any, error) {
+		export, err := get[[]byte](v, link("/configuration", "partner", p.ID))
+		if err != nil {
+			return nil, err
+		}
+		text := string(export)
+		own, err := v.partnersOwnOrganisation(p)
+		if !own { // it stands first
+			_, text, _ = strings.Cut(text, "\n---\n")
+		}
+		return partnersText{Text: text}, err
+	})
+}
+
+// partnersApplyYAML shows the difference, and applies only the one that was shown.
+func (v *visit) partnersApplyYAML() error {
+	text := []byte(strings.ReplaceAll(v.r.Form.Get("yaml"), "\r\n", "\n"))
+	changes, on, err := v.partnersDiff(text)
+	if err != nil {
+		return err
+	}
+	if err := v.partnersMayEdit(text); err != nil {
+		return err
+	}
+	if seen := hexOf(sha256.Sum256(append([]byte(on), text...))); v.field("seen") != seen {
+		return v.partnersTab("yaml", func(partnersView) (any, error) { return partnersText{Changes: changes, Seen: seen}, nil })
+	}
+	told, err := v.partnersApply(text, on)
+	if err != nil {
+		return err
+	}
+	return v.done(at("partners", v.param("partner"), "yaml"), partnersSaved(told))
+}
+
+// partnersMayEdit refuses YAML that names anything but this partner and its organisation, or
+// what is kept in a file.
+func (v *visit) partnersMayEdit(text []byte) error {
+	p, err := v.partnersOpen()
+	if err != nil {
+		return err
+	}
+	if !p.Editable {
+		return keptInFile(p.ID)
+	}
+	own, err := v.partnersOwnOrganisation(p)
+	if err != nil {
+		return err
+	}
+	specs, err := partners.Reader{}.Read("", text)
+	for _, s := range specs {
+		switch {
+		case s.Partner != nil && s.Partner.ID != p.ID, s.Organisation != nil && s.Organisation.ID != p.Organisation:
+			return objection(http.StatusUnprocessableEntity, "partners.yaml.other", p.ID, p.Organisation)
+		case s.Organisation != nil && !own:
+			return keptInFile(p.Organisation)
+		}
+	}
+	return err
+}
+
+func (v *visit) partnersRevisions() error {
+	return v.partnersTab("revisions", func(p partnersView) (any, error) {
+		return get[page[partners.Revision]](v, v.filtered(at("partners", p.ID, "revisions")))
+	})
+}
+
+func (v *visit) partnersRestore() error {
+	id := v.param("partner")
+	told, err := post[changesTold](v, at("partners", id, "revisions", v.field("restore"), "restore"), nil)
+	if err != nil {
+		return err
+	}
+	return v.done(at("partners", id, "revisions"), partnersSaved(told))
+}

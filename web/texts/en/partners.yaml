@@ -1,0 +1,333 @@
+# Words of the pages about partners. field, hint and option go by the keys of the YAML.
+partners.lead: Who may send to this gateway, and how each connection is doing.
+partners.none: No partners yet. An administrator can add the first one in a single form.
+partners.none_match: No partner matches these filters.
+partners.unknown: There is no partner {0}.
+partners.identifier: Identifier
+partners.in_all: "{0} in all"
+partners.last: Last delivery
+partners.kept: Configuration
+partners.managed.file: From a file, read-only
+partners.managed.console: Managed here
+partners.in_file: This partner is applied from a file, so its settings are read-only here. Change the file and apply it again. Pausing and tokens remain available to administrators.
+partners.read_only: The configuration of {0} is applied from a file and cannot be changed here. Change the file and apply it again.
+partners.state.active: Active
+partners.state.paused: Paused
+partners.health: Health
+partners.health.receiving: Receiving
+partners.health.failing: Last attempt failed
+partners.health.silent: Unusually silent
+partners.health.waiting: No messages yet
+partners.health.no_certificate: Lacks a valid certificate
+partners.health.ending.one: Certificate ends within a day
+partners.health.ending.other: Certificate ends in {0} days
+partners.health.gaps.one: 1 gap in its numbering
+partners.health.gaps.other: "{0} gaps in its numbering"
+
+partners.tab.status: Status
+partners.tab.settings: Settings
+partners.tab.certificates: Certificates
+partners.tab.tokens: Tokens
+partners.tab.retention: Retention
+partners.tab.sheet: Reply sheet
+partners.tab.test: Test
+partners.tab.yaml: YAML
+partners.tab.revisions: Revisions
+
+partners.add: Add a partner
+partners.add_lead: Everything except the ids can be changed later.
+partners.create: Create the partner
+partners.created: The partner was created. Send them the reply sheet next.
+partners.created_without_token: The partner was created, but its token was not ({0}). Issue one below.
+partners.new_organisation: A new organisation…
+partners.first_organisation: This is the first partner, so name your own company too.
+partners.http_certificate: Leave the certificate empty to get a token. Add one only if the partner uses a TLS client certificate instead.
+partners.faults: "Nothing was changed. Please correct the following:"
+partners.needed: this is required
+partners.taken: "{0} exists already; choose another id"
+partners.as2_name_in_file: "the organisation {0} is applied from a file, so a new AS2 name has to be added there. Its names now: {1}"
+partners.saved: The change is saved and in effect.
+partners.unchanged: Nothing differs from the current settings.
+partners.moved: Someone changed this partner after you opened the page, so nothing was saved. Open the tab again and repeat your change.
+partners.raced: Someone changed the configuration at the same moment, so nothing was saved. Send the form again.
+partners.bad_day: "{0} is not a day like 2027-12-31."
+partners.more_in_yaml: All other settings are on the YAML tab.
+partners.file: Or choose a file, or drop it here
+partners.file_hint: A file is used instead of the text above.
+partners.group.who: Who sends
+partners.group.ours: Who receives
+partners.group.how: How messages arrive
+partners.group.handling: How messages are handled
+partners.group.http: HTTP
+partners.group.as2: AS2
+partners.group.as4: AS4
+partners.transport.http: HTTP
+partners.transport.as2: AS2
+partners.transport.as4: AS4
+partners.transport.worker: Deferred processing
+partners.transport_means.http: A plain POST with a token.
+partners.transport_means.as2: Signed, answered with an MDN.
+partners.transport_means.as4: Signed and encrypted; eDelivery or Peppol.
+
+partners.field.name: Name
+partners.hint.name: As people know the company.
+partners.field.id: Partner id
+partners.hint.id: Lower-case letters, digits and hyphens, like acme-foods. It is part of the URL.
+partners.field.identifiers: Identifiers
+partners.hint.identifiers: "The sender in UNB or ISA, one per line, qualifier first: 14:9520001000010 or ZZ:ACME."
+partners.field.types: Message types
+partners.hint.types: Separated by commas. Other types are refused.
+partners.field.preset: Kind of partner
+partners.hint.preset: Sets the defaults for how strictly messages are read.
+partners.option.preset.standard: Standard, fits most partners
+partners.option.preset.strict: Strict, refuses any departure from the syntax
+partners.option.preset.lenient: Lenient, for old systems that reuse references
+partners.option.preset.edelivery: Access point of an eDelivery network
+partners.option.preset.van: Network (VAN) that delivers for others
+partners.field.organisation: Our organisation
+partners.field.our.name: Our company's name
+partners.hint.our.name: Shown on the reply sheet.
+partners.field.our.id: Organisation id
+partners.hint.our.id: Lower-case letters, digits and hyphens.
+partners.field.our.identifiers: Our identifiers
+partners.hint.our.identifiers: The recipient in UNB or ISA, one per line, qualifier first. Leave empty to accept any.
+partners.field.our.as2.names: Our AS2 name
+partners.hint.our.as2.names: What they send as AS2-To. Leave empty if the organisation has one already.
+partners.field.silence: Report silence after
+partners.hint.silence: Hours like 72h, auto to follow the partner's usual rhythm, or off.
+partners.field.on_drift: When a known reference has new content
+partners.hint.on_drift: Either way it waits for review as a drift.
+partners.option.on_drift.reject: Tell the partner it is rejected
+partners.option.on_drift.hold: Tell the partner it was received
+partners.field.absorb: Drift accepted without review
+partners.hint.absorb: Enter formatting, envelope or both. Leave empty to review every drift.
+partners.field.four_eyes: Approval by a second person
+partners.hint.four_eyes: Applies to decisions that post, replace or cancel an invoice.
+partners.option.four_eyes.invoices: Required for invoices
+partners.option.four_eyes.off: Not required
+partners.field.acceptance: When one message is faulty
+partners.hint.acceptance: Matters for interchanges with several messages.
+partners.option.acceptance.interchange: The whole interchange is rejected
+partners.option.acceptance.message: The other messages are accepted
+partners.field.control_reference: Interchange references
+partners.hint.control_reference: Decides how a repeated interchange is recognised.
+partners.option.control_reference.unique: Never reused
+partners.option.control_reference.unique_per_day: Unique within a day
+partners.option.control_reference.unreliable: Unreliable, compare the bytes instead
+partners.field.http.credentials: Authentication
+partners.hint.http.credentials: What a request over plain HTTP has to present.
+partners.option.http.credentials.any: Token or client certificate
+partners.option.http.credentials.token: Token only
+partners.option.http.credentials.certificate: Client certificate only
+partners.option.http.credentials.both: Token and client certificate
+partners.field.as2.names: Their AS2 names
+partners.hint.as2.names: What they send as AS2-From, one per line. AS2 is off without one.
+partners.field.as2.signature: Signature
+partners.hint.as2.signature: Without one, anyone who knows the AS2 names can send as this partner.
+partners.option.as2.signature.required: Required
+partners.option.as2.signature.optional: Optional
+partners.field.as2.encryption: Encryption
+partners.hint.as2.encryption: Whether they must encrypt to our certificate.
+partners.option.as2.encryption.optional: Optional
+partners.option.as2.encryption.required: Required
+partners.option.as2.encryption.authenticated: Required, with GCM or CCM
+partners.field.as2.mdn_hosts: Hosts for asynchronous MDNs
+partners.hint.as2.mdn_hosts: Separated by commas. Leave empty if they take the MDN in the response.
+partners.field.as4.profile: Profile
+partners.hint.as4.profile: Both sides must use the same one.
+partners.option.as4.profile.edelivery-1.15: eDelivery 1.15
+partners.option.as4.profile.edelivery-2.0: eDelivery 2.0
+partners.option.as4.profile.peppol: Peppol
+partners.field.as4.from.id: Their party id
+partners.hint.as4.from.id: The PartyId in eb:From.
+partners.field.as4.from.type: Their party type
+partners.hint.as4.from.type: Leave empty for the profile's default.
+partners.field.as4.to.id: Our party id
+partners.hint.as4.to.id: The PartyId in eb:To.
+partners.field.as4.to.type: Our party type
+partners.hint.as4.to.type: Leave empty for the profile's default.
+partners.field.certificates: Their certificate
+partners.hint.certificates: Paste PEM or base64; a file may also be DER. Never a private key.
+partners.field.label: Label
+partners.hint.label: Optional. Tells certificates apart.
+partners.field.payload: Interchange
+partners.hint.payload: EDIFACT or X12. Pasted text is sent as UTF-8; a file keeps its exact bytes.
+
+partners.waiting: Waiting for the first message
+partners.waiting_means: Nothing has arrived under this partner's name. Attempts appear here as they happen, with the cause if they fail.
+partners.arrived: Latest deliveries
+partners.strangers: Attempts that matched no active partner
+partners.strangers_means: Seen in the last hour. They may come from this partner or from anyone else.
+partners.came: Came by
+partners.times: "{0} times"
+partners.open_message: Open the message
+partners.unseen: They say they sent something, but it is not here?
+partners.unseen.network: "A request that fails earlier cannot be shown: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask which URL they used and what answer they got."
+partners.unseen.names: AS2 and AS4 messages with unknown names, or from a paused partner, are not counted for any partner. Compare their names with the reply sheet.
+partners.unseen.process: Attempts that leave no record, such as a wrong token, are known only to the gateway process that refused them, until it restarts. If you run several, look in their logs.
+partners.connection: Connection
+partners.since: Added on
+partners.no_key: "{0} lacks a key to sign receipts or decrypt this partner's messages. Create one on the gateway's machine, with its master key; its certificate then appears on the reply sheet."
+partners.no_key_command: edigw keys create {0} {1} --for {2}
+partners.no_way: This partner cannot connect by itself yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
+partners.pause.title: Pause and resume
+partners.pause.means: While a partner is paused, everything it sends is refused and not kept. It has to send those messages again afterwards.
+partners.pause.file: This works for a partner from a file too, but the next apply sets the state that the file has.
+partners.pause: Pause this partner
+partners.resume: Resume this partner
+partners.now.paused: "{0} is paused."
+partners.now.active: "{0} can send again."
+partners.outcome: Outcome
+partners.outcome.accepted: Accepted
+partners.outcome.received: Received
+partners.outcome.partly: Partly accepted
+partners.outcome.rejected: Rejected
+partners.outcome.quarantined: Held for review
+partners.outcome.dead: Processing failed
+partners.outcome.refused: Refused
+
+partners.cause.rejected: The connection works, but the content was rejected.
+partners.cause.no-credentials: The request had no token. It belongs in the header Authorization, after the word Bearer.
+partners.cause.unknown-token: The token is wrong, expired or revoked. Check that it was copied whole, or issue a new one.
+partners.cause.other-partner: The token belongs to another partner.
+partners.cause.unknown-address: The URL ends in an id that no partner has.
+partners.cause.paused: The partner was paused.
+partners.cause.token-needed: This partner must present a token, and no valid one came.
+partners.cause.certificate-needed: This partner must present a client certificate, and none came. A proxy may have dropped it.
+partners.cause.unknown-certificate: The certificate is not configured for this partner and purpose.
+partners.cause.expired-certificate: The certificate has expired or was retired.
+partners.cause.certificate-not-yet-valid: The certificate is not valid yet.
+partners.cause.certificate-not-for-this: The certificate's key usage does not allow this.
+partners.cause.key-too-short: The certificate's key is too short.
+partners.cause.content-too-large: The message is larger than the gateway accepts.
+partners.cause.incomplete-body: The connection ended before the whole message had arrived.
+partners.cause.request-timeout: The message arrived too slowly.
+partners.cause.digest-mismatch: The body does not match its Content-Digest.
+partners.cause.rate-exceeded: The partner sent faster than its rate allows.
+partners.cause.sender-not-allowed: The interchange's sender or recipient is not among the configured identifiers.
+partners.cause.no-as2-names: The header AS2-From or AS2-To is missing or malformed.
+partners.cause.unknown-trading-partner: No partner has this pair of AS2-From and AS2-To. Check the spelling, and that they are not swapped.
+partners.cause.authentication-failed: The sender could not be verified. Compare the fingerprint of their signing certificate.
+partners.cause.integrity-check-failed: The content does not match its signature. Something may have changed it on the way.
+partners.cause.decryption-failed: The message could not be decrypted. They need our certificate from the reply sheet.
+partners.cause.insufficient-message-security: The message is not signed or encrypted as agreed.
+partners.cause.unknown-sender: No active partner has this pair of AS4 party ids and types.
+partners.cause.failed-authentication: The signature could not be verified. Compare the fingerprint of their signing certificate.
+partners.cause.failed-decryption: The message could not be decrypted. They need our certificate from the reply sheet.
+partners.cause.policy-noncompliance: The message is not signed or encrypted as agreed.
+partners.cause.processing-mode-mismatch: The message's header differs from what is agreed on the reply sheet.
+
+partners.purposes: Used for
+partners.purpose.tls_client: TLS client authentication
+partners.purpose.as2_sign: AS2 signatures
+partners.purpose.as2_encrypt: AS2 encryption
+partners.purpose.as2_decrypt: AS2 encryption
+partners.purpose.as4_sign: AS4 signatures
+partners.purpose.as4_encrypt: AS4 encryption
+partners.purpose.as4_decrypt: AS4 encryption
+partners.subject: Subject
+partners.fingerprint: SHA-256
+partners.certificate.none: This partner has no certificates. It needs none to send over HTTP with a token.
+partners.certificate.covered: Every use below is covered without a gap until
+partners.certificate.valid: Valid
+partners.certificate.coming: Not in use yet
+partners.certificate.ended: Ended
+partners.certificate.ending.one: Ends within a day
+partners.certificate.ending.other: Ends in {0} days
+partners.certificate.today: Today
+partners.certificate.horizon: In two years
+partners.certificate.window: In use
+partners.certificate.overlaps: Overlaps with {0}, so the partner can switch without interruption.
+partners.certificate.add: Add a certificate
+partners.certificate.add_means: Add the successor before the old certificate ends. Both are accepted while they overlap.
+partners.certificate.first_day: First day (UTC)
+partners.certificate.when_valid: Leave empty to use it as soon as it is valid.
+partners.certificate.last_day: Last day (UTC)
+partners.certificate.at_once: Leave empty to retire it now.
+partners.certificate.no_successor: No later certificate takes over from this one.
+partners.certificate.retire_or_remove: Retire or remove
+partners.certificate.retire: Retire
+partners.certificate.remove: Remove
+partners.certificate.remove_now: Remove now
+
+partners.token.lead: A token lets the partner send over HTTP. To replace one, issue the new token first and revoke the old one once they have switched.
+partners.token.none: This partner has no tokens.
+partners.token.issue: Issue a token
+partners.token.issued: Issued
+partners.token.declared: Declared in YAML. If you revoke it, take it out of the file too.
+partners.token.revoked: The token {0} is revoked.
+partners.token.title: Token for {0}
+partners.token.once: Copy the token now and pass it on securely. It is shown only this once.
+partners.token.try: How to send a message with it
+partners.token.command: "curl -H \"Authorization: Bearer {0}\" --data-binary @invoice.edi {1}"
+partners.token.watch: Watch for messages
+
+partners.sheet.lead: "What the partner needs to connect. It holds no secrets: copy it into a mail, or print this page to PDF."
+partners.sheet.title: Sending from {0} to {1}
+partners.sheet.sender: You, in UNB or ISA
+partners.sheet.recipient: We, in UNB or ISA
+partners.sheet.speaks_for: You may also send for
+partners.sheet.size: Largest message
+partners.sheet.acknowledgements: CONTRL, 997 or 999
+partners.sheet.by.response: In the HTTP response
+partners.sheet.by.webhook: Sent to your webhook
+partners.sheet.by.folder: Written to a folder
+partners.sheet.by.as2: Sent to you over AS2
+partners.sheet.by.as4: Sent to you over AS4
+partners.sheet.by.none: Not sent
+partners.sheet.refusing: Checks that refuse a message
+partners.sheet.retries: If you get no answer
+partners.sheet.retries_mean: Send the same bytes again within {0} days. Repeats are recognised for {1} days and are not processed twice.
+partners.sheet.server: Our TLS certificate
+partners.sheet.url: URL
+partners.sheet.example: Example
+partners.sheet.token: You receive the token separately.
+partners.sheet.as2_from: You (AS2-From)
+partners.sheet.as2_to: We (AS2-To)
+partners.sheet.rsa: RSA keys need at least {0} bits.
+partners.sheet.old: Old algorithms accepted
+partners.sheet.mdn: MDN
+partners.sheet.mdn_sync: Synchronous
+partners.sheet.mdn_async: Synchronous, or asynchronous to {0}
+partners.sheet.we_send: We send to
+partners.sheet.as4_from: You (eb:From)
+partners.sheet.as4_to: We (eb:To)
+partners.sheet.type: "Type: {0}"
+partners.sheet.role: "Role: {0}"
+partners.sheet.agreement: Agreement
+partners.sheet.mpc: MPC
+partners.sheet.services: Services and actions
+partners.sheet.encrypted: Encryption required
+partners.sheet.yours: Your certificate {0}
+partners.sheet.ours: Our certificate {0}
+
+partners.test.lead: See what would happen if this partner sent an interchange or presented a certificate now. Nothing is stored or sent.
+partners.test.run: Run the test
+partners.test.nothing: Give an interchange, a certificate or both.
+partners.test.payload: What would happen with this interchange
+partners.test.certificate: What this certificate would be accepted for
+partners.test.verdict: Verdict
+partners.test.status: HTTP status
+partners.test.answer: The answer the partner would get
+
+partners.yaml.label: All settings as YAML
+partners.yaml.hint: The format of edigw partners apply. Applying it as a file makes what it names read-only here.
+partners.yaml.preview: Preview the changes
+partners.yaml.changes: What would change
+partners.yaml.apply: Apply these changes
+partners.yaml.again: Nothing was applied, because the text or the configuration changed after the preview. Check this new one.
+partners.yaml.moved: Someone changed this partner after you opened the editor. Check that the list below does not undo their change.
+partners.yaml.retention: This changes retention. To see first what a shorter period would remove, use the Retention tab.
+partners.yaml.other: This editor changes only the partner {0} and its organisation {1}. Their ids must stay as they are.
+partners.kind.Partner: Partner
+partners.kind.Organisation: Organisation
+partners.setting: Setting
+partners.before: Before
+partners.after: After
+partners.long_value: Show the value
+partners.revision: Revision {0}
+partners.revision.current: Current
+partners.revision.created: Created with these settings
+partners.revision.back: Go back to this revision
+partners.revision.back_means: This undoes every later change, pausing and retention included, as a new revision. Certificates and tokens stay as they are now.
+partners.revision.restore: Restore revision {0}
