@@ -42,6 +42,20 @@ func TestFourEyes(t *testing.T) {
 		}
 		r.must("", changed, gateway.Drift, gateway.ToldDrift, "I7")
 	})
+	t.Run("a dry run tells what the approval does, and leaves nothing", func(t *testing.T) {
+		r, id, _ := proposed(t)
+		yes := gateway.Approval{Alert: id, By: gateway.Person{Name: "second", Role: "approver"}, DryRun: true}
+		would, err := r.ApproveSeen(ctx, yes)
+		if err != nil || would.Posted != 1 || would.Replaced != 1 {
+			t.Fatalf("%+v, %v", would, err)
+		}
+		if n := r.count(`select count(*) from document`); n != 1 || r.events("drift.decided") != 0 || r.alertState(id) != "awaiting_approval" {
+			t.Errorf("%d documents, the alert is %s", n, r.alertState(id))
+		}
+		if did, err := r.Approve(ctx, id, yes.By); err != nil || did.Posted != 1 || did.Replaced != 1 {
+			t.Errorf("%+v, %v", did, err)
+		}
+	})
 	t.Run("it needs one connection at a time", func(t *testing.T) {
 		r := newRig(t)
 		r.must("", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")

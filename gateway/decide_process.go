@@ -126,7 +126,7 @@ func (x *deciding) commitTransport(ctx context.Context) error {
 	if err := x.close(ctx, s, nil); err != nil {
 		return err
 	}
-	return x.done(s.commit(ctx))
+	return x.end(ctx, s)
 }
 
 func (r *result) keyID() string {
@@ -155,5 +155,5 @@ func (x *deciding) rejectPayload(ctx context.Context, s *session) error {
 	if err := x.close(ctx, s, nil); err != nil {
 		return err
 	}
-	return x.done(s.commit(ctx))
+	return x.end(ctx, s)
 }

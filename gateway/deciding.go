@@ -42,15 +42,27 @@ func (g *Gateway) Decide(ctx context.Context, d Decision) (*Ruling, error) {
 // Approve applies the decision that waits, if what it was made on still stands.
 // The proposer never approves, whatever his role.
 func (g *Gateway) Approve(ctx context.Context, alert uuid.UUID, by Person) (*Ruling, error) {
-	a, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, "", alert)
+	return g.ApproveSeen(ctx, Approval{Alert: alert, By: by})
+}
+
+// ApproveSeen is Approve for one proposal in particular.
+func (g *Gateway) ApproveSeen(ctx context.Context, yes Approval) (*Ruling, error) {
+	a, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, "", yes.Alert)
 	if err != nil {
 		return nil, err
 	}
-	if err := approvable(a, by); err != nil {
+	if err := approvable(a, yes.By); err != nil {
 		return nil, err
 	}
 	p := a.Proposed
-	return g.rule(ctx, a, Decision{Alert: alert, Choice: Choice(p.Decision), Digest: p.Digest, Reason: p.Reason, Note: p.Note, By: Person{Name: p.By}}, by)
+	if yes.Proposed != nil && !yes.Proposed.Equal(p.At) {
+		return nil, proposedAnew(p)
+	}
+	return g.rule(ctx, a, Decision{Alert: a.ID, Choice: Choice(p.Decision), Digest: p.Digest, Reason: p.Reason, Note: p.Note, By: Person{Name: p.By}, DryRun: yes.DryRun}, yes.By)
+}
+
+func proposedAnew(p *dedup.Proposed) *Refusal {
+	return refusal(FactsChanged, "that proposal was withdrawn, and %s has proposed %s since: look at it first", p.By, p.Decision)
 }
 
 func decidable(a *dedup.Alert) error {
@@ -107,6 +119,7 @@ type deciding struct {
 	refusing map[[32]byte]*part // what would be refused, as far as the partner is advised on it; nil: it cannot be read
 	abroad   []*part            // likewise, the interchanges of a payload that drifted under its transport id
 	nextOpen bool               // another payload of the alert is still undecided
+	waits    bool               // for a second person
 }
 
 // rule runs a decision until the keys hold still under it.
@@ -132,7 +145,7 @@ func (g *Gateway) rule(ctx context.Context, a *dedup.Alert, d Decision, approver
 		if err != nil {
 			return nil, g.wrote(err)
 		}
-		if x.did.State != "awaiting_approval" {
+		if x.did.State != "awaiting_approval" && !d.DryRun {
 			g.released(ctx, x.key)
 		}
 		return &x.did, nil
@@ -339,11 +352,19 @@ func (x *deciding) commit(ctx context.Context) error {
 	if err := x.write(ctx, s); err != nil {
 		return x.g.blame(ctx, x.in, x.pl, s.failed(err))
 	}
-	return x.done(s.commit(ctx))
+	return x.end(ctx, s)
 }
 
-// done says what came of COMMIT.
-func (x *deciding) done(err error) error {
+// end commits, and says what came of that. A dry run is left to be rolled back.
+func (x *deciding) end(ctx context.Context, s *session) error {
+	if x.d.DryRun {
+		x.did.DryRun, x.did.Documents = true, nil // they would get other ids
+		if x.waits {
+			x.did.State, x.did.Needs = "awaiting_approval", needsApproval
+		}
+		return nil
+	}
+	err := s.commit(ctx)
 	if errors.Is(err, errUnknownCommit) {
 		return fmt.Errorf("whether the decision was taken is not known, the alert tells: %w", err)
 	}
@@ -383,6 +404,7 @@ func (x *deciding) checkAlert(ref dedup.Ref) error {
 	if i < 0 { // only those that wait are read
 		return refusal(AlreadyDecided, "it was decided meanwhile")
 	}
+	seen := x.alert.Proposed
 	x.alert = alerts[i]
 	if x.approver == (Person{}) {
 		return decidable(x.alert)
@@ -390,8 +412,8 @@ func (x *deciding) checkAlert(ref dedup.Ref) error {
 	if err := approvable(x.alert, x.approver); err != nil {
 		return err
 	}
-	if p := x.alert.Proposed; p.Decision != string(x.d.Choice) || p.By != x.d.By.Name || !slices.Equal(p.Digest, x.d.Digest) {
-		return errStartAgain // withdrawn and proposed anew meanwhile
+	if p := x.alert.Proposed; !p.At.Equal(seen.At) {
+		return proposedAnew(p)
 	}
 	return nil
 }
@@ -400,7 +422,8 @@ func (x *deciding) checkAlert(ref dedup.Ref) error {
 // refuses an approval of what is no longer so.
 func (x *deciding) secondPerson() (bool, error) {
 	if x.approver == (Person{}) {
-		return x.owner.Policy.FourEyes != "off" && x.movesInvoice(), nil
+		x.waits = x.owner.Policy.FourEyes != "off" && x.movesInvoice()
+		return x.waits && !x.d.DryRun, nil
 	}
 	changed, err := x.facts.changedSince(x.alert.Proposed.Facts)
 	if err != nil {

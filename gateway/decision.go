@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -131,6 +132,18 @@ type Decision struct {
 	Reason   string // code of DecisionReasons
 	Note     string
 	By       Person
+	// DryRun does all of it but COMMIT, also what would wait for a second person.
+	DryRun bool
+}
+
+// Approval is a second person's yes to the decision that waits.
+type Approval struct {
+	Alert uuid.UUID
+	// Proposed is when the proposal was made that the person has seen: any other is
+	// refused. nil takes the one that waits.
+	Proposed *time.Time
+	By       Person
+	DryRun   bool
 }
 
 // Ruling is what came of a decision.
@@ -142,8 +155,10 @@ type Ruling struct {
 	Cancelled int         `json:"cancelled"`           // documents
 	Absorbed  int         `json:"absorbed"`            // messages
 	Notices   int         `json:"notices"`             // to the partner
+	Advices   int         `json:"advices,omitempty"`   // APERAK or 824
 	Documents []uuid.UUID `json:"documents,omitempty"` // posted, the first of them
 	Needs     string      `json:"needs,omitempty"`     // who has to act next, in words
+	DryRun    bool        `json:"dry_run,omitempty"`   // nothing was changed; the counts are those after any approval
 }
 
 // RefusalCode says what kind of reason a decision was not taken for.

@@ -57,7 +57,7 @@ func (x *deciding) close(ctx context.Context, s *session, events []outbox.Event)
 		return err
 	}
 	notices := x.notices(advices)
-	x.did.Notices = len(notices)
+	x.did.Notices, x.did.Advices = len(notices), len(advices)
 	events = append(append(append(events, advices...), notices...), x.alertNotices()...)
 	if !x.alert.Test {
 		events = append(events, x.event(outbox.KindEvent, outbox.DriftDecided, x.decidedData()))

@@ -47,6 +47,8 @@ func (g *Gateway) Withdraw(ctx context.Context, alert uuid.UUID, note string, by
 	})
 }
 
+const needsApproval = "it moves an invoice: a second person has to approve it"
+
 // propose keeps a decision for a second person, in a transaction of its own: what
 // it was tried out on is rolled back, and met again when it is approved.
 func (g *Gateway) propose(ctx context.Context, x *deciding) error {
@@ -74,7 +76,7 @@ func (g *Gateway) propose(ctx context.Context, x *deciding) error {
 		return err
 	}
 	x.did = *r
-	x.did.Needs = "it moves an invoice: a second person has to approve it"
+	x.did.Needs = needsApproval
 	return nil
 }
 

@@ -53,16 +53,19 @@ func (c *call) decideDrift() error {
 		Payloads int    `json:"payloads"`
 		Reason   string `json:"reason"`
 		Note     string `json:"note"`
+		DryRun   bool   `json:"dry_run"`
 	}
 	if err := c.decode(&asked); err != nil {
 		return err
 	}
-	d := gateway.Decision{Alert: id, Choice: gateway.Choice(asked.Decision), Payloads: asked.Payloads, Reason: asked.Reason, Note: asked.Note, By: c.person()}
+	d := gateway.Decision{Alert: id, Choice: gateway.Choice(asked.Decision), Payloads: asked.Payloads, Reason: asked.Reason, Note: asked.Note, By: c.person(), DryRun: asked.DryRun}
 	if d.Digest, err = digestOf(asked.SHA256); err != nil {
 		return err
 	}
 	return c.ruled(c.api.Gateway.Decide(c.ctx(), d))
 }
+
+var approvalChoices = []Parameter{{"proposed_at", Time, nil}, {"dry_run", Text, []string{"true", "false"}}}
 
 // approveDrift applies what another person proposed.
 func (c *call) approveDrift() error {
@@ -70,7 +73,11 @@ func (c *call) approveDrift() error {
 	if err != nil {
 		return err
 	}
-	return c.ruled(c.api.Gateway.Approve(c.ctx(), id, c.person()))
+	yes := gateway.Approval{Alert: id, By: c.person(), DryRun: c.text["dry_run"] == "true"}
+	if seen, named := c.times["proposed_at"]; named {
+		yes.Proposed = &seen
+	}
+	return c.ruled(c.api.Gateway.ApproveSeen(c.ctx(), yes))
 }
 
 // withdrawDrift drops a proposal.
@@ -93,7 +100,7 @@ func (c *call) ruled(r *gateway.Ruling, err error) error {
 		return err
 	}
 	status := http.StatusOK
-	if r.State == "awaiting_approval" {
+	if r.State == "awaiting_approval" && !r.DryRun {
 		status = http.StatusAccepted
 	}
 	return c.reply(status, r)

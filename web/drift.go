@@ -93,7 +93,7 @@ type driftDetail struct {
 // rawMessage.
 const valuesFrom = accounts.Operator
 
-// showDrift compares the last digest that drifted, or the one asked for, with
+// showDrift compares the digest that is at issue, or the one asked for, with
 // the original. What stands in the payloads only operators see, and that they
 // looked is audited before the answer leaves.
 func (c *call) showDrift() error {
@@ -109,7 +109,7 @@ func (c *call) showDrift() error {
 	if err != nil {
 		return err
 	}
-	digest := a.Digests[len(a.Digests)-1]
+	digest := atIssue(a, k)
 	if c.digest != nil {
 		if !drifted(a, k, c.digest) {
 			return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("no payload of the digest %x drifted here; the alert lists those that did", c.digest)}
@@ -133,6 +133,21 @@ func (c *call) showDrift() error {
 	}
 	out.Copies, out.Omitted = m.Receptions, m.ReceptionsOmitted
 	return c.reply(http.StatusOK, out)
+}
+
+// atIssue is the digest that a proposal is about, else the last undecided one, else the last.
+func atIssue(a *dedup.Alert, k *dedup.Key) []byte {
+	if a.State == "awaiting_approval" && a.Proposed != nil && len(a.Proposed.Digest) == 32 {
+		return a.Proposed.Digest
+	}
+	if k != nil {
+		for _, v := range slices.Backward(k.Variants) {
+			if v.AlertID == a.ID && v.State == dedup.Quarantined {
+				return v.SHA256[:]
+			}
+		}
+	}
+	return a.Digests[len(a.Digests)-1]
 }
 
 // drifted reports whether d is a digest of a. The alert lists the first and the
@@ -204,6 +219,8 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 	out.Comparison = c.api.Compare(before, text)
 	if before == nil {
 		out.Note = "the original's payload is not kept: only its digest can be compared"
+	} else if a.Kind == dedup.KindTransport && (len(later.Messages) > 1 || len(original.Messages) > 1) {
+		out.Note = "there are several interchanges in a payload: only the first of each is compared"
 	}
 	return nil
 }

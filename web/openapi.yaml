@@ -611,7 +611,7 @@ paths:
       parameters:
         - name: digest
           in: query
-          description: Which of the alert's digests to compare; the last one if it is left out
+          description: Which of the alert's digests to compare; if it is left out, the one that a proposal is about, else the last undecided one, else the last one
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
       responses:
         "200":
@@ -686,6 +686,15 @@ paths:
       operationId: approveDrift
       summary: Apply what another person proposed
       x-role: approver
+      parameters:
+        - name: proposed_at
+          in: query
+          description: The `at` of the proposal that was seen; any other is not approved
+          schema: {type: string, format: date-time}
+        - name: dry_run
+          in: query
+          description: Tell what would come of it, and change nothing
+          schema: {enum: ["true", "false"]}
       responses:
         "200":
           description: It is applied
@@ -3585,6 +3594,7 @@ components:
         payloads: {type: integer, minimum: 1, description: "How many undecided payloads were seen: without payload_sha256 a decision that posts nothing takes them all, if they are as many still"}
         reason: {enum: [sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault, other]}
         note: {type: string, description: "Needed with the reason other"}
+        dry_run: {type: boolean, description: "Tell what would come of it, and change nothing"}
     Ruling:
       type: object
       additionalProperties: false
@@ -3598,7 +3608,9 @@ components:
         absorbed: {type: integer, description: Messages}
         notices: {type: integer, description: To the partner}
         documents: {type: array, items: {$ref: "#/components/schemas/UUID"}}
+        advices: {type: integer, description: APERAK or 824 to the partner}
         needs: {type: string, description: "Who has to act next, in words"}
+        dry_run: {type: boolean, description: "Nothing was changed; the counts are those after any approval"}
     DeadLetterPage:
       type: object
       additionalProperties: false

@@ -25,7 +25,7 @@ type driftCommand struct {
 type driftList struct {
 	Partner   string `placeholder:"ID" help:"Only this partner's."`
 	MessageID string `name:"message-id" placeholder:"KEY" help:"Only under this key."`
-	State     string `placeholder:"WORD" help:"open, in_review, awaiting_approval, resolved or auto_resolved."`
+	State     string `placeholder:"WORD" help:"open, in_review, awaiting_approval, resolved or auto_resolved; undecided for the first three."`
 	Kind      string `placeholder:"WORD" help:"transport, interchange or document."`
 	Class     string `placeholder:"WORD" help:"formatting, envelope, business, different_document, unparseable or original_purged."`
 	Severity  string `placeholder:"WORD" help:"info, low, medium, high or critical."`
@@ -90,7 +90,7 @@ func (c *driftList) Run(a *app) error {
 
 type driftShow struct {
 	Alert  string `arg:"" help:"The alert's id, as a list shows it."`
-	Digest string `placeholder:"DIGEST" help:"Which of its digests to compare; the last one if it is left out."`
+	Digest string `placeholder:"DIGEST" help:"Which of its digests to compare; the one at issue if it is left out."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
 	Color  string `enum:"auto,always,never" default:"auto" help:"auto, always or never; NO_COLOR turns auto off."`
 	connection
