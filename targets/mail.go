@@ -12,6 +12,7 @@ import (
 	"net/mail"
 	"net/smtp"
 	"net/textproto"
+	"net/url"
 	"strings"
 	"time"
 
@@ -26,6 +27,8 @@ type Mail struct {
 	Secret func(name string) (string, error)
 	Guard  *Guard
 	Now    func() time.Time
+	// Console is where people reach it, for a link to each drift; "" gives none.
+	Console string
 
 	from *mail.Address
 	to   []*mail.Address
@@ -248,15 +251,25 @@ func (m *Mail) text(batch []*outbox.Record, at time.Time) []byte {
 	for _, class := range order {
 		fmt.Fprintf(&b, "%s\r\n", class)
 		for _, r := range groups[class] {
-			fmt.Fprintf(&b, "  %s  %s%s\r\n      event %s\r\n", r.At.UTC().Format("2006-01-02 15:04:05Z"), shortText(r.Subject, 300), wordsOf(r), r.ID)
+			fmt.Fprintf(&b, "  %s  %s%s%s\r\n      event %s\r\n", r.At.UTC().Format("2006-01-02 15:04:05Z"), shortText(r.Subject, 300), wordsOf(r), m.linkTo(r), r.ID)
 		}
 		b.WriteString("\r\n")
 	}
 	return b.Bytes()
 }
 
+// linkTo is the line that leads to the review of a drift. A notice for the partner has none.
+func (m *Mail) linkTo(r *outbox.Record) string {
+	alert := toldBy(r).Alert
+	if m.Console == "" || alert == "" || strings.HasPrefix(r.Type, "notice.") {
+		return ""
+	}
+	return "\r\n      " + m.Console + "/drift/" + url.PathEscape(alert)
+}
+
 // told is what events and notices say in words, where they do.
 type told struct {
+	Alert    string `json:"alert_id"`
 	Class    string `json:"class"`
 	Severity string `json:"severity"`
 	Words    string `json:"words"`

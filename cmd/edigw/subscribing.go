@@ -54,7 +54,7 @@ func (s *started) prepareSubscriptions(a *app, c subscribeFlags, w workFlags, gu
 	if c.EventWorkers == 0 {
 		return nil
 	}
-	open := opener{secrets: secrets, guard: guard, now: clock.Now}
+	open := opener{secrets: secrets, guard: guard, now: clock.Now, console: s.consoleURL}
 	s.runner = &outbox.Runner{Pool: pool, Open: open.sink, Partners: func() []string { return whoseEvents(directory.Partners()) }, NewID: clock.NewID, Log: s.log,
 		Sent: func(_, _ string, n int) { sent.Add(float64(n)) }, Workers: c.EventWorkers, Restored: restorable(pool).Restored}
 	return nil
@@ -65,6 +65,7 @@ type opener struct {
 	secrets targets.Secrets
 	guard   *targets.Guard
 	now     func() time.Time
+	console func() string
 }
 
 func (o *opener) sink(spec outbox.Spec) (outbox.Sink, error) {
@@ -84,7 +85,7 @@ func (o *opener) sink(spec outbox.Spec) (outbox.Sink, error) {
 		if err != nil {
 			return outbox.Sink{}, err
 		}
-		m := &targets.Mail{Spec: *spec.Mail, Every: every, Secret: o.secrets.Secret, Guard: o.guard, Now: o.now}
+		m := &targets.Mail{Spec: *spec.Mail, Every: every, Console: o.console(), Secret: o.secrets.Secret, Guard: o.guard, Now: o.now}
 		return m.Open()
 	}
 	return outbox.Sink{}, fmt.Errorf("subscription %s says nothing of where to", spec.Name)
