@@ -2,6 +2,121 @@
 
 package browser_test
 
-import "testing"
+import (
+	"net/http"
+	"strings"
+	"testing"
+)
 
-func driftTour(t *testing.T) {}
+// Changes to the samples, old and new in turn.
+var (
+	driftDearer = []string{"18.90", "21.90", "453.60", "525.60", "2131.60", "2203.60", "405.00", "418.68", "2536.60", "2622.28"}
+	driftLater  = []string{":0914", ":1147"}
+	driftFewer  = []string{"12:800", "12:640"}
+)
+
+// driftOf has a sample delivered as it is and then changed, and gives the page of that drift.
+func (s *site) driftOf(partner, name, number string, changed ...string) string {
+	s.t.Helper()
+	s.send(partner, sample(s.t, name, number, number), http.StatusCreated)
+	s.send(partner, sample(s.t, name, number, number, changed...), http.StatusUnprocessableEntity)
+	return s.driftNewest()
+}
+
+func (s *site) driftNewest() string {
+	var list struct {
+		Items []struct {
+			ID string `json:"alert_id"`
+		}
+	}
+	s.api("GET", "/drift?limit=1", "", &list)
+	return "/drift/" + list.Items[0].ID
+}
+
+// driftOfTransport has two despatch advices delivered under one transport id.
+func (s *site) driftOfTransport(number string) string {
+	s.send("papierwerk", sample(s.t, "despatch.edi", number, number), http.StatusCreated, "Idempotency-Key", number)
+	s.send("papierwerk", sample(s.t, "despatch.edi", number+"1", number+"1"), http.StatusUnprocessableEntity, "Idempotency-Key", number)
+	return s.driftNewest()
+}
+
+func driftTour(t *testing.T) {
+	s := newSite(t).withPartners()
+	b := s.signedIn("dora", "operator")
+	b.open("/drift")
+	b.sees("No drift is waiting")
+	b.look("drift-empty")
+
+	const long = "maximiliane.von-hohenlohe-langenburg@kreditorenbuchhaltung.nordhandel.example"
+	approver := s.signedIn(long, "approver")
+	earlier := s.driftOf("muster-kaffee", "invoice.edi", "20877", driftLater...)
+	s.api("POST", earlier+"/decide", `{"decision": "keep_original", "reason": "already_processed"}`, nil)
+	hostile := s.driftOf("papierwerk", "despatch.edi", "88120", "Seeufer 12", "<img src=x onerror=alert(1)>", "88120+9", "88120+7", "DTM+17:20261130:102", "FTX+AAI+++"+strings.Repeat("W", 70))
+	s.api("POST", hostile+"/assign", `{"person": "`+long+`"}`, nil)
+	s.driftOfTransport("88130")
+	s.driftOf("papierwerk", "despatch.edi", "88141", driftLater...)
+	alike := s.driftOf("papierwerk", "despatch.edi", "88142", driftLater...)
+	s.send("muster-kaffee", sample(t, "invoice.edi", "20931", "20931"), http.StatusCreated)
+	s.send("muster-kaffee", sample(t, "invoice.edi", "20931", "20931"), http.StatusOK)
+	s.send("muster-kaffee", sample(t, "invoice.edi", "20931", "20931", driftDearer...), http.StatusUnprocessableEntity)
+	invoice := s.driftNewest()
+	s.send("muster-kaffee", sample(t, "invoice.edi", "20940", "20877", "20261227", "20261211"), http.StatusCreated)
+	document := s.driftNewest()
+	b.awaits("total 2 536.60 → 2 622.28 EUR, 1 price")
+	b.open("/drift")
+	b.look("drift-list")
+
+	b.submit("#filters", "severity", "critical", "partner", "muster-kaffee")
+	b.lacks(hostile)
+	b.follow(`tbody a[href^="` + invoice + `"]`)
+	b.sees("Invoice RE-20931: total", "told it was refused", "Net price Line 2 · Espresso beans", "PRI+AAA:18.90", "PRI+AAA:21.90", "Received 2 times", "exact repeat", "Not signed", "Keep the original · Already processed")
+	b.lacks("Speicherweg")
+	if got := b.text("ins mark"); !strings.HasPrefix(got, "525.60 21.90 ") {
+		t.Errorf("marked as new: %s", got)
+	}
+	b.look("drift-review")
+	b.submit("#decide", "decision", "process_as_new", "reason", "corrected", "note", "New price list, confirmed by phone")
+	b.sees("is known with other content")
+	b.look("drift-refused")
+	b.submit("#decide", "decision", "replace")
+	b.sees("Corrected by the partner · New price list")
+	b.look("drift-preview")
+	b.submit("#confirm")
+	approver.open(invoice)
+	approver.look("drift-approval")
+
+	b.open(document)
+	b.sees("A known document number", "DTM+13:20261227", "DTM+13:20261211")
+	b.open(hostile + "?view=unified&show=all")
+	b.sees("<img src=x onerror=alert(1)>", "9 (original)", "Added", "Removed", "CPS+1")
+	b.look("drift-unified")
+	b.follow("[data-key=b]")
+	b.sees(`UNA:+.? '\n`, "<img src=x", "Seeufer 12")
+	b.look("drift-raw")
+	if got := eval[string](b, `async () => (await fetch(document.querySelector("[download]").href)).text()`); !strings.Contains(got, "Seeufer 12") {
+		t.Errorf("the download of the original: %s", got)
+	}
+	b.open(alike)
+	b.follow("#alike")
+	b.submit("#several", "decision", "keep_original", "reason", "already_processed")
+	b.look("drift-several")
+	b.open(earlier)
+	b.sees("managed in a file", "absorb: [envelope]")
+	b.look("drift-decided")
+
+	viewer := s.signedIn("vera", "viewer")
+	viewer.open(invoice + "?view=raw&show=all")
+	viewer.sees("Line 2", "The values need the right")
+	viewer.lacks("21.90")
+	viewer.lacks("Withdraw")
+	if viewer.open(invoice + "/raw"); viewer.status != http.StatusForbidden {
+		t.Errorf("a viewer's download: %d", viewer.status)
+	}
+
+	_, err := s.pool.Exec(t.Context(), `delete from payload`)
+	check(t, err)
+	for _, view := range []string{"side", "raw"} {
+		b.open(earlier + "?view=" + view)
+		b.sees("no longer kept")
+	}
+}

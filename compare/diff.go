@@ -23,7 +23,7 @@ func Diff(a, b *Interchange, names Names) *Result {
 	d := &differ{r: r, names: names, syntax: b.Envelope.Syntax, d: dialectOf(b.Envelope.Syntax)}
 	d.o = outliner{d: d.d, seed: maphash.MakeSeed()}
 	d.sameWriting = sameWriting(a.Envelope, b.Envelope)
-	r.syntax = d.syntax
+	r.syntax, r.names = d.syntax, names
 	r.Identical = a.Envelope.PayloadSHA256 == b.Envelope.PayloadSHA256 && a.Envelope.PayloadSHA256 != [32]byte{}
 	r.Formatting = writing(a.Envelope, b.Envelope)
 	d.envelope(a, b)

@@ -22,6 +22,7 @@ type Result struct {
 
 	critical bool
 	syntax   string
+	names    Names
 }
 
 // Words is one line for a list: what changed, the gravest first.

@@ -53,6 +53,8 @@ type ref struct {
 
 // variant is one digest seen under a key.
 type variant struct {
+	told gateway.Answer
+
 	SHA256          string          `json:"payload_sha256,omitempty"` // absent: imported without one
 	Content         string          `json:"content_sha256,omitempty"`
 	State           string          `json:"state"`
@@ -160,7 +162,7 @@ func (c *call) variants(k *dedup.Key) ([]variant, error) {
 func variantOf(k *dedup.Key, v *dedup.Variant) variant {
 	out := variant{
 		State: v.State.String(), Current: k.Current() == v, Epoch: v.Epoch, Answer: gateway.Answer(v.Answer).Told().Word,
-		Delivery: v.DeliveryID, Bytes: v.Length, Messages: []messageFate{},
+		Delivery: v.DeliveryID, Bytes: v.Length, Messages: []messageFate{}, told: gateway.Answer(v.Answer),
 	}
 	if !v.NoDigest {
 		out.SHA256 = hexOf(v.SHA256)

@@ -1,0 +1,229 @@
+//go:build linux
+
+package browser_test
+
+import (
+	"fmt"
+	"net"
+	"net/http"
+	"net/textproto"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp"
+)
+
+func TestDriftEachDecision(t *testing.T) {
+	t.Parallel()
+	s := newSite(t).withPartners()
+	b := s.signedIn("dora", "operator")
+	despatch := func(number string, changed ...string) string {
+		return s.driftOf("papierwerk", "despatch.edi", number, changed...)
+	}
+	second := sample(t, "despatch.edi", "41", "41", "UNH+1", "UNH+2", "UNT+24+1", "UNT+24+2")
+	second = second[strings.Index(second, "UNH"):strings.Index(second, "UNZ")]
+	for _, c := range []struct {
+		decision, page, shown string
+		posts                 int
+	}{
+		{"keep_original", despatch("1", driftFewer...), "No document is posted or changed. The drift is closed.", 0},
+		{"replace", despatch("2", driftFewer...), "1 document is posted. 1 earlier document is superseded.", 1},
+		{"process_as_new", despatch("3", "LS-3", "LS-31"), "1 document is posted. The drift is closed.", 1},
+		{"complete", despatch("4", "UNZ+1", second+"UNZ+2"), "1 document is posted. 1 message is already known", 1},
+		{"reject_and_notify", despatch("5", driftFewer...), "1 notice of refusal", 0},
+		{"process", s.driftOfTransport("6"), "1 document is posted.", 1},
+		{"reject", s.driftOfTransport("7"), "No document is posted", 0},
+	} {
+		if c.decision == "reject" {
+			b.withoutScripts()
+		}
+		before := s.count(`select count(*) from document`)
+		stands := func(when string, want ...int) {
+			got := []int{s.count(`select count(*) from document`) - before,
+				s.count(`select count(*) from drift_alert where state = 'resolved' and decision = $1 and decided_by = 'dora'`, c.decision),
+				s.count(`select count(*) from audit_entry where action = 'drift.decided' and '/drift/' || subject = $1`, c.page)}
+			if fmt.Sprint(got) != fmt.Sprint(want) {
+				t.Errorf("%s, %s: new documents, decided alerts and audit entries are %v, want %v", c.decision, when, got, want)
+			}
+		}
+		b.open(c.page)
+		b.submit("#decide", "decision", c.decision, "reason", "confirmed_with_partner")
+		b.sees(c.shown)
+		stands("previewed", 0, 0, 0)
+		b.submit("#confirm")
+		stands("confirmed", c.posts, 1, 1)
+	}
+	b.sees("Decided: Reject the payload", "No drift is waiting")
+}
+
+func TestDriftFourEyes(t *testing.T) {
+	t.Parallel()
+	s := newSite(t).withPartners()
+	first, second := s.signedIn("ada", "admin"), s.signedIn("emil", "approver")
+	page := s.driftOf("muster-kaffee", "invoice.edi", "1", driftDearer...)
+	s.send("muster-kaffee", sample(t, "invoice.edi", "1", "1", "Speicherweg", "Hafenweg"), http.StatusUnprocessableEntity)
+	first.open(page)
+	propose := func(note string) {
+		first.follow("#payloads a")
+		first.submit("#decide", "decision", "replace", "reason", "corrected", "note", note)
+		first.sees("1 earlier document is superseded", "until a second person approves")
+		first.submit("#confirm")
+	}
+	propose("by phone")
+	first.open(page)
+	first.sees("An approver other than ada")
+	first.lacks(`id="approve"`)
+
+	second.open(page)
+	second.sees("by phone", "PRI+AAA:21.90", "1 document is posted") // the payload that is proposed, not the last
+	first.submit("#withdraw", "why", "asked again")
+	propose("in writing")
+	second.submit("#approve")
+	second.sees("that proposal was withdrawn", "in writing")
+	if n := s.count(`select count(*) from document`); n != 1 {
+		t.Fatalf("%d documents before the approval", n)
+	}
+	second.pressOn("A")
+	second.sees("Approved and applied", "another payload to decide", "Hafenweg", "has taken the original's place")
+	if n := s.count(`select count(*) from document, drift_alert where decided_by = 'ada' and approved_by = 'emil' and decided_note = 'in writing'`); n != 2 {
+		t.Errorf("%d documents after it", n)
+	}
+
+	s.send("muster-kaffee", sample(t, "invoice.edi", "1", "1", "Speicherweg", "Deichweg"), http.StatusUnprocessableEntity)
+	second.open(page)
+	second.click("[name=payloads]")
+	second.submit("#decide", "decision", "keep_original", "reason", "sent_by_mistake")
+	second.sees("For all 2 undecided payloads")
+	second.submit("#confirm")
+	second.sees("No drift is waiting")
+}
+
+func TestDriftByKeyboardAlone(t *testing.T) {
+	t.Parallel()
+	s := newSite(t).withPartners()
+	older := s.driftOf("papierwerk", "despatch.edi", "1", driftFewer...)
+	s.driftOf("muster-kaffee", "invoice.edi", "2", driftDearer...)
+	b := s.signedIn("dora", "operator")
+	b.pressOn("gd")
+	b.pressOn("j\r")
+	b.pressOn("m")
+	b.sees("In review", "Assigned to dora")
+	b.pressOn("u")
+	b.pressOn("a")
+	b.sees("Speicherweg")
+	if b.press("nnnp"); !strings.Contains(b.text(":focus"), "PRI+AAA:21.90") {
+		t.Errorf("the second change is %q", b.text(":focus"))
+	}
+	// QUIRK: chromedp types a key's character even where the page has taken the key.
+	reason := func(decision string) {
+		b.press(decision)
+		_, err := chromedp.Call(b.ctx, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "keyDown", Key: "r", Text: "r"})
+		check(t, err)
+	}
+	reason("2")
+	b.pressOn("w\tnot the agreed price\r")
+	b.pressOn("e")
+	b.pressOn("5\r")
+	b.sees("Reject and notify Wrong content · not the agreed price")
+	if b.pressOn("y"); b.at() != older+"?show=all&view=unified" {
+		t.Errorf("the next one is %s, want %s in the same view", b.at(), older)
+	}
+	b.sees("Decided: Reject and notify")
+	b.pressOn("s")
+	b.pressOn("jxd")
+	reason("1")
+	b.pressOn("s\t\r")
+	b.pressOn("y")
+	b.sees("1 drift was decided", "No drift is waiting")
+}
+
+func TestDriftSeveralAtOnceAndARule(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.api("PUT", "/partners?managed_by=console", read(t, "../cmd/edigw/demo/partners.yaml"), nil, "Content-Type", "application/yaml")
+	var page string
+	for _, number := range []string{"1", "2", "3"} {
+		page = s.driftOf("papierwerk", "despatch.edi", number, driftLater...)
+	}
+	s.driftOf("papierwerk", "despatch.edi", "4", driftFewer...)
+	b := s.signedIn("ada", "admin")
+	b.open("/drift")
+	b.pressOn("jxjxd")
+	b.sees("not alike")
+	b.open(page)
+	b.follow("#alike")
+	b.submit("#several", "decision", "keep_original", "reason", "other")
+	b.sees("needs a note", "One decision for 3 drifts")
+	b.submit("#several", "note", "their system stamps every retry")
+	b.sees("This applies to 3 of 3")
+
+	// What arrives after the count is not decided unseen.
+	s.driftOf("papierwerk", "despatch.edi", "5", driftLater...)
+	s.send("papierwerk", sample(t, "despatch.edi", "3", "3", driftFewer...), http.StatusUnprocessableEntity)
+	b.click("[name=absorb]")
+	b.submit("#several")
+	b.sees("2 drifts were decided", "absorbed from now on", "another payload arrived")
+	if n := s.count(`select count(*) from drift_alert where state = 'open'`); n != 3 {
+		t.Errorf("%d drifts are open, want 3", n)
+	}
+	s.request("POST", s.ingress+"/in/papierwerk", s.tokens["papierwerk"], sample(t, "despatch.edi", "1", "1", ":0914", ":1500"))
+	b.open(s.driftNewest())
+	b.sees("Closed by a rule")
+}
+
+// The steps of docs/console/drift.md.
+func TestDriftFromTheAlertMail(t *testing.T) {
+	t.Parallel()
+	server, mails := driftMailbox(t)
+	s := newSite(t, "EDIGW_ALLOW_TARGETS=127.0.0.1").withPartners()
+	s.api("PUT", "/subscriptions/operators", fmt.Sprintf(`{"types": ["alert.opened"], "from": "beginning",
+		"mail": {"server": %q, "tls": "none", "from": "edigw@nordhandel.example", "to": ["edi@nordhandel.example"]}}`, server), nil)
+	s.driftOf("muster-kaffee", "invoice.edi", "20931", driftDearer...)
+	b := s.signedIn("dora", "operator")
+	b.follow("#sign-out")
+	eventually(t, "a mail arrives", func() bool { return len(mails) > 0 })
+	mail, began := <-mails, time.Now()
+	t.Log(mail)
+
+	b.open(regexp.MustCompile(`http://\S+`).FindString(mail))
+	b.submit("main form", "person", "dora", "password", password)
+	b.sees("2 536.60 → 2 622.28 EUR, 1 price", "has not been processed")
+	if !eval[bool](b, `() => document.querySelector("#decide button").getBoundingClientRect().bottom <= innerHeight`) {
+		t.Error("the decision needs scrolling")
+	}
+	b.click("[value=reject_and_notify]")
+	b.submit("#decide", "reason", "wrong_content")
+	b.submit("#confirm")
+	b.sees("Decided: Reject and notify", "No drift is waiting")
+	t.Logf("from the link to the decision: %v", time.Since(began))
+}
+
+// driftMailbox takes one mail by SMTP.
+func driftMailbox(t *testing.T) (address string, mails chan string) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	check(t, err)
+	t.Cleanup(func() { check(t, l.Close()) })
+	mails = make(chan string, 1)
+	go func() {
+		conn, err := l.Accept()
+		if err != nil {
+			return
+		}
+		c := textproto.NewConn(conn)
+		defer c.Close()
+		for answer := 220; c.PrintfLine("%d ok", answer) == nil; answer = 250 {
+			line, err := c.ReadLine()
+			if err != nil || line == "QUIT" {
+				return
+			}
+			if line == "DATA" && c.PrintfLine("354 go on") == nil {
+				text, _ := c.ReadDotBytes() // the test misses the link then
+				mails <- string(text)
+			}
+		}
+	}()
+	return l.Addr().String(), mails
+}

@@ -1,0 +1,194 @@
+package web
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
+)
+
+// driftChoices are the decisions in the order of their keys, 1 to 7: a key means the same on
+// every drift.
+var driftChoices = []gateway.Choice{gateway.KeepOriginal, gateway.Replace, gateway.ProcessAsNew, gateway.CompleteWith,
+	gateway.RejectAndNotify, gateway.ProcessPayload, gateway.RejectPayload}
+
+// driftForm is what can be decided about a drift, and for which reasons.
+type driftForm struct {
+	Choices []driftChoice
+	Reasons []string
+}
+
+type driftChoice struct {
+	Value, Means string
+	Key          int
+}
+
+// driftLacksOriginal reports whether it is a drift of row I1.
+func driftLacksOriginal(a alert) bool { return a.Kind == dedup.KindInterchange && a.Original == "" }
+
+func driftFormOf(a alert) (f driftForm) {
+	for i, c := range driftChoices {
+		if slices.ContainsFunc(gateway.Decisions, func(r gateway.DecisionRow) bool {
+			return r.Choice == c && r.Kind == a.Kind && (r.WithoutOriginal || !driftLacksOriginal(a))
+		}) {
+			f.Choices = append(f.Choices, driftChoice{string(c), wordOf("drift.means."+a.Kind, c), i + 1})
+		}
+	}
+	for _, r := range gateway.DecisionReasons {
+		f.Reasons = append(f.Reasons, r.Code)
+	}
+	return f
+}
+
+// driftFilled refuses a decision's form that lacks something.
+func (v *visit) driftFilled() error {
+	switch {
+	case v.field("decision") == "" || v.field("reason") == "":
+		return objection(http.StatusUnprocessableEntity, "drift.error.unchosen")
+	case v.field("reason") == "other" && v.field("note") == "":
+		return objection(http.StatusUnprocessableEntity, "drift.error.note")
+	}
+	return nil
+}
+
+// driftDecision takes the decision of the form on one payload. Until it is confirmed that is
+// a dry run.
+func (v *visit) driftDecision(id, digest string) (*gateway.Ruling, error) {
+	body := map[string]any{"decision": v.field("decision"), "reason": v.field("reason"), "note": v.field("note"),
+		"payload_sha256": digest, "dry_run": v.field("step") != "confirm"}
+	if n, err := strconv.Atoi(v.field("payloads")); err == nil {
+		body["payloads"], body["payload_sha256"] = n, ""
+	}
+	return post[*gateway.Ruling](v, at("drift", id, "decide"), body)
+}
+
+// driftWhy says in one line why a decision cannot be taken.
+func (v *visit) driftWhy(err error) string {
+	if r, ok := errors.AsType[*gateway.Refusal](err); ok {
+		return r.Error()
+	}
+	return v.explain(err).Detail
+}
+
+// driftEffect says what a dry run has found, a sentence for each thing.
+func driftEffect(r *gateway.Ruling) (said []string) {
+	if r.Posted+r.Replaced+r.Cancelled == 0 {
+		said = append(said, say("drift.effect.nothing"))
+	}
+	for _, count := range []struct {
+		n    int
+		what string
+	}{{r.Posted, "posted"}, {r.Replaced, "superseded"}, {r.Cancelled, "cancelled"}, {r.Absorbed, "absorbed"}, {r.Notices, "notices"}, {r.Advices, "advices"}} {
+		if count.n > 0 {
+			said = append(said, sayCount("drift.effect."+count.what, count.n))
+		}
+	}
+	if r.Notices > 0 && r.Advices == 0 {
+		said = append(said, say("drift.effect.no_advice"))
+	}
+	if r.State != "" {
+		said = append(said, wordOf("drift.effect.state", r.State))
+	}
+	return said
+}
+
+// driftDecide shows the effect of a decision, and takes it when that is confirmed.
+func (v *visit) driftDecide() error {
+	if v.field("step") == "change" {
+		return v.driftReview()
+	}
+	if err := v.driftFilled(); err != nil {
+		return err
+	}
+	a, err := v.driftAlert(v.param("alert_id"))
+	if err != nil {
+		return err
+	}
+	r, err := v.driftDecision(a.ID.String(), v.field("digest"))
+	if err != nil {
+		return err
+	}
+	if r.DryRun {
+		d, err := v.driftView()
+		if err != nil {
+			return err
+		}
+		d.Confirm, d.Proposes, d.Effect = true, r.State == "awaiting_approval", driftEffect(r)
+		d.Rule = driftRuleOf(d.alert, v.field("decision"), d.Owner)
+		return v.show("drift_review", d)
+	}
+	key := "drift.done.decided"
+	if r.State == "awaiting_approval" {
+		key = "drift.done.proposed"
+	}
+	return v.driftOnward(r, say(key, wordOf("drift.decision", v.field("decision")), a.Partner, a.Words()), v.driftAbsorbToo(a))
+}
+
+// driftOnward leads from a decision to what is to be decided next.
+func (v *visit) driftOnward(r *gateway.Ruling, said ...string) error {
+	to, then := v.driftHere(), say("drift.done.more")
+	if r.State == "resolved" || r.State == "awaiting_approval" {
+		switch next, err := v.driftNext(); {
+		case err != nil: // it is decided all the same
+			to, then = "/drift", ""
+		case next == "":
+			to, then = v.driftAlong("/drift"), say("drift.no_next")
+		default:
+			to, then = next, say("drift.done.next")
+		}
+	}
+	return v.done(to, strings.Join(append(said, then), " "))
+}
+
+func (v *visit) driftHere() string {
+	return v.driftAlong(at("drift", v.param("alert_id")), "view", "show")
+}
+
+// ProposedAt names the proposal that is shown.
+func (d *driftView) ProposedAt() string { return d.Proposed.At.Format(time.RFC3339Nano) }
+
+func (v *visit) driftApproval(proposed string, dry bool) (*gateway.Ruling, error) {
+	return post[*gateway.Ruling](v, link(at("drift", v.param("alert_id"), "approve"), "proposed_at", proposed, "dry_run", dry), nil)
+}
+
+func (v *visit) driftApprove() error {
+	if v.field("proposed_at") == "" {
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	a, err := v.driftAlert(v.param("alert_id"))
+	if err != nil {
+		return err
+	}
+	r, err := v.driftApproval(v.field("proposed_at"), false)
+	if err != nil {
+		return err
+	}
+	return v.driftOnward(r, say("drift.done.approved", a.Partner, a.Words()))
+}
+
+func (v *visit) driftWithdraw() error {
+	if _, err := post[any](v, at("drift", v.param("alert_id"), "withdraw"), map[string]any{"note": v.field("why")}); err != nil {
+		return err
+	}
+	return v.done(v.driftHere(), say("drift.done.withdrawn"))
+}
+
+func (v *visit) driftAssign() error {
+	_, err := post[any](v, at("drift", v.param("alert_id"), "assign"), map[string]any{"person": v.field("person")})
+	if err != nil && asProblem(err).Type == "not-as-asked" {
+		return objection(http.StatusUnprocessableEntity, "drift.error.person", v.field("person"))
+	}
+	if err != nil {
+		return err
+	}
+	said := say("drift.done.assigned", v.field("person"))
+	if v.field("person") == "" {
+		said = say("drift.done.unassigned")
+	}
+	return v.done(link(v.driftHere(), "digest", v.field("digest")), said)
+}

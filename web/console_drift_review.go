@@ -1,0 +1,258 @@
+package web
+
+import (
+	"cmp"
+	"encoding/hex"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
+)
+
+// driftEarlier is how many of a partner's earlier drifts stand beside one.
+const driftEarlier = 5
+
+// driftView is the review of one payload of an alert.
+type driftView struct {
+	driftItem
+	Drift   driftDetail
+	Owner   partnerDetail
+	Sides   [2]driftSide // the original, and what came later
+	Waiting []string     // digests of the alert that are undecided
+	Earlier []driftItem
+	Many    bool // the partner has more drifts than were looked through
+	Alike   int  // undecided ones, with this
+
+	View  string // side, unified or raw
+	All   bool   // equal segments too
+	Table driftTable
+
+	Form     driftForm
+	Effect   []string // of the decision that is to be confirmed, or approved
+	Confirm  bool
+	Proposes bool   // to confirm it asks a second person
+	Obstacle string // why an approval would be refused
+	Rule     *driftRule
+
+	v *visit
+}
+
+// driftSide is what is known of one of the two payloads.
+type driftSide struct {
+	ref
+	Name       string     // original, new
+	Variant    *variant   // nil where it is not known
+	Receptions []delivery // the latest first
+	Omitted    bool       // there may be older ones
+	Sent       []sentAcknowledgement
+	Bytes      driftBytes
+}
+
+// First is the earliest reception that is listed, nil if none is.
+func (s driftSide) First() *delivery {
+	if len(s.Receptions) == 0 {
+		return nil
+	}
+	return &s.Receptions[len(s.Receptions)-1]
+}
+
+// To is the address of a page below the review, or of the review, for the payload shown.
+func (d *driftView) To(below ...any) string {
+	return link(d.v.driftAlong(at("drift", d.ID)+at(below...), "view", "show"), "digest", d.Drift.Compared)
+}
+
+// List is the address of the list that the person came from.
+func (d *driftView) List() string { return d.v.driftAlong("/drift") }
+
+// Verdict is what changed in the payload shown, in one line.
+func (d *driftView) Verdict() string {
+	switch c := d.Drift.Comparison; {
+	case c == nil || c.Headline == "" || c.Class == compare.OriginalPurged:
+		return d.Words()
+	case c.Class == compare.Business && len(c.Messages) == 1 && !strings.Contains(c.Headline, c.Messages[0].Type):
+		return say("drift.value", driftDocument(&c.Messages[0]), c.Headline)
+	default:
+		return c.Headline
+	}
+}
+
+// Told says what the partner believes of the payload that waits.
+func (d *driftView) Told() string {
+	if later := d.Sides[1].Variant; later != nil {
+		switch later.told {
+		case gateway.ToldDrift:
+			return say("drift.told.refused")
+		case gateway.ToldDriftHeld, gateway.ToldAccepted, gateway.ToldDeferred:
+			return say("drift.told.received")
+		}
+	}
+	return ""
+}
+
+// Hint is the question to ask oneself, by the class of the payload shown.
+func (d *driftView) Hint() string {
+	if d.Drift.Comparison == nil || d.Kind == dedup.KindTransport {
+		return ""
+	}
+	if d.Kind == dedup.KindDocument {
+		return say("drift.hint.business")
+	}
+	return wordOf("drift.hint", d.Drift.Comparison.Class)
+}
+
+// Case names what happened, for the sentence that explains it.
+func (d *driftView) Case() string {
+	if driftLacksOriginal(d.alert) {
+		return "old"
+	}
+	return d.Kind
+}
+
+// Open reports whether the payload shown is still to be decided.
+func (d *driftView) Open() bool {
+	return d.Undecided() && (d.Kind == dedup.KindDocument || slices.Contains(d.Waiting, d.Drift.Compared))
+}
+
+// OtherSigner reports whether the two were not signed alike.
+func (d *driftView) OtherSigner() bool {
+	a, b := d.Sides[0].First(), d.Sides[1].First()
+	return a != nil && b != nil && a.Signer != b.Signer
+}
+
+// Outdated reports whether another payload has taken the original's place.
+func (d *driftView) Outdated() bool {
+	original := d.Sides[0].Variant
+	return d.Open() && d.Kind == dedup.KindInterchange && original != nil && !original.Current
+}
+
+func (v *visit) driftReview() error {
+	d, err := v.driftView()
+	if err != nil {
+		return err
+	}
+	return v.show("drift_review", d)
+}
+
+func (v *visit) driftDetail() (driftDetail, error) {
+	return get[driftDetail](v, link(at("drift", v.param("alert_id")), "digest", v.field("digest")))
+}
+
+// driftSides names the two payloads; the first is empty where no original is known.
+func driftSides(d driftDetail) [2]driftSide {
+	return [2]driftSide{
+		{Name: "original", ref: *cmp.Or(d.With, &ref{Partner: d.Partner, MessageID: d.MessageID, SHA256: d.Original})},
+		{Name: "new", ref: ref{Partner: d.Partner, MessageID: d.MessageID, SHA256: d.Compared}},
+	}
+}
+
+func (v *visit) driftView() (*driftView, error) {
+	detail, err := v.driftDetail()
+	if err != nil {
+		return nil, err
+	}
+	d := &driftView{driftItem: v.driftItems([]alert{detail.alert})[0], Drift: detail, Sides: driftSides(detail),
+		Form: driftFormOf(detail.alert), View: "side", All: v.field("show") == "all", v: v}
+	if asked := v.field("view"); asked == "unified" || asked == "raw" && v.who.SeesPayloads() {
+		d.View = asked
+	}
+	if d.Owner, err = get[partnerDetail](v, at("partners", d.Partner)); err != nil && !driftGone(err) {
+		return nil, err
+	}
+	for i := range d.Sides {
+		if err := d.gather(&d.Sides[i]); err != nil && !driftGone(err) {
+			return nil, err
+		}
+	}
+	if d.View != "raw" {
+		d.Table = driftTableOf(detail.Comparison, d.All)
+	}
+	if d.Decided != nil && !d.Undecided() {
+		d.Rule = driftRuleOf(d.alert, d.Decided.Decision, d.Owner)
+	}
+	d.tryApproval()
+	return d, d.others()
+}
+
+// driftGone reports whether what was asked for has been purged, or removed.
+func driftGone(err error) bool {
+	status := asProblem(err).Status
+	return status == http.StatusNotFound || status == http.StatusGone
+}
+
+// gather reads the evidence on one side.
+func (d *driftView) gather(s *driftSide) error {
+	if s.SHA256 == "" {
+		return nil
+	}
+	m, err := get[message](d.v, at("messages", s.Partner, s.MessageID))
+	if err != nil {
+		return err
+	}
+	for i, x := range m.Variants {
+		if x.SHA256 == s.SHA256 {
+			s.Variant = &m.Variants[i]
+		}
+		if s.Name == "new" && x.Alert != nil && *x.Alert == d.ID && x.State == dedup.Quarantined.String() {
+			d.Waiting = append(d.Waiting, x.SHA256)
+		}
+	}
+	s.Omitted = m.ReceptionsOmitted
+	s.Receptions = slices.DeleteFunc(m.Receptions, func(r delivery) bool { return r.SHA256 != s.SHA256 || r.Transport == "worker" })
+	s.Sent = slices.DeleteFunc(m.Sent, func(a sentAcknowledgement) bool { return hexOf(a.SHA256) != s.SHA256 })
+	if d.View != "raw" {
+		return nil
+	}
+	return d.v.route(&s.Bytes, http.MethodGet, s.rawPath(), nil, nil)
+}
+
+func (s driftSide) rawPath() string {
+	return link(at("messages", s.Partner, s.MessageID, "raw"), "sha256", s.SHA256)
+}
+
+// others finds the partner's earlier drifts, and counts those that are like this one.
+func (d *driftView) others() error {
+	list, err := get[page[alert]](d.v, link("/drift", "partner", d.Partner, "limit", maxLimit))
+	if err != nil {
+		return err
+	}
+	earlier := slices.DeleteFunc(list.Items, func(a alert) bool { return a.ID.String() >= d.ID.String() })
+	d.Earlier = d.v.driftItems(earlier[:min(len(earlier), driftEarlier)])
+	d.Many = list.Next != ""
+	alike, err := d.v.driftsLike(d.driftItem)
+	d.Alike = len(alike)
+	return err
+}
+
+// Elsewhere reports whether the proposal is about another payload than the one shown.
+func (d *driftView) Elsewhere() bool {
+	return !d.Open() || len(d.Proposed.Digest) > 0 && hex.EncodeToString(d.Proposed.Digest) != d.Drift.Compared
+}
+
+// tryApproval finds out what it would do to approve, where the person can.
+func (d *driftView) tryApproval() {
+	if !d.v.driftMayApprove(d.alert) || d.Elsewhere() {
+		return
+	}
+	if r, err := d.v.driftApproval(d.ProposedAt(), true); err != nil {
+		d.Obstacle = d.v.driftWhy(err)
+	} else {
+		d.Effect = driftEffect(r)
+	}
+}
+
+// driftDownload sends one of the two payloads as it came.
+func (v *visit) driftDownload() error {
+	detail, err := v.driftDetail()
+	if err != nil {
+		return err
+	}
+	for _, s := range driftSides(detail) {
+		if s.Name == cmp.Or(v.field("side"), "new") && s.SHA256 != "" {
+			return v.download(s.rawPath())
+		}
+	}
+	return objection(http.StatusNotFound, "error.nowhere")
+}

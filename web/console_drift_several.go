@@ -1,0 +1,161 @@
+package web
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
+)
+
+// driftMaxSeveral are decided at once, each in a transaction of its own.
+const driftMaxSeveral = 100
+
+// driftSeveralView is one decision on drifts of one kind and class.
+type driftSeveralView struct {
+	Items []driftPicked
+	Form  driftForm
+	Rule  *driftRule
+
+	Confirm bool
+	Effect  []string
+	Taken   int // of the items, those on which it can be, or was
+	Waiting int // of these, for a second person
+	Done    string
+}
+
+// driftPicked is one of them.
+type driftPicked struct {
+	driftItem
+	Picked   string // as it was when it was picked
+	Obstacle string
+}
+
+// driftsLike gives the partner's drifts of the same kind, class and severity that can be decided.
+func (v *visit) driftsLike(a driftItem) ([]driftItem, error) {
+	list, err := get[page[alert]](v, link("/drift", "state", dedup.Undecided, "partner", a.Partner, "kind", a.Kind, "class", a.Class, "severity", a.Severity, "limit", maxLimit))
+	alike := slices.DeleteFunc(v.driftItems(list.Items), func(d driftItem) bool { return !d.Decidable() })
+	return alike[:min(len(alike), driftMaxSeveral)], err
+}
+
+// driftPicks reads which drifts are meant: those that are like one, or those that were ticked.
+func (v *visit) driftPicks() (items []driftPicked, err error) {
+	if like := v.field("like"); like != "" && v.r.Method == http.MethodGet {
+		a, err := v.driftAlert(like)
+		if err != nil {
+			return nil, err
+		}
+		alike, err := v.driftsLike(a)
+		for _, d := range alike {
+			items = append(items, driftPicked{driftItem: d, Picked: d.Pick()})
+		}
+		return items, err
+	}
+	picks := v.r.Form["pick"]
+	if v.field("step") == "change" { // another decision may apply to those that this one left out
+		picks = slices.Concat(picks, v.r.Form["left"])
+	}
+	picks = slices.Compact(slices.Sorted(slices.Values(picks)))
+	if len(picks) > driftMaxSeveral {
+		return nil, objection(http.StatusUnprocessableEntity, "drift.error.many", driftMaxSeveral)
+	}
+	for _, pick := range slices.Backward(picks) {
+		id, _, _ := strings.Cut(pick, ".")
+		d, err := v.driftAlert(id)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, driftPicked{driftItem: d, Picked: pick})
+	}
+	return items, nil
+}
+
+func (v *visit) driftSeveral() (err error) {
+	var s driftSeveralView
+	if s.Items, err = v.driftPicks(); err != nil {
+		return err
+	}
+	if len(s.Items) > 0 {
+		s.Form = driftFormOf(s.Items[0].alert)
+	}
+	return v.show("drift_several", s)
+}
+
+// Unlike reports whether they are of several kinds or classes.
+func (s driftSeveralView) Unlike() bool {
+	sorts := map[[2]string]bool{}
+	for _, d := range s.Items {
+		if d.Picked == d.Pick() { // else it is left out
+			sorts[[2]string{d.Kind, d.Class}] = true
+		}
+	}
+	return len(sorts) > 1
+}
+
+// driftDecideSeveral counts what a decision would do to all of them, and takes it when that
+// is confirmed. One that is refused does not keep the others.
+func (v *visit) driftDecideSeveral() (err error) {
+	s := driftSeveralView{Confirm: v.field("step") != "confirm"}
+	if s.Items, err = v.driftPicks(); err != nil {
+		return err
+	}
+	if v.field("step") == "change" || len(s.Items) == 0 || s.Unlike() {
+		return v.driftSeveral()
+	}
+	if err := v.driftFilled(); err != nil {
+		return err
+	}
+	s.decide(v)
+	first := s.Items[max(0, slices.IndexFunc(s.Items, func(d driftPicked) bool { return d.Obstacle == "" }))].driftItem
+	if s.Confirm {
+		if !slices.ContainsFunc(s.Items, func(d driftPicked) bool { return d.Partner != first.Partner }) {
+			p, err := get[partnerDetail](v, at("partners", first.Partner))
+			if err != nil {
+				return err
+			}
+			s.Rule = driftRuleOf(first.alert, v.field("decision"), p)
+		}
+		return v.show("drift_several", s)
+	}
+	s.Done = sayCount("drift.several.done", s.Taken-s.Waiting)
+	if s.Waiting > 0 {
+		s.Done += " " + sayCount("drift.several.proposed", s.Waiting)
+	}
+	s.Done += " " + v.driftAbsorbToo(first)
+	if s.Items = slices.DeleteFunc(s.Items, func(d driftPicked) bool { return d.Obstacle == "" }); len(s.Items) > 0 {
+		return v.show("drift_several", s)
+	}
+	return v.done("/drift", s.Done)
+}
+
+func (s *driftSeveralView) decide(v *visit) {
+	var sum gateway.Ruling
+	stay := 0
+	for i := range s.Items {
+		d := &s.Items[i]
+		if d.Picked != d.Pick() {
+			d.Obstacle = say("drift.several.further")
+			continue
+		}
+		id, digest, _ := strings.Cut(d.Picked, ".")
+		r, err := v.driftDecision(id, digest)
+		if err != nil {
+			d.Obstacle = v.driftWhy(err)
+			continue
+		}
+		if s.Taken++; r.State == "awaiting_approval" {
+			s.Waiting++
+		} else if r.State != "resolved" {
+			stay++
+		}
+		sum.Posted, sum.Replaced, sum.Cancelled = sum.Posted+r.Posted, sum.Replaced+r.Replaced, sum.Cancelled+r.Cancelled
+		sum.Absorbed, sum.Notices, sum.Advices = sum.Absorbed+r.Absorbed, sum.Notices+r.Notices, sum.Advices+r.Advices
+	}
+	if s.Effect = driftEffect(&sum); s.Waiting > 0 {
+		s.Effect = append(s.Effect, sayCount("drift.several.waits", s.Waiting))
+	}
+	if stay > 0 {
+		s.Effect = append(s.Effect, sayCount("drift.several.stays", stay))
+	}
+}

@@ -1,0 +1,263 @@
+# The list of drifts, the review of one, and a decision on several.
+drift.lead: A partner sent something under an id that is already known, but with other content. It waits here for your decision.
+drift.mine: Assigned to me
+drift.what: What changed
+drift.assignee: Assignee
+drift.test: Test
+drift.payloads: "{0} payloads"
+drift.select: "Select: {0}"
+drift.decide_selected: Decide the selected
+drift.none: No drift is waiting for a decision.
+drift.none_matches: No drift matches these filters.
+drift.show_undecided: Show all undecided
+drift.show_decided: Show the decided ones
+drift.age: Age
+drift.age.now: < 1 min
+drift.age.minutes: "{0} min"
+drift.age.hours: "{0} h"
+drift.age.days: "{0} days"
+
+drift.state.any: Any
+drift.state.undecided: Undecided
+drift.state.open: Open
+drift.state.in_review: In review
+drift.state.awaiting_approval: Awaiting approval
+drift.state.resolved: Decided
+drift.state.auto_resolved: Closed by a rule
+drift.severity: Severity
+drift.severity.info: Info
+drift.severity.low: Low
+drift.severity.medium: Medium
+drift.severity.high: High
+drift.severity.critical: Critical
+drift.class: Class
+drift.class.formatting: Formatting
+drift.class.envelope: Envelope
+drift.class.business: Business content
+drift.class.different_document: Different document
+drift.class.unparseable: Unreadable
+drift.class.original_purged: Original not kept
+drift.kind.interchange: Same control reference
+drift.kind.transport: Same transport id
+drift.kind.document: Same document number
+
+drift.case.interchange: The partner sent a control reference again, with other content.
+drift.case.transport: The partner used a transport id again, for another payload.
+drift.case.document: A known document number came in a new interchange, with other content.
+drift.case.old: This interchange is older than the gateway remembers, so it may have been processed before.
+drift.held: The new one has not been processed.
+drift.told.refused: The partner was told it was refused.
+drift.told.received: The partner was told it was received.
+drift.to_list: Back to the list
+drift.skip: Next drift
+drift.no_next: No other drift in this list is waiting for you.
+drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new one.
+drift.outdated: Another payload has taken the original's place since this drift was opened. The comparison is still with the first original.
+drift.setting: "This keeps happening. The partner may need this setting:"
+drift.several_payloads: "{0} different payloads came after the original; undecided: {1}. The comparison and the decision are about the one selected below."
+
+drift.comparison: Comparison
+drift.view.side: Side by side
+drift.view.unified: Unified
+drift.view.raw: Raw bytes
+drift.view.all: Show all segments
+drift.view.changed: Show changes only
+drift.side.original: Original
+drift.side.new: New
+drift.segment: Segment
+drift.envelope: Envelope
+drift.line: Line {0}
+drift.line_of: Line {0} · {1}
+drift.type.INVOIC: Invoice
+drift.type.810: Invoice
+drift.type.DESADV: Despatch advice
+drift.type.856: Ship notice
+drift.package: Package {0}
+drift.element: Element {0}.{1}
+drift.value: "{0}: {1}"
+drift.value_code: "{0}: {1} ({2})"
+drift.value_none: "{0}: empty"
+drift.row.added: Added
+drift.row.removed: Removed
+drift.row.moved: Moved
+drift.counts: "Segments: {0} changed, {1} added, {2} removed, {3} the same."
+drift.equal_messages.one: One more message is the same in both.
+drift.equal_messages.other: "{0} more messages are the same in both."
+drift.same_documents: The documents themselves are the same in both.
+drift.withheld: You see what changed and where. The values need the right to see payloads, which an administrator grants.
+drift.cut: The comparison is too long to show in full. Download both payloads under Raw bytes and compare them with edigw diff.
+drift.raw_cut: Only the beginning is shown. The download has all of it.
+drift.download: Download ({0})
+drift.not_kept: Not kept.
+
+drift.evidence: Evidence
+drift.message: Message
+drift.received: Received
+drift.signer: Signed with
+drift.unsigned: Not signed
+drift.digest: Payload
+drift.acknowledgement: Acknowledgement
+drift.in_response: Only the direct response
+drift.sent.done: Delivered
+drift.sent.pending: Not delivered yet
+drift.sent.started: Being sent
+drift.sent.given_up: Not delivered
+drift.sent.unknown: Delivery unknown
+drift.receptions.one: Received once
+drift.receptions.other: Received {0} times
+drift.reception: "{0} from {1}, answered {2}"
+drift.older_receptions: Older receptions are not listed here
+drift.transport.http: HTTP
+drift.transport.as2: AS2
+drift.transport.as4: AS4
+drift.verdict.first: first delivery
+drift.verdict.duplicate: exact repeat
+drift.verdict.drift: drift
+drift.variant.accepted: Accepted
+drift.document_held: but this document is held back
+drift.variant.partly: Partly accepted
+drift.variant.quarantined: Held back
+drift.variant.refused: Refused by a decision
+drift.variant.rejected: Rejected
+drift.variant.superseded: Superseded
+drift.earlier: Earlier drifts of this partner
+drift.no_earlier: There are none.
+drift.all_of_partner: All drifts of this partner
+
+drift.unassigned: Not assigned
+drift.assigned_to: Assigned to {0}
+drift.take: Assign to me
+drift.give_back: Unassign
+drift.assign_other: Assign to someone else
+drift.assign_name: User name
+drift.assign: Assign
+
+drift.hint.business: Did the partner mean to correct it? Then replace the original; if not, keep it. If in doubt, ask them.
+drift.hint.formatting: The documents are the same, so keeping the original loses nothing.
+drift.hint.envelope: The documents are the same, so keeping the original loses nothing.
+drift.hint.different_document: This is another document. If it is genuine, process it as new.
+drift.hint.unparseable: The two cannot be compared. Look at the raw bytes, or ask the partner.
+drift.hint.original_purged: There is nothing to compare with. Check in your own system whether you already have it.
+drift.decision: Decision
+drift.decision.keep_original: Keep the original
+drift.decision.replace: Replace the original
+drift.decision.process_as_new: Process as new
+drift.decision.complete: Complete the original
+drift.decision.reject_and_notify: Reject and notify
+drift.decision.process: Process the payload
+drift.decision.reject: Reject the payload
+drift.means.interchange.keep_original: The new one is not processed.
+drift.means.interchange.replace: The new one takes its place.
+drift.means.interchange.process_as_new: Both count; the reference was reused.
+drift.means.interchange.complete: Adds the documents that it lacked.
+drift.means.interchange.reject_and_notify: Not processed, with a notice for the partner.
+drift.means.document.keep_original: The new document is not posted.
+drift.means.document.replace: The new document becomes the next revision.
+drift.means.document.process_as_new: Both documents count, under the same number.
+drift.means.document.reject_and_notify: Not posted, with a notice for the partner.
+drift.means.transport.process: Treat it as if it had come under an id of its own.
+drift.means.transport.reject: It is not processed.
+drift.reason: Reason
+drift.reason_choose: – choose –
+drift.reason.sent_by_mistake: Sent by mistake
+drift.reason.corrected: Corrected by the partner
+drift.reason.number_reused: Number used for another message
+drift.reason.already_processed: Already processed
+drift.reason.wrong_content: Wrong content
+drift.reason.confirmed_with_partner: Partner was asked and confirmed it
+drift.reason.our_fault: Failed on our side
+drift.reason.other: Other, explained in the note
+drift.note_optional: Note (optional)
+drift.for_all: For all {0} undecided payloads
+drift.for_all_hint: Only to keep the original or to reject.
+drift.preview: Preview the effect
+drift.alike: Decide {0} similar drifts together
+drift.will: What this will do
+drift.confirm: Confirm
+drift.propose: Ask for approval
+drift.change: Change
+drift.by: By {0}
+drift.approved_by: Approved by {0}
+drift.needs_operator: Deciding needs the role Operator.
+drift.payload_decided: This payload has been decided.
+drift.payload_open: Go to an undecided one
+
+drift.effect.nothing: No document is posted or changed.
+drift.effect.posted.one: 1 document is posted.
+drift.effect.posted.other: "{0} documents are posted."
+drift.effect.superseded.one: 1 earlier document is superseded.
+drift.effect.superseded.other: "{0} earlier documents are superseded."
+drift.effect.cancelled.one: 1 document is cancelled, because the new payload lacks it.
+drift.effect.cancelled.other: "{0} documents are cancelled, because the new payload lacks them."
+drift.effect.absorbed.one: 1 message is already known and is not posted again.
+drift.effect.absorbed.other: "{0} messages are already known and are not posted again."
+drift.effect.notices.one: 1 notice of refusal goes to whoever subscribes to notices.
+drift.effect.notices.other: "{0} notices of refusal go to whoever subscribes to notices."
+drift.effect.advices.one: The partner is sent an APERAK or 824.
+drift.effect.advices.other: "{0} APERAK or 824 messages are sent."
+drift.effect.no_advice: The partner gets no APERAK or 824. Tell them yourself unless a subscription does.
+drift.effect.state.resolved: The drift is closed. This cannot be undone.
+drift.effect.state.awaiting_approval: An invoice is affected, so nothing happens until a second person approves.
+drift.effect.state.open: The drift stays open for its other payloads.
+drift.effect.state.in_review: The drift stays in review for its other payloads.
+
+drift.proposed: Proposed decision
+drift.approve: Approve
+drift.needs_approver: Nothing has changed yet. An approver other than {0} has to approve it.
+drift.overtaken: Another payload arrived after this was proposed. Withdraw the proposal and decide again.
+drift.obstacle: "It cannot be approved now: {0}"
+drift.other_payload: The proposal is about another payload. Show that one
+drift.withdraw: Withdraw the proposal
+drift.withdraw_why: Reason to withdraw (optional)
+
+drift.rule.make: Absorb such drifts from now on
+drift.rule.formatting: When this partner repeats an accepted interchange and only its formatting differs, it is acknowledged, not processed again, and needs no review.
+drift.rule.envelope: When this partner repeats an accepted interchange and only its envelope differs, it is acknowledged, not processed again, and needs no review.
+drift.rule.add: Add the rule
+drift.rule.in_file: "This partner is managed in a file. Put this line into it and apply it again:"
+drift.rule.by_admin: An administrator can add the rule on the page of the decided drift.
+
+drift.several.title: Decide several drifts
+drift.several.none: No drift is selected. Tick some in the list.
+drift.several.unlike: These drifts are not alike. Untick some, so that the rest are of one kind and class.
+drift.several.go_on: Continue with the ticked ones
+drift.several.picked.one: One decision for 1 drift
+drift.several.picked.other: One decision for {0} drifts
+drift.several.count: This applies to {0} of {1}
+drift.several.confirm.one: Decide 1 drift
+drift.several.confirm.other: Decide {0} drifts
+drift.several.left_out: Left out
+drift.several.further: another payload arrived after you selected it
+drift.several.waits.one: 1 of them affects an invoice and waits for a second person first.
+drift.several.waits.other: "{0} of them affect an invoice and wait for a second person first."
+drift.several.stays.one: 1 of them stays open for its other payloads.
+drift.several.stays.other: "{0} of them stay open for their other payloads."
+drift.several.done.one: 1 drift was decided.
+drift.several.done.other: "{0} drifts were decided."
+drift.several.proposed.one: 1 waits for approval.
+drift.several.proposed.other: "{0} wait for approval."
+drift.several.left: Those below were left out.
+
+drift.done.decided: "Decided: {0} ({1}: {2})."
+drift.done.proposed: "Waiting for approval: {0} ({1}: {2})."
+drift.done.approved: "Approved and applied ({0}: {1})."
+drift.done.next: This is the next drift.
+drift.done.more: This drift has another payload to decide.
+drift.done.withdrawn: The proposal was withdrawn.
+drift.done.assigned: Assigned to {0}.
+drift.done.unassigned: It is no longer assigned.
+drift.done.rule: "{0} drifts of {1} are absorbed from now on."
+drift.done.no_rule: "The rule was not added: {0}"
+drift.error.unchosen: Choose a decision and a reason.
+drift.error.note: The reason “Other” needs a note that explains it.
+drift.error.person: There is no active user named {0}. Use the name they sign in with.
+drift.error.many: At most {0} drifts can be decided together.
+drift.error.no_rule: No rule follows from this decision, or the partner already has it.
+drift.error.in_file: "This partner is managed in a file. Put this line into it: {0}"
+
+drift.keys.changes: Next and previous change
+drift.keys.views: Side by side, unified, raw bytes
+drift.keys.all: All segments, or changes only
+drift.keys.decide: Choose a decision, then a reason
+drift.keys.confirm: Confirm the preview, or change the decision
+drift.keys.on: Next drift; back to the list
