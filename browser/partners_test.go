@@ -34,7 +34,7 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 	b.sees("Partner id: ", "Identifiers: this is required", "Organisation id: this is required", "holds a private key")
 	b.lacks("c2VjcmV0")
 	b.look("partner-new-faults")
-	b.submit("#partner", "id", "muster-kaffee", "identifiers", "14:9520001000010\nZZ:MUSTER", "our.id", "nordhandel")
+	b.submit("#partner", "id", "muster-kaffee", "identifiers", "9520001000010:14\nZZ:MUSTER", "our.id", "nordhandel")
 	b.sees("Token for Muster Kaffee & Söhne")
 	b.look("partner-token")
 	token, invoice := b.text("#secret code"), sample(t, "invoice.edi", "4711", "RE-20931")

@@ -54,7 +54,7 @@ func (p partnerItem) Signs() []partnersSign {
 	signs := []partnersSign{first}
 	switch left := time.Until(orZero(h.Ends)); {
 	case h.Ends == nil:
-	case left <= 0:
+	case h.Uncovered():
 		signs = append(signs, partnersSign{"bad", say("partners.health.no_certificate")})
 	case left < partnersSoon:
 		signs = append(signs, partnersSign{"warn", sayCount("partners.health.ending", daysOf(left)+1)})

@@ -97,6 +97,8 @@ func partnersValue(key, typed string) any {
 			qualifier, id, qualified := strings.Cut(line, ":")
 			if !qualified {
 				qualifier, id = "", line
+			} else if len(qualifier) > 4 && len(id) <= 4 { // copied from UNB, where 0007, an..4, comes last
+				qualifier, id = id, qualifier
 			}
 			ids = append(ids, partners.Identifier{Qualifier: strings.TrimSpace(qualifier), ID: strings.TrimSpace(id)})
 		}

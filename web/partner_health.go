@@ -24,6 +24,9 @@ type partnerHealth struct {
 	Strangers  []gateway.TurnedAway `json:"strangers,omitempty"` // not in the list
 }
 
+// Uncovered reports whether a purpose of its certificates has none that is valid now.
+func (h *partnerHealth) Uncovered() bool { return h.Ends != nil && !h.Ends.After(time.Now()) }
+
 // healthOf reads it; standings are those of all partners.
 func (c *call) healthOf(p *partners.Partner, standings []habits.Standing) (*partnerHealth, error) {
 	last, err := c.api.Journal.List(c.ctx(), journal.Filter{Partners: []string{p.ID}, Limit: 1})

@@ -168,7 +168,8 @@ partners.unseen.process: Attempts that leave no record, such as a wrong token, a
 partners.connection: Connection
 partners.since: Added on
 partners.no_key: "{0} lacks a key to sign receipts or decrypt this partner's messages. Create one on the gateway's machine, with its master key; its certificate then appears on the reply sheet."
-partners.no_key_command: edigw keys create {0} {1} --for {2}
+partners.no_key_command: edigw keys create {0} {1} --for {2} --name {0}
+partners.no_key_curves: eDelivery 2.0 does not use RSA, so make one key to sign and one to decrypt, each of the kind you agreed on. The command's --help lists the kinds.
 partners.no_way: This partner cannot connect by itself yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
 partners.pause.title: Pause and resume
 partners.pause.means: While a partner is paused, everything it sends is refused and not kept. It has to send those messages again afterwards.
@@ -229,6 +230,7 @@ partners.subject: Subject
 partners.fingerprint: SHA-256
 partners.certificate.none: This partner has no certificates. It needs none to send over HTTP with a token.
 partners.certificate.covered: Every use below is covered without a gap until
+partners.certificate.uncovered: At least one use below has no valid certificate now. Ask the partner for a new one.
 partners.certificate.valid: Valid
 partners.certificate.coming: Not in use yet
 partners.certificate.ended: Ended
@@ -267,9 +269,10 @@ partners.sheet.title: Sending from {0} to {1}
 partners.sheet.sender: You, in UNB or ISA
 partners.sheet.recipient: We, in UNB or ISA
 partners.sheet.speaks_for: You may also send for
+partners.sheet.qualifier: with qualifier {0}
 partners.sheet.size: Largest message
 partners.sheet.acknowledgements: CONTRL, 997 or 999
-partners.sheet.by.response: In the HTTP response
+partners.sheet.by.response: Only over plain HTTP, in the response
 partners.sheet.by.webhook: Sent to your webhook
 partners.sheet.by.folder: Written to a folder
 partners.sheet.by.as2: Sent to you over AS2
