@@ -24,7 +24,7 @@ const (
 
 func TestEveryPage(t *testing.T) {
 	for name, tour := range map[string]func(*testing.T){
-		"people": peopleTour, "drift": driftTour, "messages": messagesTour, "partners": partnersTour, "operations": operationsTour,
+		"people": peopleTour, "drift": driftTour, "messages": messagesTour, "partners": partnersTour, "operations": operationsTour, "retention": retentionTour,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

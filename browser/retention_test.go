@@ -1,0 +1,108 @@
+//go:build linux
+
+package browser_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/edigw/edigw/pgtest"
+)
+
+// retentionTour shortens a partner's windows, and purges by them when the grace has passed.
+func retentionTour(t *testing.T) {
+	const day = 24 * time.Hour
+	clock := pgtest.NewClock(t, time.Date(2026, 12, 5, 9, 0, 0, 0, time.UTC))
+	s := newSiteOn(t, clock.URL, "EDIGW_PURGE_EVERY=0")
+	ours, others, _ := strings.Cut(read(t, "../cmd/edigw/demo/partners.yaml"), "---\nkind: Partner\nid: papierwerk")
+	s.api("PUT", "/partners?managed_by=console", ours, nil, "Content-Type", "application/yaml")
+	s.apply("kind: Partner\nid: papierwerk" + others)
+	for _, n := range []string{"101", "102", "103", "104", "105"} {
+		s.send("muster-kaffee", sample(t, "invoice.edi", n, n), http.StatusCreated)
+	}
+	s.send("muster-kaffee", sample(t, "invoice.edi", "101", "101", "2536.60", "2636.60"), http.StatusUnprocessableEntity)
+	keys := func(want int) {
+		t.Helper()
+		if n := s.count(`select count(*) from inbox`); n != want {
+			t.Fatalf("%d keys, want %d", n, want)
+		}
+	}
+	s.stop()
+	clock.Advance(60 * day)
+	_, err := s.pool.Exec(t.Context(), `
+		update purge set seen_at = now(), jumped_from = null, jumped_to = null;
+		delete from habit;
+		insert into habit (partner_id, delivery_id, seq, evidence) values ('muster-kaffee', 'ffffffff-ffff-ffff-ffff-ffffffffffff', 0,
+			'{"deliveries": 412, "days": 48, "first": "2026-10-01T08:00:00Z", "last": "2026-12-05T09:00:00Z", "interchange": {"count": 7, "longest": 2073600, "at": "2026-11-20T10:00:00Z"}}')`)
+	check(t, err)
+	s.start("EDIGW_PURGE_EVERY=0")
+
+	b := s.signedIn("ada", "admin")
+	b.open("/retention/holds")
+	b.submit("#hold", "for", "muster-kaffee", "message_id", "102", "reason", "Tax audit 2026")
+	b.submit("#hold", "message_id", "unb:9520001000010:14:9520002000019:14:102") // the rest is kept
+	b.sees("under a legal hold", "Tax audit 2026")
+	b.look("retention-holds")
+	b.follow("[href='/retention/partners']")
+	b.look("retention-partners")
+	b.follow("[href='/partners/papierwerk/retention']")
+	b.submit("#windows", "payloads", "30")
+	b.sees("90 days → 30 days", "has to be made in the file")
+	b.lacks("Save the change")
+
+	b.open("/partners/muster-kaffee/retention")
+	b.sees("400 days Default The slowest repeat came after 24 days")
+	b.submit("#windows", "dedup_window", "a month", "documents.invoice", "45")
+	b.sees("“a month” is not a number of days")
+	b.submit("#windows", "dedup_window", "20")
+	b.sees("retry_window")
+	b.look("partner-retention")
+	b.submit("#windows", "dedup_window", "40", "retry_window", "10", "reuse_after", "35")
+	b.sees("400 days → 40 days", "For good → 45 days", "has repeated a message after 24 days", "Due without the change: nothing",
+		"Message keys muster-kaffee 3", "A drift is undecided", "Under a legal hold", "at least 7 days")
+	b.look("retention-preview")
+	s.api("PATCH", "/partners/muster-kaffee", `{"name": "Muster Kaffee AG"}`, nil, "If-Match", `"1"`)
+	b.submit("#confirm")
+	b.sees("nothing was saved")
+	b.submit("#windows")
+	b.submit("#confirm")
+	b.sees("400 days 40 days after the grace period This partner", "35 days This partner")
+
+	b.open("/retention")
+	b.submit("#preview")
+	b.sees("Would be removed: nothing")
+	b.submit("#purge")
+	b.awaits("Complete")
+	keys(5)
+
+	s.stop()
+	clock.Advance(40 * day) // with nobody there to see them pass
+	s.start("EDIGW_PURGE_EVERY=0")
+	s.request("POST", s.console+"/api/v1/retention/purge", s.admin, "") // it is refused
+	b.open("/retention")
+	b.submit("main form", "person", "ada", "password", password)
+	b.errand("#pause", "Until the clock is checked")
+	b.sees("clock has jumped", "ada: Until the clock is checked")
+	b.look("retention")
+	b.errand("#clock", "The gateway was off")
+	b.submit("#pause form")
+	b.submit("#preview")
+	b.sees("Message keys muster-kaffee 3")
+	b.look("purge-preview")
+	keys(5)
+	b.submit("#purge")
+	b.awaits("Complete")
+	b.sees("Message keys muster-kaffee 3")
+	b.look("purge-run")
+	keys(2)
+
+	b.open("/retention/holds")
+	b.errand("tbody", "The audit is over")
+	b.sees("No single message is held")
+	b.open("/partners/muster-kaffee/retention")
+	b.submit("#windows", "dedup_window", "", "documents.invoice", "", "legal_hold", "true")
+	b.submit("#confirm")
+	b.sees("as one. 400 days Default", "their lines. For good Default", "A legal hold is in force")
+}

@@ -1,0 +1,75 @@
+package web
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/edigw/edigw/gateway"
+)
+
+func (v *visit) deadLetters() error {
+	q, err := queueOf[deadLetter](v, "/deadletters", "message_id")
+	if err != nil {
+		return err
+	}
+	var reasons []string
+	for _, r := range gateway.DecisionReasons {
+		reasons = append(reasons, r.Code)
+	}
+	return v.show("deadletters", struct {
+		queueView[deadLetter]
+		Action          string
+		Chosen, Reasons []string
+	}{q, v.sameView("/deadletters"), v.r.PostForm["letter"], reasons})
+}
+
+// lettersTreated is what came of a replay or a discard, or would.
+type lettersTreated struct {
+	Act, Action  string
+	Dry          bool
+	Results      []replayResult
+	Letters      []string // those that were not refused, as the form names them
+	Posted, Dead int
+}
+
+// treatDeadLetters replays or discards those that the form names by partner, digest and key. It
+// is a dry run unless it comes from the page that showed one.
+func (v *visit) treatDeadLetters() error {
+	t := lettersTreated{Act: v.field("act"), Action: v.sameView("/deadletters"), Dry: v.field("confirmed") != "true"}
+	chosen, body := v.r.PostForm["letter"], map[string]any{"dry_run": t.Dry}
+	switch t.Act {
+	case "replay":
+	case "replay_shown":
+		t.Act, chosen = "replay", v.r.PostForm["shown"]
+	case "discard":
+		if v.field("reason") == "" || v.field("reason") == "other" && v.field("note") == "" {
+			return objection(http.StatusUnprocessableEntity, "letters.no_reason")
+		}
+		body["reason"], body["note"] = v.field("reason"), v.field("note")
+	default:
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	if len(chosen) == 0 || len(chosen) > maxLetters {
+		return objection(http.StatusUnprocessableEntity, "letters.none_chosen", maxLetters)
+	}
+	var list []map[string]string
+	for _, name := range chosen {
+		parts := strings.SplitN(name, " ", 3)
+		if len(parts) != 3 {
+			return objection(http.StatusBadRequest, "error.form")
+		}
+		list = append(list, map[string]string{"partner": parts[0], "payload_sha256": parts[1], "message_id": parts[2]})
+	}
+	body["letters"] = list
+	results, err := post[page[replayResult]](v, at("deadletters", t.Act), body)
+	if err != nil {
+		return err
+	}
+	t.Results = results.Items
+	for i, r := range t.Results {
+		if r.Replayed != nil {
+			t.Letters, t.Posted, t.Dead = append(t.Letters, chosen[i]), t.Posted+r.Posted, t.Dead+r.Dead
+		}
+	}
+	return v.show("deadletters_result", t)
+}

@@ -1,0 +1,84 @@
+package web
+
+import (
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/purge"
+)
+
+// purgeSteps are steps apart: what goes, and what stays for a reason.
+type purgeSteps struct {
+	Go, Stay    []purge.Step
+	Rows, Bytes int64 // that go
+}
+
+// PurgeSteps is for the template "purge-steps".
+func (screen) PurgeSteps(steps []purge.Step) (p purgeSteps) {
+	for _, s := range steps {
+		if s.Reason != "" {
+			p.Stay = append(p.Stay, s)
+		} else {
+			p.Go, p.Rows, p.Bytes = append(p.Go, s), p.Rows+s.Rows, p.Bytes+s.Bytes
+		}
+	}
+	return p
+}
+
+func (v *visit) purgeRuns() error {
+	standing, err := get[purgeStanding](v, "/retention/status")
+	if err != nil {
+		return err
+	}
+	runs, err := get[page[purge.Report]](v, v.filtered("/retention/runs?limit=20"))
+	if err != nil {
+		return err
+	}
+	return v.show("purge", struct {
+		purgeStanding
+		Runs page[purge.Report]
+	}{standing, runs})
+}
+
+func (v *visit) purgeRun() error {
+	run, err := get[*purge.Report](v, at("retention", "runs", v.param("run_id")))
+	if err != nil {
+		return err
+	}
+	return v.show("purge_run", run)
+}
+
+// previewPurge answers a form, not a link: it reads all that is due.
+func (v *visit) previewPurge() error {
+	foreseen, err := get[*purge.Foreseen](v, "/retention/preview")
+	if err != nil {
+		return err
+	}
+	return v.show("purge_preview", foreseen)
+}
+
+func (v *visit) beginPurge() error {
+	run, err := post[*purge.Report](v, "/retention/purge", nil)
+	if err != nil {
+		return err
+	}
+	return v.done(at("retention", "runs", run.ID), "")
+}
+
+func (v *visit) legalHolds() error {
+	return showQueue[dedup.LegalHold](v, "retention_holds", "/retention/holds")
+}
+
+func (v *visit) addLegalHold() error {
+	return v.errand("/retention/holds", held{v.field("for"), v.field("message_id"), v.field("reason")}, "/retention/holds", say("holds.add.done"))
+}
+
+func (v *visit) endLegalHold() error {
+	return v.errand("/retention/holds/end", held{v.field("of"), v.r.PostForm.Get("key"), v.field("why")}, "/retention/holds", say("holds.end.done"))
+}
+
+func (v *visit) retentionPartners() error {
+	list, err := get[page[partnerItem]](v, v.filtered("/partners"))
+	if err != nil {
+		return err
+	}
+	return v.show("retention_partners", list)
+}

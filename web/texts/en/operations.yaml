@@ -1,0 +1,244 @@
+# The overview, dead letters, what leaves, gaps and settings.
+overview.calm: Nothing is waiting for you.
+overview.certificates: Certificates
+overview.chart: Bar chart of deliveries per hour, by outcome. The same numbers follow as a table.
+overview.check.database: Database
+overview.check.durability: Durable commits
+overview.check.outgoing: Sending
+overview.check.private keys: Private keys
+overview.check.schema: Schema
+overview.check.spool: Spool
+overview.check.volume of the database: Database disk
+overview.check.volume of the spool: Spool disk
+overview.check.writes: Writes
+overview.clear: "None at present:"
+overview.counting: Earlier hours are still being counted.
+overview.day: Deliveries in the last 24 hours
+overview.duplicates.one: "{0} was a duplicate and not processed again"
+overview.duplicates.other: "{0} were duplicates and not processed again"
+overview.ended: Expired
+overview.ends: Expires
+overview.expected: A delivery was expected by
+overview.first: First steps
+overview.first.done: Done
+overview.first.message: Receive the first message
+overview.first.message_how: Send the partner its reply sheet. This page changes when something arrives.
+overview.first.partner: Set up a partner
+overview.first.partner_how: An administrator says who sends, and whether over HTTP, AS2 or AS4.
+overview.first.users: Invite a colleague
+overview.first.users_how: Posting a changed invoice takes a second person's approval.
+overview.hour: Hour from
+overview.need.approve.one: decision awaiting your approval
+overview.need.approve.other: decisions awaiting your approval
+overview.need.aside.one: event set aside
+overview.need.aside.other: events set aside
+overview.need.assigned.one: drift assigned to you
+overview.need.assigned.other: drifts assigned to you
+overview.need.certificates.one: certificate to renew
+overview.need.certificates.other: certificates to renew
+overview.need.critical.one: critical drift
+overview.need.critical.other: critical drifts
+overview.need.dead.one: dead letter
+overview.need.dead.other: dead letters
+overview.need.failing.one: failing event stream
+overview.need.failing.other: failing event streams
+overview.need.gaps.one: gap in numbering
+overview.need.gaps.other: gaps in numbering
+overview.need.silent.one: silent partner
+overview.need.silent.other: silent partners
+overview.need.stuck.one: stuck outbox item
+overview.need.stuck.other: stuck outbox items
+overview.need.undecided.one: undecided drift
+overview.need.undecided.other: undecided drifts
+overview.need.undelivered.one: undelivered acknowledgement
+overview.need.undelivered.other: undelivered acknowledgements
+overview.needs: Needs attention
+overview.no_certificates: None expires within 30 days without a successor.
+overview.no_deliveries: Nothing has arrived in the last 24 hours.
+overview.no_silent: No partner is overdue.
+overview.our_key: "Our key for {0}"
+overview.outcome.accepted: Accepted
+overview.outcome.dead: Processing failed
+overview.outcome.partly: Partly accepted
+overview.outcome.quarantined: Quarantined
+overview.outcome.received: Received for later processing
+overview.outcome.refused: Failed verification
+overview.outcome.rejected: Rejected
+overview.silent: Silent partners
+overview.system: System
+overview.table: Show as a table
+overview.total.one: "{0} delivery"
+overview.total.other: "{0} deliveries"
+overview.well: OK
+
+letters.attempts: Attempts
+letters.back: Back to dead letters
+letters.choose: Choose a reason
+letters.count.dead: "Still failing: {0}"
+letters.count.discarded: "Discarded: {0}"
+letters.count.held: "Held for review: {0}"
+letters.count.posted: "Posted: {0}"
+letters.count.refused: "Rejected: {0}"
+letters.discard.one: "Discard {0} dead letter"
+letters.discard.other: "Discard {0} dead letters"
+letters.dry.discard: "Discard: dry run"
+letters.dry.replay: "Replay: dry run"
+letters.dry_first: You see a dry run first.
+letters.empty: No dead letters.
+letters.failed: Failed messages
+letters.final: "Discarding cannot be undone: these messages will never be posted from this payload."
+letters.instead: Discard instead
+letters.last: Last received
+letters.lead: Messages that arrived safely but that our own processing failed on. Fix the cause, then replay them; nothing is posted twice.
+letters.message: Message
+letters.no_reason: Choose a reason for discarding. “Something else” also needs a note.
+letters.none_chosen: "Select between 1 and {0} dead letters first."
+letters.note: Note
+letters.notice: The partner believes it was taken, so this raises a notice.
+letters.of: "{0} of {1}"
+letters.posted.one: "{0} document was posted."
+letters.posted.other: "{0} documents were posted."
+letters.reason: Reason
+letters.reason.already_processed: It was already processed, here or elsewhere
+letters.reason.confirmed_with_partner: Agreed with the partner
+letters.reason.corrected: The partner has corrected it
+letters.reason.number_reused: The partner reused a number
+letters.reason.other: Something else, explained in the note
+letters.reason.our_fault: Processing failed on our side
+letters.reason.sent_by_mistake: The partner sent it by mistake
+letters.reason.wrong_content: Its content is wrong
+letters.refused: Not possible
+letters.replay.one: "Replay {0} dead letter"
+letters.replay.other: "Replay {0} dead letters"
+letters.result: Result
+letters.result.discard: Result of discarding
+letters.result.replay: Result of the replay
+letters.select: "Select {0}"
+letters.still.one: "{0} message still fails. The gateway's log says why."
+letters.still.other: "{0} messages still fail. The gateway's log says why."
+letters.told: Partner was told
+letters.try: Replay selected…
+letters.try_all: Replay all on this page…
+letters.try_discard: Discard selected…
+letters.unchanged: Nothing has been changed yet. This is what would happen.
+
+acks.about: For message
+acks.acceptance.accepted: Accepted
+acks.acceptance.accepted with errors: Accepted with errors
+acks.acceptance.partly accepted: Partly accepted
+acks.acceptance.received: Received
+acks.acceptance.rejected: Rejected
+acks.acceptance.unknown: Unknown
+acks.answer: Partner's answer
+acks.by.as2: Over AS2
+acks.by.as4: Over AS4
+acks.by.folder: Into the folder
+acks.by.webhook: By webhook
+acks.empty: No acknowledgements to show.
+acks.lead: "Those that we send separately: by webhook, folder, AS2 or AS4. One that went back in the response is shown with its message."
+acks.one: Acknowledgement
+acks.reference: Our control reference
+acks.resend: Resend
+acks.resend.done: The acknowledgement is queued to be sent again.
+acks.resend.why: Why send it again?
+
+outbox.attempts.one: "{0} failed attempt"
+outbox.attempts.other: "{0} failed attempts"
+outbox.confirm: Resume sending
+outbox.confirm.done: Sending has resumed.
+outbox.confirm.why: How do you know that what is waiting may be sent from this database?
+outbox.effects: Documents and acknowledgements
+outbox.empty: Nothing is in this state.
+outbox.events_for: "Events for {0}"
+outbox.held: Nothing leaves until an administrator resumes sending.
+outbox.hold: Hold all sending
+outbox.hold.done: Sending is on hold. Receiving goes on.
+outbox.hold.why: Why? Only an administrator can resume it.
+outbox.idle: Nothing is waiting to be sent.
+outbox.lead: "Everything that leaves the gateway: documents, acknowledgements and events."
+outbox.mark: Mark as delivered
+outbox.mark.why: How do you know it arrived?
+outbox.more: "More than {0} waiting"
+outbox.next: Next attempt
+outbox.no_subscriptions: Nobody is told of events yet. An administrator adds a webhook, mail or Kafka subscription with “edigw subscriptions apply”.
+outbox.repeat: Send again
+outbox.repeat.why: How do you know it did not arrive?
+outbox.resolved.done: Marked as delivered.
+outbox.resolved.repeat: It is queued to be sent again.
+outbox.sending: Sending
+outbox.state.done: Delivered
+outbox.state.given_up: Given up
+outbox.state.pending: Waiting
+outbox.state.started: Under way
+outbox.state.stuck: Needs a person
+outbox.state.undelivered: Not delivered
+outbox.state.unknown: May have arrived
+outbox.subscriptions: Event subscriptions
+outbox.target.acknowledgement-as2: Acknowledgement over AS2
+outbox.target.acknowledgement-as4: Acknowledgement over AS4
+outbox.target.acknowledgement-folder: Acknowledgement into the folder
+outbox.target.acknowledgement-webhook: Acknowledgement by webhook
+outbox.target.as2-mdn: MDN over AS2
+outbox.target.folder: Document into the folder
+outbox.waiting: "{0} waiting"
+
+subscription.all: All
+subscription.aside: Set aside
+subscription.current: Up to date
+subscription.dismiss: Dismiss
+subscription.dismiss.why: Why should it never be sent?
+subscription.done.dismiss: The event is dismissed and will not be sent.
+subscription.done.pause: Paused. Events are kept until it is resumed.
+subscription.done.resend: Queued to be sent again.
+subscription.done.resume: Resumed.
+subscription.event: Event
+subscription.events: Events
+subscription.kafka: "Kafka topic {0}"
+subscription.last: Last sent
+subscription.mail: "Mail to {0}"
+subscription.name: Subscription
+subscription.no_aside: No refused event is waiting.
+subscription.no_streams: No event has been sent yet.
+subscription.pause: Pause
+subscription.pause.why: Why pause it?
+subscription.resend_all: Send all of them again
+subscription.resume: Resume
+subscription.sent: Sent
+subscription.state.active: Active
+subscription.state.failing: Failing
+subscription.state.held: On hold
+subscription.state.paused: Paused
+subscription.state.set_aside: Set aside
+subscription.state.to_be_sent: Queued
+subscription.streams: By partner
+subscription.webhook: "Webhook {0}"
+
+gaps.between: "between {0} and {1}"
+gaps.dismiss: Dismiss
+gaps.dismiss.done: The gap is dismissed.
+gaps.dismiss.why: What became of these numbers?
+gaps.empty: No gaps to show.
+gaps.lead: Control references that a partner skipped, which may be lost files. A gap closes by itself when they arrive.
+gaps.missing: Missing
+gaps.since: Since
+gaps.state.arrived: Arrived later
+gaps.state.closed: Closed
+gaps.state.dismissed: Dismissed
+gaps.state.open: Open
+gaps.test: Test
+gaps.title: Gaps in numbering
+
+settings.api: API description
+settings.console: Console
+settings.default: Default
+settings.flag: Command line
+settings.ingress: Partners deliver to
+settings.key: Setting
+settings.lead: What this gateway process runs with. To change a setting, change its flag, environment variable or file and restart.
+settings.origin: From
+settings.programs: For programs
+settings.ready: Readiness
+settings.secret: Secret, not shown
+settings.unset: Not set
+settings.value: Value
+settings.version: Version

@@ -1,0 +1,162 @@
+# Partners' windows, the purge and legal holds.
+retention.admin_only: Only an administrator can save this change.
+retention.advice: "Suggested: {0}, because {1}."
+retention.anyway: Due without the change
+retention.bad_days: "{0}: “{1}” is not a number of days from 1 to 36500."
+retention.by_partner: Windows by partner
+retention.change: "Change retention for {0}"
+retention.column.in_force: In force
+retention.column.origin: Set by
+retention.column.own: Own value, in days
+retention.column.seen: Evidence
+retention.column.window: Window
+retention.days.one: "{0} day"
+retention.days.other: "{0} days"
+retention.for_good: For good
+retention.from_file: This partner is applied from a file. A change can be previewed here, but has to be made in the file.
+retention.grace.one: "The old values stay in force for a grace period of at least {0} day. Until then the change can be taken back without loss."
+retention.grace.other: "The old values stay in force for a grace period of at least {0} days. Until then the change can be taken back without loss."
+retention.held: "A legal hold is in force: nothing of this partner is purged."
+retention.hint: Leave a field empty to inherit its value. Type “off” to keep documents for good.
+retention.hours.one: "{0} hour"
+retention.hours.other: "{0} hours"
+retention.in_grace: A change is in its grace period and can still be taken back. It takes full effect on
+retention.inherited: Inherited
+retention.lead: How long things are kept, and what the purge has removed. Unfinished work is never purged.
+retention.managed: Changed in
+retention.managed.console: The console
+retention.managed.file: Its file
+retention.means.acknowledgements: What a repeat is answered with.
+retention.means.class: One that the organisation defines, or empty.
+retention.means.dedup_window: How long a repeat is recognised as one.
+retention.means.deliveries: The record of each delivery.
+retention.means.documents.despatch: With their lines and packages.
+retention.means.documents.invoice: With credit notes and their lines.
+retention.means.documents.other: Those of any other type.
+retention.means.grace: How long a shortened window keeps its old value.
+retention.means.legal_hold: Keeps everything of this partner.
+retention.means.payloads: The bytes as received. A drift is compared with them.
+retention.means.quarantine: Refused variants, and what failed verification.
+retention.means.retry_window: The longest the partner may take to send again.
+retention.means.reuse_after: When a control reference may be used for something new.
+retention.minutes.one: "{0} minute"
+retention.minutes.other: "{0} minutes"
+retention.moved: Somebody changed this partner after your preview, so nothing was saved. Preview it again.
+retention.no_partners: There are no partners yet.
+retention.of: "Retention for {0}"
+retention.origin.class: "Class {0}"
+retention.origin.default: Default
+retention.origin.organisation: Organisation
+retention.origin.partner: This partner
+retention.other: Try other values
+retention.preview: Preview the change
+retention.rests: "Evidence: {0}."
+retention.save: Save the change
+retention.saved: The retention is saved.
+retention.seen.no_repeat: No repeat seen.
+retention.seen.no_reuse: No cycle of references seen.
+retention.seen.repeat: "The slowest repeat came after {0}."
+retention.seen.reuse: "The earliest reuse came after {0}."
+retention.then: "{0} after the grace period"
+retention.to_runs: Purge runs
+retention.too_short: "{0} would be {1}, but this partner has repeated a message after {2}."
+retention.unchanged: These are the present values. Change one to see a preview.
+retention.window.acknowledgements: Stored responses
+retention.window.class: Retention class
+retention.window.dedup_window: Duplicate detection
+retention.window.deliveries: Journal
+retention.window.documents.despatch: Despatch advices
+retention.window.documents.invoice: Invoices
+retention.window.documents.other: Other documents
+retention.window.grace: Grace period
+retention.window.legal_hold: Legal hold
+retention.window.payloads: Payloads
+retention.window.quarantine: Quarantine
+retention.window.retry_window: Retry window
+retention.window.reuse_after: Reference reuse
+retention.would: Due today under the new windows
+
+purge.all: All runs
+purge.back: Back to retention
+purge.blind: Purge without a preview
+purge.by: Started by
+purge.clock: Confirm the clock
+purge.clock.done: The clock is confirmed.
+purge.clock.why: How do you know it is right?
+purge.counted: Counted by the windows in force. Nothing has been removed.
+purge.due: Oldest key due since
+purge.ended: Ended
+purge.excluded: Excluded, and why
+purge.final: What is purged cannot be brought back.
+purge.jumped: The database's clock has jumped, or no gateway ran for a long time. Nothing is purged until an administrator confirms the clock.
+purge.kind.acknowledgements: Stored responses
+purge.kind.alerts: Decided drifts
+purge.kind.answers: Partners' answers
+purge.kind.deliveries: Journal entries
+purge.kind.document_lines: Document lines
+purge.kind.document_packages: Document packages
+purge.kind.documents: Documents
+purge.kind.drift_copies: Drift fingerprints
+purge.kind.events: Events
+purge.kind.evidence: Signature evidence
+purge.kind.guards: Document number guards
+purge.kind.keys: Message keys
+purge.kind.message_states: Message states
+purge.kind.payloads: Payloads
+purge.kind.sent_acknowledgements: Sent acknowledgements
+purge.kind.variants: Variants
+purge.no_runs: The purge has not run yet.
+purge.node: Process
+purge.nothing: nothing
+purge.now: Purge now
+purge.pause: Pause the purge
+purge.pause.done: The purge is paused.
+purge.pause.why: Why? Only an administrator can resume it.
+purge.preview: Preview a purge
+purge.previewed: Preview of a purge
+purge.reason.dead_message: A dead letter waits to be replayed or discarded
+purge.reason.held_message: A message is held for review
+purge.reason.key_stands: Its message key is still kept
+purge.reason.legal_hold: Under a legal hold
+purge.reason.open_drift: A drift is undecided
+purge.reason.pending: Still to be processed
+purge.reason.undelivered_acknowledgement: Its acknowledgement has not been delivered
+purge.reason.undelivered_effect: Still in the outbox
+purge.reason.undelivered_event: A subscriber refused the event
+purge.reason.unread_event: A subscriber has not been sent the event yet
+purge.reason.window_in_force: A window in force keeps it longer
+purge.removed: Removed
+purge.resume: Resume the purge
+purge.resume.done: The purge may run again.
+purge.resumes: continues an interrupted run
+purge.rows: Rows
+purge.run: Purge run
+purge.runs: Runs
+purge.schedule: Schedule
+purge.size: Size
+purge.started: Started
+purge.state.done: Complete
+purge.state.failed: Failed
+purge.state.none: Has not run yet
+purge.state.paused: Paused
+purge.state.refused: Refused
+purge.state.running: Running
+purge.state.stopped: Stopped
+purge.success: Last complete run
+purge.sum.one: "{0} row, {1}"
+purge.sum.other: "{0} rows, {1}"
+purge.title: Purge
+purge.what: What
+purge.why: Why it stays
+purge.would: Would be removed
+
+holds.add: Hold a message
+holds.add.done: The message is under a legal hold.
+holds.empty: No single message is held. A hold on a whole partner is shown with its windows.
+holds.end: Release
+holds.end.done: The hold is released. The message goes when its retention has passed.
+holds.end.why: Why? The next purge may remove it.
+holds.key: Message key
+holds.key_hint: Copy it from the message's page.
+holds.submit: Place the hold
+holds.title: Legal holds
