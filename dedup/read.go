@@ -43,3 +43,13 @@ func (s Inbox) GetAll(ctx context.Context, refs []Ref) (map[Ref]*Key, error) {
 	}
 	return Load(ctx, s.Pool, known)
 }
+
+// Several gives those of the keys that there are, each with the variants that stand and those
+// asked for, as LoadFor.
+func (s Inbox) Several(ctx context.Context, refs []Ref, asked []Asked) (map[Ref]*Key, error) {
+	keys, err := LoadFor(ctx, s.Pool, refs, asked)
+	if err != nil {
+		return nil, fmt.Errorf("get keys: %w", err)
+	}
+	return keys, nil
+}

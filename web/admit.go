@@ -41,6 +41,7 @@ func (c *call) admit() error {
 // there, which is the role's unless it was granted or withheld.
 var ofPayloads = []string{
 	"/messages/{partner}/{message_id}/raw",
+	"/messages/{partner}/{message_id}/segments",
 	"/messages/{partner}/{message_id}/evidence",
 	"/deliveries/{partner}/{delivery_id}/raw",
 }

@@ -108,6 +108,9 @@ type API struct {
 	Expiries func(ctx context.Context, now time.Time) ([]outbox.Expiry, error)
 	// Settings gives those of the process, without the values of secrets.
 	Settings func() []Setting
+	// Outline cuts a text into segments from an offset on, read as the partner's are; without
+	// a partner into lines.
+	Outline func(p *partners.Partner, text []byte, from int64) (*Outline, error)
 	// Record writes an audit line on its own.
 	Record func(ctx context.Context, e accounts.Entry) error
 	// Compare reads two payloads and says how the second differs; a nil original
@@ -128,6 +131,7 @@ type API struct {
 
 	overviews    overviews
 	foreseeing   sync.Mutex    // one preview of a purge at a time
+	outlining    sync.Mutex    // one payload at a time
 	tries        tries         // of tokens that proved nobody
 	unread, pace time.Duration // of bodies; 0 are the defaults
 }

@@ -74,6 +74,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 	var made struct {
 		ID string `json:"token_id"`
 	}
+	forged := quarantined(t, r)
 	expires := time.Now().Add(time.Hour).UTC().Format(time.RFC3339)
 
 	calls := map[string][]struct{ method, path, contentType, body string }{
@@ -92,8 +93,11 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 			{"GET", "/messages/acme/nothing", "", ""},
 		},
 		"GET /messages/{partner}/{message_id}/raw":      {{"GET", "/messages/acme/" + url.PathEscape(keyOf1) + "/raw", "", ""}},
-		"GET /deliveries/{partner}/{delivery_id}/raw":   {{"GET", "/deliveries/acme/" + quarantined(t, r) + "/raw", "", ""}, {"GET", "/deliveries/acme/" + uuid.NewString() + "/raw", "", ""}},
+		"GET /deliveries/{partner}/{delivery_id}/raw":   {{"GET", "/deliveries/acme/" + forged + "/raw", "", ""}, {"GET", "/deliveries/acme/" + uuid.NewString() + "/raw", "", ""}},
 		"GET /messages/{partner}/{message_id}/evidence": {{"GET", "/messages/acme/" + url.PathEscape(keyOf1) + "/evidence", "", ""}, {"GET", "/messages/acme/nothing/evidence", "", ""}},
+		"GET /messages/{partner}/{message_id}/segments": {{"GET", "/messages/acme/" + url.PathEscape(keyOf1) + "/segments", "", ""}, {"GET", "/messages/acme/nothing/segments?offset=-1", "", ""}},
+		"GET /messages/{partner}/{message_id}/events":   {{"GET", "/messages/acme/" + url.PathEscape(keyOf1) + "/events", "", ""}},
+		"GET /deliveries/{partner}/{delivery_id}":       {{"GET", "/deliveries/acme/" + forged, "", ""}, {"GET", "/deliveries/acme/" + forged + "?seq=1", "", ""}},
 		"GET /messages/refused":                         {{"GET", "/messages/refused", "", ""}, {"GET", "/messages/refused?partner=acme&limit=1", "", ""}},
 		"POST /messages/re-evaluate": {{"POST", "/messages/re-evaluate", "application/json", `{"letters":[{"partner":"acme","message_id":"` + keyOf4 + `"}],"dry_run":true}`},
 			{"POST", "/messages/re-evaluate", "application/json", `{"letters":[{"partner":"acme","message_id":"` + keyOf4 + `"}]}`}},

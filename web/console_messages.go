@@ -1,3 +1,165 @@
 package web
 
-var messagesPages = []Page{}
+import (
+	"encoding/hex"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/documents"
+)
+
+var messagesPages = []Page{
+	{Method: http.MethodGet, Path: "/messages", Role: accounts.Viewer, do: (*visit).messagesList, again: (*visit).messagesForm},
+	{Method: http.MethodGet, Path: "/messages/{partner}/{message_id}", Role: accounts.Viewer, do: (*visit).messagePage},
+	{Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/raw", Role: accounts.Viewer, do: (*visit).messageDownload},
+	{Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/evidence", Role: accounts.Viewer, do: (*visit).messageDownload},
+	{Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}", Role: accounts.Viewer, do: (*visit).messageReception},
+	{Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}/raw", Role: accounts.Viewer, do: (*visit).messageDownload},
+	{Method: http.MethodGet, Path: "/documents/{document_id}", Role: accounts.Viewer, do: (*visit).messageDocument},
+}
+
+// messagesView is the search form and what it found.
+type messagesView struct {
+	page[delivery]
+	Partners []partnerItem // to choose from
+	Filtered bool
+}
+
+// Choices are the filters that take one of a few words.
+func (messagesView) Choices() []Parameter {
+	return slices.DeleteFunc(slices.Clone(messageFilters), func(p Parameter) bool { return p.Values == nil })
+}
+
+func (v *visit) messagesForm() error { return v.show("messages", messagesView{}) }
+
+func (v *visit) messagesList() error {
+	if q := v.field("q"); q != "" {
+		name, value, err := v.messagesGuess(q)
+		if err != nil {
+			return err
+		}
+		return v.done(link(v.r.URL.RequestURI(), "q", "", "cursor", "", name, value), "")
+	}
+	target := v.filtered("/messages", "partner", "transport", "message_id", "document", "sha256", "verdict", "outcome", "acknowledgement")
+	if digest := v.field("sha256"); digest != "" && !messagesIsDigest(digest) {
+		return objection(http.StatusBadRequest, "messages.bad_digest")
+	}
+	for _, name := range []string{"after", "before"} {
+		if text := v.field(name); text != "" {
+			t, ok := messagesTime(text)
+			if !ok {
+				return objection(http.StatusBadRequest, "messages.bad_time", text)
+			}
+			v.r.Form.Set(name, t.Format(messagesTimeField))
+			target = link(target, name, t.Format(time.RFC3339Nano))
+		}
+	}
+	found, err := get[page[delivery]](v, target)
+	if err != nil {
+		return err
+	}
+	known, err := get[page[partnerItem]](v, link("/partners", "limit", maxLimit))
+	if err != nil {
+		return err
+	}
+	return v.show("messages", messagesView{found, known.Items, target != "/messages"})
+}
+
+// messagesGuess says which filter the text of the search box is meant for.
+func (v *visit) messagesGuess(q string) (name, value string, err error) {
+	if messagesIsDigest(q) {
+		return "sha256", q, nil
+	}
+	if kind, _, ok := strings.Cut(q, ":"); ok && slices.Contains([]string{"unb", "isa", "http", "as2", "as4", "sha256"}, kind) {
+		return "message_id", q, nil
+	}
+	known, err := getAll[partnerItem](v, "/partners")
+	for _, p := range known {
+		if strings.EqualFold(q, p.ID) || strings.EqualFold(q, p.Name) {
+			return "partner", p.ID, err
+		}
+	}
+	return "document", q, err
+}
+
+func messagesIsDigest(text string) bool {
+	b, err := hex.DecodeString(text)
+	return err == nil && len(b) == 32
+}
+
+const messagesTimeField = "2006-01-02T15:04:05"
+
+// messagesTime reads what the form sends, which is UTC, or a link.
+func messagesTime(text string) (time.Time, bool) {
+	for _, layout := range []string{messagesTimeField, "2006-01-02T15:04", time.DateOnly, time.RFC3339} {
+		if t, err := time.Parse(layout, text); err == nil {
+			return t.UTC(), true
+		}
+	}
+	return time.Time{}, false
+}
+
+// MessagePage is that of the line's content under its key; "" where there is no key.
+func (d delivery) MessagePage() string {
+	switch d.key {
+	case "":
+		return ""
+	case d.MessageID:
+		return link(at("messages", d.Partner, d.key), "sha256", d.SHA256)
+	}
+	return at("messages", d.Partner, d.key)
+}
+
+// ReceptionPage is that of the line itself.
+func (d delivery) ReceptionPage() string {
+	return link(at("deliveries", d.Partner, d.ID), "seq", d.Seq)
+}
+
+// TookMS is how long it took to its answer, in milliseconds.
+func (d delivery) TookMS() float64 { return float64(d.Took/100) / 10 }
+
+// messageBadge is one of the three states, as it is shown.
+type messageBadge struct{ Of, Word, Tone string }
+
+var messageTones = map[string]string{
+	"valid": "good", "processed": "good", "delivered": "good", "pending": "info", "partly": "warn", "held": "warn",
+	"invalid": "bad", "unverified": "bad", "dead": "bad", "failed": "bad",
+}
+
+// Badges are the states that are known, in their order.
+func (s messageStates) Badges() (list []messageBadge) {
+	for _, x := range [][2]string{{"messages.validation", s.Validation}, {"messages.processing", s.Processing}, {"messages.acknowledgement", s.Acknowledgement}} {
+		if x[1] != "" {
+			list = append(list, messageBadge{say(x[0]), wordOf(x[0], x[1]), messageTones[x[1]]})
+		}
+	}
+	return list
+}
+
+// messageDownload hands on the route that has the page's own path.
+func (v *visit) messageDownload() error {
+	return v.download(v.filtered(v.r.URL.EscapedPath(), "sha256", "with"))
+}
+
+func (v *visit) messageReception() error {
+	r, err := get[reception](v, v.filtered(at("deliveries", v.param("partner"), v.param("delivery_id")), "seq"))
+	if err != nil {
+		return err
+	}
+	return v.show("message_reception", r)
+}
+
+// maxDocumentRows of its lines and of its packages are on a document's page.
+const maxDocumentRows = 500
+
+func (v *visit) messageDocument() error {
+	d, err := get[*documents.Stored](v, at("documents", v.param("document_id")))
+	if err != nil {
+		return err
+	}
+	d.Lines, d.Packages = d.Lines[:min(len(d.Lines), maxDocumentRows)], d.Packages[:min(len(d.Packages), maxDocumentRows)]
+	return v.show("message_document", d)
+}

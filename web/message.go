@@ -69,6 +69,8 @@ type variant struct {
 	MessagesOmitted int             `json:"messages_omitted,omitempty"`
 	Pending         *pendingWork    `json:"pending,omitempty"`
 	Acknowledgement *acknowledgment `json:"acknowledgement,omitempty"` // absent where it is no longer kept
+
+	states messageStates // of an interchange, but for its acknowledgement
 }
 
 // messageFate is where one message of an interchange stands.
@@ -87,11 +89,19 @@ type acknowledgment struct {
 	Functional  string          `json:"functional,omitempty"`
 }
 
-// showMessage gathers what the owners know of one key.
 func (c *call) showMessage() error {
-	k, err := c.key()
+	m, err := c.gatherMessage()
 	if err != nil {
 		return err
+	}
+	return c.reply(http.StatusOK, *m)
+}
+
+// gatherMessage gathers what the owners know of one key.
+func (c *call) gatherMessage() (*message, error) {
+	k, err := c.key()
+	if err != nil {
+		return nil, err
 	}
 	m := message{
 		Partner: k.Partner, MessageID: k.ID, Kind: "interchange", Epoch: k.Epoch, FirstAt: k.FirstAt.UTC(), LastAt: k.LastAt.UTC(),
@@ -104,25 +114,25 @@ func (c *call) showMessage() error {
 		m.Carried = append(m.Carried, ref{carried.Partner, carried.ID, hexOf(carried.SHA256), messagePath(carried.Partner, carried.ID)})
 	}
 	if m.Variants, err = c.variants(k); err != nil {
-		return err
+		return nil, err
 	}
 	if err := c.receptions(k, &m); err != nil {
-		return err
+		return nil, err
 	}
 	alerts, err := c.api.Alerts.List(c.ctx(), dedup.AlertFilter{Partner: k.Partner, MessageID: k.ID, Limit: maxLimit})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for _, a := range alerts {
 		m.Alerts = append(m.Alerts, alertOf(a))
 	}
 	if err := c.brought(k, &m); err != nil {
-		return err
+		return nil, err
 	}
 	if err := c.sentAbout(&m); err != nil {
-		return err
+		return nil, err
 	}
-	return c.reply(http.StatusOK, m)
+	return &m, nil
 }
 
 func keptBy(hold int16) []string {
@@ -179,6 +189,7 @@ func variantOf(k *dedup.Key, v *dedup.Variant) variant {
 	if k.Kind == dedup.Transport {
 		return out // its records are of interchanges, which have keys of their own
 	}
+	out.states = statesOf(out.State, v.Messages)
 	for i := range v.Messages {
 		if i == maxMessages {
 			out.MessagesOmitted = len(v.Messages) - i
@@ -215,7 +226,7 @@ func (c *call) receptions(k *dedup.Key, m *message) error {
 		}
 		m.Receptions = append(m.Receptions, deliveryOf(d))
 	}
-	return nil
+	return c.addStates(m.Receptions)
 }
 
 func hexOf(d [32]byte) string { return hex.EncodeToString(d[:]) }

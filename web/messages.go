@@ -43,6 +43,7 @@ type delivery struct {
 	Self   string `json:"message,omitempty"` // where to read more; "" of what failed verification
 
 	NextTry *time.Time `json:"next_try,omitempty"` // of what is pending still
+	standing
 }
 
 func deliveryOf(d *journal.Delivery) delivery {
@@ -100,6 +101,9 @@ func (c *call) listMessages() error {
 	items := make([]delivery, len(list))
 	for i, d := range list {
 		items[i] = deliveryOf(d)
+	}
+	if err := c.addStates(items); err != nil {
+		return err
 	}
 	if err := c.addNextTries(items); err != nil {
 		return err

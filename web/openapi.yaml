@@ -471,6 +471,72 @@ paths:
           content:
             application/octet-stream: {}
         default: {$ref: "#/components/responses/Problem"}
+  /messages/{partner}/{message_id}/segments:
+    parameters:
+      - {$ref: "#/components/parameters/partnerInPath"}
+      - {$ref: "#/components/parameters/messageIDInPath"}
+    get:
+      operationId: messageSegments
+      summary: A stretch of the payload, parsed, with findings at their place
+      description: |
+        Up to 300 segments or 32 KiB, read by the partner's settings of today; a payload of more than 8 MiB as text alone.
+        Reading a payload is a right of its own and is written to the audit log.
+      x-role: operator
+      parameters:
+        - name: sha256
+          in: query
+          description: Digest of the variant; the current one if it is left out
+          schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
+        - name: offset
+          in: query
+          description: The byte to begin at, as next_offset or a finding names it
+          schema: {type: string, pattern: "^[0-9]{1,12}$"}
+      responses:
+        "200":
+          description: The stretch
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Outline"}
+        default: {$ref: "#/components/responses/Problem"}
+  /messages/{partner}/{message_id}/events:
+    parameters:
+      - {$ref: "#/components/parameters/partnerInPath"}
+      - {$ref: "#/components/parameters/messageIDInPath"}
+    get:
+      operationId: listMessageEvents
+      summary: The events and notices about a key, the earliest first
+      description: Up to 200 that were written within five seconds of a reception, a drift, an acknowledgement or an audited act that is recorded of it.
+      x-role: viewer
+      responses:
+        "200":
+          description: The events
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MessageEvents"}
+        default: {$ref: "#/components/responses/Problem"}
+  /deliveries/{partner}/{delivery_id}:
+    parameters:
+      - {$ref: "#/components/parameters/partnerInPath"}
+      - name: delivery_id
+        in: path
+        required: true
+        schema: {type: string, format: uuid}
+    get:
+      operationId: showDelivery
+      summary: A line of the journal, with the answer it was given
+      x-role: viewer
+      parameters:
+        - name: seq
+          in: query
+          description: Which interchange of the delivery; the partner's first from there on
+          schema: {type: string, pattern: "^[0-9]{1,9}$"}
+      responses:
+        "200":
+          description: The line
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Reception"}
+        default: {$ref: "#/components/responses/Problem"}
   /deliveries/{partner}/{delivery_id}/raw:
     parameters:
       - {$ref: "#/components/parameters/partnerInPath"}
@@ -2628,6 +2694,80 @@ components:
         detail: {type: string}
         signer: {type: string, description: Label of the partner's certificate that it was signed by}
         message: {type: string, description: Where to read more. Absent of what failed verification}
+        states:
+          type: object
+          description: Where its content stands now
+          additionalProperties: false
+          required: [validation, processing, acknowledgement]
+          properties:
+            validation: {enum: [valid, partly, invalid, undecided, unverified]}
+            processing: {enum: [processed, partly, pending, held, decided, dead, superseded, none]}
+            acknowledgement: {enum: [delivered, pending, failed]}
+        document_numbers: {type: array, items: {type: string}, description: Of up to three documents under its key}
+        document_numbers_omitted: {type: boolean}
+    Reception:
+      type: object
+      additionalProperties: false
+      required: [delivery]
+      properties:
+        delivery: {$ref: "#/components/schemas/Delivery"}
+        acknowledgement: {type: object, description: "As that of a variant; where it is kept, and for who may see payloads"}
+    MessageEvents:
+      type: object
+      additionalProperties: false
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [event_id, type, at]
+            properties:
+              event_id: {$ref: "#/components/schemas/UUID"}
+              type: {type: string}
+              at: {$ref: "#/components/schemas/Time"}
+        omitted: {type: boolean, description: There are later ones}
+    Outline:
+      type: object
+      additionalProperties: false
+      required: [bytes, parsed, segments]
+      properties:
+        bytes: {type: integer, description: Of the whole payload}
+        parsed: {type: boolean}
+        next_offset: {type: integer, description: Absent at the end}
+        findings: {type: array, items: {type: object}, description: "Of the whole payload, in the form that a receipt has"}
+        findings_omitted: {type: integer}
+        segments:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [offset, length, depth, text]
+            properties:
+              offset: {type: integer}
+              length: {type: integer, description: "In bytes, with the line ends behind it"}
+              number: {type: integer, description: In its message}
+              depth: {type: integer, description: In the tree; the envelope has 0}
+              tag: {type: string, description: Absent of text that is no segment}
+              name: {type: string}
+              text:
+                type: array
+                description: The raw text in pieces, marked where a finding is about one
+                items: {type: object, required: [text], properties: {text: {type: string}, marked: {type: boolean}}}
+              values:
+                type: array
+                items:
+                  type: object
+                  required: [element, value]
+                  properties:
+                    element: {type: integer}
+                    repetition: {type: integer}
+                    component: {type: integer}
+                    name: {type: string}
+                    value: {type: string}
+                    meaning: {type: string}
+              findings: {type: array, items: {type: object}}
     DeliveryPage:
       type: object
       additionalProperties: false

@@ -156,6 +156,10 @@ func newRig(t *testing.T) *rig {
 		ConsoleURL: func() string { return "http://example.com" }, Client: func(r *http.Request) string { return source(r.RemoteAddr).Addr().String() },
 		Compare: compareTexts, Metrics: http.NotFoundHandler(), Version: "test", Log: log,
 	}
+	r.api.Outline = func(_ *partners.Partner, text []byte, from int64) (*Outline, error) { // the first segment, as text
+		first := strings.SplitAfter(string(text[from:]), "'")[0]
+		return &Outline{Segments: []OutlineSegment{{Offset: from, Length: int64(len(first)), Text: []OutlineText{{Text: first}}}}}, nil
+	}
 	r.handler = r.api.Handler()
 	r.gateway = &gateway.Gateway{
 		Pool: r.pool, Formats: []gateway.Format{edifactFormat}, Handlers: documents.Handlers(), Log: log,

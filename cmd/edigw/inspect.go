@@ -122,6 +122,8 @@ type inspector struct {
 	listed   int // errors among those found
 	omitted  int
 	told     int // messages of the interchange at hand that were told
+
+	body func(ic *edi.Interchange, i int, b *edi.Body) // sees each whole message; may be nil
 }
 
 func newInspector(p *edi.Payload, o gateway.Reading, to inspection) *inspector {
@@ -218,6 +220,9 @@ func (in *inspector) message(ic *edi.Interchange, i int, b *edi.Body) error {
 		if err := in.tell(ic, in.told, nil); err != nil {
 			return err
 		}
+	}
+	if in.body != nil {
+		in.body(ic, i, b)
 	}
 	errs := ic.MessageErrors[i]
 	if h, ok := in.handlers[ic.Messages[i].Type.Type]; ok && edi.Worst(errs) < edi.SeverityError {

@@ -36,6 +36,9 @@ var commandOf = map[string]string{
 	"GET /messages/{partner}/{message_id}/raw":      "messages raw",
 	"GET /deliveries/{partner}/{delivery_id}/raw":   "messages raw",
 	"GET /messages/{partner}/{message_id}/evidence": "evidence",
+	"GET /messages/{partner}/{message_id}/segments": "- inspect --tree reads what messages raw gives, of any size",
+	"GET /messages/{partner}/{message_id}/events":   "- it is for the console; commands read the feed",
+	"GET /deliveries/{partner}/{delivery_id}":       "- messages list gives the same line",
 	"GET /messages/refused":                         "messages re-evaluate",
 	"POST /messages/re-evaluate":                    "messages re-evaluate",
 

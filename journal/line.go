@@ -1,0 +1,29 @@
+package journal
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// Line gives a partner's first line of a delivery from a position on; nil where there is none.
+func (r Reader) Line(ctx context.Context, partner string, at Position) (*Delivery, error) {
+	rows, err := r.Pool.Query(ctx, `
+		select `+deliveryColumns+`
+		from delivery
+		where partner_id = $1 and delivery_id = $2 and seq >= $3
+		order by seq limit 1`, partner, at.ID, at.Seq)
+	if err != nil {
+		return nil, fmt.Errorf("look for delivery %s: %w", at.ID, err)
+	}
+	d, err := pgx.CollectOneRow(rows, scanDelivery)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("look for delivery %s: %w", at.ID, err)
+	}
+	return d, nil
+}

@@ -1,0 +1,119 @@
+package web
+
+import (
+	"net/http"
+	"strconv"
+
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/partners"
+)
+
+const (
+	// OutlineBytes of a payload are shown at a time, and the rest of the segment they end in.
+	OutlineBytes = 32 << 10
+	// maxOutlined bytes are parsed for a person: all of it is read for each stretch that is shown.
+	maxOutlined = 8 << 20
+)
+
+// Outline is a stretch of a payload, segment by segment. Offsets count bytes from its start.
+type Outline struct {
+	Bytes           int64             `json:"bytes"`  // of the whole
+	Parsed          bool              `json:"parsed"` // else it is too large, and text alone
+	Segments        []OutlineSegment  `json:"segments"`
+	Next            int64             `json:"next_offset,omitempty"`
+	Findings        []gateway.Finding `json:"findings,omitempty"` // of the whole
+	FindingsOmitted int               `json:"findings_omitted,omitempty"`
+}
+
+// OutlineSegment is a segment, or a piece of text that is none.
+type OutlineSegment struct {
+	Offset   int64             `json:"offset"`
+	Length   int64             `json:"length"`           // with the line ends behind it
+	Number   int               `json:"number,omitempty"` // in its message
+	Depth    int               `json:"depth"`            // in the tree; the envelope has 0
+	Tag      string            `json:"tag,omitempty"`
+	Name     string            `json:"name,omitempty"`
+	Text     []OutlineText     `json:"text"`
+	Values   []OutlineValue    `json:"values,omitempty"`
+	Findings []gateway.Finding `json:"findings,omitempty"`
+}
+
+// OutlineText is raw text, control characters as their pictures.
+type OutlineText struct {
+	Text   string `json:"text"`
+	Marked bool   `json:"marked,omitempty"` // a finding is about it
+}
+
+// OutlineValue is a value that is not empty.
+type OutlineValue struct {
+	Element    int    `json:"element"`
+	Repetition int    `json:"repetition,omitempty"` // from the second on
+	Component  int    `json:"component,omitempty"`  // where the element has several
+	Name       string `json:"name,omitempty"`
+	Value      string `json:"value"`
+	Meaning    string `json:"meaning,omitempty"` // of a code
+}
+
+// messageSegments reads a stored payload by the partner's settings of today.
+func (c *call) messageSegments() error {
+	from, err := c.digits("offset", 12)
+	if err != nil {
+		return err
+	}
+	k, err := c.key()
+	if err != nil {
+		return err
+	}
+	v, err := chosen(k, c.digest)
+	if err != nil {
+		return err
+	}
+	from = max(0, min(from, v.Length-1)) // a finding may point behind the end
+	var by *partners.Partner
+	base, length := from, min(2*OutlineBytes, v.Length-from)
+	if v.Length <= maxOutlined {
+		base, length = 0, v.Length
+		if by, err = c.api.Partners.Get(c.ctx(), k.Partner); err != nil {
+			return err
+		}
+	}
+	p := storedAs(k.Partner, v)
+	out, err := c.outline(by, p, base, length, from)
+	if err != nil {
+		return err
+	}
+	if _, err := c.recordRead(k.ID, p); err != nil {
+		return err
+	}
+	out.Bytes, out.Parsed = v.Length, by != nil
+	for i := range out.Segments {
+		s := &out.Segments[i]
+		s.Offset += base
+		out.Next = s.Offset + s.Length
+	}
+	if out.Next >= v.Length {
+		out.Next = 0
+	}
+	return c.reply(http.StatusOK, out)
+}
+
+// outline has one payload in memory at a time, however many people look.
+func (c *call) outline(by *partners.Partner, p stored, base, length, from int64) (*Outline, error) {
+	c.api.outlining.Lock()
+	defer c.api.outlining.Unlock()
+	text, err := c.api.Journal.Payload(c.ctx(), p.partner, p.id, p.month, p.offset+base, length)
+	if err != nil {
+		return nil, err
+	}
+	return c.api.Outline(by, text, from-base)
+}
+
+// digits reads a parameter that is a whole number of up to most digits; 0 where it is left out.
+func (c *call) digits(name string, most int) (int64, error) {
+	text := c.text[name]
+	n, err := strconv.ParseUint("0"+text, 10, 63)
+	if err != nil || len(text) > most {
+		return 0, badParameter("parameter %q is %q; it takes a whole number of up to %d digits", name, text, most)
+	}
+	return int64(n), nil
+}

@@ -1,0 +1,206 @@
+# The search for messages; the pages of a message, a reception and a document.
+messages.lead: Everything that partners have sent, the latest first. A repeat has a row of its own.
+messages.search: Search
+messages.clear: Clear
+messages.after: From (UTC)
+messages.before: Before (UTC)
+messages.none: No message has arrived yet.
+messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
+messages.none_so_far: Nothing matches so far. The next page looks further back.
+messages.bad_digest: A digest has 64 characters, 0 to 9 and a to f. Paste the whole of it.
+messages.bad_time: "“{0}” is not a time. Write it like 2026-11-27T14:30."
+messages.unknown: This partner has no message with this key. Its retention may have passed.
+
+messages.message: Message
+messages.number: Document number
+messages.no_number: No document
+messages.key: Key
+messages.digest: SHA-256
+messages.id: ID
+messages.type: Type
+messages.type.351: Despatch advice (351)
+messages.type.380: Commercial invoice (380)
+messages.type.381: Credit note (381)
+messages.size: Size
+messages.received: Received
+messages.from: From
+messages.filename: File name
+messages.certificate: Certificate
+messages.answer: Answer given
+messages.status: HTTP {0}
+messages.ms: "{0} ms"
+messages.rule: Row {0} of the outcome table
+
+messages.transport: Transport
+messages.transport.http: HTTP
+messages.transport.as2: AS2
+messages.transport.as4: AS4
+messages.transport.worker: Deferred work
+messages.transport.webhook: Webhook
+messages.transport.folder: Folder
+messages.verdict: Recognised as
+messages.verdict.first: New
+messages.verdict.duplicate: Duplicate
+messages.verdict.retry: Retry
+messages.verdict.re-evaluation: Re-evaluation
+messages.verdict.correction: Correction
+messages.verdict.completion: Completion
+messages.verdict.reuse: Reused number
+messages.verdict.drift: Drift
+messages.verdict.mixed: Mixed
+messages.verdict.refused: Failed verification
+messages.outcome: Outcome
+messages.outcome.accepted: Accepted
+messages.outcome.partly: Partly accepted
+messages.outcome.rejected: Rejected
+messages.outcome.quarantined: Quarantined
+messages.outcome.received: Received for later
+messages.outcome.dead: Dead letter
+messages.outcome.refused: Refused
+messages.outcome.superseded: Replaced
+messages.outcome.imported: Imported
+messages.outcome.digest-mismatch: Body does not match its digest
+messages.outcome.authentication-failed: Sender could not be verified
+messages.outcome.decryption-failed: Could not be decrypted
+messages.outcome.decompression-failed: Could not be decompressed
+messages.outcome.integrity-check-failed: Changed after signing
+messages.outcome.insufficient-message-security: Not signed or encrypted as agreed
+
+messages.validation: Validation
+messages.validation.valid: Valid
+messages.validation.partly: Partly valid
+messages.validation.invalid: Invalid
+messages.validation.undecided: Not judged
+messages.validation.unverified: Not verified
+messages.processing: Processing
+messages.processing.processed: Processed
+messages.processing.partly: Partly processed
+messages.processing.pending: Waiting
+messages.processing.held: Held for review
+messages.processing.decided: Drift decided
+messages.processing.dead: Dead letter
+messages.processing.superseded: Replaced
+messages.processing.none: Not processed
+messages.acknowledgement: Acknowledgement
+messages.acknowledgement.delivered: Delivered
+messages.acknowledgement.pending: Pending
+messages.acknowledgement.failed: Failed
+
+messages.raw: Download raw bytes
+messages.request: Download with headers
+messages.evidence: Download evidence
+messages.open: Open the message
+messages.drift: A drift of this message is waiting for a decision.
+messages.drift_review: Review the drift
+messages.dead: Processing failed on our side. The cause and the replay are under
+messages.next_try: "Waiting to be processed. Next attempt:"
+messages.variants: Contents
+messages.carried: Interchanges
+messages.in_all: "{0} in all"
+messages.kept: Key kept until
+messages.kept_longer: and for as long as something about it is open
+messages.withheld: Values from the payload are hidden. An administrator can give you the right to see them.
+messages.more: There is more than this page shows. The evidence download has all of it.
+messages.cut: This is only the beginning. The evidence download has the whole text.
+messages.keys: Next and previous finding in the content
+messages.tabs: Parts of the message
+messages.tab.timeline: Timeline
+messages.tab.content: Content
+messages.tab.receptions: Receptions
+messages.tab.acknowledgements: Acknowledgements
+messages.tab.documents: Documents
+messages.tab.events: Events
+messages.tab.audit: Audit
+
+messages.step.first: First seen
+messages.step.received: Received over {0}
+messages.step.worked: Taken up for deferred processing
+messages.step.from: "{0} from {1}"
+messages.step.signed: Signature verified with certificate “{0}”
+messages.step.document: "{0} {1} stored"
+messages.step.drift: Drift found
+messages.step.decided: Drift decided by {0}
+messages.step.queued: "{0} queued"
+messages.step.sent: "{0} delivered"
+messages.step.unsent: Attempts to deliver the {0} ended
+messages.step.answered: "The partner answered the {0}: {1}"
+
+messages.findings: Findings
+messages.findings_told: Findings in the answer
+messages.findings_show: Show them in the content
+messages.findings_more: And {0} more.
+messages.severity.error: Error
+messages.severity.warning: Warning
+messages.severity.note: Note
+messages.place: Segment {0} {1}
+messages.byte: Byte {0}
+messages.content_lead: Read with the partner’s current settings. Viewing it is recorded in the audit log.
+messages.unfold: Show all values
+messages.fold: Hide the values
+messages.parsed: Parsed
+messages.text: Raw text
+messages.unparsed: At {0} this payload is too large to parse here, so it is shown as text. Download it and use “edigw inspect” for the tree.
+messages.so_far: Up to {0} of {1}
+messages.no_content: No payload is kept under this key. Its retention has passed, or it was never stored here.
+
+messages.reception: Reception
+messages.refused: Delivery that failed verification
+messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can send it again under the same ID.
+messages.all_receptions: These are the latest. Show all receptions
+messages.no_receptions: The journal holds no reception of this message.
+messages.receipt: Receipt as sent
+messages.receipt_part: Answer to this interchange
+messages.queued: Queued
+messages.last_attempt: Last attempt
+messages.failure: Last failure
+messages.acceptance: The partner’s answer
+messages.leaving.pending: Pending
+messages.leaving.started: Being sent
+messages.leaving.done: Delivered
+messages.leaving.given_up: Failed
+messages.leaving.unknown: Delivery uncertain
+messages.to_acknowledgements: Open in Acknowledgements
+messages.no_acknowledgements: No acknowledgement is kept for this message.
+messages.event: Event
+messages.attempts: Deliveries to subscribers
+messages.no_attempts: No attempt is logged.
+messages.no_events: No events were found for this message.
+messages.more_events: These are the first {0} events. The event feed has the rest.
+messages.no_audit: The audit log has nothing about this message.
+messages.no_documents: No document is kept under this key.
+
+messages.class.invoice: Invoice
+messages.class.despatch: Despatch advice
+messages.class.generic: Document
+messages.document.live: In force
+messages.document.held: Held
+messages.document.ended: Not in force
+messages.document.test: Test
+messages.document.superseded: A later revision has replaced this document.
+messages.document.cancelled: This document was cancelled.
+messages.document.supersedes: Previous revision
+messages.document.revision: Revision
+messages.document.report: Reported as
+messages.document.kept: Kept until
+messages.document.issued: Issue date
+messages.document.due: Due date
+messages.document.supplier: Supplier
+messages.document.buyer: Buyer
+messages.document.order: Order
+messages.document.lines: Lines
+messages.document.line: Line
+messages.document.item: Item
+messages.document.quantity: Quantity
+messages.document.price: Price
+messages.document.amount: Amount
+messages.document.packages: Packages
+messages.document.sscc: SSCC
+messages.document.more: These are the first {0} of {1}. The message’s evidence download has all of them.
+messages.report.taken: Taken
+messages.report.posted: Posted
+messages.report.paid: Paid
+messages.report.refused: Refused
+messages.total.net: Net total
+messages.total.tax: Tax
+messages.total.gross: Total with tax
+messages.total.payable: Payable
