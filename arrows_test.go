@@ -72,7 +72,7 @@ var layout = []rule{
 	{"habits", sql, stores}, // what partners usually do, read from the journal after the answer
 
 	{"gateway", sql, slices.Concat(stores, contents)}, // formats and transports reach it as values
-	{"accounts", sql, slices.Concat(stores, contents)},
+	{"accounts", sql, slices.Concat(stores, contents, []string{"columns"})},
 	{"purge", sql, slices.Concat(stores, []string{"months"})}, // what goes when its retention has passed: the stores' own statements, in runs
 
 	{"proxy", http, nil},     // who is behind a request, for every transport

@@ -9,6 +9,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/edigw/edigw/columns"
 )
 
 // Entry is one line of the audit log: who did what to what.
@@ -66,25 +68,9 @@ func (s *Store) ListAudit(ctx context.Context, f AuditFilter) ([]Entry, error) {
 	if limit <= 0 {
 		limit = 100
 	}
-	var beforeAt *time.Time
-	var beforeID uuid.UUID
-	if f.Before != nil {
-		beforeAt, beforeID = &f.Before.At, f.Before.ID
-	}
-	rows, err := s.Pool.Query(ctx, `
-		select entry_id, at, who, role, action, subject, coalesce(partner_id, ''), detail
-		from audit_entry
-		where ($1 = '' or who = $1) and ($2 = '' or action = $2) and ($3 = '' or subject = $3)
-			and ($4 = '' or partner_id = $4)
-			and ($5::timestamptz is null or at >= $5) and ($6::timestamptz is null or at < $6)
-			and ($7::timestamptz is null or (at, entry_id) < ($7, $8::uuid))
-		order by at desc, entry_id desc
-		limit $9`,
-		f.Who, f.Action, f.Subject, f.Partner, orNil(f.Since), orNil(f.Until), beforeAt, beforeID, min(limit, 1000))
-	if err != nil {
-		return nil, fmt.Errorf("list audit: %w", err)
-	}
-	entries, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (e Entry, err error) {
+	var search columns.Search
+	sql := f.statement(&search, min(limit, 1000))
+	entries, err := columns.Page(ctx, s.Pool, sql, search.Args, func(row pgx.CollectableRow) (e Entry, err error) {
 		err = row.Scan(&e.ID, &e.At, &e.Who, &e.Role, &e.Action, &e.Subject, &e.Partner, &e.Detail)
 		e.At = e.At.UTC()
 		return e, err
@@ -93,6 +79,33 @@ func (s *Store) ListAudit(ctx context.Context, f AuditFilter) ([]Entry, error) {
 		return nil, fmt.Errorf("list audit: %w", err)
 	}
 	return entries, nil
+}
+
+// statement walks the index of the condition that leaves least. Its first column is compared
+// with a list of one, and so stays a part of the order, which then no other index has.
+func (f AuditFilter) statement(s *columns.Search, limit int) string {
+	const entries, latest = `select entry_id, at, who, role, action, subject, coalesce(partner_id, ''), detail from `, `at desc, entry_id desc limit ?`
+	s.Is(`who`, f.Who)
+	s.Is(`action || ''`, f.Action)
+	s.Is(`subject`, f.Subject)
+	s.Is(`partner_id || ''`, f.Partner)
+	s.If(!f.Since.IsZero(), `at >= ?`, f.Since)
+	if b := f.Before; b != nil && (f.Until.IsZero() || b.At.Before(f.Until)) {
+		s.If(true, `(at, entry_id) < (?, ?)`, b.At, b.ID)
+	} else {
+		s.If(!f.Until.IsZero(), `at < ?`, f.Until)
+	}
+	for _, by := range [][2]string{{`left(subject, 200)`, f.Subject}, {`action`, f.Action}, {`left(who, 200)`, f.Who}} {
+		if by[1] != "" {
+			s.If(true, by[0]+` = any(array[left(?, 200)])`, by[1])
+			return entries + `audit_entry` + s.Where() + s.Bind(` order by `+by[0]+` desc, `+latest, limit)
+		}
+	}
+	if f.Partner == "" {
+		return entries + `audit_entry` + s.Where() + s.Bind(` order by `+latest, limit)
+	}
+	s.If(true, `partner_id is not null and partner_id = any(array[?])`, f.Partner) // whose index ends with the time
+	return entries + `(select * from audit_entry` + s.Where() + s.Bind(` order by partner_id desc, at desc fetch first ? rows with ties) e order by `+latest, limit, limit)
 }
 
 func orNil(t time.Time) *time.Time {

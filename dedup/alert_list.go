@@ -6,7 +6,8 @@ import (
 	"slices"
 
 	"github.com/google/uuid"
-	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
 )
 
 // Undecided stands in a filter for the states open, in_review and awaiting_approval.
@@ -36,11 +37,7 @@ func (s Alerts) Get(ctx context.Context, partner string, alert uuid.UUID) (*Aler
 // List gives alerts, newest first.
 func (s Alerts) List(ctx context.Context, f AlertFilter) ([]*Alert, error) {
 	sql, args := f.statement()
-	rows, err := s.Pool.Query(ctx, sql, args...)
-	if err != nil {
-		return nil, fmt.Errorf("list drift alerts: %w", err)
-	}
-	alerts, err := pgx.CollectRows(rows, scanAlert)
+	alerts, err := columns.Page(ctx, s.Pool, sql, args, scanAlert)
 	if err != nil {
 		return nil, fmt.Errorf("list drift alerts: %w", err)
 	}
@@ -56,7 +53,7 @@ func (f AlertFilter) statement() (string, []any) {
 			where += " and " + fmt.Sprintf(condition, len(args))
 		}
 	}
-	and(f.Partner != "", "a.partner_id = $%d", f.Partner)
+	and(f.Partner != "", "a.partner_id = any(array[$%d])", f.Partner)
 	and(f.State != "" && f.State != Undecided, "a.state = $%d", f.State)
 	and(f.Kind != "", "a.kind = $%d", f.Kind)
 	and(f.Class != "", "a.class = $%d", f.Class)
@@ -65,20 +62,27 @@ func (f AlertFilter) statement() (string, []any) {
 	and(f.Assignee != "", "lower(a.assignee) = lower($%d)", f.Assignee)
 	and(f.ID != nil, "a.alert_id = $%d", f.ID)
 	and(f.Before != uuid.Nil, "a.alert_id < $%d", f.Before)
+	waiting := slices.Contains([]string{Undecided, "open", "in_review", "awaiting_approval"}, f.State)
+	if waiting { // few among many, with indexes of their own
+		where += ` and a.state in ('open', 'in_review', 'awaiting_approval')`
+	}
 	matching := `select ` + alertColumns + ` from drift_alert a where ` + where
 	const newest = ` order by a.alert_id desc limit $1`
 	switch {
-	case slices.Contains([]string{Undecided, "open", "in_review", "awaiting_approval"}, f.State):
-		// Few among many, with indexes of their own; offset 0 keeps the order from choosing the key.
-		return `select ` + alertColumns + ` from (` + matching + ` and a.state in ('open', 'in_review', 'awaiting_approval') offset 0) a` + newest, args
-	case f.Partner != "":
+	case f.MessageID != "" && f.Partner != "": // few; offset 0 keeps the order from choosing the index
+		return `select ` + alertColumns + ` from (` + matching + ` offset 0) a` + newest, args
+	case waiting && f.MessageID == "":
+		return matching + newest, args
+	case f.Partner != "": // compared with a list, it stays a part of the order, which the primary key alone has
+		return matching + ` order by a.partner_id desc, a.alert_id desc limit $1`, args
+	case f.MessageID == "":
 		return matching + newest, args
 	}
-	// The key begins with the partner: step from one to the next, and take the newest of each.
+	// The index of keys begins with the partner: step from one to the next.
 	return `
 		with recursive p (id) as (
 			select min(partner_id) from drift_alert
 			union all
 			select (select min(partner_id) from drift_alert where partner_id > p.id) from p where p.id is not null)
-		select ` + alertColumns + ` from p, lateral (` + matching + ` and a.partner_id = p.id` + newest + `) a` + newest, args
+		select ` + alertColumns + ` from p, lateral (` + matching + ` and a.partner_id = p.id offset 0) a` + newest, args
 }

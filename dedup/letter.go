@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
 )
 
 // LetterFilter narrows Dead and Unfinished; empty fields do not.
@@ -17,15 +19,8 @@ type LetterFilter struct {
 // Dead gives the keys under which a message is dead, with all their variants, in
 // the order of partner and key.
 func (s Inbox) Dead(ctx context.Context, f LetterFilter) ([]*Key, error) {
-	rows, err := s.Pool.Query(ctx, `
-		select partner_id, message_id
-		from inbox
-		where (hold & 8) <> 0 and ($1 = '' or partner_id = $1) and ($2 = '' or message_id = $2) and (partner_id, message_id) > ($3, $4)
-		order by partner_id, message_id limit $5`, f.Partner, f.MessageID, f.After.Partner, f.After.ID, f.Limit)
-	if err != nil {
-		return nil, fmt.Errorf("list dead letters: %w", err)
-	}
-	list, err := s.keys(ctx, rows)
+	var q columns.Search
+	list, err := s.keys(ctx, `select partner_id, message_id from inbox`+f.where(&q)+` and (hold & 8) <> 0`+f.order(&q), &q)
 	if err != nil {
 		return nil, fmt.Errorf("list dead letters: %w", err)
 	}
@@ -35,30 +30,36 @@ func (s Inbox) Dead(ctx context.Context, f LetterFilter) ([]*Key, error) {
 // Unfinished gives the keys under which a payload is partly, rejected or dead,
 // with all their variants, in the order of partner and key.
 func (s Inbox) Unfinished(ctx context.Context, f LetterFilter) ([]*Key, error) {
-	rows, err := s.Pool.Query(ctx, `
-		select partner_id, message_id
-		from inbox
-		where state in (3, 4, 5) and ($1 = '' or partner_id = $1) and ($2 = '' or message_id = $2) and (partner_id, message_id) > ($3, $4)
+	var q columns.Search
+	where, order := f.where(&q), f.order(&q)
+	list, err := s.keys(ctx, `
+		(select partner_id, message_id from inbox`+where+` and state in (3, 4, 5)`+order+`)
 		union
-		select partner_id, message_id
-		from variant
-		where state in (3, 4, 5) and state not in (6, 7) and ($1 = '' or partner_id = $1) and ($2 = '' or message_id = $2) and (partner_id, message_id) > ($3, $4)
-		order by partner_id, message_id limit $5`, f.Partner, f.MessageID, f.After.Partner, f.After.ID, f.Limit)
-	if err != nil {
-		return nil, fmt.Errorf("list unfinished messages: %w", err)
-	}
-	list, err := s.keys(ctx, rows)
+		(select distinct partner_id, message_id from variant`+where+` and state in (3, 4, 5) and state not in (6, 7)`+order+`)`+order, &q)
 	if err != nil {
 		return nil, fmt.Errorf("list unfinished messages: %w", err)
 	}
 	return list, nil
 }
 
-// keys reads the keys that rows name, in their order.
-func (s Inbox) keys(ctx context.Context, rows pgx.Rows) ([]*Key, error) {
-	refs, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r Ref, err error) {
-		return r, row.Scan(&r.Partner, &r.ID)
-	})
+func (f LetterFilter) where(q *columns.Search) string {
+	q.Is(`partner_id`, f.Partner)
+	q.Is(`message_id`, f.MessageID)
+	if f.Partner != "" && f.After.Partner <= f.Partner { // beside a pair, the index would be read from the partner's first
+		q.If(f.After.Partner == f.Partner, `message_id > ?`, f.After.ID)
+	} else {
+		q.If(true, `(partner_id, message_id) > (?, ?)`, f.After.Partner, f.After.ID)
+	}
+	return q.Where()
+}
+
+func (f LetterFilter) order(q *columns.Search) string {
+	return q.Bind(` order by partner_id, message_id limit ?`, f.Limit)
+}
+
+// keys reads the keys that a statement names, in its order.
+func (s Inbox) keys(ctx context.Context, sql string, q *columns.Search) ([]*Key, error) {
+	refs, err := columns.Page(ctx, s.Pool, sql, q.Args, pgx.RowToStructByPos[Ref])
 	if err != nil {
 		return nil, err
 	}

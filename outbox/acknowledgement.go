@@ -9,6 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/columns"
 )
 
 // AcknowledgementDue is the type of the outbox row that holds a functional
@@ -131,22 +133,9 @@ type Acknowledgements struct {
 
 // List gives them, the latest first, with how far they are.
 func (s Acknowledgements) List(ctx context.Context, f AcknowledgementFilter) ([]*Acknowledgement, error) {
-	if f.Before == nil {
-		f.Before = &Acknowledgement{Event: uuid.Max, Partner: "\U0010ffff"}
-	}
-	rows, err := s.Pool.Query(ctx, `
-		select a.partner_id, a.event_id, a.reference, a.type, a.by, a.message_id, a.created_at,
-			coalesce(e.state, 3), coalesce(e.attempts, 0), coalesce(e.failure, ''), e.ended_at,
-			a.answered_by, a.acceptance, a.answer_id, a.answered_at, a.group_reference, a.message_reference
-		from `+f.source()+` a left join effect e on e.partner_id = a.partner_id and e.event_id = a.event_id
-		where ($1 = '' or a.partner_id = $1) and ($2 = '' or a.message_id = $2) and ($3 = '' or a.reference = $3) and ($7 = '' or a.acceptance = $7)
-			and ($8 = '' or exists (select from functional_answer x where x.partner_id = a.partner_id and x.answer_id = $8 and x.event_id = a.event_id))
-			and (a.event_id, a.partner_id) < ($4, $5)
-		order by a.event_id desc, a.partner_id desc limit $6`, f.Partner, f.MessageID, f.Reference, f.Before.Event, f.Before.Partner, f.Limit, f.Acceptance, f.AnswerID)
-	if err != nil {
-		return nil, fmt.Errorf("list acknowledgements: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*Acknowledgement, error) {
+	var search columns.Search
+	sql := f.statement(&search)
+	list, err := columns.Page(ctx, s.Pool, sql, search.Args, func(row pgx.CollectableRow) (*Acknowledgement, error) {
 		var a Acknowledgement
 		return &a, row.Scan(&a.Partner, &a.Event, &a.Reference, &a.Type, &a.By, &a.MessageID, &a.Created, &a.State, &a.Attempts, &a.Failure, &a.Ended,
 			&a.AnsweredBy, &a.Acceptance, &a.AnswerID, &a.Answered, &a.Group, &a.Number)
@@ -155,26 +144,4 @@ func (s Acknowledgements) List(ctx context.Context, f AcknowledgementFilter) ([]
 		return nil, fmt.Errorf("list acknowledgements: %w", err)
 	}
 	return list, s.answersOf(ctx, list)
-}
-
-// source is where List looks, so that its two common uses do not read all that was ever sent.
-func (f AcknowledgementFilter) source() string {
-	switch {
-	case f.Undelivered: // from the index of the few effects that are not done
-		return `(
-			select x.* from effect o cross join lateral (
-				select * from functional_acknowledgement where partner_id = o.partner_id and event_id = o.event_id limit 1) as x
-			where o.state <> 3)`
-	case f.MessageID+f.Reference+f.Acceptance+f.AnswerID == "": // the latest of each partner, by the primary key
-		return `(
-			with recursive p (id) as (
-				select min(partner_id) from functional_acknowledgement where partner_id >= $1
-				union all
-				select (select min(partner_id) from functional_acknowledgement where partner_id > p.id) from p where p.id is not null and $1 = '')
-			select x.* from p cross join lateral (
-				select * from functional_acknowledgement
-				where partner_id = p.id and event_id <= $4 and (event_id, partner_id) < ($4, $5)
-				order by event_id desc limit $6) as x)`
-	}
-	return `functional_acknowledgement`
 }

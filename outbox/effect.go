@@ -13,6 +13,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/columns"
 )
 
 // State is where an effect outside the database stands.
@@ -119,19 +121,9 @@ type EffectRef struct {
 
 // List gives effects, the latest events first.
 func (s Effects) List(ctx context.Context, f EffectFilter) ([]*Effect, error) {
-	if f.Before == nil {
-		f.Before = &EffectRef{Event: uuid.Max, Partner: "\U0010ffff"}
-	}
-	rows, err := s.Pool.Query(ctx, `
-		select `+effectColumns+` from effect e
-		where ($1 = '' or e.partner_id = $1) and ($2 = '' or e.target = $2)`+inStates(f.States)+`
-			and (e.event_id, e.partner_id, e.target) < ($3, $4, $5)
-		order by e.event_id desc, e.partner_id desc, e.target desc limit $6`,
-		f.Partner, f.Target, f.Before.Event, f.Before.Partner, f.Before.Target, f.Limit)
-	if err != nil {
-		return nil, fmt.Errorf("list effects: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*Effect, error) { return scanEffect(row) })
+	var search columns.Search
+	sql := f.statement(&search)
+	list, err := columns.Page(ctx, s.Pool, sql, search.Args, func(row pgx.CollectableRow) (*Effect, error) { return scanEffect(row) })
 	if err != nil {
 		return nil, fmt.Errorf("list effects: %w", err)
 	}
