@@ -169,6 +169,10 @@ bench-outgoing: setup ## Events a second to Apache Kafka as a ratio to a bare pr
 bench-keys: setup ## Receive rate at 10 M keys as a ratio to that of an empty inbox (ARGS='-keys 1000000'): minutes, and 15 GB of disk
 	go run ./bench/receive -what keys $(ARGS)
 
+.PHONY: bench-search
+bench-search: setup ## Every list and search at 5 M messages, as a ratio to reading its rows by their keys (ARGS='-keep DIR' fills once): minutes, and 10 GB of disk
+	go run ./bench/search $(ARGS)
+
 year: setup ## Live a whole year of retention in minutes: every invariant each day, and docs/explanation/year.svg, which shows that nothing grows without end
 	go test -count=1 -timeout 0 -v -run '^TestYear$$' ./gateway -year-plot $(CURDIR)/docs/explanation/year.svg
 

@@ -1,0 +1,131 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/web"
+)
+
+// asker asks the real API, in this process, and notes what that sends to the database.
+type asker struct {
+	pool    *pgxpool.Pool // of one session, set up as the program's
+	handler http.Handler
+	token   string
+}
+
+type statement struct {
+	sql  string
+	args []any
+}
+
+// trip is what is sent at once.
+type trip []statement
+
+func (t trip) reads(tables ...string) bool {
+	named := regexp.MustCompile(`(from|join) (` + strings.Join(tables, "|") + `)\b`)
+	return slices.ContainsFunc(t, func(s statement) bool { return named.MatchString(s.sql) })
+}
+
+// answer is a page, and the trips to large tables that it took.
+type answer struct {
+	Items []map[string]any
+	Next  string
+	trips []trip
+}
+
+func newAsker(ctx context.Context, url string) (*asker, error) {
+	config, err := pgxpool.ParseConfig(url)
+	if err != nil {
+		return nil, err
+	}
+	config.MaxConns, config.ConnConfig.Tracer = 1, tracer{}
+	maps.Copy(config.ConnConfig.RuntimeParams, map[string]string{"timezone": "UTC", "enable_seqscan": "off", "jit": "off"})
+	config.AfterConnect = func(_ context.Context, conn *pgx.Conn) error { return documents.Register(conn) }
+	pool, err := pgxpool.NewWithConfig(ctx, config)
+	if err != nil {
+		return nil, err
+	}
+	api := &web.API{Accounts: &accounts.Store{Pool: pool}, Partners: &partners.Store{Pool: pool}, Inbox: dedup.Inbox{Pool: pool},
+		Alerts: dedup.Alerts{Pool: pool}, Journal: journal.Reader{Pool: pool}, Documents: documents.Store{Pool: pool}, Jobs: dedup.Jobs{Pool: pool},
+		Effects: outbox.Effects{Pool: pool}, Acknowledgements: outbox.Acknowledgements{Pool: pool}, Metrics: http.NotFoundHandler(), Log: slog.Default(),
+		Client: func(r *http.Request) string { return r.RemoteAddr }, ConsoleURL: func() string { return "http://127.0.0.1" }}
+	token, _, err := api.Accounts.FirstToken(ctx, accounts.Identity{Person: "bench", Role: accounts.Admin},
+		accounts.NewToken{Person: "bench", Role: accounts.Admin, Label: "search"})
+	if err != nil {
+		pool.Close()
+		return nil, err
+	}
+	return &asker{pool, api.Handler(), token}, nil
+}
+
+func (a *asker) request(ctx context.Context, address string) ([]byte, error) {
+	r, w := httptest.NewRequestWithContext(ctx, http.MethodGet, web.Prefix+address, nil), httptest.NewRecorder()
+	r.Header.Set("Authorization", "Bearer "+a.token)
+	if a.handler.ServeHTTP(w, r); w.Code != http.StatusOK {
+		return nil, fmt.Errorf("%s: %d %s", address, w.Code, w.Body)
+	}
+	return w.Body.Bytes(), nil
+}
+
+func (a *asker) ask(ctx context.Context, address string) (*answer, error) {
+	got := &answer{}
+	body, err := a.request(context.WithValue(ctx, tracer{}, got), address)
+	if err != nil {
+		return nil, err
+	}
+	got.trips = slices.DeleteFunc(got.trips, func(t trip) bool { return !t.reads(large...) })
+	return got, json.Unmarshal(body, got)
+}
+
+// field gives one of each item.
+func (a *answer) field(name string) []string {
+	values := make([]string, len(a.Items))
+	for i, item := range a.Items {
+		values[i] = fmt.Sprint(item[name])
+	}
+	return values
+}
+
+// tracer notes statements in the answer that a context has.
+type tracer struct{}
+
+func note(ctx context.Context, t trip) context.Context {
+	if a, ok := ctx.Value(tracer{}).(*answer); ok {
+		a.trips = append(a.trips, t)
+	}
+	return ctx
+}
+
+func (tracer) TraceQueryStart(ctx context.Context, _ *pgx.Conn, d pgx.TraceQueryStartData) context.Context {
+	return note(ctx, trip{{d.SQL, d.Args}})
+}
+
+func (tracer) TraceBatchStart(ctx context.Context, _ *pgx.Conn, d pgx.TraceBatchStartData) context.Context {
+	var t trip
+	for _, q := range d.Batch.QueuedQueries {
+		t = append(t, statement{q.SQL, q.Arguments})
+	}
+	return note(ctx, t)
+}
+
+func (tracer) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData)     {}
+func (tracer) TraceBatchQuery(context.Context, *pgx.Conn, pgx.TraceBatchQueryData) {}
+func (tracer) TraceBatchEnd(context.Context, *pgx.Conn, pgx.TraceBatchEndData)     {}

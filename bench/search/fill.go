@@ -1,0 +1,123 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/partners"
+)
+
+// large are the tables that grow with the messages and that lists read. Payloads, lines,
+// receipts and events are read by no list, and stay empty.
+var large = []string{"delivery", "inbox", "document", "drift_alert", "audit_entry", "functional_acknowledgement", "effect"}
+
+// messages says what message n is. They came evenly over the year 2025, and are kept 400
+// days. Partner p0 sends a third, over http alone; "gone" sent the first 60 and no more.
+// What is rare is so by a prime, so that it falls on every partner.
+const messages = `
+	create temp view m as
+	select n, at, month, partner_id, transport, verdict, outcome, key, sha256(int8send(n)) as digest,
+		transport || ':us:' || n as transport_id,
+		encode(int8send(ms << 16 | 28672) || int8send(n), 'hex')::uuid as id
+	from (select generate_series(1, %[1]d::bigint) as n) as s,
+		lateral (select 1735689600000 + n * (31536000000 / %[1]d) as ms) as a,
+		lateral (select to_timestamp(ms::float8 / 1000) as at,
+			date_trunc('month', (date '1970-01-01' + (ms / 86400000)::int + 400)::timestamp)::date as month,
+			'unb:9520001000010:14:us:14:' || n as key,
+			case when n <= 60 then 'gone' when n %% 3 = 0 then 'p0' else 'p' || 1 + n / 3 %% (%[2]d - 2) end as partner_id,
+			case when n <= 60 then 'as4' when n %% 3 = 1 then 'as2' else 'http' end as transport,
+			case when n <= 5 then 'reuse' when n %% 199 = 0 then 'drift' when n %% 29 = 0 then 'duplicate' else 'first' end as verdict,
+			case when n %% 199 = 0 then 'quarantined' when n %% 4999 = 0 then 'dead' when n %% 101 = 0 then 'rejected' else 'accepted' end as outcome) as b`
+
+var loads = []string{
+	`insert into delivery (partner_id, delivery_id, seq, purge_month, received_at, transport, transport_id, message_id, payload_sha256,
+		verdict, outcome, rule, status, bytes, payload_id, payload_month, ack_id, ack_month, remote)
+	select partner_id, id, 0, month, at, transport, transport_id, key, digest, verdict, outcome, 'I1', 200, 4000, id, month, id, month, '192.0.2.1'
+	from (select * from m offset 0) as m`,
+	`insert into inbox (partner_id, message_id, kind, first_at, last_at, purge_on, hold, payload_sha256, state, answer, messages, delivery_id)
+	select partner_id, key, 2, at, at, month, case outcome when 'dead' then 8 else 0 end, digest, case outcome when 'dead' then 5 when 'rejected' then 4 else 2 end, 1,
+		digest || case outcome when 'dead' then '\x05'::bytea when 'rejected' then '\x04' else '\x01' end || '\x0000000000000000000000'::bytea, id
+	from (select * from m offset 0) as m`,
+	`insert into inbox (partner_id, message_id, kind, purge_on, carried, payload_sha256, state, answer, messages, delivery_id)
+	select partner_id, transport_id, 1, month, array[partner_id || e'\t' || key || e'\t' || encode(digest, 'hex')], digest, 2, 1, '', id
+	from m where n % 100 = 0`,
+	`insert into document (partner_id, document_id, class, type_code, number, state, message_type, currency, payable, message_id, message_sha256, received_at)
+	select partner_id, id, 'invoice', '380', 'INV-' || n, 'live', 'INVOIC', 'EUR', 119, key, digest, at from m where outcome = 'accepted'`,
+	`insert into drift_alert (partner_id, alert_id, kind, message_id, state, class, severity, digests, opened_at)
+	select partner_id, id, 'interchange', key, case when n % 47 = 0 then 'open' else 'resolved' end, 'business',
+		case when n % 13 = 0 then 'critical' else 'high' end, array[digest], at
+	from m where n % 199 = 0`,
+	`insert into audit_entry (entry_id, at, who, role, action, subject, partner_id, detail)
+	select id, at, case when n <= 60 then 'former' else 'user' || n % 7 end, 'operator', case when n <= 60 then 'user.added' else 'payload.read' end,
+		partner_id || '/' || key, partner_id, '{}'
+	from m where n % 10 = 0`,
+	`insert into functional_acknowledgement (partner_id, event_id, event_month, reference, type, by, message_id, payload_sha256, created_at, acceptance)
+	select partner_id, id, month, n, 'CONTRL', 'folder', key, digest, at, case when n <= 60 then 'rejected' when n % 7 = 0 then 'accepted' else '' end
+	from m where n % 10 = 0`,
+	`insert into effect (partner_id, event_id, target, event_month, state, created_at)
+	select partner_id, id, 'acknowledgement-folder', month, case n % 49990 when 100 then 1 when 200 then 4 else 3 end, at
+	from m where n % 10 = 0`,
+}
+
+// fill writes n messages of so many partners into a migrated database. The indexes are
+// the schema's own, taken away before and made again after.
+func fill(ctx context.Context, pool *pgxpool.Pool, n, senders int, progress io.Writer) error {
+	months := make([]time.Time, journal.Ahead)
+	for i := range months {
+		months[i] = time.Date(2026, time.Month(1+i), 1, 0, 0, 0, 0, time.UTC)
+	}
+	if err := journal.EnsureMonths(ctx, pool, "delivery", months); err != nil {
+		return err
+	}
+	if err := addPartners(ctx, pool, senders); err != nil {
+		return err
+	}
+	conn, err := pool.Acquire(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Release()
+	var drops, makes []string
+	if err := conn.QueryRow(ctx, `
+		select array_agg(coalesce('alter table ' || x.indrelid::regclass || ' drop constraint ' || c.conname, 'drop index ' || x.indexrelid::regclass)),
+			array_agg(coalesce('alter table ' || x.indrelid::regclass || ' add ' || pg_get_constraintdef(c.oid), replace(pg_get_indexdef(x.indexrelid), ' ON ONLY ', ' ON ')))
+		from pg_index x left join pg_constraint c on c.conindid = x.indexrelid
+		where x.indrelid::regclass::text = any($1)`, large).Scan(&drops, &makes); err != nil {
+		return err
+	}
+	steps := append([]string{strings.Join(drops, "; "), fmt.Sprintf(messages, n, senders)}, loads...)
+	steps = append(append(steps, makes...), `vacuum (analyze) `+strings.Join(large, ", "),
+		fmt.Sprintf(`create table filled as select %d as messages, %d as partners`, n, senders))
+	for _, sql := range steps {
+		began := time.Now()
+		if _, err := conn.Exec(ctx, sql); err != nil {
+			return fmt.Errorf("%s: %w", sql, err)
+		}
+		fmt.Fprintf(progress, "%5.0f s  %.60s\n", time.Since(began).Seconds(), strings.Join(strings.Fields(sql), " "))
+	}
+	return nil
+}
+
+func addPartners(ctx context.Context, pool *pgxpool.Pool, n int) error {
+	const partner = "---\nkind: Partner\nid: %[1]s\norganisation: us\nidentifiers: [{qualifier: ZZZ, id: %[1]s}]\n"
+	yaml := "kind: Organisation\nid: us\nidentifiers: [{qualifier: ZZZ, id: us}]\n" + fmt.Sprintf(partner, "gone")
+	for i := range n - 1 {
+		yaml += fmt.Sprintf(partner, fmt.Sprint("p", i))
+	}
+	specs, err := partners.Reader{}.Read("", []byte(yaml))
+	if err != nil {
+		return err
+	}
+	store := partners.Store{Pool: pool}
+	return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
+		_, err := store.Apply(ctx, tx, specs)
+		return err
+	})
+}

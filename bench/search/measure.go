@@ -1,0 +1,141 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+)
+
+// bar is how many times the reading of its rows a search may take.
+const bar = 3
+
+// measure prints a table of all searches, and fails if one is over the bar.
+func measure(ctx context.Context, url string) error {
+	a, err := newAsker(ctx, url)
+	if err != nil {
+		return err
+	}
+	defer a.pool.Close()
+	fmt.Println("| Search | Items | Rows read | Pages read | Search, ms | By key, ms | Ratio | Request, ms |\n|---|--:|--:|--:|--:|--:|--:|--:|")
+	measured, missed := 0, 0
+	for _, s := range searches {
+		if !strings.Contains(s.address, *only) {
+			continue
+		}
+		met, err := a.measure(ctx, s)
+		if err != nil {
+			return fmt.Errorf("%s: %w", s.address, err)
+		}
+		if measured++; !met {
+			missed++
+		}
+	}
+	if missed > 0 {
+		return fmt.Errorf("%d of %d searches take more than %d times the reading of their rows", missed, measured, bar)
+	}
+	return nil
+}
+
+func (a *asker) measure(ctx context.Context, s search) (met bool, err error) {
+	got, err := a.ask(ctx, s.address)
+	if err != nil {
+		return false, err
+	}
+	finding := got.finding(s.list())
+	floor, err := a.byKey(ctx, s.list(), got)
+	if err != nil {
+		return false, err
+	}
+	runs := []func() error{
+		func() error { return a.send(ctx, finding) },
+		func() error { return a.send(ctx, []trip{floor}) },
+		func() error { _, err := a.request(ctx, s.address); return err },
+	}
+	const warming = 6 // PostgreSQL settles on a plan at the sixth execution
+	var ms [3][]float64
+	var ratios []float64
+	for i := range warming + *pairs {
+		for _, which := range []int{i % 2, 1 - i%2, 2} {
+			began := time.Now()
+			if err := runs[which](); err != nil {
+				return false, err
+			}
+			ms[which] = append(ms[which], time.Since(began).Seconds()*1000)
+		}
+		ratios = append(ratios, ms[0][i]/ms[1][i])
+	}
+	median := func(all []float64) float64 { return slices.Sorted(slices.Values(all[warming:]))[*pairs/2] }
+	read, err := a.explain(ctx, finding)
+	if err != nil {
+		return false, err
+	}
+	if read.sequential != nil {
+		return false, fmt.Errorf("scans %v", read.sequential)
+	}
+	ratio := fmt.Sprintf("%.1f", median(ratios))
+	if met = median(ratios) <= bar; !met {
+		ratio = "**" + ratio + "**"
+	}
+	fmt.Printf("| `%s` | %d | %d | %d | %.2f | %.2f | %s | %.1f |\n",
+		s.address, len(got.Items), read.rows, read.pages, median(ms[0]), median(ms[1]), ratio, median(ms[2]))
+	return met, nil
+}
+
+// finding gives the trips that found and read the rows, without those that then looked up more about them.
+func (a *answer) finding(l list) []trip {
+	for i, t := range slices.Backward(a.trips) {
+		if t.reads(l.table) {
+			return a.trips[:i+1]
+		}
+	}
+	return a.trips
+}
+
+// byKey reads the rows of a page and searches nothing: one statement with a kept plan that
+// is told their primary keys, months included. For an empty page it asks for one key that is not there.
+func (a *asker) byKey(ctx context.Context, l list, got *answer) (trip, error) {
+	whose, ids := got.field("partner"), got.field(l.field)
+	if len(ids) == 0 {
+		whose, ids = []string{"p0"}, []string{uuid.Nil.String()}
+	}
+	months := make([]time.Time, len(ids))
+	where := `t.` + l.id + ` = k.id`
+	if l.table != "audit_entry" {
+		where += ` and t.partner_id = k.partner`
+	}
+	if l.table == "delivery" {
+		where += ` and t.purge_month = k.month`
+		for i := range ids {
+			if err := a.pool.QueryRow(ctx, `select coalesce(min(purge_month), '2026-06-01') from delivery where partner_id = $1 and delivery_id = $2`,
+				whose[i], ids[i]).Scan(&months[i]); err != nil {
+				return nil, err
+			}
+		}
+	}
+	sql := fmt.Sprintf(`select r.* from unnest($1::text[], $2::text[]::%s[], $3::date[]) as k (partner, id, month), lateral (select %s from %s t where %s offset 0) r`,
+		l.idType, l.columns, l.table, where)
+	tag, err := a.pool.Exec(ctx, sql, whose, ids, months)
+	if err == nil && int(tag.RowsAffected()) != len(got.Items) {
+		err = fmt.Errorf("%d rows by the keys of %d items", tag.RowsAffected(), len(got.Items))
+	}
+	return trip{{sql: `select set_config('plan_cache_mode', 'force_generic_plan', true)`}, {sql, []any{whose, ids, months}}}, err
+}
+
+// send runs trips and takes their rows without decoding them.
+func (a *asker) send(ctx context.Context, trips []trip) error {
+	for _, t := range trips {
+		var b pgx.Batch
+		for _, s := range t {
+			b.Queue(s.sql, s.args...)
+		}
+		if err := a.pool.SendBatch(ctx, &b).Close(); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,123 @@
+package main
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"strings"
+)
+
+// search is a request, and in the plainest SQL what it has to find.
+type search struct{ address, finds string }
+
+// list is what a route lists: the table, the fields of an item and the columns that name a
+// row, and what the route reads of one.
+type list struct{ table, field, id, idType, order, columns string }
+
+var lists = map[string]list{
+	"/messages":  {"delivery", "delivery_id", "delivery_id", "uuid", "delivery_id desc", "t.*"},
+	"/drift":     {"drift_alert", "alert_id", "alert_id", "uuid", "alert_id desc", "t.*"},
+	"/documents": {"document", "document_id", "document_id", "uuid", "document_id desc", "t.*"},
+	"/audit":     {"audit_entry", "entry_id", "entry_id", "uuid", "at desc", "t.*"},
+	"/effects":   {"effect", "event_id", "event_id", "uuid", "event_id desc", "t.*"},
+	"/acknowledgements": {"functional_acknowledgement", "event_id", "event_id", "uuid", "event_id desc",
+		"t.*, (select state from effect e where e.partner_id = t.partner_id and e.event_id = t.event_id)"},
+	"/deadletters": {"inbox", "message_id", "message_id", "text", "partner_id, message_id", "t.*"},
+}
+
+func (s search) list() list {
+	path, _, _ := strings.Cut(s.address, "?")
+	return lists[path]
+}
+
+const (
+	key      = "unb:9520001000010:14:us:14:300" // an early one of p0
+	ofKey    = "message_id = '" + key + "'"
+	february = "2025-02-10T00:00:00Z"
+	p0, gone = "partner_id = 'p0'", "partner_id = 'gone'"
+	nothing  = "false"
+)
+
+// searches has of each filter a common value, one that is rare and long ago, and one that is absent.
+var searches = []search{
+	{"/messages", "true"},
+	{"/messages?partner=p0", p0},
+	{"/messages?partner=gone", gone},
+	{"/messages?transport=as2", "transport = 'as2'"},
+	{"/messages?transport=as4", "transport = 'as4'"},
+	{"/messages?transport=worker", nothing},
+	{"/messages?partner=p0&transport=http", p0},
+	{"/messages?partner=p0&transport=as2", nothing},
+	{"/messages?verdict=first&outcome=accepted", "verdict = 'first' and outcome = 'accepted'"},
+	{"/messages?verdict=duplicate", "verdict = 'duplicate'"},
+	{"/messages?verdict=reuse", "verdict = 'reuse'"},
+	{"/messages?verdict=refused", nothing},
+	{"/messages?outcome=rejected", "outcome = 'rejected'"},
+	{"/messages?outcome=dead", "outcome = 'dead'"},
+	{"/messages?outcome=partly", nothing},
+	{"/messages?partner=p1&outcome=rejected", "partner_id = 'p1' and outcome = 'rejected'"},
+	{"/messages?partner=gone&verdict=duplicate", gone + " and verdict = 'duplicate'"},
+	{"/messages?verdict=drift&outcome=rejected", nothing},
+	{"/messages?before=" + february, "received_at < '" + february + "'"},
+	{"/messages?after=2026-06-01T00:00:00Z", nothing},
+	{"/messages?partner=p0&after=2025-02-09T00:00:00Z&before=" + february, p0 + " and received_at >= '2025-02-09Z' and received_at < '" + february + "'"},
+	{"/messages?outcome=rejected&before=" + february, "outcome = 'rejected' and received_at < '" + february + "'"},
+	{"/messages?partner=p0&message_id=" + key, ofKey},
+	{"/messages?message_id=" + key, ofKey},
+	{"/messages?message_id=http:us:300", ofKey},
+	{"/messages?message_id=none", nothing},
+	{"/messages?partner=p0&document=INV-300", ofKey},
+	{"/messages?document=INV-300", ofKey},
+	{"/messages?document=none", nothing},
+	{fmt.Sprintf("/messages?sha256=%x", sha256.Sum256(binary.BigEndian.AppendUint64(nil, 300))), ofKey},
+	{"/messages?sha256=" + strings.Repeat("7", 64), nothing},
+	{"/messages?acknowledgement=delivered", "delivery_id not in (select event_id from effect where state <> 3)"},
+	{"/messages?acknowledgement=pending", "delivery_id in (select event_id from effect where state = 1)"},
+	{"/messages?acknowledgement=failed", "delivery_id in (select event_id from effect where state = 4)"},
+
+	{"/drift", "true"},
+	{"/drift?state=undecided", "state = 'open'"},
+	{"/drift?state=undecided&partner=p0", p0 + " and state = 'open'"},
+	{"/drift?state=awaiting_approval", nothing},
+	{"/drift?state=resolved&severity=critical", "state = 'resolved' and severity = 'critical'"},
+	{"/drift?severity=low", nothing},
+	{"/drift?partner=p0", p0},
+	{"/drift?partner=gone", nothing},
+	{"/drift?partner=p0&message_id=none", nothing},
+
+	{"/documents", "true"},
+	{"/documents?partner=p0", p0},
+	{"/documents?partner=p0&number=INV-300", ofKey},
+	{"/documents?number=INV-300", ofKey},
+	{"/documents?partner=p0&message_id=" + key, ofKey},
+
+	{"/audit", "true"},
+	{"/audit?person=user1", "who = 'user1'"},
+	{"/audit?person=former", "who = 'former'"},
+	{"/audit?action=user.added", "action = 'user.added'"},
+	{"/audit?action=none", nothing},
+	{"/audit?subject=p0/" + key, "subject = 'p0/" + key + "'"},
+	{"/audit?partner=p0", p0},
+	{"/audit?partner=gone", gone},
+	{"/audit?before=" + february, "at < '" + february + "'"},
+
+	{"/acknowledgements", "true"},
+	{"/acknowledgements?partner=p0", p0},
+	{"/acknowledgements?partner=gone", gone},
+	{"/acknowledgements?state=undelivered", "event_id in (select event_id from effect where state <> 3)"},
+	{"/acknowledgements?acceptance=rejected", "acceptance = 'rejected'"},
+	{"/acknowledgements?partner=p0&message_id=" + key, ofKey},
+	{"/acknowledgements?partner=p0&answer_message_id=none", nothing},
+	{"/acknowledgements?reference=300", ofKey},
+
+	{"/effects", "true"},
+	{"/effects?partner=p0", p0},
+	{"/effects?partner=gone", gone},
+	{"/effects?state=done", "state = 3"},
+	{"/effects?state=pending", "state = 1"},
+	{"/effects?state=stuck", "state = 4"},
+	{"/effects?target=none", nothing},
+
+	{"/deadletters", "hold = 8"},
+	{"/deadletters?partner=p0", p0 + " and hold = 8"},
+}
