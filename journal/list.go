@@ -93,9 +93,11 @@ func (f *Filter) statement(s *columns.Search) string {
 		source = `(` + source + `) as d`
 	// Duplicates are many beside what is rejected; all of a deferred partner's is received.
 	case f.Verdict != "" && f.Verdict != "first" && (f.Verdict != "duplicate" || f.Outcome == "" || f.Outcome == "accepted" || f.Outcome == "received"):
-		s.If(true, `verdict <> 'first'`)
+		f.unusual(s, `verdict`, f.Verdict, `'first'`)
+		s.Is(`outcome`, f.Outcome)
 	case f.Outcome != "" && f.Outcome != "accepted":
-		s.If(true, `outcome <> 'accepted'`)
+		f.unusual(s, `outcome`, f.Outcome, `'accepted'`)
+		s.Is(`verdict`, f.Verdict)
 	case one && f.Transport != "":
 		s.Is(`partner_id || ' ' || transport`, f.Partners[0]+" "+f.Transport)
 	case one:
@@ -109,7 +111,17 @@ func (f *Filter) statement(s *columns.Search) string {
 	return lines + source + s.Where() + latest
 }
 
-// conditions writes what a line has to meet, whichever index finds it.
+// unusual asks for a value by the index of those lines whose column has not the usual one.
+func (f *Filter) unusual(s *columns.Search, column, value, usual string) {
+	s.If(true, column+` <> `+usual)
+	if len(f.Partners) == 1 {
+		column, value = `partner_id || ' ' || `+column, f.Partners[0]+" "+value
+	}
+	s.Is(column, value)
+}
+
+// conditions writes what a line has to meet, whichever index finds it. A column that an
+// index begins with has an empty text added, so that it chooses none.
 func (f *Filter) conditions(s *columns.Search) {
 	s.If(len(f.Partners) == 1, `partner_id || '' = ?`, f.Partners[0])
 	s.If(len(f.Partners) > 1, `array_position(?::text[], partner_id) is not null`, f.Partners)
@@ -117,8 +129,8 @@ func (f *Filter) conditions(s *columns.Search) {
 		f.MessageIDs, f.Under, f.Unkeyed)
 	s.Is(`transport_id`, f.Under)
 	s.Is(`transport`, f.Transport)
-	s.Is(`verdict`, f.Verdict)
-	s.Is(`outcome`, f.Outcome)
+	s.Is(`verdict || ''`, f.Verdict)
+	s.Is(`outcome || ''`, f.Outcome)
 	s.If(f.SHA256 != nil, `payload_sha256 = ?`, f.SHA256)
 	if len(f.Of) > 0 {
 		s.If(true, among(s, f.Of))

@@ -37,25 +37,43 @@ create index concurrently if not exists delivery_held_digest on delivery_held
 alter index delivery_digest attach partition delivery_default_digest;
 alter index delivery_digest attach partition delivery_held_digest;
 
--- What is first and accepted has no entry in these two. Their last columns spare a
+-- What is first and accepted has no entry in these four. Their last columns spare a
 -- search with more conditions the table.
 create index if not exists delivery_verdict on only delivery
-    (verdict, delivery_id, seq, (partner_id || ''), transport, outcome) where verdict <> 'first';
+    (verdict, delivery_id, seq, transport, outcome) where verdict <> 'first';
 create index concurrently if not exists delivery_default_verdict on delivery_default
-    (verdict, delivery_id, seq, (partner_id || ''), transport, outcome) where verdict <> 'first';
+    (verdict, delivery_id, seq, transport, outcome) where verdict <> 'first';
 create index concurrently if not exists delivery_held_verdict on delivery_held
-    (verdict, delivery_id, seq, (partner_id || ''), transport, outcome) where verdict <> 'first';
+    (verdict, delivery_id, seq, transport, outcome) where verdict <> 'first';
 alter index delivery_verdict attach partition delivery_default_verdict;
 alter index delivery_verdict attach partition delivery_held_verdict;
 
 create index if not exists delivery_outcome on only delivery
-    (outcome, delivery_id, seq, (partner_id || ''), transport, verdict) where outcome <> 'accepted';
+    (outcome, delivery_id, seq, transport, verdict) where outcome <> 'accepted';
 create index concurrently if not exists delivery_default_outcome on delivery_default
-    (outcome, delivery_id, seq, (partner_id || ''), transport, verdict) where outcome <> 'accepted';
+    (outcome, delivery_id, seq, transport, verdict) where outcome <> 'accepted';
 create index concurrently if not exists delivery_held_outcome on delivery_held
-    (outcome, delivery_id, seq, (partner_id || ''), transport, verdict) where outcome <> 'accepted';
+    (outcome, delivery_id, seq, transport, verdict) where outcome <> 'accepted';
 alter index delivery_outcome attach partition delivery_default_outcome;
 alter index delivery_outcome attach partition delivery_held_outcome;
+
+create index if not exists delivery_partner_verdict on only delivery
+    ((partner_id || ' ' || verdict), delivery_id, seq, transport, outcome) where verdict <> 'first';
+create index concurrently if not exists delivery_default_partner_verdict on delivery_default
+    ((partner_id || ' ' || verdict), delivery_id, seq, transport, outcome) where verdict <> 'first';
+create index concurrently if not exists delivery_held_partner_verdict on delivery_held
+    ((partner_id || ' ' || verdict), delivery_id, seq, transport, outcome) where verdict <> 'first';
+alter index delivery_partner_verdict attach partition delivery_default_partner_verdict;
+alter index delivery_partner_verdict attach partition delivery_held_partner_verdict;
+
+create index if not exists delivery_partner_outcome on only delivery
+    ((partner_id || ' ' || outcome), delivery_id, seq, transport, verdict) where outcome <> 'accepted';
+create index concurrently if not exists delivery_default_partner_outcome on delivery_default
+    ((partner_id || ' ' || outcome), delivery_id, seq, transport, verdict) where outcome <> 'accepted';
+create index concurrently if not exists delivery_held_partner_outcome on delivery_held
+    ((partner_id || ' ' || outcome), delivery_id, seq, transport, verdict) where outcome <> 'accepted';
+alter index delivery_partner_outcome attach partition delivery_default_partner_outcome;
+alter index delivery_partner_outcome attach partition delivery_held_partner_outcome;
 
 -- The other lists. Of a text of any length an index takes the beginning.
 drop index concurrently if exists drift_alert_latest;
@@ -92,3 +110,5 @@ drop index audit_entry_subject;
 drop index effect_latest;
 drop index functional_acknowledgement_latest;
 drop index functional_acknowledgement_acceptance;
+drop index delivery_partner_verdict;
+drop index delivery_partner_outcome;

@@ -1181,13 +1181,21 @@ CASE transport
     ELSE 0
 END), delivery_id, seq);
 
-CREATE INDEX delivery_outcome ON ONLY public.delivery USING btree (outcome, delivery_id, seq, ((partner_id || ''::text)), transport, verdict) WHERE (outcome <> 'accepted'::text);
+CREATE INDEX delivery_outcome ON ONLY public.delivery USING btree (outcome, delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
 
-CREATE INDEX delivery_default_outcome ON public.delivery_default USING btree (outcome, delivery_id, seq, ((partner_id || ''::text)), transport, verdict) WHERE (outcome <> 'accepted'::text);
+CREATE INDEX delivery_default_outcome ON public.delivery_default USING btree (outcome, delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
 
 CREATE INDEX delivery_message ON ONLY public.delivery USING btree (partner_id, message_id);
 
 CREATE INDEX delivery_default_partner_id_message_id_idx ON public.delivery_default USING btree (partner_id, message_id);
+
+CREATE INDEX delivery_partner_outcome ON ONLY public.delivery USING btree ((((partner_id || ' '::text) || outcome)), delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
+
+CREATE INDEX delivery_default_partner_outcome ON public.delivery_default USING btree ((((partner_id || ' '::text) || outcome)), delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
+
+CREATE INDEX delivery_partner_verdict ON ONLY public.delivery USING btree ((((partner_id || ' '::text) || verdict)), delivery_id, seq, transport, outcome) WHERE (verdict <> 'first'::text);
+
+CREATE INDEX delivery_default_partner_verdict ON public.delivery_default USING btree ((((partner_id || ' '::text) || verdict)), delivery_id, seq, transport, outcome) WHERE (verdict <> 'first'::text);
 
 CREATE INDEX delivery_refused ON ONLY public.delivery USING btree (partner_id, delivery_id) INCLUDE (received_at, bytes, payload_id) WHERE ((verdict = 'refused'::text) OR ((message_id IS NULL) AND (transport_id IS NULL)));
 
@@ -1197,9 +1205,9 @@ CREATE INDEX delivery_transport ON ONLY public.delivery USING btree ((((partner_
 
 CREATE INDEX delivery_default_transport ON public.delivery_default USING btree ((((partner_id || ' '::text) || transport)), delivery_id, seq);
 
-CREATE INDEX delivery_verdict ON ONLY public.delivery USING btree (verdict, delivery_id, seq, ((partner_id || ''::text)), transport, outcome) WHERE (verdict <> 'first'::text);
+CREATE INDEX delivery_verdict ON ONLY public.delivery USING btree (verdict, delivery_id, seq, transport, outcome) WHERE (verdict <> 'first'::text);
 
-CREATE INDEX delivery_default_verdict ON public.delivery_default USING btree (verdict, delivery_id, seq, ((partner_id || ''::text)), transport, outcome) WHERE (verdict <> 'first'::text);
+CREATE INDEX delivery_default_verdict ON public.delivery_default USING btree (verdict, delivery_id, seq, transport, outcome) WHERE (verdict <> 'first'::text);
 
 CREATE INDEX delivery_held_digest ON public.delivery_held USING btree (substr(payload_sha256, 1, 7));
 
@@ -1211,15 +1219,19 @@ CASE transport
     ELSE 0
 END), delivery_id, seq);
 
-CREATE INDEX delivery_held_outcome ON public.delivery_held USING btree (outcome, delivery_id, seq, ((partner_id || ''::text)), transport, verdict) WHERE (outcome <> 'accepted'::text);
+CREATE INDEX delivery_held_outcome ON public.delivery_held USING btree (outcome, delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
 
 CREATE INDEX delivery_held_partner_id_message_id_idx ON public.delivery_held USING btree (partner_id, message_id);
+
+CREATE INDEX delivery_held_partner_outcome ON public.delivery_held USING btree ((((partner_id || ' '::text) || outcome)), delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
+
+CREATE INDEX delivery_held_partner_verdict ON public.delivery_held USING btree ((((partner_id || ' '::text) || verdict)), delivery_id, seq, transport, outcome) WHERE (verdict <> 'first'::text);
 
 CREATE INDEX delivery_held_refused ON public.delivery_held USING btree (partner_id, delivery_id) INCLUDE (received_at, bytes, payload_id) WHERE ((verdict = 'refused'::text) OR ((message_id IS NULL) AND (transport_id IS NULL)));
 
 CREATE INDEX delivery_held_transport ON public.delivery_held USING btree ((((partner_id || ' '::text) || transport)), delivery_id, seq);
 
-CREATE INDEX delivery_held_verdict ON public.delivery_held USING btree (verdict, delivery_id, seq, ((partner_id || ''::text)), transport, outcome) WHERE (verdict <> 'first'::text);
+CREATE INDEX delivery_held_verdict ON public.delivery_held USING btree (verdict, delivery_id, seq, transport, outcome) WHERE (verdict <> 'first'::text);
 
 CREATE INDEX document_key_purge ON public.document_key USING btree (purge_on);
 
@@ -1333,6 +1345,10 @@ ALTER INDEX public.delivery_outcome ATTACH PARTITION public.delivery_default_out
 
 ALTER INDEX public.delivery_message ATTACH PARTITION public.delivery_default_partner_id_message_id_idx;
 
+ALTER INDEX public.delivery_partner_outcome ATTACH PARTITION public.delivery_default_partner_outcome;
+
+ALTER INDEX public.delivery_partner_verdict ATTACH PARTITION public.delivery_default_partner_verdict;
+
 ALTER INDEX public.delivery_pkey ATTACH PARTITION public.delivery_default_pkey;
 
 ALTER INDEX public.delivery_refused ATTACH PARTITION public.delivery_default_refused;
@@ -1348,6 +1364,10 @@ ALTER INDEX public.delivery_latest ATTACH PARTITION public.delivery_held_latest;
 ALTER INDEX public.delivery_outcome ATTACH PARTITION public.delivery_held_outcome;
 
 ALTER INDEX public.delivery_message ATTACH PARTITION public.delivery_held_partner_id_message_id_idx;
+
+ALTER INDEX public.delivery_partner_outcome ATTACH PARTITION public.delivery_held_partner_outcome;
+
+ALTER INDEX public.delivery_partner_verdict ATTACH PARTITION public.delivery_held_partner_verdict;
 
 ALTER INDEX public.delivery_pkey ATTACH PARTITION public.delivery_held_pkey;
 

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// bar is how many times the reading of its rows a search may take.
+// bar is how many times each of its measures, byKey and indexOnly, a search may take.
 const bar = 3
 
 // measure prints a table of all searches, and fails if one is over the bar.
@@ -21,7 +21,7 @@ func measure(ctx context.Context, url string) error {
 		return err
 	}
 	defer a.pool.Close()
-	fmt.Println("| Search | Items | Rows read | Pages read | Search, ms | By key, ms | Ratio | Request, ms |\n|---|--:|--:|--:|--:|--:|--:|--:|")
+	fmt.Println("| Search | Items | Rows read | Pages read | Search, ms | By key, ms | Ratio | Index only, ms | Ratio | Request, ms |\n|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|")
 	measured, missed := 0, 0
 	for _, s := range searches {
 		if !strings.Contains(s.address, *only) {
@@ -36,7 +36,7 @@ func measure(ctx context.Context, url string) error {
 		}
 	}
 	if missed > 0 {
-		return fmt.Errorf("%d of %d searches take more than %d times the reading of their rows", missed, measured, bar)
+		return fmt.Errorf("%d of %d searches take more than %d times one of their measures", missed, measured, bar)
 	}
 	return nil
 }
@@ -51,23 +51,27 @@ func (a *asker) measure(ctx context.Context, s search) (met bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	keys := indexOnly(s.list(), len(got.Items))
 	runs := []func() error{
 		func() error { return a.send(ctx, finding) },
 		func() error { return a.send(ctx, []trip{floor}) },
+		func() error { return a.send(ctx, []trip{keys}) },
 		func() error { _, err := a.request(ctx, s.address); return err },
 	}
 	const warming = 6 // PostgreSQL settles on a plan at the sixth execution
-	var ms [3][]float64
-	var ratios []float64
+	var ms [4][]float64
+	var ratios [2][]float64
 	for i := range warming + *pairs {
-		for _, which := range []int{i % 2, 1 - i%2, 2} {
+		for _, which := range []int{i % 3, (i + 1) % 3, (i + 2) % 3, 3} {
 			began := time.Now()
 			if err := runs[which](); err != nil {
 				return false, err
 			}
 			ms[which] = append(ms[which], time.Since(began).Seconds()*1000)
 		}
-		ratios = append(ratios, ms[0][i]/ms[1][i])
+		for j := range ratios {
+			ratios[j] = append(ratios[j], ms[0][i]/ms[1+j][i])
+		}
 	}
 	median := func(all []float64) float64 { return slices.Sorted(slices.Values(all[warming:]))[*pairs/2] }
 	read, err := a.explain(ctx, finding)
@@ -77,13 +81,26 @@ func (a *asker) measure(ctx context.Context, s search) (met bool, err error) {
 	if read.sequential != nil {
 		return false, fmt.Errorf("scans %v", read.sequential)
 	}
-	ratio := fmt.Sprintf("%.1f", median(ratios))
-	if met = median(ratios) <= bar; !met {
-		ratio = "**" + ratio + "**"
+	fmt.Printf("| `%s` | %d | %d | %d | %.2f |", s.address, len(got.Items), read.rows, read.pages, median(ms[0]))
+	met = true
+	for j := range ratios {
+		bold := ""
+		if median(ratios[j]) > bar {
+			bold, met = "**", false
+		}
+		fmt.Printf(" %.2f | %s%.1f%s |", median(ms[1+j]), bold, median(ratios[j]), bold)
 	}
-	fmt.Printf("| `%s` | %d | %d | %d | %.2f | %.2f | %s | %.1f |\n",
-		s.address, len(got.Items), read.rows, read.pages, median(ms[0]), median(ms[1]), ratio, median(ms[2]))
+	fmt.Printf(" %.1f |\n", median(ms[3]))
 	return met, nil
+}
+
+// indexOnly reads as many ids as a page has items, side by side in the primary key, and no row.
+func indexOnly(l list, items int) trip {
+	where := p0
+	if l.table == "audit_entry" {
+		where = "true"
+	}
+	return trip{{sql: fmt.Sprintf(`select %[1]s from %[2]s where %[3]s order by %[1]s desc limit %[4]d`, l.id, l.table, where, max(items, 1))}}
 }
 
 // finding gives the trips that found and read the rows, without those that then looked up more about them.
@@ -103,6 +120,14 @@ func (a *asker) byKey(ctx context.Context, l list, got *answer) (trip, error) {
 	if len(ids) == 0 {
 		whose, ids = []string{"p0"}, []string{uuid.Nil.String()}
 	}
+	var keys any = ids
+	if l.idType == "uuid" { // so that no parsing is measured
+		parsed := make([][16]byte, len(ids))
+		for i, id := range ids {
+			parsed[i] = uuid.MustParse(id)
+		}
+		keys = parsed
+	}
 	months := make([]time.Time, len(ids))
 	where := `t.` + l.id + ` = k.id`
 	if l.table != "audit_entry" {
@@ -117,13 +142,13 @@ func (a *asker) byKey(ctx context.Context, l list, got *answer) (trip, error) {
 			}
 		}
 	}
-	sql := fmt.Sprintf(`select r.* from unnest($1::text[], $2::text[]::%s[], $3::date[]) as k (partner, id, month), lateral (select %s from %s t where %s offset 0) r`,
+	sql := fmt.Sprintf(`select r.* from unnest($1::text[], $2::%s[], $3::date[]) as k (partner, id, month), lateral (select %s from %s t where %s offset 0) r`,
 		l.idType, l.columns, l.table, where)
-	tag, err := a.pool.Exec(ctx, sql, whose, ids, months)
+	tag, err := a.pool.Exec(ctx, sql, whose, keys, months)
 	if err == nil && int(tag.RowsAffected()) != len(got.Items) {
 		err = fmt.Errorf("%d rows by the keys of %d items", tag.RowsAffected(), len(got.Items))
 	}
-	return trip{{sql: `select set_config('plan_cache_mode', 'force_generic_plan', true)`}, {sql, []any{whose, ids, months}}}, err
+	return trip{{sql: `select set_config('plan_cache_mode', 'force_generic_plan', true)`}, {sql, []any{whose, keys, months}}}, err
 }
 
 // send runs trips and takes their rows without decoding them.

@@ -11,13 +11,13 @@ import (
 	"github.com/edigw/edigw/pgtest"
 )
 
-// What finding a page of 50 may read, of 40,000 messages of 5 partners in 18 partitions.
+// What finding a page of 50 may read, of 30,000 messages of 5 partners in 18 partitions.
 const mostRows, mostPages = 300, 450
 
 func TestListsReadLittle(t *testing.T) {
 	ctx, url := t.Context(), pgtest.URL(t)
 	pool := pgtest.Pool(t, url)
-	if err := fill(ctx, pool, 40_000, 5, io.Discard); err != nil {
+	if err := fill(ctx, pool, 30_000, 5, io.Discard); err != nil {
 		t.Fatal(err)
 	}
 	// So few messages have so few drifts that to read them all would go unseen.
@@ -75,7 +75,7 @@ func TestListsReadLittle(t *testing.T) {
 	}
 
 	t.Run("a search that has lost its index is seen", func(t *testing.T) {
-		if _, err := pool.Exec(ctx, `drop index delivery_outcome`); err != nil {
+		if _, err := pool.Exec(ctx, `drop index delivery_outcome, delivery_partner_outcome`); err != nil {
 			t.Fatal(err)
 		}
 		got, err := a.ask(ctx, "/messages?outcome=partly")
