@@ -86,7 +86,7 @@ func TestDriftFourEyes(t *testing.T) {
 	if n := s.count(`select count(*) from document`); n != 1 {
 		t.Fatalf("%d documents before the approval", n)
 	}
-	second.pressOn("A")
+	second.pressOn("gy")
 	second.sees("Approved and applied", "another payload to decide", "Hafenweg", "has taken the original's place")
 	if n := s.count(`select count(*) from document, drift_alert where decided_by = 'ada' and approved_by = 'emil' and decided_note = 'in writing'`); n != 2 {
 		t.Errorf("%d documents after it", n)

@@ -120,3 +120,30 @@ func driftTour(t *testing.T) {
 		b.sees("no longer kept")
 	}
 }
+
+func TestDriftEvidence(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, "EDIGW_ALLOW_TARGETS=127.0.0.1")
+	s.apply(strings.Replace(read(t, "../cmd/edigw/demo/partners.yaml"), "id: muster-kaffee\n",
+		"id: muster-kaffee\nas2: {names: [MUSTER], signature: optional, mdn_hosts: [\"127.0.0.1:1\"]}\n", 1))
+	for _, sent := range [][]string{{"<1@muster>"}, {"<2@muster>", "\n", "\r\n"}} {
+		status, answer := s.request("POST", s.ingress+"/as2", "", sample(t, "invoice.edi", "1", "1", sent[1:]...), "Content-Type", "application/EDIFACT",
+			"AS2-Version", "1.2", "AS2-From", "MUSTER", "AS2-To", "NORDHANDEL-AS2", "Message-ID", sent[0],
+			"Disposition-Notification-To", "edi@muster.example", "Receipt-Delivery-Option", "http://127.0.0.1:1/mdn")
+		if status >= 300 {
+			t.Fatal(status, answer)
+		}
+	}
+	_, err := s.pool.Exec(t.Context(), `update delivery set signer = 'signing-2026' where verdict = 'first'`)
+	check(t, err)
+	b := s.signedIn("dora", "operator")
+	b.open(s.driftNewest())
+	b.sees("Formatting", "Acknowledgement MDN", "Signed with signing-2026", "not signed with the same certificate")
+	b.lacks("Delivered")
+
+	b.open(s.driftOfTransport("2"))
+	b.sees("first delivery", "answered 422")
+	b.click(".drift-assign summary")
+	b.submit("#assign", "person", "nobody")
+	b.sees("no active user named nobody")
+}

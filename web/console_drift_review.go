@@ -92,9 +92,11 @@ func (d *driftView) Told() string {
 	return ""
 }
 
-// Hint is the question to ask oneself, by the class of the payload shown.
+// Hint is the question to ask oneself, by the class of the payload shown; "" where it is
+// not that simple.
 func (d *driftView) Hint() string {
-	if d.Drift.Comparison == nil || d.Kind == dedup.KindTransport {
+	original := d.Sides[0].Variant
+	if d.Drift.Comparison == nil || d.Kind == dedup.KindTransport || original != nil && original.State != dedup.Accepted.String() {
 		return ""
 	}
 	if d.Kind == dedup.KindDocument {
@@ -200,8 +202,19 @@ func (d *driftView) gather(s *driftSide) error {
 		}
 	}
 	s.Omitted = m.ReceptionsOmitted
-	s.Receptions = slices.DeleteFunc(m.Receptions, func(r delivery) bool { return r.SHA256 != s.SHA256 || r.Transport == "worker" })
+	s.Receptions = slices.DeleteFunc(m.Receptions, func(r delivery) bool {
+		brought := s.Variant != nil && r.ID == s.Variant.Delivery // under a transport id the journal has the interchange's digest
+		return r.SHA256 != s.SHA256 && !brought || r.Transport == "worker"
+	})
+	s.Receptions = slices.CompactFunc(s.Receptions, func(a, b delivery) bool { return a.ID == b.ID })
 	s.Sent = slices.DeleteFunc(m.Sent, func(a sentAcknowledgement) bool { return hexOf(a.SHA256) != s.SHA256 })
+	if r := s.First(); r != nil && r.TransportID != "" && r.TransportID != s.MessageID { // an MDN is sent about the transport id
+		receipts, err := get[page[sentAcknowledgement]](d.v, link("/acknowledgements", "partner", s.Partner, "message_id", r.TransportID))
+		if err != nil {
+			return err
+		}
+		s.Sent = append(s.Sent, receipts.Items...)
+	}
 	if d.View != "raw" {
 		return nil
 	}

@@ -97,7 +97,7 @@ drift.signer: Signed with
 drift.unsigned: Not signed
 drift.digest: Payload
 drift.acknowledgement: Acknowledgement
-drift.in_response: Only the direct response
+drift.in_response: None sent separately
 drift.sent.done: Delivered
 drift.sent.pending: Not delivered yet
 drift.sent.started: Being sent
