@@ -78,7 +78,7 @@ func replaysDeadLetters(b *browser) {
 	b.sees("Select between 1 and 100")
 	b.look("deadletters")
 	b.pressOn("jxr")
-	b.sees("dry run", "Posted: 1")
+	b.sees("dry run", "Would be posted: 1")
 	b.look("deadletters-dry-run")
 	posted(0)
 	b.submit("#confirm")
@@ -103,7 +103,7 @@ func replaysDeadLetters(b *browser) {
 func resendsAcknowledgement(b *browser, far *farEnd) {
 	b.sees("Given up")
 	b.errand("tbody", " ")
-	b.sees("note")
+	b.sees("Give a reason")
 	b.look("acknowledgements")
 	b.submit("details[open] form", "why", "Their firewall is open again")
 	b.sees("queued to be sent again")

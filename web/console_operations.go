@@ -73,6 +73,9 @@ func (v *visit) sameView(path string) string { return link(path + "?" + v.r.URL.
 
 // errand posts to a route, and goes back to a list as it was filtered.
 func (v *visit) errand(route string, body any, back, notice string) error {
+	if v.r.PostForm.Has("why") && v.field("why") == "" {
+		return objection(http.StatusUnprocessableEntity, "errand.no_reason")
+	}
 	if _, err := post[any](v, route, body); err != nil {
 		return err
 	}

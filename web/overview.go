@@ -57,7 +57,7 @@ type overviewSilence struct {
 type overviewCheck struct {
 	Name    string `json:"name"`
 	Failure string `json:"failure,omitempty"`
-	Vital   bool   `json:"vital"` // no delivery is taken while it fails
+	Vital   bool   `json:"vital"` // the process is not ready while it fails
 }
 
 // overviews keeps the last one, so that the work does not grow with those who watch.

@@ -1,4 +1,6 @@
 # The overview, dead letters, what leaves, gaps and settings.
+errand.no_reason: Give a reason. It goes into the audit log.
+
 overview.calm: Nothing is waiting for you.
 overview.certificates: Certificates
 overview.chart: Bar chart of deliveries per hour, by outcome. The same numbers follow as a table.
@@ -79,6 +81,7 @@ letters.count.discarded: "Discarded: {0}"
 letters.count.held: "Held for review: {0}"
 letters.count.posted: "Posted: {0}"
 letters.count.refused: "Rejected: {0}"
+letters.count.would: "Would be posted: {0}"
 letters.discard.one: "Discard {0} dead letter"
 letters.discard.other: "Discard {0} dead letters"
 letters.dry.discard: "Discard: dry run"
@@ -136,6 +139,7 @@ acks.by.folder: Into the folder
 acks.by.webhook: By webhook
 acks.empty: No acknowledgements to show.
 acks.lead: "Those that we send separately: by webhook, folder, AS2 or AS4. One that went back in the response is shown with its message."
+acks.named: "{0}, reference {1}"
 acks.one: Acknowledgement
 acks.reference: Our control reference
 acks.resend: Resend

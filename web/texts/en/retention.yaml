@@ -14,8 +14,8 @@ retention.days.one: "{0} day"
 retention.days.other: "{0} days"
 retention.for_good: For good
 retention.from_file: This partner is applied from a file. A change can be previewed here, but has to be made in the file.
-retention.grace.one: "The old values stay in force for a grace period of at least {0} day. Until then the change can be taken back without loss."
-retention.grace.other: "The old values stay in force for a grace period of at least {0} days. Until then the change can be taken back without loss."
+retention.grace.one: "The purge goes by the old values for a grace period of at least {0} day. Until then the change can be taken back without loss."
+retention.grace.other: "The purge goes by the old values for a grace period of at least {0} days. Until then the change can be taken back without loss."
 retention.held: "A legal hold is in force: nothing of this partner is purged."
 retention.hint: Leave a field empty to inherit its value. Type “off” to keep documents for good.
 retention.hours.one: "{0} hour"
