@@ -58,7 +58,7 @@ func (s *site) browser() *browser {
 			// The status of a page is the test's to judge, and a live one loses a gateway that is restarted.
 			ofPage := strings.HasPrefix(m.Text, "Failed to load resource") && !strings.Contains(m.URL, "/assets/")
 			if (m.Type == chromedp.ConsoleError || m.Type == chromedp.ConsoleException) && !ofPage {
-				s.t.Errorf("the browser's console: %s (%s)", m.Text, m.URL)
+				s.blame("the browser's console: " + m.Text + " at " + m.URL)
 			}
 		}
 	}()

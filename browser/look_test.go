@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
+	"sync"
 	"testing"
 
 	"github.com/chromedp/cdproto/emulation"
@@ -22,11 +24,27 @@ const (
 	narrow = 360
 )
 
+// looked has the names of the templates whose page was judged.
+var looked sync.Map
+
 func TestEveryPage(t *testing.T) {
-	for name, tour := range map[string]func(*testing.T){
+	tours := map[string]func(*testing.T){
 		"people": peopleTour, "drift": driftTour, "messages": messagesTour, "partners": partnersTour, "operations": operationsTour, "retention": retentionTour,
-	} {
+	}
+	left := len(tours) // by -run
+	t.Cleanup(func() {
+		files, err := os.ReadDir("../web/templates")
+		check(t, err)
+		for _, f := range files {
+			name := strings.TrimSuffix(f.Name(), ".html")
+			if _, seen := looked.Load(name); !seen && left == 0 && name != "layout" && name[0] != '_' {
+				t.Errorf("no tour looks at %s", f.Name())
+			}
+		}
+	})
+	for name, tour := range tours {
 		t.Run(name, func(t *testing.T) {
+			left--
 			t.Parallel()
 			tour(t)
 		})
@@ -42,6 +60,7 @@ func (b *browser) look(name string) {
 		b.t.Fatalf("%v: deploy/chromium fetches it", err)
 	}
 	act(b, chromedp.Evaluate[bool](string(axe)+"\n;true"))
+	looked.Store(eval[string](b, `() => document.body.dataset.page`), true)
 	for _, as := range []struct {
 		width           int64
 		scheme          string
@@ -56,7 +75,7 @@ func (b *browser) look(name string) {
 		check(b.t, err)
 		view := fmt.Sprintf("%s-%d-%s", name, as.width, as.scheme)
 		for _, fault := range eval[[]string](b, faults, as.judged) {
-			b.t.Errorf("%s: %s", view, fault)
+			b.site.blame(view + ": " + fault)
 		}
 		if picture {
 			check(b.t, os.MkdirAll(*screenshots, 0o755))
@@ -78,3 +97,27 @@ const faults = `async (judged) => {
 	}
 	return found;
 }`
+
+func TestAFaultyPageIsFound(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	found := make(chan string, 100)
+	s.blame = func(fault ...any) { found <- fmt.Sprint(fault...) }
+	b := s.browser()
+	b.open("/sign-in")
+	eval[bool](b, `() => {
+		document.body.insertAdjacentHTML("beforeend", '<input style="color: red"><canvas width="500"></canvas>');
+		setTimeout(() => { throw new Error("planted"); });
+		return true;
+	}`)
+	b.look("faulty")
+	told := ""
+	for _, want := range []string{"Content Security Policy", "planted", "label: <input", "wider than the window"} {
+		eventually(t, want+" is told", func() bool {
+			for len(found) > 0 {
+				told += <-found
+			}
+			return strings.Contains(told, want)
+		})
+	}
+}

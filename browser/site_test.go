@@ -62,6 +62,7 @@ type site struct {
 	admin            string            // the token of its command line
 	tokens           map[string]string // of partners
 	cmd              *exec.Cmd
+	blame            func(...any) // is told what is wrong with a page
 }
 
 // newSite starts a gateway for the first time. env are settings, like EDIGW_WORKERS=0.
@@ -69,7 +70,7 @@ func newSite(t *testing.T, env ...string) *site { return newSiteOn(t, pgtest.URL
 
 func newSiteOn(t *testing.T, database string, env ...string) *site {
 	t.Helper()
-	s := &site{t: t, database: database, pool: pgtest.Pool(t, database), dir: t.TempDir(), tokens: map[string]string{}}
+	s := &site{t: t, blame: t.Error, database: database, pool: pgtest.Pool(t, database), dir: t.TempDir(), tokens: map[string]string{}}
 	t.Cleanup(s.stop)
 	s.start(env...)
 	return s

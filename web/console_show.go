@@ -46,7 +46,7 @@ func (v *visit) show(name string, data any) error {
 	if err != nil {
 		return err
 	}
-	s := screen{Data: data, Who: v.who, Problem: v.problem, visit: v}
+	s := screen{Name: name, Data: data, Who: v.who, Problem: v.problem, visit: v}
 	var b bytes.Buffer
 	if v.part != nil {
 		err := t.ExecuteTemplate(&b, "live", s)
@@ -89,6 +89,7 @@ func (v *visit) done(to, notice string) error {
 
 // screen is what a template is given.
 type screen struct {
+	Name    string // of the template
 	Data    any
 	Who     accounts.Identity // zero before sign-in
 	Problem *problem

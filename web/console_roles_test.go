@@ -1,0 +1,5 @@
+package web
+
+import "github.com/edigw/edigw/accounts"
+
+var leastRoles = map[string]accounts.Role{}

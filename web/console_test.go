@@ -1,0 +1,262 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/accounts"
+)
+
+// sessionOf gives a session of the rig's person of a role, begun and last used so long ago.
+func (r *rig) sessionOf(role accounts.Role, age, idle time.Duration) string {
+	r.t.Helper()
+	session := rand.Text()
+	sum := sha(session)
+	if _, err := r.pool.Exec(r.t.Context(), `insert into account_session (sha256, person, created_at, last_used_at) values ($1, $2, $3, $4)`,
+		sum[:], "p. "+string(role), time.Now().Add(-age), time.Now().Add(-idle)); err != nil {
+		r.t.Fatal(err)
+	}
+	return session
+}
+
+// browse asks for a page, or sends a form.
+func (r *rig) browse(session, method, path string, form url.Values, headers ...string) answer {
+	r.t.Helper()
+	ctx, cancel := context.WithTimeout(r.t.Context(), time.Minute)
+	defer cancel()
+	req := httptest.NewRequestWithContext(ctx, method, path, strings.NewReader(form.Encode()))
+	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	if session != "" {
+		req.AddCookie(&http.Cookie{Name: sessionCookie, Value: session})
+	}
+	for pair := range slices.Chunk(headers, 2) {
+		req.Header.Set(pair[0], pair[1])
+	}
+	w := httptest.NewRecorder()
+	r.handler.ServeHTTP(w, req)
+	if ctx.Err() != nil {
+		r.t.Errorf("%s %s did not end", method, path)
+	}
+	return answer{w.Code, w.Header(), w.Body.String()}
+}
+
+func (r *rig) one(sql string) (text string) {
+	r.t.Helper()
+	if err := r.pool.QueryRow(r.t.Context(), sql).Scan(&text); err != nil {
+		r.t.Fatal(err)
+	}
+	return text
+}
+
+var pathName = regexp.MustCompile(`\{\w+\}`)
+
+// pathOf fills in the path of a page with what a filled rig has.
+func (r *rig) pathOf(p Page) string {
+	there := map[string]string{"{partner}": "acme", "{message_id}": keyOf1, "{person}": "p. viewer", "{revision}": "1",
+		"{alert_id}":    r.one(`select alert_id::text from drift_alert where kind = 'interchange'`),
+		"{document_id}": r.one(`select min(document_id::text) from document`)}
+	return pathName.ReplaceAllStringFunc(p.Path, func(name string) string { return url.PathEscape(cmp.Or(there[name], uuid.NewString())) })
+}
+
+func TestEveryPageWithEveryRole(t *testing.T) {
+	t.Parallel()
+	r := filled(t)
+	strangers := map[string]string{
+		"no session": "", "an unknown session": rand.Text(), "a token as a session": r.tokens[accounts.Admin],
+		"an idle session": r.sessionOf(accounts.Admin, accounts.SessionIdle, accounts.SessionIdle),
+		"an old session":  r.sessionOf(accounts.Admin, accounts.SessionLife, 0),
+	}
+	unlisted := maps.Clone(leastRoles)
+	for _, p := range Pages {
+		name := p.Method + " " + p.Path
+		least, listed := leastRoles[name]
+		delete(unlisted, name)
+		t.Run(name, func(t *testing.T) {
+			if !listed {
+				t.Fatal("say in leastRoles who may")
+			}
+			path, audited := r.pathOf(p), r.one(`select count(*)::text from audit_entry`)
+			for who, session := range strangers {
+				a := r.browse(session, p.Method, path, nil, "Authorization", "Bearer "+r.tokens[accounts.Admin])
+				if sent := a.status == http.StatusSeeOther && strings.HasPrefix(a.header.Get("Location"), "/sign-in") && a.body == ""; sent != (least != "") {
+					t.Errorf("%s: %d to %q", who, a.status, a.header.Get("Location"))
+				}
+				if p.Live {
+					if a := r.browse(session, p.Method, path, nil, "Accept", "text/event-stream"); a.status != http.StatusNoContent {
+						t.Errorf("%s, live: %d", who, a.status)
+					}
+				}
+			}
+			for _, foreign := range [][]string{{"Sec-Fetch-Site", "cross-site"}, {"Sec-Fetch-Site", "same-site"}, {"Origin", "https://evil.example"}, {"Origin", "null"}} {
+				if p.Method == http.MethodGet {
+					break
+				}
+				if a := r.browse(r.sessionOf(accounts.Admin, 0, 0), p.Method, path, nil, foreign...); a.status != http.StatusForbidden || !strings.Contains(a.body, "another site") {
+					t.Errorf("%v: %d", foreign, a.status)
+				}
+			}
+			for _, role := range accounts.Roles {
+				if role == least && audited != r.one(`select count(*)::text from audit_entry`) {
+					t.Error("somebody who was refused did something")
+				}
+				a := r.browse(r.sessionOf(role, 0, 0), p.Method, path, nil)
+				if may := least == "" || role.AtLeast(least); may == (a.status == http.StatusForbidden) || a.status >= 500 {
+					t.Errorf("%s, who may: %v, is told %d", role, may, a.status)
+				}
+				if a.header.Get("Content-Security-Policy") != consolePolicy || a.header.Get("Cache-Control") != "no-store" || a.header.Get("Access-Control-Allow-Origin") != "" {
+					t.Errorf("%s: %v", role, a.header)
+				}
+			}
+		})
+	}
+	if len(unlisted) > 0 {
+		t.Errorf("these are no pages: %v", unlisted)
+	}
+	r.nothingFailed()
+}
+
+func (r *rig) nothingFailed() {
+	r.t.Helper()
+	for line := range strings.Lines(r.log.String()) {
+		if strings.Contains(line, "request failed") {
+			r.t.Error(line)
+		}
+	}
+}
+
+func TestNoPageFailsOnNonsense(t *testing.T) {
+	t.Parallel()
+	r := filled(t)
+	files, err := consoleFiles.ReadDir("templates")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, nonsense := range []string{"\x00\xff", `"><script>/../`, "-99999999999999999999"} {
+		form := url.Values{}
+		for _, f := range files {
+			text, err := consoleFiles.ReadFile("templates/" + f.Name())
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, m := range regexp.MustCompile(` name="([\w.]+)"`).FindAllSubmatch(text, -1) {
+				form.Set(string(m[1]), nonsense)
+			}
+		}
+		for _, p := range Pages {
+			for _, path := range []string{r.pathOf(p), pathName.ReplaceAllLiteralString(p.Path, url.PathEscape(nonsense))} {
+				a := r.browse(r.sessionOf(accounts.Admin, 0, 0), p.Method, path+"?"+form.Encode(), form)
+				if a.status >= 500 || strings.Contains(a.body, "<script>") {
+					t.Errorf("%s %s with %q: %d", p.Method, path, nonsense, a.status)
+				}
+			}
+		}
+	}
+	r.nothingFailed()
+}
+
+func TestSignIn(t *testing.T) {
+	t.Parallel()
+	const password = "ledger lantern orchard"
+	r := newRig(t)
+	l, err := r.api.Accounts.NewLink(t.Context(), accounts.Identity{Person: "test"}, "p. viewer")
+	if err == nil {
+		_, err = r.api.Accounts.UseLink(t.Context(), l.Secret, "", password, "")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	signIn := func(password, next string) answer {
+		return r.browse("", "POST", "/sign-in", url.Values{"person": {"p. viewer"}, "password": {password}, "next": {next}})
+	}
+	t.Run("it leads to no other site", func(t *testing.T) {
+		for next, want := range map[string]string{"/drift?state=open": "/drift?state=open", "//evil.example": "/", `/\evil.example`: "/", "/\t/evil.example": "/", "https://evil.example": "/"} {
+			if got := signIn(password, next).header.Get("Location"); got != want {
+				t.Errorf("%q leads to %q", next, got)
+			}
+		}
+	})
+	t.Run("a session opens no route of the API, and nothing after signing out", func(t *testing.T) {
+		session := r.sessionOf(accounts.Admin, 0, 0)
+		api := r.browse(session, "GET", Prefix+"/users", nil)
+		r.browse(session, "POST", "/sign-out", nil)
+		if after := r.browse(session, "GET", "/users", nil); api.status != http.StatusUnauthorized || after.status != http.StatusSeeOther {
+			t.Errorf("%d, %d", api.status, after.status)
+		}
+	})
+	t.Run("a live page ends with its session", func(t *testing.T) {
+		a := r.browse(r.sessionOf(accounts.Viewer, 0, accounts.SessionIdle-3*time.Second), "GET", "/", nil, "Accept", "text/event-stream")
+		if a.status != http.StatusNoContent && !strings.HasPrefix(a.body, "data: ") {
+			t.Errorf("%d %.100s", a.status, a.body)
+		}
+	})
+	t.Run("behind TLS the cookie is the host's alone", func(t *testing.T) {
+		r.api.ConsoleURL = func() string { return "https://example.com" }
+		c, err := http.ParseSetCookie(signIn(password, "").header.Get("Set-Cookie"))
+		if err != nil || c.Name != "__Host-edigw_session" || !c.Secure || !c.HttpOnly || c.SameSite != http.SameSiteLaxMode {
+			t.Errorf("%v, %v", c, err)
+		}
+	})
+	t.Run("who guesses has to wait, and keeps the person out nowhere else", func(t *testing.T) {
+		waits := 0
+		for range 2 * guessesOfName {
+			if a := signIn("a guess", ""); a.status == http.StatusTooManyRequests && a.header.Get("Retry-After") != "" {
+				waits++
+			}
+		}
+		r.api.Client = func(*http.Request) string { return "2001:db8::1" }
+		if a := signIn(password, ""); waits < 2*guessesOfName-2*guessesOfBoth || a.status != http.StatusSeeOther {
+			t.Errorf("%d guesses were turned away; the person is told %d", waits, a.status)
+		}
+	})
+	t.Run("without its database it says so, and signs nobody out", func(t *testing.T) {
+		r.api.ConsoleURL = func() string { return "http://example.com" }
+		session := r.sessionOf(accounts.Viewer, 0, 0)
+		r.pool.Close()
+		if a := r.browse(session, "GET", "/", nil); a.status != http.StatusServiceUnavailable || !strings.Contains(a.body, a.header.Get("X-Request-Id")) || a.header.Get("Set-Cookie") != "" {
+			t.Errorf("%d %s", a.status, a.body)
+		}
+	})
+}
+
+func TestTheRightToSeePayloads(t *testing.T) {
+	t.Parallel()
+	r := filled(t)
+	raw, drift := at("messages", "acme", keyOf1, "raw"), r.pathOf(Page{Path: "/drift/{alert_id}"})
+	for _, c := range []struct {
+		person, token accounts.Role
+		right         accounts.Right
+		sees          bool
+	}{
+		{accounts.Viewer, accounts.Viewer, accounts.ByRole, false},
+		{accounts.Viewer, accounts.Viewer, accounts.Granted, true},
+		{accounts.Operator, accounts.Operator, accounts.ByRole, true},
+		{accounts.Admin, accounts.Admin, accounts.Withheld, false},
+		{accounts.Admin, accounts.Viewer, accounts.Granted, false},
+	} {
+		by, person := accounts.Identity{Person: "test"}, "p. "+string(c.person)
+		token, _, err := r.api.Accounts.FirstToken(t.Context(), by, accounts.NewToken{Person: person, Role: c.token, Label: "right"})
+		if err == nil {
+			_, err = r.api.Accounts.SetPayloads(t.Context(), by, person, c.right)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, path := range []string{raw, drift} {
+			if a := r.ask(token, "GET", path, ""); strings.Contains(a.body, "MOA+77") != c.sees {
+				t.Errorf("%+v: %s is %d", c, path, a.status)
+			}
+		}
+	}
+}
