@@ -54,8 +54,9 @@ func (s *Store) NewLink(ctx context.Context, by Identity, person string) (Link, 
 		}
 		l.Person = u.Person
 		if _, err := tx.Exec(ctx, `
-			insert into account_link (person, sha256, expires_at) values ($1, $2, $3)
-			on conflict (person) do update set sha256 = excluded.sha256, expires_at = excluded.expires_at`, l.Person, digest(l.Secret), l.Expires); err != nil {
+			insert into account_link (person, sha256, expires_at, made_by) values ($1, $2, $3, $4)
+			on conflict (person) do update set sha256 = excluded.sha256, expires_at = excluded.expires_at, made_by = excluded.made_by`,
+			l.Person, digest(l.Secret), l.Expires, by.Person); err != nil {
 			return err
 		}
 		if err := endSetup(ctx, tx); err != nil {
@@ -117,15 +118,13 @@ func (s *Store) UseLink(ctx context.Context, secret, name, password, from string
 		if i < 0 {
 			return fmt.Errorf("%w: %s is disabled", ErrNotAuthenticated, name)
 		}
-		if err := endSetup(ctx, tx); err != nil {
-			return err
-		}
 		session, err = s.setPassword(ctx, tx, all[i], hash, from)
 		return err
 	})
 	return session, err
 }
 
+// endSetup ends the set-up link: somebody administers.
 func endSetup(ctx context.Context, tx pgx.Tx) error {
 	_, err := tx.Exec(ctx, `update account_link set sha256 = '' where person = ''`)
 	return err

@@ -138,9 +138,21 @@ func TestLinks(t *testing.T) {
 			t.Errorf("%d came in: %v, %v", in.Load(), users, err)
 		}
 	})
-	t.Run("a gateway that has an administrator gets no set-up link", func(t *testing.T) {
+	t.Run("one ends when who made it administers no more", func(t *testing.T) {
+		d := newDoor(t)
+		d.must(d.AddUser(ctx, root, root.Person, accounts.Admin))
+		d.must(d.AddUser(ctx, root, "edsger", accounts.Admin))
+		link := d.link()
+		d.must(d.SetRole(ctx, root, root.Person, accounts.Viewer))
+		d.refused(d.LinkOf(ctx, link))
+	})
+	t.Run("a gateway that has an administrator has no set-up link", func(t *testing.T) {
 		d := &door{t: t, Store: &accounts.Store{Pool: pgtest.New(t)}}
+		before, err := d.SetupLink(ctx, "local")
+		d.must(before, err)
 		d.must(d.AddUser(ctx, root, "ada", accounts.Admin))
+		d.refused(d.LinkOf(ctx, before.Secret))
+		d.must(d.Pool.Exec(ctx, `delete from account_link`)) // as after an upgrade
 		if l, err := d.SetupLink(ctx, "local"); err != nil || l.Secret != "" {
 			t.Errorf("%v, %v", l, err)
 		}

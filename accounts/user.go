@@ -53,6 +53,11 @@ func (s *Store) addUser(ctx context.Context, tx pgx.Tx, all []User, by Identity,
 	if _, err := tx.Exec(ctx, `insert into account (person, role, created_at) values ($1, $2, $3)`, u.Person, string(u.Role), u.Created); err != nil {
 		return User{}, err
 	}
+	if u.mayAdd() {
+		if err := endSetup(ctx, tx); err != nil {
+			return User{}, err
+		}
+	}
 	return u, s.auditUser(ctx, tx, by, "user.added", u.Person, map[string]any{"role": role})
 }
 
@@ -119,6 +124,13 @@ func (s *Store) change(ctx context.Context, by Identity, person, action string, 
 			if err := replacePassword(ctx, tx, u.Person, ""); err != nil {
 				return err
 			}
+		}
+		if u.mayAdd() {
+			if err := endSetup(ctx, tx); err != nil {
+				return err
+			}
+		} else if _, err := tx.Exec(ctx, `delete from account_link where made_by = $1`, u.Person); err != nil { // he has seen them
+			return err
 		}
 		return s.auditUser(ctx, tx, by, action, u.Person, detail)
 	})

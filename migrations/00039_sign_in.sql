@@ -9,6 +9,7 @@ alter table account
 create table account_link (
     person     text collate "C" primary key,
     sha256     bytea not null,
+    made_by    text not null default '',
     expires_at timestamptz not null
 );
 

@@ -23,6 +23,7 @@ CREATE TABLE public.account (
 CREATE TABLE public.account_link (
     person text NOT NULL COLLATE pg_catalog."C",
     sha256 bytea NOT NULL,
+    made_by text DEFAULT ''::text NOT NULL,
     expires_at timestamp with time zone NOT NULL
 );
 

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/go-chi/chi/v5"
 
@@ -37,11 +38,11 @@ type console struct {
 	routes  *chi.Mux // finds the route of the API that a page asks
 	origins http.CrossOriginProtection
 	guesses guesses
-	streams chan struct{} // one for each live page that is open
+	streams sync.Map // how many live pages each person has open
 }
 
 func newConsole(a *API) *console {
-	c := &console{api: a, routes: chi.NewRouter(), guesses: newGuesses(), streams: make(chan struct{}, maxStreams)}
+	c := &console{api: a, routes: chi.NewRouter(), guesses: newGuesses()}
 	for _, rt := range Routes {
 		c.routes.Method(rt.Method, rt.Path, http.NotFoundHandler())
 	}

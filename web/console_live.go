@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"time"
 )
 
@@ -12,7 +13,7 @@ import (
 const (
 	liveEvery  = 2 * time.Second
 	liveRest   = 10
-	maxStreams = 200 // of one process
+	maxStreams = 20 // of one person, in one process
 )
 
 // isStream reports whether a page asks for its live part, at its own address.
@@ -25,10 +26,9 @@ func (v *visit) isStream() bool {
 // the session, at any error, and when the process stops: the page says then that it is stale,
 // and asks again.
 func (v *visit) stream() {
-	select {
-	case v.streams <- struct{}{}:
-		defer func() { <-v.streams }()
-	default:
+	open, _ := v.streams.LoadOrStore(v.who.Person, new(atomic.Int32))
+	defer open.(*atomic.Int32).Add(-1)
+	if open.(*atomic.Int32).Add(1) > maxStreams {
 		v.w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}

@@ -86,7 +86,7 @@
       all("details", live).forEach((e, i) => (e.open ||= open[i]));
     }
     waiting = null;
-    tell("on");
+    tell("live");
   }
   function connect() {
     source?.close();
