@@ -139,6 +139,19 @@ func (s messageStates) Badges() (list []messageBadge) {
 	return list
 }
 
+// Badges are those of the line's states, worded so that a duplicate does not look processed twice,
+// nor a refusal like a receipt.
+func (d delivery) Badges() []messageBadge {
+	s := d.States
+	switch {
+	case d.Verdict == "duplicate" && s.Processing == "processed":
+		s.Processing = "once"
+	case d.Verdict == "refused":
+		s.Acknowledgement = "refusal"
+	}
+	return s.Badges()
+}
+
 // messageDownload hands on the route that has the page's own path.
 func (v *visit) messageDownload() error {
 	return v.download(v.filtered(v.r.URL.EscapedPath(), "sha256", "with"))

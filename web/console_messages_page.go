@@ -86,8 +86,10 @@ func (m *messageView) choose(digest string) {
 	m.Shown = m.Variants[max(i, 0)]
 	m.Told = m.Shown.Acknowledgement.Told()
 	m.States = m.Shown.states // the journal may be kept for a shorter time than the key
+	worse := []string{"delivered", "pending", "failed"}
 	for _, d := range slices.Backward(m.Receptions) {
-		if d.SHA256 == m.Shown.SHA256 || m.Kind == "transport" && d.ID == m.Shown.Delivery {
+		its := d.SHA256 == m.Shown.SHA256 || m.Kind == "transport" && d.ID == m.Shown.Delivery
+		if its && d.Verdict != "refused" && slices.Index(worse, d.States.Acknowledgement) >= slices.Index(worse, m.States.Acknowledgement) {
 			m.standing = d.standing
 		}
 	}
@@ -178,7 +180,6 @@ func (v *visit) messageAcknowledgements(m *messageView) error {
 			m.Leaving = append(m.Leaving, messageLeaving{sentAcknowledgement: a})
 		}
 	}
-	take(m.message)
 	var under []string
 	for _, d := range m.Receptions {
 		if id := d.TransportID; id != "" && id != m.MessageID && !slices.Contains(under, id) {
@@ -192,6 +193,7 @@ func (v *visit) messageAcknowledgements(m *messageView) error {
 		}
 		take(of)
 	}
+	take(m.message)
 	m.More = len(under) > maxFollowed || len(m.Leaving) > maxFollowed || len(m.Receipts) > maxSentShown
 	slices.SortStableFunc(m.Leaving, func(a, b messageLeaving) int { return b.Created.Compare(a.Created) })
 	m.Leaving, m.Receipts = m.Leaving[:min(len(m.Leaving), maxFollowed)], m.Receipts[:min(len(m.Receipts), maxSentShown)]

@@ -6,7 +6,6 @@ messages.after: From (UTC)
 messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
-messages.none_so_far: Nothing matches so far. The next page looks further back.
 messages.bad_digest: A digest has 64 characters, 0 to 9 and a to f. Paste the whole of it.
 messages.bad_time: "“{0}” is not a time. Write it like 2026-11-27T14:30."
 messages.unknown: This partner has no message with this key. Its retention may have passed.
@@ -74,6 +73,7 @@ messages.validation.undecided: Not judged
 messages.validation.unverified: Not verified
 messages.processing: Processing
 messages.processing.processed: Processed
+messages.processing.once: Already done
 messages.processing.partly: Partly processed
 messages.processing.pending: Waiting
 messages.processing.held: Held for review
@@ -83,6 +83,7 @@ messages.processing.superseded: Replaced
 messages.processing.none: Not processed
 messages.acknowledgement: Acknowledgement
 messages.acknowledgement.delivered: Delivered
+messages.acknowledgement.refusal: Refusal
 messages.acknowledgement.pending: Pending
 messages.acknowledgement.failed: Failed
 
@@ -145,11 +146,12 @@ messages.no_content: No payload is kept under this key. Its retention has passed
 
 messages.reception: Reception
 messages.refused: Delivery that failed verification
+messages.refused_cause: "The cause, as worded for the sender: “{0}”"
 messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can send it again under the same ID.
 messages.all_receptions: These are the latest. Show all receptions
 messages.no_receptions: The journal holds no reception of this message.
 messages.receipt: Receipt as sent
-messages.receipt_part: Answer to this interchange
+messages.receipt_part: Stored result for this interchange
 messages.queued: Queued
 messages.last_attempt: Last attempt
 messages.failure: Last failure
