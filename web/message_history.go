@@ -2,6 +2,7 @@ package web
 
 import (
 	"fmt"
+	"math"
 	"net/http"
 	"time"
 
@@ -28,11 +29,7 @@ func (c *call) showDelivery() error {
 	if err != nil {
 		return err
 	}
-	seq, err := c.digits("seq", 9)
-	if err != nil {
-		return err
-	}
-	d, err := c.api.Journal.Line(c.ctx(), partner, journal.Position{ID: id, Seq: int32(seq)})
+	d, err := c.api.Journal.Line(c.ctx(), partner, journal.Position{ID: id, Seq: int32(min(c.whole("seq"), math.MaxInt32))})
 	if err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package web
 
 import (
 	"net/http"
-	"strconv"
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/partners"
@@ -56,10 +55,6 @@ type OutlineValue struct {
 
 // messageSegments reads a stored payload by the partner's settings of today.
 func (c *call) messageSegments() error {
-	from, err := c.digits("offset", 12)
-	if err != nil {
-		return err
-	}
 	k, err := c.key()
 	if err != nil {
 		return err
@@ -68,7 +63,7 @@ func (c *call) messageSegments() error {
 	if err != nil {
 		return err
 	}
-	from = max(0, min(from, v.Length-1)) // a finding may point behind the end
+	from := max(0, min(c.whole("offset"), v.Length-1)) // a finding may point behind the end
 	var by *partners.Partner
 	base, length := from, min(2*OutlineBytes, v.Length-from)
 	if v.Length <= maxOutlined {
@@ -106,14 +101,4 @@ func (c *call) outline(by *partners.Partner, p stored, base, length, from int64)
 		return nil, err
 	}
 	return c.api.Outline(by, text, from-base)
-}
-
-// digits reads a parameter that is a whole number of up to most digits; 0 where it is left out.
-func (c *call) digits(name string, most int) (int64, error) {
-	text := c.text[name]
-	n, err := strconv.ParseUint("0"+text, 10, 63)
-	if err != nil || len(text) > most {
-		return 0, badParameter("parameter %q is %q; it takes a whole number of up to %d digits", name, text, most)
-	}
-	return int64(n), nil
 }

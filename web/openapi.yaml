@@ -529,7 +529,7 @@ paths:
         - name: seq
           in: query
           description: Which interchange of the delivery; the partner's first from there on
-          schema: {type: string, pattern: "^[0-9]{1,9}$"}
+          schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
           description: The line

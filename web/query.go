@@ -27,6 +27,7 @@ const (
 	Time                // RFC 3339
 	Day                 // CCYY-MM-DD
 	Decimal             // like 119.00
+	Whole               // a number of up to 12 digits
 	Digest              // SHA-256, 64 hex digits
 	ID                  // a UUID
 	Cursor              // "next" of the page before
@@ -50,7 +51,7 @@ var paging = []Parameter{{"cursor", Cursor, nil}, {"limit", Limit, nil}}
 
 // query holds the parameters of a request, each checked.
 type query struct {
-	text   map[string]string // of kinds Text, Day, Decimal and ID
+	text   map[string]string // of kinds Text, Day, Decimal, Whole and ID
 	times  map[string]time.Time
 	digest []byte // the one parameter of kind Digest
 	list   string // whose cursors are taken and given: the path that was asked
@@ -102,6 +103,11 @@ func (q *query) set(p Parameter, v string) error {
 			return badParameter("parameter %q must be a number like 119.00, not %q", p.Name, v)
 		}
 		q.text[p.Name] = v
+	case Whole:
+		if !isWhole.MatchString(v) {
+			return badParameter("parameter %q must be a whole number of up to 12 digits, not %q", p.Name, v)
+		}
+		q.text[p.Name] = v
 	case ID:
 		id, err := uuid.Parse(v)
 		if err != nil {
@@ -145,6 +151,14 @@ func (q *query) set(p Parameter, v string) error {
 		q.text[p.Name] = v
 	}
 	return nil
+}
+
+var isWhole = regexp.MustCompile(`^[0-9]{1,12}$`)
+
+// whole gives a parameter of kind Whole.
+func (q *query) whole(name string) int64 {
+	n, _ := strconv.ParseInt(q.text[name], 10, 64) // 0 where it is left out
+	return n
 }
 
 // isDecimal is what a parameter of kind Decimal looks like.

@@ -42,10 +42,10 @@ var Routes = []Route{
 	{http.MethodGet, "/messages", accounts.Viewer, messageFilters, (*call).listMessages},
 	{http.MethodGet, "/messages/{partner}/{message_id}", accounts.Viewer, nil, (*call).showMessage},
 	{http.MethodGet, "/messages/{partner}/{message_id}/raw", accounts.Operator, []Parameter{{"sha256", Digest, nil}}, (*call).rawMessage},
-	{http.MethodGet, "/messages/{partner}/{message_id}/segments", accounts.Operator, []Parameter{{"sha256", Digest, nil}, {"offset", Text, nil}}, (*call).messageSegments},
+	{http.MethodGet, "/messages/{partner}/{message_id}/segments", accounts.Operator, []Parameter{{"sha256", Digest, nil}, {"offset", Whole, nil}}, (*call).messageSegments},
 	{http.MethodGet, "/messages/{partner}/{message_id}/events", accounts.Viewer, nil, (*call).listMessageEvents},
 
-	{http.MethodGet, "/deliveries/{partner}/{delivery_id}", accounts.Viewer, []Parameter{{"seq", Text, nil}}, (*call).showDelivery},
+	{http.MethodGet, "/deliveries/{partner}/{delivery_id}", accounts.Viewer, []Parameter{{"seq", Whole, nil}}, (*call).showDelivery},
 	{http.MethodGet, "/deliveries/{partner}/{delivery_id}/raw", accounts.Operator, []Parameter{{"with", Text, []string{"header"}}}, (*call).rawDelivery},
 
 	{http.MethodGet, "/messages/{partner}/{message_id}/evidence", accounts.Operator, nil, (*call).evidenceOf},
