@@ -159,7 +159,7 @@ func TestMessages(t *testing.T) {
 			rows         int
 			typed        string // into the search box, for the same
 		}{
-			{"partner", "cedar-mill", 1, "cedar mill coffee co."}, {"document", "RE-1001", 3, " RE-1001 "},
+			{"partner", "cedar-mill", 1, "cedar mill coffee co."}, {"document", "RE-1001", 3, ""}, {"reference", "RE-1001", 3, " RE-1001 "},
 			{"message_id", messagesKey + "4712", 1, messagesKey + "4712"}, {"sha256", digest, 2, digest},
 			{"transport", "as2", 2, ""}, {"verdict", "refused", 1, ""}, {"outcome", "rejected", 1, ""}, {"acknowledgement", "pending", 1, ""},
 			{"after", "2099-01-01T10:00", 0, ""}, {"before", "2099-01-01T10:00", 7, ""}, {"before", "2001-01-01T10:00", 0, ""},

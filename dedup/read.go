@@ -44,6 +44,27 @@ func (s Inbox) GetAll(ctx context.Context, refs []Ref) (map[Ref]*Key, error) {
 	return Load(ctx, s.Pool, known)
 }
 
+// Completed gives those of the keys that there are, and for each up to most that go on with
+// further fields, as a Shape adds them.
+func (s Inbox) Completed(ctx context.Context, refs []Ref, most int) ([]Ref, error) {
+	partners, ids := make([]string, len(refs)), make([]string, len(refs))
+	for i, r := range refs {
+		partners[i], ids[i] = r.Partner, r.ID
+	}
+	known, err := columns.Page(ctx, s.Pool, `
+		select i.partner_id, i.message_id
+		from unnest($1::text[], $2::text[]) as k (partner, id), lateral (
+			(select partner_id, message_id from inbox where partner_id = k.partner and message_id = k.id offset 0)
+			union all
+			(select partner_id, message_id from inbox where partner_id = k.partner and message_id >= k.id || ':' and message_id < k.id || ';'
+				order by message_id desc limit $3)) as i`,
+		[]any{partners, ids, most}, pgx.RowToStructByPos[Ref])
+	if err != nil {
+		return nil, fmt.Errorf("complete keys: %w", err)
+	}
+	return known, nil
+}
+
 // Several gives those of the keys that there are, each with the variants that stand and those
 // asked for, as LoadFor.
 func (s Inbox) Several(ctx context.Context, refs []Ref, asked []Asked) (map[Ref]*Key, error) {

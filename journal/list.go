@@ -27,6 +27,7 @@ type Key struct{ Partner, ID string }
 type Subject struct {
 	Partner, ID string
 	SHA256      []byte
+	Carried     string // where ID is another's transport key: the interchange key of Partner that came under it
 }
 
 // Filter narrows List. Zero fields take everything, but Partners: only theirs is given.
@@ -35,6 +36,7 @@ type Filter struct {
 	Keys       []Key     // only lines under these; nil: any
 	MessageIDs []string  // interchange keys, of any of Partners; nil: any
 	Under      string    // transport key: with MessageIDs, also what came under it without an interchange
+	Named      []string  // only lines whose interchange or transport key is one of these; Keys has to find them
 	Unkeyed    [][]byte  // with MessageIDs, also payloads of these digests that came without any key
 	SHA256     []byte    // of the line's payload
 	Of, NotOf  []Subject // lines of one of the first, and of none of the second; Keys has to find those Of
@@ -128,6 +130,7 @@ func (f *Filter) conditions(s *columns.Search) {
 	s.If(f.MessageIDs != nil, `(message_id = any(?) or message_id is null and (transport_id = nullif(?, '') or transport_id is null and payload_sha256 = any(?)))`,
 		f.MessageIDs, f.Under, f.Unkeyed)
 	s.Is(`transport_id`, f.Under)
+	s.If(f.Named != nil, `array[message_id, transport_id collate "C"] && ?::text[]`, f.Named)
 	s.Is(`transport`, f.Transport)
 	s.Is(`verdict || ''`, f.Verdict)
 	s.Is(`outcome || ''`, f.Outcome)
@@ -146,10 +149,14 @@ func among(s *columns.Search, subjects []Subject) string {
 	keys, payloads := make([]string, len(subjects)), make([]string, len(subjects))
 	for i, x := range subjects {
 		keys[i] = x.Partner + " " + x.ID
+		if x.Carried != "" {
+			keys[i] += "\t" + x.Carried
+		}
 		payloads[i] = keys[i] + " " + hex.EncodeToString(x.SHA256)
 	}
 	return s.Bind(`(verdict <> 'refused' and (concat(partner_id, ' ', transport_id) in (select unnest(?::text[]))
-		or concat(partner_id, ' ', message_id, ' ', encode(payload_sha256, 'hex')) in (select unnest(?::text[]))))`, keys, payloads)
+		or concat(partner_id, ' ', transport_id, e'\t', message_id) in (select unnest(?::text[]))
+		or concat(partner_id, ' ', message_id, ' ', encode(payload_sha256, 'hex')) in (select unnest(?::text[]))))`, keys, keys, payloads)
 }
 
 // idSlack is more than lies between a delivery's id and its time, which are taken from one

@@ -73,6 +73,17 @@ func (s *Store) IDs(ctx context.Context) (ids []string, err error) {
 	return ids, nil
 }
 
+// Speakers gives, by partner, the others that may deliver its interchanges.
+func (s *Store) Speakers(ctx context.Context) (of map[string][]string, err error) {
+	if err := s.Pool.QueryRow(ctx, `
+		select coalesce(jsonb_object_agg(owner, speakers), '{}') from (
+			select owner, array_agg(partner_id) as speakers
+			from partner, jsonb_array_elements_text(nullif(spec->'speaks_for', 'null')) as owner group by owner) as s`).Scan(&of); err != nil {
+		return nil, fmt.Errorf("list who speaks for whom: %w", err)
+	}
+	return of, nil
+}
+
 // Get gives one partner; the error wraps ErrUnknown if there is none.
 func (s *Store) Get(ctx context.Context, id string) (*Partner, error) {
 	c, err := s.snapshotOf(ctx, id)

@@ -43,7 +43,7 @@ func (v *visit) messagesList() error {
 		}
 		return v.done(link(v.r.URL.RequestURI(), "q", "", "cursor", "", name, value), "")
 	}
-	target := v.filtered("/messages", "partner", "transport", "message_id", "document", "sha256", "verdict", "outcome", "acknowledgement")
+	target := v.filtered("/messages", "partner", "transport", "message_id", "document", "reference", "sha256", "verdict", "outcome", "acknowledgement")
 	if digest := v.field("sha256"); digest != "" && !messagesIsDigest(digest) {
 		return objection(http.StatusBadRequest, "messages.bad_digest")
 	}
@@ -82,7 +82,7 @@ func (v *visit) messagesGuess(q string) (name, value string, err error) {
 			return "partner", p.ID, err
 		}
 	}
-	return "document", q, err
+	return "reference", q, err
 }
 
 func messagesIsDigest(text string) bool {

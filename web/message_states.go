@@ -52,6 +52,10 @@ func (c *call) addStates(lines []delivery) error {
 	if err != nil {
 		return err
 	}
+	carried, err := c.unsentToSpeakers(lines)
+	if err != nil {
+		return err
+	}
 	origins := make([]documents.Origin, len(lines))
 	for i := range lines {
 		d := &lines[i]
@@ -69,13 +73,47 @@ func (c *call) addStates(lines []delivery) error {
 				d.States.Processing = "decided"
 			}
 		}
-		d.States.Acknowledgement = acknowledgementState(max(unsent[2*i], unsent[2*i+1]))
+		d.States.Acknowledgement = acknowledgementState(max(unsent[2*i], unsent[2*i+1], carried[i]))
 	}
 	numbers, err := c.api.Documents.Numbers(c.ctx(), origins, maxNumbers+1)
 	for i, some := range numbers {
 		lines[i].Numbers, lines[i].NumbersOmitted = some[:min(len(some), maxNumbers)], len(some) > maxNumbers
 	}
 	return err
+}
+
+// unsentToSpeakers says, by the place of a line that another partner delivered, how far the MDN to that one is.
+func (c *call) unsentToSpeakers(lines []delivery) (map[int]outbox.State, error) {
+	speakers, err := c.api.Partners.Speakers(c.ctx())
+	var partners, ids []string
+	var places []int
+	for i, d := range lines {
+		for _, speaker := range speakers[d.Partner] {
+			partners, ids, places = append(partners, speaker), append(ids, d.TransportID), append(places, i)
+		}
+	}
+	if err != nil || places == nil {
+		return nil, err
+	}
+	unsent, err := c.api.Acknowledgements.Unsent(c.ctx(), partners, ids, make([][]byte, len(ids)))
+	if err != nil {
+		return nil, err
+	}
+	var refs []dedup.Ref
+	for n, state := range unsent {
+		if state != 0 {
+			refs = append(refs, dedup.Ref{Partner: partners[n], ID: ids[n]})
+		}
+	}
+	keys, err := c.api.Inbox.GetAll(c.ctx(), refs)
+	states := map[int]outbox.State{}
+	for n, i := range places {
+		k, line := keys[dedup.Ref{Partner: partners[n], ID: ids[n]}], lines[i].content().Ref
+		if k != nil && slices.ContainsFunc(k.Carried, func(x dedup.Carried) bool { return x.Ref == line }) { // the owner may have chosen the same id
+			states[i] = max(states[i], unsent[n])
+		}
+	}
+	return states, err
 }
 
 // content names what a line is about.

@@ -23,6 +23,7 @@ var messageFilters = append([]Parameter{
 	{"verdict", Text, verdicts},
 	{"outcome", Text, outcomes},
 	{"document", Text, nil},
+	{"reference", Text, nil},
 	{"sha256", Digest, nil},
 	{"acknowledgement", Text, []string{"delivered", "pending", "failed"}},
 	{"after", Time, nil},
@@ -84,6 +85,11 @@ func (c *call) listMessages() error {
 	}
 	if number := c.text["document"]; number != "" {
 		if err := c.searchByDocument(&f, number); err != nil {
+			return err
+		}
+	}
+	if text := c.text["reference"]; text != "" {
+		if err := c.searchByReference(&f, text); err != nil {
 			return err
 		}
 	}

@@ -2,6 +2,7 @@ package web
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/journal"
@@ -10,8 +11,12 @@ import (
 // searchByKey narrows f to what came under a key, or names it. The journal is indexed
 // by interchange keys: which came under a transport key is known to that key.
 func (c *call) searchByKey(f *journal.Filter, id string) error {
-	refs := make([]dedup.Ref, len(f.Partners))
-	for i, partner := range f.Partners {
+	senders, err := c.searchSenders(f)
+	if err != nil {
+		return err
+	}
+	refs := make([]dedup.Ref, len(senders))
+	for i, partner := range senders {
 		refs[i] = dedup.Ref{Partner: partner, ID: id}
 	}
 	known, err := c.api.Inbox.GetAll(c.ctx(), refs)
@@ -26,7 +31,31 @@ func (c *call) searchByKey(f *journal.Filter, id string) error {
 		}
 	}
 	f.MessageIDs = ids
+	if transport, _, _ := strings.Cut(id, ":"); transport == "http" || transport == "as2" || transport == "as4" {
+		f.Under, f.Keys = id, append(f.Keys, searchUnkeyed(f)...)
+	}
 	return nil
+}
+
+// searchSenders gives f's partners and those who speak for them. A transport key and its
+// MDN are of who delivered; the line of an interchange is its owner's.
+func (c *call) searchSenders(f *journal.Filter) ([]string, error) {
+	speakers, err := c.api.Partners.Speakers(c.ctx())
+	senders := slices.Clone(f.Partners)
+	for _, p := range f.Partners {
+		senders = append(senders, speakers[p]...)
+	}
+	slices.Sort(senders)
+	return slices.Compact(senders), err
+}
+
+// searchUnkeyed says where the journal has what failed verification, of which the inbox knows nothing.
+func searchUnkeyed(f *journal.Filter) []journal.Key {
+	keys := make([]journal.Key, len(f.Partners))
+	for i, p := range f.Partners {
+		keys[i].Partner = p
+	}
+	return keys
 }
 
 // searchKeysOf says where the journal has what came under a transport key.
@@ -55,37 +84,49 @@ const maxOutstanding = 10_000
 // searchByAcknowledgement narrows f by how far a line's acknowledgements are; of several
 // the worst counts. The journal does not know: it is held against the few that are outstanding.
 func (c *call) searchByAcknowledgement(f *journal.Filter, state string) error {
-	list, err := c.api.Acknowledgements.Outstanding(c.ctx(), f.Partners, state != "failed", maxOutstanding+1)
+	senders, err := c.searchSenders(f)
+	if err != nil {
+		return err
+	}
+	list, err := c.api.Acknowledgements.Outstanding(c.ctx(), senders, state != "failed", maxOutstanding+1)
 	if err != nil {
 		return err
 	}
 	if len(list) > maxOutstanding {
 		return unfitParameter("more than %d acknowledgements are not delivered, too many to search messages by: name one partner, or list the acknowledgements themselves", maxOutstanding)
 	}
-	keys := []journal.Key{}
 	var receipts []dedup.Ref
 	for _, a := range list {
-		subject := journal.Subject{Partner: a.Partner, ID: a.MessageID, SHA256: a.SHA256}
-		if state == "delivered" || state == "pending" && a.Failed {
-			f.NotOf = append(f.NotOf, subject)
-			continue
-		}
-		f.Of, keys = append(f.Of, subject), append(keys, journal.Key{Partner: a.Partner, ID: a.MessageID})
 		if a.Receipt {
 			receipts = append(receipts, dedup.Ref{Partner: a.Partner, ID: a.MessageID})
 		}
 	}
-	if state == "delivered" {
-		return nil
-	}
 	known, err := c.api.Inbox.GetAll(c.ctx(), receipts)
-	for _, k := range known {
-		if k != nil {
-			keys = append(keys, searchKeysOf(k)...)
+	if err != nil {
+		return err
+	}
+	keys := []journal.Key{}
+	for _, a := range list {
+		subjects := []journal.Subject{{Partner: a.Partner, ID: a.MessageID, SHA256: a.SHA256}}
+		under := []journal.Key{{Partner: a.Partner, ID: a.MessageID}}
+		if k := known[dedup.Ref(under[0])]; k != nil {
+			under = searchKeysOf(k)
+			for _, carried := range k.Carried {
+				if carried.Partner != k.Partner {
+					subjects = append(subjects, journal.Subject{Partner: carried.Partner, ID: k.ID, Carried: carried.ID})
+				}
+			}
+		}
+		if state == "delivered" || state == "pending" && a.Failed {
+			f.NotOf = append(f.NotOf, subjects...)
+		} else {
+			f.Of, keys = append(f.Of, subjects...), append(keys, under...)
 		}
 	}
-	searchWithin(f, keys)
-	return err
+	if state != "delivered" {
+		searchWithin(f, keys)
+	}
+	return nil
 }
 
 // searchWithin leaves of f's keys those that are among keys, which is not nil.

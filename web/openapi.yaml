@@ -408,9 +408,13 @@ paths:
           in: query
           description: Number of a document that the interchange brought
           schema: {type: string, minLength: 1}
+        - name: reference
+          in: query
+          description: What a partner quotes, a document number, Message-ID, eb:MessageId, Idempotency-Key or interchange control reference
+          schema: {type: string, minLength: 1}
         - name: sha256
           in: query
-          description: Digest of the interchange as it came, payload_sha256 of an item
+          description: Digest of the interchange as it came, payload_sha256 of an item; not that of a file which holds more
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - name: acknowledgement
           in: query

@@ -6,6 +6,8 @@ messages.after: From (UTC)
 messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
+messages.none_by_number: Numbers of rejected or held documents are not searched, nor references whose retention has passed. Try the partner and the time.
+messages.none_by_digest: The digest searched is that of one interchange. A file with a line break at its end, or with several interchanges, has another. Try the control reference.
 messages.bad_digest: A digest has 64 characters, 0 to 9 and a to f. Paste the whole of it.
 messages.bad_time: "“{0}” is not a time. Write it like 2026-11-27T14:30."
 messages.unknown: This partner has no message with this key. Its retention may have passed.
@@ -14,6 +16,8 @@ messages.message: Message
 messages.number: Document number
 messages.no_number: No document
 messages.key: Key
+messages.quoted: Any ID or reference
+messages.interchange_digest: Interchange SHA-256
 messages.digest: SHA-256
 messages.id: ID
 messages.type: Type

@@ -1,0 +1,109 @@
+package web
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/partners"
+)
+
+// searchByReference narrows f to all that a partner may mean by a text: a document's number,
+// a transport's id, a control reference. The last two have no index, but the keys made of them do.
+func (c *call) searchByReference(f *journal.Filter, text string) error {
+	transports, interchanges, err := c.searchCandidates(f, text)
+	if err != nil {
+		return err
+	}
+	known, err := c.api.Inbox.GetAll(c.ctx(), transports)
+	if err != nil {
+		return err
+	}
+	if interchanges, err = c.api.Inbox.Completed(c.ctx(), interchanges, maxLimit); err != nil {
+		return err
+	}
+	brought, err := c.api.Documents.Bringers(c.ctx(), f.Partners, text, maxLimit)
+	if err != nil {
+		return err
+	}
+	for _, b := range brought {
+		interchanges = append(interchanges, dedup.Ref{Partner: b.Partner, ID: b.MessageID})
+	}
+	keys, named := searchUnkeyed(f), []string{}
+	for _, r := range interchanges {
+		keys, named = append(keys, journal.Key(r)), append(named, r.ID)
+	}
+	for _, r := range transports {
+		named = append(named, r.ID)
+		if k := known[r]; k != nil {
+			keys = append(keys, searchKeysOf(k)...)
+		}
+	}
+	slices.Sort(named)
+	f.Named = slices.Compact(named)
+	searchWithin(f, keys)
+	return nil
+}
+
+// searchCandidates gives the keys that a text would have become, by what is configured.
+func (c *call) searchCandidates(f *journal.Filter, text string) (transports, interchanges []dedup.Ref, err error) {
+	all, err := c.api.Partners.List(c.ctx())
+	if err != nil {
+		return nil, nil, err
+	}
+	organisations, err := c.api.Partners.Organisations(c.ctx())
+	if err != nil {
+		return nil, nil, err
+	}
+	ours := map[string]partners.OrganisationSpec{}
+	for _, o := range organisations {
+		ours[o.ID] = o
+	}
+	asked := func(id string) bool { return slices.Contains(f.Partners, id) }
+	for _, p := range all {
+		if asked(p.ID) || slices.ContainsFunc(p.SpeaksFor, asked) {
+			transports = append(transports, searchTransportKeys(p, ours[p.Organisation].AS2.Names, text)...)
+		}
+		if asked(p.ID) {
+			interchanges = append(interchanges, searchInterchangeKeys(p, ours[p.Organisation].Identifiers, text)...)
+		}
+	}
+	return transports, interchanges, nil
+}
+
+func searchTransportKeys(p *partners.Partner, as2Names []string, id string) (keys []dedup.Ref) {
+	add := func(transport, to, id string) {
+		keys = append(keys, dedup.Ref{Partner: p.ID, ID: dedup.TransportKey(transport, to, id)})
+	}
+	add("http", p.Organisation, id)
+	for _, id := range slices.Compact([]string{id, strings.TrimSuffix(strings.TrimPrefix(id, "<"), ">")}) {
+		for _, name := range as2Names {
+			add("as2", name, id)
+		}
+		if p.AS4 != nil {
+			add("as4", p.AS4.To.ID, id)
+		}
+	}
+	return keys
+}
+
+// searchInterchangeKeys leaves out the date and the application, which some partners' keys end with.
+func searchInterchangeKeys(p *partners.Partner, ours []partners.Identifier, reference string) (keys []dedup.Ref) {
+	forms := []edi.Interchange{{Syntax: "edifact", ControlReference: reference}, {Syntax: "x12", ControlReference: reference}}
+	if missing := 9 - len(reference); missing > 0 { // ISA13 is quoted without its zeros
+		forms = append(forms, edi.Interchange{Syntax: "x12", ControlReference: strings.Repeat("0", missing) + reference})
+	}
+	for _, from := range p.Identifiers {
+		for _, to := range ours {
+			for _, ic := range forms {
+				ic.Sender, ic.Recipient = edi.Party{ID: from.ID, Qualifier: from.Qualifier}, edi.Party{ID: to.ID, Qualifier: to.Qualifier}
+				for _, ic.Test = range []bool{false, true} {
+					keys = append(keys, dedup.Ref{Partner: p.ID, ID: dedup.InterchangeKey(&ic, dedup.Shape{})})
+				}
+			}
+		}
+	}
+	return keys
+}
