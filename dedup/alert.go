@@ -69,20 +69,23 @@ func QueueAlertReception(b *pgx.Batch, partner string, alert uuid.UUID) *pgx.Que
 }
 
 // QueueAlertDigest adds a third digest to an alert that is not closed: it is
-// open again, with the worse severity of the two. Of digests, and of classes
+// open again, with the severity, class and headline of the worse of the two: a
+// harmless payload does not cover up the one before it. Of digests, and of classes
 // beside them, the first 50 and the last 50 are kept, and their number: a
 // constant control reference adds one with every file. Exec tells what it tells
 // for QueueAlertReception.
 func QueueAlertDigest(b *pgx.Batch, partner string, alert uuid.UUID, digest []byte, class, severity, headline, proposal string) *pgx.QueuedQuery {
+	const milder = `array_position(array['info','low','medium','high','critical'], $5) < array_position(array['info','low','medium','high','critical'], severity)`
 	return b.Queue(`
 		update drift_alert set receptions = receptions + 1, updated_at = now(), state = 'open',
 			digests = case when cardinality(digests) < 100 then digests else digests[:50] || digests[52:] end || $3::bytea,
-			class = $4, headline = $6, proposal = case when $7 = '' then proposal else $7 end,
+			class = case when `+milder+` then class else $4 end,
+			headline = case when `+milder+` then headline else $6 end,
+			proposal = case when $7 = '' then proposal else $7 end,
 			detail = detail || jsonb_build_object(
 				'classes', case when jsonb_array_length(detail->'classes') >= 100 then (detail->'classes') - 50 else coalesce(detail->'classes', '[]') end || to_jsonb($4::text),
 				'digests_seen', coalesce((detail->>'digests_seen')::int, cardinality(digests)) + 1),
-			severity = case when array_position(array['info','low','medium','high','critical'], $5) > array_position(array['info','low','medium','high','critical'], severity)
-				then $5 else severity end
+			severity = case when `+milder+` then severity else $5 end
 		where partner_id = $1 and alert_id = $2`, partner, alert, digest, class, severity, headline, proposal)
 }
 

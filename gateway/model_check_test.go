@@ -204,7 +204,7 @@ func (w *world) stored(ctx context.Context, r *rig, partner string, all bool) (m
 			c.Documents = append(c.Documents, documentLine(s1, w.name([32]byte(digest)), s2, n1, b1, b2))
 		})
 	each(`select kind, message_id, state, receptions, cardinality(digests), cardinality(documents),
-			coalesce(jsonb_array_length(detail->'possible_copies'), 0), class = 'original_purged' from drift_alert where partner_id = $1`,
+			coalesce(jsonb_array_length(detail->'possible_copies'), 0), coalesce(detail->'classes'->>-1, class) = 'original_purged' from drift_alert where partner_id = $1`,
 		[]any{&s1, &s2, &s3, &n1, &n2, &n3, &n4, &b1}, func() { c.Alerts = append(c.Alerts, alertLine(s1, s2, s3, n1, n2, n3, n4, b1)) })
 	each(`select count(*), coalesce(sum(length(contents) / 32), 0), coalesce(sum(case when exists (
 			select from unnest(document_ids) as i (id) where not exists (select from document d where d.partner_id = g.partner_id and d.document_id = i.id)) then 1 else 0 end), 0)

@@ -136,7 +136,7 @@ type modelAlert struct {
 	digests          [][32]byte
 	receptions       int
 	documents        int
-	purged           bool // class original_purged
+	purged           bool // its last payload is of class original_purged
 	copies           int  // documents that said the same under another number since
 }
 
