@@ -37,6 +37,9 @@ var sensitive = map[Facet]bool{
 	Price: true, Quantity: true, Tax: true, Allowance: true, Amount: true,
 }
 
+// Sensitive reports whether it is about money, or about who gets it.
+func (f Facet) Sensitive() bool { return sensitive[f] }
+
 // place is where a segment stands, as far as its facet depends on it.
 type place struct {
 	line     string // number of the line, "" outside lines

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/edigw/edigw/dedup"
@@ -64,8 +63,8 @@ func (g *Gateway) numberAdvice(ctx context.Context, p *part) error {
 	if p.advice != "" || !p.advises() {
 		return nil
 	}
-	n, err := g.Numbers.Next(ctx, p.owner.ID, "interchange")
-	p.advice = strconv.FormatInt(n, 10)
+	n, err := g.nextNumber(ctx, p.owner.ID)
+	p.advice = n
 	return err
 }
 

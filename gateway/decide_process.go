@@ -149,6 +149,10 @@ func (x *deciding) rejectPayload(ctx context.Context, s *session) error {
 	}
 	x.nextOpen = len(x.undecided(x.key)) > 1
 	x.refused, x.told = []*dedup.Variant{v}, []bool{Answer(v.Answer).positive()}
+	x.facts = factsOf(x.key, x.alert, nil)
+	if err := x.checkBasis(); err != nil {
+		return err
+	}
 	v.State = dedup.Refused
 	x.key.Touch(v)
 	dedup.QueueChanges(s.batch, []*dedup.Key{x.key})

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -156,6 +155,9 @@ func (g *Gateway) rule(ctx context.Context, a *dedup.Alert, d Decision, approver
 // prepare reads and judges the payload that the decision would post, with no lock
 // held.
 func (x *deciding) prepare(ctx context.Context) error {
+	if x.d.DryRun {
+		ctx = withoutNumbers(ctx)
+	}
 	if x.row.Kind == dedup.KindTransport {
 		return x.prepareTransport(ctx)
 	}
@@ -292,11 +294,9 @@ func (g *Gateway) reread(ctx context.Context, in *intake, k *dedup.Key, v *dedup
 	if err := g.matchAnswers(ctx, in, p); err != nil {
 		return err
 	}
-	n, err := g.Numbers.Next(ctx, owner.ID, "interchange")
-	if err != nil {
+	if p.number, err = g.nextNumber(ctx, owner.ID); err != nil {
 		return err
 	}
-	p.number = strconv.FormatInt(n, 10)
 	return g.numberAdvice(ctx, p)
 }
 
@@ -412,18 +412,18 @@ func (x *deciding) checkAlert(ref dedup.Ref) error {
 	if err := approvable(x.alert, x.approver); err != nil {
 		return err
 	}
-	if p := x.alert.Proposed; !p.At.Equal(seen.At) {
+	if p := x.alert.Proposed; !p.At.Equal(seen.At) || p.Decision != seen.Decision || p.By != seen.By || !slices.Equal(p.Digest, seen.Digest) {
 		return proposedAnew(p)
 	}
 	return nil
 }
 
 // secondPerson reports whether the decision has to wait for another person, and
-// refuses an approval of what is no longer so.
+// refuses to approve, or to confirm, what is no longer so.
 func (x *deciding) secondPerson() (bool, error) {
 	if x.approver == (Person{}) {
 		x.waits = x.owner.Policy.FourEyes != "off" && x.movesInvoice()
-		return x.waits && !x.d.DryRun, nil
+		return x.waits && !x.d.DryRun, x.checkBasis()
 	}
 	changed, err := x.facts.changedSince(x.alert.Proposed.Facts)
 	if err != nil {

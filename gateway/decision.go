@@ -134,6 +134,9 @@ type Decision struct {
 	By       Person
 	// DryRun does all of it but COMMIT, also what would wait for a second person.
 	DryRun bool
+	// Basis is that of the dry run that was seen: on any other the decision is refused.
+	// "" takes what stands.
+	Basis string
 }
 
 // Approval is a second person's yes to the decision that waits.
@@ -159,6 +162,7 @@ type Ruling struct {
 	Documents []uuid.UUID `json:"documents,omitempty"` // posted, the first of them
 	Needs     string      `json:"needs,omitempty"`     // who has to act next, in words
 	DryRun    bool        `json:"dry_run,omitempty"`   // nothing was changed; the counts are those after any approval
+	Basis     string      `json:"basis,omitempty"`     // of a dry run: a digest of what it found
 }
 
 // RefusalCode says what kind of reason a decision was not taken for.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"runtime/debug"
 	"slices"
-	"strconv"
 
 	"github.com/google/uuid"
 
@@ -33,11 +32,11 @@ func (g *Gateway) prepare(ctx context.Context, in *intake) error {
 		if p.number != "" {
 			continue
 		}
-		n, err := g.Numbers.Next(ctx, p.owner.ID, "interchange")
+		n, err := g.nextNumber(ctx, p.owner.ID)
 		if err != nil {
 			return err
 		}
-		p.number = strconv.FormatInt(n, 10)
+		p.number = n
 	}
 	if err := g.enterRoom(ctx, in, parts); err != nil {
 		return err

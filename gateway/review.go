@@ -33,9 +33,18 @@ func (g *Gateway) Assign(ctx context.Context, alert uuid.UUID, to string, by Per
 // Withdraw drops the decision that waits for approval: by its proposer, or by
 // whoever would not approve it. note says why.
 func (g *Gateway) Withdraw(ctx context.Context, alert uuid.UUID, note string, by Person) (*Ruling, error) {
+	return g.WithdrawSeen(ctx, alert, nil, note, by)
+}
+
+// WithdrawSeen is Withdraw for the proposal that was made at that time; nil takes the
+// one that waits.
+func (g *Gateway) WithdrawSeen(ctx context.Context, alert uuid.UUID, proposed *time.Time, note string, by Person) (*Ruling, error) {
 	return g.review(ctx, alert, func(ctx context.Context, s *session, a *dedup.Alert) (string, error) {
 		if a.Proposed == nil {
 			return "", refusal(NothingToTake, "no decision is proposed")
+		}
+		if proposed != nil && !proposed.Equal(a.Proposed.At) {
+			return "", proposedAnew(a.Proposed)
 		}
 		state := standsIn(a)
 		dedup.QueueWithdrawal(s.batch, a.Partner, a.ID, state)

@@ -55,8 +55,7 @@ func (d driftItem) Words() string { return cmp.Or(d.Headline, wordOf("drift.clas
 // Key is that of the message, safe to show.
 func (d driftItem) Key() string { return compare.Clean(d.MessageID) }
 
-// Pick names the alert with the payload that its words are about: one that arrives later is
-// not decided unseen.
+// Pick names the alert with its last payload: one that arrives later is not decided unseen.
 func (d driftItem) Pick() string {
 	if len(d.Digests) == 0 {
 		return d.ID.String()
@@ -66,6 +65,9 @@ func (d driftItem) Pick() string {
 
 // Decidable reports whether a decision can be taken or proposed.
 func (d driftItem) Decidable() bool { return d.Undecided() && d.State != "awaiting_approval" }
+
+// Pickable reports whether it can be decided from its row, which describes one payload only.
+func (d driftItem) Pickable() bool { return d.Decidable() && d.Seen == 1 }
 
 // Age is how long ago it was opened, roughly.
 func (d driftItem) Age() string {

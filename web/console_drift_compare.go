@@ -7,6 +7,7 @@ import (
 	"iter"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -24,6 +25,7 @@ type driftTable struct {
 	Parts []driftPart
 	Cut   bool
 	rows  int
+	grave map[string]int // rows beyond the bound, by driftConcern
 }
 
 // driftPart is the envelope, or one message.
@@ -54,6 +56,7 @@ func driftTableOf(r *compare.Result, all bool) (t driftTable) {
 	if r == nil {
 		return t
 	}
+	t.grave = map[string]int{}
 	for i := range r.Messages {
 		m := &r.Messages[i]
 		t.add(driftPart{Title: driftDocument(m), Note: m.Note}, r.AlignedMessage(m), all)
@@ -77,19 +80,38 @@ func (t *driftTable) room() bool {
 }
 
 func (t *driftTable) add(p driftPart, segments iter.Seq[compare.Aligned], all bool) {
-	if !t.room() {
-		return
-	}
+	fits := t.room()
 	for a := range segments {
-		if a.Kind == "" && !all {
-			continue
+		if (a.Kind != "" || all) && (t.room() || t.roomFor(driftConcern(a))) {
+			p.Rows = append(p.Rows, driftRowOf(a))
 		}
-		if !t.room() {
-			break
-		}
-		p.Rows = append(p.Rows, driftRowOf(a))
 	}
-	t.Parts = append(t.Parts, p)
+	if fits || len(p.Rows) > 0 {
+		t.Parts = append(t.Parts, p)
+	}
+}
+
+// roomFor gives each concern a bound of its own: no number of other changes pushes a bank
+// account or a total off the page.
+func (t *driftTable) roomFor(concern string) bool {
+	t.grave[concern]++
+	return concern != "" && t.grave[concern] <= driftMaxRows
+}
+
+// driftGraveTags tell where the comparison has too many changes to list what each is about.
+var driftGraveTags = strings.Fields("BGM FII NAD CUX MOA PRI QTY TAX ALC PCD BIG BPR N1 CUR TDS AMT IT1 TXI SAC")
+
+// driftConcern says what a row changes about money or who gets it; "" if nothing.
+func driftConcern(a compare.Aligned) string {
+	for _, c := range a.Changes {
+		if c.Facet.Sensitive() && !c.SameValue {
+			return string(c.Facet)
+		}
+	}
+	if a.Kind != "" && len(a.Changes) == 0 && slices.Contains(driftGraveTags, a.Tag) {
+		return a.Tag + a.Qualifier
+	}
+	return ""
 }
 
 func driftRowOf(a compare.Aligned) driftRow {

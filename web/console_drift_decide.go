@@ -2,6 +2,7 @@ package web
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -57,10 +58,16 @@ func (v *visit) driftFilled() error {
 }
 
 // driftDecision takes the decision of the form on one payload. Until it is confirmed that is
-// a dry run.
-func (v *visit) driftDecision(id, digest string) (*gateway.Ruling, error) {
+// a dry run, whose basis the confirmation has to bring.
+func (v *visit) driftDecision(id, digest, basis string) (*gateway.Ruling, error) {
 	body := map[string]any{"decision": v.field("decision"), "reason": v.field("reason"), "note": v.field("note"),
 		"payload_sha256": digest, "dry_run": v.field("step") != "confirm"}
+	if v.field("step") == "confirm" {
+		if basis == "" {
+			return nil, objection(http.StatusBadRequest, "error.form")
+		}
+		body["basis"] = basis
+	}
 	if n, err := strconv.Atoi(v.field("payloads")); err == nil {
 		body["payloads"], body["payload_sha256"] = n, ""
 	}
@@ -109,7 +116,10 @@ func (v *visit) driftDecide() error {
 	if err != nil {
 		return err
 	}
-	r, err := v.driftDecision(a.ID.String(), v.field("digest"))
+	if v.field("payloads") != "" && v.field("step") != "confirm" && v.field("seen") != strconv.Itoa(a.Seen) {
+		return objection(http.StatusConflict, "drift.error.further")
+	}
+	r, err := v.driftDecision(a.ID.String(), v.field("digest"), v.field("basis"))
 	if err != nil {
 		return err
 	}
@@ -119,14 +129,26 @@ func (v *visit) driftDecide() error {
 			return err
 		}
 		d.Confirm, d.Proposes, d.Effect = true, r.State == "awaiting_approval", driftEffect(r)
-		d.Rule = driftRuleOf(d.alert, v.field("decision"), d.Owner)
+		d.Basis, d.Rule = r.Basis, d.ruleOf(v.field("decision"))
 		return v.show("drift_review", d)
 	}
 	key := "drift.done.decided"
 	if r.State == "awaiting_approval" {
 		key = "drift.done.proposed"
 	}
-	return v.driftOnward(r, say(key, wordOf("drift.decision", v.field("decision")), a.Partner, a.Words()), v.driftAbsorbToo(a))
+	return v.driftOnward(r, say(key, wordOf("drift.decision", v.field("decision")), a.Partner, v.driftTaken(a)), v.driftAbsorbToo(a))
+}
+
+// driftTaken names what was decided: the words of an alert of several payloads may be
+// about another one.
+func (v *visit) driftTaken(a driftItem) string {
+	switch {
+	case a.Seen == 1:
+		return a.Words()
+	case v.field("payloads") != "":
+		return say("drift.payloads", v.field("payloads"))
+	}
+	return say("drift.payload", fmt.Sprintf("%.12s", v.field("digest")))
 }
 
 // driftOnward leads from a decision to what is to be decided next.
@@ -168,11 +190,14 @@ func (v *visit) driftApprove() error {
 	if err != nil {
 		return err
 	}
-	return v.driftOnward(r, say("drift.done.approved", a.Partner, a.Words()))
+	return v.driftOnward(r, say("drift.done.approved", a.Partner, v.driftTaken(a)))
 }
 
 func (v *visit) driftWithdraw() error {
-	if _, err := post[any](v, at("drift", v.param("alert_id"), "withdraw"), map[string]any{"note": v.field("why")}); err != nil {
+	if v.field("proposed_at") == "" {
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	if _, err := post[any](v, link(at("drift", v.param("alert_id"), "withdraw"), "proposed_at", v.field("proposed_at")), map[string]any{"note": v.field("why")}); err != nil {
 		return err
 	}
 	return v.done(v.driftHere(), say("drift.done.withdrawn"))

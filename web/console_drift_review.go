@@ -33,6 +33,7 @@ type driftView struct {
 	Form     driftForm
 	Effect   []string // of the decision that is to be confirmed, or approved
 	Confirm  bool
+	Basis    string // of the preview
 	Proposes bool   // to confirm it asks a second person
 	Obstacle string // why an approval would be refused
 	Rule     *driftRule
@@ -67,11 +68,33 @@ func (d *driftView) To(below ...any) string {
 // List is the address of the list that the person came from.
 func (d *driftView) List() string { return d.v.driftAlong("/drift") }
 
+// Shown has class, severity and headline of the payload shown; the alert has those of its worst.
+func (d *driftView) Shown() dedup.Alert {
+	a := *d.Alert
+	if d.Seen == 1 || d.Kind != dedup.KindInterchange {
+		return a
+	}
+	if c := d.Drift.Comparison; c != nil && c.Class != compare.OriginalPurged {
+		a.Class, a.Severity, a.Headline = string(c.Class), string(c.Severity), c.Headline
+	} else if i, classes := slices.Index(d.Digests, d.Drift.Compared), d.Classes(); i >= 0 && i < len(classes) {
+		a.Class, a.Headline = classes[i], ""
+	}
+	return a
+}
+
+// ruleOf offers the alert's rule where the payload shown is of its class.
+func (d *driftView) ruleOf(decision string) *driftRule {
+	if d.Shown().Class != d.Class {
+		return nil
+	}
+	return driftRuleOf(d.alert, decision, d.Owner)
+}
+
 // Verdict is what changed in the payload shown, in one line.
 func (d *driftView) Verdict() string {
 	switch c := d.Drift.Comparison; {
-	case c == nil || c.Headline == "" || c.Class == compare.OriginalPurged:
-		return d.Words()
+	case c == nil || c.Headline == "" || c.Class == compare.OriginalPurged || d.Drift.Incomplete:
+		return cmp.Or(d.Shown().Headline, wordOf("drift.class", d.Shown().Class))
 	case c.Class == compare.Business && len(c.Messages) == 1 && !strings.Contains(c.Headline, c.Messages[0].Type):
 		return say("drift.value", driftDocument(&c.Messages[0]), c.Headline)
 	default:
@@ -172,7 +195,7 @@ func (v *visit) driftView() (*driftView, error) {
 		d.Table = driftTableOf(detail.Comparison, d.All)
 	}
 	if d.Decided != nil && !d.Undecided() {
-		d.Rule = driftRuleOf(d.alert, d.Decided.Decision, d.Owner)
+		d.Rule = d.ruleOf(d.Decided.Decision)
 	}
 	d.tryApproval()
 	return d, d.others()

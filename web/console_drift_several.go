@@ -30,12 +30,13 @@ type driftPicked struct {
 	driftItem
 	Picked   string // as it was when it was picked
 	Obstacle string
+	Basis    string // of its preview
 }
 
 // driftsLike gives the partner's drifts of the same kind, class and severity that can be decided.
 func (v *visit) driftsLike(a driftItem) ([]driftItem, error) {
 	list, err := get[page[alert]](v, link("/drift", "state", dedup.Undecided, "partner", a.Partner, "kind", a.Kind, "class", a.Class, "severity", a.Severity, "limit", maxLimit))
-	alike := slices.DeleteFunc(v.driftItems(list.Items), func(d driftItem) bool { return !d.Decidable() })
+	alike := slices.DeleteFunc(v.driftItems(list.Items), func(d driftItem) bool { return !d.Pickable() })
 	return alike[:min(len(alike), driftMaxSeveral)], err
 }
 
@@ -138,12 +139,17 @@ func (s *driftSeveralView) decide(v *visit) {
 			d.Obstacle = say("drift.several.further")
 			continue
 		}
+		if d.Seen > 1 {
+			d.Obstacle = say("drift.several.alone")
+			continue
+		}
 		id, digest, _ := strings.Cut(d.Picked, ".")
-		r, err := v.driftDecision(id, digest)
+		r, err := v.driftDecision(id, digest, v.field("basis."+d.ID.String()))
 		if err != nil {
 			d.Obstacle = v.driftWhy(err)
 			continue
 		}
+		d.Basis = r.Basis
 		if s.Taken++; r.State == "awaiting_approval" {
 			s.Waiting++
 		} else if r.State != "resolved" {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"time"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
@@ -54,11 +55,12 @@ func (c *call) decideDrift() error {
 		Reason   string `json:"reason"`
 		Note     string `json:"note"`
 		DryRun   bool   `json:"dry_run"`
+		Basis    string `json:"basis"`
 	}
 	if err := c.decode(&asked); err != nil {
 		return err
 	}
-	d := gateway.Decision{Alert: id, Choice: gateway.Choice(asked.Decision), Payloads: asked.Payloads, Reason: asked.Reason, Note: asked.Note, By: c.person(), DryRun: asked.DryRun}
+	d := gateway.Decision{Alert: id, Choice: gateway.Choice(asked.Decision), Payloads: asked.Payloads, Reason: asked.Reason, Note: asked.Note, By: c.person(), DryRun: asked.DryRun, Basis: asked.Basis}
 	if d.Digest, err = digestOf(asked.SHA256); err != nil {
 		return err
 	}
@@ -67,16 +69,21 @@ func (c *call) decideDrift() error {
 
 var approvalChoices = []Parameter{{"proposed_at", Time, nil}, {"dry_run", Text, []string{"true", "false"}}}
 
+// proposalSeen is when the proposal was made that is meant; nil if none is named.
+func (c *call) proposalSeen() *time.Time {
+	if seen, named := c.times["proposed_at"]; named {
+		return &seen
+	}
+	return nil
+}
+
 // approveDrift applies what another person proposed.
 func (c *call) approveDrift() error {
 	id, err := c.pathID("alert_id")
 	if err != nil {
 		return err
 	}
-	yes := gateway.Approval{Alert: id, By: c.person(), DryRun: c.text["dry_run"] == "true"}
-	if seen, named := c.times["proposed_at"]; named {
-		yes.Proposed = &seen
-	}
+	yes := gateway.Approval{Alert: id, Proposed: c.proposalSeen(), By: c.person(), DryRun: c.text["dry_run"] == "true"}
 	return c.ruled(c.api.Gateway.ApproveSeen(c.ctx(), yes))
 }
 
@@ -92,7 +99,7 @@ func (c *call) withdrawDrift() error {
 	if err := c.decode(&asked); err != nil {
 		return err
 	}
-	return c.ruled(c.api.Gateway.Withdraw(c.ctx(), id, asked.Note, c.person()))
+	return c.ruled(c.api.Gateway.WithdrawSeen(c.ctx(), id, c.proposalSeen(), asked.Note, c.person()))
 }
 
 func (c *call) ruled(r *gateway.Ruling, err error) error {

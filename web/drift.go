@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -18,6 +19,8 @@ import (
 
 // maxCompared bounds the payloads compared while somebody waits, in bytes.
 const maxCompared = 32 << 20
+
+var tooLargeToCompare = fmt.Sprintf("too large to compare here: save both with `messages raw` and use `edigw diff`; at most %d bytes are compared", maxCompared)
 
 var driftFilters = append([]Parameter{
 	{"partner", Text, nil},
@@ -80,12 +83,13 @@ func (c *call) listDrift() error {
 // driftDetail is a drift with the comparison of what came with what was there.
 type driftDetail struct {
 	alert
-	Compared   string          `json:"compared_sha256"`           // of the digests, the one compared
-	With       *ref            `json:"compared_with,omitempty"`   // the original; absent where it is not known
-	Comparison *compare.Result `json:"comparison,omitempty"`      // absent where there is nothing to compare
-	Note       string          `json:"comparison_note,omitempty"` // why
-	Withheld   bool            `json:"values_withheld,omitempty"` // the comparison says what changed and where, not from what to what
-	Copies     []delivery      `json:"copies"`                    // of every digest, the latest first
+	Compared   string          `json:"compared_sha256"`                 // of the digests, the one compared
+	With       *ref            `json:"compared_with,omitempty"`         // the original; absent where it is not known
+	Comparison *compare.Result `json:"comparison,omitempty"`            // absent where there is nothing to compare
+	Note       string          `json:"comparison_note,omitempty"`       // why
+	Incomplete bool            `json:"comparison_incomplete,omitempty"` // a decision is about more than was compared
+	Withheld   bool            `json:"values_withheld,omitempty"`       // the comparison says what changed and where, not from what to what
+	Copies     []delivery      `json:"copies"`                          // of every digest, the latest first
 	Omitted    bool            `json:"copies_omitted,omitempty"`
 }
 
@@ -194,7 +198,7 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 		return nil
 	}
 	if later.Length > maxCompared {
-		out.Note = fmt.Sprintf("too large to compare here: save both with `messages raw` and use `edigw diff`; at most %d bytes are compared", maxCompared)
+		out.Note = tooLargeToCompare
 		return nil
 	}
 	text, err := c.payload(k.Partner, later)
@@ -205,52 +209,26 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 		out.Note = "the payload that drifted is no longer kept"
 		return nil
 	}
-	original, of, err := c.original(a, k)
+	original, of, left, err := c.original(a, k, later, text)
 	if err != nil {
 		return err
 	}
 	if original != nil {
 		out.With = &ref{of.Partner, of.ID, hexOf(original.SHA256), messagePath(of.Partner, of.ID)}
+		if original.Length > maxCompared {
+			out.Note = "the original is " + tooLargeToCompare
+			return nil
+		}
 	}
 	before, err := c.payload(k.Partner, original)
 	if err != nil {
 		return err
 	}
-	out.Comparison = c.api.Compare(before, text)
+	out.Comparison, out.Note, out.Incomplete = c.api.Compare(before, text), left, left != ""
 	if before == nil {
-		out.Note = "the original's payload is not kept: only its digest can be compared"
-	} else if a.Kind == dedup.KindTransport && (len(later.Messages) > 1 || len(original.Messages) > 1) {
-		out.Note = "there are several interchanges in a payload: only the first of each is compared"
+		out.Note = strings.TrimSuffix("the original's payload is not kept: only its digest can be compared; "+left, "; ")
 	}
 	return nil
-}
-
-// original finds what an alert's digest differs from: the variant it names, or,
-// where a document came again, the interchange that brought it first.
-func (c *call) original(a *dedup.Alert, k *dedup.Key) (*dedup.Variant, dedup.Ref, error) {
-	if len(a.Original) == 32 {
-		return k.Find([32]byte(a.Original)), k.Ref, nil
-	}
-	if a.Kind != dedup.KindDocument || len(a.Documents) == 0 {
-		return nil, dedup.Ref{}, nil
-	}
-	list, err := c.documentsOf(a.Partner, a.Documents[0])
-	if err != nil {
-		return nil, dedup.Ref{}, err
-	}
-	for _, d := range slices.Backward(list) { // the oldest first
-		if d.MessageID == a.MessageID {
-			continue
-		}
-		other, err := c.api.Inbox.Get(c.ctx(), dedup.Ref{Partner: a.Partner, ID: d.MessageID})
-		if err != nil {
-			return nil, dedup.Ref{}, err
-		}
-		if other != nil && other.Current() != nil {
-			return other.Current(), other.Ref, nil
-		}
-	}
-	return nil, dedup.Ref{}, nil
 }
 
 func isPurged(err error) bool { return errors.Is(err, journal.ErrPurged) }

@@ -782,6 +782,11 @@ paths:
       operationId: withdrawDrift
       summary: Drop a proposal
       x-role: operator
+      parameters:
+        - name: proposed_at
+          in: query
+          description: The `at` of the proposal that was seen; any other is not withdrawn
+          schema: {type: string, format: date-time}
       requestBody:
         required: true
         content:
@@ -3693,6 +3698,7 @@ components:
         compared_with: {$ref: "#/components/schemas/Reference"}
         comparison: {$ref: "#/components/schemas/Comparison"}
         comparison_note: {type: string, description: Why there is less than a comparison}
+        comparison_incomplete: {type: boolean, description: A decision is about more than was compared; the note names it}
         values_withheld: {type: boolean, description: "The reader is a viewer: the comparison says what changed and where, without values"}
         copies: {type: array, items: {$ref: "#/components/schemas/Delivery"}, description: "Every delivery under the key, the latest first"}
         copies_omitted: {type: boolean}
@@ -3739,6 +3745,7 @@ components:
         reason: {enum: [sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault, other]}
         note: {type: string, description: "Needed with the reason other"}
         dry_run: {type: boolean, description: "Tell what would come of it, and change nothing"}
+        basis: {type: string, description: That of the dry run that was seen; on any other the decision is refused}
     Ruling:
       type: object
       additionalProperties: false
@@ -3755,6 +3762,7 @@ components:
         advices: {type: integer, description: APERAK or 824 to the partner}
         needs: {type: string, description: "Who has to act next, in words"}
         dry_run: {type: boolean, description: "Nothing was changed; the counts are those after any approval"}
+        basis: {type: string, description: "Of a decision's dry run: a digest of what it found"}
     DeadLetterPage:
       type: object
       additionalProperties: false

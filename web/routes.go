@@ -59,7 +59,7 @@ var Routes = []Route{
 	{http.MethodPost, "/drift/{alert_id}/assign", accounts.Operator, nil, (*call).assignDrift},
 	{http.MethodPost, "/drift/{alert_id}/decide", accounts.Operator, nil, (*call).decideDrift},
 	{http.MethodPost, "/drift/{alert_id}/approve", accounts.Approver, approvalChoices, (*call).approveDrift},
-	{http.MethodPost, "/drift/{alert_id}/withdraw", accounts.Operator, nil, (*call).withdrawDrift},
+	{http.MethodPost, "/drift/{alert_id}/withdraw", accounts.Operator, []Parameter{{"proposed_at", Time, nil}}, (*call).withdrawDrift},
 
 	{http.MethodGet, "/deadletters", accounts.Viewer, letterFilters, (*call).listDeadLetters},
 	{http.MethodPost, "/deadletters/replay", accounts.Operator, nil, (*call).replayLetters},

@@ -5,6 +5,8 @@ drift.what: What changed
 drift.assignee: Assignee
 drift.test: Test
 drift.payloads: "{0} payloads"
+drift.payload: payload {0}
+drift.worst: "Another of them is more serious: {0}"
 drift.select: "Select: {0}"
 drift.decide_selected: Decide the selected
 drift.none: No drift is waiting for a decision.
@@ -85,7 +87,7 @@ drift.equal_messages.one: One more message is the same in both.
 drift.equal_messages.other: "{0} more messages are the same in both."
 drift.same_documents: The documents themselves are the same in both.
 drift.withheld: You see what changed and where. The values need the right to see payloads, which an administrator grants.
-drift.cut: The comparison is too long to show in full. Download both payloads under Raw bytes and compare them with edigw diff.
+drift.cut: The comparison is too long to show in full. Towards the end it shows only changes to money, bank accounts and the payee. Download both payloads under Raw bytes and compare them with edigw diff.
 drift.raw_cut: Only the beginning is shown. The download has all of it.
 drift.download: Download ({0})
 drift.not_kept: Not kept.
@@ -227,6 +229,7 @@ drift.several.count: This applies to {0} of {1}
 drift.several.confirm.one: Decide 1 drift
 drift.several.confirm.other: Decide {0} drifts
 drift.several.left_out: Left out
+drift.several.alone: it has several payloads; review it on its own
 drift.several.further: another payload arrived after you selected it
 drift.several.waits.one: 1 of them affects an invoice and waits for a second person first.
 drift.several.waits.other: "{0} of them affect an invoice and wait for a second person first."
@@ -249,6 +252,7 @@ drift.done.unassigned: It is no longer assigned.
 drift.done.rule: "{0} drifts of {1} are absorbed from now on."
 drift.done.no_rule: "The rule was not added: {0}"
 drift.error.unchosen: Choose a decision and a reason.
+drift.error.further: Another payload arrived after you opened this page. Look at it before you decide for all of them.
 drift.error.note: The reason “Other” needs a note that explains it.
 drift.error.person: There is no active user named {0}. Use the name they sign in with.
 drift.error.many: At most {0} drifts can be decided together.

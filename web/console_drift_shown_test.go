@@ -1,0 +1,180 @@
+package web
+
+import (
+	"fmt"
+	"html"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/accounts"
+)
+
+// reviewer is an administrator at the pages of drifts.
+type reviewer struct {
+	*rig
+	session string
+}
+
+func newReviewer(t *testing.T) reviewer {
+	t.Parallel()
+	r := newRig(t)
+	return reviewer{r, r.sessionOf(accounts.Admin, 0, 0)}
+}
+
+func billed(reference, number, total string) string {
+	return invoice{reference: reference, number: number, total: total}.text()
+}
+
+// drift delivers texts under one transport id, or none, and gives the page of the newest drift.
+func (r reviewer) drift(id string, texts ...string) string {
+	for _, text := range texts {
+		r.receive("acme", id, text)
+	}
+	return "/drift/" + r.one(`select max(alert_id::text) from drift_alert`)
+}
+
+func (r reviewer) open(path string) answer { return r.browse(r.session, http.MethodGet, path, nil) }
+
+var reviewHidden = regexp.MustCompile(`type="hidden" name="([^"]+)" value="([^"]*)"`)
+
+// send posts the hidden fields of a page, and more.
+func (r reviewer) send(from answer, path string, more ...string) answer {
+	form := url.Values{"reason": {"corrected"}}
+	for _, m := range reviewHidden.FindAllStringSubmatch(from.body, -1) {
+		form.Set(m[1], html.UnescapeString(m[2]))
+	}
+	for pair := range slices.Chunk(more, 2) {
+		form.Set(pair[0], pair[1])
+	}
+	return r.browse(r.session, http.MethodPost, path, form)
+}
+
+func (r reviewer) decide(path, decision string, more ...string) {
+	r.t.Helper()
+	preview := r.send(answer{}, path+"/decide", append(more, "decision", decision)...)
+	if a := r.send(preview, path+"/decide", append(more, "step", "confirm")...); a.status != http.StatusSeeOther {
+		r.t.Fatalf("%d %s", a.status, a.body)
+	}
+}
+
+// shows wants each of texts on the page, but not those behind a "!".
+func (r reviewer) shows(a answer, texts ...string) {
+	r.t.Helper()
+	for _, text := range texts {
+		if bare, not := strings.CutPrefix(text, "!"); strings.Contains(html.UnescapeString(a.body), bare) == not {
+			r.t.Errorf("want %q: %d %.9000s", text, a.status, a.body)
+		}
+	}
+}
+
+func (r reviewer) twoEyes() {
+	if _, err := r.apply(r.t.Context(), accounts.Identity{}, []byte(strings.Replace(configuration, "name: ACME", "name: ACME\nfour_eyes: \"off\"", 1))); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func TestReviewComparesWithWhatStands(t *testing.T) {
+	r := newReviewer(t)
+	r.twoEyes()
+	second := r.drift("", billed("A", "RE-1", "119.00"), billed("B", "RE-1", "129.00"))
+	r.decide(second, "replace")
+	credit := strings.Replace(billed("C", "RE-1", "5.00"), "BGM+380", "BGM+381", 1)
+	third := r.drift("", credit, billed("D", "RE-1", "139.00"))
+	r.shows(r.open(third), "129.00 → 139.00", "!not compared")
+	r.shows(r.open(second), "119.00 → 129.00")
+
+	other := billed("F", "RE-2", "2.00")
+	other = strings.NewReplacer("UNH+1", "UNH+2", "UNT+14+1", "UNT+14+2", "UNZ+1", "UNZ+2").Replace(other[strings.Index(other, "UNH"):])
+	both := r.drift("", billed("E", "RE-2", "1.00"), strings.Replace(billed("F", "RE-1", "149.00"), "UNZ+1+F'", other, 1))
+	r.shows(r.open(both), "the document that stands: INVOIC RE-2<")
+
+	preview := r.send(answer{}, third+"/decide", "decision", "replace")
+	r.decide(both, "replace")
+	r.shows(r.send(preview, third+"/decide", "step", "confirm"), "changed since the preview")
+}
+
+func TestReviewNamesFurtherInterchanges(t *testing.T) {
+	r := newReviewer(t)
+	r.twoEyes()
+	first := billed("A", "RE-1", "119.00")
+	path := r.drift("m1", first, strings.ReplaceAll(first, "'", "'\n")+billed("B", "RE-2", "9.00"))
+	r.shows(r.open(path), "also about: INVOIC RE-2<", "the transport id was used before", "!same in both")
+	r.decide(path, "process")
+}
+
+func TestReviewOfSeveralPayloads(t *testing.T) {
+	r := newReviewer(t)
+	first, dearer := billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00")
+	folded := strings.ReplaceAll(first, "'UNH", "'\nUNH")
+	path := r.drift("", first, dearer, folded)
+	r.shows(r.open("/drift"), "119.00 → 129.00")
+	form := r.open(path)
+	r.shows(form, `"badge">Formatting`, "more serious")
+	r.shows(r.send(form, path+"/decide", "decision", "keep_original", "digest", hexOf(sha(dearer))), `"badge">Business content`, "What this will do", "!Absorb such")
+	r.shows(r.send(answer{}, "/drift/several", "decision", "keep_original", "pick", strings.TrimPrefix(path, "/drift/")+"."+hexOf(sha(folded))), "review it on its own")
+
+	preview := r.send(form, path+"/decide", "decision", "keep_original", "payloads", "2")
+	r.decide(path, "keep_original", "digest", hexOf(sha(folded)))
+	r.drift("", billed("A", "RE-1", "139.00")) // two again
+	r.shows(r.send(preview, path+"/decide", "step", "confirm"), "changed since the preview")
+	r.shows(r.send(form, path+"/decide", "decision", "keep_original", "payloads", "2"), "Another payload arrived")
+}
+
+func TestReviewProposesOnlyAsPreviewed(t *testing.T) {
+	r := newReviewer(t)
+	r.gateway.Numbers.Block = 1
+	dearer := billed("A", "RE-1", "129.00")
+	path := r.drift("", billed("A", "RE-1", "119.00"), dearer)
+	const numbers = `select sum(next)::text from control_number`
+	before := r.one(numbers)
+	one := r.send(answer{}, path+"/decide", "decision", "replace")
+	several := r.send(answer{}, "/drift/several", "decision", "replace", "pick", strings.TrimPrefix(path, "/drift/")+"."+hexOf(sha(dearer)))
+	if after := r.one(numbers); after != before {
+		t.Errorf("previews took control numbers: %s, then %s", before, after)
+	}
+	r.twoEyes()
+	r.shows(r.send(one, path+"/decide", "step", "confirm"), "changed since the preview")
+	r.shows(r.send(several, "/drift/several", "step", "confirm"), "changed since the preview")
+	r.send(one, path+"/decide", "step", "confirm", "basis", "")
+	if n := r.one(`select count(*)::text from document`); n != "1" {
+		t.Errorf("%s documents", n)
+	}
+}
+
+func TestReviewWithdrawsWhatWasShown(t *testing.T) {
+	r := newReviewer(t)
+	path := r.drift("", billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00"))
+	r.decide(path, "replace")
+	shown := r.open(path)
+	r.send(shown, path+"/withdraw")
+	r.decide(path, "replace")
+	r.shows(r.send(shown, path+"/withdraw"), "that proposal was withdrawn", "Awaiting approval")
+}
+
+func TestReviewOfALargeOriginal(t *testing.T) {
+	r := newReviewer(t)
+	path := r.drift("", billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00"))
+	r.one(`update inbox set payload_length = 40000000 returning ''`)
+	r.shows(r.open(path), "the original is too large", "!not kept")
+}
+
+func TestReviewKeepsMoneyOnThePage(t *testing.T) {
+	for _, n := range []int{driftMaxRows + 100, 10_100} { // the second is more than a comparison lists
+		text := func(word, total string) []byte {
+			var lines strings.Builder
+			for i := range n {
+				fmt.Fprintf(&lines, "LIN+%d++%d:SA'IMD+F++:::%s'", i+2, i, word)
+			}
+			return []byte(strings.NewReplacer("UNS+", lines.String()+"UNS+", "UNT+14", fmt.Sprint("UNT+", 14+2*n)).Replace(billed("A", "RE-1", total)))
+		}
+		table := driftTableOf(compareTexts(text("tea", "119.00"), text("Tea", "999.00")), false)
+		rows := table.Parts[0].Rows
+		if last := fmt.Sprint(rows[len(rows)-1]); !table.Cut || len(rows) > driftMaxRows+1 || !strings.Contains(last, "999.00") {
+			t.Errorf("%d changes: %d rows, the last %s", n, len(rows), last)
+		}
+	}
+}

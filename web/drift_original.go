@@ -1,0 +1,134 @@
+package web
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/gateway"
+)
+
+// maxUncompared bounds the documents that a comparison's note names, and the held ones
+// whose originals are looked for.
+const maxUncompared = 50
+
+// original finds what the payload later differs from: the variant that the alert names, or,
+// where a document came again, the interchange of the one that stands. left says what a
+// comparison of the two leaves out.
+func (c *call) original(a *dedup.Alert, k *dedup.Key, later *dedup.Variant, text []byte) (v *dedup.Variant, of dedup.Ref, left string, err error) {
+	if a.Kind == dedup.KindDocument {
+		return c.originalOfHeld(a, later, text)
+	}
+	if len(a.Original) == 32 {
+		v = k.Find([32]byte(a.Original))
+	}
+	if a.Kind != dedup.KindTransport || len(later.Messages) <= 1 && (v == nil || len(v.Messages) <= 1) {
+		return v, k.Ref, "", nil
+	}
+	var names []string
+	unread := c.api.Gateway.Carries(a.Partner, text, func(m gateway.Carried) {
+		if m.Interchange > 0 {
+			names = append(names, carriedName(m))
+		}
+	})
+	if unread != nil {
+		names = append(names, "a rest that cannot be read")
+	}
+	left = "there are several interchanges in a payload, and only the first of each is compared"
+	if len(names) > 0 {
+		left += ". The decision is also about: " + uncompared(names)
+	}
+	return v, k.Ref, left, nil
+}
+
+func carriedName(m gateway.Carried) string {
+	if m.Document != nil {
+		m.Type += " " + m.Document.Number
+	}
+	return compare.Clean(fmt.Sprintf("%.80s", m.Type))
+}
+
+func uncompared(names []string) string {
+	if more := len(names) - maxUncompared; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxUncompared], ", "), more)
+	}
+	return strings.Join(names, ", ")
+}
+
+// originalOfHeld takes the first original of a held document that is known.
+func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte) (v *dedup.Variant, of dedup.Ref, left string, err error) {
+	var held []gateway.Carried
+	var names, rest []string
+	unread := c.api.Gateway.Carries(a.Partner, text, func(m gateway.Carried) {
+		named := m.Document != nil && slices.Contains(a.Documents, m.Document.Number)
+		waits := m.Index < len(later.Messages) && later.Messages[m.Index].Fate == dedup.Held
+		switch {
+		case named && (waits || !a.Undecided()) && len(held) < maxUncompared:
+			held = append(held, m)
+		case waits:
+			rest = append(rest, carriedName(m))
+		}
+	})
+	if unread != nil {
+		rest = append(rest, "a rest that cannot be read")
+	}
+	for _, m := range held {
+		d, err := c.standingFor(a, m.Document)
+		if err != nil {
+			return nil, of, "", err
+		}
+		if d != nil && v == nil {
+			of = dedup.Ref{Partner: a.Partner, ID: d.MessageID}
+			k, err := c.api.Inbox.Get(c.ctx(), of)
+			if err != nil {
+				return nil, of, "", err
+			}
+			v = variantThatBrought(k, d)
+		}
+		if d == nil || v == nil || v.SHA256 == later.SHA256 || !carriesDocument(v, d) {
+			names = append(names, carriedName(m))
+		}
+	}
+	if names = append(names, rest...); len(names) > 0 {
+		left = "held, but not compared here with the document that stands: " + uncompared(names)
+	}
+	return v, of, left, nil
+}
+
+// standingFor gives the document that held would replace, or the last where none stands;
+// once it is decided, the one that it met. nil if none is kept.
+func (c *call) standingFor(a *dedup.Alert, held *documents.Document) (*documents.Stored, error) {
+	list, err := c.documentsOf(a.Partner, held.Number) // the latest first
+	// The key as a stored document gives it.
+	key := (&documents.Document{Test: held.Test, Issuer: held.Issuer, Class: held.Class, TypeCode: held.TypeCode, Number: held.Number, IssueDate: held.IssueDate}).GuardKey()
+	list = slices.DeleteFunc(list, func(d documents.Stored) bool {
+		return d.GuardKey() != key || !a.Undecided() && (d.MessageID == a.MessageID || d.ReceivedAt.After(a.Updated))
+	})
+	if err != nil || len(list) == 0 {
+		return nil, err
+	}
+	stands := slices.IndexFunc(list, func(d documents.Stored) bool {
+		return !a.Undecided() || d.SupersededBy == nil && d.CancelledBy == nil
+	})
+	return &list[max(stands, 0)], nil
+}
+
+// variantThatBrought need not be the key's current one.
+func variantThatBrought(k *dedup.Key, d *documents.Stored) (found *dedup.Variant) {
+	if k == nil {
+		return nil
+	}
+	for _, v := range k.Variants {
+		if carriesDocument(v, d) && (found == nil || v.Messages[d.MessageIndex].Fate == dedup.Posted) {
+			found = v
+		}
+	}
+	return found
+}
+
+func carriesDocument(v *dedup.Variant, d *documents.Stored) bool {
+	return d.MessageIndex < len(v.Messages) && hexOf(v.Messages[d.MessageIndex].SHA256) == d.MessageSHA256
+}
