@@ -149,7 +149,10 @@ func partnersChanged(t *testing.T, s *site, b *browser) {
 	b.click("summary:has(+ form)")
 	b.look("partner-revisions")
 	b.follow("[name=restore]")
-	b.sees("attempts 7 5")
+	b.sees("What would change", "attempts 7 5")
+	b.look("partner-restore")
+	b.submit("#confirm")
+	b.sees("attempts 7 5", "attempts 5 7")
 }
 
 // partnersFromFiles has a file take a partner over while each form is open: it is the server

@@ -14,7 +14,7 @@ import (
 )
 
 // configurationFilters are those of GET /configuration.
-var configurationFilters = []Parameter{{"partner", Text, nil}}
+var configurationFilters = []Parameter{{"partner", Text, nil}, {"revision", Text, nil}}
 
 // restoreChoices are those of POST …/restore.
 var restoreChoices = []Parameter{{"credentials", Text, []string{"true"}}}
@@ -31,6 +31,9 @@ func (c *call) exportConfiguration() error {
 		return err
 	}
 	text, err := c.api.Partners.Export(c.ctx(), ids...)
+	if err == nil && c.text["revision"] != "" {
+		text, err = c.asOfRevision(text)
+	}
 	if err != nil {
 		return err
 	}
@@ -43,6 +46,26 @@ func (c *call) exportConfiguration() error {
 		c.api.Log.DebugContext(c.ctx(), "the client went away during an export", "err", err)
 	}
 	return nil
+}
+
+// asOfRevision turns the export of a partner into the YAML that restores a revision of it. Tokens
+// and certificates stay as they are now: one that was taken out may be in somebody else's hands.
+func (c *call) asOfRevision(export []byte) ([]byte, error) {
+	n, err := strconv.ParseInt(c.text["revision"], 10, 32)
+	if err != nil || n < 1 || c.text["partner"] == "" {
+		return nil, badParameter(`parameter "revision" must be a number from 1, and needs "partner"`)
+	}
+	then, err := c.api.Partners.RevisionOf(c.ctx(), c.text["partner"], int32(n))
+	if err != nil {
+		return nil, err
+	}
+	specs, err := partners.Reader{}.Read("", export)
+	if err != nil {
+		return nil, err
+	}
+	now := specs[len(specs)-1].Partner // behind its organisation
+	then.HTTP.Tokens, then.Certificates = now.HTTP.Tokens, now.Certificates
+	return partners.Write([]partners.Spec{{Partner: then}})
 }
 
 // changesTold is what an apply changed, or would.

@@ -68,8 +68,11 @@ func (s screen) Errand(text, path string, hidden ...any) errand {
 	return e
 }
 
-// sameView is path with the filters of the request's address.
-func (v *visit) sameView(path string) string { return link(path + "?" + v.r.URL.RawQuery) }
+// sameView is path with the filters of the request's address, and nothing else of it: in a
+// form's action that would count as filled in.
+func (v *visit) sameView(path string) string {
+	return v.filtered(path, "partner", "state", "acceptance", "reference", "message_id")
+}
 
 // errand posts to a route, and goes back to a list as it was filtered.
 func (v *visit) errand(route string, body any, back, notice string) error {

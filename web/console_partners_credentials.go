@@ -37,7 +37,7 @@ func (v *visit) partnersCertificate() (*x509.Certificate, error) {
 		return nil, err
 	}
 	if strings.Contains(v.field(name), "PRIVATE KEY") {
-		v.r.Form.Del(name)
+		v.r.PostForm.Del(name)
 	}
 	if len(text) == 0 {
 		return nil, nil
@@ -46,7 +46,8 @@ func (v *visit) partnersCertificate() (*x509.Certificate, error) {
 	if err != nil {
 		return nil, partners.Faults{{Key: name, Text: err.Error()}}
 	}
-	v.r.Form.Set(name, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw})))
+	v.r.PostForm.Set(name, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw})))
+	v.r.Form[name] = v.r.PostForm[name]
 	return cert, nil
 }
 
@@ -109,8 +110,8 @@ func partnersCertificateRows(specs []partners.CertificateSpec, now time.Time) (r
 
 func (v *visit) partnersCertificates() error {
 	return v.partnersTab("certificates", func(p partnersView) (any, error) {
-		rows, chosen := partnersCertificateRows(p.Spec.Certificates, time.Now()), v.r.Form["purposes"]
-		if v.field("act") != "add" && len(rows) > 0 { // most are added as a successor
+		rows, chosen := partnersCertificateRows(p.Spec.Certificates, time.Now()), v.r.PostForm["purposes"]
+		if v.r.PostForm.Get("act") != "add" && len(rows) > 0 { // most are added as a successor
 			chosen = rows[len(rows)-1].Purposes
 		}
 		return struct {
@@ -128,7 +129,7 @@ func (v *visit) partnersChangeCertificates() error {
 	list, act := []any{}, v.field("act")
 	for _, spec := range p.Spec.Certificates {
 		switch {
-		case spec.Label != v.r.Form.Get("which"):
+		case spec.Label != v.r.PostForm.Get("which"):
 		case act == "remove":
 			continue
 		case v.field("until") == "":
@@ -150,7 +151,7 @@ func (v *visit) partnersChangeCertificates() error {
 		if cert == nil {
 			return partners.Faults{{Key: "certificates", Text: say("partners.needed")}}
 		}
-		entry := partnersCertificateEntry(cert, v.field("label"), v.r.Form["purposes"])
+		entry := partnersCertificateEntry(cert, v.field("label"), v.r.PostForm["purposes"])
 		if from := v.field("from"); from != "" {
 			entry["from"] = from
 		}
@@ -170,7 +171,7 @@ func (v *visit) partnersTokens() error { return v.partnersTab("tokens", nil) }
 
 func (v *visit) partnersChangeTokens() error {
 	id := v.param("partner")
-	if label := v.r.Form.Get("revoke"); label != "" {
+	if label := v.r.PostForm.Get("revoke"); label != "" {
 		if _, err := ask[any](v, http.MethodDelete, at("partners", id, "tokens", label), nil); err != nil {
 			return err
 		}

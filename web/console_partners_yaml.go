@@ -29,10 +29,12 @@ type partnersText struct {
 	Text    string
 	Changes partners.Changes
 	Seen    string // names the text and the configuration that Changes are between
+
+	Purges []retentionChange
 }
 
-// OfRetention reports whether a change is about how long things are kept.
-func (t partnersText) OfRetention() bool {
+// ofRetention reports whether a change is about how long things are kept.
+func (t partnersText) ofRetention() bool {
 	return slices.ContainsFunc(t.Changes, func(c partners.Change) bool {
 		return slices.ContainsFunc(c.Fields, func(f partners.FieldChange) bool { return strings.HasPrefix(f.Key, "retention") })
 	})
@@ -59,9 +61,12 @@ func (v *visit) partnersYAML() error {
 	})
 }
 
-// partnersApplyYAML shows the difference, and applies only the one that was shown.
 func (v *visit) partnersApplyYAML() error {
-	text := []byte(strings.ReplaceAll(v.r.Form.Get("yaml"), "\r\n", "\n"))
+	return v.partnersPropose([]byte(strings.ReplaceAll(v.r.PostForm.Get("yaml"), "\r\n", "\n")), "yaml", "partner_yaml")
+}
+
+// partnersPropose shows the difference and what it would purge, and applies only the one that was shown.
+func (v *visit) partnersPropose(text []byte, tab, template string) error {
 	changes, on, err := v.partnersDiff(text)
 	if err != nil {
 		return err
@@ -70,13 +75,26 @@ func (v *visit) partnersApplyYAML() error {
 		return err
 	}
 	if seen := hexOf(sha256.Sum256(append([]byte(on), text...))); v.field("seen") != seen {
-		return v.partnersTab("yaml", func(partnersView) (any, error) { return partnersText{Changes: changes, Seen: seen}, nil })
+		p, err := v.partnersOpen()
+		if err != nil {
+			return err
+		}
+		proposed := partnersText{Changes: changes, Seen: seen}
+		if proposed.ofRetention() {
+			counted, err := ask[retentionChanges](v, http.MethodPost, "/retention/preview", text, "Content-Type", "application/yaml")
+			if err != nil {
+				return err
+			}
+			proposed.Purges = counted.Partners
+		}
+		p.Tab, p.Own = tab, proposed
+		return v.show(template, p)
 	}
 	told, err := v.partnersApply(text, on)
 	if err != nil {
 		return err
 	}
-	return v.done(at("partners", v.param("partner"), "yaml"), partnersSaved(told))
+	return v.done(at("partners", v.param("partner"), tab), partnersSaved(told))
 }
 
 // partnersMayEdit refuses YAML that names anything but this partner and its organisation, or
@@ -111,11 +129,14 @@ func (v *visit) partnersRevisions() error {
 	})
 }
 
+// partnersRestore treats an earlier revision as if it had been typed into the editor.
 func (v *visit) partnersRestore() error {
-	id := v.param("partner")
-	told, err := post[changesTold](v, at("partners", id, "revisions", v.field("restore"), "restore"), nil)
+	if v.field("restore") == "" {
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	text, err := get[[]byte](v, link("/configuration", "partner", v.param("partner"), "revision", v.field("restore")))
 	if err != nil {
 		return err
 	}
-	return v.done(at("partners", id, "revisions"), partnersSaved(told))
+	return v.partnersPropose(text, "revisions", "partner_restore")
 }

@@ -148,7 +148,7 @@ func (v *visit) createToken() error {
 	if err != nil {
 		return err
 	}
-	clear(v.r.Form)
+	clear(v.r.PostForm)
 	return v.showTokens(made.Token)
 }
 

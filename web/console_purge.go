@@ -1,6 +1,8 @@
 package web
 
 import (
+	"time"
+
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/purge"
 )
@@ -46,16 +48,28 @@ func (v *visit) purgeRun() error {
 	return v.show("purge_run", run)
 }
 
+// purgePreviewLasts is how long a preview stands for what a purge would remove.
+const purgePreviewLasts = 5 * time.Minute
+
 // previewPurge answers a form, not a link: it reads all that is due.
 func (v *visit) previewPurge() error {
 	foreseen, err := get[*purge.Foreseen](v, "/retention/preview")
 	if err != nil {
 		return err
 	}
-	return v.show("purge_preview", foreseen)
+	return v.show("purge_preview", struct {
+		*purge.Foreseen
+		Shown string
+	}{foreseen, time.Now().UTC().Format(time.RFC3339)})
 }
 
+// beginPurge wants a recent preview, or the word that none is wanted.
 func (v *visit) beginPurge() error {
+	if previewed := v.field("previewed"); previewed != "never" {
+		if shown, err := time.Parse(time.RFC3339, previewed); err != nil || time.Since(shown).Abs() > purgePreviewLasts {
+			return v.previewPurge()
+		}
+	}
 	run, err := post[*purge.Report](v, "/retention/purge", nil)
 	if err != nil {
 		return err

@@ -164,7 +164,19 @@ type retentionProposal struct {
 
 type retentionDifference struct{ Key, Before, After string }
 
+// dropUntouched forgets the fields that came back as the form showed them, so that a form that
+// was open for long does not undo what somebody else has changed since.
+func (v *visit) dropUntouched() {
+	for name, typed := range v.r.PostForm {
+		if slices.Equal(typed, v.r.PostForm["was."+name]) {
+			v.r.PostForm.Del(name)
+			v.r.Form.Del(name)
+		}
+	}
+}
+
 func (v *visit) previewRetention() error {
+	v.dropUntouched()
 	r, err := v.readRetention()
 	if err != nil {
 		return err

@@ -100,9 +100,13 @@ type screen struct {
 // May reports whether the person has a role, or a greater one.
 func (s screen) May(least accounts.Role) bool { return s.Who.Role.AtLeast(least) }
 
-// Field is what was typed into a field or stands in the address, else the first of otherwise.
+// Asked is a filter, or another parameter that a link may set.
+func (s screen) Asked(name string) string { return s.visit.r.Form.Get(name) }
+
+// Field is what was posted in a field, else the first of otherwise. It never reads the address:
+// a link could pass its own values off as the stored ones, and have them saved.
 func (s screen) Field(name string, otherwise ...any) string {
-	if form := s.visit.r.Form; form.Has(name) || len(otherwise) == 0 {
+	if form := s.visit.r.PostForm; form.Has(name) || len(otherwise) == 0 {
 		return form.Get(name)
 	}
 	return fmt.Sprint(otherwise[0])
@@ -121,7 +125,7 @@ type pager struct{ First, Next string }
 
 // Pager is for the template "pager"; next is the cursor that a list gave.
 func (s screen) Pager(next string) (p pager) {
-	if s.Field("cursor") != "" {
+	if s.Asked("cursor") != "" {
 		p.First = s.With("cursor", "")
 	}
 	if next != "" {

@@ -316,6 +316,10 @@ paths:
           in: query
           description: This partner and its organisation alone
           schema: {type: string, minLength: 1}
+        - name: revision
+          in: query
+          description: With partner, that partner alone as it was under this revision, with the tokens and certificates of today. Applying it restores the revision
+          schema: {type: string, minLength: 1}
       responses:
         "200":
           description: The YAML

@@ -320,7 +320,7 @@ partners.yaml.changes: What would change
 partners.yaml.apply: Apply these changes
 partners.yaml.again: Nothing was applied, because the text or the configuration changed after the preview. Check this new one.
 partners.yaml.moved: Someone changed this partner after you opened the editor. Check that the list below does not undo their change.
-partners.yaml.retention: This changes retention. To see first what a shorter period would remove, use the Retention tab.
+partners.yaml.retention: Where a window is shortened or a legal hold lifted, the purge goes by the old value until the grace period is over.
 partners.yaml.other: This editor changes only the partner {0} and its organisation {1}. Their ids must stay as they are.
 partners.kind.Partner: Partner
 partners.kind.Organisation: Organisation
@@ -332,5 +332,6 @@ partners.revision: Revision {0}
 partners.revision.current: Current
 partners.revision.created: Created with these settings
 partners.revision.back: Go back to this revision
+partners.revision.again: Nothing was restored, because the configuration changed after the preview. Check this new one.
 partners.revision.back_means: This undoes every later change, pausing and retention included, as a new revision. Certificates and tokens stay as they are now.
 partners.revision.restore: Restore revision {0}

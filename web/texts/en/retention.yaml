@@ -134,6 +134,7 @@ purge.run: Purge run
 purge.runs: Runs
 purge.schedule: Schedule
 purge.size: Size
+purge.stale: Nothing was purged, because your preview was out of date. Check this new one.
 purge.started: Started
 purge.state.done: Complete
 purge.state.failed: Failed
