@@ -314,7 +314,7 @@ func checkAnswer(t *testing.T, document *document, op *operation, call string, a
 func TestParametersAreStrict(t *testing.T) {
 	r := newRig(t)
 	for _, c := range []struct{ query, problem, detail string }{
-		{"partnr=acme", "unknown-parameter", `parameter "partnr" is not known here; these are: partner, message_id, transport, verdict, outcome, document, sha256, acknowledgement, after, before, cursor, limit`},
+		{"partnr=acme", "unknown-parameter", `parameter "partnr" is not known here; these are: partner, message_id, transport, verdict, outcome, document, reference, sha256, acknowledgement, after, before, cursor, limit`},
 		{"partner=", "bad-parameter", `parameter "partner" is empty; leave it out or give it a value`},
 		{"partner=a&partner=b", "bad-parameter", `parameter "partner" is given 2 times; give it once`},
 		{"verdict=second", "bad-parameter", `parameter "verdict" must be one of first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, refused, not "second"`},
