@@ -272,7 +272,7 @@ func (m *Mark) again(ctx context.Context) {
 				m.Stands(true)
 				return
 			}
-			_ = m.conn.Close(ctx)
+			_ = m.conn.Close(ctx) // it is given up either way
 		}
 		select {
 		case <-ctx.Done():
