@@ -31,22 +31,15 @@ func (s *site) messagesDay() (invoice string) {
 	s.send("muster-kaffee", sample(t, "invoice.edi", "4712", "1002", "QTY+47:24", "QTY+47:dozen"), 422)
 	s.send("cedar-mill", sample(t, "despatch.x12", "000000905", "3001"), 201)
 
-	openssl := func(in, args string) string {
-		cmd := exec.Command("openssl", strings.Fields(args)...)
-		cmd.Dir, cmd.Stdin = s.dir, strings.NewReader(in)
-		out, err := cmd.Output()
-		check(t, err)
-		return string(out)
-	}
 	for i, name := range []string{"linde", "forger"} {
-		openssl("", fmt.Sprintf("req -x509 -newkey rsa:2048 -nodes -days 365 -subj /CN=%s.example -keyout %[1]s.key -out %[1]s.pem", name))
+		s.openssl("", fmt.Sprintf("req -x509 -newkey rsa:2048 -nodes -days 365 -subj /CN=%s.example -keyout %[1]s.key -out %[1]s.pem", name))
 		if i == 0 {
 			s.apply(fmt.Sprintf(`{kind: Partner, id: lindenroesterei-genossenschaft, organisation: nordhandel, identifiers: [{qualifier: "14", id: "9520001000034"}],
   acknowledge_by: webhook, acknowledge_url: "https://127.0.0.1:1/edi", as2: {names: [LINDE-AS2]},
   certificates: [{label: signing 2026, purposes: [as2_sign], certificate: %q}]}`, read(t, filepath.Join(s.dir, "linde.pem"))))
 		}
 		entity := "Content-Type: application/EDIFACT\r\n\r\n" + sample(t, "invoice.edi", "77", "2026-NORD-0000000000004417-A", "9520001000010", "9520001000034", "0914+77", "0914+77++++1")
-		signed := openssl(entity, fmt.Sprintf("cms -sign -binary -nodetach -md sha256 -signer %s.pem -inkey %[1]s.key -outform DER", name))
+		signed := s.openssl(entity, fmt.Sprintf("cms -sign -binary -nodetach -md sha256 -signer %s.pem -inkey %[1]s.key -outform DER", name))
 		eventually(t, "it is in the journal", func() bool {
 			status, answer := s.request("POST", s.ingress+"/as2", "", signed, "Authorization", "", "AS2-Version", "1.1", "AS2-From", "LINDE-AS2", "AS2-To", "NORDHANDEL-AS2",
 				"Message-ID", "<20261128091400.4417@"+name+".example>", "Disposition-Notification-To", "edi@linde.example", "Content-Type", "application/pkcs7-mime; smime-type=signed-data")
@@ -260,4 +253,14 @@ func TestMessages(t *testing.T) {
 		b.sees("Up to 64.")
 		b.lacks("BGM+380")
 	})
+}
+
+// openssl runs it in the site's folder, and gives its output.
+func (s *site) openssl(in, args string) string {
+	s.t.Helper()
+	cmd := exec.Command("openssl", strings.Fields(args)...)
+	cmd.Dir, cmd.Stdin = s.dir, strings.NewReader(in)
+	out, err := cmd.Output()
+	check(s.t, err)
+	return string(out)
 }

@@ -9,13 +9,15 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 )
 
 func partnersTour(t *testing.T) {
-	s := newSite(t, "EDIGW_MASTER_KEY=MDEyMzQ1Njc4OWFiY2RlZmdoaWprbG1ub3BxcnN0dXY=")
+	s := newSite(t)
 	b := s.signedIn("ada", "admin")
 	partnersFirstMessage(t, s, b)
 	partnersSecured(t, s, b)
@@ -77,20 +79,31 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 
 // partnersSecured makes partners for AS2 and AS4, and changes a certificate.
 func partnersSecured(t *testing.T, s *site, b *browser) {
-	old, next := partnersCertificate(t, 12), partnersCertificate(t, 600)
+	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	check(t, err)
+	old, next := partnersCertificate(t, key, 12), partnersCertificate(t, key, 600)
 	pasted := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: old}))
 	b.open("/partners/_new")
 	b.submit("#partner", "name", "Papierwerk Lindau Verpackungs- und Wellpappenerzeugnisse GmbH & Co. KG <Werk Süd>", "id", "muster-kaffee",
-		"identifiers", "14:9520001000010", "transport", "as2", "as2.names", "PAPIERWERK", "certificates", pasted)
+		"identifiers", "14:9520001000010", "transport", "as2", "as2.names", "PAPIERWERK", "as2.encryption", "required", "certificates", pasted)
 	b.sees("muster-kaffee exists already", "Our AS2 name: this is required")
 	b.submit("#partner", "id", "papierwerk", "our.as2.names", "NORDHANDEL")
 	b.sees("belongs to partner muster-kaffee")
 	b.submit("#partner", "identifiers", "14:9520001000027")
 	b.sees("Certificate ends in 12 days", "lacks a key")
-	s.run(strings.Fields(b.text(".note.warn code"))[1:]...)
+	b.submit("#our-keys")
+	b.sees("has to be started with its master key")
+	b.look("partner-no-key")
+	s.start("EDIGW_MASTER_KEY=MDEyMzQ1Njc4OWFiY2RlZmdoaWprbG1ub3BxcnN0dXY=")
+	b.open("/partners/papierwerk")
+	b.submit("#our-keys")
+	ours := eval[string](b, `() => document.querySelector("main pre:last-child code").textContent`)
+	b.open("/partners/papierwerk")
 	s.request("POST", s.ingress+"/as2", "", sample(t, "despatch.edi", "1", "LS-1"),
 		"AS2-From", "PAPIERWERK", "AS2-To", "NORDHANDEL", "AS2-Version", "1.2", "Message-ID", "<1@papierwerk.example>", "Content-Type", "application/EDIFACT")
 	b.awaits("not signed or encrypted as agreed")
+	partnersSendSecured(s, key, pasted, ours)
+	b.awaits("Accepted")
 
 	b.open("/partners/papierwerk/certificates")
 	b.partnersDrop("certificates", next)
@@ -118,7 +131,32 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.submit("#partner", "name", "Fjord Access Point", "id", "fjord", "identifiers", "ZZ:FJORD", "transport", "as4", "as4.profile", "peppol",
 		"as4.from.id", "PNO000101", "as4.to.id", "PDE000202", "certificates", pasted)
 	b.open("/partners/fjord/sheet")
-	b.sees("PNO000101 Type: urn:fdc:peppol.eu", "AS4 signatures")
+	b.sees("PNO000101 Type: urn:fdc:peppol.eu", "AS4 signatures", "only certificates that it issued")
+
+	s.apply(`{kind: Partner, id: curves, organisation: nordhandel, as4: {profile: edelivery-2.0, from: {id: "urn:a"}, to: {id: "urn:b"}}}`)
+	for _, partner := range []string{"curves", "curves", "fjord", "papierwerk"} { // only the first lacks any
+		s.api("POST", "/partners/"+partner+"/our-keys", "", nil)
+	}
+	if kinds, made := s.count(`select count(distinct algorithm) from private_key`), s.count(`select count(*) from audit_entry where action = 'key.created'`); kinds != 3 || made != 3 {
+		t.Errorf("%d keys of %d kinds, want one each of RSA, Ed25519 and X25519", made, kinds)
+	}
+	b.open("/partners/fjord/sheet")
+	b.sees("made for another profile")
+}
+
+// partnersSendSecured has OpenSSL sign as papierwerk, and encrypt to the certificate ours.
+func partnersSendSecured(s *site, key *rsa.PrivateKey, theirs, ours string) {
+	theirs += string(pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)}))
+	check(s.t, os.WriteFile(filepath.Join(s.dir, "theirs.pem"), []byte(theirs), 0o600))
+	check(s.t, os.WriteFile(filepath.Join(s.dir, "ours.pem"), []byte(ours), 0o600))
+	signed := s.openssl("Content-Type: application/EDIFACT\r\n\r\n"+sample(s.t, "despatch.edi", "3", "LS-3"), "cms -sign -binary -crlfeol -md sha256 -signer theirs.pem")
+	status, mdn := s.request("POST", s.ingress+"/as2", "", s.openssl(signed, "cms -encrypt -binary -aes256 -outform DER ours.pem"),
+		"AS2-From", "PAPIERWERK", "AS2-To", "NORDHANDEL", "AS2-Version", "1.2", "Message-ID", "<3@papierwerk.example>",
+		"Content-Type", "application/pkcs7-mime; smime-type=enveloped-data", "Disposition-Notification-To", "edi@papierwerk.example",
+		"Disposition-Notification-Options", "signed-receipt-protocol=required, pkcs7-signature; signed-receipt-micalg=required, sha-256")
+	if status != http.StatusOK || !strings.Contains(mdn, "; processed\r\n") || !strings.Contains(mdn, "application/pkcs7-signature") {
+		s.t.Fatalf("no signed MDN that says processed: %d\n%s", status, mdn)
+	}
 }
 
 // partnersChanged changes a partner by form, by YAML and by going back.
@@ -200,9 +238,7 @@ func (b *browser) partnersDrop(field string, content []byte) {
 }
 
 // partnersCertificate is one in DER that ends within so many days.
-func partnersCertificate(t *testing.T, days time.Duration) []byte {
-	key, err := rsa.GenerateKey(rand.Reader, 2048)
-	check(t, err)
+func partnersCertificate(t *testing.T, key *rsa.PrivateKey, days time.Duration) []byte {
 	end := time.Now().Add((24*days - 1) * time.Hour)
 	c := &x509.Certificate{Subject: pkix.Name{CommonName: "edi.papierwerk.example"}, NotBefore: end.AddDate(0, 0, -620), NotAfter: end}
 	der, err := x509.CreateCertificate(rand.Reader, c, c, key.Public(), key)

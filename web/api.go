@@ -70,6 +70,9 @@ type API struct {
 	// TryAS2 makes the message that a partner would send over AS2 and says what he would
 	// see, and does nothing of it; nil where there is no AS2.
 	TryAS2 func(ctx context.Context, p *partners.Partner, payload []byte) (*TriedAS2, error)
+	// SupplyKeys makes the keys of ours that a partner's transports lack and writes the audit
+	// lines, in one transaction. The error wraps accounts.ErrUnfit where there is no master key.
+	SupplyKeys func(ctx context.Context, by accounts.Identity, p *partners.Partner) error
 	// IssueToken makes a token for plain HTTP and writes the audit line, in one
 	// transaction; the text is given this once.
 	IssueToken func(ctx context.Context, by accounts.Identity, partner, label string, expires time.Time) (string, error)

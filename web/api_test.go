@@ -199,6 +199,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"POST /partners/{partner}/revisions/{revision}/restore": {{"POST", "/partners/acme/revisions/1/restore", "", ""}, {"POST", "/partners/acme/revisions/99/restore", "", ""}},
 		"GET /organisations/{organisation}/revisions":           {{"GET", "/organisations/north/revisions", "", ""}, {"GET", "/organisations/nobody/revisions", "", ""}},
 		"GET /organisations":                                    {{"GET", "/organisations", "", ""}},
+		"POST /partners/{partner}/our-keys":                     {{"POST", "/partners/acme/our-keys", "", ""}, {"POST", "/partners/nobody/our-keys", "", ""}},
 		"GET /configuration":                                    {{"GET", "/configuration", "", ""}, {"GET", "/configuration?partner=acme", "", ""}, {"GET", "/configuration?partner=nobody", "", ""}},
 		"POST /configuration/diff":                              {{"POST", "/configuration/diff", "application/yaml", "kind: Organisation\nid: south\n"}, {"POST", "/configuration/diff", "application/yaml", "kind: Organisation\nid: SOUTH\n"}},
 		"GET /audit":                                            {{"GET", "/audit", "", ""}, {"GET", "/audit?limit=1&partner=acme", "", ""}},

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"crypto/x509"
 	"encoding/json"
 	"net/http"
 	"slices"
@@ -17,6 +18,7 @@ var partnersPages = []Page{
 	{Method: http.MethodPost, Path: "/partners/_new", Role: accounts.Admin, do: (*visit).partnersCreate, again: (*visit).partnersNew},
 	{Method: http.MethodGet, Path: "/partners/{partner}", Role: accounts.Viewer, Live: true, do: (*visit).partnersStatus},
 	{Method: http.MethodPost, Path: "/partners/{partner}/state", Role: accounts.Admin, do: (*visit).partnersSetState, again: (*visit).partnersStatus},
+	{Method: http.MethodPost, Path: "/partners/{partner}/our-keys", Role: accounts.Admin, do: (*visit).partnersSupplyKeys, again: (*visit).partnersStatus},
 	{Method: http.MethodGet, Path: "/partners/{partner}/settings", Role: accounts.Viewer, do: (*visit).partnersSettings},
 	{Method: http.MethodPost, Path: "/partners/{partner}/settings", Role: accounts.Admin, do: (*visit).partnersSave, again: (*visit).partnersSettings},
 	{Method: http.MethodGet, Path: "/partners/{partner}/certificates", Role: accounts.Viewer, do: (*visit).partnersCertificates},
@@ -143,6 +145,30 @@ func (v *visit) partnersSetState() error {
 
 func (v *visit) partnersSheet() error {
 	return v.partnersTab("sheet", func(p partnersView) (any, error) { return get[sheet](v, at("partners", p.ID, "sheet")) })
+}
+
+func (v *visit) partnersSupplyKeys() error {
+	here := at("partners", v.param("partner"))
+	if _, err := post[any](v, here+"/our-keys", nil); err != nil {
+		return err
+	}
+	return v.done(here+"/sheet", say("partners.key_made"))
+}
+
+// KeysOfOtherProfile reports whether all our keys for AS4 are of a kind that the partner's profile
+// does not use: eDelivery 2.0 has curves, the others RSA.
+func (s sheet) KeysOfOtherProfile() (other bool) {
+	for _, k := range s.Ours {
+		if s.AS4 == nil || !slices.Contains(k.Purposes, "as4_sign") {
+			continue
+		}
+		cert, err := partners.ParseCertificate([]byte(k.PEM))
+		if err != nil || (cert.PublicKeyAlgorithm == x509.RSA) != (s.AS4.Profile == "edelivery-2.0") {
+			return false
+		}
+		other = true
+	}
+	return other
 }
 
 // LackingKeys are the purposes that the partner's transports need a key of ours for, and have none.

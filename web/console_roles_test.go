@@ -43,6 +43,7 @@ var leastRoles = map[string]accounts.Role{
 	"GET /partners":                                 accounts.Viewer,
 	"GET /partners/_new":                            accounts.Admin,
 	"POST /partners/_new":                           accounts.Admin,
+	"POST /partners/{partner}/our-keys":             accounts.Admin,
 	"GET /partners/{partner}":                       accounts.Viewer,
 	"GET /partners/{partner}/certificates":          accounts.Viewer,
 	"POST /partners/{partner}/certificates":         accounts.Admin,

@@ -351,6 +351,17 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Changes"}
         default: {$ref: "#/components/responses/Problem"}
+  /partners/{partner}/our-keys:
+    parameters:
+      - {$ref: "#/components/parameters/partnerInPath"}
+    post:
+      operationId: supplyKeys
+      summary: Make the keys that the partner's organisation lacks for its AS2 and AS4
+      description: A purpose that has a key gets no other. The gateway needs its master key for it; no private key is ever told.
+      x-role: admin
+      responses:
+        "204": {description: None is missing now; their certificates are on the partner's sheet}
+        default: {$ref: "#/components/responses/Problem"}
   /partners/{partner}/tokens:
     parameters:
       - {$ref: "#/components/parameters/partnerInPath"}

@@ -238,3 +238,20 @@ func (c *call) revokePartnerToken() error {
 	c.w.WriteHeader(http.StatusNoContent)
 	return nil
 }
+
+// supplyKeys takes no key and gives none: their certificates are on the partner's sheet.
+func (c *call) supplyKeys() error {
+	id, err := c.path("partner")
+	if err != nil {
+		return err
+	}
+	p, err := c.api.Partners.Get(c.ctx(), id)
+	if err != nil {
+		return err
+	}
+	if err := c.api.SupplyKeys(c.ctx(), c.who, p); err != nil {
+		return err
+	}
+	c.w.WriteHeader(http.StatusNoContent)
+	return nil
+}

@@ -130,6 +130,7 @@ func newRig(t *testing.T) *rig {
 		Foresee: func(ctx context.Context, p *partners.Partner, _ string, payload []byte) (*gateway.Receipt, error) {
 			return r.gateway.Foresee(ctx, &gateway.Delivery{Transport: "http", Partner: p, Payload: edi.Bytes(payload), SHA256: sha(string(payload)), Received: time.Now(), Render: rendered})
 		},
+		SupplyKeys: func(context.Context, accounts.Identity, *partners.Partner) error { return nil },
 		SignEvidence: func(context.Context, string, []byte) (*Signature, error) {
 			return nil, fmt.Errorf("%w: north has no key", ErrUnsigned)
 		},

@@ -27,6 +27,7 @@ var Routes = []Route{
 	{http.MethodGet, "/partners/{partner}", accounts.Viewer, []Parameter{withHealth}, (*call).showPartner},
 	{http.MethodPatch, "/partners/{partner}", accounts.Admin, nil, (*call).patchPartner},
 	{http.MethodGet, "/partners/{partner}/sheet", accounts.Viewer, nil, (*call).partnerSheet},
+	{http.MethodPost, "/partners/{partner}/our-keys", accounts.Admin, nil, (*call).supplyKeys},
 	{http.MethodGet, "/partners/{partner}/habits", accounts.Viewer, nil, (*call).partnerHabits},
 	{http.MethodPost, "/partners/{partner}/test", accounts.Operator, nil, (*call).tryPartner},
 	{http.MethodGet, "/partners/{partner}/revisions", accounts.Viewer, paging, (*call).listPartnerRevisions},

@@ -3,6 +3,8 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -113,6 +115,33 @@ func (s *administration) revokeToken(ctx context.Context, by accounts.Identity, 
 	return s.act(ctx, by, e, func(tx pgx.Tx) (any, error) {
 		return struct{}{}, s.partners.As(by.Person).RevokeTokenTx(ctx, tx, partner, label)
 	})
+}
+
+// supplyKeys makes those that are missing for a partner; where none is, that is no act.
+func (s *administration) supplyKeys(ctx context.Context, by accounts.Identity, p *partners.Partner) error {
+	err := pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
+		made, err := s.ring.Store.SupplyTx(ctx, tx, p, by.Person)
+		if err != nil {
+			return err
+		}
+		for _, k := range made {
+			detail, err := json.Marshal(tellKey(k))
+			if err != nil {
+				return err
+			}
+			if err := s.accounts.Audit(ctx, tx, accounts.Entry{Who: by.Person, Role: by.Role, Action: "key.created", Subject: k.Organisation + " " + k.Label, Detail: detail}); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	switch {
+	case errors.Is(err, keys.ErrNoMaster):
+		return fmt.Errorf("%w: no key was created, because the gateway has to be started with its master key first (%w)", accounts.ErrUnfit, err)
+	case errors.Is(err, keys.ErrUnfit):
+		return fmt.Errorf("%w: %w", accounts.ErrUnfit, err)
+	}
+	return err
 }
 
 // report notes what was done with a document; the same again is no act.

@@ -26,6 +26,7 @@ var commandOf = map[string]string{
 	"POST /partners/{partner}/revisions/{revision}/restore": "partners restore",
 	"GET /organisations/{organisation}/revisions":           "partners history",
 	"GET /organisations":                                    "- partners export gives them as YAML",
+	"POST /partners/{partner}/our-keys":                     "- keys create makes any key, on the database itself",
 	"GET /configuration":                                    "partners export",
 	"POST /configuration/diff":                              "partners diff",
 	"POST /partners/{partner}/tokens":                       "partners token",

@@ -246,7 +246,7 @@ func (a *app) start(c *serveCommand, log *slog.Logger) (_ *started, err error) {
 			return habits.Dismiss(p, id, person, reason, clock.Now(), clock.NewID())
 		},
 		Front:     s.front(c, &keys.Store{Pool: pool, Master: &keys.Master{}}),
-		Receiving: metrics, Apply: s.admin.apply, PatchPartner: s.admin.patchPartner, RestorePartner: s.admin.restorePartner, Foresee: foresees(g, clock.Now), TryAS2: triesAS2(over, store, g), IssueToken: s.admin.issueToken, RevokeToken: s.admin.revokeToken, Report: s.admin.report, BeginImport: s.admin.beginImport, ImportRows: s.admin.importRows, SignEvidence: s.admin.signEvidence, Record: s.admin.record, Purger: s.purging.Purger, Purge: s.purge, Compare: compareTexts, Outline: outlines(tables),
+		Receiving: metrics, Apply: s.admin.apply, PatchPartner: s.admin.patchPartner, RestorePartner: s.admin.restorePartner, Foresee: foresees(g, clock.Now), TryAS2: triesAS2(over, store, g), SupplyKeys: s.admin.supplyKeys, IssueToken: s.admin.issueToken, RevokeToken: s.admin.revokeToken, Report: s.admin.report, BeginImport: s.admin.beginImport, ImportRows: s.admin.importRows, SignEvidence: s.admin.signEvidence, Record: s.admin.record, Purger: s.purging.Purger, Purge: s.purge, Compare: compareTexts, Outline: outlines(tables),
 		Checks: append(checks(db), web.Check{Name: "writes", Run: g.Failing}, web.Check{Name: "spool", Run: spool.Room}, web.Check{Name: "volume of the spool", Run: spoolVolume.Check, Only: true}, web.Check{Name: "volume of the database", Run: databaseVolume.Check}, web.Check{Name: "private keys", Run: s.admin.ring.Check, Only: true}), Metrics: promhttp.HandlerFor(registry, promhttp.HandlerOpts{}), Version: programVersion(), Log: log,
 	}
 

@@ -37,7 +37,7 @@ partners.tab.revisions: Revisions
 partners.add: Add a partner
 partners.add_lead: Everything except the ids can be changed later.
 partners.create: Create the partner
-partners.created: The partner was created. Send them the reply sheet next.
+partners.created: The partner was created. Send them the reply sheet once nothing is missing below.
 partners.created_without_token: The partner was created, but its token was not ({0}). Issue one below.
 partners.new_organisation: A new organisation…
 partners.first_organisation: This is the first partner, so name your own company too.
@@ -167,9 +167,12 @@ partners.unseen.names: AS2 and AS4 messages with unknown names, or from a paused
 partners.unseen.process: Attempts that leave no record, such as a wrong token, are known only to the gateway process that refused them, until it restarts. If you run several, look in their logs.
 partners.connection: Connection
 partners.since: Added on
-partners.no_key: "{0} lacks a key to sign receipts or decrypt this partner's messages. Create one on the gateway's machine, with its master key; its certificate then appears on the reply sheet."
-partners.no_key_command: edigw keys create {0} {1} --for {2} --name {0}
-partners.no_key_curves: eDelivery 2.0 does not use RSA, so make one key to sign and one to decrypt, each of the kind you agreed on. The command's --help lists the kinds.
+partners.no_key: "{0} lacks a key to sign receipts or decrypt this partner's messages. An administrator can create it here; its self-signed certificate, valid for two years, then appears on the reply sheet."
+partners.no_key_import: If your partners already know a certificate of yours, import its key with “edigw keys import” instead.
+partners.no_key_peppol: The Peppol network accepts only certificates that it issued. Import yours with “edigw keys import”, or create a key here and have it certified with “edigw keys request”.
+partners.make_key: Create our key
+partners.key_made: Our key is ready, and its certificate is on this sheet. Send the sheet to the partner next.
+partners.other_keys: "Our AS4 keys were made for another profile: eDelivery 2.0 uses elliptic curves, the others use RSA. Add keys of the right kind with “edigw keys create”."
 partners.no_way: This partner cannot connect by itself yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
 partners.pause.title: Pause and resume
 partners.pause.means: While a partner is paused, everything it sends is refused and not kept. It has to send those messages again afterwards.

@@ -1,0 +1,63 @@
+package keys
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/partners"
+)
+
+// suppliedFor is how long the certificate of a key of SupplyTx is valid.
+const suppliedFor = 730 * 24 * time.Hour
+
+// SupplyTx makes the keys that a partner's transports need and its organisation lacks, and gives
+// them. A purpose that has a key, also one that begins later, gets no second one: other partners
+// rely on that. Errors are those of CreateTx.
+func (s *Store) SupplyTx(ctx context.Context, tx pgx.Tx, p *partners.Partner, by string) (made []*Key, err error) {
+	if err := alone(ctx, tx); err != nil {
+		return nil, err
+	}
+	have, _, err := query(ctx, tx, `where organisation_id = $1 and retired_at is null`, p.Organisation)
+	if err != nil {
+		return nil, err
+	}
+	now := s.now()
+	for _, n := range neededBy(p) {
+		n.Purposes = slices.DeleteFunc(n.Purposes, func(purpose string) bool {
+			return slices.ContainsFunc(have, func(k *Key) bool { return slices.Contains(k.Purposes, purpose) && now.Before(k.End()) })
+		})
+		if len(n.Purposes) == 0 {
+			continue
+		}
+		name := n.Purposes[0]
+		if len(n.Purposes) > 1 {
+			name, _, _ = strings.Cut(name, "_")
+		}
+		n.Organisation, n.CommonName, n.Label, n.Valid, n.By = p.Organisation, p.Organisation, name+"-"+date(now), suppliedFor, by
+		k, err := s.CreateTx(ctx, tx, n)
+		if err != nil {
+			return nil, err
+		}
+		made = append(made, k)
+	}
+	return made, nil
+}
+
+// neededBy gives the purposes of a partner's transports, with the kind of key that each takes.
+func neededBy(p *partners.Partner) (needed []New) {
+	if len(p.AS2.Names) > 0 {
+		needed = append(needed, New{Algorithm: "rsa-3072", Purposes: []string{AS2Sign, AS2Decrypt}})
+	}
+	switch {
+	case p.AS4 == nil:
+	case p.AS4.Profile == "edelivery-2.0":
+		needed = append(needed, New{Algorithm: "ed25519", Purposes: []string{AS4Sign}}, New{Algorithm: "x25519", Purposes: []string{AS4Decrypt}})
+	default:
+		needed = append(needed, New{Algorithm: "rsa-3072", Purposes: []string{AS4Sign, AS4Decrypt}})
+	}
+	return needed
+}
