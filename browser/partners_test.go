@@ -191,6 +191,12 @@ func partnersChanged(t *testing.T, s *site, b *browser) {
 	b.look("partner-restore")
 	b.submit("#confirm")
 	b.sees("attempts 7 5", "attempts 5 7")
+	if status, _ := s.request("POST", s.console+"/api/v1/partners/muster-kaffee/revisions/1/restore", s.admin, "", "If-Match", `"1"`); status != http.StatusPreconditionFailed {
+		t.Errorf("a restore on a configuration of before: %d", status)
+	}
+	if n := s.count(`select count(*) from audit_entry where action = 'partner.restored'`); n != 1 {
+		t.Errorf("%d restores in the audit log", n)
+	}
 }
 
 // partnersFromFiles has a file take a partner over while each form is open: it is the server
@@ -226,6 +232,19 @@ func partnersFromFiles(t *testing.T, s *site, b *browser) {
 	b.open("/partners")
 	b.sees("Receiving", "No messages yet", "Certificate ends in 12 days")
 	b.look("partners")
+
+	before = s.count(revisions)
+	b.open("/partners/papierwerk")
+	b.click("#take-over summary")
+	b.look("partner-take-over")
+	b.follow("#take-over [value=partner]")
+	b.sees("papierwerk is now managed here", "Managed here")
+	b.click("#take-over summary")
+	b.follow("#take-over [value=organisation]")
+	b.lacks("instead of in a file")
+	if after := s.count(revisions); after != before {
+		t.Errorf("taking over made %d revisions", after-before)
+	}
 }
 
 // partnersDrop drops a file on a field.

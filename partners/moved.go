@@ -69,21 +69,29 @@ func number(ctx context.Context, q rowQuerier) (n int64, err error) {
 // ApplyOn is Apply if the configuration is still at a number; else the error is a
 // *MovedError, which says what changed meanwhile, and nothing is written.
 func (s *Store) ApplyOn(ctx context.Context, tx pgx.Tx, on int64, specs []Spec) (Changes, error) {
+	if err := s.StillAt(ctx, tx, on); err != nil {
+		return nil, err
+	}
+	return s.Apply(ctx, tx, specs)
+}
+
+// StillAt locks the configuration; the error is a *MovedError unless it is at the number on.
+func (s *Store) StillAt(ctx context.Context, tx pgx.Tx, on int64) error {
 	if _, err := tx.Exec(ctx, `select counter from configuration for update`); err != nil {
-		return nil, fmt.Errorf("lock configuration: %w", err)
+		return fmt.Errorf("lock configuration: %w", err)
 	}
 	now, err := number(ctx, tx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if now != on {
 		since, err := movedSince(ctx, tx, now-on)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		return nil, &MovedError{On: on, Now: now, Since: since}
+		return &MovedError{On: on, Now: now, Since: since}
 	}
-	return s.Apply(ctx, tx, specs)
+	return nil
 }
 
 // movedSince gives the last n revisions, at most mostMoved.

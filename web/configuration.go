@@ -190,9 +190,13 @@ func (c *call) restorePartner() error {
 	if err := c.leavesFiles(id, nil); err != nil {
 		return err
 	}
-	changes, left, err := c.api.RestorePartner(c.ctx(), c.who, id, number, c.text["credentials"] == "true")
+	on, err := c.madeOn()
 	if err != nil {
 		return err
+	}
+	changes, left, err := c.api.RestorePartner(c.ctx(), c.who, id, number, c.text["credentials"] == "true", on)
+	if err != nil {
+		return toldMoved(err)
 	}
 	return c.replyChanges(changes, left)
 }

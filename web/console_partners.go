@@ -18,6 +18,7 @@ var partnersPages = []Page{
 	{Method: http.MethodPost, Path: "/partners/_new", Role: accounts.Admin, do: (*visit).partnersCreate, again: (*visit).partnersNew},
 	{Method: http.MethodGet, Path: "/partners/{partner}", Role: accounts.Viewer, Live: true, do: (*visit).partnersStatus},
 	{Method: http.MethodPost, Path: "/partners/{partner}/state", Role: accounts.Admin, do: (*visit).partnersSetState, again: (*visit).partnersStatus},
+	{Method: http.MethodPost, Path: "/partners/{partner}/take-over", Role: accounts.Admin, do: (*visit).partnersTakeOver, again: (*visit).partnersStatus},
 	{Method: http.MethodPost, Path: "/partners/{partner}/our-keys", Role: accounts.Admin, do: (*visit).partnersSupplyKeys, again: (*visit).partnersStatus},
 	{Method: http.MethodGet, Path: "/partners/{partner}/settings", Role: accounts.Viewer, do: (*visit).partnersSettings},
 	{Method: http.MethodPost, Path: "/partners/{partner}/settings", Role: accounts.Admin, do: (*visit).partnersSave, again: (*visit).partnersSettings},

@@ -28,6 +28,7 @@ type partnersAttempt struct {
 
 type partnersConnection struct {
 	Sheet               sheet
+	OwnOrganisation     bool // it is not kept in a file
 	Arrived             bool // something of the partner's was taken
 	Attempts, Strangers []partnersAttempt
 }
@@ -37,7 +38,10 @@ func (v *visit) partnersStatus() error {
 }
 
 func (v *visit) partnersConnection(p partnersView) (c partnersConnection, err error) {
-	if v.part == nil { // it is not in the live part
+	if v.part == nil { // these are not in the live part
+		if c.OwnOrganisation, err = v.partnersOwnOrganisation(p); err != nil {
+			return c, err
+		}
 		if c.Sheet, err = get[sheet](v, at("partners", p.ID, "sheet")); err != nil {
 			return c, err
 		}

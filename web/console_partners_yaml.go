@@ -17,7 +17,10 @@ func (v *visit) partnersDiff(text []byte) (changes partners.Changes, on string, 
 
 // partnersApply makes all that the text names the console's: it must name nothing of a file.
 func (v *visit) partnersApply(text []byte, on string) (changesTold, error) {
-	told, err := ask[changesTold](v, http.MethodPut, link("/partners", "managed_by", partners.ByConsole), text, "Content-Type", "application/yaml", "If-Match", on)
+	return partnersRaced(ask[changesTold](v, http.MethodPut, link("/partners", "managed_by", partners.ByConsole), text, "Content-Type", "application/yaml", "If-Match", on))
+}
+
+func partnersRaced(told changesTold, err error) (changesTold, error) {
 	if err != nil && asProblem(err).Status == http.StatusPreconditionFailed {
 		err = objection(http.StatusPreconditionFailed, "partners.raced")
 	}
@@ -62,11 +65,11 @@ func (v *visit) partnersYAML() error {
 }
 
 func (v *visit) partnersApplyYAML() error {
-	return v.partnersPropose([]byte(strings.ReplaceAll(v.r.PostForm.Get("yaml"), "\r\n", "\n")), "yaml", "partner_yaml")
+	return v.partnersPropose([]byte(strings.ReplaceAll(v.r.PostForm.Get("yaml"), "\r\n", "\n")), "yaml", "partner_yaml", v.partnersApply)
 }
 
 // partnersPropose shows the difference and what it would purge, and applies only the one that was shown.
-func (v *visit) partnersPropose(text []byte, tab, template string) error {
+func (v *visit) partnersPropose(text []byte, tab, template string, apply func(text []byte, on string) (changesTold, error)) error {
 	changes, on, err := v.partnersDiff(text)
 	if err != nil {
 		return err
@@ -90,7 +93,7 @@ func (v *visit) partnersPropose(text []byte, tab, template string) error {
 		p.Tab, p.Own = tab, proposed
 		return v.show(template, p)
 	}
-	told, err := v.partnersApply(text, on)
+	told, err := apply(text, on)
 	if err != nil {
 		return err
 	}
@@ -129,7 +132,7 @@ func (v *visit) partnersRevisions() error {
 	})
 }
 
-// partnersRestore treats an earlier revision as if it had been typed into the editor.
+// partnersRestore previews an earlier revision as if it had been typed into the editor.
 func (v *visit) partnersRestore() error {
 	if v.field("restore") == "" {
 		return objection(http.StatusBadRequest, "error.form")
@@ -138,5 +141,32 @@ func (v *visit) partnersRestore() error {
 	if err != nil {
 		return err
 	}
-	return v.partnersPropose(text, "revisions", "partner_restore")
+	return v.partnersPropose(text, "revisions", "partner_restore", func(_ []byte, on string) (changesTold, error) {
+		return partnersRaced(ask[changesTold](v, http.MethodPost, at("partners", v.param("partner"), "revisions", v.field("restore"), "restore"), nil, "If-Match", on))
+	})
+}
+
+// partnersTakeOver makes the partner or its organisation the console's, by applying it as it is.
+func (v *visit) partnersTakeOver() error {
+	p, err := v.partnersOpen()
+	if err != nil {
+		return err
+	}
+	export, err := get[[]byte](v, link("/configuration", "partner", p.ID))
+	if err != nil {
+		return err
+	}
+	organisation, text, _ := strings.Cut(string(export), "\n---\n")
+	id := p.ID
+	switch v.field("kind") {
+	case "partner":
+	case "organisation":
+		id, text = p.Organisation, organisation+"\n"
+	default:
+		return objection(http.StatusBadRequest, "error.form")
+	}
+	if _, err := v.partnersApply([]byte(text), v.answered.Get("ETag")); err != nil {
+		return err
+	}
+	return v.done(at("partners", p.ID), say("partners.take_over.done", id))
 }

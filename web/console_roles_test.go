@@ -44,6 +44,7 @@ var leastRoles = map[string]accounts.Role{
 	"GET /partners/_new":                            accounts.Admin,
 	"POST /partners/_new":                           accounts.Admin,
 	"POST /partners/{partner}/our-keys":             accounts.Admin,
+	"POST /partners/{partner}/take-over":            accounts.Admin,
 	"GET /partners/{partner}":                       accounts.Viewer,
 	"GET /partners/{partner}/certificates":          accounts.Viewer,
 	"POST /partners/{partner}/certificates":         accounts.Admin,

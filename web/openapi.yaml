@@ -260,6 +260,12 @@ paths:
           in: query
           description: Make the tokens and certificates what they were, too. Tokens that were revoked since stay revoked
           schema: {enum: ["true"]}
+        - name: If-Match
+          in: header
+          required: false
+          description: The ETag of GET /configuration; nothing is restored if anything has changed since
+          schema: {type: string, pattern: '^"(0|[1-9][0-9]{0,17})"$'}
+          example: '"3"'
       responses:
         "200":
           description: What changed

@@ -169,17 +169,32 @@ var applyChoices = []Parameter{{"managed_by", Text, []string{partners.ByFile, pa
 // applyPartners takes YAML, one or several documents; with If-Match only if the
 // configuration is what it was when it was read.
 func (c *call) applyPartners() error {
-	var on *int64
-	if n, given, err := c.matched("GET /configuration"); err != nil {
+	on, err := c.madeOn()
+	if err != nil {
 		return err
-	} else if given {
-		on = &n
 	}
 	text, err := c.body(partners.MaxText, "application/yaml", "application/x-yaml", "text/yaml")
 	if err != nil {
 		return err
 	}
 	changes, err := c.api.Apply(c.ctx(), c.who, text, on, orWord(c.text["managed_by"], partners.ByFile))
+	if err != nil {
+		return toldMoved(err)
+	}
+	return c.replyChanges(changes, partners.Left{})
+}
+
+// madeOn is the number of the whole configuration in If-Match, or nil.
+func (c *call) madeOn() (*int64, error) {
+	n, given, err := c.matched("GET /configuration")
+	if !given {
+		return nil, err
+	}
+	return &n, nil
+}
+
+// toldMoved says what came between, where that is the error.
+func toldMoved(err error) error {
 	if moved := (*partners.MovedError)(nil); errors.As(err, &moved) {
 		p := &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + err.Error() + "; read it again, and make the change on that"}
 		for _, m := range moved.Since {
@@ -188,10 +203,7 @@ func (c *call) applyPartners() error {
 		}
 		return p
 	}
-	if err != nil {
-		return err
-	}
-	return c.replyChanges(changes, partners.Left{})
+	return err
 }
 
 // newPartnerToken asks for a token that a partner shows on plain HTTP.

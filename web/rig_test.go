@@ -120,8 +120,13 @@ func newRig(t *testing.T) *rig {
 			})
 			return changes, err
 		},
-		RestorePartner: func(ctx context.Context, _ accounts.Identity, partner string, revision int32, withCredentials bool) (changes partners.Changes, left partners.Left, err error) {
+		RestorePartner: func(ctx context.Context, _ accounts.Identity, partner string, revision int32, withCredentials bool, on *int64) (changes partners.Changes, left partners.Left, err error) {
 			err = pgx.BeginFunc(ctx, r.pool, func(tx pgx.Tx) error {
+				if on != nil {
+					if err := r.api.Partners.StillAt(ctx, tx, *on); err != nil {
+						return err
+					}
+				}
 				changes, left, err = r.api.Partners.RestoreTx(ctx, tx, partner, revision, withCredentials)
 				return err
 			})

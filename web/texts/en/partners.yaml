@@ -9,8 +9,14 @@ partners.last: Last delivery
 partners.kept: Configuration
 partners.managed.file: From a file, read-only
 partners.managed.console: Managed here
-partners.in_file: This partner is applied from a file, so its settings are read-only here. Change the file and apply it again. Pausing and tokens remain available to administrators.
+partners.in_file: This partner is applied from a file, so its settings are read-only here. Change the file and apply it again, or take the partner over on its Status tab. Pausing and tokens remain available to administrators.
 partners.read_only: The configuration of {0} is applied from a file and cannot be changed here. Change the file and apply it again.
+partners.take_over: Manage here instead of in a file
+partners.take_over.only_organisation: Manage its organisation here instead of in a file
+partners.take_over.means: The settings stay as they are and become editable here. Remove the entry from your file too, or the next apply takes it back and undoes the changes made here.
+partners.take_over.partner: Manage this partner here
+partners.take_over.organisation: Manage the organisation {0} here
+partners.take_over.done: "{0} is now managed here. Remember to remove it from your file."
 partners.state.active: Active
 partners.state.paused: Paused
 partners.health: Health
