@@ -51,11 +51,11 @@ func (c cost) derive(ctx context.Context, password string, salt []byte) (string,
 // too short, too long or the person's name.
 func hashPassword(ctx context.Context, person, password string) (string, error) {
 	if n := utf8.RuneCountInString(password); n < ShortestPassword || n > longestPassword {
-		return "", fmt.Errorf("%w: a password has %d to %d characters; a few words make a good one", ErrUnfit, ShortestPassword, longestPassword)
+		return "", unfitField("password", "a password has %d to %d characters; a few words make a good one", ShortestPassword, longestPassword)
 	}
 	first, _ := utf8.DecodeRuneInString(password)
 	if strings.EqualFold(password, person) || strings.Trim(password, string(first)) == "" {
-		return "", fmt.Errorf("%w: this password would be guessed at once; a few words make a good one", ErrUnfit)
+		return "", unfitField("password", "this password would be guessed at once; a few words make a good one")
 	}
 	return presentCost.derive(ctx, password, []byte(rand.Text()))
 }

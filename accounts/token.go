@@ -32,6 +32,20 @@ var ErrUnknown = errors.New("unknown")
 // says why.
 var ErrUnfit = errors.New("cannot be made as asked")
 
+// FieldError is ErrUnfit because of one value.
+type FieldError struct {
+	Field string // person, role, label or password
+	Text  string
+}
+
+func (e *FieldError) Error() string { return ErrUnfit.Error() + ": " + e.Text }
+
+func (e *FieldError) Unwrap() error { return ErrUnfit }
+
+func unfitField(field, format string, args ...any) error {
+	return &FieldError{field, fmt.Sprintf(format, args...)}
+}
+
 // Identity is who acts.
 type Identity struct {
 	Person   string
@@ -84,8 +98,11 @@ func (s *Store) createTokenTx(ctx context.Context, tx pgx.Tx, by Identity, n New
 	if _, err := ParseRole(string(n.Role)); err != nil {
 		return "", Token{}, fmt.Errorf("%w: %w", ErrUnfit, err)
 	}
-	if !oneLine(n.Person, 100) || !oneLine(n.Label, 60) {
-		return "", Token{}, fmt.Errorf("%w: person and label must be printable, on one line, of at most 100 and 60 characters", ErrUnfit)
+	if !oneLine(n.Person, 100) {
+		return "", Token{}, unfitField("person", "a person's name must be printable, on one line, of at most 100 characters")
+	}
+	if !oneLine(n.Label, 60) {
+		return "", Token{}, unfitField("label", "a label must be printable, on one line, of 1 to 60 characters")
 	}
 	if !n.Expires.IsZero() && !n.Expires.After(s.now()) {
 		return "", Token{}, fmt.Errorf("%w: it would be expired since %s", ErrUnfit, n.Expires.UTC().Format(time.RFC3339))
@@ -134,8 +151,7 @@ func (s *Store) onlyOne(ctx context.Context, tx pgx.Tx, t Token) error {
 	if err != nil {
 		return err
 	}
-	return fmt.Errorf("%w: %s has a token %q with the role %s since %s, whose text is told only once: end it with `edigw tokens revoke %s`, or take another label",
-		ErrUnfit, t.Person, t.Label, t.Role, made.UTC().Format(time.RFC3339), id)
+	return unfitField("label", "%s has a token %q with the role %s since %s, whose text is told only once: end it with `edigw tokens revoke %s`, or take another label", t.Person, t.Label, t.Role, made.UTC().Format(time.RFC3339), id)
 }
 
 // RevokeToken ends a token for good and writes the audit line. The error wraps

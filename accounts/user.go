@@ -44,10 +44,10 @@ func (s *Store) addUser(ctx context.Context, tx pgx.Tx, all []User, by Identity,
 		return User{}, fmt.Errorf("%w: %w", ErrUnfit, err)
 	}
 	if !oneLine(person, 100) || strings.TrimSpace(person) != person {
-		return User{}, fmt.Errorf("%w: a person's name must be printable, on one line, of at most 100 characters, without space around it", ErrUnfit)
+		return User{}, unfitField("person", "a person's name must be printable, on one line, of at most 100 characters, without space around it")
 	}
 	if other := find(all, person); other != nil {
-		return User{}, fmt.Errorf("%w: there is %s already", ErrUnfit, other)
+		return User{}, unfitField("person", "a user named %s exists already; choose another name", other.Person)
 	}
 	u := User{Person: person, Role: role, Payloads: ByRole, Created: s.now().Truncate(time.Microsecond)}
 	if _, err := tx.Exec(ctx, `insert into account (person, role, created_at) values ($1, $2, $3)`, u.Person, string(u.Role), u.Created); err != nil {
@@ -252,7 +252,7 @@ func (s *Store) fits(ctx context.Context, tx pgx.Tx, n NewToken) (string, error)
 	}
 	u := find(all, n.Person)
 	if u == nil {
-		return "", fmt.Errorf("%w: there is no user %q; `edigw users add` adds one", ErrUnfit, n.Person)
+		return "", unfitField("person", "there is no user %q; `edigw users add` adds one", n.Person)
 	}
 	var disabled *time.Time
 	err = tx.QueryRow(ctx, `select role, disabled_at from account where person = $1 for no key update`, u.Person).Scan(&u.Role, &disabled)
@@ -260,9 +260,9 @@ func (s *Store) fits(ctx context.Context, tx pgx.Tx, n NewToken) (string, error)
 	case err != nil:
 		return "", err
 	case disabled != nil:
-		return "", fmt.Errorf("%w: %s is disabled; `edigw users enable` ends that", ErrUnfit, u.Person)
+		return "", unfitField("person", "%s is disabled; `edigw users enable` ends that", u.Person)
 	case !u.Role.AtLeast(n.Role):
-		return "", fmt.Errorf("%w: %s has the role %s, and a token allows no more; `edigw users role` gives another one", ErrUnfit, u.Person, u.Role)
+		return "", unfitField("role", "%s has the role %s, and a token allows no more; `edigw users role` gives another one", u.Person, u.Role)
 	}
 	return u.Person, nil
 }

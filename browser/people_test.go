@@ -47,7 +47,7 @@ func peopleTour(t *testing.T) {
 	other.sees("needs the role Administrator")
 	b.open("/users")
 	b.submit("#add", "person", "ADA")
-	b.sees("ada, admin already")
+	b.sees("user named ada exists already")
 	b.lacks("needs two people")
 	b.look("users")
 

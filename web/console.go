@@ -164,6 +164,9 @@ func objection(status int, key string, args ...any) *problem {
 // explain says how an error is shown. What is ours is logged, and only its id told.
 func (v *visit) explain(err error) *problem {
 	p := *asProblem(err)
+	if unfit, ok := errors.AsType[*accounts.FieldError](err); ok {
+		p.about(unfit.Field)
+	}
 	if _, why, unfit := strings.Cut(p.Detail, accounts.ErrUnfit.Error()+": "); unfit {
 		p.Detail = why
 	}

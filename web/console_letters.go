@@ -43,14 +43,14 @@ func (v *visit) treatDeadLetters() error {
 		t.Act, chosen = "replay", v.r.PostForm["shown"]
 	case "discard":
 		if v.field("reason") == "" || v.field("reason") == "other" && v.field("note") == "" {
-			return objection(http.StatusUnprocessableEntity, "letters.no_reason")
+			return objection(http.StatusUnprocessableEntity, "letters.no_reason").about(v.blank("reason", "note")[0])
 		}
 		body["reason"], body["note"] = v.field("reason"), v.field("note")
 	default:
 		return objection(http.StatusBadRequest, "error.form")
 	}
 	if len(chosen) == 0 || len(chosen) > maxLetters {
-		return objection(http.StatusUnprocessableEntity, "letters.none_chosen", maxLetters)
+		return objection(http.StatusUnprocessableEntity, "letters.none_chosen", maxLetters).about("letter")
 	}
 	var list []map[string]string
 	for _, name := range chosen {

@@ -45,13 +45,13 @@ func (v *visit) messagesList() error {
 	}
 	target := v.filtered("/messages", "partner", "transport", "message_id", "document", "reference", "sha256", "verdict", "outcome", "acknowledgement")
 	if digest := v.field("sha256"); digest != "" && !messagesIsDigest(digest) {
-		return objection(http.StatusBadRequest, "messages.bad_digest")
+		return objection(http.StatusBadRequest, "messages.bad_digest").about("sha256")
 	}
 	for _, name := range []string{"after", "before"} {
 		if text := v.field(name); text != "" {
 			t, ok := messagesTime(text)
 			if !ok {
-				return objection(http.StatusBadRequest, "messages.bad_time", text)
+				return objection(http.StatusBadRequest, "messages.bad_time", text).about(name)
 			}
 			v.r.Form.Set(name, t.Format(messagesTimeField))
 			target = link(target, name, t.Format(time.RFC3339Nano))

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"fmt"
+	"html/template"
 	"net/http"
 	"net/url"
 	"slices"
@@ -52,6 +53,7 @@ type errand struct {
 	Hidden  map[string]string
 	Refused bool // this one of the page's was sent
 	Why     string
+	Invalid template.HTMLAttr // of the field why
 }
 
 // Errand makes one that keeps the page's filters; hidden are names and values in turn.
@@ -63,7 +65,7 @@ func (s screen) Errand(text, path string, hidden ...any) errand {
 		e.Hidden[name], e.Refused = value, e.Refused && r.PostForm.Get(name) == value
 	}
 	if e.Refused {
-		e.Why = r.PostForm.Get("why")
+		e.Why, e.Invalid = r.PostForm.Get("why"), s.Invalid("why", "reason", "note")
 	}
 	return e
 }
@@ -77,7 +79,7 @@ func (v *visit) sameView(path string) string {
 // errand posts to a route, and goes back to a list as it was filtered.
 func (v *visit) errand(route string, body any, back, notice string) error {
 	if v.r.PostForm.Has("why") && v.field("why") == "" {
-		return objection(http.StatusUnprocessableEntity, "errand.no_reason")
+		return objection(http.StatusUnprocessableEntity, "errand.no_reason").about("why")
 	}
 	if _, err := post[any](v, route, body); err != nil {
 		return err

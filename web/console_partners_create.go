@@ -22,7 +22,12 @@ var partnersTransports = map[string]struct {
 	"as4":  {[]string{"as4.profile", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type"}, partners.AS4Sign, partners.AS4Encrypt},
 }
 
+// partnersNewFields are those of partner_new.html, in its order.
+var partnersNewFields = []string{"name", "id", "identifiers", "types", "preset", "organisation", "our.name", "our.id", "our.identifiers",
+	"as2.names", "our.as2.names", "as2.encryption", "as2.mdn_hosts", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type", "as4.profile", "certificates"}
+
 func (v *visit) partnersNew() error {
+	v.sortFaults(partnersNewFields)
 	organisations, err := getAll[organisationItem](v, "/organisations")
 	if err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"io"
 	"net/http"
 	"slices"
@@ -137,7 +138,7 @@ func (v *visit) partnersChangeCertificates() error {
 		default:
 			day, err := time.Parse(time.DateOnly, v.field("until"))
 			if err != nil || day.Year() > 9000 {
-				return objection(http.StatusUnprocessableEntity, "partners.bad_day", v.field("until"))
+				return objection(http.StatusUnprocessableEntity, "partners.bad_day", v.field("until")).about("until")
 			}
 			spec.Until = new(day.AddDate(0, 0, 1))
 		}
@@ -157,7 +158,17 @@ func (v *visit) partnersChangeCertificates() error {
 		}
 		list = append(list, entry)
 	}
-	return v.partnersPatch(map[string]any{"certificates": list}, "certificates")
+	err = v.partnersPatch(map[string]any{"certificates": list}, "certificates")
+	faults, _ := errors.AsType[partners.Faults](err)
+	for i, f := range faults { // these keys of an item have fields of their own
+		_, key, _ := strings.Cut(f.Key, "].")
+		if key, _, _ = strings.Cut(key, "["); act == "retire" {
+			faults[i].Key = "until"
+		} else if slices.Contains([]string{"label", "purposes", "from"}, key) {
+			faults[i].Key = key
+		}
+	}
+	return err
 }
 
 // State is valid, expired or revoked.

@@ -3,6 +3,7 @@ package web
 import (
 	"encoding/json"
 	"fmt"
+	"html/template"
 	"slices"
 	"strings"
 
@@ -16,6 +17,7 @@ type partnersField struct {
 	Options     []string // of a choice
 	Lines       bool     // one value a line
 	Faults      []string
+	Invalid     template.HTMLAttr
 }
 
 // partnersOptions are the values of a key that is a choice.
@@ -51,7 +53,7 @@ func partnersOptions(name string) (options []string) {
 
 // PartnerField is for the templates "partners-field" and "partners-drop"; otherwise as of Field.
 func (s screen) PartnerField(name string, otherwise ...any) partnersField {
-	f := partnersField{Name: name, Value: s.Field(name, otherwise...), Options: partnersOptions(name),
+	f := partnersField{Name: name, Value: s.Field(name, otherwise...), Options: partnersOptions(name), Invalid: s.Invalid(name),
 		Lines: strings.HasSuffix(name, "identifiers") || name == "as2.names"}
 	if s.Problem == nil {
 		return f
@@ -62,12 +64,6 @@ func (s screen) PartnerField(name string, otherwise ...any) partnersField {
 		}
 	}
 	return f
-}
-
-// FormField is the field that a fault is about: "identifiers" of "Partner acme: identifiers[2].id".
-func (f fault) FormField() string {
-	name, _, _ := strings.Cut(f.Key[strings.LastIndex(f.Key, " ")+1:], "[")
-	return name
 }
 
 // partnersSet puts what was typed under its dotted key.
@@ -161,7 +157,16 @@ func (p partnersView) Groups() []partnersGroup {
 	}, func(g partnersGroup) bool { return g.Name == "as4" && p.Spec.AS4.Profile == partners.AS4None })
 }
 
-func (v *visit) partnersSettings() error { return v.partnersTab("settings", nil) }
+func (v *visit) partnersSettings() error {
+	return v.partnersTab("settings", func(p partnersView) (any, error) {
+		var fields []string
+		for _, group := range p.Groups() {
+			fields = append(fields, group.Keys...)
+		}
+		v.sortFaults(fields)
+		return nil, nil
+	})
+}
 
 // partnersSave sends only what was changed.
 func (v *visit) partnersSave() error {

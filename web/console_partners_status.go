@@ -119,7 +119,7 @@ func (v *visit) partnersTry() error {
 		asked["payload"] = payload
 	}
 	if len(asked) == 0 {
-		return objection(http.StatusUnprocessableEntity, "partners.test.nothing")
+		return objection(http.StatusUnprocessableEntity, "partners.test.nothing").about("payload", "certificates")
 	}
 	return v.partnersTab("test", func(p partnersView) (any, error) { return post[tried](v, at("partners", p.ID, "test"), asked) })
 }

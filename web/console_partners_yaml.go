@@ -65,7 +65,11 @@ func (v *visit) partnersYAML() error {
 }
 
 func (v *visit) partnersApplyYAML() error {
-	return v.partnersPropose([]byte(strings.ReplaceAll(v.r.PostForm.Get("yaml"), "\r\n", "\n")), "yaml", "partner_yaml", v.partnersApply)
+	err := v.partnersPropose([]byte(strings.ReplaceAll(v.r.PostForm.Get("yaml"), "\r\n", "\n")), "yaml", "partner_yaml", v.partnersApply)
+	if err != nil && len(asProblem(err).Faults) > 0 {
+		return asProblem(err).about("yaml")
+	}
+	return err
 }
 
 // partnersPropose shows the difference and what it would purge, and applies only the one that was shown.
@@ -118,7 +122,7 @@ func (v *visit) partnersMayEdit(text []byte) error {
 	for _, s := range specs {
 		switch {
 		case s.Partner != nil && s.Partner.ID != p.ID, s.Organisation != nil && s.Organisation.ID != p.Organisation:
-			return objection(http.StatusUnprocessableEntity, "partners.yaml.other", p.ID, p.Organisation)
+			return objection(http.StatusUnprocessableEntity, "partners.yaml.other", p.ID, p.Organisation).about("yaml")
 		case s.Organisation != nil && !own:
 			return keptInFile(p.Organisation)
 		}

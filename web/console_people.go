@@ -17,7 +17,7 @@ var peoplePages = []Page{
 	{Method: http.MethodGet, Path: "/tokens", Role: accounts.Admin, do: (*visit).tokens},
 	{Method: http.MethodPost, Path: "/tokens", Role: accounts.Admin, do: (*visit).createToken, again: (*visit).tokens},
 	{Method: http.MethodPost, Path: "/tokens/{token_id}/revoke", Role: accounts.Admin, do: (*visit).revokeToken, again: (*visit).tokens},
-	{Method: http.MethodGet, Path: "/audit", Role: accounts.Admin, do: (*visit).audit},
+	{Method: http.MethodGet, Path: "/audit", Role: accounts.Admin, do: (*visit).audit, again: (*visit).auditForm},
 }
 
 type usersView struct {
@@ -159,6 +159,8 @@ func (v *visit) revokeToken() error {
 	return v.done("/tokens", say("tokens.revoked"))
 }
 
+func (v *visit) auditForm() error { return v.show("audit", page[auditItem]{}) }
+
 func (v *visit) audit() error {
 	target := v.filtered("/audit", "person", "action", "subject", "partner")
 	for _, end := range []struct {
@@ -168,7 +170,7 @@ func (v *visit) audit() error {
 		if text := v.field(end.field); text != "" {
 			day, err := time.Parse(time.DateOnly, text)
 			if err != nil {
-				return objection(http.StatusBadRequest, "audit.bad_day", text)
+				return objection(http.StatusBadRequest, "audit.bad_day", text).about(end.field)
 			}
 			target = link(target, end.parameter, day.AddDate(0, 0, end.days).Format(time.RFC3339))
 		}

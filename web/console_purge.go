@@ -1,6 +1,7 @@
 package web
 
 import (
+	"net/http"
 	"time"
 
 	"github.com/edigw/edigw/dedup"
@@ -82,6 +83,9 @@ func (v *visit) legalHolds() error {
 }
 
 func (v *visit) addLegalHold() error {
+	if blank := v.blank("message_id", "reason"); len(blank) > 0 {
+		return objection(http.StatusUnprocessableEntity, "holds.unfilled").about(blank...)
+	}
 	return v.errand("/retention/holds", held{v.field("for"), v.field("message_id"), v.field("reason")}, "/retention/holds", say("holds.add.done"))
 }
 

@@ -129,7 +129,7 @@ func (v *visit) retentionPatch(r retentionView) (patch map[string]any, named map
 		var days *partners.Days
 		if typed != "" {
 			if days = new(partners.Days); typed != "off" && days.UnmarshalText([]byte(typed+"d")) != nil {
-				return nil, nil, objection(http.StatusUnprocessableEntity, "retention.bad_days", wordOf("retention.window", w.Key), v.field(w.Key))
+				return nil, nil, objection(http.StatusUnprocessableEntity, "retention.bad_days", wordOf("retention.window", w.Key), v.field(w.Key)).about(w.Key)
 			}
 		}
 		named[w.Key] = days

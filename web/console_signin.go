@@ -55,19 +55,19 @@ func (v *visit) signIn() error {
 	}
 	session, err := v.api.Accounts.SignIn(v.ctx(), v.field("person"), v.r.PostForm.Get("password"), v.api.Client(v.r))
 	if err != nil {
-		return v.unproved(err, "signin.wrong")
+		return v.unproved(err, "signin.wrong", "person", "password")
 	}
 	v.setCookie(sessionCookie, session)
 	return v.done(v.field("next"), "")
 }
 
 // unproved tells the log why somebody was not let in, and the visitor only the text.
-func (v *visit) unproved(err error, key string) error {
+func (v *visit) unproved(err error, key string, fields ...string) error {
 	if !errors.Is(err, accounts.ErrNotAuthenticated) {
 		return err
 	}
 	v.api.Log.WarnContext(v.ctx(), "sign-in refused", "remote", v.api.Client(v.r), "err", err)
-	return objection(http.StatusUnprocessableEntity, key)
+	return objection(http.StatusUnprocessableEntity, key).about(fields...)
 }
 
 // passwordForm is where one is chosen.
@@ -104,7 +104,7 @@ func (v *visit) welcome() error {
 func (v *visit) newPassword(whose string) (string, error) {
 	password := v.r.PostForm.Get("password")
 	if password != v.r.PostForm.Get("again") {
-		return "", objection(http.StatusUnprocessableEntity, "password.differs")
+		return "", objection(http.StatusUnprocessableEntity, "password.differs").about("again")
 	}
 	return password, v.mayGuess(whose)
 }
@@ -120,7 +120,7 @@ func (v *visit) changePassword() error {
 	}
 	session, err := v.api.Accounts.ChangePassword(v.ctx(), v.who.Person, v.r.PostForm.Get("old"), password, v.api.Client(v.r))
 	if err != nil {
-		return v.unproved(err, "password.wrong")
+		return v.unproved(err, "password.wrong", "old")
 	}
 	v.setCookie(sessionCookie, session)
 	return v.done("/account", say("password.changed"))

@@ -71,9 +71,9 @@ func (c *call) endLegalHold() error {
 func (c *call) holdsOr(err error, partner string) error {
 	switch {
 	case errors.Is(err, dedup.ErrHeldAlready), errors.Is(err, dedup.ErrNotHeld):
-		return &problem{Status: http.StatusConflict, Type: "not-decided", Detail: "nothing was changed: " + err.Error()}
+		return &problem{Status: http.StatusConflict, Type: "not-decided", Detail: "nothing was changed: " + err.Error(), Fields: []string{"message_id"}}
 	case errors.Is(err, dedup.ErrNoSuchKey):
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: err.Error()}
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: err.Error(), Fields: []string{"message_id"}}
 	case err != nil:
 		return err
 	}

@@ -32,7 +32,8 @@ type problem struct {
 	RowsDone  *int64  `json:"rows_done,omitempty"`  // of an import
 	RequestID string  `json:"request_id,omitempty"` // of the log line, where the fault is ours
 
-	RetryAfter string `json:"-"` // in seconds
+	RetryAfter string   `json:"-"` // in seconds
+	Fields     []string `json:"-"` // at fault, beside those of Faults: the console marks them
 
 	Shown bool          `json:"-"` // a token was, of whatever kind
 	Needs accounts.Role `json:"-"` // the role that would be enough

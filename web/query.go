@@ -79,7 +79,7 @@ func parseQuery(path, raw string, known []Parameter) (query, error) {
 			return q, badParameter("parameter %q is empty; leave it out or give it a value", name)
 		}
 		if err := q.set(known[i], sent[0]); err != nil {
-			return q, err
+			return q, asProblem(err).about(name)
 		}
 	}
 	return q, nil

@@ -275,7 +275,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if r := g.must(nil, "users", "add", "otto", "--role", "approver"); r.out != "otto: approver, 0 tokens\n" {
 			t.Errorf("%s", r.out)
 		}
-		if r := g.do("users", "add", "Otto", "--role", "admin"); r.code != exitFailed || !strings.Contains(r.stderr, "there is otto, approver already") {
+		if r := g.do("users", "add", "Otto", "--role", "admin"); r.code != exitFailed || !strings.Contains(r.stderr, "a user named otto exists already") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 		approver, operator := token("approver"), token("operator")

@@ -155,6 +155,9 @@ partners.hint.as4.to.type: Leave empty for the profile's default.
 partners.field.certificates: Their certificate
 partners.hint.certificates: Paste PEM or base64; a file may also be DER. Never a private key.
 partners.field.label: Label
+partners.field.purposes: Used for
+partners.field.from: First day
+partners.field.until: Last day
 partners.hint.label: Optional. Tells certificates apart.
 partners.field.payload: Interchange
 partners.hint.payload: EDIFACT or X12. Pasted text is sent as UTF-8; a file keeps its exact bytes.

@@ -160,4 +160,5 @@ holds.end.why: Why? The next purge may remove it.
 holds.key: Message key
 holds.key_hint: Copy it from the message's page.
 holds.submit: Place the hold
+holds.unfilled: Give the key of the message and a reason.
 holds.title: Legal holds

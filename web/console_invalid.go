@@ -1,0 +1,47 @@
+package web
+
+import (
+	"html/template"
+	"slices"
+	"strings"
+)
+
+// about names the fields or parameters that are at fault.
+func (p *problem) about(fields ...string) *problem {
+	p.Fields = fields
+	return p
+}
+
+// Invalid stands in the tag of a field, and marks it if the refusal is about one of the names:
+// the field's own, or what the API calls it.
+func (s screen) Invalid(names ...string) template.HTMLAttr {
+	if s.Problem == nil {
+		return ""
+	}
+	for _, name := range names {
+		if slices.Contains(s.Problem.Fields, name) || slices.ContainsFunc(s.Problem.Faults, func(f fault) bool { return f.FormField() == name }) {
+			return ` aria-invalid="true" aria-describedby="refusal"`
+		}
+	}
+	return ""
+}
+
+// FormField is the field that a fault is about: "identifiers" of "Partner acme: identifiers[2].id".
+func (f fault) FormField() string {
+	name, _, _ := strings.Cut(f.Key[strings.LastIndex(f.Key, " ")+1:], "[")
+	return name
+}
+
+// sortFaults puts those of a refusal into the order of a form's fields; what has no field comes first.
+func (v *visit) sortFaults(fields []string) {
+	if v.problem != nil {
+		slices.SortStableFunc(v.problem.Faults, func(a, b fault) int {
+			return slices.Index(fields, a.FormField()) - slices.Index(fields, b.FormField())
+		})
+	}
+}
+
+// blank gives those of the fields that were left empty.
+func (v *visit) blank(fields ...string) []string {
+	return slices.DeleteFunc(fields, func(name string) bool { return v.field(name) != "" })
+}
