@@ -92,6 +92,7 @@ const faults = `async (judged) => {
 		found.push("wider than the window: " + out?.outerHTML.slice(0, 200));
 	}
 	if (!judged) return found;
+	if (document.querySelector(".shell:not([data-page=account], [data-page=error]) .side:not(:has([aria-current]))")) found.push("no item of the menu is current");
 	for (const v of (await axe.run({resultTypes: ["violations"], preload: false})).violations) {
 		if (v.impact === "serious" || v.impact === "critical") found.push(v.id + ": " + v.nodes[0].html + " " + v.nodes[0].failureSummary);
 	}

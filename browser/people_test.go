@@ -82,11 +82,10 @@ func peopleTour(t *testing.T) {
 	b.open("/audit")
 	b.sees("user.disabled", "user.payloads", "token.revoked", "user.signed_in")
 	b.look("audit")
-	shown := eval[[]string](b, `() => { const e = document.querySelector("time"); return [e.textContent + " UTC", e.title]; }`)
-	local, err := time.Parse(time.DateTime+" MST", shown[0])
+	shown := eval[[]string](b, `() => { const e = document.querySelector("time"); return [e.textContent, e.title]; }`)
+	local, err := time.Parse(time.DateTime+" -07", strings.Replace(shown[0], "UTC+", "+0", 1))
 	check(t, err)
-	utc, err := time.Parse(time.DateTime+" MST", shown[1])
-	if ahead := local.Sub(utc); err != nil || ahead != time.Hour && ahead != 2*time.Hour {
+	if utc, err := time.Parse(time.DateTime+" MST", shown[1]); err != nil || !local.Equal(utc) {
 		t.Errorf("the time of Berlin, and UTC on hover: %q", shown)
 	}
 	b.submit("main form", "to", "2020-01-01")

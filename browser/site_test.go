@@ -66,7 +66,13 @@ type site struct {
 }
 
 // newSite starts a gateway for the first time. env are settings, like EDIGW_WORKERS=0.
-func newSite(t *testing.T, env ...string) *site { return newSiteOn(t, pgtest.URL(t), env...) }
+func newSite(t *testing.T, env ...string) *site {
+	if *screenshots != "" { // the shared server has fsync off, which the overview warns of
+		durable, _ := pgtest.Server(t)
+		return newSiteOn(t, durable.URL(), env...)
+	}
+	return newSiteOn(t, pgtest.URL(t), env...)
+}
 
 func newSiteOn(t *testing.T, database string, env ...string) *site {
 	t.Helper()

@@ -102,6 +102,14 @@ func messagesTime(text string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
+// Advice says to an operator why a delivery was refused; "" for a cause without such words.
+func (d delivery) Advice() string {
+	if text, err := textOf("partners.cause." + d.Outcome); err == nil {
+		return text
+	}
+	return ""
+}
+
 // MessagePage is that of the line's content under its key; "" where there is no key.
 func (d delivery) MessagePage() string {
 	switch d.key {

@@ -162,10 +162,14 @@ var sections = []section{
 	{Name: "settings", Path: "/settings", Key: "s", Role: accounts.Admin},
 }
 
+// sectionOf has the pages whose address does not begin with that of their section.
+var sectionOf = map[string]string{"documents": "messages", "deliveries": "messages", "gaps": "partners"}
+
 // Sections are those that the person may open.
 func (s screen) Sections() (list []section) {
+	first, _, _ := strings.Cut(strings.TrimPrefix(s.visit.r.URL.Path, "/"), "/")
 	for _, x := range sections {
-		if x.Current = strings.HasPrefix(s.visit.r.URL.Path+"/", x.Path+"/"); s.May(x.Role) {
+		if x.Current = x.Path == "/"+cmp.Or(sectionOf[first], first); s.May(x.Role) {
 			list = append(list, x)
 		}
 	}

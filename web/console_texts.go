@@ -7,6 +7,7 @@ import (
 	"html/template"
 	"io/fs"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -88,7 +89,7 @@ func wordOf(group string, value any) string {
 
 var templateFuncs = template.FuncMap{
 	"t": textOf, "tn": sayCount, "word": wordOf,
-	"when": timeElement, "number": grouped, "size": sizeInWords, "json": indented,
+	"when": timeElement, "dated": wholeDays, "number": grouped, "size": sizeInWords, "json": indented,
 	"at": at, "link": link, "options": optionElements,
 	"list":  func(values ...any) []any { return values },
 	"join":  func(between string, list []string) string { return strings.Join(list, between) },
@@ -112,6 +113,13 @@ func timeElement(value any) template.HTML {
 		return "–"
 	}
 	return template.HTML(fmt.Sprintf(`<time datetime="%s" title="%[2]s UTC">%[2]s UTC</time>`, t.UTC().Format(time.RFC3339), t.UTC().Format(time.DateTime)))
+}
+
+var dayInText = regexp.MustCompile(`\d{4}-\d\d-\d\d`)
+
+// wholeDays keeps the days in a sentence from breaking at their hyphens.
+func wholeDays(text string) template.HTML {
+	return template.HTML(dayInText.ReplaceAllString(template.HTMLEscapeString(text), "<time>$0</time>"))
 }
 
 // optionElements are those of a select: a list of values in the words of a group.

@@ -4,11 +4,17 @@
   const all = (selector, root = document) => [...root.querySelectorAll(selector)];
   const seen = (selector) => all(selector).filter((e) => e.checkVisibility());
 
-  // Swedish writes ISO 8601 with a space. A time with data-clock shows hour and minute alone.
-  const whole = new Intl.DateTimeFormat("sv", { dateStyle: "short", timeStyle: "medium" });
-  const clock = new Intl.DateTimeFormat("sv", { timeStyle: "short" });
+  // A local time says how far it is from UTC, in which filters are. With data-clock it shows hour and minute alone.
+  function localise(e) {
+    const instant = new Date(e.dateTime);
+    const ahead = -instant.getTimezoneOffset(), minutes = Math.abs(ahead);
+    const local = new Date(+instant + ahead * 60000).toISOString().replace("T", " ");
+    const zone = document.createElement("span");
+    zone.textContent = "UTC" + (ahead ? (ahead < 0 ? "−" : "+") + Math.floor(minutes / 60) : "") + (minutes % 60 ? ":" + (minutes % 60) : "");
+    e.replaceChildren(("clock" in e.dataset ? local.slice(11, 16) : local.slice(0, 19)) + " ", zone);
+  }
   function enhance(root) {
-    for (const e of all("time[datetime$=Z]", root)) e.textContent = ("clock" in e.dataset ? clock : whole).format(new Date(e.dateTime));
+    all("time[datetime$=Z]", root).forEach(localise);
     for (const e of all("[data-scripted]", root)) e.hidden = false;
   }
   enhance(document);

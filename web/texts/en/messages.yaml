@@ -150,7 +150,8 @@ messages.no_content: No payload is kept under this key. Its retention has passed
 
 messages.reception: Reception
 messages.refused: Delivery that failed verification
-messages.refused_cause: "The cause, as worded for the sender: “{0}”"
+messages.refused_cause: Details to pass on to the partner
+messages.refused_agreed: See what is agreed with this partner
 messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can send it again under the same ID.
 messages.all_receptions: These are the latest. Show all receptions
 messages.no_receptions: The journal holds no reception of this message.
