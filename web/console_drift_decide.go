@@ -50,9 +50,9 @@ func driftFormOf(a alert) (f driftForm) {
 func (v *visit) driftFilled() error {
 	switch {
 	case v.field("decision") == "" || v.field("reason") == "":
-		return objection(http.StatusUnprocessableEntity, "drift.error.unchosen")
+		return objection(http.StatusUnprocessableEntity, "drift.error.unchosen").about(v.blank("decision", "reason")...)
 	case v.field("reason") == "other" && v.field("note") == "":
-		return objection(http.StatusUnprocessableEntity, "drift.error.note")
+		return objection(http.StatusUnprocessableEntity, "drift.error.note").about("note")
 	}
 	return nil
 }

@@ -168,6 +168,9 @@ func (v *visit) partnersChangeCertificates() error {
 			faults[i].Key = key
 		}
 	}
+	if len(faults) > 0 && v.field("from") != "" && strings.HasSuffix(faults[0].Key, "]") { // of the item as a whole: it and its day do not go together
+		return asProblem(err).about("from")
+	}
 	return err
 }
 
