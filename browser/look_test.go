@@ -93,7 +93,9 @@ const faults = `async (judged) => {
 	}
 	if (!judged) return found;
 	if (document.querySelector(".shell:not([data-page=account], [data-page=error]) .side:not(:has([aria-current]))")) found.push("no item of the menu is current");
-	for (const v of (await axe.run({resultTypes: ["violations"], preload: false})).violations) {
+	// What a rule finds has the rule's impact: those that cannot find anything serious need not run.
+	const rules = Object.fromEntries(axe._audit.rules.filter((r) => r.impact === "minor" || r.impact === "moderate").map((r) => [r.id, {enabled: false}]));
+	for (const v of (await axe.run({rules, resultTypes: ["violations"], preload: false})).violations) {
 		if (v.impact === "serious" || v.impact === "critical") found.push(v.id + ": " + v.nodes[0].html + " " + v.nodes[0].failureSummary);
 	}
 	return found;

@@ -128,19 +128,6 @@ func (s *site) stop() {
 	}
 }
 
-// run runs a command of the program on the gateway's machine, and gives its output.
-func (s *site) run(args ...string) string {
-	s.t.Helper()
-	var told strings.Builder
-	cmd := exec.Command(program, args...)
-	cmd.Env, cmd.Stderr = s.cmd.Env, &told
-	out, err := cmd.Output()
-	if err != nil {
-		s.t.Fatalf("edigw %v: %v: %s%s", args, err, out, &told)
-	}
-	return strings.TrimSpace(string(out))
-}
-
 // apply applies YAML as a file.
 func (s *site) apply(yaml string) {
 	s.t.Helper()
