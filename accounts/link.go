@@ -53,10 +53,14 @@ func (s *Store) NewLink(ctx context.Context, by Identity, person string) (Link, 
 			return fmt.Errorf("%w: %s is disabled; `edigw users enable` ends that", ErrUnfit, u.Person)
 		}
 		l.Person = u.Person
+		makers, err := makersOf(ctx, tx, by)
+		if err != nil {
+			return err
+		}
 		if _, err := tx.Exec(ctx, `
-			insert into account_link (person, sha256, expires_at, made_by) values ($1, $2, $3, $4)
-			on conflict (person) do update set sha256 = excluded.sha256, expires_at = excluded.expires_at, made_by = excluded.made_by`,
-			l.Person, digest(l.Secret), l.Expires, by.Person); err != nil {
+			insert into account_link (person, sha256, expires_at, made_by, makers) values ($1, $2, $3, $4, $5)
+			on conflict (person) do update set sha256 = excluded.sha256, expires_at = excluded.expires_at, made_by = excluded.made_by, makers = excluded.makers`,
+			l.Person, digest(l.Secret), l.Expires, by.Person, makers); err != nil {
 			return err
 		}
 		if err := endSetup(ctx, tx); err != nil {
@@ -117,6 +121,11 @@ func (s *Store) UseLink(ctx context.Context, secret, name, password, from string
 		i := slices.IndexFunc(all, func(u User) bool { return u.Person == name && u.Disabled == nil })
 		if i < 0 {
 			return fmt.Errorf("%w: %s is disabled", ErrNotAuthenticated, name)
+		}
+		// They stay when the password is changed: whoever used the link can do that too.
+		if _, err := tx.Exec(ctx, `
+			update account set password_makers = (select makers from account_link where person = $2) where person = $1`, name, person); err != nil {
+			return err
 		}
 		session, err = s.setPassword(ctx, tx, all[i], hash, from)
 		return err

@@ -52,6 +52,7 @@ type Identity struct {
 	Role     Role      // the lesser of the token's and the person's
 	TokenID  uuid.UUID // zero if no token was used
 	Payloads Right
+	Makers   Makers // of the token or password
 }
 
 // Token is what we keep of an API token: never its text.
@@ -120,15 +121,19 @@ func (s *Store) createTokenTx(ctx context.Context, tx pgx.Tx, by Identity, n New
 	if t.Person, err = s.fits(ctx, tx, n); err != nil {
 		return "", Token{}, err
 	}
+	makers := "{}" // who holds the database itself is nobody in particular
 	if once {
+		if makers, err = makersOf(ctx, tx, by); err != nil {
+			return "", Token{}, err
+		}
 		if err := s.onlyOne(ctx, tx, t); err != nil {
 			return "", Token{}, err
 		}
 	}
 	_, err = tx.Exec(ctx, `
-		insert into api_token (token_id, person, role, label, sha256, created_at, expires_at)
-		values ($1, $2, $3, $4, $5, $6, $7)`,
-		t.ID, t.Person, string(t.Role), t.Label, sum[:], t.Created, t.Expires)
+		insert into api_token (token_id, person, role, label, sha256, created_at, expires_at, makers)
+		values ($1, $2, $3, $4, $5, $6, $7, $8)`,
+		t.ID, t.Person, string(t.Role), t.Label, sum[:], t.Created, t.Expires, makers)
 	if err != nil {
 		return "", Token{}, err
 	}
@@ -251,9 +256,9 @@ func (s *Store) Authenticate(ctx context.Context, plain string) (Identity, error
 	var mayBe *Role // the person's
 	var expires, lastUsed, revoked, disabled *time.Time
 	err := s.Pool.QueryRow(ctx, `
-		select t.token_id, t.person, t.role, t.expires_at, t.last_used_at, t.revoked_at, a.role, a.disabled_at, coalesce(a.payloads, '')
+		select t.token_id, t.person, t.role, t.expires_at, t.last_used_at, t.revoked_at, a.role, a.disabled_at, coalesce(a.payloads, ''), t.makers
 		from api_token t left join account a on a.person = t.person collate "C" where t.sha256 = $1`, sum[:]).
-		Scan(&who.TokenID, &who.Person, &who.Role, &expires, &lastUsed, &revoked, &mayBe, &disabled, &who.Payloads)
+		Scan(&who.TokenID, &who.Person, &who.Role, &expires, &lastUsed, &revoked, &mayBe, &disabled, &who.Payloads, &who.Makers)
 	switch {
 	case errors.Is(err, pgx.ErrNoRows):
 		return Identity{}, fmt.Errorf("%w: unknown token", ErrNotAuthenticated)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -89,10 +88,8 @@ func approvable(a *dedup.Alert, by Person) error {
 		return refusal(NothingToTake, "no decision is proposed")
 	case a.State != "awaiting_approval":
 		return refusal(FactsChanged, "a further payload arrived under the key since %s was proposed: withdraw it and decide anew", a.Proposed.Decision)
-	case strings.EqualFold(strings.TrimSpace(a.Proposed.By), strings.TrimSpace(by.Name)):
-		return refusal(SamePerson, "%s has proposed it: another person has to approve", by.Name)
 	}
-	return nil
+	return fourEyes(a, by)
 }
 
 // deciding is a decision on its way.
@@ -406,7 +403,7 @@ func (x *deciding) checkAlert(ref dedup.Ref) error {
 	}
 	seen := x.alert.Proposed
 	x.alert = alerts[i]
-	if x.approver == (Person{}) {
+	if x.approver.Name == "" {
 		return decidable(x.alert)
 	}
 	if err := approvable(x.alert, x.approver); err != nil {
@@ -421,7 +418,7 @@ func (x *deciding) checkAlert(ref dedup.Ref) error {
 // secondPerson reports whether the decision has to wait for another person, and
 // refuses to approve, or to confirm, what is no longer so.
 func (x *deciding) secondPerson() (bool, error) {
-	if x.approver == (Person{}) {
+	if x.approver.Name == "" {
 		x.waits = x.owner.Policy.FourEyes != "off" && x.movesInvoice()
 		return x.waits && !x.d.DryRun, x.checkBasis()
 	}

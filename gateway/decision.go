@@ -116,8 +116,9 @@ func checkReason(code, note string) error {
 
 // Person is who acts: identity is the person, not the token.
 type Person struct {
-	Name string
-	Role string // acted in
+	Name   string
+	Role   string // acted in
+	Makers []Maker
 }
 
 // Decision is an operator's decision on a drift.
@@ -175,7 +176,7 @@ const (
 	AlreadyDecided RefusalCode = "already-decided"   // applied once
 	AwaitsApproval RefusalCode = "awaits-approval"   // a proposal is to be approved or withdrawn first
 	NothingToTake  RefusalCode = "nothing-proposed"  // no proposal waits
-	SamePerson     RefusalCode = "same-person"       // the approver is the proposer
+	SamePerson     RefusalCode = "same-person"       // the approver is the proposer, or could be
 	StillPending   RefusalCode = "still-pending"     // something under the key is being processed
 	DoesNotPost    RefusalCode = "does-not-post"     // a message would not be posted
 	InBooks        RefusalCode = "in-the-books"      // a document it would replace or cancel was reported as posted or paid

@@ -69,7 +69,7 @@ func (x *deciding) close(ctx context.Context, s *session, events []outbox.Event)
 		return fmt.Errorf("write the decision: %w", err)
 	}
 	action, by := "drift.decided", x.d.By
-	if x.approver != (Person{}) {
+	if x.approver.Name != "" {
 		action, by = "drift.approved", x.approver
 	}
 	detail := x.decidedData()

@@ -61,7 +61,7 @@ const needsApproval = "it moves an invoice: a second person has to approve it"
 // propose keeps a decision for a second person, in a transaction of its own: what
 // it was tried out on is rolled back, and met again when it is approved.
 func (g *Gateway) propose(ctx context.Context, x *deciding) error {
-	facts, err := json.Marshal(x.facts)
+	facts, err := json.Marshal(proposalFacts{*x.facts, x.d.By.Makers})
 	if err != nil {
 		return fmt.Errorf("facts of a proposal: %w", err)
 	}

@@ -16,6 +16,7 @@ CREATE TABLE public.account (
     disabled_at timestamp with time zone,
     password text,
     payloads text DEFAULT 'by_role'::text NOT NULL,
+    password_makers jsonb DEFAULT '{}'::jsonb NOT NULL,
     CONSTRAINT account_person_check CHECK ((person <> ''::text)),
     CONSTRAINT account_role_check CHECK ((role = ANY (ARRAY['viewer'::text, 'consumer'::text, 'operator'::text, 'approver'::text, 'admin'::text])))
 );
@@ -24,7 +25,8 @@ CREATE TABLE public.account_link (
     person text NOT NULL COLLATE pg_catalog."C",
     sha256 bytea NOT NULL,
     made_by text DEFAULT ''::text NOT NULL,
-    expires_at timestamp with time zone NOT NULL
+    expires_at timestamp with time zone NOT NULL,
+    makers jsonb DEFAULT '{}'::jsonb NOT NULL
 );
 
 CREATE TABLE public.account_session (
@@ -96,6 +98,7 @@ CREATE TABLE public.api_token (
     expires_at timestamp with time zone,
     last_used_at timestamp with time zone,
     revoked_at timestamp with time zone,
+    makers jsonb DEFAULT '{}'::jsonb NOT NULL,
     CONSTRAINT api_token_person_check CHECK ((person <> ''::text)),
     CONSTRAINT api_token_sha256_check CHECK ((length(sha256) = 32))
 );

@@ -4,7 +4,9 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/edigw/edigw/accounts"
@@ -13,7 +15,11 @@ import (
 
 // person is who asks: identity is the person, not the token.
 func (c *call) person() gateway.Person {
-	return gateway.Person{Name: c.who.Person, Role: string(c.who.Role)}
+	p := gateway.Person{Name: c.who.Person, Role: string(c.who.Role)}
+	for _, name := range slices.Sorted(maps.Keys(c.who.Makers)) {
+		p.Makers = append(p.Makers, gateway.Maker{Name: name, At: c.who.Makers[name], Machine: name == accounts.Local})
+	}
+	return p
 }
 
 // assignDrift gives an alert to a person, or back to everybody.

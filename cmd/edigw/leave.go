@@ -19,7 +19,7 @@ import (
 )
 
 // localPerson acts with the token that the gateway leaves on its own machine.
-const localPerson = "local"
+const localPerson = accounts.Local
 
 // localTokenHolds is how long that token holds after the gateway is gone; while it
 // runs it prolongs it each localTokenEvery.

@@ -1,0 +1,57 @@
+package gateway
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/dedup"
+)
+
+// Maker had a hand in making the token or sign-in link that a person is proved by, and so
+// could act as that person.
+type Maker struct {
+	Name    string    `json:"name"`
+	At      time.Time `json:"at"`
+	Machine bool      `json:"machine,omitempty"` // the command line of the gateway's own machine
+}
+
+// proposalFacts are kept with a proposal.
+type proposalFacts struct {
+	decisionFacts
+	Makers []Maker `json:"makers,omitempty"` // of the proposer
+}
+
+// fourEyes refuses an approval where one person is behind it and the proposal, or has
+// given himself the means to be since the drift was opened: docs/decisions/0062.
+func fourEyes(a *dedup.Alert, approver Person) error {
+	if sameName(a.Proposed.By, approver.Name) {
+		return refusal(SamePerson, "%s has proposed it: another person has to approve", approver.Name)
+	}
+	var kept proposalFacts
+	if err := json.Unmarshal(a.Proposed.Facts, &kept); err != nil {
+		return fmt.Errorf("facts of the proposal: %w", err)
+	}
+	proposer := Person{Name: a.Proposed.By, Makers: kept.Makers}
+	behind := func(name string, p Person) bool {
+		return slices.ContainsFunc(p.Makers, func(m Maker) bool { return sameName(m.Name, name) && !m.At.Before(a.Opened) })
+	}
+	const gave = "%s gave %s access (a token or a sign-in link) after this drift was opened, so one person could be behind both proposal and approval: %s"
+	const otherAccess = "ask another approver, or get new access from another administrator"
+	switch {
+	case behind(proposer.Name, approver):
+		return refusal(SamePerson, gave, proposer.Name, approver.Name, otherAccess)
+	case behind(approver.Name, proposer):
+		return refusal(SamePerson, gave, approver.Name, proposer.Name, "ask another approver")
+	}
+	for _, m := range approver.Makers {
+		if !m.Machine && behind(m.Name, approver) && behind(m.Name, proposer) {
+			return refusal(SamePerson, gave, m.Name, proposer.Name+" and "+approver.Name, otherAccess)
+		}
+	}
+	return nil
+}
+
+func sameName(a, b string) bool { return strings.EqualFold(strings.TrimSpace(a), strings.TrimSpace(b)) }
