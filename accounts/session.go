@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"context"
+	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
 	"errors"
@@ -148,4 +149,20 @@ func (s *Store) SignOut(ctx context.Context, session string) error {
 func digest(secret string) []byte {
 	sum := sha256.Sum256([]byte(secret))
 	return sum[:]
+}
+
+// DeviceMark is what a browser keeps to show that it has signed in under a name. It lets
+// nobody in. Its key is the password's hash, whose salt is secret, so a new password ends it.
+// "" where the person is unknown or has no password.
+func (s *Store) DeviceMark(ctx context.Context, person string) (string, error) {
+	u, err := s.User(ctx, person)
+	if err != nil && !errors.Is(err, ErrUnknown) {
+		return "", err
+	}
+	if u.Password == "" {
+		return "", nil
+	}
+	mac := hmac.New(sha256.New, []byte(u.Password))
+	mac.Write([]byte("device of " + u.Person))
+	return fmt.Sprintf("%x", mac.Sum(nil)), nil
 }

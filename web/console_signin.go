@@ -1,6 +1,7 @@
 package web
 
 import (
+	"crypto/hmac"
 	"errors"
 	"net"
 	"net/http"
@@ -57,8 +58,23 @@ func (v *visit) signIn() error {
 	if err != nil {
 		return v.unproved(err, "signin.wrong", "person", "password")
 	}
-	v.setCookie(sessionCookie, session)
+	v.begin(session)
 	return v.done(v.field("next"), "")
+}
+
+// begin gives the browser its session, and the mark by which it is known the next time.
+func (v *visit) begin(session string) {
+	v.setCookie(sessionCookie, session)
+	var mark string
+	who, err := v.api.Accounts.Session(v.ctx(), session, false)
+	if err == nil {
+		mark, err = v.api.Accounts.DeviceMark(v.ctx(), who.Person)
+	}
+	if err != nil { // signed in all the same
+		v.api.Log.WarnContext(v.ctx(), "browser not marked as known", "err", err)
+		return
+	}
+	v.setCookie(deviceCookie, mark)
 }
 
 // unproved tells the log why somebody was not let in, and the visitor only the text.
@@ -96,7 +112,7 @@ func (v *visit) welcome() error {
 	if err != nil {
 		return v.unproved(err, "welcome.gone")
 	}
-	v.setCookie(sessionCookie, session)
+	v.begin(session)
 	return v.done("/", say("welcome.done"))
 }
 
@@ -122,7 +138,7 @@ func (v *visit) changePassword() error {
 	if err != nil {
 		return v.unproved(err, "password.wrong", "old")
 	}
-	v.setCookie(sessionCookie, session)
+	v.begin(session)
 	return v.done("/account", say("password.changed"))
 }
 
@@ -144,24 +160,36 @@ func (v *visit) signOut() error {
 }
 
 // Passwords that one process tries in a minute. One address cannot use up what a name has, so
-// that it cannot lock the person out.
+// that it cannot lock the person out. Many can: so the browsers that signed in under the name
+// before have tries of their own (OWASP, device cookies).
 const (
 	guessesOfBoth    = 10 // for one name from one address
 	guessesOfAddress = 60
 	guessesOfName    = 60
+	guessesOfKnown   = 10
 )
 
-type guesses struct{ ofAddress, ofBoth, ofName *httprate.RateLimiter }
+type guesses struct{ ofAddress, ofBoth, ofName, ofKnown *httprate.RateLimiter }
 
 func newGuesses() guesses {
 	limiter := func(n int) *httprate.RateLimiter {
 		return httprate.NewRateLimiter(n, time.Minute, httprate.WithResponseHeaders(httprate.ResponseHeaders{RetryAfter: "Retry-After"}))
 	}
-	return guesses{limiter(guessesOfAddress), limiter(guessesOfBoth), limiter(guessesOfName)}
+	return guesses{limiter(guessesOfAddress), limiter(guessesOfBoth), limiter(guessesOfName), limiter(guessesOfKnown)}
 }
 
 // mayGuess counts a try before it is made: many at once count as many.
 func (v *visit) mayGuess(name string) error {
+	if shown := v.cookie(deviceCookie); shown != "" {
+		mark, err := v.api.Accounts.DeviceMark(v.ctx(), name)
+		if err != nil {
+			return err
+		}
+		if hmac.Equal([]byte(shown), []byte(mark)) && !v.guesses.ofKnown.OnLimit(v.w, v.r, mark) {
+			return nil
+		}
+		v.w.Header().Del("Retry-After") // it may still try as a stranger
+	}
 	g, from, name := v.guesses, v.network(), strings.ToLower(strings.ToUpper(name))
 	if g.ofAddress.OnLimit(v.w, v.r, from) || g.ofBoth.OnLimit(v.w, v.r, from+" "+name) || g.ofName.OnLimit(v.w, v.r, name) {
 		return objection(http.StatusTooManyRequests, "signin.too_many")
@@ -176,6 +204,7 @@ const (
 	sessionCookie = "edigw_session"
 	noticeCookie  = "edigw_notice"
 	themeCookie   = "edigw_theme"
+	deviceCookie  = "edigw_device"
 )
 
 // cookieOf says how a cookie is sent. Lax, since the link in an alert mail has to find the
@@ -202,7 +231,7 @@ func (v *visit) setCookie(name, value string) {
 	switch c.Value = value; {
 	case value == "":
 		c.MaxAge = -1
-	case name == themeCookie:
+	case name == themeCookie, name == deviceCookie:
 		c.MaxAge = 365 * 24 * 60 * 60
 	}
 	http.SetCookie(v.w, c)
