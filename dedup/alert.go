@@ -3,6 +3,7 @@ package dedup
 import (
 	"encoding/json"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -41,6 +42,13 @@ type Alert struct {
 	Assignee   string          `json:"assignee,omitempty"` // the person who looks at it
 	Proposed   *Proposed       `json:"proposed,omitempty"` // waits for a second person
 	Decided    *Decided        `json:"decided,omitempty"`  // the last decision applied
+}
+
+// HeldClass is the class of the documents that an alert of kind document is about: its
+// headline begins with it. Their numbers do not tell, for two classes may share one.
+func (a *Alert) HeldClass() string {
+	class, _, _ := strings.Cut(a.Headline, " ")
+	return class
 }
 
 // QueueAlert opens an alert.

@@ -27,10 +27,7 @@ func (x *deciding) decideHeld() error {
 	if len(p.judged) != len(v.Messages) {
 		return refusal(DoesNotPost, "the interchange is read as %d messages now, as %d before", len(p.judged), len(v.Messages))
 	}
-	held, err := x.held(v)
-	if err != nil {
-		return err
-	}
+	held := x.held(v)
 	x.stood = held
 	var why []string
 	posted := x.posted()
@@ -60,10 +57,7 @@ func (x *deciding) decideHeld() error {
 
 // closeHeld leaves the messages held, for good.
 func (x *deciding) closeHeld(v *dedup.Variant) error {
-	held, err := x.held(v)
-	if err != nil {
-		return err
-	}
+	held := x.held(v)
 	if len(held) == 0 {
 		return decidedBefore(x.alert)
 	}
@@ -77,29 +71,27 @@ func (x *deciding) closeHeld(v *dedup.Variant) error {
 
 // held gives the alert's held messages, in order: all that are held, or where the
 // guard opened several alerts on the interchange those of this one's class.
-func (x *deciding) held(v *dedup.Variant) ([]int, error) {
+func (x *deciding) held(v *dedup.Variant) []int {
 	var all []int
 	for i := range v.Messages {
 		if v.Messages[i].Fate == dedup.Held {
 			all = append(all, i)
 		}
 	}
-	alone := !slices.ContainsFunc(x.in.alerts[x.key.Ref], func(a *dedup.Alert) bool {
-		return a.Kind == dedup.KindDocument && a.ID != x.alert.ID && a.Undecided() && len(a.Digests) == 1 && string(a.Digests[0]) == string(v.SHA256[:])
-	})
 	p := x.in.parts[0]
-	if alone || len(p.judged) != len(v.Messages) {
-		return all, nil
-	}
-	numbers, err := x.g.numbers(p, all)
-	if err != nil {
-		return nil, err
-	}
-	for n, i := range all {
-		if slices.Contains(x.alert.Documents, numbers[n]) {
-			class := p.judged[i].class
-			return slices.DeleteFunc(all, func(j int) bool { return p.judged[j].class != class }), nil
+	var others []string // classes
+	for _, a := range x.in.alerts[x.key.Ref] {
+		if a.Kind == dedup.KindDocument && a.ID != x.alert.ID && a.Undecided() && len(a.Digests) == 1 && string(a.Digests[0]) == string(v.SHA256[:]) {
+			others = append(others, a.HeldClass())
 		}
 	}
-	return nil, nil
+	if len(others) == 0 || len(p.judged) != len(v.Messages) {
+		return all
+	}
+	own := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return classes[p.judged[i].class] != x.alert.HeldClass() })
+	if len(own) > 0 {
+		return own
+	}
+	// By the partner's present settings they give no document of their class.
+	return slices.DeleteFunc(all, func(i int) bool { return slices.Contains(others, classes[p.judged[i].class]) })
 }

@@ -178,3 +178,19 @@ func TestReviewKeepsMoneyOnThePage(t *testing.T) {
 		}
 	}
 }
+
+func TestReviewOfTwoClassesUnderOneNumber(t *testing.T) {
+	r := newReviewer(t)
+	r.twoEyes()
+	both := func(reference, total, quantity string) string {
+		return strings.Replace(billed(reference, "4711", total), "UNZ+1", "UNH+2+DESADV:D:96A:UN:EAN005'BGM+351+4711+9'DTM+137:20261127:102'"+
+			"NAD+SU+9520001000010::9'NAD+BY+9520002000019::9'CPS+1'LIN+1++9520000001018:EN'QTY+12:"+quantity+"'UNT+9+2'UNZ+2", 1)
+	}
+	r.drift("", both("A", "119.00", "10"), both("B", "129.00", "11"))
+	for _, c := range [][2]string{{"despatch", "replace"}, {"invoice", "keep_original"}} {
+		r.decide("/drift/"+r.one(`select alert_id::text from drift_alert where headline like '`+c[0]+`%'`), c[1])
+	}
+	if got := r.one(`select string_agg(class, ' ') from document where revision = 2`); got != "despatch" {
+		t.Errorf("replaced: %s", got)
+	}
+}

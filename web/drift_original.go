@@ -63,6 +63,9 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte)
 	var held []gateway.Carried
 	var names, rest []string
 	unread := c.api.Gateway.Carries(a.Partner, text, func(m gateway.Carried) {
+		if m.Document != nil && m.Document.Class != a.HeldClass() { // another alert's
+			return
+		}
 		named := m.Document != nil && slices.Contains(a.Documents, m.Document.Number)
 		waits := m.Index < len(later.Messages) && later.Messages[m.Index].Fate == dedup.Held
 		switch {
