@@ -18,10 +18,16 @@ import (
 
 func TestDriftEachDecision(t *testing.T) {
 	t.Parallel()
-	s := newSite(t).withPartners()
+	s := newSite(t)
+	s.apply(strings.Replace(read(t, "../cmd/edigw/demo/partners.yaml"), "id: papierwerk\n", "id: papierwerk\nknown_document: {despatch: hold}\n", 1))
 	b := s.signedIn("dora", "operator")
 	despatch := func(number string, changed ...string) string {
 		return s.driftOf("papierwerk", "despatch.edi", number, changed...)
+	}
+	held := func(number string) string {
+		s.send("papierwerk", sample(t, "despatch.edi", number, number), http.StatusCreated)
+		s.send("papierwerk", sample(t, "despatch.edi", number+"1", number, driftFewer...), http.StatusCreated)
+		return s.driftNewest()
 	}
 	second := sample(t, "despatch.edi", "41", "41", "UNH+1", "UNH+2", "UNT+24+1", "UNT+24+2")
 	second = second[strings.Index(second, "UNH"):strings.Index(second, "UNZ")]
@@ -34,6 +40,10 @@ func TestDriftEachDecision(t *testing.T) {
 		{"process_as_new", despatch("3", "LS-3", "LS-31"), "1 document is posted. The drift is closed.", 1},
 		{"complete", despatch("4", "UNZ+1", second+"UNZ+2"), "1 document is posted. 1 message is already known", 1},
 		{"reject_and_notify", despatch("5", driftFewer...), "1 notice of refusal", 0},
+		{"keep_original", held("81"), "1 notice of refusal", 0},
+		{"replace", held("82"), "1 document is posted. 1 earlier document is superseded.", 1},
+		{"process_as_new", held("83"), "1 document is posted.", 1},
+		{"reject_and_notify", held("84"), "1 notice of refusal", 0},
 		{"process", s.driftOfTransport("6"), "1 document is posted.", 1},
 		{"reject", s.driftOfTransport("7"), "No document is posted", 0},
 	} {
@@ -43,7 +53,7 @@ func TestDriftEachDecision(t *testing.T) {
 		before := s.count(`select count(*) from document`)
 		stands := func(when string, want ...int) {
 			got := []int{s.count(`select count(*) from document`) - before,
-				s.count(`select count(*) from drift_alert where state = 'resolved' and decision = $1 and decided_by = 'dora'`, c.decision),
+				s.count(`select count(*) from drift_alert where state = 'resolved' and decision = $1 and decided_by = 'dora' and '/drift/' || alert_id = $2`, c.decision, c.page),
 				s.count(`select count(*) from audit_entry where action = 'drift.decided' and '/drift/' || subject = $1`, c.page)}
 			if fmt.Sprint(got) != fmt.Sprint(want) {
 				t.Errorf("%s, %s: new documents, decided alerts and audit entries are %v, want %v", c.decision, when, got, want)

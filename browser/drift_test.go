@@ -76,7 +76,7 @@ func driftTour(t *testing.T) {
 	}
 	b.look("drift-review")
 	b.submit("#decide", "decision", "process_as_new", "reason", "corrected", "note", "New price list, confirmed by phone")
-	b.sees("is known with other content")
+	b.sees("would be posted twice: if the new one is right, replace the original")
 	b.look("drift-refused")
 	b.submit("#decide", "decision", "replace")
 	b.sees("Corrected by the partner · New price list")
@@ -103,6 +103,24 @@ func driftTour(t *testing.T) {
 	b.open(earlier)
 	b.sees("managed in a file", "absorb: [envelope]")
 	b.look("drift-decided")
+
+	s.send("cedar-mill", sample(t, "invoice.x12", "000004711", "4711"), http.StatusCreated)
+	s.send("cedar-mill", sample(t, "invoice.x12", "000004711", "4711", "18.90", "21.90", "198160", "205360"), http.StatusUnprocessableEntity)
+	b.open(s.driftNewest())
+	b.sees("Invoice INV-4711: total 1 981.60 → 2 053.60 USD", "Espresso beans", "TDS*205360")
+	b.click(".drift-assign summary")
+	b.look("drift-x12")
+
+	despatch := func(number string, changed ...string) string {
+		return sample(t, "despatch.edi", number, number, changed...)
+	}
+	s.send("papierwerk", despatch("88151")+despatch("88152"), http.StatusCreated, "Idempotency-Key", "batch")
+	s.send("papierwerk", despatch("88151")+despatch("88152", driftFewer...)+despatch("88153"), http.StatusUnprocessableEntity, "Idempotency-Key", "batch")
+	b.open(s.driftNewest())
+	b.sees("2 with differences, 1 unchanged", "QTY+12:640")
+	b.look("drift-transport")
+	b.follow("#interchanges a:last-child")
+	b.sees("88153 is only in the new payload", "BGM+351+LS-88153")
 
 	viewer := s.signedIn("vera", "viewer")
 	viewer.open(invoice + "?view=raw&show=all")
@@ -141,9 +159,10 @@ func TestDriftEvidence(t *testing.T) {
 	b.sees("Formatting", "Acknowledgement MDN", "Signed with signing-2026", "not signed with the same certificate")
 	b.lacks("Delivered")
 
+	s.api("POST", "/users", `{"person": "emil", "role": "operator"}`, nil)
 	b.open(s.driftOfTransport("2"))
 	b.sees("first delivery", "answered 422")
 	b.click(".drift-assign summary")
-	b.submit("#assign", "person", "nobody")
-	b.sees("no active user named nobody")
+	b.submit("#assign", "person", "emil")
+	b.sees("Assigned to emil")
 }

@@ -15,7 +15,7 @@ const Undecided = "undecided"
 
 // AlertFilter narrows List; empty fields do not.
 type AlertFilter struct {
-	Partner, State, Kind, Class, Severity, MessageID, Assignee string
+	Partner, State, Kind, Class, Severity, MessageID, Assignee, NotProposedBy string
 
 	ID     *uuid.UUID
 	Before uuid.UUID // cursor: alerts opened before this one
@@ -60,6 +60,7 @@ func (f AlertFilter) statement() (string, []any) {
 	and(f.Severity != "", "a.severity = $%d", f.Severity)
 	and(f.MessageID != "", "a.message_id = $%d", f.MessageID)
 	and(f.Assignee != "", "lower(a.assignee) = lower($%d)", f.Assignee)
+	and(f.NotProposedBy != "", "lower(a.proposed_by) <> lower($%d)", f.NotProposedBy)
 	and(f.ID != nil, "a.alert_id = $%d", f.ID)
 	and(f.Before != uuid.Nil, "a.alert_id < $%d", f.Before)
 	waiting := slices.Contains([]string{Undecided, "open", "in_review", "awaiting_approval"}, f.State)

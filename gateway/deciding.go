@@ -60,7 +60,7 @@ func (g *Gateway) ApproveSeen(ctx context.Context, yes Approval) (*Ruling, error
 }
 
 func proposedAnew(p *dedup.Proposed) *Refusal {
-	return refusal(FactsChanged, "that proposal was withdrawn, and %s has proposed %s since: look at it first", p.By, p.Decision)
+	return refusal(FactsChanged, "that proposal was withdrawn, and %s has made another since: look at it first", p.By)
 }
 
 func decidable(a *dedup.Alert) error {
@@ -87,7 +87,7 @@ func approvable(a *dedup.Alert, by Person) error {
 	case a.Proposed == nil:
 		return refusal(NothingToTake, "no decision is proposed")
 	case a.State != "awaiting_approval":
-		return refusal(FactsChanged, "a further payload arrived under the key since %s was proposed: withdraw it and decide anew", a.Proposed.Decision)
+		return refusal(FactsChanged, "a further payload arrived since the proposal was made: withdraw it and decide anew")
 	}
 	return fourEyes(a, by)
 }
@@ -427,7 +427,7 @@ func (x *deciding) secondPerson() (bool, error) {
 		return false, err
 	}
 	if len(changed) > 0 {
-		return false, &Refusal{FactsChanged, append([]string{"since " + x.alert.Proposed.By + " proposed it: withdraw it and decide anew"}, changed...)}
+		return false, &Refusal{FactsChanged, append([]string{"things have changed since " + x.alert.Proposed.By + " proposed it: withdraw it and decide anew"}, changed...)}
 	}
 	return false, nil
 }

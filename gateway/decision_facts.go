@@ -69,7 +69,7 @@ func (f *decisionFacts) changedSince(kept json.RawMessage) ([]string, error) {
 		case !known:
 			why = append(why, "the payload "+d+" arrived")
 		case before != f.Variants[d]:
-			why = append(why, "the payload "+d+" stands otherwise")
+			why = append(why, "the payload "+d+" was decided or processed")
 		}
 	}
 	if !slices.Equal(then.Digests, f.Digests) {

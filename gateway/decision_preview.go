@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -93,4 +94,17 @@ func (g *Gateway) Carries(partner string, text []byte, each func(Carried)) error
 			return nil
 		})
 	})
+}
+
+// Interchanges gives those of a partner's payload, counted as Carries does. Of one that
+// cannot be read only the place and the digest are known.
+func (g *Gateway) Interchanges(partner string, text []byte) (list []*edi.Interchange, err error) {
+	read := readingOf(cmp.Or(g.Partner(partner), &partners.Partner{}))
+	err = Walk(edi.Bytes(text), g.Formats, read, func(_ *Format, ic *edi.Interchange, fault *edi.Error) error {
+		if fault == nil || fault.Severity >= edi.SeverityError {
+			list = append(list, ic)
+		}
+		return nil
+	})
+	return list, err
 }

@@ -74,11 +74,11 @@ func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool 
 		u.why[p.i] = fmt.Sprintf("message %d: the partner cancelled %s later than this was sent", p.i+1, numberOf(p.r.p, p.i))
 		return false
 	case !p.revises():
-		hint := ""
+		from, then := "the interchange "+gd.MessageID, "ask the partner to send it as a replacement, or under a new number"
 		if u.row.Choice != Replace && gd.MessageID == p.r.key.ID {
-			hint = "; replace takes it in its place"
+			from, then = "the original", "if the new one is right, replace the original"
 		}
-		u.why[p.i] = fmt.Sprintf("message %d: %s is known with other content from %s%s", p.i+1, numberOf(p.r.p, p.i), gd.MessageID, hint)
+		u.why[p.i] = fmt.Sprintf("document %s is known with other content from %s, and would be posted twice: %s", numberOf(p.r.p, p.i), from, then)
 		return false
 	case !newer:
 		pl.stale = append(pl.stale, supersession{partner: gd.Partner, old: p.documentID(), new: gd.Latest(), number: len(gd.Documents) + 1})

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -28,7 +29,7 @@ var driftPages = []Page{
 
 // driftQueue are the filters of the list. They go along from review to review, and say
 // which drift is the next.
-var driftQueue = []string{"partner", "state", "severity", "class", "assignee"}
+var driftQueue = []string{"partner", "state", "severity", "class", "assignee", "not_proposed_by"}
 
 // driftAlong hands the filters of the page's address, and more of its parameters, on to a path.
 func (v *visit) driftAlong(path string, more ...string) string {
@@ -51,6 +52,13 @@ func (v *visit) driftItems(list []alert) []driftItem {
 
 // Words say what changed.
 func (d driftItem) Words() string { return cmp.Or(d.Headline, wordOf("drift.class", d.Class)) }
+
+var spacedAmount = regexp.MustCompile(`\b\d{1,3}( \d{3}\b)*(\.\d+)?( [A-Z]{3}\b)?`)
+
+// unbroken keeps each amount of a text on one line, with its currency.
+func unbroken(text string) string {
+	return spacedAmount.ReplaceAllStringFunc(text, func(amount string) string { return strings.ReplaceAll(amount, " ", "\u00a0") })
+}
 
 // Key is that of the message, safe to show.
 func (d driftItem) Key() string { return compare.Clean(d.MessageID) }
@@ -141,18 +149,27 @@ func (v *visit) driftNext() (string, error) {
 	if !(&dedup.Alert{State: v.field("state")}).Undecided() {
 		target = link(target, "state", dedup.Undecided)
 	}
-	list, err := get[page[alert]](v, target)
 	this := strings.ToLower(v.param("alert_id"))
-	waiting := slices.DeleteFunc(v.driftItems(list.Items), func(d driftItem) bool {
-		free := d.Assignee == "" || d.Assignee == v.who.Person || v.field("assignee") != ""
-		return d.ID.String() == this || !(d.Decidable() && free || v.driftMayApprove(d.alert))
-	})
-	if len(waiting) == 0 {
-		return "", err
+	for _, cursor := range []string{driftBelow(this), ""} {
+		for more := true; more; more = cursor != "" {
+			list, err := get[page[alert]](v, link(target, "cursor", cursor))
+			if err != nil {
+				return "", err
+			}
+			for _, d := range v.driftItems(list.Items) {
+				free := d.Assignee == "" || d.Assignee == v.who.Person || v.field("assignee") != ""
+				if d.ID.String() != this && (d.Decidable() && free || v.driftMayApprove(d.alert)) {
+					return v.driftAlong(at("drift", d.ID), "view", "show"), nil
+				}
+			}
+			cursor = list.Next
+		}
 	}
-	below := slices.IndexFunc(waiting, func(d driftItem) bool { return d.ID.String() < this })
-	return v.driftAlong(at("drift", waiting[max(below, 0)].ID), "view", "show"), nil
+	return "", nil
 }
+
+// driftBelow is the cursor of the list's page that follows an alert.
+func driftBelow(id string) string { return (&query{list: Prefix + "/drift"}).after(id) }
 
 func (v *visit) driftSkip() error {
 	next, err := v.driftNext()

@@ -194,6 +194,8 @@ func driftPieces(text, other string, kind compare.Kind) []driftPiece {
 
 // driftBytes takes the beginning of a payload in the place of a client, and then hangs up.
 type driftBytes struct {
+	only *byteRange // nil: all of it
+	at   int64
 	head []byte
 	Cut  bool
 }
@@ -203,11 +205,16 @@ func (*driftBytes) Header() http.Header { return http.Header{} }
 func (*driftBytes) WriteHeader(int) {}
 
 func (b *driftBytes) Write(p []byte) (int, error) {
-	n := min(len(p), driftMaxBytes-len(b.head))
-	if b.head, b.Cut = append(b.head, p[:n]...), n < len(p); b.Cut {
+	size, wanted := int64(len(p)), p
+	if r := b.only; r != nil {
+		wanted = p[min(max(r.Offset-b.at, 0), size):min(max(r.Offset+r.Length-b.at, 0), size)]
+	}
+	b.at += size
+	n := min(len(wanted), driftMaxBytes-len(b.head))
+	if b.head, b.Cut = append(b.head, wanted[:n]...), n < len(wanted); b.Cut {
 		return n, io.ErrShortWrite
 	}
-	return n, nil
+	return len(p), nil
 }
 
 // Text shows every byte: line ends, and what is not UTF-8 or does not print, as escapes.
@@ -228,4 +235,29 @@ func (b *driftBytes) Text() string {
 		rest = rest[n:]
 	}
 	return out.String()
+}
+
+// narrow keeps the raw view to the interchange that is shown, of several. One without a
+// counterpart has no other view.
+func (d *driftView) narrow() {
+	in := d.Drift.Interchanges
+	if in == nil {
+		return
+	}
+	for i, r := range []*byteRange{in.Original, in.Later} {
+		d.Sides[i].Bytes.only, d.Sides[i].Lacks = r, r == nil && in.Compared > 0
+	}
+	if d.Drift.Comparison == nil && d.v.who.SeesPayloads() {
+		d.View = "raw"
+	}
+}
+
+// Tabs are the numbers of the first, the last, and those near the one that is shown.
+func (in *driftInterchanges) Tabs() (numbers []int) {
+	for n := 1; n <= in.Differing; n++ {
+		if n == 1 || n == in.Differing || max(n-in.Compared, in.Compared-n) <= 5 {
+			numbers = append(numbers, n)
+		}
+	}
+	return numbers
 }

@@ -71,16 +71,21 @@ func (v *visit) driftDecision(id, digest, basis string) (*gateway.Ruling, error)
 	if n, err := strconv.Atoi(v.field("payloads")); err == nil {
 		body["payloads"], body["payload_sha256"] = n, ""
 	}
-	return post[*gateway.Ruling](v, at("drift", id, "decide"), body)
+	return v.driftPost(at("drift", id, "decide"), body)
+}
+
+// driftPost takes a step in a drift's life. A refusal comes in the console's words, which
+// say what to do here.
+func (v *visit) driftPost(target string, body any) (*gateway.Ruling, error) {
+	r, err := post[*gateway.Ruling](v, target, body)
+	if no, ok := errors.AsType[*gateway.Refusal](err); ok {
+		return nil, objection(refused(no).Status, "drift.refused."+string(no.Code), no.Error())
+	}
+	return r, err
 }
 
 // driftWhy says in one line why a decision cannot be taken.
-func (v *visit) driftWhy(err error) string {
-	if r, ok := errors.AsType[*gateway.Refusal](err); ok {
-		return r.Error()
-	}
-	return v.explain(err).Detail
-}
+func (v *visit) driftWhy(err error) string { return v.explain(err).Detail }
 
 // driftEffect says what a dry run has found, a sentence for each thing.
 func driftEffect(r *gateway.Ruling) (said []string) {
@@ -175,7 +180,7 @@ func (v *visit) driftHere() string {
 func (d *driftView) ProposedAt() string { return d.Proposed.At.Format(time.RFC3339Nano) }
 
 func (v *visit) driftApproval(proposed string, dry bool) (*gateway.Ruling, error) {
-	return post[*gateway.Ruling](v, link(at("drift", v.param("alert_id"), "approve"), "proposed_at", proposed, "dry_run", dry), nil)
+	return v.driftPost(link(at("drift", v.param("alert_id"), "approve"), "proposed_at", proposed, "dry_run", dry), nil)
 }
 
 func (v *visit) driftApprove() error {
@@ -197,14 +202,14 @@ func (v *visit) driftWithdraw() error {
 	if v.field("proposed_at") == "" {
 		return objection(http.StatusBadRequest, "error.form")
 	}
-	if _, err := post[any](v, link(at("drift", v.param("alert_id"), "withdraw"), "proposed_at", v.field("proposed_at")), map[string]any{"note": v.field("why")}); err != nil {
+	if _, err := v.driftPost(link(at("drift", v.param("alert_id"), "withdraw"), "proposed_at", v.field("proposed_at")), map[string]any{"note": v.field("why")}); err != nil {
 		return err
 	}
 	return v.done(v.driftHere(), say("drift.done.withdrawn"))
 }
 
 func (v *visit) driftAssign() error {
-	_, err := post[any](v, at("drift", v.param("alert_id"), "assign"), map[string]any{"person": v.field("person")})
+	_, err := v.driftPost(at("drift", v.param("alert_id"), "assign"), map[string]any{"person": v.field("person")})
 	if err != nil && asProblem(err).Type == "not-as-asked" {
 		return objection(http.StatusUnprocessableEntity, "drift.error.person", v.field("person"))
 	}

@@ -23,8 +23,7 @@ type driftView struct {
 	Sides   [2]driftSide // the original, and what came later
 	Waiting []string     // digests of the alert that are undecided
 	Earlier []driftItem
-	Many    bool // the partner has more drifts than were looked through
-	Alike   int  // undecided ones, with this
+	Alike   int // undecided ones, with this
 
 	View  string // side, unified or raw
 	All   bool   // equal segments too
@@ -50,6 +49,7 @@ type driftSide struct {
 	Omitted    bool       // there may be older ones
 	Sent       []sentAcknowledgement
 	Bytes      driftBytes
+	Lacks      bool // the interchange that is shown
 }
 
 // First is the earliest reception that is listed, nil if none is.
@@ -62,7 +62,7 @@ func (s driftSide) First() *delivery {
 
 // To is the address of a page below the review, or of the review, for the payload shown.
 func (d *driftView) To(below ...any) string {
-	return link(d.v.driftAlong(at("drift", d.ID)+at(below...), "view", "show"), "digest", d.Drift.Compared)
+	return link(d.v.driftAlong(at("drift", d.ID)+at(below...), "view", "show", "interchange"), "digest", d.Drift.Compared)
 }
 
 // List is the address of the list that the person came from.
@@ -162,7 +162,7 @@ func (v *visit) driftReview() error {
 }
 
 func (v *visit) driftDetail() (driftDetail, error) {
-	return get[driftDetail](v, link(at("drift", v.param("alert_id")), "digest", v.field("digest")))
+	return get[driftDetail](v, link(at("drift", v.param("alert_id")), "digest", v.field("digest"), "interchange", v.field("interchange")))
 }
 
 // driftSides names the two payloads; the first is empty where no original is known.
@@ -183,6 +183,7 @@ func (v *visit) driftView() (*driftView, error) {
 	if asked := v.field("view"); asked == "unified" || asked == "raw" && v.who.SeesPayloads() {
 		d.View = asked
 	}
+	d.narrow()
 	if d.Owner, err = get[partnerDetail](v, at("partners", d.Partner)); err != nil && !driftGone(err) {
 		return nil, err
 	}
@@ -238,7 +239,7 @@ func (d *driftView) gather(s *driftSide) error {
 		}
 		s.Sent = append(s.Sent, receipts.Items...)
 	}
-	if d.View != "raw" {
+	if d.View != "raw" || s.Lacks {
 		return nil
 	}
 	return d.v.route(&s.Bytes, http.MethodGet, s.rawPath(), nil, nil)
@@ -250,13 +251,11 @@ func (s driftSide) rawPath() string {
 
 // others finds the partner's earlier drifts, and counts those that are like this one.
 func (d *driftView) others() error {
-	list, err := get[page[alert]](d.v, link("/drift", "partner", d.Partner, "limit", maxLimit))
+	list, err := get[page[alert]](d.v, link("/drift", "partner", d.Partner, "limit", driftEarlier, "cursor", driftBelow(d.ID.String())))
 	if err != nil {
 		return err
 	}
-	earlier := slices.DeleteFunc(list.Items, func(a alert) bool { return a.ID.String() >= d.ID.String() })
-	d.Earlier = d.v.driftItems(earlier[:min(len(earlier), driftEarlier)])
-	d.Many = list.Next != ""
+	d.Earlier = d.v.driftItems(list.Items)
 	alike, err := d.v.driftsLike(d.driftItem)
 	d.Alike = len(alike)
 	return err

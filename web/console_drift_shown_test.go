@@ -103,7 +103,35 @@ func TestReviewNamesFurtherInterchanges(t *testing.T) {
 	first := billed("A", "RE-1", "119.00")
 	path := r.drift("m1", first, strings.ReplaceAll(first, "'", "'\n")+billed("B", "RE-2", "9.00"))
 	r.shows(r.open(path), "also about: INVOIC RE-2<", "the transport id was used before", "!same in both")
+	r.shows(r.open(path+"?interchange=2"), "B is only in the new payload", "MOA+77:9.00", "!MOA+77:119.00")
 	r.decide(path, "process")
+
+	c, d, e := billed("C", "RE-3", "3.00"), billed("D", "RE-4", "4.00"), billed("E", "RE-5", "5.00")
+	path = r.drift("m2", c+d+e, c+billed("E", "RE-5", "55.00")+billed("F", "RE-6", "6.00"))
+	r.shows(r.open(path), "2 with differences, 1 unchanged", "<mark>5.00", "<mark>55.00", "interchange=2")
+	r.shows(r.open(path+"?interchange=2"), "<mark>RE-4", "<mark>RE-6")
+	r.shows(r.open(path+"?interchange=3"), "not 3 interchanges")
+	r.one(`with gone as (delete from payload where payload_id in (select payload_id from inbox)) select ''`)
+	r.shows(r.open(path+"?interchange=3"), "F cannot be compared", "MOA+77:6.00")
+}
+
+func TestReviewFarDownTheList(t *testing.T) {
+	r := newReviewer(t)
+	older := r.drift("", billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00"))
+	path := r.drift("", billed("B", "RE-2", "1119.00"), billed("B", "RE-2", "1234567.00"))
+	r.one(`insert into drift_alert select (jsonb_populate_record(a, jsonb_build_object('message_id', n::text, 'assignee', 'p. operator',
+		'alert_id', 'f' || lpad(n::text, 31, '0')))).* from (select * from drift_alert limit 1) a0 join drift_alert a using (alert_id), generate_series(1, 501) n returning ''`)
+	r.shows(r.open(path), older, "1\u00a0119.00 → 1\u00a0234\u00a0567.00\u00a0EUR", `<option value="p. operator">`, "!p. viewer")
+	for from, want := range map[string]string{path: older, older: path} {
+		if got := r.open(from + "/next").header.Get("Location"); got != want {
+			t.Errorf("after %s comes %s", from, got)
+		}
+	}
+
+	r.decide(path, "replace")
+	r.ask(r.tokens[accounts.Operator], "POST", older+"/decide", `{"decision": "replace", "reason": "corrected"}`, "Content-Type", "application/json")
+	toApprove := regexp.MustCompile(`/drift\?[^"]*awaiting_approval[^"]*`).FindString(r.open("/").body)
+	r.shows(r.open(html.UnescapeString(toApprove)), older, "!"+path)
 }
 
 func TestReviewOfSeveralPayloads(t *testing.T) {
@@ -181,7 +209,9 @@ func TestReviewKeepsMoneyOnThePage(t *testing.T) {
 
 func TestReviewOfTwoClassesUnderOneNumber(t *testing.T) {
 	r := newReviewer(t)
-	r.twoEyes()
+	if _, err := r.apply(t.Context(), accounts.Identity{}, []byte(strings.Replace(configuration, "name: ACME", "name: ACME\nfour_eyes: \"off\"\nknown_document: {despatch: hold}", 1))); err != nil {
+		t.Fatal(err)
+	}
 	both := func(reference, total, quantity string) string {
 		return strings.Replace(billed(reference, "4711", total), "UNZ+1", "UNH+2+DESADV:D:96A:UN:EAN005'BGM+351+4711+9'DTM+137:20261127:102'"+
 			"NAD+SU+9520001000010::9'NAD+BY+9520002000019::9'CPS+1'LIN+1++9520000001018:EN'QTY+12:"+quantity+"'UNT+9+2'UNZ+2", 1)

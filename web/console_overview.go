@@ -30,7 +30,7 @@ func (v *visit) overview() error {
 	view := overviewView{overview: o, Chart: overviewChartOf(o.Hours)}
 	for _, n := range []overviewNeed{
 		{"critical", o.Drift.Critical, "bad", "/drift?severity=critical"},
-		{"approve", o.Drift.ToApprove, "warn", "/drift?state=awaiting_approval"},
+		{"approve", o.Drift.ToApprove, "warn", link("/drift", "state", "awaiting_approval", "not_proposed_by", v.who.Person)},
 		{"assigned", o.Drift.Assigned, "info", link("/drift", "assignee", v.who.Person)},
 		{"undecided", o.Drift.Undecided, "info", "/drift"},
 		{"dead", o.DeadLetters, "bad", "/deadletters"},

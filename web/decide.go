@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 )
 
@@ -20,6 +21,20 @@ func (c *call) person() gateway.Person {
 		p.Makers = append(p.Makers, gateway.Maker{Name: name, At: c.who.Makers[name], Machine: name == accounts.Local})
 	}
 	return p
+}
+
+// assignees are the people who could decide an alert, for whoever may assign it.
+func (c *call) assignees(a *dedup.Alert) (names []string, err error) {
+	if !a.Undecided() || !c.who.Role.AtLeast(accounts.Operator) {
+		return nil, nil
+	}
+	users, err := c.api.Accounts.Users(c.ctx())
+	for _, u := range users {
+		if u.Disabled == nil && u.Role.AtLeast(accounts.Operator) && u.Person != accounts.Local {
+			names = append(names, u.Person)
+		}
+	}
+	return names, err
 }
 
 // assignDrift gives an alert to a person, or back to everybody.

@@ -30,6 +30,7 @@ var driftFilters = append([]Parameter{
 	{"class", Text, []string{string(compare.Formatting), string(compare.Envelope), string(compare.Business), string(compare.DifferentDocument), string(compare.Unparseable), string(compare.OriginalPurged)}},
 	{"severity", Text, []string{string(compare.Info), string(compare.Low), string(compare.Medium), string(compare.High), string(compare.Critical)}},
 	{"assignee", Text, nil},
+	{"not_proposed_by", Text, nil},
 	{"alert_id", ID, nil},
 }, paging...)
 
@@ -64,7 +65,8 @@ func (c *call) listDrift() error {
 	}
 	f := dedup.AlertFilter{
 		Partner: c.text["partner"], MessageID: c.text["message_id"], State: c.text["state"], Kind: c.text["kind"],
-		Class: c.text["class"], Severity: c.text["severity"], Assignee: c.text["assignee"], Before: before, Limit: c.limit + 1,
+		Class: c.text["class"], Severity: c.text["severity"], Assignee: c.text["assignee"], NotProposedBy: c.text["not_proposed_by"],
+		Before: before, Limit: c.limit + 1,
 	}
 	if id, err := uuid.Parse(c.text["alert_id"]); err == nil {
 		f.ID = &id
@@ -91,6 +93,9 @@ type driftDetail struct {
 	Withheld   bool            `json:"values_withheld,omitempty"`       // the comparison says what changed and where, not from what to what
 	Copies     []delivery      `json:"copies"`                          // of every digest, the latest first
 	Omitted    bool            `json:"copies_omitted,omitempty"`
+
+	Interchanges *driftInterchanges `json:"interchanges,omitempty"`
+	Assignees    []string           `json:"assignees,omitempty"` // who could decide it; told to those who may assign it
 }
 
 // valuesFrom is the least role that sees values of a payload, here as in
@@ -126,6 +131,12 @@ func (c *call) showDrift() error {
 		return c.reply(http.StatusOK, out)
 	}
 	if err := c.compareDrift(a, k, [32]byte(digest), &out); err != nil {
+		return err
+	}
+	if err := c.checkInterchange(&out); err != nil {
+		return err
+	}
+	if out.Assignees, err = c.assignees(a); err != nil {
 		return err
 	}
 	if err := c.mayCompare(a, &out); err != nil {
@@ -223,6 +234,10 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 	before, err := c.payload(k.Partner, original)
 	if err != nil {
 		return err
+	}
+	if a.Kind == dedup.KindTransport && (len(later.Messages) > 1 || original != nil && len(original.Messages) > 1) {
+		c.compareInterchanges(a.Partner, before, text, out)
+		return nil
 	}
 	out.Comparison, out.Note, out.Incomplete = c.api.Compare(before, text), left, left != ""
 	if before == nil {

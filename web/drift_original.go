@@ -25,23 +25,7 @@ func (c *call) original(a *dedup.Alert, k *dedup.Key, later *dedup.Variant, text
 	if len(a.Original) == 32 {
 		v = k.Find([32]byte(a.Original))
 	}
-	if a.Kind != dedup.KindTransport || len(later.Messages) <= 1 && (v == nil || len(v.Messages) <= 1) {
-		return v, k.Ref, "", nil
-	}
-	var names []string
-	unread := c.api.Gateway.Carries(a.Partner, text, func(m gateway.Carried) {
-		if m.Interchange > 0 {
-			names = append(names, carriedName(m))
-		}
-	})
-	if unread != nil {
-		names = append(names, "a rest that cannot be read")
-	}
-	left = "there are several interchanges in a payload, and only the first of each is compared"
-	if len(names) > 0 {
-		left += ". The decision is also about: " + uncompared(names)
-	}
-	return v, k.Ref, left, nil
+	return v, k.Ref, "", nil
 }
 
 func carriedName(m gateway.Carried) string {

@@ -669,6 +669,10 @@ paths:
         - name: assignee
           in: query
           schema: {type: string, minLength: 1}
+        - name: not_proposed_by
+          in: query
+          description: Without the alerts on which a proposal of this person waits
+          schema: {type: string, minLength: 1}
         - name: alert_id
           in: query
           description: One alert, without the comparison for which its payloads are read
@@ -704,6 +708,10 @@ paths:
           in: query
           description: Which of the alert's digests to compare; if it is left out, the one that a proposal is about, else the last undecided one, else the last one
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
+        - name: interchange
+          in: query
+          description: Which of the interchanges that differ to compare, from 1; the first if it is left out or 0
+          schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
           description: The drift
@@ -3723,6 +3731,26 @@ components:
         values_withheld: {type: boolean, description: "The reader is a viewer: the comparison says what changed and where, without values"}
         copies: {type: array, items: {$ref: "#/components/schemas/Delivery"}, description: "Every delivery under the key, the latest first"}
         copies_omitted: {type: boolean}
+        assignees: {type: array, items: {type: string}, description: "The people who could decide it; for operators and above, while it is undecided"}
+        interchanges:
+          type: object
+          description: Where a payload under a transport id holds several
+          additionalProperties: false
+          required: [differing, same, compared]
+          properties:
+            differing: {type: integer}
+            same: {type: integer}
+            compared: {type: integer, description: "Which of those that differ, from 1; 0 if none does"}
+            original: {$ref: "#/components/schemas/ByteRange"}
+            later: {$ref: "#/components/schemas/ByteRange"}
+    ByteRange:
+      type: object
+      description: Where an interchange stands in its payload
+      additionalProperties: false
+      required: [offset, length]
+      properties:
+        offset: {type: integer}
+        length: {type: integer}
     Proposal:
       type: object
       additionalProperties: false

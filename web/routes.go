@@ -55,7 +55,7 @@ var Routes = []Route{
 	{http.MethodPost, "/messages/re-evaluate", accounts.Operator, nil, (*call).replayLetters},
 
 	{http.MethodGet, "/drift", accounts.Viewer, driftFilters, (*call).listDrift},
-	{http.MethodGet, "/drift/{alert_id}", accounts.Viewer, []Parameter{{"digest", Digest, nil}}, (*call).showDrift},
+	{http.MethodGet, "/drift/{alert_id}", accounts.Viewer, []Parameter{{"digest", Digest, nil}, {"interchange", Whole, nil}}, (*call).showDrift},
 
 	{http.MethodPost, "/drift/{alert_id}/assign", accounts.Operator, nil, (*call).assignDrift},
 	{http.MethodPost, "/drift/{alert_id}/decide", accounts.Operator, nil, (*call).decideDrift},

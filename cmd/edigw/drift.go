@@ -89,10 +89,11 @@ func (c *driftList) Run(a *app) error {
 }
 
 type driftShow struct {
-	Alert  string `arg:"" help:"The alert's id, as a list shows it."`
-	Digest string `placeholder:"DIGEST" help:"Which of its digests to compare; the one at issue if it is left out."`
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
-	Color  string `enum:"auto,always,never" default:"auto" help:"auto, always or never; NO_COLOR turns auto off."`
+	Alert       string `arg:"" help:"The alert's id, as a list shows it."`
+	Digest      string `placeholder:"DIGEST" help:"Which of its digests to compare; the one at issue if it is left out."`
+	Interchange string `placeholder:"N" help:"Which of the interchanges that differ to compare; the first if it is left out."`
+	Output      string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Color       string `enum:"auto,always,never" default:"auto" help:"auto, always or never; NO_COLOR turns auto off."`
 	connection
 }
 
@@ -102,7 +103,7 @@ func (c *driftShow) Run(a *app) error {
 		return err
 	}
 	var d driftDetail
-	body, err := api.ask(a, http.MethodGet, "/drift/"+url.PathEscape(c.Alert), filters("digest", c.Digest), nil, &d)
+	body, err := api.ask(a, http.MethodGet, "/drift/"+url.PathEscape(c.Alert), filters("digest", c.Digest, "interchange", c.Interchange), nil, &d)
 	if err != nil {
 		return err
 	}
@@ -119,6 +120,8 @@ type driftDetail struct {
 	Comparison json.RawMessage `json:"comparison"`
 	Note       string          `json:"comparison_note"`
 	Copies     []delivery      `json:"copies"`
+
+	Interchanges struct{ Differing, Compared int } `json:"interchanges"`
 }
 
 func (d *driftDetail) table(a *app, color bool) error {
@@ -127,8 +130,12 @@ func (d *driftDetail) table(a *app, color bool) error {
 	if err != nil {
 		return err
 	}
+	several := ""
+	if in := d.Interchanges; in.Differing > 1 {
+		several = fmt.Sprintf("%d of %d that differ; --interchange shows another", in.Compared, in.Differing)
+	}
 	for _, line := range []struct{ title, text string }{{"assigned to", d.Assignee}, {"setting to consider", d.Proposal},
-		{"waits for approval", d.Proposed.text()}, {"decided", d.Decided.text()}, {"closed", d.Reason}, {"note", d.Note}} {
+		{"waits for approval", d.Proposed.text()}, {"decided", d.Decided.text()}, {"closed", d.Reason}, {"interchange", several}, {"note", d.Note}} {
 		if line.text == "" {
 			continue
 		}

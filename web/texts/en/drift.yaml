@@ -3,6 +3,7 @@ drift.lead: A partner sent something under an id that is already known, but with
 drift.mine: Assigned to me
 drift.what: What changed
 drift.assignee: Assignee
+drift.not_proposed_by: Not proposed by
 drift.test: Test
 drift.payloads: "{0} payloads"
 drift.payload: payload {0}
@@ -59,6 +60,10 @@ drift.setting: "This keeps happening. The partner may need this setting:"
 drift.several_payloads: "{0} different payloads came after the original; undecided: {1}. The comparison and the decision are about the one selected below."
 
 drift.comparison: Comparison
+drift.interchanges: "There are several interchanges: {0} with differences, {1} unchanged."
+drift.interchanges_differing: Interchanges with differences
+drift.interchange: "{0} of {1}"
+drift.no_counterpart: Nothing to compare with.
 drift.view.side: Side by side
 drift.view.unified: Unified
 drift.view.raw: Raw bytes
@@ -131,7 +136,7 @@ drift.assigned_to: Assigned to {0}
 drift.take: Assign to me
 drift.give_back: Unassign
 drift.assign_other: Assign to someone else
-drift.assign_name: User name
+drift.assign_name: Person
 drift.assign: Assign
 
 drift.hint.business: Did the partner mean to correct it? Then replace the original; if not, keep it. If in doubt, ask them.
@@ -207,7 +212,6 @@ drift.proposed: Proposed decision
 drift.approve: Approve
 drift.needs_approver: Nothing has changed yet. An approver other than {0} has to approve it.
 drift.overtaken: Another payload arrived after this was proposed. Withdraw the proposal and decide again.
-drift.obstacle: "It cannot be approved now: {0}"
 drift.other_payload: The proposal is about another payload. Show that one
 drift.withdraw: Withdraw the proposal
 drift.withdraw_why: Reason to withdraw (optional)
@@ -254,10 +258,24 @@ drift.done.no_rule: "The rule was not added: {0}"
 drift.error.unchosen: Choose a decision and a reason.
 drift.error.further: Another payload arrived after you opened this page. Look at it before you decide for all of them.
 drift.error.note: The reason “Other” needs a note that explains it.
-drift.error.person: There is no active user named {0}. Use the name they sign in with.
+drift.error.person: There is no active user named {0}. Choose someone else.
 drift.error.many: At most {0} drifts can be decided together.
 drift.error.no_rule: No rule follows from this decision, or the partner already has it.
 drift.error.in_file: "This partner is managed in a file. Put this line into it: {0}"
+
+# By the code of a refusal; {0} is the gateway's own account.
+drift.refused.not-applicable: That decision does not apply to this drift. Choose one of those offered.
+drift.refused.no-reason: Choose one of the reasons offered. “Other” needs a note.
+drift.refused.already-decided: This has been decided in the meantime, so nothing was changed. The drift's page shows how it stands.
+drift.refused.awaits-approval: A decision has already been proposed. It has to be approved or withdrawn before another can be taken.
+drift.refused.nothing-proposed: The proposal is no longer there. The drift needs a new decision.
+drift.refused.same-person: "You cannot approve this, because {0}."
+drift.refused.still-pending: An earlier message under this id is still being processed. Decide when that has finished; the message's page shows how far it is.
+drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can also reject the new payload."
+drift.refused.in-the-books: "This would change a document that is already in your books, since {0}. Then decide again."
+drift.refused.facts-changed: "Nothing was done, because {0}."
+drift.refused.which-payload: Select one undecided payload and decide about that one. Several at once can only be left unprocessed, and only if no other has arrived since.
+drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner and its retention, or have the partner send it again."
 
 drift.keys.changes: Next and previous change
 drift.keys.views: Side by side, unified, raw bytes
