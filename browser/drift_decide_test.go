@@ -67,6 +67,18 @@ func TestDriftEachDecision(t *testing.T) {
 		stands("confirmed", c.posts, 1, 1)
 	}
 	b.sees("Decided: Reject the payload", "No drift is waiting")
+
+	partners := read(t, "../cmd/edigw/demo/partners.yaml")
+	s.apply(strings.ReplaceAll(partners, "[INVOIC, DESADV]", "[INVOIC]"))
+	s.send("papierwerk", sample(t, "despatch.edi", "9", "9"), http.StatusUnprocessableEntity)
+	b.open("/messages/papierwerk/unb:9520001000027:14:9520002000019:14:9")
+	b.lacks("Re-evaluate")
+	s.apply(partners)
+	b.open(b.at())
+	b.follow("#re-evaluate button")
+	b.sees("Would be posted: 1")
+	b.submit("#confirm")
+	b.sees("1 document was posted", "Back to the message")
 }
 
 func TestDriftFourEyes(t *testing.T) {

@@ -25,20 +25,20 @@ func (v *visit) deadLetters() error {
 
 // lettersTreated is what came of a replay or a discard, or would.
 type lettersTreated struct {
-	Act, Action  string
-	Dry          bool
-	Results      []replayResult
-	Letters      []string // those that were not refused, as the form names them
-	Posted, Dead int
+	Act, Action, Back string
+	Dry               bool
+	Results           []replayResult
+	Letters           []string // those that were not refused, as the form names them
+	Posted, Dead      int
 }
 
-// treatDeadLetters replays or discards those that the form names by partner, digest and key. It
-// is a dry run unless it comes from the page that showed one.
+// treatDeadLetters replays, re-evaluates or discards those that the form names by partner, digest
+// and key. It is a dry run unless it comes from the page that showed one.
 func (v *visit) treatDeadLetters() error {
 	t := lettersTreated{Act: v.field("act"), Action: v.sameView("/deadletters"), Dry: v.field("confirmed") != "true"}
 	chosen, body := v.r.PostForm["letter"], map[string]any{"dry_run": t.Dry}
 	switch t.Act {
-	case "replay":
+	case "replay", "re-evaluate":
 	case "replay_shown":
 		t.Act, chosen = "replay", v.r.PostForm["shown"]
 	case "discard":
@@ -61,7 +61,11 @@ func (v *visit) treatDeadLetters() error {
 		list = append(list, map[string]string{"partner": parts[0], "payload_sha256": parts[1], "message_id": parts[2]})
 	}
 	body["letters"] = list
-	results, err := post[page[replayResult]](v, at("deadletters", t.Act), body)
+	route := at("deadletters", t.Act)
+	if t.Back = t.Action; t.Act == "re-evaluate" { // asked for on a message's page
+		route, t.Back = at("messages", t.Act), at("messages", list[0]["partner"], list[0]["message_id"])
+	}
+	results, err := post[page[replayResult]](v, route, body)
 	if err != nil {
 		return err
 	}

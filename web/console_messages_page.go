@@ -22,6 +22,8 @@ type messageView struct {
 	Shown     variant                    // the content that the head speaks of
 	Told      gateway.InterchangeReceipt // of that content
 
+	Stale bool // refused under settings that have changed since
+
 	Steps    []messageStep
 	Outline  *Outline // nil: it is not kept
 	Receipts []messageReceipt
@@ -44,6 +46,13 @@ func (v *visit) messagePage() (err error) {
 		return err
 	}
 	m.choose(strings.ToLower(v.field("sha256")))
+	if m.Shown.State != "accepted" && v.who.Role.AtLeast(accounts.Operator) {
+		refused, err := get[page[refusedLetter]](v, link("/messages/refused", "partner", m.Partner, "message_id", m.MessageID))
+		if err != nil {
+			return err
+		}
+		m.Stale = slices.ContainsFunc(refused.Items, func(l refusedLetter) bool { return l.SHA256 == m.Shown.SHA256 })
+	}
 	switch m.Tab {
 	case "timeline":
 		err = v.messageAcknowledgements(m)

@@ -97,6 +97,8 @@ messages.evidence: Download evidence
 messages.open: Open the message
 messages.drift: A drift of this message is waiting for a decision.
 messages.drift_review: Review the drift
+messages.stale: The settings have changed since this was rejected. You can have it checked again; you see a dry run first.
+messages.re_evaluate: Re-evaluate…
 messages.dead: Processing failed on our side. The cause and the replay are under
 messages.next_try: "Waiting to be processed. Next attempt:"
 messages.variants: Contents

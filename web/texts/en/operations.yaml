@@ -75,6 +75,7 @@ overview.well: OK
 
 letters.attempts: Attempts
 letters.back: Back to dead letters
+letters.back_to_message: Back to the message
 letters.choose: Choose a reason
 letters.count.dead: "Still failing: {0}"
 letters.count.discarded: "Discarded: {0}"
@@ -85,6 +86,7 @@ letters.count.would: "Would be posted: {0}"
 letters.discard.one: "Discard {0} dead letter"
 letters.discard.other: "Discard {0} dead letters"
 letters.dry.discard: "Discard: dry run"
+letters.dry.re-evaluate: "Re-evaluation: dry run"
 letters.dry.replay: "Replay: dry run"
 letters.dry_first: You see a dry run first.
 letters.empty: No dead letters.
@@ -101,6 +103,7 @@ letters.notice: The partner believes it was taken, so this raises a notice.
 letters.of: "{0} of {1}"
 letters.posted.one: "{0} document was posted."
 letters.posted.other: "{0} documents were posted."
+letters.re_evaluate: Re-evaluate
 letters.reason: Reason
 letters.reason.already_processed: It was already processed, here or elsewhere
 letters.reason.confirmed_with_partner: Agreed with the partner
@@ -115,6 +118,7 @@ letters.replay.one: "Replay {0} dead letter"
 letters.replay.other: "Replay {0} dead letters"
 letters.result: Result
 letters.result.discard: Result of discarding
+letters.result.re-evaluate: Result of the re-evaluation
 letters.result.replay: Result of the replay
 letters.select: "Select {0}"
 letters.still.one: "{0} message still fails. The gateway's log says why."
