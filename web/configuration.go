@@ -14,7 +14,7 @@ import (
 )
 
 // configurationFilters are those of GET /configuration.
-var configurationFilters = []Parameter{{"partner", Text, nil}, {"revision", Text, nil}}
+var configurationFilters = []Parameter{{"partner", Text, nil}, {"revision", Whole, nil}}
 
 // restoreChoices are those of POST …/restore.
 var restoreChoices = []Parameter{{"credentials", Text, []string{"true"}}}
@@ -53,7 +53,7 @@ func (c *call) exportConfiguration() error {
 func (c *call) asOfRevision(export []byte) ([]byte, error) {
 	n, err := strconv.ParseInt(c.text["revision"], 10, 32)
 	if err != nil || n < 1 || c.text["partner"] == "" {
-		return nil, badParameter(`parameter "revision" must be a number from 1, and needs "partner"`)
+		return nil, unfitParameter(`parameter "revision" must be a number from 1, and needs "partner"`)
 	}
 	then, err := c.api.Partners.RevisionOf(c.ctx(), c.text["partner"], int32(n))
 	if err != nil {

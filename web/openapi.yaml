@@ -95,7 +95,7 @@ paths:
         - name: If-Match
           in: header
           required: false
-          schema: {type: string, pattern: '^"[0-9]+"$'}
+          schema: {type: string, pattern: '^"(0|[1-9][0-9]{0,17})"$'}
           example: '"3"'
       requestBody:
         required: true
@@ -148,7 +148,7 @@ paths:
         - name: If-Match
           in: header
           required: true
-          schema: {type: string}
+          schema: {type: string, pattern: '^"(0|[1-9][0-9]{0,17})"$'}
           example: '"3"'
       requestBody:
         required: true
@@ -325,7 +325,7 @@ paths:
         - name: revision
           in: query
           description: With partner, that partner alone as it was under this revision, with the tokens and certificates of today. Applying it restores the revision
-          schema: {type: string, minLength: 1}
+          schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
           description: The YAML
@@ -1375,7 +1375,7 @@ paths:
         - name: If-Match
           in: header
           required: false
-          schema: {type: string, pattern: '^"[0-9]+"$'}
+          schema: {type: string, pattern: '^"(0|[1-9][0-9]{0,17})"$'}
           example: '"3"'
       requestBody:
         required: true
@@ -1402,7 +1402,7 @@ paths:
         - name: If-Match
           in: header
           required: false
-          schema: {type: string, pattern: '^"[0-9]+"$'}
+          schema: {type: string, pattern: '^"(0|[1-9][0-9]{0,17})"$'}
           example: '"3"'
       responses:
         "204":
@@ -2301,7 +2301,7 @@ components:
       additionalProperties: false
       required: [first_row, rows]
       properties:
-        first_row: {type: integer, minimum: 1, description: rows_done + 1}
+        first_row: {type: integer, minimum: 1, maximum: 999999999999, description: rows_done + 1}
         rows: {type: array, maxItems: 5000, items: {$ref: "#/components/schemas/ImportRow"}}
         last: {type: boolean, default: false, description: Nothing follows}
     ImportRow:
@@ -3790,7 +3790,7 @@ components:
       properties:
         decision: {enum: [keep_original, replace, process_as_new, complete, reject_and_notify, process, reject]}
         payload_sha256: {type: string, description: "Which payload of the alert; needed where several are undecided and one is to be posted"}
-        payloads: {type: integer, minimum: 1, description: "How many undecided payloads were seen: without payload_sha256 a decision that posts nothing takes them all, if they are as many still"}
+        payloads: {type: integer, minimum: 1, maximum: 2147483647, description: "How many undecided payloads were seen: without payload_sha256 a decision that posts nothing takes them all, if they are as many still"}
         reason: {enum: [sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault, other]}
         note: {type: string, description: "Needed with the reason other"}
         dry_run: {type: boolean, description: "Tell what would come of it, and change nothing"}

@@ -43,9 +43,11 @@ func TestTheDocumentAgainstSchemathesis(t *testing.T) {
 		args = append(args, "--seed", "1") // the same requests each time; the long form looks further
 	}
 	run := exec.CommandContext(t.Context(), program, args...)
-	run.Env = append(os.Environ(), "EDIGW_FUZZ_TOKEN="+d.roles[accounts.Admin], "EDIGW_FUZZ_SPARE="+d.there["token_id"], "NO_COLOR=1", "COLUMNS=160")
+	run.Env = append(os.Environ(), "EDIGW_FUZZ_TOKEN="+d.roles[accounts.Admin], "EDIGW_FUZZ_SPARE="+d.there["token_id"], "NO_COLOR=1", "COLUMNS=160",
+		"PYTHONPATH=testdata/schemathesis", "SCHEMATHESIS_HOOKS=hooks", "PYTHONDONTWRITEBYTECODE=1")
 	out, err := run.CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "No issues found") {
+	// A worker that ends by an exception leaves the other operations untried, and finds no issues.
+	if err != nil || !strings.Contains(string(out), "No issues found") || strings.Contains(string(out), "Traceback") {
 		t.Errorf("%v\n%s", err, out)
 	}
 	if m := strings.LastIndex(string(out), "Test cases:"); m >= 0 {

@@ -1,0 +1,11 @@
+"""The configuration is a stream of YAML documents, which the API describes as a text.
+
+Left alone, schemathesis reads it as one document, and its worker ends on the second.
+"""
+import schemathesis
+from schemathesis.core.media_types import YAML_MEDIA_TYPES
+
+
+@schemathesis.deserializer(*YAML_MEDIA_TYPES)  # the first of the family is asked
+def as_text(_context, response):
+    return response.content.decode()
