@@ -49,16 +49,22 @@ func (s *Search) Where() string {
 const asWritten = `select set_config('enable_sort', 'off', true), set_config('enable_incremental_sort', 'off', true),
 	set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true)`
 
+// AsWritten gives a batch whose statements are planned as that of Page is.
+func AsWritten() *pgx.Batch {
+	b := &pgx.Batch{}
+	b.Queue(asWritten)
+	return b
+}
+
 // Page reads a page of a list by one plan for all values, which walks the index that has
 // the statement's order. Few rows that are to be found by another index, and then sorted,
 // stand in a subquery with "offset 0".
 func Page[T any](ctx context.Context, pool *pgxpool.Pool, sql string, args []any, scan pgx.RowToFunc[T]) (list []T, err error) {
-	var b pgx.Batch
-	b.Queue(asWritten)
+	b := AsWritten()
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) (err error) {
 		list, err = pgx.CollectRows(rows, scan)
 		return err
 	})
-	err = pool.SendBatch(ctx, &b).Close()
+	err = pool.SendBatch(ctx, b).Close()
 	return list, err
 }

@@ -53,7 +53,6 @@ func (f AlertFilter) statement() (string, []any) {
 			where += " and " + fmt.Sprintf(condition, len(args))
 		}
 	}
-	and(f.Partner != "", "a.partner_id = any(array[$%d])", f.Partner)
 	and(f.State != "" && f.State != Undecided, "a.state = $%d", f.State)
 	and(f.Kind != "", "a.kind = $%d", f.Kind)
 	and(f.Class != "", "a.class = $%d", f.Class)
@@ -63,27 +62,46 @@ func (f AlertFilter) statement() (string, []any) {
 	and(f.NotProposedBy != "", "lower(a.proposed_by) <> lower($%d)", f.NotProposedBy)
 	and(f.ID != nil, "a.alert_id = $%d", f.ID)
 	and(f.Before != uuid.Nil, "a.alert_id < $%d", f.Before)
-	waiting := slices.Contains([]string{Undecided, "open", "in_review", "awaiting_approval"}, f.State)
-	if waiting { // few among many, with indexes of their own
+	if f.State == Undecided || f.Partner != "" && f.waiting() { // few among many, with indexes of their own
 		where += ` and a.state in ('open', 'in_review', 'awaiting_approval')`
 	}
+	condition, value := f.lead()
+	and(value != "", condition, value)
 	matching := `select ` + alertColumns + ` from drift_alert a where ` + where
 	const newest = ` order by a.alert_id desc limit $1`
 	switch {
-	case f.MessageID != "" && f.Partner != "": // few; offset 0 keeps the order from choosing the index
+	case f.Partner != "" && f.MessageID != "": // few; offset 0 keeps the order from choosing the index
 		return `select ` + alertColumns + ` from (` + matching + ` offset 0) a` + newest, args
-	case waiting && f.MessageID == "":
-		return matching + newest, args
-	case f.Partner != "": // compared with a list, it stays a part of the order, which the primary key alone has
+	case f.Partner != "" && !f.waiting(): // compared with a list, it stays a part of the order, which the primary key alone has
 		return matching + ` order by a.partner_id desc, a.alert_id desc limit $1`, args
-	case f.MessageID == "":
-		return matching + newest, args
 	}
-	// The index of keys begins with the partner: step from one to the next.
-	return `
-		with recursive p (id) as (
-			select min(partner_id) from drift_alert
-			union all
-			select (select min(partner_id) from drift_alert where partner_id > p.id) from p where p.id is not null)
-		select ` + alertColumns + ` from p, lateral (` + matching + ` and a.partner_id = p.id offset 0) a` + newest, args
+	return matching + newest, args
+}
+
+func (f AlertFilter) waiting() bool {
+	return slices.Contains([]string{Undecided, "open", "in_review", "awaiting_approval"}, f.State)
+}
+
+// lead gives the condition that chooses the index, written as that is (migration 00040).
+func (f AlertFilter) lead() (condition, value string) {
+	switch {
+	case f.Partner != "" && f.MessageID == "" && f.waiting():
+		return "a.partner_id || '' = $%d", f.Partner
+	case f.Partner != "":
+		return "a.partner_id = any(array[$%d])", f.Partner
+	case f.MessageID != "":
+		return "a.message_id || '' = $%d", f.MessageID
+	case f.Assignee != "":
+		return "left(lower(a.assignee), 200) = left(lower($%d), 200) and a.assignee <> ''", f.Assignee
+	case f.State == Undecided:
+		return "", ""
+	case f.waiting():
+	case f.Severity != "":
+		return "a.severity || '' = $%d", f.Severity
+	case f.Class != "":
+		return "a.class || '' = $%d", f.Class
+	case f.Kind != "":
+		return "a.kind || '' = $%d", f.Kind
+	}
+	return "a.state || '' = $%d", f.State
 }

@@ -3,8 +3,8 @@ package dedup
 import (
 	"context"
 	"fmt"
-
-	"github.com/jackc/pgx/v5"
+	"maps"
+	"slices"
 
 	"github.com/edigw/edigw/columns"
 )
@@ -20,7 +20,7 @@ type LetterFilter struct {
 // the order of partner and key.
 func (s Inbox) Dead(ctx context.Context, f LetterFilter) ([]*Key, error) {
 	var q columns.Search
-	list, err := s.keys(ctx, `select partner_id, message_id from inbox`+f.where(&q)+` and (hold & 8) <> 0`+f.order(&q), &q)
+	list, err := s.keys(ctx, `select `+keyColumns+` from inbox i`+f.where(&q)+` and (hold & 8) <> 0`+f.order(&q), &q)
 	if err != nil {
 		return nil, fmt.Errorf("list dead letters: %w", err)
 	}
@@ -32,10 +32,10 @@ func (s Inbox) Dead(ctx context.Context, f LetterFilter) ([]*Key, error) {
 func (s Inbox) Unfinished(ctx context.Context, f LetterFilter) ([]*Key, error) {
 	var q columns.Search
 	where, order := f.where(&q), f.order(&q)
-	list, err := s.keys(ctx, `
+	list, err := s.keys(ctx, keysOf(`(
 		(select partner_id, message_id from inbox`+where+` and state in (3, 4, 5)`+order+`)
 		union
-		(select distinct partner_id, message_id from variant`+where+` and state in (3, 4, 5) and state not in (6, 7)`+order+`)`+order, &q)
+		(select distinct partner_id, message_id from variant`+where+` and state in (3, 4, 5) and state not in (6, 7)`+order+`)`+order+`)`), &q)
 	if err != nil {
 		return nil, fmt.Errorf("list unfinished messages: %w", err)
 	}
@@ -57,23 +57,10 @@ func (f LetterFilter) order(q *columns.Search) string {
 	return q.Bind(` order by partner_id, message_id limit ?`, f.Limit)
 }
 
-// keys reads the keys that a statement names, in its order.
+// keys reads the keys that a search gives, in the order of partner and key.
 func (s Inbox) keys(ctx context.Context, sql string, q *columns.Search) ([]*Key, error) {
-	refs, err := columns.Page(ctx, s.Pool, sql, q.Args, pgx.RowToStructByPos[Ref])
-	if err != nil {
-		return nil, err
-	}
-	keys, err := Load(ctx, s.Pool, refs)
-	if err != nil {
-		return nil, err
-	}
-	list := make([]*Key, 0, len(refs))
-	for _, r := range refs {
-		if k := keys[r]; k != nil { // purged meanwhile
-			list = append(list, k)
-		}
-	}
-	return list, nil
+	keys, err := s.found(ctx, sql, q.Args...)
+	return slices.SortedFunc(maps.Values(keys), func(a, b *Key) int { return a.Compare(b.Ref) }), err
 }
 
 // Dead counts the dead messages of a variant, and how often the handler of the

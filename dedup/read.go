@@ -3,6 +3,8 @@ package dedup
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -26,34 +28,49 @@ func (s Inbox) Get(ctx context.Context, r Ref) (*Key, error) {
 
 // GetAll gives those of the keys that are known.
 func (s Inbox) GetAll(ctx context.Context, refs []Ref) (map[Ref]*Key, error) {
-	if len(refs) < 2 {
-		return Load(ctx, s.Pool, refs)
+	if len(refs) == 0 {
+		return nil, nil
 	}
-	partners, ids := make([]string, len(refs)), make([]string, len(refs))
-	for i, r := range refs {
-		partners[i], ids[i] = r.Partner, r.ID
+	partners, ids := split(refs)
+	return s.found(ctx, keysOf(`unnest($1::text[], $2::text[])`), partners, ids)
+}
+
+// keysOf reads the keys that a source of partners and ids names.
+func keysOf(source string) string {
+	return `select ` + keyColumns + ` from ` + source + ` as k (partner, id),
+		lateral (select * from inbox where partner_id = k.partner and message_id = k.id offset 0) as i`
+}
+
+// found is Load of the keys whose keyColumns a search gives, by plans that are kept.
+func (s Inbox) found(ctx context.Context, sql string, args ...any) (map[Ref]*Key, error) {
+	keys, b := map[Ref]*Key{}, columns.AsWritten()
+	b.Queue(sql, args...).Query(func(rows pgx.Rows) error { return scanKeys(rows, keys, false) })
+	if err := s.Pool.SendBatch(ctx, b).Close(); err != nil {
+		return nil, fmt.Errorf("find keys: %w", err)
 	}
-	known, err := columns.Page(ctx, s.Pool, `
-		select distinct i.partner_id, i.message_id
+	if len(keys) == 0 {
+		return keys, nil
+	}
+	partners, ids := split(slices.Collect(maps.Keys(keys)))
+	b = columns.AsWritten()
+	b.Queue(`
+		select `+variantColumns+`, v.first_at
 		from unnest($1::text[], $2::text[]) as k (partner, id),
-			lateral (select partner_id, message_id from inbox where partner_id = k.partner and message_id = k.id offset 0) as i`,
-		[]any{partners, ids}, pgx.RowToStructByPos[Ref])
-	if err != nil {
-		return nil, fmt.Errorf("get keys: %w", err)
-	}
-	return Load(ctx, s.Pool, known)
+			lateral (select * from variant where partner_id = k.partner and message_id = k.id offset 0) as v
+		order by first_at, payload_sha256`, partners, ids,
+	).Query(func(rows pgx.Rows) error { return scanVariants(rows, keys) })
+	return keys, readAll(ctx, s.Pool, b, keys)
 }
 
 // Completed gives those of the keys that there are, and for each up to most that go on with
 // further fields, as a Shape adds them.
 func (s Inbox) Completed(ctx context.Context, refs []Ref, most int) ([]Ref, error) {
-	partners, ids := make([]string, len(refs)), make([]string, len(refs))
-	for i, r := range refs {
-		partners[i], ids[i] = r.Partner, r.ID
-	}
+	partners, ids := split(refs)
+	// Most are not there in any form, which one look says.
 	known, err := columns.Page(ctx, s.Pool, `
 		select i.partner_id, i.message_id
-		from unnest($1::text[], $2::text[]) as k (partner, id), lateral (
+		from (select k.* from unnest($1::text[], $2::text[]) as k (partner, id),
+			lateral (select from inbox where partner_id = k.partner and message_id >= k.id and message_id < k.id || ';' limit 1) as begun offset 0) as k, lateral (
 			(select partner_id, message_id from inbox where partner_id = k.partner and message_id = k.id offset 0)
 			union all
 			(select partner_id, message_id from inbox where partner_id = k.partner and message_id >= k.id || ':' and message_id < k.id || ';'

@@ -65,11 +65,10 @@ type Bringer struct{ Partner, MessageID string }
 
 // Bringers gives those of the partners' latest documents of a number, up to most.
 func (s Store) Bringers(ctx context.Context, partners []string, number string, most int) ([]Bringer, error) {
-	list, err := columns.Page(ctx, s.Pool, `
-		select p.id, d.message_id
-		from unnest($1::text[]) as p (id),
-			lateral (select document_id, message_id from document where partner_id = p.id and number = $2 offset 0) as d
-		order by d.document_id desc limit $3`, []any{partners, number, most}, pgx.RowToStructByPos[Bringer])
+	var q columns.Search
+	order := latestOf(&q, partners, number)
+	sql := `select partner_id, message_id from document d` + q.Where() + q.Bind(order+` limit ?`, most)
+	list, err := columns.Page(ctx, s.Pool, sql, q.Args, pgx.RowToStructByPos[Bringer])
 	if err != nil {
 		return nil, fmt.Errorf("look for document %q: %w", number, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -19,7 +20,8 @@ type Position struct {
 	Seq int32
 }
 
-// Key is a partner's interchange key. Without ID it stands for the partner's lines that have none.
+// Key stands for a partner's lines of that interchange key, and for those of that transport
+// key that have no interchange key. Without ID it stands for those of Filter.Unkeyed.
 type Key struct{ Partner, ID string }
 
 // Subject is what an acknowledgement speaks of: all that came under a transport key, or
@@ -69,6 +71,9 @@ const lane = `case transport when 'as2' then 1 when 'as4' then 2 when 'worker' t
 
 var lanes = map[string]int32{"as2": 1, "as4": 2, "worker": 3}
 
+// lineKey is what the index delivery_key is of.
+const lineKey = `coalesce(message_id, left(transport_id, 200))`
+
 // statement chooses the index, that of the condition which leaves least, by writing its
 // expression or predicate (migration 00040) and no other's.
 func (f *Filter) statement(s *columns.Search) string {
@@ -80,19 +85,16 @@ func (f *Filter) statement(s *columns.Search) string {
 	switch {
 	case f.SHA256 != nil:
 		source = s.Bind(`(`+lines+`delivery where substr(payload_sha256, 1, 7) = substr(?::bytea, 1, 7) offset 0) as d`, f.SHA256)
-		if f.Keys != nil {
-			keyed, ids, bare := f.sought()
-			s.If(true, `((partner_id, message_id) in (select unnest(?::text[]), unnest(?::text[])) or message_id is null and partner_id = any(?))`, keyed, ids, bare)
-		}
 	case f.Keys != nil || f.MessageIDs != nil:
-		keyed, ids, bare := f.sought()
-		source = s.Bind(lines+`unnest(?::text[], ?::text[]) as k (partner, id),
-			lateral (`+lines+`delivery where partner_id = k.partner and message_id = k.id offset 0) as d`, keyed, ids)
-		if bare != nil {
-			source += s.Bind(` union all `+lines+`unnest(?::text[]) as k (partner),
-				lateral (`+lines+`delivery where partner_id = k.partner and message_id is null order by message_id offset 0) as d`, bare)
+		source = s.Bind(`(`+lines+`delivery where `+lineKey+` = any(?::text[]) offset 0)`, f.sought())
+		if f.Unkeyed != nil {
+			source = s.Bind(`(`+source+` union all (`+lines+`(`+lines+`delivery
+				where substr(payload_sha256, 1, 7) = any(array(select substr(unnest(?::bytea[]), 1, 7))) offset 0) as d
+				where message_id is null and transport_id is null))`, f.Unkeyed)
 		}
-		source = `(` + source + `) as d`
+		source += ` as d`
+	case !one && f.Verdict != "" && f.Verdict != "first" && f.Outcome != "" && f.Outcome != "accepted":
+		s.If(true, `verdict <> 'first' and outcome <> 'accepted' and verdict || ' ' || outcome = ?`, f.Verdict+" "+f.Outcome)
 	// Duplicates are many beside what is rejected; all of a deferred partner's is received.
 	case f.Verdict != "" && f.Verdict != "first" && (f.Verdict != "duplicate" || f.Outcome == "" || f.Outcome == "accepted" || f.Outcome == "received"):
 		f.unusual(s, `verdict`, f.Verdict, `'first'`)
@@ -129,6 +131,13 @@ func (f *Filter) conditions(s *columns.Search) {
 	s.If(len(f.Partners) > 1, `array_position(?::text[], partner_id) is not null`, f.Partners)
 	s.If(f.MessageIDs != nil, `(message_id = any(?) or message_id is null and (transport_id = nullif(?, '') or transport_id is null and payload_sha256 = any(?)))`,
 		f.MessageIDs, f.Under, f.Unkeyed)
+	if f.Keys != nil {
+		keys := set{}
+		for _, k := range f.Keys {
+			keys[k.Partner+" "+k.ID] = true
+		}
+		s.If(true, `jsonb_exists(?, concat(partner_id, ' ', `+lineKey+`))`, keys)
+	}
 	s.Is(`transport_id`, f.Under)
 	s.If(f.Named != nil, `array[message_id, transport_id collate "C"] && ?::text[]`, f.Named)
 	s.Is(`transport`, f.Transport)
@@ -146,18 +155,21 @@ func (f *Filter) conditions(s *columns.Search) {
 // among is the condition that a line is of one of the subjects. What failed verification
 // is of none: the key it names may be another's.
 func among(s *columns.Search, subjects []Subject) string {
-	keys, payloads := make([]string, len(subjects)), make([]string, len(subjects))
-	for i, x := range subjects {
-		keys[i] = x.Partner + " " + x.ID
+	all := set{}
+	for _, x := range subjects {
+		key := x.Partner + " " + x.ID
 		if x.Carried != "" {
-			keys[i] += "\t" + x.Carried
+			key += "\t" + x.Carried
 		}
-		payloads[i] = keys[i] + " " + hex.EncodeToString(x.SHA256)
+		all[key], all[key+"\n"+hex.EncodeToString(x.SHA256)] = true, true
 	}
-	return s.Bind(`(verdict <> 'refused' and (concat(partner_id, ' ', transport_id) in (select unnest(?::text[]))
-		or concat(partner_id, ' ', transport_id, e'\t', message_id) in (select unnest(?::text[]))
-		or concat(partner_id, ' ', message_id, ' ', encode(payload_sha256, 'hex')) in (select unnest(?::text[]))))`, keys, keys, payloads)
+	return s.Bind(`(verdict <> 'refused' and jsonb_exists_any(?, array[partner_id || ' ' || transport_id,
+		partner_id || ' ' || transport_id || e'\t' || message_id, partner_id || ' ' || message_id || e'\n' || encode(payload_sha256, 'hex')]))`, all)
 }
+
+// set is sent as a JSON object, whose names PostgreSQL searches by halves. A list it would
+// go through for each line, or hash anew for each month.
+type set = map[string]bool
 
 // idSlack is more than lies between a delivery's id and its time, which are taken from one
 // clock, one after the other.
@@ -180,30 +192,15 @@ func (f *Filter) window(s *columns.Search) {
 	}
 }
 
-// sought gives the keys to look up, each once, as partners beside ids; and the partners
-// whose lines without a key are looked through.
-func (f *Filter) sought() (keyed, ids, bare []string) {
-	keys := f.Keys
-	if keys == nil {
-		for _, p := range f.Partners {
-			for _, id := range f.MessageIDs {
-				keys = append(keys, Key{p, id})
-			}
-			if f.Under != "" || f.Unkeyed != nil {
-				keys = append(keys, Key{Partner: p})
-			}
-		}
+// sought gives what is looked up in delivery_key, each once.
+func (f *Filter) sought() []string {
+	var ids []string
+	if f.Keys == nil {
+		ids = append(slices.Clone(f.MessageIDs), f.Under)
 	}
-	seen := make(map[Key]bool, len(keys))
-	for _, k := range keys {
-		switch {
-		case seen[k]:
-		case k.ID == "":
-			bare = append(bare, k.Partner)
-		default:
-			keyed, ids = append(keyed, k.Partner), append(ids, k.ID)
-		}
-		seen[k] = true
+	for _, k := range f.Keys {
+		ids = append(ids, k.ID)
 	}
-	return keyed, ids, bare
+	slices.Sort(ids)
+	return slices.DeleteFunc(slices.Compact(ids), func(id string) bool { return id == "" })
 }

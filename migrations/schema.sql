@@ -1169,6 +1169,10 @@ CREATE INDEX delivery_digest ON ONLY public.delivery USING btree (substr(payload
 
 CREATE INDEX delivery_default_digest ON public.delivery_default USING btree (substr(payload_sha256, 1, 7));
 
+CREATE INDEX delivery_key ON ONLY public.delivery USING btree (COALESCE(message_id, "left"(transport_id, 200)));
+
+CREATE INDEX delivery_default_key ON public.delivery_default USING btree (COALESCE(message_id, "left"(transport_id, 200)));
+
 CREATE INDEX delivery_latest ON ONLY public.delivery USING btree ((
 CASE transport
     WHEN 'as2'::text THEN 1
@@ -1188,6 +1192,10 @@ END), delivery_id, seq);
 CREATE INDEX delivery_outcome ON ONLY public.delivery USING btree (outcome, delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
 
 CREATE INDEX delivery_default_outcome ON public.delivery_default USING btree (outcome, delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
+
+CREATE INDEX delivery_pair ON ONLY public.delivery USING btree ((((verdict || ' '::text) || outcome)), delivery_id, seq) WHERE ((verdict <> 'first'::text) AND (outcome <> 'accepted'::text));
+
+CREATE INDEX delivery_default_pair ON public.delivery_default USING btree ((((verdict || ' '::text) || outcome)), delivery_id, seq) WHERE ((verdict <> 'first'::text) AND (outcome <> 'accepted'::text));
 
 CREATE INDEX delivery_message ON ONLY public.delivery USING btree (partner_id, message_id);
 
@@ -1215,6 +1223,8 @@ CREATE INDEX delivery_default_verdict ON public.delivery_default USING btree (ve
 
 CREATE INDEX delivery_held_digest ON public.delivery_held USING btree (substr(payload_sha256, 1, 7));
 
+CREATE INDEX delivery_held_key ON public.delivery_held USING btree (COALESCE(message_id, "left"(transport_id, 200)));
+
 CREATE INDEX delivery_held_latest ON public.delivery_held USING btree ((
 CASE transport
     WHEN 'as2'::text THEN 1
@@ -1224,6 +1234,8 @@ CASE transport
 END), delivery_id, seq);
 
 CREATE INDEX delivery_held_outcome ON public.delivery_held USING btree (outcome, delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
+
+CREATE INDEX delivery_held_pair ON public.delivery_held USING btree ((((verdict || ' '::text) || outcome)), delivery_id, seq) WHERE ((verdict <> 'first'::text) AND (outcome <> 'accepted'::text));
 
 CREATE INDEX delivery_held_partner_id_message_id_idx ON public.delivery_held USING btree (partner_id, message_id);
 
@@ -1237,7 +1249,11 @@ CREATE INDEX delivery_held_transport ON public.delivery_held USING btree ((((par
 
 CREATE INDEX delivery_held_verdict ON public.delivery_held USING btree (verdict, delivery_id, seq, transport, outcome) WHERE (verdict <> 'first'::text);
 
+CREATE INDEX document_any_number ON public.document USING btree (((number || ''::text)), document_id NULLS FIRST);
+
 CREATE INDEX document_key_purge ON public.document_key USING btree (purge_on);
+
+CREATE INDEX document_latest ON public.document USING btree (document_id NULLS FIRST) WHERE (octet_length(partner_id) > 0);
 
 CREATE INDEX document_message ON public.document USING btree (partner_id, message_id);
 
@@ -1249,15 +1265,29 @@ CREATE INDEX document_package_unit ON public.document_package USING btree (partn
 
 CREATE INDEX document_purge ON public.document USING btree (purge_on) WHERE (purge_on IS NOT NULL);
 
+CREATE INDEX drift_alert_any_key ON public.drift_alert USING btree (((message_id || ''::text)), alert_id);
+
+CREATE INDEX drift_alert_assignee ON public.drift_alert USING btree ("left"(lower(assignee), 200), alert_id) WHERE (assignee <> ''::text);
+
+CREATE INDEX drift_alert_class ON public.drift_alert USING btree (((class || ''::text)), alert_id);
+
 CREATE INDEX drift_alert_key ON public.drift_alert USING btree (partner_id, message_id);
+
+CREATE INDEX drift_alert_kind ON public.drift_alert USING btree (((kind || ''::text)), alert_id);
 
 CREATE INDEX drift_alert_latest ON public.drift_alert USING btree (alert_id, state, severity, class, kind);
 
 CREATE INDEX drift_alert_open ON public.drift_alert USING btree (state, severity, opened_at) WHERE (state = ANY (ARRAY['open'::text, 'in_review'::text, 'awaiting_approval'::text]));
 
+CREATE INDEX drift_alert_partner_waiting ON public.drift_alert USING btree (((partner_id || ''::text)), alert_id) WHERE (state = ANY (ARRAY['open'::text, 'in_review'::text, 'awaiting_approval'::text]));
+
+CREATE INDEX drift_alert_severity ON public.drift_alert USING btree (((severity || ''::text)), alert_id);
+
+CREATE INDEX drift_alert_state ON public.drift_alert USING btree (((state || ''::text)), alert_id);
+
 CREATE INDEX drift_alert_undecided ON public.drift_alert USING btree (partner_id, message_id) WHERE (state = ANY (ARRAY['open'::text, 'in_review'::text, 'awaiting_approval'::text]));
 
-CREATE INDEX drift_alert_waiting ON public.drift_alert USING btree (alert_id) WHERE (state = ANY (ARRAY['open'::text, 'in_review'::text, 'awaiting_approval'::text]));
+CREATE INDEX drift_alert_waiting ON public.drift_alert USING btree (alert_id, severity, class, kind) WHERE (state = ANY (ARRAY['open'::text, 'in_review'::text, 'awaiting_approval'::text]));
 
 CREATE INDEX drift_copy_opened ON public.drift_copy USING btree (opened_at);
 
@@ -1269,11 +1299,17 @@ CREATE INDEX effect_due ON public.effect USING btree (target, partner_id, due_at
 
 CREATE INDEX effect_latest ON public.effect USING btree (event_id NULLS FIRST, partner_id, target);
 
+CREATE INDEX effect_open ON public.effect USING btree (event_id NULLS FIRST, partner_id, target) WHERE ((state + 0) <> 3);
+
 CREATE INDEX effect_open_month ON public.effect USING btree (event_month) WHERE (state <> 3);
 
 CREATE INDEX effect_stuck ON public.effect USING btree (partner_id, event_id) WHERE (state = ANY (ARRAY[4, 5]));
 
+CREATE INDEX effect_target ON public.effect USING btree (((target || ''::text)), event_id NULLS FIRST, partner_id);
+
 CREATE INDEX functional_acknowledgement_acceptance ON public.functional_acknowledgement USING btree (acceptance, event_id NULLS FIRST, partner_id) WHERE (acceptance <> ''::text);
+
+CREATE INDEX functional_acknowledgement_any_reference ON public.functional_acknowledgement USING btree (((reference || ''::text)));
 
 CREATE INDEX functional_acknowledgement_latest ON public.functional_acknowledgement USING btree (event_id NULLS FIRST, partner_id);
 
@@ -1343,9 +1379,13 @@ ALTER INDEX public.acknowledgement_pkey ATTACH PARTITION public.acknowledgement_
 
 ALTER INDEX public.delivery_digest ATTACH PARTITION public.delivery_default_digest;
 
+ALTER INDEX public.delivery_key ATTACH PARTITION public.delivery_default_key;
+
 ALTER INDEX public.delivery_latest ATTACH PARTITION public.delivery_default_latest;
 
 ALTER INDEX public.delivery_outcome ATTACH PARTITION public.delivery_default_outcome;
+
+ALTER INDEX public.delivery_pair ATTACH PARTITION public.delivery_default_pair;
 
 ALTER INDEX public.delivery_message ATTACH PARTITION public.delivery_default_partner_id_message_id_idx;
 
@@ -1363,9 +1403,13 @@ ALTER INDEX public.delivery_verdict ATTACH PARTITION public.delivery_default_ver
 
 ALTER INDEX public.delivery_digest ATTACH PARTITION public.delivery_held_digest;
 
+ALTER INDEX public.delivery_key ATTACH PARTITION public.delivery_held_key;
+
 ALTER INDEX public.delivery_latest ATTACH PARTITION public.delivery_held_latest;
 
 ALTER INDEX public.delivery_outcome ATTACH PARTITION public.delivery_held_outcome;
+
+ALTER INDEX public.delivery_pair ATTACH PARTITION public.delivery_held_pair;
 
 ALTER INDEX public.delivery_message ATTACH PARTITION public.delivery_held_partner_id_message_id_idx;
 

@@ -124,6 +124,9 @@ func (c *call) listDocuments() error {
 	if err != nil {
 		return err
 	}
+	if f.Plain() {
+		return c.listLatestDocuments(partners, f, after)
+	}
 	f.Limit, f.Look = c.limit, max(lookAll/max(len(partners), 1), lookOne)
 	if after != uuid.Nil {
 		f.After = after.String()
@@ -146,6 +149,19 @@ func (c *call) listDocuments() error {
 		out.Next = c.after(until)
 	}
 	return c.reply(http.StatusOK, out)
+}
+
+// listLatestDocuments needs no turns: one index has what is asked for, in order.
+func (c *call) listLatestDocuments(partners []string, f documents.Filter, after uuid.UUID) error {
+	list, err := c.api.Documents.Latest(c.ctx(), partners, f, after, c.limit+1)
+	if err != nil {
+		return err
+	}
+	items := make([]documentItem, len(list))
+	for i := range list {
+		items[i] = documentOf(&list[i])
+	}
+	return c.reply(http.StatusOK, pageOf(&c.query, items, func(d documentItem) string { return d.ID.String() }))
 }
 
 // documentsOf gives a partner's documents of that number, the newest first.

@@ -31,12 +31,12 @@ func (c *call) searchByReference(f *journal.Filter, text string) error {
 	for _, b := range brought {
 		interchanges = append(interchanges, dedup.Ref{Partner: b.Partner, ID: b.MessageID})
 	}
-	keys, named := searchUnkeyed(f), []string{}
+	keys, named := []journal.Key{}, []string{}
 	for _, r := range interchanges {
 		keys, named = append(keys, journal.Key(r)), append(named, r.ID)
 	}
 	for _, r := range transports {
-		named = append(named, r.ID)
+		keys, named = append(keys, journal.Key(r)), append(named, r.ID)
 		if k := known[r]; k != nil {
 			keys = append(keys, searchKeysOf(k)...)
 		}

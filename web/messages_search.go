@@ -11,6 +11,11 @@ import (
 // searchByKey narrows f to what came under a key, or names it. The journal is indexed
 // by interchange keys: which came under a transport key is known to that key.
 func (c *call) searchByKey(f *journal.Filter, id string) error {
+	kind, _, _ := strings.Cut(id, ":")
+	if kind == "unb" || kind == "isa" {
+		f.MessageIDs = []string{id}
+		return nil
+	}
 	senders, err := c.searchSenders(f)
 	if err != nil {
 		return err
@@ -31,8 +36,11 @@ func (c *call) searchByKey(f *journal.Filter, id string) error {
 		}
 	}
 	f.MessageIDs = ids
-	if transport, _, _ := strings.Cut(id, ":"); transport == "http" || transport == "as2" || transport == "as4" {
-		f.Under, f.Keys = id, append(f.Keys, searchUnkeyed(f)...)
+	if kind == "http" || kind == "as2" || kind == "as4" {
+		f.Under = id
+		for _, r := range refs { // of what failed verification the inbox knows nothing
+			f.Keys = append(f.Keys, journal.Key(r))
+		}
 	}
 	return nil
 }
@@ -47,15 +55,6 @@ func (c *call) searchSenders(f *journal.Filter) ([]string, error) {
 	}
 	slices.Sort(senders)
 	return slices.Compact(senders), err
-}
-
-// searchUnkeyed says where the journal has what failed verification, of which the inbox knows nothing.
-func searchUnkeyed(f *journal.Filter) []journal.Key {
-	keys := make([]journal.Key, len(f.Partners))
-	for i, p := range f.Partners {
-		keys[i].Partner = p
-	}
-	return keys
 }
 
 // searchKeysOf says where the journal has what came under a transport key.

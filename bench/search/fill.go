@@ -41,6 +41,9 @@ var loads = []string{
 		verdict, outcome, rule, status, bytes, payload_id, payload_month, ack_id, ack_month, remote)
 	select partner_id, id, 0, month, at, transport, transport_id, key, digest, verdict, outcome, 'I1', 200, 4000, id, month, id, month, '192.0.2.1'
 	from (select * from m offset 0) as m`,
+	`insert into delivery (partner_id, delivery_id, seq, purge_month, received_at, transport, transport_id, verdict, outcome, status)
+	select partner_id, overlay(id::text placing '1' from 18)::uuid, 0, month, at, transport, transport || ':us:forged-' || n, 'refused', 'rejected', 400
+	from m where n % 61 = 0`,
 	`insert into inbox (partner_id, message_id, kind, first_at, last_at, purge_on, hold, payload_sha256, state, answer, messages, delivery_id)
 	select partner_id, key, 2, at, at, month, case outcome when 'dead' then 8 else 0 end, digest, case outcome when 'dead' then 5 when 'rejected' then 4 else 2 end, 1,
 		digest || case outcome when 'dead' then '\x05'::bytea when 'rejected' then '\x04' else '\x01' end || '\x0000000000000000000000'::bytea, id
@@ -107,7 +110,7 @@ func fill(ctx context.Context, pool *pgxpool.Pool, n, senders int, progress io.W
 
 func addPartners(ctx context.Context, pool *pgxpool.Pool, n int) error {
 	const partner = "---\nkind: Partner\nid: %[1]s\norganisation: us\nidentifiers: [{qualifier: ZZZ, id: %[1]s}]\n"
-	yaml := "kind: Organisation\nid: us\nidentifiers: [{qualifier: ZZZ, id: us}]\n" + fmt.Sprintf(partner, "gone")
+	yaml := "kind: Organisation\nid: us\nidentifiers: [{qualifier: ZZZ, id: us}]\nas2: {names: [us]}\n" + fmt.Sprintf(partner, "gone")
 	for i := range n - 1 {
 		yaml += fmt.Sprintf(partner, fmt.Sprint("p", i))
 	}

@@ -1,0 +1,52 @@
+package documents
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+)
+
+// Plain reports whether Latest can answer: nothing is asked for but a number and a time.
+func (f Filter) Plain() bool {
+	f.Number = ""
+	return !f.sifts()
+}
+
+// Latest gives up to most documents of the partners that meet a plain filter, newest
+// first. Unless before is zero, they are older than that one.
+func (s Store) Latest(ctx context.Context, partners []string, f Filter, before uuid.UUID, most int) ([]Stored, error) {
+	var q columns.Search
+	order := latestOf(&q, partners, f.Number)
+	q.If(!f.ReceivedFrom.IsZero(), `d.received_at >= ? and d.document_id >= ?`, f.ReceivedFrom, idAt(f.ReceivedFrom.Add(-idSlack)))
+	q.If(!f.ReceivedTo.IsZero(), `d.received_at < ? and d.document_id < ?`, f.ReceivedTo, idAt(f.ReceivedTo.Add(idSlack)))
+	q.If(before != uuid.Nil, `d.document_id < ?`, before)
+	sql := `select ` + storedColumns + ` from document d` + q.Where() + q.Bind(order+` limit ?`, most)
+	list, err := columns.Page(ctx, s.Pool, sql, q.Args, func(row pgx.CollectableRow) (d Stored, err error) {
+		err = d.scan(row)
+		return d, err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("list the latest documents: %w", err)
+	}
+	return list, nil
+}
+
+// latestOf writes whose documents are asked for and of what number, if of any, and gives
+// their order, both so that one index serves: of several partners, one of migration 00040.
+func latestOf(q *columns.Search, partners []string, number string) (order string) {
+	if len(partners) == 1 {
+		q.Is(`d.partner_id`, partners[0])
+		if q.Is(`d.number`, number); number != "" {
+			return ` order by uuid_send(d.document_id) desc` // few, which are sorted: see listSQL
+		}
+		return ` order by d.document_id desc`
+	}
+	q.If(true, `array_position(?::text[], d.partner_id) is not null`, partners)
+	q.Is(`d.number || ''`, number)
+	q.If(number == "", `octet_length(d.partner_id) > 0`)
+	return ` order by d.document_id desc nulls last`
+}
