@@ -211,7 +211,7 @@ func (v *visit) driftWithdraw() error {
 func (v *visit) driftAssign() error {
 	_, err := v.driftPost(at("drift", v.param("alert_id"), "assign"), map[string]any{"person": v.field("person")})
 	if err != nil && asProblem(err).Type == "not-as-asked" {
-		return objection(http.StatusUnprocessableEntity, "drift.error.person", v.field("person"))
+		return objection(http.StatusUnprocessableEntity, "drift.error.person", v.field("person")).about("person")
 	}
 	if err != nil {
 		return err
