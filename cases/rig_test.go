@@ -104,7 +104,7 @@ func newRigFrom(t *testing.T, from, settings string) *rig {
 	t.Helper()
 	r := &rig{t: t, spool: t.TempDir()}
 	if from == "" {
-		r.pool = pgtest.New(t)
+		r.pool = pgtest.Pool(t, withMonths(t))
 	} else {
 		r.stand(from)
 	}
@@ -305,3 +305,8 @@ func (l *lockedWriter) Write(p []byte) (int, error) {
 	defer l.mu.Unlock()
 	return l.w.Write(p)
 }
+
+// withMonths gives a database that has the partitions of the coming months.
+var withMonths = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
+	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
+})

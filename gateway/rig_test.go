@@ -65,7 +65,7 @@ type rig struct {
 
 func newRig(t *testing.T) *rig {
 	t.Helper()
-	pool := pgtest.New(t)
+	pool := pgtest.Pool(t, withMonths(t))
 	return newRigOn(t, pool)
 }
 
@@ -256,3 +256,8 @@ func (r *rig) onlyKey() string {
 	}
 	return id
 }
+
+// withMonths gives a database that has the partitions of the coming months.
+var withMonths = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
+	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
+})

@@ -16,6 +16,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -32,7 +33,7 @@ type gatewayUnderTest struct {
 // serveGateway runs `edigw serve` on a database of its own.
 func serveGateway(t *testing.T, args ...string) *gatewayUnderTest {
 	t.Helper()
-	g := &gatewayUnderTest{t: t, dir: t.TempDir(), url: pgtest.URL(t), log: &buffer{}}
+	g := &gatewayUnderTest{t: t, dir: t.TempDir(), url: withMonths(t), log: &buffer{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	code := make(chan int, 1)
 	args = append([]string{"serve", "--data-dir", g.dir, "--database-url", g.url, "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0"}, args...)
@@ -591,3 +592,8 @@ func TestALocalAddressIsReachable(t *testing.T) {
 		}
 	}
 }
+
+// withMonths gives a database that has the partitions of the coming months.
+var withMonths = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
+	return journal.EnsurePartitions(ctx, pool, monthly...)
+})
