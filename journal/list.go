@@ -85,6 +85,18 @@ func (f *Filter) statement(s *columns.Search) string {
 	switch {
 	case f.SHA256 != nil:
 		source = s.Bind(`(`+lines+`delivery where substr(payload_sha256, 1, 7) = substr(?::bytea, 1, 7) offset 0) as d`, f.SHA256)
+	case one && f.Keys == nil && f.MessageIDs != nil:
+		// A message's own lines, which programs ask for too: also by the index that months have
+		// which still wait for those of an upgrade.
+		source = s.Bind(`(`+lines+`delivery where partner_id = ? and message_id = any(?::text[]) offset 0)`, f.Partners[0], f.MessageIDs)
+		bare := ` union all (` + lines + `delivery where partner_id = ? and message_id is null and ` + lineKey
+		if f.Under != "" {
+			source += s.Bind(bare+` = ? offset 0)`, f.Partners[0], f.Under)
+		}
+		if f.Unkeyed != nil {
+			source += s.Bind(bare+` is null offset 0)`, f.Partners[0])
+		}
+		source = `(` + source + `) as d`
 	case f.Keys != nil || f.MessageIDs != nil:
 		source = s.Bind(`(`+lines+`delivery where `+lineKey+` = any(?::text[]) offset 0)`, f.sought())
 		if f.Unkeyed != nil {

@@ -74,6 +74,18 @@ func TestListsReadLittle(t *testing.T) {
 		})
 	}
 
+	t.Run("a partner's key is found in months that wait for the indexes of an upgrade", func(t *testing.T) {
+		if _, err := pool.Exec(ctx, `drop index delivery_key`); err != nil {
+			t.Fatal(err)
+		}
+		got, err := a.ask(ctx, "/messages?partner=p0&message_id="+key)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := explained(t, got.trips); len(got.Items) != 1 || r.rows > mostRows {
+			t.Errorf("%d items, for which it reads %+v", len(got.Items), r)
+		}
+	})
 	t.Run("a search that has lost its index is seen", func(t *testing.T) {
 		if _, err := pool.Exec(ctx, `drop index delivery_outcome, delivery_partner_outcome`); err != nil {
 			t.Fatal(err)
