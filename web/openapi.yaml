@@ -3789,7 +3789,7 @@ components:
       required: [decision, reason]
       properties:
         decision: {enum: [keep_original, replace, process_as_new, complete, reject_and_notify, process, reject]}
-        payload_sha256: {type: string, description: "Which payload of the alert; needed where several are undecided and one is to be posted"}
+        payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: "Which payload of the alert; needed where several are undecided and one is to be posted"}
         payloads: {type: integer, minimum: 1, maximum: 2147483647, description: "How many undecided payloads were seen: without payload_sha256 a decision that posts nothing takes them all, if they are as many still"}
         reason: {enum: [sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault, other]}
         note: {type: string, description: "Needed with the reason other"}
@@ -3872,7 +3872,7 @@ components:
             properties:
               partner: {type: string}
               message_id: {type: string}
-              payload_sha256: {type: string, description: "Which payload; the current one if left out"}
+              payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: "Which payload; the current one if left out"}
         reason: {type: string, description: "Of discarding, as of a decision"}
         note: {type: string}
         dry_run: {type: boolean, description: Tell what would come of it and change nothing}
