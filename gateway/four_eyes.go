@@ -41,6 +41,8 @@ func fourEyes(a *dedup.Alert, approver Person) error {
 	const gave = "%s gave %s access (a token or a sign-in link) after this drift was opened, so one person could be behind both proposal and approval: %s"
 	const otherAccess = "ask another approver, or get new access from another administrator"
 	switch {
+	case behind(proposer.Name, approver) && slices.ContainsFunc(approver.Makers, func(m Maker) bool { return m.Machine && sameName(m.Name, proposer.Name) }):
+		return refusal(SamePerson, gave, proposer.Name, approver.Name, "withdraw it, and have it proposed under a person's own name")
 	case behind(proposer.Name, approver):
 		return refusal(SamePerson, gave, proposer.Name, approver.Name, otherAccess)
 	case behind(approver.Name, proposer):

@@ -167,20 +167,21 @@ const (
 	guessesOfAddress = 60
 	guessesOfName    = 60
 	guessesOfKnown   = 10
+	marksOfAddress   = 600 // each is looked up in the database
 )
 
-type guesses struct{ ofAddress, ofBoth, ofName, ofKnown *httprate.RateLimiter }
+type guesses struct{ ofAddress, ofBoth, ofName, ofKnown, marks *httprate.RateLimiter }
 
 func newGuesses() guesses {
 	limiter := func(n int) *httprate.RateLimiter {
 		return httprate.NewRateLimiter(n, time.Minute, httprate.WithResponseHeaders(httprate.ResponseHeaders{RetryAfter: "Retry-After"}))
 	}
-	return guesses{limiter(guessesOfAddress), limiter(guessesOfBoth), limiter(guessesOfName), limiter(guessesOfKnown)}
+	return guesses{limiter(guessesOfAddress), limiter(guessesOfBoth), limiter(guessesOfName), limiter(guessesOfKnown), limiter(marksOfAddress)}
 }
 
 // mayGuess counts a try before it is made: many at once count as many.
 func (v *visit) mayGuess(name string) error {
-	if shown := v.cookie(deviceCookie); shown != "" {
+	if shown := v.cookie(deviceCookie); shown != "" && !v.guesses.marks.OnLimit(v.w, v.r, v.network()) {
 		mark, err := v.api.Accounts.DeviceMark(v.ctx(), name)
 		if err != nil {
 			return err
@@ -188,8 +189,8 @@ func (v *visit) mayGuess(name string) error {
 		if hmac.Equal([]byte(shown), []byte(mark)) && !v.guesses.ofKnown.OnLimit(v.w, v.r, mark) {
 			return nil
 		}
-		v.w.Header().Del("Retry-After") // it may still try as a stranger
 	}
+	v.w.Header().Del("Retry-After") // it may still try as a stranger
 	g, from, name := v.guesses, v.network(), strings.ToLower(strings.ToUpper(name))
 	if g.ofAddress.OnLimit(v.w, v.r, from) || g.ofBoth.OnLimit(v.w, v.r, from+" "+name) || g.ofName.OnLimit(v.w, v.r, name) {
 		return objection(http.StatusTooManyRequests, "signin.too_many")

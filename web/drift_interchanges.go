@@ -96,12 +96,20 @@ func (c *call) compareInterchanges(partner string, before, text []byte, out *dri
 			out.Comparison = c.api.Compare(in.Original.of(before), in.Later.of(text))
 		}
 	}
-	var names []string
+	changed := map[*edi.Interchange]bool{}
+	for _, p := range differing {
+		changed[p.later] = true
+	}
+	var names, unchanged []string // the list is cut: what has changed comes first
 	unread := c.api.Gateway.Carries(partner, text, func(m gateway.Carried) {
-		if m.Interchange >= len(later) || later[m.Interchange] != shown.later {
+		switch {
+		case m.Interchange < len(later) && !changed[later[m.Interchange]]:
+			unchanged = append(unchanged, carriedName(m))
+		case m.Interchange >= len(later) || later[m.Interchange] != shown.later:
 			names = append(names, carriedName(m))
 		}
 	})
+	names = append(names, unchanged...)
 	if cmp.Or(errBefore, errLater, unread) != nil {
 		names = append(names, "a rest that cannot be read")
 	}
