@@ -208,7 +208,9 @@ func TestDriftFromTheAlertMail(t *testing.T) {
 	b.follow("#sign-out")
 	eventually(t, "a mail arrives", func() bool { return len(mails) > 0 })
 	mail, began := <-mails, time.Now()
-	t.Log(mail)
+	if !strings.Contains(mail, "Subject: edigw: muster-kaffee: decision needed on RE-20931") || !strings.Contains(mail, "It is held back") {
+		t.Errorf("the mail does not say what is asked:\n%s", mail)
+	}
 
 	b.open(regexp.MustCompile(`http://\S+`).FindString(mail))
 	b.submit("main form", "person", "dora", "password", password)
@@ -218,8 +220,10 @@ func TestDriftFromTheAlertMail(t *testing.T) {
 	}
 	b.click("[value=reject_and_notify]")
 	b.submit("#decide", "reason", "wrong_content")
+	b.sees("Nothing is set up to pass the refusal on")
+	s.api("PUT", "/subscriptions/purchasing", `{"types": ["notice.*"], "mail": {"server": "127.0.0.1:1", "tls": "none", "from": "a@b.example", "to": ["c@b.example"]}}`, nil)
 	b.submit("#confirm")
-	b.sees("Decided: Reject and notify", "No drift is waiting")
+	b.sees("Decided: Reject and notify", "RE-20931", "The refusal goes to: purchasing.", "No drift is waiting")
 	t.Logf("from the link to the decision: %v", time.Since(began))
 }
 

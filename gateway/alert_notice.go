@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"slices"
 	"time"
 
 	"github.com/edigw/edigw/dedup"
@@ -30,8 +31,8 @@ func (g *Gateway) alertNotices(pl *plan) []outbox.Event {
 		}
 		if !d.joined { // of a repeat nothing new is known
 			data["kind"], data["class"], data["severity"], data["words"] = a.Kind, a.Class, a.Severity, a.Headline
-			if len(a.Documents) > 0 {
-				data["documents"] = a.Documents
+			if numbers := slices.Concat(a.Documents, d.numbers); len(numbers) > 0 {
+				data["documents"] = numbers
 			}
 			if a.Proposal != "" {
 				data["proposal"] = a.Proposal

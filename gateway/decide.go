@@ -69,6 +69,8 @@ type driftChange struct {
 	opened bool // new
 	joined bool // one more reception of a known digest
 	added  bool // a further digest
+
+	numbers []string // of documents that differ, where the alert holds none
 }
 
 // errUnprepared: the verdict needs work that was not prepared.

@@ -18,7 +18,11 @@ type comparison struct {
 	class    compare.Class
 	severity compare.Severity
 	words    string
+	numbers  []string // of the first documents that differ, fit to show
 }
+
+// numbersTold of the documents that differ stand in the notice of an alert.
+const numbersTold = 5
 
 // compareLimit bounds the payloads that are compared by segment while a partner
 // waits; larger ones are told apart by their digests, and by segment when an
@@ -97,7 +101,13 @@ func (g *Gateway) difference(before []byte, sha [32]byte, p *part) (*comparison,
 		return nil, err
 	}
 	d := compare.Diff(a, b, compare.Names{})
-	return &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words()}, nil
+	c := &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words()}
+	for _, m := range d.Messages {
+		if m.Number != "" && len(c.numbers) < numbersTold {
+			c.numbers = append(c.numbers, compare.Clean(fmt.Sprintf("%.70s", m.Number)))
+		}
+	}
+	return c, nil
 }
 
 // side parses one side of a comparison.
@@ -207,7 +217,7 @@ func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason st
 	known := *a // a later interchange of this delivery joins it
 	known.SetClasses([]string{string(c.class)})
 	pl.in.alerts[r.key.Ref] = append(pl.in.alerts[r.key.Ref], &known)
-	return &driftChange{alert: a, opened: true}
+	return &driftChange{alert: a, opened: true, numbers: c.numbers}
 }
 
 // whole gives the interchange's bytes.

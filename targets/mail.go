@@ -1,18 +1,14 @@
 package targets
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"mime"
 	"net"
 	"net/mail"
 	"net/smtp"
 	"net/textproto"
-	"net/url"
 	"strings"
 	"time"
 
@@ -214,107 +210,4 @@ func bare(a *mail.Address) string {
 // comment may hold line breaks (RFC 5322 §3.2.2).
 func named(a *mail.Address) string {
 	return (&mail.Address{Name: shortText(a.Name, 100), Address: a.Address}).String()
-}
-
-// text writes the mail (RFC 5322).
-func (m *Mail) text(batch []*outbox.Record, at time.Time) []byte {
-	var order []string
-	groups := map[string][]*outbox.Record{}
-	for _, r := range batch {
-		class := groupOf(r)
-		if groups[class] == nil {
-			order = append(order, class)
-		}
-		groups[class] = append(groups[class], r)
-	}
-	first, last := batch[0], batch[len(batch)-1]
-	subject := fmt.Sprintf("edigw: %s: %s", first.Partner, order[0])
-	if len(batch) > 1 {
-		subject = fmt.Sprintf("edigw: %s: %d events, %s", first.Partner, len(batch), strings.Join(order, ", "))
-	}
-	var b bytes.Buffer
-	header := func(name, value string) { fmt.Fprintf(&b, "%s: %s\r\n", name, value) }
-	var to []string
-	for _, a := range m.to {
-		to = append(to, named(a))
-	}
-	header("From", named(m.from))
-	header("To", strings.Join(to, ",\r\n "))
-	header("Date", at.Format(time.RFC1123Z))
-	header("Subject", mime.QEncoding.Encode("utf-8", shortText(subject, 120)))
-	header("Message-ID", fmt.Sprintf("<%s.%s@edigw>", first.ID, last.ID))
-	header("Auto-Submitted", "auto-generated") // RFC 3834
-	header("MIME-Version", "1.0")
-	header("Content-Type", "text/plain; charset=utf-8")
-	header("Content-Transfer-Encoding", "8bit")
-	b.WriteString("\r\n")
-	for _, class := range order {
-		fmt.Fprintf(&b, "%s\r\n", class)
-		for _, r := range groups[class] {
-			fmt.Fprintf(&b, "  %s  %s%s%s\r\n      event %s\r\n", r.At.UTC().Format("2006-01-02 15:04:05Z"), shortText(r.Subject, 300), wordsOf(r), m.linkTo(r), r.ID)
-		}
-		b.WriteString("\r\n")
-	}
-	return b.Bytes()
-}
-
-// linkTo is the line that leads to the review of a drift. A notice for the partner has none.
-func (m *Mail) linkTo(r *outbox.Record) string {
-	alert := toldBy(r).Alert
-	if m.Console == "" || alert == "" || strings.HasPrefix(r.Type, "notice.") {
-		return ""
-	}
-	return "\r\n      " + m.Console + "/drift/" + url.PathEscape(alert)
-}
-
-// told is what events and notices say in words, where they do.
-type told struct {
-	Alert    string `json:"alert_id"`
-	Class    string `json:"class"`
-	Severity string `json:"severity"`
-	Words    string `json:"words"`
-	Headline string `json:"headline"`
-}
-
-func toldBy(r *outbox.Record) (t told) {
-	if json.Unmarshal(r.Body, &t) != nil {
-		return told{} // then only the type is told
-	}
-	return t
-}
-
-// groupOf is what events are grouped by: their type, and the class of a drift.
-func groupOf(r *outbox.Record) string {
-	if t := toldBy(r); t.Class != "" {
-		return r.Type + " (" + t.Class + ")"
-	}
-	return r.Type
-}
-
-func wordsOf(r *outbox.Record) string {
-	t := toldBy(r)
-	words := t.Words
-	if words == "" {
-		words = t.Headline
-	}
-	for _, s := range []*string{&words, &t.Severity} {
-		if *s != "" {
-			*s = "\r\n      " + shortText(*s, 300)
-		}
-	}
-	return t.Severity + words
-}
-
-// shortText keeps a stranger's text from being a line or a header of its own.
-func shortText(s string, most int) string {
-	s = strings.Map(func(r rune) rune {
-		if r < ' ' || r == 0x7f {
-			return ' '
-		}
-		return r
-	}, s)
-	if r := []rune(s); len(r) > most {
-		return string(r[:most]) + "…"
-	}
-	return s
 }

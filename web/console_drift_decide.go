@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/outbox"
 )
 
 // driftChoices are the decisions in the order of their keys, 1 to 7: a key means the same on
@@ -87,8 +89,9 @@ func (v *visit) driftPost(target string, body any) (*gateway.Ruling, error) {
 // driftWhy says in one line why a decision cannot be taken.
 func (v *visit) driftWhy(err error) string { return v.explain(err).Detail }
 
-// driftEffect says what a dry run has found, a sentence for each thing.
-func driftEffect(r *gateway.Ruling) (said []string) {
+// driftEffect says what a dry run has found, a sentence for each thing. partner is empty
+// where the ruling is the sum of several.
+func (v *visit) driftEffect(r *gateway.Ruling, partner string) (said []string) {
 	if r.Posted+r.Replaced+r.Cancelled == 0 {
 		said = append(said, say("drift.effect.nothing"))
 	}
@@ -100,13 +103,32 @@ func driftEffect(r *gateway.Ruling) (said []string) {
 			said = append(said, sayCount("drift.effect."+count.what, count.n))
 		}
 	}
-	if r.Notices > 0 && r.Advices == 0 {
-		said = append(said, say("drift.effect.no_advice"))
+	if left := v.driftLeftToTell(r, partner); left != "" {
+		said = append(said, left)
 	}
 	if r.State != "" {
 		said = append(said, wordOf("drift.effect.state", r.State))
 	}
 	return said
+}
+
+// driftLeftToTell says who learns of a refusal that the partner's system is not sent.
+func (v *visit) driftLeftToTell(r *gateway.Ruling, partner string) string {
+	if r.Notices == 0 || r.Advices > 0 {
+		return ""
+	}
+	list, err := getAll[subscription](v, link("/subscriptions", "partner", partner, "type", outbox.NoticeRefused))
+	switch {
+	case err != nil || partner == "": // what holds in any case: the decision may be taken already
+		return say("drift.effect.no_advice")
+	case len(list) == 0:
+		return say("drift.effect.untold")
+	}
+	names := make([]string, len(list))
+	for i, s := range list {
+		names[i] = s.Name
+	}
+	return say("drift.effect.subscribed", strings.Join(names, ", "))
 }
 
 // driftDecide shows the effect of a decision, and takes it when that is confirmed.
@@ -133,7 +155,7 @@ func (v *visit) driftDecide() error {
 		if err != nil {
 			return err
 		}
-		d.Confirm, d.Proposes, d.Effect = true, r.State == "awaiting_approval", driftEffect(r)
+		d.Confirm, d.Proposes, d.Effect = true, r.State == "awaiting_approval", v.driftEffect(r, a.Partner)
 		d.Basis, d.Rule = r.Basis, d.ruleOf(v.field("decision"))
 		return v.show("drift_review", d)
 	}
@@ -141,7 +163,7 @@ func (v *visit) driftDecide() error {
 	if r.State == "awaiting_approval" {
 		key = "drift.done.proposed"
 	}
-	return v.driftOnward(r, say(key, wordOf("drift.decision", v.field("decision")), a.Partner, v.driftTaken(a)), v.driftAbsorbToo(a))
+	return v.driftOnward(r, say(key, wordOf("drift.decision", v.field("decision")), a.Partner, v.driftTaken(a)), v.driftLeftToTell(r, a.Partner), v.driftAbsorbToo(a))
 }
 
 // driftTaken names what was decided: the words of an alert of several payloads may be
@@ -149,7 +171,7 @@ func (v *visit) driftDecide() error {
 func (v *visit) driftTaken(a driftItem) string {
 	switch {
 	case a.Seen == 1:
-		return a.Words()
+		return cmp.Or(v.field("heading"), a.Words()) // that of the preview names the document
 	case v.field("payloads") != "":
 		return say("drift.payloads", v.field("payloads"))
 	}

@@ -274,7 +274,7 @@ func (d *driftView) tryApproval() {
 	if r, err := d.v.driftApproval(d.ProposedAt(), true); err != nil {
 		d.Obstacle = d.v.driftWhy(err)
 	} else {
-		d.Effect = driftEffect(r)
+		d.Effect = d.v.driftEffect(r, d.Partner)
 	}
 }
 

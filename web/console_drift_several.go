@@ -158,7 +158,7 @@ func (s *driftSeveralView) decide(v *visit) {
 		sum.Posted, sum.Replaced, sum.Cancelled = sum.Posted+r.Posted, sum.Replaced+r.Replaced, sum.Cancelled+r.Cancelled
 		sum.Absorbed, sum.Notices, sum.Advices = sum.Absorbed+r.Absorbed, sum.Notices+r.Notices, sum.Advices+r.Advices
 	}
-	if s.Effect = driftEffect(&sum); s.Waiting > 0 {
+	if s.Effect = v.driftEffect(&sum, ""); s.Waiting > 0 {
 		s.Effect = append(s.Effect, sayCount("drift.several.waits", s.Waiting))
 	}
 	if stay > 0 {

@@ -49,8 +49,8 @@ drift.case.transport: The partner used a transport id again, for another payload
 drift.case.document: A known document number came in a new interchange, with other content.
 drift.case.old: This interchange is older than the gateway remembers, so it may have been processed before.
 drift.held: The new one has not been processed.
-drift.told.refused: The partner was told it was refused.
-drift.told.received: The partner was told it was received.
+drift.told.refused: The partner's system was answered with a refusal.
+drift.told.received: The partner's system was answered that it was received.
 drift.to_list: Back to the list
 drift.skip: Next drift
 drift.no_next: No other drift in this list is waiting for you.
@@ -139,7 +139,7 @@ drift.assign_other: Assign to someone else
 drift.assign_name: Person
 drift.assign: Assign
 
-drift.hint.business: Did the partner mean to correct it? Then replace the original; if not, keep it. If in doubt, ask them.
+drift.hint.business: Replace the original only if the change is genuine and you accept it. Otherwise keep it, or reject. If in doubt, ask the partner.
 drift.hint.formatting: The documents are the same, so keeping the original loses nothing.
 drift.hint.envelope: The documents are the same, so keeping the original loses nothing.
 drift.hint.different_document: This is another document. If it is genuine, process it as new.
@@ -157,11 +157,11 @@ drift.means.interchange.keep_original: The new one is not processed.
 drift.means.interchange.replace: The new one takes its place.
 drift.means.interchange.process_as_new: Both count; the reference was reused.
 drift.means.interchange.complete: Adds the documents that it lacked.
-drift.means.interchange.reject_and_notify: Not processed, with a notice for the partner.
+drift.means.interchange.reject_and_notify: The original stands; a refusal is issued.
 drift.means.document.keep_original: The new document is not posted.
 drift.means.document.replace: The new document becomes the next revision.
 drift.means.document.process_as_new: Both documents count, under the same number.
-drift.means.document.reject_and_notify: Not posted, with a notice for the partner.
+drift.means.document.reject_and_notify: The original stands; a refusal is issued.
 drift.means.transport.process: Treat it as if it had come under an id of its own.
 drift.means.transport.reject: It is not processed.
 drift.reason: Reason
@@ -170,11 +170,11 @@ drift.reason.sent_by_mistake: Sent by mistake
 drift.reason.corrected: Corrected by the partner
 drift.reason.number_reused: Number used for another message
 drift.reason.already_processed: Already processed
-drift.reason.wrong_content: Wrong content
+drift.reason.wrong_content: Wrong content, or not agreed
 drift.reason.confirmed_with_partner: Partner was asked and confirmed it
 drift.reason.our_fault: Failed on our side
 drift.reason.other: Other, explained in the note
-drift.note_optional: Note (optional)
+drift.note_optional: Note for colleagues (optional)
 drift.for_all: For all {0} undecided payloads
 drift.for_all_hint: Only to keep the original or to reject.
 drift.preview: Preview the effect
@@ -198,11 +198,13 @@ drift.effect.cancelled.one: 1 document is cancelled, because the new payload lac
 drift.effect.cancelled.other: "{0} documents are cancelled, because the new payload lacks them."
 drift.effect.absorbed.one: 1 message is already known and is not posted again.
 drift.effect.absorbed.other: "{0} messages are already known and are not posted again."
-drift.effect.notices.one: 1 notice of refusal goes to whoever subscribes to notices.
-drift.effect.notices.other: "{0} notices of refusal go to whoever subscribes to notices."
-drift.effect.advices.one: The partner is sent an APERAK or 824.
+drift.effect.notices.one: 1 notice of refusal is issued.
+drift.effect.notices.other: "{0} notices of refusal are issued."
+drift.effect.advices.one: The partner's system is told (APERAK or 824).
 drift.effect.advices.other: "{0} APERAK or 824 messages are sent."
-drift.effect.no_advice: The partner gets no APERAK or 824. Tell them yourself unless a subscription does.
+drift.effect.no_advice: The partner's system is not told. Tell them yourself, unless a subscription passes notices on.
+drift.effect.untold: Nothing is set up to pass the refusal on to this partner, so tell them yourself.
+drift.effect.subscribed: "The refusal goes to: {0}. Unless that reaches the partner, tell them yourself."
 drift.effect.state.resolved: The drift is closed. This cannot be undone.
 drift.effect.state.awaiting_approval: An invoice is affected, so nothing happens until a second person approves.
 drift.effect.state.open: The drift stays open for its other payloads.
@@ -248,7 +250,7 @@ drift.several.left: Those below were left out.
 drift.done.decided: "Decided: {0} ({1}: {2})."
 drift.done.proposed: "Waiting for approval: {0} ({1}: {2})."
 drift.done.approved: "Approved and applied ({0}: {1})."
-drift.done.next: This is the next drift.
+drift.done.next: Below is another drift, which is still undecided.
 drift.done.more: This drift has another payload to decide.
 drift.done.withdrawn: The proposal was withdrawn.
 drift.done.assigned: Assigned to {0}.

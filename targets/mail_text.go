@@ -1,0 +1,137 @@
+package targets
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"mime"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/outbox"
+)
+
+// text writes the mail (RFC 5322).
+func (m *Mail) text(batch []*outbox.Record, at time.Time) []byte {
+	var order []string
+	groups := map[string][]*outbox.Record{}
+	for _, r := range batch {
+		class := groupOf(r)
+		if groups[class] == nil {
+			order = append(order, class)
+		}
+		groups[class] = append(groups[class], r)
+	}
+	first, last := batch[0], batch[len(batch)-1]
+	subject := fmt.Sprintf("edigw: %s: %s", first.Partner, order[0])
+	if call, ok := calls[first.Type]; ok {
+		subject = fmt.Sprintf("edigw: %s: %s%s, %s", first.Partner, call.subject, documentsOf(first, " on "), order[0])
+	}
+	if len(batch) > 1 {
+		subject = fmt.Sprintf("edigw: %s: %d events, %s", first.Partner, len(batch), strings.Join(order, ", "))
+	}
+	var b bytes.Buffer
+	header := func(name, value string) { fmt.Fprintf(&b, "%s: %s\r\n", name, value) }
+	var to []string
+	for _, a := range m.to {
+		to = append(to, named(a))
+	}
+	header("From", named(m.from))
+	header("To", strings.Join(to, ",\r\n "))
+	header("Date", at.Format(time.RFC1123Z))
+	header("Subject", mime.QEncoding.Encode("utf-8", shortText(subject, 120)))
+	header("Message-ID", fmt.Sprintf("<%s.%s@edigw>", first.ID, last.ID))
+	header("Auto-Submitted", "auto-generated") // RFC 3834
+	header("MIME-Version", "1.0")
+	header("Content-Type", "text/plain; charset=utf-8")
+	header("Content-Transfer-Encoding", "8bit")
+	b.WriteString("\r\n")
+	for _, class := range order {
+		fmt.Fprintf(&b, "%s\r\n", class)
+		if call, ok := calls[groups[class][0].Type]; ok {
+			fmt.Fprintf(&b, "%s\r\n\r\n", call.text)
+		}
+		for _, r := range groups[class] {
+			fmt.Fprintf(&b, "  %s  %s%s%s\r\n      event %s\r\n", r.At.UTC().Format("2006-01-02 15:04:05Z"), shortText(r.Subject, 300), wordsOf(r), m.linkTo(r), r.ID)
+		}
+		b.WriteString("\r\n")
+	}
+	return b.Bytes()
+}
+
+// calls say, of the events that wait for a person, what that person has to do.
+var calls = map[string]struct{ subject, text string }{
+	outbox.AlertOpened:   {"decision needed", "This may repeat or change something that the partner sent before.\r\nIt is held back, and not processed until one of you decides."},
+	outbox.AlertProposed: {"approval needed", "A colleague has proposed a decision. Nothing changes until a second person approves it."},
+}
+
+// documentsOf gives the numbers of an alert's documents behind a prefix; "" where it names none.
+func documentsOf(r *outbox.Record, prefix string) string {
+	var of struct{ Documents []string }
+	if r.Type != outbox.AlertOpened || json.Unmarshal(r.Body, &of) != nil || len(of.Documents) == 0 {
+		return ""
+	}
+	return prefix + shortText(strings.Join(of.Documents, ", "), 40)
+}
+
+// linkTo is the line that leads to the review of a drift. A notice for the partner has none.
+func (m *Mail) linkTo(r *outbox.Record) string {
+	alert := toldBy(r).Alert
+	if m.Console == "" || alert == "" || strings.HasPrefix(r.Type, "notice.") {
+		return ""
+	}
+	return "\r\n      " + m.Console + "/drift/" + url.PathEscape(alert)
+}
+
+// told is what events and notices say in words, where they do.
+type told struct {
+	Alert    string `json:"alert_id"`
+	Class    string `json:"class"`
+	Severity string `json:"severity"`
+	Words    string `json:"words"`
+	Headline string `json:"headline"`
+}
+
+func toldBy(r *outbox.Record) (t told) {
+	if json.Unmarshal(r.Body, &t) != nil {
+		return told{} // then only the type is told
+	}
+	return t
+}
+
+// groupOf is what events are grouped by: their type, and the class of a drift.
+func groupOf(r *outbox.Record) string {
+	if t := toldBy(r); t.Class != "" {
+		return r.Type + " (" + t.Class + ")"
+	}
+	return r.Type
+}
+
+func wordsOf(r *outbox.Record) string {
+	t := toldBy(r)
+	words := t.Words
+	if words == "" {
+		words = t.Headline
+	}
+	for _, s := range []*string{&words, &t.Severity} {
+		if *s != "" {
+			*s = "\r\n      " + shortText(*s, 300)
+		}
+	}
+	return t.Severity + documentsOf(r, "\r\n      document ") + words
+}
+
+// shortText keeps a stranger's text from being a line or a header of its own.
+func shortText(s string, most int) string {
+	s = strings.Map(func(r rune) rune {
+		if r < ' ' || r == 0x7f {
+			return ' '
+		}
+		return r
+	}, s)
+	if r := []rune(s); len(r) > most {
+		return string(r[:most]) + "…"
+	}
+	return s
+}
