@@ -105,7 +105,7 @@ func messagesTour(t *testing.T) {
 	b.follow("#tab-events")
 	b.sees("message.received", "document.created", "drift.opened")
 	b.pressOn("j\r")
-	b.sees(`"specversion"`)
+	b.sees("Event "+b.text("[data-row]:first-child a"), `"specversion"`)
 	b.look("message-events")
 	b.follow("#tab-audit")
 	b.sees("payload.read", "evidence.exported")

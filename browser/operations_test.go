@@ -75,7 +75,7 @@ func replaysDeadLetters(b *browser) {
 	}
 	b.open("/deadletters")
 	b.follow("[value=replay]")
-	b.sees("Select between 1 and 100")
+	b.sees("Select between 1 and 100", "log has the cause")
 	b.look("deadletters")
 	b.pressOn("jxr")
 	b.sees("dry run", "Would be posted: 1")

@@ -8,7 +8,7 @@ messages.none: No message has arrived yet.
 messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
 messages.none_by_number: Numbers of rejected or held documents are not searched, nor references whose retention has passed. Try the partner and the time.
 messages.none_by_digest: The digest searched is that of one interchange. A file with a line break at its end, or with several interchanges, has another. Try the control reference.
-messages.bad_digest: A digest has 64 characters, 0 to 9 and a to f. Paste the whole of it.
+messages.bad_digest: A SHA-256 has 64 characters, 0 to 9 and a to f. Paste the whole of it.
 messages.bad_time: "“{0}” is not a time. Write it like 2026-11-27T14:30."
 messages.unknown: This partner has no message with this key. Its retention may have passed.
 
@@ -32,7 +32,7 @@ messages.certificate: Certificate
 messages.answer: Answer given
 messages.status: HTTP {0}
 messages.ms: "{0} ms"
-messages.rule: Row {0} of the outcome table
+messages.rule: Row {0} of the outcome table in the documentation
 
 messages.transport: Transport
 messages.transport.http: HTTP
@@ -99,7 +99,7 @@ messages.drift: A drift of this message is waiting for a decision.
 messages.drift_review: Review the drift
 messages.stale: The settings have changed since this was rejected. You can have it checked again; you see a dry run first.
 messages.re_evaluate: Re-evaluate…
-messages.dead: Processing failed on our side. The cause and the replay are under
+messages.dead: Processing failed on our side. The gateway's log has the cause, under this message's key. Once it is fixed, replay the message from
 messages.next_try: "Waiting to be processed. Next attempt:"
 messages.variants: Contents
 messages.carried: Interchanges

@@ -94,7 +94,7 @@ letters.failed: Failed messages
 letters.final: "Discarding cannot be undone: these messages will never be posted from this payload."
 letters.instead: Discard instead
 letters.last: Last received
-letters.lead: Messages that arrived safely but that our own processing failed on. Fix the cause, then replay them; nothing is posted twice.
+letters.lead: Messages that arrived safely but that our own processing failed on. The gateway's log has the cause, under each message's key. Fix it, then replay them; nothing is posted twice.
 letters.message: Message
 letters.no_reason: Choose a reason for discarding. “Something else” also needs a note.
 letters.none_chosen: "Select between 1 and {0} dead letters first."
@@ -192,6 +192,7 @@ outbox.waiting: "{0} waiting"
 
 subscription.all: All
 subscription.aside: Set aside
+subscription.aside_lead: Events that the target kept refusing. Later events do not wait for them.
 subscription.current: Up to date
 subscription.dismiss: Dismiss
 subscription.dismiss.why: Why should it never be sent?
