@@ -46,6 +46,7 @@ func retentionTour(t *testing.T) {
 	b.sees("under a legal hold", "Tax audit 2026")
 	b.look("retention-holds")
 	b.follow("[href='/retention/partners']")
+	b.sees("From a file, read-only", "Managed here")
 	b.look("retention-partners")
 	b.follow("[href='/partners/papierwerk/retention']")
 	b.submit("#windows", "payloads", "30")
@@ -57,7 +58,7 @@ func retentionTour(t *testing.T) {
 	b.submit("#windows", "dedup_window", "a month", "documents.invoice", "45")
 	b.sees("“a month” is not a number of days")
 	b.submit("#windows", "dedup_window", "20")
-	b.sees("30d is longer than dedup_window")
+	b.sees("Retry window: 30d is longer than dedup_window")
 	b.look("partner-retention")
 	b.submit("#windows", "dedup_window", "40", "retry_window", "10", "reuse_after", "35")
 	b.sees("400 days → 40 days", "For good → 45 days", "has repeated a message after 24 days", "Due without the change: nothing",

@@ -32,6 +32,15 @@ func (f fault) FormField() string {
 	return name
 }
 
+// Label is what a partner's forms call the field of a fault; "" if it has none.
+func (f fault) Label() string {
+	name := f.FormField()
+	if window, ok := strings.CutPrefix(name, "retention."); ok {
+		return wordOf("retention.window", window)
+	}
+	return wordOf("partners.field", name)
+}
+
 // sortFaults puts those of a refusal into the order of a form's fields; what has no field comes first.
 func (v *visit) sortFaults(fields []string) {
 	if v.problem != nil {

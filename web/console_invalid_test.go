@@ -35,7 +35,7 @@ func TestFormsMarkWhatIsRefused(t *testing.T) {
 		{"/retention/holds", "for=acme&message_id=http:x&reason=+", "reason"},
 		{"/retention/holds", "for=acme&message_id=http:x&reason=audit", "message_id"},
 		{"/partners/acme/retention/preview", "documents.invoice=long", "documents.invoice"},
-		{"/partners/acme/retention/preview", "retry_window=900", "retry_window"},
+		{"/partners/acme/retention/preview", "retry_window=100", "retry_window"},
 		{"/partners/acme/retention/preview", "class=unknown", "class"},
 		{"/partners/acme/settings", "revision=1&on_drift=x&silence=soon", "silence on_drift"},
 		{"/partners/acme/tokens", "label=+&days=1", "label"},
@@ -57,9 +57,13 @@ func TestFormsMarkWhatIsRefused(t *testing.T) {
 		if got := captured(` name="([^"]+)"[^>]* aria-invalid="true"`, page); got != c.marked || refusal == "" {
 			t.Errorf("%s %s marks %q, want %q: %s", c.path, c.form, got, c.marked, refusal)
 		}
+		group := "partners.field"
+		if strings.HasSuffix(c.path, "/retention/preview") {
+			group = "retention.window"
+		}
 		var labels []string
 		for name := range strings.FieldsSeq(c.marked) {
-			labels = append(labels, wordOf("partners.field", name))
+			labels = append(labels, wordOf(group, name))
 		}
 		if listed := captured(`<strong>(.*?)</strong>`, refusal); listed != "" && listed != strings.Join(labels, " ") {
 			t.Errorf("%s lists %s, and the form has %q", c.path, listed, labels)

@@ -41,7 +41,7 @@ partners.tab.yaml: YAML
 partners.tab.revisions: Revisions
 
 partners.add: Add a partner
-partners.add_lead: Everything except the ids can be changed later.
+partners.add_lead: Everything except the partner id and the organisation id can be changed later.
 partners.create: Create the partner
 partners.created: The partner was created. Send them the reply sheet once nothing is missing below.
 partners.created_without_token: The partner was created, but its token was not ({0}). Issue one below.
@@ -106,7 +106,7 @@ partners.hint.on_drift: Either way it waits for review as a drift.
 partners.option.on_drift.reject: Tell the partner it is rejected
 partners.option.on_drift.hold: Tell the partner it was received
 partners.field.absorb: Drift accepted without review
-partners.hint.absorb: Enter formatting, envelope or both. Leave empty to review every drift.
+partners.hint.absorb: Enter “formatting”, “envelope” or “formatting, envelope”. Leave empty to review every drift.
 partners.field.four_eyes: Approval by a second person
 partners.hint.four_eyes: Applies to decisions that post, replace or cancel an invoice.
 partners.option.four_eyes.invoices: Required for invoices
@@ -269,7 +269,7 @@ partners.token.none: This partner has no tokens.
 partners.token.issue: Issue a token
 partners.token.issued: Issued
 partners.token.declared: Declared in YAML. If you revoke it, take it out of the file too.
-partners.token.revoked: The token {0} is revoked.
+partners.token.revoked: The token “{0}” is revoked.
 partners.token.title: Token for {0}
 partners.token.once: Copy the token now and pass it on securely. It is shown only this once.
 partners.token.try: How to send a message with it
@@ -313,20 +313,20 @@ partners.sheet.agreement: Agreement
 partners.sheet.mpc: MPC
 partners.sheet.services: Services and actions
 partners.sheet.encrypted: Encryption required
-partners.sheet.yours: Your certificate {0}
-partners.sheet.ours: Our certificate {0}
+partners.sheet.yours: Your certificate “{0}”
+partners.sheet.ours: Our certificate “{0}”
 
 partners.test.lead: See what would happen if this partner sent an interchange or presented a certificate now. Nothing is stored or sent.
 partners.test.run: Run the test
 partners.test.nothing: Give an interchange, a certificate or both.
 partners.test.payload: What would happen with this interchange
 partners.test.certificate: What this certificate would be accepted for
-partners.test.verdict: Verdict
+partners.test.disposition: MDN disposition
 partners.test.status: HTTP status
 partners.test.answer: The answer the partner would get
 
 partners.yaml.label: All settings as YAML
-partners.yaml.hint: The format of edigw partners apply. Applying it as a file makes what it names read-only here.
+partners.yaml.hint: This is the format that “edigw partners apply” reads. If you apply it as a file, the partner and its organisation become read-only here.
 partners.yaml.preview: Preview the changes
 partners.yaml.changes: What would change
 partners.yaml.apply: Apply these changes

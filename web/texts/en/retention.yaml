@@ -5,6 +5,7 @@ retention.anyway: Due without the change
 retention.bad_days: "{0}: “{1}” is not a number of days from 1 to 36500."
 retention.by_partner: Windows by partner
 retention.change: "Change retention for {0}"
+retention.choose: Choose a partner to see how long its data is kept, or to preview a change.
 retention.column.in_force: In force
 retention.column.origin: Set by
 retention.column.own: Own value, in days
@@ -23,9 +24,6 @@ retention.hours.other: "{0} hours"
 retention.in_grace: A change is in its grace period and can still be taken back. It takes full effect on
 retention.inherited: Inherited
 retention.lead: How long things are kept, and what the purge has removed. Unfinished work is never purged.
-retention.managed: Changed in
-retention.managed.console: The console
-retention.managed.file: Its file
 retention.means.acknowledgements: What a repeat is answered with.
 retention.means.class: One that the organisation defines, or empty.
 retention.means.dedup_window: How long a repeat is recognised as one.
@@ -74,7 +72,7 @@ retention.window.payloads: Payloads
 retention.window.quarantine: Quarantine
 retention.window.retry_window: Retry window
 retention.window.reuse_after: Reference reuse
-retention.would: Due today under the new windows
+retention.would: Due for removal under the new windows
 
 purge.all: All runs
 purge.back: Back to retention
