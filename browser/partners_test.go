@@ -134,8 +134,11 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.sees("PNO000101 Type: urn:fdc:peppol.eu", "AS4 signatures", "only certificates that it issued")
 
 	s.apply(`{kind: Partner, id: curves, organisation: nordhandel, as4: {profile: edelivery-2.0, from: {id: "urn:a"}, to: {id: "urn:b"}}}`)
-	for _, partner := range []string{"curves", "curves", "fjord", "papierwerk"} { // only the first lacks any
+	for _, partner := range []string{"curves", "curves", "papierwerk"} { // only the first lacks any
 		s.api("POST", "/partners/"+partner+"/our-keys", "", nil)
+	}
+	if status, answer := s.request("POST", s.console+"/api/v1/partners/fjord/our-keys", s.admin, ""); status != 422 || !strings.Contains(answer, "another AS4 profile") {
+		t.Errorf("keys for a second profile: %d %s", status, answer)
 	}
 	if kinds, made := s.count(`select count(distinct algorithm) from private_key`), s.count(`select count(*) from audit_entry where action = 'key.created'`); kinds != 3 || made != 3 {
 		t.Errorf("%d keys of %d kinds, want one each of RSA, Ed25519 and X25519", made, kinds)

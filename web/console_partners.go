@@ -156,11 +156,15 @@ func (v *visit) partnersSupplyKeys() error {
 	return v.done(here+"/sheet", say("partners.key_made"))
 }
 
-// KeysOfOtherProfile reports whether all our keys for AS4 are of a kind that the partner's profile
-// does not use: eDelivery 2.0 has curves, the others RSA.
-func (s sheet) KeysOfOtherProfile() (other bool) {
+// KeysOfOtherProfile reports whether all our keys that sign for AS4, or all that decrypt, are of a
+// kind that the partner's profile does not use: eDelivery 2.0 has curves, the others RSA.
+func (s sheet) KeysOfOtherProfile() bool {
+	return s.ofOtherProfile("as4_sign") || s.ofOtherProfile("as4_decrypt")
+}
+
+func (s sheet) ofOtherProfile(purpose string) (other bool) {
 	for _, k := range s.Ours {
-		if s.AS4 == nil || !slices.Contains(k.Purposes, "as4_sign") {
+		if s.AS4 == nil || !slices.Contains(k.Purposes, purpose) {
 			continue
 		}
 		cert, err := partners.ParseCertificate([]byte(k.PEM))

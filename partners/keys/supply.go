@@ -16,7 +16,7 @@ const suppliedFor = 730 * 24 * time.Hour
 
 // SupplyTx makes the keys that a partner's transports need and its organisation lacks, and gives
 // them. A purpose that has a key, also one that begins later, gets no second one: other partners
-// rely on that. Errors are those of CreateTx.
+// rely on that. If it does not fit the partner's AS4 profile the error wraps ErrUnfit; others are those of CreateTx.
 func (s *Store) SupplyTx(ctx context.Context, tx pgx.Tx, p *partners.Partner, by string) (made []*Key, err error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err
@@ -27,6 +27,10 @@ func (s *Store) SupplyTx(ctx context.Context, tx pgx.Tx, p *partners.Partner, by
 	}
 	now := s.now()
 	for _, n := range neededBy(p) {
+		if k := ofOtherProfile(have, n, now); k != nil {
+			return nil, unfit("no key was created: %s was made for another AS4 profile, and %s takes %s. Other partners may rely on that key: add one beside it with `edigw keys create`",
+				k, p.AS4.Profile, n.Algorithm)
+		}
 		n.Purposes = slices.DeleteFunc(n.Purposes, func(purpose string) bool {
 			return slices.ContainsFunc(have, func(k *Key) bool { return slices.Contains(k.Purposes, purpose) && now.Before(k.End()) })
 		})
@@ -45,6 +49,21 @@ func (s *Store) SupplyTx(ctx context.Context, tx pgx.Tx, p *partners.Partner, by
 		made = append(made, k)
 	}
 	return made, nil
+}
+
+// ofOtherProfile gives a key of an AS4 purpose of n for which all keys are of the wrong kind:
+// eDelivery 2.0 has curves, the others RSA.
+func ofOtherProfile(have []*Key, n New, now time.Time) *Key {
+	fits := func(k *Key) bool {
+		return strings.HasPrefix(k.Algorithm, "rsa") == strings.HasPrefix(n.Algorithm, "rsa")
+	}
+	for _, purpose := range []string{AS4Sign, AS4Decrypt} {
+		its := slices.DeleteFunc(slices.Clone(have), func(k *Key) bool { return !slices.Contains(k.Purposes, purpose) || !now.Before(k.End()) })
+		if slices.Contains(n.Purposes, purpose) && len(its) > 0 && !slices.ContainsFunc(its, fits) {
+			return its[0]
+		}
+	}
+	return nil
 }
 
 // neededBy gives the purposes of a partner's transports, with the kind of key that each takes.
