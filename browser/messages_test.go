@@ -188,6 +188,10 @@ func TestMessages(t *testing.T) {
 		b.follow("[data-row] a")
 		b.sees("RE-1001", "Values from the payload are hidden")
 		pages := []string{"/messages", b.at()}
+		b.open(messagesPage("4711") + "?tab=events")
+		b.follow("[data-row] a")
+		b.sees("Values from the payload are hidden")
+		pages = append(pages, b.at())
 		for _, reference := range []string{"4711", "4712"} {
 			for _, tab := range []string{"timeline", "content", "acknowledgements", "documents", "events", "receptions"} {
 				pages = append(pages, messagesPage(reference)+"?tab="+tab)
@@ -198,7 +202,7 @@ func TestMessages(t *testing.T) {
 		}
 		for _, page := range pages {
 			status, html := b.messagesFetch(page)
-			for _, value := range []string{"dozen", "Gleis", "Espresso", "536.60", "BE-55012"} {
+			for _, value := range []string{"dozen", "Gleis", "Espresso", "536.60", "BE-55012", "specversion"} {
 				if status != http.StatusOK || strings.Contains(html, value) {
 					t.Errorf("%s is %d, or has %q", page, status, value)
 				}

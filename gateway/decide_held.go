@@ -1,7 +1,6 @@
 package gateway
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
@@ -29,7 +28,7 @@ func (x *deciding) decideHeld() error {
 	}
 	held := x.held(v)
 	x.stood = held
-	var why []string
+	no := doesNotPost()
 	posted := x.posted()
 	for i := range v.Messages {
 		if _, is := slices.BinarySearch(held, i); !is { // held is in order
@@ -39,15 +38,15 @@ func (x *deciding) decideHeld() error {
 			continue
 		}
 		if p.judged[i].fate != dedup.Posted {
-			why = append(why, fmt.Sprintf("message %d is not posted any more: %s", i+1, faults(append(onlyErrors(p.ic.MessageErrors[i]), onlyErrors(p.errs[i])...))))
+			no.quoting(faults(append(onlyErrors(p.ic.MessageErrors[i]), onlyErrors(p.errs[i])...)), "message %d is not posted any more", i+1)
 			continue
 		}
 		v.Messages[i].Fate = dedup.Posted
 		r.posts = append(r.posts, int32(i))
 	}
 	switch {
-	case len(why) > 0:
-		return &Refusal{DoesNotPost, why}
+	case len(no.Why) > 0:
+		return no
 	case len(r.posts) == 0:
 		return decidedBefore(x.alert)
 	}

@@ -108,11 +108,11 @@ func (x *deciding) take(r *result) error {
 		done = x.standing()
 	}
 	if len(p.judged) == 0 {
-		return refusal(DoesNotPost, "the interchange holds no message: %s", faults(p.ic.Errors))
+		return doesNotPost().quoting(faults(p.ic.Errors), "the interchange holds no message")
 	}
 	v.Messages = v.Messages[:0]
 	here, posted := map[[32]byte]bool{}, x.posted()
-	var why []string
+	no := doesNotPost()
 	for i := range p.judged {
 		m := dedup.MessageState{SHA256: p.ic.Messages[i].SHA256, Fate: dedup.Posted, Revision: p.arrival.Revision}
 		switch f := p.judged[i].fate; {
@@ -125,18 +125,18 @@ func (x *deciding) take(r *result) error {
 			here[m.SHA256] = true
 			r.posts = append(r.posts, int32(i))
 		case f == dedup.DeadMsg:
-			why = append(why, fmt.Sprintf("message %d: processing it fails on our side", i+1))
+			no.Why = append(no.Why, fmt.Sprintf("message %d: processing it fails on our side", i+1))
 		default:
 			errs := append(onlyErrors(p.ic.MessageErrors[i]), onlyErrors(p.errs[i])...)
 			if g := p.ic.Messages[i].Group; g >= 0 {
 				errs = append(errs, onlyErrors(p.ic.Groups[g].Errors)...)
 			}
-			why = append(why, fmt.Sprintf("message %d is refused: %s", i+1, faults(append(errs, onlyErrors(p.ic.Errors)...))))
+			no.quoting(faults(append(errs, onlyErrors(p.ic.Errors)...)), "message %d is refused", i+1)
 		}
 		v.Messages = append(v.Messages, m)
 	}
-	if len(why) > 0 {
-		return &Refusal{DoesNotPost, why}
+	if len(no.Why) > 0 {
+		return no
 	}
 	v.State = dedup.Accepted
 	v.Content, v.ContentVersion = p.ic.ContentSHA256, contentVersion(p)

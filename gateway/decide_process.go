@@ -38,7 +38,7 @@ func (x *deciding) prepareTransport(ctx context.Context) error {
 		if x.in, err = x.g.split(d); err != nil {
 			_ = body.Close() // it has no name: it is gone, whatever closing says
 			if r := (*Rejection)(nil); errors.As(err, &r) {
-				return refusal(DoesNotPost, "%s", r.Detail)
+				return doesNotPost().quoting(r.Detail, "the payload is refused")
 			}
 			return err
 		}

@@ -271,7 +271,7 @@ func (g *Gateway) reread(ctx context.Context, in *intake, k *dedup.Key, v *dedup
 	}
 	ic, err := p.format.Split(in.Payload, 0, p.read)
 	if fault := (*edi.Error)(nil); errors.As(err, &fault) {
-		return refusal(DoesNotPost, "the interchange cannot be read: %s", fault.Text)
+		return doesNotPost().quoting(fault.Text, "the interchange cannot be read")
 	}
 	if err != nil {
 		return fmt.Errorf("split a stored payload: %w", err)
@@ -331,7 +331,7 @@ func (x *deciding) commit(ctx context.Context) error {
 	}
 	if u := x.pl.ruling; u != nil {
 		if why := u.inTheWay(); len(why) > 0 {
-			return &Refusal{DoesNotPost, why}
+			return &Refusal{Code: DoesNotPost, Why: why}
 		}
 		if err := x.askBooks(ctx, s); err != nil {
 			return err
@@ -427,7 +427,7 @@ func (x *deciding) secondPerson() (bool, error) {
 		return false, err
 	}
 	if len(changed) > 0 {
-		return false, &Refusal{FactsChanged, append([]string{"things have changed since " + x.alert.Proposed.By + " proposed it: withdraw it and decide anew"}, changed...)}
+		return false, &Refusal{Code: FactsChanged, Why: append([]string{"things have changed since " + x.alert.Proposed.By + " proposed it: withdraw it and decide anew"}, changed...)}
 	}
 	return false, nil
 }

@@ -191,7 +191,31 @@ const (
 type Refusal struct {
 	Code RefusalCode
 	Why  []string // in words, one for each thing in the way
+
+	bare map[int]string // those of Why that quote the payload, without the quotation
 }
+
+// quoting adds a reason, and behind it findings, which may hold values of the payload.
+func (r *Refusal) quoting(findings, format string, args ...any) *Refusal {
+	if r.bare == nil {
+		r.bare = map[int]string{}
+	}
+	why := fmt.Sprintf(format, args...)
+	r.bare[len(r.Why)] = why
+	r.Why = append(r.Why, why+": "+findings)
+	return r
+}
+
+// WithoutValues is the refusal for who may not see payloads: it quotes no finding.
+func (r *Refusal) WithoutValues() *Refusal {
+	out := &Refusal{Code: r.Code, Why: append([]string(nil), r.Why...)}
+	for i, why := range r.bare {
+		out.Why[i] = why
+	}
+	return out
+}
+
+func doesNotPost() *Refusal { return &Refusal{Code: DoesNotPost} }
 
 // maxWhy bounds the reasons that Error gives; Why has all of them.
 const maxWhy = 10

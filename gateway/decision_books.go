@@ -34,7 +34,7 @@ func (x *deciding) askBooks(ctx context.Context, s *session) error {
 		return fmt.Errorf("ask what is in the books: %w", err)
 	}
 	if len(why) > 0 {
-		return &Refusal{InBooks, why}
+		return &Refusal{Code: InBooks, Why: why}
 	}
 	return nil
 }

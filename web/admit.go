@@ -29,6 +29,9 @@ func (c *call) admit() error {
 			return err
 		}
 	}
+	if c.who.Payloads == accounts.Withheld && slices.Contains(ofDocuments, rt.Path) {
+		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "the right to see payloads is withheld from this person, and with it whole documents and events; an administrator can change that"}
+	}
 	if err := c.acceptable(); err != nil {
 		return err
 	}
@@ -45,6 +48,10 @@ var ofPayloads = []string{
 	"/messages/{partner}/{message_id}/evidence",
 	"/deliveries/{partner}/{delivery_id}/raw",
 }
+
+// ofDocuments are the routes by which programs take documents and events. The role is enough,
+// unless the right to see payloads is withheld. Pages may still ask them: they leave the values out.
+var ofDocuments = []string{"/documents/export", "/documents/{document_id}", "/events", "/events/{partner}/{event_id}"}
 
 // allowed refuses who is known and may not.
 func (c *call) allowed() error {

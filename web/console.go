@@ -35,16 +35,22 @@ const maxForm = 4 << 20
 // console serves Pages.
 type console struct {
 	api     *API
-	routes  *chi.Mux // finds the route of the API that a page asks
+	routes  *chi.Mux        // finds the route of the API that a page asks
+	pages   *chi.Mux        // finds the page of an address
+	opens   map[string]bool // by a page's path: whether a link can lead there
 	origins http.CrossOriginProtection
 	guesses guesses
 	streams sync.Map // how many live pages each person has open
 }
 
 func newConsole(a *API) *console {
-	c := &console{api: a, routes: chi.NewRouter(), guesses: newGuesses()}
+	c := &console{api: a, routes: chi.NewRouter(), pages: chi.NewRouter(), opens: map[string]bool{}, guesses: newGuesses()}
 	for _, rt := range Routes {
 		c.routes.Method(rt.Method, rt.Path, http.NotFoundHandler())
+	}
+	for _, p := range Pages {
+		c.pages.Handle(p.Path, http.NotFoundHandler())
+		c.opens[p.Path] = c.opens[p.Path] || p.Method == http.MethodGet
 	}
 	return c
 }

@@ -25,20 +25,20 @@ func (v *visit) deadLetters() error {
 
 // lettersTreated is what came of a replay or a discard, or would.
 type lettersTreated struct {
-	Act, Action, Back string
-	Dry               bool
-	Results           []replayResult
-	Letters           []string // those that were not refused, as the form names them
-	Posted, Dead      int
+	Act, Action  string
+	Dry          bool
+	Results      []replayResult
+	Letters      []string // those that were not refused, as the form names them
+	Posted, Dead int
 }
 
-// treatDeadLetters replays, re-evaluates or discards those that the form names by partner, digest
+// treatDeadLetters replays or discards those that the form names by partner, digest
 // and key. It is a dry run unless it comes from the page that showed one.
 func (v *visit) treatDeadLetters() error {
 	t := lettersTreated{Act: v.field("act"), Action: v.sameView("/deadletters"), Dry: v.field("confirmed") != "true"}
 	chosen, body := v.r.PostForm["letter"], map[string]any{"dry_run": t.Dry}
 	switch t.Act {
-	case "replay", "re-evaluate":
+	case "replay":
 	case "replay_shown":
 		t.Act, chosen = "replay", v.r.PostForm["shown"]
 	case "discard":
@@ -52,6 +52,17 @@ func (v *visit) treatDeadLetters() error {
 	if len(chosen) == 0 || len(chosen) > maxLetters {
 		return objection(http.StatusUnprocessableEntity, "letters.none_chosen", maxLetters).about("letter")
 	}
+	return v.treatLetters(t, at("deadletters", t.Act), chosen, body)
+}
+
+// reEvaluate judges the content again that a message's page shows, as a dry run first.
+func (v *visit) reEvaluate() error {
+	partner, key, digest := v.param("partner"), v.param("message_id"), v.field("sha256")
+	t := lettersTreated{Act: "re-evaluate", Action: link(at("messages", partner, key), "sha256", digest), Dry: v.field("confirmed") != "true"}
+	return v.treatLetters(t, "/messages/re-evaluate", []string{partner + " " + digest + " " + key}, map[string]any{"dry_run": t.Dry})
+}
+
+func (v *visit) treatLetters(t lettersTreated, route string, chosen []string, body map[string]any) error {
 	var list []map[string]string
 	for _, name := range chosen {
 		parts := strings.SplitN(name, " ", 3)
@@ -61,10 +72,6 @@ func (v *visit) treatDeadLetters() error {
 		list = append(list, map[string]string{"partner": parts[0], "payload_sha256": parts[1], "message_id": parts[2]})
 	}
 	body["letters"] = list
-	route := at("deadletters", t.Act)
-	if t.Back = t.Action; t.Act == "re-evaluate" { // asked for on a message's page
-		route, t.Back = at("messages", t.Act), at("messages", list[0]["partner"], list[0]["message_id"])
-	}
 	results, err := post[page[replayResult]](v, route, body)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 var messagesPages = []Page{
 	{Method: http.MethodGet, Path: "/messages", Role: accounts.Viewer, do: (*visit).messagesList, again: (*visit).messagesForm},
 	{Method: http.MethodGet, Path: "/messages/{partner}/{message_id}", Role: accounts.Viewer, do: (*visit).messagePage},
+	{Method: http.MethodPost, Path: "/messages/{partner}/{message_id}", Role: accounts.Operator, do: (*visit).reEvaluate, again: (*visit).messagePage},
 	{Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/raw", Role: accounts.Viewer, do: (*visit).messageDownload},
 	{Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/evidence", Role: accounts.Viewer, do: (*visit).messageDownload},
 	{Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}", Role: accounts.Viewer, do: (*visit).messageReception},
@@ -170,6 +171,12 @@ func (v *visit) messageReception() error {
 	if err != nil {
 		return err
 	}
+	if r.Answer != nil {
+		subject := orWord(r.Delivery.MessageID, "delivery:"+v.param("delivery_id"))
+		if err := v.recordLook(r.Delivery.Partner, subject, "delivery_id", r.Delivery.ID); err != nil {
+			return err
+		}
+	}
 	return v.show("message_reception", r)
 }
 
@@ -179,6 +186,9 @@ const maxDocumentRows = 500
 func (v *visit) messageDocument() error {
 	d, err := get[*documents.Stored](v, at("documents", v.param("document_id")))
 	if err != nil {
+		return err
+	}
+	if err := v.recordLook(d.Partner, d.MessageID, "document_id", d.ID); err != nil {
 		return err
 	}
 	d.Lines, d.Packages = d.Lines[:min(len(d.Lines), maxDocumentRows)], d.Packages[:min(len(d.Packages), maxDocumentRows)]

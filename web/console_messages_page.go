@@ -230,6 +230,9 @@ func (v *visit) messageTexts(m *messageView) error {
 		}
 		m.Leaving[i].Text = string(receipt.Data.Content) + string(functional.Data.Bytes())
 	}
+	if n := len(m.Leaving) + len(m.Receipts); n > 0 {
+		return v.recordLook(m.Partner, m.MessageID, "acknowledgements", n)
+	}
 	return nil
 }
 
@@ -237,6 +240,9 @@ func (v *visit) messageEvents(m *messageView) (err error) {
 	if id := v.field("event"); id != "" {
 		e, err := get[shownEvent](v, at("events", m.Partner, id))
 		if err != nil {
+			return err
+		}
+		if err := v.recordLook(m.Partner, m.MessageID, "event_id", id); err != nil {
 			return err
 		}
 		m.Event = &e

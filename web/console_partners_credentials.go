@@ -30,16 +30,15 @@ func (v *visit) partnersGiven(name string) ([]byte, error) {
 }
 
 // partnersCertificate is the one in the form, or nil. A form that is shown again has it as
-// text, since a browser forgets the file; a private key is not sent back.
+// text, since a browser forgets the file; anything else may be a private key, and is not sent back.
 func (v *visit) partnersCertificate() (*x509.Certificate, error) {
 	const name = "certificates"
 	text, err := v.partnersGiven(name)
 	if err != nil {
 		return nil, err
 	}
-	if strings.Contains(v.field(name), "PRIVATE KEY") {
-		v.r.PostForm.Del(name)
-	}
+	v.r.PostForm.Del(name)
+	v.r.Form.Del(name)
 	if len(text) == 0 {
 		return nil, nil
 	}

@@ -65,7 +65,12 @@ func (v *visit) partnersYAML() error {
 }
 
 func (v *visit) partnersApplyYAML() error {
-	err := v.partnersPropose([]byte(strings.ReplaceAll(v.r.PostForm.Get("yaml"), "\r\n", "\n")), "yaml", "partner_yaml", v.partnersApply)
+	text := strings.ReplaceAll(v.r.PostForm.Get("yaml"), "\r\n", "\n")
+	if rest := withoutPrivateKeys(text); rest != text {
+		v.r.PostForm.Set("yaml", rest)
+		return objection(http.StatusUnprocessableEntity, "partners.yaml.private_key").about("yaml")
+	}
+	err := v.partnersPropose([]byte(text), "yaml", "partner_yaml", v.partnersApply)
 	if err != nil && len(asProblem(err).Faults) > 0 {
 		return asProblem(err).about("yaml")
 	}

@@ -13,6 +13,7 @@ var leastRoles = map[string]accounts.Role{
 	"POST /acknowledgements/resend":                 accounts.Operator,
 	"GET /audit":                                    accounts.Admin,
 	"GET /deadletters":                              accounts.Viewer,
+	"POST /messages/{partner}/{message_id}":         accounts.Operator,
 	"POST /deadletters":                             accounts.Operator,
 	"GET /deliveries/{partner}/{delivery_id}":       accounts.Viewer,
 	"GET /deliveries/{partner}/{delivery_id}/raw":   accounts.Operator,

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-chi/chi/v5"
 	"github.com/go-chi/httprate"
 
 	"github.com/edigw/edigw/accounts"
@@ -40,12 +41,18 @@ func (v *visit) toSignIn() error {
 }
 
 // referrer is the address, without its host, of the page that a form stood on; "" if unknown.
+// For one that only answers a form, as a preview does, it is the nearest above that can be opened.
 func (v *visit) referrer() string {
 	u, err := url.Parse(v.r.Referer())
 	if err != nil || u.Path == "" || strings.HasPrefix(u.Path, "//") {
 		return ""
 	}
-	return u.RequestURI()
+	address := u.RequestURI()
+	for path := u.EscapedPath(); path != "" && !v.opens[v.pages.Find(chi.NewRouteContext(), http.MethodGet, path)]; {
+		path = path[:max(0, strings.LastIndexByte(path, '/'))]
+		address = path
+	}
+	return address
 }
 
 func (v *visit) signInForm() error { return v.show("signin", nil) }

@@ -1,9 +1,11 @@
 package web
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"crypto/rand"
+	"io"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -196,9 +198,36 @@ func TestSignIn(t *testing.T) {
 		}
 	})
 	t.Run("a live page ends with its session", func(t *testing.T) {
-		a := r.browse(r.sessionOf(accounts.Viewer, 0, accounts.SessionIdle-3*time.Second), "GET", "/", nil, "Accept", "text/event-stream")
-		if a.status != http.StatusNoContent && !strings.HasPrefix(a.body, "data: ") {
-			t.Errorf("%d %.100s", a.status, a.body)
+		server, session := httptest.NewServer(r.handler), r.sessionOf(accounts.Viewer, 0, 0)
+		defer server.Close()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		req, err := http.NewRequestWithContext(ctx, "GET", server.URL, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		req.Header.Set("Accept", "text/event-stream")
+		req.AddCookie(&http.Cookie{Name: sessionCookie, Value: session})
+		res, err := server.Client().Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer res.Body.Close()
+		events := bufio.NewReader(res.Body)
+		if first, err := events.ReadString('\n'); err != nil || !strings.HasPrefix(first, "data: ") {
+			t.Fatalf("%d %.100s: %v", res.StatusCode, first, err)
+		}
+		r.browse(session, "POST", "/sign-out", nil)
+		if _, err := io.Copy(io.Discard, events); err != nil {
+			t.Errorf("it did not end: %v", err)
+		}
+	})
+	t.Run("from a preview it leads to a page that can be opened", func(t *testing.T) {
+		for from, want := range map[string]string{"/drift/7/decide?view=raw": "/drift/7", "/tokens/7/revoke": "/tokens",
+			"/partners/acme/retention/preview": "/partners/acme/retention", "/messages/acme/a%2Fb?tab=events": "/messages/acme/a%2Fb?tab=events", "/sign-out": ""} {
+			if got := r.browse("", "POST", "/deadletters", nil, "Referer", "http://example.com"+from).header.Get("Location"); got != link("/sign-in", "next", want) {
+				t.Errorf("%s leads to %s", from, got)
+			}
 		}
 	})
 	t.Run("behind TLS the cookie is the host's alone", func(t *testing.T) {

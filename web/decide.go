@@ -123,9 +123,17 @@ func (c *call) withdrawDrift() error {
 	return c.ruled(c.api.Gateway.WithdrawSeen(c.ctx(), id, c.proposalSeen(), asked.Note, c.person()))
 }
 
+// discreet takes the findings out of a refusal for who may not see payloads.
+func (c *call) discreet(err error) error {
+	if no, ok := errors.AsType[*gateway.Refusal](err); ok && !c.who.SeesPayloads() {
+		return no.WithoutValues()
+	}
+	return err
+}
+
 func (c *call) ruled(r *gateway.Ruling, err error) error {
 	if err != nil {
-		return err
+		return c.discreet(err)
 	}
 	status := http.StatusOK
 	if r.State == "awaiting_approval" && !r.DryRun {

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/google/uuid"
 
@@ -19,8 +18,6 @@ import (
 
 // maxCompared bounds the payloads compared while somebody waits, in bytes.
 const maxCompared = 32 << 20
-
-var tooLargeToCompare = fmt.Sprintf("too large to compare here: save both with `messages raw` and use `edigw diff`; at most %d bytes are compared", maxCompared)
 
 var driftFilters = append([]Parameter{
 	{"partner", Text, nil},
@@ -98,12 +95,8 @@ type driftDetail struct {
 	Assignees    []string           `json:"assignees,omitempty"` // who could decide it; told to those who may assign it
 }
 
-// valuesFrom is the least role that sees values of a payload, here as in
-// rawMessage.
-const valuesFrom = accounts.Operator
-
 // showDrift compares the digest that is at issue, or the one asked for, with
-// the original. What stands in the payloads only operators see, and that they
+// the original. What stands in the payloads only those with the right see, and that they
 // looked is audited before the answer leaves.
 func (c *call) showDrift() error {
 	id, err := c.pathID("alert_id")
@@ -121,13 +114,13 @@ func (c *call) showDrift() error {
 	digest := atIssue(a, k)
 	if c.digest != nil {
 		if !drifted(a, k, c.digest) {
-			return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("no payload of the digest %x drifted here; the alert lists those that did", c.digest)}
+			return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: say("compared.no_digest", fmt.Sprintf("%x", c.digest))}
 		}
 		digest = c.digest
 	}
 	out := driftDetail{alert: alertOf(a), Compared: fmt.Sprintf("%x", digest)}
 	if k == nil { // purged after it was decided
-		out.Note, out.Copies = "the key is no longer kept", []delivery{}
+		out.Note, out.Copies = say("compared.key_gone"), []delivery{}
 		return c.reply(http.StatusOK, out)
 	}
 	if err := c.compareDrift(a, k, [32]byte(digest), &out); err != nil {
@@ -187,7 +180,7 @@ func (c *call) mayCompare(a *dedup.Alert, out *driftDetail) error {
 	if !c.who.SeesPayloads() {
 		out.Comparison, out.Withheld = out.Comparison.WithoutValues(), true
 		if out.Note == "" {
-			out.Note = fmt.Sprintf("what changed and where; the values need the role %s", valuesFrom)
+			out.Note = say("compared.withheld")
 		}
 		return nil
 	}
@@ -205,11 +198,11 @@ func (c *call) mayCompare(a *dedup.Alert, out *driftDetail) error {
 func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *driftDetail) error {
 	later := k.Find(digest)
 	if later == nil {
-		out.Note = "the payload that drifted is no longer known"
+		out.Note = say("compared.payload_unknown")
 		return nil
 	}
 	if later.Length > maxCompared {
-		out.Note = tooLargeToCompare
+		out.Note = say("compared.too_large", maxCompared)
 		return nil
 	}
 	text, err := c.payload(k.Partner, later)
@@ -217,7 +210,7 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 		return err
 	}
 	if text == nil {
-		out.Note = "the payload that drifted is no longer kept"
+		out.Note = say("compared.payload_gone")
 		return nil
 	}
 	original, of, left, err := c.original(a, k, later, text)
@@ -227,7 +220,7 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 	if original != nil {
 		out.With = &ref{of.Partner, of.ID, hexOf(original.SHA256), messagePath(of.Partner, of.ID)}
 		if original.Length > maxCompared {
-			out.Note = "the original is " + tooLargeToCompare
+			out.Note = say("compared.original_too_large", maxCompared)
 			return nil
 		}
 	}
@@ -241,7 +234,10 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 	}
 	out.Comparison, out.Note, out.Incomplete = c.api.Compare(before, text), left, left != ""
 	if before == nil {
-		out.Note = strings.TrimSuffix("the original's payload is not kept: only its digest can be compared; "+left, "; ")
+		out.Note = say("compared.original_gone")
+		if left != "" {
+			out.Note += "; " + left
+		}
 	}
 	return nil
 }

@@ -78,21 +78,21 @@ func (c *call) compareInterchanges(partner string, before, text []byte, out *dri
 	}
 	differing := slices.DeleteFunc(slices.Clone(all), same)
 	in := &driftInterchanges{Differing: len(differing), Same: len(all) - len(differing)}
-	out.Interchanges, out.Note = in, "the interchanges are the same: only their order, or the text around them, differs"
+	out.Interchanges, out.Note = in, say("compared.same")
 	var shown interchangePair
 	if n := max(1, c.whole("interchange")); n <= int64(len(differing)) {
 		shown = differing[n-1]
 		in.Compared, in.Original, in.Later = int(n), byteRangeOf(shown.original), byteRangeOf(shown.later)
-		out.Note = "interchange " + cmp.Or(compare.Clean(fmt.Sprintf("%.80s", cmp.Or(shown.later, shown.original).ControlReference)), "without a reference")
+		name := cmp.Or(compare.Clean(fmt.Sprintf("%.80s", cmp.Or(shown.later, shown.original).ControlReference)), say("compared.no_reference"))
 		switch {
 		case before == nil:
-			out.Note += " cannot be compared: the original's payload is not kept"
+			out.Note = say("compared.interchange.gone", name)
 		case shown.original == nil:
-			out.Note += " is only in the new payload"
+			out.Note = say("compared.interchange.new", name)
 		case shown.later == nil:
-			out.Note += " is only in the original"
+			out.Note = say("compared.interchange.original", name)
 		default:
-			out.Note += " is compared here"
+			out.Note = say("compared.interchange.here", name)
 			out.Comparison = c.api.Compare(in.Original.of(before), in.Later.of(text))
 		}
 	}
@@ -111,17 +111,17 @@ func (c *call) compareInterchanges(partner string, before, text []byte, out *dri
 	})
 	names = append(names, unchanged...)
 	if cmp.Or(errBefore, errLater, unread) != nil {
-		names = append(names, "a rest that cannot be read")
+		names = append(names, say("compared.unread"))
 	}
 	if out.Incomplete = len(names) > 0 || len(differing) > 1; len(names) > 0 {
-		out.Note += ". The decision is also about: " + uncompared(names)
+		out.Note = say("compared.also", out.Note, uncompared(names))
 	}
 }
 
 // checkInterchange refuses a number that names none.
 func (c *call) checkInterchange(out *driftDetail) error {
 	if n := c.whole("interchange"); n > 1 && (out.Interchanges == nil || out.Interchanges.Compared == 0) {
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("there are not %d interchanges to compare here", n)}
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: say("compared.no_interchange", n)}
 	}
 	return nil
 }

@@ -37,7 +37,7 @@ func carriedName(m gateway.Carried) string {
 
 func uncompared(names []string) string {
 	if more := len(names) - maxUncompared; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxUncompared], ", "), more)
+		return say("compared.more", strings.Join(names[:maxUncompared], ", "), more)
 	}
 	return strings.Join(names, ", ")
 }
@@ -60,7 +60,7 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte)
 		}
 	})
 	if unread != nil {
-		rest = append(rest, "a rest that cannot be read")
+		rest = append(rest, say("compared.unread"))
 	}
 	for _, m := range held {
 		d, err := c.standingFor(a, m.Document)
@@ -80,7 +80,7 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte)
 		}
 	}
 	if names = append(names, rest...); len(names) > 0 {
-		left = "held, but not compared here with the document that stands: " + uncompared(names)
+		left = say("compared.held", uncompared(names))
 	}
 	return v, of, left, nil
 }

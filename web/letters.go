@@ -3,7 +3,6 @@ package web
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"strings"
 
@@ -138,7 +137,7 @@ func (c *call) eachLetter(do func(gateway.Letter, *letters) (*gateway.Replayed, 
 		return err
 	}
 	if n := len(asked.Letters); n == 0 || n > maxLetters {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: fmt.Sprintf("name 1 to %d letters, as /deadletters and /messages/refused list them", maxLetters)}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: say("replayed.how_many", maxLetters)}
 	}
 	list := make([]gateway.Letter, len(asked.Letters))
 	for i, x := range asked.Letters { // each of them before the first is done
@@ -153,13 +152,13 @@ func (c *call) eachLetter(do func(gateway.Letter, *letters) (*gateway.Replayed, 
 		did, err := do(l, &asked)
 		var no *gateway.Refusal
 		switch {
-		case errors.As(err, &no):
+		case errors.As(c.discreet(err), &no):
 			out.Items = append(out.Items, replayResult{Refused: &letterRefusal{l.Partner, l.MessageID, string(no.Code), no.Why}})
 		case errors.Is(err, gateway.ErrBusy):
-			out.Items = append(out.Items, replayResult{Refused: &letterRefusal{l.Partner, l.MessageID, "busy", []string{"the key is being worked on; try again"}}})
+			out.Items = append(out.Items, replayResult{Refused: &letterRefusal{l.Partner, l.MessageID, "busy", []string{say("replayed.busy")}}})
 		case err != nil: // of this letter: the ones before it are done, and must be told
 			c.api.Log.ErrorContext(c.ctx(), "a letter failed", "partner", l.Partner, "message_id", l.MessageID, "err", err)
-			out.Items = append(out.Items, replayResult{Refused: &letterRefusal{l.Partner, l.MessageID, "failed", []string{"it failed on our side, the log says why; look at the message before it is tried again"}}})
+			out.Items = append(out.Items, replayResult{Refused: &letterRefusal{l.Partner, l.MessageID, "failed", []string{say("replayed.failed")}}})
 		default:
 			out.Items = append(out.Items, replayResult{Replayed: did})
 		}

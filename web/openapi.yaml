@@ -363,7 +363,7 @@ paths:
     post:
       operationId: supplyKeys
       summary: Make the keys that the partner's organisation lacks for its AS2 and AS4
-      description: A purpose that has a key gets no other. The gateway needs its master key for it; no private key is ever told.
+      description: A purpose that has a key gets no other; if that key does not fit the partner's AS4 profile, the request is refused and none is made. The gateway needs its master key for it; no private key is ever told.
       x-role: admin
       responses:
         "204": {description: None is missing now; their certificates are on the partner's sheet}
@@ -3728,7 +3728,7 @@ components:
         comparison: {$ref: "#/components/schemas/Comparison"}
         comparison_note: {type: string, description: Why there is less than a comparison}
         comparison_incomplete: {type: boolean, description: A decision is about more than was compared; the note names it}
-        values_withheld: {type: boolean, description: "The reader is a viewer: the comparison says what changed and where, without values"}
+        values_withheld: {type: boolean, description: "The reader may not see payloads: the comparison says what changed and where, without values"}
         copies: {type: array, items: {$ref: "#/components/schemas/Delivery"}, description: "Every delivery under the key, the latest first"}
         copies_omitted: {type: boolean}
         assignees: {type: array, items: {type: string}, description: "The people who could decide it; for operators and above, while it is undecided"}

@@ -333,6 +333,7 @@ partners.yaml.apply: Apply these changes
 partners.yaml.again: Nothing was applied, because the text or the configuration changed after the preview. Check this new one.
 partners.yaml.moved: Someone changed this partner after you opened the editor. Check that the list below does not undo their change.
 partners.yaml.retention: Where a window is shortened or a legal hold lifted, the purge goes by the old value until the grace period is over.
+partners.yaml.private_key: The text held a private key. It has been taken out, and nothing was saved. Give the certificate alone, and tell its owner to make a new key.
 partners.yaml.other: This editor changes only the partner {0} and its organisation {1}. Their ids must stay as they are.
 partners.kind.Partner: Partner
 partners.kind.Organisation: Organisation

@@ -62,7 +62,7 @@ users.changed: Saved for {0}. It applies at once.
 users.tokens.one: "{0} API token"
 users.tokens.other: "{0} API tokens"
 users.rights: Role and rights
-users.rights_hint: By role, operators, approvers and administrators see payloads. Every look at one is audited.
+users.rights_hint: By role, operators, approvers and administrators see payloads. Opening or downloading one here is audited.
 users.save_role: Save role
 users.save_right: Save right
 users.access: Access

@@ -1,0 +1,121 @@
+package web
+
+import (
+	"crypto/ecdsa"
+	"crypto/ed25519"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/pem"
+	"html"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/accounts"
+)
+
+func TestValuesAreAuditedOrWithheld(t *testing.T) {
+	t.Parallel()
+	r := filled(t)
+	d, token := desk{r, r.sessionOf(accounts.Admin, 0, 0)}, r.tokens[accounts.Admin]
+	key, document, drift := at("messages", "acme", keyOf1), r.pathOf(Page{Path: "/documents/{document_id}"}), r.pathOf(Page{Path: "/drift/{alert_id}"})
+	var events messageEvents
+	r.get(accounts.Admin, key+"/events", &events)
+	var m message
+	r.get(accounts.Admin, key, &m)
+	r.receive("bolt", "", invoice{"1", "B-1", "dozen", "9520001000027"}.text())
+	faulty := at("drift", r.one(`select max(alert_id::text) from drift_alert`), "decide")
+	looks := func() string { return r.one(`select count(*)::text from audit_entry where action = 'payload.read'`) }
+
+	for _, right := range []accounts.Right{accounts.ByRole, accounts.Withheld} {
+		if _, err := r.api.Accounts.SetPayloads(t.Context(), accounts.Identity{Person: "test"}, "p. admin", right); err != nil {
+			t.Fatal(err)
+		}
+		sees, status := true, http.StatusOK
+		if right == accounts.Withheld {
+			sees, status = false, http.StatusForbidden
+		}
+		for _, path := range []string{document, key + "?tab=acknowledgements", link(key, "tab", "events", "event", events.Items[0].ID), m.Receptions[0].ReceptionPage()} {
+			before := looks()
+			if d.shown(path, nil); (looks() != before) != sees {
+				t.Errorf("%s, %s: %s looks, then %s", right, path, before, looks())
+			}
+		}
+		for _, path := range []string{document, "/documents/export?partner=acme", "/events", at("events", "acme", events.Items[0].ID)} {
+			before := looks()
+			if a := r.ask(token, "GET", path, ""); a.status != status || looks() != before {
+				t.Errorf("%s, %s: audited, or %d %.200s", right, path, a.status, a.body)
+			}
+		}
+		a := r.ask(token, "POST", faulty, `{"decision":"replace","reason":"corrected"}`, "Content-Type", "application/json")
+		if !strings.Contains(a.body, "message 1 is refused") || strings.Contains(a.body, "dozen") != sees {
+			t.Errorf("%s: %d %s", right, a.status, a.body)
+		}
+	}
+
+	if a := r.ask(token, "GET", drift, ""); !strings.Contains(a.body, "need the right to see payloads") {
+		t.Errorf("an administrator is not told what is lacking: %s", a.body)
+	}
+	if _, err := r.pool.Exec(t.Context(), `delete from payload where payload_id = (select payload_id from inbox where message_id = $1)`, keyOf1); err != nil {
+		t.Fatal(err)
+	}
+	d.shown(drift, nil, "only its digest can be compared")
+}
+
+func TestReEvaluationStaysWithItsMessage(t *testing.T) {
+	t.Parallel()
+	r := filled(t)
+	d, key := desk{r, r.sessionOf(accounts.Operator, 0, 0)}, at("messages", "acme", keyOf4)
+	here := link(key, "sha256", strings.Repeat("a", 64))
+	d.shown(here, url.Values{}, `href="`+here+`">Back to the message`)
+	if a := r.browse(d.session, "POST", key+"?sha256=z", nil); a.status != http.StatusBadRequest || !strings.Contains(a.body, `id="tab-content"`) {
+		t.Errorf("%d %s", a.status, a.body)
+	}
+}
+
+func TestPastedKeys(t *testing.T) {
+	t.Parallel()
+	d := deskAt(newRig(t))
+	made := func(der []byte, err error) []byte {
+		if err != nil {
+			t.Fatal(err)
+		}
+		return der
+	}
+	edwards := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	curve, errCurve := ecdsa.GenerateKey(elliptic.P384(), rand.Reader)
+	primes, err := rsa.GenerateKey(rand.Reader, 1024)
+	if err != nil || errCurve != nil {
+		t.Fatal(err, errCurve)
+	}
+	for _, der := range [][]byte{made(x509.MarshalPKCS8PrivateKey(edwards)), made(x509.MarshalECPrivateKey(curve)), x509.MarshalPKCS1PrivateKey(primes)} {
+		block := string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}))
+		lines := strings.Fields(strings.Split(block, "-----")[2])
+		for _, pasted := range []string{block, base64.StdEncoding.EncodeToString(der), strings.Join(lines, "\r\n  ")} {
+			for tab, form := range map[string]url.Values{"certificates": {"act": {"add"}, "label": {"typed-here"}, "certificates": {pasted}}, "yaml": {"yaml": {"certificate: " + pasted + "\nlabel: typed-here"}}} {
+				a := d.browse(d.session, "POST", "/partners/bolt/"+tab, form)
+				for _, line := range lines {
+					if a.status != http.StatusUnprocessableEntity || strings.Contains(html.UnescapeString(a.body), line) || !strings.Contains(a.body, "typed-here") {
+						t.Fatalf("%s: %d, or %q is sent back, or the rest is not", tab, a.status, line)
+					}
+				}
+			}
+		}
+	}
+
+	certificate := func(public any) string {
+		return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: made(x509.CreateCertificate(rand.Reader, &x509.Certificate{}, &x509.Certificate{}, public, edwards))}))
+	}
+	signs, opens := certificate(edwards.Public()), certificate(primes.Public())
+	if withoutPrivateKeys(signs+opens) != signs+opens {
+		t.Error("a certificate is taken for a key")
+	}
+	s := sheet{AS4: &SheetAS4{Profile: "edelivery-2.0"}, Ours: []SheetKey{{Purposes: []string{"as4_sign"}, PEM: signs}, {Purposes: []string{"as4_decrypt"}, PEM: opens}}}
+	if !s.KeysOfOtherProfile() {
+		t.Error("an RSA key decrypts for eDelivery 2.0, and nobody is warned")
+	}
+}
