@@ -29,6 +29,11 @@ func operationsTour(t *testing.T) {
 	b.open("/")
 	b.sees("First steps", "Nothing is waiting for you")
 	b.look("overview-empty")
+	for _, list := range []string{"deadletters", "acknowledgements", "gaps", "outbox"} {
+		b.open("/" + list)
+		b.look(list + "-empty")
+	}
+	b.open("/")
 
 	badMorning(s, far)
 	for _, text := range []string{"1 critical drift", "2 dead letters", "1 undelivered acknowledgement", "1 stuck outbox item", "1 event set aside",

@@ -257,7 +257,7 @@ partners.certificate.add_means: Add the successor before the old certificate end
 partners.certificate.first_day: First day (UTC)
 partners.certificate.when_valid: Leave empty to use it as soon as it is valid.
 partners.certificate.last_day: Last day (UTC)
-partners.certificate.at_once: Leave empty to retire it now.
+partners.certificate.at_once: Leave empty to retire it now. A retired certificate stays in this list; a removed one does not.
 partners.certificate.no_successor: No later certificate takes over from this one.
 partners.certificate.retire_or_remove: Retire or remove
 partners.certificate.retire: Retire
