@@ -65,11 +65,12 @@ func driftTour(t *testing.T) {
 	b.awaits("total 2 536.60 → 2 622.28 EUR, 1 price")
 	b.open("/drift")
 	b.look("drift-list")
+	b.keepsWhole("88141", narrow)
 
 	b.submit("#filters", "severity", "critical", "partner", "muster-kaffee")
 	b.lacks(hostile)
 	b.follow(`tbody a[href^="` + invoice + `"]`)
-	b.sees("Invoice RE-20931: total", "told it was refused", "Net price Line 2 · Espresso beans", "PRI+AAA:18.90", "PRI+AAA:21.90", "Received 2 times", "exact repeat", "Not signed", "Keep the original · Already processed")
+	b.sees("Invoice RE-20931: total", "answered with a refusal", "Net price Line 2 · Espresso beans", "PRI+AAA:18.90", "PRI+AAA:21.90", "Received 2 times", "exact repeat", "Not signed", "Keep the original · Already processed")
 	b.lacks("Speicherweg")
 	if got := b.text("ins mark"); !strings.HasPrefix(got, "525.60 21.90 ") {
 		t.Errorf("marked as new: %s", got)

@@ -101,6 +101,27 @@ const faults = `async (judged) => {
 	return found;
 }`
 
+// keepsWhole fails if word is not on the page, or is broken over two lines at that width.
+func (b *browser) keepsWhole(word string, width int64) {
+	b.t.Helper()
+	act(b, chromedp.EmulateViewport(width, 900))
+	lines := eval[int](b, `(word) => {
+		const texts = document.createTreeWalker(document.querySelector("main"), NodeFilter.SHOW_TEXT), range = new Range();
+		for (let text; text = texts.nextNode();) {
+			const at = text.data.indexOf(word);
+			if (at < 0) continue;
+			range.setStart(text, at);
+			range.setEnd(text, at + word.length);
+			return range.getClientRects().length;
+		}
+		return 0;
+	}`, word)
+	if lines != 1 {
+		b.t.Errorf("%s takes %d lines at %d px", word, lines, width)
+	}
+	act(b, chromedp.EmulateViewport(wide, 900))
+}
+
 func TestAFaultyPageIsFound(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

@@ -50,6 +50,7 @@ func peopleTour(t *testing.T) {
 	b.sees("user named ada exists already")
 	b.lacks("needs two people")
 	b.look("users")
+	b.keepsWhole("Administrator", wide)
 
 	b.open("/tokens")
 	b.submit("#create", "label", "nightly export to the ledger", "for", long, "role", "consumer", "days", "30")
@@ -81,6 +82,7 @@ func peopleTour(t *testing.T) {
 
 	b.open("/audit")
 	b.sees("user.disabled", "user.payloads", "token.revoked", "user.signed_in")
+	b.click("tbody tr:nth-child(4) summary")
 	b.look("audit")
 	shown := eval[[]string](b, `() => { const e = document.querySelector("time"); return [e.textContent, e.title]; }`)
 	local, err := time.Parse(time.DateTime+" -07", strings.Replace(shown[0], "UTC+", "+0", 1))

@@ -88,7 +88,7 @@ func wordOf(group string, value any) string {
 }
 
 var templateFuncs = template.FuncMap{
-	"t": textOf, "tn": sayCount, "word": wordOf, "unbroken": unbroken,
+	"t": textOf, "tn": sayCount, "word": wordOf, "unbroken": unbroken, "splitAfter": strings.SplitAfter,
 	"when": timeElement, "dated": wholeDays, "number": grouped, "size": sizeInWords, "json": indented,
 	"at": at, "link": link, "options": optionElements,
 	"list":  func(values ...any) []any { return values },

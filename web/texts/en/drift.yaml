@@ -211,6 +211,7 @@ drift.effect.state.open: The drift stays open for its other payloads.
 drift.effect.state.in_review: The drift stays in review for its other payloads.
 
 drift.proposed: Proposed decision
+drift.if_approved: "If you approve:"
 drift.approve: Approve
 drift.needs_approver: Nothing has changed yet. An approver other than {0} has to approve it.
 drift.overtaken: Another payload arrived after this was proposed. Withdraw the proposal and decide again.

@@ -28,7 +28,7 @@ password.changed: Your password is changed, and your other sessions have ended.
 
 account.title: Your account
 theme: Appearance
-theme.system: As the system
+theme.system: Same as this device
 theme.light: Light
 theme.dark: Dark
 
@@ -38,10 +38,10 @@ role.operator: Operator
 role.approver: Approver
 role.admin: Administrator
 role_means.viewer: Looks at messages, documents and drift. Changes nothing.
-role_means.consumer: Also exports documents and reports on them. Meant for an ERP's token.
-role_means.operator: Also reads payloads, decides drift and replays dead letters.
-role_means.approver: Also approves what another person proposed.
-role_means.admin: Also changes partners, retention, users and tokens.
+role_means.consumer: A viewer who also exports documents and reports on them. Meant for an ERP's token.
+role_means.operator: A consumer who also reads payloads, decides drift and replays dead letters.
+role_means.approver: An operator who also approves what another person proposed.
+role_means.admin: An approver who also changes partners, retention, users and tokens.
 right.by_role: By role
 right.granted: Granted
 right.withheld: Withheld
@@ -56,13 +56,13 @@ users.active: Can sign in
 users.no_password: No password
 users.disabled: Disabled
 users.add: Add a user
-users.add_submit: Add and make a link
+users.add_submit: Add and make a password link
 users.unknown: There is no user “{0}”.
 users.changed: Saved for {0}. It applies at once.
 users.tokens.one: "{0} API token"
 users.tokens.other: "{0} API tokens"
 users.rights: Role and rights
-users.rights_hint: By role, operators, approvers and administrators see payloads. Opening or downloading one here is audited.
+users.rights_hint: With “By role”, operators, approvers and administrators see payloads. Opening or downloading one here is audited.
 users.save_role: Save role
 users.save_right: Save right
 users.access: Access
