@@ -100,6 +100,7 @@ func driftTour(t *testing.T) {
 	b.open(alike)
 	b.follow("#alike")
 	b.submit("#several", "decision", "keep_original", "reason", "already_processed")
+	b.sees("2 drifts will be closed. This cannot be undone.")
 	b.look("drift-several")
 	b.open(earlier)
 	b.sees("managed in a file", "absorb: [envelope]")

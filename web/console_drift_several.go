@@ -161,6 +161,9 @@ func (s *driftSeveralView) decide(v *visit) {
 	if s.Effect = v.driftEffect(&sum, ""); s.Waiting > 0 {
 		s.Effect = append(s.Effect, sayCount("drift.several.waits", s.Waiting))
 	}
+	if closed := s.Taken - s.Waiting - stay; closed > 0 {
+		s.Effect = append(s.Effect, sayCount("drift.several.closes", closed))
+	}
 	if stay > 0 {
 		s.Effect = append(s.Effect, sayCount("drift.several.stays", stay))
 	}

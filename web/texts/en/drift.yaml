@@ -240,6 +240,8 @@ drift.several.alone: it has several payloads; review it on its own
 drift.several.further: another payload arrived after you selected it
 drift.several.waits.one: 1 of them affects an invoice and waits for a second person first.
 drift.several.waits.other: "{0} of them affect an invoice and wait for a second person first."
+drift.several.closes.one: 1 drift will be closed. This cannot be undone.
+drift.several.closes.other: "{0} drifts will be closed. This cannot be undone."
 drift.several.stays.one: 1 of them stays open for its other payloads.
 drift.several.stays.other: "{0} of them stay open for their other payloads."
 drift.several.done.one: 1 drift was decided.
