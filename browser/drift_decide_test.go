@@ -149,7 +149,7 @@ func TestDriftByKeyboardAlone(t *testing.T) {
 	b.pressOn("w\tnot the agreed price\r")
 	b.pressOn("e")
 	b.pressOn("5\r")
-	b.sees("Reject and notify Wrong content · not the agreed price")
+	b.sees("Reject and notify Wrong content, or not agreed · not the agreed price")
 	if b.pressOn("y"); b.at() != older+"?show=all&view=unified" {
 		t.Errorf("the next one is %s, want %s in the same view", b.at(), older)
 	}
