@@ -223,7 +223,10 @@ func TestDriftFromTheAlertMail(t *testing.T) {
 	b.sees("Nothing is set up to pass the refusal on")
 	s.api("PUT", "/subscriptions/purchasing", `{"types": ["notice.*"], "mail": {"server": "127.0.0.1:1", "tls": "none", "from": "a@b.example", "to": ["c@b.example"]}}`, nil)
 	b.submit("#confirm")
-	b.sees("Decided: Reject and notify", "RE-20931", "The refusal goes to: purchasing.", "No drift is waiting")
+	b.sees("Decided: Reject and notify", "RE-20931", "No drift is waiting")
+	if left := eval[string](b, `() => document.querySelector(".note.warn")?.textContent ?? ""`); !strings.HasPrefix(left, "The refusal goes to: purchasing.") {
+		t.Errorf("left to do: %q", left)
+	}
 	t.Logf("from the link to the decision: %v", time.Since(began))
 }
 

@@ -163,7 +163,7 @@ func (v *visit) driftDecide() error {
 	if r.State == "awaiting_approval" {
 		key = "drift.done.proposed"
 	}
-	return v.driftOnward(r, say(key, wordOf("drift.decision", v.field("decision")), a.Partner, v.driftTaken(a)), v.driftLeftToTell(r, a.Partner), v.driftAbsorbToo(a))
+	return v.driftOnward(r, a.Partner, say(key, wordOf("drift.decision", v.field("decision")), a.Partner, v.driftTaken(a)), v.driftAbsorbToo(a))
 }
 
 // driftTaken names what was decided: the words of an alert of several payloads may be
@@ -179,19 +179,19 @@ func (v *visit) driftTaken(a driftItem) string {
 }
 
 // driftOnward leads from a decision to what is to be decided next.
-func (v *visit) driftOnward(r *gateway.Ruling, said ...string) error {
+func (v *visit) driftOnward(r *gateway.Ruling, partner string, said ...string) error {
 	to, then := v.driftHere(), say("drift.done.more")
 	if r.State == "resolved" || r.State == "awaiting_approval" {
 		switch next, err := v.driftNext(); {
 		case err != nil: // it is decided all the same
 			to, then = "/drift", ""
 		case next == "":
-			to, then = v.driftAlong("/drift"), say("drift.no_next")
+			to, then, said = v.driftAlong("/drift"), "", append(said, say("drift.no_next"))
 		default:
 			to, then = next, say("drift.done.next")
 		}
 	}
-	return v.done(to, strings.Join(append(said, then), " "))
+	return v.done(to, strings.Join(said, " ")+caution+strings.TrimSpace(v.driftLeftToTell(r, partner)+" "+then))
 }
 
 func (v *visit) driftHere() string {
@@ -217,7 +217,7 @@ func (v *visit) driftApprove() error {
 	if err != nil {
 		return err
 	}
-	return v.driftOnward(r, say("drift.done.approved", a.Partner, v.driftTaken(a)))
+	return v.driftOnward(r, a.Partner, say("drift.done.approved", a.Partner, v.driftTaken(a)))
 }
 
 func (v *visit) driftWithdraw() error {

@@ -55,7 +55,7 @@ func (v *visit) show(name string, data any) error {
 	}
 	if said := v.cookie(noticeCookie); said != "" {
 		text, _ := base64.RawURLEncoding.DecodeString(said) // then there is nothing to tell
-		s.Notice = string(text)
+		s.Notice, s.Caution, _ = strings.Cut(string(text), caution)
 		v.setCookie(noticeCookie, "")
 	}
 	if err := t.Execute(&b, s); err != nil {
@@ -72,6 +72,9 @@ func (v *visit) show(name string, data any) error {
 
 // maxNotice bytes of a notice fit into a cookie.
 const maxNotice = 2000
+
+// caution parts a notice: what follows is left to do or to mind, and does not look like a success.
+const caution = "\x00"
 
 // done ends a form: the browser goes to a page of ours, which tells notice once, if any.
 func (v *visit) done(to, notice string) error {
@@ -94,6 +97,7 @@ type screen struct {
 	Who     accounts.Identity // zero before sign-in
 	Problem *problem
 	Notice  string
+	Caution string
 	visit   *visit
 }
 

@@ -157,11 +157,11 @@ drift.means.interchange.keep_original: The new one is not processed.
 drift.means.interchange.replace: The new one takes its place.
 drift.means.interchange.process_as_new: Both count; the reference was reused.
 drift.means.interchange.complete: Adds the documents that it lacked.
-drift.means.interchange.reject_and_notify: The original stands; a refusal is issued.
+drift.means.interchange.reject_and_notify: The original stands. The preview says who is told.
 drift.means.document.keep_original: The new document is not posted.
 drift.means.document.replace: The new document becomes the next revision.
 drift.means.document.process_as_new: Both documents count, under the same number.
-drift.means.document.reject_and_notify: The original stands; a refusal is issued.
+drift.means.document.reject_and_notify: The original stands. The preview says who is told.
 drift.means.transport.process: Treat it as if it had come under an id of its own.
 drift.means.transport.reject: It is not processed.
 drift.reason: Reason
@@ -198,8 +198,8 @@ drift.effect.cancelled.one: 1 document is cancelled, because the new payload lac
 drift.effect.cancelled.other: "{0} documents are cancelled, because the new payload lacks them."
 drift.effect.absorbed.one: 1 message is already known and is not posted again.
 drift.effect.absorbed.other: "{0} messages are already known and are not posted again."
-drift.effect.notices.one: 1 notice of refusal is issued.
-drift.effect.notices.other: "{0} notices of refusal are issued."
+drift.effect.notices.one: 1 notice of refusal is recorded.
+drift.effect.notices.other: "{0} notices of refusal are recorded."
 drift.effect.advices.one: The partner's system is told (APERAK or 824).
 drift.effect.advices.other: "{0} APERAK or 824 messages are sent."
 drift.effect.no_advice: The partner's system is not told. Tell them yourself, unless a subscription passes notices on.

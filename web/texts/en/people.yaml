@@ -46,7 +46,7 @@ right.by_role: By role
 right.granted: Granted
 right.withheld: Withheld
 
-users.lead: People who may use the console and the API.
+users.lead: People who may use the console and the API. “local” is the command line on the gateway's own machine.
 users.alone: A decision that posts an invoice needs two people, one of them an approver or administrator. So far no such two can sign in.
 users.name: Name
 users.role: Role
