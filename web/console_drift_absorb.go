@@ -74,7 +74,7 @@ func (v *visit) driftAbsorbToo(a driftItem) string {
 	}
 	said, err := v.driftMakeRule(a.ID.String())
 	if err != nil {
-		return say("drift.done.no_rule", v.explain(err).Detail)
+		return caution + say("drift.done.no_rule", v.explain(err).Detail)
 	}
 	return said
 }

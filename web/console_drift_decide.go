@@ -114,19 +114,21 @@ func (v *visit) driftEffect(r *gateway.Ruling, partner string) (said []string) {
 
 // driftLeftToTell says who learns of a refusal that the partner's system is not sent.
 func (v *visit) driftLeftToTell(r *gateway.Ruling, partner string) string {
-	if r.Notices == 0 || r.Advices > 0 {
+	if r.Notices == 0 || r.Advices > 0 || partner == "" {
 		return ""
 	}
 	list, err := getAll[subscription](v, link("/subscriptions", "partner", partner, "type", outbox.NoticeRefused))
 	switch {
-	case err != nil || partner == "": // what holds in any case: the decision may be taken already
+	case err != nil: // what holds in any case: the decision may be taken already
 		return say("drift.effect.no_advice")
 	case len(list) == 0:
 		return say("drift.effect.untold")
 	}
 	names := make([]string, len(list))
 	for i, s := range list {
-		names[i] = s.Name
+		if names[i] = s.Name; s.State != "active" {
+			names[i] += " (" + wordOf("subscription.state", s.State) + ")"
+		}
 	}
 	return say("drift.effect.subscribed", strings.Join(names, ", "))
 }
@@ -191,7 +193,7 @@ func (v *visit) driftOnward(r *gateway.Ruling, partner string, said ...string) e
 			to, then = next, say("drift.done.next")
 		}
 	}
-	return v.done(to, strings.Join(said, " ")+caution+strings.TrimSpace(v.driftLeftToTell(r, partner)+" "+then))
+	return v.done(to, strings.Join(said, " ")+caution+v.driftLeftToTell(r, partner)+" "+then)
 }
 
 func (v *visit) driftHere() string {

@@ -107,7 +107,7 @@ func (v *visit) driftDecideSeveral() (err error) {
 	if err := v.driftFilled(); err != nil {
 		return err
 	}
-	s.decide(v)
+	left := s.decide(v)
 	first := s.Items[max(0, slices.IndexFunc(s.Items, func(d driftPicked) bool { return d.Obstacle == "" }))].driftItem
 	if s.Confirm {
 		if !slices.ContainsFunc(s.Items, func(d driftPicked) bool { return d.Partner != first.Partner }) {
@@ -123,15 +123,18 @@ func (v *visit) driftDecideSeveral() (err error) {
 	if s.Waiting > 0 {
 		s.Done += " " + sayCount("drift.several.proposed", s.Waiting)
 	}
-	s.Done += " " + v.driftAbsorbToo(first)
+	s.Done += " " + v.driftAbsorbToo(first) + caution + left
 	if s.Items = slices.DeleteFunc(s.Items, func(d driftPicked) bool { return d.Obstacle == "" }); len(s.Items) > 0 {
+		s.Done = strings.ReplaceAll(s.Done, caution, " ") // all of it is a warning
 		return v.show("drift_several", s)
 	}
 	return v.done("/drift", s.Done)
 }
 
-func (s *driftSeveralView) decide(v *visit) {
+// decide also says which partners are left to be told of a refusal, if any.
+func (s *driftSeveralView) decide(v *visit) (left string) {
 	var sum gateway.Ruling
+	var untold []string
 	stay := 0
 	for i := range s.Items {
 		d := &s.Items[i]
@@ -150,6 +153,9 @@ func (s *driftSeveralView) decide(v *visit) {
 			continue
 		}
 		d.Basis = r.Basis
+		if r.Notices > 0 && r.Advices == 0 && !slices.Contains(untold, d.Partner) {
+			untold = append(untold, d.Partner)
+		}
 		if s.Taken++; r.State == "awaiting_approval" {
 			s.Waiting++
 		} else if r.State != "resolved" {
@@ -167,4 +173,9 @@ func (s *driftSeveralView) decide(v *visit) {
 	if stay > 0 {
 		s.Effect = append(s.Effect, sayCount("drift.several.stays", stay))
 	}
+	if untold != nil {
+		left = say("drift.several.untold", strings.Join(untold, ", "))
+		s.Effect = append(s.Effect, left)
+	}
+	return left
 }

@@ -51,6 +51,9 @@ func TestValuesAreAuditedOrWithheld(t *testing.T) {
 				t.Errorf("%s, %s: audited, or %d %.200s", right, path, a.status, a.body)
 			}
 		}
+		if a := r.ask(token, "POST", document+"/report", `{}`, "Content-Type", "application/json"); (a.status == http.StatusForbidden) == sees {
+			t.Errorf("%s, a report: %d", right, a.status)
+		}
 		a := r.ask(token, "POST", faulty, `{"decision":"replace","reason":"corrected"}`, "Content-Type", "application/json")
 		if !strings.Contains(a.body, "message 1 is refused") || strings.Contains(a.body, "dozen") != sees {
 			t.Errorf("%s: %d %s", right, a.status, a.body)

@@ -55,7 +55,8 @@ func (v *visit) show(name string, data any) error {
 	}
 	if said := v.cookie(noticeCookie); said != "" {
 		text, _ := base64.RawURLEncoding.DecodeString(said) // then there is nothing to tell
-		s.Notice, s.Caution, _ = strings.Cut(string(text), caution)
+		parts := strings.Split(string(text), caution)
+		s.Notice, s.Caution = parts[0], strings.TrimSpace(strings.Join(parts[1:], " "))
 		v.setCookie(noticeCookie, "")
 	}
 	if err := t.Execute(&b, s); err != nil {

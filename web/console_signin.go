@@ -44,7 +44,7 @@ func (v *visit) toSignIn() error {
 // For one that only answers a form, as a preview does, it is the nearest above that can be opened.
 func (v *visit) referrer() string {
 	u, err := url.Parse(v.r.Referer())
-	if err != nil || u.Path == "" || strings.HasPrefix(u.Path, "//") {
+	if err != nil || u.Path == "" || strings.HasPrefix(u.Path, "//") || strings.Count(u.EscapedPath(), "/") > 8 { // deeper than any page
 		return ""
 	}
 	address := u.RequestURI()

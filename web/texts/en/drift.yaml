@@ -248,6 +248,7 @@ drift.several.done.one: 1 drift was decided.
 drift.several.done.other: "{0} drifts were decided."
 drift.several.proposed.one: 1 waits for approval.
 drift.several.proposed.other: "{0} wait for approval."
+drift.several.untold: "Not told by their system: {0}. Tell them yourself, unless a subscription passes notices on."
 drift.several.left: Those below were left out.
 
 drift.done.decided: "Decided: {0} ({1}: {2})."
