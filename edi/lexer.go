@@ -351,7 +351,7 @@ func (l *Lexer) room(n int) []Segment {
 // grown is the capacity for need where there was had: double, so that all that was let go
 // of on the way is no more than what is kept, and no more than most, which is never
 // filled. Ten small steps would leave five times as much for the collector.
-func grown(need, had, most int) int { return max(need, min(max(2*had, 4<<10), most)) }
+func grown(need, had, most int) int { return max(need, min(2*had, most)) }
 
 // release strikes mark i, a release character, and the mark that it releases,
 // and reports whether there was one.
