@@ -92,7 +92,10 @@ func startProgram(t testing.TB, path, dataDir string, env ...string) *program {
 	select {
 	case <-ready:
 	case <-p.exited:
-		t.Fatalf("the gateway ended at its start (%v):\n%s", p.state, p.said())
+		// Work that waits is taken at once: a planted kill may come before it says that it is ready.
+		if p.state.Sys().(syscall.WaitStatus).Signal() != syscall.SIGKILL || !strings.Contains(p.said(), "edigw: fault at ") {
+			t.Fatalf("the gateway ended at its start (%v):\n%s", p.state, p.said())
+		}
 	case <-time.After(patience):
 		t.Fatalf("the gateway is not ready after %v:\n%s", patience, p.said())
 	}
