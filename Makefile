@@ -92,34 +92,34 @@ model: setup ## Run MODEL_RUNS random histories through Receive and through its 
 	EDIGW_MODEL_RUNS=$(MODEL_RUNS) go test -count=1 -timeout 0 -v -run '^TestModel$$' ./gateway
 
 promela: checker ## Search every state of the model of receiving, and plant each mutation in it
-	go test -count=1 -v ./model | grep -v '^=== '
+	go test -count=1 -v ./test/model | grep -v '^=== '
 
 .PHONY: drill-postgres drill-upgrade
 drill-upgrade: setup ## Replace two gateways of the release before by two of this one while deliveries come, and say what was seen
-	go test -count=1 -timeout 0 -v -run '^TestRollingRestart$$' ./crash -say | grep -vE '^(=== |---|PASS)|^ *---'
+	go test -count=1 -timeout 0 -v -run '^TestRollingRestart$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
 
 drill-postgres: postgresql-next ## Move the embedded PostgreSQL to a newer major version, killed at every point, and say what was seen
-	go test -count=1 -timeout 0 -v -run '^TestPostgresMoves$$' ./crash -say | grep -vE '^(=== |---|PASS)|^ *---'
+	go test -count=1 -timeout 0 -v -run '^TestPostgresMoves$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
 	go test -count=1 -timeout 0 -v -run '^TestMove' ./embeddedpg -moves | grep -vE '^=== '
 
 crash: setup ## Kill the program, cut its connections, stop its database: each case RUNS times
-	go test -count=1 -timeout 0 -v ./crash -runs $(RUNS) | grep -vE '^=== |^ *--- PASS'
+	go test -count=1 -timeout 0 -v ./test/crash -runs $(RUNS) | grep -vE '^=== |^ *--- PASS'
 
 .PHONY: drill-restore
 drill-restore: setup ## Lose the database and go on from a backup, in each documented way: line by line
-	@go test -count=1 -timeout 0 -v ./crash -run '^TestRestore$$' -drill | grep -vE '^=== |^ *--- (PASS|CONT)|^PASS$$'
+	@go test -count=1 -timeout 0 -v ./test/crash -run '^TestRestore$$' -drill | grep -vE '^=== |^ *--- (PASS|CONT)|^PASS$$'
 
 import-keys: setup ## Import a million keys, kill client and gateway in its middle, then send what was imported
-	go test -count=1 -timeout 0 -v -run '^TestImport$$' ./crash -keys 1000000 | grep -vE '^=== |^ *--- PASS'
+	go test -count=1 -timeout 0 -v -run '^TestImport$$' ./test/crash -keys 1000000 | grep -vE '^=== |^ *--- PASS'
 
 torture: setup ## SEEDS runs in which everything fails at once, then every invariant checked
-	go run ./torture -seeds $(SEEDS) $(ARGS)
+	go run ./test/torture -seeds $(SEEDS) $(ARGS)
 
 torture-planted: setup ## Plant each bug of torture/planted in turn: the checker has to find it
-	go run ./torture -planted all $(ARGS)
+	go run ./test/torture -planted all $(ARGS)
 
 screenshots: setup chromium ## Every page of the console, light and dark, wide and at 360 px, into bin/screenshots
-	go test -count=1 -timeout 0 -run '^TestEveryPage$$' ./browser -screenshots $(CURDIR)/bin/screenshots
+	go test -count=1 -timeout 0 -run '^TestEveryPage$$' ./test/browser -screenshots $(CURDIR)/bin/screenshots
 
 api-fuzz: setup ## Hold the API against its document with schemathesis, API_FUZZ requests made up for each operation
 	@deploy/schemathesis

@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// owners says which package alone names a table in its SQL. Others ask it.
+// owners maps each table to the only package whose SQL may name it.
 var owners = map[string]string{
 	"inbox":                      "dedup",
 	"variant":                    "dedup",
@@ -76,11 +76,11 @@ var owners = map[string]string{
 	"audit_entry":                "accounts",
 }
 
-func TestATableHasOneOwner(t *testing.T) {
+func TestOnlyTheOwnerUsesATable(t *testing.T) {
 	for _, p := range packages(t) {
 		name := strings.TrimPrefix(p.ImportPath, module+"/")
-		if name == "bench" || strings.HasPrefix(name, "bench/") || name == "torture" {
-			continue // counts what has arrived, as tests do
+		if within(name, "bench") || within(name, "test") {
+			continue // they inspect the database from outside
 		}
 		for _, file := range slices.Concat(p.GoFiles, p.IgnoredGoFiles) {
 			if strings.HasSuffix(file, "_test.go") {
@@ -90,8 +90,8 @@ func TestATableHasOneOwner(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, fault := range trespasses(t, name, filepath.Join(name, file), src) {
-				t.Error(fault)
+			for _, violation := range foreignTables(t, name, filepath.Join(name, file), src) {
+				t.Error(violation)
 			}
 		}
 	}
@@ -110,7 +110,7 @@ func TestEveryTableHasAnOwner(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range created.FindAllStringSubmatch(string(text), -1) {
-			if m[2] == "" { // a partition belongs to whom its table belongs
+			if m[2] == "" { // a partition has the owner of its table
 				found[m[1]] = true
 			}
 		}
@@ -123,15 +123,14 @@ func TestEveryTableHasAnOwner(t *testing.T) {
 var (
 	// A literal with one of these is SQL; "a copy from delivery 7" is not.
 	statement = regexp.MustCompile(`(?i)\b(select\s|insert\s+into\s|update\s+\w+\s+(as\s+\w+\s+|\w+\s+)?set\s|delete\s+from\s|truncate\s|lock\s+table\s|(create|alter|drop)\s+table\s|copy\s+\w+\s+(\(|from|to))`)
-	// Where a table's name stands in SQL. A fragment that is put together with
-	// others begins with from or join more often than with select.
+	// The positions of table names in SQL. A query fragment usually begins with from or join.
 	named = regexp.MustCompile(`(?i)\b(?:from|join|into|update|table|truncate|copy|only|partition\s+of|using)\s+(?:public\.)?"?([a-z_]+)"?`)
 	part  = regexp.MustCompile(`(?i)^\s*(from|join|left\s+join|inner\s+join)\s`)
 )
 
-// trespasses lists the tables of others that a source file of package name
-// names: in a string that is SQL, or as a pgx.Identifier for CopyFrom.
-func trespasses(t *testing.T, name, file string, src []byte) (faults []string) {
+// foreignTables lists the tables of other packages that a source file of package name uses, in an SQL string or as
+// a pgx.Identifier for CopyFrom.
+func foreignTables(t *testing.T, name, file string, src []byte) (violations []string) {
 	t.Helper()
 	fset := token.NewFileSet()
 	tree, err := parser.ParseFile(fset, file, src, parser.SkipObjectResolution)
@@ -141,7 +140,7 @@ func trespasses(t *testing.T, name, file string, src []byte) (faults []string) {
 	report := func(pos token.Pos, table string) {
 		owner, known := owners[strings.ToLower(table)]
 		if known && owner != name {
-			faults = append(faults, fmt.Sprintf("%s:%d names table %s, which belongs to %s", file, fset.Position(pos).Line, table, owner))
+			violations = append(violations, fmt.Sprintf("%s:%d names table %s, which belongs to %s", file, fset.Position(pos).Line, table, owner))
 		}
 	}
 	ast.Inspect(tree, func(n ast.Node) bool {
@@ -168,7 +167,7 @@ func trespasses(t *testing.T, name, file string, src []byte) (faults []string) {
 		}
 		return true
 	})
-	return faults
+	return violations
 }
 
 func text(t *testing.T, lit *ast.BasicLit) string {
@@ -180,23 +179,23 @@ func text(t *testing.T, lit *ast.BasicLit) string {
 	return s
 }
 
-func TestATrespassIsSeen(t *testing.T) {
+func TestForeignTablesAreReported(t *testing.T) {
 	for _, c := range []struct {
 		name, pkg, code string
 		want            []string
 	}{
-		{"the owner may", "dedup", "const q = `select state from inbox where partner_id = $1`", nil},
-		{"others may not read", "web", "const q = `\n\tselect state\n\tfrom inbox`", []string{"a.go:3 names table inbox, which belongs to dedup"}},
-		{"nor join", "journal", "const q = `select 1 from delivery d left join partner p using (partner_id)`", []string{"a.go:3 names table partner, which belongs to partners"}},
-		{"nor write", "gateway", "const q = `insert into outbox (event_id) values ($1)`", []string{"a.go:3 names table outbox, which belongs to outbox"}},
-		{"nor copy into", "gateway", `var q = pgx.Identifier{"document_line"}`, []string{"a.go:3 names table document_line, which belongs to documents"}},
-		{"nor make partitions of", "cmd/edigw", "const q = `create table x partition of payload for values from (1) to (2)`", []string{"a.go:3 names table payload, which belongs to journal"}},
-		{"nor put a statement together", "web", "const q = `from drift_alert a `", []string{"a.go:3 names table drift_alert, which belongs to dedup"}},
-		{"prose is no SQL", "httpin", "const q = `take the answer from acknowledgement 3, or update partner acme`", nil},
-		{"a longer name is another table", "documents", "const q = `select 1 from document_line`", nil},
+		{"owner", "dedup", "const q = `select state from inbox where partner_id = $1`", nil},
+		{"select", "web", "const q = `\n\tselect state\n\tfrom inbox`", []string{"a.go:3 names table inbox, which belongs to dedup"}},
+		{"join", "journal", "const q = `select 1 from delivery d left join partner p using (partner_id)`", []string{"a.go:3 names table partner, which belongs to partners"}},
+		{"insert", "gateway", "const q = `insert into outbox (event_id) values ($1)`", []string{"a.go:3 names table outbox, which belongs to outbox"}},
+		{"copy", "gateway", `var q = pgx.Identifier{"document_line"}`, []string{"a.go:3 names table document_line, which belongs to documents"}},
+		{"partition", "cmd/edigw", "const q = `create table x partition of payload for values from (1) to (2)`", []string{"a.go:3 names table payload, which belongs to journal"}},
+		{"fragment", "web", "const q = `from drift_alert a `", []string{"a.go:3 names table drift_alert, which belongs to dedup"}},
+		{"prose", "httpin", "const q = `take the answer from acknowledgement 3, or update partner acme`", nil},
+		{"longer table name", "documents", "const q = `select 1 from document_line`", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got := trespasses(t, c.pkg, "a.go", []byte("package p\n\n"+c.code+"\n"))
+			got := foreignTables(t, c.pkg, "a.go", []byte("package p\n\n"+c.code+"\n"))
 			if diff := cmp.Diff(c.want, got); diff != "" {
 				t.Error(diff)
 			}

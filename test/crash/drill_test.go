@@ -285,7 +285,7 @@ var number = regexp.MustCompile(`\d+`)
 // printed; numbers may be others, and a short form shows fewer.
 func (d *drill) isShown(t *testing.T, page, command string) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "docs", "how-to", page))
+	text, err := os.ReadFile(filepath.Join("..", "..", "docs", "how-to", page))
 	if err != nil {
 		t.Fatal(err)
 	}

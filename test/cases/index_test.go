@@ -24,7 +24,7 @@ type indexed struct {
 
 func index(t *testing.T) (rows []indexed) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "shared", "cases", "INDEX.tsv"))
+	text, err := os.ReadFile(filepath.Join("..", "..", "..", "shared", "cases", "INDEX.tsv"))
 	if errors.Is(err, os.ErrNotExist) {
 		t.Skip("shared absent")
 	}
@@ -147,7 +147,7 @@ func doc() string {
 }
 
 func TestCasesDoc(t *testing.T) {
-	path := filepath.Join("..", "docs", "reference", "cases.md")
+	path := filepath.Join("..", "..", "docs", "reference", "cases.md")
 	want := doc()
 	if *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {

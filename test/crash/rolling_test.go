@@ -46,7 +46,7 @@ var previous = sync.OnceValues(func() (string, error) {
 			"run `git fetch --depth 1 origin %[1]s`, or `git fetch --unshallow`", commit, err, out)
 	}
 	archive := exec.Command("git", "archive", commit)
-	archive.Dir = ".." // all of it
+	archive.Dir = "../.." // all of it
 	var sources, said bytes.Buffer
 	archive.Stdout, archive.Stderr = &sources, &said
 	if err := archive.Run(); err != nil {

@@ -38,7 +38,7 @@ func TestReadBug(t *testing.T) {
 		t.Run(c.name+" is told", func(t *testing.T) {
 			b, err := readBug("x", c.text)
 			if err == nil {
-				_, err = b.apply("..")
+				_, err = b.apply("../..")
 			}
 			if err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("got %v, want %q in it", err, c.want)

@@ -25,7 +25,7 @@ import (
 // the user that the server runs as reaches it.
 func newerPostgres(t *testing.T) string {
 	t.Helper()
-	made := filepath.Join("..", "bin", "postgresql-next")
+	made := filepath.Join("..", "..", "bin", "postgresql-next")
 	if _, err := os.Stat(filepath.Join(made, "bin", "pg_upgrade")); err != nil {
 		t.Fatalf("%v: run deploy/postgresql-next", err)
 	}

@@ -20,7 +20,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 )
 
-const page = "../docs/explanation/model.md"
+const page = "../../docs/explanation/model.md"
 
 var mutants, caught atomic.Int64
 

@@ -35,7 +35,7 @@ var figure = regexp.MustCompile(`\d+`)
 // numbers may be others.
 func (l *ledger) stands(t *testing.T, page, command string) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "docs", page))
+	text, err := os.ReadFile(filepath.Join("..", "..", "docs", page))
 	if err != nil {
 		t.Fatal(err)
 	}

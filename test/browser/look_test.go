@@ -33,7 +33,7 @@ func TestEveryPage(t *testing.T) {
 	}
 	left := len(tours) // by -run
 	t.Cleanup(func() {
-		files, err := os.ReadDir("../web/templates")
+		files, err := os.ReadDir("../../web/templates")
 		check(t, err)
 		for _, f := range files {
 			name := strings.TrimSuffix(f.Name(), ".html")
@@ -55,7 +55,7 @@ func TestEveryPage(t *testing.T) {
 // and dark, and nothing reaches out of the window.
 func (b *browser) look(name string) {
 	b.t.Helper()
-	axe, err := os.ReadFile("../bin/axe-core/axe.min.js")
+	axe, err := os.ReadFile("../../bin/axe-core/axe.min.js")
 	if err != nil {
 		b.t.Fatalf("%v: deploy/chromium fetches it", err)
 	}

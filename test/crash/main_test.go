@@ -68,7 +68,7 @@ var built = sync.OnceValues(func() (string, error) {
 	}
 	builtIn.Store(&dir)
 	path := filepath.Join(dir, "edigw")
-	out, err := exec.Command("go", "build", "-tags", "faults", "-o", path, "../cmd/edigw").CombinedOutput()
+	out, err := exec.Command("go", "build", "-tags", "faults", "-o", path, "../../cmd/edigw").CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("build the program with faults: %w\n%s", err, out)
 	}

@@ -1,0 +1,246 @@
+// Package edigw_test checks the rules that span packages: which package may import which, which may use HTTP or SQL,
+// and which owns a table.
+package edigw_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// access is the kind of I/O library that a package may import.
+type access string
+
+const (
+	pure     access = "neither HTTP nor SQL"
+	httpOnly access = "HTTP"
+	sqlOnly  access = "SQL"
+	both     access = "HTTP and SQL" // only where the parts are wired together
+)
+
+// importRule applies to a package and to the packages below it. The first matching rule wins.
+type importRule struct {
+	name    string
+	access  access
+	allowed []string // packages of this module that it may import
+}
+
+// Layers, from the bottom. Imports only point down.
+var (
+	stores  = []string{"documents", "dedup", "journal", "outbox", "partners"}
+	content = []string{"edi", "compare", "lease", "jsontext", "documents/checks", "documents/roles"}
+	core    = slices.Concat([]string{"gateway", "accounts", "purge", "internal/admission"}, stores, content)
+	library = slices.Concat([]string{
+		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
+		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
+	}, core)
+	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
+)
+
+// importRules lists every package. A package under internal/ that is not listed is a leaf: it follows leafRule, and
+// every package may import it.
+var importRules = []importRule{
+	{"edi", pure, nil},
+	{"lease", pure, nil},
+	{"jsontext", pure, nil},
+	{"cms", pure, nil},
+	{"compare", pure, []string{"edi"}},
+	{"edifact", pure, []string{"edi"}},
+	{"x12", pure, []string{"edi"}},
+	{"structure", pure, []string{"edi"}}, // the syntax packages receive it as a function
+
+	{"embeddedpg", sqlOnly, nil},
+	{"migrations", sqlOnly, nil},
+	{"columns", sqlOnly, nil},
+	{"months", sqlOnly, nil},
+	{"internal/pgtx", sqlOnly, nil},
+
+	{"documents/roles", pure, []string{"edi"}},
+	{"documents/checks", pure, nil},
+	{"documents/ubl", pure, []string{"documents"}},
+	{"documents", sqlOnly, []string{"edi", "columns", "months"}},
+	{"dedup", sqlOnly, []string{"edi", "columns", "months"}},
+	{"journal", sqlOnly, []string{"edi", "columns", "months"}},
+	{"outbox", sqlOnly, []string{"edi", "columns", "lease", "months"}},
+	{"partners", sqlOnly, []string{"edi", "cms", "jsontext", "documents/checks", "documents/roles"}},
+
+	{"receiptlog", pure, nil},
+	{"node", sqlOnly, []string{"dedup", "journal", "outbox", "partners", "receiptlog"}},
+	{"habits", sqlOnly, stores},
+
+	{"internal/admission", pure, []string{"edi", "partners"}},
+	// The gateway receives formats and transports as values.
+	{"gateway", sqlOnly, slices.Concat(stores, content, []string{"internal/admission", "internal/pgtx"})},
+	{"accounts", sqlOnly, slices.Concat(stores, content, []string{"columns"})},
+	{"purge", sqlOnly, slices.Concat(stores, []string{"months"})},
+
+	{"proxy", httpOnly, nil},
+	{"entity", pure, nil},
+	{"wire", httpOnly, nil},
+	{"httpin", httpOnly, slices.Concat(core, []string{"proxy", "wire"})},
+	{"as2", httpOnly, slices.Concat(core, []string{"cms", "entity", "proxy", "wire"})},
+	{"as4/infoset", pure, nil},
+	{"as4/c14n", pure, []string{"as4/infoset"}},
+	{"as4/wssec", pure, []string{"as4/infoset", "as4/c14n"}},
+	{"as4", httpOnly, slices.Concat(core, []string{"entity", "proxy", "wire"})},
+	{"targets", httpOnly, core},
+	{"web", httpOnly, slices.Concat(core, []string{"documents/ubl", "habits", "node", "proxy", "wire"})},
+
+	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure"})},
+	{"internal/client", httpOnly, library},
+	{"internal/inspect", pure, library},
+	{"internal/dropfolder", httpOnly, slices.Concat(library, []string{"internal/client"})},
+	{"internal/server", both, slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder"})},
+	{"internal/cli", both, program},
+	{"cmd/edigw", both, slices.Concat(program, []string{"internal/cli"})},
+
+	// No product package may import the following.
+	{"pgtest", sqlOnly, []string{"embeddedpg", "migrations"}},
+	{"internal/testkit", pure, nil},
+	{"examples", both, nil}, // they use edigw from outside
+	{"bench", both, slices.Concat(program, []string{"internal/testkit"})},
+	{"test", both, []string{"bench/site", "accounts", "dedup", "internal/testkit"}},
+}
+
+// leafRule applies to the packages under internal/ that importRules does not list.
+var leafRule = importRule{access: pure, allowed: []string{"edi"}}
+
+// goPackage is the output of `go list -json` for one package.
+type goPackage struct {
+	Dir            string
+	ImportPath     string
+	Imports        []string // without the imports of its tests
+	GoFiles        []string
+	IgnoredGoFiles []string
+}
+
+const module = "github.com/edigw/edigw"
+
+func TestImportsFollowLayers(t *testing.T) {
+	for _, violation := range importViolations(packages(t)) {
+		t.Error(violation)
+	}
+}
+
+// ruleFor returns the rule of a package, and whether the package is an unlisted leaf.
+func ruleFor(name string) (rule importRule, leaf, found bool) {
+	for _, r := range importRules {
+		if within(name, r.name) {
+			return r, false, true
+		}
+	}
+	if !within(name, "internal") {
+		return importRule{}, false, false
+	}
+	rule = leafRule
+	rule.name = name
+	return rule, true, true
+}
+
+func within(name, parent string) bool { return name == parent || strings.HasPrefix(name, parent+"/") }
+
+// importViolations lists the imports that the rules forbid.
+func importViolations(packages []goPackage) (violations []string) {
+	for _, p := range packages {
+		name := strings.TrimPrefix(strings.TrimPrefix(p.ImportPath, module), "/")
+		if len(p.GoFiles) == 0 {
+			continue // only tests
+		}
+		r, _, found := ruleFor(name)
+		if !found {
+			violations = append(violations, name+" has no rule in imports_test.go")
+			continue
+		}
+		for _, path := range p.Imports {
+			local, isLocal := strings.CutPrefix(path, module+"/")
+			_, leaf, _ := ruleFor(local)
+			switch {
+			case isLocal && !leaf && !within(local, r.name) && !slices.Contains(r.allowed, local):
+				violations = append(violations, name+" may not import "+local)
+			case isHTTP(path) && r.access != httpOnly && r.access != both, isSQL(path) && r.access != sqlOnly && r.access != both:
+				violations = append(violations, fmt.Sprintf("%s may use %s, and may not import %s", name, r.access, path))
+			}
+		}
+	}
+	return violations
+}
+
+func isHTTP(path string) bool {
+	return path == "net" || path == "net/smtp" || within(path, "net/http") || within(path, "github.com/go-chi")
+}
+
+func isSQL(path string) bool {
+	return path == "database/sql" || within(path, "github.com/jackc/pgx") || within(path, "github.com/pressly/goose")
+}
+
+func TestForbiddenImportsAreReported(t *testing.T) {
+	fake := func(name string, imports ...string) goPackage {
+		return goPackage{ImportPath: module + "/" + name, Imports: imports, GoFiles: []string{"a.go"}}
+	}
+	const pgx, pool, local = "github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5/pgxpool", module + "/"
+	for _, c := range []struct {
+		name string
+		p    goPackage
+		want string
+	}{
+		{"allowed imports", fake("gateway", "context", "net/url", pgx, local+"dedup", local+"edi"), ""},
+		{"higher layer", fake("dedup", pgx, local+"gateway"), "dedup may not import gateway"},
+		{"same layer", fake("journal", local+"outbox"), "journal may not import outbox"},
+		{"format in the gateway", fake("gateway", local+"edifact"), "gateway may not import edifact"},
+		{"SQL in a transport", fake("httpin", "net/http", pool), "httpin may use HTTP, and may not import " + pool},
+		{"HTTP in the gateway", fake("gateway", "net/http"), "gateway may use SQL, and may not import net/http"},
+		{"socket in a parser", fake("x12", "net"), "x12 may use neither HTTP nor SQL, and may not import net"},
+		{"test database in the product", fake("cmd/edigw", local+"pgtest"), "cmd/edigw may not import pgtest"},
+		{"test helper in the product", fake("web", local+"internal/testkit"), "web may not import internal/testkit"},
+		{"subpackage", fake("edifact/codes", local+"documents"), "edifact/codes may not import documents"},
+		{"unlisted package", fake("utils"), "utils has no rule in imports_test.go"},
+		{"import of a leaf", fake("dedup", local+"internal/leaf"), ""},
+		{"store in a leaf", fake("internal/leaf", local+"dedup"), "internal/leaf may not import dedup"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if diff := cmp.Diff(c.want, strings.Join(importViolations([]goPackage{c.p}), "\n")); diff != "" {
+				t.Error(diff)
+			}
+		})
+	}
+}
+
+var listPackages = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("go", "list", "-json=Dir,ImportPath,Imports,GoFiles,IgnoredGoFiles", "./...").Output()
+})
+
+// packages returns every package of the module.
+func packages(t *testing.T) (list []goPackage) {
+	t.Helper()
+	out, err := listPackages()
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		t.Fatalf("go list: %v\n%s", err, exit.Stderr)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for d := json.NewDecoder(bytes.NewReader(out)); ; {
+		var p goPackage
+		err := d.Decode(&p)
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		list = append(list, p)
+	}
+	if len(list) < 10 {
+		t.Fatalf("go list returned only %d packages", len(list))
+	}
+	return list
+}
