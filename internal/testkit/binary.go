@@ -1,0 +1,111 @@
+package testkit
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync"
+	"syscall"
+	"testing"
+)
+
+// PreviousRelease is the commit of the last release. Upgrade tests and `make compat` compare against it.
+const PreviousRelease = "1231ae5811a7f61da6b37bcb4c3a5ce157087509"
+
+// Binary returns the path of edigw built from the working tree.
+//
+// All test packages share the binaries in bin/test, and the go command links them again only if they are stale.
+// The test cache does not see their sources, so run the callers with -count=1.
+func Binary(t testing.TB) string {
+	t.Helper()
+	return must(t, current)
+}
+
+// FaultBinary is like Binary, with fault injection (build tag "faults").
+func FaultBinary(t testing.TB) string {
+	t.Helper()
+	return must(t, withFaults)
+}
+
+// PreviousBinary returns the path of edigw built from PreviousRelease, which must be in the git history.
+func PreviousBinary(t testing.TB) string {
+	t.Helper()
+	return must(t, previous)
+}
+
+var (
+	current = buildOnce("edigw", func(root, out string) error {
+		return run(root, "go", "build", "-buildvcs=false", "-o", out, "./cmd/edigw")
+	})
+	withFaults = buildOnce("edigw-faults", func(root, out string) error {
+		return run(root, "go", "build", "-buildvcs=false", "-tags", "faults", "-o", out, "./cmd/edigw")
+	})
+	previous = buildOnce("edigw-"+PreviousRelease[:7], buildPrevious)
+)
+
+func must(t testing.TB, build func() (string, error)) string {
+	t.Helper()
+	path, err := build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// buildOnce returns a function that calls build once per process. A file lock serialises the test processes, so
+// that only the first of them does the work.
+func buildOnce(name string, build func(root, out string) error) func() (string, error) {
+	return sync.OnceValues(func() (_ string, err error) {
+		root, err := moduleRoot()
+		if err != nil {
+			return "", err
+		}
+		out := filepath.Join(root, "bin", "test", name)
+		if err := os.MkdirAll(filepath.Dir(out), 0o755); err != nil {
+			return "", err
+		}
+		lock, err := os.OpenFile(out+".lock", os.O_RDWR|os.O_CREATE, 0o644)
+		if err != nil {
+			return "", err
+		}
+		defer func() { err = errors.Join(err, lock.Close()) }()
+		if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+			return "", fmt.Errorf("lock %s: %w", lock.Name(), err)
+		}
+		return out, build(root, out)
+	})
+}
+
+func buildPrevious(root, out string) (err error) {
+	if _, err := os.Stat(out); err == nil {
+		return nil // a commit does not change
+	}
+	src, err := os.MkdirTemp("", "edigw-previous-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(src)) }()
+	archive := filepath.Join(src, "source.tar")
+	if err := run(root, "git", "archive", "--output", archive, PreviousRelease); err != nil {
+		return fmt.Errorf("%w\nthe previous release must be in this clone: run `git fetch --unshallow`", err)
+	}
+	if err := run(src, "tar", "-xf", archive); err != nil {
+		return err
+	}
+	// -trimpath makes the build cache independent of the temporary directory.
+	if err := run(src, "go", "build", "-buildvcs=false", "-trimpath", "-o", out+".tmp", "./cmd/edigw"); err != nil {
+		return err
+	}
+	return os.Rename(out+".tmp", out)
+}
+
+func run(dir, name string, args ...string) error {
+	cmd := exec.Command(name, args...)
+	cmd.Dir = dir
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", cmd, err, out)
+	}
+	return nil
+}
