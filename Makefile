@@ -123,7 +123,7 @@ screenshots: setup chromium ## Every page of the console, light and dark, wide a
 
 api-fuzz: setup ## Hold the API against its document with schemathesis, API_FUZZ requests made up for each operation
 	@deploy/schemathesis
-	go test -count=1 -timeout 0 -v -run '^TestTheDocumentAgainstSchemathesis$$' ./cmd/edigw -api-fuzz $(API_FUZZ)
+	go test -count=1 -timeout 0 -v -run '^TestTheDocumentAgainstSchemathesis$$' ./internal/cli -api-fuzz $(API_FUZZ)
 
 interop-edi: ## Have other people's EDI parsers read what ours reads, and say who is right
 	go run ./bench/interop $(ARGS)

@@ -29,23 +29,23 @@ var (
 // page; with what is named alike and bounds what we write, or a small part of what is bounded
 // as a whole.
 var sources = map[string][]string{
-	"as2/*.go":             {"maxErrors", "maxAnswer"},
-	"as4/*.go":             {"maxTold", "maxDetail", "maxProperties"},
-	"as4/infoset/*.go":     nil,
-	"as4/c14n/*.go":        nil,
-	"as4/wssec/*.go":       {"longest"},
-	"cms/*.go":             {"mostUsages", "mostKeyBytes", "mostSerial", "mostAttributes", "mostNameBytes", "mostNameText", "mostKeyInfo", "mostByKey", "mostSignedWhole"},
-	"entity/*.go":          {"maxParameters", "maxPadding", "longestLabel"},
-	"wire/*.go":            {"maxReadingHeader"},
-	"httpin/*.go":          {"maxItemBytes", "maxErrors"},
-	"edifact/reader.go":    nil,
-	"x12/reader.go":        nil,
-	"edi/pass.go":          nil,
-	"gateway/walk.go":      nil,
-	"gateway/refuse.go":    nil,
-	"gateway/entry.go":     nil,
-	"cmd/edigw/listen.go":  nil,
-	"gateway/admission.go": nil,
+	"as2/*.go":               {"maxErrors", "maxAnswer"},
+	"as4/*.go":               {"maxTold", "maxDetail", "maxProperties"},
+	"as4/infoset/*.go":       nil,
+	"as4/c14n/*.go":          nil,
+	"as4/wssec/*.go":         {"longest"},
+	"cms/*.go":               {"mostUsages", "mostKeyBytes", "mostSerial", "mostAttributes", "mostNameBytes", "mostNameText", "mostKeyInfo", "mostByKey", "mostSignedWhole"},
+	"entity/*.go":            {"maxParameters", "maxPadding", "longestLabel"},
+	"wire/*.go":              {"maxReadingHeader"},
+	"httpin/*.go":            {"maxItemBytes", "maxErrors"},
+	"edifact/reader.go":      nil,
+	"x12/reader.go":          nil,
+	"edi/pass.go":            nil,
+	"gateway/walk.go":        nil,
+	"gateway/refuse.go":      nil,
+	"gateway/entry.go":       nil,
+	"internal/cli/listen.go": nil,
+	"gateway/admission.go":   nil,
 }
 
 // TestLimitsAreDocumented holds docs/reference/limits.md against the program: each value is
@@ -209,7 +209,7 @@ func isTest(t *testing.T, dir, name, inner string) {
 // isFlag looks for a setting of the server, with its default.
 func isFlag(t *testing.T, name, value string) {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(root, "cmd/edigw/*.go"))
+	files, err := filepath.Glob(filepath.Join(root, "internal/cli/*.go"))
 	if err != nil {
 		t.Fatal(err)
 	}

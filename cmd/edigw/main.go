@@ -1,4 +1,4 @@
-// Command edigw is the gateway, its command line and its client.
+// Command edigw runs the EDI gateway and provides its command-line tools. See package internal/cli for the commands.
 package main
 
 import (
@@ -7,39 +7,36 @@ import (
 	"os/signal"
 	"runtime/debug"
 	"syscall"
+
+	"github.com/edigw/edigw/internal/cli"
+)
+
+// version is set at link time with -X main.version=VERSION.
+var version string
+
+// Garbage collector defaults, used unless GOMEMLIMIT or GOGC is set.
+const (
+	// memoryLimit is a soft limit in bytes: a burst is collected more often, not rejected.
+	memoryLimit = 192 << 20
+	// gcPercent trades memory below the limit for CPU. At Go's default of 100, collection takes an eighth of the CPU.
+	gcPercent = 300
 )
 
 func main() {
-	boundMemory()
+	tuneGC()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	// The first signal asks for an orderly end; the second ends at once.
+	// The first signal starts a graceful shutdown. Restoring the default handler lets a second one end the process.
 	context.AfterFunc(ctx, stop)
-	a := &app{ctx: ctx, hangup: hangup, stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr, env: os.LookupEnv, environ: os.Environ}
-	code := a.end(os.Args[1:])
+	code := cli.Main(ctx, version)
 	stop()
 	os.Exit(code)
 }
 
-// memoryLimit is the size the heap is held to where GOMEMLIMIT says nothing:
-// soft, so that a burst is collected more often and not refused. In bytes.
-const memoryLimit = 192 << 20
-
-// growth is how much the heap may grow between collections where GOGC says
-// nothing, in per cent of what is in use: below the limit memory is cheaper than
-// the eighth of the processor that collecting at 100 takes.
-const growth = 300
-
-func boundMemory() {
-	if _, given := os.LookupEnv("GOMEMLIMIT"); !given {
+func tuneGC() {
+	if _, set := os.LookupEnv("GOMEMLIMIT"); !set {
 		debug.SetMemoryLimit(memoryLimit)
 	}
-	if _, given := os.LookupEnv("GOGC"); !given {
-		debug.SetGCPercent(growth)
+	if _, set := os.LookupEnv("GOGC"); !set {
+		debug.SetGCPercent(gcPercent)
 	}
-}
-
-func hangup() <-chan os.Signal {
-	told := make(chan os.Signal, 1)
-	signal.Notify(told, syscall.SIGHUP)
-	return told
 }

@@ -6,7 +6,7 @@
 // the program to are the invariants of docs/reference/outcomes.md: one effect,
 // the receipt that was committed, and nothing at all of what was not.
 //
-// Where to fail is told to a build with the tag faults (cmd/edigw/faults.go).
+// Where to fail is told to a build with the tag faults (internal/cli/faults.go).
 // The tests run each case once; `make crash` runs each 20 times.
 package crash_test
 

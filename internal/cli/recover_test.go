@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/pgtest"
+)
+
+func TestRecoverReport(t *testing.T) {
+	g := serveGateway(t)
+	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
+	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme")
+	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme") // has its line already
+	var r node.Report
+	t.Run("what stands is not missing", func(t *testing.T) {
+		g.must(&r, "recover", "report", "--since", "2020-01-01T00:00:00Z", "-o", "json")
+		if r.Looked != 1 || r.Missing != 0 || len(r.Returns) != 0 || r.LogBegins == nil {
+			t.Errorf("%+v", r)
+		}
+	})
+	t.Run("a database that did not go back is not looked at", func(t *testing.T) {
+		if told := g.must(nil, "recover", "report"); !strings.Contains(told.out, "did not go back") {
+			t.Error(told.out)
+		}
+	})
+	pool := pgtest.Pool(t, g.url)
+	for _, sql := range []string{`delete from variant`, `delete from inbox`} {
+		if _, err := pool.Exec(t.Context(), sql); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Run("what was acknowledged and does not stand is listed, with what to send to the partner", func(t *testing.T) {
+		told := g.do("recover", "report", "--since", "2020-01-01T00:00:00Z")
+		if told.code != exitFindings || !strings.Contains(told.out, "1 message, of which 1 not in the database") || !strings.Contains(told.out, "To acme:\n\n  We had to restore") || !strings.Contains(told.out, key) {
+			t.Errorf("exit %d\n%s%s", told.code, told.out, told.stderr)
+		}
+	})
+	t.Run("what comes again drops out", func(t *testing.T) {
+		// As with any database that was replaced, no connection survives it.
+		if _, err := pool.Exec(t.Context(), `select pg_terminate_backend(pid) from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid()`); err != nil {
+			t.Fatal(err)
+		}
+		for end := time.Now().Add(time.Minute); ; {
+			g.do("ingest", "testdata/invoice.edi", "--partner", "acme")
+			told := g.do("recover", "report", "--since", "2020-01-01T00:00:00Z", "-o", "json")
+			if told.code == exitOK && strings.Contains(told.out, `"missing": 0`) {
+				break
+			}
+			if time.Now().After(end) {
+				t.Fatalf("exit %d\n%s%s", told.code, told.out, told.stderr)
+			}
+		}
+	})
+	t.Run("a time that is none is refused", func(t *testing.T) {
+		if told := g.do("recover", "report", "--since", "noon"); told.code != exitUsage || !strings.Contains(told.stderr, "2026-11-28T09:14:00Z") {
+			t.Errorf("exit %d %s", told.code, told.stderr)
+		}
+	})
+}
+
+func TestReceiptLogOff(t *testing.T) {
+	g := serveGateway(t, "--receipt-log-days", "0")
+	if told := g.must(nil, "recover", "report", "--since", "2020-01-01T00:00:00Z"); !strings.Contains(told.out, "Nothing is noted") {
+		t.Error(told.out)
+	}
+	if _, text := g.get("/metrics"); !strings.Contains(text, "\nedigw_receipt_log_lost_total 0\n") {
+		t.Error("the metric is missing")
+	}
+}
+
+func TestRecoverReportKnowsEveryInterchangeOfADelivery(t *testing.T) {
+	g := serveGateway(t)
+	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
+	one, err := os.ReadFile("testdata/invoice.edi")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var many []byte
+	for n := range 60 {
+		many = append(many, strings.NewReplacer("REF000709", fmt.Sprint("REF", n), "RG-44", fmt.Sprint("RG-", n)).Replace(string(one))...)
+	}
+	file := filepath.Join(t.TempDir(), "many.edi")
+	if err := os.WriteFile(file, many, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	g.must(nil, "ingest", file, "--partner", "acme")
+	if tag, err := pgtest.Pool(t, g.url).Exec(t.Context(), `delete from inbox where message_id like '%REF59%'`); err != nil || tag.RowsAffected() != 1 {
+		t.Fatal(tag, err)
+	}
+	if told := g.do("recover", "report", "--since", "2020-01-01T00:00:00Z"); told.code != exitFindings || !strings.Contains(told.out, "REF59") {
+		t.Errorf("exit %d\n%s%s", told.code, told.out, told.stderr)
+	}
+}
