@@ -44,9 +44,40 @@ type Alert struct {
 	Decided    *Decided        `json:"decided,omitempty"`  // the last decision applied
 }
 
-// HeldClass is the class of the documents that an alert of kind document is about: its
-// headline begins with it. Their numbers do not tell, for two classes may share one.
+// heldDetail is the Detail of an alert of kind document.
+type heldDetail struct {
+	Classes   []string `json:"classes"`
+	HeldClass string   `json:"held_class"`
+	// Originals maps the index of a held message to the document that it was matched with.
+	Originals map[int]uuid.UUID `json:"originals,omitempty"`
+}
+
+// SetHeld records, for an alert of kind document, the class of the held documents and the posted document that each
+// held message (by index in its interchange) was matched with. Set Class first.
+func (a *Alert) SetHeld(class string, originals map[int]uuid.UUID) {
+	if b, err := json.Marshal(heldDetail{[]string{a.Class}, class, originals}); err == nil { // cannot fail
+		a.Detail = b
+	}
+}
+
+// HeldOriginal returns the document that the held message with the given index was matched with, if it was recorded.
+func (a *Alert) HeldOriginal(message int) (uuid.UUID, bool) {
+	var d heldDetail
+	if json.Unmarshal(a.Detail, &d) != nil {
+		return uuid.Nil, false
+	}
+	id, ok := d.Originals[message]
+	return id, ok
+}
+
+// HeldClass returns the class of the documents that an alert of kind document holds. The numbers alone are ambiguous:
+// an invoice and a despatch advice can share one.
 func (a *Alert) HeldClass() string {
+	var d heldDetail
+	if json.Unmarshal(a.Detail, &d) == nil && d.HeldClass != "" {
+		return d.HeldClass
+	}
+	// Alerts stored before held_class existed name the class only as the first word of the headline.
 	class, _, _ := strings.Cut(a.Headline, " ")
 	return class
 }

@@ -150,7 +150,7 @@ func (pl *plan) plainFirst() bool {
 		return false
 	}
 	for _, r := range pl.results {
-		if r.row == nil || r.row.Name != "I1b" || len(r.key.Variants) != 1 {
+		if !r.row.is(ruleFirst) || len(r.key.Variants) != 1 {
 			return false
 		}
 	}

@@ -235,8 +235,9 @@ func (g *Gateway) openHeld(pl *plan, r *result) error {
 		}
 		a := &dedup.Alert{Partner: r.p.owner.ID, ID: g.NewID(), Kind: dedup.KindDocument, MessageID: r.key.ID, Epoch: r.key.Epoch, State: "open",
 			Class: string(compare.Business), Severity: string(severity), Documents: numbers, Test: r.p.ic.Test,
-			Headline: fmt.Sprintf("%s %s came again with other content", class, joinUpTo(numbers, len(held), 5)), // HeldClass reads it
+			Headline: fmt.Sprintf("%s %s came again with other content", class, joinUpTo(numbers, len(held), 5)),
 			Digests:  [][]byte{slices.Clone(r.p.ic.PayloadSHA256[:])}}
+		a.SetHeld(class, nil)
 		pl.alerts = append(pl.alerts, a)
 	}
 	return nil

@@ -94,86 +94,87 @@ type Row struct {
 	Then    string
 	Reply   Reply
 	Answer  string
+	id      ruleID
 	fits    func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool
 }
 
 // Interchanges is the table at interchange level: digest D arrives under key K.
 // k is nil where the key is unknown, v where D is.
 var Interchanges = []Row{
-	{Name: "T3", Verdict: Duplicate, Effect: None, Reply: AsStored,
+	{Name: "T3", id: ruleCarriedBefore, Verdict: Duplicate, Effect: None, Reply: AsStored,
 		Found: "D unknown under K, but the transport id carried it before", Then: "none", Answer: "the transport id's stored answer",
 		fits: func(a *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return a.KnownTransport && v == nil }},
-	{Name: "I1", Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
+	{Name: "I1", id: ruleOutsideWindow, Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
 		Found: "K unknown, or holding only quarantined and refused variants that came by this row; D unknown; the interchange's own date older than the partner's dedup_window and not before the day the partner was connected",
 		Then:  "quarantine, alert original_purged", Answer: "by on_drift",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && (k == nil || onlyPurgeDrifts(k)) && a.old()
 		}},
-	{Name: "I1b", Verdict: First, Effect: Process, Reply: ByOutcome,
+	{Name: "I1b", id: ruleFirst, Verdict: First, Effect: Process, Reply: ByOutcome,
 		Found: "K unknown", Then: "process", Answer: "by outcome",
 		fits: func(a *Arrival, k *dedup.Key, _ *dedup.Variant) bool { return k == nil }},
-	{Name: "I2", Verdict: Duplicate, Effect: None, Reply: AsStored,
+	{Name: "I2", id: ruleAcceptedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
 		Found: "D is accepted or superseded, in any epoch", Then: "none", Answer: "D's stored answer; if it only ever got 503, as I6",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && (v.State == dedup.Accepted || v.State == dedup.Superseded)
 		}},
-	{Name: "I3", Verdict: Duplicate, Effect: None, Reply: AsStored,
+	{Name: "I3", id: rulePendingDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
 		Found: "D is received", Then: "none, no second job", Answer: "D's stored acknowledgement",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil && v.State == dedup.Received }},
-	{Name: "I4", Verdict: Retry, Effect: Redo, Reply: ByOutcome,
+	{Name: "I4", id: ruleRetry, Verdict: Retry, Effect: Redo, Reply: ByOutcome,
 		Found: "D is partly, rejected or dead in the current epoch, fits, and has dead messages with attempts left or refused ones judged under an older revision",
 		Then:  "all of these together; D becomes current", Answer: "by the new outcome, afresh",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return unfinished(v) && v.Epoch == k.Epoch && fitsStanding(k, len(v.Messages), digestsOf(v)) && (deadLeft(a, v) || staleRefused(a, v))
 		}},
-	{Name: "I5", Verdict: Duplicate, Effect: None, Reply: AsStored,
+	{Name: "I5", id: ruleAttemptsExhausted, Verdict: Duplicate, Effect: None, Reply: AsStored,
 		Found: "as I4, but D has dead messages, all attempts used up, and no refused one judged under an older revision",
 		Then:  "none; the alert stands", Answer: "D's stored answer: under on_dead hold the positive one, under refuse the negative one of the last attempt",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return unfinished(v) && v.Epoch == k.Epoch && fitsStanding(k, len(v.Messages), digestsOf(v)) && hasDead(v)
 		}},
-	{Name: "I6", Verdict: Duplicate, Effect: None, Reply: AsStored,
+	{Name: "I6", id: ruleFailedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
 		Found: "D is partly, rejected or dead, else", Then: "none", Answer: "D's stored answer; if it only ever got 503: replaced",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return unfinished(v) }},
-	{Name: "I7", Verdict: Drift, Effect: Join, Reply: AsStored,
+	{Name: "I7", id: ruleKnownDrift, Verdict: Drift, Effect: Join, Reply: AsStored,
 		Found: "D is quarantined", Then: "none; joins the alert", Answer: "D's stored answer",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Quarantined
 		}},
-	{Name: "I8", Verdict: Duplicate, Effect: None, Reply: AsStored,
+	{Name: "I8", id: ruleRefusedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
 		Found: "D is refused", Then: "none", Answer: "D's stored answer",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil && v.State == dedup.Refused }},
-	{Name: "I8b", Verdict: Duplicate, Effect: Adopt, Reply: Positive,
+	{Name: "I8b", id: ruleImported, Verdict: Duplicate, Effect: Adopt, Reply: Positive,
 		Found: "K holds an imported variant without digest", Then: "D's digest becomes that variant's", Answer: "positive, afresh",
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Imported() != nil
 		}},
-	{Name: "I9", Verdict: Correction, Effect: Process, Reply: ByOutcome,
+	{Name: "I9", id: ruleCorrection, Verdict: Correction, Effect: Process, Reply: ByOutcome,
 		Found: "D unknown, nothing standing under K", Then: "process; D becomes current, history kept", Answer: "by outcome",
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && len(standing(k)) == 0
 		}},
-	{Name: "I10", Verdict: Completion, Effect: Complete, Reply: ByOutcome,
+	{Name: "I10", id: ruleCompletion, Verdict: Completion, Effect: Complete, Reply: ByOutcome,
 		Found: "D unknown, current variant partly, nothing pending under K, D fits and has as many messages",
 		Then:  "posted, absorbed and held ones are absorbed, dead ones tried again, the others processed; D becomes current", Answer: "by outcome",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Current().State == dedup.Partly && !pending(k) &&
 				fitsStanding(k, len(a.Messages), a.digest) && len(a.Messages) == len(k.Current().Messages)
 		}},
-	{Name: "I11", Verdict: Drift, Effect: Absorb, Reply: Positive,
+	{Name: "I11", id: ruleEquivalentContent, Verdict: Drift, Effect: Absorb, Reply: Positive,
 		Found: "D unknown, content digest equal to the current variant's, that one accepted, class named in the partner's absorb (default: none)",
 		Then:  "D kept as accepted, all absorbed; auto-resolved by that policy", Answer: "positive, afresh, bound to what was sent now",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Current().State == dedup.Accepted && sameContent(a, k.Current()) && slices.Contains(a.Policy.Absorb, a.SameContentAs)
 		}},
-	{Name: "I12", Verdict: Reuse, Effect: Process, Reply: ByOutcome,
+	{Name: "I12", id: ruleReuse, Verdict: Reuse, Effect: Process, Reply: ByOutcome,
 		Found: "D unknown, content digest equal to none of K's, K's last delivery older than reuse_after (default: off), no drift open, nothing dead, pending or held",
 		Then:  "new epoch, process", Answer: "by outcome",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && a.Policy.ReuseAfter > 0 && a.Now.Sub(k.LastAt) > a.Policy.ReuseAfter &&
 				k.Hold() == 0 && !slices.ContainsFunc(k.Variants, func(w *dedup.Variant) bool { return sameContent(a, w) })
 		}},
-	{Name: "I13", Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
+	{Name: "I13", id: ruleDrift, Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
 		Found: "D unknown, else", Then: "quarantine, alert", Answer: "by on_drift",
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool { return v == nil && k != nil }},
 }

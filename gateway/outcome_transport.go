@@ -34,6 +34,7 @@ type TransportRow struct {
 	Found string
 	Then  TransportThen
 	Text  string
+	id    ruleID
 	fits  func(a *TransportArrival, k *dedup.Key, v *dedup.Variant) bool
 }
 
@@ -41,32 +42,41 @@ type TransportRow struct {
 // every digest it carried.
 var Transports = []TransportRow{
 	{Name: "T1", Found: "T unknown", Then: ToInterchanges, Text: "interchange level",
+		id:   ruleNewTransportID,
 		fits: func(_ *TransportArrival, k *dedup.Key, _ *dedup.Variant) bool { return k == nil }},
 	{Name: "T2", Found: "T known, D is an open transport drift", Then: JoinTransport, Text: "joins the alert, stored answer",
+		id: ruleKnownTransportDrift,
 		fits: func(_ *TransportArrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Quarantined
 		}},
 	{Name: "T2b", Found: "T known, D is a rejected transport drift", Then: StoredAnswer, Text: "Duplicate, its stored answer",
+		id: ruleRejectedTransportDrift,
 		fits: func(_ *TransportArrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Refused
 		}},
 	{Name: "T3", Found: "T known, D was processed or refused under it", Then: SameTransport,
 		Text: "interchange level; its answers make up the answer. I1 and I1b never apply here: what that level does not know any more is a Duplicate with T's stored answer, or, if it only ever got 503, as I6; what was refused without a key is judged again under a new revision",
+		id:   ruleKnownPayload,
 		fits: func(_ *TransportArrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil }},
 	{Name: "T3b", Found: "T holds an imported variant without digest", Then: AdoptTransport,
 		Text: "interchange level, where what is not known counts as imported with it (I8b); D's digest becomes that variant's",
+		id:   ruleImportedTransportID,
 		fits: func(_ *TransportArrival, k *dedup.Key, v *dedup.Variant) bool { return v == nil && k.Imported() != nil }},
 	{Name: "T4", Found: "T known, other D, nothing was posted, absorbed, held, pending or acknowledged positively under T", Then: ToInterchanges,
 		Text: "interchange level (a correction)",
+		id:   ruleTransportCorrection,
 		fits: func(a *TransportArrival, _ *dedup.Key, _ *dedup.Variant) bool { return !a.Effect }},
 	{Name: "T5", Found: "T known, other D, none of its interchanges is First", Then: Noted,
 		Text: "interchange level; the difference is noted (kind transport, closed)",
+		id:   ruleNothingNew,
 		fits: func(a *TransportArrival, _ *dedup.Key, _ *dedup.Variant) bool { return !a.First && a.Interchanges > 0 }},
 	{Name: "T6", Found: "T known, other D, an interchange in it is First, or it holds none; with transport_id: unreliable", Then: Noted,
 		Text: "noted and processed",
+		id:   ruleUnreliableTransportID,
 		fits: func(a *TransportArrival, _ *dedup.Key, _ *dedup.Variant) bool { return a.Unreliable }},
 	{Name: "T6", Found: "T known, other D, an interchange in it is First, or it holds none", Then: TransportDrift,
 		Text: "Drift of kind transport: nothing of it is processed, no interchange key is made",
+		id:   ruleTransportDrift,
 		fits: func(_ *TransportArrival, _ *dedup.Key, _ *dedup.Variant) bool { return true }},
 }
 

@@ -91,7 +91,7 @@ func (g *Gateway) decide(in *intake) (*plan, error) {
 			pl.kept = in.keptParts(pl.tvariant)
 		}
 		if in.decided != nil { // as if the id were unknown
-			pl.transport, pl.kept = &Transports[0], nil
+			pl.transport, pl.kept = transportRule(ruleNewTransportID), nil
 		}
 		switch pl.transport.Then {
 		case JoinTransport, StoredAnswer:
@@ -154,7 +154,7 @@ func (in *intake) transportArrival(k *dedup.Key) *TransportArrival {
 			continue
 		}
 		a.Interchanges++
-		if Judge(&p.arrival, in.keys[p.key]).Name == "I1b" {
+		if Judge(&p.arrival, in.keys[p.key]).is(ruleFirst) {
 			a.First = true
 		}
 	}
@@ -198,7 +198,7 @@ func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
 		r.answer = Answer(r.variant.Answer)
 		if r.answer == ToldTryAgain { // it only ever got 503
 			r.stored = false
-			if r.row.Name == "I5" { // and no attempt is left to send it again for
+			if r.row.is(ruleAttemptsExhausted) { // and no attempt is left to send it again for
 				g.answerAfresh(pl, r, Tell(a, r.variant, false))
 			} else {
 				r.answer = ToldReplaced
@@ -244,7 +244,7 @@ func (g *Gateway) decideWork(pl *plan, r *result) {
 		k = r.key
 	}
 	v := r.variant
-	if r.row.Name == "I12" {
+	if r.row.is(ruleReuse) {
 		k.NextEpoch(v)
 	} else if len(k.Variants) > 1 {
 		k.SetCurrent(v)

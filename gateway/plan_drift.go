@@ -146,7 +146,7 @@ func (c *comparison) sameContent(k *dedup.Key) string {
 // decideDrift quarantines an unknown digest under a known key.
 func (g *Gateway) decideDrift(pl *plan, r *result) error {
 	p := r.p
-	purged := r.row.Name == "I1"
+	purged := r.row.is(ruleOutsideWindow)
 	c := p.compared
 	switch {
 	case purged:

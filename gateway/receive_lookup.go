@@ -307,7 +307,7 @@ func (in *intake) accepted() bool {
 		if p.key.ID == "" || k == nil {
 			return false
 		}
-		if row := Judge(&p.arrival, k); row.Name != "I2" || Answer(k.Find(p.ic.PayloadSHA256).Answer) == ToldTryAgain {
+		if row := Judge(&p.arrival, k); !row.is(ruleAcceptedDuplicate) || Answer(k.Find(p.ic.PayloadSHA256).Answer) == ToldTryAgain {
 			return false
 		}
 	}
@@ -320,7 +320,7 @@ func (g *Gateway) repeat(ctx context.Context, in *intake) (*Receipt, error) {
 	pl := &plan{in: in}
 	if in.key.ID != "" {
 		pl.tkey = in.keys[in.key]
-		pl.tvariant, pl.transport = pl.tkey.Find(in.SHA256), &Transports[3]
+		pl.tvariant, pl.transport = pl.tkey.Find(in.SHA256), transportRule(ruleKnownPayload)
 	}
 	for _, p := range in.parts {
 		k := in.keys[p.key]
