@@ -23,6 +23,7 @@ var owners = map[string]string{
 	"variant":                    "dedup",
 	"message_state":              "dedup",
 	"document_key":               "dedup",
+	"document_lock":              "dedup",
 	"drift_alert":                "dedup",
 	"drift_copy":                 "dedup",
 	"job":                        "dedup",

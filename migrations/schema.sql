@@ -311,6 +311,12 @@ CREATE TABLE public.document_line (
 );
 ALTER TABLE ONLY public.document_line ALTER COLUMN rest SET COMPRESSION lz4;
 
+CREATE TABLE public.document_lock (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    number_hash bigint NOT NULL
+)
+WITH (vacuum_truncate=off);
+
 CREATE TABLE public.document_package (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     document_id uuid NOT NULL,
@@ -1002,6 +1008,9 @@ ALTER TABLE ONLY public.document_key
 ALTER TABLE ONLY public.document_line
     ADD CONSTRAINT document_line_pkey PRIMARY KEY (partner_id, document_id, line);
 
+ALTER TABLE ONLY public.document_lock
+    ADD CONSTRAINT document_lock_pkey PRIMARY KEY (partner_id, number_hash);
+
 ALTER TABLE ONLY public.document_package
     ADD CONSTRAINT document_package_pkey PRIMARY KEY (partner_id, document_id, package);
 
@@ -1251,6 +1260,8 @@ CREATE INDEX delivery_held_verdict ON public.delivery_held USING btree (verdict,
 
 CREATE INDEX document_any_number ON public.document USING btree (((number || ''::text)), document_id NULLS FIRST);
 
+CREATE INDEX document_key_imported ON public.document_key USING btree (partner_id, document_key) WHERE imported;
+
 CREATE INDEX document_key_purge ON public.document_key USING btree (purge_on);
 
 CREATE INDEX document_latest ON public.document USING btree (document_id NULLS FIRST) WHERE (octet_length(partner_id) > 0);
@@ -1264,6 +1275,10 @@ CREATE INDEX document_order ON public.document USING btree (partner_id, order_re
 CREATE INDEX document_package_unit ON public.document_package USING btree (partner_id, sscc, document_id) WHERE (sscc IS NOT NULL);
 
 CREATE INDEX document_purge ON public.document USING btree (purge_on) WHERE (purge_on IS NOT NULL);
+
+CREATE INDEX document_wrapped_number ON public.document USING btree (partner_id, translate(number, '
+'::text, ''::text)) WHERE (number <> translate(number, '
+'::text, ''::text));
 
 CREATE INDEX drift_alert_any_key ON public.drift_alert USING btree (((message_id || ''::text)), alert_id);
 
