@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/periodic"
 )
 
 // Clock tells the database's time without asking it each time: it measures once
@@ -63,14 +65,7 @@ func (c *Clock) NewID() uuid.UUID {
 
 // Run measures again every minute until ctx ends.
 func (c *Clock) Run(ctx context.Context, pool *pgxpool.Pool) {
-	t := time.NewTicker(time.Minute)
-	defer t.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-t.C:
-			_ = c.Measure(ctx, pool) // the last measure still holds; readiness tells of the database
-		}
-	}
+	periodic.RunDelayed(ctx, time.Minute, func() {
+		_ = c.Measure(ctx, pool) // the last offset stays valid, and the readiness check reports the database
+	})
 }

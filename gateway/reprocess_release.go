@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -22,18 +23,11 @@ const (
 // purge, until ctx ends. Decisions and replays do so at once; this finds what a
 // partner's copies ended, and what a process that died had still to do.
 func (g *Gateway) KeepReleasing(ctx context.Context) {
-	t := time.NewTicker(releaseEvery)
-	defer t.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-t.C:
-			if _, err := g.Release(ctx); err != nil && ctx.Err() == nil {
-				g.Log.Warn("payloads that nothing holds any more stay with the held ones until the next round", "err", err)
-			}
+	periodic.RunDelayed(ctx, releaseEvery, func() {
+		if _, err := g.Release(ctx); err != nil && ctx.Err() == nil {
+			g.Log.Warn("releasing held payloads failed", "retry_in", releaseEvery, "err", err)
 		}
-	}
+	})
 }
 
 // Release moves every payload whose last hold has ended from the partition held to

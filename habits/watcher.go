@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -46,18 +47,11 @@ const (
 
 // Run looks every minute until ctx ends.
 func (w *Watcher) Run(ctx context.Context) {
-	t := time.NewTicker(every)
-	defer t.Stop()
-	for {
+	periodic.Run(ctx, every, func() {
 		if err := w.Pass(ctx); err != nil && ctx.Err() == nil && !errors.Is(err, errNotOurs) {
-			w.Log.Error("what partners usually do is not looked at", "err", err)
+			w.Log.Error("updating partner traffic baselines failed", "err", err)
 		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-t.C:
-		}
-	}
+	})
 }
 
 // errNotOurs: another process has the lease.

@@ -1,12 +1,15 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/periodic"
 )
 
 // Batch writes journal rows of plain duplicates after their answer has left, a
@@ -20,8 +23,7 @@ type Batch struct {
 	mu      sync.Mutex
 	pending []*Delivery
 	dropped int
-	stop    chan struct{}
-	done    chan struct{}
+	jobs    *periodic.Group
 	giveUp  context.CancelFunc // of the flush that is running
 }
 
@@ -32,36 +34,21 @@ const lastFlush = 5 * time.Second
 // maxPending bounds the rows kept while the database does not answer.
 const maxPending = 20_000
 
-// Start runs the writer until Stop.
+// Start flushes the batch periodically until Stop is called.
 func (w *Batch) Start() {
-	w.stop, w.done = make(chan struct{}), make(chan struct{})
-	ctx, cancel := context.WithCancel(context.Background())
-	w.giveUp = cancel
-	every := w.Every
-	if every == 0 {
-		every = time.Second
-	}
-	go func() {
-		defer close(w.done)
-		t := time.NewTicker(every)
-		defer t.Stop()
-		for {
-			select {
-			case <-t.C:
-				w.Flush(ctx)
-			case <-w.stop:
-				w.Flush(ctx)
-				return
-			}
-		}
-	}()
+	// A flush has its own context, so that Stop lets it finish.
+	flushing, cancel := context.WithCancel(context.Background())
+	w.jobs, w.giveUp = periodic.NewGroup(flushing), cancel
+	w.jobs.Go(func(ctx context.Context) {
+		periodic.RunDelayed(ctx, cmp.Or(w.Every, time.Second), func() { w.Flush(flushing) })
+		w.Flush(flushing)
+	})
 }
 
 // Stop writes what is left and ends the writer, within some seconds.
 func (w *Batch) Stop() {
-	close(w.stop)
 	late := time.AfterFunc(lastFlush, w.giveUp)
-	<-w.done
+	w.jobs.Stop()
 	late.Stop()
 	w.giveUp()
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/periodic"
 )
 
 // Directory is what the hot path knows of partners: a snapshot in memory, read
@@ -141,14 +142,7 @@ func (d *Directory) Reload(ctx context.Context) error { return d.Load(ctx) }
 // ends. While the database is away the last snapshot stays, and one line is
 // logged when it goes and when it is back.
 func (d *Directory) Watch(ctx context.Context) {
-	tick := time.NewTicker(cmp.Or(d.Every, time.Second))
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	periodic.RunDelayed(ctx, cmp.Or(d.Every, time.Second), func() {
 		err := d.look(ctx)
 		if ctx.Err() != nil {
 			return
@@ -164,7 +158,7 @@ func (d *Directory) Watch(ctx context.Context) {
 			log.Info("partners are up to date again")
 		}
 		d.failing.Store(err != nil)
-	}
+	})
 }
 
 // look loads if the counter moved. It gives up in time for the next look.

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/months"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
@@ -129,16 +130,9 @@ const beatEvery = 30 * time.Second
 
 // beat renews the lease until ctx ends. What it fails at the run finds out by itself.
 func (p *Purger) beat(ctx context.Context, run uuid.UUID) {
-	t := time.NewTicker(beatEvery)
-	defer t.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-t.C:
-			_, _ = p.Pool.Exec(ctx, `update purge set lease_until = now() + `+leaseTerm+` where run_id = $1 and `+leaseStands, run) // see above
-		}
-	}
+	periodic.RunDelayed(ctx, beatEvery, func() {
+		_, _ = p.Pool.Exec(ctx, `update purge set lease_until = now() + `+leaseTerm+` where run_id = $1 and `+leaseStands, run) // see above
+	})
 }
 
 // tell completes the report with its steps, and logs it.

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/periodic"
 )
 
 // Ring is what a running gateway signs and decrypts with: every key that is not
@@ -110,14 +112,7 @@ func (s *Store) stamp(ctx context.Context) (stamp string, err error) {
 // is away the last keys stay, and one line is logged when it goes and when it is
 // back.
 func (r *Ring) Watch(ctx context.Context) {
-	tick := time.NewTicker(cmp.Or(r.Every, time.Second))
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	periodic.RunDelayed(ctx, cmp.Or(r.Every, time.Second), func() {
 		err := r.Refresh(ctx)
 		if ctx.Err() != nil {
 			return
@@ -129,7 +124,7 @@ func (r *Ring) Watch(ctx context.Context) {
 			r.log().Info("private keys are up to date again")
 		}
 		r.failing.Store(err != nil)
-	}
+	})
 }
 
 // Refresh loads if anything changed, for who cannot wait for Watch to notice. It
