@@ -33,8 +33,8 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
@@ -227,20 +227,7 @@ func (r *rig) logged() string {
 	return r.log.String()
 }
 
-var edifactFormat = gateway.Format{
-	Name:  "edifact",
-	Leads: edifact.Leads,
-	Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
-		return edifact.Reader{Tolerance: o.Tolerance}.Split(p, from)
-	},
-	Scan: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(int, *edi.Body) error) error {
-		return edifact.Reader{Tolerance: o.Tolerance}.Scan(p, ic, visit)
-	},
-	Again: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading) func(int) (*edi.Body, error) {
-		return edifact.Reader{Tolerance: o.Tolerance}.Again(p, ic)
-	},
-	Acknowledge: edifact.Acknowledge, NeverAcknowledged: []string{"CONTRL"},
-}
+var edifactFormat = formats.EDIFACT(nil)
 
 // interchange writes an INVOIC of talquist.
 func interchange(ref, number, amount string) string {

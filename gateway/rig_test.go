@@ -19,36 +19,14 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
 )
 
-// edifactFormat is the format as the program wires it.
-func edifactFormat() gateway.Format {
-	reader := func(o gateway.Reading) edifact.Reader {
-		return edifact.Reader{Tolerance: o.Tolerance, UnreliableMessageReferences: o.UnreliableMessageReferences}
-	}
-	return gateway.Format{
-		Name:  "edifact",
-		Leads: edifact.Leads,
-		Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
-			return reader(o).Split(p, from)
-		},
-		Scan: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(int, *edi.Body) error) error {
-			return reader(o).Scan(p, ic, visit)
-		},
-		Again: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading) func(int) (*edi.Body, error) {
-			return reader(o).Again(p, ic)
-		},
-		Answers: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(edi.Answer) error) error {
-			return reader(o).Answers(p, ic, visit)
-		},
-		Acknowledge: edifact.Acknowledge, Advise: edifact.Advise, NeverAcknowledged: []string{"CONTRL"},
-	}
-}
+func edifactFormat() gateway.Format { return formats.EDIFACT(nil) }
 
 // rig is a gateway on a database of its own, with partners that a test changes.
 type rig struct {

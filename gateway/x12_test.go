@@ -10,34 +10,11 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/x12"
 )
 
-// x12Format is the format as the program wires it.
-func x12Format() gateway.Format {
-	reader := func(o gateway.Reading) x12.Reader {
-		return x12.Reader{Tolerance: o.Tolerance, UnreliableMessageReferences: o.UnreliableMessageReferences}
-	}
-	return gateway.Format{
-		Name:  "x12",
-		Leads: x12.Leads,
-		Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
-			return reader(o).Split(p, from)
-		},
-		Scan: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(int, *edi.Body) error) error {
-			return reader(o).Scan(p, ic, visit)
-		},
-		Again: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading) func(int) (*edi.Body, error) {
-			return reader(o).Again(p, ic)
-		},
-		Answers: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(edi.Answer) error) error {
-			return reader(o).Answers(p, ic, visit)
-		},
-		Acknowledge: x12.Acknowledge,
-		Advise:      x12.Advise,
-	}
-}
+func x12Format() gateway.Format { return formats.X12(nil) }
 
 // inX12 makes r one whose partners send X12: the tests of the outcome table are
 // written once, with INVOIC, and hold for both.

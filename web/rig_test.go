@@ -26,6 +26,7 @@ import (
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
@@ -229,19 +230,7 @@ func (r *rig) applyOn(ctx context.Context, by accounts.Identity, text []byte, on
 	return changes, r.directory.Reload(ctx)
 }
 
-var edifactFormat = gateway.Format{
-	Name: "edifact", Leads: edifact.Leads,
-	Split: func(p *edi.Payload, from int64, _ gateway.Reading) (*edi.Interchange, error) {
-		return edifact.Reader{}.Split(p, from)
-	},
-	Scan: func(p *edi.Payload, ic *edi.Interchange, _ gateway.Reading, visit func(int, *edi.Body) error) error {
-		return edifact.Reader{}.Scan(p, ic, visit)
-	},
-	Again: func(p *edi.Payload, ic *edi.Interchange, _ gateway.Reading) func(int) (*edi.Body, error) {
-		return edifact.Reader{}.Again(p, ic)
-	},
-	Acknowledge: edifact.Acknowledge, NeverAcknowledged: []string{"CONTRL"},
-}
+var edifactFormat = formats.EDIFACT(nil)
 
 // compareTexts is Compare for one interchange on each side.
 func compareTexts(original, later []byte) *compare.Result {

@@ -5,6 +5,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/formats"
 )
 
 // comparedPair is an interchange of each of two payloads, and what differs.
@@ -42,7 +43,7 @@ func comparePayloads(a, b *edi.Payload) ([]comparedPair, error) {
 // sidesOf reads every interchange of p. others are those it will be compared
 // with, in order: of messages they share nothing is kept.
 func sidesOf(p *edi.Payload, others []*compare.Interchange) (sides []*compare.Interchange, err error) {
-	err = gateway.Walk(p, formats(nil), gateway.Reading{}, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	err = gateway.Walk(p, formats.All(nil), gateway.Reading{}, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			if fault.Severity >= edi.SeverityError {
 				sides = append(sides, compare.Unreadable(fault.Error()))

@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/structure"
 )
 
@@ -83,7 +84,7 @@ func (c *inspectCommand) Run(a *app) (err error) {
 	if c.Segments || c.Tree {
 		in.detail, in.tree = tables, c.Tree
 	}
-	if err := in.read(formats(tables)); err != nil {
+	if err := in.read(formats.All(tables)); err != nil {
 		return fmt.Errorf("inspect %s: %w", c.File, err)
 	}
 	if err := to.findings(in.found, in.errors, in.omitted); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/structure"
 	"github.com/edigw/edigw/web"
@@ -39,7 +40,7 @@ func outlines(tables *structure.Tables) func(*partners.Partner, []byte, int64) (
 		}
 		in := newInspector(edi.Bytes(text), gateway.Reading{Tolerance: p.Policy.Reading, UnreliableMessageReferences: p.Policy.MessageReference == "unreliable", Undigested: true}, o)
 		in.policy, in.by, in.body, o.guide = p.Policy.Checks, p.Policy.Roles, o.body, in.reading.Guide
-		if err := in.read(formats(tables)); err != nil {
+		if err := in.read(formats.All(tables)); err != nil {
 			return nil, err
 		}
 		out := &web.Outline{}

@@ -21,6 +21,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/httpin"
+	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/migrations"
@@ -209,7 +210,7 @@ func (a *app) start(c *serveCommand, log *slog.Logger) (_ *started, err error) {
 	registry.MustRegister(volumeCollector{spoolVolume, databaseVolume})
 	spool := &gateway.Spool{Dir: c.SpoolDir, Cap: c.SpoolCap, Gauge: metrics.SpoolBytes, NoRoom: spoolVolume.NoRoom}
 	g := &gateway.Gateway{
-		Pool: pool, Spool: spool, NoRoom: databaseVolume.NoRoom, Notices: db.notices, Formats: formats(tables), Handlers: documents.Handlers(), Log: log,
+		Pool: pool, Spool: spool, NoRoom: databaseVolume.NoRoom, Notices: db.notices, Formats: formats.All(tables), Handlers: documents.Handlers(), Log: log,
 		Sender: directory.BySender, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs, ConfigRevision: func() int32 { return int32(directory.Counter()) },
 		Partner: directory.Partner, Audit: s.admin.recordAct, Numbers: &journal.Numbers{Pool: pool}, Later: s.later, Now: clock.Now, SpoolDir: c.SpoolDir, Recent: recentBytes, NewID: clock.NewID,
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -56,7 +57,7 @@ func (c *validateCommand) Run(a *app) error {
 	var list []*validatedFile
 	refused, errors, findingsCount := 0, 0, 0
 	for _, name := range c.Files {
-		f, err := c.file(a, name, formats(tables), o, policy, by)
+		f, err := c.file(a, name, formats.All(tables), o, policy, by)
 		if err != nil {
 			return fmt.Errorf("validate %s: %w", name, err)
 		}

@@ -27,10 +27,10 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/httpin"
+	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
@@ -161,51 +161,13 @@ func (r *rig) serve(g *gateway.Gateway, log *slog.Logger) string {
 	return server.URL
 }
 
-var edifactFormat = gateway.Format{
-	Name:  "edifact",
-	Leads: edifact.Leads,
-	Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
-		return reader(o).Split(p, from)
-	},
-	Scan: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(int, *edi.Body) error) error {
-		return reader(o).Scan(p, ic, visit)
-	},
-	Again: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading) func(int) (*edi.Body, error) {
-		return reader(o).Again(p, ic)
-	},
-	Acknowledge: edifact.Acknowledge, NeverAcknowledged: []string{"CONTRL"},
-}
-
-func reader(o gateway.Reading) edifact.Reader {
+var edifactFormat, x12Format = func() (gateway.Format, gateway.Format) {
 	tables, err := builtInTables()
 	if err != nil {
-		panic(err) // a table of ours is wrong
+		panic(err)
 	}
-	return edifact.Reader{Tolerance: o.Tolerance, UnreliableMessageReferences: o.UnreliableMessageReferences, Check: tables.Checker(o.Tolerance)}
-}
-
-var x12Format = gateway.Format{
-	Name:  "x12",
-	Leads: x12.Leads,
-	Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
-		return x12Reader(o).Split(p, from)
-	},
-	Scan: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(int, *edi.Body) error) error {
-		return x12Reader(o).Scan(p, ic, visit)
-	},
-	Again: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading) func(int) (*edi.Body, error) {
-		return x12Reader(o).Again(p, ic)
-	},
-	Acknowledge: x12.Acknowledge,
-}
-
-func x12Reader(o gateway.Reading) x12.Reader {
-	tables, err := builtInTables()
-	if err != nil {
-		panic(err) // a table of ours is wrong
-	}
-	return x12.Reader{Tolerance: o.Tolerance, UnreliableMessageReferences: o.UnreliableMessageReferences, Check: tables.Checker(o.Tolerance)}
-}
+	return formats.EDIFACT(tables), formats.X12(tables)
+}()
 
 var builtInTables = sync.OnceValues(structure.BuiltIn)
 

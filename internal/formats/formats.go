@@ -1,0 +1,68 @@
+// Package formats registers the EDI syntaxes that edigw reads. It connects packages edifact and x12 to package
+// gateway, which imports neither.
+package formats
+
+import (
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/x12"
+)
+
+// All returns every supported format. Message structure is validated against tables, or not at all if tables is nil.
+func All(tables *structure.Tables) []gateway.Format {
+	return []gateway.Format{EDIFACT(tables), X12(tables)}
+}
+
+// EDIFACT returns the UN/EDIFACT format. See [All] for tables.
+func EDIFACT(tables *structure.Tables) gateway.Format {
+	f := withReader(func(o gateway.Reading) edifact.Reader {
+		return edifact.Reader{
+			Tolerance: o.Tolerance, UnreliableMessageReferences: o.UnreliableMessageReferences,
+			Undigested: o.Undigested, Check: tables.Checker(o.Tolerance),
+		}
+	})
+	f.Name, f.Leads, f.Acknowledge, f.Advise = "edifact", edifact.Leads, edifact.Acknowledge, edifact.Advise
+	f.NeverAcknowledged = []string{"CONTRL"}
+	return f
+}
+
+// X12 returns the ASC X12 format. See [All] for tables.
+func X12(tables *structure.Tables) gateway.Format {
+	f := withReader(func(o gateway.Reading) x12.Reader {
+		return x12.Reader{
+			Tolerance: o.Tolerance, UnreliableMessageReferences: o.UnreliableMessageReferences,
+			Undigested: o.Undigested, Check: tables.Checker(o.Tolerance),
+		}
+	})
+	// NeverAcknowledged stays empty: x12.Acknowledge skips 997 and 999 groups itself and acknowledges the others.
+	f.Name, f.Leads, f.Acknowledge, f.Advise = "x12", x12.Leads, x12.Acknowledge, x12.Advise
+	return f
+}
+
+// reader is implemented by edifact.Reader and x12.Reader.
+type reader interface {
+	Split(p *edi.Payload, from int64) (*edi.Interchange, error)
+	Scan(p *edi.Payload, ic *edi.Interchange, visit func(int, *edi.Body) error) error
+	Again(p *edi.Payload, ic *edi.Interchange) func(int) (*edi.Body, error)
+	Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answer) error) error
+}
+
+// withReader returns a format whose parsing functions use a reader configured for each call.
+func withReader[R reader](newReader func(gateway.Reading) R) gateway.Format {
+	return gateway.Format{
+		Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
+			return newReader(o).Split(p, from)
+		},
+		Scan: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(int, *edi.Body) error) error {
+			return newReader(o).Scan(p, ic, visit)
+		},
+		Again: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading) func(int) (*edi.Body, error) {
+			return newReader(o).Again(p, ic)
+		},
+		Answers: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(edi.Answer) error) error {
+			return newReader(o).Answers(p, ic, visit)
+		},
+	}
+}
