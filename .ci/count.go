@@ -1,9 +1,10 @@
 //go:build ignore
 
-// Count reads the events of `go test -json`, prints what go test would print,
-// and ends with `N passed, N failed, N skipped`. Its exit code is 1 when a test
-// failed or was skipped. Its argument says whether ../shared is present: a test
-// that says "shared absent" then counts as skipped, else apart.
+// Count reads the output of .ci/run, which mixes plain text with the events of `go test -json`. It prints the text,
+// the package results and the output of failed tests, and ends with "N passed, N failed, N skipped". It exits with 1
+// if anything failed or was skipped, or if the input ends before the event "end".
+//
+// If EDIGW_SAMPLES is not set, the tests that need third-party samples are counted separately.
 package main
 
 import (
@@ -14,81 +15,93 @@ import (
 	"strings"
 )
 
-// event is one line of test2json; Test is empty for those of a package.
+// event is one line of test2json. Test is empty in the events of a package.
 type event struct {
-	Action, Package, ImportPath, Test, Output string
+	Action, Package, Test, Output string
+}
+
+type counter struct {
+	passed, failed, skipped, needSamples int
+
+	ended       bool
+	output      map[string]*strings.Builder // of running tests
+	hasFailures map[string]bool             // by package
 }
 
 func main() {
-	present := len(os.Args) > 1 && os.Args[1] == "present"
-	var passed, failed, skipped, absent int
-	output := map[string]*strings.Builder{}
-	told := map[string]bool{} // packages of which a test has failed
+	c := counter{output: map[string]*strings.Builder{}, hasFailures: map[string]bool{}}
 	lines := bufio.NewScanner(os.Stdin)
 	lines.Buffer(nil, 16<<20)
 	for lines.Scan() {
 		var e event
-		if err := json.Unmarshal(lines.Bytes(), &e); err != nil {
-			fmt.Println(lines.Text()) // what go itself says
+		if json.Unmarshal(lines.Bytes(), &e) != nil || e.Action == "" {
+			fmt.Println(lines.Text())
 			continue
 		}
-		if e.Test == "" {
-			// ok, FAIL, "no test files", compiler errors, a panic outside tests
-			if e.Action == "output" && e.Output != "PASS\n" || e.Action == "build-output" {
-				fmt.Print(e.Output)
-			}
-			if e.Action == "fail" && !told[e.Package] { // it does not build, or TestMain failed
-				failed++
-			}
-			continue
-		}
-		key := e.Package + " " + e.Test
-		switch e.Action {
-		case "output":
-			if output[key] == nil {
-				output[key] = &strings.Builder{}
-			}
-			output[key].WriteString(e.Output)
-			continue
-		case "pass":
-			passed++
-		case "fail":
-			failed++
-			told[e.Package] = true
-			fmt.Printf("%s\n%s", key, text(output[key]))
-		case "skip":
-			if !present && strings.Contains(text(output[key]), "shared absent") {
-				absent++
-				break
-			}
-			skipped++
-			fmt.Printf("%s\n%s", key, text(output[key]))
-		default:
-			continue
-		}
-		delete(output, key)
+		c.add(e)
 	}
-	if err := lines.Err(); err != nil {
-		fmt.Fprintln(os.Stderr, "reading the events:", err)
-		os.Exit(1)
+	if err := lines.Err(); err != nil || !c.ended {
+		c.failed++
+		fmt.Println("the output is incomplete; read error:", err)
 	}
-	// A test that neither passed nor failed was running when its process died.
-	for key, out := range output {
-		failed++
-		fmt.Printf("%s did not end\n%s", key, text(out))
+	for name, output := range c.output {
+		c.failed++
+		fmt.Printf("%s did not finish\n%s", name, output)
 	}
-	if absent > 0 {
-		fmt.Printf("%d more need ../shared, which is not here\n", absent)
+	if c.needSamples > 0 {
+		fmt.Printf("%d more tests need third-party samples: set EDIGW_SAMPLES\n", c.needSamples)
 	}
-	fmt.Printf("%d passed, %d failed, %d skipped\n", passed, failed, skipped)
-	if failed > 0 || skipped > 0 || passed == 0 {
+	fmt.Printf("%d passed, %d failed, %d skipped\n", c.passed, c.failed, c.skipped)
+	if c.failed > 0 || c.skipped > 0 || c.passed == 0 {
 		os.Exit(1)
 	}
 }
 
-func text(b *strings.Builder) string {
-	if b == nil {
-		return ""
+func (c *counter) add(e event) {
+	switch {
+	case e.Action == "end":
+		c.ended = true
+	case e.Action == "fail-step":
+		fmt.Printf("FAIL\t%s\n", e.Test)
+		if !strings.Contains(e.Test, " test") || len(c.hasFailures) == 0 { // failed tests are already counted
+			c.failed++
+		}
+	case e.Test != "":
+		c.addTestEvent(e)
+	case e.Action == "output" && e.Output != "PASS\n", e.Action == "build-output":
+		fmt.Print(e.Output)
+	case e.Action == "fail" && !c.hasFailures[e.Package]: // a compile error, or TestMain failed
+		c.failed++
+		c.hasFailures[e.Package] = true
 	}
-	return b.String()
+}
+
+func (c *counter) addTestEvent(e event) {
+	name := e.Package + " " + e.Test
+	output := c.output[name]
+	if output == nil {
+		output = &strings.Builder{}
+	}
+	switch e.Action {
+	case "output":
+		output.WriteString(e.Output)
+		c.output[name] = output
+		return
+	case "pass":
+		c.passed++
+	case "fail":
+		c.failed++
+		c.hasFailures[e.Package] = true
+		fmt.Printf("%s\n%s", name, output)
+	case "skip":
+		if os.Getenv("EDIGW_SAMPLES") == "" && strings.Contains(output.String(), "EDIGW_SAMPLES is not set") {
+			c.needSamples++
+			break
+		}
+		c.skipped++
+		fmt.Printf("%s\n%s", name, output)
+	default:
+		return
+	}
+	delete(c.output, name)
 }

@@ -2,15 +2,9 @@ package as2
 
 import (
 	"bytes"
-	"crypto"
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
-
-	"encoding/pem"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -140,26 +134,6 @@ Received-content-MIC: AQID, SHA1
 			}
 		}
 	})
-	t.Run("openssl verifies it", func(t *testing.T) {
-		r, err := given().Render(signature(known().us))
-		if err != nil {
-			t.Fatal(err)
-		}
-		dir := t.TempDir()
-		file := func(name string, text []byte) string {
-			path := filepath.Join(dir, name)
-			if err := os.WriteFile(path, text, 0o600); err != nil {
-				t.Fatal(err)
-			}
-			return path
-		}
-		message := file("mdn.eml", append([]byte("MIME-Version: 1.0\r\nContent-Type: "+r.ContentType+"\r\n\r\n"), r.Body...))
-		cert := file("us.pem", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: known().us.x509.Raw}))
-		out, err := exec.Command("openssl", "cms", "-verify", "-inform", "SMIME", "-in", message, "-certfile", cert, "-nointern", "-noverify").CombinedOutput()
-		if err != nil || !bytes.Contains(out, []byte("Original-Message-ID: <a@b>")) {
-			t.Errorf("%v\n%s", err, out)
-		}
-	})
 }
 
 func TestParseDisposition(t *testing.T) {
@@ -230,61 +204,6 @@ func TestParseReport(t *testing.T) {
 			}
 		})
 	}
-}
-
-// TestForeignMDNs reads MDNs of other products.
-func TestForeignMDNs(t *testing.T) {
-	for _, c := range []struct{ name, file, original, disposition, mic string }{
-		{"pyas2lib", "generated/sig.mdn", "<179597939730.31633.5854949290485313956@localhost>", "processed", "R2aEmC3p0FOt3p3N+QojUfhyCaCCRWahRFfJ3IdHe/4=, sha256"},
-		{"pyas2lib, of a compressed message", "generated/sec.mdn", "<179597939746.31633.5758367310394999920@localhost>", "processed", "kAFy1p2h9oOoG3epgDsLVGaUFUGOWsRhgmbmIUlI07k=, sha256"},
-		{"pyas2lib, of a copy", "generated/sig.dupmdn", "<179597939730.31633.5854949290485313956@localhost>", "processed/warning: duplicate-document", ""},
-		{"phase2, its header in quotation marks", "phase2/mdn/issue97", "<mftas2_07102019213832125_ctm_mft_ctm_mft_dedc08b2181a4553a0996dc5eb258615_mfttest_0>", "processed", "WX3WE/vT631XugOIxrcgSd1YPVo=, sha-1"},
-		{"phase2", "phase2/mdn/20190925-david", "", "", ""},
-		{"Sterling", "phase2/mdn/4af6f84c-d882-4466-8e0c-305a7fbe37b3", "", "", ""},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			var raw []byte
-			if strings.HasPrefix(c.file, "phase2") {
-				raw = append(bytes.TrimSpace(shared(t, "samples/as2/"+c.file+".header")), "\n\n"...)
-				raw = append(raw, shared(t, "samples/as2/"+c.file+".payload")...)
-			} else {
-				raw = shared(t, "samples/as2/"+c.file)
-			}
-			_, e := request(t, raw)
-			report := e
-			if e.ContentType().Word == "multipart/signed" {
-				m, err := e.Multipart()
-				if err != nil || len(m.Parts) != 2 {
-					t.Fatal(err)
-				}
-				report = m.Parts[0]
-			}
-			n, err := ParseReport(report)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if n.Original == "" || n.Disposition.Kind != "processed" {
-				t.Errorf("got %+v", n)
-			}
-			if c.original == "" {
-				return
-			}
-			got := []string{n.Original, strings.TrimPrefix(n.Disposition.String(), "automatic-action/MDN-sent-automatically; "), n.MIC.String()}
-			if diff := cmp.Diff([]string{c.original, c.disposition, c.mic}, got); diff != "" {
-				t.Error(diff)
-			}
-		})
-	}
-	t.Run("pyas2lib's are verified with its certificate", func(t *testing.T) {
-		for _, file := range []string{"sig.mdn", "sec.mdn", "sig.dupmdn", "sec.dupmdn"} {
-			c := shared(t, "samples/as2/generated/pyas2-key.crt")
-			h, e := request(t, shared(t, "samples/as2/generated/"+file))
-			m, err := sampleOpener(t, c, nil, nil).Open(e, wantedOf(h))
-			if err != nil || !m.Signed || m.Report == nil || m.Hash == crypto.SHA1 {
-				t.Errorf("%s: %+v, %v", file, m, err)
-			}
-		}
-	})
 }
 
 func FuzzParseReport(f *testing.F) {

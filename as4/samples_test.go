@@ -1,10 +1,10 @@
+//go:build integration
+
 package as4_test
 
 import (
 	"bytes"
 	"context"
-	"errors"
-	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -16,17 +16,14 @@ import (
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/partners"
 )
-
-const samples = "../../shared/samples/as4"
 
 // The structure of messages that other programs made: framing, header, parts. Their
 // signatures are wssec's to verify; here they are taken as if nothing were signed.
 func TestSamplesOfOthers(t *testing.T) {
-	if _, err := os.Stat(samples); errors.Is(err, fs.ErrNotExist) {
-		t.Skip("shared absent")
-	}
+	samples := testkit.SamplePath(t, "as4")
 	spec := partners.AS4DefaultsOf("edelivery-1.15")
 	spec.From.Role, spec.To.Role, spec.MPC, spec.Agreement = "", "", "", ""
 	spec.Unsigned, spec.Unencrypted = partners.AS4Accept, partners.AS4Accept

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cms
 
 import (
@@ -7,32 +9,25 @@ import (
 	"encoding/base64"
 	"encoding/pem"
 	"errors"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
-// Where sample messages of AS2 stand, beside the repository.
+// Directories under EDIGW_SAMPLES.
 const (
-	samples = "../../shared/samples/as2/generated/cms"
-	others  = "../../shared/samples/as2/phase2/mdn"
+	samples = "as2/generated/cms"
+	others  = "as2/phase2/mdn"
 )
 
 func sample(t *testing.T, name string) []byte { return read(t, samples, name) }
 
 func read(t *testing.T, dir, name string) []byte {
 	t.Helper()
-	if _, err := os.Stat("../../shared"); errors.Is(err, os.ErrNotExist) {
-		t.Skip("shared absent")
-	}
-	text, err := os.ReadFile(filepath.Join(dir, name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return text
+	return testkit.Sample(t, dir+"/"+name)
 }
 
 // pemKey reads a private key and pemCertificate a certificate as openssl writes

@@ -1,9 +1,10 @@
+//go:build integration
+
 package cms_test
 
 import (
 	"bytes"
 	"crypto"
-	"crypto/elliptic"
 	"crypto/rsa"
 	"fmt"
 	"testing"
@@ -11,9 +12,6 @@ import (
 
 	"github.com/edigw/edigw/cms"
 )
-
-// everyDigest allows all there are.
-var everyDigest = cms.Policy{Old: []crypto.Hash{crypto.MD5, crypto.SHA1, crypto.SHA224, crypto.SHA512_224, crypto.SHA3_224}}
 
 var digestNames = []struct {
 	name string
@@ -31,11 +29,6 @@ func opensslSigns(id *identity, h crypto.Hash) bool {
 		return true
 	}
 	return h == crypto.SHA1 || h == crypto.SHA224 || h == crypto.SHA256 || h == crypto.SHA384 || h == crypto.SHA512
-}
-
-func signers(t *testing.T) []*identity {
-	return []*identity{newIdentity(t, "rsa", rsaKeys()[0]), newEC(t, "p224", elliptic.P224()), newEC(t, "p256", elliptic.P256()),
-		newEC(t, "p384", elliptic.P384()), newEC(t, "p521", elliptic.P521())}
 }
 
 // verified reads and verifies what openssl made or we did.

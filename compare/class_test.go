@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 func itoa(n int) string { return strconv.Itoa(n) }
@@ -255,14 +256,14 @@ func TestSharedCases(t *testing.T) {
 			told{compare.DifferentDocument, compare.High, "another document: INVOIC RG-25-900 from 9520001000010 to 9520002000019 → INVOIC RG-26-900 from 9520001000010 to 9520002000019"}},
 	} {
 		t.Run(c.a, func(t *testing.T) {
-			got := tell(compare.Diff(parse(t, shared(t, c.a)), parse(t, shared(t, c.b)), compare.Names{}))
+			got := tell(compare.Diff(parse(t, string(testkit.Case(t, c.a))), parse(t, string(testkit.Case(t, c.b))), compare.Names{}))
 			if d := cmp.Diff(c.want, got); d != "" {
 				t.Fatal(d)
 			}
 		})
 	}
 	t.Run("42-resend-new-time-c.edi", func(t *testing.T) {
-		got := tell(compare.Diff(parseX12(t, shared(t, "42-resend-new-time-c.edi")), parseX12(t, shared(t, "42-resend-new-time-d.edi")), compare.Names{}))
+		got := tell(compare.Diff(parseX12(t, string(testkit.Case(t, "42-resend-new-time-c.edi"))), parseX12(t, string(testkit.Case(t, "42-resend-new-time-d.edi"))), compare.Names{}))
 		want := told{compare.Envelope, compare.Low, "envelope only: interchange time 1015 → 1345; group time 1015 → 1345"}
 		if d := cmp.Diff(want, got); d != "" {
 			t.Fatal(d)

@@ -122,18 +122,6 @@ func brief(list []compare.Change) []string {
 	return out
 }
 
-func shared(t testing.TB, name string) string {
-	t.Helper()
-	b, err := os.ReadFile(filepath.Join("..", "..", "shared", "cases", name))
-	if errors.Is(err, os.ErrNotExist) {
-		t.Skip("shared absent")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(b)
-}
-
 // lines writes an invoice of n lines.
 func lines(n int, edit func(line int, s string) string) string {
 	var b bytes.Buffer

@@ -1,8 +1,11 @@
+//go:build integration
+
 package deploy_test
 
 import (
 	"bytes"
-	"encoding/json"
+	"errors"
+	"fmt"
 	"io"
 	"maps"
 	"os"
@@ -13,81 +16,53 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
-func TestContainerfile(t *testing.T) {
-	if out, err := exec.CommandContext(t.Context(), tool(t, "linters", "linters/bin/hadolint"), "--failure-threshold", "style", "Containerfile").CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
-}
-
-// rendered is what Helm makes of the chart with some values.
-type rendered struct {
-	Manifests map[string]string `json:"manifests"`
-	Lint      struct {
-		Messages []struct {
-			Severity int    `json:"severity"` // 2 warns, 3 is an error
-			Path     string `json:"path"`
-			Error    string `json:"error"`
-		} `json:"messages"`
-		Errors []string `json:"errors"`
-	} `json:"lint"`
-	Error string `json:"error"`
-}
-
-func render(t *testing.T, values string) rendered {
+// helm runs a Helm command on the chart with the given values, and returns its output.
+func helm(t *testing.T, values string, args ...string) ([]byte, error) {
 	t.Helper()
-	c := exec.CommandContext(t.Context(), tool(t, "linters", "linters/bin/python"), "helm/render.py", "helm/edigw")
+	args = append(args, "helm/edigw", "--namespace", "edi", "--values", "-")
+	c := exec.CommandContext(t.Context(), testkit.Tool(t, "helm", "helm/bin/helm"), args...)
 	c.Stdin = strings.NewReader(values)
 	out, err := c.Output()
-	if err != nil {
-		t.Fatalf("%v: %s", err, out)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		err = fmt.Errorf("helm %s: %w\n%s%s", args[0], err, out, exit.Stderr)
 	}
-	var r rendered
-	if err := json.Unmarshal(out, &r); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	return r
+	return out, err
 }
 
-// objects are the rendered ones, by kind and name.
-func objects(t *testing.T, r rendered) map[string]map[string]any {
+// render lints and renders the chart, and returns its objects by kind and name.
+func render(t *testing.T, values string) map[string]map[string]any {
 	t.Helper()
-	if r.Error != "" {
-		t.Fatal(r.Error)
+	if _, err := helm(t, values, "lint", "--strict"); err != nil {
+		t.Error(err)
 	}
-	for _, m := range r.Lint.Messages {
-		if m.Severity >= 2 {
-			t.Errorf("helm lint: %s: %s", m.Path, m.Error)
-		}
-	}
-	for _, e := range r.Lint.Errors {
-		t.Errorf("helm lint: %s", e)
+	manifests, err := helm(t, values, "template", "edigw")
+	if err != nil {
+		t.Fatal(err)
 	}
 	all := map[string]map[string]any{}
-	for _, file := range slices.Sorted(maps.Keys(r.Manifests)) {
-		d := yaml.NewDecoder(bytes.NewReader([]byte(r.Manifests[file])))
-		for {
-			var o map[string]any
-			err := d.Decode(&o)
-			if err == io.EOF {
-				break
-			}
-			if err != nil {
-				t.Fatalf("%s: %v\n%s", file, err, r.Manifests[file])
-			}
-			if o == nil {
-				continue
-			}
-			kind, _ := o["kind"].(string)
-			name, _ := at(o, "metadata", "name").(string)
-			if kind == "" || name == "" || o["apiVersion"] == nil {
-				t.Errorf("%s: an object without kind, name or version: %v", file, o)
-			}
-			all[kind+" "+name] = o
+	for d := yaml.NewDecoder(bytes.NewReader(manifests)); ; {
+		var o map[string]any
+		err := d.Decode(&o)
+		if err == io.EOF {
+			return all
 		}
+		if err != nil {
+			t.Fatalf("%v\n%s", err, manifests)
+		}
+		if o == nil {
+			continue
+		}
+		kind, _ := o["kind"].(string)
+		name, _ := at(o, "metadata", "name").(string)
+		if kind == "" || name == "" || o["apiVersion"] == nil {
+			t.Errorf("an object lacks its kind, name or API version: %v", o)
+		}
+		all[kind+" "+name] = o
 	}
-	return all
 }
 
 // at walks into an object by keys and indexes.
@@ -113,7 +88,7 @@ func TestChart(t *testing.T) {
 		"database": {"mode": "embedded"}, "serviceMonitor": {"enabled": true}, "prometheusRule": {"enabled": true, "labels": {"release": "prometheus"}},
 		"tls": {"secret": "edigw-tls"}, "secrets": {"master_key": {"name": "edigw-master-key", "key": "key"}},
 		"settings": {"workers": 4, "tls_suites": "compatible", "trusted_proxies": ["10.0.0.0/8"]}}`
-	external, embedded := objects(t, render(t, `{}`)), objects(t, render(t, everything))
+	external, embedded := render(t, `{}`), render(t, everything)
 
 	t.Run("each kind of database has its workload", func(t *testing.T) {
 		want := []string{"ConfigMap edigw", "Deployment edigw", "NetworkPolicy edigw", "PodDisruptionBudget edigw", "Service edigw", "Service edigw-operations"}
@@ -182,7 +157,7 @@ func TestChart(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		c := exec.CommandContext(t.Context(), program(t), "config", "print", "-o", "json")
+		c := exec.CommandContext(t.Context(), testkit.Binary(t), "config", "print", "-o", "json")
 		for _, e := range at(embedded["StatefulSet edigw"], "spec", "template", "spec", "containers", 0, "env").([]any) {
 			name, _ := at(e, "name").(string)
 			value, _ := at(e, "value").(string)
@@ -217,8 +192,8 @@ func TestChart(t *testing.T) {
 		`{"operations": {"port": 70000}}`:                  "port",
 	} {
 		t.Run("what is wrong is refused: "+want, func(t *testing.T) {
-			if r := render(t, values); !strings.Contains(r.Error, want) {
-				t.Errorf("%s: %q", values, r.Error)
+			if _, err := helm(t, values, "template", "edigw"); err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("%s: %v", values, err)
 			}
 		})
 	}

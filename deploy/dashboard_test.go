@@ -1,3 +1,5 @@
+//go:build integration
+
 package deploy_test
 
 import (
@@ -9,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // dashboard is what is held of the dashboard.
@@ -132,7 +136,7 @@ func TestOnARunningGateway(t *testing.T) {
 		tried := 0
 		for _, c := range runbookCommands(t) {
 			tried++
-			out, err := exec.CommandContext(t.Context(), program(t), append([]string{"--data-dir", g.dir}, c.args...)...).CombinedOutput()
+			out, err := exec.CommandContext(t.Context(), testkit.Binary(t), append([]string{"--data-dir", g.dir}, c.args...)...).CombinedOutput()
 			// 1: the gateway of the test has no such message; 3: findings. 2 is usage.
 			if code := exitOf(t, err); code == 2 || code > 5 || code < 0 {
 				t.Errorf("%s: `edigw %s` ends with %d:\n%s", c.page, c.text, code, out)

@@ -1,3 +1,5 @@
+//go:build integration
+
 package deploy_test
 
 import (
@@ -7,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 var compile = flag.Bool("dist", false, "compile what is handed out twice, the second time without what the first has left: minutes")
@@ -18,7 +22,7 @@ func TestDist(t *testing.T) {
 	build := func(cache string) (archive, sum string) {
 		args := []string{version}
 		if !*compile {
-			args = append(args, program(t))
+			args = append(args, testkit.Binary(t))
 		}
 		c := exec.CommandContext(t.Context(), "./dist", args...)
 		c.Env = append(os.Environ(), "SOURCE_DATE_EPOCH=1700000000")

@@ -1,3 +1,5 @@
+//go:build integration
+
 package deploy_test
 
 import (
@@ -18,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -32,7 +35,7 @@ type running struct {
 func demo(t *testing.T) running {
 	t.Helper()
 	dir := pgtest.Dir(t)
-	c := exec.Command(program(t), "demo", "--data-dir", dir, "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--color", "never")
+	c := exec.Command(testkit.Binary(t), "demo", "--data-dir", dir, "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--color", "never")
 	told := start(t, c)
 	told.wait(t, "Ctrl-C", 2*time.Minute)
 	var at struct {
@@ -132,7 +135,7 @@ func prometheus(t *testing.T, g running) (url string) {
 	if err := os.WriteFile(filepath.Join(dir, "prometheus.yml"), []byte(config), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	told := start(t, exec.Command(tool(t, "promtool", "prometheus/prometheus"), "--config.file="+filepath.Join(dir, "prometheus.yml"),
+	told := start(t, exec.Command(testkit.Tool(t, "prometheus", "prometheus/prometheus"), "--config.file="+filepath.Join(dir, "prometheus.yml"),
 		"--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+at))
 	told.wait(t, "Server is ready to receive web requests", time.Minute)
 	return "http://" + at

@@ -1,3 +1,5 @@
+//go:build integration
+
 package deploy_test
 
 import (
@@ -10,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 const (
@@ -48,7 +52,7 @@ func rules(t *testing.T) (list []rule) {
 }
 
 func TestRules(t *testing.T) {
-	promtool := tool(t, "promtool", "prometheus/promtool")
+	promtool := testkit.Tool(t, "prometheus", "prometheus/promtool")
 	for _, args := range [][]string{{"check", "rules", "edigw.rules.yaml"}, {"test", "rules", "edigw.test.yaml"}} {
 		t.Run("promtool "+strings.Join(args[:2], " "), func(t *testing.T) {
 			t.Parallel()

@@ -1,3 +1,5 @@
+//go:build integration
+
 package deploy_test
 
 import (
@@ -7,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 const unitFile = "deploy/systemd/edigw.service"
@@ -17,7 +21,7 @@ const exposure = "15"
 func TestUnit(t *testing.T) {
 	text := readFile(t, unitFile)
 	path := filepath.Join(t.TempDir(), "edigw.service")
-	if err := os.WriteFile(path, []byte(strings.ReplaceAll(text, "/usr/local/bin/edigw", program(t))), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(strings.ReplaceAll(text, "/usr/local/bin/edigw", testkit.Binary(t))), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	t.Run("systemd understands it", func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // invoicText is an INVOIC of one line; the parts given take the place of the
@@ -95,7 +96,7 @@ func TestCases(t *testing.T) {
 		{"87d nothing despatched and a wrong check digit are flagged", "87-sscc-repeated-d.edi", []want{{Findings: []string{"warning sscc-check-digit", "warning zero-quantity"}, Number: "LS-3", Date: "2026-11-27"}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, all := read(t, shared(t, "cases/"+c.file))
+			_, all := read(t, testkit.Case(t, c.file))
 			var got []want
 			for _, m := range all {
 				if m.doc == nil {
@@ -118,17 +119,17 @@ func TestCases(t *testing.T) {
 	}
 
 	t.Run("87 stores SSCC and quantity as sent", func(t *testing.T) {
-		d, _ := single(t, shared(t, "cases/87-sscc-repeated-d.edi"))
+		d, _ := single(t, testkit.Case(t, "87-sscc-repeated-d.edi"))
 		if d.Packages[0].SSCC != "095200000004410022" || d.Packages[0].SSCCValid || d.Lines[0].Quantity.String() != "0" {
 			t.Errorf("got %+v %s", d.Packages[0], d.Lines[0].Quantity)
 		}
-		d, _ = single(t, shared(t, "cases/87-sscc-repeated-a.edi"))
+		d, _ = single(t, testkit.Case(t, "87-sscc-repeated-a.edi"))
 		if len(d.Packages) != 3 || d.Packages[1].SSCC != d.Packages[2].SSCC || d.Lines[0].Package != 2 || d.Lines[1].Package != 3 {
 			t.Errorf("two pallets with one SSCC were merged: %+v", d.Packages)
 		}
 	})
 	t.Run("89a keeps the time of format 203", func(t *testing.T) {
-		_, all := read(t, shared(t, "cases/89-dates-a.edi"))
+		_, all := read(t, testkit.Case(t, "89-dates-a.edi"))
 		if got := all[2].doc.Detail.Dates[0].Value; got != "2026-11-27T14:30" {
 			t.Errorf("got %s", got)
 		}

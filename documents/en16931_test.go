@@ -1,3 +1,5 @@
+//go:build integration
+
 package documents
 
 import (
@@ -6,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // difference is where the two files of an example differ themselves. What stands in both
@@ -22,8 +26,8 @@ type difference struct {
 func TestTwins(t *testing.T) {
 	for n := 1; n <= 6; n++ {
 		t.Run(fmt.Sprintf("EN 16931 example %d says in INVOIC what it says in UBL", n), func(t *testing.T) {
-			text := shared(t, fmt.Sprintf("samples/edi/en16931/EDIFACT_EXAMPLE%d.TXT", n))
-			other := shared(t, fmt.Sprintf("samples/edi/en16931/ubl-tc434-example%d.xml", n))
+			text := testkit.Sample(t, fmt.Sprintf("edi/en16931/EDIFACT_EXAMPLE%d.TXT", n))
+			other := testkit.Sample(t, fmt.Sprintf("edi/en16931/ubl-tc434-example%d.xml", n))
 			if at := bytes.Index(text, []byte("UNO+")); at >= 0 { // an attachment, which is not the subject
 				text = append(text[:at:at], text[bytes.LastIndex(text, []byte("UNZ+")):]...)
 			}

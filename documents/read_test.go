@@ -118,16 +118,3 @@ func testdata(t testing.TB, name string) []byte {
 	}
 	return b
 }
-
-// shared reads a file beside the repository.
-func shared(t testing.TB, name string) []byte {
-	t.Helper()
-	b, err := os.ReadFile(filepath.Join("..", "..", "shared", filepath.FromSlash(name)))
-	if errors.Is(err, os.ErrNotExist) {
-		t.Skip("shared absent")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
-}

@@ -1,3 +1,5 @@
+//go:build integration
+
 package documents
 
 import (
@@ -15,6 +17,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/x12"
 )
 
@@ -26,10 +29,7 @@ const judged = "testdata/sample-findings.tsv"
 // TestSamples holds what is found in the sample files against that table. A finding
 // without a judgement fails, and so does one that is not found any more.
 func TestSamples(t *testing.T) {
-	const root = "../../shared/samples/edi"
-	if _, err := os.Stat(root); errors.Is(err, fs.ErrNotExist) {
-		t.Skip("shared absent")
-	}
+	root := testkit.SamplePath(t, "edi")
 	text, err := os.ReadFile(judged)
 	if err != nil && !*update {
 		t.Fatal(err)

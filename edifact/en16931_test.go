@@ -1,3 +1,5 @@
+//go:build integration
+
 package edifact
 
 import (
@@ -18,7 +20,7 @@ import (
 // same messages written as XML (ISO 20625) by their authors: every value in its
 // element and component, and none beside them.
 func TestEN16931(t *testing.T) {
-	files := shared(t, "samples/edi/en16931/EDIFACT_EXAMPLE[1-6].TXT")
+	files := samples(t, "edi/en16931/EDIFACT_EXAMPLE[1-6].TXT")
 	if len(files) != 6 {
 		t.Fatalf("%d examples", len(files))
 	}

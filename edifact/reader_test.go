@@ -4,11 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"sort"
 	"strings"
-	"testing"
 
 	"github.com/edigw/edigw/edi"
 )
@@ -76,19 +73,6 @@ func findings(ic *edi.Interchange) []string {
 	}
 	sort.Strings(list)
 	return list
-}
-
-// shared gives the files that match below the folder of shared material.
-func shared(t *testing.T, pattern string) []string {
-	t.Helper()
-	if _, err := os.Stat("../../shared"); err != nil {
-		t.Skip("shared absent")
-	}
-	files, err := filepath.Glob("../../shared/" + pattern)
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no files %s: %v", pattern, err)
-	}
-	return files
 }
 
 // message is an interchange around body, UNT count n, under UNOC:3.

@@ -1,7 +1,8 @@
+//go:build integration
+
 package embeddedpg_test
 
 import (
-	"context"
 	"errors"
 	"flag"
 	"fmt"
@@ -39,23 +40,6 @@ var points = []struct {
 	{name: "new looked at"},
 	{name: "complete"},
 	{name: "exchanged", ci: true, new: true},
-}
-
-// mover is the body of the process that is killed.
-func mover(dir string) {
-	point := os.Getenv("EMBEDDEDPG_TEST_POINT")
-	_, err := embeddedpg.Move(context.Background(), embeddedpg.MoveOptions{
-		DataDir: dir,
-		Bin:     os.Getenv("EMBEDDEDPG_TEST_BIN"),
-		Hook: func(at string) {
-			if at == point {
-				_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
-				select {}
-			}
-		},
-	})
-	fmt.Println("not killed:", err)
-	os.Exit(1)
 }
 
 func TestMoveThatIsKilled(t *testing.T) {

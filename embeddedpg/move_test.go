@@ -1,3 +1,5 @@
+//go:build integration
+
 package embeddedpg_test
 
 import (
@@ -13,22 +15,19 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
 
-// next is a folder with the binaries of a newer PostgreSQL, where the account that the
-// server runs as reaches them.
+// next returns the directory with the binaries of PostgreSQL 17. It follows the link, because the server's account
+// may have no access to the checkout.
 func next(t *testing.T) string {
 	t.Helper()
-	made := filepath.Join("..", "bin", "postgresql-next")
-	if _, err := os.Stat(filepath.Join(made, "bin", "pg_upgrade")); err != nil {
-		t.Fatalf("%v: run deploy/postgresql-next", err)
+	bin, err := filepath.EvalSymlinks(testkit.Tool(t, "postgresql-next", "postgresql-next/bin"))
+	if err != nil {
+		t.Fatal(err)
 	}
-	dir := pgtest.Dir(t)
-	if out, err := exec.Command("cp", "-a", made+"/.", dir).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	return filepath.Join(dir, "bin")
+	return bin
 }
 
 // filled is a stopped cluster of the older version with some rows.

@@ -1,7 +1,9 @@
 package embeddedpg_test
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"os/exec"
@@ -12,10 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/embeddedpg"
-	"github.com/edigw/edigw/pgtest"
 	"github.com/jackc/pgx/v5"
 	"go.uber.org/goleak"
+
+	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/pgtest"
 )
 
 func TestMain(m *testing.M) {
@@ -218,4 +221,21 @@ func TestLogCarriesNoValues(t *testing.T) {
 	if got := lines.String(); !strings.Contains(got, "duplicate key") || strings.Contains(got, "secret") {
 		t.Errorf("want the error without its values:\n%s", got)
 	}
+}
+
+// mover is the body of the process that is killed.
+func mover(dir string) {
+	point := os.Getenv("EMBEDDEDPG_TEST_POINT")
+	_, err := embeddedpg.Move(context.Background(), embeddedpg.MoveOptions{
+		DataDir: dir,
+		Bin:     os.Getenv("EMBEDDEDPG_TEST_BIN"),
+		Hook: func(at string) {
+			if at == point {
+				_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
+				select {}
+			}
+		},
+	})
+	fmt.Println("not killed:", err)
+	os.Exit(1)
 }

@@ -1,3 +1,5 @@
+//go:build integration
+
 package c14n_test
 
 import (
@@ -140,7 +142,7 @@ func TestRandomElementsAgreeWithLxml(t *testing.T) {
 	}
 	const python = "../../bin/signxml/bin/python"
 	if _, err := exec.LookPath(python); err != nil {
-		t.Fatal("lxml, which ours is held against, is not here: run deploy/xmlsec")
+		t.Fatal("lxml not found: run `test/install xmlsec`")
 	}
 	cmd := exec.Command(python, "testdata/with_lxml.py")
 	cmd.Stdin = &in
@@ -182,7 +184,7 @@ func TestRandomElementsAgreeWithLxml(t *testing.T) {
 func TestRandomElementsAgreeWithXmlsec1(t *testing.T) {
 	path, err := exec.LookPath("xmlsec1")
 	if err != nil {
-		t.Fatal("xmlsec1, which ours is held against, is not here: run deploy/xmlsec")
+		t.Fatal("xmlsec1 not found: run `test/install xmlsec`")
 	}
 	key, file := filepath.Join(t.TempDir(), "key"), filepath.Join(t.TempDir(), "message")
 	if err := os.WriteFile(key, []byte("any"), 0o600); err != nil {

@@ -1,3 +1,5 @@
+//go:build integration
+
 package wssec_test
 
 import (
@@ -39,7 +41,7 @@ func program(t *testing.T, message []byte, name string, arguments ...string) ([]
 	t.Helper()
 	path, err := exec.LookPath(name)
 	if err != nil {
-		t.Fatalf("%s, which ours is held against, is not here: run deploy/xmlsec", name)
+		t.Fatalf("%s not found: run `test/install xmlsec`", name)
 	}
 	cmd := exec.Command(path, arguments...)
 	cmd.Stdin = bytes.NewReader(message)

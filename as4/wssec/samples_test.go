@@ -1,13 +1,11 @@
+//go:build integration
+
 package wssec_test
 
 import (
-	"bytes"
 	"crypto/rsa"
 	"crypto/x509"
-	"flag"
 	"fmt"
-	"io"
-	"mime/multipart"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,75 +15,13 @@ import (
 	pkcs12 "software.sslmate.com/src/go-pkcs12"
 
 	"github.com/edigw/edigw/as4/wssec"
+	"github.com/edigw/edigw/internal/testkit"
 )
 
-// sample reads a file of the shared samples, which are never copied.
+// sample reads a third-party AS4 sample.
 func sample(t *testing.T, path string) []byte {
 	t.Helper()
-	b, err := os.ReadFile(filepath.Join("../../../shared/samples/as4", path))
-	if _, there := os.Stat("../../../shared"); os.IsNotExist(there) {
-		t.Skip("shared absent")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
-}
-
-// message splits a sample into its SOAP part and its other parts. It may begin with
-// the headers of HTTP, with a byte order mark, or with the first boundary.
-func message(t *testing.T, text []byte) (soap []byte, parts []wssec.Part) {
-	t.Helper()
-	text = bytes.TrimLeft(text, "\ufeff\r\n ")
-	if line, _, _ := bytes.Cut(text, []byte("\n")); !bytes.HasPrefix(line, []byte("--")) && !bytes.HasPrefix(line, []byte("<")) {
-		_, text, _ = bytes.Cut(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\n\n"))
-		text = bytes.TrimLeft(text, "\n")
-	}
-	if bytes.HasPrefix(text, []byte("<")) {
-		return text, nil
-	}
-	boundary, _, _ := strings.Cut(string(text[2:]), "\n")
-	r := multipart.NewReader(bytes.NewReader(text), strings.TrimSpace(boundary))
-	for {
-		p, err := r.NextRawPart()
-		if err == io.EOF {
-			return soap, parts
-		}
-		if err != nil {
-			t.Fatalf("boundary %q: %v", boundary, err)
-		}
-		body, err := io.ReadAll(p)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if soap == nil {
-			soap = bytes.TrimSpace(body)
-			continue
-		}
-		parts = append(parts, part(strings.Trim(p.Header.Get("Content-ID"), "<>"), p.Header.Get("Content-Type"), body))
-	}
-}
-
-func part(id, mimeType string, body []byte) wssec.Part {
-	return wssec.Part{ContentID: id, MimeType: mimeType, Open: func() (io.ReadCloser, error) {
-		return io.NopCloser(bytes.NewReader(body)), nil
-	}}
-}
-
-func content(t testing.TB, p wssec.Part) []byte {
-	t.Helper()
-	in, err := p.Open()
-	if err != nil {
-		t.Fatal(err)
-	}
-	b, err := io.ReadAll(in)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := in.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return b
+	return testkit.Sample(t, "as4/"+path)
 }
 
 func pfx(t *testing.T, path, password string) wssec.DecryptionKey {
@@ -150,8 +86,6 @@ func fate(t *testing.T, text []byte, keys []wssec.DecryptionKey) string {
 	return fmt.Sprintf("%s%s by %s (%s), %d references", said, method, s.Certificate.Subject, from, len(s.References))
 }
 
-var update = flag.Bool("update", false, "write what becomes of the samples to testdata/samples.txt")
-
 // TestSamples holds what becomes of every sample; the file was compared by hand with
 // the verdicts of an independent check, in INDEX.md beside the samples.
 func TestSamples(t *testing.T) {
@@ -164,7 +98,7 @@ func TestSamples(t *testing.T) {
 	keys = append(keys, jks(t, "phase4/dummy-pw-test.jks", "test")...)
 	var got strings.Builder
 	for _, folder := range []string{"as4net", "phase4", "phase4/testfiles", "domibus", "oasis/examples/as4receipt"} {
-		files, err := os.ReadDir(filepath.Join("../../../shared/samples/as4", folder))
+		files, err := os.ReadDir(testkit.SamplePath(t, "as4/"+folder))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,3 +1,5 @@
+//go:build integration
+
 package wssec
 
 import (
@@ -8,8 +10,6 @@ import (
 	"encoding/base64"
 	"encoding/pem"
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -17,19 +17,13 @@ import (
 
 	"github.com/edigw/edigw/as4/c14n"
 	"github.com/edigw/edigw/as4/infoset"
+	"github.com/edigw/edigw/internal/testkit"
 )
 
-// vector reads a file of xmlsec's own tests, which are never copied.
+// vector reads one of the test vectors of xmlsec.
 func vector(t *testing.T, path string) []byte {
 	t.Helper()
-	b, err := os.ReadFile(filepath.Join("../../../shared/samples/as4/xmlsec", path))
-	if _, there := os.Stat("../../../shared"); os.IsNotExist(there) {
-		t.Skip("shared absent")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
+	return testkit.Sample(t, "as4/xmlsec/"+path)
 }
 
 func vectorKey(t *testing.T, path string) crypto.PrivateKey {

@@ -1,13 +1,14 @@
+//go:build integration
+
 package main
 
 import (
 	"context"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/bench/site"
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // TestSmallForms do what `make big`, `make big-as4` and `make big-invoices` do, on files
@@ -15,10 +16,7 @@ import (
 func TestSmallForms(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
-	program := filepath.Join(t.TempDir(), "edigw")
-	if err := site.Build(ctx, program); err != nil {
-		t.Fatal(err)
-	}
+	program := testkit.Binary(t)
 	for name, c := range map[string]struct {
 		big big
 		run func(*big, context.Context) error

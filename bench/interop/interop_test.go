@@ -1,9 +1,7 @@
 package main
 
 import (
-	"errors"
 	"io"
-	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
@@ -161,29 +159,5 @@ func TestJudging(t *testing.T) {
 				t.Errorf("%q, %d ok, %d failed", got, r.ok, r.failed)
 			}
 		})
-	}
-}
-
-// The samples are read where they are; nothing of ours may fail on one.
-func TestSamplesAreRead(t *testing.T) {
-	r := newRun(t)
-	r.samples = "../../../shared/samples/edi"
-	names, _, us, err := r.copySamples(t.TempDir())
-	if errors.Is(err, fs.ErrNotExist) {
-		t.Skip("shared absent")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	read := 0
-	for i := range us {
-		if us[i].Read {
-			read++
-		} else if us[i].Reason == "" {
-			t.Errorf("%s is refused without a reason", names[i])
-		}
-	}
-	if len(names) < 40 || read < 10 {
-		t.Errorf("%d samples, %d read", len(names), read)
 	}
 }

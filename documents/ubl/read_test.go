@@ -2,7 +2,6 @@ package ubl
 
 import (
 	"bytes"
-	"errors"
 	"flag"
 	"os"
 	"path/filepath"
@@ -87,19 +86,6 @@ func message(t testing.TB, name string) *documents.Document {
 		t.Fatal(err)
 	}
 	return mapped(t, b)
-}
-
-// shared reads a file beside the repository.
-func shared(t testing.TB, name string) []byte {
-	t.Helper()
-	b, err := os.ReadFile(filepath.Join("..", "..", "..", "shared", filepath.FromSlash(name)))
-	if errors.Is(err, os.ErrNotExist) {
-		t.Skip("shared absent")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
 }
 
 // written writes d as UBL.

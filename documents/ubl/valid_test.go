@@ -1,3 +1,5 @@
+//go:build integration
+
 package ubl
 
 import (
@@ -12,6 +14,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 const pairs = 6
@@ -44,13 +48,12 @@ func TestValid(t *testing.T) {
 		of[name] = file(name+".xml", []byte(text))
 	}
 	broken := file("broken.xml", []byte(strings.ReplaceAll(read(t, of["invoice"]), "cbc:IssueDate>", "cbc:DateOfIssue>")))
-	_, err := os.Stat(filepath.FromSlash("../../../shared"))
-	present := err == nil
+	present := os.Getenv("EDIGW_SAMPLES") != ""
 	if present {
 		for n := 1; n <= pairs; n++ {
 			text, _ := written(t, mapped(t, pair(t, n)))
 			of[fmt.Sprint("ours ", n)] = file(fmt.Sprintf("ours%d.xml", n), []byte(text))
-			of[fmt.Sprint("twin ", n)] = file(fmt.Sprintf("twin%d.xml", n), shared(t, fmt.Sprintf("samples/edi/en16931/ubl-tc434-example%d.xml", n)))
+			of[fmt.Sprint("twin ", n)] = file(fmt.Sprintf("twin%d.xml", n), testkit.Sample(t, fmt.Sprintf("edi/en16931/ubl-tc434-example%d.xml", n)))
 		}
 	}
 	files = append(files, "--schema")
@@ -96,7 +99,7 @@ func TestValid(t *testing.T) {
 	for n := 1; n <= pairs; n++ {
 		t.Run(fmt.Sprintf("EN 16931 example %d breaks no rule that its twin keeps", n), func(t *testing.T) {
 			if !present {
-				t.Skip("shared absent")
+				t.Skip("EDIGW_SAMPLES is not set")
 			}
 			twin := map[string]bool{}
 			for _, f := range faults[of[fmt.Sprint("twin ", n)]] {
@@ -119,11 +122,10 @@ func TestValid(t *testing.T) {
 	}
 }
 
-// samples writes every invoice beside the repository that has a currency, or is given one.
+// samples writes every sample invoice that has a currency, or is given one.
 func samples(t *testing.T, each func(name string, content []byte)) {
 	t.Helper()
-	shared(t, "samples/edi/INDEX.md") // absent: nothing to do
-	files, err := filepath.Glob(filepath.FromSlash("../../../shared/samples/edi/*"))
+	files, err := filepath.Glob(testkit.SamplePath(t, "edi/*"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +156,7 @@ func samples(t *testing.T, each func(name string, content []byte)) {
 // pair reads INVOIC n of the official examples, without the file that goes with it.
 func pair(t *testing.T, n int) []byte {
 	t.Helper()
-	text := shared(t, fmt.Sprintf("samples/edi/en16931/EDIFACT_EXAMPLE%d.TXT", n))
+	text := testkit.Sample(t, fmt.Sprintf("edi/en16931/EDIFACT_EXAMPLE%d.TXT", n))
 	if at := bytes.Index(text, []byte("UNO+")); at >= 0 {
 		text = append(text[:at:at], text[bytes.LastIndex(text, []byte("UNZ+")):]...)
 	}
@@ -178,7 +180,7 @@ func validate(t *testing.T, files []string) map[string][]fault {
 	t.Helper()
 	jars := filepath.FromSlash("../../bin/phive/jars")
 	if _, err := os.Stat(jars); err != nil {
-		t.Fatal("phive, which ours is held against, is not here: run deploy/phive")
+		t.Fatal("phive not found: run `test/install phive`")
 	}
 	program := exec.CommandContext(t.Context(), "java", append([]string{"-Xmx512m", "-Xshare:auto", "-XX:TieredStopAtLevel=1", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
 		"-cp", filepath.Join(jars, "*"), filepath.Join("testdata", "Validate.java")}, files...)...)

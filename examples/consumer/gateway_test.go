@@ -1,3 +1,5 @@
+//go:build integration
+
 package main
 
 import (
@@ -5,13 +7,13 @@ import (
 	"context"
 	"encoding/json"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -19,10 +21,7 @@ import (
 // sent twice is payable once, and its replacement takes its place.
 func TestAgainstAGateway(t *testing.T) {
 	dir := t.TempDir()
-	program := filepath.Join(dir, "edigw")
-	if out, err := exec.Command("go", "build", "-o", program, "../../cmd/edigw").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	program := testkit.Binary(t)
 	serve := exec.Command(program, "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--data-dir", dir, "--log-format", "json")
 	serve.Env = []string{"EDIGW_DATABASE_URL=" + pgtest.URL(t)}
 	log, err := serve.StderrPipe()

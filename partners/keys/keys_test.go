@@ -8,14 +8,9 @@ import (
 	"crypto/x509"
 	"encoding/base64"
 	"encoding/hex"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
-	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -154,48 +149,6 @@ func TestCreate(t *testing.T) {
 			}
 		})
 	}
-	t.Run("openssl reads the certificate of each kind of key, and names the key by its identifier", func(t *testing.T) {
-		dir := t.TempDir()
-		for algorithm, name := range map[string]string{"rsa-3072": "rsaEncryption", "ec-p256": "prime256v1", "ec-p384": "secp384r1", "ec-p521": "secp521r1", "ed25519": "ED25519", "x25519": "X25519"} {
-			purpose := keys.AS4Decrypt
-			if algorithm == "ed25519" {
-				purpose = keys.AS4Sign
-			}
-			k := create(t, s, "shown "+algorithm, algorithm, purpose)
-			var text []byte
-			for _, c := range k.Certificates[0].Chain {
-				text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
-			}
-			if err := os.WriteFile(filepath.Join(dir, algorithm), text, 0o600); err != nil {
-				t.Fatal(err)
-			}
-			told := openssl(t, dir, "x509", "-in", algorithm, "-noout", "-text")
-			if !strings.Contains(told, name) || !strings.Contains(told, "X509v3 Subject Key Identifier") {
-				t.Errorf("%s: %s", algorithm, told)
-			}
-		}
-	})
-	t.Run("the certificate of an X25519 key holds to the issuer behind it, which issues nothing else", func(t *testing.T) {
-		k := create(t, s, "agrees", "x25519", keys.AS4Decrypt)
-		chain := k.Certificates[0].Chain
-		if len(chain) != 2 || chain[0].IsCA || !chain[1].IsCA || chain[0].Subject.CommonName != "agrees" {
-			t.Fatalf("%+v", k)
-		}
-		dir := t.TempDir()
-		for name, c := range map[string]*x509.Certificate{"own.pem": chain[0], "issuer.pem": chain[1]} {
-			if err := os.WriteFile(filepath.Join(dir, name), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw}), 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if told := openssl(t, dir, "verify", "-attime", strconv.FormatInt(clock.Unix(), 10), "-CAfile", "issuer.pem", "own.pem"); !strings.Contains(told, "own.pem: OK") {
-			t.Error(told)
-		}
-		clock.Time = clock.Add(time.Second)
-		opens := ring(t, s).Decrypters("north", keys.AS4Decrypt, clock.Time)
-		if i := slices.IndexFunc(opens, func(o *keys.Opening) bool { return o.Label == "agrees" }); i < 0 {
-			t.Errorf("it opens nothing: %v", opens)
-		}
-	})
 	t.Run("an X25519 key has a successor as others have", func(t *testing.T) {
 		create(t, s, "x-2026", "x25519", keys.AS4Decrypt)
 		if err := inTx(t, s, func(tx pgx.Tx) error {

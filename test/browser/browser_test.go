@@ -1,4 +1,4 @@
-//go:build linux
+//go:build integration && linux
 
 package browser_test
 
@@ -35,7 +35,7 @@ func startChromium() (stop func(), err error) {
 	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
 	chromium, _ = chromedp.NewContext(allocator) // it ends with its allocator
 	if err := chromedp.Do(chromium); err != nil {
-		return stop, fmt.Errorf("start Chromium, which deploy/chromium installs: %w", err)
+		return stop, fmt.Errorf("start Chromium, which `test/install chromium` installs: %w", err)
 	}
 	return stop, nil
 }

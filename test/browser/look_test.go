@@ -1,4 +1,4 @@
-//go:build linux
+//go:build integration && linux
 
 package browser_test
 
@@ -57,7 +57,7 @@ func (b *browser) look(name string) {
 	b.t.Helper()
 	axe, err := os.ReadFile("../../bin/axe-core/axe.min.js")
 	if err != nil {
-		b.t.Fatalf("%v: deploy/chromium fetches it", err)
+		b.t.Fatalf("%v: run `test/install chromium`", err)
 	}
 	act(b, chromedp.Evaluate[bool](string(axe)+"\n;true"))
 	looked.Store(eval[string](b, `() => document.body.dataset.page`), true)

@@ -1,11 +1,10 @@
-//go:build linux
+//go:build integration && linux
 
 // Package browser_test uses the console as people do: in Chromium, against the built
-// program on a real PostgreSQL. deploy/chromium installs what it needs.
+// program on a real PostgreSQL. `test/install chromium` installs what it needs.
 package browser_test
 
 import (
-	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -22,33 +21,22 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	bench "github.com/edigw/edigw/bench/site"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
 
 // patience is how long anything may take on a busy machine.
 var patience = flag.Duration("patience", time.Minute, "how long to wait for anything")
 
-// program is the gateway, built so that it can be told to fail.
-var program string
-
 func TestMain(m *testing.M) {
 	flag.Parse()
-	dir, err := os.MkdirTemp("", "edigw-browser-")
-	if err == nil {
-		defer os.RemoveAll(dir)
-		program = filepath.Join(dir, "edigw")
-		err = bench.Build(context.Background(), program, "-tags", "faults", "-ldflags", "-s -w")
-	}
-	if err == nil {
-		var stop func()
-		stop, err = startChromium()
-		defer stop()
-	}
+	stop, err := startChromium()
 	if err != nil {
+		stop()
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+	defer stop()
 	m.Run()
 }
 
@@ -89,7 +77,7 @@ func (s *site) start(env ...string) {
 	log, err := os.Create(filepath.Join(s.dir, "log"))
 	check(s.t, err)
 	defer log.Close()
-	s.cmd = exec.Command(program, "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--log-format", "json")
+	s.cmd = exec.Command(testkit.FaultBinary(s.t), "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--log-format", "json")
 	s.cmd.Env = append([]string{"EDIGW_DATA_DIR=" + s.dir, "EDIGW_DATABASE_URL=" + s.database, "EDIGW_DATABASE_CONNECTIONS=8"}, env...)
 	s.cmd.Stderr, s.cmd.SysProcAttr = log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	check(s.t, s.cmd.Start())

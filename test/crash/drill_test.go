@@ -1,4 +1,4 @@
-//go:build linux
+//go:build integration && linux
 
 package crash_test
 
@@ -18,6 +18,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // drills says that what a drill does is printed while it does it, and that it is done in
@@ -74,10 +76,7 @@ func (d *drill) start(t *testing.T, env ...string) *program {
 // edigw runs a command on the data folder, which has to end with an exit code.
 func (d *drill) edigw(t *testing.T, code int, args ...string) string {
 	t.Helper()
-	path, err := built()
-	if err != nil {
-		t.Fatal(err)
-	}
+	path := testkit.FaultBinary(t)
 	cmd := exec.Command(path, append(args, "--data-dir", d.dir)...)
 	var told, said strings.Builder
 	cmd.Stdout, cmd.Stderr = &told, &said

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build integration && linux
 
 package crash_test
 
@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -82,10 +83,7 @@ func TestTwoOnOneFolder(t *testing.T) {
 	t.Parallel()
 	dir := pgtest.Dir(t)
 	first := startIn(t, dir)
-	path, err := built()
-	if err != nil {
-		t.Fatal(err)
-	}
+	path := testkit.FaultBinary(t)
 	second := exec.CommandContext(t.Context(), path, "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--data-dir", dir)
 	said, err := second.CombinedOutput()
 	if ended, ok := errors.AsType[*exec.ExitError](err); !ok || ended.ExitCode() != 1 {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build integration && linux
 
 package crash_test
 
@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // keys is how many keys the import takes over; `make import-keys` takes a million.
@@ -121,10 +123,7 @@ func (f former) comesTo(t *testing.T, s *site, n int, said *heard) {
 // importing runs `edigw import keys` as a process of its own.
 func (f former) importing(t *testing.T, dataDir string) (cmd *exec.Cmd, said *heard) {
 	t.Helper()
-	path, err := built()
-	if err != nil {
-		t.Fatal(err)
-	}
+	path := testkit.FaultBinary(t)
 	said = &heard{}
 	cmd = exec.Command(path, "import", "keys", f.path, "--data-dir", dataDir)
 	cmd.Stdout, cmd.Stderr = said, said

@@ -1,22 +1,16 @@
-//go:build linux
+//go:build integration && linux
 
-// Package crash_test kills the program, cuts its connections and takes its
-// database away, on real processes and a PostgreSQL that flushes as in
-// production, and then does what a partner does: it sends again. What it holds
-// the program to are the invariants of docs/reference/outcomes.md: one effect,
-// the receipt that was committed, and nothing at all of what was not.
+// Package crash_test kills the gateway, cuts its connections and stops its database, then resends as a partner
+// would. It uses real processes and a PostgreSQL with production durability, and checks the invariants of
+// docs/reference/outcomes.md: one effect per message, the committed acknowledgement, and no trace of uncommitted work.
 //
-// Where to fail is told to a build with the tag faults (internal/cli/faults.go).
-// The tests run each case once; `make crash` runs each 20 times.
+// Failures are injected through the build tag "faults". Each case runs once; `make crash` runs each 20 times.
 package crash_test
 
 import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
-	"sync"
 	"sync/atomic"
 	"testing"
 )
@@ -35,12 +29,6 @@ func TestMain(m *testing.M) {
 	}
 	code := m.Run()
 	fmt.Printf("%d runs, %d ok, %d failed\n", ran.Load(), ran.Load()-failed.Load(), failed.Load())
-	if dir := builtIn.Load(); dir != nil {
-		if err := os.RemoveAll(*dir); err != nil {
-			fmt.Println(err)
-			code = 1
-		}
-	}
 	os.Exit(code)
 }
 
@@ -56,21 +44,3 @@ func run(t *testing.T, name string, f func(t *testing.T)) {
 		f(t)
 	})
 }
-
-// builtIn is the folder of the program, if it was built.
-var builtIn atomic.Pointer[string]
-
-// built is the program that can be told to fail, built once.
-var built = sync.OnceValues(func() (string, error) {
-	dir, err := os.MkdirTemp("", "edigw-crash-")
-	if err != nil {
-		return "", err
-	}
-	builtIn.Store(&dir)
-	path := filepath.Join(dir, "edigw")
-	out, err := exec.Command("go", "build", "-tags", "faults", "-o", path, "../../cmd/edigw").CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("build the program with faults: %w\n%s", err, out)
-	}
-	return path, nil
-})

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build integration && linux
 
 package crash_test
 
@@ -18,20 +18,19 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
 
-// newerPostgres is a folder with a newer PostgreSQL than the one that is installed, where
-// the user that the server runs as reaches it.
+// newerPostgres returns the directory with the binaries of PostgreSQL 17. It follows the link, because the server's account
+// may have no access to the checkout.
 func newerPostgres(t *testing.T) string {
 	t.Helper()
-	made := filepath.Join("..", "..", "bin", "postgresql-next")
-	if _, err := os.Stat(filepath.Join(made, "bin", "pg_upgrade")); err != nil {
-		t.Fatalf("%v: run deploy/postgresql-next", err)
+	bin, err := filepath.EvalSymlinks(testkit.Tool(t, "postgresql-next", "postgresql-next/bin"))
+	if err != nil {
+		t.Fatal(err)
 	}
-	dir := pgtest.Dir(t)
-	command(t, "cp", "-a", made+"/.", dir)
-	return filepath.Join(dir, "bin")
+	return bin
 }
 
 // moving is a gateway with a PostgreSQL of its own, and what partners know of it.
@@ -156,10 +155,7 @@ func TestPostgresMoves(t *testing.T) {
 	if *said {
 		points = killedMoves
 	}
-	path, err := built()
-	if err != nil {
-		t.Fatal(err)
-	}
+	path := testkit.FaultBinary(t)
 	newer := newerPostgres(t)
 	for n, point := range points {
 		run(t, fmt.Sprintf("killed at %s/%d", point, n+1), func(t *testing.T) {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build integration && linux
 
 package crash_test
 
@@ -17,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // patience is how long anything may take that has no bound of its own.
@@ -44,10 +46,7 @@ func start(t testing.TB, database string, env ...string) *program {
 // startIn starts a gateway with a data folder of its own.
 func startIn(t testing.TB, dataDir string, env ...string) *program {
 	t.Helper()
-	path, err := built()
-	if err != nil {
-		t.Fatal(err)
-	}
+	path := testkit.FaultBinary(t)
 	return startProgram(t, path, dataDir, env...)
 }
 

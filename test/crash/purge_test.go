@@ -1,4 +1,4 @@
-//go:build linux
+//go:build integration && linux
 
 package crash_test
 
@@ -19,6 +19,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 	"github.com/edigw/edigw/purge"
 )
@@ -158,10 +159,7 @@ func (a *aged) atDue(t *testing.T, url string, env ...string) *purging {
 // first what it gives and then what it tells beside, and its exit code.
 func (g *purging) retention(t *testing.T, args ...string) (string, int) {
 	t.Helper()
-	path, err := built()
-	if err != nil {
-		t.Fatal(err)
-	}
+	path := testkit.FaultBinary(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, path, append([]string{"retention"}, args...)...)

@@ -1,16 +1,13 @@
-//go:build linux
+//go:build integration && linux
 
 package crash_test
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -18,53 +15,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
-
-// previous is the program of the release before, built once from the repository's
-// own history.
-var previous = sync.OnceValues(func() (string, error) {
-	text, err := os.ReadFile(filepath.Join("testdata", "previous"))
-	if err != nil {
-		return "", err
-	}
-	commit := ""
-	for line := range strings.Lines(string(text)) {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
-			commit = line
-		}
-	}
-	if _, err := built(); err != nil { // its folder is removed at the end
-		return "", err
-	}
-	dir := filepath.Join(*builtIn.Load(), "previous")
-	if err := os.Mkdir(dir, 0o755); err != nil {
-		return "", err
-	}
-	if out, err := exec.Command("git", "cat-file", "-e", commit+"^{commit}").CombinedOutput(); err != nil {
-		return "", fmt.Errorf("the release before, %s of crash/testdata/previous, is not in this clone: %w\n%s"+
-			"run `git fetch --depth 1 origin %[1]s`, or `git fetch --unshallow`", commit, err, out)
-	}
-	archive := exec.Command("git", "archive", commit)
-	archive.Dir = "../.." // all of it
-	var sources, said bytes.Buffer
-	archive.Stdout, archive.Stderr = &sources, &said
-	if err := archive.Run(); err != nil {
-		return "", fmt.Errorf("git archive %s: %w\n%s", commit, err, said.Bytes())
-	}
-	unpack := exec.Command("tar", "-x", "-C", dir)
-	unpack.Stdin = &sources
-	if out, err := unpack.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("unpack %s: %w\n%s", commit, err, out)
-	}
-	path := filepath.Join(dir, "edigw-previous")
-	build := exec.Command("go", "build", "-trimpath", "-o", path, "./cmd/edigw") // its packages are in the cache the next time
-	build.Dir = dir
-	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build %s: %w\n%s", commit, err, out)
-	}
-	return path, nil
-})
 
 // cluster is what stands behind a balancer: the programs that take deliveries now.
 type cluster struct {
@@ -185,10 +138,7 @@ func (x *traffic) until(c *cluster, payload, key string) (answer, error) {
 // up to date while the others go on.
 func TestRollingRestart(t *testing.T) {
 	t.Parallel()
-	old, err := previous()
-	if err != nil {
-		t.Fatal(err)
-	}
+	old := testkit.PreviousBinary(t)
 	var told ledger
 	for _, way := range []string{"stopped", "killed"} {
 		for n := range *runs {

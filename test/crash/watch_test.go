@@ -1,4 +1,4 @@
-//go:build linux
+//go:build integration && linux
 
 package crash_test
 
@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // TestWatch kills a watcher at every step of a file's way. The next one finishes
@@ -74,10 +76,7 @@ func TestWatch(t *testing.T) {
 // watch runs `edigw watch --once` to its end.
 func (p partner) watch(t *testing.T, to *program, dir string, env ...string) *exec.Cmd {
 	t.Helper()
-	path, err := built()
-	if err != nil {
-		t.Fatal(err)
-	}
+	path := testkit.FaultBinary(t)
 	cmd := exec.Command(path, "watch", dir, "--partner", p.id(), "--ingress", to.ingress, "--once", "--settle", "50ms", "--data-dir", t.TempDir())
 	cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "EDIGW_PARTNER_TOKEN=" + p.token()}, env...)
 	cmd.Stderr = &strings.Builder{}

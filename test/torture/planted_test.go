@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"strings"
 	"testing"
 )
@@ -45,20 +44,4 @@ func TestReadBug(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestShort(t *testing.T) {
-	t.Run("a short seed violates nothing", func(t *testing.T) {
-		var out bytes.Buffer
-		if err := program(t.Context(), []string{"-size", "quick", "-from", "1", "-reports", t.TempDir()}, &out); err != nil {
-			t.Errorf("%v\n%s", err, out.String())
-		}
-		t.Log(out.String())
-	})
-	t.Run("a planted bug is found", func(t *testing.T) {
-		var out bytes.Buffer
-		if err := program(t.Context(), []string{"-size", "quick", "-planted", "acknowledge-before-commit", "-reports", t.TempDir()}, &out); err != nil {
-			t.Errorf("%v\n%s", err, out.String())
-		}
-	})
 }
