@@ -48,7 +48,7 @@ func main() {
 	measured := flag.Bool("rate", false, "measure how fast edigw, phase2 and pyas2lib receive the same messages")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
 	flag.IntVar(&r.messages, "messages", 400, "messages of 4 KB that -rate sends in a round, and a sixteenth of 1 MB")
-	flag.StringVar(&r.limit, "limit", "../shared/limits/pg-limit", "the program that tells the database's own limit, for -rate")
+	flag.StringVar(&r.limit, "limit", "", "external program that measures the database limit (default: built in)")
 	flag.Parse()
 	part := r.withGateway
 	switch {

@@ -47,9 +47,6 @@ func isProcessed(body []byte) bool {
 // measureRates has edigw and the peers' receivers take the same messages, signed and
 // encrypted, made before and all different, by turns; each answers with a signed MDN.
 func (r *run) measureRates(ctx context.Context) (err error) {
-	if _, err := os.Stat(r.limit); err != nil {
-		return fmt.Errorf("-limit: %w: without it there is nothing to compare with", err)
-	}
 	yaml, err := r.partner([]string{senderName}, []string{"mdn.example"})
 	if err != nil {
 		return err

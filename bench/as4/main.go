@@ -44,7 +44,7 @@ func main() {
 	peersOnly := flag.Bool("peers-only", false, "the peers with each other")
 	short := flag.Bool("short", false, "the few combinations that stand for the others")
 	measured := flag.Bool("rate", false, "measure how fast edigw and phase4's servlet receive the same messages")
-	flag.StringVar(&r.limit, "limit", "../shared/limits/pg-limit", "the program that tells the database's own limit, for -rate")
+	flag.StringVar(&r.limit, "limit", "", "external program that measures the database limit (default: built in)")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
 	flag.IntVar(&r.messages, "messages", 400, "messages of 4 KB that -rate sends in a round, and a sixteenth of 1 MB")
 	flag.Parse()

@@ -61,9 +61,6 @@ func isReceipt(body []byte) bool { return bytes.Contains(body, []byte("NonRepudi
 // measureRates has edigw and phase4's servlet receive the same messages, signed,
 // encrypted and compressed, made before and all different, by turns.
 func (r *run) measureRates(ctx context.Context) (err error) {
-	if _, err := os.Stat(r.limit); err != nil {
-		return fmt.Errorf("-limit: %w: without it there is nothing to compare with", err)
-	}
 	// Eight documents of 1 MB at once are more than a gateway gives one partner by itself.
 	g, err := r.startGateway(ctx, "GOMEMLIMIT=1GiB", "EDIGW_WORKERS=0")
 	if err != nil {

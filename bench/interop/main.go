@@ -36,7 +36,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	dir := flag.String("dir", "bin/peers", "where the peers are fetched to")
-	samples := flag.String("samples", "../shared/samples/edi", "a folder with samples of other people's, left out where there is none")
+	samples := flag.String("samples", defaultSamples(), "directory of third-party samples (default: edi under EDIGW_SAMPLES)")
 	flag.Parse()
 	tables, err := structure.BuiltIn()
 	if err == nil {
@@ -114,4 +114,12 @@ func (r *run) heading(columns string, args ...any) {
 		fmt.Fprintf(r.out, "%-14s", peers.All[i].Name)
 	}
 	fmt.Fprintln(r.out)
+}
+
+// defaultSamples returns the directory of the third-party EDI samples, or "" if there is none.
+func defaultSamples() string {
+	if dir := os.Getenv("EDIGW_SAMPLES"); dir != "" {
+		return filepath.Join(dir, "edi")
+	}
+	return ""
 }

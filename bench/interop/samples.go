@@ -21,7 +21,7 @@ import (
 func (r *run) sampled(ctx context.Context, dir string) error {
 	names, files, us, err := r.copySamples(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		fmt.Fprintf(r.out, "%s absent: no samples were read\n", r.samples)
+		fmt.Fprintf(r.out, "no samples in %q: set EDIGW_SAMPLES or -samples\n", r.samples)
 		return nil
 	}
 	if err != nil {

@@ -4,7 +4,7 @@
 // against a bare net/http handler. Every message is an INVOIC of 20 lines whose
 // effect is committed with full durability before it is answered.
 //
-//	go run ./bench/receive [-seconds 3] [-rounds 5] [-limit ../shared/limits/pg-limit]
+//	go run ./bench/receive [-seconds 3] [-rounds 5]
 //	go run ./bench/receive -what storm
 //	go run ./bench/receive -what keys [-keys 10000000]
 //	go run ./bench/receive -what purge [-keys 1000000]
@@ -54,7 +54,7 @@ func run(ctx context.Context, args []string) error {
 	flags.Float64Var(&b.seconds, "seconds", fromEnv("BENCH_SECONDS", 3), "length of one measurement (BENCH_SECONDS)")
 	rounds := flags.Float64("rounds", fromEnv("BENCH_ROUNDS", 5), "rounds of which the medians are shown (BENCH_ROUNDS)")
 	clients := flags.String("clients", "1,8,32,128", "numbers of clients")
-	flags.StringVar(&b.limit, "limit", "../shared/limits/pg-limit", "the program that tells the database's own limit")
+	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
 	what := flags.String("what", "rates,storm", "what is measured: rates, storm, keys, purge")
 	flags.Int64Var(&b.keys, "keys", 10_000_000, "keys that stand in the inbox")
 	flags.StringVar(&b.program, "program", "", "the gateway to measure; empty: built from here")
@@ -75,9 +75,6 @@ func run(ctx context.Context, args []string) error {
 		var err error
 		switch one {
 		case "rates":
-			if _, err := os.Stat(b.limit); err != nil {
-				return fmt.Errorf("-limit: %w: without it there is nothing to compare with", err)
-			}
 			err = b.run(ctx)
 		case "storm":
 			err = b.storms(ctx)

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // as4Partner is a partner of acme's gateway that sends over AS4; further lines stand
@@ -28,7 +30,7 @@ func TestAS4(t *testing.T) {
 	master := "EDIGW_MASTER_KEY=" + strings.Repeat("ab", 32)
 	g := serveGateway(t, "--master-key", strings.Repeat("ab", 32))
 	dir := t.TempDir()
-	cert, key := ownCertificate(t, dir, "their-ap")
+	cert, key := testkit.Certificate(t, dir, "their-ap")
 	env := []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, master}
 	doctor := func() string {
 		return edigw(t, "", env, "doctor", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0").out

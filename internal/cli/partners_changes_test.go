@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestPartnersFromTheCommandLine(t *testing.T) {
@@ -96,8 +98,8 @@ func TestPartnersFromTheCommandLine(t *testing.T) {
 func TestPartnersTest(t *testing.T) {
 	g := serveGateway(t)
 	dir := t.TempDir()
-	cert, _ := ownCertificate(t, dir, "acme")
-	other, _ := ownCertificate(t, dir, "other")
+	cert, _ := testkit.Certificate(t, dir, "acme")
+	other, _ := testkit.Certificate(t, dir, "other")
 	withCertificates(t, g, dir, "label: first, file: "+cert+", purposes: [tls_client]")
 	t.Run("a file is judged, and nothing of it is done", func(t *testing.T) {
 		for range 2 {

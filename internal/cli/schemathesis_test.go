@@ -1,7 +1,8 @@
+//go:build integration
+
 package cli
 
 import (
-	"errors"
 	"flag"
 	"os"
 	"os/exec"
@@ -11,28 +12,20 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/web"
 )
 
 var apiFuzz = flag.Int("api-fuzz", 5, "requests that TestTheDocumentAgainstSchemathesis makes up for each operation")
 
-// schemathesisIn is where deploy/schemathesis installs it.
-const schemathesisIn = "../../bin/schemathesis/bin"
-
 // The document is held against the running gateway by somebody else's reading of
 // it: every request that it allows is taken, every other one refused, every answer
 // as described, with all checks that schemathesis has.
 func TestTheDocumentAgainstSchemathesis(t *testing.T) {
-	program, err := filepath.Abs(filepath.Join(schemathesisIn, "schemathesis"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(program); errors.Is(err, os.ErrNotExist) {
-		t.Skip("no schemathesis here: deploy/schemathesis installs it")
-	}
+	program := testkit.Tool(t, "schemathesis", "schemathesis/bin/schemathesis")
 	d := newDoors(t)
 	t.Run("openapi-spec-validator finds it sound", func(t *testing.T) {
-		out, err := exec.CommandContext(t.Context(), filepath.Join(schemathesisIn, "openapi-spec-validator"), "../../web/openapi.yaml").CombinedOutput()
+		out, err := exec.CommandContext(t.Context(), filepath.Join(filepath.Dir(program), "openapi-spec-validator"), "../../web/openapi.yaml").CombinedOutput()
 		if err != nil {
 			t.Errorf("%v\n%s", err, out)
 		}

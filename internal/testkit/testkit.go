@@ -1,6 +1,6 @@
 // Package testkit locates test inputs and builds the edigw binaries that tests run.
 //
-// Root and Case work in any checkout. The other functions need git history, third-party samples, external tools or
+// Root, Case and Certificate work anywhere. The other functions need git history, third-party samples, external tools or
 // a link step, so only tests with the build tag "integration" call them.
 package testkit
 

@@ -2,8 +2,8 @@ package cases_test
 
 // business are the situations of documents and of test indicators.
 var business = []situation{
-	{number: 81, words: "INVOIC without a number, or with one of 36 characters",
-		does: "refused: 0085 = 13 at BGM 1004, 13 behind UNH where BGM is missing, 39 for a number over an..35. Nothing is cut off",
+	{number: 81, words: "INVOIC number missing or 36 characters long",
+		does: "Rejected (0085 = 13 or 39)",
 		tries: []try{
 			{name: "BGM 1004 empty", steps: []step{{send: "81-invoic-no-number-a.edi",
 				want: []string{"422 first invalid-interchange", "REF000701 rejected", "INVOIC refused", "error 13 document-number-missing, segment 2 BGM",
@@ -18,8 +18,8 @@ var business = []situation{
 					"UCI 4", "UCM 1 INVOIC 4", "UCS 2", "UCD 39 3"},
 				stored: nothing, mend: []string{"RRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRR", "RRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRR"}}}}}},
 
-	{number: 83, words: "totals that do not add up",
-		does: "accepted and stored as sent, to the digit. A cent is within the tolerance of 0.05; 100.00 is the finding `tax-inclusive-total`, and CONTRL is positive",
+	{number: 83, words: "Totals that do not add up",
+		does: "Stored as sent, with a finding beyond the tolerance",
 		tries: []try{
 			{name: "tax off by a cent", steps: []step{{send: "83-moa-sums-a.edi", want: accepted("REF000709", "RG-44"),
 				stored: []string{"invoice RG-44 of 2026-11-27: 100.00 + 19.01 = 119.01 EUR", "  line 1: 9520000001018 10 × 10.00 = 100.00"}}}},
@@ -29,15 +29,15 @@ var business = []situation{
 			{name: "four decimals", steps: []step{{send: "83-moa-sums-c.edi", want: accepted("REF000711", "RG-46"),
 				stored: []string{"invoice RG-46 of 2026-11-27: 8.6957 + 1.3044 = 10.00 EUR", "  line 1: 9520000001018 1 × 8.6957 = 8.6957"}}}}}},
 
-	{number: 85, words: "thousands of lines, six-digit segment counts",
-		does: "accepted within the request, in one transaction, each line stored; up to 999,999 segments. That all lines say the same is one note, `line-repeated`",
+	{number: 85, words: "Thousands of lines and six-digit segment counts",
+		does: "Accepted in one transaction",
 		tries: []try{
 			{name: "9999 lines", run: lines(9999), files: []string{"85-many-lines-gen.py"}},
 			{name: "10000 lines", run: lines(10000)},
 			{name: "120000 lines", run: lines(120000)}}},
 
-	{number: 87, words: "one SSCC twice: in one DESADV and in two",
-		does: "accepted and stored as sent. Twice in one notice: both packages are kept, finding `sscc-repeated`. In two notices: a package in each, both found by the SSCC, and a note `sscc-elsewhere` on the later. A wrong check digit and a line of nothing are findings",
+	{number: 87, words: "Repeated SSCC in one DESADV or two",
+		does: "Stored as sent, with `sscc-repeated` or `sscc-elsewhere`",
 		tries: []try{
 			{name: "in one notice", steps: []step{{send: "87-sscc-repeated-a.edi",
 				want: []string{"201 first", "REF000720 accepted", "DESADV LS-26-4410 posted", "warning 13 segment-missing, segment 10 PCI", "warning 13 segment-missing, segment 15 PCI", "warning sscc-repeated, segment 16 GIN", "UCI 7"},
@@ -53,8 +53,8 @@ var business = []situation{
 				stored: []string{"despatch LS-3 of 2026-11-27", "  package 1 in 0: 201 095200000004410022, check digit wrong",
 					"  line 1: 9520000001018 0 in package 1"}}}}}},
 
-	{number: 89, words: "dates: 101, 102 and 203, six and eight digits, impossible ones",
-		does: "101, 102 and 203 are read, a time is kept without a zone, two-digit years 00 to 79 are of this century. UNB's date of eight digits under version 3: accepted with a warning. 31 November: refused with 0085 = 12. An empty DTM: accepted, absent, with a warning",
+	{number: 89, words: "Date formats 101, 102 and 203, and impossible dates",
+		does: "Valid dates are read; 31 November is rejected (0085 = 12)",
 		tries: []try{
 			{name: "101, 102, 203", steps: []step{{send: "89-dates-a.edi",
 				want:   []string{"201 first", "REF000740 accepted", "INVOIC RG-60 posted", "INVOIC RG-61 posted", "INVOIC RG-62 posted", "UCI 7"},
@@ -72,7 +72,7 @@ var business = []situation{
 				want: accepted810("000000744", "INV-40", "warning 4 element-too-short, segment 2 BIG", "warning date-format, segment 2 BIG"), stored: invoice810("INV-40", "10.00", "100.00")}}}}},
 
 	{number: 91, words: "TDS with implied decimals",
-		does: "TDS and SAC05 have two implied decimals, prices none. A point in one of them is refused, AK4 code 6: what is meant is a hundredfold apart",
+		does: "Two decimals are implied; an explicit point is rejected (AK4 code 6)",
 		tries: []try{
 			{name: "9588", steps: []step{{send: "91-tds-implied-a.edi", want: accepted810("000000760", "INV-50"), stored: invoice810("INV-50", "9.588", "95.88")}}},
 			{name: "95.88", steps: []step{{send: "91-tds-implied-b.edi", want: []string{"422 first invalid-interchange", "000000761 rejected", "810 refused",
@@ -83,8 +83,8 @@ var business = []situation{
 			{name: "a charge of 350", steps: []step{{send: "91-tds-implied-d.edi", want: accepted810("000000763", "INV-54"), stored: invoice810("INV-54", "10", "103.50")}},
 				run: chargeIs("3.50")}}},
 
-	{number: 93, words: "the test indicator on the live endpoint, an acknowledgement asked for",
-		does: "a test is parsed, acknowledged and kept as a test: no live document, no event, and a key of its own, so that the same reference is accepted live. CONTRL is sent whether asked for or not, TA1 where ISA14 asks for it. A duplicate gets the TA1 and 997 that it got first",
+	{number: 93, words: "Test indicator on the live endpoint",
+		does: "Acknowledged and stored as a test, under a separate key",
 		tries: []try{
 			{name: "0035 = 1, then live", steps: []step{
 				{send: "93-test-indicator-a.edi", want: accepted("REF000805", "RG-71"), stored: testInvoice},
@@ -112,16 +112,16 @@ func withTA1(head string) []string {
 
 // operations are procedures without files.
 var operations = []situation{
-	{number: 94, words: "a purge that blocks receipt",
-		does: "the purge commits a batch of keys at a time, past those that somebody works on, and who receives waits for a key of its own at most until that batch is committed. A run that was killed is gone on with. A message whose key goes at that moment is First, and posted once; what is known stays Duplicate. `make bench-purge` measures how much it slows receipt",
+	{number: 94, words: "Purge while receiving",
+		does: "A delivery waits for at most one batch; deduplication stays correct",
 		tries: []try{
 			{name: "in the midst of a batch", from: "2026-11-29 10:15", settings: fortyDays, run: batchStandsStill},
 			{name: "with a kill, beside fifty deliveries a second", from: "2026-11-29 10:15", settings: fortyDays, run: purgeBesideReceipt}}},
-	{number: 96, words: "the disk is full",
-		does: "503, nothing is stored, and the resend is First once there is room again. While it lasts `/readyz` says 503 and why, and the log has a few lines for each delivery; without room for the spool small ones are taken still. The spool of a body is a file without a name, so that none is left",
-		left: []left{{"-", "Run on volumes of its own by TestDatabaseFull and TestSpoolFull in crash/"}}},
-	{number: 98, words: "clocks that step back or forward, or disagree; the hour that comes twice",
-		does: "a duplicate stays a duplicate whatever the node's clock says, or the database's. Where that jumps the purge refuses until a person has said that it is right. Dates that are stored are the database's, in UTC; 0017 and 0019 are the sender's, without a zone",
+	{number: 96, words: "Full disk",
+		does: "503 and nothing stored; the resend is accepted",
+		left: []left{{"-", "Tested in test/crash"}}},
+	{number: 98, words: "Clocks that jump or disagree",
+		does: "Duplicates stay duplicates; the purge waits for confirmation",
 		tries: []try{
 			{name: "set back two hours between receipt and resend", run: clockSetBack},
 			{name: "two nodes ten minutes apart", run: clocksDisagree},

@@ -16,7 +16,7 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// situation is one numbered case of ../shared/cases.
+// situation is one numbered case of testdata/INDEX.tsv.
 type situation struct {
 	number int
 	words  string // what is sent

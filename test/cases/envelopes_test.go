@@ -45,21 +45,21 @@ const day = 24 * time.Hour
 
 // envelopes are the situations of envelopes and delimiters.
 var envelopes = []situation{
-	{number: 1, words: "UNA with none of the default service characters",
-		does: "accepted; the supplier's name keeps its `^` and `~`, `100,00` is 100.00; the CONTRL has the default characters",
+	{number: 1, words: "UNA without any default service character",
+		does: "Accepted; `100,00` is read as 100.00",
 		tries: []try{{steps: []step{{send: "01-una-odd.edi", want: accepted("REF000101", "RG-26-10871"),
 			stored: invoice("RG-26-10871", "Tal^quist~Werke")}}}}},
 
-	{number: 3, words: "a released release character right before the terminator",
-		does: "accepted; the names end with `?` and with `?'`",
+	{number: 3, words: "Escaped release character before the terminator",
+		does: "Accepted",
 		tries: []try{
 			{name: "??'", steps: []step{{send: "03-release-release-a.edi", want: accepted("REF000103", "RG-26-10871"),
 				stored: invoice("RG-26-10871", "Alles klar?")}}},
 			{name: "???''", steps: []step{{send: "03-release-release-b.edi", want: accepted("REF000104", "RG-26-10871"),
 				stored: invoice("RG-26-10871", "Alles klar?'")}}}}},
 
-	{number: 5, words: "UNB with trailing empty elements, or with the mandatory ones alone",
-		does: "accepted; the reference is the fifth element whatever stands behind it. An address without qualifier is another one: 403 `sender-not-allowed`, until the partner is set up with it",
+	{number: 5, words: "UNB with trailing empty or only mandatory elements",
+		does: "Accepted; a sender without its qualifier gets 403 `sender-not-allowed`",
 		tries: []try{
 			{name: "trailing elements", steps: []step{{send: "05-unb-trailing-a.edi", want: accepted("REF000106", "RG-26-10871"),
 				stored: invoice("RG-26-10871", "")}}},
@@ -72,8 +72,8 @@ var envelopes = []situation{
 			{name: "password, application reference and agreement", steps: []step{{send: "05-unb-trailing-c.edi", want: accepted("REF000108", "RG-26-10871"),
 				stored: invoice("RG-26-10871", "")}}}}},
 
-	{number: 9, words: "blanks and CR LF behind each terminator",
-		does: "accepted with a note; nothing but segments counts. With `reading: {blank_lines: refuse}` refused with 0085 = 21",
+	{number: 9, words: "Spaces and CRLF after each terminator",
+		does: "Accepted with a note; rejected under `blank_lines: refuse`",
 		tries: []try{
 			{name: "as it is", steps: []step{{send: "09-trailing-blanks.edi", want: accepted("REF000114", "RG-26-10871", "note 21 blanks-between-segments"),
 				stored: invoice("RG-26-10871", "")}}},
@@ -91,8 +91,8 @@ var envelopes = []situation{
 				want: accepted("REF000303", "RG-26-10871", "note 21 lines-wrapped"), stored: invoice("RG-26-10871", "港口物流")}}},
 		}},
 
-	{number: 11, words: "a byte order mark before UNA or ISA",
-		does: "accepted. The digest of an interchange begins with UNA, so that a copy without the mark is a duplicate",
+	{number: 11, words: "Byte order mark before UNA or ISA",
+		does: "Accepted; a copy without the mark is a duplicate",
 		tries: []try{{name: "before UNA", steps: []step{
 			{send: "11-utf8-bom-a.edi", want: accepted("REF000116", "RG-26-10871", "note 21 byte-order-mark"), stored: invoice("RG-26-10871", "Müller")},
 			{send: "11-utf8-bom-a.edi", edit: []string{"\ufeff", ""}, id: "without the mark",
@@ -104,8 +104,8 @@ var envelopes = []situation{
 					want: append([]string{"200 duplicate"}, accepted810("000000116", "INV-20871", "note 022 byte-order-mark")[1:]...)},
 			}}}},
 
-	{number: 13, words: "two interchanges with different UNA in one payload",
-		does: "each stands alone: two keys, two outcomes, two CONTRLs. Where the second is broken the first is posted, the answer is 422 and says which was refused",
+	{number: 13, words: "Two interchanges with different UNA in one payload",
+		does: "Each has its own key, outcome and CONTRL",
 		tries: []try{
 			{name: "both sound", steps: []step{{send: "13-two-interchanges-a.edi",
 				want:   both(accepted("REF000119", "RG-26-10871"), accepted("REF000120", "RG-26-10874")[1:]),
@@ -115,8 +115,8 @@ var envelopes = []situation{
 					"REF000122 rejected", "INVOIC RG-26-10875 refused", "error 29 unz-count-mismatch, segment 19 UNZ", "UCI 4 29 UNZ", "UCM 1 INVOIC 4"},
 				stored: invoice("RG-26-10871", ""), mend: []string{"UNZ+3+REF000122", "UNZ+1+REF000122"}, mended: "mixed"}}}}},
 
-	{number: 15, words: "functional groups",
-		does: "UNZ counts groups, UNE messages: accepted. Groups and loose messages mixed: refused with 0085 = 30. UNE's count wrong: the messages of that group are refused, by UCF 4 with 29",
+	{number: 15, words: "Functional groups",
+		does: "Accepted; mixing groups and messages (0085 = 30) or a wrong UNE count (29) is rejected",
 		tries: []try{
 			{name: "two groups", steps: []step{{send: "15-ung-une-a.edi",
 				want:   []string{"201 first", "REF000124 accepted", "INVOIC RG-1 posted", "INVOIC RG-2 posted", "INVOIC RG-3 posted", "UCI 7"},
@@ -132,8 +132,8 @@ var envelopes = []situation{
 				stored: nothing,
 				mend:   []string{"UNE+1+G1'\r\nUNH+2", "UNH+2", "UNT+17+2'\r\n", "UNT+17+2'\r\nUNE+2+G1'\r\n", "UNZ+2", "UNZ+1"}}}}}},
 
-	{number: 17, words: "UNT's count wrong in one of two messages",
-		does: "`acceptance: interchange` (the default): nothing is posted, UCI 4 and UCM 4 with 29 for the wrong one. `acceptance: message`: the sound one is posted, UCI 7, UCM 7 and UCM 4 with 29. Both in one transaction",
+	{number: 17, words: "Wrong UNT count in one of two messages",
+		does: "Nothing is posted; under `acceptance: message` the valid one is",
 		tries: []try{
 			{name: "acceptance: interchange", steps: []step{{send: "17-unt-count.edi",
 				want: []string{"422 first invalid-interchange", "REF000127 rejected", "INVOIC RG-8 refused", "INVOIC refused",
@@ -144,8 +144,8 @@ var envelopes = []situation{
 					"error 29 unt-count-mismatch, segment 17 UNT", "UCI 7", "UCM 1 INVOIC 7", "UCM 2 INVOIC 4 29 UNT"},
 				stored: invoice("RG-8", ""), mend: []string{"UNT+18+2", "UNT+17+2"}, mended: "completion"}}}}},
 
-	{number: 19, words: "segments behind UNB without UNH, or a message without its trailer",
-		does: "refused with 0085 = 33 or 13; no document is made of orphans",
+	{number: 19, words: "Segments without UNH, or a message without UNT",
+		does: "Rejected (0085 = 33 or 13)",
 		tries: []try{
 			{name: "no UNH", steps: []step{{send: "19-unh-missing-a.edi",
 				want: []string{"422 first invalid-interchange", "REF000131 rejected", "error 33 segment-outside-message, segment 2 BGM",
@@ -160,8 +160,8 @@ var envelopes = []situation{
 					"error 29 unz-count-mismatch, segment 20 UNZ", "error 13 unt-missing, segment 2 UNT", "UCI 4 29 UNZ", "UCM 1 INVOIC 4 13 UNT", "UCM 2 INVOIC 4"},
 				stored: nothing, mend: []string{"UNH+1+INVOIC:D:96A:UN'", ""}}}}}},
 
-	{number: 20, words: "ISA elements not padded to their width",
-		does: "accepted with a warning: the elements are told apart by their separator, and the key is that of the padded form, so that a padded copy is a drift and no second invoice. With `reading: {padding: refuse}` it is refused, TA1 R 022",
+	{number: 20, words: "Unpadded ISA elements",
+		does: "Accepted with a warning, under the padded key; rejected under `padding: refuse`",
 		tries: []try{
 			{name: "as it is", steps: []step{
 				{send: "20-isa-short.edi", want: accepted810("000000201", "INV-20871", "warning 022 isa-width, segment 1 ISA"), stored: invoice810("INV-20871", "10.00", "100.00")},
@@ -173,11 +173,11 @@ var envelopes = []situation{
 				stored: nothing}}}}},
 
 	{number: 22, words: "ISA11 = U in version 00401",
-		does:  "accepted; U is no separator: the item is B5UO12, the description whole",
+		does:  "Accepted; U is not a separator",
 		tries: []try{{steps: []step{{send: "22-isa11-u-4010.edi", want: accepted810("000000203", "INV-20871"), stored: invoice810("INV-20871", "10.00", "100.00")}}, run: itemIs("B5UO12", "CURUBU")}}},
 
-	{number: 24, words: "odd segment terminators of ISA",
-		does: "a blank before the terminator is forgiven with a warning, and never splits; 0x85 and 0xD6 are read as the bytes they are; a terminator of two bytes is refused",
+	{number: 24, words: "Unusual ISA segment terminators",
+		does: "Single bytes are accepted, two bytes are rejected",
 		tries: []try{
 			{name: "a blank before ~", steps: []step{{send: "24-isa-odd-terminator-a.edi", want: accepted810("000000206", "INV-20871", "warning 004 terminator-blank, segment 1 ISA"),
 				stored: invoice810("INV-20871", "10.00", "100.00")}}, run: itemIs("TQ-100", "steel ring small")},
@@ -186,12 +186,12 @@ var envelopes = []situation{
 			{name: "two bytes of UTF-8", steps: []step{{send: "24-isa-odd-terminator-d.edi",
 				want: []string{"422 first unreadable-interchange", "rejected", "error 004 isa-malformed, segment 1 ISA"}, stored: nothing}}}}},
 
-	{number: 26, words: "names that end or begin with ISA",
-		does:  "one interchange, accepted: headers are looked for where segments start",
+	{number: 26, words: "Names that begin or end with ISA",
+		does:  "Accepted as one interchange",
 		tries: []try{{steps: []step{{send: "26-isa-in-data.edi", want: accepted810("000000210", "INV-20872"), stored: []string{"invoice INV-20872 of 2026-11-27 from ISAAC AND SONS:  +  = 100.00 ", "  line 1:  10 × 10.00 = "}}}}}},
 
 	{number: 27, words: "TA1 between ISA and GS",
-		does: "noted, and the 810 behind it is accepted. A TA1 alone is accepted, and not acknowledged",
+		does: "Accepted; a TA1 alone is not acknowledged",
 		tries: []try{
 			{name: "before a group", steps: []step{{send: "27-ta1-before-gs-a.edi", want: accepted810("000000211", "INV-20871", "note ta1-received, segment 2 TA1"), stored: invoice810("INV-20871", "10.00", "100.00")}}},
 			{name: "alone", steps: []step{{send: "27-ta1-before-gs-b.edi", want: []string{"201 first", "000000212 accepted", "note ta1-received, segment 2 TA1"}, stored: nothing}}}}},
@@ -199,19 +199,19 @@ var envelopes = []situation{
 
 // characters are the situations of character sets.
 var characters = []situation{
-	{number: 30, words: "UNOA declared, lower case and underscore sent",
-		does: "accepted with a warning, the text as it came",
+	{number: 30, words: "Lower case and underscore under UNOA",
+		does: "Accepted with a warning",
 		tries: []try{{steps: []step{{send: "30-unoa-lowercase.edi",
 			want:   accepted("REF000301", "RG-26-10871", "warning 21 outside-level-a, segment 5 NAD"),
 			stored: invoice("RG-26-10871", "Talquist_Werke gmbh")}}}}},
 
-	{number: 32, words: "UNOY with Chinese text",
-		does: "accepted, read as UTF-8; lengths count characters",
+	{number: 32, words: "Chinese text under UNOY",
+		does: "Accepted as UTF-8; lengths count characters",
 		tries: []try{{steps: []step{{send: "32-unoy-utf8.edi", want: accepted("REF000303", "RG-26-10871"),
 			stored: invoice("RG-26-10871", "港口物流")}}}}},
 
-	{number: 34, words: "broken UTF-8, and a NUL byte",
-		does: "refused with 0085 = 21 at the element; the bytes are kept as they came",
+	{number: 34, words: "Invalid UTF-8, and a NUL byte",
+		does: "Rejected (0085 = 21)",
 		tries: []try{
 			{name: "a lone 0xFC under UNOY", steps: []step{{send: "34-invalid-utf8-nul-a.edi",
 				want: []string{"422 first invalid-interchange", "REF000306 rejected", "INVOIC refused", "error 21 character-invalid, segment 5 NAD",
