@@ -1,7 +1,5 @@
-// Package cases_test sends the situations that public fault reports describe,
-// with inputs of our own, over real HTTP to a whole gateway on a real database,
-// and holds it to the outcome that each allows. docs/reference/cases.md is
-// generated from the table; a situation that is not run here says why.
+// Package cases_test sends the inputs in testdata over HTTP to a gateway with a real database, and checks each
+// outcome. README.md is generated from the table of cases.
 package cases_test
 
 import (

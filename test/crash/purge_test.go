@@ -166,7 +166,7 @@ func (g *purging) retention(t *testing.T, args ...string) (string, int) {
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "EDIGW_DATA_DIR=" + g.dir}
 	var given, told strings.Builder
 	cmd.Stdout, cmd.Stderr = &given, &told
-	err = cmd.Run()
+	err := cmd.Run()
 	out := given.String() + told.String()
 	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
 		return out, failed.ExitCode()
