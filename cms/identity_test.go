@@ -10,6 +10,8 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"math/big"
+	"os"
+	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -84,4 +86,13 @@ var everyDigest = cms.Policy{Old: []crypto.Hash{crypto.MD5, crypto.SHA1, crypto.
 func signers(t *testing.T) []*identity {
 	return []*identity{newIdentity(t, "rsa", rsaKeys()[0]), newEC(t, "p224", elliptic.P224()), newEC(t, "p256", elliptic.P256()),
 		newEC(t, "p384", elliptic.P384()), newEC(t, "p521", elliptic.P521())}
+}
+
+func write(t testing.TB, dir, name string, text []byte) string {
+	t.Helper()
+	path := filepath.Join(dir, name)
+	if err := os.WriteFile(path, text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
 }

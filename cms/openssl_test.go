@@ -4,20 +4,9 @@ package cms_test
 
 import (
 	"bytes"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"testing"
 )
-
-func write(t testing.TB, dir, name string, text []byte) string {
-	t.Helper()
-	path := filepath.Join(dir, name)
-	if err := os.WriteFile(path, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
 
 // openssl runs `openssl cms`, and gives what it writes to its standard output.
 func openssl(t testing.TB, args ...string) []byte {

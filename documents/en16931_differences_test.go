@@ -1,3 +1,5 @@
+//go:build integration
+
 package documents
 
 // Reasons that several differences have.
