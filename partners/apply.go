@@ -225,15 +225,7 @@ func (c *configuration) with(specs []Spec) (*configuration, Faults) {
 		}
 	}
 	faults = append(faults, after.inherit(specs)...)
-	for _, spec := range specs {
-		if spec.Partner != nil {
-			faults = append(faults, after.check(spec)...)
-			faults = append(faults, after.checkAS2(spec)...)
-		} else if spec.Organisation != nil {
-			faults = append(faults, after.checkOrganisationAS2(spec)...)
-		}
-	}
-	return after, faults
+	return after, append(faults, after.conflicts(specs)...)
 }
 
 // refused gives the addresses that nothing may be sent to, of those that are new: one that
@@ -252,51 +244,6 @@ func (s *Store) refused(before *configuration, specs []Spec) (faults Faults) {
 		}
 		if err := s.Refuses(p.AcknowledgeURL); err != nil {
 			faults = append(faults, spec.fault("acknowledge_url", "%v", err))
-		}
-	}
-	return faults
-}
-
-// check holds one partner against all others.
-func (c *configuration) check(spec Spec) (faults Faults) {
-	p := spec.Partner
-	if c.organisations[p.Organisation] == nil {
-		faults = append(faults, spec.fault("organisation", "there is no organisation %s: apply `kind: Organisation` with that id first, or in the same file", p.Organisation))
-	}
-	for _, id := range p.SpeaksFor {
-		if c.partners[id] == nil {
-			faults = append(faults, spec.fault("speaks_for", "there is no partner %s", id))
-		}
-	}
-	for id, other := range sorted(c.partners) {
-		if id == p.ID {
-			continue
-		}
-		for _, address := range p.Identifiers {
-			if slices.Contains(other.spec.Identifiers, address) {
-				faults = append(faults, spec.fault("identifiers", "%s belongs to partner %s", address, id))
-			}
-		}
-		if p.AS4.Profile != AS4None && other.spec.AS4.Profile != AS4None && p.AS4.pair() == other.spec.AS4.pair() {
-			faults = append(faults, spec.fault("as4.from", "%s to %s is how partner %s sends; each needs an eb:PartyId of its own", p.AS4.From.ID, p.AS4.To.ID, id))
-		}
-		for _, t := range p.HTTP.Tokens {
-			if slices.ContainsFunc(other.spec.HTTP.Tokens, func(o TokenSpec) bool { return o.SHA256 == t.SHA256 }) {
-				faults = append(faults, spec.fault("http.tokens", "token %q is also partner %s's; each needs its own", t.Label, id))
-			}
-		}
-	}
-	for _, t := range p.HTTP.Tokens {
-		for _, o := range c.tokens {
-			same := o.hex() == t.SHA256
-			switch {
-			case same && o.Revoked != nil:
-				faults = append(faults, spec.fault("http.tokens", "token %q was revoked on %s; take it out", t.Label, o.Revoked.Format(time.DateOnly)))
-			case same && o.Partner != p.ID && !o.Declared:
-				faults = append(faults, spec.fault("http.tokens", "token %q is also partner %s's; each needs its own", t.Label, o.Partner))
-			case !same && o.Partner == p.ID && !o.Declared && o.Revoked == nil && o.Label == t.Label:
-				faults = append(faults, spec.fault("http.tokens", "label %q is that of an issued token; take another, or revoke that one", t.Label))
-			}
 		}
 	}
 	return faults

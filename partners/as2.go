@@ -217,16 +217,6 @@ func sortSet(list *[]string) {
 // is one partner.
 func (c *configuration) checkAS2(spec Spec) (faults Faults) {
 	p := spec.Partner
-	for id, other := range sorted(c.partners) {
-		if id == p.ID || other.spec.Organisation != p.Organisation {
-			continue
-		}
-		for _, name := range p.AS2.Names {
-			if slices.Contains(other.spec.AS2.Names, name) {
-				faults = append(faults, spec.fault("as2.names", "%q is a name of partner %s, who sends to %s as well", name, id, p.Organisation))
-			}
-		}
-	}
 	o := c.organisations[p.Organisation]
 	if o == nil {
 		return faults
@@ -240,20 +230,6 @@ func (c *configuration) checkAS2(spec Spec) (faults Faults) {
 		faults = append(faults, spec.fault("as2.send.from", "is missing: which of our names %v we send under", o.AS2.Names))
 	case send.From != onlyName && !slices.Contains(o.AS2.Names, send.From):
 		faults = append(faults, spec.fault("as2.send.from", "%q is none of the names %v of organisation %s", send.From, o.AS2.Names, o.ID))
-	}
-	return faults
-}
-
-// checkOrganisationAS2 holds an organisation's AS2 names against the others': who is
-// meant by AS2-To is one organisation.
-func (c *configuration) checkOrganisationAS2(spec Spec) (faults Faults) {
-	o := spec.Organisation
-	for id, other := range sorted(c.organisations) {
-		for _, name := range o.AS2.Names {
-			if id != o.ID && slices.Contains(other.AS2.Names, name) {
-				faults = append(faults, spec.fault("as2.names", "%q is a name of organisation %s", name, id))
-			}
-		}
 	}
 	return faults
 }

@@ -167,14 +167,14 @@ func (d *document) as4Profile(n ast.Node, path string) AS4Spec {
 	}
 	name := AS4None
 	for _, e := range entriesOf(n) {
-		if keyOf(e) != "profile" {
+		if !isKey(e, "profile") {
 			continue
 		}
 		s, ok := d.scalar(e.Value, join(path, "profile"))
 		switch near := nearest(s, names); {
 		case !ok:
-		case slices.Contains(names, s):
-			name = s
+		case slices.Contains(names, strings.ToLower(s)):
+			name = strings.ToLower(s)
 		case near != "":
 			d.fault(e.Value.GetToken(), join(path, "profile"), "there is no profile %q; did you mean %s?", s, near)
 		default:

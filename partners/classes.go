@@ -122,11 +122,16 @@ func (c RetentionClass) below(r RetentionSpec, name string) (key, text string) {
 // of its class and of its organisation. A partner whose class is not there, or whose windows
 // cannot be, is a fault of its own document, or of the organisation's that made it so.
 func (c *configuration) inherit(specs []Spec) (faults Faults) {
+	index := map[[2]string]int{} // of specs, by kind and ID
+	for i, spec := range slices.Backward(specs) {
+		kind, id := spec.name()
+		index[[2]string{kind, id}] = i
+	}
 	for id, p := range sorted(c.partners) {
 		r, organisation := &p.spec.Retention, c.organisations[p.spec.Organisation]
-		own := slices.IndexFunc(specs, func(s Spec) bool { return s.Partner != nil && s.Partner.ID == id })
-		theirs := slices.IndexFunc(specs, func(s Spec) bool { return s.Organisation != nil && s.Organisation.ID == p.spec.Organisation })
-		if own < 0 && theirs < 0 {
+		own, hasOwn := index[[2]string{"Partner", id}]
+		theirs, hasTheirs := index[[2]string{"Organisation", p.spec.Organisation}]
+		if !hasOwn && !hasTheirs {
 			continue // as it was
 		}
 		var everybody RetentionClass
@@ -136,7 +141,7 @@ func (c *configuration) inherit(specs []Spec) (faults Faults) {
 		// fault stands in the partner's document, or in that of the organisation under the
 		// key that the partner has to do with.
 		fault := func(key, window, format string, args ...any) {
-			if own >= 0 {
+			if hasOwn {
 				faults = append(faults, specs[own].fault("retention."+window, format, args...))
 				return
 			}

@@ -147,7 +147,10 @@ func (d *document) text(into *string, longest int) func(ast.Node, string) {
 		if !ok {
 			return
 		}
-		if s == "" || utf8.RuneCountInString(s) > longest || !printable(s) {
+		if i := strings.IndexFunc(s, func(r rune) bool { return !unicode.IsGraphic(r) }); i >= 0 {
+			r, _ := utf8.DecodeRuneInString(s[i:])
+			d.fault(n.GetToken(), path, "contains the non-printable character %U: remove it", r)
+		} else if s == "" || utf8.RuneCountInString(s) > longest {
 			d.fault(n.GetToken(), path, "must be 1 to %d printable characters on one line", longest)
 		}
 		*into = s
@@ -163,7 +166,9 @@ func printable(s string) bool {
 func (d *document) oneOf(into *string, allowed ...string) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
-		if ok && !slices.Contains(allowed, s) {
+		if i := slices.IndexFunc(allowed, func(a string) bool { return strings.EqualFold(a, s) }); i >= 0 {
+			s = allowed[i]
+		} else if ok {
 			d.fault(n.GetToken(), path, "must be %s, not %q", or(allowed), s)
 		}
 		*into = s
@@ -178,10 +183,11 @@ func or(allowed []string) string {
 func (d *document) boolean(into *bool) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
-		if ok && s != "true" && s != "false" {
+		word := strings.ToLower(s)
+		if ok && word != "true" && word != "false" {
 			d.fault(n.GetToken(), path, "must be true or false, not %q", s)
 		}
-		*into = s == "true"
+		*into = word == "true"
 	}
 }
 
@@ -277,7 +283,7 @@ func (d *document) code(into *string, longest int) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
 		if ok && (utf8.RuneCountInString(strings.TrimRight(s, " ")) > longest || !printable(s)) {
-			d.fault(n.GetToken(), path, "must be at most %d printable characters, not %q", longest, s)
+			d.fault(n.GetToken(), path, "must be at most %d printable characters, not %+q", longest, s)
 		}
 		*into = strings.TrimRight(s, " ")
 	}

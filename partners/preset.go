@@ -2,6 +2,7 @@ package partners
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/goccy/go-yaml/ast"
 )
@@ -56,11 +57,11 @@ func (d *document) preset(body ast.Node) PartnerSpec {
 	}
 	name := Standard
 	for _, e := range entriesOf(body) {
-		if keyOf(e) != "preset" {
+		if !isKey(e, "preset") {
 			continue
 		}
-		if s, ok := d.scalar(e.Value, "preset"); ok && slices.Contains(names, s) {
-			name = s
+		if s, ok := d.scalar(e.Value, "preset"); ok && slices.Contains(names, strings.ToLower(s)) {
+			name = strings.ToLower(s)
 		} else if near := nearest(s, names); ok && near != "" {
 			d.fault(e.Value.GetToken(), "preset", "there is no preset %q; did you mean %s?", s, near)
 		} else if ok {

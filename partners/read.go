@@ -5,11 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
+
+	"github.com/edigw/edigw/internal/textfile"
 )
 
 // MaxText bounds one configuration: ten thousand partners, every key written
@@ -77,8 +81,7 @@ func documentsOf(text []byte) []part {
 	var parts []part
 	current := part{}
 	line := 0
-	// A byte order mark may begin the file: YAML 1.2 §5.2.
-	text = bytes.TrimPrefix(text, []byte("\xef\xbb\xbf"))
+	text = textfile.Decode(text) // YAML 1.2 §5.2 allows UTF-16 and a byte order mark
 	for l := range bytes.Lines(text) {
 		rest, marker := l, false
 		for _, m := range []string{"---", "..."} {
@@ -112,6 +115,9 @@ func Documents(text []byte) (list [][]byte) {
 	return list
 }
 
+// noBreakSpaces turns the spaces that come with text pasted from mail and web pages into ordinary ones.
+var noBreakSpaces = strings.NewReplacer("\u00a0", " ", "\u2007", " ", "\u202f", " ")
+
 // document reads one YAML document and collects its faults.
 type document struct {
 	reader Reader
@@ -133,7 +139,12 @@ func (d *document) read(text []byte) *Spec {
 		d.faults = append(d.faults, at)
 		return nil
 	}
-	file, err := parser.ParseBytes(text, 0, parser.AllowDuplicateMapKey())
+	if line := invalidUTF8Line(text); line > 0 {
+		at.Line, at.Text = d.before+line, "is not valid UTF-8: save the file as UTF-8"
+		d.faults = append(d.faults, at)
+		return nil
+	}
+	file, err := parser.ParseBytes([]byte(noBreakSpaces.Replace(string(text))), 0, parser.AllowDuplicateMapKey())
 	if err != nil {
 		d.syntax(err)
 		return nil
@@ -158,7 +169,7 @@ func (d *document) read(text []byte) *Spec {
 func (d *document) spec(body ast.Node) *Spec {
 	kind := ""
 	for _, e := range entriesOf(body) {
-		if keyOf(e) == "kind" {
+		if isKey(e, "kind") {
 			kind, _ = d.scalar(e.Value, "kind")
 		}
 	}
@@ -170,9 +181,9 @@ func (d *document) spec(body ast.Node) *Spec {
 	switch {
 	case len(entriesOf(body)) == 0:
 		d.fault(tok, "", "is no YAML mapping: begin with `kind: Partner`")
-	case kind == "Organisation":
+	case strings.EqualFold(kind, "Organisation"):
 		spec.Organisation = d.organisation(body)
-	case kind == "Partner":
+	case strings.EqualFold(kind, "Partner"):
 		spec.Partner = d.partner(body)
 	case kind == "" && len(d.faults) == 0:
 		d.fault(tok, "kind", "is missing: write `kind: Partner` or `kind: Organisation`")
@@ -201,6 +212,18 @@ func (d *document) fault(at *token.Token, key, format string, args ...any) {
 	if !slices.Contains(d.faults, f) {
 		d.faults = append(d.faults, f)
 	}
+}
+
+// invalidUTF8Line returns the first line, counted from 1, with invalid UTF-8 before any comment sign, or 0.
+func invalidUTF8Line(text []byte) int {
+	n := 0
+	for line := range bytes.Lines(text) {
+		n++
+		if content, _, _ := bytes.Cut(line, []byte("#")); !utf8.Valid(content) {
+			return n
+		}
+	}
+	return 0
 }
 
 // blank reports whether text is white space and comments only.

@@ -42,7 +42,7 @@ func (d *document) mapping(n ast.Node, path string, fields ...field) map[string]
 		return seen
 	}
 	for _, e := range entriesOf(n) {
-		key, at := keyOf(e), e.Key.GetToken()
+		key, at := strings.ToLower(keyOf(e)), e.Key.GetToken()
 		full := join(path, key)
 		i := slices.IndexFunc(fields, func(f field) bool { return f.key == key })
 		switch {
@@ -140,6 +140,9 @@ func entriesOf(n ast.Node) []*ast.MappingValueNode {
 // keyOf is the key's text. A merge key or a complex one has a text that no field
 // is named, and so is an unknown key.
 func keyOf(e *ast.MappingValueNode) string { return e.Key.GetToken().Value }
+
+// isKey reports whether the key of e is name, in any letter case.
+func isKey(e *ast.MappingValueNode, name string) bool { return strings.EqualFold(keyOf(e), name) }
 
 func keysOf(fields []field) string {
 	names := make([]string, len(fields))

@@ -12,7 +12,7 @@ identifiers:
   - plain
 speaks_for: beta
 types: []
-acceptance: Interchange
+acceptance: Interchanges
 on_drift: accept
 on_dead: [hold]
 drift_acknowledgement: yes
