@@ -7,10 +7,14 @@ import (
 	"fmt"
 	"net"
 	"net/mail"
-	"net/smtp"
 	"net/textproto"
+	"os"
+	"slices"
 	"strings"
 	"time"
+
+	gomail "github.com/wneessen/go-mail"
+	"github.com/wneessen/go-mail/smtp"
 
 	"github.com/edigw/edigw/outbox"
 )
@@ -73,7 +77,7 @@ func (m *Mail) send(ctx context.Context, batch []*outbox.Record) (sent int, log 
 		return m.sendOwed(ctx, batch, d)
 	}
 	at, began := m.Now(), time.Now()
-	omitted, later, err := m.deliver(ctx, m.to, m.text(batch, at))
+	omitted, later, err := m.deliver(ctx, m.to, m.compose(batch, at))
 	if err == nil && len(later) > 0 {
 		m.owed.owe(batch, later, at)
 		err = notYet(later)
@@ -121,7 +125,7 @@ var errNobody = errors.New("the server takes mail for none of them")
 // refuses it; a server that wants no mail from us or to them may do so tomorrow. It
 // gives whom the server does not know, with what it said, and for whom it may take it
 // later: the others have their mail. It is an error where nobody has it.
-func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, text []byte) (omitted []string, later []unready, err error) {
+func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message *gomail.Msg) (omitted []string, later []unready, err error) {
 	ctx, cancel := context.WithTimeout(ctx, mailTime)
 	defer cancel()
 	host, _, err := net.SplitHostPort(m.Spec.Server)
@@ -145,6 +149,9 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, text []b
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := c.Hello(helloName(conn.LocalAddr())); err != nil {
+		return nil, nil, err
+	}
 	if m.Spec.TLS == "starttls" {
 		if ok, _ := c.Extension("STARTTLS"); !ok {
 			return nil, nil, fmt.Errorf("%s offers no STARTTLS: anybody on the way could read the mail; use another port with tls: tls, or say tls: none", m.Spec.Server)
@@ -154,19 +161,15 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, text []b
 		}
 	}
 	if m.Spec.User != "" {
-		password, err := m.Secret(m.Spec.Secret)
-		if err != nil {
-			return nil, nil, err
-		}
-		if err := c.Auth(smtp.PlainAuth("", m.Spec.User, password, host)); err != nil {
-			return nil, nil, err
+		if err := m.authenticate(c, host); err != nil {
+			return nil, nil, fmt.Errorf("authenticate as %s: %w", m.Spec.User, err)
 		}
 	}
-	if err := c.Mail(bare(m.from)); err != nil {
+	if err := c.Mail(envelopeAddress(m.from)); err != nil {
 		return nil, nil, err
 	}
 	for _, to := range recipients {
-		err := c.Rcpt(bare(to))
+		err := c.Rcpt(envelopeAddress(to))
 		answer, ok := errors.AsType[*textproto.Error](err)
 		switch {
 		case err == nil:
@@ -188,7 +191,7 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, text []b
 	if err != nil {
 		return nil, nil, err
 	}
-	if _, err := w.Write(text); err != nil {
+	if _, err := message.WriteTo(w); err != nil {
 		return nil, nil, err
 	}
 	if err := w.Close(); err != nil { // the answer to the content
@@ -201,13 +204,40 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, text []b
 	return omitted, later, nil
 }
 
-// bare is the address alone, as the envelope has it (RFC 5321 §4.1.2).
-func bare(a *mail.Address) string {
-	return strings.Trim((&mail.Address{Address: a.Address}).String(), "<>")
+// authenticate logs in with PLAIN, or with LOGIN if the server offers only that. Both refuse to send the password
+// without TLS, except to localhost.
+func (m *Mail) authenticate(c *smtp.Client, host string) error {
+	password, err := m.Secret(m.Spec.Secret)
+	if err != nil {
+		return err
+	}
+	_, offered := c.Extension("AUTH")
+	mechanisms := strings.Fields(strings.ToUpper(offered))
+	if slices.Contains(mechanisms, "LOGIN") && !slices.Contains(mechanisms, "PLAIN") {
+		return c.Auth(smtp.LoginAuth(m.Spec.User, password, host, false))
+	}
+	return c.Auth(smtp.PlainAuth("", m.Spec.User, password, host, false))
 }
 
-// named is the address as a header has it: as it was read, not as it was given, since a
-// comment may hold line breaks (RFC 5322 §3.2.2).
-func named(a *mail.Address) string {
-	return (&mail.Address{Name: shortText(a.Name, 100), Address: a.Address}).String()
+// helloName returns the EHLO argument: the host name if it is fully qualified, otherwise the address literal of the
+// connection (RFC 5321 §4.1.4). Some relays reject "localhost".
+func helloName(local net.Addr) string {
+	if name, err := os.Hostname(); err == nil && strings.Contains(name, ".") && !strings.HasPrefix(name, "localhost") {
+		return name
+	}
+	host, _, _ := net.SplitHostPort(local.String()) // a TCP address always has a port
+	if host, _, _ = strings.Cut(host, "%"); strings.Contains(host, ":") {
+		return "[IPv6:" + host + "]"
+	}
+	return "[" + host + "]"
+}
+
+// envelopeAddress returns the address in angle brackets, without a display name (RFC 5321 §4.1.2).
+func envelopeAddress(a *mail.Address) string {
+	return (&mail.Address{Address: a.Address}).String()
+}
+
+// headerAddress removes line breaks from the display name, which a comment can introduce (RFC 5322 §3.2.2).
+func headerAddress(a *mail.Address) *mail.Address {
+	return &mail.Address{Name: shortText(a.Name, 100), Address: a.Address}
 }

@@ -324,3 +324,29 @@ func TestMail(t *testing.T) {
 		})
 	}
 }
+
+func TestMailUsesLoginWhenPlainIsNotOffered(t *testing.T) {
+	var commands []string
+	replies := map[string]string{"AUTH LOGIN": "334 VXNlcm5hbWU6", "ZWRp": "334 UGFzc3dvcmQ6", "aGlkZGVu": "235 ok"}
+	address := mailServerThat(t, func(line, _ string) string {
+		commands = append(commands, line)
+		if strings.HasPrefix(line, "EHLO") {
+			return "250-mail.example\r\n250 AUTH LOGIN XOAUTH2"
+		}
+		if reply, ok := replies[line]; ok {
+			return reply
+		}
+		return "250 ok"
+	})
+	sink := mailTo(t, address, func(m *Mail) { m.Spec.User, m.Spec.Secret = "edi", "smtp" })
+	if sent, _, err := sink.Send(t.Context(), []*outbox.Record{record()}); sent != 1 || err != nil {
+		t.Fatalf("sent %d: %v", sent, err)
+	}
+	if commands[0] == "EHLO localhost" || !strings.Contains(commands[0], ".") {
+		t.Errorf("greeting %q is neither a domain name nor an address literal", commands[0])
+	}
+	want := []string{"AUTH LOGIN", "ZWRp", "aGlkZGVu", "MAIL FROM:<edigw@north.example>"}
+	if diff := cmp.Diff(want, commands[1:5]); diff != "" {
+		t.Error(diff)
+	}
+}

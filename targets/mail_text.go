@@ -1,19 +1,20 @@
 package targets
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
-	"mime"
+	"net/mail"
 	"net/url"
 	"strings"
 	"time"
 
+	gomail "github.com/wneessen/go-mail"
+
 	"github.com/edigw/edigw/outbox"
 )
 
-// text writes the mail (RFC 5322).
-func (m *Mail) text(batch []*outbox.Record, at time.Time) []byte {
+// compose builds one message for a batch of events.
+func (m *Mail) compose(batch []*outbox.Record, at time.Time) *gomail.Msg {
 	var order []string
 	groups := map[string][]*outbox.Record{}
 	for _, r := range batch {
@@ -31,22 +32,18 @@ func (m *Mail) text(batch []*outbox.Record, at time.Time) []byte {
 	if len(batch) > 1 {
 		subject = fmt.Sprintf("edigw: %s: %d events, %s", first.Partner, len(batch), strings.Join(order, ", "))
 	}
-	var b bytes.Buffer
-	header := func(name, value string) { fmt.Fprintf(&b, "%s: %s\r\n", name, value) }
-	var to []string
+	msg := gomail.NewMsg(gomail.WithEncoding(gomail.NoEncoding), gomail.WithNoDefaultUserAgent())
+	var to []*mail.Address
 	for _, a := range m.to {
-		to = append(to, named(a))
+		to = append(to, headerAddress(a))
 	}
-	header("From", named(m.from))
-	header("To", strings.Join(to, ",\r\n "))
-	header("Date", at.Format(time.RFC1123Z))
-	header("Subject", mime.QEncoding.Encode("utf-8", shortText(subject, 120)))
-	header("Message-ID", fmt.Sprintf("<%s.%s@edigw>", first.ID, last.ID))
-	header("Auto-Submitted", "auto-generated") // RFC 3834
-	header("MIME-Version", "1.0")
-	header("Content-Type", "text/plain; charset=utf-8")
-	header("Content-Transfer-Encoding", "8bit")
-	b.WriteString("\r\n")
+	msg.FromMailAddress(headerAddress(m.from))
+	msg.ToMailAddress(to...)
+	msg.SetDateWithValue(at)
+	msg.Subject(shortText(subject, 120))
+	msg.SetMessageIDWithValue(fmt.Sprintf("%s.%s@edigw", first.ID, last.ID))
+	msg.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834
+	var b strings.Builder
 	for _, class := range order {
 		fmt.Fprintf(&b, "%s\r\n", class)
 		if call, ok := calls[groups[class][0].Type]; ok {
@@ -57,7 +54,8 @@ func (m *Mail) text(batch []*outbox.Record, at time.Time) []byte {
 		}
 		b.WriteString("\r\n")
 	}
-	return b.Bytes()
+	msg.SetBodyString(gomail.TypeTextPlain, b.String())
+	return msg
 }
 
 // calls say, of the events that wait for a person, what that person has to do.

@@ -83,7 +83,7 @@ func (o *owed) settled(partner string) {
 // does not know.
 func (m *Mail) sendOwed(ctx context.Context, batch []*outbox.Record, d *debt) (sent int, log []outbox.Attempt, err error) {
 	head, at, began := batch[:len(d.events)], m.Now(), time.Now()
-	omitted, later, err := m.deliver(ctx, d.to, m.text(head, at))
+	omitted, later, err := m.deliver(ctx, d.to, m.compose(head, at))
 	if ctx.Err() != nil {
 		return 0, nil, ctx.Err()
 	}
