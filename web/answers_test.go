@@ -91,7 +91,7 @@ func (m answersMade) check(t *testing.T) {
 			t.Errorf("%s is not described", name)
 			continue
 		}
-		for _, f := range document.faults(op.Responses[name[at+1:]].Content["application/json"].Schema, example, "") {
+		for _, f := range violations(t, document, op.Responses[name[at+1:]].Content["application/json"].Schema, example) {
 			t.Errorf("the example of %s: %s", name, f)
 		}
 		if diff := cmp.Diff(shape(m[name]), shape(example)); diff != "" {

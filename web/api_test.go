@@ -307,7 +307,7 @@ func checkAnswer(t *testing.T, document *document, op *operation, call string, a
 			return
 		}
 	}
-	for _, f := range document.faults(media.Schema, value, "") {
+	for _, f := range violations(t, document, media.Schema, value) {
 		t.Errorf("%s: %s", call, f)
 	}
 }

@@ -78,8 +78,8 @@ func badBody(format string, args ...any) *problem {
 	return &problem{Status: http.StatusBadRequest, Type: "bad-body", Detail: fmt.Sprintf(format, args...)}
 }
 
-// maxMisfits are told of one body; where there are more the first ones say enough.
-const maxMisfits = 20
+// maxViolations are told of one body; where there are more the first ones say enough.
+const maxViolations = 20
 
 // fits holds a JSON body against the schema of the route. The reader of Go would
 // take null for anything, keys in another case and values that are left out. It
@@ -104,9 +104,12 @@ func (c *call) fits(text []byte) (value any, err error) {
 	if op == nil || op.RequestBody == nil {
 		return nil, fmt.Errorf("openapi.yaml describes no body of %s %s", c.route.Method, c.route.Path)
 	}
-	found := d.faults(op.RequestBody.Content["application/json"].Schema, value, "")
+	found, err := d.validate(op.RequestBody.Content["application/json"].Schema, value)
+	if err != nil {
+		return nil, err
+	}
 	if at, ok := findNUL(value, ""); ok {
-		found = append(found, misfit{at, "holds a NUL, which is no text"})
+		found = append(found, violation{at, "holds a NUL, which is no text"})
 	}
 	if len(found) == 0 {
 		return value, nil
@@ -117,7 +120,7 @@ func (c *call) fits(text []byte) (value any, err error) {
 		if i == 0 {
 			p.Detail += ": " + strings.TrimPrefix(f.String(), ": ")
 		}
-		if i == maxMisfits {
+		if i == maxViolations {
 			p.Faults = append(p.Faults, fault{Detail: fmt.Sprintf("and %d more", len(found)-i)})
 			break
 		}

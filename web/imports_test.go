@@ -92,7 +92,7 @@ func TestImportRows(t *testing.T) {
 			list[i] = "{}"
 		}
 		_, body := post(t, "/imports/"+begunImport(t, r, "c")+"/rows", `{"first_row":1,"rows":[`+strings.Join(list, ",")+"]}", 400)
-		if !strings.Contains(body, "5001 items, but at most 5000 may be") {
+		if !strings.Contains(body, "5001 items; the maximum is 5000") {
 			t.Errorf("%s", body)
 		}
 	})

@@ -63,7 +63,7 @@ func TestTheDocumentDescribesEveryRoute(t *testing.T) {
 			}
 			if op.RequestBody != nil {
 				for contentType, media := range op.RequestBody.Content {
-					for _, f := range document.faults(media.Schema, media.Example, "") {
+					for _, f := range violations(t, document, media.Schema, media.Example) {
 						t.Errorf("the example of %s does not fit its schema: %s", contentType, f)
 					}
 				}
@@ -169,4 +169,14 @@ func TestEverySchemaThatIsNamedIsThereAndUsed(t *testing.T) {
 			t.Errorf("schema %s is used nowhere", name)
 		}
 	}
+}
+
+// violations validates value against a schema of the OpenAPI document.
+func violations(t *testing.T, d *document, schema, value any) []violation {
+	t.Helper()
+	list, err := d.validate(schema, value)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return list
 }

@@ -1,191 +1,168 @@
 package web
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"maps"
-	"math"
-	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
-	"time"
-	"unicode/utf8"
 
-	"github.com/google/uuid"
+	"github.com/santhosh-tekuri/jsonschema/v6"
+	"github.com/santhosh-tekuri/jsonschema/v6/kind"
+	"golang.org/x/text/language"
+	textmessage "golang.org/x/text/message"
 )
 
-// schemas checks values against the JSON Schemas of an OpenAPI 3.1 document, in
-// the subset that ours is written in: a keyword outside it is a fault of the
-// document. A library would bring a dozen dependencies for these lines.
+// schemas validates values against the JSON Schemas of an OpenAPI 3.1 document.
 type schemas struct {
 	root     any
-	patterns sync.Map // compiled, by their text
+	compiled sync.Map // *jsonschema.Schema by the JSON text of the schema
 }
 
-// misfit is one thing in a value that its schema does not allow.
-type misfit struct {
-	At     string // like .letters[0].partner; empty for the value as a whole
+// violation is one validation error in a JSON value.
+type violation struct {
+	At     string // for example .letters[0].partner; empty for the whole value
 	Detail string
 }
 
-func (m misfit) String() string { return m.At + ": " + m.Detail }
+func (v violation) String() string { return v.At + ": " + v.Detail }
 
-// find follows a reference like #/components/schemas/Token.
+// find resolves a reference such as #/components/schemas/Token. It returns nil if there is no such member.
 func (s *schemas) find(ref string) any {
 	at := s.root
 	for part := range strings.SplitSeq(strings.TrimPrefix(ref, "#/"), "/") {
-		m, ok := at.(map[string]any)
-		if !ok {
-			return nil
-		}
+		m, _ := at.(map[string]any)
 		at = m[part]
 	}
 	return at
 }
 
-var understoodKeywords = []string{"$ref", "type", "properties", "required", "additionalProperties", "items", "enum", "pattern",
-	"format", "description", "minLength", "maxLength", "minimum", "maximum", "minItems", "maxItems", "default", "allOf"}
+// compile compiles a schema that may refer to the components of the document.
+func (s *schemas) compile(schema any) (*jsonschema.Schema, error) {
+	text, err := json.Marshal(schema)
+	if err != nil {
+		return nil, err
+	}
+	if cached, ok := s.compiled.Load(string(text)); ok {
+		return cached.(*jsonschema.Schema), nil
+	}
+	const url = "urn:edigw:openapi"
+	c := jsonschema.NewCompiler()
+	c.AssertFormat()
+	if err := c.AddResource(url, map[string]any{"allOf": []any{schema}, "components": s.find("#/components")}); err != nil {
+		return nil, err
+	}
+	compiled, err := c.Compile(url)
+	if err == nil {
+		s.compiled.Store(string(text), compiled)
+	}
+	return compiled, err
+}
 
-// faults gives what in value does not fit schema, each with its place.
-func (s *schemas) faults(schema, value any, at string) (list []misfit) {
-	fault := func(format string, args ...any) {
-		list = append(list, misfit{at, fmt.Sprintf(format, args...)})
+// validate returns the violations of schema in value, in document order with object members sorted by name. The
+// error reports an invalid schema.
+func (s *schemas) validate(schema, value any) ([]violation, error) {
+	compiled, err := s.compile(schema)
+	if err != nil {
+		return nil, fmt.Errorf("compile schema: %w", err)
 	}
-	m, ok := schema.(map[string]any)
+	err = compiled.Validate(value)
+	invalid, ok := errors.AsType[*jsonschema.ValidationError](err)
 	if !ok {
-		fault("the schema is %T", schema)
-		return list
+		return nil, err
 	}
-	for k := range m {
-		if !slices.Contains(understoodKeywords, k) {
-			fault("the schema has the keyword %q, which the check does not know", k)
-		}
-	}
-	if ref, ok := m["$ref"].(string); ok {
-		return append(list, s.faults(s.find(ref), value, at)...)
-	}
-	if all, ok := m["allOf"].([]any); ok {
-		for _, part := range all {
-			list = append(list, s.faults(part, value, at)...)
+	leaves := appendLeaves(nil, invalid)
+	slices.SortStableFunc(leaves, func(a, b *jsonschema.ValidationError) int {
+		return slices.CompareFunc(a.InstanceLocation, b.InstanceLocation, compareTokens)
+	})
+	var list []violation
+	for _, leaf := range leaves {
+		at, found := locate(value, leaf.InstanceLocation)
+		for _, detail := range describeViolation(leaf.ErrorKind, found) {
+			list = append(list, violation{at, detail})
 		}
 	}
-	if types := m["type"]; types != nil && !ofType(types, value) {
-		fault("%s is not of type %v", show(value), types)
-		return list
+	return list, nil
+}
+
+func appendLeaves(list []*jsonschema.ValidationError, e *jsonschema.ValidationError) []*jsonschema.ValidationError {
+	if len(e.Causes) == 0 {
+		return append(list, e)
 	}
-	if enum, ok := m["enum"].([]any); ok && !slices.ContainsFunc(enum, func(e any) bool { return reflect.DeepEqual(e, value) }) {
-		fault("%s is not one of %s", show(value), oneOf(enum))
-	}
-	bound := func(least, most, what string, n float64) {
-		if limit, ok := m[least].(float64); ok && n < limit {
-			fault("%v%s, but at least %v must be", n, what, limit)
-		}
-		if limit, ok := m[most].(float64); ok && n > limit {
-			fault("%v%s, but at most %v may be", n, what, limit)
-		}
-	}
-	switch v := value.(type) {
-	case float64:
-		bound("minimum", "maximum", "", v)
-	case string:
-		bound("minLength", "maxLength", " characters", float64(utf8.RuneCountInString(v)))
-		if p, ok := m["pattern"].(string); ok {
-			if re, err := s.pattern(p); err != nil {
-				fault("the schema's pattern cannot be read: %v", err)
-			} else if !re.MatchString(v) {
-				fault("%q does not match %s", v, p)
-			}
-		}
-		if f, ok := m["format"].(string); ok && !ofFormat(f, v) {
-			fault("%q is no %s", v, f)
-		}
-	case []any:
-		bound("minItems", "maxItems", " items", float64(len(v)))
-		if items, ok := m["items"]; ok {
-			for i, x := range v {
-				list = append(list, s.faults(items, x, at+"["+strconv.Itoa(i)+"]")...)
-			}
-		}
-	case map[string]any:
-		if required, ok := m["required"].([]any); ok {
-			for _, name := range required {
-				if _, ok := v[fmt.Sprint(name)]; !ok {
-					fault("%v is missing", name)
-				}
-			}
-		}
-		properties, _ := m["properties"].(map[string]any)
-		for _, name := range slices.Sorted(maps.Keys(v)) {
-			x := v[name]
-			if p, ok := properties[name]; ok {
-				list = append(list, s.faults(p, x, at+"."+name)...)
-			} else if m["additionalProperties"] == false {
-				fault("%q is not known here", name)
-			}
-		}
+	for _, cause := range e.Causes {
+		list = appendLeaves(list, cause)
 	}
 	return list
 }
 
-func ofType(types, value any) bool {
-	if several, ok := types.([]any); ok {
-		return slices.ContainsFunc(several, func(t any) bool { return ofType(t, value) })
-	}
-	switch v := value.(type) {
-	case string:
-		return types == "string"
-	case bool:
-		return types == "boolean"
-	case float64:
-		return types == "number" || types == "integer" && v == math.Trunc(v)
-	case []any:
-		return types == "array"
-	case map[string]any:
-		return types == "object"
-	}
-	return types == "null"
+// compareTokens orders array indexes by value and member names alphabetically.
+func compareTokens(a, b string) int {
+	i, _ := strconv.Atoi(a) // 0 for a name
+	j, _ := strconv.Atoi(b)
+	return cmp.Or(cmp.Compare(i, j), cmp.Compare(a, b))
 }
 
-func ofFormat(format, v string) bool {
-	var err error
-	switch format {
-	case "date-time":
-		_, err = time.Parse(time.RFC3339, v)
-	case "date":
-		_, err = time.Parse(time.DateOnly, v)
-	case "uuid":
-		err = uuid.Validate(v)
+// locate follows the tokens of a JSON pointer, and returns the path in the API's notation and the value there.
+func locate(value any, tokens []string) (path string, found any) {
+	for _, token := range tokens {
+		switch v := value.(type) {
+		case []any:
+			i, _ := strconv.Atoi(token) // the validator took it from this array
+			path, value = path+"["+token+"]", v[i]
+		case map[string]any:
+			path, value = path+"."+token, v[token]
+		}
+	}
+	return path, value
+}
+
+// describeViolation returns one message for each fault that k reports about value.
+func describeViolation(k jsonschema.ErrorKind, value any) (details []string) {
+	add := func(format string, args ...any) { details = append(details, fmt.Sprintf(format, args...)) }
+	switch k := k.(type) {
+	case *kind.Required:
+		for _, name := range k.Missing {
+			add("%s is missing", name)
+		}
+	case *kind.AdditionalProperties:
+		for _, name := range slices.Sorted(slices.Values(k.Properties)) {
+			add("unknown field %q", name)
+		}
+	case *kind.Type:
+		add("%s is not of type %s", abbreviatedJSON(value), strings.Join(k.Want, " or "))
+	case *kind.Enum:
+		allowed := make([]string, len(k.Want))
+		for i, v := range k.Want {
+			allowed[i] = fmt.Sprint(v)
+		}
+		add("%s is not one of %s", abbreviatedJSON(value), strings.Join(allowed, ", "))
+	case *kind.Format:
+		add("%s is not a valid %s", abbreviatedJSON(value), k.Want)
+	case *kind.Pattern:
+		add("%s does not match %s", abbreviatedJSON(value), k.Want)
+	case *kind.MinLength:
+		add("has %d characters; the minimum is %d", k.Got, k.Want)
+	case *kind.MaxLength:
+		add("has %d characters; the maximum is %d", k.Got, k.Want)
+	case *kind.MinItems:
+		add("has %d items; the minimum is %d", k.Got, k.Want)
+	case *kind.MaxItems:
+		add("has %d items; the maximum is %d", k.Got, k.Want)
+	case *kind.Minimum:
+		add("%s is below the minimum of %s", abbreviatedJSON(value), k.Want.RatString())
+	case *kind.Maximum:
+		add("%s is above the maximum of %s", abbreviatedJSON(value), k.Want.RatString())
 	default:
-		return false
+		add("%s", k.LocalizedString(textmessage.NewPrinter(language.English)))
 	}
-	return err == nil
+	return details
 }
 
-// pattern compiles one, once.
-func (s *schemas) pattern(text string) (*regexp.Regexp, error) {
-	if re, ok := s.patterns.Load(text); ok {
-		return re.(*regexp.Regexp), nil
-	}
-	re, err := regexp.Compile(text)
-	if err == nil {
-		s.patterns.Store(text, re)
-	}
-	return re, err
-}
-
-func oneOf(values []any) string {
-	words := make([]string, len(values))
-	for i, v := range values {
-		words[i] = fmt.Sprint(v)
-	}
-	return strings.Join(words, ", ")
-}
-
-// show gives a value as JSON, the beginning of a long one.
-func show(v any) string {
+// abbreviatedJSON returns the first 80 bytes of v as JSON.
+func abbreviatedJSON(v any) string {
 	b, err := json.Marshal(v)
 	if err != nil {
 		return err.Error()
