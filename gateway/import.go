@@ -11,49 +11,49 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/partners"
 )
 
-// MaxImportRows is how many rows are imported in one transaction at most.
+// MaxImportRows is the maximum number of rows imported in one transaction.
 const MaxImportRows = 5000
 
-// NotTheNextRow is the error for rows of an import that are not its next ones:
-// another run, or the answer that was lost, has brought it further.
+// NotTheNextRow is the error returned when a batch does not start at the next row of its import. Another run, or a
+// request whose response was lost, has advanced the import.
 type NotTheNextRow struct {
-	Rows     int64 // of the file that are done
+	Rows     int64 // rows of the file already processed
 	Finished bool
 }
 
-// Error says where the import is.
+// Error reports the position of the import.
 func (e *NotTheNextRow) Error() string {
 	if e.Finished {
-		return fmt.Sprintf("the import is finished with %d rows", e.Rows)
+		return fmt.Sprintf("the import has already finished with %d rows", e.Rows)
 	}
-	return fmt.Sprintf("row %d is the next one of the import", e.Rows+1)
+	return fmt.Sprintf("the import continues at row %d", e.Rows+1)
 }
 
-// ImportRows are some rows of a file, in its order.
+// ImportRows is a batch of consecutive rows of a key file.
 type ImportRows struct {
-	First int64 // of the file, from 1
+	First int64 // number of the first row, counted from 1
 	Rows  []ImportRow
-	Last  bool // nothing follows
+	Last  bool // the file ends with this batch
 }
 
-// Importer imports what a former gateway has processed: keys that count as
-// accepted, and numbers of documents that the guard absorbs.
+// Importer imports the keys and document numbers that a previous gateway has processed, so that resends are treated as
+// duplicates.
 type Importer struct {
 	Partner func(id string) *partners.Partner
 	Now     func() time.Time
+	// IsOurs reports whether an interchange recipient belongs to the organisation. If it is nil, recipients are not checked.
+	IsOurs func(organisation string, recipient edi.Party) bool
 }
 
-// ImportTx imports the next rows of an import. It takes the locks of the import,
-// of keys and of guard keys, in this order, and waits for deliveries that hold
-// one. The error is a *NotTheNextRow if they are not the next ones, and
-// dedup.ErrNoImport if there is no such import.
+// ImportTx imports the next batch of an import. It locks the import, the inbox keys and the business keys, in that
+// order. Existing keys are left unchanged. Faulty rows are returned and not stored, and empty rows are skipped.
 //
-// A key that is there already stays as it is. A row that is faulty is told, and
-// leaves nothing. ErrBusy means that a delivery holds a key for longer than the
-// wait.
+// The error is a *NotTheNextRow if the batch is out of order, dedup.ErrNoImport if the import does not exist, and
+// ErrBusy if a delivery holds one of the keys beyond the lock timeout.
 func (i Importer) ImportTx(ctx context.Context, tx pgx.Tx, id uuid.UUID, rows ImportRows) (dedup.Import, []ImportFault, error) {
 	im, err := dedup.LockImportTx(ctx, tx, id)
 	if err != nil {
@@ -62,12 +62,12 @@ func (i Importer) ImportTx(ctx context.Context, tx pgx.Tx, id uuid.UUID, rows Im
 	if rows.First != im.Rows+1 || !im.Finished.IsZero() {
 		return im, nil, &NotTheNextRow{im.Rows, !im.Finished.IsZero()}
 	}
-	c := chunk{id: id, now: i.Now().UTC(), rows: make([]rowOf, len(rows.Rows))}
-	c.read(rowReader{i.Partner, c.now}, rows)
+	c := importBatch{id: id, now: i.Now().UTC(), rows: make([]pendingRow, len(rows.Rows))}
+	c.read(rowReader{i.Partner, i.IsOurs, c.now}, rows)
 	if err := c.write(ctx, tx, im.DryRun); isBusy(err) { // a delivery holds one of the keys
 		return im, nil, ErrBusy
 	} else if err != nil {
-		return im, nil, fmt.Errorf("import rows from %d on: %w", rows.First, err)
+		return im, nil, fmt.Errorf("import rows starting at %d: %w", rows.First, err)
 	}
 	im.Rows += int64(len(rows.Rows))
 	im.Counts.Add(c.counts())
@@ -77,43 +77,44 @@ func (i Importer) ImportTx(ctx context.Context, tx pgx.Tx, id uuid.UUID, rows Im
 	return im, c.faults, im.ProgressTx(ctx, tx)
 }
 
-// fateOf is what becomes of a row.
-type fateOf int
+// rowResult is the result of importing one row.
+type rowResult int
 
 const (
-	rowKnown fateOf = iota
+	rowKnown rowResult = iota
 	rowAdded
 	rowDiffers
 	rowFaulty
 	rowExpired
+	rowEmpty
 )
 
-// rowOf is a row on its way.
-type rowOf struct {
-	says known
-	key  *dedup.Key // that it claims, if it does
-	fate fateOf
+// pendingRow is a row being imported.
+type pendingRow struct {
+	entry  importEntry
+	key    *dedup.Key // the inbox key to claim; nil for a document
+	result rowResult
 
-	there bool // a dry run found the key
+	exists bool // a dry run found the key
 }
 
-// chunk are the rows of one transaction.
-type chunk struct {
+// importBatch holds the rows of one transaction.
+type importBatch struct {
 	id     uuid.UUID
 	now    time.Time
-	rows   []rowOf
+	rows   []pendingRow
 	faults []ImportFault
 
-	keys    []*dedup.Key         // each once, sorted
-	byRef   map[dedup.Ref]*rowOf // the row that brings it
-	guards  []*dedup.Guard       // each once, sorted
-	firstAt []time.Time          // beside guards
-	byGuard map[dedup.GuardRef]*rowOf
+	keys    []*dedup.Key              // distinct and sorted
+	byRef   map[dedup.Ref]*pendingRow // the first row with each key
+	guards  []*dedup.Guard            // distinct and sorted
+	firstAt []time.Time               // parallel to guards
+	byGuard map[dedup.GuardRef]*pendingRow
 }
 
-// read reads the rows, and gathers what they claim.
-func (c *chunk) read(x rowReader, rows ImportRows) {
-	c.byRef, c.byGuard = map[dedup.Ref]*rowOf{}, map[dedup.GuardRef]*rowOf{}
+// read parses the rows and collects the keys to claim.
+func (c *importBatch) read(x rowReader, rows ImportRows) {
+	c.byRef, c.byGuard = map[dedup.Ref]*pendingRow{}, map[dedup.GuardRef]*pendingRow{}
 	type guard struct {
 		*dedup.Guard
 		at time.Time
@@ -122,39 +123,43 @@ func (c *chunk) read(x rowReader, rows ImportRows) {
 	today := day(c.now)
 	for i := range rows.Rows {
 		r := &c.rows[i]
+		if rows.Rows[i] == (ImportRow{}) {
+			r.result = rowEmpty
+			continue
+		}
 		var err error
-		if r.says, err = x.read(&rows.Rows[i]); err != nil {
+		if r.entry, err = x.read(&rows.Rows[i]); err != nil {
 			var f *errRow
 			if !errors.As(err, &f) {
 				f = &errRow{"", err.Error()}
 			}
-			r.fate = rowFaulty
+			r.result = rowFaulty
 			c.faults = append(c.faults, ImportFault{rows.First + int64(i), f.column, f.text})
 			continue
 		}
-		if r.says.kind != 0 {
+		if r.entry.kind != 0 {
 			k := c.key(r)
 			if !k.PurgeOn.After(today) {
-				r.fate = rowExpired
+				r.result = rowExpired
 				continue
 			}
 			r.key = k
-			if c.byRef[k.Ref] == nil { // else it stands twice in these rows
+			if c.byRef[k.Ref] == nil { // a key may be repeated within the batch
 				c.byRef[k.Ref] = r
 				c.keys = append(c.keys, k)
 			}
 			continue
 		}
-		purge := guardPurge(r.says.at, r.says.window)
+		purge := guardPurge(r.entry.at, r.entry.window)
 		if !purge.After(today) {
-			r.fate = rowExpired
+			r.result = rowExpired
 			continue
 		}
-		for _, g := range r.says.guards {
+		for _, g := range r.entry.guards {
 			ref := dedup.GuardRef{Partner: rows.Rows[i].Partner, Key: g}
 			if c.byGuard[ref] == nil {
 				c.byGuard[ref] = r
-				guards = append(guards, guard{&dedup.Guard{GuardRef: ref, Imported: true, PurgeOn: purge}, r.says.at})
+				guards = append(guards, guard{&dedup.Guard{GuardRef: ref, Imported: true, PurgeOn: purge}, r.entry.at})
 			}
 		}
 	}
@@ -165,23 +170,23 @@ func (c *chunk) read(x rowReader, rows ImportRows) {
 	}
 }
 
-// key is the inbox row that a row claims: what is known by its digest is accepted,
-// what is not becomes so with the delivery that brings one.
-func (c *chunk) key(r *rowOf) *dedup.Key {
-	k := dedup.NewKey(r.says.key, r.says.kind, r.says.at, purgeOn(r.says.at, r.says.window))
+// key returns the inbox row to insert. With a digest it counts as accepted. Without one, the first delivery supplies
+// the digest.
+func (c *importBatch) key(r *pendingRow) *dedup.Key {
+	k := dedup.NewKey(r.entry.key, r.entry.kind, r.entry.at, purgeOn(r.entry.at, r.entry.window))
 	v := &dedup.Variant{NoDigest: true, State: dedup.Imported, Answer: int16(ToldAccepted), DeliveryID: c.id}
-	if d := r.says.digest; d != nil {
+	if d := r.entry.digest; d != nil {
 		v.SHA256, v.NoDigest, v.State = *d, false, dedup.Accepted
 	}
 	k.Add(v)
 	return k
 }
 
-// write claims keys, then guard keys; a dry run looks whether they are there.
-func (c *chunk) write(ctx context.Context, tx pgx.Tx, dry bool) error {
+// write claims the inbox keys, then the business keys. A dry run only looks them up.
+func (c *importBatch) write(ctx context.Context, tx pgx.Tx, dry bool) error {
 	var claim, look pgx.Batch
 	if !dry && len(c.keys) > 0 {
-		dedup.QueueImportedKeys(&claim, c.keys, func(r dedup.Ref) { c.byRef[r].fate = rowAdded })
+		dedup.QueueImportedKeys(&claim, c.keys, func(r dedup.Ref) { c.byRef[r].result = rowAdded })
 		if err := tx.SendBatch(ctx, &claim).Close(); err != nil {
 			return err
 		}
@@ -190,7 +195,7 @@ func (c *chunk) write(ctx context.Context, tx pgx.Tx, dry bool) error {
 	if dry {
 		c.lookGuards(&look)
 	} else if len(c.guards) > 0 {
-		dedup.QueueImportedGuards(&look, c.guards, c.firstAt, func(r dedup.GuardRef) { c.byGuard[r].fate = rowAdded })
+		dedup.QueueImportedGuards(&look, c.guards, c.firstAt, func(r dedup.GuardRef) { c.byGuard[r].result = rowAdded })
 	}
 	if look.Len() > 0 {
 		if err := tx.SendBatch(ctx, &look).Close(); err != nil {
@@ -203,12 +208,12 @@ func (c *chunk) write(ctx context.Context, tx pgx.Tx, dry bool) error {
 	return nil
 }
 
-// lookKeys asks what is there of the keys that were not added.
-func (c *chunk) lookKeys(b *pgx.Batch) {
+// lookKeys compares the keys that were not added with the stored ones.
+func (c *importBatch) lookKeys(b *pgx.Batch) {
 	var asked []*dedup.Key
-	var rows []*rowOf
+	var rows []*pendingRow
 	for i := range c.rows {
-		if r := &c.rows[i]; r.key != nil && r.fate == rowKnown {
+		if r := &c.rows[i]; r.key != nil && r.result == rowKnown {
 			asked, rows = append(asked, r.key), append(rows, r)
 		}
 	}
@@ -216,42 +221,42 @@ func (c *chunk) lookKeys(b *pgx.Batch) {
 		return
 	}
 	dedup.QueueKnown(b, asked, func(i int, differs bool) {
-		rows[i].there = true
+		rows[i].exists = true
 		if differs {
-			rows[i].fate = rowDiffers
+			rows[i].result = rowDiffers
 		}
 	})
 }
 
-// lookGuards asks which guard keys are there, and forgets them.
-func (c *chunk) lookGuards(b *pgx.Batch) {
+// lookGuards removes the business keys that already exist from c.byGuard.
+func (c *importBatch) lookGuards(b *pgx.Batch) {
 	if len(c.guards) > 0 {
 		dedup.QueueKnownGuards(b, c.guards, func(r dedup.GuardRef) { delete(c.byGuard, r) })
 	}
 }
 
-// wouldAdd gives the rows of a dry run the fate that they would have.
-func (c *chunk) wouldAdd() {
+// wouldAdd sets the results that the rows of a dry run would have.
+func (c *importBatch) wouldAdd() {
 	for i := range c.rows {
 		r := &c.rows[i]
-		if r.key == nil || r.there {
+		if r.key == nil || r.exists {
 			continue
 		}
 		switch first := c.byRef[r.key.Ref]; {
 		case first == r:
-			r.fate = rowAdded
-		case r.says.digest != nil && first.says.digest != nil && *r.says.digest != *first.says.digest:
-			r.fate = rowDiffers
+			r.result = rowAdded
+		case r.entry.digest != nil && first.entry.digest != nil && *r.entry.digest != *first.entry.digest:
+			r.result = rowDiffers
 		}
 	}
 	for _, r := range c.byGuard {
-		r.fate = rowAdded
+		r.result = rowAdded
 	}
 }
 
-func (c *chunk) counts() (n dedup.ImportCounts) {
+func (c *importBatch) counts() (n dedup.ImportCounts) {
 	for i := range c.rows {
-		switch c.rows[i].fate {
+		switch c.rows[i].result {
 		case rowKnown:
 			n.Known++
 		case rowAdded:

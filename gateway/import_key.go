@@ -10,33 +10,34 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// interchangeKey takes the key of an interchange as edigw writes it, if the
-// partner's settings make such keys: under another one nothing would be found.
-func (k *known) interchangeKey(id string, p *partners.Partner) error {
+// interchangeKey parses an interchange key in edigw's notation. It rejects a key that the partner's settings never
+// produce, because no delivery would match it.
+func (k *importEntry) interchangeKey(id string, p *partners.Partner, check envelopeCheck) error {
 	s := shape(p.Policy)
 	k.key = dedup.Ref{Partner: p.ID, ID: id}
 	if digest, ok := strings.CutPrefix(id, "sha256:"); ok {
 		b, err := hex.DecodeString(digest)
 		switch {
 		case err != nil || len(b) != 32 || digest != strings.ToLower(digest):
-			return rowFault("message_id", "sha256: is followed by 64 hex digits, in small letters")
-		case s.ControlReference != "unreliable": // of a key that is too long
+			return rowFault("message_id", "sha256: must be followed by 64 lower-case hex digits")
+		case s.ControlReference != "unreliable": // the digest of an overlong key
 			return nil
 		case k.digest != nil && *k.digest != [32]byte(b):
-			return rowFault("payload_sha256", "is another than the key's, which is the payload's digest with control_reference: unreliable")
+			return rowFault("payload_sha256", "differs from the key, which is the payload digest when control_reference is unreliable")
 		}
 		k.digest = (*[32]byte)(b)
 		return nil
 	}
 	if s.ControlReference == "unreliable" {
-		return rowFault("message_id", "keys of %s are sha256: and the payload's digest, since its control_reference is unreliable", p.ID)
+		return rowFault("message_id", "keys of %s must be sha256: followed by the payload digest, because its "+
+			"control_reference is unreliable", p.ID)
 	}
 	if len(id) > dedup.MaxKey {
-		return rowFault("message_id", "has %d bytes; keys of more than %d are written as sha256: of themselves", len(id), dedup.MaxKey)
+		return rowFault("message_id", "has %d bytes; write a key longer than %d bytes as sha256: followed by its digest", len(id), dedup.MaxKey)
 	}
 	parts, ok := splitKey(id)
 	if !ok {
-		return rowFault("message_id", `ends in the middle of an escape: \ stands before : and \ within a value`)
+		return rowFault("message_id", `ends with an incomplete escape: within a value, write \: for a colon and \\ for a backslash`)
 	}
 	want := 6
 	if s.ControlReference == "unique_per_day" {
@@ -51,13 +52,13 @@ func (k *known) interchangeKey(id string, p *partners.Partner) error {
 	case "isa":
 		ic.Syntax = "x12"
 	default:
-		return rowFault("message_id", "the key of an interchange begins with unb:, isa: or sha256:, not %q", parts[0])
+		return rowFault("message_id", "an interchange key must begin with unb:, isa: or sha256:, not %q", parts[0])
 	}
 	if len(parts) == want+1 && parts[1] == "test" {
 		ic.Test, parts = true, slices.Delete(parts, 1, 2)
 	}
 	if len(parts) != want {
-		return rowFault("message_id", "has %d parts where keys of %s have %d: %s", len(parts), p.ID, want, shapeInWords(parts[0], s))
+		return rowFault("message_id", "has %d parts, but keys of %s have %d: %s", len(parts), p.ID, want, keyPattern(parts[0], s))
 	}
 	ic.Sender, ic.Recipient = edi.Party{ID: parts[1], Qualifier: parts[2]}, edi.Party{ID: parts[3], Qualifier: parts[4]}
 	if ic.Syntax == "x12" {
@@ -70,22 +71,22 @@ func (k *known) interchangeKey(id string, p *partners.Partner) error {
 	if s.ControlReference == "unique_per_day" {
 		ic.Date = parts[want-1]
 		if day, err := dayOf(ic.Date); err != nil || day != ic.Date {
-			return rowFault("message_id", "ends in %q where keys of %s have the interchange's date as CCYYMMDD", ic.Date, p.ID)
+			return rowFault("message_id", "ends in %q, but keys of %s end in the interchange date as CCYYMMDD", ic.Date, p.ID)
 		}
 	}
 	if ic.Syntax == "x12" && (len(ic.ControlReference) != 9 || !digits(ic.ControlReference)) {
-		return rowFault("message_id", "ISA13 has nine digits in a key, not %q", ic.ControlReference)
+		return rowFault("message_id", "ISA13 must have nine digits in a key, not %q", ic.ControlReference)
 	}
-	if err := speaks(p, ic.Sender, "message_id"); err != nil {
+	if err := check(p, &ic, "message_id", "message_id"); err != nil {
 		return err
 	}
 	if again := dedup.InterchangeKey(&ic, s); again != id {
-		return rowFault("message_id", "is not written as edigw writes it, which is %s", again)
+		return rowFault("message_id", "is not in canonical form: write %s", again)
 	}
 	return nil
 }
 
-func shapeInWords(syntax string, s dedup.Shape) string {
+func keyPattern(syntax string, s dedup.Shape) string {
 	words := "unb:[test:]sender:qualifier:recipient:qualifier:reference"
 	if syntax == "isa" {
 		words = "isa:[test:]qualifier:sender:qualifier:recipient:reference"
@@ -98,29 +99,29 @@ func shapeInWords(syntax string, s dedup.Shape) string {
 	return words
 }
 
-// transportKey takes the key of a transport id as edigw writes it.
-func (k *known) transportKey(id string, p *partners.Partner) error {
+// transportKey parses a transport key in edigw's notation.
+func (k *importEntry) transportKey(id string, p *partners.Partner) error {
 	k.key = dedup.Ref{Partner: p.ID, ID: id}
 	if digest, ok := strings.CutPrefix(id, "sha256:"); ok {
 		if b, err := hex.DecodeString(digest); err != nil || len(b) != 32 || digest != strings.ToLower(digest) {
-			return rowFault("message_id", "sha256: is followed by 64 hex digits, in small letters")
+			return rowFault("message_id", "sha256: must be followed by 64 lower-case hex digits")
 		}
 		return nil
 	}
 	if len(id) > dedup.MaxKey {
-		return rowFault("message_id", "has %d bytes; keys of more than %d are written as sha256: of themselves", len(id), dedup.MaxKey)
+		return rowFault("message_id", "has %d bytes; write a key longer than %d bytes as sha256: followed by its digest", len(id), dedup.MaxKey)
 	}
 	parts, ok := splitKey(id)
-	if !ok || len(parts) != 3 || !slices.Contains(transportWords, parts[0]) || parts[1] == "" || parts[2] == "" {
-		return rowFault("message_id", `the key of a transport id is as2:TO:ID, as4:TO:ID or http:ORGANISATION:ID, with \ before : and \ within a value`)
+	if !ok || len(parts) != 3 || !slices.Contains(importTransports, parts[0]) || parts[1] == "" || parts[2] == "" {
+		return rowFault("message_id", `a transport key must be as2:TO:ID, as4:TO:ID or http:ORGANISATION:ID; within a value, escape : and \ with \`)
 	}
 	if again := dedup.TransportKey(parts[0], parts[1], parts[2]); again != id {
-		return rowFault("message_id", "is not written as edigw writes it, which is %s", again)
+		return rowFault("message_id", "is not in canonical form: write %s", again)
 	}
 	return nil
 }
 
-// splitKey gives the parts of a key, their escapes resolved.
+// splitKey splits a key at its colons and resolves escapes.
 func splitKey(id string) (parts []string, ok bool) {
 	var part strings.Builder
 	for i := 0; i < len(id); i++ {

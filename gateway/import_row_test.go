@@ -31,10 +31,11 @@ func (r *rig) importing() func(rows ...gateway.ImportRow) (dedup.Import, []gatew
 		return err
 	})
 	next := int64(1)
+	isOurs := func(organisation string, p edi.Party) bool { return p.ID == "NORTH" || r.IsOurs(organisation, p) }
 	return func(rows ...gateway.ImportRow) (im dedup.Import, faults []gateway.ImportFault) {
 		r.t.Helper()
 		do(func(tx pgx.Tx) (err error) {
-			im, faults, err = gateway.Importer{Partner: r.Partner, Now: r.Now}.ImportTx(r.t.Context(), tx, id, gateway.ImportRows{First: next, Rows: rows})
+			im, faults, err = gateway.Importer{Partner: r.Partner, IsOurs: isOurs, Now: r.Now}.ImportTx(r.t.Context(), tx, id, gateway.ImportRows{First: next, Rows: rows})
 			return err
 		})
 		next += int64(len(rows))
@@ -79,6 +80,11 @@ func TestImportRowKeys(t *testing.T) {
 			envelope(func(r *gateway.ImportRow) { r.PayloadSHA256 = sum }), "sha256:" + sum},
 		{"an AS2 Message-ID in its brackets", nil, gateway.ImportRow{Partner: "acme", Kind: "transport", Transport: "as2", To: "NORTH", ID: "<1@acme.example>"}, "as2:NORTH:1@acme.example"},
 		{"an Idempotency-Key", func(p *partners.Partner) { p.Organisation = "north" }, gateway.ImportRow{Partner: "acme", Kind: "transport", Transport: "http", ID: "k:1"}, `http:north:k\:1`},
+		{"keywords in any letter case", nil, envelope(func(r *gateway.ImportRow) { r.Partner, r.Kind, r.Syntax = "ACME", "Interchange", "EDIFACT" }),
+			"unb:9520001000010:14:9520002000019:14:REF1"},
+		{"a value marked as text", nil, envelope(func(r *gateway.ImportRow) { r.Reference = "'901.0" }), "unb:9520001000010:14:9520002000019:14:901.0"},
+		{"a day-first date", func(p *partners.Partner) { p.Policy.ControlReference = "unique_per_day" },
+			envelope(func(r *gateway.ImportRow) { r.Date = "20/11/2026" }), "unb:9520001000010:14:9520002000019:14:REF1:20261120"},
 		{"blanks around values", nil, envelope(func(r *gateway.ImportRow) { r.Reference = " REF1 " }), "unb:9520001000010:14:9520002000019:14:REF1"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -117,32 +123,32 @@ func TestImportRowFaults(t *testing.T) {
 		row          gateway.ImportRow
 		column, want string
 	}{
-		{envelope(func(r *gateway.ImportRow) { r.Kind = "" }), "kind", "is missing: interchange, transport or document"},
+		{envelope(func(r *gateway.ImportRow) { r.Kind = "" }), "kind", "is missing: expected interchange, transport or document"},
 		{envelope(func(r *gateway.ImportRow) { r.Kind = "message" }), "kind", `not "message"`},
-		{envelope(func(r *gateway.ImportRow) { r.Partner = "nobody" }), "partner", `there is no partner "nobody"`},
-		{envelope(func(r *gateway.ImportRow) { r.Number = "R-1" }), "number", "says nothing of kind interchange"},
-		{envelope(func(r *gateway.ImportRow) { r.Sender = "9520001000027" }), "sender", "9520001000027:14 is none of the identifiers of acme"},
-		{envelope(func(r *gateway.ImportRow) { r.Reference = "" }), "reference", "is missing: UNB 0020 or ISA13; or give message_id"},
-		{envelope(func(r *gateway.ImportRow) { r.Reference = "A\x00" }), "reference", "holds a control character"},
+		{envelope(func(r *gateway.ImportRow) { r.Partner = "nobody" }), "partner", `unknown partner "nobody"`},
+		{envelope(func(r *gateway.ImportRow) { r.Number = "R-1" }), "number", "does not apply to kind interchange"},
+		{envelope(func(r *gateway.ImportRow) { r.Sender = "9520001000027" }), "sender", "9520001000027:14 is not an identifier of partner acme"},
+		{envelope(func(r *gateway.ImportRow) { r.Reference = "" }), "reference", "UNB 0020 or ISA13"},
+		{envelope(func(r *gateway.ImportRow) { r.Reference = "A\x00" }), "reference", "contains a control character"},
 		{envelope(func(r *gateway.ImportRow) { r.Reference = strings.Repeat("A", 2000) }), "reference", "has 2000 bytes"},
-		{envelope(func(r *gateway.ImportRow) { r.MessageID = "unb:x" }), "syntax", "stands beside message_id"},
+		{envelope(func(r *gateway.ImportRow) { r.MessageID = "unb:x" }), "syntax", "conflicts with message_id"},
 		{envelope(func(r *gateway.ImportRow) { r.Syntax = "tradacoms" }), "syntax", "must be edifact or x12"},
 		{envelope(func(r *gateway.ImportRow) { r.PayloadSHA256 = "abc" }), "payload_sha256", "64 hex digits"},
 		{envelope(func(r *gateway.ImportRow) { r.Test = "maybe" }), "test", "must be true or false"},
-		{envelope(func(r *gateway.ImportRow) { r.ReceivedAt = "20.11.2026" }), "received_at", "must be a time like"},
+		{envelope(func(r *gateway.ImportRow) { r.ReceivedAt = "46346" }), "received_at", "must be a date like"},
 		{envelope(func(r *gateway.ImportRow) { r.ReceivedAt = "2027-11-20" }), "received_at", "is in the future"},
-		{envelope(func(r *gateway.ImportRow) { r.Partner, r.Sender = "daily", "9520001000034" }), "date", "the interchange's date is in its key"},
-		{envelope(func(r *gateway.ImportRow) { r.Partner, r.Sender, r.Date = "daily", "9520001000034", "20.11." }), "date", "must be a day like"},
+		{envelope(func(r *gateway.ImportRow) { r.Partner, r.Sender = "daily", "9520001000034" }), "date", "part of the key"},
+		{envelope(func(r *gateway.ImportRow) { r.Partner, r.Sender, r.Date = "daily", "9520001000034", "20.11." }), "date", "must be a date like"},
 		{envelope(func(r *gateway.ImportRow) { r.Partner, r.Sender = "constant", "9520001000041" }), "payload_sha256", "the digest is the key"},
-		{in(key("unb:9520001000034:14:9520002000019:14:REF1"), func(r *gateway.ImportRow) { r.Partner = "daily" }), "message_id", "has 6 parts where keys of daily have 7: unb:[test:]sender:qualifier:recipient:qualifier:reference:date as CCYYMMDD"},
-		{in(key("unb:9520001000041:14:9520002000019:14:REF1"), func(r *gateway.ImportRow) { r.Partner = "constant" }), "message_id", "keys of constant are sha256:"},
+		{in(key("unb:9520001000034:14:9520002000019:14:REF1"), func(r *gateway.ImportRow) { r.Partner = "daily" }), "message_id", "has 6 parts, but keys of daily have 7: unb:[test:]sender:qualifier:recipient:qualifier:reference:date as CCYYMMDD"},
+		{in(key("unb:9520001000041:14:9520002000019:14:REF1"), func(r *gateway.ImportRow) { r.Partner = "constant" }), "message_id", "keys of constant must be sha256:"},
 		{in(key("unb:9520001000034:14:9520002000019:14:REF1:today"), func(r *gateway.ImportRow) { r.Partner = "daily" }), "message_id", `ends in "today"`},
-		{key("isa:14:9520001000010:ZZ:NORTH:116"), "message_id", "ISA13 has nine digits"},
-		{key("edifact:1"), "message_id", "begins with unb:, isa: or sha256:"},
-		{key("unb:9520001000010:14:9520002000019:14:A:B"), "message_id", "has 7 parts where keys of acme have 6"},
-		{key(`unb:9520001000010:14:9520002000019:14:A\B`), "message_id", "is not written as edigw writes it, which is unb:9520001000010:14:9520002000019:14:AB"},
-		{key(`unb:9520001000010:14:9520002000019:14:A\`), "message_id", "ends in the middle of an escape"},
-		{key("sha256:12"), "message_id", "64 hex digits"},
+		{key("isa:14:9520001000010:ZZ:NORTH:116"), "message_id", "ISA13 must have nine digits"},
+		{key("edifact:1"), "message_id", "must begin with unb:, isa: or sha256:"},
+		{key("unb:9520001000010:14:9520002000019:14:A:B"), "message_id", "has 7 parts, but keys of acme have 6"},
+		{key(`unb:9520001000010:14:9520002000019:14:A\B`), "message_id", "write unb:9520001000010:14:9520002000019:14:AB"},
+		{key(`unb:9520001000010:14:9520002000019:14:A\`), "message_id", "incomplete escape"},
+		{key("sha256:12"), "message_id", "64 lower-case hex digits"},
 		{key("unb:" + strings.Repeat("9", 300)), "message_id", "has 304 bytes"},
 		{gateway.ImportRow{Partner: "acme", Kind: "transport", Transport: "smtp", To: "x", ID: "y"}, "transport", "must be as2, as4 or http"},
 		{gateway.ImportRow{Partner: "acme", Kind: "transport", Transport: "as2", ID: "y"}, "to", "is missing"},
@@ -151,9 +157,24 @@ func TestImportRowFaults(t *testing.T) {
 		{in(document, func(r *gateway.ImportRow) { r.Class = "order" }), "class", "must be invoice, despatch or generic"},
 		{in(document, func(r *gateway.ImportRow) { r.Type = "" }), "type", "380 for an invoice"},
 		{in(document, func(r *gateway.ImportRow) { r.Number = "" }), "number", "is missing"},
-		{in(document, func(r *gateway.ImportRow) { r.Date = "" }), "date", "numbers are told apart by year"},
-		{in(document, func(r *gateway.ImportRow) { r.IssuerScheme = "0088" }), "issuer", "is missing beside issuer_scheme"},
-		{in(document, func(r *gateway.ImportRow) { r.PayloadSHA256 = "00" }), "payload_sha256", "says nothing of kind document"},
+		{in(document, func(r *gateway.ImportRow) { r.Date = "" }), "date", "or its year"},
+		{in(document, func(r *gateway.ImportRow) { r.IssuerScheme = "0088" }), "issuer", "is required with issuer_scheme"},
+		{in(document, func(r *gateway.ImportRow) { r.PayloadSHA256 = "00" }), "payload_sha256", "does not apply to kind document"},
+		{envelope(func(r *gateway.ImportRow) { r.Reference = "2.02612E+13" }), "reference", "spreadsheet"},
+		{envelope(func(r *gateway.ImportRow) { r.Reference = "901.0" }), "reference", "spreadsheet"},
+		{envelope(func(r *gateway.ImportRow) { r.Recipient = "9,52E+12" }), "recipient", "spreadsheet"},
+		{envelope(func(r *gateway.ImportRow) { r.Recipient = "SOMEBODY" }), "recipient", "SOMEBODY:14"},
+		{envelope(func(r *gateway.ImportRow) { r.Reference = "REF\u200b1" }), "reference", `\u200b`},
+		{envelope(func(r *gateway.ImportRow) { r.ReceivedAt = "01/02/2026" }), "received_at", "2026-02-01 or 2026-01-02"},
+		{gateway.ImportRow{Partner: "acme", Kind: "transport", Transport: "http", To: "other", ID: "y"}, "to", `not "other"`},
+		{in(document, func(r *gateway.ImportRow) { r.Number = "2.02612E+13" }), "number", "spreadsheet"},
+		{in(document, func(r *gateway.ImportRow) { r.Number = "1,234,567" }), "number", "spreadsheet"},
+		{in(document, func(r *gateway.ImportRow) { r.Number = "#REF!" }), "number", "spreadsheet"},
+		{in(document, func(r *gateway.ImportRow) { r.Type = "INVOIC" }), "type", `"INVOIC"`},
+		{in(document, func(r *gateway.ImportRow) { r.Type = "810" }), "type", `"810"`},
+		{in(document, func(r *gateway.ImportRow) { r.Type = "DI" }), "type", `"DI"`},
+		{in(document, func(r *gateway.ImportRow) { r.Type = "351" }), "type", `"351"`},
+		{in(document, func(r *gateway.ImportRow) { r.Class, r.Type = "generic", "INVOIC 380" }), "type", `"INVOIC 380"`},
 		{gateway.ImportRow{Unread: "has 3 values, the header 2 columns"}, "", "has 3 values"},
 	} {
 		t.Run(c.column+" "+c.want, func(t *testing.T) {

@@ -2310,19 +2310,19 @@ components:
       additionalProperties: false
       properties:
         partner: {type: string}
-        kind: {enum: [interchange, transport, document]}
+        kind: {type: string, description: "One of interchange, transport, document. Any other value makes the row faulty."}
         message_id: {type: string, description: The key as edigw writes it}
-        syntax: {enum: [edifact, x12]}
+        syntax: {type: string, description: "One of edifact, x12. Any other value makes the row faulty."}
         sender: {type: string}
         sender_qualifier: {type: string}
         recipient: {type: string}
         recipient_qualifier: {type: string}
         reference: {type: string}
         application: {type: string}
-        transport: {enum: [as2, as4, http]}
+        transport: {type: string, description: "One of as2, as4, http. Any other value makes the row faulty."}
         to: {type: string}
         id: {type: string}
-        class: {enum: [invoice, despatch, generic]}
+        class: {type: string, description: "One of invoice, despatch, generic. Any other value makes the row faulty."}
         type: {type: string}
         number: {type: string}
         issuer: {type: string}

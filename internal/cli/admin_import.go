@@ -28,7 +28,7 @@ func (s *administration) beginImport(ctx context.Context, by accounts.Identity, 
 
 // importRows imports the next rows of a file.
 func (s *administration) importRows(ctx context.Context, by accounts.Identity, id uuid.UUID, rows gateway.ImportRows) (im dedup.Import, faults []gateway.ImportFault, err error) {
-	importer := gateway.Importer{Partner: s.directory.Partner, Now: s.clock.Now}
+	importer := gateway.Importer{Partner: s.directory.Partner, IsOurs: s.directory.IsOurs, Now: s.clock.Now}
 	err = pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		if im, faults, err = importer.ImportTx(ctx, tx, id, rows); err != nil || im.Finished.IsZero() {
 			return err

@@ -12,21 +12,21 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// importCommand takes over what a former gateway has processed.
+// importCommand imports the keys that a previous gateway has processed.
 type importCommand struct {
-	Keys importKeys `cmd:"" help:"Import ids, control references and document numbers that a former gateway has processed, so that none is processed again."`
-	List importList `cmd:"" help:"Imports, the latest first."`
+	Keys importKeys `cmd:"" help:"Import message IDs, control references and document numbers from a previous gateway, so that resends are not processed again."`
+	List importList `cmd:"" help:"List imports, newest first."`
 }
 
 type importKeys struct {
-	File   string `arg:"" help:"A CSV file whose first line names its columns, or - for standard input."`
-	DryRun bool   `name:"dry-run" help:"Say what would become of each row; nothing is imported."`
-	Again  bool   `help:"Read a file that is imported already once more, after settings were mended."`
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	File   string `arg:"" help:"CSV file with a header row, or - for standard input."`
+	DryRun bool   `name:"dry-run" help:"Validate the rows without importing them."`
+	Again  bool   `help:"Process a file that was already imported, for example after correcting partner settings."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-// importState is an import as the API tells it.
+// importState is an import as the API returns it.
 type importState struct {
 	ID       string     `json:"import_id"`
 	Name     string     `json:"name"`
@@ -37,11 +37,10 @@ type importState struct {
 	Finished *time.Time `json:"finished_at,omitempty"`
 	Rows     int64      `json:"rows_done"`
 	dedup.ImportCounts
-	Faults []gateway.ImportFault `json:"faults"` // of this run
+	Faults []gateway.ImportFault `json:"faults"` // found in this run
 }
 
-// Run reads the file twice: for its digest, by which the gateway knows it, and to
-// send what is not done yet.
+// Run reads the file twice: first for the digest that identifies the import, then to send the remaining rows.
 func (c *importKeys) Run(a *app) (err error) {
 	p, closeSource, err := a.source(c.File)
 	if err != nil {
@@ -68,9 +67,9 @@ func (c *importKeys) Run(a *app) (err error) {
 	im := s.at
 	switch {
 	case im.Finished != nil:
-		a.progress("the file was imported on %s; --again reads it once more", clock(*im.Finished))
+		a.progress("this file was imported on %s; use --again to process it again", clock(*im.Finished))
 	case im.Rows > 0:
-		a.progress("going on behind row %d of %d", im.Rows, total)
+		a.progress("resuming after row %d of %d", im.Rows, total)
 	}
 	if im.Finished == nil {
 		if s.rows, err = readRows(c.File, p.Reader(0, p.Size())); err != nil {
@@ -99,24 +98,24 @@ func (c *importKeys) tell(a *app, im importState) error {
 	}
 	rows := [][]string{
 		{strconv.FormatInt(im.Added, 10), did},
-		{strconv.FormatInt(im.Known, 10), "known already"},
-		{strconv.FormatInt(im.Differs, 10), "known with another digest: they stay as they are"},
-		{strconv.FormatInt(im.Expired, 10), "older than the partner's dedup_window: not needed"},
-		{strconv.FormatInt(im.Faulty, 10), "faulty: not taken"},
+		{strconv.FormatInt(im.Known, 10), "already known"},
+		{strconv.FormatInt(im.Differs, 10), "already known with a different digest (left unchanged)"},
+		{strconv.FormatInt(im.Expired, 10), "older than the partner's dedup_window (skipped)"},
+		{strconv.FormatInt(im.Faulty, 10), "faulty (not imported)"},
 	}
-	if err := a.table([]string{"ROWS", fmt.Sprintf("of %d%s", im.Rows, note)}, rows); err != nil {
+	if err := a.table([]string{"ROWS", fmt.Sprintf("of %d%s", im.Added+im.Known+im.Differs+im.Expired+im.Faulty, note)}, rows); err != nil {
 		return err
 	}
 	if im.Faulty > 0 && !c.DryRun {
-		a.progress("mend the faulty rows and import them from a file of their own, or mend the partner's settings and run this again with --again")
+		a.progress("correct the faulty rows and import the file again; if you change only partner settings, add --again")
 	}
 	return nil
 }
 
 type importList struct {
-	Person string `placeholder:"NAME" help:"Only those that this person began."`
-	State  string `placeholder:"WORD" help:"unfinished or finished."`
-	SHA256 string `name:"file-sha256" placeholder:"DIGEST" help:"Only of the file with this SHA-256."`
+	Person string `placeholder:"NAME" help:"Show only imports started by this user."`
+	State  string `placeholder:"WORD" help:"Filter by state: unfinished or finished."`
+	SHA256 string `name:"file-sha256" placeholder:"DIGEST" help:"Show only imports of the file with this SHA-256 digest."`
 	listing
 }
 

@@ -5,6 +5,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/gateway"
 )
 
 // FuzzRows reads CSV as spreadsheets and people write it: it never panics and comes
@@ -27,7 +29,7 @@ func FuzzRows(f *testing.F) {
 				return
 			}
 			if err != nil {
-				if !strings.HasPrefix(err.Error(), "f.csv: ") {
+				if !strings.HasPrefix(err.Error(), "f.csv:") {
 					t.Fatalf("%v", err)
 				}
 				return
@@ -35,7 +37,7 @@ func FuzzRows(f *testing.F) {
 			if line < 1 || n > len(text) {
 				t.Fatalf("row %d in line %d", n, line)
 			}
-			for _, c := range rows.columns {
+			for _, c := range gateway.ImportColumns {
 				if v := *c.Value(&row); strings.ToValidUTF8(v, "") != v {
 					t.Fatalf("%s of row %d is %q", c.Name, n, v)
 				}

@@ -5,20 +5,18 @@ import (
 	"io"
 )
 
-// maxRecord is how long a row of an import may be, in bytes: far more than its ids and
-// numbers take, and far less than the rest of a file behind a quote that is not closed.
+// maxRecord limits a row, in bytes, so that an unclosed quote does not load the rest of the file into memory.
 const maxRecord = 1 << 20
 
-var errLongRecord = errors.New("the row is longer than 1 MiB; is a quote in it not closed?")
+var errLongRecord = errors.New("the row is longer than 1 MiB, probably because of an unclosed quote")
 
-// recordReader gives a csv.Reader, which keeps a record in memory as far as it has read
-// it, no more than one record may have.
+// recordReader limits how far a csv.Reader, which buffers a whole record, can read.
 type recordReader struct {
 	in          io.Reader
-	read, until int64 // bytes, from the beginning
+	read, until int64 // offsets in bytes
 }
 
-// Read reads up to the bound.
+// Read reads up to the limit.
 func (r *recordReader) Read(b []byte) (int, error) {
 	if r.read >= r.until {
 		return 0, errLongRecord

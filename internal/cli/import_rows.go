@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bufio"
-	"bytes"
 	"crypto/sha256"
 	"encoding/csv"
 	"errors"
@@ -13,134 +12,182 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/textfile"
 	"github.com/edigw/edigw/partners"
 )
 
-// rowFile reads the rows of a CSV file (RFC 4180) one after the other.
+// rowFile reads the rows of a key file, which is CSV (RFC 4180) as spreadsheets save it.
 type rowFile struct {
 	name    string
 	csv     *csv.Reader
 	record  *recordReader
-	line    int                    // that the row before ended in
-	columns []gateway.ImportColumn // by the place in a line
+	skipped int                    // title lines before the header
+	line    int                    // the line on which the previous row ended
+	columns []gateway.ImportColumn // by position; the zero value is a column without a name
 }
 
-var byteOrderMark = []byte("\xef\xbb\xbf")
+// headerSearchBytes is how far into a file the header is searched for.
+const headerSearchBytes = 32 << 10
 
-// readRows reads the header of a file.
-//
-// QUIRK: spreadsheets begin with a byte order mark, and separate by ; where the
-// decimal point is a comma, or by tabs. Which of them a file uses is what its
-// header has most of.
+// readRows reads a file up to and including its header.
 func readRows(name string, r io.Reader) (*rowFile, error) {
-	in := bufio.NewReaderSize(r, 64<<10)
-	head, err := in.Peek(32 << 10)
+	in := bufio.NewReaderSize(textfile.NewReader(r), 2*headerSearchBytes)
+	head, err := in.Peek(headerSearchBytes)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
-	if bytes.HasPrefix(head, []byte("\xff\xfe")) || bytes.HasPrefix(head, []byte("\xfe\xff")) {
-		return nil, fmt.Errorf("%s is UTF-16: save it as CSV in UTF-8", name)
+	if text := string(head); strings.HasPrefix(text, "PK\x03\x04") || strings.HasPrefix(text, "\xd0\xcf\x11\xe0") {
+		return nil, fmt.Errorf("%s is a spreadsheet workbook or an archive: save it as CSV", name)
 	}
-	if bytes.HasPrefix(head, byteOrderMark) {
-		if _, err := in.Discard(len(byteOrderMark)); err != nil {
-			return nil, err
-		}
-		head = head[len(byteOrderMark):]
+	title, header := findHeader(string(head))
+	f := &rowFile{name: name, record: &recordReader{in: in}, skipped: strings.Count(title, "\n")}
+	f.line = f.skipped
+	if _, err := in.Discard(len(title)); err != nil {
+		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
-	line, _, _ := bytes.Cut(head, []byte("\n"))
-	f := &rowFile{name: name, record: &recordReader{in: in}}
+	separator, ok := separatorOf(header)
+	if !ok {
+		return nil, fmt.Errorf("%s:%d: expected a header with column names separated by comma, semicolon or tab, not %q",
+			name, f.line+1, short(strings.TrimSpace(header)))
+	}
 	f.csv = csv.NewReader(f.record)
-	f.csv.FieldsPerRecord, f.csv.ReuseRecord = -1, true
-	most := 0
-	for _, s := range []rune{',', ';', '\t'} {
-		if n := bytes.Count(line, []byte(string(s))); n > most {
-			most, f.csv.Comma = n, s
-		}
-	}
-	if most == 0 {
-		return nil, fmt.Errorf("%s:1: the first line names the columns, separated by comma, semicolon or tab; it is %q", name, short(string(line)))
-	}
+	f.csv.Comma, f.csv.FieldsPerRecord, f.csv.ReuseRecord = separator, -1, true
+	f.csv.TrimLeadingSpace = separator != '\t' // it would also skip empty cells
 	names, err := f.read()
 	if err != nil {
 		return nil, err
 	}
-	return f, f.header(names)
+	return f, f.parseHeader(names)
+}
+
+// findHeader returns the first line that names both required columns, and the text before it: titles, comments or
+// a "sep=" line. If there is no such line, the first one is taken for the header, so that its fault is reported.
+func findHeader(head string) (title, header string) {
+	offset := 0
+	for line := range strings.Lines(head) {
+		separator, _ := separatorOf(line)
+		var names []string
+		for cell := range strings.SplitSeq(line, string(separator)) {
+			names = append(names, columnName(cell))
+		}
+		if slices.Contains(names, "partner") && slices.Contains(names, "kind") {
+			return head[:offset], line
+		}
+		offset += len(line)
+	}
+	header, _, _ = strings.Cut(head, "\n")
+	return "", header
+}
+
+// separatorOf returns the most frequent separator in line.
+func separatorOf(line string) (separator rune, ok bool) {
+	most := 0
+	for _, s := range ",;\t|" {
+		if n := strings.Count(line, string(s)); n > most {
+			most, separator = n, s
+		}
+	}
+	return separator, most > 0
+}
+
+// columnName turns a heading such as "Sender Qualifier" into sender_qualifier.
+func columnName(cell string) string {
+	words := strings.Fields(strings.NewReplacer(`"`, "", "-", " ").Replace(strings.ToLower(cell)))
+	return strings.Join(words, "_")
 }
 
 func short(s string) string { return shorten(strings.ToValidUTF8(s, "�"), 60) }
 
-// header finds each column.
-func (f *rowFile) header(names []string) error {
+func (f *rowFile) parseHeader(names []string) error {
 	var known []string
 	for _, c := range gateway.ImportColumns {
 		known = append(known, c.Name)
 	}
-	for i, n := range names {
-		n = strings.ToLower(strings.TrimSpace(n))
-		at := slices.Index(known, n)
-		switch {
-		case at < 0 && partners.Nearest(n, known) != "":
-			return fmt.Errorf("%s:1: column %d: there is no column %q; did you mean %s?", f.name, i+1, short(n), partners.Nearest(n, known))
-		case at < 0:
-			return fmt.Errorf("%s:1: column %d: there is no column %q; there are: %s", f.name, i+1, short(n), strings.Join(known, ", "))
-		case slices.ContainsFunc(f.columns, func(c gateway.ImportColumn) bool { return c.Name == n }):
-			return fmt.Errorf("%s:1: column %d: %s stands twice", f.name, i+1, n)
-		}
-		f.columns = append(f.columns, gateway.ImportColumns[at])
+	has := func(name string) bool {
+		return slices.ContainsFunc(f.columns, func(c gateway.ImportColumn) bool { return c.Name == name })
 	}
-	for _, needed := range []string{"partner", "kind"} {
-		if !slices.ContainsFunc(f.columns, func(c gateway.ImportColumn) bool { return c.Name == needed }) {
-			return fmt.Errorf("%s:1: the column %s is missing", f.name, needed)
+	fail := func(format string, args ...any) error {
+		return fmt.Errorf("%s:%d: %s", f.name, f.skipped+1, fmt.Sprintf(format, args...))
+	}
+	for i, cell := range names {
+		name := columnName(cell)
+		at := slices.Index(known, name)
+		switch {
+		case name == "":
+			f.columns = append(f.columns, gateway.ImportColumn{})
+		case at < 0 && partners.Nearest(name, known) != "":
+			return fail("column %d: unknown column %q; did you mean %s?", i+1, short(name), partners.Nearest(name, known))
+		case at < 0:
+			return fail("column %d: unknown column %q; remove it or use one of: %s", i+1, short(name), strings.Join(known, ", "))
+		case has(name):
+			return fail("column %d: duplicate column %s", i+1, name)
+		default:
+			f.columns = append(f.columns, gateway.ImportColumns[at])
+		}
+	}
+	for _, required := range []string{"partner", "kind"} {
+		if !has(required) {
+			return fail("the column %s is missing", required)
 		}
 	}
 	return nil
 }
 
-// read reads a record of at most maxRecord bytes; io.EOF behind the last.
+// read returns the next record, which may have at most maxRecord bytes, or io.EOF.
 func (f *rowFile) read() ([]string, error) {
+	const quoting = "enclose a value that contains a quote in quotes, and double its own quotes"
 	f.record.until = f.csv.InputOffset() + maxRecord
 	values, err := f.csv.Read()
-	switch {
-	case errors.Is(err, errLongRecord):
-		return nil, fmt.Errorf("%s:%d: %w A value with a quote in it is quoted, and its quotes doubled", f.name, f.line+1, err)
-	case errors.Is(err, io.EOF):
+	if errors.Is(err, errLongRecord) {
+		return nil, fmt.Errorf("%s:%d: %w; %s", f.name, f.line+1, errLongRecord, quoting)
+	}
+	if bad, ok := errors.AsType[*csv.ParseError](err); ok {
+		return nil, fmt.Errorf("%s:%d: %w; %s", f.name, f.skipped+bad.StartLine, bad.Err, quoting)
+	}
+	if errors.Is(err, io.EOF) {
 		return nil, io.EOF
-	case err != nil:
-		return nil, fmt.Errorf("%s: %w; a value with a quote in it is quoted, and its quotes doubled", f.name, err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", f.name, err)
 	}
 	last := len(values) - 1
-	f.line, _ = f.csv.FieldPos(last)
-	f.line += strings.Count(values[last], "\n")
+	line, _ := f.csv.FieldPos(last)
+	f.line = f.skipped + line + strings.Count(values[last], "\n")
 	return values, nil
 }
 
-// next gives a row and the line it begins in; io.EOF behind the last. A line
-// with another number of values is a row that cannot be read; a quote that is not
-// closed ends the file.
+// next returns the next row and the line on which it starts, or io.EOF. A row that does not fit the header has
+// Unread set. A row of only separators is returned empty, not dropped: an interrupted import resumes by row number.
 func (f *rowFile) next() (row gateway.ImportRow, line int, err error) {
 	values, err := f.read()
 	if err != nil {
 		return row, 0, err
 	}
 	line, _ = f.csv.FieldPos(0)
+	line += f.skipped
 	for i, v := range values {
-		switch {
-		case i >= len(f.columns) && strings.TrimSpace(v) != "":
-			row = gateway.ImportRow{Unread: fmt.Sprintf("has %d values, the header %d columns: is a value with a separator in it not quoted?", len(values), len(f.columns))}
-			return row, line, nil
+		unread := ""
+		switch v = strings.TrimSpace(v); {
+		case v == "":
 		case i >= len(f.columns):
+			unread = fmt.Sprintf("has %d values, but the header has %d columns: quote values that contain the separator",
+				len(values), len(f.columns))
+		case f.columns[i].Name == "":
+			unread = fmt.Sprintf("has a value in column %d, which has no name in the header", i+1)
 		case !utf8.ValidString(v):
-			row = gateway.ImportRow{Unread: fmt.Sprintf("%s is no UTF-8: save the file as UTF-8", f.columns[i].Name)}
-			return row, line, nil
+			unread = fmt.Sprintf("%s is not valid UTF-8: save the file as UTF-8", f.columns[i].Name)
 		default:
 			*f.columns[i].Value(&row) = v
+		}
+		if unread != "" {
+			return gateway.ImportRow{Unread: unread}, line, nil
 		}
 	}
 	return row, line, nil
 }
 
-// countRows gives the digest of a file and the number of its rows. A file whose
-// header or quotes are wrong is refused before anything is sent.
+// countRows returns the digest of a file and its number of rows. It finds faults in the header and in quoting
+// before anything is imported.
 func countRows(name string, r io.Reader) (sum [32]byte, rows int64, err error) {
 	digest := sha256.New()
 	in := io.TeeReader(r, digest)
@@ -148,18 +195,18 @@ func countRows(name string, r io.Reader) (sum [32]byte, rows int64, err error) {
 	if err != nil {
 		return sum, 0, err
 	}
+	empty := true
 	for ; ; rows++ {
-		if _, _, err := f.next(); errors.Is(err, io.EOF) {
+		row, _, err := f.next()
+		if errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
 			return sum, 0, err
 		}
+		empty = empty && row == gateway.ImportRow{}
 	}
-	if _, err := io.Copy(io.Discard, in); err != nil {
-		return sum, 0, fmt.Errorf("read %s: %w", name, err)
-	}
-	if rows == 0 {
-		return sum, 0, usage("there is no row in %s", name)
+	if empty {
+		return sum, 0, usage("%s has no rows", name)
 	}
 	return [32]byte(digest.Sum(nil)), rows, nil
 }

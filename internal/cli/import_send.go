@@ -12,33 +12,31 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// What is sent of a file at a time: rows, and bytes of JSON, below what the
-// gateway takes.
+// Limits of one request, in rows and in bytes of JSON. Both are within the limits of the API.
 const (
 	importRowsAtATime  = gateway.MaxImportRows
 	importBytesAtATime = 3 << 20
 )
 
-// importSender sends the rows of a file that are not done yet.
+// importSender sends the rows of a file that have not been imported yet.
 type importSender struct {
 	app        *app
 	api        *client
 	connection connection
 	rows       *rowFile
-	at         importState // as the gateway last told it
+	at         importState // from the latest response
 	keepFaults bool
 	progress   *progress
 
-	read int64 // rows of the file that were read
+	read int64 // rows read from the file
 }
 
-// importPatience is how long a gateway that does not answer is asked again,
-// before the run ends: the next one goes on where it stopped.
-var importPatience = []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second, 15 * time.Second}
+// importRetryDelays lists the delays between retries of a failed request. After the last one the command fails, and the
+// next run resumes the import.
+var importRetryDelays = []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second, 15 * time.Second}
 
-// begin has the gateway note the file, or say how far it is. The request of a run
-// that was broken off may still hold the import, so it asks as long as send does; but
-// where no gateway answers nothing has begun yet, and nobody is kept waiting.
+// begin starts the import or finds its position. A request from an interrupted run may still hold the import's lock,
+// so it retries while the gateway is busy. It fails at once if the gateway is unreachable.
 func (s *importSender) begin(asked any) error {
 	for try := 0; ; try++ {
 		_, err := s.api.ask(s.app, http.MethodPost, "/imports", nil, asked, &s.at)
@@ -49,7 +47,7 @@ func (s *importSender) begin(asked any) error {
 	}
 }
 
-// all sends until the file ends.
+// all sends the remaining rows.
 func (s *importSender) all() error {
 	s.progress.word = "faulty"
 	defer s.progress.end()
@@ -82,22 +80,22 @@ func (s *importSender) all() error {
 	return nil
 }
 
-// shorter: the file ended, or could not be read, before the row that is next.
+// shorter describes a file that ended, or could not be read, before the position of the import.
 func (s *importSender) shorter(err error) error {
 	if errors.Is(err, io.EOF) {
-		return fmt.Errorf("the import of this file is at row %d, and the file has %d: was it changed while it was read?", s.at.Rows, s.read)
+		return fmt.Errorf("the import is at row %d, but the file has only %d rows: it may have changed while it was being read", s.at.Rows, s.read)
 	}
 	return err
 }
 
-// chunkOfRows is the body of one call.
+// chunkOfRows is the body of one request.
 type chunkOfRows struct {
 	First int64             `json:"first_row"`
 	Rows  []json.RawMessage `json:"rows"`
 	Last  bool              `json:"last"`
 }
 
-// chunk reads the next rows, and the lines in which they begin.
+// chunk reads the next rows and the lines on which they start.
 func (s *importSender) chunk() (c chunkOfRows, lines []int, err error) {
 	c = chunkOfRows{First: s.read + 1, Rows: []json.RawMessage{}}
 	for size := 0; len(c.Rows) < importRowsAtATime && size < importBytesAtATime; {
@@ -114,7 +112,7 @@ func (s *importSender) chunk() (c chunkOfRows, lines []int, err error) {
 			return c, nil, err
 		}
 		if len(text) > maxRowBytes {
-			row = gateway.ImportRow{Unread: fmt.Sprintf("has %d bytes; that is no row of keys", len(text))}
+			row = gateway.ImportRow{Unread: fmt.Sprintf("has %d bytes, which is too long for a key", len(text))}
 			if text, err = json.Marshal(row); err != nil {
 				return c, nil, err
 			}
@@ -126,11 +124,10 @@ func (s *importSender) chunk() (c chunkOfRows, lines []int, err error) {
 	return c, lines, nil
 }
 
-// maxRowBytes of one row are more than all its columns hold.
+// maxRowBytes exceeds the size of any valid row.
 const maxRowBytes = 32 << 10
 
-// send has the gateway take a chunk. An answer that was lost is asked for again:
-// that the import is behind the chunk says that it was taken.
+// send imports a chunk. If the response is lost, the position of the import shows whether the chunk was stored.
 func (s *importSender) send(c chunkOfRows) error {
 	body, err := json.Marshal(c)
 	if err != nil {
@@ -149,36 +146,35 @@ func (s *importSender) send(c chunkOfRows) error {
 				return err
 			}
 			if s.at.Rows == end && (s.at.Finished != nil) == c.Last {
-				s.app.progress("rows %d to %d had been taken, and the answer lost: what was faulty in them is counted, not shown", c.First, end)
+				s.app.progress("rows %d to %d were imported, but the response was lost: their faults are counted and not shown", c.First, end)
 				return nil
 			}
-			return fmt.Errorf("another run imports this file: it is at row %d; wait for its end, then run this again", s.at.Rows)
+			return fmt.Errorf("another run is importing this file and has reached row %d: wait for it to finish, then run this command again", s.at.Rows)
 		case !s.again(err, try):
-			return fmt.Errorf("%w; rows up to %d are done: run this again, it goes on there", err, s.at.Rows)
+			return fmt.Errorf("%w; rows up to %d are imported: run this command again to resume", err, s.at.Rows)
 		}
 	}
 }
 
-// again waits before the gateway is asked once more, if that may help: it was busy,
-// not ready or not there.
+// again waits before a retry and returns true, if the gateway was busy, not ready or unreachable.
 func (s *importSender) again(err error, try int) bool {
 	var p *problem
-	if errors.As(err, &p) && !p.is("busy") && !p.is("unavailable") || s.app.ctx.Err() != nil || try == len(importPatience) {
+	if errors.As(err, &p) && !p.is("busy") && !p.is("unavailable") || s.app.ctx.Err() != nil || try == len(importRetryDelays) {
 		return false
 	}
-	s.app.progress("%v; trying again in %s", err, importPatience[try])
+	s.app.progress("%v; retrying in %s", err, importRetryDelays[try])
 	select {
-	case <-time.After(importPatience[try]):
+	case <-time.After(importRetryDelays[try]):
 	case <-s.app.ctx.Done():
 		return false
 	}
-	if api, err := s.app.client(s.connection); err == nil { // a gateway that was started anew may be elsewhere
+	if api, err := s.app.client(s.connection); err == nil { // a restarted gateway may have another address
 		s.api = api
 	}
 	return true
 }
 
-// tell says on standard error what is wrong with a row, as compilers do.
+// tell prints a fault to standard error as FILE:LINE: COLUMN: TEXT.
 func (s *importSender) tell(f gateway.ImportFault, line int) {
 	column := ""
 	if f.Column != "" {

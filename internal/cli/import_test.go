@@ -174,13 +174,13 @@ func TestImportKeys(t *testing.T) {
 		path := importFile(t, envelopes, envelope("FORMER5", ""), strings.Replace(envelope("FORMER6", ""), "acme", "talquist", 1), "a,b,c,d,e,f,g,h,i,j,k,l")
 		im, stderr := imported(t, exitPartly, path)
 		counts(t, im, 1, 0, 0, 2, 0)
-		for _, want := range []string{path + `:3: partner: there is no partner "talquist"; connect it with`, path + ":4: has 12 values, the header 10 columns"} {
+		for _, want := range []string{path + `:3: partner: unknown partner "talquist"`, path + ":4: has 12 values, but the header has 10 columns"} {
 			if !strings.Contains(stderr, want) {
 				t.Errorf("%q is missing in\n%s", want, stderr)
 			}
 		}
 		im, stderr = imported(t, exitPartly, path)
-		if counts(t, im, 1, 0, 0, 2, 0); !strings.Contains(stderr, "--again reads it once more") {
+		if counts(t, im, 1, 0, 0, 2, 0); !strings.Contains(stderr, "--again") {
 			t.Errorf("%s", stderr)
 		}
 		yaml := filepath.Join(t.TempDir(), "talquist.yaml")
@@ -189,18 +189,18 @@ func TestImportKeys(t *testing.T) {
 		}
 		g.must(nil, "partners", "apply", "-f", yaml)
 		im, stderr = imported(t, exitPartly, path, "--again")
-		if counts(t, im, 0, 1, 0, 2, 0); !strings.Contains(stderr, "sender: 9520001000010:14 is none of the identifiers of talquist") {
+		if counts(t, im, 0, 1, 0, 2, 0); !strings.Contains(stderr, "sender: 9520001000010:14 is not an identifier of partner talquist") {
 			t.Errorf("%s", stderr)
 		}
 	})
 	t.Run("a header is held against what there is", func(t *testing.T) {
 		for header, want := range map[string]string{
-			"partner,kind,mesage_id":       `:1: column 3: there is no column "mesage_id"; did you mean message_id?`,
-			"partner,kind,invoice_total":   `:1: column 3: there is no column "invoice_total"; there are: partner, kind, message_id,`,
-			"partner,kind,number,number":   ":1: column 4: number stands twice",
+			"partner,kind,mesage_id":       `:1: column 3: unknown column "mesage_id"; did you mean message_id?`,
+			"partner,kind,invoice_total":   `:1: column 3: unknown column "invoice_total"; remove it or use one of: partner, kind, message_id,`,
+			"partner,kind,number,number":   ":1: column 4: duplicate column number",
 			"partner,message_id":           ":1: the column kind is missing",
-			"partner":                      ":1: the first line names the columns, separated by comma, semicolon or tab",
-			"partner,kind,id\nacme,\"a\"b": "is quoted, and its quotes doubled",
+			"partner":                      ":1: expected a header",
+			"partner,kind,id\nacme,\"a\"b": ":2: extraneous or missing",
 		} {
 			if _, stderr := imported(t, exitFailed, importFile(t, header)); !strings.Contains(stderr, want) {
 				t.Errorf("%q is missing in %s", want, stderr)
@@ -233,7 +233,7 @@ func decode(t *testing.T, text string, v any) {
 func TestImportWithoutAGateway(t *testing.T) {
 	file := importFile(t, "partner;kind;message_id", "acme;interchange;x")
 	r := edigw(t, "", nil, "import", "keys", file, "--api", "http://127.0.0.1:1", "--token", "x")
-	if r.code != exitFailed || !strings.Contains(r.stderr, "is the gateway running there?") || strings.Contains(r.stderr, "trying again") {
+	if r.code != exitFailed || !strings.Contains(r.stderr, "is the gateway running there?") || strings.Contains(r.stderr, "retrying") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 }

@@ -213,7 +213,7 @@ func TestImport(t *testing.T) {
 		if err := client.Wait(); err != nil {
 			t.Fatalf("%v\n%s", err, said)
 		}
-		for _, want := range []string{fmt.Sprintf("going on behind row %d of %d\n", first, f.rows), "trying again in", fmt.Sprintf("%d  added\n", f.rows)} {
+		for _, want := range []string{fmt.Sprintf("resuming after row %d of %d\n", first, f.rows), "trying again in", fmt.Sprintf("%d  added\n", f.rows)} {
 			if !strings.Contains(said.String(), want) {
 				t.Errorf("%q is missing in\n%s", want, said)
 			}
