@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/admission"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/proxy"
 	"github.com/edigw/edigw/wire"
@@ -49,11 +50,11 @@ type Handler struct {
 	Now     func() time.Time // nil is time.Now
 	Log     *slog.Logger     // nil is slog.Default
 
-	memory memory
+	memory admission.Limiter // bytes of large messages being decoded
 }
 
 // DefaultMemory is Limits.Memory where it says nothing.
-const DefaultMemory = 1 << 30
+const DefaultMemory = admission.DefaultAS2Decoded
 
 // opensTo is how many times its size a message needs most often: what came, and what it
 // is decoded to.
@@ -78,7 +79,7 @@ func (l Limits) withDefaults() Limits {
 	set(&l.MaxOpened, defaultMaxBytes)
 	set(&l.Memory, DefaultMemory)
 	// What never fits is said to be too large, not to come again.
-	l.MaxOpened = min(l.MaxOpened, mostOfOne(l.Memory)/opensTo)
+	l.MaxOpened = min(l.MaxOpened, maxPerMessage(l.Memory)/opensTo)
 	if l.Wait == 0 {
 		l.Wait = memoryWait
 	}
@@ -133,10 +134,12 @@ func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
 	start := time.Now()
 	defer h.Metrics.Enter(Transport)()
 	line := &gateway.Line{Transport: Transport, Partner: gateway.UnknownPartner}
-	client, err := h.client(r)
+	client, reason, err := proxy.Identify(h.Client, r)
 	line.Remote = client.Address
 	d := &opened{wanted: wantedOf(r.Header)}
-	if err == nil {
+	if reason == proxy.ReasonDoubtful {
+		err = &refusal{status: http.StatusBadRequest, reason: reason, text: "The client certificate header is invalid.", cause: err}
+	} else { // AS2 authenticates by signature, so a forged header is ignored
 		err = h.open(w, r, client, d)
 	}
 	defer d.close()
@@ -237,23 +240,6 @@ var (
 // short is text of others as the log has it: 200 bytes at most.
 func short(s string) string {
 	return strings.ToValidUTF8(s[:min(len(s), 200)], "?")
-}
-
-func (h *Handler) client(r *http.Request) (proxy.Client, error) {
-	of := h.Client
-	if of == nil {
-		of = proxy.Rule{}.Of
-	}
-	c, err := of(r)
-	if errors.Is(err, proxy.ErrForged) {
-		// AS2 authenticates by its signatures; a header of a proxy's that is not believed
-		// says nothing, and is not looked at.
-		err = nil
-	}
-	if err != nil {
-		return c, &refusal{status: http.StatusBadRequest, reason: "doubtful-certificate-header", text: "The request's certificate header cannot be read.", cause: err}
-	}
-	return c, nil
 }
 
 func (h *Handler) now() time.Time {

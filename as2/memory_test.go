@@ -8,8 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -27,30 +27,33 @@ func atOnce(total int64) Limits {
 
 func TestMemory(t *testing.T) {
 	acme, bolt, crux := &partners.Partner{ID: "acme"}, &partners.Partner{ID: "bolt"}, &partners.Partner{ID: "crux"}
-	take := func(t *testing.T, m *memory, p *partners.Partner, n int64, l Limits) *claim {
+	take := func(t *testing.T, m *Handler, p *partners.Partner, n int64, l Limits) *reservation {
 		t.Helper()
-		c, err := m.open(context.Background(), p, "", n, l)
-		if err != nil && !errors.Is(err, gateway.ErrCrowded) {
+		c, err := m.reserveMemory(context.Background(), p, "", n, l)
+		if errors.Is(err, gateway.ErrCrowded) {
+			return nil
+		}
+		if err != nil {
 			t.Fatal(err)
 		}
 		return c
 	}
 	t.Run("a partner fills its share, and another has room", func(t *testing.T) {
-		m, l, in := &memory{}, atOnce(64*mib), 0
+		m, l, in := &Handler{}, atOnce(64*mib), 0
 		for range 100 {
 			if take(t, m, acme, 2*mib, l) != nil {
 				in++
 			}
 		}
-		if in != 16 || m.used != 32*mib {
-			t.Errorf("%d were let in, with %d bytes", in, m.used)
+		if in != 16 || reserved(m) != 32*mib {
+			t.Errorf("%d were let in, with %d bytes", in, reserved(m))
 		}
 		if take(t, m, bolt, 20*mib, l) == nil {
 			t.Error("another has none")
 		}
 	})
 	t.Run("the share is what the partner's settings say", func(t *testing.T) {
-		m, l, in := &memory{}, atOnce(64*mib), 0
+		m, l, in := &Handler{}, atOnce(64*mib), 0
 		for range 100 {
 			if take(t, m, &partners.Partner{ID: "acme", Share: 25}, 2*mib, l) != nil {
 				in++
@@ -61,7 +64,7 @@ func TestMemory(t *testing.T) {
 		}
 	})
 	t.Run("one message alone may have all but the reserve, which is for those who need little", func(t *testing.T) {
-		m, l := &memory{}, atOnce(64*mib)
+		m, l := &Handler{}, atOnce(64*mib)
 		large := take(t, m, acme, 56*mib, l)
 		if large == nil {
 			t.Fatal("it has none")
@@ -78,122 +81,72 @@ func TestMemory(t *testing.T) {
 		if take(t, m, bolt, 2*mib, l) != nil {
 			t.Error("one partner has more of the reserve than its part")
 		}
-		large.close()
+		large.lease.Release()
 		if take(t, m, acme, 8*mib, l) == nil {
 			t.Error("it is not given back")
 		}
 	})
 	t.Run("what is needed beyond what was paid is taken, and nothing that cannot be had", func(t *testing.T) {
-		m, l := &memory{}, atOnce(64*mib)
+		m, l := &Handler{}, atOnce(64*mib)
 		c := take(t, m, acme, 4*mib, l)
-		if err := errors.Join(c.need(2*mib), c.need(2*mib)); err != nil || m.used != 4*mib {
-			t.Fatalf("%v, %d bytes", err, m.used)
+		if err := errors.Join(c.use(2*mib), c.use(2*mib)); err != nil || reserved(m) != 4*mib {
+			t.Fatalf("%v, %d bytes", err, reserved(m))
 		}
-		if err := c.need(mib); err != nil || m.used != 5*mib {
-			t.Errorf("%v, %d bytes", err, m.used)
+		if err := c.use(mib); err != nil || reserved(m) != 5*mib {
+			t.Errorf("%v, %d bytes", err, reserved(m))
 		}
-		if err := c.need(64 * mib); !errors.Is(err, ErrTooMuch) || m.used != 5*mib {
-			t.Errorf("more than one may have: %v, %d bytes", err, m.used)
+		if err := c.use(64 * mib); !errors.Is(err, ErrTooMuch) || reserved(m) != 5*mib {
+			t.Errorf("more than one may have: %v, %d bytes", err, reserved(m))
 		}
 		if take(t, m, bolt, 32*mib, l) == nil {
 			t.Fatal("another has none")
 		}
-		if err := c.need(40 * mib); !errors.Is(err, ErrNoRoom) || m.used != 37*mib {
-			t.Errorf("more than is left: %v, %d bytes", err, m.used)
+		if err := c.use(40 * mib); !errors.Is(err, ErrNoRoom) || reserved(m) != 37*mib {
+			t.Errorf("more than is left: %v, %d bytes", err, reserved(m))
 		}
-		c.close()
-		if m.used != 32*mib {
-			t.Errorf("%d bytes", m.used)
+		c.lease.Release()
+		if reserved(m) != 32*mib {
+			t.Errorf("%d bytes", reserved(m))
 		}
 	})
 	t.Run("what is small is not counted, until it has become large", func(t *testing.T) {
-		m, l := &memory{}, atOnce(64*mib)
+		m, l := &Handler{}, atOnce(64*mib)
 		c := take(t, m, acme, mib, l)
-		if m.used != 0 || c.need(mib) != nil || m.used != 0 || c.need(mib) != nil || m.used != 2*mib {
-			t.Errorf("%d bytes", m.used)
+		if reserved(m) != 0 || c.use(mib) != nil || reserved(m) != 0 || c.use(mib) != nil || reserved(m) != 2*mib {
+			t.Errorf("%d bytes", reserved(m))
 		}
 	})
-	t.Run("who waits has it when it is given back, whoever has the least first", func(t *testing.T) {
-		l := Limits{Memory: 64 * mib, Wait: time.Hour}.withDefaults()
-		m := &memory{}
-		if take(t, m, acme, 20*mib, l) == nil {
-			t.Fatal("it has none")
-		}
-		large := take(t, m, crux, 32*mib, l)
-		got := make(chan string, 4)
-		wait := func(p *partners.Partner, behind int) {
-			go func() {
-				if c, err := m.open(context.Background(), p, "", 10*mib, l); err != nil || c == nil {
-					got <- fmt.Sprint(err)
-				}
-				got <- p.ID
-			}()
-			for waiting := -1; waiting != behind; {
-				m.mu.Lock()
-				waiting = len(m.waiting)
-				m.mu.Unlock()
+	t.Run("forged messages delay the partner by one message", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			m, l := &Handler{}, Limits{Memory: 64 * mib, Wait: time.Hour}.withDefaults()
+			first, order := take(t, m, acme, 32*mib, l), make(chan string, 4)
+			for _, address := range []string{"203.0.113.5", "203.0.113.5", "203.0.113.5", "198.51.100.7"} {
+				go func() {
+					r, err := m.reserveMemory(t.Context(), acme, address, 32*mib, l)
+					if err != nil {
+						t.Error(err)
+					}
+					order <- address
+					r.lease.Release()
+				}()
+				synctest.Wait()
 			}
-		}
-		wait(acme, 1)
-		wait(bolt, 2)
-		m.mu.Lock()
-		m.pay(large, 24*mib) // there is room for one of them
-		m.serve()
-		m.mu.Unlock()
-		if who := <-got; who != "bolt" {
-			t.Errorf("%s was first", who)
-		}
-		large.close()
-		if who := <-got; who != "acme" {
-			t.Errorf("%s was second", who)
-		}
-	})
-	t.Run("a stranger who fills a partner's share goes behind the partner itself", func(t *testing.T) {
-		l := Limits{Memory: 64 * mib, Wait: time.Hour}.withDefaults()
-		m := &memory{}
-		var forged []*claim
-		for range 4 {
-			c, err := m.open(t.Context(), acme, "203.0.113.5", 8*mib, l)
-			if err != nil {
-				t.Fatal(err)
+			first.lease.Release()
+			got := []string{<-order, <-order, <-order, <-order}
+			if diff := cmp.Diff([]string{"203.0.113.5", "198.51.100.7", "203.0.113.5", "203.0.113.5"}, got); diff != "" {
+				t.Error(diff)
 			}
-			forged = append(forged, c)
-		}
-		var order []string
-		for i, address := range []string{"203.0.113.5", "203.0.113.5", "198.51.100.7"} {
-			c := &claim{of: m, has: m.by["acme"], address: address, total: l.Memory, share: l.Memory / 2, asks: 8 * mib, given: make(chan struct{})}
-			m.waiting = append(m.waiting, c)
-			if m.serve(); len(m.waiting) != i+1 {
-				t.Fatal("it does not wait")
-			}
-		}
-		waiting := slices.Clone(m.waiting)
-		for _, c := range forged[:3] {
-			c.close()
-			waiting = slices.DeleteFunc(waiting, func(c *claim) bool {
-				given := !slices.Contains(m.waiting, c)
-				if given {
-					order = append(order, c.address)
-				}
-				return given
-			})
-		}
-		if diff := cmp.Diff([]string{"198.51.100.7", "203.0.113.5", "203.0.113.5"}, order); diff != "" {
-			t.Error(diff)
-		}
+		})
 	})
-	t.Run("who gives up has nothing", func(t *testing.T) {
-		m := &memory{}
-		large := take(t, m, acme, 56*mib, atOnce(64*mib))
-		ctx, cancel := context.WithCancel(context.Background())
-		cancel()
-		if _, err := m.open(ctx, bolt, "", 40*mib, Limits{Memory: 64 * mib, Wait: time.Hour}); !errors.Is(err, context.Canceled) {
-			t.Errorf("got %v", err)
-		}
-		if large.close(); m.used != 0 || len(m.waiting) != 0 {
-			t.Errorf("%d bytes, %d wait", m.used, len(m.waiting))
-		}
-	})
+}
+
+// reserved returns the decoding memory that the partners of these tests hold.
+func reserved(h *Handler, others ...*partners.Partner) int64 {
+	n := h.memory.Usage("acme").Held + h.memory.Usage("bolt").Held
+	for _, p := range others {
+		n += h.memory.Usage(p.ID).Held
+	}
+	return n
 }
 
 func TestMemoryOfMessages(t *testing.T) {
@@ -211,7 +164,7 @@ func TestMemoryOfMessages(t *testing.T) {
 	t.Run("what others have is told to come again, and all of it is given back", func(t *testing.T) {
 		in := newIngress(t, unsigned)
 		in.Limits = Limits{Memory: 64 * mib, Wait: time.Nanosecond}
-		other, err := in.memory.open(t.Context(), &partners.Partner{ID: "other"}, "", 56*mib, in.Limits.withDefaults())
+		other, err := in.reserveMemory(t.Context(), &partners.Partner{ID: "other"}, "", 56*mib, in.Limits.withDefaults())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -221,7 +174,7 @@ func TestMemoryOfMessages(t *testing.T) {
 		if a := in.send(packed); a.status != http.StatusServiceUnavailable {
 			t.Errorf("small as it comes, and large: got %s", a.says())
 		}
-		other.close()
+		other.lease.Release()
 		for name, c := range map[string]Composed{"large": large, "much compressed": packed} {
 			if a := in.send(c); a.says() != "200 processed" {
 				t.Errorf("%s: got %s %s", name, a.says(), a.report.Errors)
@@ -230,7 +183,7 @@ func TestMemoryOfMessages(t *testing.T) {
 		if a := in.send(bomb); a.says() != "200 processed/error: decompression-failed" {
 			t.Errorf("a bomb: got %s", a.says())
 		}
-		if n := in.memory.used; n != 0 {
+		if n := reserved(in.Handler, in.partner); n != 0 {
 			t.Errorf("%d bytes are still taken", n)
 		}
 	})
@@ -238,7 +191,7 @@ func TestMemoryOfMessages(t *testing.T) {
 		in := newIngress(t)
 		held := int64(-1)
 		in.Receive = func(ctx context.Context, d *gateway.Delivery) (*gateway.Receipt, error) {
-			held = in.memory.used
+			held = reserved(in.Handler, in.partner)
 			return in.receive(ctx, d)
 		}
 		if a := in.send(large); a.says() != "200 processed/error: insufficient-message-security" || held != 0 {

@@ -31,8 +31,8 @@ type opened struct {
 	leave    []func()
 	entry    *gateway.Entry
 	spooled  *gateway.Spooled
-	address  string // of who sends
-	memory   *claim // what it was opened in; nil without
+	address  string       // of who sends
+	memory   *reservation // what it was opened in; nil without
 	m        *Opened
 	report   *entity.Entity // it is an MDN
 	notified *Notification
@@ -55,7 +55,7 @@ func (o *opened) close() {
 // body as it came, and it may wait for the partner's quarantine.
 func (o *opened) forget() {
 	if o.memory != nil {
-		o.memory.close()
+		o.memory.lease.Release()
 	}
 	if o.m != nil {
 		o.m.Parts, o.m.Entity, o.m.Detached, o.m.checked = nil, nil, nil, nil
@@ -276,7 +276,7 @@ func (h *Handler) plain(r *http.Request, o *opened) error {
 func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 	size := o.spooled.Payload.Size()
 	crowded := &refusal{status: http.StatusServiceUnavailable, reason: "memory", cause: gateway.ErrCrowded}
-	taken, err := h.memory.open(r.Context(), o.partner, o.address, opensTo*size, limits)
+	taken, err := h.reserveMemory(r.Context(), o.partner, o.address, opensTo*size, limits)
 	switch {
 	case errors.Is(err, gateway.ErrCrowded):
 		return crowded
@@ -284,8 +284,8 @@ func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 		return err
 	}
 	o.memory = taken
-	o.leave = append(o.leave, taken.close)
-	if err := taken.need(size); err != nil { // it is paid
+	o.leave = append(o.leave, taken.lease.Release)
+	if err := taken.use(size); err != nil { // it is paid
 		return err
 	}
 	body, err := o.spooled.Payload.Slice(0, size)
@@ -295,11 +295,11 @@ func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 	if _, mine := o.spooled.Payload.InMemory(); mine && isCMS(outerEntity(r.Header, nil).ContentType()) {
 		body = bytes.Clone(body) // it is decrypted where it lies, and what came is kept where that fails; it is small
 	}
-	opener := &Opener{Partner: o.partner, Leads: h.Leads, Now: h.now(), Max: min(limits.MaxOpened, limits.MaxBody), Room: taken.need,
+	opener := &Opener{Partner: o.partner, Leads: h.Leads, Now: h.now(), Max: min(limits.MaxOpened, limits.MaxBody), Room: taken.use,
 		Keys: func() ([]cms.Key, error) { return h.opens(r.Context(), o.partner.Organisation) }}
 	o.m, err = opener.Open(outerEntity(r.Header, body), o.wanted)
 	if err == nil && len(o.m.Parts) > 1 { // they are put behind each other
-		if err = taken.need(o.m.size()); errors.Is(err, ErrTooMuch) {
+		if err = taken.use(o.m.size()); errors.Is(err, ErrTooMuch) {
 			err = tooMuch(err)
 		}
 	}

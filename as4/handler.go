@@ -5,13 +5,13 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
-	"sync"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/admission"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/proxy"
 	"github.com/edigw/edigw/wire"
@@ -51,20 +51,22 @@ type Handler struct {
 	NewID   func() uuid.UUID // nil makes UUIDv4
 	Log     *slog.Logger     // nil is slog.Default
 
-	unproved gateway.Crowd // of requests whose sender is not authenticated, by their bytes
-	turns    sync.Once     // makes reading
-	reading  chan struct{}
+	preAuth  gateway.Crowd     // bytes of requests whose envelope is not yet authenticated
+	parsers  admission.Limiter // envelopes being parsed
+	captures admission.Limiter // bytes of request copies kept for the quarantine
 }
 
 // ServeHTTP opens the delivery, has it received, and acknowledges or refuses.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	start := time.Now()
 	defer h.Metrics.Enter(Transport)()
-	client, err := h.client(r)
+	client, reason, err := proxy.Identify(h.Client, r)
 	line := &gateway.Line{Transport: Transport, Partner: gateway.UnknownPartner, Remote: client.Address}
 
 	o := &opened{answering: answering{h: h}}
-	if err == nil {
+	if err != nil {
+		err = &Error{Code: FailedAuthentication, Reason: reason, Detail: "the request cannot be authenticated", Cause: err}
+	} else {
 		o, err = h.open(w, r, client)
 	}
 	defer o.close()
@@ -137,20 +139,4 @@ func (h *Handler) log() *slog.Logger {
 		return h.Log
 	}
 	return slog.Default()
-}
-
-// client says who sent the request.
-func (h *Handler) client(r *http.Request) (proxy.Client, error) {
-	of := h.Client
-	if of == nil {
-		of = proxy.Rule{}.Of
-	}
-	c, err := of(r)
-	switch {
-	case err == nil:
-		return c, nil
-	case errors.Is(err, proxy.ErrForged):
-		return c, &Error{Code: FailedAuthentication, Reason: "forged-certificate-header", Detail: "the request cannot be authenticated", Cause: err}
-	}
-	return c, &Error{Code: FailedAuthentication, Reason: "doubtful-certificate-header", Detail: "the request cannot be authenticated", Cause: err}
 }

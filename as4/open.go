@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/admission"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/proxy"
 	"github.com/edigw/edigw/wire"
@@ -44,6 +45,7 @@ func (o *opened) close() {
 	o.closed = true
 	if o.request != nil {
 		o.request.proved()
+		o.request.capture.Release()
 	}
 	if o.reader != nil {
 		o.reader.close()
@@ -73,7 +75,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	if o.reader, err = readEnvelope(r.Header.Get("Content-Type"), o.request, limits, h.Spool); err != nil {
 		return o, inFrame(limits.spoolFault(err))
 	}
-	env, u, err := o.identify(client)
+	env, u, err := o.identify(context.WithoutCancel(r.Context()), client)
 	if err != nil && o.partner != nil {
 		// Nothing of it is taken in, nor among what the partner has here. A small request
 		// is read to its end all the same, for the quarantine.
@@ -105,8 +107,13 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 // identify finds whose message it is, and that whoever sent it has signed as that
 // partner. A tree of elements takes many times its text, so that few are read at a
 // time.
-func (o *opened) identify(client proxy.Client) (*wssec.Envelope, *UserMessage, error) {
-	defer o.h.turn()()
+func (o *opened) identify(ctx context.Context, client proxy.Client) (*wssec.Envelope, *UserMessage, error) {
+	slots := 2 * int64(runtime.GOMAXPROCS(0))
+	slot, err := o.h.parsers.Acquire(ctx, admission.Request{Limits: admission.Limits{Total: slots, Share: slots}, Source: client.Address, N: 1})
+	if err != nil {
+		return nil, nil, err
+	}
+	defer slot.Release()
 	env, err := wssec.Read(o.reader.soap)
 	if err != nil {
 		return nil, nil, &notSOAP{code: "Sender", text: detail(err)}
@@ -141,13 +148,6 @@ func (o *opened) claimed(head *header) {
 	if head.named != "" {
 		o.key = dedup.TransportKey(Transport, head.to.ID, head.named)
 	}
-}
-
-// turn waits until one more envelope may be read, and gives what lets the next.
-func (h *Handler) turn() (leave func()) {
-	h.turns.Do(func() { h.reading = make(chan struct{}, 2*runtime.GOMAXPROCS(0)) })
-	h.reading <- struct{}{}
-	return func() { <-h.reading }
 }
 
 // readEnvelope reads what the envelope says, and whom errors refer to. Beside a fault

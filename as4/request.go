@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/admission"
 	"github.com/edigw/edigw/proxy"
 	"github.com/edigw/edigw/wire"
 )
@@ -29,7 +30,8 @@ const (
 	DefaultPace        = wire.DefaultPace
 	DefaultMaxUnproved = 64 << 20
 
-	keptBytes = 1 << 20 // of a request are kept as they came, for the quarantine
+	keptBytes   = 1 << 20  // of a request are kept as they came, for the quarantine
+	freeCapture = 32 << 10 // bytes of that copy that are outside the memory budget
 )
 
 func (l Limits) withDefaults() Limits {
@@ -43,7 +45,7 @@ func (l Limits) withDefaults() Limits {
 		l.Pace = DefaultPace
 	}
 	if l.MaxUnproved == 0 {
-		l.MaxUnproved = DefaultMaxUnproved
+		l.MaxUnproved = admission.ProcessBudget().AS4Envelopes
 	}
 	return l
 }
@@ -54,12 +56,17 @@ type request struct {
 	*wire.Body
 	unproved *gateway.Guest // among the bytes of all requests whose sender is not proved; nil once this one's is
 	header   http.Header
-	kept     []byte // of the body, while it is small
+	kept     []byte           // copy of the body for the quarantine; nil if it is too large
+	capture  *admission.Lease // memory of kept
 	ended    bool
 }
 
 func (h *Handler) request(w http.ResponseWriter, r *http.Request, client proxy.Client, limits Limits) *request {
-	q := &request{Body: wire.NewBody(w, r, limits.MaxBody, limits.Pace), unproved: h.unproved.Enter(nil, client.Address, 0, limits.MaxUnproved), header: r.Header}
+	q := &request{Body: wire.NewBody(w, r, limits.MaxBody, limits.Pace), unproved: h.preAuth.Enter(nil, client.Address, 0, limits.MaxUnproved), header: r.Header}
+	q.capture = h.captures.Lease("")
+	if r.ContentLength <= keptBytes {
+		q.kept = []byte{}
+	}
 	q.Whole, q.Steady = true, true
 	q.unproved.MayGo(q.cut)
 	return q
@@ -84,13 +91,23 @@ func (q *request) Read(b []byte) (int, error) {
 	if q.unproved != nil && n > 0 && !q.unproved.Take(int64(n)) {
 		return 0, gateway.ErrCrowded
 	}
-	if q.Size() <= keptBytes {
-		q.kept = append(q.kept, b[:n]...)
-	} else {
-		q.kept = nil
-	}
+	q.keep(b[:n])
 	q.ended = q.ended || err == io.EOF
 	return n, err
+}
+
+// keep appends data to the copy for the quarantine. The copy is dropped if it outgrows keptBytes or the upload budget;
+// a failure is then journalled without the request.
+func (q *request) keep(data []byte) {
+	if q.kept == nil {
+		return
+	}
+	q.kept = append(q.kept, data...)
+	total := admission.ProcessBudget().Uploads
+	if len(q.kept) > keptBytes || len(q.kept) > freeCapture && q.capture.Resize(int64(cap(q.kept)), admission.Limits{Total: total, Share: total}) != nil {
+		q.kept = nil
+		q.capture.Release()
+	}
 }
 
 // spoolFault says of an error of taking bytes in what the sender has to know.

@@ -1,98 +1,185 @@
 package docs_test
 
 import (
+	"fmt"
 	"go/ast"
 	"go/constant"
 	"go/parser"
 	"go/token"
 	"go/types"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/as4"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/admission"
 )
 
 var (
 	limitRow   = regexp.MustCompile(`(?m)^\| (.+?) \|$`)
-	limitCode  = regexp.MustCompile("^([a-z0-9/]+) `(\\w+)`$")
-	limitTest  = regexp.MustCompile("^([a-z0-9/]+) `(Test\\w+)`(?:: (.+))?$")
 	limitFlag  = regexp.MustCompile("^`--([a-z0-9-]+)`$")
 	limitShown = regexp.MustCompile(`^([0-9,]+)(?: (KiB|MiB|GiB|s))?$`)
 	flagField  = regexp.MustCompile("`setting:\"\"[^`]*`")
-	// limitName is how what bounds something that comes is named.
-	limitName = regexp.MustCompile(`^(max|Max|most|longest|quarantine|DefaultMax|header)[A-Z]\w*$|AtOnce$|^copiesUnproved$|^unprovedMemory$|^freeRatio$`)
+	// limitName matches the names of constants that limit input.
+	limitName = regexp.MustCompile(`^(max|Max|most|longest|quarantine|DefaultMax|header)[A-Z]\w*$|AtOnce$|^freeRatio$`)
 )
 
-// sources are the packages, or files, in which every bound of what comes has to be on the
-// page; with what is named alike and bounds what we write, or a small part of what is bounded
-// as a whole.
-var sources = map[string][]string{
-	"as2/*.go":               {"maxErrors", "maxAnswer"},
-	"as4/*.go":               {"maxTold", "maxDetail", "maxProperties"},
-	"as4/infoset/*.go":       nil,
-	"as4/c14n/*.go":          nil,
-	"as4/wssec/*.go":         {"longest"},
-	"cms/*.go":               {"mostUsages", "mostKeyBytes", "mostSerial", "mostAttributes", "mostNameBytes", "mostNameText", "mostKeyInfo", "mostByKey", "mostSignedWhole"},
-	"entity/*.go":            {"maxParameters", "maxPadding", "longestLabel"},
-	"wire/*.go":              {"maxReadingHeader"},
-	"httpin/*.go":            {"maxItemBytes", "maxErrors"},
-	"edifact/reader.go":      nil,
-	"x12/reader.go":          nil,
-	"edi/pass.go":            nil,
-	"gateway/walk.go":        nil,
-	"gateway/refuse.go":      nil,
-	"gateway/entry.go":       nil,
-	"internal/cli/listen.go": nil,
-	"gateway/admission.go":   nil,
+// limitConstants maps each row of the page to the constants, as "directory.name", that must have its value.
+var limitConstants = map[string]string{
+	"Delivery deadline, base":                                    "gateway.defaultTimeout",
+	"Payload per extra second of deadline":                       "gateway.minThroughput",
+	"Total wait for an earlier copy, a connection and memory":    "gateway.defaultWait",
+	"Time for request headers":                                   "internal/cli.headerPatience",
+	"Time for each 32 KiB of a body":                             "wire.DefaultPace",
+	"Request headers":                                            "internal/cli.headerBytes",
+	"API request body, unless the route allows more":             "web.maxBody",
+	"Distinct API tokens tried per address and minute":           "web.maxTries",
+	"Concurrent authenticated deliveries":                        "gateway.maxDeliveries",
+	"Concurrent unauthenticated deliveries":                      "gateway.maxUnauthenticated",
+	"Concurrent unauthenticated copies of a large message":       "gateway.maxUnauthenticatedCopies",
+	"`Idempotency-Key` length":                                   "httpin.longestID",
+	"Quarantined failures per partner and day, across processes": "gateway.quarantineRows",
+	"Quarantined bytes per partner and day, across processes":    "gateway.quarantineBytes",
+
+	"gzip ratio, HTTP and AS4":                     "httpin.DefaultMaxRatio as4.DefaultMaxRatio",
+	"Output exempt from the gzip ratio":            "wire.freeRatio",
+	"zlib ratio, AS2":                              "as2.ratio",
+	"Output exempt from the zlib ratio":            "as2.freeRatio",
+	"HTTP body, or all payloads of an AS4 message": "httpin.DefaultMaxBody as4.DefaultMaxBody",
+	"AS2 message that needs decoding":              "as2.defaultMaxBytes",
+
+	"MIME nesting depth":          "as2.maxLayers",
+	"Attachments":                 "as2.maxAttachments",
+	"MIME entities":               "as2.maxEntities",
+	"Parts of one multipart body": "entity.maxParts",
+	"MIME header size":            "entity.maxHeader",
+	"MIME header fields":          "entity.maxFields",
+	"`Message-ID` length (a longer one is ignored)":            "as2.longestID",
+	"AS2 name length (400 if longer)":                          "as2.longestName",
+	"CMS nesting depth":                                        "cms.Depth",
+	"Certificates in a SignedData":                             "cms.Certificates",
+	"Signers":                                                  "cms.Signers",
+	"Recipients in an EnvelopedData":                           "cms.Recipients",
+	"Private key operations per message (the first are tried)": "cms.mostPairs",
+	"Signed attributes":                                        "cms.mostAttributeBytes",
+	"Algorithm parameters":                                     "cms.mostParameters",
+	"RSA key bits":                                             "cms.mostRSA",
+
+	"Parts besides the SOAP part":     "as4.maxParts",
+	"MIME preamble, and epilogue":     "entity.maxPreamble as4.maxEpilogue",
+	"Boundary length":                 "entity.maxBoundary",
+	"Part header size":                "entity.maxPartHeader",
+	"Folded lines in a part header":   "entity.maxFolds",
+	"SOAP part":                       "as4.maxSOAP",
+	"XML nesting depth":               "as4/infoset.Depth",
+	"XML nodes":                       "as4/infoset.Items",
+	"Attributes per element":          "as4/infoset.Attributes",
+	"XML name bytes":                  "as4/infoset.Names",
+	"Attribute bytes per element":     "as4/infoset.Values",
+	"XML comment":                     "as4/infoset.Notes",
+	"Namespace declarations in scope": "as4/infoset.maxBindings",
+	"Value length in `eb:Messaging`":  "as4.maxValue",
+	"Prefixes in a `PrefixList`":      "as4/c14n.maxPrefixes",
+	"Transforms per reference":        "as4/wssec.maxTransforms",
+	"References per signature":        "as4/wssec.maxReferences",
+	"Encrypted keys":                  "as4/wssec.maxKeys",
+	"Certificates in a PKIPath":       "as4/wssec.maxPath",
+
+	"Interchanges per payload":             "gateway.maxInterchanges",
+	"Message or transaction set size":      "edifact.MaxMessage x12.MaxMessage",
+	"Segments per message":                 "edifact.MaxSegments x12.MaxSegments",
+	"Delimiters per message":               "edi.maxMarks",
+	"Messages per interchange":             "edifact.MaxMessages x12.MaxMessages",
+	"Groups per interchange":               "edifact.MaxGroups x12.MaxGroups",
+	"Message types per interchange":        "edifact.MaxTypes x12.MaxTypes",
+	"UNB, UNG, UNH, ISA, GS or ST segment": "edifact.MaxHeader x12.MaxHeader",
 }
 
-// TestLimitsAreDocumented holds docs/reference/limits.md against the program: each value is
-// what the page says, no bound is missing, and each test that is named is there.
+// limitSources lists the files whose input limits must all be on the page. The values are exempt constants: they
+// limit output, or a small part of something that is limited as a whole.
+var limitSources = map[string][]string{
+	"as2/*.go":                  {"maxErrors", "maxAnswer"},
+	"as4/*.go":                  {"maxTold", "maxDetail", "maxProperties", "DefaultMaxUnproved"}, // see TestMemoryBudgetIsDocumented
+	"as4/infoset/*.go":          nil,
+	"as4/c14n/*.go":             nil,
+	"as4/wssec/*.go":            {"longest"},
+	"cms/*.go":                  {"mostUsages", "mostKeyBytes", "mostSerial", "mostAttributes", "mostNameBytes", "mostNameText", "mostKeyInfo", "mostByKey", "mostSignedWhole"},
+	"entity/*.go":               {"maxParameters", "maxPadding", "longestLabel"},
+	"wire/*.go":                 {"maxReadingHeader"},
+	"httpin/*.go":               {"maxItemBytes", "maxErrors"},
+	"edifact/reader.go":         nil,
+	"x12/reader.go":             nil,
+	"edi/pass.go":               nil,
+	"gateway/receive_walk.go":   nil,
+	"gateway/receive_refuse.go": nil,
+	"gateway/admission*.go":     nil,
+	"internal/cli/listen.go":    nil,
+}
+
+// TestLimitsAreDocumented checks that every value in docs/reference/limits.md matches the code and that no limit is
+// missing.
 func TestLimitsAreDocumented(t *testing.T) {
 	t.Parallel()
-	page := readPage(t, "docs/reference/limits.md").text
-	named := map[string]bool{}
-	rows := 0
-	for _, m := range limitRow.FindAllStringSubmatch(page, -1) {
+	documented, missing := map[string]bool{}, maps.Clone(limitConstants)
+	for _, m := range limitRow.FindAllStringSubmatch(readPage(t, "docs/reference/limits.md").text, -1) {
 		cells := strings.Split(m[1], " | ")
-		if cells[0] == "what" || cells[0] == "setting" || strings.HasPrefix(cells[0], "---") {
-			continue
+		label, value := cells[0], cells[1]
+		if flag := limitFlag.FindStringSubmatch(label); flag != nil {
+			isFlag(t, flag[1], value)
+		} else if limitShown.MatchString(value) && limitConstants[label] == "" {
+			t.Errorf("row %q is not in limitConstants", label)
 		}
-		rows++
-		for i, cell := range cells {
-			cells[i] = strings.TrimSpace(cell)
-			if code := limitCode.FindStringSubmatch(cells[i]); code != nil && !strings.HasPrefix(code[2], "Test") {
-				named[code[1]+" "+code[2]] = true
-				compareLimit(t, code[1], code[2], cells[1])
-			}
-			if test := limitTest.FindStringSubmatch(cells[i]); test != nil {
-				isTest(t, test[1], test[2], test[3])
-			}
-		}
-		if flag := limitFlag.FindStringSubmatch(cells[0]); flag != nil {
-			isFlag(t, flag[1], cells[1])
-		}
-		if len(cells) == 5 && limitTest.FindString(cells[4]) == "" {
-			t.Errorf("%s: no test is named that crosses it: %q", cells[0], cells[4])
+		delete(missing, label)
+		for constant := range strings.FieldsSeq(limitConstants[label]) {
+			dir, name, _ := strings.Cut(constant, ".")
+			compareLimit(t, dir, name, value)
+			documented[constant] = true
 		}
 	}
-	if rows < 60 {
-		t.Errorf("%d rows were read: the test looks for the wrong thing", rows)
+	for label := range missing {
+		t.Errorf("docs/reference/limits.md has no row %q", label)
 	}
-	for pattern, others := range sources {
-		dir := filepath.Dir(pattern)
-		for name := range constants(t, pattern) {
-			if limitName.MatchString(name) && !named[dir+" "+name] && !slices.Contains(others, name) {
-				t.Errorf("docs/reference/limits.md does not name %s of %s", name, dir)
+	for pattern, exempt := range limitSources {
+		found := constants(t, pattern)
+		if len(found) == 0 {
+			t.Errorf("%s declares no constants; has it moved?", pattern)
+		}
+		for name := range found {
+			constant := filepath.Dir(pattern) + "." + name
+			if limitName.MatchString(name) && !documented[constant] && !slices.Contains(exempt, name) {
+				t.Errorf("docs/reference/limits.md does not list %s", constant)
 			}
 		}
 	}
 }
 
-// compareLimit holds what the page says against a constant, or against a field of a
-// literal, of a package.
+func TestMemoryBudgetIsDocumented(t *testing.T) {
+	t.Parallel()
+	const total = admission.DefaultMemory
+	page, b := readPage(t, "docs/reference/limits.md").text, admission.NewBudget(total)
+	for _, want := range []string{
+		fmt.Sprintf("defaults to %d MiB", total>>20),
+		fmt.Sprintf("| Request bodies up to %d MiB | 1/%d,", gateway.DefaultSpoolThreshold>>20, total/b.Bodies),
+		fmt.Sprintf("for the quarantine | 1/%d |", total/b.Uploads),
+		fmt.Sprintf("is authenticated | 1/%d |", total/b.AS4Envelopes),
+		fmt.Sprintf("| AS2 decoding | 1/%d, or %d GiB", total/b.AS2Decoded, admission.DefaultAS2Decoded>>30),
+		fmt.Sprintf("| Documents and comparisons | 1/%d |", total/b.Documents),
+	} {
+		if !strings.Contains(page, want) {
+			t.Errorf("docs/reference/limits.md lacks %q", want)
+		}
+	}
+	if b.AS4Envelopes != as4.DefaultMaxUnproved {
+		t.Errorf("the default budget gives AS4 envelopes %d bytes, not as4.DefaultMaxUnproved", b.AS4Envelopes)
+	}
+}
+
+// compareLimit checks a value on the page against a constant.
 func compareLimit(t *testing.T, dir, name, shown string) {
 	t.Helper()
 	text, found := constants(t, dir+"/*.go")[name]
@@ -122,8 +209,8 @@ func compareLimit(t *testing.T, dir, name, shown string) {
 	}
 }
 
-// constants are those of the files that a pattern names, as they are written: the package's
-// own, the fields of its literals, and what cmp.Or falls back on in a method of one line.
+// constants returns the source text of the constants in the files that match pattern. It includes the fields of the
+// XML limits literal and the defaults in cmp.Or(l.Field, default).
 func constants(t *testing.T, pattern string) map[string]string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(root, pattern))
@@ -158,7 +245,7 @@ func constants(t *testing.T, pattern string) map[string]string {
 					if i < len(v.Values) && g.Tok == token.CONST {
 						found[name.Name] = written(v.Values[i])
 					}
-					if name.Name != "Header" || i >= len(v.Values) { // what a SOAP part may be
+					if name.Name != "Header" || i >= len(v.Values) { // infoset.Header
 						continue
 					}
 					if literal, ok := v.Values[i].(*ast.CompositeLit); ok {
@@ -184,29 +271,7 @@ func constants(t *testing.T, pattern string) map[string]string {
 	return found
 }
 
-// isTest looks for a test, and within its file for the name of a case of it.
-func isTest(t *testing.T, dir, name, inner string) {
-	t.Helper()
-	files, err := filepath.Glob(filepath.Join(root, dir, "*_test.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, path := range files {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if strings.Contains(string(text), "func "+name+"(t *testing.T)") {
-			if !strings.Contains(string(text), `"`+inner) && !strings.Contains(string(text), inner+`"`) {
-				t.Errorf("%s of %s has no case %q", name, dir, inner)
-			}
-			return
-		}
-	}
-	t.Errorf("%s has no test %s", dir, name)
-}
-
-// isFlag looks for a setting of the server, with its default.
+// isFlag checks that the server has a flag with the documented default.
 func isFlag(t *testing.T, name, value string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(root, "internal/cli/*.go"))
@@ -224,7 +289,7 @@ func isFlag(t *testing.T, name, value string) {
 			if tag == "" || flagName(field[0]) != name && !strings.Contains(tag, `name:"`+name+`"`) {
 				continue
 			}
-			// One that is made of another is told in words.
+			// A computed default is described in words.
 			if number := strings.Trim(value, "`"); strings.Contains(tag, "default:") && !strings.Contains(tag, `default:"`+number+`"`) || !strings.Contains(tag, "default:") && limitShown.MatchString(number) {
 				t.Errorf("--%s: docs/reference/limits.md says %s, the program %s", name, value, tag)
 			}

@@ -1,14 +1,28 @@
-// Package gateway is the life of one delivery: Receive splits it, looks its keys
-// up, prepares it, claims its keys, lets the outcome table decide, writes and
-// commits; and it keeps that table. It opens the only ingress transaction.
+// Package gateway processes EDI deliveries exactly once.
 //
-// Transports call Receive and render its Receipt; formats reach it as values in
-// a list. It knows no HTTP and no syntax by name.
+// A transport authenticates a request, buffers it in a [Spool] and calls [Gateway.Receive]. Receive splits the payload
+// into interchanges, looks up their keys, validates and maps the messages, classifies each interchange by the outcome
+// table, and commits documents, journal rows and the response in one transaction. The transport then sends the
+// [Receipt]. The package has no HTTP code, and each EDI syntax is supplied as a [Format].
+//
+// File names follow the stages of a delivery:
+//
+//	admission_  limits on concurrency, rate, memory and spool space
+//	receive_    splitting, key lookup and validation
+//	outcome_    the outcome table: first, duplicate, drift and their responses
+//	plan_       applying the table to one delivery
+//	dockey_     deduplication of documents by business key
+//	commit_     the transaction and group commit
+//	ack_        receipts and functional acknowledgements
+//	review_     operator decisions on held messages
+//	reprocess_  deferred processing and replay
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -21,12 +35,12 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Execer is what Audit is given of a transaction.
+// Execer is the part of a transaction that Gateway.Audit needs.
 type Execer interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 }
 
-// Act is a line for the audit log: who did what to what.
+// Act is an audit log entry.
 type Act struct {
 	By      Person
 	Action  string // noun.verb
@@ -35,140 +49,106 @@ type Act struct {
 	Detail  map[string]any
 }
 
-// RulesVersion counts changes of what the gateway itself refuses. What was
-// refused under an older one may be judged again when it is sent again.
+// RulesVersion is the version of the gateway's built-in validation rules. A message that was rejected under an older
+// version may be validated again when it is resent.
 const RulesVersion int32 = 1
 
-// Gateway receives deliveries. Its fields are set once, before the first.
+// Gateway receives deliveries. It is safe for concurrent use; its fields must not change after the first delivery.
 type Gateway struct {
 	Pool     *pgxpool.Pool
-	Notices  *Notices // of Pool's connections; nil where no standby is waited for
+	Notices  *Notices // collects warnings on Pool's connections; may be nil without synchronous replication
 	Formats  []Format
 	Handlers []documents.Handler
 	Log      *slog.Logger
 
-	// Sender gives the partner that owns an interchange address, nil if nobody does.
+	// Sender returns the partner that owns an interchange address, or nil.
 	Sender func(edi.Party) *partners.Partner
-	// MaySpeakFor reports whether a partner may deliver interchanges of an owner.
+	// MaySpeakFor reports whether the transport partner may deliver interchanges of owner.
 	MaySpeakFor func(transport, owner *partners.Partner) bool
-	// IsOurs reports whether an address is one of the organisation's.
+	// IsOurs reports whether an address belongs to the organisation.
 	IsOurs func(organisation string, p edi.Party) bool
 
-	// ConfigRevision counts every change of the configuration: what was refused
-	// without a key is judged again when it has grown.
+	// ConfigRevision returns a counter of configuration changes. A payload that was rejected before it had a key is
+	// validated again once the counter has increased.
 	ConfigRevision func() int32
 
-	// Partner gives a partner by its short name, nil if there is none. Decisions
-	// and replays need it, and Audit: the act and its line are one transaction.
+	// Partner returns the partner with an ID, or nil. Decisions and replays require it.
 	Partner func(id string) *partners.Partner
-	Audit   func(ctx context.Context, tx Execer, a Act) error
+	// Audit writes an audit entry in the transaction of the action. Decisions and replays require it.
+	Audit func(ctx context.Context, tx Execer, a Act) error
 
-	Numbers *journal.Numbers // control references of our acknowledgements
-	Later   *journal.Batch   // journal rows of plain duplicates
-	Now     func() time.Time // the database's time: see Clock
+	Numbers *journal.Numbers // allocates control references for outbound acknowledgements
+	Later   *journal.Batch   // batches the journal rows of plain duplicates
+	Now     func() time.Time // database time; see Clock
 	NewID   func() uuid.UUID // UUIDv7
 
-	// Wait bounds how long a delivery waits for others in this process, for the
-	// first copy of its message and for its partner's turn; the database's
-	// lock_timeout bounds it between processes. 0 is two seconds.
+	// Wait bounds the total time that a delivery waits in this process for an earlier copy, a connection and memory.
+	// Between processes the database's lock_timeout applies. 0 is two seconds.
 	Wait time.Duration
-	// Patience bounds how long the database may take for a delivery, beside the
-	// time that its size allows for: one that hangs must not keep the partner
-	// waiting. 0 is 30 seconds.
+	// Patience is the deadline for one delivery, so that a hung database does not keep the partner waiting. One second
+	// is added for each 128 KiB of payload. 0 is 30 seconds.
 	Patience time.Duration
-	// Retained is the size up to which a delivery's documents are kept in memory
-	// between prepare and write; larger ones are read a second time. 0 is 4 MiB.
+	// Retained is the largest payload, in bytes, whose documents stay in memory between validation and COMMIT. Larger
+	// payloads are parsed twice. 0 is 4 MiB.
 	Retained int64
-	// Memory bounds the bytes that deliveries fill with documents and comparisons at
-	// a time, about. 0 is half of what Go's heap is held to (GOMEMLIMIT), or 96 MiB
-	// where it is not.
+	// Memory bounds the estimated bytes of documents and comparisons of all deliveries in flight. 0 is half of Go's
+	// memory limit (GOMEMLIMIT), or 96 MiB if there is none.
 	Memory int64
-	// Recent bounds the bytes of answers to what was accepted lately that are kept
-	// in memory, for its repeats. 0 keeps none.
+	// Recent is the size in bytes of the cache of recent responses, which answers duplicates. 0 disables it.
 	Recent int64
-	// SpoolDir is the folder for what those need beside memory, in files without a
-	// name; "" is the system's for temporary files.
+	// SpoolDir is the directory for unnamed temporary files of large deliveries. "" is the system's default.
 	SpoolDir string
 
-	// Spool takes in what is read of stored payloads for workers, decisions and
-	// replays; nil is one in SpoolDir for each.
+	// Spool buffers stored payloads for deferred processing, decisions and replays. If it is nil, each uses its own
+	// Spool in SpoolDir.
 	Spool *Spool
 
-	// NoRoom gives a *NoRoom while the volume of the database has little left, and no
-	// delivery is let in; nil knows of none.
+	// NoRoom returns a *NoRoom to refuse deliveries while the database volume is low on space. It may be nil.
 	NoRoom func() error
 
-	// Hook is called at named points of the transaction by fault tests, which
-	// then see every statement before it done; nil otherwise.
+	// Hook, if set, is called at named points of a transaction after all earlier statements have run. It is for fault
+	// injection tests.
 	Hook func(point string)
 
-	// PendingWait bounds how long a decision waits for a worker that is at work under
-	// its key. 0 is five seconds.
+	// PendingWait bounds how long a decision waits for a worker that is processing the same key. 0 is five seconds.
 	PendingWait time.Duration
-	// Wake is called when a delivery has left work to the workers of Deferred; nil
-	// where this process has none.
+	// Wake is called when a delivery has queued work for Deferred. It is nil if this process runs no workers.
 	Wake func()
 
-	Rules int32 // 0 is RulesVersion
+	Rules int32 // overrides RulesVersion if positive
 
-	admission  admission
-	rooms      rooms
-	rates      rates
-	flight     flight
-	recent     recent
-	lookers    lookers
-	committers committers
-	failing    failing
-	quarantine quarantine
+	limiters    limiters
+	lastFailure atomic.Pointer[writeFailure]
+	recent      recent
+	lookers     lookers
+	committers  committers
+	quarantine  quarantine
 }
 
 const (
 	defaultWait     = 2 * time.Second
-	defaultPatience = 30 * time.Second
+	defaultTimeout  = 30 * time.Second
 	defaultRetained = 4 << 20
-	slowest         = 128 << 10 // bytes a second that a large delivery is received at, at least
+	minThroughput   = 128 << 10 // payload bytes per second that deadlines allow for
 
-	// startsAgain is how often a delivery starts before it is told to come back. For some
-	// of what it finds behind the locks it starts again though nobody else changed
-	// anything: drifts that it closes, SSCCs that stand elsewhere, advices that need a
-	// number, documents that the database refuses. Each takes one start, however much of
-	// it there is, and takes it whenever the same is sent again: the rest is for what
-	// others change.
-	startsAgain = 8
+	// maxAttempts bounds the restarts of one delivery. Some restarts are deterministic: closing drifts, duplicate
+	// SSCCs, numbering an application advice and isolating documents that the database rejects each cost one. The
+	// rest allow for concurrent changes.
+	maxAttempts = 8
 )
 
-func (g *Gateway) wait() time.Duration {
-	if g.Wait > 0 {
-		return g.Wait
-	}
-	return defaultWait
-}
+func (g *Gateway) wait() time.Duration { return cmp.Or(max(g.Wait, 0), defaultWait) }
+func (g *Gateway) retained() int64     { return cmp.Or(max(g.Retained, 0), defaultRetained) }
+func (g *Gateway) rules() int32        { return cmp.Or(max(g.Rules, 0), RulesVersion) }
 
-// patience is how long a delivery may take.
-func (g *Gateway) patience(d *Delivery) time.Duration {
-	p := g.Patience
-	if p == 0 {
-		p = defaultPatience
-	}
+// timeout returns the deadline for processing d.
+func (g *Gateway) timeout(d *Delivery) time.Duration {
+	timeout := cmp.Or(g.Patience, defaultTimeout)
 	if d.Payload != nil {
-		p += forSize(d.Payload.Size())
+		timeout += forSize(d.Payload.Size())
 	}
-	return p
+	return timeout
 }
 
-// forSize is what is allowed for length bytes of a payload.
-func forSize(length int64) time.Duration { return time.Duration(length/slowest) * time.Second }
-
-func (g *Gateway) retained() int64 {
-	if g.Retained > 0 {
-		return g.Retained
-	}
-	return defaultRetained
-}
-
-func (g *Gateway) rules() int32 {
-	if g.Rules > 0 {
-		return g.Rules
-	}
-	return RulesVersion
-}
+// forSize returns the extra time allowed for length bytes of payload.
+func forSize(length int64) time.Duration { return time.Duration(length/minThroughput) * time.Second }

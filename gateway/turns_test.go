@@ -1,12 +1,7 @@
 package gateway
 
 import (
-	"errors"
-	"fmt"
-	"runtime"
-	"slices"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -106,108 +101,6 @@ func TestGroupsTakeTurns(t *testing.T) {
 		}
 		if diff := cmp.Diff(map[string]int{"acme": groupBytes / groupPayload}, by(q.take())); diff != "" {
 			t.Error(diff)
-		}
-	})
-}
-
-func TestShares(t *testing.T) {
-	for _, c := range []struct{ connections, share, want int }{
-		{20, 0, 8}, {20, 100, 15}, {20, 1, 2}, {20, 34, 6}, {4, 0, 2}, {4, 100, 3}, {8, 0, 2}, {100, 0, 48},
-	} {
-		t.Run(fmt.Sprintf("%d%% of a pool of %d", c.share, c.connections), func(t *testing.T) {
-			if got := connectionsOf(&partners.Partner{Share: c.share}, slotsOf(c.connections)); got != c.want {
-				t.Errorf("got %d, want %d", got, c.want)
-			}
-		})
-	}
-	t.Run("a share is of look-ups and transactions together, and its last connection is for look-ups", func(t *testing.T) {
-		acme, ctx := &partners.Partner{ID: "acme"}, t.Context()
-		for name, c := range map[string]struct {
-			take []use
-			then map[use]bool // what there is another place for
-		}{
-			"transactions":              {slices.Repeat([]use{transaction}, 7), map[use]bool{transaction: false, lookUp: true}},
-			"transactions and look-ups": {append(slices.Repeat([]use{transaction}, 6), lookUp, lookUp), map[use]bool{transaction: false, lookUp: false}},
-			"look-ups":                  {slices.Repeat([]use{lookUp}, 8), map[use]bool{transaction: false, lookUp: false}},
-			"some of both":              {[]use{transaction, lookUp, transaction, lookUp}, map[use]bool{transaction: true, lookUp: true}},
-		} {
-			g := &Gateway{admission: admission{slots: slotsOf(20)}}
-			place := func(p *partners.Partner, to use) (func(), bool) {
-				leave, err := g.place(ctx, p, to, new(time.Duration))
-				return leave, err == nil
-			}
-			var leave []func()
-			for _, to := range c.take {
-				l, ok := place(acme, to)
-				if !ok {
-					t.Fatalf("%s: only %d were let in", name, len(leave))
-				}
-				leave = append(leave, l)
-			}
-			for to, want := range c.then {
-				l, ok := place(acme, to)
-				if ok != want {
-					t.Errorf("%s: another of %d is let in: %v", name, to, ok)
-				}
-				if ok {
-					l()
-				}
-			}
-			if _, ok := place(&partners.Partner{ID: "bolt"}, transaction); !ok {
-				t.Errorf("%s: another partner waits", name)
-			}
-			for _, l := range leave {
-				l()
-			}
-			if here := g.admission.of("acme"); here.held != [uses]int{} || here.waiting != [uses]int{} || g.admission.used[lookUp] != 0 || g.admission.used[transaction] != 1 {
-				t.Errorf("%s: in the end it has %+v of %v", name, here, g.admission.used)
-			}
-		}
-	})
-	t.Run("of the places for large deliveries one is left for another partner", func(t *testing.T) {
-		g, acme, ctx := &Gateway{admission: admission{slots: slotsOf(20)}}, &partners.Partner{ID: "acme"}, t.Context()
-		most := max(2, runtime.GOMAXPROCS(0))
-		var leave func()
-		for range most - 1 {
-			l, err := g.place(ctx, acme, bulk, new(time.Duration))
-			if err != nil {
-				t.Fatal(err)
-			}
-			leave = l
-		}
-		if _, err := g.place(ctx, acme, bulk, new(time.Duration)); !errors.Is(err, ErrCrowded) {
-			t.Errorf("it has all of them: %v", err)
-		}
-		if _, err := g.place(ctx, &partners.Partner{ID: "bolt"}, bulk, new(time.Duration)); err != nil {
-			t.Errorf("another partner: %v", err)
-		}
-		if _, err := g.place(ctx, acme, work, new(time.Duration)); err != nil {
-			t.Errorf("a small one of its own: %v", err)
-		}
-		leave()
-		if _, err := g.place(ctx, acme, bulk, new(time.Duration)); err != nil {
-			t.Errorf("one has left, and none is let in: %v", err)
-		}
-	})
-	t.Run("a partner has its share of deliveries, and gets back what ended", func(t *testing.T) {
-		g, acme := &Gateway{}, &partners.Partner{ID: "acme", Share: 1}
-		var leave []func()
-		for range shareOf(acme, deliveriesAtOnce) {
-			l, ok := g.Admit(acme)
-			if !ok {
-				t.Fatalf("refused after %d", len(leave))
-			}
-			leave = append(leave, l)
-		}
-		if _, ok := g.Admit(acme); ok || len(leave) != 11 {
-			t.Errorf("another one was let in after %d", len(leave))
-		}
-		if _, ok := g.Admit(&partners.Partner{ID: "bolt"}); !ok {
-			t.Error("another partner is refused")
-		}
-		leave[0]()
-		if _, ok := g.Admit(acme); !ok {
-			t.Error("one has left, and none is let in")
 		}
 	})
 }

@@ -85,11 +85,13 @@ func Routes(h *Handler) *chi.Mux {
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	start := time.Now()
 	defer h.Metrics.Enter(Transport)()
-	client, err := h.client(r)
+	client, reason, err := proxy.Identify(h.Client, r)
 	line := &gateway.Line{Transport: Transport, Partner: gateway.UnknownPartner, Remote: client.Address}
 
 	d := &opened{}
-	if err == nil {
+	if err != nil {
+		err = &refusal{problem: "unauthorized", reason: reason, cause: err}
+	} else {
 		d, err = h.open(w, r, client)
 	}
 	defer d.close()
@@ -151,20 +153,4 @@ func (h *Handler) log() *slog.Logger {
 		return h.Log
 	}
 	return slog.Default()
-}
-
-// client says who sent the request. Its error is a *refusal.
-func (h *Handler) client(r *http.Request) (proxy.Client, error) {
-	of := h.Client
-	if of == nil {
-		of = proxy.Rule{}.Of
-	}
-	c, err := of(r)
-	switch {
-	case err == nil:
-		return c, nil
-	case errors.Is(err, proxy.ErrForged):
-		return c, &refusal{problem: "unauthorized", reason: forged, cause: err}
-	}
-	return c, &refusal{problem: "unauthorized", reason: "doubtful-certificate-header", cause: err}
 }

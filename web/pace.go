@@ -1,76 +1,58 @@
 package web
 
 import (
+	"cmp"
 	"io"
+	"math"
 	"net/http"
 	"time"
+
+	"github.com/edigw/edigw/wire"
 )
 
-// What a body may take, whoever sends it. net/http has no deadline of its own
-// for one, and waits for up to 256 KiB of what nobody read before it lets an
-// answer go: a stranger would hold a connection for ever with a length alone.
+// net/http sets no deadline on a request body, and drains up to 256 KiB of an unread one before it responds. Without
+// these timeouts a client could hold a connection forever by declaring a body and never sending it.
 const (
-	defaultUnread = 2 * time.Second  // for what no route read
-	defaultPace   = 30 * time.Second // for each paceBytes of what one reads
-	paceBytes     = 32 << 10
+	defaultUnread = 2 * time.Second  // for a body that no route reads
+	defaultPace   = wire.DefaultPace // for each paceBytes of a body that is read
+	paceBytes     = wire.PaceBytes
 )
 
-// paced holds every request with a body to the deadlines, before anything else
-// looks at it.
+// paced is middleware that applies the body timeouts to every request.
 func (a *API) paced(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength != 0 {
-			b := &pacedBody{ReadCloser: r.Body, control: http.NewResponseController(w), unread: a.unread, pace: a.pace}
-			if b.unread == 0 {
-				b.unread = defaultUnread
+			b := &pacedBody{Closer: r.Body, body: wire.NewBody(w, r, math.MaxInt64, a.pace)}
+			b.body.BestEffort = true
+			b.leave = func() {
+				deadline := time.Now().Add(cmp.Or(a.unread, defaultUnread))
+				_ = http.NewResponseController(w).SetReadDeadline(deadline) // a closed connection fails the response instead
 			}
-			if b.pace == 0 {
-				b.pace = defaultPace
-			}
-			// HTTP/2 waits for no body before it answers, and a deadline that passes
-			// while the database is slow would end one for good (RFC 9113 §5.1).
+			// HTTP/2 responds without draining the body, and a deadline that expired during a slow query would reset
+			// the stream (RFC 9113 §5.1).
 			if r.ProtoMajor < 2 {
-				b.until(b.unread)
+				b.leave()
 			}
-			with := *r // net/http keeps its own, which it recognises by its type
-			with.Body = b
-			r = &with
+			copied := *r // net/http recognises its own body by type, so the original request must keep it
+			copied.Body = b
+			r = &copied
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// pacedBody is a body of which every 32 KiB have to arrive within the pace.
+// pacedBody adapts wire.Body to a request body.
 type pacedBody struct {
-	io.ReadCloser
-	control      *http.ResponseController
-	unread, pace time.Duration
-	left         int // bytes to come before the deadline; 0 sets the next one
+	io.Closer
+	body  *wire.Body
+	leave func() // sets the short timeout for the unread rest
 }
 
-func (b *pacedBody) Read(into []byte) (int, error) {
-	if b.left <= 0 {
-		b.until(b.pace)
-		b.left = paceBytes
-	}
-	n, err := b.ReadCloser.Read(into[:min(len(into), b.left)])
-	b.left -= n
+// Read implements io.Reader.
+func (b *pacedBody) Read(p []byte) (int, error) {
+	n, err := b.body.Read(p)
 	if err == io.EOF {
-		// net/http reads on, to notice a client that goes: a deadline would look like
-		// that, and end the work in the middle.
-		b.until(0)
+		b.body.Release()
 	}
 	return n, err
-}
-
-// leave gives the rest of a body that is not read to its end little time.
-func (b *pacedBody) leave() { b.until(b.unread) }
-
-// until sets the deadline; 0 is none.
-func (b *pacedBody) until(d time.Duration) {
-	at := time.Time{}
-	if d > 0 {
-		at = time.Now().Add(d)
-	}
-	_ = b.control.SetReadDeadline(at) // the connection is gone, which the answer will find
 }

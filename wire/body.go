@@ -19,7 +19,8 @@ import (
 // DefaultPace is within which each 32 KiB of a body have to arrive.
 const DefaultPace = 30 * time.Second
 
-const paceBytes = 32 << 10
+// PaceBytes is the block size to which the pace applies.
+const PaceBytes = 32 << 10
 
 // What is wrong with a body, as errors.Is finds it.
 var (
@@ -42,6 +43,8 @@ type Body struct {
 	// Steady has what comes behind the first two deadlines come at four times the pace on
 	// average, and so all of it end: of who is not proved yet.
 	Steady bool
+	// BestEffort reads on without deadlines if the connection does not support them.
+	BestEffort bool
 
 	control *http.ResponseController
 	read    int64
@@ -77,7 +80,7 @@ func (b *Body) deadline(now time.Time) time.Time {
 	if !b.Steady || b.Whole {
 		return next
 	}
-	blocks := (b.read-b.from)/paceBytes + 1
+	blocks := (b.read-b.from)/PaceBytes + 1
 	if last := b.began.Add(2*b.Pace + b.Pace*time.Duration(blocks)/steadily); last.Before(next) {
 		return last
 	}
@@ -102,7 +105,7 @@ func (b *Body) extend() error {
 	if b.cut != nil {
 		return b.cut
 	}
-	if err := b.control.SetReadDeadline(b.deadline(time.Now())); err != nil {
+	if err := b.control.SetReadDeadline(b.deadline(time.Now())); err != nil && !b.BestEffort {
 		return fmt.Errorf("set read deadline: %w", err)
 	}
 	return nil
@@ -120,7 +123,7 @@ func (b *Body) Read(p []byte) (int, error) {
 		if err := b.extend(); err != nil {
 			return 0, err
 		}
-		b.due = b.read + paceBytes
+		b.due = b.read + PaceBytes
 		if b.Whole {
 			b.due = math.MaxInt64
 		}

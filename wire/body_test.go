@@ -22,7 +22,7 @@ func TestDeadlines(t *testing.T) {
 		now := start
 		for range blocks {
 			seconds = append(seconds, b.deadline(now).Sub(start).Seconds())
-			b.read += paceBytes
+			b.read += PaceBytes
 			now = now.Add(each)
 		}
 		return seconds

@@ -6,6 +6,7 @@
 //
 //	go run ./bench/receive [-seconds 3] [-rounds 5]
 //	go run ./bench/receive -what storm
+//	go run ./bench/receive -what stalled
 //	go run ./bench/receive -what keys [-keys 10000000]
 //	go run ./bench/receive -what purge [-keys 1000000]
 //
@@ -55,7 +56,7 @@ func run(ctx context.Context, args []string) error {
 	rounds := flags.Float64("rounds", fromEnv("BENCH_ROUNDS", 5), "rounds of which the medians are shown (BENCH_ROUNDS)")
 	clients := flags.String("clients", "1,8,32,128", "numbers of clients")
 	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
-	what := flags.String("what", "rates,storm", "what is measured: rates, storm, keys, purge")
+	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, keys, purge")
 	flags.Int64Var(&b.keys, "keys", 10_000_000, "keys that stand in the inbox")
 	flags.StringVar(&b.program, "program", "", "the gateway to measure; empty: built from here")
 	if err := flags.Parse(args); errors.Is(err, flag.ErrHelp) {
@@ -78,12 +79,14 @@ func run(ctx context.Context, args []string) error {
 			err = b.run(ctx)
 		case "storm":
 			err = b.storms(ctx)
+		case "stalled":
+			err = b.stalled(ctx)
 		case "keys":
 			err = b.manyKeys(ctx)
 		case "purge":
 			err = b.purges(ctx)
 		default:
-			err = fmt.Errorf("-what %q: there are rates, storm, keys and purge", one)
+			err = fmt.Errorf("-what %q: there are rates, storm, stalled, keys and purge", one)
 		}
 		if err != nil {
 			return err

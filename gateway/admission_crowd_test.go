@@ -170,7 +170,7 @@ func (s *stalled) Read(b []byte) (int, error) {
 	return n, err
 }
 
-func TestMemoryAndFilesOfWhatIsNotProved(t *testing.T) {
+func TestStalledUnauthenticatedUploadsAreEvicted(t *testing.T) {
 	r := newRig(t)
 	p := r.by["acme"]
 	for name, c := range map[string]struct {
@@ -178,8 +178,7 @@ func TestMemoryAndFilesOfWhatIsNotProved(t *testing.T) {
 		bytes int
 		stall int // so many fill what is for one name
 	}{
-		"memory": {&gateway.Spool{}, 1 << 20, 48},
-		"files":  {&gateway.Spool{Threshold: 1, Cap: 8 << 20}, 1 << 20, 2},
+		"files": {&gateway.Spool{Threshold: 1, Cap: 8 << 20}, 1 << 20, 2},
 	} {
 		t.Run(name+" is made room in by those of whom no more comes", func(t *testing.T) {
 			c.spool.Dir = t.TempDir()

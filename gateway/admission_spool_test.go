@@ -4,13 +4,15 @@ import (
 	"crypto/sha256"
 	"errors"
 	"io"
-	"os"
 	"strings"
+	"sync"
 	"testing"
 	"testing/iotest"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/admission"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -44,14 +46,14 @@ func TestSpool(t *testing.T) {
 			if len(text) > 10 {
 				used = int64(len(text))
 			}
-			if s.used.Load() != used {
-				t.Errorf("%d bytes are used for %q", s.used.Load(), text)
+			if spoolUsed(s) != used {
+				t.Errorf("%d bytes are used for %q", spoolUsed(s), text)
 			}
 			if err := in.Close(); err != nil {
 				t.Error(err)
 			}
-			if s.used.Load() != 0 {
-				t.Errorf("%d bytes are used when %q is closed", s.used.Load(), text)
+			if spoolUsed(s) != 0 {
+				t.Errorf("%d bytes are used when %q is closed", spoolUsed(s), text)
 			}
 		}
 	})
@@ -64,8 +66,8 @@ func TestSpool(t *testing.T) {
 				t.Errorf("got %v", err)
 			}
 		}
-		if s.used.Load() != 13 {
-			t.Errorf("%d bytes are used", s.used.Load())
+		if spoolUsed(s) != 13 {
+			t.Errorf("%d bytes are used", spoolUsed(s))
 		}
 		if err := first.Close(); err != nil {
 			t.Fatal(err)
@@ -104,8 +106,8 @@ func TestSpool(t *testing.T) {
 		closed(give(bolt, 80, 80))
 		closed(first, nil)
 		closed(give(acme, 31, 31))
-		if len(s.by) != 0 || s.used.Load() != 0 {
-			t.Errorf("%d partners have files, of %d bytes", len(s.by), s.used.Load())
+		if spoolUsed(s) != 0 {
+			t.Errorf("%d bytes are still charged", spoolUsed(s))
 		}
 	})
 
@@ -146,8 +148,8 @@ func TestSpool(t *testing.T) {
 				t.Error(err)
 			}
 		}
-		if len(s.by) != 0 || s.used.Load() != 0 {
-			t.Errorf("%d partners have files, of %d bytes", len(s.by), s.used.Load())
+		if spoolUsed(s) != 0 {
+			t.Errorf("%d bytes are still charged", spoolUsed(s))
 		}
 	})
 
@@ -160,8 +162,8 @@ func TestSpool(t *testing.T) {
 			if _, err := s.Take(nil, strings.NewReader(c.text), c.expect, c.limit); !errors.Is(err, ErrTooLarge) {
 				t.Errorf("%+v: %v", c, err)
 			}
-			if s.used.Load() != 0 {
-				t.Errorf("%+v: %d bytes are used", c, s.used.Load())
+			if spoolUsed(s) != 0 {
+				t.Errorf("%+v: %d bytes are used", c, spoolUsed(s))
 			}
 		}
 	})
@@ -174,8 +176,8 @@ func TestSpool(t *testing.T) {
 			if err != broken {
 				t.Errorf("after %d bytes: %v", sent, err)
 			}
-			if s.used.Load() != 0 {
-				t.Errorf("after %d bytes: %d are used", sent, s.used.Load())
+			if spoolUsed(s) != 0 {
+				t.Errorf("after %d bytes: %d are used", sent, spoolUsed(s))
 			}
 		}
 	})
@@ -192,30 +194,94 @@ func TestSpool(t *testing.T) {
 		}
 	})
 
-	t.Run("a file has no name, however it is made", func(t *testing.T) {
-		for name, make := range map[string]func(string) (*os.File, error){"unnamed": unnamed, "createAndUnlink": createAndUnlink} {
-			dir := t.TempDir()
-			f, err := make(dir)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if _, err := f.Write([]byte("x")); err != nil {
-				t.Error(err)
-			}
-			entries, err := os.ReadDir(dir)
-			if err != nil || len(entries) != 0 {
-				t.Errorf("%s: the folder holds %v, %v", name, entries, err)
-			}
-			if err := f.Close(); err != nil {
-				t.Error(err)
-			}
+	t.Run("a false declared length allocates little", func(t *testing.T) {
+		in, err := (&Spool{}).Take(nil, strings.NewReader("x"), 1<<20, 1<<20)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if body, _ := in.Payload.InMemory(); cap(body) > freeBuffer {
+			t.Errorf("%d bytes were allocated", cap(body))
 		}
 	})
+}
 
-	t.Run("a length that is a lie costs little", func(t *testing.T) {
-		buf, err := readUpTo(strings.NewReader(""), 1<<20, 1<<20)
-		if err != io.EOF || cap(buf) > 64<<10 {
-			t.Errorf("%d bytes were set aside, %v", cap(buf), err)
+// spoolUsed returns the bytes in files of the partners of these tests.
+func spoolUsed(s *Spool) int64 {
+	return s.disk.Usage("").Held + s.disk.Usage("acme").Held + s.disk.Usage("bolt").Held
+}
+
+func TestUploadBudget(t *testing.T) {
+	t.Parallel()
+	const size, mib = 400_000, 1 << 20
+	acme, text := &partners.Partner{ID: "acme"}, strings.Repeat("0123456789", size/10)
+	newSpool := func(t *testing.T) *Spool { return &Spool{Dir: t.TempDir(), budget: admission.NewBudget(16 * mib)} }
+	// take buffers text, checks the content and reports whether it is in memory.
+	take := func(t *testing.T, s *Spool, r io.Reader, text string, expect int64) (*Spooled, bool) {
+		t.Helper()
+		in, err := s.Take(acme, r, expect, mib)
+		if err != nil {
+			t.Error(err)
+			return &Spooled{Payload: edi.Bytes(nil)}, false
+		}
+		got, err := in.Payload.Slice(0, in.Payload.Size())
+		if err != nil || string(got) != text || in.SHA256 != sha256.Sum256(got) || in.Blank {
+			t.Errorf("content of %d bytes differs: %v", len(got), err)
+		}
+		_, inMemory := in.Payload.InMemory()
+		return in, inMemory
+	}
+	t.Run("the buffer does not outgrow the declared length", func(t *testing.T) {
+		s := newSpool(t)
+		in, _ := take(t, s, strings.NewReader(text), text, size)
+		if body, _ := in.Payload.InMemory(); cap(body) != size+1 || s.memory.Usage("acme").Held != size+1 {
+			t.Errorf("%d bytes allocated, %d charged", cap(body), s.memory.Usage("acme").Held)
+		}
+	})
+	t.Run("stalled uploads spill to disk and leave memory for complete bodies", func(t *testing.T) {
+		s := newSpool(t)
+		var uploads sync.WaitGroup
+		var senders []*io.PipeWriter
+		for range 20 {
+			r, w := io.Pipe()
+			senders = append(senders, w)
+			uploads.Go(func() { in, _ := take(t, s, r, text, size); _ = in.Close() })
+			_, _ = io.WriteString(w, text[:size-1]) // returns once it has been read
+		}
+		if held := s.memory.Usage("acme").Held; held == 0 || held > mib || spoolUsed(s) < 17*size {
+			t.Errorf("%d bytes in memory, %d on disk", held, spoolUsed(s))
+		}
+		for _, expect := range []int64{size, -1} {
+			in, inMemory := take(t, s, strings.NewReader(text), text, expect)
+			if err := in.Close(); err != nil || !inMemory {
+				t.Errorf("a complete body: in memory %v, %v", inMemory, err)
+			}
+		}
+		for _, w := range senders {
+			_, _ = io.WriteString(w, text[size-1:])
+			_ = w.Close()
+		}
+		uploads.Wait()
+		if held := s.memory.Usage("acme").Held; held != 0 || spoolUsed(s) != 0 {
+			t.Errorf("%d bytes in memory and %d on disk are still charged", held, spoolUsed(s))
+		}
+	})
+	t.Run("complete bodies beyond the share stay on disk, except small ones", func(t *testing.T) {
+		s, n := newSpool(t), 0
+		for range 10 {
+			in, inMemory := take(t, s, strings.NewReader(text), text, size)
+			defer in.Close()
+			if inMemory {
+				n++
+			}
+		}
+		if n != 2*mib/size {
+			t.Errorf("%d bodies are in memory", n)
+		}
+		s.Dir += "/missing"
+		for _, expect := range []int64{30_000, -1} {
+			if _, inMemory := take(t, s, strings.NewReader(text[:30_000]), text[:30_000], expect); !inMemory {
+				t.Error("a small body is on disk")
+			}
 		}
 	})
 }

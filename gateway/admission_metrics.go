@@ -1,0 +1,47 @@
+package gateway
+
+import "github.com/prometheus/client_golang/prometheus"
+
+func partnerDesc(name, help string, labels ...string) *prometheus.Desc {
+	return prometheus.NewDesc(name, help, append([]string{"partner"}, labels...), nil)
+}
+
+var (
+	partnerConnections = partnerDesc("edigw_partner_connections", "Database connections held by the partner's deliveries.")
+	partnerDeliveries  = partnerDesc("edigw_partner_deliveries", "Authenticated deliveries of the partner in flight in this process.")
+	partnerPreAuth     = partnerDesc("edigw_partner_unproved", "Deliveries in flight under the partner's name whose sender is not yet authenticated.")
+	partnerMemory      = partnerDesc("edigw_partner_memory_bytes", "Memory reserved for the partner's documents and comparisons.")
+	partnerWaiting     = partnerDesc("edigw_partner_waiting", "Deliveries of the partner that are waiting for an earlier copy of "+
+		"the message (copy), a CPU slot or connection (turn), memory (memory) or a group commit (commit).", "for")
+)
+
+// Describe implements prometheus.Collector.
+func (g *Gateway) Describe(to chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{partnerConnections, partnerDeliveries, partnerPreAuth, partnerMemory, partnerWaiting} {
+		to <- d
+	}
+}
+
+// Collect implements prometheus.Collector. It reports each partner's use of this process.
+func (g *Gateway) Collect(to chan<- prometheus.Metric) {
+	l, committing := &g.limiters, g.committers.queued()
+	gauge := func(d *prometheus.Desc, n int64, labels ...string) {
+		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(n), labels...)
+	}
+	for key, state := range l.partners.Range {
+		id := key.(string)
+		conns, queued := int64(0), l.cpu.Usage(id).Waiting+l.bulkCPU.Usage(id).Waiting
+		for _, account := range []string{id, refusalAccount(id)} {
+			conns += l.conns.Usage(account).Held
+			queued += l.conns.Usage(account).Waiting + l.transactions.Usage(account).Waiting + l.refusals.Usage(account).Waiting
+		}
+		gauge(partnerConnections, conns, id)
+		gauge(partnerDeliveries, l.deliveries.Usage(id).Held, id)
+		gauge(partnerPreAuth, l.preAuth.heldBy(id), id)
+		gauge(partnerMemory, l.memory.Usage(id).Held, id)
+		gauge(partnerWaiting, state.(*partnerState).keyWaiters.Load(), id, "copy")
+		gauge(partnerWaiting, int64(queued), id, "turn")
+		gauge(partnerWaiting, int64(committing[id]), id, "commit")
+		gauge(partnerWaiting, int64(l.memory.Usage(id).Waiting), id, "memory")
+	}
+}
