@@ -73,6 +73,9 @@ func (o *opened) render(r *gateway.Receipt) (gateway.Rendered, error) {
 	if signal == gateway.SignalNegative {
 		m.Disposition.Modifier, m.Errors = told.AS2, complaints(r)
 		m.Text = "The message was received as you sent it, and was not accepted:"
+		if r.Partial() {
+			m.Text = "The message was received intact and was only partly accepted:"
+		}
 	}
 	key := fmt.Sprint(m.Disposition, m.Errors)
 	if known, ok := o.answers[key]; ok {
@@ -145,6 +148,9 @@ func complaints(r *gateway.Receipt) (list []string) {
 	}
 	if len(list) > maxErrors {
 		list = append(list[:maxErrors-1], fmt.Sprintf("There are %d more.", len(list)-maxErrors+1))
+	}
+	if r.Partial() {
+		list = append(list, gateway.PartialNotice)
 	}
 	if r.AlertID != uuid.Nil {
 		list = append(list, "If you ask us, name alert "+r.AlertID.String()+".")

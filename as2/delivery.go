@@ -21,7 +21,7 @@ import (
 // deliver makes the delivery: of a fault the body as it came.
 func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) error {
 	d := &gateway.Delivery{Transport: Transport, Partner: o.partner, TransportID: o.key, Received: h.now(), Remote: client.Address,
-		Payload: o.spooled.Payload, SHA256: o.spooled.SHA256}
+		Payload: o.spooled.Payload, SHA256: o.spooled.SHA256, MaxBody: h.Limits.withDefaults().MaxBody}
 	o.delivery = d
 	if o.m != nil && o.m.Signer != nil {
 		d.Signer = o.m.Signer.Label

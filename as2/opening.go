@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/partners"
 )
@@ -296,7 +297,7 @@ func (o *opening) part(e *entity.Entity) error {
 	if err != nil {
 		return malformed(err, "The transfer encoding of a part cannot be undone.")
 	}
-	o.m.Parts = append(o.m.Parts, Part{Type: e.ContentType().Word, Filename: e.Filename(), Body: body, EDI: o.leads(body)})
+	o.m.Parts = append(o.m.Parts, Part{Type: e.ContentType().Word, Filename: e.Filename(), Body: body, EDI: o.leads(body) || edi.MayHoldInterchange(body)})
 	return nil
 }
 

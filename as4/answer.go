@@ -207,6 +207,9 @@ func detailOf(r *gateway.Receipt, told gateway.Told) string {
 	if len(lines) == 0 {
 		lines = append(lines, told.Title)
 	}
+	if r.Partial() { // first, so that it survives truncation
+		lines = append([]string{gateway.PartialNotice}, lines...)
+	}
 	text := strings.Join(lines, "\n")
 	if len(text) > maxDetail {
 		text = strings.ToValidUTF8(text[:maxDetail], "") + " …"

@@ -142,7 +142,7 @@ func (g *digester) visit(segments []edi.Segment, first int, visit func(s *segmen
 		from.text = 1 // contentVersion
 	}
 	for i, to := range g.ends {
-		s.Segment = &segments[i]
+		s.Segment, s.joined = &segments[i], segments[i].Joined()
 		s.first, s.last, s.end, s.odd = g.first[from.first:to.first], to.parts, to.text, to.odd
 		behind := to.text
 		if from.parts < to.parts {

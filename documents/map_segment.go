@@ -7,13 +7,14 @@ import "github.com/edigw/edigw/edi"
 // nothing. The edi.Segment says where it stands. It is valid while it is visited.
 type segment struct {
 	*edi.Segment
-	tag   string
-	block string
-	parts []int32 // where each value of the segments in block starts, tags left out
-	first []int32 // the first part of each of its elements
-	last  int32   // behind its last part
-	end   int32   // in block
-	odd   odd
+	tag    string
+	block  string
+	parts  []int32 // where each value of the segments in block starts, tags left out
+	first  []int32 // the first part of each of its elements
+	last   int32   // behind its last part
+	end    int32   // in block
+	odd    odd
+	joined bool // a separator in it is data, which only the edi.Segment knows
 }
 
 // odd is what keeps values from being found by counting parts.
@@ -30,7 +31,7 @@ func (s *segment) get(e, c int) string { return s.repetition(e, 1, c) }
 
 // repetition gives component c of repetition r of element e.
 func (s *segment) repetition(e, r, c int) string {
-	if s.odd&oddEscaped != 0 {
+	if s.odd&oddEscaped != 0 || s.joined {
 		return s.GetRep(e, r, c)
 	}
 	if e > len(s.first) {

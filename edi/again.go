@@ -24,7 +24,7 @@ func Texts(p *Payload, ic *Interchange) func(i int) ([]byte, error) {
 		case m.Offset >= at && m.Offset+m.Length <= at+int64(len(read)):
 			return read[m.Offset-at:][:m.Length], nil
 		}
-		size := min(max(againChunk, m.Length), p.Size()-m.Offset)
+		size := max(m.Length, min(againChunk, ic.Offset+ic.Length-m.Offset))
 		if int64(cap(read)) < size || cap(read) > 4*againChunk && size == againChunk {
 			read = make([]byte, size)
 		}

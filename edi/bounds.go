@@ -27,14 +27,21 @@ type Bounds struct {
 	End   int64
 	Found bool
 
+	Broken bool // FindWrapped met a line break inside a segment
+
+	watching   bool // stop at the first line break inside a segment
+	midSegment bool // the previous chunk ended inside a segment
+
 	hash   hash.Hash
 	hashed int64     // the payload is hashed up to here
 	known  *[32]byte // what the digest is if the interchange is the whole payload; hashing waits for that
 	buf    []byte
-	odd    bool // an odd run of release characters stands right before the chunk
+	chunk  int64 // size of the last read
+	odd    bool  // an odd run of release characters stands right before the chunk
 }
 
 const (
+	firstChunk  = 4 << 10
 	boundsChunk = 64 << 10
 	lookAhead   = 24 // bytes of a segment, enough to tell what it is
 )
@@ -57,7 +64,9 @@ func (f *Bounds) Find(ic *Interchange, body int64) error {
 		if err != nil {
 			return err
 		}
-		at += n
+		if at += n; f.Broken {
+			return nil
+		}
 	}
 	return f.settle(ic)
 }
@@ -114,7 +123,9 @@ func (f *Bounds) settle(ic *Interchange) error {
 
 // search looks through the chunk at offset at and gives its length.
 func (f *Bounds) search(at int64) (int64, error) {
-	b, err := f.read(at, min(boundsChunk, f.Payload.Size()-at))
+	// Chunks grow, so that a small interchange in a large spooled payload costs a small read.
+	f.chunk = min(max(2*f.chunk, firstChunk), boundsChunk)
+	b, err := f.read(at, min(f.chunk, f.Payload.Size()-at))
 	if err != nil {
 		return 0, err
 	}
@@ -143,6 +154,13 @@ func (f *Bounds) search(at int64) (int64, error) {
 			break
 		}
 	}
+	if f.watching && f.Skip == 0 { // an intact binary object proves that nothing was inserted
+		end := int64(len(b))
+		if f.Found {
+			end = min(end, max(0, f.End-at))
+		}
+		f.watch(b[:end])
+	}
 	if !f.Found {
 		f.odd = f.released(b)
 		if f.known == nil {
@@ -160,8 +178,8 @@ func (f *Bounds) read(at, n int64) ([]byte, error) {
 	if _, ok := f.Payload.InMemory(); ok {
 		return f.Payload.Slice(at, n)
 	}
-	if f.buf == nil {
-		f.buf = make([]byte, boundsChunk)
+	if int64(len(f.buf)) < n {
+		f.buf = make([]byte, n)
 	}
 	b := f.buf[:n]
 	if _, err := f.Payload.ReadAt(b, at); err != nil && err != io.EOF {

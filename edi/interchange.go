@@ -18,16 +18,21 @@ type Interchange struct {
 	Delimiters    Delimiters
 
 	Sender, Recipient    Party
-	ControlReference     string // 0020, ISA13 as nine digits
-	ApplicationReference string // 0026
-	Agreement            string // 0032
-	Date                 string // CCYYMMDD of S004 or ISA09, "" if it is no date; the sender's local time
-	Time                 string // HHMM or HHMMSS as sent
-	Test                 bool   // 0035 = 1, ISA15 = T
-	AckRequested         bool   // 0031 = 1, ISA14 = 1
+	SenderRouting        [2]string // S002 0008 and 0042: the address for reverse routing
+	RecipientRouting     [2]string // S003 0014 and 0046: the routing address
+	ControlReference     string    // 0020, ISA13 as nine digits
+	ApplicationReference string    // 0026
+	Agreement            string    // 0032
+	Date                 string    // CCYYMMDD of S004 or ISA09, "" if it is no date; the sender's local time
+	Time                 string    // HHMM or HHMMSS as sent
+	Test                 bool      // 0035 = 1, ISA15 = T
+	AckRequested         bool      // 0031 = 1, ISA14 = 1
 
 	Offset, Length int64 // in the payload: from UNA, UNB or ISA through the last terminator
 	PayloadSHA256  [32]byte
+
+	Wrap            Wrap // class of the line breaks inside segments
+	TooManyMessages bool // Split counted more messages than the limit, so Scan rejects it unread
 
 	// Set by Scan.
 	ContentSHA256 [32]byte // see docs/reference/digests.md

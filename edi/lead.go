@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
+	"slices"
 )
 
 // byteOrderMark is U+FEFF in UTF-8.
@@ -47,11 +48,12 @@ func Lead(p *Payload, from int64, enough int) (at int64, head []byte, err error)
 	return 0, nil, io.EOF
 }
 
-// CodeText is that of text that is no interchange, CodeEndMark that of text which is
-// nothing but marks of a file's end.
+// Codes of findings about bytes that belong to no interchange.
 const (
-	CodeText    = "text-before-interchange"
-	CodeEndMark = "end-of-file-mark"
+	CodeText       = "text-before-interchange" // ordinary text, such as mail headers
+	CodeEndMark    = "end-of-file-mark"        // Ctrl-Z only
+	CodeFormat     = "unsupported-format"      // another file format, named in Error.Value
+	CodeUnreadable = "unreadable-data"         // bytes that could hold an interchange
 )
 
 // endMark is Ctrl-Z.
@@ -66,49 +68,160 @@ type Headers struct {
 	Starts func(text []byte) bool // text begins with one, of any syntax
 }
 
-// longestHead is more than Starts looks at.
-const longestHead = 128
+const (
+	longestHead = 128     // bytes that suffice to recognise a header, even in UTF-16
+	maxIgnored  = 1 << 20 // bytes other than padding that may be ignored between two interchanges
+)
 
-// SkipText sets ic to the text up to the next header, or all the rest, and completes
-// the refusal, if its code is CodeText.
+// separator reports whether b can be an element separator.
+func separator(b byte) bool { return b == '\t' || b < 0x80 && !Alphanumeric(b) && !Blank(b) }
+
+// startsInterchange reports whether b starts with a header of either syntax, possibly wrapped.
+// The test is strict enough to be applied at any position in a text.
+func startsInterchange(b []byte) bool {
+	if len(b) < 2 || b[0] != 'U' && b[0] != 'I' || b[1] != 'N' && b[1] != 'S' && !lineEnd(b[1]) {
+		return false
+	}
+	if b = Flatten(b[:min(len(b), longestHead)], 24); len(b) < 18 || !separator(b[3]) {
+		return false
+	}
+	switch d := b[3]; string(b[:3]) {
+	case "ISA":
+		return b[6] == d && (b[17] == d || b[4] == '0' && bytes.Count(b, []byte{d}) >= 5)
+	case "UNB":
+		return string(b[4:7]) == "UNO" && separator(b[8])
+	case "UNA":
+		n := bytes.Index(b, []byte("UNB"))
+		return n >= 7 && !slices.ContainsFunc(b[3:n], Alphanumeric)
+	}
+	return false
+}
+
+// skipped is a run of bytes that belongs to no interchange.
+type skipped struct {
+	format   *foreignFormat // recognised at its start
+	sample   []byte         // its content, with runs of padding shortened, up to maxIgnored+1 bytes
+	blanks   int            // length of the current run of padding
+	wide     bool           // it contains a UTF-16 header
+	marks    bool           // it consists of end-of-file marks and padding
+	followed bool           // an interchange follows
+}
+
+// scan examines the first n bytes of b, and returns how many precede the next header.
+func (s *skipped) scan(b []byte, n int, h Headers) int {
+	// An archive may store an interchange uncompressed, and XML escapes its characters.
+	opaque, markup := s.format != nil && !s.format.attachment, s.format == xmlFormat
+	for i, c := range b[:n] {
+		if blank[c] || c == endMark {
+			s.blanks++
+		} else {
+			s.blanks, s.marks = 0, false
+		}
+		if s.blanks <= 3 && len(s.sample) <= maxIgnored {
+			s.sample = append(s.sample, c)
+		}
+		if opaque {
+			continue
+		}
+		s.wide = s.wide || (c == 'U' || c == 'I') && startsWide(b[i:])
+		next := b[i+1:]
+		if len(next) > 0 && (h.Behind(c) || c == endMark) && h.Starts(next) || !(markup && c == '>') && startsInterchange(next) {
+			// The UNB behind a UNA that was passed over is not a start either.
+			if s.followed = !markup || !bytes.Contains(s.sample[max(0, len(s.sample)-16):], []byte(">UNA")); s.followed {
+				return i + 1
+			}
+		}
+	}
+	return n
+}
+
+// describe completes fault for a run of the given length.
+func (s *skipped) describe(fault *Error, length int64, headers string) {
+	fault.Segment = 0
+	format, reason := s.format, ""
+	switch {
+	case s.wide:
+		format = utf16Format
+	case format == xmlFormat && hasSegments(s.sample):
+		format = xmlWrapper
+	case format != nil || s.marks:
+	default:
+		switch format = formatWithin(s.sample); {
+		case format != nil:
+		case hasSegments(s.sample):
+			reason = "they contain EDI segments without a valid interchange header"
+		case isBinary(s.sample):
+			reason = "they contain binary data"
+		case len(s.sample) > maxIgnored:
+			reason = fmt.Sprintf("at most %d bytes of surrounding text are ignored", maxIgnored)
+		}
+	}
+	switch {
+	case format != nil:
+		fault.Code, fault.Value = CodeFormat, format.name
+		fault.Text = fmt.Sprintf("the data is %s; %s", format.what, format.remedy)
+	case reason != "":
+		fault.Code = CodeUnreadable
+		fault.Text = fmt.Sprintf("%d bytes cannot be read and could hold an interchange (%s); correct or remove them", length, reason)
+	case s.marks:
+		fault.Code = CodeEndMark
+		fault.Text = fmt.Sprintf("%d bytes of end-of-file marks (0x1A) belong to no interchange", length)
+	case s.followed:
+		fault.Text = fmt.Sprintf("%d bytes before the interchange header are not part of an interchange", length)
+	default:
+		fault.Text = fmt.Sprintf("%d bytes are not part of an interchange, and no %s follows", length, headers)
+	}
+}
+
+// SkipText extends ic to the next interchange header or the end of the payload, sets its digest
+// and returns fault. If the code of fault is CodeText, SkipText first refines code and text
+// according to what the skipped bytes contain. Any other error means that p cannot be read.
 func SkipText(p *Payload, ic *Interchange, fault *Error, h Headers) error {
 	sum := sha256.New()
-	at, found, marks := ic.Offset, false, true
-	for at < p.Size() && !found {
-		b, err := p.Slice(at, min(readWindow, p.Size()-at))
+	s := skipped{marks: true}
+	at := ic.Offset
+	for size := int64(firstChunk); at < p.Size() && !s.followed; size = min(2*size, readWindow) {
+		b, err := p.Slice(at, min(size, p.Size()-at))
 		if err != nil {
 			return err
 		}
+		if at == ic.Offset {
+			s.format = formatAtStart(b)
+		}
 		n := len(b)
 		if at+int64(n) < p.Size() {
-			n -= longestHead // a header may begin in what is left
+			n -= longestHead // a header may start in the remainder
 		}
-		for i := 0; i < n && !found; i++ {
-			marks = marks && (b[i] == endMark || blank[b[i]])
-			if i+1 < len(b) && (h.Behind(b[i]) || b[i] == endMark) && h.Starts(b[i+1:]) {
-				n, found = i+1, true
-			}
-		}
+		n = s.scan(b, n, h)
 		sum.Write(b[:n])
 		at += int64(n)
 	}
 	ic.Length = at - ic.Offset
 	sum.Sum(ic.PayloadSHA256[:0])
-	if fault.Code != CodeText {
-		return fault
-	}
-	fault.Segment = 0 // it stands in none
-	switch {
-	case marks:
-		fault.Code = CodeEndMark
-		fault.Text = fmt.Sprintf("%d bytes that mark the end of a file (1A) and belong to no interchange", ic.Length)
-	case found:
-		fault.Text = fmt.Sprintf("%d bytes that belong to no interchange stand before %s", ic.Length, h.Names)
-	default:
-		fault.Text = fmt.Sprintf("%d bytes that belong to no interchange stand at the end: no %s follows", ic.Length, h.Names)
+	if fault.Code == CodeText {
+		s.describe(fault, ic.Length, h.Names)
 	}
 	return fault
 }
 
-// Outside reports whether e tells of text that stands outside interchanges.
-func (e *Error) Outside() bool { return e.Code == CodeText || e.Code == CodeEndMark }
+// MayHoldInterchange reports whether b, a MIME part that does not start with an interchange header,
+// could hold an interchange all the same: behind other text, damaged, compressed or in another
+// encoding. It is false for attachments such as PDF files, images and cover letters.
+func MayHoldInterchange(b []byte) bool {
+	b = SkipLead(b)
+	s := skipped{format: formatAtStart(b)}
+	if s.format != nil && s.format != xmlFormat {
+		return !s.format.attachment
+	}
+	s.scan(b, len(b), Headers{Behind: lineEnd, Starts: startsInterchange})
+	return s.followed || s.wide || !isBinary(s.sample) && (hasSegments(s.sample) || s.format == nil && formatWithin(s.sample) != nil)
+}
+
+// Outside reports whether e is about bytes that belong to no interchange and cannot hold one,
+// so that they may be ignored beside an interchange.
+func (e *Error) Outside() bool {
+	return e.Code == CodeText || e.Code == CodeEndMark || e.Code == CodeFormat && attachmentFormat(e.Value)
+}
+
+// Stray reports whether e is about bytes that belong to no interchange, whatever they may hold.
+func (e *Error) Stray() bool { return e.Outside() || e.Code == CodeFormat || e.Code == CodeUnreadable }

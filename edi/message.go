@@ -63,8 +63,12 @@ func (p *Pass) Full(at Location) bool {
 	if len(p.IC.Messages) < p.Dialect.MaxMessages {
 		return false
 	}
-	p.Stop("too-many-messages", p.Dialect.TooMany, at, "more than %d %ss", p.Dialect.MaxMessages, p.Dialect.Message)
+	p.tooManyMessages(at)
 	return true
+}
+
+func (p *Pass) tooManyMessages(at Location) {
+	p.Stop("too-many-messages", p.Dialect.TooMany, at, "the interchange has more than %d %ss; split it", p.Dialect.MaxMessages, p.Dialect.Message)
 }
 
 // NewGroup opens g and reports whether a group before has its reference.

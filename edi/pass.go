@@ -72,7 +72,9 @@ func (p *Pass) Read(from int64, segments, finish func() error) error {
 	if err := p.lead(); err != nil {
 		return err
 	}
-	if err := p.run(from, segments, finish); err != nil {
+	if p.IC.TooManyMessages {
+		p.tooManyMessages(Location{Offset: p.IC.Offset})
+	} else if err := p.run(from, segments, finish); err != nil {
 		return err
 	}
 	p.gaps()
@@ -152,7 +154,7 @@ func (p *Pass) limit(size, marks int) {
 			at = p.Lex.Segments[p.Open].Location(0, 0)
 		}
 		p.Stop("message-too-large", p.Dialect.TooLarge, at, "a %s is larger than %d bytes or %d delimiters", p.Dialect.Message, p.Limit, maxMarks)
-	case p.Open >= 0 && p.Next-p.Open > p.Dialect.MaxSegments:
+	case p.Open >= 0 && p.Next-p.Open >= p.Dialect.MaxSegments: // the trailer is not counted yet
 		at := p.Lex.Segments[p.Open].Location(0, 0)
 		p.IC.Segments = p.Before
 		p.Stop("message-too-large", p.Dialect.TooMany, at, "a %s has more than %d segments", p.Dialect.Message, p.Dialect.MaxSegments)

@@ -24,6 +24,7 @@ type text struct {
 	marks   []uint32 // offset<<markShift | kind, in order, released delimiters left out
 	release byte
 	decode  func([]byte) string
+	layout  Layout
 }
 
 // at is where raw[off] stands in the payload.
@@ -166,7 +167,7 @@ func (s Segment) Get(e, c int) string { return s.GetRep(e, 1, c) }
 
 // GetRep gives component c of repetition r of element e.
 func (s Segment) GetRep(e, r, c int) string {
-	from, to, ok := s.find(e, r, c)
+	from, to, ok := s.findValue(e, r, c)
 	if !ok || from == to {
 		return ""
 	}

@@ -48,7 +48,7 @@ func (p *Pass) window(from int64) (*Window, error) {
 		w.most = p.Limit + 2*int64(w.chunk) // a message and what is read behind it
 		return w
 	}
-	if !p.Tolerance.LineWraps {
+	if !p.Tolerance.Unwraps(ic) {
 		return spool(), nil
 	}
 	if ic.Length > p.Limit {
@@ -66,11 +66,14 @@ func (p *Pass) window(from int64) (*Window, error) {
 	p.wrapped, p.Breaks = raw, breaks
 	p.Lex.Unwrapped(breaks)
 	switch {
-	case breaks.Uneven:
+	case p.Tolerance.RefuseLineWraps && (breaks.Count > 0 || ic.Wrap != NotWrapped):
+		p.Report(-1, SeverityError, "lines-wrapped", p.Dialect.Stray, Location{Offset: from},
+			"segments are wrapped across lines, and reading.line_wraps is refuse; send each segment unbroken")
+	case ic.Wrap == WrappedUnevenly, ic.Wrap == NotWrapped && breaks.Uneven:
 		p.Report(-1, SeverityError, "lines-wrapped-unevenly", p.Dialect.Stray, Location{Offset: from},
-			"lines that end inside a segment differ in length: blanks before a line end may be lost, so the text cannot be put together again")
+			"segments are wrapped at varying columns, so spaces may have been lost; send the file unwrapped, or keep trailing spaces")
 	case breaks.Count > 0:
-		p.Report(-1, SeverityNote, "lines-wrapped", p.Dialect.Wrapped, Location{Offset: from}, "%d line ends inside segments were taken out", breaks.Count)
+		p.Report(-1, SeverityNote, "lines-wrapped", p.Dialect.Wrapped, Location{Offset: from}, "removed %d line breaks inside segments", breaks.Count)
 	}
 	return NewWindow(Bytes(flat), 0, int64(len(flat)), 0), nil
 }

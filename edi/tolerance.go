@@ -27,7 +27,15 @@ type Tolerance struct {
 	// that they name themselves (0057, the rest of GS08 or ST03). Empty: theirs.
 	Guide string
 
-	LineWraps bool // line ends within segments are no part of the text
+	// By default, line breaks inside segments are removed if they come from wrapping (see Wrap)
+	// and are otherwise kept with a warning.
+	LineWraps       bool // always remove them
+	RefuseLineWraps bool // reject an interchange that has any
+
+	// These restore how earlier releases read a text. They serve to recompute the keys under
+	// which documents were stored, and no partner setting selects them.
+	KeepLineBreaks      bool // do not detect wrapping
+	SplitSimpleElements bool // ignore the Layout, so that a separator ends any value
 }
 
 // Structure is what becomes of a message whose segments and elements are not

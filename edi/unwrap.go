@@ -30,10 +30,8 @@ func (b *Breaks) Origin(off int64) int64 {
 // as they come. A text whose delimiters are line ends has none that could be
 // taken out, and gives nil.
 func Unwrap(raw []byte, from int64, d Delimiters) ([]byte, *Breaks) {
-	for _, c := range [...]byte{d.Component, d.Element, d.Release, d.Repetition, d.Terminator} {
-		if c == '\r' || c == '\n' {
-			return raw, nil
-		}
+	if !d.Wrappable() {
+		return raw, nil
 	}
 	flat, b := make([]byte, 0, len(raw)), &Breaks{from: from}
 	released, inside := false, false

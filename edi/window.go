@@ -56,7 +56,7 @@ func (w *Window) Slide(n int) error {
 		return nil
 	}
 	kept := copy(w.Raw, w.Raw[n:])
-	size := kept + w.chunk
+	size := int(min(int64(kept+w.chunk), w.end-w.At))
 	if cap(w.Raw) < size {
 		most := w.end - w.At // no more is ever shown
 		if w.most > 0 {

@@ -18,7 +18,8 @@ func (r Reader) Again(p *edi.Payload, ic *edi.Interchange) func(i int) (*edi.Bod
 		m := &ic.Messages[i]
 		lex.Reset(ic.Delimiters, cs.Decode)
 		base := m.Offset
-		if r.LineWraps {
+		lex.SetLayout(r.layout(ic, m.Type))
+		if r.Unwraps(ic) {
 			var breaks *edi.Breaks
 			if raw, breaks = edi.Unwrap(raw, m.Offset, ic.Delimiters); breaks != nil {
 				lex.Unwrapped(breaks)

@@ -41,14 +41,7 @@ func Advise(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err
 		}
 	}
 	version, _ := contrlType(ic.SyntaxVersion)
-	id, encoding := ic.SyntaxID, ic.Encoding
-	if _, known := (Reader{}).charset(id, encoding); !known {
-		id, encoding = "UNOC", ""
-	}
-	w := &aperakWriter{ic: ic, a: a, subset: subsetOf(ic, a), Writer: NewWriter(Envelope{
-		SyntaxID: id, SyntaxVersion: version, Encoding: encoding, Sender: ic.Recipient, Recipient: ic.Sender,
-		Prepared: a.Prepared, Reference: a.Reference, Test: ic.Test,
-	})}
+	w := &aperakWriter{ic: ic, a: a, subset: subsetOf(ic, a), Writer: NewWriter(replyEnvelope(ic, version, a.Reference, a.Prepared))}
 	for n, rest := 1, a.Messages; n == 1 || len(rest) > 0; n++ {
 		here := rest[:min(len(rest), maxERC)]
 		rest = rest[len(here):]

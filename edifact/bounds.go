@@ -2,21 +2,22 @@ package edifact
 
 import "github.com/edigw/edigw/edi"
 
-// bounds finds where the interchange at ic.Offset ends, reading on from offset
-// body behind its UNB, and hashes it.
-func (r Reader) bounds(p *edi.Payload, ic *edi.Interchange, body int64) error {
-	f := bounds{edi.Bounds{Payload: p, Delimiters: ic.Delimiters, Blank: &blanks, Look: &services, Undigested: r.Undigested}}
+// bounds finds the end of the interchange at ic.Offset and hashes it. body is the offset behind
+// UNB, and wrapped means that the header contains a line break.
+func (r Reader) bounds(p *edi.Payload, ic *edi.Interchange, body int64, wrapped bool) error {
+	f := bounds{Bounds: edi.Bounds{Payload: p, Delimiters: ic.Delimiters, Blank: &blanks, Look: &services, Undigested: r.Undigested}, body: body}
 	f.Segment = f.tag
-	if r.LineWraps {
-		if _, breaks := edi.Unwrap(nil, 0, ic.Delimiters); breaks != nil {
-			return f.wrapped(ic, body)
-		}
-	}
-	return f.Find(ic, body)
+	err := f.FindWrapped(ic, body, r.Tolerance, edi.Wraps{Search: f.wrapped, Coded: coded, InHeader: wrapped})
+	ic.TooManyMessages = f.messages > MaxMessages
+	return err
 }
 
 // bounds is the state of one search.
-type bounds struct{ edi.Bounds }
+type bounds struct {
+	edi.Bounds
+	body     int64 // offset behind UNB
+	messages int
+}
 
 // blanks may stand between segments; services begin those that may end an
 // interchange, or are none of it.
@@ -31,10 +32,15 @@ var blanks, services = func() (blank, service [256]bool) {
 // tag judges the segment that starts with b at offset at; start is where the one
 // before ended.
 func (f *bounds) tag(b []byte, start, at int64) error {
+	if start == f.body { // the search may start over
+		f.messages = 0
+	}
 	if len(b) < 4 || edi.Alphanumeric(b[3]) && string(b[:3]) != "UNA" {
 		return nil
 	}
 	switch string(b[:3]) {
+	case "UNH":
+		f.messages++
 	case "UNZ", "UIZ":
 		f.Last = true
 	case "UNA", "UNB", "UIB":
@@ -46,6 +52,7 @@ func (f *bounds) tag(b []byte, start, at int64) error {
 			f.End, f.Found = start, true
 		}
 	case "UNO":
+		f.messages++
 		return f.object(at)
 	}
 	return nil

@@ -36,8 +36,8 @@ func (s *scan) characters(i int, segments []edi.Segment) {
 func (s *scan) lineBreak(segments []edi.Segment) {
 	seg, k, found := (&edi.Body{Segments: segments}).LineBreak()
 	if found && s.Once("line-break") {
-		s.Report(-1, edi.SeverityWarning, "line-break", "21", seg.LocationIn(k),
-			"a line break stands inside segment %s; if the file was wrapped to a width on its way, its data are damaged", edi.Clip(seg.RawTag()))
+		s.Forgive(-1, edi.SeverityWarning, s.reader.RefuseLineWraps, "line-break", "21", seg.LocationIn(k),
+			"segment %s contains a line break that is not at a fixed column", edi.Clip(seg.RawTag()))
 	}
 }
 

@@ -20,9 +20,16 @@ var levels = map[string]string{
 	"UNOW": "UTF-8", "UNOX": "US-ASCII", "UNOY": "UTF-8",
 }
 
-// encodings are those of 0133. EBCDIC, UCS-2, UCS-4 and UTF-16 are not read: 4,
-// 5, 6 and 8. 2, ASCII of eight bits, says no more than 0001 does.
-var encodings = map[string]string{"1": "US-ASCII", "3": "IBM850", "4": "", "5": "", "6": "", "7": "UTF-8", "8": ""}
+// encodings maps the codes of 0133 to character sets. UCS-2 (5) and UTF-16 (8) have been converted
+// to UTF-8 by the time the header can be read. EBCDIC (4) and UCS-4 (6) are not supported, and 2
+// (8-bit ASCII) adds nothing to 0001.
+var encodings = map[string]string{"1": "US-ASCII", "3": "IBM850", "4": "", "5": "UTF-8", "6": "", "7": "UTF-8", "8": "UTF-8"}
+
+// TextCharset returns the character set in which r reads the values of ic.
+func (r Reader) TextCharset(ic *edi.Interchange) edi.Charset {
+	c, _ := r.charset(ic.SyntaxID, ic.Encoding)
+	return c.Charset
+}
 
 // KnownCharset reports whether name may stand in Tolerance.Charset and
 // DefaultCharset: a level of 0001 or one of edi.CharsetNames.

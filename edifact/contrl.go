@@ -29,14 +29,7 @@ func Acknowledge(ic *edi.Interchange, a edi.Acknowledgement) (kind string, conte
 		return "", nil, errors.New("no CONTRL without a control reference of its own")
 	}
 	version, t := contrlType(ic.SyntaxVersion)
-	id, encoding := ic.SyntaxID, ic.Encoding
-	if _, known := (Reader{}).charset(id, encoding); !known {
-		id, encoding = "UNOC", ""
-	}
-	w := NewWriter(Envelope{
-		SyntaxID: id, SyntaxVersion: version, Encoding: encoding, Sender: ic.Recipient, Recipient: ic.Sender,
-		Prepared: a.Prepared, Reference: a.Reference, Test: ic.Test,
-	})
+	w := NewWriter(replyEnvelope(ic, version, a.Reference, a.Prepared))
 	w.Message("1", t)
 	w.uci(ic, a)
 	if err := w.answers(ic, a); err != nil {
@@ -104,7 +97,7 @@ func contrlType(version string) (string, edi.MessageType) {
 
 // uci may name UNA, UNB and UNZ; of what is wrong elsewhere, it tells the code.
 func (w *Writer) uci(ic *edi.Interchange, a edi.Acknowledgement) {
-	elements := []Element{E(ic.ControlReference), E(ic.Sender.ID, ic.Sender.Qualifier), E(ic.Recipient.ID, ic.Recipient.Qualifier), action(a.Action)}
+	elements := []Element{E(ic.ControlReference), address(ic.Sender, ic.SenderRouting), address(ic.Recipient, ic.RecipientRouting), action(a.Action)}
 	w.Segment("UCI", append(elements, w.told(first(a.Errors), "UNA", "UNB", "UNZ")...)...)
 }
 

@@ -175,8 +175,8 @@ func TestWrappedLines(t *testing.T) {
 			t.Fatal(findings(ic))
 		}
 	})
-	t.Run("by default it is refused", func(t *testing.T) {
-		all, faults := readAll(t, Reader{}, edi.Bytes([]byte(wrap(flat, 30))), nil)
+	t.Run("it is refused where that is chosen", func(t *testing.T) {
+		all, faults := readAll(t, Reader{Tolerance: edi.Tolerance{RefuseLineWraps: true}}, edi.Bytes([]byte(wrap(flat, 30))), nil)
 		if len(faults) == 0 && !all[0].Refused(0) {
 			t.Fatal("accepted")
 		}

@@ -45,12 +45,24 @@ func (r Reader) messageLimit() int64 {
 // blanks may stand before it.
 func Leads(head []byte) bool {
 	head = edi.SkipLead(head)
+	if len(head) > 1 && head[0] == 'U' && !leads(head) {
+		head = edi.Flatten(head, 5)
+	}
+	return leads(head)
+}
+
+// leadsUNA reports whether b starts with UNA, and not with a word such as UNABLE.
+func leadsUNA(b []byte) bool {
+	return len(b) >= 3 && string(b[:3]) == "UNA" && (len(b) < 5 || !edi.Alphanumeric(b[3]) || !edi.Alphanumeric(b[4]))
+}
+
+func leads(head []byte) bool {
 	if len(head) < 4 {
 		return false
 	}
 	switch string(head[:3]) {
 	case "UNA":
-		return true
+		return leadsUNA(head)
 	case "UNB", "UIB", "UNG", "UNH":
 		return !edi.Alphanumeric(head[3])
 	}

@@ -19,7 +19,7 @@ import (
 func TestSamples(t *testing.T) {
 	want := map[string]string{ // interchanges' references, "!" and the code where Split refused
 		"01_invoic_d93a_una.edi": "9908021557", "02_invoic_d97b_una.edi": "00000000000778", "04_invoic_d97b.edi": "00000000000778",
-		"05_wrapped_invoic_d97b_una.edi": "!unb-malformed", "07_orders-with-group.edi": "2722166169492",
+		"05_wrapped_invoic_d97b_una.edi": "00000000000778", "07_orders-with-group.edi": "2722166169492",
 		"08_other_dialect_term_segments.edi": "00000000000001", "10_pnrgov.edi": "0003", "11_null-pointer-example.edi": "0001",
 		"38_edifact.Paiement.Issue139.EDI": "20191007120559", "39_edifact.Issue188.edi": "581575491",
 		"41_Apperak_edi_out_issue235.edi": "!unb-incomplete !unb-incomplete", "42_edifact.Issue196.edi": "00000674",

@@ -31,6 +31,7 @@ func (r Reader) pass(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *e
 	s := &scan{reader: r, Pass: edi.Pass{Payload: p, Tolerance: r.Tolerance, Limit: r.messageLimit(), Chunk: r.chunk, Undigested: r.Undigested, Check: r.Check, Visit: visit}}
 	s.charset, _ = r.charset(ic.SyntaxID, ic.Encoding) // what is unknown is reported with UNB
 	s.Begin(ic, dialect, s.charset.Decode, s.charset.digested())
+	s.Lex.SetLayout(r.layout(ic, nil))
 	return s
 }
 
@@ -62,7 +63,7 @@ func behindUNA(p *edi.Payload, ic *edi.Interchange) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	_, n, _ := readUNA(b) // Split has refused a wrong one
+	_, n := acceptedUNA(b, ic)
 	return ic.Offset + int64(len(b)-len(edi.SkipLead(b[min(n, len(b)):]))), nil
 }
 

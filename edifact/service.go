@@ -71,7 +71,7 @@ func (s *scan) unb(seg *edi.Segment) error {
 	}
 	if _, known := s.reader.charset(ic.SyntaxID, ic.Encoding); !known {
 		switch ic.Encoding {
-		case "4", "5", "6", "8":
+		case "4", "6":
 			code := "2"
 			if ic.SyntaxVersion == "4" { // its 0085 has one for the character set alone
 				code = "46"
@@ -118,11 +118,11 @@ func (s *scan) repetition() error {
 	if !s.IC.Delimiters.Explicit || s.IC.Delimiters.Repetition != 0 {
 		return nil
 	}
-	una, err := s.Payload.Slice(s.IC.Offset, min(unaLength, s.IC.Length))
+	una, err := s.Payload.Slice(s.IC.Offset, min(MaxHeader, s.IC.Length))
 	if err != nil {
 		return err
 	}
-	d, _, _ := readUNA(una) // Split has refused a wrong one
+	d, _ := acceptedUNA(una, s.IC)
 	if _, sound := settleRepetition(d, s.IC.SyntaxVersion); !sound {
 		s.Report(-1, edi.SeverityError, "una-invalid", "20", edi.Location{Offset: s.IC.Offset, Segment: 1, Tag: "UNA"},
 			"%q cannot be the repetition separator, as UNA has it: it is another service character, the decimal mark, a line end, a letter or a digit; send *, or a blank for none", d.Repetition)
@@ -220,6 +220,7 @@ func (s *scan) unh(seg *edi.Segment) {
 		return
 	}
 	m := edi.Message{Reference: s.Kept(trim(seg.Get(1, 1))), Type: s.messageType(seg)}
+	s.Lex.SetLayout(s.reader.layout(s.IC, m.Type))
 	i := s.begin(seg, m)
 	if m.Type.Type == "" {
 		s.Report(i, edi.SeverityError, "unh-incomplete", "13", seg.Location(2, 1), "UNH has no message type (0065)")
@@ -296,10 +297,10 @@ func (s *scan) untMissing(at edi.Location) {
 	m := &s.IC.Messages[i]
 	if s.parcel != nil {
 		s.parcel = nil
-		s.Report(-1, edi.SeverityError, "unp-missing", "13", at, "package %q that begins at byte %d has no trailer UNP", edi.Clip([]byte(m.Reference)), m.Offset)
+		s.Report(-1, edi.SeverityError, "unp-missing", "13", at, "package %q has no UNP trailer", edi.Clip([]byte(m.Reference)))
 	} else {
 		at = edi.Location{Offset: at.Offset, Segment: len(segments) + 1, Tag: "UNT"}
-		s.Report(i, edi.SeverityError, "unt-missing", "13", at, "message %q that begins at byte %d has no trailer UNT", edi.Clip([]byte(m.Reference)), m.Offset)
+		s.Report(i, edi.SeverityError, "unt-missing", "13", at, "message %q has no UNT trailer", edi.Clip([]byte(m.Reference)))
 	}
 	s.CutMessage()
 }
@@ -313,7 +314,7 @@ func (s *scan) endGroup(at edi.Location) {
 func (s *scan) uneMissing(at edi.Location) {
 	g := &s.IC.Groups[s.Group]
 	at = edi.Location{Offset: at.Offset, Segment: at.Segment, Tag: "UNE"}
-	s.Report(edi.OfGroup(s.Group), edi.SeverityError, "une-missing", "13", at, "group %q that begins at byte %d has no trailer UNE", g.Reference, g.Offset)
+	s.Report(edi.OfGroup(s.Group), edi.SeverityError, "une-missing", "13", at, "group %q has no UNE trailer", g.Reference)
 	s.Group = -1
 }
 

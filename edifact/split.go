@@ -29,10 +29,18 @@ func (r Reader) Split(p *edi.Payload, from int64) (*edi.Interchange, error) {
 	}
 	ic := &edi.Interchange{Syntax: "edifact", Offset: at, Delimiters: levelA}
 	body, fault := r.header(ic, head)
+	wrapped := false
+	if fault != nil && (r.LineWraps || !r.KeepLineBreaks) {
+		flat := &edi.Interchange{Syntax: ic.Syntax, Offset: at, Delimiters: levelA}
+		if behind, flatFault := r.header(flat, edi.Flatten(head, MaxHeader+unaLength)); flatFault == nil {
+			ic, fault, wrapped = flat, nil, true
+			body = at + int64(edi.Unflatten(head, int(behind-at)-1)) + 1
+		}
+	}
 	if fault != nil && fault.Code == edi.CodeText {
 		return ic, edi.SkipText(p, ic, fault, headers)
 	}
-	if err := r.bounds(p, ic, body); err != nil {
+	if err := r.bounds(p, ic, body, wrapped); err != nil {
 		return nil, err
 	}
 	if fault != nil {
@@ -48,7 +56,7 @@ func (r Reader) header(ic *edi.Interchange, head []byte) (behind int64, fault *e
 			Location: edi.Location{Offset: ic.Offset, Segment: 1, Tag: tag}}
 	}
 	rest := head
-	if bytes.HasPrefix(rest, []byte("UNA")) {
+	if leadsUNA(rest) {
 		d, n, wrong := readUNA(rest)
 		if wrong != "" {
 			return ic.Offset + 3, refuse("una-invalid", "22", "UNA", wrong)
@@ -80,10 +88,6 @@ func (r Reader) header(ic *edi.Interchange, head []byte) (behind int64, fault *e
 		return behind + 3, refuse("unb-malformed", "22", "UNB", fmt.Sprintf("UNB is followed by %q, but the element separator is %q", rest[3], d.Element))
 	}
 	unb := rest[:min(len(rest), MaxHeader)]
-	var breaks *edi.Breaks
-	if r.LineWraps {
-		unb, breaks = edi.Unwrap(unb, behind, ic.Delimiters)
-	}
 	end := terminator(unb, ic.Delimiters)
 	if end < 0 {
 		text := fmt.Sprintf("UNB does not end within %d bytes: its terminator %q is missing", len(unb), ic.Delimiters.Terminator)
@@ -94,12 +98,8 @@ func (r Reader) header(ic *edi.Interchange, head []byte) (behind int64, fault *e
 	}
 	segment := func(decode func([]byte) string) edi.Segment {
 		l := edi.NewLexer(ic.Delimiters, decode)
-		base := behind
-		if breaks != nil {
-			l.Unwrapped(breaks)
-			base = 0
-		}
-		l.Window(unb[:end+1], base)
+		l.SetLayout(r.layout(ic, nil))
+		l.Window(unb[:end+1], behind)
 		for l.Lex(end + 1) {
 		}
 		l.Segments[0].Number = 1
@@ -109,9 +109,6 @@ func (r Reader) header(ic *edi.Interchange, head []byte) (behind int64, fault *e
 	ic.Delimiters, _ = settleRepetition(ic.Delimiters, first.Get(1, 2)) // one that is not sound is Scan's to report
 	cs, _ := r.charset(first.Get(1, 1), first.Get(1, 4))                // an unknown one is Scan's to report
 	fault = readUNB(ic, segment(cs.Decode))
-	if breaks != nil {
-		return breaks.Origin(int64(end)) + 1, fault
-	}
 	return behind + int64(end) + 1, fault
 }
 
@@ -140,7 +137,7 @@ func leadsX12(b []byte) bool {
 
 // headers are those of either syntax that start a line or stand behind a terminator.
 var headers = edi.Headers{
-	Names:  "UNA or UNB",
+	Names:  "UNA, UNB or ISA",
 	Behind: func(b byte) bool { return b == '\n' || b == '\r' || b == '\'' || b == '~' },
 	Starts: func(b []byte) bool {
 		return len(b) >= 5 && b[0] == 'U' && Leads(b[:5]) || leadsX12(b)

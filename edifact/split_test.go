@@ -140,7 +140,7 @@ func TestSplitRefusals(t *testing.T) {
 		"no recipient":                  {strings.Replace(good, "+R:14", "+", 1), []string{fmt.Sprintf("unb-incomplete 0+%d", len(good)-4)}, 0},
 		"no reference":                  {strings.Replace(good, "+REF", "+", 1), []string{fmt.Sprintf("unb-incomplete 0+%d", len(good)-3)}, 0},
 		"interactive":                   {"UIB+UNOA:3+x'UIZ+x'", []string{"interactive-not-supported 0+19"}, 0},
-		"a wrapped envelope":            {strings.Replace(good, "R:14", "R\n:14", 1), []string{fmt.Sprintf("unb-malformed 0+%d", len(good)+1)}, 0},
+		"a wrapped envelope":            {strings.Replace(good, "R:14", "R\n:14", 1), nil, 1},
 		"a NUL in a qualifier (0007)":   {strings.Replace(good, "R:14", "R:1\x004", 1), []string{fmt.Sprintf("unb-malformed 0+%d", len(good)+1)}, 0},
 		"a NUL in routing (0008)":       {strings.Replace(good, "R:14", "R:14:\x00", 1), []string{fmt.Sprintf("unb-malformed 0+%d", len(good)+2)}, 0},
 		"a control in 0026 and in 0032": {strings.Replace(good, "+REF'", "+REF++A\x07'", 1) + strings.Replace(good, "+REF'", "+REF+++++\x01'", 1), []string{fmt.Sprintf("unb-malformed 0+%d", len(good)+4), fmt.Sprintf("unb-malformed %d+%d", len(good)+4, len(good)+6)}, 0},

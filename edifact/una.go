@@ -49,6 +49,17 @@ func readUNA(b []byte) (d edi.Delimiters, n int, fault string) {
 	return d, n, ""
 }
 
+// acceptedUNA reads the UNA of ic, which Split has accepted, from the start of b. It returns the
+// service characters as sent and the length of UNA, including any line breaks inside it.
+func acceptedUNA(b []byte, ic *edi.Interchange) (d edi.Delimiters, n int) {
+	if ic.Wrap == edi.NotWrapped {
+		d, n, _ = readUNA(b)
+		return d, n
+	}
+	d, n, _ = readUNA(edi.Flatten(b, unaLength))
+	return d, edi.Unflatten(b, n-1) + 1
+}
+
 // settleRepetition decides, once the syntax version is known, whether the
 // interchange has a repetition separator. sound is false where UNA names one that
 // cannot be told from another service character, a line end or data.

@@ -23,6 +23,8 @@ func readUNB(ic *edi.Interchange, unb edi.Segment) *edi.Error {
 	ic.Encoding = unb.Get(1, 4)
 	ic.Sender = party(unb, 2)
 	ic.Recipient = party(unb, 3)
+	ic.SenderRouting = [2]string{trim(unb.Get(2, 3)), trim(unb.Get(2, 4))}
+	ic.RecipientRouting = [2]string{trim(unb.Get(3, 3)), trim(unb.Get(3, 4))}
 	ic.Date, ic.Time = moment(unb, 4)
 	ic.ControlReference = trim(unb.Get(5, 1))
 	ic.ApplicationReference = trim(unb.Get(7, 1))
@@ -43,14 +45,22 @@ func readUNB(ic *edi.Interchange, unb edi.Segment) *edi.Error {
 				Text: "UNB lacks " + m.what + ", so the interchange can be neither identified nor answered"}
 		}
 	}
+	tooLong := func(e, c int) *edi.Error {
+		return &edi.Error{Severity: edi.SeverityError, Code: "unb-malformed", Standard: "39", Location: unb.Location(e, c),
+			Text: fmt.Sprintf("a value in %s has more than %d characters; the standard allows 35", inUNB(e), maxValue)}
+	}
+	for _, e := range [...]int{5, 7, 10} { // simple elements, which may span several values
+		if utf8.RuneCountInString(unb.Get(e, 1)) > maxValue {
+			return tooLong(e, 1)
+		}
+	}
 	for v := range unb.Values() { // what it says goes into keys, answers and the database
 		if strings.ContainsFunc(v.Text, unicode.IsControl) {
 			return &edi.Error{Severity: edi.SeverityError, Code: "unb-malformed", Standard: "21", Location: unb.Location(v.Element, v.Component),
 				Text: "a line break or another control character stands in " + inUNB(v.Element) + ": the text may have been wrapped on its way"}
 		}
 		if utf8.RuneCountInString(v.Text) > maxValue {
-			return &edi.Error{Severity: edi.SeverityError, Code: "unb-malformed", Standard: "39", Location: unb.Location(v.Element, v.Component),
-				Text: fmt.Sprintf("a value of %s has more than %d characters, where the standard has 35 at most", inUNB(v.Element), maxValue)}
+			return tooLong(v.Element, v.Component)
 		}
 	}
 	return nil

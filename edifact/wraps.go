@@ -2,17 +2,32 @@ package edifact
 
 import "github.com/edigw/edigw/edi"
 
-const wrapsChunk = 64 << 10
+// The search reads chunks that grow from the first size to the second.
+const firstChunk, wrapsChunk = 4 << 10, 64 << 10
 
-// wrapped does what Find does for a text whose line ends within segments
-// count for nothing.
-func (f *bounds) wrapped(ic *edi.Interchange, body int64) error {
-	d, p := ic.Delimiters, f.Payload
+// coded reports whether an element holds codes, identifiers or amounts that identify or value
+// a document, so that a line break in it cannot be data.
+func coded(tag []byte, element int) bool {
+	switch string(tag) {
+	case "BGM":
+		return element > 1
+	case "NAD":
+		return element <= 2
+	case "DTM", "MOA", "QTY", "PRI", "PCD", "CUX", "CNT":
+		return true
+	}
+	return len(tag) >= 3 && string(tag[:2]) == "UN"
+}
+
+// wrapped finds the end of an interchange, ignoring all line breaks from offset body on.
+func (f *bounds) wrapped(body int64) error {
+	f.messages = 0
+	d, p := f.Delimiters, f.Payload
 	last, released := false, false
 	var tag []byte // the first bytes of the segment
 	start := body  // of the segment, with what stands before it
-	for at := body; at < p.Size() && !f.Found; {
-		b, err := p.Slice(at, min(wrapsChunk, p.Size()-at))
+	for at, size := body, int64(firstChunk); at < p.Size() && !f.Found; size = min(2*size, wrapsChunk) {
+		b, err := p.Slice(at, min(size, p.Size()-at))
 		if err != nil {
 			return err
 		}
@@ -43,6 +58,8 @@ func (f *bounds) wrapped(ic *edi.Interchange, body int64) error {
 			switch string(tag[:3]) {
 			case "UNZ", "UIZ":
 				last = !edi.Alphanumeric(c)
+			case "UNH":
+				f.messages++
 			case "UNA":
 				f.End, f.Found = start, true
 			case "UNB", "UIB":
@@ -56,5 +73,5 @@ func (f *bounds) wrapped(ic *edi.Interchange, body int64) error {
 		}
 		at += int64(len(b))
 	}
-	return f.Settle(ic)
+	return nil
 }

@@ -45,6 +45,8 @@ type Envelope struct {
 	Encoding      string // 0133
 
 	Sender, Recipient    edi.Party
+	SenderRouting        [2]string // 0008 and 0042
+	RecipientRouting     [2]string // 0014 and 0046
 	Prepared             time.Time // S004, in its own zone
 	Reference            string    // 0020
 	ApplicationReference string    // 0026
@@ -53,6 +55,26 @@ type Envelope struct {
 	Test                 bool      // 0035
 
 	Delimiters edi.Delimiters // the default ones if zero; UNA is written where they are others or Explicit is set
+}
+
+// replyEnvelope returns the envelope of a reply to ic: the parties and their routing addresses
+// swapped, in the character set of ic or else UNOC.
+func replyEnvelope(ic *edi.Interchange, version, reference string, prepared time.Time) Envelope {
+	e := Envelope{
+		SyntaxID: ic.SyntaxID, SyntaxVersion: version, Encoding: ic.Encoding, Prepared: prepared, Reference: reference, Test: ic.Test,
+		Sender: ic.Recipient, SenderRouting: ic.RecipientRouting, Recipient: ic.Sender, RecipientRouting: ic.SenderRouting,
+	}
+	if _, known := (Reader{}).charset(e.SyntaxID, e.Encoding); !known {
+		e.SyntaxID, e.Encoding = "UNOC", ""
+	} else if encodings[e.Encoding] == "UTF-8" {
+		e.Encoding = "7"
+	}
+	return e
+}
+
+// address returns S002 or S003.
+func address(p edi.Party, routing [2]string) Element {
+	return E(p.ID, p.Qualifier, routing[0], routing[1])
 }
 
 // NewWriter begins an interchange with its UNB.
@@ -185,8 +207,8 @@ func (w *Writer) unb() {
 		w.out = append(w.out, 'U', 'N', 'A', d.Component, d.Element, or(d.Decimal, '.'), or(d.Release, ' '), or(d.Repetition, ' '), d.Terminator)
 		w.out = append(w.out, w.LineEnd...)
 	}
-	w.Segment("UNB", E(e.SyntaxID, e.SyntaxVersion, "", e.Encoding), E(e.Sender.ID, e.Sender.Qualifier),
-		E(e.Recipient.ID, e.Recipient.Qualifier), e.moment(), E(e.Reference), E(),
+	w.Segment("UNB", E(e.SyntaxID, e.SyntaxVersion, "", e.Encoding), address(e.Sender, e.SenderRouting),
+		address(e.Recipient, e.RecipientRouting), e.moment(), E(e.Reference), E(),
 		E(e.ApplicationReference), E(), E(flag(e.AckRequested)), E(e.Agreement), E(flag(e.Test)))
 }
 

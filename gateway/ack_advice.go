@@ -217,6 +217,9 @@ func (g *Gateway) envelopeOf(ctx context.Context, p *part, payload *edi.Payload,
 	if !p.advises() {
 		return nil
 	}
+	if p.payload != nil { // it may be the decoded form
+		payload = p.payload
+	}
 	if err := p.format.Scan(payload, p.ic, p.read, func(int, *edi.Body) error { return nil }); err != nil {
 		return err
 	}

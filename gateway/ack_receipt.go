@@ -225,6 +225,9 @@ func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 				}
 			}
 			f := FindingOf(e)
+			if f.Location != nil {
+				f.Location.Offset = max(0, f.Location.Offset-pl.in.textStart)
+			}
 			if message != envelope {
 				f.MessageIndex, f.MessageReference = message+1, p.ic.MessageReference(message)
 			}
@@ -314,6 +317,9 @@ func (g *Gateway) acknowledge(pl *plan, r *result) (*FunctionalAcknowledgement, 
 	default:
 		a.Errors = onlyErrors(p.ic.Errors)
 		a.Messages = messageAnswers(r)
+		if len(a.Errors) > 0 { // the interchange's own error covers the rest
+			a.Messages = a.Messages[:min(len(a.Messages), maxMessageAnswers)]
+		}
 	}
 	kind, b, err := p.format.Acknowledge(p.ic, a)
 	if err != nil {

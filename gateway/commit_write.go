@@ -58,7 +58,7 @@ func (pl *plan) placePayload() {
 	if pl.tvariant != nil && pl.tvariant.State == dedup.Quarantined && pl.tvariant.DeliveryID == in.id {
 		keep, whole.ref.Month = true, journal.Held
 	}
-	if in.decided != nil { // kept already
+	if in.decided != nil && !in.isDecoded() { // already stored, but without the decoded text
 		keep, whole.ref = false, in.stored
 	}
 	if keep {
@@ -378,8 +378,8 @@ func (g *Gateway) journalRows(pl *plan, r *Receipt, payloads []storedPayload) []
 	row := func(seq int, owner *partners.Partner) *journal.Delivery {
 		partner := owner.ID
 		d := &journal.Delivery{Partner: partner, ID: in.id, Seq: int32(seq), Month: month(in.now, owner, owner.Retention.Deliveries), Received: in.now,
-			Transport: in.Transport, TransportID: in.TransportID, SHA256: in.SHA256[:], Verdict: string(r.Verdict), Outcome: r.Answer.Told().Word,
-			Status: r.status(in.Delivery), Bytes: in.Payload.Size(), Took: in.took(), Remote: in.Remote, Filename: in.Filename}
+			Transport: in.Transport, TransportID: in.TransportID, SHA256: in.SHA256[:], Verdict: string(r.Verdict), Outcome: r.Outcome(),
+			Status: r.status(in.Delivery), Bytes: in.receivedSize(), Took: in.took(), Remote: in.Remote, Filename: in.Filename}
 		if partner == in.Partner.ID { // labels are its own
 			d.Signer = in.Signer
 		}

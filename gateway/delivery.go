@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -26,6 +27,7 @@ type Delivery struct {
 	Payload     *edi.Payload
 	Parts       []int64  // where its parts end, if it came in several; no interchange goes over an end
 	SHA256      [32]byte // of the payload: dedup.PartsDigest
+	MaxBody     int64    // limit on the payload, which also applies after undeclared gzip is decoded; 0 means the default
 	Received    time.Time
 	Remote      string // address, for the journal
 	Filename    string // a label, never a path
@@ -112,6 +114,37 @@ func (r *Receipt) take(res *result) {
 // us, and nothing more is expected of him for that.
 func (r *Receipt) Positive() bool { return r.Answer.positive() || len(r.Taken) > 0 }
 
+// PartialNotice is the sentence that every transport adds to a negative response for a Partial delivery.
+const PartialNotice = "Part of the payload was accepted; that part is not processed twice if it is sent again."
+
+// Partial reports whether some of the delivery was processed and some was not. A negative response
+// must then say so, because the sender may otherwise assume that nothing took effect.
+func (r *Receipt) Partial() bool {
+	some, all := false, true
+	for _, it := range r.Items {
+		some = some || it.Answer.positive() || it.Answer == ToldDeadRefused && it.tookEffect()
+		all = all && it.Answer.positive() && it.Answer != ToldPartly
+	}
+	return some && !all
+}
+
+// tookEffect reports whether a document that the item lists was posted, deduplicated or held.
+func (it Item) tookEffect() bool {
+	var ic InterchangeReceipt
+	return json.Unmarshal(it.JSON, &ic) == nil && slices.ContainsFunc(ic.Documents, func(d DocumentReceipt) bool {
+		return d.State == dedup.Posted.String() || d.State == dedup.Absorbed.String() || d.State == dedup.Held.String()
+	})
+}
+
+// Outcome returns the outcome of the whole delivery: "partly" if it is Partial, and otherwise the
+// word of its Answer. So "accepted" means that everything was processed, and "rejected" that nothing was.
+func (r *Receipt) Outcome() string {
+	if r.Answer != ToldTryAgain && r.Partial() {
+		return ToldPartly.Told().Word
+	}
+	return r.Answer.Told().Word
+}
+
 // status is the HTTP status under which the receipt of d is told: a repeat of what was
 // created is told 200, and what goes elsewhere leaves nothing for the response, 204.
 func (r *Receipt) status(d *Delivery) int16 {
@@ -187,7 +220,7 @@ type Finding struct {
 // FindingOf makes a finding of an error in the text.
 func FindingOf(e *edi.Error) Finding {
 	f := Finding{Severity: e.Severity.String(), Code: e.Code, Standard: e.Standard, Message: e.Text}
-	if e.Location != (edi.Location{}) || e.Outside() {
+	if e.Location != (edi.Location{}) || e.Stray() {
 		l := e.Location
 		f.Location = &l
 	}
@@ -227,6 +260,9 @@ type Format struct {
 	Scan func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(i int, b *edi.Body) error) error
 	// Again reads messages of an interchange that was scanned once more, one by one.
 	Again func(p *edi.Payload, ic *edi.Interchange, o Reading) func(i int) (*edi.Body, error)
+	// Charset returns the character set in which the values of an interchange are read. UTF-16
+	// text is converted to it. If Charset is nil, such text is converted to UTF-8.
+	Charset func(ic *edi.Interchange, o Reading) edi.Charset
 	// Acknowledge writes the functional acknowledgement and names what it is. It is
 	// nil where the syntax has nothing to say.
 	Acknowledge func(ic *edi.Interchange, a edi.Acknowledgement) (kind string, content []byte, err error)

@@ -40,7 +40,7 @@ func (l *Line) Outcome() string {
 	var r *Rejection
 	switch {
 	case l.Receipt != nil:
-		return l.Receipt.Answer.Told().Word
+		return l.Receipt.Outcome()
 	case errors.Is(l.Err, ErrBusy):
 		return "busy"
 	case errors.Is(l.Err, ErrCrowded):

@@ -80,7 +80,7 @@ func (a Answer) positive() bool {
 func Overall(items []Item) Answer {
 	best, rank := ToldUnreadable, -1
 	for _, it := range items {
-		if r := httpRank(it.Answer.Told().HTTP); r > rank {
+		if r := httpRank(it.Answer.Told().HTTP); r > rank || best == ToldAccepted && it.Answer == ToldPartly {
 			best, rank = it.Answer, r
 		}
 	}

@@ -402,7 +402,8 @@ func (in *intake) carriedBefore(pl *plan, p *part) (again, known bool) {
 			return m.Fate == dedup.RefusedMsg && m.Revision.Before(in.unkeyed), true
 		}
 	}
-	return false, true
+	// An earlier release split these bytes differently and never saw this part.
+	return len(pl.tvariant.Messages) > 0, true
 }
 
 // collect gathers the new keys, sorted, and says where the payload will stand.

@@ -26,7 +26,7 @@ func (g *Gateway) decideTransport(pl *plan) {
 	} else if pl.transport.Then == AdoptTransport {
 		v := pl.tkey.Imported()
 		v.SHA256, v.NoDigest, v.State, v.DeliveryID = in.SHA256, false, dedup.Accepted, in.id
-		v.Messages, v.Length = in.partRecords(), in.Payload.Size()
+		v.Messages, v.Length = in.partRecords(), in.receivedSize()
 		pl.tkey.Touch(v)
 		pl.tvariant = v
 	} else {
@@ -35,7 +35,7 @@ func (g *Gateway) decideTransport(pl *plan) {
 			in.keys[in.key] = pl.tkey
 		}
 		pl.tvariant = pl.tkey.Add(&dedup.Variant{SHA256: in.SHA256, State: dedup.Accepted, DeliveryID: in.id,
-			Messages: in.partRecords(), Length: in.Payload.Size()})
+			Messages: in.partRecords(), Length: in.receivedSize()})
 	}
 	for _, r := range pl.results {
 		if r.key != nil {
@@ -116,7 +116,7 @@ func (g *Gateway) decideTransportDrift(pl *plan) error {
 	}
 	answer := tellDrift(in.Partner.Policy.OnDrift)
 	pl.tvariant = pl.tkey.Add(&dedup.Variant{SHA256: in.SHA256, State: dedup.Quarantined, DeliveryID: in.id,
-		Messages: in.partRecords(), Length: in.Payload.Size(), AlertID: a.ID})
+		Messages: in.partRecords(), Length: in.receivedSize(), AlertID: a.ID})
 	pl.answerTransport(g, answer)
 	pl.results = []*result{{verdict: Drift, answer: answer, drift: pl.drift}}
 	pl.collect()

@@ -1,9 +1,12 @@
 package gateway
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -25,6 +28,8 @@ type intake struct {
 	key            dedup.Ref // the transport key, or sha256: of a payload that holds no interchange; zero if there is neither
 	parts          []*part
 	spooled        *Spooled           // what was read of a stored payload; nil where it is the transport's
+	decoded        *Spooled           // received bytes and decoded text; nil unless the payload is gzip or UTF-16
+	textStart      int64              // offset of the decoded text in Payload
 	alsoLock       []dedup.Ref        // keys of open transport drifts whose interchange arrived under another id
 	unkeyed        dedup.Revision     // what parts without a key are judged under
 	overQuarantine bool               // nothing more of the partner that is refused without a key is kept today
@@ -144,45 +149,89 @@ func (p *part) copyOf(i int) [32]byte {
 }
 
 // split finds the interchanges of d with their keys and digests.
-func (g *Gateway) split(d *Delivery) (*intake, error) {
+func (g *Gateway) split(d *Delivery) (_ *intake, err error) {
 	in := &intake{Delivery: d, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
 		unkeyed: dedup.Revision{Partner: g.ConfigRevision(), Rules: g.rules()}}
-	var stray []*edi.Error
-	err := walkParts(d.Payload, d.Parts, g.Formats, readingOf(d.Partner), func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
-		if fault != nil && fault.Severity < edi.SeverityError {
-			stray = append(stray, fault)
-			return nil
-		}
-		p := &part{payload: d.Payload, format: f, read: readingOf(d.Partner), owner: d.Partner, ic: ic, fault: fault}
-		in.parts = append(in.parts, p)
-		g.keyOf(in, p)
-		return nil
-	})
-	if errors.Is(err, ErrTooMany) {
-		e := TooMany()
-		return nil, &Rejection{ToldUnreadable, e.Code, e.Text}
+	stray, err := g.findParts(in)
+	if err == nil && slices.ContainsFunc(in.parts, func(p *part) bool { return decodable(p.fault) }) {
+		stray, err = g.findDecodedParts(in)
 	}
 	if err != nil {
+		in.close()
+		if errors.Is(err, ErrTooMany) {
+			e := TooMany()
+			return nil, &Rejection{ToldUnreadable, e.Code, e.Text}
+		}
 		return nil, err
 	}
 	if len(in.parts)+len(stray) == 0 {
 		stray = append(stray, &edi.Error{Code: "empty", Severity: edi.SeverityError, Text: "The payload is empty."})
 	}
-	in.around(stray)
-	holds := false // an interchange, refused without a key or not
-	for _, p := range in.parts {
-		holds = holds || p.fault == nil
-	}
+	in.attachStray(stray)
+	g.assignKeys(in)
 	switch {
 	case d.TransportID != "":
 		in.key = dedup.Ref{Partner: d.Partner.ID, ID: d.TransportID}
-	case !holds:
+	case !slices.ContainsFunc(in.parts, func(p *part) bool { return p.fault == nil }):
 		in.key = dedup.Ref{Partner: d.Partner.ID, ID: dedup.PayloadKey(d.SHA256)}
 	}
 	return in, nil
 }
 
-// close lets go of what the delivery keeps beside memory.
+// findParts sets in.parts and returns the findings about harmless bytes around them.
+func (g *Gateway) findParts(in *intake) (stray []*edi.Error, err error) {
+	in.parts = nil
+	read := readingOf(in.Partner)
+	err = walkParts(in.Payload, in.textStart, in.Parts, g.Formats, read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
+		if fault != nil && fault.Severity < edi.SeverityError {
+			stray = append(stray, fault)
+			return nil
+		}
+		in.parts = append(in.parts, &part{payload: in.Payload, format: f, read: read, owner: in.Partner, ic: ic, fault: fault})
+		return nil
+	})
+	return stray, err
+}
+
+// findDecodedParts is findParts for a payload that contains gzip or UTF-16 data. It replaces
+// in.Delivery by a copy whose payload has the decoded text behind the received bytes.
+func (g *Gateway) findDecodedParts(in *intake) (stray []*edi.Error, err error) {
+	size := in.Payload.Size()
+	d := decoder{formats: g.Formats, read: readingOf(in.Partner), spool: cmp.Or(g.Spool, &Spool{Dir: g.SpoolDir}),
+		limit: decodedLimit(size, in.MaxBody), keepReceived: true,
+		readAs: func(sender edi.Party) Reading { return readingOf(cmp.Or(g.Sender(sender), in.Partner)) }}
+	text, ends, err := d.decode(in.Payload, in.Parts)
+	if fault := edi.AsError(err); fault != nil {
+		in.parts = nil
+		return []*edi.Error{fault}, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("decode the payload: %w", err)
+	}
+	first := in.parts[slices.IndexFunc(in.parts, func(p *part) bool { return decodable(p.fault) })].fault
+	decoded := *in.Delivery
+	decoded.Payload, decoded.Parts = text.Payload, ends
+	in.Delivery, in.decoded, in.textStart = &decoded, text, size
+	if stray, err = g.findParts(in); err != nil || len(in.parts) == 0 {
+		return stray, err
+	}
+	in.parts[0].notes = []*edi.Error{{Code: "payload-decoded", Severity: edi.SeverityNote,
+		Text: fmt.Sprintf("the payload contains %s data; offsets and interchange digests refer to the decoded text", first.Value)}}
+	return stray, nil
+}
+
+// isDecoded reports whether in.Payload has decoded text behind the bytes that were received.
+func (in *intake) isDecoded() bool { return in.textStart > 0 }
+
+// receivedSize returns the size of the payload as it was received.
+func (in *intake) receivedSize() int64 {
+	if in.isDecoded() {
+		return in.textStart
+	}
+	return in.Payload.Size()
+}
+
+// close releases the delivery's spool files.
 func (in *intake) close() {
 	if in == nil {
 		return
@@ -190,29 +239,48 @@ func (in *intake) close() {
 	for _, p := range in.parts {
 		p.ids.close()
 	}
-	if in.spooled != nil {
-		_ = in.spooled.Close() // it has no name: it is gone, whatever closing says
-		in.spooled = nil
+	for _, s := range [...]**Spooled{&in.spooled, &in.decoded} {
+		if *s != nil {
+			_ = (*s).Close() // an unlinked file: there is nothing to recover
+			*s = nil
+		}
 	}
 }
 
-// around gives text outside interchanges to its neighbour as a note; where there
-// is no interchange, it is what the delivery consists of.
-func (in *intake) around(stray []*edi.Error) {
+// attachStray adds each finding about bytes outside interchanges to the nearest interchange. If
+// there is none, the first finding rejects the whole payload.
+func (in *intake) attachStray(stray []*edi.Error) {
 	if len(stray) == 0 {
 		return
 	}
 	if len(in.parts) == 0 {
-		ic := &edi.Interchange{Length: in.Payload.Size(), PayloadSHA256: in.SHA256}
+		ic := &edi.Interchange{Length: in.receivedSize(), PayloadSHA256: in.SHA256}
+		stray[0].Severity = edi.SeverityError
 		in.parts = []*part{{payload: in.Payload, ic: ic, fault: stray[0], owner: in.Partner}}
 		return
 	}
-	near := 0 // both are in the order of the payload
+	near := 0 // both lists are in payload order
 	for _, e := range stray {
 		for near+1 < len(in.parts) && in.parts[near+1].ic.Offset <= e.Offset {
 			near++
 		}
 		in.parts[near].notes = append(in.parts[near].notes, e)
+	}
+}
+
+// assignKeys gives each interchange its key. Bytes outside interchanges that are an error reject
+// the whole payload: no functional acknowledgement can name them, so a sender could not tell which
+// of its data was processed.
+func (g *Gateway) assignKeys(in *intake) {
+	stray := slices.IndexFunc(in.parts, func(p *part) bool { return p.fault != nil && p.fault.Stray() })
+	for _, p := range in.parts {
+		if stray < 0 || p.fault != nil {
+			g.keyOf(in, p)
+			continue
+		}
+		fault := in.parts[stray].fault
+		p.reject = &Rejection{ToldUnreadable, fault.Code, fmt.Sprintf("Not processed, because the payload is rejected as a whole at byte %d: %s.",
+			fault.Offset-in.textStart, fault.Text)}
 	}
 }
 
@@ -246,6 +314,16 @@ func (p *part) earlier(now time.Time) []dedup.Ref {
 	for prev := p.owner.Policy.Previous; prev != nil && now.Before(prev.Until); prev = prev.Before {
 		r := dedup.Ref{Partner: p.owner.ID, ID: dedup.InterchangeKey(p.ic, dedup.Shape{ControlReference: prev.ControlReference, IncludeApplication: prev.KeyIncludesApplication})}
 		if r != p.key {
+			refs = append(refs, r)
+		}
+	}
+	// Earlier releases cut an EDIFACT reference at a component separator.
+	if d := string(p.ic.Delimiters.Component); p.ic.Syntax == "edifact" &&
+		(strings.Contains(p.ic.ControlReference, d) || strings.Contains(p.ic.ApplicationReference, d)) {
+		cut := *p.ic
+		cut.ControlReference, _, _ = strings.Cut(cut.ControlReference, d)
+		cut.ApplicationReference, _, _ = strings.Cut(cut.ApplicationReference, d)
+		if r := (dedup.Ref{Partner: p.owner.ID, ID: dedup.InterchangeKey(&cut, shape(p.owner.Policy))}); r != p.key {
 			refs = append(refs, r)
 		}
 	}

@@ -221,7 +221,7 @@ func (p *part) keep(j judgement, doc *documents.Document) error {
 // content: the message is dead, which is ours and lasting.
 func (g *Gateway) judgeMessage(p *part, i int, b *edi.Body) (judgement, *documents.Document) {
 	m := &p.ic.Messages[i]
-	if edi.Worst(p.ic.MessageErrors[i]) >= edi.SeverityError {
+	if p.tooMany || edi.Worst(p.ic.MessageErrors[i]) >= edi.SeverityError { // tooMany rejects the whole interchange
 		return p.refuse(i), nil
 	}
 	if !slices.Contains(p.owner.Types, m.Type.Type) {

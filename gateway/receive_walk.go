@@ -8,91 +8,92 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// maxInterchanges bounds the interchanges of one payload: in a delivery each is a
-// key, a lock and a part of the receipt.
+// maxInterchanges limits the interchanges of one payload. Each needs a key, a lock and an entry in
+// the receipt.
 const maxInterchanges = 10_000
 
-// ErrTooMany ends a Walk through a payload of more interchanges than are taken.
+// ErrTooMany is returned by Walk for a payload with more than 10,000 interchanges.
 var ErrTooMany = errors.New("too many interchanges")
 
-// Walk splits p into its interchanges, read as o says, and hands each over with its
-// format. What stands there instead of one comes with the fault, and so does text
-// that stands outside: that is an error by itself or where o refuses it, a warning
-// beside interchanges, and a note if it only marks the end of a file. An error of do
-// ends it and is returned as it is; any other but ErrTooMany is ours.
+// Walk splits p into interchanges and calls do for each, in order. Bytes that are not a readable
+// interchange are passed with a fault. The fault is an error if they could hold an interchange, if
+// they are the whole payload, or if o refuses surrounding text. Otherwise it is a warning, or a note
+// for an end-of-file mark.
+//
+// An error from do ends the walk and is returned unchanged. Any other error except ErrTooMany means
+// that p could not be read. Walk does not decode gzip or UTF-16; see Decode.
 func Walk(p *edi.Payload, formats []Format, o Reading, do func(f *Format, ic *edi.Interchange, fault *edi.Error) error) error {
-	return walkParts(p, nil, formats, o, do)
+	return walkParts(p, 0, nil, formats, o, do)
 }
 
-// walkParts is Walk through a payload whose parts end where ends says. No interchange
-// goes over an end: what a part lacks is not taken from the next.
-func walkParts(p *edi.Payload, ends []int64, formats []Format, o Reading, do func(f *Format, ic *edi.Interchange, fault *edi.Error) error) error {
-	count, from := 0, int64(0)
-	for _, end := range ends {
-		if err := walk(p.Until(end), from, &count, formats, o, do); err != nil {
-			return err
-		}
-		from = end
-	}
-	return walk(p, from, &count, formats, o, do)
-}
-
-func walk(p *edi.Payload, from int64, count *int, formats []Format, o Reading, do func(f *Format, ic *edi.Interchange, fault *edi.Error) error) error {
-	for from < p.Size() {
-		f, err := formatAt(p, formats, from)
-		if err != nil {
-			return err
-		}
-		ic, err := f.Split(p, from, o)
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		var fault *edi.Error
-		if err != nil && !errors.As(err, &fault) {
-			return fmt.Errorf("split the payload: %w", err)
-		}
-		if ic == nil || ic.Offset+ic.Length <= from {
-			return fmt.Errorf("split the payload: no progress at byte %d", from)
-		}
-		from = ic.Offset + ic.Length
-		if fault != nil && fault.Outside() && (*count > 0 || from < p.Size()) {
-			fault.Severity = outside(fault, o)
-		}
-		if fault == nil || fault.Severity >= edi.SeverityError {
-			if *count == maxInterchanges {
-				return ErrTooMany
+// walkParts is Walk from offset from on, for a payload whose MIME parts end at the given offsets.
+// No interchange extends across the end of a part.
+func walkParts(p *edi.Payload, from int64, ends []int64, formats []Format, o Reading, do func(f *Format, ic *edi.Interchange, fault *edi.Error) error) error {
+	count, first := 0, true
+	walkPart := func(part *edi.Payload) error {
+		for from < part.Size() {
+			f, err := formatAt(part, formats, from)
+			if err != nil {
+				return err
 			}
-			*count++
+			ic, err := f.Split(part, from, o)
+			if errors.Is(err, io.EOF) {
+				break
+			}
+			fault := edi.AsError(err)
+			if err != nil && fault == nil {
+				return fmt.Errorf("split the payload: %w", err)
+			}
+			if ic == nil || ic.Offset+ic.Length <= from {
+				return fmt.Errorf("split the payload: no progress at byte %d", from)
+			}
+			from = ic.Offset + ic.Length
+			if fault != nil && fault.Outside() && (!first || from < p.Size()) {
+				fault.Severity = surroundingSeverity(fault, o)
+			}
+			if first = false; fault == nil || fault.Severity >= edi.SeverityError {
+				if count++; count > maxInterchanges {
+					return ErrTooMany
+				}
+			}
+			if err := do(f, ic, fault); err != nil {
+				return err
+			}
 		}
-		if err := do(f, ic, fault); err != nil {
+		from = part.Size()
+		return nil
+	}
+	for _, end := range ends {
+		if err := walkPart(p.Until(end)); err != nil {
 			return err
 		}
 	}
-	return nil
+	return walkPart(p)
 }
 
-// outside is how much text beside interchanges matters.
-func outside(e *edi.Error, o Reading) edi.Severity {
+// surroundingSeverity returns the severity of harmless bytes beside an interchange.
+func surroundingSeverity(e *edi.Error, o Reading) edi.Severity {
 	switch {
 	case e.Code == edi.CodeEndMark:
 		return edi.SeverityNote
 	case o.RefuseSurroundedText:
+		e.Text += edi.NotAllowed + " (reading.surrounding_text)"
 		return edi.SeverityError
 	}
 	return edi.SeverityWarning
 }
 
-// TooMany says that a payload holds more interchanges than are taken.
+// TooMany returns the finding that corresponds to ErrTooMany.
 func TooMany() *edi.Error {
 	return &edi.Error{Code: "too-many-interchanges", Severity: edi.SeverityError,
-		Text: fmt.Sprintf("The payload holds more than %d interchanges; send it in several.", maxInterchanges)}
+		Text: fmt.Sprintf("The payload has more than %d interchanges; split it into several deliveries.", maxInterchanges)}
 }
 
-// formatAt gives the format that leads at from; where none does, the first one
-// says what stands there and how far it goes.
+// formatAt returns the format of the first bytes at or after from that are not padding. If none
+// recognises them, it returns the first format, whose Split describes and skips them.
 func formatAt(p *edi.Payload, formats []Format, from int64) (*Format, error) {
-	head, err := p.Slice(from, min(4096, p.Size()-from))
-	if err != nil {
+	_, head, err := edi.Lead(p, from, 128)
+	if err != nil && err != io.EOF {
 		return nil, err
 	}
 	for i := range formats {

@@ -80,6 +80,10 @@ func (g *Gateway) Carries(partner string, text []byte, each func(Carried)) error
 		owner = &partners.Partner{}
 	}
 	payload, read, n := edi.Bytes(text), readingOf(owner), 0
+	if decoded, _ := Decode(payload, g.Formats, read); decoded != nil { // what cannot be decoded carries nothing
+		defer func() { _ = decoded.Close() }() // an unlinked file: there is nothing to recover
+		payload = decoded.Payload
+	}
 	return Walk(payload, g.Formats, read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			if fault.Severity >= edi.SeverityError {

@@ -96,6 +96,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	o.delivery = &gateway.Delivery{
 		Transport:           Transport,
 		Partner:             p,
+		MaxBody:             h.Limits.withDefaults().MaxBody,
 		TransportID:         o.key,
 		Payload:             o.spooled.Payload,
 		SHA256:              o.spooled.SHA256,

@@ -32,7 +32,7 @@ func Render(r *gateway.Receipt) (gateway.Rendered, error) {
 	said := said{
 		Partner:       r.Partner,
 		MessageID:     r.MessageID,
-		Outcome:       told.Word,
+		Outcome:       r.Outcome(),
 		PayloadSHA256: hex.EncodeToString(r.SHA256[:]),
 	}
 	if r.AlertID != uuid.Nil {
@@ -157,6 +157,13 @@ func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 		what = told.Title
 	}
 	p.Detail = join(what, advice[told.Problem])
+	if len(p.Errors) > 0 && (p.Errors[0].Code == edi.CodeFormat || p.Errors[0].Code == edi.CodeUnreadable) {
+		p.Detail = sentence(what) // the finding names its own remedy
+	}
+	if r.Outcome() == gateway.ToldPartly.Told().Word {
+		p.Title = "The payload was only partly accepted"
+		p.Detail = join(p.Detail, gateway.PartialNotice)
+	}
 	if len(r.Items) > 1 {
 		p.Detail = join(p.Detail, "What became of the others stands beside each in interchanges")
 	}

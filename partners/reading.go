@@ -23,9 +23,32 @@ func (d *document) reading(into *ReadingSpec) func(ast.Node, string) {
 			field{"surrounding_text", d.oneOf(&into.SurroundingText, "accept", "refuse")},
 			field{"structure", d.oneOf(&into.Structure, "off", "note", "refuse")},
 			field{"guide", d.guide(&into.Guide)},
-			field{"line_wraps", d.oneOf(&into.LineWraps, "accept", "refuse")},
+			field{"line_wraps", d.oneOf(&into.LineWraps, detectWraps, "accept", "refuse")},
 		)
 	}
+}
+
+// detectWraps is the default of reading.line_wraps.
+const detectWraps = "detect"
+
+// storedSpec is a PartnerSpec as the database holds it.
+//
+// Earlier releases stored line_wraps: refuse for every partner that had not set it, and only warned.
+// That value therefore refuses only when it is stored together with a marker, which they ignore.
+type storedSpec struct {
+	PartnerSpec
+	RefuseLineWraps bool `json:"refuse_line_wraps,omitempty"`
+}
+
+// stored returns s in its stored form.
+func (s PartnerSpec) stored() storedSpec { return storedSpec{s, s.Reading.LineWraps == "refuse"} }
+
+// spec undoes stored. Under the lenient preset, refuse was never a default and so was chosen.
+func (s storedSpec) spec() PartnerSpec {
+	if s.Reading.LineWraps == "refuse" && !s.RefuseLineWraps && DefaultsOf(s.Preset).Reading.LineWraps != "accept" {
+		s.Reading.LineWraps = detectWraps
+	}
+	return s.PartnerSpec
 }
 
 // charset reads the name of a character set, upper or lower case; unset is the

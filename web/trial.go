@@ -127,7 +127,7 @@ func (c *call) tryPayload(p *partners.Partner, asked trial) (*triedDelivery, err
 	if err != nil {
 		return nil, err
 	}
-	d := &triedDelivery{Status: r.Rendered.Status, Verdict: r.Verdict, Outcome: r.Answer.Told().Word, Rules: r.Rules, Receipt: r.Rendered.Body}
+	d := &triedDelivery{Status: r.Rendered.Status, Verdict: r.Verdict, Outcome: r.Outcome(), Rules: r.Rules, Receipt: r.Rendered.Body}
 	if r.Repeat && d.Status == http.StatusCreated {
 		d.Status = http.StatusOK
 	}

@@ -57,9 +57,11 @@ func Acknowledge(ic *edi.Interchange, a edi.Acknowledgement) (kind string, answe
 		answers[a.Messages[i].Index] = &a.Messages[i]
 	}
 	first := firstOf(ic)
-	for n, b := range batches(ic, groups, a.Form) {
+	list := batches(ic, groups, a.Form)
+	numbers := groupNumbers(a.Reference, len(list))
+	for n, b := range list {
 		kind = b.form
-		w.batch(ic, a, b, n, first, answers)
+		w.batch(ic, a, b, numbers[n], first, answers)
 	}
 	answer, err = w.Close()
 	return kind, answer, err
@@ -177,24 +179,41 @@ func interchangeNote(e *edi.Error) string {
 	return "024" // what stands in the interchange is not right
 }
 
-// batch is what one group FA of ours answers: groups of one version.
+// batch is one FA group of an acknowledgement. It answers the groups that share an application
+// sender, an application receiver and an acknowledgement version (997, note 1/010).
 type batch struct {
 	form, version, convention string
 	groups                    []int
 }
 
-// batches sorts groups by the version in which they are answered.
+// batches sorts groups into FA groups, in order of first appearance.
 func batches(ic *edi.Interchange, groups []int, form string) (list []batch) {
-	at := make(map[string]int)
+	at := make(map[[3]string]int)
 	for _, g := range groups {
 		b := answerOf(ic.Groups[g].Version, form)
-		n, known := at[b.version]
+		key := [3]string{ic.Groups[g].Sender.ID, ic.Groups[g].Recipient.ID, b.version}
+		n, known := at[key]
 		if !known {
 			n = len(list)
-			at[b.version] = n
+			at[key] = n
 			list = append(list, b)
 		}
 		list[n].groups = append(list[n].groups, g)
+	}
+	return list
+}
+
+// groupNumbers returns n distinct values for GS06. The first is the interchange control number.
+// The next nine put another digit before its last eight, so that a reply can be traced to the
+// interchange. Any further numbers count on from there.
+func groupNumbers(reference string, n int) []string {
+	const block = 100_000_000
+	own := number(lastDigits(reference, 9))
+	list := []string{strings.TrimLeft(lastDigits(reference, 9), "0")}
+	for i := 0; len(list) < n; i++ {
+		if next := (1+i%9)*block + (own+i/9)%block; next != own {
+			list = append(list, strconv.Itoa(next))
+		}
 	}
 	return list
 }
@@ -217,13 +236,8 @@ func answerOf(gs08, form string) batch {
 	return batch{form: "997", version: "004010"}
 }
 
-// batch writes the n-th group FA. GS06 is the control number of the interchange; that
-// of further groups is told from it by its first digit. ST02 counts.
-func (w *Writer) batch(ic *edi.Interchange, a edi.Acknowledgement, b batch, n int, first []int, answers map[int]*edi.MessageAnswer) {
-	number := strings.TrimLeft(lastDigits(a.Reference, 9), "0")
-	if n > 0 {
-		number = fmt.Sprintf("%d%08s", 1+(n-1)%9, lastDigits(a.Reference, 8))
-	}
+// batch writes one FA group with the control number given.
+func (w *Writer) batch(ic *edi.Interchange, a edi.Acknowledgement, b batch, number string, first []int, answers map[int]*edi.MessageAnswer) {
 	g := &ic.Groups[b.groups[0]]
 	w.Group("FA", g.Recipient.ID, g.Sender.ID, number, b.version)
 	for i, g := range b.groups {
@@ -262,7 +276,9 @@ func (w *Writer) functional(ic *edi.Interchange, a edi.Acknowledgement, b batch,
 		if !refused {
 			accepted++
 		}
-		if !acknowledges(&ic.Messages[i]) && (refused || group.Messages <= maxAnswers) {
+		// AK9 suffices for the sets of a large group that are rejected only with their interchange.
+		named := refused && (m != nil || len(a.Errors) == 0) || group.Messages <= maxAnswers
+		if named && !acknowledges(&ic.Messages[i]) {
 			w.answer(ic, b, i, m, refused)
 		}
 	}

@@ -39,22 +39,11 @@ func Advise(ic *edi.Interchange, a edi.Advice) (kind string, advice []byte, err 
 	if err != nil {
 		return "", nil, fmt.Errorf("advise on %s: %w", ic.ControlReference, err)
 	}
-	w := &adviceWriter{Writer: e, ic: ic, a: a}
-	g := &ic.Groups[groups[0]]
-	of := answerOf(g.Version, "997").version
-	w.Group("AG", g.Recipient.ID, g.Sender.ID, strings.TrimLeft(lastDigits(a.Reference, 9), "0"), of)
-	w.Message("824", "0001", "")
-	w.bgn(of)
-	if len(a.Messages) == 0 {
-		for n, i := range groups {
-			w.group(&ic.Groups[i], of, n == len(groups)-1)
-		}
+	w := &adviceWriter{Writer: e, ic: ic, a: a, left: len(groups)}
+	list := adviceBatches(ic, groups)
+	for n, number := range groupNumbers(a.Reference, len(list)) {
+		w.batch(list[n], groups, number)
 	}
-	for n := range a.Messages {
-		w.set(&a.Messages[n], of, n == len(a.Messages)-1)
-	}
-	w.EndMessage()
-	w.EndGroup()
 	advice, err = w.Close()
 	return "824", advice, err
 }
@@ -78,8 +67,42 @@ func advised(ic *edi.Interchange, a edi.Advice) (groups []int, err error) {
 
 type adviceWriter struct {
 	*Writer
-	ic *edi.Interchange
-	a  edi.Advice
+	ic   *edi.Interchange
+	a    edi.Advice
+	left int // messages or groups still to be written
+}
+
+// adviceBatches sorts the indexes of groups by application sender and receiver, in order of first
+// appearance.
+func adviceBatches(ic *edi.Interchange, groups []int) (list [][]int) {
+	at := make(map[[2]string]int)
+	for i, g := range groups {
+		key := [2]string{ic.Groups[g].Sender.ID, ic.Groups[g].Recipient.ID}
+		n, known := at[key]
+		if !known {
+			n, at[key], list = len(list), len(list), append(list, nil)
+		}
+		list[n] = append(list[n], i)
+	}
+	return list
+}
+
+// batch writes one AG group for the given indexes into groups, the result of advised.
+func (w *adviceWriter) batch(indexes, groups []int, number string) {
+	g := &w.ic.Groups[groups[indexes[0]]]
+	version := answerOf(g.Version, "997").version
+	w.Group("AG", g.Recipient.ID, g.Sender.ID, number, version)
+	w.Message("824", "0001", "")
+	w.bgn(version)
+	for _, i := range indexes {
+		if w.left--; len(w.a.Messages) == 0 {
+			w.group(&w.ic.Groups[groups[i]], version, w.left == 0)
+		} else {
+			w.set(&w.a.Messages[i], version, w.left == 0)
+		}
+	}
+	w.EndMessage()
+	w.EndGroup()
 }
 
 func (w *adviceWriter) bgn(version string) {

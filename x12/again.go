@@ -17,7 +17,8 @@ func (r Reader) Again(p *edi.Payload, ic *edi.Interchange) func(i int) (*edi.Bod
 		}
 		from := ic.Messages[i].Offset
 		lex.Reset(ic.Delimiters, c.Decode)
-		if r.LineWraps {
+		lex.SetLayout(r.layout())
+		if r.Unwraps(ic) {
 			if flat, breaks := edi.Unwrap(raw, from, ic.Delimiters); breaks != nil {
 				lex.Unwrapped(breaks)
 				return wrappedBody(lex, flat), nil

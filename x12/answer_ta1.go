@@ -44,7 +44,7 @@ func (r Reader) headed(p *edi.Payload, ic *edi.Interchange, visit func(edi.Segme
 	c, _ := r.charset()
 	lex := edi.NewLexer(ic.Delimiters, c.Decode)
 	w := edi.NewWindow(p, ic.Offset, ic.Offset+ic.Length, r.chunk)
-	if r.LineWraps {
+	if r.Unwraps(ic) {
 		raw, err := p.Slice(ic.Offset, min(ic.Length, r.messageLimit()))
 		if err != nil {
 			return err

@@ -30,7 +30,7 @@ func (s *scan) characters(i int, segments []edi.Segment) {
 // segmentCharacters checks one segment, and reports whether it refused the text.
 func (s *scan) segmentCharacters(i int, seg edi.Segment) (refused bool) {
 	raw := seg.Raw()
-	at := func(k int) edi.Location { return seg.LocationAt(seg.Offset() + int64(k)) }
+	at := func(k int) edi.Location { return seg.LocationIn(k) }
 	high := false
 	for k, b := range raw {
 		switch {
@@ -42,8 +42,8 @@ func (s *scan) segmentCharacters(i int, seg edi.Segment) (refused bool) {
 			return true
 		case b == '\r' || b == '\n':
 			if s.Once("line-break") {
-				s.Report(-1, edi.SeverityWarning, "line-break", "", at(k),
-					"a line break stands inside segment %s; if the file was wrapped to a width on its way, its data are damaged", edi.Clip(seg.RawTag()))
+				s.Forgive(-1, edi.SeverityWarning, s.reader.RefuseLineWraps, "line-break", "", at(k),
+					"segment %s contains a line break that is not at a fixed column", edi.Clip(seg.RawTag()))
 			}
 		case s.Once("control-character"):
 			s.Report(-1, edi.SeverityWarning, "control-character", "", at(k), "control character 0x%02X stands in the text", b)

@@ -17,6 +17,13 @@ func (r Reader) charset() (c edi.Charset, assumed bool) {
 	return c, true
 }
 
+// TextCharset returns the character set in which r reads values. X12 declares none, so the result
+// is the same for every interchange.
+func (r Reader) TextCharset(*edi.Interchange) edi.Charset {
+	c, _ := r.charset()
+	return c
+}
+
 // header reads an element of ISA.
 func (r Reader) header(b []byte) string {
 	c, _ := r.charset()

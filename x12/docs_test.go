@@ -20,7 +20,7 @@ func TestFindingsAreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	files = append(files, "../edi/pass.go", "../edi/message.go", "../edi/findings.go", "../edi/stray.go", "../edi/lead.go")
-	code := regexp.MustCompile(`(?:\bSeverity\w+, (?:[sp]\.[\w.]+, )?|refuse\((?:e, |m\.element, )?|\.Stop\(|[cC]ode[TDE]\w+ += |Code: |seg, \d, [^"]+)"([a-z]+[a-z0-9]*(?:-[a-z0-9]+)+)"`)
+	code := regexp.MustCompile(`(?:\bSeverity\w+, (?:[sp]\.[\w.]+, )?|refuse\((?:e, |m\.element, )?|\.Stop\(|[cC]ode[TDEFU]\w+ += |Code: |seg, \d, [^"]+)"([a-z]+[a-z0-9]*(?:-[a-z0-9]+)+)"`)
 	known := map[string]bool{}
 	for _, f := range files {
 		if strings.HasSuffix(f, "_test.go") || f == "acknowledge.go" {

@@ -71,6 +71,6 @@ func (s *scan) endGroup(at edi.Location) {
 
 func (s *scan) geMissing(at edi.Location) {
 	g := &s.IC.Groups[s.Group]
-	s.Report(edi.OfGroup(s.Group), edi.SeverityError, "ge-missing", "3", at, "group %s that begins at byte %d has no trailer GE", edi.Clip([]byte(g.Reference)), g.Offset)
+	s.Report(edi.OfGroup(s.Group), edi.SeverityError, "ge-missing", "3", at, "group %s has no GE trailer", edi.Clip([]byte(g.Reference)))
 	s.Group = -1
 }

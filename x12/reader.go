@@ -47,12 +47,18 @@ func (r Reader) messageLimit() int64 {
 func Leads(head []byte) bool {
 	head = edi.SkipLead(head)
 	switch {
-	case len(head) >= 4 && string(head[:3]) == "ISA":
-		return delimits(head[3])
+	case leadsISA(head):
+		return true
 	case len(head) >= 3 && string(head[:2]) == "GS", len(head) >= 3 && string(head[:2]) == "ST":
 		return delimits(head[2]) && head[2] != ' '
 	}
 	return false
+}
+
+// leadsISA reports whether b starts with ISA and a separator, possibly wrapped.
+func leadsISA(b []byte) bool {
+	b = edi.Flatten(b, 4)
+	return len(b) == 4 && string(b[:3]) == "ISA" && delimits(b[3])
 }
 
 // delimits reports whether b may be an element separator.

@@ -28,6 +28,7 @@ func (r Reader) pass(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *e
 	s := &scan{reader: r, Pass: edi.Pass{Payload: p, Tolerance: r.Tolerance, Limit: r.messageLimit(), Chunk: r.chunk, Undigested: r.Undigested, Check: r.Check, Visit: visit}}
 	s.charset, s.assumed = r.charset()
 	s.Begin(ic, dialect, s.charset.Decode, digested(s.charset))
+	s.Lex.SetLayout(r.layout())
 	return s
 }
 

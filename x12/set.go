@@ -133,7 +133,7 @@ func (s *scan) seMissing(at edi.Location) {
 	s.characters(i, segments)
 	m := &s.IC.Messages[i]
 	at = edi.Location{Offset: at.Offset, Segment: len(segments) + 1, Tag: "SE"}
-	s.Report(i, edi.SeverityError, "se-missing", "2", at, "transaction set %s that begins at byte %d has no trailer SE", edi.Clip([]byte(m.Reference)), m.Offset)
+	s.Report(i, edi.SeverityError, "se-missing", "2", at, "transaction set %s has no SE trailer", edi.Clip([]byte(m.Reference)))
 	s.CutMessage()
 }
 

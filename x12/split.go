@@ -1,6 +1,10 @@
 package x12
 
-import "github.com/edigw/edigw/edi"
+import (
+	"bytes"
+
+	"github.com/edigw/edigw/edi"
+)
 
 // Split finds the first interchange at or behind offset from, in one cheap pass:
 // delimiters, parties, control number and date out of ISA, bounds, PayloadSHA256.
@@ -27,7 +31,7 @@ func (r Reader) Split(p *edi.Payload, from int64) (*edi.Interchange, error) {
 	if fault != nil && ic.Delimiters.Terminator == 0 { // it cannot be cut into segments
 		return ic, edi.SkipText(p, ic, fault, headers)
 	}
-	if err := r.bounds(p, ic, body); err != nil {
+	if err := r.bounds(p, ic, body, bytes.ContainsAny(head[:body-at], "\r\n")); err != nil {
 		return nil, err
 	}
 	if fault != nil {
@@ -43,7 +47,7 @@ func (r Reader) envelope(ic *edi.Interchange, head []byte) (behind int64, fault 
 			Location: edi.Location{Offset: ic.Offset, Segment: 1, Tag: tag}}
 	}
 	switch {
-	case len(head) >= 4 && string(head[:3]) == "ISA" && delimits(head[3]):
+	case leadsISA(head):
 	case Leads(head):
 		return ic.Offset, refuse("isa-missing", string(head[:2]), "the text starts with "+string(head[:2])+": the interchange header ISA is missing")
 	default:
@@ -59,7 +63,7 @@ func (r Reader) envelope(ic *edi.Interchange, head []byte) (behind int64, fault 
 }
 
 // headers are those of either syntax that start a line or follow what ends a segment.
-var headers = edi.Headers{Names: "ISA", Behind: endsSegment, Starts: starts}
+var headers = edi.Headers{Names: "UNA, UNB or ISA", Behind: endsSegment, Starts: starts}
 
 func endsSegment(b byte) bool { return !edi.Alphanumeric(b) && b != ' ' && b != '-' && b != '*' }
 

@@ -2,35 +2,40 @@ package x12
 
 import "github.com/edigw/edigw/edi"
 
-// unwrapISA reads an ISA through which lines end, and gives the length of what it
-// stands in. A line end cannot be a delimiter of such a text.
-func (r Reader) unwrapISA(b []byte) (h isa, d edi.Delimiters, length int, fault *edi.Error) {
-	flat, at := make([]byte, 0, len(b)), make([]int, 0, len(b))
-	for i, c := range b {
-		if c != '\r' && c != '\n' {
-			flat, at = append(flat, c), append(at, i)
-		}
-	}
-	h, d, fault = r.readISA(flat)
-	if fault == nil {
-		length = at[h.length-1] + 1
-		for e := 1; e < len(h.at); e++ {
-			h.at[e] = at[min(h.at[e], len(at)-1)]
-		}
-	}
-	return h, d, length, fault
-}
-
-// anyISA reads ISA as the partner's settings say, and gives the length of what it
-// stands in.
+// anyISA reads the ISA at the start of b, which may be wrapped across lines. length includes such
+// line breaks.
 func (r Reader) anyISA(b []byte) (h isa, d edi.Delimiters, length int, fault *edi.Error) {
 	h, d, fault = r.readISA(b)
-	if r.LineWraps && (fault != nil || cutBeforeTerminator(b[h.length-1:])) {
-		if h, d, length, flat := r.unwrapISA(b); flat == nil {
-			return h, d, length, nil
+	if fault == nil && !cutBeforeTerminator(b[h.length-1:]) && !lineEnd(d.Element) || r.KeepLineBreaks && !r.LineWraps {
+		return h, d, h.length, fault
+	}
+	if flat := edi.Flatten(b, len(b)); len(flat) > 3 && delimits(flat[3]) {
+		if h, d, flatFault := r.readISA(flat); flatFault == nil {
+			for e := 1; e < len(h.at); e++ {
+				h.at[e] = edi.Unflatten(b, h.at[e])
+			}
+			return h, d, edi.Unflatten(b, h.length-1) + 1, nil
 		}
 	}
 	return h, d, h.length, fault
+}
+
+func lineEnd(c byte) bool { return c == '\r' || c == '\n' }
+
+// coded reports whether an element holds codes, identifiers or amounts that identify or value
+// a document, so that a line break in it cannot be data.
+func coded(tag []byte, element int) bool {
+	switch string(tag) {
+	case "ISA", "GS", "ST", "SE", "GE", "IEA", "BSN", "TDS", "CTT", "CUR", "DTM", "HL", "SN1":
+		return true
+	case "BIG":
+		return element <= 2
+	case "N1":
+		return element != 2
+	case "IT1":
+		return element <= 5
+	}
+	return false
 }
 
 // cutBeforeTerminator reports whether b, which begins with what was taken for the
@@ -43,16 +48,17 @@ func cutBeforeTerminator(b []byte) bool {
 	return n > 0 && n < len(b) && !edi.Alphanumeric(b[n]) && !edi.Blank(b[n])
 }
 
-const wrapsChunk = 64 << 10
+// The search reads chunks that grow from the first size to the second.
+const firstChunk, wrapsChunk = 4 << 10, 64 << 10
 
-// wrapped does what Find does for a text whose line ends within segments count
-// for nothing.
-func (f *bounds) wrapped(ic *edi.Interchange, body int64) error {
-	d, p := ic.Delimiters, f.Payload
+// wrapped finds the end of an interchange, ignoring all line breaks from offset body on.
+func (f *bounds) wrapped(body int64) error {
+	f.sets = 0
+	d, p := f.Delimiters, f.Payload
 	var head []byte // of the segment
 	start := body   // of it, with what stands before it
-	for at := body; at < p.Size() && !f.Found; {
-		b, err := p.Slice(at, min(wrapsChunk, p.Size()-at))
+	for at, size := body, int64(firstChunk); at < p.Size() && !f.Found; size = min(2*size, wrapsChunk) {
+		b, err := p.Slice(at, min(size, p.Size()-at))
 		if err != nil {
 			return err
 		}
@@ -64,6 +70,9 @@ func (f *bounds) wrapped(ic *edi.Interchange, body int64) error {
 				if len(head) >= 3 && string(head[:3]) == "IEA" && (len(head) == 3 || head[3] == d.Element) {
 					f.End, f.Found = here, true
 				}
+				if len(head) >= 3 && string(head[:2]) == "ST" && head[2] == d.Element {
+					f.sets++
+				}
 				head, start = head[:0], here
 			case len(head) < isaHead:
 				if head = append(head, c); len(head) == isaHead && starts(head) {
@@ -73,7 +82,7 @@ func (f *bounds) wrapped(ic *edi.Interchange, body int64) error {
 		}
 		at += int64(len(b))
 	}
-	return f.Settle(ic)
+	return nil
 }
 
 // isaHead is as much of an ISA as tells it from text.

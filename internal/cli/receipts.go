@@ -54,7 +54,7 @@ func (s *started) prepareReceipts(background context.Context, f receiptFlags, da
 
 func receiptLine(g *gateway.Gateway, r *gateway.Receipt, database uuid.UUID) *receiptlog.Entry {
 	e := &receiptlog.Entry{At: g.Now(), Database: database, Delivery: r.Delivery, Partner: r.Partner, MessageID: r.MessageID, SHA256: r.SHA256,
-		Verdict: string(r.Verdict), Outcome: r.Answer.Told().Word}
+		Verdict: string(r.Verdict), Outcome: r.Outcome()}
 	for _, t := range r.Taken {
 		e.Interchanges = append(e.Interchanges, receiptlog.Interchange{Partner: t.Partner, MessageID: t.ID, SHA256: t.SHA256})
 	}

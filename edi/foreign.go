@@ -1,0 +1,139 @@
+package edi
+
+import (
+	"bytes"
+	"regexp"
+	"unicode/utf8"
+)
+
+// Names of formats in Error.Value of a CodeFormat finding that a caller can decode.
+const (
+	FormatGzip  = "gzip"
+	FormatUTF16 = "UTF-16"
+)
+
+// foreignFormat is a file format other than EDI text.
+type foreignFormat struct {
+	name       string
+	what       string // completes "the data is …"
+	remedy     string
+	magic      []string
+	attachment bool // it cannot conceal an interchange, so it is ignored beside one
+}
+
+const (
+	sendPlain    = "send the EDIFACT or X12 file itself, uncompressed or compressed with gzip"
+	sendEDI      = "only EDIFACT and X12 are supported"
+	sendAsText   = "convert it to ASCII, ISO 8859 or UTF-8"
+	ebcdicISA    = "\xC9\xE2\xC1"
+	ebcdicUNA    = "\xE4\xD5\xC1"
+	ebcdicUNB    = "\xE4\xD5\xC2"
+	minConcealed = 24 // binary bytes below which no interchange fits, however it is encoded
+)
+
+var (
+	utf16Format  = &foreignFormat{name: FormatUTF16, what: "UTF-16 text", remedy: sendAsText}
+	xmlWrapper   = &foreignFormat{name: "XML wrapper", what: "XML that contains EDI segments", remedy: "send the interchange without the XML around it"}
+	officeFormat = &foreignFormat{name: "office document", what: "an office document", remedy: sendEDI, magic: []string{"\xD0\xCF\x11\xE0"}, attachment: true}
+	xmlFormat    = &foreignFormat{name: "XML", what: "XML", remedy: sendEDI, attachment: true}
+
+	foreignFormats = []*foreignFormat{
+		{name: FormatGzip, what: "gzip-compressed", remedy: "send one gzip file that contains only interchanges", magic: []string{"\x1F\x8B\x08"}},
+		{name: "zip", what: "a zip archive", remedy: sendPlain, magic: []string{"PK\x03\x04", "PK\x05\x06"}},
+		{name: "bzip2", what: "bzip2-compressed", remedy: sendPlain, magic: []string{"BZh91AY", "BZh61AY", "BZh11AY"}},
+		{name: "xz", what: "xz-compressed", remedy: sendPlain, magic: []string{"\xFD7zXZ"}},
+		{name: "zstd", what: "Zstandard-compressed", remedy: sendPlain, magic: []string{"\x28\xB5\x2F\xFD"}},
+		{name: "7z", what: "a 7z archive", remedy: sendPlain, magic: []string{"7z\xBC\xAF\x27\x1C"}},
+		{name: "PGP", what: "a PGP message", remedy: "send it decrypted", magic: []string{"-----BEGIN PGP MESSAGE"}},
+		{name: "EBCDIC", what: "EBCDIC text, whose code page is not declared", remedy: sendAsText, magic: []string{ebcdicISA, ebcdicUNA, ebcdicUNB}},
+		{name: "UTF-32", what: "UTF-32 text", remedy: sendAsText, magic: []string{"U\x00\x00\x00N\x00\x00\x00", "I\x00\x00\x00S\x00\x00\x00A"}},
+		{name: "PDF", what: "a PDF file", remedy: sendEDI, magic: []string{"%PDF-"}, attachment: true},
+		{name: "image", what: "an image", remedy: sendEDI, magic: []string{"\x89PNG", "\xFF\xD8\xFF", "GIF89a", "II*\x00", "MM\x00*"}, attachment: true},
+		xmlFormat, officeFormat,
+	}
+
+	// fragments match what is left of an interchange whose header is damaged or in lower case.
+	fragments = regexp.MustCompile(`(?i)(^|[^A-Z])(UN[ABGHTZ][+\x1D]|UNA:|BGM\+|(ISA|IEA|BIG|BSN)[*|^~\x1D]\d|GS[*|^~\x1D][A-Z]{2}[*|^~\x1D]|ST[*|^~\x1D]\d{3}[*|^~\x1D])`)
+	// envelopes match envelope segments with any element separator.
+	envelopes = regexp.MustCompile(`UNH[^\w\s]\w{1,14}[^\w\s][A-Z]{6}[^\w\s]|ST[^\w\s]8\d\d[^\w\s]\d{4}`)
+	// base64Start matches the base64 encodings of UNA, UNB, ISA, gzip, zip and the byte order marks.
+	base64Start = regexp.MustCompile(`(VU5B|VU5C|SVNB|H4sI|UEsDB|77u/[VS]|//5[VJ]A)[A-Za-z0-9+/]{40}`)
+	xmlStart    = regexp.MustCompile(`^<(\?xml|[\w:]+\s+xmlns)`)
+	// officeStart matches zip archives whose first entry marks them as Office Open XML or OpenDocument.
+	officeStart = regexp.MustCompile(`(?s)^PK\x03\x04.{1,26}(\[Content_Types\]\.xml|_rels/|docProps/|xl/|word/|mimetype)`)
+)
+
+// formatAtStart returns the format whose signature starts b, or nil.
+func formatAtStart(b []byte) *foreignFormat {
+	if officeStart.Match(b[:min(len(b), 256)]) {
+		return officeFormat
+	}
+	for _, f := range foreignFormats {
+		for _, magic := range f.magic {
+			if bytes.HasPrefix(b, []byte(magic)) {
+				return f
+			}
+		}
+	}
+	if xmlStart.Match(bytes.TrimLeft(withoutPadding(b[:min(len(b), 256)]), "\xFF\xFE")) {
+		return xmlFormat
+	}
+	return nil
+}
+
+// formatWithin returns a format that may conceal an interchange and whose signature occurs in b, or nil.
+func formatWithin(b []byte) *foreignFormat {
+	for _, f := range foreignFormats {
+		for _, magic := range f.magic {
+			if !f.attachment && bytes.Contains(b, []byte(magic)) {
+				return f
+			}
+		}
+	}
+	if base64Start.Match(Flatten(b, len(b))) {
+		return &foreignFormat{name: "base64", what: "base64-encoded", remedy: "send it decoded"}
+	}
+	return nil
+}
+
+// withoutPadding returns a copy of b without NUL bytes.
+func withoutPadding(b []byte) []byte { return bytes.ReplaceAll(b, []byte{0}, nil) }
+
+// hasSegments reports whether b contains EDI segments, in single-byte or wide characters.
+func hasSegments(b []byte) bool {
+	text := withoutPadding(b)
+	if fragments.Match(text) || envelopes.Match(text) {
+		return true
+	}
+	flat := Flatten(text, len(text))
+	return len(flat) < len(text) && (fragments.Match(flat) || envelopes.Match(flat))
+}
+
+// isBinary reports whether b has enough bytes that are not text to hold an interchange in some
+// encoding. Mail headers and VAN banners have only a few, even in a legacy character set.
+func isBinary(b []byte) bool {
+	text := withoutPadding(b)
+	controls, invalid := 0, 0
+	for i := 0; i < len(text); {
+		r, n := utf8.DecodeRune(text[i:])
+		switch {
+		case r == utf8.RuneError && n == 1:
+			invalid++
+		case r < ' ' && !Blank(byte(r)) && r != '\f' && r != endMark:
+			controls++
+		}
+		i += n
+	}
+	binary := controls + invalid
+	return binary >= minConcealed && binary*4 >= len(text)-bytes.Count(text, []byte{' '})
+}
+
+// attachmentFormat reports whether the format with this name is ignored beside an interchange.
+func attachmentFormat(name string) bool {
+	for _, f := range foreignFormats {
+		if f.name == name {
+			return f.attachment
+		}
+	}
+	return false
+}
