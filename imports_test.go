@@ -42,6 +42,7 @@ var (
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
+		"internal/faults",
 	}, core)
 	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
@@ -96,6 +97,7 @@ var importRules = []importRule{
 	{"web", httpOnly, slices.Concat(core, []string{"documents/ubl", "habits", "node", "proxy", "wire"})},
 
 	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure"})},
+	{"internal/faults", httpOnly, core},
 	{"internal/client", httpOnly, library},
 	{"internal/inspect", pure, library},
 	{"internal/dropfolder", httpOnly, slices.Concat(library, []string{"internal/client"})},

@@ -34,9 +34,9 @@ var limitConstants = map[string]string{
 	"Delivery deadline, base":                                    "gateway.defaultTimeout",
 	"Payload per extra second of deadline":                       "gateway.minThroughput",
 	"Total wait for an earlier copy, a connection and memory":    "gateway.defaultWait",
-	"Time for request headers":                                   "internal/cli.headerPatience",
+	"Time for request headers":                                   "internal/server.readHeaderTimeout",
 	"Time for each 32 KiB of a body":                             "wire.DefaultPace",
-	"Request headers":                                            "internal/cli.headerBytes",
+	"Request headers":                                            "internal/server.maxHeaderBytes",
 	"API request body, unless the route allows more":             "web.maxBody",
 	"Distinct API tokens tried per address and minute":           "web.maxTries",
 	"Concurrent authenticated deliveries":                        "gateway.maxDeliveries",
@@ -118,7 +118,7 @@ var limitSources = map[string][]string{
 	"gateway/receive_walk.go":   nil,
 	"gateway/receive_refuse.go": nil,
 	"gateway/admission*.go":     nil,
-	"internal/cli/listen.go":    nil,
+	"internal/server/listen.go": nil,
 }
 
 // TestLimitsAreDocumented checks that every value in docs/reference/limits.md matches the code and that no limit is
@@ -274,7 +274,7 @@ func constants(t *testing.T, pattern string) map[string]string {
 // isFlag checks that the server has a flag with the documented default.
 func isFlag(t *testing.T, name, value string) {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(root, "internal/cli/*.go"))
+	files, err := filepath.Glob(filepath.Join(root, "internal/server/*.go"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -61,7 +61,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 		are[m[1]] = m[2] + " " + strings.Join(slices.Sorted(maps.Keys(labels)), " ")
 	}
 	// The tutorial's partner has no certificate and no habits, and its organisation no key;
-	// internal/cli tests them.
+	// internal/server tests them.
 	are["edigw_certificate_expiry_timestamp_seconds"] = "gauge partner purpose"
 	are["edigw_partner_expected_by_timestamp_seconds"] = "gauge partner"
 	are["edigw_key_expiry_timestamp_seconds"] = "gauge organisation purpose"

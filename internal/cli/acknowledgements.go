@@ -64,6 +64,6 @@ func (c *acknowledgementsResend) Run(a *app) error {
 		return err
 	}
 	asked := map[string]string{"partner": c.Partner, "event_id": c.ID, "as": "repeat", "note": c.Note}
-	_, err = api.ask(a, http.MethodPost, "/effects/resolve", nil, asked, nil)
+	_, err = api.Call(a.ctx, http.MethodPost, "/effects/resolve", nil, asked, nil)
 	return err
 }

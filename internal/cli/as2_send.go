@@ -10,6 +10,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/as2"
+	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners/keys"
 	"github.com/edigw/edigw/targets"
 )
@@ -55,7 +57,7 @@ func (c *as2Send) Run(a *app) error {
 	}
 	guard, err := targets.NewGuard(c.AllowTargets)
 	if err != nil {
-		return usage("--allow-targets: %v", err)
+		return usage.Errorf("--allow-targets: %v", err)
 	}
 	if c.MessageID == "" {
 		c.MessageID = uuid.Must(uuid.NewV7()).String() + "@edigw"
@@ -70,7 +72,7 @@ func (c *as2Send) Run(a *app) error {
 		if err := signedByHand(a, store, "as2.sent", p.ID, told.URL, told.MessageID); err != nil {
 			return err
 		}
-		s := &as2.Sender{Keys: keyring{ring, time.Now}.as2Keys, Client: guard.Client(c.Timeout)}
+		s := &as2.Sender{Keys: server.Keyring{Ring: ring, Now: time.Now}.AS2Keys, Client: guard.Client(c.Timeout)}
 		sent, err := s.Send(a.ctx, p, as2.Outgoing{MessageID: told.MessageID, Type: c.mediaType(text), Filename: c.filename(), Subject: c.filename(), Content: text})
 		if errors.Is(err, as2.ErrNotConfigured) {
 			return err

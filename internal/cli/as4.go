@@ -16,6 +16,8 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 )
@@ -149,10 +151,10 @@ func (c *as4Send) tell(a *app, told as4Told) error {
 		if told.Signer != "" {
 			by = "signed by " + told.Signer
 		}
-		return say("%s was received: a receipt that names %d references, %s", printable(told.MessageID), told.References, by)
+		return say("%s was received: a receipt that names %d references, %s", display.Printable(told.MessageID), told.References, by)
 	}
 	for _, e := range told.Errors {
-		if err := say("%s: %s: %s", printable(told.MessageID), told.Outcome, printable(e)); err != nil {
+		if err := say("%s: %s: %s", display.Printable(told.MessageID), told.Outcome, display.Printable(e)); err != nil {
 			return err
 		}
 	}
@@ -163,13 +165,13 @@ func (c *as4Send) tell(a *app, told as4Told) error {
 func (c *as4Send) ids() error {
 	switch {
 	case c.Ping && (c.Service != "" || c.Action != ""):
-		return usage("--ping has a service and an action of its own; leave --service and --action out")
+		return usage.Errorf("--ping has a service and an action of its own; leave --service and --action out")
 	case (c.Service == "") != (c.Action == ""):
-		return usage("--service and --action belong together")
+		return usage.Errorf("--service and --action belong together")
 	case c.ServiceType != "" && c.Service == "":
-		return usage("--service-type is that of --service; name both")
+		return usage.Errorf("--service-type is that of --service; name both")
 	case !c.Ping && len(c.Files) == 0:
-		return usage("name the files to send, or --ping")
+		return usage.Errorf("name the files to send, or --ping")
 	}
 	if c.MessageID == "" {
 		c.MessageID = uuid.NewString() + "@edigw"
@@ -199,13 +201,13 @@ func (c *as4Send) payloads(a *app, compress bool) ([]as4.Payload, error) {
 func (c *as4Send) byFlags(a *app) (*as4Prepared, error) {
 	switch {
 	case c.URL == "" || c.From == "" || c.To == "":
-		return nil, usage("--url, --from and --to are needed; or --partner, whose settings have them")
+		return nil, usage.Errorf("--url, --from and --to are needed; or --partner, whose settings have them")
 	case !c.Ping && c.Service == "":
-		return nil, usage("--service and --action are needed, or --ping")
+		return nil, usage.Errorf("--service and --action are needed, or --ping")
 	case c.Key == "" && (c.KeyPass != "" || c.Token != ""):
-		return nil, usage("--key-password-file and --token-reference are of --key; name that too")
+		return nil, usage.Errorf("--key-password-file and --token-reference are of --key; name that too")
 	case c.Token != "" && !slices.Contains(partners.AS4Tokens, c.Token):
-		return nil, usage("--token-reference is %s, not %q", strings.Join(partners.AS4Tokens, ", "), c.Token)
+		return nil, usage.Errorf("--token-reference is %s, not %q", strings.Join(partners.AS4Tokens, ", "), c.Token)
 	}
 	if err := c.ids(); err != nil {
 		return nil, err

@@ -10,6 +10,8 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/as4"
+	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 	"github.com/edigw/edigw/targets"
@@ -19,14 +21,14 @@ import (
 // out of the database. What is not as agreed with the partner is not sent.
 func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 	if flag := c.ofNoPartner(); flag != "" {
-		return nil, usage("%s is for a message without --partner, whose settings have it", flag)
+		return nil, usage.Errorf("%s is for a message without --partner, whose settings have it", flag)
 	}
 	if err := c.ids(); err != nil {
 		return nil, err
 	}
 	guard, err := targets.NewGuard(c.AllowTargets)
 	if err != nil {
-		return nil, usage("--allow-targets: %v", err)
+		return nil, usage.Errorf("--allow-targets: %v", err)
 	}
 	service := partners.AS4Service{Service: c.Service, Type: c.ServiceType, Action: c.Action}
 	if c.Ping {
@@ -46,7 +48,7 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 		if err != nil {
 			return err
 		}
-		composed, signers, err := as4.Pusher{Signers: keyring{ring, time.Now}.as4Signers, Now: time.Now}.Compose(a.ctx, p,
+		composed, signers, err := as4.Pusher{Signers: server.Keyring{Ring: ring, Now: time.Now}.AS4Signers, Now: time.Now}.Compose(a.ctx, p,
 			as4.Outgoing{MessageID: c.MessageID, At: time.Now(), Conversation: c.Conversation, Service: service, Payloads: payloads})
 		if err != nil {
 			return err

@@ -13,6 +13,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
 	"github.com/edigw/edigw/node"
@@ -22,7 +24,7 @@ import (
 // backupCommand copies the embedded PostgreSQL while it runs.
 type backupCommand struct {
 	Dir string `arg:"" help:"Folder to make; it must not be there yet, or be empty."`
-	databaseFlags
+	server.DatabaseConfig
 }
 
 // backupNote is what a backup says of itself; it is written last, so that a backup
@@ -44,24 +46,24 @@ func (n backupNote) holds() string {
 
 const backupNoteName = "backup.json"
 
-var errOwnServer = usage("edigw backup and restore are for the PostgreSQL in --data-dir; of a server of your own use pg_dump, or pg_basebackup with its WAL: docs/how-to/back-up.md shows how")
+var errOwnServer = usage.Errorf("edigw backup and restore are for the PostgreSQL in --data-dir; of a server of your own use pg_dump, or pg_basebackup with its WAL: docs/how-to/back-up.md shows how")
 
 // Run backs up.
 func (c *backupCommand) Run(a *app) (err error) {
 	if c.DatabaseURL != "" {
 		return errOwnServer
 	}
-	home := embeddedDir(a.grammar.DataDir)
+	home := server.EmbeddedDir(a.grammar.DataDir)
 	if _, err := embeddedpg.URL(home); err != nil {
 		return fmt.Errorf("%w; name the data folder of the gateway with --data-dir", err)
 	}
-	db, err := a.openDatabase(a.ctx, c.databaseFlags, a.logger("text", "warn"))
+	db, err := server.OpenDatabase(a.ctx, a.grammar.DataDir, c.DatabaseConfig, a.logger("text", "warn"))
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, db.close(a.ctx)) }()
+	defer func() { err = errors.Join(err, db.Close(a.ctx)) }()
 	note := backupNote{Program: a.programVersion()}
-	if note.Schema, _, err = migrations.Version(a.ctx, db.pool); err != nil {
+	if note.Schema, _, err = migrations.Version(a.ctx, db.Pool); err != nil {
 		return err
 	}
 	if note.BegunAt, err = databaseTime(a.ctx, db); err != nil {
@@ -79,7 +81,7 @@ func (c *backupCommand) Run(a *app) (err error) {
 	if note.Bytes, err = bytesIn(filepath.Join(c.Dir, "data")); err != nil {
 		return err
 	}
-	if err := writePrivate(filepath.Join(c.Dir, backupNoteName), note); err != nil {
+	if err := server.WritePrivateJSON(filepath.Join(c.Dir, backupNoteName), note); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(a.stdout, "Backed up to %s, and verified: schema %d, %d MB. All that was acknowledged before %s is in it.\n",
@@ -87,15 +89,15 @@ func (c *backupCommand) Run(a *app) (err error) {
 	return err
 }
 
-func databaseTime(ctx context.Context, db *database) (now time.Time, err error) {
-	err = db.pool.QueryRow(ctx, `select clock_timestamp()`).Scan(&now)
+func databaseTime(ctx context.Context, db *server.Database) (now time.Time, err error) {
+	err = db.Pool.QueryRow(ctx, `select clock_timestamp()`).Scan(&now)
 	return now.UTC(), err
 }
 
 // restoreCommand puts a backup in the place of the embedded PostgreSQL.
 type restoreCommand struct {
 	Dir string `arg:"" help:"Folder that 'edigw backup' has made."`
-	databaseFlags
+	server.DatabaseConfig
 }
 
 // Run restores.
@@ -114,7 +116,7 @@ func (c *restoreCommand) Run(a *app) error {
 	if err := json.Unmarshal(text, &note); err != nil {
 		return fmt.Errorf("%s: %w; nothing was changed", filepath.Join(c.Dir, backupNoteName), err)
 	}
-	home := embeddedDir(a.grammar.DataDir)
+	home := server.EmbeddedDir(a.grammar.DataDir)
 	if err := os.MkdirAll(a.grammar.DataDir, 0o755); err != nil {
 		return err
 	}
@@ -137,7 +139,7 @@ func (c *restoreCommand) Run(a *app) error {
 // would leave it.
 func (a *app) readyRestored(url string, note backupNote) error {
 	log := a.logger("text", "warn")
-	pool, err := connect(a.ctx, url, 4, nil, nil)
+	pool, err := server.Connect(a.ctx, url, 4, nil, nil)
 	if err != nil {
 		return err
 	}
@@ -180,7 +182,7 @@ func roomFor(to, from string) error {
 		}
 		dir = filepath.Dir(dir)
 	}
-	free, err := freeSpace(dir)
+	free, err := server.FreeSpace(dir)
 	if err != nil {
 		return err
 	}

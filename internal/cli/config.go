@@ -138,8 +138,8 @@ func (c *configCheck) Run(a *app) error {
 	if _, err := a.tables(); err != nil {
 		d.ill("tables", "see docs/reference/structure.md", "%v", err)
 	}
-	d.tls(c.listenFlags)
-	d.inTheClear(c.listenFlags)
+	d.tls(c.ListenConfig)
+	d.inTheClear(c.ListenConfig)
 	d.secrets()
 	d.masterKey()
 	if c.Listen == c.OpsListen && !strings.HasSuffix(c.Listen, ":0") {

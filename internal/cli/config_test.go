@@ -12,13 +12,15 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestConfigPrint(t *testing.T) {
 	dir := t.TempDir()
 	file, secret := filepath.Join(dir, "edigw.yaml"), filepath.Join(dir, "url")
-	writeText(t, file, []byte("listen: 0.0.0.0:8443\nlog_format: json\nlog_level: warn\ntrusted_proxies: [10.0.0.1, 10.0.0.2]\n"))
-	writeText(t, secret, []byte("postgres://edigw:geheim@db/edigw\n"))
+	testkit.WriteFile(t, file, []byte("listen: 0.0.0.0:8443\nlog_format: json\nlog_level: warn\ntrusted_proxies: [10.0.0.1, 10.0.0.2]\n"))
+	testkit.WriteFile(t, secret, []byte("postgres://edigw:geheim@db/edigw\n"))
 	env := []string{"EDIGW_CONFIG=" + file, "EDIGW_LOG_LEVEL=debug", "EDIGW_DATABASE_URL_FILE=" + secret, "EDIGW_TOKEN=edigw_secret", "EDIGW_DATA_DIR=" + dir}
 	r := edigw(t, "", env, "config", "print", "--ops-listen", "127.0.0.1:9999", "--workers=5", "-o", "json")
 	if r.code != 0 {
@@ -78,7 +80,7 @@ func TestConfigCheck(t *testing.T) {
 		return ran{out: out.String(), stderr: stderr.String(), code: code}
 	}
 	dir := t.TempDir()
-	cert, key := selfSigned(t, dir, "gw")
+	cert, key := testkit.SelfSigned(t, dir, "gw")
 	t.Run("settings with which nothing is wrong", func(t *testing.T) {
 		if r := check([]string{"EDIGW_DATA_DIR=" + dir, "PATH=/bin"}); r.code != 0 || !strings.Contains(r.out, "nothing is wrong with them") {
 			t.Errorf("exit %d %s%s", r.code, r.out, r.stderr)
@@ -233,7 +235,7 @@ func TestExitCodes(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			writeText(t, filepath.Join(dir, name), bytes.ReplaceAll(b, []byte("REF000709"), []byte("R"+name[:5])))
+			testkit.WriteFile(t, filepath.Join(dir, name), bytes.ReplaceAll(b, []byte("REF000709"), []byte("R"+name[:5])))
 		}
 		if r := g.do("ingest", dir, "--partner", "acme"); r.code != exitPartly || !strings.Contains(text, "| 5 | partly done |") {
 			t.Errorf("exit %d %s%s", r.code, r.out, r.stderr)

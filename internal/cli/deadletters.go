@@ -6,6 +6,10 @@ import (
 	"net/url"
 	"strconv"
 	"time"
+
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/usage"
 )
 
 type deadlettersCommand struct {
@@ -111,8 +115,8 @@ func (c *letterChoice) each(a *app, list, act string, body map[string]any) error
 		var did struct {
 			Items []letterResult `json:"items"`
 		}
-		if _, err := api.ask(a, http.MethodPost, act, nil, body, &did); err != nil {
-			broke = fmt.Errorf("%s of %s: %w", printable(l.MessageID), printable(l.Partner), err)
+		if _, err := api.Call(a.ctx, http.MethodPost, act, nil, body, &did); err != nil {
+			broke = fmt.Errorf("%s of %s: %w", display.Printable(l.MessageID), display.Printable(l.Partner), err)
 			break
 		}
 		for _, r := range did.Items {
@@ -141,12 +145,12 @@ func (c *letterChoice) each(a *app, list, act string, body map[string]any) error
 }
 
 // letters names the letters to take.
-func (c *letterChoice) letters(a *app, api *client, list string) (letters []deadLetter, err error) {
+func (c *letterChoice) letters(a *app, api *client.Client, list string) (letters []deadLetter, err error) {
 	switch {
 	case c.Key != "":
 		return []deadLetter{{Partner: c.Partner, MessageID: c.Key, SHA256: c.Digest}}, nil
 	case c.Partner == "" && !c.All:
-		return nil, usage("name a partner and a message id, a partner alone for all of his, or --all")
+		return nil, usage.Errorf("name a partner and a message id, a partner alone for all of his, or --all")
 	}
 	q := url.Values{"limit": {"500"}}
 	if c.Partner != "" {
@@ -157,7 +161,7 @@ func (c *letterChoice) letters(a *app, api *client, list string) (letters []dead
 			Items []deadLetter `json:"items"`
 			Next  string       `json:"next"`
 		}
-		if _, err := api.ask(a, http.MethodGet, list, q, nil, &page); err != nil {
+		if _, err := api.Call(a.ctx, http.MethodGet, list, q, nil, &page); err != nil {
 			return nil, err
 		}
 		letters = append(letters, page.Items...)
@@ -177,7 +181,7 @@ func (c *letterChoice) show(a *app, results []letterResult) error {
 		if b := r.Because; b != nil {
 			rows[i] = []string{b.Partner, b.Code, "", "", "", "", "", "", b.MessageID}
 			for _, why := range b.Why {
-				a.progress("%s of %s: %s", printable(b.MessageID), printable(b.Partner), printable(why))
+				a.progress("%s of %s: %s", display.Printable(b.MessageID), display.Printable(b.Partner), display.Printable(why))
 			}
 			continue
 		}

@@ -76,7 +76,7 @@ func (c *ruled) send(a *app, alert, verb string, body map[string]any) error {
 	if body != nil {
 		send = body
 	}
-	text, err := api.ask(a, http.MethodPost, "/drift/"+url.PathEscape(alert)+"/"+verb, nil, send, &did)
+	text, err := api.Call(a.ctx, http.MethodPost, "/drift/"+url.PathEscape(alert)+"/"+verb, nil, send, &did)
 	if err != nil {
 		return err
 	}

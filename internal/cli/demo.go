@@ -19,6 +19,9 @@ import (
 	"unicode"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -30,7 +33,7 @@ type demoCommand struct {
 	Once     bool   `help:"End after the interchanges; exit 0 only if every answer was right."`
 	Color    string `enum:"auto,always,never" default:"auto" help:"auto, always or never; NO_COLOR turns auto off."`
 	LogLevel string `enum:"debug,info,warn,error" default:"error" help:"debug, info, warn or error: of the gateway's log on standard error."`
-	listenFlags
+	server.ListenConfig
 }
 
 // demoPartner is the partner who sends the invoice, demoOther the one who sends
@@ -55,18 +58,23 @@ func (c *demoCommand) Run(a *app) (err error) {
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 		a.grammar.DataDir = dir
 	}
-	flags := listenFlags{Listen: freeAddress(c.Listen), OpsListen: freeAddress(c.OpsListen)}
+	flags := server.ListenConfig{Listen: freeAddress(c.Listen), OpsListen: freeAddress(c.OpsListen)}
 	master, err := demoMaster(a.grammar.DataDir)
 	if err != nil {
 		return err
 	}
-	s, err := a.start(&serveCommand{listenFlags: flags, masterFlags: masterFlags{MasterKey: master}, databaseFlags: databaseFlags{DatabaseConnections: 20},
-		intakeFlags: intakeFlags{MaxBody: 64 << 20, SpoolCap: 1 << 30}, workFlags: workFlags{Workers: 1}}, a.logger("text", c.LogLevel))
+	s, err := a.startServer(server.Config{
+		ListenConfig:    flags,
+		MasterKeyConfig: server.MasterKeyConfig{MasterKey: master},
+		DatabaseConfig:  server.DatabaseConfig{DatabaseConnections: 20},
+		IntakeConfig:    server.IntakeConfig{MaxBody: 64 << 20, SpoolCap: 1 << 30},
+		WorkerConfig:    server.WorkerConfig{Workers: 1},
+	}, a.logger("text", c.LogLevel))
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, s.stop(10*time.Second)) }()
-	d := &demo{app: a, started: s, color: a.color(c.Color), run: time.Now().UTC().Format("060102150405")}
+	defer func() { err = errors.Join(err, s.Stop(10*time.Second)) }()
+	d := &demo{app: a, Server: s, color: a.color(c.Color), run: time.Now().UTC().Format("060102150405")}
 	if err := d.prepare(); err != nil {
 		return err
 	}
@@ -75,7 +83,7 @@ func (c *demoCommand) Run(a *app) (err error) {
 	}
 	if c.Once {
 		if d.wrong > 0 {
-			return fmt.Errorf("%s of the demonstration was not what it has to be", plural(d.wrong, "answer"))
+			return fmt.Errorf("%s of the demonstration was not what it has to be", display.Plural(d.wrong, "answer"))
 		}
 		return nil
 	}
@@ -83,7 +91,7 @@ func (c *demoCommand) Run(a *app) (err error) {
 	select {
 	case <-a.ctx.Done():
 		return nil
-	case err := <-s.failed:
+	case err := <-s.Failed():
 		return err
 	}
 }
@@ -117,7 +125,7 @@ func freeAddress(address string) string {
 // demo is a demonstration on its way.
 type demo struct {
 	*app
-	*started
+	*server.Server
 	color  bool
 	run    string            // makes references and numbers of this run its own
 	tokens map[string]string // by partner
@@ -133,12 +141,12 @@ func (d *demo) prepare() error {
 	if err != nil {
 		return err
 	}
-	if _, err := d.admin.apply(d.ctx, by, text, nil, partners.ByConsole); err != nil {
+	if _, err := d.Admin.Apply(d.ctx, by, text, nil, partners.ByConsole); err != nil {
 		return err
 	}
 	d.tokens = map[string]string{}
 	for _, partner := range []string{demoPartner, demoOther, demoX12} {
-		if d.tokens[partner], err = d.admin.issueToken(d.ctx, by, partner, "demo "+d.run, time.Now().UTC().Add(24*time.Hour)); err != nil {
+		if d.tokens[partner], err = d.Admin.IssueToken(d.ctx, by, partner, "demo "+d.run, time.Now().UTC().Add(24*time.Hour)); err != nil {
 			return err
 		}
 	}
@@ -229,18 +237,18 @@ type demoAnswer struct {
 	status  int
 	verdict string
 	body    []byte
-	problem problem
+	problem client.Problem
 }
 
 func (d *demo) send(partner string, text []byte) (answer demoAnswer, err error) {
 	ctx, cancel := context.WithTimeout(d.ctx, 30*time.Second)
 	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.access.Ingress+"/in/"+partner, bytes.NewReader(text))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.Access.Ingress+"/in/"+partner, bytes.NewReader(text))
 	if err != nil {
 		return answer, err
 	}
 	r.Header.Set("Authorization", "Bearer "+d.tokens[partner])
-	c, err := httpClient(d.access.IngressCertificate)
+	c, err := client.NewHTTP(d.Access.IngressCertificate)
 	if err != nil {
 		return answer, err
 	}
@@ -272,7 +280,7 @@ func (d *demo) documents(partner, class, number string) error {
 	var page struct {
 		Items []document `json:"items"`
 	}
-	if _, err := c.ask(d.app, http.MethodGet, "/documents", filters("partner", partner), nil, &page); err != nil {
+	if _, err := c.Call(d.ctx, http.MethodGet, "/documents", filters("partner", partner), nil, &page); err != nil {
 		return err
 	}
 	found := 0
@@ -285,7 +293,7 @@ func (d *demo) documents(partner, class, number string) error {
 		if doc.Amount != "" {
 			amount = ", " + doc.Amount + " " + doc.Currency
 		}
-		d.line("   in the tables: %s %s of %s, %s%s", doc.Class, doc.Number, doc.IssueDate, plural(doc.Lines, "line"), amount)
+		d.line("   in the tables: %s %s of %s, %s%s", doc.Class, doc.Number, doc.IssueDate, display.Plural(doc.Lines, "line"), amount)
 	}
 	d.check(found == 1, "its effect is there once")
 	return nil
@@ -300,7 +308,7 @@ func (d *demo) drift() error {
 	var page struct {
 		Items []driftAlert `json:"items"`
 	}
-	if _, err := c.ask(d.app, http.MethodGet, "/drift", filters("partner", demoPartner, "state", "open", "limit", "1"), nil, &page); err != nil {
+	if _, err := c.Call(d.ctx, http.MethodGet, "/drift", filters("partner", demoPartner, "state", "open", "limit", "1"), nil, &page); err != nil {
 		return err
 	}
 	if len(page.Items) == 0 {
@@ -310,7 +318,7 @@ func (d *demo) drift() error {
 	alert := page.Items[0]
 	d.line("   operator: %s, %s: %s", alert.Severity, alert.Class, alert.Headline)
 	var detail driftDetail
-	if _, err := c.ask(d.app, http.MethodGet, "/drift/"+url.PathEscape(alert.ID), nil, nil, &detail); err != nil {
+	if _, err := c.Call(d.ctx, http.MethodGet, "/drift/"+url.PathEscape(alert.ID), nil, nil, &detail); err != nil {
 		return err
 	}
 	var text bytes.Buffer
@@ -360,11 +368,11 @@ func (d *demo) farewell() {
 		d.progress("the sample for a try by hand was not written: %v", err)
 		return
 	}
-	ingress := d.access.Ingress + "/in/" + demoPartner
+	ingress := d.Access.Ingress + "/in/" + demoPartner
 	d.line("\nThe gateway keeps running; Ctrl-C ends it.")
 	d.line("  ingress     %s", ingress)
-	d.line("  operations  %s", d.access.URL)
-	d.line("  console     %s", cmp.Or(d.setupLink(d.ctx), d.consoleURL()))
+	d.line("  operations  %s", d.Access.URL)
+	d.line("  console     %s", cmp.Or(d.SetupLink(d.ctx), d.ConsoleURL()))
 	d.line("\nTry by hand in another terminal (curl twice, then with a changed byte):")
 	d.line("  export EDIGW_DATA_DIR=%s INGRESS=%s TOKEN=%s", quoted(d.grammar.DataDir), ingress, d.tokens[demoPartner])
 	d.line("  curl -i -H \"Authorization: Bearer $TOKEN\" --data-binary @%s $INGRESS", quoted(sample))

@@ -28,6 +28,8 @@ import (
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 )
@@ -87,14 +89,14 @@ func (d *demo) prepareSecured(by accounts.Identity) error {
 	for place, key := range map[string]as2.Key{"@AS2@": d.as2Key, "@AS4@": d.as4Key} {
 		text = bytes.ReplaceAll(text, []byte(place), []byte(base64.StdEncoding.EncodeToString(key.Certificates[0].Raw)))
 	}
-	_, err = d.admin.apply(d.ctx, by, text, nil, partners.ByConsole)
+	_, err = d.Admin.Apply(d.ctx, by, text, nil, partners.ByConsole)
 	return err
 }
 
 // ownKey gives the certificate of our key, which it makes where there is none.
 func (d *demo) ownKey(by accounts.Identity) (*x509.Certificate, error) {
 	const organisation = "nordhandel"
-	ring := d.admin.ring
+	ring := d.Keys()
 	s, err := ring.Signer(organisation, keys.AS2Sign, time.Now())
 	switch {
 	case err == nil:
@@ -103,7 +105,7 @@ func (d *demo) ownKey(by accounts.Identity) (*x509.Certificate, error) {
 		return nil, err
 	}
 	var made *keys.Key
-	err = pgx.BeginFunc(d.ctx, d.database.pool, func(tx pgx.Tx) (err error) {
+	err = pgx.BeginFunc(d.ctx, d.Pool(), func(tx pgx.Tx) (err error) {
 		made, err = ring.Store.CreateTx(d.ctx, tx, keys.New{Organisation: organisation, Label: "demo", Purposes: []string{keys.AS2Sign, keys.AS2Decrypt, keys.AS4Sign, keys.AS4Decrypt},
 			Algorithm: "rsa-2048", CommonName: "edi.nordhandel.example", Valid: 365 * 24 * time.Hour, By: by.Person})
 		return err
@@ -157,7 +159,7 @@ func (h *heard) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // hears makes a client that notes the last answer.
 func (d *demo) hears() (*http.Client, *heard, error) {
-	c, err := httpClient(d.access.IngressCertificate)
+	c, err := client.NewHTTP(d.Access.IngressCertificate)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -182,7 +184,7 @@ func (d *demo) overAS2() error {
 	}
 	// What the partner knows of us.
 	us := &partners.Partner{ID: "nordhandel", Organisation: demoAS2,
-		AS2: partners.AS2{Names: []string{"NORDHANDEL-AS2"}, Send: partners.AS2Send{URL: d.access.Ingress + as2Path, From: "LINDE-AS2", To: "NORDHANDEL-AS2",
+		AS2: partners.AS2{Names: []string{"NORDHANDEL-AS2"}, Send: partners.AS2Send{URL: d.Access.Ingress + "/as2", From: "LINDE-AS2", To: "NORDHANDEL-AS2",
 			Signature: "sha256", Encryption: "aes256-cbc", KeyEncryption: "rsa-pkcs1", Compression: true, MDN: "signed"}},
 		Certificates: []*partners.Certificate{{Label: "edi.nordhandel.example", Purposes: []string{partners.AS2Sign, partners.AS2Encrypt}, X509: d.ours}}}
 	s := &as2.Sender{Client: client, Keys: func(context.Context, string, as2.Purpose) ([]as2.Key, error) { return []as2.Key{d.as2Key}, nil }}
@@ -200,7 +202,7 @@ func (d *demo) overAS2() error {
 			d.check(false, "there is an MDN")
 			return nil
 		}
-		d.line("   POST %s  AS2-From: LINDE-AS2  AS2-To: NORDHANDEL-AS2  →  %d", as2Path, sent.Status)
+		d.line("   POST %s  AS2-From: LINDE-AS2  AS2-To: NORDHANDEL-AS2  →  %d", "/as2", sent.Status)
 		d.line("   MDN: %s, signed by %s, Received-content-MIC: %s", sent.Notification.Disposition, sent.Certificate, sent.Notification.MIC)
 		if i == 0 {
 			d.check(err == nil && sent.Signed, "processed: our signature on it holds, and its check is that of what was sent")
@@ -242,7 +244,7 @@ func (d *demo) overAS4() error {
 		if err != nil {
 			return fmt.Errorf("compose an AS4 message: %w", err)
 		}
-		answered, err := as4.Sender{HTTP: client}.Send(d.ctx, d.access.Ingress+"/as4", c, []*x509.Certificate{d.ours})
+		answered, err := as4.Sender{HTTP: client}.Send(d.ctx, d.Access.Ingress+"/as4", c, []*x509.Certificate{d.ours})
 		if err != nil {
 			d.line("   %v", err)
 		}
@@ -251,7 +253,7 @@ func (d *demo) overAS4() error {
 			return nil
 		}
 		d.line("   POST /as4  eb:MessageId %s  →  %d", c.MessageID, answered.Status)
-		d.line("   eb:Receipt %s for %s, signed by edi.nordhandel.example", answered.Signal.MessageInfo.MessageID, plural(len(answered.Signal.Receipt.References), "reference"))
+		d.line("   eb:Receipt %s for %s, signed by edi.nordhandel.example", answered.Signal.MessageInfo.MessageID, display.Plural(len(answered.Signal.Receipt.References), "reference"))
 		if i == 0 {
 			d.check(err == nil && answered.Receipt && answered.Signer != nil, "received: our signature on it holds, and it names what was signed")
 			first = heard.body

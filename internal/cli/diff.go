@@ -6,6 +6,9 @@ import (
 	"os"
 
 	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/inspect"
+	"github.com/edigw/edigw/internal/usage"
 )
 
 type diffCommand struct {
@@ -19,7 +22,7 @@ type diffCommand struct {
 // Run compares; a difference is a finding.
 func (c *diffCommand) Run(a *app) (err error) {
 	if c.A == "-" && c.B == "-" {
-		return usage("only one of the two can be standard input")
+		return usage.Errorf("only one of the two can be standard input")
 	}
 	before, closeA, err := a.source(c.A)
 	if err != nil {
@@ -39,13 +42,13 @@ func (c *diffCommand) Run(a *app) (err error) {
 			err = e
 		}
 	}()
-	pairs, err := comparePayloads(before, after)
+	pairs, err := inspect.Compare(before, after)
 	if err != nil {
 		return fmt.Errorf("compare %s with %s: %w", c.A, c.B, err)
 	}
 	if c.Output == "json" {
 		err = a.json(struct {
-			Interchanges []comparedPair `json:"interchanges"`
+			Interchanges []inspect.Pair `json:"interchanges"`
 		}{pairs})
 	} else {
 		err = c.table(a, pairs)
@@ -61,7 +64,7 @@ func (c *diffCommand) Run(a *app) (err error) {
 	return nil
 }
 
-func (c *diffCommand) table(a *app, pairs []comparedPair) error {
+func (c *diffCommand) table(a *app, pairs []inspect.Pair) error {
 	layout := compare.Unified
 	if c.SideBySide {
 		layout = compare.SideBySide
@@ -73,7 +76,7 @@ func (c *diffCommand) table(a *app, pairs []comparedPair) error {
 			}
 		}
 		if len(pairs) > 1 {
-			if _, err := fmt.Fprintf(a.stdout, "interchange %d: %s\n", i+1, printable(p.After)); err != nil {
+			if _, err := fmt.Fprintf(a.stdout, "interchange %d: %s\n", i+1, display.Printable(p.After)); err != nil {
 				return err
 			}
 		}

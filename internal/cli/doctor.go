@@ -15,6 +15,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
 	"github.com/edigw/edigw/outbox"
@@ -23,9 +25,9 @@ import (
 
 type doctorCommand struct {
 	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
-	listenFlags
-	databaseFlags
-	masterFlags
+	server.ListenConfig
+	server.DatabaseConfig
+	server.MasterKeyConfig
 }
 
 // symptom is one line of the doctor: what was looked at, where, whether it is
@@ -57,11 +59,11 @@ func (c *doctorCommand) Run(a *app) error {
 	d := &doctor{app: a}
 	d.well("program", "%s", a.programVersion())
 	d.dataDir()
-	d.listeners(c.listenFlags)
-	d.tls(c.listenFlags)
-	d.inTheClear(c.listenFlags)
+	d.listeners(c.ListenConfig)
+	d.tls(c.ListenConfig)
+	d.inTheClear(c.ListenConfig)
 	d.secrets()
-	d.database(c.databaseFlags, c.masterFlags)
+	d.database(c.DatabaseConfig, c.MasterKeyConfig)
 	ill := 0
 	for _, s := range d.list {
 		if !s.Well {
@@ -116,8 +118,8 @@ func (d *doctor) dataDir() {
 		return
 	default:
 		d.well("data folder", "%s", dir)
-		if st, err := os.Stat(localAccessFile(dir)); err == nil && st.Mode().Perm()&0o077 != 0 {
-			d.ill("data folder", "chmod 600 "+localAccessFile(dir), "%s can be read by others: it holds an administrator's token", localAccessFile(dir))
+		if st, err := os.Stat(client.LocalAccessFile(dir)); err == nil && st.Mode().Perm()&0o077 != 0 {
+			d.ill("data folder", "chmod 600 "+client.LocalAccessFile(dir), "%s can be read by others: it holds an administrator's token", client.LocalAccessFile(dir))
 		}
 	}
 	for dir != filepath.Dir(dir) { // the nearest folder that is there
@@ -126,7 +128,7 @@ func (d *doctor) dataDir() {
 		}
 		dir = filepath.Dir(dir)
 	}
-	switch free, err := freeSpace(dir); {
+	switch free, err := server.FreeSpace(dir); {
 	case err != nil:
 		d.ill("disk", "look at the volume", "free space of %s: %v", dir, err)
 	case free < scarce:
@@ -136,7 +138,7 @@ func (d *doctor) dataDir() {
 	}
 }
 
-func (d *doctor) listeners(f listenFlags) {
+func (d *doctor) listeners(f server.ListenConfig) {
 	running := d.running()
 	for _, l := range []struct{ what, address, flag string }{{"ingress port", f.Listen, "--listen"}, {"operations port", f.OpsListen, "--ops-listen"}} {
 		ln, err := net.Listen("tcp", l.address)
@@ -158,11 +160,11 @@ func (d *doctor) listeners(f listenFlags) {
 
 // running reports whether the gateway of this data folder answers.
 func (d *doctor) running() bool {
-	at, err := readLocalAccess(d.grammar.DataDir)
+	at, err := client.ReadLocalAccess(d.grammar.DataDir)
 	if err != nil {
 		return false
 	}
-	c, err := httpClient(at.Certificate)
+	c, err := client.NewHTTP(at.Certificate)
 	if err != nil {
 		return false
 	}
@@ -179,7 +181,7 @@ func (d *doctor) running() bool {
 	return resp.Body.Close() == nil && resp.StatusCode == http.StatusOK
 }
 
-func (d *doctor) database(f databaseFlags, m masterFlags) {
+func (d *doctor) database(f server.DatabaseConfig, m server.MasterKeyConfig) {
 	if f.DatabaseURL == "" {
 		bin, err := embeddedpg.Bin()
 		if err != nil {
@@ -187,30 +189,30 @@ func (d *doctor) database(f databaseFlags, m masterFlags) {
 			return
 		}
 		d.well("PostgreSQL", "binaries in %s", bin)
-		if _, err := os.Stat(filepath.Join(embeddedDir(d.grammar.DataDir), "data", "PG_VERSION")); errors.Is(err, fs.ErrNotExist) {
-			d.well("database", "none in %s yet; `edigw serve` makes it", embeddedDir(d.grammar.DataDir))
+		if _, err := os.Stat(filepath.Join(server.EmbeddedDir(d.grammar.DataDir), "data", "PG_VERSION")); errors.Is(err, fs.ErrNotExist) {
+			d.well("database", "none in %s yet; `edigw serve` makes it", server.EmbeddedDir(d.grammar.DataDir))
 			return
 		}
 	}
-	db, err := d.openDatabase(d.ctx, f, d.logger("text", "warn"))
+	db, err := server.OpenDatabase(d.ctx, d.grammar.DataDir, f, d.logger("text", "warn"))
 	if err != nil {
 		d.ill("database", "", "%v", err)
 		return
 	}
 	d.inside(db, m)
-	if err := db.close(d.ctx); err != nil {
+	if err := db.Close(d.ctx); err != nil {
 		d.ill("database", "look at its log", "stop: %v", err)
 	}
 }
 
 // inside looks at what the database says of itself.
-func (d *doctor) inside(db *database, m masterFlags) {
+func (d *doctor) inside(db *server.Database, m server.MasterKeyConfig) {
 	ctx, cancel := context.WithTimeout(d.ctx, 30*time.Second)
 	defer cancel()
 	settings := map[string]string{}
 	for _, name := range []string{"server_version", "fsync", "full_page_writes", "synchronous_commit", "max_connections"} {
 		var v string
-		if err := db.pool.QueryRow(ctx, `select current_setting($1)`, name).Scan(&v); err != nil {
+		if err := db.Pool.QueryRow(ctx, `select current_setting($1)`, name).Scan(&v); err != nil {
 			d.ill("database", "try again", "read the setting %s: %v", name, err)
 			return
 		}
@@ -218,13 +220,13 @@ func (d *doctor) inside(db *database, m masterFlags) {
 	}
 	d.well("database", "PostgreSQL %s answers", settings["server_version"])
 	told := fmt.Sprintf("fsync %s, full_page_writes %s, synchronous_commit %s (set by each session)", settings["fsync"], settings["full_page_writes"], settings["synchronous_commit"])
-	if err := durable(ctx, db.pool); err != nil {
+	if err := server.CheckDurability(ctx, db.Pool); err != nil {
 		d.ill("durability", "set them on in postgresql.conf, then: select pg_reload_conf()", "%s", told)
 	} else {
 		d.well("durability", "%s", told)
 	}
-	d.clock(ctx, db.pool)
-	have, want, err := migrations.Version(ctx, db.pool)
+	d.clock(ctx, db.Pool)
+	have, want, err := migrations.Version(ctx, db.Pool)
 	switch {
 	case err != nil:
 		d.ill("schema", "try again", "%v", err)
@@ -237,15 +239,15 @@ func (d *doctor) inside(db *database, m masterFlags) {
 	default:
 		d.well("schema", "version %d", have)
 	}
-	if d.outgoing(ctx, db.pool) { // else no process would help
-		d.handOver(ctx, db.pool)
-		d.subscriptions(ctx, db.pool)
+	if d.outgoing(ctx, db.Pool) { // else no process would help
+		d.handOver(ctx, db.Pool)
+		d.subscriptions(ctx, db.Pool)
 	}
-	d.partnersCertificates(ctx, db.pool)
-	d.privateKeys(ctx, db.pool, m)
-	d.as2(ctx, db.pool)
-	d.as4(ctx, db.pool)
-	missing, err := journal.MissingPartitions(ctx, db.pool, monthly...)
+	d.partnersCertificates(ctx, db.Pool)
+	d.privateKeys(ctx, db.Pool, m)
+	d.as2(ctx, db.Pool)
+	d.as4(ctx, db.Pool)
+	missing, err := journal.MissingPartitions(ctx, db.Pool, server.PartitionedTables...)
 	switch {
 	case err != nil:
 		d.ill("partitions", "try again", "%v", err)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -22,8 +23,8 @@ const endsSoon = 30 * 24 * time.Hour
 
 // tls looks at the certificates of our own listeners, and at what is said of
 // proxies.
-func (d *doctor) tls(f listenFlags) {
-	if rule, err := f.proxies(); err != nil {
+func (d *doctor) tls(f server.ListenConfig) {
+	if rule, err := f.Proxies(); err != nil {
 		d.ill("proxies", "see docs/how-to/tls.md", "%v", err)
 	} else if len(rule.Trusted) > 0 {
 		header := "no header with client certificates"

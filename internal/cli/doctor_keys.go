@@ -8,12 +8,13 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners/keys"
 )
 
 // privateKeys looks whether our keys can be opened, and for purposes for which an
 // organisation will soon have none.
-func (d *doctor) privateKeys(ctx context.Context, pool *pgxpool.Pool, f masterFlags) {
+func (d *doctor) privateKeys(ctx context.Context, pool *pgxpool.Pool, f server.MasterKeyConfig) {
 	master, err := keys.ParseMaster(f.MasterKey, f.FormerMasterKeys...)
 	if err != nil {
 		d.ill("private keys", "see docs/how-to/keys.md", "%v", err)

@@ -10,6 +10,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/display"
 )
 
 type documentsCommand struct {
@@ -96,7 +97,7 @@ func (c *documentsReport) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	body, err := api.ask(a, http.MethodPost, "/documents/"+url.PathEscape(c.Document)+"/report", nil, map[string]any{"is": c.Is, "note": c.Note}, &json.RawMessage{})
+	body, err := api.Call(a.ctx, http.MethodPost, "/documents/"+url.PathEscape(c.Document)+"/report", nil, map[string]any{"is": c.Is, "note": c.Note}, &json.RawMessage{})
 	if err != nil {
 		return err
 	}
@@ -110,7 +111,7 @@ func (a *app) show(at connection, path, output string) error {
 	if err != nil {
 		return err
 	}
-	body, err := api.ask(a, http.MethodGet, path, nil, nil, &json.RawMessage{})
+	body, err := api.Call(a.ctx, http.MethodGet, path, nil, nil, &json.RawMessage{})
 	if err != nil {
 		return err
 	}
@@ -126,6 +127,6 @@ func (a *app) inFull(body []byte, output string) error {
 	if err != nil {
 		return err
 	}
-	_, err = a.stdout.Write([]byte(printableLines(string(bytes.TrimRight(text, "\n"))) + "\n"))
+	_, err = a.stdout.Write([]byte(display.PrintableLines(string(bytes.TrimRight(text, "\n"))) + "\n"))
 	return err
 }

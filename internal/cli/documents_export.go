@@ -9,6 +9,9 @@ import (
 	"os"
 	"strconv"
 	"time"
+
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/usage"
 )
 
 // documentsExport writes all documents that a search finds, any number of them.
@@ -35,13 +38,13 @@ func (c *documentsExport) Run(a *app) (err error) {
 		defer func() { err = errors.Join(err, stream.Close()) }()
 	}
 	if stream == nil && to.path == "" && c.Format == "ubl" && terminal(a.stdout) {
-		return usage("a zip is nothing for a terminal: add -o FILE")
+		return usage.Errorf("a zip is nothing for a terminal: add -o FILE")
 	}
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
-	resp, err := api.do(a, http.MethodGet, "/documents/export", filters(append(asked, "format", c.Format, "rows", c.Rows, "cells", c.Cells, "after", c.After)...), "", nil)
+	resp, err := api.Do(a.ctx, http.MethodGet, "/documents/export", filters(append(asked, "format", c.Format, "rows", c.Rows, "cells", c.Cells, "after", c.After)...), "", nil)
 	if err != nil {
 		return err
 	}
@@ -144,12 +147,12 @@ func (c *documentsExport) done(a *app, file string, told exported) error {
 		a.progress("%sall of it; how many documents that is was not told", file)
 		return nil
 	case told.left == 0:
-		a.progress("%s%s", file, plural(told.count, "document"))
+		a.progress("%s%s", file, display.Plural(told.count, "document"))
 	default:
-		a.progress("%s%s; %d more cannot be UBL, manifest.jsonl in it says why", file, plural(told.count, "document"), told.left)
+		a.progress("%s%s; %d more cannot be UBL, manifest.jsonl in it says why", file, display.Plural(told.count, "document"), told.left)
 	}
 	if told.next != "" {
-		a.progress("%sit takes no more: the rest comes with the same command and --after %s", file, printable(told.next))
+		a.progress("%sit takes no more: the rest comes with the same command and --after %s", file, display.Printable(told.next))
 	}
 	if told.left > 0 || told.next != "" {
 		return &exit{exitPartly, nil}
@@ -183,7 +186,7 @@ func (p *exportProgress) Write(b []byte) (int, error) {
 	p.told = time.Now()
 	line := fmt.Sprintf("%.1f MB, %.1f MB a second", float64(p.bytes)/1e6, float64(p.bytes)/1e6/time.Since(p.begun).Seconds())
 	if p.lines {
-		line = plural(p.count, "document") + ", " + line
+		line = display.Plural(p.count, "document") + ", " + line
 	}
 	if p.terminal {
 		fmt.Fprintf(p.a.stderr, "\r\x1b[K%s", line)
@@ -213,7 +216,7 @@ func (p *exportProgress) tally(trailer http.Header) (told exported, err error) {
 		}
 	}
 	if p.lines && told.count != p.count {
-		return untold, fmt.Errorf("the gateway sent %s, but %s came", plural(told.count, "document"), plural(p.count, "line"))
+		return untold, fmt.Errorf("the gateway sent %s, but %s came", display.Plural(told.count, "document"), display.Plural(p.count, "line"))
 	}
 	told.next = trailer.Get("Edigw-Next")
 	return told, nil

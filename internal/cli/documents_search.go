@@ -2,6 +2,8 @@ package cli
 
 import (
 	"time"
+
+	"github.com/edigw/edigw/internal/usage"
 )
 
 // documentSearch is what documents are searched by. What no index serves needs one of
@@ -63,7 +65,7 @@ func moment(flag, text string, days int) (string, error) {
 		return t.AddDate(0, 0, days).Format(time.RFC3339), nil
 	}
 	if _, err := time.Parse(time.RFC3339, text); err != nil {
-		return "", usage("%s must be a day like 2026-11-28 or a time like 2026-11-28T09:14:00Z, not %q", flag, text)
+		return "", usage.Errorf("%s must be a day like 2026-11-28 or a time like 2026-11-28T09:14:00Z, not %q", flag, text)
 	}
 	return text, nil
 }

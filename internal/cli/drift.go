@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/internal/display"
 )
 
 type driftCommand struct {
@@ -103,7 +104,7 @@ func (c *driftShow) Run(a *app) error {
 		return err
 	}
 	var d driftDetail
-	body, err := api.ask(a, http.MethodGet, "/drift/"+url.PathEscape(c.Alert), filters("digest", c.Digest, "interchange", c.Interchange), nil, &d)
+	body, err := api.Call(a.ctx, http.MethodGet, "/drift/"+url.PathEscape(c.Alert), filters("digest", c.Digest, "interchange", c.Interchange), nil, &d)
 	if err != nil {
 		return err
 	}
@@ -126,7 +127,7 @@ type driftDetail struct {
 
 func (d *driftDetail) table(a *app, color bool) error {
 	_, err := fmt.Fprintf(a.stdout, "Drift %s  %s, %s, %s, %s\n  %s\n  partner %s, message id %s\n  original %s\n  compared %s\n",
-		d.ID, d.Kind, d.Class, d.Severity, d.State, printable(d.Headline), printable(d.Partner), printable(d.MessageID), orDash(d.Original), d.Compared)
+		d.ID, d.Kind, d.Class, d.Severity, d.State, display.Printable(d.Headline), display.Printable(d.Partner), display.Printable(d.MessageID), orDash(d.Original), d.Compared)
 	if err != nil {
 		return err
 	}
@@ -139,7 +140,7 @@ func (d *driftDetail) table(a *app, color bool) error {
 		if line.text == "" {
 			continue
 		}
-		if _, err := fmt.Fprintf(a.stdout, "  %s: %s\n", line.title, printable(line.text)); err != nil {
+		if _, err := fmt.Fprintf(a.stdout, "  %s: %s\n", line.title, display.Printable(line.text)); err != nil {
 			return err
 		}
 	}

@@ -60,6 +60,6 @@ func (c *effectsResolve) Run(a *app) error {
 		return err
 	}
 	asked := map[string]string{"partner": c.Partner, "event_id": c.Event, "target": c.Target, "as": c.As, "note": c.Note}
-	_, err = api.ask(a, http.MethodPost, "/effects/resolve", nil, asked, nil)
+	_, err = api.Call(a.ctx, http.MethodPost, "/effects/resolve", nil, asked, nil)
 	return err
 }

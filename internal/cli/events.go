@@ -44,7 +44,7 @@ func (c *eventsList) Run(a *app) error {
 		Next  string       `json:"next"`
 		More  bool         `json:"more"`
 	}
-	text, err := api.ask(a, http.MethodGet, "/events", filters("after", c.After, "partner", c.Partner, "type", c.Type, "limit", strconv.Itoa(c.Limit)), nil, &page)
+	text, err := api.Call(a.ctx, http.MethodGet, "/events", filters("after", c.After, "partner", c.Partner, "type", c.Type, "limit", strconv.Itoa(c.Limit)), nil, &page)
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (c *eventsShow) Run(a *app) error {
 			Failure      string    `json:"failure"`
 		} `json:"attempts"`
 	}
-	text, err := api.ask(a, http.MethodGet, "/events/"+url.PathEscape(c.Partner)+"/"+url.PathEscape(c.Event), nil, nil, &shown)
+	text, err := api.Call(a.ctx, http.MethodGet, "/events/"+url.PathEscape(c.Partner)+"/"+url.PathEscape(c.Event), nil, nil, &shown)
 	if err != nil {
 		return err
 	}

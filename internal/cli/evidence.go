@@ -10,6 +10,9 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/usage"
 )
 
 // evidenceCommand exports all that is kept of one message.
@@ -26,7 +29,7 @@ func (c *evidenceCommand) Run(a *app) (err error) {
 		return c.there()
 	}
 	if c.File == "-" {
-		return usage("evidence is checked before it appears, so it goes into a file, not to standard output")
+		return usage.Errorf("evidence is checked before it appears, so it goes into a file, not to standard output")
 	}
 	if _, err := placeOf(c.File); err != nil {
 		return err
@@ -35,7 +38,7 @@ func (c *evidenceCommand) Run(a *app) (err error) {
 	if err != nil {
 		return err
 	}
-	resp, err := api.do(a, http.MethodGet, c.path()+"/evidence", nil, "", nil)
+	resp, err := api.Do(a.ctx, http.MethodGet, c.path()+"/evidence", nil, "", nil)
 	if err != nil {
 		return err
 	}
@@ -64,15 +67,15 @@ func (c *evidenceCommand) Run(a *app) (err error) {
 		return err
 	}
 	for _, g := range found.Gaps {
-		a.progress("not in it: %s", printable(g))
+		a.progress("not in it: %s", display.Printable(g))
 	}
-	a.progress("%s: %s, every digest is right", c.File, plural(len(found.Files), "file"))
+	a.progress("%s: %s, every digest is right", c.File, display.Plural(len(found.Files), "file"))
 	_, err = fmt.Fprintf(a.stdout, "%x  manifest.json\n", found.sum)
 	return err
 }
 
 func (c *evidenceCommand) there() error {
-	return usage("%s is there already: evidence is not written over", c.File)
+	return usage.Errorf("%s is there already: evidence is not written over", c.File)
 }
 
 // appear gives the zip its name, unless something has got that name meanwhile.

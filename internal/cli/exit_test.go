@@ -8,12 +8,14 @@ import (
 	"testing"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // leaves are all commands of the grammar.
 func leaves(t *testing.T) []*kong.Node {
 	t.Helper()
-	a := &app{env: lookup(nil), stdout: &buffer{}, stderr: &buffer{}, grammar: &grammar{}}
+	a := &app{env: lookup(nil), stdout: &testkit.LogBuffer{}, stderr: &testkit.LogBuffer{}, grammar: &grammar{}}
 	parser, err := a.parser(&settings{env: a.env})
 	if err != nil {
 		t.Fatal(err)

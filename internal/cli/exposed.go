@@ -3,44 +3,17 @@ package cli
 import (
 	"fmt"
 	"maps"
-	"net"
-	"net/netip"
 	"os"
 	"runtime"
 	"slices"
 	"strings"
+
+	"github.com/edigw/edigw/internal/server"
 )
 
-// plain is a listener whose traffic can be read on its way.
-type plain struct{ flag, address, do string }
-
-// inTheClear gives the listeners that speak plain HTTP to more than this machine
-// with no proxy in front that could end TLS: tokens and invoices go there as they
-// are.
-func (f listenFlags) inTheClear() (list []plain) {
-	for _, l := range []struct{ flag, address, cert, certFlag string }{
-		{"--listen", f.Listen, f.TLSCert, "--tls-cert and --tls-key"}, {"--ops-listen", f.OpsListen, f.OpsTLSCert, "--ops-tls-cert and --ops-tls-key"},
-	} {
-		if l.cert == "" && len(f.TrustedProxies) == 0 && !loopback(l.address) {
-			list = append(list, plain{l.flag, l.address, "give " + l.certFlag + ", listen on 127.0.0.1, or name the proxy in front with --trusted-proxies"})
-		}
-	}
-	return list
-}
-
-// loopback reports whether an address to listen on is of this machine alone.
-func loopback(address string) bool {
-	host, _, err := net.SplitHostPort(address)
-	if err != nil {
-		return false
-	}
-	a, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && a.Unmap().IsLoopback()
-}
-
-func (d *doctor) inTheClear(f listenFlags) {
-	for _, c := range f.inTheClear() {
-		d.ill("plain HTTP", c.do, "%s %s: what is sent there, tokens too, can be read on the way", c.flag, c.address)
+func (d *doctor) inTheClear(f server.ListenConfig) {
+	for _, c := range f.Unencrypted() {
+		d.ill("plain HTTP", c.Remedy, "%s %s: what is sent there, tokens too, can be read on the way", c.Flag, c.Address)
 	}
 }
 

@@ -7,27 +7,30 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestWhatGoesInTheClearIsTold(t *testing.T) {
 	for name, c := range map[string]struct {
-		flags listenFlags
+		flags server.ListenConfig
 		want  string
 	}{
-		"this machine alone":           {listenFlags{Listen: "127.0.0.1:8080", OpsListen: "[::1]:8081"}, ""},
-		"by its name":                  {listenFlags{Listen: "localhost:8080", OpsListen: "127.9.9.9:8081"}, ""},
-		"every address":                {listenFlags{Listen: ":8080", OpsListen: "[::]:8081"}, "--listen --ops-listen"},
-		"an address of the network":    {listenFlags{Listen: "10.0.0.5:8080", OpsListen: "127.0.0.1:8081"}, "--listen"},
-		"a name":                       {listenFlags{Listen: "127.0.0.1:8080", OpsListen: "gateway.example:8081"}, "--ops-listen"},
-		"IPv4 as IPv6":                 {listenFlags{Listen: "[::ffff:127.0.0.1]:8080", OpsListen: "[::ffff:10.0.0.5]:8081"}, "--ops-listen"},
-		"with TLS":                     {listenFlags{Listen: ":8443", TLSCert: "a", TLSKey: "b", OpsListen: ":8444", OpsTLSCert: "a", OpsTLSKey: "b"}, ""},
-		"with TLS for partners alone":  {listenFlags{Listen: ":8443", TLSCert: "a", TLSKey: "b", OpsListen: ":8081"}, "--ops-listen"},
-		"behind a proxy that ends TLS": {listenFlags{Listen: ":8080", OpsListen: ":8081", TrustedProxies: []string{"10.0.0.1"}}, ""},
+		"this machine alone":           {server.ListenConfig{Listen: "127.0.0.1:8080", OpsListen: "[::1]:8081"}, ""},
+		"by its name":                  {server.ListenConfig{Listen: "localhost:8080", OpsListen: "127.9.9.9:8081"}, ""},
+		"every address":                {server.ListenConfig{Listen: ":8080", OpsListen: "[::]:8081"}, "--listen --ops-listen"},
+		"an address of the network":    {server.ListenConfig{Listen: "10.0.0.5:8080", OpsListen: "127.0.0.1:8081"}, "--listen"},
+		"a name":                       {server.ListenConfig{Listen: "127.0.0.1:8080", OpsListen: "gateway.example:8081"}, "--ops-listen"},
+		"IPv4 as IPv6":                 {server.ListenConfig{Listen: "[::ffff:127.0.0.1]:8080", OpsListen: "[::ffff:10.0.0.5]:8081"}, "--ops-listen"},
+		"with TLS":                     {server.ListenConfig{Listen: ":8443", TLSCert: "a", TLSKey: "b", OpsListen: ":8444", OpsTLSCert: "a", OpsTLSKey: "b"}, ""},
+		"with TLS for partners alone":  {server.ListenConfig{Listen: ":8443", TLSCert: "a", TLSKey: "b", OpsListen: ":8081"}, "--ops-listen"},
+		"behind a proxy that ends TLS": {server.ListenConfig{Listen: ":8080", OpsListen: ":8081", TrustedProxies: []string{"10.0.0.1"}}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []string
-			for _, told := range c.flags.inTheClear() {
-				got = append(got, told.flag)
+			for _, told := range c.flags.Unencrypted() {
+				got = append(got, told.Flag)
 			}
 			if diff := cmp.Diff(c.want, strings.Join(got, " ")); diff != "" {
 				t.Error(diff)
@@ -53,8 +56,8 @@ func TestWhatGoesInTheClearIsTold(t *testing.T) {
 func TestSecretsThatOthersMayReadAreTold(t *testing.T) {
 	dir := t.TempDir()
 	file, config := filepath.Join(dir, "token"), filepath.Join(dir, "edigw.yaml")
-	writeText(t, file, []byte("edigw_t_x\n"))
-	writeText(t, config, []byte("master_key: "+strings.Repeat("ab", 32)+"\n"))
+	testkit.WriteFile(t, file, []byte("edigw_t_x\n"))
+	testkit.WriteFile(t, config, []byte("master_key: "+strings.Repeat("ab", 32)+"\n"))
 	env := []string{"EDIGW_DATA_DIR=" + dir, "EDIGW_TOKEN_FILE=" + file, "EDIGW_CONFIG=" + config}
 	if r := edigw(t, "", env, "config", "check"); r.code != exitOK {
 		t.Fatalf("exit %d %s%s", r.code, r.out, r.stderr)

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -9,10 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/edigw/edigw/habits"
-	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/internal/display"
 )
 
 type partnersHabits struct {
@@ -28,7 +25,7 @@ func (c *partnersHabits) Run(a *app) error {
 		return err
 	}
 	var r habits.Report
-	body, err := api.ask(a, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/habits", nil, nil, &r)
+	body, err := api.Call(a.ctx, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/habits", nil, nil, &r)
 	if err != nil {
 		return err
 	}
@@ -51,12 +48,12 @@ func (c *partnersHabits) Run(a *app) error {
 		}
 	}
 	for _, w := range r.Warnings {
-		if _, err := fmt.Fprintf(a.stdout, "\nwarning: %s: %s\n", printable(w.Setting), printable(w.Text)); err != nil {
+		if _, err := fmt.Fprintf(a.stdout, "\nwarning: %s: %s\n", display.Printable(w.Setting), display.Printable(w.Text)); err != nil {
 			return err
 		}
 	}
 	for _, x := range r.Advice {
-		if _, err := fmt.Fprintf(a.stdout, "\nadvice: %s: %s in place of %s, since %s\n", printable(x.Setting), printable(x.Suggest), printable(x.Now), printable(x.Because)); err != nil {
+		if _, err := fmt.Fprintf(a.stdout, "\nadvice: %s: %s in place of %s, since %s\n", display.Printable(x.Setting), display.Printable(x.Suggest), display.Printable(x.Now), display.Printable(x.Because)); err != nil {
 			return err
 		}
 	}
@@ -140,58 +137,6 @@ func (c *gapsDismiss) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	_, err = api.ask(a, http.MethodPost, "/gaps/"+url.PathEscape(c.Partner)+"/"+url.PathEscape(c.Gap)+"/dismiss", nil, map[string]string{"reason": c.Reason}, nil)
+	_, err = api.Call(a.ctx, http.MethodPost, "/gaps/"+url.PathEscape(c.Partner)+"/"+url.PathEscape(c.Gap)+"/dismiss", nil, map[string]string{"reason": c.Reason}, nil)
 	return err
-}
-
-// habitCollector tells who is silent and whose numbers are missing, in the words of all
-// processes.
-type habitCollector struct {
-	store    habits.Store
-	partners func() []*partners.Partner
-	fail     func(error)
-}
-
-var (
-	partnerSilent     = prometheus.NewDesc("edigw_partner_silent", "1 while the partner is silent for longer than is usual.", []string{"partner"}, nil)
-	partnerExpectedBy = prometheus.NewDesc("edigw_partner_expected_by_timestamp_seconds", "By when the partner is to be heard so as not to be silent, Unix time.", []string{"partner"}, nil)
-	sequenceGaps      = prometheus.NewDesc("edigw_sequence_gaps", "Gaps in the partner's control references that are open.", []string{"partner"}, nil)
-)
-
-// Describe implements prometheus.Collector.
-func (c habitCollector) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{partnerSilent, partnerExpectedBy, sequenceGaps} {
-		to <- d
-	}
-}
-
-// Collect implements prometheus.Collector. Where the database does not answer the series are
-// missing. Who is not known yet is not silent, so that an alarm has something to compare.
-func (c habitCollector) Collect(to chan<- prometheus.Metric) {
-	ctx, cancel := context.WithTimeout(context.Background(), collectTime)
-	defer cancel()
-	standings, err := c.store.Standings(ctx)
-	if err != nil {
-		c.fail(err)
-		return
-	}
-	of := map[string]habits.Standing{}
-	for _, s := range standings {
-		of[s.Partner] = s
-	}
-	gauge := func(d *prometheus.Desc, v float64, partner string) {
-		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, partner)
-	}
-	for _, p := range c.partners() {
-		s := of[p.ID]
-		silent := 0.0
-		if s.Silent {
-			silent = 1
-		}
-		gauge(partnerSilent, silent, p.ID)
-		gauge(sequenceGaps, float64(s.Gaps), p.ID)
-		if s.ExpectedBy != nil {
-			gauge(partnerExpectedBy, float64(s.ExpectedBy.Unix()), p.ID)
-		}
-	}
 }

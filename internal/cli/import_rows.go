@@ -13,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/textfile"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -206,7 +207,7 @@ func countRows(name string, r io.Reader) (sum [32]byte, rows int64, err error) {
 		empty = empty && row == gateway.ImportRow{}
 	}
 	if empty {
-		return sum, 0, usage("%s has no rows", name)
+		return sum, 0, usage.Errorf("%s has no rows", name)
 	}
 	return [32]byte(digest.Sum(nil)), rows, nil
 }

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/display"
 )
 
 // Limits of one request, in rows and in bytes of JSON. Both are within the limits of the API.
@@ -21,7 +23,7 @@ const (
 // importSender sends the rows of a file that have not been imported yet.
 type importSender struct {
 	app        *app
-	api        *client
+	api        *client.Client
 	connection connection
 	rows       *rowFile
 	at         importState // from the latest response
@@ -39,8 +41,8 @@ var importRetryDelays = []time.Duration{time.Second, 2 * time.Second, 4 * time.S
 // so it retries while the gateway is busy. It fails at once if the gateway is unreachable.
 func (s *importSender) begin(asked any) error {
 	for try := 0; ; try++ {
-		_, err := s.api.ask(s.app, http.MethodPost, "/imports", nil, asked, &s.at)
-		var p *problem
+		_, err := s.api.Call(s.app.ctx, http.MethodPost, "/imports", nil, asked, &s.at)
+		var p *client.Problem
 		if err == nil || !errors.As(err, &p) || !s.again(err, try) {
 			return err
 		}
@@ -136,13 +138,13 @@ func (s *importSender) send(c chunkOfRows) error {
 	end := c.First + int64(len(c.Rows)) - 1
 	for try := 0; ; try++ {
 		s.at.Faults = nil
-		_, err = s.api.answer(s.app, http.MethodPost, "/imports/"+s.at.ID+"/rows", nil, "application/json", bytes.NewReader(body), &s.at)
-		var p *problem
+		_, err = s.api.CallBody(s.app.ctx, http.MethodPost, "/imports/"+s.at.ID+"/rows", nil, "application/json", bytes.NewReader(body), &s.at)
+		var p *client.Problem
 		switch {
 		case err == nil:
 			return nil
-		case errors.As(err, &p) && p.is("not-the-next-row"):
-			if _, err := s.api.ask(s.app, http.MethodGet, "/imports/"+s.at.ID, nil, nil, &s.at); err != nil {
+		case errors.As(err, &p) && p.HasType("not-the-next-row"):
+			if _, err := s.api.Call(s.app.ctx, http.MethodGet, "/imports/"+s.at.ID, nil, nil, &s.at); err != nil {
 				return err
 			}
 			if s.at.Rows == end && (s.at.Finished != nil) == c.Last {
@@ -158,8 +160,8 @@ func (s *importSender) send(c chunkOfRows) error {
 
 // again waits before a retry and returns true, if the gateway was busy, not ready or unreachable.
 func (s *importSender) again(err error, try int) bool {
-	var p *problem
-	if errors.As(err, &p) && !p.is("busy") && !p.is("unavailable") || s.app.ctx.Err() != nil || try == len(importRetryDelays) {
+	var p *client.Problem
+	if errors.As(err, &p) && !p.HasType("busy") && !p.HasType("unavailable") || s.app.ctx.Err() != nil || try == len(importRetryDelays) {
 		return false
 	}
 	s.app.progress("%v; retrying in %s", err, importRetryDelays[try])
@@ -180,5 +182,5 @@ func (s *importSender) tell(f gateway.ImportFault, line int) {
 	if f.Column != "" {
 		column = f.Column + ": "
 	}
-	s.app.progress("%s:%d: %s%s", s.rows.name, line, column, printable(f.Detail))
+	s.app.progress("%s:%d: %s%s", s.rows.name, line, column, display.Printable(f.Detail))
 }

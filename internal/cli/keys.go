@@ -14,6 +14,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 )
@@ -35,24 +37,10 @@ type keysCommand struct {
 	Reseal  keysReseal  `cmd:"" help:"Seal all keys under the present master key."`
 }
 
-// masterFlags say what private keys are sealed under.
-type masterFlags struct {
-	MasterKey        string   `setting:"" secret:"" placeholder:"KEY" help:"32 random bytes in base64 or hex, under which private keys are sealed; best from a file."`
-	FormerMasterKeys []string `setting:"" secret:"" placeholder:"KEY" help:"Master keys from before, with commas between, until edigw keys reseal has run."`
-}
-
-func (f masterFlags) master() (*keys.Master, error) {
-	m, err := keys.ParseMaster(f.MasterKey, f.FormerMasterKeys...)
-	if err != nil {
-		return nil, usage("%w", err)
-	}
-	return m, nil
-}
-
 // keyFlags say where keys are kept, and what they are sealed under.
 type keyFlags struct {
-	masterFlags
-	databaseFlags
+	server.MasterKeyConfig
+	server.DatabaseConfig
 }
 
 // keyRef names a key.
@@ -63,22 +51,22 @@ type keyRef struct {
 
 // with opens the store for do.
 func (f keyFlags) with(a *app, do func(s *keys.Store) error) (err error) {
-	master, err := f.master()
+	master, err := f.Master()
 	if err != nil {
 		return err
 	}
-	db, err := a.openDatabase(a.ctx, f.databaseFlags, a.logger("text", "warn"))
+	db, err := server.OpenDatabase(a.ctx, a.grammar.DataDir, f.DatabaseConfig, a.logger("text", "warn"))
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, db.close(a.ctx)) }()
-	if err := db.migrated(a.ctx); err != nil {
+	defer func() { err = errors.Join(err, db.Close(a.ctx)) }()
+	if err := db.CheckSchema(a.ctx); err != nil {
 		return err
 	}
 	for _, e := range a.exposedSecrets() {
 		a.progress("warning: %s", e)
 	}
-	return do(&keys.Store{Pool: db.pool, Master: master})
+	return do(&keys.Store{Pool: db.Pool, Master: master})
 }
 
 // act changes keys and writes the audit line, in one transaction.
@@ -110,7 +98,7 @@ func keyboard() string {
 // made shows a key that was made.
 func made(a *app, output string, k *keys.Key) error {
 	if output == "json" {
-		return a.json(tellKey(k))
+		return a.json(server.DescribeKey(k))
 	}
 	now := time.Now()
 	_, err := fmt.Fprintf(a.stdout, "%s for %s\n  fingerprint  %s\n  valid until  %s\n", k, strings.Join(k.Purposes, ", "), partners.Fingerprint(k.Present(now).Leaf()), clock(k.End()))
@@ -144,7 +132,7 @@ func dateOf(flag, text string) (time.Time, error) {
 			return t.UTC(), nil
 		}
 	}
-	return time.Time{}, usage("%s must be a day like 2027-01-15, an instant like 2027-01-15T08:00:00Z, or now, not %q", flag, text)
+	return time.Time{}, usage.Errorf("%s must be a day like 2027-01-15, an instant like 2027-01-15T08:00:00Z, or now, not %q", flag, text)
 }
 
 type keysCreate struct {
@@ -163,7 +151,7 @@ type keysCreate struct {
 func daysOf(flag string, days int) (time.Duration, error) {
 	const most = 200 * 365
 	if days < 0 || days > most {
-		return 0, usage("%s must be a number of days from 0 to %d, not %d", flag, most, days)
+		return 0, usage.Errorf("%s must be a number of days from 0 to %d, not %d", flag, most, days)
 	}
 	return time.Duration(days) * 24 * time.Hour, nil
 }
@@ -184,7 +172,7 @@ func (c *keysCreate) Run(a *app) error {
 		if err != nil {
 			return nil, err
 		}
-		return tellKey(k), nil
+		return server.DescribeKey(k), nil
 	})
 	if err != nil {
 		return err
@@ -236,7 +224,7 @@ func (c *keysImport) Run(a *app) error {
 		if err != nil {
 			return nil, err
 		}
-		return tellKey(k), nil
+		return server.DescribeKey(k), nil
 	})
 	if err != nil {
 		return err

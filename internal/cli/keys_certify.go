@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners/keys"
 )
 
@@ -54,7 +55,7 @@ func (c *keysCertify) Run(a *app) error {
 		if err != nil {
 			return nil, err
 		}
-		return tellKey(k), nil
+		return server.DescribeKey(k), nil
 	})
 	if err != nil {
 		return err

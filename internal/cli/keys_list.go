@@ -1,61 +1,13 @@
 package cli
 
 import (
-	"encoding/hex"
 	"log/slog"
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners/keys"
 )
-
-// toldKey is a key as it is shown.
-type toldKey struct {
-	Organisation string            `json:"organisation"`
-	Label        string            `json:"label"`
-	ID           string            `json:"key_id"`
-	Purposes     []string          `json:"purposes"`
-	Algorithm    string            `json:"algorithm"`
-	State        string            `json:"state,omitempty"`
-	Fingerprint  string            `json:"sha256_fingerprint"` // of the certificate that it shows
-	SPKI         string            `json:"spki_sha256"`
-	Issuer       string            `json:"issuer"`
-	From         time.Time         `json:"use_from"` // it signs
-	Until        time.Time         `json:"use_until"`
-	By           string            `json:"created_by"`
-	Created      time.Time         `json:"created_at"`
-	Retired      *time.Time        `json:"retired_at,omitempty"`
-	Master       string            `json:"sealed_under"`
-	Opens        *bool             `json:"opens,omitempty"` // with the master keys that are given
-	Certificates []toldCertificate `json:"certificates"`
-}
-
-// toldCertificate is one that names the key, or did.
-type toldCertificate struct {
-	Fingerprint string    `json:"sha256_fingerprint"`
-	Subject     string    `json:"subject"`
-	Issuer      string    `json:"issuer"`
-	Serial      string    `json:"serial"` // hex
-	From        time.Time `json:"use_from"`
-	NotAfter    time.Time `json:"not_after"`
-	Shown       bool      `json:"shown"`
-}
-
-func tellKey(k *keys.Key) toldKey {
-	now := time.Now()
-	shown, leaf := k.Shown(now), k.Present(now).Leaf()
-	t := toldKey{Organisation: k.Organisation, Label: k.Label, ID: k.ID.String(), Purposes: k.Purposes, Algorithm: k.Algorithm,
-		Fingerprint: partners.Fingerprint(leaf), SPKI: hex.EncodeToString(k.SPKI[:]), Issuer: leaf.Issuer.String(),
-		From: k.From.UTC(), Until: k.End().UTC(), By: k.By, Created: k.Created.UTC(), Retired: k.Retired, Master: hex.EncodeToString(k.Under)}
-	for i := range k.Certificates {
-		c := &k.Certificates[i]
-		from, _ := c.Window()
-		t.Certificates = append(t.Certificates, toldCertificate{partners.Fingerprint(c.Leaf()), c.Leaf().Subject.String(), c.Leaf().Issuer.String(),
-			c.Leaf().SerialNumber.Text(16), from.UTC(), c.Leaf().NotAfter.UTC(), c == shown})
-	}
-	return t
-}
 
 type keysList struct {
 	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
@@ -77,9 +29,9 @@ func (c *keysList) Run(a *app) error {
 			closed[k.ID.String()] = true
 		}
 		now := time.Now()
-		items, rows := []toldKey{}, [][]string{}
+		items, rows := []server.KeyInfo{}, [][]string{}
 		for _, k := range list {
-			t := tellKey(k)
+			t := server.DescribeKey(k)
 			t.State = keys.State(list, k, now)
 			if opens := !closed[t.ID]; k.Retired == nil {
 				t.Opens = &opens
@@ -92,7 +44,7 @@ func (c *keysList) Run(a *app) error {
 		}
 		if c.Output == "json" {
 			return a.json(struct {
-				Items []toldKey `json:"items"`
+				Items []server.KeyInfo `json:"items"`
 			}{items})
 		}
 		if err := a.table([]string{"ORGANISATION", "KEY", "FOR", "ALGORITHM", "STATE", "FINGERPRINT"}, rows); err != nil {

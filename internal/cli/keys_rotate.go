@@ -6,6 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners/keys"
 )
 
@@ -33,12 +35,12 @@ func (c *keysRotate) Run(a *app) error {
 		if err != nil {
 			return nil, err
 		}
-		return tellKey(k), nil
+		return server.DescribeKey(k), nil
 	})
 	if err != nil {
 		return err
 	}
-	a.progress("send partners the new certificate: edigw keys show %s %s", printable(c.Organisation), printable(c.To))
+	a.progress("send partners the new certificate: edigw keys show %s %s", display.Printable(c.Organisation), display.Printable(c.To))
 	return made(a, c.Output, k)
 }
 
@@ -59,7 +61,7 @@ func (c *keysSignFrom) Run(a *app) error {
 		if k, err = s.SignFromTx(ctx, tx, c.Organisation, c.Label, from); err != nil {
 			return nil, err
 		}
-		return tellKey(k), nil
+		return server.DescribeKey(k), nil
 	})
 	if err != nil {
 		return err
@@ -80,13 +82,13 @@ func (c *keysRetire) Run(a *app) error {
 			return nil, err
 		}
 		left, err = s.LeftTx(ctx, tx, k)
-		return tellKey(k), err
+		return server.DescribeKey(k), err
 	})
 	if err == nil {
-		a.progress("key %s of %s is retired", printable(c.Label), printable(c.Organisation))
+		a.progress("key %s of %s is retired", display.Printable(c.Label), display.Printable(c.Organisation))
 	}
 	if err == nil && len(left) > 0 {
-		a.progress("%s has no key now for %s", printable(c.Organisation), strings.Join(left, ", "))
+		a.progress("%s has no key now for %s", display.Printable(c.Organisation), strings.Join(left, ", "))
 	}
 	return err
 }

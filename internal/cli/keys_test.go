@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestKeys(t *testing.T) {
@@ -16,7 +18,7 @@ func TestKeys(t *testing.T) {
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	dir := t.TempDir()
 	file := filepath.Join(dir, "master")
-	writeText(t, file, []byte(base64.StdEncoding.EncodeToString(make([]byte, 32))+"\n"))
+	testkit.WriteFile(t, file, []byte(base64.StdEncoding.EncodeToString(make([]byte, 32))+"\n"))
 	do := func(args ...string) ran {
 		t.Helper()
 		return edigw(t, "", []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_MASTER_KEY_FILE=" + file}, append([]string{"keys"}, args...)...)
@@ -79,7 +81,7 @@ func TestKeys(t *testing.T) {
 		}
 		text = append(text, b...)
 	}
-	writeText(t, both, text)
+	testkit.WriteFile(t, both, text)
 	must("import", "north", "bought", both, "--for", "tls_client")
 	must("import", "north", "apart", key, "--chain", cert, "--for", "as4_sign")
 	t.Run("the list has them all, and none of their secrets", func(t *testing.T) {
@@ -93,14 +95,14 @@ func TestKeys(t *testing.T) {
 	t.Run("what partners get is the certificate", func(t *testing.T) {
 		out := must("show", "north", "2027")
 		name := filepath.Join(dir, "shown.pem")
-		writeText(t, name, []byte(out))
+		testkit.WriteFile(t, name, []byte(out))
 		if told, err := openssl(t, "x509", "-in", name, "-noout", "-subject"); err != nil || !strings.Contains(told, "edi.north.example") {
 			t.Errorf("%v %s", err, told)
 		}
 	})
 	t.Run("a request is one that openssl takes", func(t *testing.T) {
 		name := filepath.Join(dir, "own.csr")
-		writeText(t, name, []byte(must("request", "north", "2027", "--name", "edi.north.example")))
+		testkit.WriteFile(t, name, []byte(must("request", "north", "2027", "--name", "edi.north.example")))
 		if told, err := openssl(t, "req", "-in", name, "-verify", "-noout", "-subject"); err != nil || !strings.Contains(told, "edi.north.example") {
 			t.Errorf("%v %s", err, told)
 		}
@@ -116,8 +118,8 @@ func TestKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		former := filepath.Join(dir, "former")
-		writeText(t, former, old)
-		writeText(t, file, []byte(strings.Repeat("ab", 32)))
+		testkit.WriteFile(t, former, old)
+		testkit.WriteFile(t, file, []byte(strings.Repeat("ab", 32)))
 		if r := do("request", "north", "2027", "--name", "x"); r.code != exitFailed || !strings.Contains(r.stderr, "the master key is missing: it is sealed under") {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
@@ -149,7 +151,7 @@ func TestKeys(t *testing.T) {
 	})
 	t.Run("that the master key does not open them is told by list and doctor, and a retired one is no matter", func(t *testing.T) {
 		other := filepath.Join(dir, "other")
-		writeText(t, other, []byte(strings.Repeat("cd", 32)))
+		testkit.WriteFile(t, other, []byte(strings.Repeat("cd", 32)))
 		env := []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_MASTER_KEY_FILE=" + other}
 		r := edigw(t, "", env, "keys", "list")
 		if r.code != 0 || strings.Count(r.out, "cannot be opened") != 3 || strings.Count(r.stderr, "the master key is missing: it is sealed under") != 3 {

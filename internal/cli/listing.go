@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+
+	"github.com/edigw/edigw/internal/client"
 )
 
 // listing is what a list of the API takes that may be long: a page, unless all are
@@ -80,7 +82,7 @@ func list[T any](a *app, l listing, path string, query url.Values, titles []stri
 	return nil
 }
 
-func listJSON(a *app, c *client, l listing, path string, query url.Values) error {
+func listJSON(a *app, c *client.Client, l listing, path string, query url.Values) error {
 	if !l.All {
 		_, err := eachPage(a, c, l, path, query, func(_ []json.RawMessage, body []byte) error { return a.rawJSON(body) })
 		return err
@@ -107,7 +109,7 @@ func listJSON(a *app, c *client, l listing, path string, query url.Values) error
 
 // eachPage gives the items of a page and its text, and goes on with the following
 // ones where all are asked for; else it gives where they go on, "" at the end.
-func eachPage(a *app, c *client, l listing, path string, query url.Values, do func(items []json.RawMessage, body []byte) error) (next string, err error) {
+func eachPage(a *app, c *client.Client, l listing, path string, query url.Values, do func(items []json.RawMessage, body []byte) error) (next string, err error) {
 	if query == nil {
 		query = l.filters()
 	}
@@ -116,7 +118,7 @@ func eachPage(a *app, c *client, l listing, path string, query url.Values, do fu
 			Items []json.RawMessage `json:"items"`
 			Next  string            `json:"next"`
 		}
-		body, err := c.ask(a, http.MethodGet, path, query, nil, &page)
+		body, err := c.Call(a.ctx, http.MethodGet, path, query, nil, &page)
 		if err != nil {
 			return "", err
 		}

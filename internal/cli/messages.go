@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/display"
 )
 
 type messagesCommand struct {
@@ -157,7 +159,7 @@ func (c *messagesShow) Run(a *app) error {
 		return err
 	}
 	var m message
-	body, err := api.ask(a, http.MethodGet, c.path(), nil, nil, &m)
+	body, err := api.Call(a.ctx, http.MethodGet, c.path(), nil, nil, &m)
 	if err != nil {
 		return err
 	}
@@ -172,11 +174,11 @@ func (m *message) table(a *app) error {
 	if len(m.KeptBy) > 0 {
 		kept += ", and as long as there is: " + strings.ReplaceAll(strings.Join(m.KeptBy, ", "), "_", " ")
 	}
-	if _, err := fmt.Fprintf(a.stdout, "%s key %s\n  partner %s, first on %s, kept %s\n", m.Kind, printable(m.MessageID), printable(m.Partner), clock(m.FirstAt), kept); err != nil {
+	if _, err := fmt.Fprintf(a.stdout, "%s key %s\n  partner %s, first on %s, kept %s\n", m.Kind, display.Printable(m.MessageID), display.Printable(m.Partner), clock(m.FirstAt), kept); err != nil {
 		return err
 	}
 	for _, r := range m.Carried {
-		if _, err := fmt.Fprintf(a.stdout, "  carried %s %s\n", printable(r.Partner), printable(r.MessageID)); err != nil {
+		if _, err := fmt.Fprintf(a.stdout, "  carried %s %s\n", display.Printable(r.Partner), display.Printable(r.MessageID)); err != nil {
 			return err
 		}
 	}
@@ -307,7 +309,7 @@ func (c *messagesRaw) Run(a *app) (err error) {
 	if c.Header {
 		asked.Set("with", "header")
 	}
-	resp, err := api.do(a, http.MethodGet, path+"/raw", asked, "", nil)
+	resp, err := api.Do(a.ctx, http.MethodGet, path+"/raw", asked, "", nil)
 	if err != nil {
 		return err
 	}

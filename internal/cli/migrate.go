@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strconv"
 
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/migrations"
 )
 
@@ -15,24 +16,24 @@ type migrateCommand struct {
 type migrateSchema struct {
 	Status bool   `help:"Only say which migrations the database has."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
-	databaseFlags
+	server.DatabaseConfig
 }
 
 // Run migrates, or tells the status; a migration that is missing is a finding
 // of --status.
 func (c *migrateSchema) Run(a *app) (err error) {
 	log := a.logger("text", "info")
-	db, err := a.openDatabase(a.ctx, c.databaseFlags, a.logger("text", "warn"))
+	db, err := server.OpenDatabase(a.ctx, a.grammar.DataDir, c.DatabaseConfig, a.logger("text", "warn"))
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, db.close(a.ctx)) }()
+	defer func() { err = errors.Join(err, db.Close(a.ctx)) }()
 	if !c.Status {
-		if err := db.migrate(a.ctx, log); err != nil {
+		if err := db.Migrate(a.ctx, log); err != nil {
 			return err
 		}
 	}
-	list, err := migrations.Status(a.ctx, db.pool)
+	list, err := migrations.Status(a.ctx, db.Pool)
 	if err != nil {
 		return err
 	}

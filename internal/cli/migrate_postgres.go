@@ -7,6 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/faults"
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -18,13 +20,13 @@ type migratePostgres struct {
 
 // Run moves, and says on standard output what was done.
 func (c *migratePostgres) Run(a *app) error {
-	dir := embeddedDir(a.grammar.DataDir)
+	dir := server.EmbeddedDir(a.grammar.DataDir)
 	leaves := false
 	moved, err := embeddedpg.Move(a.ctx, embeddedpg.MoveOptions{
-		DataDir: dir, Bin: c.Bin, Newest: newestServer, CheckOnly: c.Check,
+		DataDir: dir, Bin: c.Bin, Newest: server.NewestPostgreSQL, CheckOnly: c.Check,
 		Log:  a.logger("text", c.LogLevel),
 		Say:  func(line string) { _, _ = fmt.Fprintln(a.stdout, line) }, // the move does not depend on who reads
-		Hook: moveHook(a),
+		Hook: faults.Hook(a.env),
 		Carried: func(ctx context.Context, url string, former int64) (err error) {
 			leaves, err = carried(ctx, url, former)
 			return err
@@ -49,7 +51,7 @@ func (c *migratePostgres) Run(a *app) error {
 
 // carried lets go on leaving what left before.
 func carried(ctx context.Context, url string, former int64) (leaves bool, err error) {
-	pool, err := connect(ctx, url, 4, nil, nil)
+	pool, err := server.Connect(ctx, url, 4, nil, nil)
 	if err != nil {
 		return false, err
 	}

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/inspect"
 )
 
 // ran is what a command did.
@@ -91,12 +93,12 @@ func TestInspectTellsEveryInterchangeAndMessage(t *testing.T) {
 	var answer struct {
 		Interchanges []struct {
 			Syntax           string
-			Sender           party
+			Sender           inspect.Party
 			ControlReference string `json:"control_reference"`
 			MessageID        string `json:"message_id"`
 			Payload          string `json:"payload_sha256"`
 			Content          string `json:"content_sha256"`
-			Messages         []inspectedMessage
+			Messages         []inspect.Message
 		}
 		Findings []struct{ Severity, Code string }
 	}
@@ -106,7 +108,7 @@ func TestInspectTellsEveryInterchangeAndMessage(t *testing.T) {
 	if len(answer.Interchanges) != 2 || len(answer.Interchanges[0].Messages) != 1 || len(answer.Interchanges[1].Messages) != 2 || len(answer.Findings) != 0 {
 		t.Fatalf("%s", got.out)
 	}
-	want := inspectedMessage{Type: "INVOIC", Version: "D.96A.EAN008", Reference: "2", DocumentNumber: "RG-9", Segments: 17}
+	want := inspect.Message{Type: "INVOIC", Version: "D.96A.EAN008", Reference: "2", DocumentNumber: "RG-9", Segments: 17}
 	if diff := cmp.Diff(want, answer.Interchanges[1].Messages[1]); diff != "" {
 		t.Error(diff)
 	}

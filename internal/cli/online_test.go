@@ -16,6 +16,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/pgtest"
 )
@@ -25,15 +28,15 @@ type gatewayUnderTest struct {
 	t    *testing.T
 	dir  string
 	url  string // of its database
-	at   localAccess
-	log  *buffer
+	at   client.LocalAccess
+	log  *testkit.LogBuffer
 	stop func() int
 }
 
 // serveGateway runs `edigw serve` on a database of its own.
 func serveGateway(t *testing.T, args ...string) *gatewayUnderTest {
 	t.Helper()
-	g := &gatewayUnderTest{t: t, dir: t.TempDir(), url: withMonths(t), log: &buffer{}}
+	g := &gatewayUnderTest{t: t, dir: t.TempDir(), url: withMonths(t), log: &testkit.LogBuffer{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	code := make(chan int, 1)
 	args = append([]string{"serve", "--data-dir", g.dir, "--database-url", g.url, "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0"}, args...)
@@ -53,7 +56,7 @@ func serveGateway(t *testing.T, args ...string) *gatewayUnderTest {
 	})
 	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) {
 		var err error
-		if g.at, err = readLocalAccess(g.dir); err == nil {
+		if g.at, err = client.ReadLocalAccess(g.dir); err == nil {
 			return g
 		}
 		if time.Now().After(deadline) {
@@ -114,7 +117,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 	}
 
 	t.Run("api.json is for its owner alone", func(t *testing.T) {
-		st, err := os.Stat(localAccessFile(g.dir))
+		st, err := os.Stat(client.LocalAccessFile(g.dir))
 		if err != nil || st.Mode().Perm() != 0o600 {
 			t.Errorf("%v %v", st.Mode(), err)
 		}
@@ -449,9 +452,9 @@ func TestASecondStartKeepsTheLocalToken(t *testing.T) {
 	first := g.at.Token
 	g.stop()
 	ctx, cancel := context.WithCancel(t.Context())
-	var log buffer
+	var log testkit.LogBuffer
 	code := make(chan int, 1)
-	before, err := os.Stat(localAccessFile(g.dir))
+	before, err := os.Stat(client.LocalAccessFile(g.dir))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -459,10 +462,10 @@ func TestASecondStartKeepsTheLocalToken(t *testing.T) {
 		code <- Run(ctx, []string{"serve", "--data-dir", g.dir, "--database-url", g.url, "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0"}, nil, io.Discard, &log, lookup(nil))
 	}()
 	waitFor(t, func() bool {
-		st, err := os.Stat(localAccessFile(g.dir))
+		st, err := os.Stat(client.LocalAccessFile(g.dir))
 		return err == nil && !os.SameFile(before, st)
 	})
-	at, err := readLocalAccess(g.dir)
+	at, err := client.ReadLocalAccess(g.dir)
 	if err != nil || at.Token != first {
 		t.Errorf("the token changed: %v", err)
 	}
@@ -470,43 +473,6 @@ func TestASecondStartKeepsTheLocalToken(t *testing.T) {
 	if c := <-code; c != 0 {
 		t.Errorf("exit %d: %s", c, &log)
 	}
-}
-
-func TestADurableServerIsReady(t *testing.T) {
-	server, _ := pgtest.Server(t)
-	pool := connected(t, server.URL())
-	for _, c := range checks(&database{pool: pool}) {
-		if err := c.Run(t.Context()); err != nil {
-			t.Errorf("%s: %v", c.Name, err)
-		}
-	}
-	t.Run("and its sessions are what the gateway needs, whatever the URL says", func(t *testing.T) {
-		for name, want := range map[string]string{"synchronous_commit": "on", "jit": "off", "lock_timeout": "2s", "TimeZone": "UTC", "application_name": "edigw"} {
-			var got string
-			if err := pool.QueryRow(t.Context(), `select current_setting($1)`, name).Scan(&got); err != nil || got != want {
-				t.Errorf("%s is %q: %v", name, got, err)
-			}
-		}
-	})
-}
-
-func TestADatabaseWithoutSchemaIsNotReady(t *testing.T) {
-	pool := connected(t, pgtest.EmptyURL(t))
-	for _, c := range checks(&database{pool: pool}) {
-		if err := c.Run(t.Context()); c.Name == "schema" && (err == nil || !strings.Contains(err.Error(), "run `edigw migrate`")) {
-			t.Errorf("%s: %v", c.Name, err)
-		}
-	}
-}
-
-func connected(t *testing.T, url string) *pgxpool.Pool {
-	t.Helper()
-	pool, err := connect(t.Context(), url, 4, nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(pool.Close)
-	return pool
 }
 
 func TestServeFailsWithWhatToDo(t *testing.T) {
@@ -554,8 +520,8 @@ func TestDemo(t *testing.T) {
 }
 
 func TestTheCommandLineOverTLS(t *testing.T) {
-	certificate, key := selfSigned(t, t.TempDir(), "ops")
-	ingress, ingressKey := selfSigned(t, t.TempDir(), "ingress")
+	certificate, key := testkit.SelfSigned(t, t.TempDir(), "ops")
+	ingress, ingressKey := testkit.SelfSigned(t, t.TempDir(), "ingress")
 	g := serveGateway(t, "--ops-tls-cert", certificate, "--ops-tls-key", key, "--tls-cert", ingress, "--tls-key", ingressKey)
 	if !strings.HasPrefix(g.at.URL, "https://") || !strings.HasPrefix(g.at.Ingress, "https://") {
 		t.Fatalf("%+v", g.at)
@@ -566,7 +532,7 @@ func TestTheCommandLineOverTLS(t *testing.T) {
 		at := g.at
 		at.Certificate = ingress
 		other := t.TempDir()
-		if err := writePrivate(localAccessFile(other), at); err != nil {
+		if err := server.WritePrivateJSON(client.LocalAccessFile(other), at); err != nil {
 			t.Fatal(err)
 		}
 		r := edigw(t, "", nil, "partners", "list", "--data-dir", other)
@@ -582,18 +548,17 @@ func TestTheCommandLineOverTLS(t *testing.T) {
 	})
 }
 
-func TestALocalAddressIsReachable(t *testing.T) {
-	for bound, want := range map[string]string{
-		"http://[::]:8081": "http://127.0.0.1:8081", "https://0.0.0.0:8081": "https://127.0.0.1:8081",
-		"http://192.0.2.1:8081": "http://192.0.2.1:8081", "http://[2001:db8::1]:8081": "http://[2001:db8::1]:8081",
-	} {
-		if got := reachable(bound); got != want {
-			t.Errorf("%s: %s, want %s", bound, got, want)
-		}
-	}
-}
-
 // withMonths gives a database that has the partitions of the coming months.
 var withMonths = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, monthly...)
+	return journal.EnsurePartitions(ctx, pool, server.PartitionedTables...)
 })
+
+func connected(t *testing.T, url string) *pgxpool.Pool {
+	t.Helper()
+	pool, err := server.Connect(t.Context(), url, 4, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(pool.Close)
+	return pool
+}

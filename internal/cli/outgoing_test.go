@@ -9,21 +9,6 @@ import (
 
 func TestHoldOutgoing(t *testing.T) {
 	g := serveGateway(t, "--hold-outgoing")
-	t.Run("and control numbers skip ahead, once where it is held already", func(t *testing.T) {
-		pool := pgtest.Pool(t, g.url)
-		if _, err := pool.Exec(t.Context(), `insert into control_number (partner_id, scope, next) values ('acme', 'interchange', 7); update outgoing set held_since = null`); err != nil {
-			t.Fatal(err)
-		}
-		for range 2 {
-			if err := restorable(pool).Hold(t.Context(), "it was started with --hold-outgoing"); err != nil {
-				t.Fatal(err)
-			}
-		}
-		var next int64
-		if err := pool.QueryRow(t.Context(), `select next from control_number where partner_id = 'acme'`).Scan(&next); err != nil || next != 100_007 {
-			t.Errorf("goes on with %d, %v", next, err)
-		}
-	})
 	t.Run("a start with --hold-outgoing says everywhere that nothing leaves, and takes deliveries", func(t *testing.T) {
 		if _, text := g.get("/readyz"); !strings.Contains(text, "[!] outgoing: nothing leaves") {
 			t.Error(text)

@@ -2,26 +2,22 @@ package cli
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	"github.com/edigw/edigw/internal/display"
 )
 
 // json writes v, indented, to standard output.
 func (a *app) json(v any) error {
-	text, err := jsonLines(v)
+	text, err := display.IndentedJSON(v)
 	if err != nil {
 		return err
 	}
 	_, err = a.stdout.Write(text)
 	return err
-}
-
-func jsonLines(v any) ([]byte, error) {
-	text, err := json.MarshalIndent(v, "", "  ")
-	return append(text, '\n'), err
 }
 
 // rawJSON writes what the API answered.
@@ -37,7 +33,7 @@ func (a *app) table(titles []string, rows [][]string) error {
 	line := func(cells []string) error {
 		clean := make([]string, len(cells))
 		for i, c := range cells {
-			clean[i] = printable(c)
+			clean[i] = display.Printable(c)
 		}
 		_, err := fmt.Fprintln(w, strings.TrimRight(strings.Join(clean, "\t"), "\t"))
 		return err

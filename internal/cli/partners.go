@@ -15,6 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/targets"
 )
@@ -55,14 +57,14 @@ func (c *partnersApply) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	found, err := api.sendPartners(a, specs, http.MethodPost, "/configuration/diff", "")
+	found, err := a.sendPartners(api, specs, http.MethodPost, "/configuration/diff", "")
 	if err != nil {
 		return err
 	}
-	if err := api.undone(a, specs, found.Changes, c.Overwrite); err != nil {
+	if err := a.undone(api, specs, found.Changes, c.Overwrite); err != nil {
 		return err
 	}
-	answer, err := api.sendPartners(a, specs, http.MethodPut, "/partners", found.tag)
+	answer, err := a.sendPartners(api, specs, http.MethodPut, "/partners", found.tag)
 	if err != nil {
 		return err
 	}
@@ -145,7 +147,7 @@ func yamlFiles(names []string) ([]string, error) {
 
 // faultsInFiles tells what the gateway refused under the files' own names: it
 // saw one text that was made of all of them.
-func faultsInFiles(p *problem, specs []partners.Spec) error {
+func faultsInFiles(p *client.Problem, specs []partners.Spec) error {
 	var starts []int // line of the sent text in which each spec begins
 	line := 1
 	for _, s := range specs {
@@ -223,7 +225,11 @@ func (c *partnersToken) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	body, token, err := api.partnerToken(a, c.Partner, c.Label, c.Expires)
+	expires, err := expiry(c.Expires)
+	if err != nil {
+		return err
+	}
+	body, token, err := api.IssuePartnerToken(a.ctx, c.Partner, c.Label, expires)
 	if err != nil {
 		return err
 	}
@@ -232,23 +238,6 @@ func (c *partnersToken) Run(a *app) error {
 	}
 	_, err = fmt.Fprintln(a.stdout, token)
 	return err
-}
-
-// partnerToken has a token made that a partner shows on plain HTTP.
-func (c *client) partnerToken(a *app, partner, label string, holds time.Duration) (body []byte, token string, err error) {
-	send := map[string]any{"label": label}
-	expires, err := expiry(holds)
-	if err != nil {
-		return nil, "", err
-	}
-	if !expires.IsZero() {
-		send["expires_at"] = expires
-	}
-	var made struct {
-		Token string `json:"token"`
-	}
-	body, err = c.ask(a, http.MethodPost, "/partners/"+url.PathEscape(partner)+"/tokens", nil, send, &made)
-	return body, made.Token, err
 }
 
 type partnersRevoke struct {
@@ -263,9 +252,9 @@ func (c *partnersRevoke) Run(a *app) error {
 		return err
 	}
 	path := "/partners/" + url.PathEscape(c.Partner) + "/tokens/" + url.PathEscape(c.Label)
-	if _, err := api.ask(a, http.MethodDelete, path, nil, nil, nil); err != nil {
+	if _, err := api.Call(a.ctx, http.MethodDelete, path, nil, nil, nil); err != nil {
 		return err
 	}
-	a.progress("token %s of %s is revoked", printable(c.Label), printable(c.Partner))
+	a.progress("token %s of %s is revoked", display.Printable(c.Label), display.Printable(c.Partner))
 	return nil
 }

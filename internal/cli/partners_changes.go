@@ -12,6 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -24,13 +27,13 @@ type configured struct {
 }
 
 // partnersOf reads YAML files, and gives who is to be sent what they say.
-func (a *app) partnersOf(to connection, files []string) (*client, []partners.Spec, error) {
+func (a *app) partnersOf(to connection, files []string) (*client.Client, []partners.Spec, error) {
 	specs, err := a.readPartners(files)
 	if err != nil {
 		return nil, nil, err
 	}
 	if len(specs) == 0 {
-		return nil, nil, usage("there is no partner in %s", strings.Join(files, ", "))
+		return nil, nil, usage.Errorf("there is no partner in %s", strings.Join(files, ", "))
 	}
 	api, err := a.client(to)
 	return api, specs, err
@@ -38,7 +41,7 @@ func (a *app) partnersOf(to connection, files []string) (*client, []partners.Spe
 
 // sendPartners sends specs, on the configuration of an entity tag if that is not
 // empty.
-func (c *client) sendPartners(a *app, specs []partners.Spec, method, path, tag string) (answer configured, err error) {
+func (a *app) sendPartners(c *client.Client, specs []partners.Spec, method, path, tag string) (answer configured, err error) {
 	text, err := partners.Write(specs)
 	if err != nil {
 		return answer, err
@@ -47,8 +50,8 @@ func (c *client) sendPartners(a *app, specs []partners.Spec, method, path, tag s
 	if tag != "" {
 		headers = []string{"If-Match", tag}
 	}
-	resp, err := c.do(a, method, path, nil, "application/yaml", bytes.NewReader(text), headers...)
-	if p := (*problem)(nil); errors.As(err, &p) && p.is("changed-meanwhile") {
+	resp, err := c.Do(a.ctx, method, path, nil, "application/yaml", bytes.NewReader(text), headers...)
+	if p := (*client.Problem)(nil); errors.As(err, &p) && p.HasType("changed-meanwhile") {
 		return answer, changedMeanwhile(p)
 	} else if errors.As(err, &p) && len(p.Errors) > 0 {
 		return answer, faultsInFiles(p, specs)
@@ -68,10 +71,10 @@ func (c *client) sendPartners(a *app, specs []partners.Spec, method, path, tag s
 }
 
 // changedMeanwhile tells what came between.
-func changedMeanwhile(p *problem) error {
+func changedMeanwhile(p *client.Problem) error {
 	text := "nothing was changed: somebody else changed the configuration meanwhile; look at it, and apply again"
 	for _, f := range p.Errors {
-		text += "\n  " + printable(f.Key+": "+f.Detail)
+		text += "\n  " + display.Printable(f.Key+": "+f.Detail)
 	}
 	return errors.New(text)
 }
@@ -82,11 +85,11 @@ func (c configured) tell(a *app, output, nothing string) error {
 		return a.rawJSON(c.body)
 	}
 	for _, ch := range c.Changes {
-		if _, err := fmt.Fprintln(a.stdout, printable(ch.String())); err != nil {
+		if _, err := fmt.Fprintln(a.stdout, display.Printable(ch.String())); err != nil {
 			return err
 		}
 		for _, f := range ch.Fields {
-			if _, err := fmt.Fprintln(a.stdout, "  "+printable(f.String())); err != nil {
+			if _, err := fmt.Fprintln(a.stdout, "  "+display.Printable(f.String())); err != nil {
 				return err
 			}
 		}
@@ -108,7 +111,7 @@ func (c *partnersDiff) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	answer, err := api.sendPartners(a, specs, http.MethodPost, "/configuration/diff", "")
+	answer, err := a.sendPartners(api, specs, http.MethodPost, "/configuration/diff", "")
 	if err != nil {
 		return err
 	}
@@ -131,7 +134,7 @@ func (c *partnersExport) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	text, err := api.ask(a, http.MethodGet, "/configuration", filters("partner", c.Partner), nil, nil)
+	text, err := api.Call(a.ctx, http.MethodGet, "/configuration", filters("partner", c.Partner), nil, nil)
 	if err != nil {
 		return err
 	}
@@ -153,10 +156,10 @@ func (c *partnersSet) Run(a *app) error {
 	for _, s := range c.Settings {
 		key, value, ok := strings.Cut(s, "=")
 		if !ok || key == "" {
-			return usage("%q is no setting; write it like on_drift=hold", s)
+			return usage.Errorf("%q is no setting; write it like on_drift=hold", s)
 		}
 		if err := put(patch, strings.Split(key, "."), value); err != nil {
-			return usage("%s: %w", key, err)
+			return usage.Errorf("%s: %w", key, err)
 		}
 	}
 	text, err := json.Marshal(patch)
@@ -171,11 +174,11 @@ func (c *partnersSet) Run(a *app) error {
 	var now struct {
 		Revision int32 `json:"revision"`
 	}
-	if _, err := api.ask(a, http.MethodGet, path, nil, nil, &now); err != nil {
+	if _, err := api.Call(a.ctx, http.MethodGet, path, nil, nil, &now); err != nil {
 		return err
 	}
 	var answer configured
-	answer.body, err = api.answer(a, http.MethodPatch, path, nil, "application/merge-patch+json", bytes.NewReader(text), &answer,
+	answer.body, err = api.CallBody(a.ctx, http.MethodPatch, path, nil, "application/merge-patch+json", bytes.NewReader(text), &answer,
 		"If-Match", strconv.Quote(strconv.Itoa(int(now.Revision))))
 	if err != nil {
 		return err
@@ -231,7 +234,7 @@ type partnersHistory struct {
 func (c *partnersHistory) Run(a *app) error {
 	if c.Revision != 0 {
 		if c.Organisation {
-			return usage("--revision is of partners; leave --organisation out")
+			return usage.Errorf("--revision is of partners; leave --organisation out")
 		}
 		output := "yaml"
 		if c.Output == "json" {
@@ -281,7 +284,7 @@ func (c *partnersRestore) Run(a *app) error {
 		choice = filters("credentials", "true")
 	}
 	path := "/partners/" + url.PathEscape(c.Partner) + "/revisions/" + strconv.Itoa(c.Revision) + "/restore"
-	if answer.body, err = api.ask(a, http.MethodPost, path, choice, nil, &answer); err != nil {
+	if answer.body, err = api.Call(a.ctx, http.MethodPost, path, choice, nil, &answer); err != nil {
 		return err
 	}
 	why := "it is not the partner's now, which --with-credentials would change"
@@ -289,10 +292,10 @@ func (c *partnersRestore) Run(a *app) error {
 		why = "it was revoked since, or is another's"
 	}
 	for _, label := range answer.Tokens {
-		a.progress("token %s stays away: %s", printable(label), why)
+		a.progress("token %s stays away: %s", display.Printable(label), why)
 	}
 	for _, label := range answer.Certificates {
-		a.progress("certificate %s stays away: %s", printable(label), why)
+		a.progress("certificate %s stays away: %s", display.Printable(label), why)
 	}
 	return answer.tell(a, c.Output, "nothing changed: it is so already")
 }

@@ -16,7 +16,7 @@ func TestPartnersFromTheCommandLine(t *testing.T) {
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	t.Run("what is exported is no difference, and applied no change", func(t *testing.T) {
 		file := filepath.Join(dir, "export.yaml")
-		writeText(t, file, []byte(g.must(nil, "partners", "export").out))
+		testkit.WriteFile(t, file, []byte(g.must(nil, "partners", "export").out))
 		if r := g.must(nil, "partners", "diff", "-f", file); r.out != "" || r.stderr != "no difference\n" {
 			t.Errorf("%q %q", r.out, r.stderr)
 		}
@@ -26,7 +26,7 @@ func TestPartnersFromTheCommandLine(t *testing.T) {
 	})
 	t.Run("a difference is told and ends in 3, and changes nothing", func(t *testing.T) {
 		file := filepath.Join(dir, "other.yaml")
-		writeText(t, file, []byte("kind: Partner\nid: acme\nname: ACME\norganisation: north\non_drift: hold\n"))
+		testkit.WriteFile(t, file, []byte("kind: Partner\nid: acme\nname: ACME\norganisation: north\non_drift: hold\n"))
 		for range 2 {
 			r := g.do("partners", "diff", "-f", file)
 			if r.code != exitFindings || !strings.Contains(r.out, "partner acme: changed (revision 2)\n") || !strings.Contains(r.out, "  on_drift: reject → hold\n") {

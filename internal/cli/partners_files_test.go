@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestPartnersFromFolders(t *testing.T) {
@@ -17,9 +19,9 @@ func TestPartnersFromFolders(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	writeText(t, filepath.Join(data, "acme.yaml"), []byte("kind: Partner\n"))
-	writeText(t, filepath.Join(mount, "more", "globex.yml"), []byte("kind: Partner\n"))
-	writeText(t, filepath.Join(mount, "notes.txt"), []byte("x"))
+	testkit.WriteFile(t, filepath.Join(data, "acme.yaml"), []byte("kind: Partner\n"))
+	testkit.WriteFile(t, filepath.Join(mount, "more", "globex.yml"), []byte("kind: Partner\n"))
+	testkit.WriteFile(t, filepath.Join(mount, "notes.txt"), []byte("x"))
 	for link, to := range map[string]string{
 		filepath.Join(mount, "..data"):    filepath.Base(data),
 		filepath.Join(mount, "acme.yaml"): filepath.Join("..data", "acme.yaml"),

@@ -1,10 +1,6 @@
 package cli
 
 import (
-	"bytes"
-	"context"
-	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -12,67 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/partners/keys"
 	"github.com/edigw/edigw/web"
 )
-
-// front is what partners see of this gateway; the listeners come later.
-func (s *started) front(c *serveCommand, store *keys.Store) web.Front {
-	return web.Front{
-		URL: func() string {
-			if c.PublicURL != "" {
-				return strings.TrimRight(c.PublicURL, "/")
-			}
-			return s.access.Ingress
-		},
-		Certificate: func() *x509.Certificate {
-			if s.ingress == nil || s.ingress.pair == nil {
-				return nil
-			}
-			pair, err := s.ingress.pair.get(nil)
-			if err != nil {
-				return nil // it always gives the last good one
-			}
-			return pair.Leaf
-		},
-		MaxBody: c.MaxBody,
-		Keys: func(ctx context.Context, organisation string) ([]web.SheetKey, error) {
-			list, err := store.List(ctx)
-			if err != nil {
-				return nil, err
-			}
-			var ours []web.SheetKey
-			for _, k := range list {
-				now := time.Now()
-				if k.Organisation != organisation || k.Retired != nil || !now.Before(k.End()) {
-					continue
-				}
-				told := []*keys.Certificate{k.Present(now)}
-				if next := k.Next(now); next != nil && next != told[0] {
-					told = append(told, next)
-				}
-				for _, c := range told {
-					var b bytes.Buffer
-					for _, cert := range c.Chain {
-						if err := pem.Encode(&b, &pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw}); err != nil {
-							return nil, err
-						}
-					}
-					from, until := c.Window()
-					if k.From.After(from) {
-						from = k.From
-					}
-					if k.Until != nil && k.Until.Before(until) {
-						until = *k.Until
-					}
-					ours = append(ours, web.SheetKey{Label: k.Label, Purposes: k.Purposes, Fingerprint: partners.Fingerprint(c.Leaf()), From: from.UTC(), Until: until.UTC(), PEM: b.String()})
-				}
-			}
-			return ours, nil
-		},
-	}
-}
 
 type partnersSheet struct {
 	Partner string `arg:"" help:"The partner's id."`
@@ -135,7 +74,7 @@ func (c *partnersSheet) Run(a *app) error {
 		return err
 	}
 	var s sheetTold
-	body, err := api.ask(a, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/sheet", nil, nil, &s)
+	body, err := api.Call(a.ctx, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/sheet", nil, nil, &s)
 	if err != nil {
 		return err
 	}
@@ -165,7 +104,7 @@ func (s *sheetTold) markdown() string {
 	line := func(format string, args ...any) {
 		for i, arg := range args {
 			if text, ok := arg.(string); ok {
-				args[i] = printable(text)
+				args[i] = display.Printable(text)
 			}
 		}
 		fmt.Fprintf(&b, format+"\n", args...)

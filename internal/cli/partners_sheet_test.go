@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestPartnersSheet(t *testing.T) {
 	dir := t.TempDir()
-	certFile, keyFile := selfSigned(t, dir, "edi.north.example")
+	certFile, keyFile := testkit.SelfSigned(t, dir, "edi.north.example")
 	g := serveGateway(t, "--tls-cert", certFile, "--tls-key", keyFile, "--public-url", "https://edi.north.example/", "--max-body", "1000000")
 	cert, _ := ownCertificate(t, dir, "acme")
 	withCertificates(t, g, dir, "label: first, file: "+cert+", purposes: [tls_client, as2_sign], pin: key")

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -27,7 +29,7 @@ type revisionTold struct {
 // that without anybody's having meant it. It refuses, and says who changed what; a
 // value that both have changed is told, and the file's is taken. overwrite tells all
 // of it and refuses nothing.
-func (c *client) undone(a *app, specs []partners.Spec, changes partners.Changes, overwrite bool) error {
+func (a *app) undone(c *client.Client, specs []partners.Spec, changes partners.Changes, overwrite bool) error {
 	var undone, told []string
 	for _, ch := range changes {
 		i := slices.IndexFunc(specs, func(s partners.Spec) bool {
@@ -37,7 +39,7 @@ func (c *client) undone(a *app, specs []partners.Spec, changes partners.Changes,
 		if i < 0 {
 			continue
 		}
-		since, err := c.revisionsSince(a, ch.Kind, ch.ID, specs[i])
+		since, err := a.revisionsSince(c, ch.Kind, ch.ID, specs[i])
 		if err != nil {
 			return err
 		}
@@ -55,11 +57,11 @@ func (c *client) undone(a *app, specs []partners.Spec, changes partners.Changes,
 		}
 	}
 	if len(undone) > 0 && !overwrite {
-		return errors.New("nothing was changed: it would undo what was changed since the file was exported\n  " + printableLines(strings.Join(undone, "\n  ")) +
+		return errors.New("nothing was changed: it would undo what was changed since the file was exported\n  " + display.PrintableLines(strings.Join(undone, "\n  ")) +
 			"\nexport it again and make the change on that, or say --overwrite")
 	}
 	for _, line := range append(undone, told...) {
-		a.progress("overwritten: %s", printable(line))
+		a.progress("overwritten: %s", display.Printable(line))
 	}
 	return nil
 }
@@ -67,7 +69,7 @@ func (c *client) undone(a *app, specs []partners.Spec, changes partners.Changes,
 // revisionsSince gives the revisions after the one that a spec is an export of, the
 // latest first; none where that is another gateway's of the same number, or not kept
 // any more.
-func (c *client) revisionsSince(a *app, kind, id string, of partners.Spec) ([]revisionTold, error) {
+func (a *app) revisionsSince(c *client.Client, kind, id string, of partners.Spec) ([]revisionTold, error) {
 	path := "/partners/"
 	if kind == "Organisation" {
 		path = "/organisations/"
@@ -78,7 +80,7 @@ func (c *client) revisionsSince(a *app, kind, id string, of partners.Spec) ([]re
 			Items []revisionTold `json:"items"`
 			Next  string         `json:"next"`
 		}
-		if _, err := c.ask(a, http.MethodGet, path+url.PathEscape(id)+"/revisions", filters("cursor", cursor), nil, &page); err != nil {
+		if _, err := c.Call(a.ctx, http.MethodGet, path+url.PathEscape(id)+"/revisions", filters("cursor", cursor), nil, &page); err != nil {
 			return nil, err
 		}
 		for _, r := range page.Items {

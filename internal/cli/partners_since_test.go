@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestAnApplyUndoesNobodysWork(t *testing.T) {
@@ -22,7 +24,7 @@ func TestAnApplyUndoesNobodysWork(t *testing.T) {
 		if edited == text {
 			t.Fatalf("%q is not in\n%s", c.before, text)
 		}
-		writeText(t, file, []byte(edited))
+		testkit.WriteFile(t, file, []byte(edited))
 		r := g.do("partners", "apply", "-f", file)
 		if r.code != exitFailed || !strings.Contains(r.stderr, "nothing was changed: it would undo what was changed since the file was exported\n") || !strings.Contains(r.stderr, c.want) ||
 			!strings.Contains(r.stderr, `types: ["810","856","DESADV","INVOIC","ORDERS"] → ["810","856","DESADV","INVOIC"]`) {
@@ -39,7 +41,7 @@ func TestAnApplyUndoesNobodysWork(t *testing.T) {
 	t.Run("and an apply of one's own in between is no matter", func(t *testing.T) {
 		text := strings.Replace(g.must(nil, "partners", "export", "acme").out, "attempts: 7", "attempts: 8", 1)
 		for _, attempts := range []string{"attempts: 8", "attempts: 9"} {
-			writeText(t, file, []byte(strings.Replace(text, "attempts: 8", attempts, 1)))
+			testkit.WriteFile(t, file, []byte(strings.Replace(text, "attempts: 8", attempts, 1)))
 			g.must(nil, "partners", "apply", "-f", file)
 		}
 	})
@@ -53,7 +55,7 @@ func TestAnApplyUndoesNobodysWork(t *testing.T) {
 		if edited == text {
 			t.Fatal(text)
 		}
-		writeText(t, file, []byte(edited))
+		testkit.WriteFile(t, file, []byte(edited))
 		if r := g.do("partners", "apply", "-f", file); r.code != exitFailed || !strings.Contains(r.stderr, "it would undo what was changed since the file was exported") || !strings.Contains(r.stderr, "on_drift: hold → reject") {
 			t.Errorf("exit %d: %s%s", r.code, r.out, r.stderr)
 		}
@@ -63,7 +65,7 @@ func TestAnApplyUndoesNobodysWork(t *testing.T) {
 		text := g.must(nil, "partners", "export", "acme").out
 		at := strings.Index(text, "# Partner acme, revision ")
 		heading := text[at : at+strings.Index(text[at:], "\n")]
-		writeText(t, file, []byte(strings.Replace(strings.Replace(text, heading, "# Partner acme, revision 1 of 2020-01-01T00:00:00Z", 1), "attempts: 9", "attempts: 5", 1)))
+		testkit.WriteFile(t, file, []byte(strings.Replace(strings.Replace(text, heading, "# Partner acme, revision 1 of 2020-01-01T00:00:00Z", 1), "attempts: 9", "attempts: 5", 1)))
 		g.must(nil, "partners", "apply", "-f", file)
 	})
 }

@@ -3,8 +3,6 @@ package cli
 import (
 	"bytes"
 	"cmp"
-	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -17,26 +15,11 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/httpin"
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/web"
 )
-
-// foresees is what the API asks of the gateway for `partners test`: the delivery
-// that plain HTTP would make.
-func foresees(g *gateway.Gateway, now func() time.Time) func(context.Context, *partners.Partner, string, []byte) (*gateway.Receipt, error) {
-	return func(ctx context.Context, p *partners.Partner, messageID string, payload []byte) (*gateway.Receipt, error) {
-		d := &gateway.Delivery{Transport: httpin.Transport, Partner: p, Payload: edi.Bytes(payload), SHA256: sha256.Sum256(payload), Received: now(),
-			Render: httpin.Render, WithAcknowledgement: p.Policy.Acknowledge == "response"}
-		if messageID != "" {
-			d.TransportID = dedup.TransportKey(httpin.Transport, p.Organisation, messageID)
-		}
-		return g.Foresee(ctx, d)
-	}
-}
 
 type partnersTest struct {
 	Partner     string `arg:"" help:"The partner's id."`
@@ -100,14 +83,14 @@ func (c *partnersTest) Run(a *app) error {
 		send["certificate"] = partners.EncodeCertificate(cert)
 	}
 	if len(send) == 0 {
-		return usage("name a file, or --certificate")
+		return usage.Errorf("name a file, or --certificate")
 	}
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
 	var answer trialAnswer
-	body, err := api.ask(a, http.MethodPost, "/partners/"+url.PathEscape(c.Partner)+"/test", nil, send, &answer)
+	body, err := api.Call(a.ctx, http.MethodPost, "/partners/"+url.PathEscape(c.Partner)+"/test", nil, send, &answer)
 	if err != nil {
 		return err
 	}
@@ -143,12 +126,12 @@ func (t *trialAnswer) good() bool {
 func (t *trialAnswer) tell(a *app) error {
 	var b bytes.Buffer
 	if c := t.Certificate; c != nil {
-		fmt.Fprintf(&b, "certificate %s\n  fingerprint  %s\n  valid        %s to %s\n", printable(c.Subject), c.Fingerprint, clock(c.From), clock(c.Until))
+		fmt.Fprintf(&b, "certificate %s\n  fingerprint  %s\n  valid        %s to %s\n", display.Printable(c.Subject), c.Fingerprint, clock(c.From), clock(c.Until))
 		for _, p := range c.Purposes {
 			if p.Taken {
-				fmt.Fprintf(&b, "  %-12s taken: it is %q\n", p.Purpose, printable(p.Label))
+				fmt.Fprintf(&b, "  %-12s taken: it is %q\n", p.Purpose, display.Printable(p.Label))
 			} else {
-				fmt.Fprintf(&b, "  %-12s not taken: %s\n", p.Purpose, printable(p.Detail))
+				fmt.Fprintf(&b, "  %-12s not taken: %s\n", p.Purpose, display.Printable(p.Detail))
 			}
 		}
 	}
@@ -159,7 +142,7 @@ func (t *trialAnswer) tell(a *app) error {
 		}
 		fmt.Fprintln(&b)
 		if d.Detail != "" {
-			fmt.Fprintf(&b, "  %s\n", printable(d.Detail))
+			fmt.Fprintf(&b, "  %s\n", display.Printable(d.Detail))
 		}
 		if len(d.Receipt) > 0 {
 			text, err := yaml.JSONToYAML(d.Receipt)
@@ -167,7 +150,7 @@ func (t *trialAnswer) tell(a *app) error {
 				return err
 			}
 			for line := range strings.Lines(string(text)) {
-				fmt.Fprintf(&b, "  %s\n", printable(strings.TrimRight(line, "\n")))
+				fmt.Fprintf(&b, "  %s\n", display.Printable(strings.TrimRight(line, "\n")))
 			}
 		}
 		if v := d.AS2; v != nil {
@@ -182,11 +165,11 @@ func (t *trialAnswer) tell(a *app) error {
 // tellAS2 says what the partner would see over AS2.
 func tellAS2(b *bytes.Buffer, v *web.TriedAS2) {
 	if v.Failure != "" {
-		fmt.Fprintf(b, "over AS2 it could not be tried: %s\n", printable(v.Failure))
+		fmt.Fprintf(b, "over AS2 it could not be tried: %s\n", display.Printable(v.Failure))
 		return
 	}
-	fmt.Fprintf(b, "over AS2 it would be answered %s\n", printable(cmp.Or(v.Disposition, "503")))
+	fmt.Fprintf(b, "over AS2 it would be answered %s\n", display.Printable(cmp.Or(v.Disposition, "503")))
 	for _, s := range slices.Concat(v.Steps, v.Errors) {
-		fmt.Fprintf(b, "  %s\n", printable(s))
+		fmt.Fprintf(b, "  %s\n", display.Printable(s))
 	}
 }

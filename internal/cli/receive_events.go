@@ -13,6 +13,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/targets"
 )
 
@@ -34,7 +36,7 @@ func (c *subscriptionsReceive) Run(a *app) error {
 		return fmt.Errorf("%w; `edigw subscriptions secret > %s` makes one", err, c.Secret)
 	}
 	if c.Answer < 200 || c.Answer > 599 {
-		return usage("--answer must be a status from 200 to 599, not %d", c.Answer)
+		return usage.Errorf("--answer must be a status from 200 to 599, not %d", c.Answer)
 	}
 	ln, err := net.Listen("tcp", c.Listen)
 	if err != nil {
@@ -101,6 +103,6 @@ func (c *subscriptionsReceive) show(a *app, body []byte) error {
 		}
 		return a.rawJSON(line.Bytes())
 	}
-	_, err := fmt.Fprintf(a.stdout, "%s  %s  %s  %s\n", printable(e.Time), printable(e.Type), printable(e.Subject), printable(e.ID))
+	_, err := fmt.Fprintf(a.stdout, "%s  %s  %s  %s\n", display.Printable(e.Time), display.Printable(e.Type), display.Printable(e.Subject), display.Printable(e.ID))
 	return err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
 )
@@ -19,7 +20,7 @@ func TestReceiverOfWebhooks(t *testing.T) {
 	secret := targets.NewWebhookSecret()
 	send := func(t *testing.T, c subscriptionsReceive, signedBy string) (log []outbox.Attempt, shown, said string) {
 		t.Helper()
-		var out, stderr buffer
+		var out, stderr testkit.LogBuffer
 		s := httptest.NewServer(c.handler(&app{ctx: t.Context(), stdout: &out, stderr: &stderr}, secret))
 		defer s.Close()
 		guard, err := targets.NewGuard([]string{"127.0.0.1"})

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/node"
 )
 
@@ -30,12 +32,12 @@ func (c *recoverReport) Run(a *app) error {
 	query := url.Values{}
 	if c.Since != "" {
 		if _, err := time.Parse(time.RFC3339, c.Since); err != nil {
-			return usage("--since must be a time like 2026-11-28T09:14:00Z, not %q", c.Since)
+			return usage.Errorf("--since must be a time like 2026-11-28T09:14:00Z, not %q", c.Since)
 		}
 		query.Set("since", c.Since)
 	}
 	var r node.Report
-	text, err := api.ask(a, http.MethodGet, "/recovery", query, nil, &r)
+	text, err := api.Call(a.ctx, http.MethodGet, "/recovery", query, nil, &r)
 	if err != nil {
 		return err
 	}
@@ -62,9 +64,9 @@ func tellRecovery(a *app, r *node.Report) error {
 		b.WriteString("Nothing is noted outside the database (--receipt-log-days 0): what is missing is not known.\n")
 	default:
 		fmt.Fprintf(&b, "Acknowledged by the gateways of this data folder from %s to %s: %s, of which %d not in the database.\n",
-			clock(*r.Since), clock(*r.Until), plural(r.Looked, "message"), r.Missing)
+			clock(*r.Since), clock(*r.Until), display.Plural(r.Looked, "message"), r.Missing)
 		if r.Expired > 0 {
-			fmt.Fprintf(&b, "Besides, taken for purged since the dedup_window has passed, and not to be asked for: %s.\n", plural(r.Expired, "message"))
+			fmt.Fprintf(&b, "Besides, taken for purged since the dedup_window has passed, and not to be asked for: %s.\n", display.Plural(r.Expired, "message"))
 		}
 		if r.LogBegins == nil || r.LogBegins.After(*r.Since) {
 			fmt.Fprintf(&b, "What was acknowledged before %s is not noted.\n", timeOr(r.LogBegins, "now"))
@@ -72,7 +74,7 @@ func tellRecovery(a *app, r *node.Report) error {
 	}
 	for _, h := range r.Holes {
 		fmt.Fprintf(&b, "Not noted, or not whole, from %s to %s: %s. More may be missing: ask all partners for what they sent in that time.\n",
-			clock(h.From), clock(h.Until), plural(h.Answers, "answer"))
+			clock(h.From), clock(h.Until), display.Plural(h.Answers, "answer"))
 	}
 	if r.Since != nil && len(r.Others) > 0 {
 		fmt.Fprintf(&b, "Other gateways have marked this database; each has notes of its own, ask them as well: %d.\n", len(r.Others))
@@ -120,5 +122,5 @@ func timeOr(t *time.Time, none string) string {
 
 // indented sets a text off from what is said about it.
 func indented(text string) string {
-	return "  " + strings.ReplaceAll(printableLines(strings.TrimSuffix(text, "\n")), "\n", "\n  ") + "\n"
+	return "  " + strings.ReplaceAll(display.PrintableLines(strings.TrimSuffix(text, "\n")), "\n", "\n  ") + "\n"
 }

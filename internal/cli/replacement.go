@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/edigw/edigw/internal/usage"
 )
 
 // place is where a command was told to write.
@@ -27,20 +29,20 @@ var formatNames = []string{"table", "json", "yaml", "markdown", "jsonl", "csv", 
 // a new file takes it from a device, a pipe or a link as well as from a file.
 func placeOf(path string) (p place, err error) {
 	if slices.Contains(formatNames, path) {
-		return p, usage("%s is the name of a format, and a file to write is asked for here: ./%s for a file of that name", path, path)
+		return p, usage.Errorf("%s is the name of a format, and a file to write is asked for here: ./%s for a file of that name", path, path)
 	}
 	p.path = path
 	p.was, err = os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		if _, err := os.Lstat(path); err == nil {
-			return p, usage("%s is a link to what is not there", path)
+			return p, usage.Errorf("%s is a link to what is not there", path)
 		}
 		return place{path: path}, nil
 	case err != nil:
 		return p, err
 	case p.was.IsDir():
-		return p, usage("%s is a folder: name a file in it", path)
+		return p, usage.Errorf("%s is a folder: name a file in it", path)
 	case p.file():
 		p.path, err = filepath.EvalSymlinks(path)
 	}

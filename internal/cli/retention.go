@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/purge"
 )
 
@@ -38,14 +39,14 @@ func (s *purgeStanding) tell(a *app) error {
 	text := "No run is at work.\n"
 	switch {
 	case s.Run != nil:
-		text = fmt.Sprintf("Run %s is at work on %s.\n", s.Run, printable(s.Node))
+		text = fmt.Sprintf("Run %s is at work on %s.\n", s.Run, display.Printable(s.Node))
 	case s.JumpedFrom != nil && s.JumpedTo != nil:
 		text = fmt.Sprintf("Nothing is purged: the database's clock jumped from %s to %s. Where it is right: `edigw retention confirm-clock`.\n", clock(*s.JumpedFrom), clock(*s.JumpedTo))
 	case s.Refuses && s.Last != nil:
-		text = "Nothing is purged: " + printable(s.Last.Reason) + ".\n"
+		text = "Nothing is purged: " + display.Printable(s.Last.Reason) + ".\n"
 	}
 	if s.PausedAt != nil {
-		text += fmt.Sprintf("It is paused, since %s, by %s: %s.\n", clock(*s.PausedAt), printable(s.PausedBy), printable(s.PausedFor))
+		text += fmt.Sprintf("It is paused, since %s, by %s: %s.\n", clock(*s.PausedAt), display.Printable(s.PausedBy), display.Printable(s.PausedFor))
 	}
 	if s.OldestDue != nil {
 		text += "Due longest: a key whose day was " + day(s.OldestDue) + ".\n"
@@ -63,12 +64,12 @@ func (s *purgeStanding) tell(a *app) error {
 
 // tellRun writes a report.
 func tellRun(a *app, r *purge.Report) error {
-	text := fmt.Sprintf("\nRun %s of %s by %s: %s", r.ID, clock(r.Started), printable(cmp.Or(r.By, "the gateway")), r.State)
+	text := fmt.Sprintf("\nRun %s of %s by %s: %s", r.ID, clock(r.Started), display.Printable(cmp.Or(r.By, "the gateway")), r.State)
 	if r.Ended != nil {
 		text += " after " + r.Ended.Sub(r.Started).Round(time.Second).String()
 	}
 	if r.Reason != "" {
-		text += ": " + printable(r.Reason)
+		text += ": " + display.Printable(r.Reason)
 	}
 	if r.Resumes != nil {
 		text += fmt.Sprintf("; it went on with run %s, which ended without a word", r.Resumes)
@@ -115,7 +116,7 @@ func (c *retentionStatus) Run(a *app) error {
 		return err
 	}
 	var s purgeStanding
-	text, err := api.ask(a, http.MethodGet, "/retention/status", nil, nil, &s)
+	text, err := api.Call(a.ctx, http.MethodGet, "/retention/status", nil, nil, &s)
 	if err != nil {
 		return err
 	}
@@ -149,7 +150,7 @@ func (c *retentionRuns) Run(a *app) error {
 		return err
 	}
 	var r purge.Report
-	text, err := api.ask(a, http.MethodGet, "/retention/runs/"+url.PathEscape(c.RunID), nil, nil, &r)
+	text, err := api.Call(a.ctx, http.MethodGet, "/retention/runs/"+url.PathEscape(c.RunID), nil, nil, &r)
 	if err != nil {
 		return err
 	}
@@ -174,9 +175,9 @@ func (c *retentionPreview) Run(a *app) error {
 		return err
 	}
 	// It is answered when all that is due has been counted.
-	api.patient(purge.PreviewEnds + 30*time.Second)
+	api.SetResponseTimeout(purge.PreviewEnds + 30*time.Second)
 	var f purge.Foreseen
-	text, err := api.ask(a, http.MethodGet, "/retention/preview", nil, nil, &f)
+	text, err := api.Call(a.ctx, http.MethodGet, "/retention/preview", nil, nil, &f)
 	if err != nil {
 		return err
 	}
@@ -204,7 +205,7 @@ func (c *retentionPurge) Run(a *app) error {
 		return err
 	}
 	var r purge.Report
-	text, err := api.ask(a, http.MethodPost, "/retention/purge", nil, nil, &r)
+	text, err := api.Call(a.ctx, http.MethodPost, "/retention/purge", nil, nil, &r)
 	if err != nil {
 		return err
 	}
@@ -218,7 +219,7 @@ func (c *retentionPurge) Run(a *app) error {
 		poll = min(2*poll, 5*time.Second)
 		id := r.ID
 		r = purge.Report{}
-		if text, err = api.ask(a, http.MethodGet, "/retention/runs/"+id.String(), nil, nil, &r); err != nil {
+		if text, err = api.Call(a.ctx, http.MethodGet, "/retention/runs/"+id.String(), nil, nil, &r); err != nil {
 			return err
 		}
 		if time.Since(told) > 10*time.Second {
@@ -278,7 +279,7 @@ func changePurge(a *app, at connection, path string, send any) error {
 		return err
 	}
 	var s purgeStanding
-	if _, err := api.ask(a, http.MethodPost, path, nil, send, &s); err != nil {
+	if _, err := api.Call(a.ctx, http.MethodPost, path, nil, send, &s); err != nil {
 		return err
 	}
 	return s.tell(a)

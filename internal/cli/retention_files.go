@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/purge"
 )
@@ -17,8 +18,8 @@ func previewFiles(a *app, c *retentionPreview) error {
 	if err != nil {
 		return err
 	}
-	api.patient(2*purge.PreviewEnds + 30*time.Second)
-	answer, err := api.sendPartners(a, specs, http.MethodPost, "/retention/preview", "")
+	api.SetResponseTimeout(2*purge.PreviewEnds + 30*time.Second)
+	answer, err := a.sendPartners(api, specs, http.MethodPost, "/retention/preview", "")
 	if err != nil {
 		return err
 	}
@@ -55,7 +56,7 @@ func previewFiles(a *app, c *retentionPreview) error {
 			return err
 		}
 		for _, f := range ch.Fields {
-			if _, err := fmt.Fprintln(a.stdout, "  retention."+printable(f.String())); err != nil {
+			if _, err := fmt.Fprintln(a.stdout, "  retention."+display.Printable(f.String())); err != nil {
 				return err
 			}
 		}

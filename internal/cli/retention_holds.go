@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/purge"
 )
@@ -40,7 +42,7 @@ func changeHold(a *app, at connection, path, partner, messageID, reason string) 
 		return err
 	}
 	var p legalHolds
-	if _, err := api.ask(a, http.MethodPost, path, nil, map[string]string{"partner": partner, "message_id": messageID, "reason": reason}, &p); err != nil {
+	if _, err := api.Call(a.ctx, http.MethodPost, path, nil, map[string]string{"partner": partner, "message_id": messageID, "reason": reason}, &p); err != nil {
 		return err
 	}
 	return p.tell(a)
@@ -54,7 +56,7 @@ type legalHolds struct {
 func (p *legalHolds) tell(a *app) error {
 	var rows [][]string
 	for _, h := range p.Items {
-		rows = append(rows, []string{h.Partner, printable(h.MessageID), clock(h.At), printable(h.By), printable(h.Reason)})
+		rows = append(rows, []string{h.Partner, display.Printable(h.MessageID), clock(h.At), display.Printable(h.By), display.Printable(h.Reason)})
 	}
 	return a.table([]string{"PARTNER", "MESSAGE", "SINCE", "BY", "REASON"}, rows)
 }
@@ -80,7 +82,7 @@ func (c *retentionHolds) Run(a *app) error {
 			ask.Set("cursor", at)
 		}
 		var p legalHolds
-		if _, err := api.ask(a, http.MethodGet, "/retention/holds", ask, nil, &p); err != nil {
+		if _, err := api.Call(a.ctx, http.MethodGet, "/retention/holds", ask, nil, &p); err != nil {
 			return err
 		}
 		all.Items = append(all.Items, p.Items...)
@@ -113,14 +115,14 @@ func (c *retentionShow) Run(a *app) error {
 	path := "/partners/" + url.PathEscape(c.Partner) + "/retention"
 	if c.With != "" {
 		if !json.Valid([]byte(c.With)) {
-			return usage("--with must be a JSON object of windows, like '{\"payloads\": \"60d\"}'")
+			return usage.Errorf("--with must be a JSON object of windows, like '{\"payloads\": \"60d\"}'")
 		}
 		var p struct {
 			At        time.Time
 			Now, Then []purge.Step
 		}
-		api.patient(2*purge.PreviewEnds + 30*time.Second)
-		text, err := api.ask(a, http.MethodPost, path+"/preview", nil, json.RawMessage(c.With), &p)
+		api.SetResponseTimeout(2*purge.PreviewEnds + 30*time.Second)
+		text, err := api.Call(a.ctx, http.MethodPost, path+"/preview", nil, json.RawMessage(c.With), &p)
 		if err != nil || c.Output == "json" {
 			if err == nil {
 				err = a.rawJSON(text)
@@ -136,7 +138,7 @@ func (c *retentionShow) Run(a *app) error {
 		From    *time.Time
 		Origin  map[string]string
 	}
-	text, err := api.ask(a, http.MethodGet, path, nil, nil, &r)
+	text, err := api.Call(a.ctx, http.MethodGet, path, nil, nil, &r)
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package cli
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/edigw/edigw/pgtest"
 	"github.com/edigw/edigw/purge"
@@ -91,40 +90,7 @@ func TestRetentionOnTheCommandLine(t *testing.T) {
 	g.must(nil, "retention", "purge", "--no-wait")
 }
 
-func TestPurgeHours(t *testing.T) {
-	at := func(clock string) time.Time {
-		v, err := time.Parse("15:04", clock)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return time.Date(2026, 7, 9, v.Hour(), v.Minute(), 0, 0, time.UTC)
-	}
-	for _, c := range []struct {
-		hours, at string
-		left      time.Duration
-	}{
-		{"", "12:00", 24 * time.Hour},
-		{"22:00-05:00", "21:59", 0},
-		{"22:00-05:00", "22:00", 7 * time.Hour},
-		{"22:00-05:00", "04:30", 30 * time.Minute},
-		{"22:00-05:00", "05:00", 0},
-		{"01:00-05:00", "00:59", 0},
-		{"01:00-05:00", "01:00", 4 * time.Hour},
-		{"01:00-05:00", "23:00", 0},
-	} {
-		h, err := hoursOf(c.hours)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := h.left(at(c.at)); got != c.left {
-			t.Errorf("of %q at %s %v is left, want %v", c.hours, c.at, got, c.left)
-		}
-	}
-	for _, wrong := range []string{"22-5", "22:00", "24:00-05:00", "22:00-22:00", "22:00-05:60", "22:00-05:00x", "-1:00-05:00", "a", "22:00 05:00"} {
-		if _, err := hoursOf(wrong); err == nil {
-			t.Errorf("%q is taken", wrong)
-		}
-	}
+func TestInvalidPurgeSettingsAreUsageErrors(t *testing.T) {
 	for _, args := range [][]string{{"--purge-hours", "9-5"}, {"--purge-every", "1s"}} {
 		if r := edigw(t, "", nil, append([]string{"serve", "--data-dir", t.TempDir(), "--database-url", pgtest.URL(t), "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0"}, args...)...); r.code != exitUsage {
 			t.Errorf("%v: exit %d: %s", args, r.code, r.stderr)

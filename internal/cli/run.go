@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/edigw/edigw/internal/usage"
 )
 
 // grammar is the whole command line.
@@ -102,11 +104,6 @@ func (e *exit) Error() string {
 
 func (e *exit) Unwrap() error { return e.err }
 
-// usage is an error of whoever typed the command.
-func usage(format string, args ...any) error {
-	return &exit{exitUsage, fmt.Errorf(format, args...)}
-}
-
 // findings ends a command that did its work and found something.
 func findings() error { return &exit{exitFindings, nil} }
 
@@ -127,6 +124,8 @@ func (a *app) end(args []string) int {
 	var e *exit
 	if errors.As(err, &e) {
 		code = e.code
+	} else if _, ok := errors.AsType[*usage.Error](err); ok {
+		code = exitUsage
 	}
 	if e == nil || e.err != nil {
 		fmt.Fprintf(a.stderr, "edigw: %v\n", err)
@@ -187,7 +186,7 @@ func knownCommand(model *kong.Application, args []string) error {
 		}
 		names = append(names, c.Name)
 	}
-	return usage("there is no command %q; there are: %s", args[0], strings.Join(names, ", "))
+	return usage.Errorf("there is no command %q; there are: %s", args[0], strings.Join(names, ", "))
 }
 
 func (a *app) parser(settings *settings) (*kong.Kong, error) {

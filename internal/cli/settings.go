@@ -16,6 +16,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
 
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -199,7 +200,7 @@ func hollow(f *kong.Flag, value string) bool {
 func hollowFlag(parsed *kong.Context) error {
 	for _, p := range parsed.Path {
 		if p.Flag != nil && !p.Resolved && p.Flag.Target.Kind() == reflect.String && hollow(p.Flag, p.Flag.Target.String()) {
-			return usage("--%s is empty: give it a value, or leave it out", p.Flag.Name)
+			return usage.Errorf("--%s is empty: give it a value, or leave it out", p.Flag.Name)
 		}
 	}
 	return nil

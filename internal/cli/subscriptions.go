@@ -13,6 +13,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/targets"
@@ -99,7 +100,7 @@ func (c *subscriptionsShow) Run(a *app) error {
 		return err
 	}
 	var s subscriber
-	text, err := api.ask(a, http.MethodGet, c.path(""), nil, nil, &s)
+	text, err := api.Call(a.ctx, http.MethodGet, c.path(""), nil, nil, &s)
 	if err != nil {
 		return err
 	}
@@ -111,11 +112,11 @@ func (c *subscriptionsShow) Run(a *app) error {
 
 // tellSubscriber writes how a subscription stands.
 func (a *app) tellSubscriber(s *subscriber) error {
-	if _, err := fmt.Fprintf(a.stdout, "%s: %s, %s to %s\n", s.Name, s.State, strings.Join(s.Types, ", "), printable(s.at())); err != nil {
+	if _, err := fmt.Fprintf(a.stdout, "%s: %s, %s to %s\n", s.Name, s.State, strings.Join(s.Types, ", "), display.Printable(s.at())); err != nil {
 		return err
 	}
 	if why := s.Reason + s.Failure; why != "" {
-		if _, err := fmt.Fprintln(a.stdout, printable(why)); err != nil {
+		if _, err := fmt.Fprintln(a.stdout, display.Printable(why)); err != nil {
 			return err
 		}
 	}
@@ -143,7 +144,7 @@ func (n *subscriptionNamed) do(a *app, more string, body map[string]any) error {
 		return err
 	}
 	var s subscriber
-	if _, err := api.ask(a, http.MethodPost, n.path(more), nil, body, &s); err != nil {
+	if _, err := api.Call(a.ctx, http.MethodPost, n.path(more), nil, body, &s); err != nil {
 		return err
 	}
 	return a.tellSubscriber(&s)
@@ -165,13 +166,13 @@ func (c *subscriptionsApply) Run(a *app) error {
 	}
 	for i, spec := range specs {
 		var s subscriber
-		if _, err := api.ask(a, http.MethodPut, "/subscriptions/"+url.PathEscape(spec.Name), nil, spec, &s); err != nil {
+		if _, err := api.Call(a.ctx, http.MethodPut, "/subscriptions/"+url.PathEscape(spec.Name), nil, spec, &s); err != nil {
 			if err = fmt.Errorf("subscription %s: %w", spec.Name, err); i == 0 {
 				return err
 			}
 			return &exit{exitPartly, fmt.Errorf("%w; of %d in the file those before it are applied, it and those behind it are not", err, len(specs))}
 		}
-		if _, err := fmt.Fprintf(a.stdout, "%s: %s, to %s\n", s.Name, s.State, printable(s.at())); err != nil {
+		if _, err := fmt.Fprintf(a.stdout, "%s: %s, to %s\n", s.Name, s.State, display.Printable(s.at())); err != nil {
 			return err
 		}
 	}
@@ -294,7 +295,7 @@ func (c *subscriptionsDelete) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	_, err = api.ask(a, http.MethodDelete, c.path(""), nil, nil, nil)
+	_, err = api.Call(a.ctx, http.MethodDelete, c.path(""), nil, nil, nil)
 	return err
 }
 

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 func TestSubscriptionsAreReadWhole(t *testing.T) {
@@ -19,7 +21,7 @@ func TestSubscriptionsAreReadWhole(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "subscriptions.yaml")
-			writeText(t, file, []byte(text))
+			testkit.WriteFile(t, file, []byte(text))
 			specs, err := (&app{}).readSubscriptions(file)
 			if err != nil {
 				t.Fatal(err)
@@ -35,7 +37,7 @@ func TestSubscriptionsAreReadWhole(t *testing.T) {
 	}
 	t.Run("what is wrong is told with its line of the file", func(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "subscriptions.yaml")
-		writeText(t, file, []byte(erp+"---\n---\n"+strings.Replace(shop, "name", "nmae", 1)))
+		testkit.WriteFile(t, file, []byte(erp+"---\n---\n"+strings.Replace(shop, "name", "nmae", 1)))
 		if _, err := (&app{}).readSubscriptions(file); err == nil || !strings.Contains(err.Error(), "[5:1] unknown field \"nmae\"") {
 			t.Errorf("got %v", err)
 		}

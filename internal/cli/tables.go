@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/structure"
 )
 
@@ -31,7 +32,7 @@ func (a *app) tables() (*structure.Tables, error) {
 			return nil, fmt.Errorf("--tables: %w", err)
 		}
 		if len(files) == 0 {
-			return nil, usage("--tables: there is no file *.txt in %s", a.grammar.Tables)
+			return nil, usage.Errorf("--tables: there is no file *.txt in %s", a.grammar.Tables)
 		}
 	}
 	for _, name := range files {

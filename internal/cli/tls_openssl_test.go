@@ -7,8 +7,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"log/slog"
-	"net/http"
 	"net/url"
 	"os"
 	"os/exec"
@@ -20,6 +18,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -44,52 +44,6 @@ func ownCertificate(t *testing.T, dir, name string, more ...string) (cert, key s
 	return cert, key
 }
 
-func TestOpenSSLHandshakes(t *testing.T) {
-	ec := func(t *testing.T) (string, string) { return selfSigned(t, t.TempDir(), "gw") }
-	rsa := func(t *testing.T) (string, string) {
-		return ownCertificate(t, t.TempDir(), "gw")
-	}
-	for _, c := range []struct {
-		name   string
-		suites string
-		pair   func(*testing.T) (string, string)
-		client []string
-		taken  bool
-	}{
-		{"TLS 1.0 is refused", "modern", ec, []string{"-tls1", "-cipher", "DEFAULT@SECLEVEL=0"}, false},
-		{"TLS 1.1 is refused", "modern", ec, []string{"-tls1_1", "-cipher", "DEFAULT@SECLEVEL=0"}, false},
-		{"TLS 1.2 is taken", "modern", ec, []string{"-tls1_2"}, true},
-		{"TLS 1.3 is taken", "modern", ec, []string{"-tls1_3"}, true},
-		{"a suite without forward secrecy is refused", "modern", rsa, []string{"-tls1_2", "-cipher", "AES128-GCM-SHA256:AES256-SHA"}, false},
-		{"one that encrypts by CBC is refused", "modern", rsa, []string{"-tls1_2", "-cipher", "ECDHE-RSA-AES128-SHA:ECDHE-RSA-AES256-SHA384"}, false},
-		{"unless partners need it", "compatible", rsa, []string{"-tls1_2", "-cipher", "ECDHE-RSA-AES128-SHA"}, true},
-		{"which brings back nothing without forward secrecy", "compatible", rsa, []string{"-tls1_2", "-cipher", "AES128-GCM-SHA256:AES256-SHA"}, false},
-		{"nor TLS 1.1", "compatible", rsa, []string{"-tls1_1", "-cipher", "DEFAULT@SECLEVEL=0"}, false},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			cert, key := c.pair(t)
-			s := &started{log: slog.New(slog.DiscardHandler)}
-			if err := s.listen(t.Context(), listenFlags{Listen: "127.0.0.1:0", TLSCert: cert, TLSKey: key, TLSSuites: c.suites, OpsListen: "127.0.0.1:0"}, http.NotFoundHandler(), http.NotFoundHandler()); err != nil {
-				t.Fatal(err)
-			}
-			defer func() {
-				for _, l := range []*listener{s.ingress, s.operations} {
-					if err := l.stop(within(t, time.Second)); err != nil {
-						t.Error(err)
-					}
-				}
-			}()
-			out, err := openssl(t, append([]string{"s_client", "-connect", s.ingress.socket.Addr().String(), "-servername", "gw"}, c.client...)...)
-			if (err == nil) != c.taken {
-				t.Errorf("%v\n%s", err, out)
-			}
-			if !c.taken && !strings.Contains(out, "alert") {
-				t.Errorf("it was not refused by the server:\n%s", out)
-			}
-		})
-	}
-}
-
 // sender sends interchanges with curl, as a partner does.
 type sender struct {
 	t   *testing.T
@@ -107,7 +61,7 @@ func (s *sender) send(partner string, args ...string) string {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	writeText(s.t, file, bytes.ReplaceAll(text, []byte("REF000709"), []byte(fmt.Sprintf("REF%06d", s.n))))
+	testkit.WriteFile(s.t, file, bytes.ReplaceAll(text, []byte("REF000709"), []byte(fmt.Sprintf("REF%06d", s.n))))
 	args = append([]string{"-s", "-k", "-o", filepath.Join(s.dir, "answer"), "-w", "%{http_code}", "--data-binary", "@" + file}, args...)
 	out, err := exec.CommandContext(s.t.Context(), "curl", append(args, s.g.at.Ingress+"/in/"+partner)...).CombinedOutput()
 	if err != nil {
@@ -118,7 +72,7 @@ func (s *sender) send(partner string, args ...string) string {
 
 func TestPartnersByCertificate(t *testing.T) {
 	dir := t.TempDir()
-	certFile, keyFile := selfSigned(t, dir, "gw")
+	certFile, keyFile := testkit.SelfSigned(t, dir, "gw")
 	g := serveGateway(t, "--tls-cert", certFile, "--tls-key", keyFile)
 	older, olderKey := ownCertificate(t, t.TempDir(), "older")
 	newer, newerKey := ownCertificate(t, dir, "newer", "-addext", "extendedKeyUsage=clientAuth")
@@ -189,7 +143,7 @@ func TestPartnersByCertificate(t *testing.T) {
 			t.Fatal(err)
 		}
 		file := filepath.Join(dir, "wrong.yaml")
-		writeText(t, file, append(text, "certificates: [{label: a, file: "+server+", purposes: [tls_client]}]\n"...))
+		testkit.WriteFile(t, file, append(text, "certificates: [{label: a, file: "+server+", purposes: [tls_client]}]\n"...))
 		r := g.do("partners", "apply", "-f", file)
 		if r.code != exitFailed || !strings.Contains(r.stderr, "needs the extended usage clientAuth") {
 			t.Errorf("%d %s", r.code, r.stderr)
@@ -245,9 +199,9 @@ func TestBehindAProxy(t *testing.T) {
 
 func TestHangup(t *testing.T) {
 	dir := t.TempDir()
-	certFile, keyFile := selfSigned(t, dir, "first")
+	certFile, keyFile := testkit.SelfSigned(t, dir, "first")
 	ctx, cancel := context.WithCancel(context.Background())
-	hangup, log, code := make(chan os.Signal), &buffer{}, make(chan int, 1)
+	hangup, log, code := make(chan os.Signal), &testkit.LogBuffer{}, make(chan int, 1)
 	a := &app{ctx: ctx, hangup: func() <-chan os.Signal { return hangup }, stdout: io.Discard, stderr: log, env: lookup(nil)}
 	go func() {
 		code <- a.end([]string{"serve", "--data-dir", dir, "--database-url", pgtest.URL(t), "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--tls-cert", certFile, "--tls-key", keyFile})
@@ -259,7 +213,7 @@ func TestHangup(t *testing.T) {
 		}
 	}()
 	hangup <- syscall.SIGHUP // it is taken when the gateway is ready
-	selfSigned(t, dir, "second")
+	testkit.SelfSigned(t, dir, "second")
 	later := time.Now().Add(time.Minute)
 	for _, f := range []string{certFile, keyFile} {
 		if err := os.Chtimes(f, later, later); err != nil {
@@ -271,7 +225,7 @@ func TestHangup(t *testing.T) {
 	if !strings.Contains(log.String(), "certificate read again") {
 		t.Errorf("the log says %s", log)
 	}
-	at, err := readLocalAccess(dir)
+	at, err := client.ReadLocalAccess(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -286,7 +240,7 @@ func TestHangup(t *testing.T) {
 
 func TestDoctorLooksAtCertificates(t *testing.T) {
 	dir := t.TempDir()
-	certFile, keyFile := selfSigned(t, dir, "gw") // for an hour
+	certFile, keyFile := testkit.SelfSigned(t, dir, "gw") // for an hour
 	g := serveGateway(t)
 	month, _ := ownCertificate(t, dir, "month", "-days", "29")
 	withCertificates(t, g, dir, "label: a, file: "+month+", purposes: [tls_client]")

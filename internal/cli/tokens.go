@@ -11,6 +11,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/usage"
 )
 
 type tokensCommand struct {
@@ -28,7 +31,7 @@ type tokensCreate struct {
 	Expires time.Duration `placeholder:"DURATION" help:"For how long it holds, like 2160h; for ever if left out."`
 	Output  string        `short:"o" enum:"table,json" default:"table" help:"table or json."`
 	connection
-	databaseFlags
+	server.DatabaseConfig
 }
 
 func (c *tokensCreate) Run(a *app) error {
@@ -60,7 +63,7 @@ func (c *tokensCreate) Run(a *app) error {
 	var made struct {
 		Token string `json:"token"`
 	}
-	body, err := api.ask(a, http.MethodPost, "/tokens", nil, send, &made)
+	body, err := api.Call(a.ctx, http.MethodPost, "/tokens", nil, send, &made)
 	if err != nil {
 		return err
 	}
@@ -76,7 +79,7 @@ func (c *tokensCreate) Run(a *app) error {
 func expiry(holds time.Duration) (time.Time, error) {
 	switch {
 	case holds < 0:
-		return time.Time{}, usage("--expires must be a while like 2160h, not %s", holds)
+		return time.Time{}, usage.Errorf("--expires must be a while like 2160h, not %s", holds)
 	case holds == 0:
 		return time.Time{}, nil
 	}
@@ -92,7 +95,7 @@ func (c *tokensCreate) direct(a *app) (bool, error) {
 	if c.DatabaseURL != "" {
 		return true, nil
 	}
-	_, err := os.Stat(localAccessFile(a.grammar.DataDir))
+	_, err := os.Stat(client.LocalAccessFile(a.grammar.DataDir))
 	if errors.Is(err, fs.ErrNotExist) {
 		return true, nil
 	}
@@ -100,15 +103,15 @@ func (c *tokensCreate) direct(a *app) (bool, error) {
 }
 
 func (c *tokensCreate) first(a *app, expires time.Time) (err error) {
-	db, err := a.openDatabase(a.ctx, c.databaseFlags, a.logger("text", "warn"))
+	db, err := server.OpenDatabase(a.ctx, a.grammar.DataDir, c.DatabaseConfig, a.logger("text", "warn"))
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, db.close(a.ctx)) }()
-	if err := db.migrated(a.ctx); err != nil {
+	defer func() { err = errors.Join(err, db.Close(a.ctx)) }()
+	if err := db.CheckSchema(a.ctx); err != nil {
 		return err
 	}
-	store := &accounts.Store{Pool: db.pool}
+	store := &accounts.Store{Pool: db.Pool}
 	plain, t, err := store.FirstToken(a.ctx, accounts.Identity{Person: "command line", Role: accounts.Admin}, accounts.NewToken{
 		Person: c.Person, Role: accounts.Role(c.Role), Label: c.Label, Expires: expires})
 	if err != nil {
@@ -168,7 +171,7 @@ func (c *tokensRevoke) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	if _, err := api.ask(a, http.MethodDelete, "/tokens/"+url.PathEscape(c.Token), nil, nil, nil); err != nil {
+	if _, err := api.Call(a.ctx, http.MethodDelete, "/tokens/"+url.PathEscape(c.Token), nil, nil, nil); err != nil {
 		return err
 	}
 	a.progress("token %s is revoked", c.Token)

@@ -6,6 +6,8 @@ import (
 	"net/url"
 	"strconv"
 	"time"
+
+	"github.com/edigw/edigw/internal/display"
 )
 
 type usersCommand struct {
@@ -95,7 +97,7 @@ func (c *usersLink) Run(a *app) error {
 		URL     string    `json:"url"`
 		Expires time.Time `json:"expires_at"`
 	}
-	text, err := api.ask(a, http.MethodPost, c.path("link"), nil, nil, &link)
+	text, err := api.Call(a.ctx, http.MethodPost, c.path("link"), nil, nil, &link)
 	if err != nil {
 		return err
 	}
@@ -120,7 +122,7 @@ func (c *changed) send(a *app, path string, body any) error {
 		return err
 	}
 	var u person
-	text, err := api.ask(a, http.MethodPost, path, nil, body, &u)
+	text, err := api.Call(a.ctx, http.MethodPost, path, nil, body, &u)
 	if err != nil {
 		return err
 	}
@@ -134,6 +136,6 @@ func (c *changed) send(a *app, path string, body any) error {
 	if u.Payloads == "granted" || u.Payloads == "withheld" {
 		state += ", payloads " + u.Payloads
 	}
-	_, err = fmt.Fprintf(a.stdout, "%s: %s%s, %d tokens\n", printable(u.Person), u.Role, state, u.Tokens)
+	_, err = fmt.Fprintf(a.stdout, "%s: %s%s, %d tokens\n", display.Printable(u.Person), u.Role, state, u.Tokens)
 	return err
 }

@@ -3,13 +3,13 @@ package cli
 import (
 	"fmt"
 	"io"
-	"slices"
 
 	codes "github.com/edigw/edigw/documents/checks"
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/inspect"
+	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -21,16 +21,6 @@ type validateCommand struct {
 	Refuse    []string `placeholder:"CODE" help:"Findings in documents that are errors here, as a partner's checks may have them: codes, or all."`
 	Quiet     bool     `short:"q" help:"Only the files in which a finding is an error, and only their errors."`
 	Output    string   `short:"o" enum:"table,json" default:"table" help:"table or json."`
-}
-
-// validatedFile is what is said of one file.
-type validatedFile struct {
-	File     string    `json:"file"`
-	Refused  bool      `json:"refused"` // a finding is an error
-	Messages int       `json:"messages"`
-	Errors   int       `json:"errors"`
-	Findings []finding `json:"findings"`
-	Omitted  int       `json:"findings_omitted,omitempty"`
 }
 
 // Run reads every file to its end, whatever is wrong with those before it.
@@ -54,10 +44,10 @@ func (c *validateCommand) Run(a *app) error {
 	case "off":
 		o.Structure = edi.StructureIgnored
 	}
-	var list []*validatedFile
+	var list []*inspect.Validation
 	refused, errors, findingsCount := 0, 0, 0
 	for _, name := range c.Files {
-		f, err := c.file(a, name, formats.All(tables), o, policy, by)
+		f, err := c.file(a, name, inspect.Options{Tables: tables, Reading: o, Checks: policy, Roles: by})
 		if err != nil {
 			return fmt.Errorf("validate %s: %w", name, err)
 		}
@@ -66,7 +56,7 @@ func (c *validateCommand) Run(a *app) error {
 			refused++
 		}
 		if c.Quiet {
-			f.onlyErrors()
+			f.DropWarnings()
 		}
 		if c.Output == "table" {
 			if err := c.table(a.stdout, f); err != nil {
@@ -78,11 +68,11 @@ func (c *validateCommand) Run(a *app) error {
 	}
 	if c.Output == "json" {
 		err = a.json(struct {
-			Files []*validatedFile `json:"files"`
+			Files []*inspect.Validation `json:"files"`
 		}{list})
 	} else {
-		_, err = fmt.Fprintf(a.stdout, "%s, %d refused: %s (%s)\n", plural(len(c.Files), "file"), refused,
-			plural(findingsCount, "finding"), plural(errors, "error"))
+		_, err = fmt.Fprintf(a.stdout, "%s, %d refused: %s (%s)\n", display.Plural(len(c.Files), "file"), refused,
+			display.Plural(findingsCount, "finding"), display.Plural(errors, "error"))
 	}
 	if err == nil && refused > 0 {
 		return findings()
@@ -91,7 +81,7 @@ func (c *validateCommand) Run(a *app) error {
 }
 
 // file reads one file.
-func (c *validateCommand) file(a *app, name string, formats []gateway.Format, o gateway.Reading, policy map[string]string, by *roles.Set) (_ *validatedFile, err error) {
+func (c *validateCommand) file(a *app, name string, o inspect.Options) (_ *inspect.Validation, err error) {
 	p, closeSource, err := a.source(name)
 	if err != nil {
 		return nil, err
@@ -101,14 +91,7 @@ func (c *validateCommand) file(a *app, name string, formats []gateway.Format, o 
 			err = e
 		}
 	}()
-	f := &validatedFile{File: name, Findings: []finding{}}
-	in := newInspector(p, o, (*validation)(f))
-	in.policy, in.by = policy, by
-	if err := in.read(formats); err != nil {
-		return nil, err
-	}
-	f.Findings, f.Errors, f.Omitted, f.Refused = append(f.Findings, in.found...), in.errors, in.omitted, in.errors > 0
-	return f, nil
+	return inspect.Validate(name, p, o)
 }
 
 // refusing is a policy by which findings refuse.
@@ -122,22 +105,17 @@ func refusing(list []string) (map[string]string, error) {
 		case known && c.Settable():
 			policy[code] = codes.Refuse
 		case known:
-			return nil, usage("--refuse %s: what it finds is told as it is, whatever is set", code)
+			return nil, usage.Errorf("--refuse %s: what it finds is told as it is, whatever is set", code)
 		case near != "":
-			return nil, usage("--refuse %s: there is no such finding; did you mean %s?", code, near)
+			return nil, usage.Errorf("--refuse %s: there is no such finding; did you mean %s?", code, near)
 		default:
-			return nil, usage("--refuse %s: there is no such finding; see docs/reference/documents.md", code)
+			return nil, usage.Errorf("--refuse %s: there is no such finding; see docs/reference/documents.md", code)
 		}
 	}
 	return policy, nil
 }
 
-func (f *validatedFile) onlyErrors() {
-	f.Findings = slices.DeleteFunc(f.Findings, func(e finding) bool { return !e.Refuses() })
-	f.Omitted = f.Errors - len(f.Findings)
-}
-
-func (c *validateCommand) table(w io.Writer, f *validatedFile) error {
+func (c *validateCommand) table(w io.Writer, f *inspect.Validation) error {
 	if c.Quiet && !f.Refused {
 		return nil
 	}
@@ -145,17 +123,8 @@ func (c *validateCommand) table(w io.Writer, f *validatedFile) error {
 	if f.Refused {
 		state = "refused"
 	}
-	if _, err := fmt.Fprintf(w, "%s: %s, %s\n", printable(f.File), state, plural(f.Messages, "message")); err != nil {
+	if _, err := fmt.Fprintf(w, "%s: %s, %s\n", display.Printable(f.File), state, display.Plural(f.Messages, "message")); err != nil {
 		return err
 	}
-	return (&inspectTable{w: w}).list(f.Findings, f.Omitted)
+	return f.WriteFindings(w)
 }
-
-// validation counts what an inspector reads.
-type validation validatedFile
-
-func (v *validation) interchange(*edi.Interchange, string) error { return nil }
-func (v *validation) message(inspectedMessage) error             { v.Messages++; return nil }
-func (v *validation) answer(edi.Answer) error                    { return nil }
-func (v *validation) end(*edi.Interchange) error                 { return nil }
-func (v *validation) findings([]finding, int, int) error         { return nil }

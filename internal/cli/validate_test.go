@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/inspect"
 )
 
 const despatchNote = "UNB+UNOC:3+A+B+261128:0914+1'UNH+1+DESADV:D:96A:UN'BGM+351+LS-1+9'DTM+137:20261128:102'" +
@@ -72,7 +74,7 @@ func TestValidate(t *testing.T) {
 	t.Run("as JSON", func(t *testing.T) {
 		got := edigw(t, "", nil, "validate", "-o", "json", sound, late)
 		var said struct {
-			Files []validatedFile `json:"files"`
+			Files []inspect.Validation `json:"files"`
 		}
 		if err := json.Unmarshal([]byte(got.out), &said); err != nil || got.code != 3 {
 			t.Fatalf("exit %d, %v", got.code, err)
@@ -114,13 +116,13 @@ func TestWarningsHideNoError(t *testing.T) {
 				}
 				got := edigw(t, c.text, nil, args...)
 				var said struct {
-					Files []validatedFile `json:"files"`
+					Files []inspect.Validation `json:"files"`
 				}
 				if err := json.Unmarshal([]byte(got.out), &said); err != nil || got.code != 3 {
 					t.Fatalf("exit %d, %v", got.code, err)
 				}
 				f := said.Files[0]
-				shown := slices.IndexFunc(f.Findings, func(e finding) bool { return e.Refuses() && e.Code == "unt-count-mismatch" })
+				shown := slices.IndexFunc(f.Findings, func(e inspect.Finding) bool { return e.Refuses() && e.Code == "unt-count-mismatch" })
 				if shown < 0 || !f.Refused || f.Errors != 1 {
 					t.Errorf("refused %v, %d errors, %d findings", f.Refused, f.Errors, len(f.Findings))
 				}

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // watched gives the series of a text for Prometheus, times as a word.
@@ -84,7 +86,7 @@ func TestWatchMeasuresIntoAFile(t *testing.T) {
 }
 
 func TestWatchMeasuresForPrometheus(t *testing.T) {
-	a, dir, log := newAnswering(t), t.TempDir(), &buffer{}
+	a, dir, log := newAnswering(t), t.TempDir(), &testkit.LogBuffer{}
 	drop(t, dir, "1.edi", "good 1", "2.edi.part", "half")
 	end := startWatchInto(t, log, dir, "--partner", "acme", "--partner-token", "edigw_p_x", "--ingress", a.at, "--settle", "10ms", "--poll", "10ms", "--metrics-listen", "127.0.0.1:0")
 	want := []string{

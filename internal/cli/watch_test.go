@@ -2,8 +2,6 @@ package cli
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +18,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/testkit"
 )
 
 // answering is an ingress that answers each file as its text says, by the first
@@ -84,13 +84,13 @@ func watchOnce(t *testing.T, a *answering, dir string, args ...string) ran {
 // startWatch runs `edigw watch DIR` until end, which gives its code and its log.
 func startWatch(t *testing.T, dir string, args ...string) (end func() (int, string)) {
 	t.Helper()
-	log := &buffer{}
+	log := &testkit.LogBuffer{}
 	stop := startWatchInto(t, log, dir, args...)
 	return func() (int, string) { return stop(), log.String() }
 }
 
 // startWatchInto does so and writes the log where it can be read meanwhile.
-func startWatchInto(t *testing.T, log *buffer, dir string, args ...string) (end func() int) {
+func startWatchInto(t *testing.T, log *testkit.LogBuffer, dir string, args ...string) (end func() int) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	code := make(chan int, 1)
@@ -205,29 +205,6 @@ func TestWatch(t *testing.T) {
 			t.Errorf("exit %d, sent %v", r.code, a.keys)
 		}
 	})
-	t.Run("a file that grows is left until it lies still", func(t *testing.T) {
-		f, err := openFolder(t.TempDir(), "acme")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer func() { _ = f.root.Close() }() // it was read only
-		f.settle = time.Second
-		now := time.Now()
-		at := func(after time.Duration, want ...string) {
-			t.Helper()
-			names, err := f.still(now.Add(after))
-			if diff := cmp.Diff(want, names); diff != "" || err != nil {
-				t.Errorf("after %s: %v %s", after, err, diff)
-			}
-		}
-		drop(t, f.path, "1.edi", "a")
-		at(0)
-		at(900 * time.Millisecond)
-		drop(t, f.path, "1.edi", "ab")
-		at(1100 * time.Millisecond)
-		at(2 * time.Second)
-		at(2100*time.Millisecond, "1.edi")
-	})
 	t.Run("two watchers at once send every file once", func(t *testing.T) {
 		a, dir := newAnswering(t), t.TempDir()
 		want := []string{}
@@ -261,7 +238,7 @@ func TestWatch(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := os.Chtimes(left, time.Time{}, time.Now().Add(-2*makingTakes)); err != nil {
+		if err := os.Chtimes(left, time.Time{}, time.Now().Add(-2*time.Hour)); err != nil {
 			t.Fatal(err)
 		}
 		if r := watchOnce(t, a, dir); r.code != 0 {
@@ -387,23 +364,6 @@ func TestWatchLinks(t *testing.T) {
 			}
 		})
 	}
-	t.Run("a link that is laid while a file is taken leads nowhere either", func(t *testing.T) {
-		_, drops := links(t, "error", "../h1")
-		f, err := openFolder(filepath.Join(drops, "acme"), "acme")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer func() { _ = f.root.Close() }() // nothing of it is needed
-		if err := f.root.Rename("1.edi", "error/1.edi"); err == nil {
-			t.Error("it was moved out of the folder")
-		}
-		if _, err := f.writeNew("error/1.edi.reason.txt", []byte("x")); err == nil {
-			t.Error("a reason was written outside the folder")
-		}
-		if list := tree(t, filepath.Join(drops, "h1")); len(list) > 0 {
-			t.Errorf("the neighbour has %v", list)
-		}
-	})
 	t.Run("a reason is not written through a link, nor read from a pipe", func(t *testing.T) {
 		a, dir := newAnswering(t), t.TempDir()
 		drop(t, dir, "1.edi", "bad 1", "2.edi", "bad 2", ".kept", "")
@@ -446,32 +406,4 @@ func TestWatchLongNames(t *testing.T) {
 			}
 		}
 	})
-	t.Run("a name that fits stays, and one that does not keeps its extension and has a digest", func(t *testing.T) {
-		long := strings.Repeat("ü", 125) + ".edi"
-		for _, c := range []struct {
-			name string
-			n    int
-			want string
-		}{
-			{"1.edi", 1, "1.edi"},
-			{"1.edi", 2, "1-2.edi"},
-			{strings.Repeat("n", 238) + ".edi", 1, strings.Repeat("n", 238) + ".edi"},
-			{long, 1, strings.Repeat("ü", 110) + "-" + digestOf(long) + ".edi"},
-			{long, 12, strings.Repeat("ü", 109) + "-" + digestOf(long) + "-12.edi"},
-		} {
-			got := fitting(c.name, c.n, ".receipt.json")
-			if diff := cmp.Diff(c.want, got); diff != "" || len(got)+len(".receipt.json") > 255 {
-				t.Errorf("%d bytes: %s", len(got), diff)
-			}
-		}
-		if fitting("a"+long, 1, "") == fitting("b"+long[1:], 1, "") {
-			t.Error("two long names became one")
-		}
-	})
-}
-
-// digestOf is what a shortened name has of the whole.
-func digestOf(name string) string {
-	sum := sha256.Sum256([]byte(name))
-	return hex.EncodeToString(sum[:8])
 }

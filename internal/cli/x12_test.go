@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/display"
 )
 
 // x12Partner sends X12 to a gateway that runs in this process.
@@ -87,7 +89,7 @@ func (p *x12Partner) posted(t *testing.T) (list []string) {
 	var page struct{ Items []document }
 	p.must(&page, "documents", "list", "--partner", "cedar-mill", "-o", "json")
 	for _, d := range page.Items {
-		list = append(list, strings.TrimSpace(strings.Join([]string{d.Class, d.Number, plural(d.Lines, "line"), d.Amount, d.Currency}, " ")))
+		list = append(list, strings.TrimSpace(strings.Join([]string{d.Class, d.Number, display.Plural(d.Lines, "line"), d.Amount, d.Currency}, " ")))
 	}
 	slices.Sort(list)
 	return list

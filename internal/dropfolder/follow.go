@@ -1,0 +1,150 @@
+package dropfolder
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"slices"
+	"time"
+)
+
+// sendResult is a file that was sent, and what became of it.
+type sendResult struct {
+	file    *claimedFile
+	outcome outcome
+}
+
+// follow looks into a partner's folder, takes and sends, until the folder is gone or
+// the watch ends. Each folder is followed on its own: a gateway that hangs on the
+// files of one partner, or a folder that hangs, holds no other.
+func (w *watcher) follow(f *folder) {
+	defer w.release(f)
+	var next time.Time
+	for w.ctx.Err() == nil && f.exists() {
+		if now := time.Now(); !now.Before(next) {
+			w.scan(f, now)
+			next = now.Add(w.options.Poll)
+		}
+		w.sendDue(f, time.Now())
+		w.wait(f, time.Until(next))
+	}
+}
+
+// drain takes what lies still in a folder, and sends it until it is done or tried
+// often enough.
+func (w *watcher) drain(f *folder) {
+	defer w.release(f)
+	w.scan(f, time.Now())
+	if !w.options.Ready {
+		w.sleep(w.options.Settle)
+	}
+	w.scan(f, time.Now())
+	for w.ctx.Err() == nil {
+		f.waiting = slices.DeleteFunc(f.waiting, func(d *claimedFile) bool {
+			if d.tries <= w.options.Retries {
+				return false
+			}
+			w.locked(func() { w.pending++ })
+			return true
+		})
+		w.sendDue(f, time.Now())
+		if f.sending == 0 && len(f.waiting) == 0 {
+			return
+		}
+		pause := maxRetryDelay
+		if f.sending < w.jobs() {
+			for _, d := range f.waiting {
+				pause = min(pause, time.Until(d.due))
+			}
+		}
+		w.wait(f, pause)
+	}
+}
+
+// release waits for what is on its way, and gives back what is empty, and the token.
+// What is still waiting stays where it is: the next watcher takes it over.
+func (w *watcher) release(f *folder) {
+	for f.sending > 0 {
+		w.record(f, <-f.done)
+	}
+	err := f.close()
+	if w.ctx.Err() == nil && !w.options.Once { // the folder is gone
+		w.metrics.remove(f.partner)
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.pending += len(f.waiting)
+	w.closeErr = errors.Join(w.closeErr, err)
+	delete(w.folders, f.path)
+}
+
+// jobs is how many files of one partner are sent at a time.
+func (w *watcher) jobs() int { return max(1, w.options.Jobs) }
+
+// sendDue sends what is due, the oldest first, as far as there are hands.
+func (w *watcher) sendDue(f *folder, now time.Time) {
+	slices.SortStableFunc(f.waiting, func(a, b *claimedFile) int { return cmp.Or(a.mtime.Compare(b.mtime), cmp.Compare(a.path, b.path)) })
+	f.waiting = slices.DeleteFunc(f.waiting, func(d *claimedFile) bool {
+		if f.sending == w.jobs() || d.due.After(now) {
+			return false
+		}
+		f.sending++
+		go func() { f.done <- sendResult{d, d.process(w)} }()
+		return true
+	})
+}
+
+// wait waits for a file that was sent, and so long at most.
+func (w *watcher) wait(f *folder, d time.Duration) {
+	select {
+	case s := <-f.done:
+		w.record(f, s)
+	case <-time.After(d):
+	case <-w.ctx.Done():
+	}
+}
+
+// record counts what became of a file; one that is kept is tried again later.
+func (w *watcher) record(f *folder, s sendResult) {
+	f.sending--
+	w.metrics.files.WithLabelValues(f.partner, s.outcome.String()).Inc()
+	if s.outcome != outcomeRetry {
+		delete(f.claimed, s.file)
+	}
+	w.metrics.updateBacklog(f)
+	switch s.outcome {
+	case outcomeArchived:
+		w.locked(func() { w.archived++ })
+	case outcomeRejected:
+		w.locked(func() { w.rejected++ })
+	case outcomeRetry:
+		s.file.tries++
+		f.waiting = append(f.waiting, s.file)
+	}
+}
+
+// scan takes what may be taken of a folder.
+func (w *watcher) scan(f *folder, now time.Time) {
+	if now.Before(f.notBefore) {
+		return
+	}
+	err := w.claimFiles(f, now)
+	w.metrics.scanned(f, now, err)
+	if err != nil {
+		f.notBefore = now.Add(recoveryInterval)
+		w.countFailure(f.partner)
+		w.log.Error("files are left where they are", "dir", f.path, "partner", f.partner, "err", err, "again_in", recoveryInterval)
+	}
+}
+
+// exists reports whether the folder that was opened is still the one of its name: one
+// that was moved away or made anew is followed no longer.
+func (f *folder) exists() bool {
+	named, err := os.Stat(f.path)
+	if err != nil {
+		return !errors.Is(err, fs.ErrNotExist)
+	}
+	opened, err := f.root.Stat(".")
+	return err != nil || os.SameFile(named, opened)
+}

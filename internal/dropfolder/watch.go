@@ -1,0 +1,279 @@
+// Package dropfolder submits the files that partners upload to a directory, for example through an SFTP server.
+//
+// A file is claimed by an atomic rename, sent to the HTTP ingress with its SHA-256 as the message ID, and then moved
+// to archive/ or error/. Several watchers can share a directory, and a crash at any step causes at most a duplicate
+// delivery, which the gateway deduplicates.
+package dropfolder
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"regexp"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/periodic"
+)
+
+// What a file waits for, and how long at most until it is tried again.
+const (
+	minRetryDelay = time.Second
+	maxRetryDelay = time.Minute
+)
+
+// metricsInterval is how often they are written to their file.
+const metricsInterval = 15 * time.Second
+
+// recoveryInterval is how often files are looked for that a watcher which died had
+// taken.
+const recoveryInterval = 30 * time.Second
+
+// partnerDirPattern is what a folder may be called that is a partner's.
+var partnerDirPattern = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,39}$`)
+
+// Options configure [Watch].
+type Options struct {
+	// Dir belongs to Ingress.Partner. If no partner is given, it contains one directory per partner ID.
+	Dir     string
+	Ingress client.IngressOptions
+
+	Once    bool          // send the files that are present and return
+	Retries int           // retries per file with Once; otherwise there is no limit
+	Jobs    int           // concurrent uploads per partner
+	Poll    time.Duration // interval between scans; must be positive
+	Settle  time.Duration // how long a file's size and modification time must stay unchanged
+	Ready   bool          // claim a file only when NAME.ready exists
+
+	MetricsListen string // address that serves /metrics; may be empty
+	MetricsFile   string // file for node_exporter's textfile collector; may be empty
+
+	Log  *slog.Logger
+	Hook func(point string) // fault injection; may be nil
+}
+
+// Summary counts the outcomes of a run.
+type Summary struct {
+	Archived int // files that the gateway accepted
+	Failed   int // files that were rejected or are still pending, plus failed attempts to read a file or directory
+}
+
+// Watch submits files until ctx is cancelled or, with Options.Once, until the directory is drained.
+func Watch(ctx context.Context, o Options) (_ Summary, err error) {
+	w := &watcher{
+		options: o, ctx: ctx, sendCtx: context.WithoutCancel(ctx), log: o.Log, id: uuid.NewString(), hook: o.Hook,
+		metrics: newMetrics(o.MetricsFile), folders: map[string]*folder{}, retryOpenAt: map[string]time.Time{},
+	}
+	if w.hook == nil {
+		w.hook = func(string) {}
+	}
+	if err := w.metrics.write(); err != nil { // report an unwritable file at once
+		return Summary{}, err
+	}
+	if o.MetricsListen != "" {
+		address, stop, listenErr := w.metrics.serve(o.MetricsListen)
+		if listenErr != nil {
+			return Summary{}, listenErr
+		}
+		defer func() { err = errors.Join(err, stop()) }()
+		w.log.Info("metrics", "at", "http://"+address+"/metrics")
+	}
+	if o.Once {
+		err = w.once()
+	} else {
+		w.log.Info("watching", "dir", o.Dir, "settle", o.Settle, "poll", o.Poll)
+		background := periodic.NewGroup(ctx)
+		background.Go(w.exportMetrics)
+		w.run()
+		background.Stop()
+	}
+	return Summary{w.archived, w.rejected + w.pending + w.failures}, errors.Join(w.closeErr, err, w.metrics.write())
+}
+
+// watcher is one run.
+type watcher struct {
+	options Options
+	ctx     context.Context // ends the watch
+	sendCtx context.Context // is never cancelled, so that uploads in progress finish at shutdown
+	log     *slog.Logger
+	id      string             // names this run's claim directories
+	hook    func(point string) // fault injection
+	metrics *metrics
+
+	retryOpenAt map[string]time.Time // folders that could not be opened, until when they are left
+
+	mu       sync.Mutex
+	folders  map[string]*folder // those that are followed, by path
+	archived int
+	rejected int
+	pending  int
+	failures int   // files and folders that could not be looked at, each time
+	closeErr error // of folders that were left
+}
+
+// locked changes what is counted.
+func (w *watcher) locked(change func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	change()
+}
+
+// countFailure counts a file or folder of a partner's that could not be looked at.
+func (w *watcher) countFailure(partner string) {
+	w.locked(func() { w.failures++ })
+	w.metrics.failures.WithLabelValues(partner).Inc()
+}
+
+// run follows every partner's folder until the context ends, and those that come.
+func (w *watcher) run() {
+	var followed sync.WaitGroup
+	for w.ctx.Err() == nil {
+		found, err := w.discover(time.Now())
+		if err != nil {
+			w.log.Error("the folder cannot be read", "err", err)
+		}
+		for _, f := range found {
+			followed.Go(func() { w.follow(f) })
+		}
+		w.sleep(w.options.Poll)
+	}
+	followed.Wait()
+	w.log.Info("stopped", "archived", w.archived, "refused", w.rejected, "waiting", w.pending)
+}
+
+// once takes what lies still in every folder, and sends it.
+func (w *watcher) once() error {
+	found, err := w.discover(time.Now())
+	if err != nil {
+		return err
+	}
+	var cleared sync.WaitGroup
+	for _, f := range found {
+		cleared.Go(func() { w.drain(f) })
+	}
+	cleared.Wait()
+	w.log.Info("done", "archived", w.archived, "refused", w.rejected, "kept", w.pending)
+	return nil
+}
+
+func (w *watcher) sleep(d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-w.ctx.Done():
+	}
+}
+
+// discover opens the partners' folders that are not followed yet.
+func (w *watcher) discover(now time.Time) (found []*folder, err error) {
+	if w.options.Ingress.Partner != "" {
+		f, err := w.track(w.options.Dir, w.options.Ingress.Partner)
+		if f != nil {
+			found = append(found, f)
+		}
+		return found, err
+	}
+	entries, err := os.ReadDir(w.options.Dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range entries {
+		path := filepath.Join(w.options.Dir, e.Name())
+		if !e.IsDir() || !partnerDirPattern.MatchString(e.Name()) || now.Before(w.retryOpenAt[path]) {
+			continue
+		}
+		f, err := w.track(path, e.Name())
+		if err != nil {
+			w.retryOpenAt[path] = now.Add(recoveryInterval)
+			w.countFailure(e.Name())
+			w.log.Error("a folder cannot be opened", "partner", e.Name(), "err", err, "again_in", recoveryInterval)
+			continue
+		}
+		if f != nil {
+			found = append(found, f)
+		}
+	}
+	return found, nil
+}
+
+// track opens a partner's folder; nil if it is followed already.
+func (w *watcher) track(path, partner string) (*folder, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.folders[path] != nil {
+		return nil, nil
+	}
+	f, err := openFolder(path, partner)
+	if err != nil {
+		return nil, err
+	}
+	f.id, f.ready, f.settle = w.id, w.options.Ready, w.options.Settle
+	w.metrics.add(partner)
+	w.folders[path] = f
+	return f, nil
+}
+
+// openFolder opens a partner's folder, which nothing goes out of.
+func openFolder(path, partner string) (*folder, error) {
+	root, err := os.OpenRoot(path)
+	if err != nil {
+		return nil, err
+	}
+	return &folder{path: path, partner: partner, root: root, seen: map[string]observed{}, claimed: map[*claimedFile]time.Time{}, retryAt: map[string]time.Time{}, done: make(chan sendResult)}, nil
+}
+
+// claimFiles takes what may be taken of a folder. A folder whose partner may not
+// send keeps its files.
+func (w *watcher) claimFiles(f *folder, now time.Time) error {
+	names, err := f.settledFiles(now)
+	if err != nil {
+		return err
+	}
+	adopt := now.Sub(f.adopted) >= recoveryInterval
+	if len(names) == 0 && !(adopt && f.hasForeignClaims()) {
+		return nil
+	}
+	if err := errors.Join(f.checkNoSymlinks(now), f.connect(w)); err != nil {
+		return err
+	}
+	if err := f.openClaimDir(); err != nil {
+		return err
+	}
+	if adopt {
+		f.adopted = now
+		found, err := f.adopt()
+		for _, d := range found {
+			w.log.Info("a file is taken over from a watcher that died", "partner", f.partner, "file", d.name)
+		}
+		for _, d := range found {
+			f.enqueue(d, now)
+		}
+		if err != nil {
+			w.countFailure(f.partner)
+			w.log.Error("files of a watcher that died stay where they are", "dir", f.path, "partner", f.partner, "err", err, "again_in", recoveryInterval)
+		}
+	}
+	for _, name := range names {
+		was := f.seen[name]
+		if was.since.IsZero() {
+			was.since = now
+		}
+		d, err := f.claim(name)
+		if err != nil {
+			f.seen[name] = was // it waits
+			// One file's fault is that file's: those behind it are taken.
+			f.retryAt[name] = now.Add(recoveryInterval)
+			w.countFailure(f.partner)
+			w.log.Error("a file is left where it is", "partner", f.partner, "file", name, "err", err, "again_in", recoveryInterval)
+		}
+		if d != nil { // else another watcher was faster
+			w.hook("watch taken")
+			f.enqueue(d, was.since)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,289 @@
+// Package inspect analyses EDI payloads without a database: [Inspect] lists their contents, [Validate] reports
+// findings, [Compare] computes differences, and [Outliner] annotates segments for the console.
+package inspect
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"io"
+	"slices"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/structure"
+)
+
+// maxFindings bounds the findings that are listed, errors first; the others are counted.
+const maxFindings = 1000
+
+// reporter is where what was read goes, as it is read: an interchange of a
+// million messages does not have to fit into memory.
+type reporter interface {
+	interchange(ic *edi.Interchange, key string) error
+	message(m Message) error
+	answer(a edi.Answer) error
+	end(ic *edi.Interchange) error
+	findings(list []Finding, errors, omitted int) error
+}
+
+// Finding is what is wrong, with the text it is about where that can be shown.
+type Finding struct {
+	gateway.Finding
+	Excerpt *Excerpt `json:"excerpt,omitempty"`
+}
+
+// Message is a message in the answer of inspect.
+type Message struct {
+	Type           string `json:"type"`
+	Version        string `json:"version"`
+	Reference      string `json:"reference"`
+	DocumentNumber string `json:"document_number"`
+	Segments       int    `json:"segments"`
+
+	Content []*segment `json:"content,omitempty"` // with --segments and --tree
+	Tree    bool       `json:"-"`
+}
+
+// Options say how a payload is parsed and validated.
+type Options struct {
+	Tables  *structure.Tables // nil disables structure validation
+	Reading gateway.Reading
+	Roles   *roles.Set        // meaning of document qualifiers; nil selects the profile that each message names
+	Checks  map[string]string // action for document findings, by code
+}
+
+// Output selects the format and detail of [Inspect].
+type Output struct {
+	JSON     bool // one JSON object instead of text
+	Segments bool // list every segment
+	Tree     bool // nest segments by group and list their values
+}
+
+// Inspect streams a report on p to w and returns the number of findings that are errors. It continues after faults
+// in the payload; err reports only I/O failures.
+func Inspect(w io.Writer, p *edi.Payload, o Options, out Output) (errorCount int, err error) {
+	var r reporter = &tableReporter{w: w}
+	if out.JSON {
+		r = &jsonReporter{w: w}
+	}
+	in := newInspector(p, o.Reading, r)
+	in.excerpts, in.answers, in.roles, in.policy = true, true, o.Roles, o.Checks
+	if out.Segments || out.Tree {
+		in.detail, in.tree = o.Tables, out.Tree
+	}
+	if err := in.read(formats.All(o.Tables)); err != nil {
+		return 0, err
+	}
+	return in.errors, r.findings(in.found, in.errors, in.omitted)
+}
+
+// inspector reads interchanges and collects findings.
+type inspector struct {
+	p          *edi.Payload
+	reading    gateway.Reading
+	reporter   reporter
+	handlers   map[string]documents.Handler
+	count      int
+	found      []Finding
+	excerpts   bool              // show the text that findings are about
+	detail     *structure.Tables // tell the segments of messages, placed by these tables; nil: do not
+	tree       bool              // and as a tree
+	answers    bool              // tell what it says of what was sent
+	policy     map[string]string // what findings in documents do, by their codes
+	roles      *roles.Set        // what qualifiers of documents stand for
+	errors     int
+	keptErrors int // errors among those found
+	omitted    int
+	reported   int // messages of the interchange at hand that were told
+
+	body func(ic *edi.Interchange, i int, b *edi.Body) // sees each whole message; may be nil
+}
+
+func newInspector(p *edi.Payload, o gateway.Reading, to reporter) *inspector {
+	in := &inspector{p: p, reading: o, reporter: to, handlers: map[string]documents.Handler{}}
+	for _, h := range documents.Handlers() {
+		in.handlers[h.Type] = h
+	}
+	return in
+}
+
+// read reads all there is.
+func (in *inspector) read(formats []gateway.Format) error {
+	err := gateway.Walk(in.p, formats, in.reading, in.interchange)
+	if errors.Is(err, gateway.ErrTooMany) {
+		in.errors++ // told first: it says why the rest was not read
+		in.found = slices.Insert(in.found, 0, Finding{Finding: gateway.FindingOf(gateway.TooMany())})
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if in.count == 0 && len(in.found) == 0 {
+		return in.addFindings(nil, &edi.Error{Code: "empty", Severity: edi.SeverityError, Text: "there is no interchange in it"})
+	}
+	return nil
+}
+
+// addFindings keeps findings, errors before others. ic tells how the text they are about is
+// written; nil shows none of it.
+func (in *inspector) addFindings(ic *edi.Interchange, list ...*edi.Error) error {
+	for _, e := range list {
+		isError := e.Severity >= edi.SeverityError
+		if isError {
+			in.errors++
+		}
+		if len(in.found) == maxFindings {
+			if in.omitted++; !isError || in.keptErrors == maxFindings {
+				continue
+			}
+		}
+		if isError {
+			in.keptErrors++
+		}
+		f := Finding{Finding: gateway.FindingOf(e)}
+		if ic != nil && in.excerpts && f.Location != nil && ic.Delimiters.Terminator != 0 {
+			var err error
+			if f.Excerpt, err = excerptAt(in.p, ic, *f.Location); err != nil {
+				return err
+			}
+		}
+		in.found, _ = edi.Keep(in.found, f, maxFindings, Finding.Refuses) // what is dropped was counted
+	}
+	return nil
+}
+
+func (in *inspector) interchange(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	if fault != nil {
+		return in.addFindings(ic, fault)
+	}
+	in.count++
+	in.reported = 0
+	if err := in.reporter.interchange(ic, dedup.InterchangeKey(ic, dedup.Shape{ControlReference: "unique"})); err != nil {
+		return err
+	}
+	err := f.Scan(in.p, ic, in.reading, func(i int, b *edi.Body) error { return in.message(ic, i, b) })
+	if err != nil {
+		return err
+	}
+	for in.reported < len(ic.Messages) { // those without their trailer
+		if err := in.report(ic, in.reported, nil); err != nil {
+			return err
+		}
+	}
+	if err := in.addFindings(ic, ic.Errors...); err != nil {
+		return err
+	}
+	for i := range ic.Groups {
+		if err := in.addFindings(ic, ic.Groups[i].Errors...); err != nil {
+			return err
+		}
+	}
+	in.omitted, in.errors = in.omitted+ic.DroppedErrors, in.errors+ic.DroppedRefusals
+	if in.answers {
+		if err := f.Answers(in.p, ic, in.reading, func(a edi.Answer) error { return in.answer(ic, a) }); err != nil {
+			return err
+		}
+	}
+	return in.reporter.end(ic)
+}
+
+// message tells one message, and what its mapping finds.
+func (in *inspector) message(ic *edi.Interchange, i int, b *edi.Body) error {
+	for in.reported < i {
+		if err := in.report(ic, in.reported, nil); err != nil {
+			return err
+		}
+	}
+	if in.body != nil {
+		in.body(ic, i, b)
+	}
+	errs := ic.MessageErrors[i]
+	if h, ok := in.handlers[ic.Messages[i].Type.Type]; ok && edi.Worst(errs) < edi.SeverityError {
+		doc, mapped := h.Map(ic, i, b, &documents.Reading{Roles: in.roles, Checks: in.policy})
+		_, mapped = documents.Judge(in.policy, ic.Syntax, doc, mapped)
+		if err := in.addFindings(ic, mapped...); err != nil {
+			return err
+		}
+	}
+	return in.report(ic, i, b)
+}
+
+// answer tells what an acknowledgement says, and what is wrong with it; that its own
+// message has errors was told with those.
+func (in *inspector) answer(ic *edi.Interchange, a edi.Answer) error {
+	for _, e := range a.Findings {
+		if e.Code == edi.AnswerRefused {
+			continue
+		}
+		if err := in.addFindings(ic, e); err != nil {
+			return err
+		}
+	}
+	return in.reporter.answer(a)
+}
+
+// report tells message i; b is its text, nil where it has no trailer.
+func (in *inspector) report(ic *edi.Interchange, i int, b *edi.Body) error {
+	in.reported = i + 1
+	if err := in.addFindings(ic, ic.MessageErrors[i]...); err != nil {
+		return err
+	}
+	m := &ic.Messages[i]
+	told := Message{Reference: m.Reference, Segments: int(m.Segments), Tree: in.tree}
+	if b != nil {
+		told.DocumentNumber, told.Segments = documentNumber(b), b.Len()
+		if in.detail != nil {
+			told.Content = segmentsOf(ic.Syntax, b, in.detail.Outline(ic, i, b, in.reading.Guide))
+		}
+		if in.tree {
+			told.Content = treeOf(told.Content)
+		}
+	}
+	if t := m.Type; t != nil {
+		told.Type, told.Version = t.Type, versionOf(t)
+	}
+	return in.reporter.message(told)
+}
+
+// versionOf joins what says which directory a message follows: D.96A.EAN008.
+func versionOf(t *edi.MessageType) string {
+	v := ""
+	for _, part := range []string{t.Version, t.Release, t.AssociationCode} {
+		if part != "" && v != "" {
+			v += "."
+		}
+		v += part
+	}
+	return v
+}
+
+// documentNumber is BGM 1004: alone in its element in D.96A, the first
+// component of C106 in D.01B. In X12 it is BIG02 and BSN02.
+func documentNumber(b *edi.Body) string {
+	for _, s := range b.Segments[:min(b.Len(), 8)] {
+		switch s.Tag() {
+		case "BGM", "BIG", "BSN":
+			return s.Get(2, 1)
+		}
+	}
+	return ""
+}
+
+// Party is an end of an interchange in the answer.
+type Party struct {
+	ID        string `json:"id"`
+	Qualifier string `json:"qualifier"`
+}
+
+func digestText(d [32]byte) string { return hex.EncodeToString(d[:]) }
+
+// compact gives v as JSON on one line.
+func compact(v any) (string, error) {
+	b, err := json.Marshal(v)
+	return string(b), err
+}

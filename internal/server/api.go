@@ -1,0 +1,80 @@
+package server
+
+import (
+	"context"
+	"crypto/sha256"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/edigw/edigw/as2"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/httpin"
+	"github.com/edigw/edigw/internal/inspect"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/partners/keys"
+	"github.com/edigw/edigw/web"
+)
+
+// httpDryRun is what the API asks of the gateway for `partners test`: the delivery
+// that plain HTTP would make.
+func httpDryRun(g *gateway.Gateway, now func() time.Time) func(context.Context, *partners.Partner, string, []byte) (*gateway.Receipt, error) {
+	return func(ctx context.Context, p *partners.Partner, messageID string, payload []byte) (*gateway.Receipt, error) {
+		d := &gateway.Delivery{Transport: httpin.Transport, Partner: p, Payload: edi.Bytes(payload), SHA256: sha256.Sum256(payload), Received: now(),
+			Render: httpin.Render, WithAcknowledgement: p.Policy.Acknowledge == "response"}
+		if messageID != "" {
+			d.TransportID = dedup.TransportKey(httpin.Transport, p.Organisation, messageID)
+		}
+		return g.Foresee(ctx, d)
+	}
+}
+
+// newAPI builds the REST API and the console.
+func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
+	g, admin, pool := s.gateway, s.Admin, s.database.Pool
+	publicKeys := &keys.Store{Pool: pool, Master: &keys.Master{}} // cannot decrypt private keys
+	return &web.API{
+		ConsoleURL: s.ConsoleURL, Client: clientAddress(s.proxies), Front: s.publicEndpoint(publicKeys),
+		Settings: s.config.Settings, Version: s.config.Version, Stopping: s.stopping, Log: s.log,
+
+		// Stores.
+		Accounts: admin.accounts, Partners: admin.partners, Documents: documents.Store{Pool: pool},
+		Inbox: dedup.Inbox{Pool: pool}, Alerts: dedup.Alerts{Pool: pool}, Jobs: dedup.Jobs{Pool: pool},
+		Journal: journal.Reader{Pool: pool}, Habits: habits.Store{Pool: pool},
+		Effects: outbox.Effects{Pool: pool}, Feed: outbox.Feed{Pool: pool}, Outgoing: outbox.Outgoing{Pool: pool},
+		Acknowledgements: outbox.Acknowledgements{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool},
+
+		// Audited changes.
+		Apply: admin.Apply, PatchPartner: admin.patchPartner, RestorePartner: admin.restorePartner,
+		IssueToken: admin.IssueToken, RevokeToken: admin.revokeToken, SupplyKeys: admin.supplyKeys,
+		BeginImport: admin.beginImport, ImportRows: admin.importRows,
+		Change: admin.change, Report: admin.report, Record: admin.record,
+		Purger: s.purger.Purger, Purge: s.requestPurge,
+		DismissGap: func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change {
+			return habits.Dismiss(p, id, person, reason, s.clock.Now(), s.clock.NewID())
+		},
+
+		// Processing and analysis.
+		Gateway: g, Foresee: httpDryRun(g, s.clock.Now), TryAS2: as2DryRun(overAS2, admin.partners, g),
+		Compare: inspect.CompareFirst, Outline: inspect.Outliner(s.config.Tables),
+		SignEvidence: admin.signEvidence, RefuseTarget: s.egress.RefuseSpec, Recover: s.recovery().Report,
+
+		// Monitoring.
+		Expiries: expiries(admin.directory.Partners, publicKeys), Receiving: s.metrics,
+		Metrics: promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{}),
+		Checks: append(databaseChecks(s.database),
+			web.Check{Name: "writes", Run: g.Failing},
+			web.Check{Name: "spool", Run: g.Spool.Room},
+			web.Check{Name: "volume of the spool", Run: s.spoolVolume.Check, Only: true},
+			web.Check{Name: "volume of the database", Run: s.databaseVolume.Check},
+			web.Check{Name: "private keys", Run: admin.ring.Check, Only: true},
+		),
+	}
+}

@@ -1,0 +1,72 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"strings"
+	"time"
+
+	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/partners/keys"
+	"github.com/edigw/edigw/web"
+)
+
+// publicEndpoint is what partners see of this gateway; the listeners come later.
+func (s *Server) publicEndpoint(store *keys.Store) web.Front {
+	c := &s.config
+	return web.Front{
+		URL: func() string {
+			if c.PublicURL != "" {
+				return strings.TrimRight(c.PublicURL, "/")
+			}
+			return s.Access.Ingress
+		},
+		Certificate: func() *x509.Certificate {
+			if s.ingress == nil || s.ingress.pair == nil {
+				return nil
+			}
+			pair, err := s.ingress.pair.get(nil)
+			if err != nil {
+				return nil // it always gives the last good one
+			}
+			return pair.Leaf
+		},
+		MaxBody: c.MaxBody,
+		Keys: func(ctx context.Context, organisation string) ([]web.SheetKey, error) {
+			list, err := store.List(ctx)
+			if err != nil {
+				return nil, err
+			}
+			var ours []web.SheetKey
+			for _, k := range list {
+				now := time.Now()
+				if k.Organisation != organisation || k.Retired != nil || !now.Before(k.End()) {
+					continue
+				}
+				told := []*keys.Certificate{k.Present(now)}
+				if next := k.Next(now); next != nil && next != told[0] {
+					told = append(told, next)
+				}
+				for _, c := range told {
+					var b bytes.Buffer
+					for _, cert := range c.Chain {
+						if err := pem.Encode(&b, &pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw}); err != nil {
+							return nil, err
+						}
+					}
+					from, until := c.Window()
+					if k.From.After(from) {
+						from = k.From
+					}
+					if k.Until != nil && k.Until.Before(until) {
+						until = *k.Until
+					}
+					ours = append(ours, web.SheetKey{Label: k.Label, Purposes: k.Purposes, Fingerprint: partners.Fingerprint(c.Leaf()), From: from.UTC(), Until: until.UTC(), PEM: b.String()})
+				}
+			}
+			return ours, nil
+		},
+	}
+}

@@ -1,0 +1,58 @@
+package server
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/edigw/edigw/as2"
+	"github.com/edigw/edigw/as4"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/httpin"
+)
+
+// receiveFunc processes one delivery. It has the signature of [gateway.Gateway.Receive].
+type receiveFunc func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
+
+// newIngress builds the partner-facing handler with one route per transport. It also returns the AS2 handler, which
+// the API uses for dry runs.
+func (s *Server) newIngress(receive receiveFunc) (http.Handler, *as2.Handler) {
+	overAS2 := s.newAS2Handler(receive)
+	routes := httpin.Routes(s.newHTTPHandler(receive))
+	routes.Handle("/as2", overAS2)
+	routes.Method(http.MethodPost, "/as4", s.newAS4Handler(receive))
+	return routes, overAS2
+}
+
+func (s *Server) newHTTPHandler(receive receiveFunc) *httpin.Handler {
+	g, directory := s.gateway, s.Admin.directory
+	return &httpin.Handler{
+		ByToken: directory.ByToken, ByCertificate: directory.ByCertificate, Partner: directory.Partner, Client: s.proxies.Of,
+		Receive: receive, Pace: g.Pace, Admit: g.Admit, Reserve: g.Reserve, Spool: g.Spool,
+		Limits:  httpin.Limits{MaxBody: s.config.MaxBody},
+		Metrics: s.metrics, Now: s.clock.Now, Log: s.log,
+	}
+}
+
+func (s *Server) newAS2Handler(receive receiveFunc) *as2.Handler {
+	g, c := s.gateway, &s.config
+	return &as2.Handler{
+		ByName: s.Admin.directory.ByAS2, Client: s.proxies.Of, UnknownBy403: c.UnknownAS2 == "403",
+		Keys: s.keyring().AS2Keys, Notify: s.as2Acknowledgements().Notify, Leads: startsInterchange(g.Formats),
+		Receive: receive, Admit: g.AdmitUnproved, Reserve: g.ReserveUnproved, Spool: g.Spool,
+		Limits:  as2.Limits{MaxBody: c.MaxBody, Memory: c.as2Memory()},
+		Metrics: s.metrics, Now: s.clock.Now, Log: s.log,
+	}
+}
+
+func (s *Server) newAS4Handler(receive receiveFunc) *as4.Handler {
+	g, ring := s.gateway, s.keyring()
+	return &as4.Handler{
+		ByParties: s.Admin.directory.ByAS4, Client: s.proxies.Of,
+		Signers: ring.AS4Signers, Decrypters: ring.as4Decrypters,
+		Receive: receive, Admit: g.AdmitUnproved, Reserve: g.ReserveUnproved, Spool: g.Spool,
+		Limits:  as4.Limits{MaxBody: s.config.MaxBody},
+		Metrics: s.metrics, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log,
+	}
+}
+
+func (s *Server) keyring() Keyring { return Keyring{s.Admin.ring, s.clock.Now} }

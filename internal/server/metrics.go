@@ -1,0 +1,35 @@
+package server
+
+import (
+	"github.com/prometheus/client_golang/prometheus/collectors"
+
+	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/web"
+)
+
+// registerCollectors registers the metrics that are computed on each scrape.
+func (s *Server) registerCollectors(checks []web.Check) {
+	pool, all := s.database.Pool, s.Admin.directory.Partners
+	s.registry.MustRegister(
+		collectors.NewGoCollector(),
+		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
+		s.gateway,
+		poolCollector{pool},
+		volumeCollector{s.spoolVolume, s.databaseVolume},
+		readyCollector{checks},
+		staleCollector{s},
+		quarantineCollector{all, s.gateway.QuarantineFull},
+		certificateCollector{all, s.clock.Now},
+		keyCollector{s.Admin.ring.Store.List, s.clock.Now, s.collectFailed("keys")},
+		trafficCollector{habits.Store{Pool: pool}, all, s.collectFailed("traffic")},
+		workCollector{pool, s.collectFailed("queues")},
+		subscriptionCollector{outbox.Subscriptions{Pool: pool}, s.collectFailed("subscriptions")},
+		outgoingCollector{outboundControl(pool), s.collectFailed("outgoing")},
+	)
+}
+
+// collectFailed returns a function that logs a collector's error.
+func (s *Server) collectFailed(collector string) func(error) {
+	return func(err error) { s.log.Warn("collecting metrics failed", "collector", collector, "err", err) }
+}

@@ -1,0 +1,78 @@
+package server
+
+import (
+	"context"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/web"
+)
+
+// readyCollector asks what /readyz asks: a balancer's view of this process, kept.
+type readyCollector struct{ checks []web.Check }
+
+var ready = prometheus.NewDesc("edigw_ready", "1 while the check of /readyz finds nothing that keeps deliveries from being taken, else 0.", []string{"check"}, nil)
+
+// Describe implements prometheus.Collector.
+func (c readyCollector) Describe(to chan<- *prometheus.Desc) { to <- ready }
+
+// Collect implements prometheus.Collector.
+func (c readyCollector) Collect(to chan<- prometheus.Metric) {
+	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
+	defer cancel()
+	for name, err := range web.RunChecks(ctx, c.checks) {
+		to <- prometheus.MustNewConstMetric(ready, prometheus.GaugeValue, oneIf(err == nil), name)
+	}
+}
+
+// staleCollector tells of what was changed and could not be read again: what was read
+// before is gone on with.
+type staleCollector struct{ s *Server }
+
+var stale = prometheus.NewDesc("edigw_stale", "1 while what was changed cannot be read again, and this process goes on with what it has, else 0.", []string{"of"}, nil)
+
+// Describe implements prometheus.Collector.
+func (c staleCollector) Describe(to chan<- *prometheus.Desc) { to <- stale }
+
+// Collect implements prometheus.Collector.
+func (c staleCollector) Collect(to chan<- prometheus.Metric) {
+	tell := func(of string, is bool) {
+		to <- prometheus.MustNewConstMetric(stale, prometheus.GaugeValue, oneIf(is), of)
+	}
+	tell("partners", c.s.Admin.directory.Stale())
+	tell("private_keys", c.s.Admin.ring.Stale())
+	certificates := false
+	for _, l := range []*listener{c.s.ingress, c.s.operations} {
+		if l != nil && l.pair != nil && l.pair.stale() {
+			certificates = true
+		}
+	}
+	tell("tls_certificates", certificates)
+}
+
+// quarantineCollector tells whose cap of deliveries that could not be opened is reached
+// today.
+type quarantineCollector struct {
+	partners func() []*partners.Partner
+	full     func(partner string) bool
+}
+
+var quarantineFull = prometheus.NewDesc("edigw_partner_quarantine_full", "1 while this process keeps no more deliveries in the partner's name that cannot be opened, until the day ends, else 0.", []string{"partner"}, nil)
+
+// Describe implements prometheus.Collector.
+func (c quarantineCollector) Describe(to chan<- *prometheus.Desc) { to <- quarantineFull }
+
+// Collect implements prometheus.Collector.
+func (c quarantineCollector) Collect(to chan<- prometheus.Metric) {
+	for _, p := range c.partners() {
+		to <- prometheus.MustNewConstMetric(quarantineFull, prometheus.GaugeValue, oneIf(c.full(p.ID)), p.ID)
+	}
+}
+
+func oneIf(is bool) float64 {
+	if is {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,130 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/usage"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/targets"
+)
+
+// SubscriptionConfig say how this process tells others of events.
+type SubscriptionConfig struct {
+	EventWorkers int      `setting:"" default:"4" placeholder:"N" help:"Partners whose events are sent at once, for each subscription; 0 leaves them to other processes."`
+	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Folder with a file for each secret that a subscription names."`
+	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Hosts, addresses and networks inside your own network that events and acknowledgements may be sent to, like erp.north.example,10.1.0.0/16."`
+}
+
+// guard keeps what this process sends from leading into the own network.
+func (c SubscriptionConfig) guard() (*targets.Guard, error) {
+	guard, err := targets.NewGuard(c.AllowTargets)
+	if err != nil {
+		return nil, usage.Errorf("--allow-targets: %v", err)
+	}
+	return guard, nil
+}
+
+// prepareSubscriptions creates the workers that deliver events and acknowledgements. startWork starts them.
+func (s *Server) prepareSubscriptions() error {
+	c, pool := &s.config, s.database.Pool
+	if c.EventWorkers < 0 {
+		return usage.Errorf("--event-workers must be 0 or more")
+	}
+	sent := prometheus.NewCounter(prometheus.CounterOpts{
+		Name: "edigw_events_sent_total", Help: "Events and notifications that this process delivered to subscriptions.",
+	})
+	s.registry.MustRegister(sent)
+	secrets := targets.Secrets{Dir: c.SecretsDir, Env: c.LookupEnv}
+	if err := s.prepareAcknowledgements(secrets); err != nil || c.EventWorkers == 0 {
+		return err
+	}
+	open := sinkOpener{secrets: secrets, guard: s.egress, now: s.clock.Now, console: s.ConsoleURL}
+	s.runner = &outbox.Runner{
+		Pool: pool, Open: open.sink, Workers: c.EventWorkers, NewID: s.clock.NewID, Log: s.log,
+		Partners: func() []string { return eventOwners(s.Admin.directory.Partners()) },
+		Sent:     func(_, _ string, n int) { sent.Add(float64(n)) },
+		Restored: outboundControl(pool).Restored,
+	}
+	return nil
+}
+
+// sinkOpener makes the sink of a subscription.
+type sinkOpener struct {
+	secrets targets.Secrets
+	guard   *targets.Guard
+	now     func() time.Time
+	console func() string
+}
+
+func (o *sinkOpener) sink(spec outbox.Spec) (outbox.Sink, error) {
+	switch {
+	case spec.Webhook != nil:
+		timeout, err := time.ParseDuration(spec.Webhook.Timeout)
+		if err != nil {
+			return outbox.Sink{}, err
+		}
+		w := &targets.Webhook{URL: spec.Webhook.URL, Names: spec.Webhook.Secrets, Timeout: timeout, CA: spec.Webhook.CA, Secret: o.secrets.Secret, Guard: o.guard, Now: o.now}
+		return w.Open()
+	case spec.Kafka != nil:
+		k := &targets.Kafka{Spec: *spec.Kafka, Secret: o.secrets.Secret, Guard: o.guard}
+		return k.Open()
+	case spec.Mail != nil:
+		every, err := time.ParseDuration(spec.Mail.Every)
+		if err != nil {
+			return outbox.Sink{}, err
+		}
+		m := &targets.Mail{Spec: *spec.Mail, Every: every, Console: o.console(), Secret: o.secrets.Secret, Guard: o.guard, Now: o.now}
+		return m.Open()
+	}
+	return outbox.Sink{}, fmt.Errorf("subscription %s says nothing of where to", spec.Name)
+}
+
+// change does something about subscriptions and writes its audit line.
+func (s *Admin) change(ctx context.Context, by accounts.Identity, e accounts.Entry, detail any, do outbox.Change) error {
+	return s.audited(ctx, by, e, func(tx pgx.Tx) (any, error) { return detail, do(ctx, tx) })
+}
+
+// subscriptionCollector tells how subscriptions stand, of all processes.
+type subscriptionCollector struct {
+	subscriptions outbox.Subscriptions
+	fail          func(error)
+}
+
+var (
+	eventStreamsFailing = prometheus.NewDesc("edigw_event_streams_failing", "Partners' events that a subscription's target does not take, of all processes.", nil, nil)
+	eventsSetAside      = prometheus.NewDesc("edigw_events_set_aside", "Events that a subscription's target refused and that wait for a person.", nil, nil)
+	eventsOldest        = prometheus.NewDesc("edigw_events_oldest_seconds", "Since the oldest event was written that a subscription has not come past; 0 if there is none.", nil, nil)
+	subscriptionsShut   = prometheus.NewDesc("edigw_subscriptions_shut", "Subscriptions whose target cannot be opened.", nil, nil)
+	subscriptionsPaused = prometheus.NewDesc("edigw_subscriptions_paused", "Subscriptions that are paused.", nil, nil)
+)
+
+// Describe implements prometheus.Collector.
+func (c subscriptionCollector) Describe(to chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{eventStreamsFailing, eventsSetAside, eventsOldest, subscriptionsShut, subscriptionsPaused} {
+		to <- d
+	}
+}
+
+// Collect implements prometheus.Collector. Where the database does not answer the
+// series are missing.
+func (c subscriptionCollector) Collect(to chan<- prometheus.Metric) {
+	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
+	defer cancel()
+	h, err := c.subscriptions.Health(ctx)
+	if err != nil {
+		c.fail(err)
+		return
+	}
+	gauge := func(d *prometheus.Desc, v float64) { to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v) }
+	gauge(eventStreamsFailing, float64(h.Failing))
+	gauge(eventsSetAside, float64(h.SetAside))
+	gauge(eventsOldest, h.Oldest.Seconds())
+	gauge(subscriptionsShut, float64(h.Shut))
+	gauge(subscriptionsPaused, float64(h.Paused))
+}

@@ -1,0 +1,75 @@
+package server
+
+import (
+	"context"
+	"path/filepath"
+
+	"github.com/google/uuid"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/usage"
+	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/receiptlog"
+)
+
+// ReceiptLogConfig bound what is noted outside the database of what was acknowledged.
+type ReceiptLogConfig struct {
+	ReceiptLogDays int   `setting:"" default:"14" placeholder:"N" help:"Days that the ids of acknowledged messages are noted in the data folder, for 'edigw recover report'; 0 notes none."`
+	ReceiptLogCap  int64 `setting:"" default:"1073741824" placeholder:"BYTES" help:"Bytes of those notes at most, the oldest go (1 GiB)."`
+}
+
+// openReceiptLog gives Receive with a note of each positive answer, which is written when
+// the answer is committed and before it leaves.
+func (s *Server) openReceiptLog() (receiveFunc, error) {
+	f, g := &s.config, s.gateway
+	if f.ReceiptLogDays < 0 || f.ReceiptLogDays > 0 && f.ReceiptLogCap < 1 {
+		return nil, usage.Errorf("--receipt-log-days must be 0 or more and --receipt-log-cap 1 or more")
+	}
+	lost := func() float64 { return 0 }
+	receive := g.Receive
+	if f.ReceiptLogDays > 0 {
+		l := &receiptlog.Log{Dir: f.receiptLogDir(), Days: f.ReceiptLogDays, Cap: f.ReceiptLogCap, Log: s.log}
+		if err := l.Open(); err != nil {
+			return nil, err
+		}
+		s.receipts = l
+		s.jobs.Go(l.Run)
+		lost = func() float64 { return float64(l.Lost()) }
+		receive = func(ctx context.Context, d *gateway.Delivery) (*gateway.Receipt, error) {
+			r, err := g.Receive(ctx, d)
+			if err == nil && r.Positive() {
+				if e := receiptEntry(g, r, s.database.mark.Load().Identity()); !r.Repeat || !l.Repeat(e) {
+					l.Append(e)
+				}
+			}
+			return r, err
+		}
+	}
+	return receive, s.registry.Register(prometheus.NewCounterFunc(prometheus.CounterOpts{
+		Name: "edigw_receipt_log_lost_total", Help: "Acknowledged messages that could not be noted outside the database."}, lost))
+}
+
+func receiptEntry(g *gateway.Gateway, r *gateway.Receipt, database uuid.UUID) *receiptlog.Entry {
+	e := &receiptlog.Entry{At: g.Now(), Database: database, Delivery: r.Delivery, Partner: r.Partner, MessageID: r.MessageID, SHA256: r.SHA256,
+		Verdict: string(r.Verdict), Outcome: r.Outcome()}
+	for _, t := range r.Taken {
+		e.Interchanges = append(e.Interchanges, receiptlog.Interchange{Partner: t.Partner, MessageID: t.ID, SHA256: t.SHA256})
+	}
+	return e
+}
+
+// recovery finds acknowledged messages that are missing from the database.
+func (s *Server) recovery() node.Recovery {
+	return node.Recovery{
+		Pool: s.database.Pool, Now: s.clock.Now, Node: s.database.node, Dir: s.config.receiptLogDir(), Own: s.receipts,
+	}
+}
+
+// receiptLogDir returns the directory of the receipt log, or "" if the log is disabled.
+func (c *Config) receiptLogDir() string {
+	if c.ReceiptLogDays == 0 {
+		return ""
+	}
+	return filepath.Join(c.DataDir, "receipts")
+}

@@ -1,0 +1,284 @@
+// Package server assembles a running gateway: the database, the partner-facing listener with its transports, the
+// console and API listener, outbound workers, metrics and maintenance jobs.
+//
+// [Start] runs a gateway in the calling process and [Server.Stop] shuts it down. The package does not read flags or
+// handle signals; package cli does that.
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/client"
+	"github.com/edigw/edigw/internal/faults"
+	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/internal/periodic"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+	"github.com/edigw/edigw/partners/keys"
+	"github.com/edigw/edigw/proxy"
+	"github.com/edigw/edigw/receiptlog"
+	"github.com/edigw/edigw/targets"
+)
+
+const (
+	// responseCacheBytes is the size of the in-memory cache of recent responses.
+	responseCacheBytes = 16 << 20
+	// jobStopTimeout bounds the wait for cancelled background jobs. Only blocked file I/O takes this long.
+	jobStopTimeout = 5 * time.Second
+)
+
+// Server is a gateway running in this process.
+type Server struct {
+	Access client.LocalAccess // addresses of the listeners and the local API token
+	Admin  *Admin
+
+	config  Config
+	log     *slog.Logger
+	console string    // Config.ConsoleURL, normalised
+	tokenID uuid.UUID // of Access.Token; zero if there is none
+	failed  chan error
+
+	database *Database
+	clock    gateway.Clock
+	registry *prometheus.Registry
+	metrics  *gateway.Metrics
+	gateway  *gateway.Gateway
+	egress   *targets.Guard
+	proxies  proxy.Rule
+
+	ingress, operations         *listener
+	spoolVolume, databaseVolume *volume // databaseVolume is nil for a remote database
+	partitions                  *partitionPlanner
+	journal                     *journal.Batch
+	receipts                    *receiptlog.Log // nil if disabled
+	workers                     []*lease.Workers
+	runner                      *outbox.Runner
+	purger                      *purgeScheduler
+
+	stopping  chan struct{}   // closed by Stop to end the console's live pages, which would delay the shutdown
+	jobs      *periodic.Group // maintenance
+	markerJob *periodic.Group // stopped last, after the final commit
+	stop      sync.Once
+}
+
+// Start migrates the database, starts the listeners and background jobs, and returns when the gateway accepts
+// deliveries. ctx bounds only the start; the caller must call [Server.Stop]. Invalid settings give a [usage.Error].
+func Start(ctx context.Context, c Config) (*Server, error) {
+	if c.LookupEnv == nil {
+		c.LookupEnv = os.LookupEnv
+	}
+	s := &Server{
+		config: c, log: cmp.Or(c.Log, slog.Default()), registry: prometheus.NewRegistry(),
+		failed: make(chan error, 2), stopping: make(chan struct{}),
+		jobs: periodic.NewGroup(ctx), markerJob: periodic.NewGroup(ctx),
+	}
+	if err := s.start(ctx); err != nil {
+		return nil, errors.Join(err, s.Stop(time.Second))
+	}
+	return s, nil
+}
+
+func (s *Server) start(ctx context.Context) (err error) {
+	c := &s.config
+	if s.proxies, err = c.Proxies(); err != nil {
+		return err
+	}
+	if s.console, err = parseConsoleURL(c.ConsoleURL); err != nil {
+		return err
+	}
+	if s.egress, err = c.guard(); err != nil {
+		return err
+	}
+	master, err := c.Master()
+	if err != nil {
+		return err
+	}
+	if err := s.openDatabase(ctx); err != nil {
+		return err
+	}
+	if err := s.loadPartners(ctx, master); err != nil {
+		return err
+	}
+	if err := s.newGateway(); err != nil {
+		return err
+	}
+	receive, err := s.openReceiptLog()
+	if err != nil {
+		return err
+	}
+	ingress, overAS2 := s.newIngress(receive)
+	if err := s.preparePurge(); err != nil {
+		return err
+	}
+	api := s.newAPI(overAS2)
+	s.registerCollectors(api.Checks)
+	if err := s.openMarker(ctx); err != nil {
+		return err
+	}
+	if err := s.prepareOutgoing(ctx); err != nil {
+		return err
+	}
+	if err := s.prepareWork(); err != nil {
+		return err
+	}
+	if err := s.prepareSubscriptions(); err != nil {
+		return err
+	}
+	ingress = faults.Inject(c.LookupEnv, s.gateway, ingress)
+	s.startMaintenance()
+	if err := s.listen(c.ListenConfig, ingress, api.Handler()); err != nil {
+		return err
+	}
+	if err := s.writeLocalAccess(ctx); err != nil {
+		return err
+	}
+	s.jobs.Go(s.keepLocalToken)
+	s.startWork()
+	s.jobs.Go(s.purger.run)
+	return nil
+}
+
+// openDatabase connects, migrates the schema and synchronises the clock with the database.
+func (s *Server) openDatabase(ctx context.Context) (err error) {
+	if s.database, err = OpenExclusiveDatabase(ctx, s.config.DataDir, s.config.DatabaseConfig, s.log); err != nil {
+		return err
+	}
+	if err := s.database.Migrate(ctx, s.log); err != nil {
+		return err
+	}
+	return s.clock.Measure(ctx, s.database.Pool)
+}
+
+// loadPartners reads the partner directory and the private keys.
+func (s *Server) loadPartners(ctx context.Context, master *keys.Master) error {
+	pool, now := s.database.Pool, s.clock.Now
+	store := &partners.Store{Pool: pool, Now: now, Refuses: s.egress.Refuse}
+	s.partitions = newPartitionPlanner(pool, now, s.log)
+	s.Admin = &Admin{
+		pool: pool, partners: store, log: s.log, clock: &s.clock,
+		accounts:  &accounts.Store{Pool: pool, Now: now},
+		directory: &partners.Directory{Store: store, Log: s.log, Prepare: s.partitions.prepare},
+		ring:      &keys.Ring{Store: &keys.Store{Pool: pool, Master: master, Now: now}, Log: s.log},
+	}
+	if err := s.Admin.directory.Load(ctx); err != nil {
+		return err
+	}
+	return s.Admin.ring.Load(ctx)
+}
+
+// newGateway builds the delivery pipeline that all transports share.
+func (s *Server) newGateway() (err error) {
+	c, pool, directory := &s.config, s.database.Pool, s.Admin.directory
+	if s.metrics, err = gateway.NewMetrics(s.registry, c.Version); err != nil {
+		return fmt.Errorf("register metrics: %w", err)
+	}
+	embedded := ""
+	if s.database.Embedded != nil {
+		embedded = EmbeddedDir(c.DataDir)
+	}
+	if s.spoolVolume, s.databaseVolume, err = c.volumes(embedded, s.log); err != nil {
+		return err
+	}
+	s.journal = &journal.Batch{Pool: pool, Log: s.log, Also: gateway.LastDeliveries}
+	s.journal.Start()
+	s.gateway = &gateway.Gateway{
+		Pool: pool, Notices: s.database.notices, NoRoom: s.databaseVolume.NoRoom,
+		Spool:    &gateway.Spool{Dir: c.SpoolDir, Cap: c.SpoolCap, Gauge: s.metrics.SpoolBytes, NoRoom: s.spoolVolume.NoRoom},
+		SpoolDir: c.SpoolDir, Recent: responseCacheBytes,
+		Formats: formats.All(c.Tables), Handlers: documents.Handlers(),
+		Partner: directory.Partner, Sender: directory.BySender, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
+		ConfigRevision: func() int32 { return int32(directory.Counter()) },
+		Audit:          s.Admin.recordAct, Numbers: &journal.Numbers{Pool: pool}, Later: s.journal,
+		Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log,
+	}
+	return nil
+}
+
+// startMaintenance starts the periodic jobs that do not depend on the listeners.
+func (s *Server) startMaintenance() {
+	pool, directory, ring := s.database.Pool, s.Admin.directory, s.Admin.ring
+	s.jobs.Go(func(ctx context.Context) { s.clock.Run(ctx, pool) })
+	for _, v := range []*volume{s.spoolVolume, s.databaseVolume} {
+		if v != nil {
+			s.jobs.Go(func(ctx context.Context) { v.watch(ctx, s.log) })
+		}
+	}
+	s.jobs.Go(directory.Watch)
+	s.jobs.Go(ring.Watch)
+	s.jobs.Go(s.runDailyMaintenance)
+	s.jobs.Go(s.partitions.run)
+	s.jobs.Go(s.watchForRestore)
+	s.jobs.Go(expiryMonitor{pool, directory.Partners, ring.Store.List, s.clock.Now, s.clock.NewID, s.log}.run)
+	s.jobs.Go(s.gateway.KeepReleasing)
+	traffic := &habits.Watcher{Pool: pool, Partners: directory.Partners, Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log}
+	s.jobs.Go(traffic.Run)
+}
+
+// Pool returns the server's database connection pool.
+func (s *Server) Pool() *pgxpool.Pool { return s.database.Pool }
+
+// Keys returns the private keys that the server signs and decrypts with.
+func (s *Server) Keys() *keys.Ring { return s.Admin.ring }
+
+// Failed receives an error if a listener stops unexpectedly. The caller should then stop the server.
+func (s *Server) Failed() <-chan error { return s.failed }
+
+// Reload rereads the TLS certificates, partners and private keys. If one of them cannot be read, the error is logged
+// and the previous version stays in use.
+func (s *Server) Reload(ctx context.Context) {
+	s.reloadCertificates()
+	if err := s.Admin.directory.Reload(ctx); err != nil {
+		s.log.Error("reloading partners failed", "error", err)
+	}
+	if err := s.Admin.ring.Load(ctx); err != nil {
+		s.log.Error("reloading private keys failed", "error", err)
+	}
+}
+
+// Stop shuts down in dependency order: listeners, workers, background jobs, the journal and the database. Deliveries
+// and tasks in progress get timeout to finish. Later calls do nothing.
+func (s *Server) Stop(timeout time.Duration) (err error) {
+	s.stop.Do(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), timeout)
+		defer cancel()
+		close(s.stopping)
+		err = errors.Join(s.ingress.stop(ctx), s.operations.stop(ctx))
+		s.stopWork(ctx)
+		s.purger.stop()
+		if !s.jobs.StopWithin(jobStopTimeout) {
+			s.log.Warn("background jobs did not stop in time; continuing the shutdown", "timeout", jobStopTimeout)
+		}
+		if s.journal != nil {
+			s.journal.Stop()
+		}
+		err = errors.Join(err, s.receipts.Close())
+		if s.database != nil {
+			err = errors.Join(err, s.closeMarker(ctx), s.database.Close(context.Background()))
+		}
+	})
+	return err
+}
+
+// hook reports a fault injection point. It does nothing unless the program is built with the faults tag.
+func (s *Server) hook(point string) {
+	if s.gateway.Hook != nil {
+		s.gateway.Hook(point)
+	}
+}
