@@ -220,10 +220,11 @@ func TestFindings(t *testing.T) {
 		})
 	}
 	t.Run("more findings than we list are counted", func(t *testing.T) {
-		segments := []string{"UNH+1+INVOIC:D:96A:UN", "BGM+380+N+9", "DTM+137:20261127:102"}
+		segments := []string{"UNH+1+INVOIC:D:96A:UN", "BGM+380+N+9", "DTM+137:20261127:102", "CUX+2:EUR:4"}
 		for range 200 {
 			segments = append(segments, "DTM+35:00000000:102")
 		}
+		segments = append(segments, "UNS+S", "MOA+77:0")
 		_, errs := single(t, interchange(segments))
 		if len(errs) != maxFindings+1 || errs[maxFindings].Text != "150 further findings are not listed" {
 			t.Errorf("got %d, last %v", len(errs), errs[len(errs)-1])

@@ -26,12 +26,15 @@ func (m *mapping) check() {
 		m.checkTotals()
 		m.checkTaxes()
 		m.checkSign()
+		m.checkCurrencies()
+		m.checkCoverage()
 	case ClassDespatch:
 		m.checkDespatchDates()
 		m.checkUnits()
 		m.checkPackages()
 		m.checkQuantities()
 		m.checkRepeatedLines()
+		m.checkCoverage()
 	}
 }
 

@@ -17,47 +17,72 @@ func (m *mapping) checkPrices() {
 }
 
 // checkLineAmounts compares each line's net amount with quantity and price
-// (BT-131 = BT-129 × BT-146 ÷ BT-149, with BG-27 and BG-28).
+// (BT-131 = BT-129 × BT-146 ÷ BT-149, with BG-27 and BG-28). One note covers all lines that cannot be compared.
 func (m *mapping) checkLineAmounts() {
 	tolerance := m.tolerance(0)
+	first, skipped, why := 0, 0, noObstacle
 	for i := range m.doc.Lines {
 		l := &m.doc.Lines[i]
 		if !l.NetAmount.Valid() || !l.Quantity.Valid() {
 			continue
 		}
-		price, basis, ok := l.price()
-		if !ok {
-			continue
+		p, found := l.pricing(), noObstacle
+		switch net, priced := l.Currencies(); {
+		case !p.price.Valid(), net != priced: // checkCoverage and checkCurrencies report these
+		case !p.quantity.Valid():
+			found = priceUnit
+		case !near(p.quantity.times(p.price), l.NetAmount.times(p.basis), tolerance.times(p.basis)): // avoids a division
+			found = m.checkLineAmount(i, p, tolerance)
 		}
-		// Both sides times the price basis, so that nothing is divided.
-		if net, within := l.NetAmount.times(basis), tolerance.times(basis); !near(l.Quantity.times(price), net, within) {
-			m.checkLineAmount(i, price, basis, net, within)
-		}
-	}
-}
-
-// perOne is the basis of a price that is for one.
-var perOne = Number{small: 1, valid: true}
-
-// price gives the line's price and what it is for; the gross one where no net one was
-// sent. It is not known where the price is for another unit than the quantity is in,
-// or for what is not understood.
-func (l *Line) price() (price, basis Number, ok bool) {
-	price, basis, unit := l.Price, l.PriceBasis, l.PriceUnit
-	if l.Detail != nil {
-		for i := range l.Detail.Prices {
-			switch p := &l.Detail.Prices[i]; {
-			case p.Qualifier == "" && p.Specification != "": // IT105 that is none of ours
-				return price, basis, false
-			case p.Qualifier == "AAB" && !price.Valid():
-				price, basis, unit = p.Price, p.Basis, p.Unit
+		if found != noObstacle {
+			if skipped++; skipped == 1 {
+				first, why = i, found
 			}
 		}
 	}
+	if skipped > 0 {
+		m.noteAt("check-skipped", m.inLine(first, amountSpots), "line-amount could not be checked on %s: %s", countOf(skipped, "line"), m.explain(obstacle{why, first}))
+	}
+}
+
+// perOne is the basis of a price per unit.
+var perOne = Number{small: 1, valid: true}
+
+// pricing is a price with its basis and the line's quantity in the unit of the price.
+type pricing struct{ price, basis, quantity Number }
+
+// goods returns quantity × price ÷ basis, or an absent Number if either is unknown.
+func (p pricing) goods() Number {
+	if !p.price.Valid() || !p.quantity.Valid() {
+		return Number{}
+	}
+	return p.quantity.times(p.price).per(p.basis)
+}
+
+func (l *Line) priced(price, basis Number, unit string) pricing {
 	if basis.Sign() <= 0 {
 		basis = perOne
 	}
-	return price, basis, price.Valid() && sameUnit(unit, l.Unit)
+	return pricing{price, basis, l.quantityIn(unit)}
+}
+
+// pricing returns the line's net price, or its gross price if it has none.
+func (l *Line) pricing() pricing {
+	if !l.Price.Valid() {
+		return l.grossPricing()
+	}
+	return l.priced(l.Price, l.PriceBasis, l.PriceUnit)
+}
+
+func (l *Line) grossPricing() pricing {
+	if l.Detail != nil {
+		for i := range l.Detail.Prices {
+			if p := &l.Detail.Prices[i]; p.Role == "gross" {
+				return l.priced(p.Price, p.Basis, p.Unit)
+			}
+		}
+	}
+	return pricing{}
 }
 
 // sameUnit reports whether two codes of Recommendation 20 count in the same. Where
@@ -75,80 +100,122 @@ func isPiece(unit string) bool {
 	return false
 }
 
-// checkLineAmount looks at line i, whose quantity × price is not its net amount, with
-// what may stand between them. Prices are often net of the line's allowances already,
-// and goods given free are often among those that are counted.
-func (m *mapping) checkLineAmount(i int, price, basis, net, within Number) {
+// checkLineAmount examines line i, whose net amount is not quantity × price. The net price may or may not include the
+// line's allowances, and the quantity may include free goods. It returns the obstacle if the result is inconclusive.
+func (m *mapping) checkLineAmount(i int, p pricing, within Number) obstacleKind {
 	l := &m.doc.Lines[i]
-	gross := l.Quantity.times(price)
-	due := gross
-	fits := func(n Number) bool { return near(n, net, within) }
+	goods := p.goods()
+	due := goods
+	fits := func(n Number) bool { return near(n, l.NetAmount, within) }
 	if l.Detail != nil {
-		all, settled, known := adjust(l.Detail.AllowanceCharges, gross.per(basis))
-		if !known {
-			return
+		a := adjust(l.Detail.AllowanceCharges, goods, l.Quantity)
+		due = goods.plus(a.all)
+		if fits(due) || fits(goods.plus(a.settled)) || fits(goods.plus(a.flat)) {
+			return noObstacle
 		}
-		due = gross.plus(all.times(basis))
-		if fits(due) || fits(gross.plus(settled.times(basis))) {
-			return
-		}
-		for j := range l.Detail.Quantities {
-			q := &l.Detail.Quantities[j]
-			if paid := l.Quantity.minus(q.Quantity).times(price); q.Role == "free" && (fits(paid) || fits(paid.plus(all.times(basis)))) {
-				return
+		if gross := l.grossPricing().goods(); gross.Valid() && l.Price.Valid() && len(l.Detail.AllowanceCharges) > 0 {
+			g := adjust(l.Detail.AllowanceCharges, gross, l.Quantity)
+			discounted := !near(gross, goods, Number{}) // the net price reflects the allowances already
+			if discounted && (fits(gross.plus(g.all)) || fits(goods.plus(a.charges))) {
+				return noObstacle
 			}
 		}
+		for j := range l.Detail.Quantities {
+			if q := &l.Detail.Quantities[j]; q.Role == "free" {
+				if paid := p.quantity.minus(q.Quantity).times(p.price).per(p.basis); fits(paid) || fits(paid.plus(a.all)) {
+					return noObstacle
+				}
+			}
+		}
+		if a.estimated {
+			return lineAllowance
+		}
 	}
-	at := m.inLine(i, amountSpots)
-	if minus := net.negated(); near(gross, minus, within) || near(due, minus, within) {
-		m.warnAt("sign-mismatch", at, "line %s: %s at %s gives %s, the line says %s", m.lineName(i), l.Quantity, price, rounded(due, basis), l.NetAmount)
-		return
+	code := "line-amount"
+	if fits(goods.negated()) || fits(due.negated()) {
+		code = "sign-mismatch"
 	}
-	m.warnAt("line-amount", at, "line %s: %s at %s gives %s, the line says %s", m.lineName(i), l.Quantity, price, rounded(due, basis), l.NetAmount)
+	price := p.price.String()
+	if p.basis != perOne {
+		price += " per " + p.basis.String()
+	}
+	m.warnAt(code, m.inLine(i, amountSpots), "line %s: %s at %s comes to %s, but the line amount is %s", m.lineName(i), p.quantity, price, rounded(due, perOne), l.NetAmount)
+	return noObstacle
 }
 
 // rounded is an amount for a sentence.
 func rounded(n, basis Number) Number { return NumberOf(n.Decimal().DivRound(basis.Decimal(), 2)) }
 
-// adjust adds charges and takes away allowances: all of them, and those that are
-// settled with this invoice and not billed back (4471). of is what a percentage is
-// taken from where nothing says so; of several, which may be taken from what the one
-// before it left, that is not known. Nor is one that says neither amount nor
-// percentage, unless it speaks of the price alone (MOA 509, BT-147).
-func adjust(list []AllowanceCharge, of Number) (all, settled Number, known bool) {
+// adjustment is the sum of allowances (negative) and charges under each reading that guides use.
+type adjustment struct {
+	all       Number // each percentage is taken from the result of the entries before it
+	flat      Number // each percentage is taken from the original amount
+	settled   Number // without those that are billed back (UNCL 4471)
+	charges   Number // without allowances
+	recap     Number // the entries that only sum up others (MOA+131), which the fields above omit
+	estimated bool   // an entry has no amount, so a mismatch proves nothing
+}
+
+// maxCompounded bounds the percentages that are applied in sequence, since each adds decimal places.
+const maxCompounded = 8
+
+// adjust adds up allowances and charges. A percentage without a basis applies to of, and a rate without a quantity to
+// quantity; either may be absent. Entries that only describe the price (MOA+509, BT-147) are ignored.
+func adjust(list []AllowanceCharge, of, quantity Number) (sum adjustment) {
 	for i := range list {
 		a := &list[i]
-		amount := a.Amount
-		switch {
+		amount, flat := a.Amount, a.Amount
+		switch recap := amountWithRole(a.Amounts, "allowances_and_charges"); {
 		case amount.Valid():
 		case inPrice(a):
 			continue
 		case a.Percent.Valid() && a.Basis.Valid():
 			amount = a.Basis.times(a.Percent).times(hundredth)
-		case a.Percent.Valid() && of.Valid() && len(list) == 1:
-			amount = of.times(a.Percent).times(hundredth)
+			flat = amount
+		case a.Percent.Valid() && of.Valid() && i < maxCompounded:
+			amount, flat = of.plus(sum.all).times(a.Percent).times(hundredth), of.times(a.Percent).times(hundredth)
+			sum.estimated = sum.estimated || len(list) > 1 || !quantity.Valid()
+		case a.Rate.Valid() && (a.Quantity.Valid() || quantity.Valid()):
+			if amount = a.Rate.times(quantity); a.Quantity.Valid() {
+				amount = a.Rate.times(a.Quantity)
+			}
+			if a.RateBasis.Sign() > 0 {
+				amount = amount.per(a.RateBasis)
+			}
+			flat, sum.estimated = amount, true
+		case recap.Valid():
+			if !a.Charge && recap.Sign() > 0 {
+				recap = recap.negated()
+			}
+			sum.recap = sum.recap.plus(recap)
+			continue
 		default:
-			return all, settled, false
+			sum.estimated = true
+			continue
 		}
-		if !a.Charge {
-			amount = amount.negated()
+		if a.Charge {
+			sum.charges = sum.charges.plus(amount)
+		} else {
+			amount, flat = amount.negated(), flat.negated()
 		}
-		all = all.plus(amount)
+		sum.all, sum.flat = sum.all.plus(amount), sum.flat.plus(flat)
 		if a.Settlement != "1" && a.Settlement != "01" {
-			settled = settled.plus(amount)
+			sum.settled = sum.settled.plus(amount)
 		}
 	}
-	return all, settled, true
+	return sum
 }
 
-// inPrice reports whether an allowance or charge is one of the price.
-func inPrice(a *AllowanceCharge) bool {
-	for i := range a.Amounts {
-		if a.Amounts[i].Role == "price_discount" {
-			return true
+// inPrice reports whether an allowance or charge describes the price rather than the line.
+func inPrice(a *AllowanceCharge) bool { return amountWithRole(a.Amounts, "price_discount").Valid() }
+
+func amountWithRole(list []Amount, role string) Number {
+	for i := range list {
+		if list[i].Role == role {
+			return list[i].Amount
 		}
 	}
-	return false
+	return Number{}
 }
 
 var hundredth = Number{small: 1, scale: 2, valid: true}

@@ -21,7 +21,7 @@ func noisy(t testing.TB) []byte {
 	for i := range 20 {
 		fmt.Fprintf(&taxes, "TAX+7+VAT+++:::%d+S'MOA+125:100.00'MOA+124:50.00'", i+1)
 	}
-	return counted(change(t, invoicText(), "LIN+1++9520000001018:EN'QTY+47:10'MOA+203:100.00'PRI+AAA:10.00'", b.String(), "MOA+77:119.00'MOA+79:100.00'TAX+7+VAT+++:::19+S'MOA+124:19.00'", taxes.String()))
+	return counted(change(t, invoicText(), "LIN+1++9520000001018:EN'QTY+47:10'MOA+203:100.00'PRI+AAA:10.00'", b.String(), "MOA+77:119.00'MOA+79:100.00'TAX+7+VAT+++:::19+S'MOA+124:19.00'", "MOA+77:6940.00'"+taxes.String()))
 }
 
 // TestWhatIsOffTakesNoPlace: fifty findings of a message are listed, and what a partner has

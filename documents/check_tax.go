@@ -23,7 +23,7 @@ func (m *mapping) checkTaxes() {
 	if vat.Valid() {
 		sums = append(sums, vat)
 	}
-	m.compare(comparison{sums, m.tolerance(due.said)}, m.doc.Totals.Tax, "tax-total", m.places.totals[totalTax], "the taxes add up to %s, the document says %s")
+	m.compare(comparison{sums: sums, within: m.tolerance(due.said)}, m.doc.Totals.Tax, "tax-total", m.places.totals[totalTax], "the taxes add up to %s, the document says %s")
 }
 
 // taxes are what the taxes of a document come to, and those of its lines, which may be
@@ -50,6 +50,10 @@ func (m *mapping) taxes() taxes {
 		l := &m.doc.Lines[i]
 		rated = rated || l.TaxRate.Sign() != 0
 		if l.Detail == nil {
+			continue
+		}
+		if j := taxSum(l.Detail.Taxes); j >= 0 {
+			t.lines = t.lines.plus(l.Detail.Taxes[j].Amount)
 			continue
 		}
 		for j := range l.Detail.Taxes {
@@ -120,6 +124,9 @@ func (m *mapping) checkTaxBases() {
 	}
 	for i := range m.doc.Lines {
 		l := &m.doc.Lines[i]
+		if currency, _ := l.Currencies(); currency != "" {
+			return
+		}
 		if l.SubOf != "" || !l.TaxRate.Valid() || !l.NetAmount.Valid() || l.Detail != nil && len(l.Detail.Taxes) > 0 || !add(l.TaxCategory, l.TaxRate, l.NetAmount) {
 			return
 		}
@@ -135,7 +142,7 @@ func (m *mapping) checkTaxBases() {
 	}
 	for j := range taxes {
 		if x := &taxes[j]; x.Basis.Valid() && sums[j].Valid() {
-			m.compare(comparison{[]Number{sums[j]}, m.tolerance(len(m.doc.Lines))}, x.Basis, "tax-basis", m.places.taxes[j], "lines, allowances and charges of its rate come to %s, the taxable amount says %s")
+			m.compare(comparison{sums: []Number{sums[j]}, within: m.tolerance(len(m.doc.Lines))}, x.Basis, "tax-basis", m.places.taxes[j], "lines, allowances and charges of its rate come to %s, the taxable amount says %s")
 		}
 	}
 }

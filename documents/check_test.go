@@ -129,7 +129,7 @@ var firing = []struct {
 			"a discount of the price (MOA 509)": summed(t, "PRI+AAA:10.00'", "PRI+AAA:10.00'PRI+AAB:12.00'ALC+A'MOA+509:2.00'"),
 			"an allowance that is billed back":  summed(t, "PRI+AAA:10.00'", "PRI+AAA:11.00'ALC+A++1'MOA+204:3.00'ALC+A++2'MOA+204:10.00'"),
 			"two free among twelve":             summed(t, "QTY+47:10:PCE'", "QTY+47:12:PCE'QTY+192:2:PCE'"),
-			"an 810 whose basis is not known":   invoice810(t, "10.00**VN*TQ-100~", "12.00*PN*VN*TQ-100~PAM****1*100~", "SE*8", "SE*9"),
+			"an 810 priced per pound":           invoice810(t, "10.00**VN*TQ-100~", "12.00*PP*VN*TQ-100~PAM****1*100~", "SE*8", "SE*9"),
 			"an 810 per hundred":                invoice810(t, "10.00**VN*TQ-100~", "1000.00*HP*VN*TQ-100~PAM****1*100~", "SE*8", "SE*9"),
 		}
 	}},
@@ -392,6 +392,12 @@ func twice(t testing.TB, second, more string) []byte {
 
 // elsewhere are the codes that other tests show.
 var elsewhere = map[string]string{
+	"currency-mismatch":  "TestPartnerDialects",
+	"total-missing":      "TestPartnerDialects",
+	"lines-missing":      "TestPartnerDialects",
+	"amount-unmapped":    "TestPartnerDialects",
+	"quantity-unmapped":  "TestPartnerDialects",
+	"check-skipped":      "TestPartnerDialects",
 	"invalid-characters": "TestInvalidText: the syntax layer refuses such text first, where it is read at all",
 	CodeElsewhere:        "TestUnitsElsewhere of the gateway: a database finds it",
 }

@@ -11,6 +11,7 @@ import (
 type comparison struct {
 	sums   []Number
 	within Number
+	doubt  obstacle // if set, the sums are estimates and a mismatch is inconclusive
 }
 
 // add adds n to each sum.
@@ -19,7 +20,7 @@ func (c comparison) add(n Number) comparison {
 	for i := range sums {
 		sums[i] = c.sums[i].plus(n)
 	}
-	return comparison{sums, c.within}
+	return comparison{sums, c.within, c.doubt}
 }
 
 // fits reports whether one of the sums is near what was said.
@@ -42,6 +43,11 @@ func (m *mapping) compare(c comparison, said Number, code string, at edi.Locatio
 func (m *mapping) compareAt(c comparison, said Number, code string, at somewhere, text string) {
 	switch {
 	case !said.Valid() || len(c.sums) == 0 || c.fits(said):
+	case c.doubt.kind != noObstacle:
+		if !m.totalSkipped {
+			m.totalSkipped = true
+			m.noteAt("check-skipped", at, "%s could not be checked: %s", code, m.explain(c.doubt))
+		}
 	case c.fits(said.negated()):
 		m.warnAt("sign-mismatch", at, text, brief(c.sums[0]), said)
 	default:
@@ -58,39 +64,46 @@ func brief(n Number) Number {
 	return n
 }
 
-// worth is what the lines and the document's own allowances and charges come to.
+// worth is the sum of an invoice's lines.
 type worth struct {
-	all, own Number // of lines: of all, and of those that detail no other
-	said     bool   // every line says its net amount
-	derived  bool   // where one does not, its quantity and price do
-	ofLines  Number // allowances and charges of the lines that do not say their net amount
-
-	adjusted Number // allowances and charges of the document
-	settled  Number // without those that are billed back
-	known    bool   // each says what it is worth
+	all, own Number   // with and without sub-lines
+	stated   bool     // every line states its net amount
+	ofLines  Number   // allowances and charges of the lines whose amount is derived from quantity and price
+	adjusted bool     // some line has allowances or charges
+	doubt    obstacle // the first line whose amount is unknown
 }
 
-// worthOf adds the lines up.
+// worthOf adds up the lines.
 func worthOf(d *Document) worth {
-	w := worth{said: len(d.Lines) > 0, derived: len(d.Lines) > 0, known: true}
+	w := worth{stated: true}
+	doubt := func(kind obstacleKind, line int) {
+		if w.doubt.kind == noObstacle {
+			w.doubt = obstacle{kind, line}
+		}
+	}
 	for i := range d.Lines {
 		l := &d.Lines[i]
 		amount := l.NetAmount
+		currency, priced := l.Currencies()
+		w.adjusted = w.adjusted || l.Detail != nil && len(l.Detail.AllowanceCharges) > 0
 		if !amount.Valid() {
-			if l.SubOf == "" {
-				w.said = false
+			w.stated = w.stated && l.SubOf != ""
+			p := l.pricing()
+			switch amount, currency = p.goods(), priced; {
+			case amount.Valid() && l.Detail != nil:
+				a := adjust(l.Detail.AllowanceCharges, amount, l.Quantity)
+				if w.ofLines = w.ofLines.plus(a.all); a.estimated {
+					doubt(lineAllowance, i)
+				}
+			case amount.Valid(), l.SubOf != "":
+			case p.price.Valid() && l.Quantity.Valid():
+				doubt(priceUnit, i)
+			default:
+				doubt(noLineAmount, i)
 			}
-			price, basis, ok := l.price()
-			switch {
-			case ok && l.Quantity.Valid():
-				amount = l.Quantity.times(price).per(basis)
-			case l.SubOf == "":
-				w.derived = false
-			}
-			if amount.Valid() && l.Detail != nil {
-				all, _, known := adjust(l.Detail.AllowanceCharges, amount)
-				w.ofLines, w.derived = w.ofLines.plus(all), w.derived && known
-			}
+		}
+		if currency != "" {
+			doubt(lineCurrency, i)
 		}
 		if !amount.Valid() {
 			continue
@@ -100,88 +113,112 @@ func worthOf(d *Document) worth {
 			w.own = w.own.plus(amount)
 		}
 	}
-	if d.Detail.Invoice != nil {
-		w.adjusted, w.settled, w.known = adjust(d.Detail.Invoice.AllowanceCharges, Number{})
-	}
 	return w
 }
 
-// checkTotals compares the totals with each other and with the lines (BR-CO-10 to
-// BR-CO-16). What is missing is not compared.
+// sums returns the values that the total of the lines may have.
+func (w *worth) sums() []Number {
+	if w.stated && !w.ofLines.Valid() {
+		return []Number{w.own, w.all}
+	}
+	return []Number{w.own.plus(w.ofLines), w.own, w.all.plus(w.ofLines), w.all}
+}
+
+// checkTotals compares the totals with each other and with the lines (BR-CO-10 to BR-CO-16). A total that was not sent
+// is replaced by the sum of its parts.
 func (m *mapping) checkTotals() {
 	d, at := m.doc, &m.places.totals
 	t := d.Totals
 	w := worthOf(d)
 	lines := m.tolerance(len(d.Lines))
-	if w.said && t.Lines.Valid() {
-		m.compare(comparison{[]Number{w.own, w.all}, lines}, t.Lines, "line-total", at[totalLines], "the lines add up to %s, their total says %s")
+	if len(d.Lines) > 0 && t.Lines.Valid() {
+		m.compare(comparison{w.sums(), lines, w.doubt}, t.Lines, "line-total", at[totalLines], "the lines add up to %s, but the line total is %s")
 	}
 	m.checkAdjustments()
 
-	exclusive := m.exclusive(w)
-	m.compare(exclusive, t.TaxExclusive, "tax-exclusive-total", at[totalTaxExclusive], "lines, allowances and charges give %s without tax, the document says %s")
+	exclusive := m.exclusive(&w)
+	m.compare(exclusive, t.TaxExclusive, "tax-exclusive-total", at[totalTaxExclusive], "lines, allowances and charges add up to %s, but the total without tax is %s")
 	if t.TaxExclusive.Valid() {
-		exclusive = comparison{[]Number{t.TaxExclusive}, exclusive.within}
+		exclusive = comparison{sums: []Number{t.TaxExclusive}, within: exclusive.within}
 	}
 	due := m.taxes()
 	if t.Tax.Valid() {
 		due.document, due.known = t.Tax, true
 	}
-	if due.known && len(exclusive.sums) > 0 {
-		inclusive := exclusive.add(due.document)
-		if due.lines.Valid() {
-			inclusive.sums = append(inclusive.sums, exclusive.add(due.document.plus(due.lines)).sums...)
+	inclusive := exclusive.add(due.document)
+	if due.lines.Valid() {
+		inclusive.sums = append(inclusive.sums, exclusive.add(due.document.plus(due.lines)).sums...)
+	}
+	if !due.known && inclusive.doubt.kind == noObstacle {
+		inclusive.doubt.kind = noTaxAmount
+	}
+	if len(d.Detail.Invoice.ForeignTotals) > 0 {
+		inclusive.doubt.kind = totalCurrency
+	}
+	inclusive.within = m.tolerance(due.said)
+	open := t.Rounding.minus(t.Prepaid)
+	switch fromLines := !t.Lines.Valid() && !t.TaxExclusive.Valid(); {
+	case fromLines:
+		said, where := t.TaxInclusive, at[totalTaxInclusive]
+		if inclusive.within = lines; !said.Valid() {
+			inclusive, said, where = inclusive.add(open), t.Payable, at[totalPayable]
 		}
-		inclusive.within = m.tolerance(due.said)
-		switch {
-		case !t.Lines.Valid() && !t.TaxExclusive.Valid():
-			said, where := t.TaxInclusive, at[totalTaxInclusive]
-			if !said.Valid() && !t.Prepaid.Valid() {
-				said, where = t.Payable, at[totalPayable]
-			}
-			inclusive.within = lines
-			m.compare(inclusive, said, "invoice-total", where, "lines, allowances, charges and taxes add up to %s, the document says %s")
-		default:
-			m.compare(inclusive, t.TaxInclusive, "tax-inclusive-total", at[totalTaxInclusive], "without tax and tax together are %s, the document says %s")
-		}
+		m.compare(inclusive, said, "invoice-total", where, "lines, allowances, charges and taxes add up to %s, but the invoice total is %s")
+	case t.TaxInclusive.Valid():
+		m.compare(inclusive, t.TaxInclusive, "tax-inclusive-total", at[totalTaxInclusive], "the total without tax and the tax add up to %s, but the total with tax is %s")
+	default:
+		m.compare(inclusive.add(open), t.Payable, "payable-total", at[totalPayable], payableText)
 	}
 	if t.TaxInclusive.Valid() {
-		left := comparison{[]Number{t.TaxInclusive.minus(t.Prepaid).plus(t.Rounding)}, m.tolerance(0)}
-		m.compare(left, t.Payable, "payable-total", at[totalPayable], "%s is due by the other totals, the document says %s")
+		left := comparison{sums: []Number{t.TaxInclusive.plus(open)}, within: m.tolerance(0)}
+		m.compare(left, t.Payable, "payable-total", at[totalPayable], payableText)
 	}
 }
 
-// exclusive derives the total without tax as the document says lines, allowances and
-// charges; nothing where one of them is not known.
-func (m *mapping) exclusive(w worth) comparison {
-	t := m.doc.Totals
-	c := comparison{within: m.tolerance(0)}
+const payableText = "the other totals leave %s to pay, but the amount due is %s"
+
+// exclusive derives the total without tax from the lines and the document's allowances and charges. It has no sums if
+// the invoice has neither lines nor a line total.
+func (m *mapping) exclusive(w *worth) comparison {
+	t, list := m.doc.Totals, m.doc.Detail.Invoice.AllowanceCharges
+	base := comparison{within: m.tolerance(0)}
 	switch {
 	case t.Lines.Valid():
-		c.sums = []Number{t.Lines}
-	case w.said, w.derived:
-		c.sums = []Number{w.own.plus(w.ofLines), w.own, w.all.plus(w.ofLines), w.all}
-		c.within = m.tolerance(len(m.doc.Lines))
+		base.sums = []Number{t.Lines}
+	case len(m.doc.Lines) > 0:
+		base = comparison{w.sums(), m.tolerance(len(m.doc.Lines)), w.doubt}
 	default:
 		return comparison{}
 	}
-	switch net := m.amount("allowances_and_charges"); {
-	case t.Allowances.Valid() || t.Charges.Valid():
-		return c.add(t.Charges.minus(t.Allowances))
-	case net.Valid():
-		return c.add(net)
-	case !w.known: // a percentage of something: not ours to compute
-		return comparison{}
+	a := adjust(list, base.sums[0], Number{})
+	stated := amountWithRole(m.doc.Detail.Amounts, "allowances_and_charges")
+	if t.Allowances.Valid() || t.Charges.Valid() {
+		stated = t.Charges.minus(t.Allowances)
 	}
-	sums := c
-	c = sums.add(w.adjusted)
-	for _, other := range []Number{w.settled, m.undiscounted()} {
-		if !near(other, w.adjusted, Number{valid: true}) {
-			c.sums = append(c.sums, sums.add(other).sums...)
+	if stated.Valid() {
+		c := base.add(stated)
+		if w.adjusted && !a.estimated { // the stated sums may include those of the lines, which are in the line total
+			c.sums = append(c.sums, base.add(a.all).sums...)
+		}
+		return c
+	}
+	if len(list) == 0 {
+		return base
+	}
+	c := base.add(a.all)
+	if a.estimated && c.doubt.kind == noObstacle {
+		c.doubt.kind = documentAllowance
+	}
+	others := []Number{a.settled, a.flat, m.undiscounted()}
+	if a.recap.Valid() {
+		others = append(others, a.recap)
+	}
+	for _, other := range others {
+		if !near(other, a.all, Number{}) {
+			c.sums = append(c.sums, base.add(other).sums...)
 		}
 	}
-	if !t.Lines.Valid() && w.ofLines.Valid() {
-		// QUIRK: some say the allowances of lines once more behind TDS.
+	if !t.Lines.Valid() && w.ofLines.Valid() { // some senders repeat the allowances of the lines after TDS
 		c.sums = append(c.sums, w.own.plus(w.ofLines), w.all.plus(w.ofLines))
 	}
 	return c
@@ -236,22 +273,12 @@ func (m *mapping) checkAdjustments() {
 		}
 	}
 	within := m.tolerance(len(list))
-	m.compare(comparison{[]Number{own[0], all[0]}, within}, t.Allowances, "allowance-total", m.places.totals[totalAllowances], "the allowances add up to %s, the document says %s")
-	m.compare(comparison{[]Number{own[1], all[1]}, within}, t.Charges, "charge-total", m.places.totals[totalCharges], "the charges add up to %s, the document says %s")
-	if net := m.amount("allowances_and_charges"); net.Valid() && !t.Allowances.Valid() && !t.Charges.Valid() {
-		m.compareAt(comparison{[]Number{own[1].minus(own[0]), all[1].minus(all[0])}, within}, net,
+	m.compare(comparison{sums: []Number{own[0], all[0]}, within: within}, t.Allowances, "allowance-total", m.places.totals[totalAllowances], "the allowances add up to %s, the document says %s")
+	m.compare(comparison{sums: []Number{own[1], all[1]}, within: within}, t.Charges, "charge-total", m.places.totals[totalCharges], "the charges add up to %s, the document says %s")
+	if net := amountWithRole(m.doc.Detail.Amounts, "allowances_and_charges"); net.Valid() && !t.Allowances.Valid() && !t.Charges.Valid() {
+		m.compareAt(comparison{sums: []Number{own[1].minus(own[0]), all[1].minus(all[0])}, within: within}, net,
 			"charge-total", m.inMessage(netSpots), "allowances and charges come to %s, the document says %s")
 	}
-}
-
-// amount gives an amount of the document that has no column.
-func (m *mapping) amount(role string) Number {
-	for i := range m.doc.Detail.Amounts {
-		if m.doc.Detail.Amounts[i].Role == role {
-			return m.doc.Detail.Amounts[i].Amount
-		}
-	}
-	return Number{}
 }
 
 // checkSign notes totals whose sign contradicts the type: a credit note carries

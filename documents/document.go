@@ -206,6 +206,10 @@ type Invoice struct {
 	Taxes            []Tax             `json:"taxes,omitempty"`         // BG-23, by category and rate
 	DefaultTaxes     []Tax             `json:"default_taxes,omitempty"` // TAX in the header: of lines that say nothing
 	Supporting       []Supporting      `json:"supporting,omitempty"`    // BG-24
+
+	// ForeignTotals are the totals that were sent only in a currency other than the invoice currency. The role of
+	// each is the name of the field of totals that stays empty.
+	ForeignTotals []Amount `json:"foreign_totals,omitempty"`
 }
 
 // Currency is one C504 of CUX.

@@ -57,6 +57,11 @@ type LineDetail struct {
 	Origin           string            `json:"origin,omitempty"`   // 3239
 	RawUnit          string            `json:"raw_unit,omitempty"` // of the line's quantity as sent, where it differs
 	Other            []json.RawMessage `json:"other,omitempty"`
+
+	// NetAmountCurrency is the ISO 4217 currency of the line's net amount if it is not the invoice currency.
+	NetAmountCurrency string `json:"net_amount_currency,omitempty"`
+	// PriceCurrency is the ISO 4217 currency of the line's prices if it is not the invoice currency.
+	PriceCurrency string `json:"price_currency,omitempty"`
 }
 
 // Price is PRI, beside the price of the columns.
@@ -101,5 +106,46 @@ func (d *LineDetail) empty() bool {
 	return d.Action == "" && d.Items == nil && d.Descriptions == nil && d.Attributes == nil && d.Quantities == nil && d.Prices == nil &&
 		d.Amounts == nil && d.AllowanceCharges == nil && d.Taxes == nil && d.Dates == nil && d.References == nil &&
 		d.Texts == nil && d.Parties == nil && d.Terms == nil && d.Measures == nil && d.Identifiers == nil &&
-		d.Variances == nil && d.Level == "" && d.Configuration == "" && d.Locations == nil && d.Origin == "" && d.RawUnit == "" && d.Other == nil
+		d.Variances == nil && d.Level == "" && d.Configuration == "" && d.Locations == nil && d.Origin == "" && d.RawUnit == "" && d.Other == nil &&
+		d.NetAmountCurrency == "" && d.PriceCurrency == ""
+}
+
+// Currencies returns the currencies of the line's net amount and price. Each is empty if it is the invoice currency.
+func (l *Line) Currencies() (netAmount, price string) {
+	if l.Detail == nil {
+		return "", ""
+	}
+	return l.Detail.NetAmountCurrency, l.Detail.PriceCurrency
+}
+
+// PricedQuantity returns the line's quantity in the unit that its price refers to. The result is absent if the price
+// refers to another unit than Quantity and the line states no quantity in that unit.
+func (l *Line) PricedQuantity() Number { return l.quantityIn(l.PriceUnit) }
+
+func (l *Line) quantityIn(unit string) Number {
+	if sameUnit(unit, l.Unit) {
+		return l.Quantity
+	}
+	if l.Detail != nil {
+		for i := range l.Detail.Quantities {
+			switch q := &l.Detail.Quantities[i]; q.Role {
+			case "priced", "invoiced", "delivered", "despatched":
+				if q.Unit != "" && sameUnit(unit, q.Unit) {
+					return q.Quantity
+				}
+			}
+		}
+	}
+	return Number{}
+}
+
+// summarizeBatches copies the number and best-before date of the first batch to the line, unless it has its own.
+func (l *Line) summarizeBatches() {
+	first := &l.Detail.Batches[0]
+	if l.Batch == "" {
+		l.Batch = first.Number
+	}
+	if l.BestBefore == "" {
+		l.BestBefore = first.BestBefore
+	}
 }

@@ -28,6 +28,8 @@ type mapping struct {
 	lesser  int
 	whole   bool // amounts are in whole units of the currency
 	places  places
+
+	totalSkipped bool // a check of the totals was reported as skipped
 }
 
 // unh is where the message begins, for what is said of the message as a whole.

@@ -24,12 +24,14 @@ type desadv struct {
 	children map[int]int      // packages made for further SSCCs, by the package they were split from
 	nodes    []int            // the packages of CPS, in their order
 	ranges   int              // SSCCs that ranges stood for
+	labelled int              // the last package that was given a label by GIN+ML or GIN+BJ
+	contents []content        // labels that packages list as their contents
 	marks    map[int][]string // of packages, by their position
 
 	line        *Line
 	quantity    int
 	quantityBy  string
-	description int
+	description describing
 	batch       *Batch
 
 	begun bool
@@ -181,7 +183,7 @@ func (m *desadv) dtm(s *segment) {
 	switch {
 	case m.line != nil:
 		m.lineDate(date)
-	case m.place == placeReference:
+	case m.place == placeReference && (m.current > 0 || date.Role != "despatch" && date.Role != "estimated_delivery"):
 		m.reference.Dates = append(m.reference.Dates, date)
 	case m.current > 0:
 		p := m.pack().detail()
@@ -303,7 +305,7 @@ func (m *desadv) openLine(s *segment) {
 	m.line = m.doc.addLine()
 	m.openedLine()
 	m.line.Package = m.cps
-	m.quantity, m.description, m.batch = 0, 0, nil
+	m.quantity, m.description, m.batch = 0, describing{}, nil
 	lin(m.line, s)
 }
 
@@ -394,12 +396,7 @@ func (m *desadv) closeLine() {
 		return
 	}
 	first := l.Detail.Batches[0]
-	if l.Batch == "" {
-		l.Batch = first.Number
-	}
-	if l.BestBefore == "" {
-		l.BestBefore = first.BestBefore
-	}
+	l.summarizeBatches()
 	if len(l.Detail.Batches) > 1 || first.Quantity.Valid() || l.Batch != first.Number || l.BestBefore != first.BestBefore {
 		return
 	}
@@ -431,6 +428,7 @@ func (m *desadv) finish() {
 		m.warn("issue-date-missing", m.at, "the message says no document date")
 	}
 	m.settle()
+	m.nestByLabel()
 	m.setMarks()
 	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
 	d.Issuer = m.issuer("supplier", "ship_from", "consignor")

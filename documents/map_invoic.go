@@ -1,7 +1,6 @@
 package documents
 
 import (
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 )
 
@@ -46,7 +45,8 @@ type invoic struct {
 	priceBy     string
 	net         total
 	orderBy     string
-	description int
+	description describing
+	lineTax     lineTax
 
 	party     *Party
 	reference *Reference
@@ -62,10 +62,13 @@ type invoic struct {
 	dated     bool // the document has a DTM 137 of its own
 	invoiced  bool // and a DTM 3
 
-	totals [totalKinds]total
-	begun  bool // BGM was read
-	lines  int  // CNT 2, -1 if it was not sent
-	count  edi.Location
+	totals      [totalKinds]total
+	foreign     []total // totals in another currency
+	nested      []nestedTotal
+	instalments bool // the prepaid total is a sum of several amounts
+	begun       bool // BGM was read
+	lines       int  // CNT 2, -1 if it was not sent
+	count       edi.Location
 }
 
 // mapInvoic reads an INVOIC as an invoice, credit note or debit note.
@@ -118,6 +121,10 @@ func (m *invoic) segment(s *segment, at int) {
 		m.openSupporting(s)
 	case "FII", "CTA", "COM":
 		if m.place == placeSupporting && m.underSupporting(s) {
+			return
+		}
+		if tag == "FII" && m.place != placeParty && m.line == nil {
+			m.account(s)
 			return
 		}
 		if m.place != placeParty || !m.under(m.party, s, tag) {
@@ -174,7 +181,9 @@ func (m *invoic) segment(s *segment, at int) {
 	case "UNS":
 		m.closeLine()
 		m.section, m.place = sectionSummary, placeOpen
-	case "CNT":
+	case "CNT": // occurs only in the summary, so it also ends the lines if UNS is missing
+		m.closeLine()
+		m.section, m.place = sectionSummary, placeOpen
 		m.cnt(s)
 	case "GIR":
 		if !m.objectID(s) {
@@ -252,7 +261,9 @@ func (m *invoic) dtm(s *segment) {
 		d.Detail.Dates = append(d.Detail.Dates, date)
 		switch date.Role {
 		case "due":
-			m.due(date, false)
+			if m.place != placeAllowance || date.Qualifier == "13" {
+				m.due(date, false)
+			}
 		case "issue":
 			m.dated = true
 		case "invoice":
@@ -342,6 +353,10 @@ func (m *invoic) cux(s *segment) {
 		switch {
 		case c.Usage == "6":
 			m.invoice.TaxCurrency = c.Code
+		case m.line != nil && d.Currency != "": // applies to this line only
+			if e == 1 && c.Code != d.Currency {
+				m.line.detail().PriceCurrency = c.Code
+			}
 		case d.Currency == "", c.Function == "4", c.Usage == "2" && !m.invoicing:
 			d.Currency = c.Code
 		}
@@ -382,16 +397,17 @@ func (m *invoic) taxOf(s *segment) {
 	t.Basis = m.number(s, 4, 1) // 5286
 	switch {
 	case m.place == placeAllowance:
-		m.allowance.TaxCategory, m.allowance.TaxRate = t.Category, t.Rate
+		if a := m.allowance; taxRank(&t) == rankVAT || taxRank(&t) > 0 && a.TaxCategory == "" && !a.TaxRate.Valid() {
+			a.TaxCategory, a.TaxRate = t.Category, t.Rate
+		}
 		return
 	case m.line != nil:
-		m.place = placeTax
-		if l := m.line; l.TaxCategory == "" && !l.TaxRate.Valid() && t.RawRate == "" && !t.Basis.Valid() {
-			l.TaxCategory, l.TaxRate = t.Category, t.Rate
-			if m.tax = nil; t.Account == "" && t.PartyID == "" {
-				return
-			}
+		m.place, m.tax = placeTax, nil
+		inColumns := t.RawRate == "" && m.lineTax.offer(m.line, &t)
+		if inColumns && !t.Basis.Valid() && t.Account == "" && t.PartyID == "" {
+			return
 		}
+		m.lineTax.inDetail = m.lineTax.inDetail || inColumns
 		list := &m.line.detail().Taxes
 		*list = append(*list, t)
 		m.tax = &(*list)[len(*list)-1]
@@ -417,59 +433,6 @@ func (m *invoic) pcd(s *segment) {
 		m.term.Percent, m.term.Of = m.number(s, 1, 2), s.get(1, 1)
 	default:
 		m.other(s)
-	}
-}
-
-// moa puts an amount where its group and its qualifier say.
-func (m *invoic) moa(s *segment) {
-	a := Amount{Qualifier: s.get(1, 1), Amount: m.number(s, 1, 2), Currency: s.get(1, 3)}
-	if !a.Amount.Valid() { // 5004 is conditional
-		return
-	}
-	role, rank := m.guide.Role(roles.Amounts, a.Qualifier)
-	if a.Role = role; role == "" && m.role(roles.Totals, a.Qualifier) != "" {
-		a.Role = "total"
-	}
-	switch {
-	case m.place == placeAllowance:
-		switch al := m.allowance; {
-		case role == "allowance_charge" && !al.Amount.Valid():
-			al.Amount = a.Amount
-		case role == "basis" && !al.Basis.Valid():
-			al.Basis = a.Amount
-		default:
-			al.Amounts = append(al.Amounts, a)
-		}
-	case m.place == placeTerms:
-		m.term.Amounts = append(m.term.Amounts, a)
-	case m.place == placeOther:
-		m.other(s)
-	case m.place == placeTax && m.tax != nil && (role == "tax" || role == "taxable"):
-		switch t := m.tax; {
-		case role == "taxable" && !t.Basis.Valid():
-			t.Basis = a.Amount
-		case role == "tax" && !t.Amount.Valid():
-			t.Amount = a.Amount
-		default:
-			t.Amounts = append(t.Amounts, a)
-		}
-	case m.line != nil:
-		if role == "line_net" && rank > m.net.rank {
-			if m.net.rank > 0 { // it says it with less certainty
-				m.notNet(m.net.Amount, m.net.rank)
-			}
-			m.line.NetAmount, m.net = a.Amount, total{Amount: a, rank: rank}
-			return
-		}
-		if role == "line_net" {
-			m.notNet(a, rank)
-			return
-		}
-		m.line.detail().Amounts = append(m.line.detail().Amounts, a)
-	case m.section == sectionSummary:
-		m.total(s, a)
-	default:
-		m.doc.Detail.Amounts = append(m.doc.Detail.Amounts, a)
 	}
 }
 
@@ -502,6 +465,7 @@ func (m *invoic) finish() {
 	m.settleDue()
 	d.LineCount = len(d.Lines)
 	d.Issuer = m.issuer("issuer", "supplier")
+	m.adoptCorrespondents() // after the issuer, which is part of the business key and must not depend on it
 	d.Supplier = m.short("supplier")
 	d.Buyer = m.short("buyer", "invoicee")
 	m.exempt()

@@ -7,7 +7,7 @@ func (m *invoic) openLine(s *segment) {
 	m.section, m.place = sectionLines, placeOpen
 	m.line = m.doc.addLine()
 	m.openedLine()
-	m.quantity, m.price, m.net, m.description = 0, 0, total{}, 0
+	m.quantity, m.price, m.net, m.description = 0, 0, total{}, describing{}
 	lin(m.line, s)
 }
 
@@ -98,6 +98,16 @@ func (m *invoic) pri(l *Line, s *segment) {
 	if p.Qualifier == "" { // it can be no other
 		role, rank = "net", 2
 	}
+	if role == "net" && rank != roles.RankOfSettings && p.Qualifier != "AAA" {
+		switch p.Specification { // 5387 refines a qualifier that does not say whether the price is net
+		case "GRP":
+			role = "gross"
+		case "RTP", "SRP": // retail, suggested retail
+			role = "information"
+		case "NTP":
+			rank++
+		}
+	}
 	if p.Role = role; role == "net" && rank > m.price {
 		if m.price > 0 {
 			l.detail().Prices = append(l.detail().Prices, Price{Role: role, Qualifier: m.priceBy, Price: l.Price, Basis: l.PriceBasis, Unit: l.PriceUnit})
@@ -108,14 +118,37 @@ func (m *invoic) pri(l *Line, s *segment) {
 	l.detail().Prices = append(l.detail().Prices, p)
 }
 
-// closeLine ends a line. What is quantity × price alone is not its net amount where
-// allowances or charges stand between them.
+// closeLine ends a line. The goods total (MOA+66) of a line with allowances or charges is its net amount only if the
+// arithmetic shows that it includes them.
 func (m *invoic) closeLine() {
-	if l := m.line; l != nil && m.net.rank == roles.RankUnlessAdjusted && l.Detail != nil && len(l.Detail.AllowanceCharges) > 0 {
+	l := m.line
+	if l == nil {
+		return
+	}
+	if m.net.rank == roles.RankUnlessAdjusted && l.Detail != nil && len(l.Detail.AllowanceCharges) > 0 && !m.includesAdjustments(l) {
 		l.NetAmount = Number{}
 		m.notNet(m.net.Amount, m.net.rank)
 	}
+	switch _, priced := l.Currencies(); {
+	case !l.NetAmount.Valid():
+	case m.isForeign(&m.net.Amount):
+		l.detail().NetAmountCurrency = m.net.Currency
+	case priced != "" && m.net.Currency == "":
+		l.Detail.NetAmountCurrency = priced
+	}
 	m.line = nil
+}
+
+// includesAdjustments reports whether the line's amount is quantity × price plus its allowances and charges.
+func (m *invoic) includesAdjustments(l *Line) bool {
+	for _, p := range [...]pricing{l.pricing(), l.grossPricing()} {
+		if goods := p.goods(); goods.Valid() {
+			if a := adjust(l.Detail.AllowanceCharges, goods, l.Quantity); a.all.Sign() != 0 && near(goods.plus(a.all), l.NetAmount, m.tolerance(0)) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // notNet keeps an amount that might have been the line's net one.

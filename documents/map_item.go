@@ -1,6 +1,11 @@
 package documents
 
-import "github.com/edigw/edigw/documents/roles"
+import (
+	"cmp"
+	"unicode/utf8"
+
+	"github.com/edigw/edigw/documents/roles"
+)
 
 // lin reads LIN.
 func lin(l *Line, s *segment) {
@@ -59,22 +64,44 @@ func itemID(l *Line, value, kind string) {
 	l.detail().Items = append(l.detail().Items, Identifier{Value: value, Scheme: kind})
 }
 
-// imd reads IMD. The line's description is the first free-form text (F), else the
-// first text; rank remembers which it holds.
-func imd(l *Line, s *segment, rank *int) {
+// describing is the state of imd for one line.
+type describing struct {
+	rank int  // of the line's description
+	open bool // the last IMD was part of a title
+	full bool // and its last component was full, so that the title may continue in mid-word
+}
+
+// maxTitle bounds, in bytes, a title that is assembled from several IMD segments.
+const maxTitle = 2048
+
+// imd reads IMD. The line's description is its title (7081 code 050 or BTI, which the book trade continues over
+// several segments), or else the first free-form text (F), or else the first text.
+func imd(l *Line, s *segment, state *describing) {
 	t := Text{Subject: s.get(1, 1), Code: s.get(3, 1), Text: join(s, 3, 4, 5), Language: s.get(3, 6)}
-	if characteristic := s.get(2, 1); characteristic != "" {
+	rank, characteristic := 1, s.get(2, 1)
+	if t.Subject == "F" {
+		rank = 2
+	}
+	if characteristic != "" {
 		t.Subject += " " + characteristic
 	}
-	r := 1
-	if s.get(1, 1) == "F" {
-		r = 2
+	continues, glued := state.open, state.full
+	if state.open = (characteristic == "050" || characteristic == "BTI") && t.Text != ""; state.open {
+		rank, state.full = 3, utf8.RuneCountInString(cmp.Or(s.get(3, 5), s.get(3, 4))) == 35
+		if continues && len(l.Description) < maxTitle {
+			if !glued {
+				l.Description += " "
+			}
+			l.Description += t.Text
+			return
+		}
+		state.open = rank > state.rank
 	}
-	if t.Text != "" && r > *rank {
-		if *rank > 0 {
+	if t.Text != "" && rank > state.rank {
+		if state.rank > 0 {
 			l.detail().Descriptions = append(l.detail().Descriptions, Text{Text: l.Description})
 		}
-		l.Description, *rank = t.Text, r
+		l.Description, state.rank = t.Text, rank
 		if t.Code == "" && t.Language == "" {
 			return
 		}

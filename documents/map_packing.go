@@ -159,6 +159,11 @@ func (m *desadv) markedSSCC(p *Package, s *segment, e, c int) {
 // A component pair is a range.
 func (m *desadv) gin(s *segment) {
 	kind := s.get(1, 1)
+	if m.line == nil && (kind == "ML" || kind == "BJ") {
+		m.labelled = m.current
+	}
+	// AW is the package's own SSCC, unless it already has a label: VDA 4987 then lists the contained packages.
+	listsContents := kind == "AW" && m.labelled == m.current
 	for e := 2; e <= min(s.elements(), 6); e++ {
 		from, to := trimBlanks(s.get(e, 1)), trimBlanks(s.get(e, 2))
 		if from == "" {
@@ -167,9 +172,16 @@ func (m *desadv) gin(s *segment) {
 		switch sscc := trimSSCC(from); {
 		case m.line != nil:
 			m.lineIdentity(kind, from, to)
-		case m.current > 0 && len(sscc) <= maxIndexed && (kind == "BJ" || kind == "ML" && validSSCC(sscc)):
+		case m.current > 0 && len(sscc) <= maxIndexed && (kind == "BJ" || kind == "ML" && validSSCC(sscc)),
+			m.current > 0 && kind == "AW" && !listsContents && len(sscc) == 18 && isDigits(sscc):
 			m.unit(sscc, trimSSCC(to), s.Location(e, 1))
 		case m.current > 0:
+			if kind == "AW" {
+				m.contents = append(m.contents, content{m.current, from})
+				if to != "" {
+					m.contents = append(m.contents, content{m.current, to})
+				}
+			}
 			p := m.pack().detail()
 			p.Identifiers = append(p.Identifiers, Identifier{Value: from, Scheme: kind})
 			if to != "" {
@@ -247,4 +259,47 @@ func (m *desadv) unit(sscc, to string, at edi.Location) {
 		child.detail().SSCCTo = to
 	}
 	m.current = holder
+}
+
+// content is a label that a package lists as contained in it (GIN+AW).
+type content struct {
+	holder int // position in Document.Packages, from 1
+	label  string
+}
+
+// nestByLabel puts each package whose CPS names no parent into the first package that lists its label.
+func (m *desadv) nestByLabel() {
+	if len(m.contents) == 0 {
+		return
+	}
+	key := func(label string) string { return strings.TrimLeft(label, "0") }
+	packages := m.doc.Packages
+	byLabel := make(map[string]int, len(packages))
+	parents := make([]int, len(packages))
+	for i := range packages {
+		p, owner := &packages[i], i
+		if parents[i] = p.Parent; p.HierarchyID == "" && p.Parent > 0 { // part of its CPS
+			owner = p.Parent - 1
+		}
+		if p.SSCC != "" {
+			byLabel[key(p.SSCC)] = owner
+		}
+		if p.Detail == nil {
+			continue
+		}
+		for _, id := range p.Detail.Identifiers {
+			if id.Scheme == "ML" {
+				byLabel[key(id.Value)] = owner
+			}
+		}
+	}
+	for _, c := range m.contents {
+		if i, ok := byLabel[key(c.label)]; ok && parents[i] == 0 && i != c.holder-1 {
+			parents[i] = c.holder
+		}
+	}
+	cutCircles(parents)
+	for i := range packages {
+		packages[i].Parent = parents[i]
+	}
 }

@@ -137,7 +137,7 @@ func (m *mapping) rffOf(s *segment) Reference {
 func (m *mapping) short(words ...string) Name {
 	parties := m.doc.Detail.Parties
 	for _, word := range words {
-		if i := m.leading(parties, word, func(*Party) bool { return true }); i >= 0 {
+		if i := m.leading(parties, word, anyParty); i >= 0 {
 			return Name{ID: parties[i].ID.Value, Name: parties[i].Name}
 		}
 	}
@@ -152,9 +152,67 @@ func (m *mapping) leading(parties []Party, word string, fits func(*Party) bool) 
 		if parties[i].Role != word || !fits(&parties[i]) {
 			continue
 		}
-		if _, rank := m.guide.Role(roles.Parties, parties[i].Qualifier); rank > best {
+		if _, rank := m.guide.Role(roles.Parties, parties[i].Qualifier); at < 0 || rank > best {
 			best, at = rank, i
 		}
 	}
 	return at
+}
+
+// account assigns an FII outside a NAD group to the party that its qualifier implies. VDA 4938, for example, sends the
+// supplier's account under the payment terms.
+func (m *mapping) account(s *segment) {
+	a := fii(s)
+	var owners []string
+	switch a.Qualifier {
+	case "RH", "RB", "BF": // seller's, receiving and beneficiary's bank
+		owners = []string{"payee", "supplier"}
+	case "PB", "BI", "OR": // paying, buyer's and ordered bank
+		owners = []string{"payer", "buyer"}
+	}
+	parties := &m.doc.Detail.Parties
+	for _, role := range owners {
+		if i := m.leading((*parties)[:min(len(*parties), maxAccountOwners)], role, anyParty); i >= 0 {
+			(*parties)[i].Accounts = append((*parties)[i].Accounts, a)
+			return
+		}
+	}
+	*parties = append(*parties, Party{Accounts: []Account{a}})
+}
+
+// maxAccountOwners bounds the parties searched for each FII, so that the cost of a message stays linear.
+const maxAccountOwners = 99
+
+func anyParty(*Party) bool { return true }
+
+// adoptCorrespondents makes the message sender (MS, FR) the supplier and the message recipient (MR) the buyer if the
+// invoice names no such party, as in the BDEW guides. A self-billed invoice is sent by the buyer.
+func (m *mapping) adoptCorrespondents() {
+	d := m.doc
+	sender, recipient := "supplier", "buyer"
+	if d.TypeCode == "389" || d.TypeCode == "261" {
+		sender, recipient = recipient, sender
+	}
+	m.adopt(sender, "MS")
+	m.adopt(sender, "FR")
+	m.adopt(recipient, "MR")
+}
+
+// adopt gives role to the first party with the qualifier, unless the role is taken or the settings name the qualifier.
+func (m *mapping) adopt(role, qualifier string) {
+	parties, at := m.doc.Detail.Parties, -1
+	for i := range parties {
+		switch p := &parties[i]; {
+		case p.Role == role:
+			return
+		case at < 0 && p.Qualifier == qualifier:
+			at = i
+		}
+	}
+	if at < 0 {
+		return
+	}
+	if _, rank := m.guide.Role(roles.Parties, qualifier); rank == 0 {
+		parties[at].Role = role
+	}
 }

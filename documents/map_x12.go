@@ -416,24 +416,45 @@ func unitX12(code string) string {
 	return code
 }
 
-// itemsX12 reads pairs of kind (235) and item number (234) from element e on.
+// itemsX12 reads pairs of qualifier (235) and item number (234) from element e on. A SKU counts as the supplier's
+// number, and a partial UPC as the GTIN, only if the segment has nothing better.
 func itemsX12(l *Line, s *segment, e int) {
+	weak := false
+	eachItemX12(s, e, func(value, kind string) {
+		if isWeakItem(kind) {
+			weak = true
+			return
+		}
+		itemX12(l, value, kind)
+	})
+	if weak {
+		eachItemX12(s, e, func(value, kind string) {
+			if isWeakItem(kind) {
+				itemX12(l, value, kind)
+			}
+		})
+	}
+}
+
+func isWeakItem(kind string) bool { return kind == "SK" || kind == "UI" || kind == "UA" }
+
+func eachItemX12(s *segment, e int, visit func(value, kind string)) {
 	if s.odd&oddEscaped == 0 {
 		for n := s.elements(); e+1 <= n; e += 2 {
-			itemX12(l, s.get(e+1, 1), s.get(e, 1))
+			visit(s.get(e+1, 1), s.get(e, 1))
 		}
 		return
 	}
-	kind, of := "", 0 // all values in one pass: to ask for each goes through those before it
+	kind, of := "", 0 // a single pass, because each get would rescan the segment
 	for v := range s.Values() {
 		switch {
 		case v.Element < e || v.Repetition > 1 || v.Component > 1:
 		case (v.Element-e)%2 == 0:
 			kind, of = v.Text, v.Element+1
 		case of == v.Element:
-			itemX12(l, v.Text, kind)
+			visit(v.Text, kind)
 		default:
-			itemX12(l, v.Text, "")
+			visit(v.Text, "")
 		}
 	}
 }

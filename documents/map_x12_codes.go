@@ -62,7 +62,7 @@ func itemKind(kind string) string {
 		return "MF"
 	case "UK", "UP", "EN", "UI", "UA", "EO": // GTIN
 		return "SRV"
-	case "VN", "VP", "VA", "VC", "SK":
+	case "VN", "VP", "VA", "VC":
 		return "SA"
 	case "BP", "IN", "PI", "CB":
 		return "IN"
@@ -96,6 +96,74 @@ func carrierScheme(qualifier string) (scheme, raw string) {
 func transportStage(routing string) string {
 	if routing == "B" {
 		return "20"
+	}
+	return ""
+}
+
+// priceBasis returns the quantity and unit that a price refers to under a code of X12 element 639, for a quantity in
+// unit. Both are empty for a price per unit of that quantity, which is what all other codes mean.
+func priceBasis(code, unit string) (basis Number, of string) {
+	n := int64(0)
+	switch code {
+	case "PN":
+		n = 10
+	case "PD", "LD", "RD", "TD", "WD":
+		n = 12
+	case "HP", "LC", "QH", "RC", "TC", "WC":
+		n = 100
+	case "TP", "LM", "QS", "RM", "TM", "WM":
+		n = 1000
+	case "TT":
+		n = 10_000
+	case "HT":
+		n = 100_000
+	case "HF":
+		n, of = 100, "FOT"
+	case "TF":
+		n, of = 1000, "FOT"
+	case "PS":
+		n, of = 1000, "FTK"
+	case "PF":
+		of = "FOT"
+	case "PY":
+		of = "YRD"
+	case "PP":
+		of = "LBR"
+	case "PO":
+		of = "ONZ"
+	case "PA":
+		of = "APZ"
+	case "PT":
+		of = "STN"
+	case "PG":
+		of = "GRM"
+	case "PK":
+		of = "KGM"
+	case "PL":
+		of = "LTR"
+	case "ML":
+		of = "MLT"
+	}
+	counted := of == "" && (n == 12 && unit == "DZN" || n == 100 && unit == "CEN" || n == 1000 && unit == "MIL")
+	if n == 0 || counted { // the quantity is itself in dozens, hundreds or thousands
+		return Number{}, of
+	}
+	return Number{small: n, valid: true}, of
+}
+
+// taxOfCharge returns the tax type for a code of X12 element 1300 that denotes a tax on the sale, or "".
+func taxOfCharge(code string) string {
+	switch code {
+	case "H850", "H680":
+		return allTaxes
+	case "H800":
+		return "VAT"
+	case "D360":
+		return "GST"
+	case "H740", "H750", "H770", "H790":
+		return "ST"
+	case "H700", "H730":
+		return "LO"
 	}
 	return ""
 }

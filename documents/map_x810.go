@@ -1,7 +1,6 @@
 package documents
 
 import (
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 )
 
@@ -17,6 +16,11 @@ type x810 struct {
 	items int  // how many IT1 there were
 	sub   bool // line is an SLN of it
 	party *Party
+
+	lineTax       lineTax
+	taxCharge     bool  // the previous segment was a SAC for one tax
+	chargeTaxes   []Tax // TXI segments under the SAC segments of the summary
+	chargeTaxesAt []edi.Location
 
 	total total // TDS01
 	begun bool  // BIG was read
@@ -44,6 +48,7 @@ func mapX810(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, [
 func (m *x810) segment(s *segment, at int) {
 	m.places.now = at
 	m.leaveSubLine(s.tag)
+	m.taxCharge = m.taxCharge && s.tag == "TXI"
 	switch s.tag {
 	case "ST", "SE":
 	case "BIG":
@@ -71,17 +76,13 @@ func (m *x810) segment(s *segment, at int) {
 	case "IT1":
 		m.openLine(s)
 	case "PID":
-		if m.line != nil && m.place == placeOpen {
+		if m.line != nil && (m.place == placeOpen || m.place != placeOther && m.line.Description == "") {
 			pid(m.line, s)
 			return
 		}
 		m.other(s)
 	case "QTY":
-		if q := (Quantity{Role: m.role(roles.Quantities, s.get(1, 1)), Qualifier: s.get(1, 1), Quantity: m.real(s, 2), Unit: unitX12(s.get(3, 1))}); m.line != nil && q.Quantity.Valid() {
-			m.line.detail().Quantities = append(m.line.detail().Quantities, q)
-			return
-		}
-		m.other(s)
+		m.qty(s)
 	case "FOB":
 		m.place = placeOpen
 		m.doc.Detail.DeliveryTerms = append(m.doc.Detail.DeliveryTerms, fob(s))
@@ -95,6 +96,8 @@ func (m *x810) segment(s *segment, at int) {
 		m.pam(s)
 	case "SAC":
 		m.sac(s)
+	case "ITA":
+		m.ita(s)
 	case "TXI":
 		m.txi(s)
 	case "TDS":
@@ -192,6 +195,9 @@ func invoiceType(code string) (string, bool) {
 // cur reads CUR02. Where several are named the buyer's or seller's first counts.
 func (m *x810) cur(s *segment) {
 	code := s.get(2, 1)
+	if m.line != nil && code != "" && m.doc.Currency != "" && code != m.doc.Currency {
+		m.line.detail().PriceCurrency, m.line.Detail.NetAmountCurrency = code, code
+	}
 	if m.line != nil || code == "" {
 		m.other(s)
 		return
@@ -335,11 +341,14 @@ func (m *x810) finish() {
 	}
 	d.LineCount = len(d.Lines)
 	d.Issuer = m.issuer("issuer", "supplier")
-	d.Supplier = m.short("supplier", "ship_from")
-	d.Buyer = m.short("buyer", "invoicee")
-	if taxes := m.invoice.Taxes; len(taxes) == 1 { // the total then; nothing is added up
-		d.Totals.Tax = taxes[0].Amount
+	// Many 810s name the vendor only as the remit-to party. Without an identifier that party is often a bank.
+	if d.Supplier = m.short("supplier"); d.Supplier == (Name{}) {
+		if i := m.leading(d.Detail.Parties, "payee", func(p *Party) bool { return p.ID.Value != "" }); i >= 0 {
+			d.Supplier = Name{ID: d.Detail.Parties[i].ID.Value, Name: d.Detail.Parties[i].Name}
+		}
 	}
+	d.Buyer = m.short("buyer", "invoicee")
+	m.setTaxTotal()
 	if m.lines >= 0 && m.lines != m.items {
 		m.warn("line-count", m.count, "CTT01 says %d lines, there are %d", m.lines, m.items)
 	}

@@ -1,6 +1,12 @@
 package documents
 
-import "github.com/edigw/edigw/documents/roles"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/edi"
+)
 
 // openLine reads IT1: 01 number, 02 to 05 quantity, unit, price and its basis, from 06
 // on item numbers in pairs.
@@ -18,16 +24,14 @@ func (m *x810) openLine(s *segment) {
 	itemsX12(l, s, 6)
 }
 
-// priceBasis reads 639, what a price is for.
-func (m *x810) priceBasis(l *Line, basis string) {
-	switch basis {
-	case "HP", "QH", "TC": // per hundred: the price, one quoted, one agreed
-		l.PriceBasis = Number{small: 100, valid: true}
-	case "TP", "QS", "TM": // per thousand
-		l.PriceBasis = Number{small: 1000, valid: true}
+// priceBasis reads element 639. A code that yields no basis or unit is kept with the price in the detail.
+func (m *x810) priceBasis(l *Line, code string) {
+	switch code {
 	case "", "PE", "PU", "UM", "NT":
-	default:
-		l.detail().Prices = append(l.detail().Prices, Price{Price: l.Price, Specification: basis})
+		return
+	}
+	if l.PriceBasis, l.PriceUnit = priceBasis(code, l.Unit); !l.PriceBasis.Valid() {
+		l.detail().Prices = append(l.detail().Prices, Price{Price: l.Price, Specification: code})
 	}
 }
 
@@ -65,7 +69,7 @@ func (m *x810) leaveSubLine(tag string) {
 		return
 	}
 	switch tag {
-	case "SLN", "DTM", "REF", "PID", "SAC", "TC2", "TXI", "MSG":
+	case "SLN", "DTM", "REF", "PID", "SAC", "ITA", "TC2", "TXI", "MSG":
 	default:
 		m.line, m.sub, m.place = &m.doc.Lines[m.item-1], false, placeOpen
 	}
@@ -78,18 +82,46 @@ func (m *x810) unit(l *Line, raw string) {
 	}
 }
 
-// ctp reads CTP: prices beside that of IT1, or in its place.
+// ctp reads CTP, a further price of the line, or its price if IT104 is empty. CTP03 is the price of one CTP05, unless
+// CTP09 or CTP11 gives a basis. CTP04 is the quantity that the price applies to, not a basis.
 func (m *x810) ctp(s *segment) {
-	p := Price{Role: m.role(roles.Prices, s.get(2, 1)), Qualifier: s.get(2, 1), Price: m.real(s, 3), Basis: m.real(s, 4), Unit: unitX12(s.get(5, 1))}
-	if m.line == nil || !p.Price.Valid() {
+	p := Price{Role: m.role(roles.Prices, s.get(2, 1)), Qualifier: s.get(2, 1), Price: m.real(s, 3), Unit: unitX12(s.get(5, 1))}
+	l, quantity := m.line, m.real(s, 4)
+	if l == nil || !p.Price.Valid() {
 		m.other(s)
 		return
 	}
-	if l := m.line; !l.Price.Valid() && (p.Role == "net" || p.Qualifier == "") { // IT104 is empty
+	if p.Basis = m.real(s, 11); !p.Basis.Valid() {
+		var unit string
+		p.Basis, unit = priceBasis(s.get(9, 1), cmp.Or(p.Unit, l.Unit))
+		p.Unit = cmp.Or(unit, p.Unit)
+	}
+	own := !l.Price.Valid() && (p.Role == "net" || p.Qualifier == "")
+	if quantity.Valid() {
+		q := Quantity{Role: "information", Qualifier: "CTP04", Quantity: quantity, Unit: unitX12(s.get(5, 1))}
+		if own {
+			q.Role = "priced"
+		}
+		l.detail().Quantities = append(l.detail().Quantities, q)
+	}
+	if own {
 		l.Price, l.PriceBasis, l.PriceUnit = p.Price, p.Basis, p.Unit
 		return
 	}
-	m.line.detail().Prices = append(m.line.detail().Prices, p)
+	l.detail().Prices = append(l.detail().Prices, p)
+}
+
+// qty reads QTY of a line. The billed quantity stands in for an empty IT102.
+func (m *x810) qty(s *segment) {
+	q := Quantity{Role: m.role(roles.Quantities, s.get(1, 1)), Qualifier: s.get(1, 1), Quantity: m.real(s, 2), Unit: unitX12(s.get(3, 1))}
+	switch l := m.line; {
+	case l == nil || !q.Quantity.Valid():
+		m.other(s)
+	case q.Role == "invoiced" && !l.Quantity.Valid():
+		l.Quantity, l.Unit = q.Quantity, cmp.Or(q.Unit, l.Unit)
+	default:
+		l.detail().Quantities = append(l.detail().Quantities, q)
+	}
 }
 
 // pam reads PAM: amounts of a line, PAM05 by PAM04; 1 is the line's total.
@@ -114,6 +146,11 @@ func (m *x810) sac(s *segment) {
 		m.other(s)
 		return
 	}
+	if tax := taxOfCharge(s.get(2, 1)); tax != "" && kind == "C" && m.section != sectionHeader {
+		m.place, m.taxCharge = placeOpen, tax != allTaxes
+		m.addTax(Tax{Function: "7", Type: tax, Amount: m.implied(s, 5), Rate: m.real(s, 7)}, s.Location(5, 1))
+		return
+	}
 	a := AllowanceCharge{
 		Charge:     kind == "C",
 		RawCode:    s.get(2, 1),
@@ -133,6 +170,32 @@ func (m *x810) sac(s *segment) {
 	if a.Code == a.RawCode {
 		a.RawCode = ""
 	}
+	m.addAllowance(a)
+}
+
+// ita reads ITA, which precedes SAC in the history of X12: 03 and 14 code, 04 settlement, 05 reference, 06 rate,
+// 07 amount with implied decimals, 09 percentage, 10 and 11 quantity, 13 description.
+func (m *x810) ita(s *segment) {
+	kind := s.get(1, 1)
+	if kind != "A" && kind != "C" || m.place == placeOther {
+		m.other(s)
+		return
+	}
+	m.addAllowance(AllowanceCharge{
+		Charge:     kind == "C",
+		RawCode:    cmp.Or(s.get(14, 1), s.get(3, 1)),
+		Settlement: settlement(s.get(4, 1)),
+		Reference:  s.get(5, 1),
+		Rate:       m.real(s, 6),
+		Amount:     m.implied(s, 7),
+		Percent:    m.real(s, 9),
+		Quantity:   m.real(s, 10),
+		RateUnit:   unitX12(s.get(11, 1)),
+		Reason:     trimBlanks(s.get(13, 1)),
+	})
+}
+
+func (m *x810) addAllowance(a AllowanceCharge) {
 	m.place = placeAllowance
 	list := &m.invoice.AllowanceCharges
 	if m.line != nil {
@@ -174,18 +237,51 @@ func (m *x810) txi(s *segment) {
 		a.TaxCategory, a.TaxRate = t.Category, t.Rate
 		if t.Amount.Valid() {
 			a.Amounts = append(a.Amounts, Amount{Role: "tax", Qualifier: "TXI02", Amount: t.Amount})
+			if m.section == sectionSummary {
+				m.chargeTaxes, m.chargeTaxesAt = append(m.chargeTaxes, t), append(m.chargeTaxesAt, s.Location(2, 1))
+			}
 		}
+	case m.line != nil && !t.Amount.Valid() && !t.Basis.Valid() && m.lineTax.offer(m.line, &t):
+	default:
+		if m.taxCharge && t.Amount.Valid() { // the TXI segments under a tax sent as SAC are its breakdown
+			m.dropLastTax()
+		}
+		m.addTax(t, s.Location(2, 1))
+	}
+	m.taxCharge = false
+}
+
+func (m *x810) addTax(t Tax, at edi.Location) {
+	switch {
 	case m.line != nil:
-		if l := m.line; l.TaxCategory == "" && !l.TaxRate.Valid() && !t.Amount.Valid() && !t.Basis.Valid() {
-			l.TaxCategory, l.TaxRate = t.Category, t.Rate
-			return
-		}
 		m.line.detail().Taxes = append(m.line.detail().Taxes, t)
 	case m.section == sectionHeader:
 		m.invoice.DefaultTaxes = append(m.invoice.DefaultTaxes, t)
 	default:
-		m.invoice.Taxes = append(m.invoice.Taxes, t)
-		m.places.taxes = append(m.places.taxes, s.Location(2, 1))
+		m.invoice.Taxes, m.places.taxes = append(m.invoice.Taxes, t), append(m.places.taxes, at)
+	}
+}
+
+func (m *x810) dropLastTax() {
+	if m.line != nil {
+		m.line.Detail.Taxes = m.line.Detail.Taxes[:len(m.line.Detail.Taxes)-1]
+		return
+	}
+	n := len(m.invoice.Taxes) - 1
+	m.invoice.Taxes, m.places.taxes = m.invoice.Taxes[:n], m.places.taxes[:n]
+}
+
+// setTaxTotal takes the tax total from the entry for all taxes, which then leaves the breakdown, or from the only tax.
+func (m *x810) setTaxTotal() {
+	v := m.invoice
+	if len(v.Taxes) == 0 && len(m.chargeTaxes) > 0 && !m.taxes().lines.Valid() { // the only tax follows a summary SAC
+		v.Taxes, m.places.taxes = m.chargeTaxes, m.chargeTaxesAt
+	}
+	if i := taxSum(v.Taxes); i >= 0 {
+		m.doc.Totals.Tax, m.places.totals[totalTax] = v.Taxes[i].Amount, m.places.taxes[i]
+		v.Taxes, m.places.taxes = slices.Delete(v.Taxes, i, i+1), slices.Delete(m.places.taxes, i, i+1)
+	} else if len(v.Taxes) == 1 {
+		m.doc.Totals.Tax = v.Taxes[0].Amount
 	}
 }
 

@@ -20,7 +20,13 @@ type x856 struct {
 	at     int      // the level that is read, from 1; 0 before the first
 	inN1   bool
 	party  *Party
-	line   *Line
+	line   *Line // of an item level
+
+	uses      []levelUse // of each level, by the segments in it and below it; nil if only item levels have goods
+	goods     int        // the line, from 1, that LIN, SN1 and PID describe on a level that is not an item level
+	lot       bool       // the level describes a batch of that line
+	described bool       // the current line has had its LIN
+	placed    []placedLine
 
 	begun bool
 	bsnAt edi.Location
@@ -89,17 +95,17 @@ func (m *x856) segment(s *segment, at int) {
 	case "SN1":
 		m.sn1(s)
 	case "PID":
-		if m.line == nil {
-			m.other(s)
+		if l := m.current(); l != nil {
+			pid(l, s)
 			return
 		}
-		pid(m.line, s)
+		m.other(s)
 	case "NTE", "MSG":
 		m.text(s)
 	case "FOB":
 		m.doc.Detail.DeliveryTerms = append(m.doc.Detail.DeliveryTerms, fob(s))
 	case "CTT":
-		m.line, m.at = nil, 0
+		m.line, m.at, m.goods, m.lot = nil, 0, 0, false
 		m.lines, m.count = m.ctt(s)
 	default:
 		m.other(s)
@@ -150,9 +156,11 @@ func (m *x856) openParty(s *segment) {
 
 func (m *x856) ref(s *segment) {
 	r := m.refX12(s)
-	switch l := m.line; {
-	case l != nil && r.Role == "batch" && l.Batch == "":
+	if l := m.current(); l != nil && r.Role == "batch" && l.Batch == "" {
 		l.Batch = r.Number
+		return
+	}
+	switch l := m.line; {
 	case l != nil && r.Role == "order" && l.OrderReference == "":
 		l.OrderReference = r.Number
 	case l != nil:
@@ -170,7 +178,13 @@ func (m *x856) dtm(s *segment) {
 	if !ok {
 		return
 	}
-	switch l := m.line; {
+	l := m.line
+	if m.lot || date.Role == "expiry" || date.Role == "production" {
+		l = m.current()
+	}
+	switch {
+	case m.lot && date.Role == "expiry" && date.Day() != "":
+		m.batch().Expiry = date.Day()
 	case l != nil && date.Role == "expiry" && date.Day() != "" && (l.Detail == nil || l.Detail.Expiry == ""):
 		l.detail().Expiry = date.Day()
 	case l != nil:
@@ -206,6 +220,9 @@ func (m *x856) prf(s *segment) {
 	}
 	if m.at > 0 {
 		m.levels[m.at-1].order = number
+	}
+	if l := m.current(); l != nil && l.OrderLine == "" {
+		l.OrderLine = r.Line
 	}
 	d := m.doc
 	d.Detail.References = append(d.Detail.References, r)

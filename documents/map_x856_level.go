@@ -12,6 +12,7 @@ type level struct {
 	parent int    // in levels, from 1; 0 for a root
 	pack   int    // the package that it is, from 1; 0 for none
 	line   int    // the line that it is, from 1; 0 for none
+	goods  int    // the last line opened on it, whatever its kind, from 1
 	order  string // its PRF01
 
 	nearest [len(levelKinds) + 1]int // the nearest level of each kind among it and those it stands beneath, from 1, of others last; 0 for none
@@ -75,12 +76,21 @@ func (m *x856) foresee(b *edi.Body) {
 	m.levels = make([]level, 0, n)
 	members, kinds := make([]numbered, 0, n), make([]string, 0, n)
 	for i := range b.Segments {
-		if s := &b.Segments[i]; s.Is("HL") {
+		switch s := &b.Segments[i]; {
+		case s.Is("HL"):
 			members = append(members, numbered{trimBlanks(s.Get(1, 1)), trimBlanks(s.Get(2, 1))})
 			kinds = append(kinds, s.Get(3, 1))
+		case len(kinds) > 0 && kinds[len(kinds)-1] != "I" && s.Is("LIN"):
+			if m.uses == nil {
+				m.uses = make([]levelUse, n)
+			}
+			m.uses[len(kinds)-1].noteLIN(s)
 		}
 	}
 	m.kin, m.usual = kinOf(members), structureOf(kinds)
+	if m.uses != nil {
+		m.classifyLevels(kinds)
+	}
 }
 
 // rankOf is the rank of a level by its code; 0 of one that has none.
@@ -118,14 +128,14 @@ func (m *x856) openLevel(s *segment) {
 	switch {
 	case l.kind == "":
 		m.warn("level-kind", s.Location(3, 1), "HL03 does not say what the level is")
-	case kindAt(l.kind) == len(levelKinds):
+	case kindAt(l.kind) == len(levelKinds) && (m.uses == nil || !m.uses[len(m.levels)].isLine && !m.uses[len(m.levels)].isBatch):
 		m.note("level-kind", s.Location(3, 1), "a level %s is none that we know; it holds what stands beneath it", shorten(l.kind))
 	}
 	if l.parent > 0 && l.parent <= len(m.levels) {
 		l.nearest = m.levels[l.parent-1].nearest
 	}
 	l.nearest[kindAt(l.kind)] = len(m.levels) + 1
-	m.line = nil
+	m.line, m.goods, m.lot, m.described = nil, 0, false, false
 	m.levels = append(m.levels, l)
 	m.at = len(m.levels)
 	switch l.kind {
@@ -133,6 +143,9 @@ func (m *x856) openLevel(s *segment) {
 		m.openPackage(id, parentID)
 	case "I":
 		m.openItem()
+	}
+	if m.uses != nil && m.uses[m.at-1].isBatch && l.parent > 0 && l.parent < m.at {
+		m.openBatch(m.levels[l.parent-1].goods)
 	}
 	if of.again {
 		m.warn("level-repeated", s.Location(1, 1), "level %s stands more than once", shorten(id))
@@ -189,7 +202,7 @@ func (m *x856) openPackage(id, parent string) {
 func (m *x856) openItem() {
 	m.doc.Lines = append(m.doc.Lines, Line{})
 	m.openedLine()
-	m.levels[m.at-1].line = len(m.doc.Lines)
+	m.levels[m.at-1].line, m.levels[m.at-1].goods = len(m.doc.Lines), len(m.doc.Lines)
 	m.line = &m.doc.Lines[len(m.doc.Lines)-1]
 }
 
@@ -233,6 +246,7 @@ func (m *x856) settle() {
 		}
 		within[i] = in
 	})
+	m.placeLines(within)
 	m.unpack()
 }
 
@@ -343,39 +357,5 @@ func (m *x856) mea856(s *segment) {
 		m.despatch.GrossWeight, m.despatch.WeightUnit = mea.Value, mea.Unit
 	default:
 		m.doc.Detail.Measures = append(m.doc.Detail.Measures, mea)
-	}
-}
-
-// lin856 reads LIN: 01 number, from 02 on item numbers in pairs.
-func (m *x856) lin856(s *segment) {
-	if m.line == nil {
-		m.other(s)
-		return
-	}
-	m.line.No = trimBlanks(s.get(1, 1))
-	itemsX12(m.line, s, 2)
-}
-
-// sn1 reads SN1: 01 number, 02 and 03 quantity shipped and its unit, 05 ordered.
-func (m *x856) sn1(s *segment) {
-	shipped, unit := m.real(s, 2), s.get(3, 1)
-	l := m.line
-	if l == nil {
-		if p := m.pack(); p != nil && shipped.Valid() { // of the package, where packages stand beneath items
-			p.detail().Quantities = append(p.detail().Quantities, Quantity{Role: "despatched", Qualifier: "SN102", Quantity: shipped, Unit: unitX12(unit)})
-			return
-		}
-		m.other(s)
-		return
-	}
-	if l.No == "" {
-		l.No = trimBlanks(s.get(1, 1))
-	}
-	if l.Unit = unitX12(unit); l.Unit != unit {
-		l.detail().RawUnit = unit
-	}
-	l.Quantity, l.Ordered = shipped, m.real(s, 5)
-	if soFar := m.real(s, 4); soFar.Valid() {
-		l.detail().Quantities = append(l.detail().Quantities, Quantity{Role: "despatched_to_date", Qualifier: "SN104", Quantity: soFar, Unit: l.Unit})
 	}
 }

@@ -47,6 +47,12 @@ var All = []Check{
 	{"level-kind", "warning, note", "13", missing, "HL03 is empty, or names a kind of level that we do not know"},
 
 	{"currency-missing", "warning", "13", missing, "an INVOIC with amounts that names no currency, neither in CUX nor with a total. X12 leaves out CUR where the currency is agreed, and is not asked for it"},
+	{"currency-mismatch", "warning", "12", notMatching, "A line, total, allowance, charge or tax is stated only in a currency other than the invoice currency."},
+	{"total-missing", "warning", "13", missing, "The invoice has neither a total with tax nor an amount due. Cancellations are exempt."},
+	{"lines-missing", "warning", "13", missing, "The despatch advice has no lines. Cancellations are exempt."},
+	{"amount-unmapped", "warning, note", "12", incorrect, "No field took an amount or price. A warning if the field is empty as a result."},
+	{"quantity-unmapped", "warning, note", "12", incorrect, "No field took a quantity. A warning if the line has no quantity as a result."},
+	{"check-skipped", "note", "13", missing, "A line amount or total could not be verified. The message names the check and the missing value."},
 	{"line-amount", "warning", "12", unbalanced, "quantity × price ÷ basis, with the line's allowances and charges or without, is not its net amount. Not compared where the price is for another unit than the quantity"},
 	{"line-total", "warning", "12", unbalanced, "the lines do not add up to the total of the lines"},
 	{"allowance-total", "warning", "12", unbalanced, "the allowances that are listed do not add up to their total"},

@@ -54,8 +54,10 @@ var BaseX12 = Entries{
 	},
 	Amounts: {
 		{"1", "line_net", 1},
+		{"N", "information", 1}, {"TT", "information", 1}, {"BAP", "information", 1},
 	},
 	Quantities: {
+		{"D1", "invoiced", 1},
 		{"38", "ordered", 1},
 		{"39", "despatched", 1},
 	},

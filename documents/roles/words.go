@@ -119,6 +119,7 @@ var Lists = [kinds]List{
 		{"tax_in_tax_currency", "BT-111"},
 		{"discount", "of the payment"},
 		{"discount_basis", "what it is taken from"},
+		{"information", "for information only"},
 	}},
 	{Totals, "totals", "MOA 5025 of the summary, outside of TAX", "none: TDS has no qualifier", []Word{
 		{"lines", "BT-106"},
@@ -141,6 +142,8 @@ var Lists = [kinds]List{
 		{"received", "received"},
 		{"returned", "returned"},
 		{"backorder", "to follow"},
+		{"priced", "in the unit of the price"},
+		{"information", "for information only"},
 	}},
 	{Prices, "prices", "PRI 5125", "CTP02", []Word{
 		{"net", "what is charged, BT-146"},

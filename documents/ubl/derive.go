@@ -24,6 +24,9 @@ func (o *out) derive() error {
 		o.tree = nil
 	}
 	o.deriveTotals()
+	if !o.sums.payable.Valid() && o.foreignPayable() == nil {
+		return &Unfit{"it has no amount due, and none can be derived from amounts in different currencies"}
+	}
 	return nil
 }
 
@@ -47,14 +50,14 @@ func (o *out) deriveLines() error {
 			o.nets = make([]documents.Number, len(o.d.Lines))
 		}
 		switch {
-		case l.Quantity.Valid() && l.Price.Valid():
+		case l.PricedQuantity().Valid() && l.Price.Valid():
 			o.nets[i] = documents.NumberOf(netOf(l).Round(2))
 			o.add(Derived, "BT-131", i, "the amount, from quantity, price, allowances and charges")
 		case o.tree.detail(i):
 			o.nets[i] = documents.NumberOf(decimal.Zero)
 			o.add(Derived, "BT-131", i, "an amount of 0: the line details another and says none of its own")
 		default:
-			return &Unfit{fmt.Sprintf("line %d says neither an amount, nor quantity and price", i+1)}
+			return &Unfit{fmt.Sprintf("line %d has neither an amount nor a price with a quantity in the same unit", i+1)}
 		}
 	}
 	return nil
@@ -62,7 +65,7 @@ func (o *out) deriveLines() error {
 
 // netOf gives quantity × price ÷ basis, less allowances, and charges on top.
 func netOf(l *documents.Line) decimal.Decimal {
-	net := l.Quantity.Decimal().Mul(l.Price.Decimal())
+	net := l.PricedQuantity().Decimal().Mul(l.Price.Decimal())
 	if l.PriceBasis.Sign() > 0 {
 		net = net.Div(l.PriceBasis.Decimal())
 	}
@@ -94,6 +97,19 @@ func amountOf(a *documents.AllowanceCharge) (amount documents.Number, derived bo
 func (o *out) deriveTotals() {
 	t := o.d.Totals
 	s := sums{t.Lines, t.Allowances, t.Charges, t.TaxExclusive, t.Tax, t.TaxInclusive, t.Payable}
+	if o.mixedCurrencies() { // amounts in different currencies cannot be added
+		o.tell(Missing, "BT-5", "a single currency: amounts keep the currency they were sent in, and no total is derived from them")
+		if !s.payable.Valid() && s.inclusive.Valid() &&
+			o.foreignTotal("payable") == nil && o.foreignTotal("prepaid") == nil && o.foreignTotal("rounding") == nil {
+			s.payable = documents.NumberOf(s.inclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))
+			o.tell(Derived, "BT-115", "the amount due, from total, prepaid and rounding")
+		}
+		if !s.tax.Valid() && o.foreignTotal("tax") == nil {
+			s.tax = o.sumTaxes()
+		}
+		o.sums = s
+		return
+	}
 	if !s.lines.Valid() {
 		s.lines = o.sumLines()
 		o.tell(Derived, "BT-106", "the sum of the lines")

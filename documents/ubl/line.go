@@ -1,6 +1,7 @@
 package ubl
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,7 +42,7 @@ func (o *out) line(name string, i int) {
 		o.demand(l.Quantity.Valid(), "BT-129", i, "the quantity")
 		o.demand(l.Unit != "", "BT-130", i, "the unit of the quantity")
 		x.number(quantity, l.Quantity, "unitCode", unit(l.Unit))
-		o.amount("LineExtensionAmount", o.net(i))
+		x.number("LineExtensionAmount", o.net(i), "currencyID", o.lineCurrency(i))
 		x.leaf("AccountingCost", lineReference(rest, "buyer_accounting"))
 		o.period(rest.Dates, "")
 		o.orderLine(l, i)
@@ -202,16 +203,17 @@ func (o *out) price(l *documents.Line, rest *documents.LineDetail, i int) {
 		return
 	}
 	less, gross := o.grossPrice(l, rest, i)
+	currency := cmp.Or(rest.PriceCurrency, o.d.Currency)
 	x.group("Price", func() {
-		o.amount("PriceAmount", l.Price)
-		if l.PriceBasis.Sign() > 0 {
-			x.number("BaseQuantity", l.PriceBasis, "unitCode", unit(l.PriceUnit))
+		x.number("PriceAmount", l.Price, "currencyID", currency)
+		if l.PriceBasis.Sign() > 0 || l.PriceUnit != "" && l.PricedQuantity() != l.Quantity {
+			x.number("BaseQuantity", documents.NumberOf(orOne(l.PriceBasis)), "unitCode", unit(l.PriceUnit))
 		}
 		if less.Valid() {
 			x.group("AllowanceCharge", func() {
 				x.leaf("ChargeIndicator", "false")
-				o.amount("Amount", less)
-				o.amount("BaseAmount", gross)
+				x.number("Amount", less, "currencyID", currency)
+				x.number("BaseAmount", gross, "currencyID", currency)
 			})
 		}
 	})

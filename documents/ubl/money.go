@@ -67,14 +67,14 @@ func chargeLike(code string) bool {
 // taxes writes BG-23, and BT-111 where the tax is said in another currency too.
 func (o *out) taxes() {
 	x := o.x
-	if !o.sums.tax.Valid() {
+	if !o.sums.tax.Valid() && o.foreignTotal("tax") == nil {
 		return
 	}
 	if len(o.invoice.Taxes) == 0 { // BR-CO-18
 		o.tell(Missing, "BG-23", "the breakdown of tax")
 	}
 	x.group("TaxTotal", func() {
-		o.amount("TaxAmount", o.sums.tax)
+		o.total("TaxAmount", o.sums.tax, o.foreignTotal("tax"))
 		for i := range o.invoice.Taxes {
 			t := &o.invoice.Taxes[i]
 			amount, derived := taxAmountOf(t)
@@ -200,13 +200,13 @@ func (o *out) reason(t *documents.Tax) {
 // totals writes BG-22.
 func (o *out) totals() {
 	o.x.group("LegalMonetaryTotal", func() {
-		o.amount("LineExtensionAmount", o.sums.lines)
-		o.amount("TaxExclusiveAmount", o.sums.exclusive)
-		o.amount("TaxInclusiveAmount", o.sums.inclusive)
-		o.amount("AllowanceTotalAmount", o.sums.allowances)
-		o.amount("ChargeTotalAmount", o.sums.charges)
-		o.amount("PrepaidAmount", o.d.Totals.Prepaid)
-		o.amount("PayableRoundingAmount", o.d.Totals.Rounding)
-		o.amount("PayableAmount", o.sums.payable)
+		o.total("LineExtensionAmount", o.sums.lines, o.foreignTotal("lines"))
+		o.total("TaxExclusiveAmount", o.sums.exclusive, o.foreignTotal("tax_exclusive"))
+		o.total("TaxInclusiveAmount", o.sums.inclusive, o.foreignTotal("tax_inclusive"))
+		o.total("AllowanceTotalAmount", o.sums.allowances, o.foreignTotal("allowances"))
+		o.total("ChargeTotalAmount", o.sums.charges, o.foreignTotal("charges"))
+		o.total("PrepaidAmount", o.d.Totals.Prepaid, o.foreignTotal("prepaid"))
+		o.total("PayableRoundingAmount", o.d.Totals.Rounding, o.foreignTotal("rounding"))
+		o.total("PayableAmount", o.sums.payable, o.foreignPayable())
 	})
 }

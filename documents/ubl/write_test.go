@@ -47,7 +47,7 @@ func TestUnfit(t *testing.T) {
 		"an invoice without currency": {strings.Replace(invoice("", line), "CUX+2:EUR:4'", "", 1), "no currency"},
 		"an invoice without lines":    {invoice("", ""), "no lines"},
 		"a request for credit":        {request, "x12:RA"},
-		"a line that says no amount":  {invoice("", line+"LIN+2'QTY+47:1:PCE'"), "line 2 says neither an amount"},
+		"a line that says no amount":  {invoice("", line+"LIN+2'QTY+47:1:PCE'"), "line 2 has neither an amount"},
 	} {
 		t.Run(what+" is no UBL, and nothing is written", func(t *testing.T) {
 			var b bytes.Buffer

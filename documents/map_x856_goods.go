@@ -1,0 +1,186 @@
+package documents
+
+import "github.com/edigw/edigw/edi"
+
+// X12 allows LIN and SN1 in any HL loop. Item levels are always lines. Goods on another level are a line only if no
+// level below it lists goods and no item level above it does, so that each quantity is counted once.
+
+// levelUse describes the goods on a level that is not an item level.
+type levelUse struct {
+	product, lot    bool // its LIN names a product, a lot
+	isLine, isBatch bool
+}
+
+func (u *levelUse) noteLIN(s *edi.Segment) {
+	for v := range s.Values() {
+		switch {
+		case v.Element < 2 || v.Element%2 == 1 || v.Text == "":
+		case v.Text == "LT" || v.Text == "B8":
+			u.lot = true
+		default:
+			u.product = true
+		}
+	}
+}
+
+// classifyLevels decides which levels are lines and which are batches of the line above them.
+func (m *x856) classifyLevels(kinds []string) {
+	parents := make([]int, len(kinds))
+	for i := range parents {
+		if parents[i] = m.kin[i].parent; parents[i] == 0 && i > 0 && kinds[i] != kinds[i-1] && kinds[i-1] != "I" {
+			parents[i] = i // HL02 is missing
+		}
+	}
+	cutCircles(parents)
+	inItem, aboveGoods := make([]bool, len(kinds)), make([]bool, len(kinds))
+	rootsFirst(parents, func(i int) {
+		u, parent := &m.uses[i], parents[i]-1
+		if parent >= 0 {
+			inItem[i] = inItem[parent] || kinds[parent] == "I"
+			u.isBatch = u.lot && kindAt(kinds[i]) == len(levelKinds) && (kinds[parent] == "I" || m.uses[parent].product)
+		}
+		u.isLine = u.product && !u.isBatch && !inItem[i]
+		if u.isLine || kinds[i] == "I" {
+			for ; parent >= 0 && !aboveGoods[parent]; parent = parents[parent] - 1 {
+				aboveGoods[parent], m.uses[parent].isLine = true, false
+			}
+		}
+	})
+}
+
+// placedLine is a line that is not a level of its own.
+type placedLine struct{ line, level int } // positions from 1
+
+// current returns the line that LIN, SN1 and PID describe, or nil.
+func (m *x856) current() *Line {
+	if m.goods > 0 {
+		return &m.doc.Lines[m.goods-1]
+	}
+	return m.line
+}
+
+// openGoods starts a line on the current level. The level's other segments keep describing the package or the order.
+func (m *x856) openGoods() {
+	l := m.doc.addLine()
+	m.openedLine()
+	if m.line != nil {
+		m.line = l
+	}
+	m.goods, m.described = len(m.doc.Lines), false
+	if m.at > 0 {
+		m.levels[m.at-1].goods = m.goods
+		m.placed = append(m.placed, placedLine{m.goods, m.at})
+	}
+}
+
+// holdsLines reports whether goods on the current level are lines.
+func (m *x856) holdsLines() bool {
+	return m.line != nil || len(m.kin) == 0 || m.at > 0 && m.uses != nil && m.uses[m.at-1].isLine
+}
+
+// openBatch makes the current level a batch of the given line, if there is one.
+func (m *x856) openBatch(line int) {
+	if m.goods, m.lot = line, line > 0; m.lot {
+		d := m.current().detail()
+		d.Batches = append(d.Batches, Batch{})
+	}
+}
+
+func (m *x856) batch() *Batch {
+	batches := m.current().Detail.Batches
+	return &batches[len(batches)-1]
+}
+
+// lin856 reads LIN: 01 line number, then pairs of qualifier and item number. A further LIN on one level is a further
+// line, unless it only adds a lot number.
+func (m *x856) lin856(s *segment) {
+	if m.lot {
+		eachItemX12(s, 2, func(value, kind string) {
+			if b := m.batch(); (kind == "LT" || kind == "B8") && b.Number == "" {
+				b.Number = trimBlanks(value)
+			} else {
+				itemX12(m.current(), value, kind)
+			}
+		})
+		return
+	}
+	if !m.holdsLines() {
+		m.other(s)
+		return
+	}
+	if l := m.current(); l == nil {
+		m.openGoods()
+	} else if m.described && l.Quantity.Valid() {
+		var u levelUse
+		if u.noteLIN(s.Segment); u.product {
+			m.openGoods()
+		}
+	}
+	l := m.current()
+	if !m.described {
+		l.No, m.described = trimBlanks(s.get(1, 1)), true
+	}
+	itemsX12(l, s, 2)
+}
+
+// sn1 reads SN1: 01 line number, 02 and 03 quantity shipped and its unit, 04 shipped to date, 05 ordered.
+func (m *x856) sn1(s *segment) {
+	shipped, unit := m.real(s, 2), s.get(3, 1)
+	if m.current() == nil && m.holdsLines() {
+		m.openGoods()
+	}
+	l, p := m.current(), m.pack()
+	switch {
+	case m.lot && !m.batch().Quantity.Valid():
+		m.batch().Quantity, m.batch().Unit = shipped, unitX12(unit)
+		return
+	case l == nil && p != nil && shipped.Valid():
+		p.detail().Quantities = append(p.detail().Quantities, Quantity{Role: "despatched", Qualifier: "SN102", Quantity: shipped, Unit: unitX12(unit)})
+		return
+	case l == nil || m.lot || l.Quantity.Valid():
+		if m.other(s); shipped.Valid() {
+			m.note("quantity-unmapped", s.Location(2, 1), "SN102 quantity %s belongs to no line, or its line already has a quantity; the segment is stored in other, and no setting maps it", shipped)
+		}
+		return
+	}
+	if l.No == "" {
+		l.No = trimBlanks(s.get(1, 1))
+	}
+	if l.Unit = unitX12(unit); l.Unit != unit {
+		l.detail().RawUnit = unit
+	}
+	l.Quantity, l.Ordered = shipped, m.real(s, 5)
+	if soFar := m.real(s, 4); soFar.Valid() {
+		l.detail().Quantities = append(l.detail().Quantities, Quantity{Role: "despatched_to_date", Qualifier: "SN104", Quantity: soFar, Unit: l.Unit})
+	}
+}
+
+// placeLines gives lines that are not levels the package and order of their level, and completes lines from their
+// batches.
+func (m *x856) placeLines(within []inherited) {
+	for _, p := range m.placed {
+		l, in := &m.doc.Lines[p.line-1], within[p.level-1]
+		if l.Package = in.pack; l.OrderReference == "" {
+			l.OrderReference = in.order
+		}
+	}
+	if m.uses == nil {
+		return
+	}
+	for i := range m.doc.Lines {
+		l := &m.doc.Lines[i]
+		if l.Detail == nil || len(l.Detail.Batches) == 0 {
+			continue
+		}
+		if l.summarizeBatches(); l.Quantity.Valid() {
+			continue
+		}
+		sum, unit, complete := Number{}, l.Detail.Batches[0].Unit, true
+		for _, b := range l.Detail.Batches {
+			sum, complete = sum.plus(b.Quantity), complete && b.Quantity.Valid() && b.Unit == unit
+		}
+		if complete {
+			l.Quantity, l.Unit = sum, unit
+		}
+	}
+}
