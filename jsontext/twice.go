@@ -1,7 +1,6 @@
-// Package jsontext finds what encoding/json lets through without a word: a key that
-// stands twice in an object. RFC 8259 §4 leaves open which of the two counts, so
-// two programs that read one body may act on different values; whoever reads a body
-// refuses it. It reads nothing else of JSON.
+// Package jsontext detects duplicate keys in JSON objects, which encoding/json accepts silently. RFC 8259 §4 does not
+// say which value applies, so two programs could act on different values in the same request. Callers reject such
+// input.
 package jsontext
 
 import (
@@ -10,9 +9,8 @@ import (
 	"strconv"
 )
 
-// Twice gives the path of the first key that stands twice in its object, such as
-// http.tokens[2].label, whose lists count from one. ok is false where none does, and
-// where text is no JSON: who decodes it says why.
+// Twice returns the path of the first duplicate key, such as http.tokens[2].label, with array indexes counted from
+// one. ok is false if there is none or text is not valid JSON.
 func Twice(text []byte) (path string, ok bool) {
 	if !json.Valid(text) { // which bounds the nesting too
 		return "", false

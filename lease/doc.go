@@ -1,11 +1,8 @@
-// Package lease shares work among the workers of any number of processes. Each
-// piece is taken for a while, done, and ended or put off; what a process had taken
-// that died is taken by another when the lease runs out.
+// Package lease distributes jobs among the workers of any number of processes. A worker leases a job, runs it, and
+// finishes or reschedules it. If its process dies, another worker takes over when the lease expires.
 //
-// It knows no table: deferred messages and effects outside the database come in as
-// a Source. A lease keeps work from being done twice at once, most of the time;
-// what keeps it from having its effect twice is the check of the lease in the
-// transaction that ends the work, which is the Source's.
+// The package contains no SQL; a queue is supplied as a [Source]. A lease usually prevents concurrent execution, but
+// cannot guarantee it. To take effect only once, a job must check its lease in the transaction that finishes it.
 package lease
 
 import (
@@ -14,35 +11,30 @@ import (
 	"time"
 )
 
-// Source is where leased work stands.
+// Source is a queue of leased jobs.
 type Source struct {
-	Name string // for the log
-	// Due gives the partners of whom something may be taken now, each once, in any
-	// order that stays the same.
+	Name string // used in logs
+	// Due returns the distinct partners that have a job due, in a stable order.
 	Due func(ctx context.Context) ([]string, error)
-	// Take takes the piece of a partner that is due longest, for term; nil where
-	// there is none any more.
+	// Take leases the partner's longest-due job for term. It returns nil if there is none.
 	Take func(ctx context.Context, partner string, term time.Duration) (Piece, error)
 }
 
-// Piece is work that was taken.
+// Piece is a leased job.
 type Piece interface {
-	// Do does it, and ends it or puts it off. Where ctx ends before, it leaves the
-	// work as it was. An error has been told and is only passed on for tests.
+	// Do runs the job, and finishes or reschedules it. If ctx ends first, it leaves the job unchanged. Do logs its own
+	// errors; the result is for tests.
 	Do(ctx context.Context) error
-	// Renew makes the lease last for term from now, and reports whether it is still
-	// this piece's.
+	// Renew extends the lease to term from now, and reports whether the lease is still held.
 	Renew(ctx context.Context, term time.Duration) (kept bool, err error)
-	// Return ends the lease of a piece that was not done, so that it is taken at
-	// once.
+	// Return releases the lease of an unfinished job, so that it can be taken immediately.
 	Return(ctx context.Context) error
-	// String names it in the log.
+	// String identifies the job in logs.
 	String() string
 }
 
-// Backoff is how long after its n-th failure a piece is tried again: first, twice
-// as long each time, most at most. Half of it is random, so that what failed
-// together does not come back together.
+// Backoff returns the delay after the n-th failure: first, doubled each time, up to most. Half of the delay is random,
+// so that jobs that failed together are not retried together.
 func Backoff(n int, first, most time.Duration) time.Duration {
 	d := first
 	for range n - 1 {

@@ -9,12 +9,12 @@ import (
 	"time"
 )
 
-// Workers take and do pieces of a Source until they are stopped.
+// Workers runs the jobs of a Source until it is stopped.
 type Workers struct {
 	Source Source
-	Count  int           // at once
-	Term   time.Duration // of a lease; 0 is 30 seconds
-	Poll   time.Duration // how often it is asked what is due where nobody woke them; 0 is a second
+	Count  int           // number of workers
+	Term   time.Duration // lease duration; 0 means 30 seconds
+	Poll   time.Duration // polling interval without a Wake; 0 means a second
 	Log    *slog.Logger
 
 	turns turns
@@ -32,11 +32,11 @@ const (
 	returnTime  = 5 * time.Second // for giving a piece back when the process stops
 )
 
-// ErrLost: the lease of a piece ran out and was taken by somebody else.
+// ErrLost reports that a lease expired and another worker took the job.
 var ErrLost = errors.New("the lease was lost")
 
 // errStopping ends what is being done when the process may wait no longer.
-var errStopping = errors.New("the process stops")
+var errStopping = errors.New("the process is shutting down")
 
 // Start starts the workers.
 func (w *Workers) Start() {
@@ -53,8 +53,7 @@ func (w *Workers) Start() {
 	}
 }
 
-// Wake tells a worker that something has become due in this process. It never
-// waits, and workers that were not started do not hear it.
+// Wake signals that a job has become due. It never blocks, and has no effect before Start.
 func (w *Workers) Wake() {
 	select {
 	case w.wake <- struct{}{}:
@@ -62,8 +61,8 @@ func (w *Workers) Wake() {
 	}
 }
 
-// Stop takes nothing more, and waits until what is being done has ended. When ctx
-// ends before, it is broken off and given back.
+// Stop stops taking jobs and waits for the running ones. If ctx ends first, they are cancelled and their leases
+// released.
 func (w *Workers) Stop(ctx context.Context) {
 	if w.stop == nil {
 		return
@@ -126,7 +125,7 @@ func (w *Workers) take() (Piece, string) {
 		if err == nil {
 			w.turns.took(time.Since(began))
 			if w.blind.Swap(false) {
-				w.Log.Info("what is due is known again", "work", w.Source.Name)
+				w.Log.Info("polling for due jobs has recovered", "work", w.Source.Name)
 			}
 		}
 		return due, err
@@ -135,7 +134,7 @@ func (w *Workers) take() (Piece, string) {
 		partner, err := w.turns.next(w.ctx, w.Poll, once)
 		if err != nil {
 			if !w.blind.Swap(true) {
-				w.Log.Error("what is due is not known", "work", w.Source.Name, "err", err)
+				w.Log.Error("polling for due jobs failed", "work", w.Source.Name, "err", err)
 			}
 			return nil, ""
 		}
@@ -148,7 +147,7 @@ func (w *Workers) take() (Piece, string) {
 		}
 		w.turns.done(partner, true)
 		if err != nil {
-			w.Log.Error("nothing could be taken", "work", w.Source.Name, "partner", partner, "err", err)
+			w.Log.Error("leasing a job failed", "work", w.Source.Name, "partner", partner, "err", err)
 			return nil, ""
 		}
 	}
@@ -176,12 +175,12 @@ func (w *Workers) do(p Piece) {
 	switch {
 	case err == nil:
 	case lost:
-		w.Log.Warn("another worker has taken it", "work", w.Source.Name, "piece", p)
+		w.Log.Warn("lease lost to another worker", "work", w.Source.Name, "piece", p)
 	case w.ctx.Err() != nil:
 		back, cancel := context.WithTimeout(context.Background(), returnTime)
 		defer cancel()
 		if err := p.Return(back); err != nil {
-			w.Log.Error("not given back: it is taken when its lease runs out", "work", w.Source.Name, "piece", p, "err", err)
+			w.Log.Error("releasing a lease failed; the job resumes when it expires", "work", w.Source.Name, "piece", p, "err", err)
 		}
 	}
 }
@@ -200,7 +199,7 @@ func (w *Workers) renew(ctx context.Context, p Piece, cancel context.CancelCause
 		kept, err := p.Renew(ctx, w.Term)
 		switch {
 		case err != nil && ctx.Err() == nil:
-			w.Log.Warn("a lease was not renewed", "work", w.Source.Name, "piece", p, "err", err)
+			w.Log.Warn("renewing a lease failed", "work", w.Source.Name, "piece", p, "err", err)
 		case err == nil && !kept:
 			cancel(ErrLost)
 			return

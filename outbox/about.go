@@ -11,12 +11,12 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Stretch is a stretch of time, with both its ends.
+// Stretch is a time interval, inclusive at both ends.
 type Stretch struct{ From, To time.Time }
 
-// About gives a partner's events and notices of these subjects that were written in one of the
-// stretches, the earliest first. An index of subjects would cost every delivery; the primary
-// key serves, since ids begin with their time (RFC 9562 §5.7).
+// About returns a partner's events and notices with one of the given subjects that were written during one of the
+// intervals, oldest first. It uses the primary key, because event IDs begin with a timestamp (RFC 9562 §5.7); an
+// index on the subject would slow down every delivery.
 func (f Feed) About(ctx context.Context, partner string, subjects []string, during []Stretch, limit int) ([]*Record, error) {
 	firstID := func(t time.Time) (id uuid.UUID) {
 		binary.BigEndian.PutUint64(id[:], uint64(t.UnixMilli())<<16)
@@ -53,9 +53,9 @@ func (f Feed) About(ctx context.Context, partner string, subjects []string, duri
 	return list, nil
 }
 
-// Unsent gives for each key, named by partners and ids side by side, the worst state of its
-// acknowledgements that are not done, 0 where there is none; in one statement. A digest that is
-// not nil narrows them to those of that payload.
+// Unsent returns, for each key given by the parallel slices partners and ids, the worst state of its undelivered
+// acknowledgements, or 0 if there are none. A non-nil digest restricts the result to the acknowledgements of that
+// payload.
 func (s Acknowledgements) Unsent(ctx context.Context, partners, ids []string, digests [][]byte) ([]State, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select (
@@ -67,11 +67,11 @@ func (s Acknowledgements) Unsent(ctx context.Context, partners, ids []string, di
 		from unnest($1::text[], $2::text[], $3::bytea[]) with ordinality as k (partner_id, message_id, sha256, n)
 		order by k.n`, partners, ids, digests)
 	if err != nil {
-		return nil, fmt.Errorf("read how far acknowledgements are: %w", err)
+		return nil, fmt.Errorf("read acknowledgement states: %w", err)
 	}
 	states, err := pgx.CollectRows(rows, pgx.RowTo[State])
 	if err != nil {
-		return nil, fmt.Errorf("read how far acknowledgements are: %w", err)
+		return nil, fmt.Errorf("read acknowledgement states: %w", err)
 	}
 	return states, nil
 }

@@ -13,11 +13,11 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// AcknowledgementDue is the type of the outbox row that holds a functional
-// acknowledgement on its way; nobody subscribes to it.
+// AcknowledgementDue is the type of an outbox row that holds a functional acknowledgement to be sent. It cannot be
+// subscribed to.
 const AcknowledgementDue = "acknowledgement.due"
 
-// Targets of functional acknowledgements, by acknowledge_by.
+// Targets of functional acknowledgements, one for each acknowledge_by setting.
 const (
 	AcknowledgementWebhook = "acknowledgement-webhook"
 	AcknowledgementFolder  = "acknowledgement-folder"
@@ -25,24 +25,24 @@ const (
 	AcknowledgementAS4     = "acknowledgement-as4"
 )
 
-// AcknowledgementTargets says where acknowledge_by leads.
+// AcknowledgementTargets maps an acknowledge_by setting to its target.
 var AcknowledgementTargets = map[string]string{"webhook": AcknowledgementWebhook, "folder": AcknowledgementFolder,
 	"as2": AcknowledgementAS2, "as4": AcknowledgementAS4}
 
-// AcknowledgementBody is the outbox row's body.
+// AcknowledgementBody is the body of an AcknowledgementDue row.
 type AcknowledgementBody struct {
 	Type      string `json:"type"`      // CONTRL, TA1, 997 or 999; APERAK or 824
 	Syntax    string `json:"syntax"`    // edifact or x12
-	Reference string `json:"reference"` // control reference of our interchange
+	Reference string `json:"reference"` // control reference of the outgoing interchange
 	MessageID string `json:"message_id"`
 	Content   string `json:"content,omitempty"`
-	Base64    []byte `json:"content_base64,omitempty"` // where it is no UTF-8
+	Base64    []byte `json:"content_base64,omitempty"` // used if the content is not UTF-8
 
-	Checks   []string `json:"checks,omitempty"`   // what the partner's answer has to say of it: Awaited.Expect
-	Refusals int      `json:"refusals,omitempty"` // without a reason, since it was begun with: ErrUnexplained
+	Checks   []string `json:"checks,omitempty"`   // digests that the partner's receipt must return; see Awaited.Expect
+	Refusals int      `json:"refusals,omitempty"` // ErrUnexplained results since sending was last started
 }
 
-// Bytes are those that leave.
+// Bytes returns the content to send.
 func (b *AcknowledgementBody) Bytes() []byte {
 	if b.Base64 != nil {
 		return b.Base64
@@ -50,8 +50,8 @@ func (b *AcknowledgementBody) Bytes() []byte {
 	return []byte(b.Content)
 }
 
-// Acknowledgement is a functional acknowledgement, or an application advice, that was
-// sent, or is being sent, by another way than the response.
+// Acknowledgement is a functional acknowledgement or application advice that is delivered separately from the
+// transport response.
 type Acknowledgement struct {
 	Partner    string     `json:"partner"`
 	Event      uuid.UUID  `json:"event_id"`
@@ -70,25 +70,24 @@ type Acknowledgement struct {
 	Acceptance string     `json:"acceptance,omitempty"`
 	AnswerID   string     `json:"answer_message_id,omitempty"`
 	Answered   *time.Time `json:"answered_at,omitempty"`
-	Answers    []Answer   `json:"answers,omitempty"` // all there are, the latest first; the fields before are of that one
+	Answers    []Answer   `json:"answers,omitempty"` // newest first; the preceding fields describe the newest
 
-	Binding []byte `json:"-"` // of a transport's receipt: what its bytes are tied to
+	Binding []byte `json:"-"` // for a transport receipt, identifies the request it answers
 
-	Group  string      `json:"group_reference,omitempty"`   // GS06 of its first group
-	Number string      `json:"message_reference,omitempty"` // 0062, ST02 of what stands first in it
-	Groups []SentGroup `json:"-"`                           // of X12
+	Group  string      `json:"group_reference,omitempty"`   // GS06 of the first group
+	Number string      `json:"message_reference,omitempty"` // 0062 or ST02 of the first message
+	Groups []SentGroup `json:"-"`                           // X12 only
 }
 
-// SentGroup is a group FA of ours: one for each version of X12 that the acknowledgement
-// answers, with a set for each group that it does; or the group AG of an 824.
+// SentGroup is a functional group in an outgoing acknowledgement: an FA group with one transaction set for each
+// acknowledged group, or the AG group of an 824.
 type SentGroup struct {
 	Reference string `json:"reference"` // GS06
 	Form      string `json:"form"`      // 997, 999 or 824
-	Sets      int    `json:"sets"`      // ST02 counts them from 0001
+	Sets      int    `json:"sets"`      // number of transaction sets, with ST02 counting from 0001
 }
 
-// QueueAcknowledgements writes what is to be remembered of acknowledgements beside the
-// events that carry them.
+// QueueAcknowledgements queues the statement that records acknowledgements alongside the events that carry them.
 func QueueAcknowledgements(b *pgx.Batch, list []Acknowledgement) {
 	if len(list) == 0 {
 		return
@@ -116,22 +115,21 @@ func QueueAcknowledgements(b *pgx.Batch, list []Acknowledgement) {
 		partner, id, month, reference, typ, by, message, digest, group, number, groups, binding)
 }
 
-// AcknowledgementFilter narrows Acknowledgements.List; empty fields do not.
+// AcknowledgementFilter selects the results of Acknowledgements.List. Empty fields match everything.
 type AcknowledgementFilter struct {
 	Partner, MessageID, Reference, Acceptance string
-	AnswerID                                  string           // key of an interchange that answers them
-	Undelivered                               bool             // only those that are not known to have arrived
-	Before                                    *Acknowledgement // cursor: those before it
+	AnswerID                                  string           // key of an interchange that responds to them
+	Undelivered                               bool             // only those whose delivery is not confirmed
+	Before                                    *Acknowledgement // cursor: return older ones
 	Limit                                     int
 }
 
-// Acknowledgements reads functional acknowledgements that leave by another way than the
-// response.
+// Acknowledgements reads the functional acknowledgements that are delivered separately from the transport response.
 type Acknowledgements struct {
 	Pool *pgxpool.Pool
 }
 
-// List gives them, the latest first, with how far they are.
+// List returns the matching acknowledgements with their delivery state, newest first.
 func (s Acknowledgements) List(ctx context.Context, f AcknowledgementFilter) ([]*Acknowledgement, error) {
 	var search columns.Search
 	sql := f.statement(&search)

@@ -2,17 +2,16 @@ package outbox
 
 import "github.com/jackc/pgx/v5"
 
-// Acknowledged is an interchange that a partner sent again.
+// Acknowledged identifies an interchange that a partner has resent.
 type Acknowledged struct {
 	Partner   string
-	MessageID string // its key
-	SHA256    []byte // of it
+	MessageID string // interchange key
+	SHA256    []byte // digest of the interchange
 }
 
-// QueueAcknowledgeAgain has the latest functional acknowledgement of each interchange, and
-// the latest application advice on it, sent again, with the bytes it had, where its last delivery is not confirmed: it was
-// given up, or nobody knows what became of it. One that is still on its way goes on as
-// it was. What somebody else is about to change is left to him.
+// QueueAcknowledgeAgain queues a resend of the latest functional acknowledgement and the latest application advice of
+// each interchange, with the original bytes. It applies only if the last delivery was given up or its result is
+// unknown. Deliveries in progress, and rows locked by another transaction, are left alone.
 func QueueAcknowledgeAgain(b *pgx.Batch, list []Acknowledged) {
 	if len(list) == 0 {
 		return

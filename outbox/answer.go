@@ -15,44 +15,44 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Answer is what a partner said of a functional acknowledgement that we sent.
+// Answer is a partner's response to a functional acknowledgement that the gateway sent.
 type Answer struct {
 	Partner    string    `json:"-"`
-	Event      uuid.UUID `json:"-"` // the acknowledgement's
+	Event      uuid.UUID `json:"-"` // event of the acknowledgement
 	Kind       string    `json:"kind"`
-	Acceptance string    `json:"acceptance"` // edi.Acceptance in words
+	Acceptance string    `json:"acceptance"` // the text form of edi.Acceptance
 	Told       Told      `json:"told"`
-	MessageID  string    `json:"message_id"`     // key of the interchange that held it
-	SHA256     [32]byte  `json:"-"`              // of that interchange
-	Seq        int       `json:"-"`              // among what that interchange answers
-	Part       string    `json:"part,omitempty"` // of ours that it is about: "" the interchange, GS06 a group, GS06/ST02 a set
+	MessageID  string    `json:"message_id"`     // key of the interchange that contained the response
+	SHA256     [32]byte  `json:"-"`              // digest of that interchange
+	Seq        int       `json:"-"`              // position among the responses in that interchange
+	Part       string    `json:"part,omitempty"` // subject: empty for the interchange, GS06 for a group, GS06/ST02 for a set
 	At         time.Time `json:"at"`
 }
 
-// Told is an answer in the partner's words.
+// Told holds the details of a response as the partner sent them.
 type Told struct {
-	Number     string          `json:"number,omitempty"` // the answer's own
-	Level      string          `json:"level"`            // what was judged: interchange, group, message or document
+	Number     string          `json:"number,omitempty"` // document number of the response
+	Level      string          `json:"level"`            // interchange, group, message or document
 	Action     string          `json:"action,omitempty"` // the code as sent
 	Text       string          `json:"text,omitempty"`
 	Objections []edi.Objection `json:"objections,omitempty"`
 	Omitted    int             `json:"objections_omitted,omitempty"`
-	Doubts     []string        `json:"doubts,omitempty"` // codes of what is wrong with the answer itself
+	Doubts     []string        `json:"doubts,omitempty"` // finding codes for the response itself
 }
 
-// Sent is what is known of an acknowledgement that an answer may be about.
+// Sent describes a sent acknowledgement that a response may refer to.
 type Sent struct {
 	Event     uuid.UUID
-	Reference string // control reference of our interchange
-	Group     string // GS06 of its first group; ""
-	Message   string // 0062, ST02 of what stands first in it; ""
+	Reference string // control reference of the outgoing interchange
+	Group     string // GS06 of the first group, if any
+	Message   string // 0062 or ST02 of the first message, if any
 	Groups    []SentGroup
 	Type      string
-	MessageID string // key of the interchange that it is about
+	MessageID string // key of the acknowledged interchange
 }
 
-// SentAs gives the acknowledgements that went to the partner under any of our control
-// references, which are numbers without leading zeros, the latest of each.
+// SentAs returns the latest acknowledgement sent to the partner under each of the control references, which are
+// numbers without leading zeros.
 func SentAs(ctx context.Context, pool *pgxpool.Pool, partner string, references []string) (map[string]Sent, error) {
 	rows, err := pool.Query(ctx, `
 		select distinct on (reference) event_id, reference, group_reference, message_reference, type, message_id, groups
@@ -60,7 +60,7 @@ func SentAs(ctx context.Context, pool *pgxpool.Pool, partner string, references 
 		where partner_id = $1 and reference = any($2)
 		order by reference, created_at desc, event_id desc`, partner, references)
 	if err != nil {
-		return nil, fmt.Errorf("look for what was sent to %s: %w", partner, err)
+		return nil, fmt.Errorf("look up acknowledgements sent to %s: %w", partner, err)
 	}
 	found := map[string]Sent{}
 	var s Sent
@@ -75,19 +75,18 @@ func SentAs(ctx context.Context, pool *pgxpool.Pool, partner string, references 
 		found[s.Reference] = s
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("look for what was sent to %s: %w", partner, err)
+		return nil, fmt.Errorf("look up acknowledgements sent to %s: %w", partner, err)
 	}
 	return found, nil
 }
 
-// AnswersNoted gives the answers that an interchange holds and that are noted, by
-// Answer.Seq.
+// AnswersNoted returns the Answer.Seq values of the responses already recorded for an interchange.
 func AnswersNoted(ctx context.Context, pool *pgxpool.Pool, partner, messageID string, sha256 [32]byte) (map[int]bool, error) {
 	rows, err := pool.Query(ctx, `
 		select seq from functional_answer
 		where partner_id = $1 and answer_id = $2 and answer_sha256 = $3`, partner, messageID, sha256[:])
 	if err != nil {
-		return nil, fmt.Errorf("look for answers of %s: %w", messageID, err)
+		return nil, fmt.Errorf("look up responses in %s: %w", messageID, err)
 	}
 	noted := map[int]bool{}
 	var seq int
@@ -95,17 +94,17 @@ func AnswersNoted(ctx context.Context, pool *pgxpool.Pool, partner, messageID st
 		noted[seq] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("look for answers of %s: %w", messageID, err)
+		return nil, fmt.Errorf("look up responses in %s: %w", messageID, err)
 	}
 	return noted, nil
 }
 
-// QueueAnswers notes answers of one partner's, each once, beside each other, and with the
-// acknowledgement that they are about the worst of what was last said of its parts. A
-// later word on the same part, or on what it stands in, takes the place of an earlier
-// one, and so does any later word on a part that of the whole; "received" judges
-// nothing, and takes no other's place. The acknowledgements are locked in
-// their order, so that two deliveries of answers never wait for each other.
+// QueueAnswers queues the statements that record a partner's responses, each once, and set each acknowledgement's
+// status to the worst current status of its parts.
+//
+// A response supersedes earlier ones about the same part or a part within it, and a response about a part supersedes
+// an earlier one about the whole. "received" is not a verdict and supersedes nothing. Acknowledgements are locked in
+// key order to avoid deadlocks.
 func QueueAnswers(b *pgx.Batch, partner string, list []Answer) error {
 	if len(list) == 0 {
 		return nil
@@ -126,7 +125,7 @@ func QueueAnswers(b *pgx.Batch, partner string, list []Answer) error {
 		locked = append(locked, pgtype.UUID{Bytes: a.Event, Valid: true})
 	}
 	if err := columns.Err(&id, &told); err != nil {
-		return fmt.Errorf("note answers: %w", err)
+		return fmt.Errorf("record responses: %w", err)
 	}
 	b.Queue(`
 		select 1 from functional_acknowledgement
@@ -195,7 +194,7 @@ func (s Acknowledgements) answersOf(ctx context.Context, page []*Acknowledgement
 				order by created_at desc, seq desc limit $3) as x
 		order by x.event_id, x.created_at desc, x.seq desc`, partner, event, maxAnswersListed)
 	if err != nil {
-		return fmt.Errorf("list answers: %w", err)
+		return fmt.Errorf("list responses: %w", err)
 	}
 	var x Answer
 	var told json.RawMessage
@@ -208,7 +207,7 @@ func (s Acknowledgements) answersOf(ctx context.Context, page []*Acknowledgement
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("list answers: %w", err)
+		return fmt.Errorf("list responses: %w", err)
 	}
 	return nil
 }

@@ -15,16 +15,16 @@ import (
 
 type commandTag = pgconn.CommandTag
 
-// AsideState is how an event beside its stream stands.
+// AsideState is the state of a parked event, which is delivered outside the order of its stream.
 type AsideState int16
 
-// The states of an event beside its stream. One that was sent is no longer there.
+// The states of a parked event. The row is deleted when the event has been sent.
 const (
-	ToBeSent AsideState = iota + 1 // a person asked for it
-	SetAside                       // the target would not have it: for a person
+	ToBeSent AsideState = iota + 1 // an operator requested a resend
+	SetAside                       // the target rejected it; an operator must resend or dismiss it
 )
 
-// String gives the state's word.
+// String returns the name of the state.
 func (s AsideState) String() string {
 	switch s {
 	case ToBeSent:
@@ -35,7 +35,7 @@ func (s AsideState) String() string {
 	return fmt.Sprintf("state %d", int16(s))
 }
 
-// Aside is an event beside its stream.
+// Aside is a parked event.
 type Aside struct {
 	Partner      string     `json:"partner"`
 	Subscription string     `json:"subscription"`
@@ -58,7 +58,7 @@ func (p *passing) sendAgain(ctx context.Context) error {
 		where partner_id = $1 and subscription = $2 and state = 1 and due_at <= now()
 		order by since, event_id limit $3`, p.partner, s.Spec.Name, asideAtOnce)
 	if err != nil {
-		return fmt.Errorf("read what is to be sent again to %s: %w", p, err)
+		return fmt.Errorf("read events to resend to %s: %w", p, err)
 	}
 	type again struct {
 		ID       uuid.UUID
@@ -66,7 +66,7 @@ func (p *passing) sendAgain(ctx context.Context) error {
 	}
 	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[again])
 	if err != nil {
-		return fmt.Errorf("read what is to be sent again to %s: %w", p, err)
+		return fmt.Errorf("read events to resend to %s: %w", p, err)
 	}
 	for _, a := range list {
 		r, err := readOne(ctx, s.Pool, p.partner, a.ID)
@@ -111,8 +111,8 @@ func (p *passing) sentAgain(ctx context.Context, id uuid.UUID, attempts int, log
 	return p.send(ctx, &b, lost)
 }
 
-// ResendTx has one event sent to a subscription, whether it was before or not: once, as
-// soon as the stream is taken. ErrNoSubscription, ErrNoSuchEvent.
+// ResendTx schedules one delivery of an event to a subscription, whether or not it was sent before. It returns
+// ErrNoSubscription or ErrNoSuchEvent if either does not exist.
 func ResendTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.UUID) error {
 	var month time.Time
 	err := tx.QueryRow(ctx, `select purge_month from outbox where partner_id = $1 and event_id = $2`, partner, event).Scan(&month)
@@ -128,19 +128,19 @@ func ResendTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.U
 		on conflict (partner_id, subscription, event_id) do update set state = 1, attempts = 0, due_at = now()`, partner, event, month)
 }
 
-// ResendAllTx has all events of a subscription sent again that were set aside, of one
-// partner or of all, and gives how many.
+// ResendAllTx schedules a resend of a subscription's parked events, for one partner or for all if partner is empty,
+// and returns their number.
 func ResendAllTx(ctx context.Context, tx pgx.Tx, name, partner string) (int64, error) {
 	tag, err := tx.Exec(ctx, `
 		update subscription_event set state = 1, attempts = 0, due_at = now()
 		where subscription = $1 and state = 2 and ($2 = '' or partner_id = $2)`, name, partner)
 	if err != nil {
-		return 0, fmt.Errorf("resend what %s would not have: %w", name, err)
+		return 0, fmt.Errorf("resend parked events of %s: %w", name, err)
 	}
 	return tag.RowsAffected(), nil
 }
 
-// DismissTx gives up an event that was set aside; ErrNotSetAside.
+// DismissTx discards a parked event. It returns ErrNotSetAside if the event is not parked.
 func DismissTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.UUID) error {
 	tag, err := tx.Exec(ctx, `delete from subscription_event where partner_id = $1 and subscription = $2 and event_id = $3 and state = 2`, partner, name, event)
 	if err != nil {
@@ -152,14 +152,14 @@ func DismissTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.
 	return nil
 }
 
-// AsideFilter narrows Asides; empty fields do not.
+// AsideFilter selects the results of Asides. Empty fields match everything.
 type AsideFilter struct {
 	Partner, Subscription string
-	Before                *Aside // cursor: those before it
+	Before                *Aside // cursor: return older ones
 	Limit                 int
 }
 
-// Asides lists the events that stand beside their streams, the latest first.
+// Asides lists parked events, newest first.
 func (s Subscriptions) Asides(ctx context.Context, f AsideFilter) ([]*Aside, error) {
 	if f.Before == nil {
 		f.Before = &Aside{Event: uuid.Max, Partner: "\U0010ffff"}
@@ -171,19 +171,19 @@ func (s Subscriptions) Asides(ctx context.Context, f AsideFilter) ([]*Aside, err
 		order by event_id desc, partner_id desc, subscription desc limit $6`,
 		f.Partner, f.Subscription, f.Before.Event, f.Before.Partner, f.Before.Subscription, f.Limit)
 	if err != nil {
-		return nil, fmt.Errorf("list what was set aside: %w", err)
+		return nil, fmt.Errorf("list parked events: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*Aside, error) {
 		var a Aside
 		return &a, row.Scan(&a.Partner, &a.Subscription, &a.Event, &a.State, &a.Attempts, &a.Failure, &a.Since)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("list what was set aside: %w", err)
+		return nil, fmt.Errorf("list parked events: %w", err)
 	}
 	return list, nil
 }
 
-// Attempts gives the delivery log of one event, the latest first, some hundred at most.
+// Attempts returns the most recent entries in the delivery log of one event, newest first.
 func (s Subscriptions) Attempts(ctx context.Context, partner string, event uuid.UUID) ([]LoggedAttempt, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select subscription, event_id, at, status, took_ms, failure, answer
@@ -201,7 +201,7 @@ func (s Subscriptions) Attempts(ctx context.Context, partner string, event uuid.
 	return list, nil
 }
 
-// LoggedAttempt is an attempt as the delivery log keeps it.
+// LoggedAttempt is an entry in the delivery log.
 type LoggedAttempt struct {
 	Subscription string `json:"subscription"`
 	Attempt
@@ -211,7 +211,7 @@ type LoggedAttempt struct {
 // attemptsKept is how long the delivery log goes back.
 const attemptsKept = 30 * 24 * time.Hour
 
-// ForgetAttempts deletes what is older in the delivery log, some thousand at a time.
+// ForgetAttempts deletes expired entries from the delivery log in batches and returns their number.
 func (s Subscriptions) ForgetAttempts(ctx context.Context) (n int64, err error) {
 	for {
 		tag, err := s.Pool.Exec(ctx, `
@@ -219,7 +219,7 @@ func (s Subscriptions) ForgetAttempts(ctx context.Context) (n int64, err error) 
 				select partner_id, attempt_id from subscription_attempt where at < now() - $1::interval order by at limit 5000) as old
 			where a.partner_id = old.partner_id and a.attempt_id = old.attempt_id`, attemptsKept)
 		if err != nil {
-			return n, fmt.Errorf("forget old attempts: %w", err)
+			return n, fmt.Errorf("purge the delivery log: %w", err)
 		}
 		if n += tag.RowsAffected(); tag.RowsAffected() < 5000 {
 			return n, nil
@@ -227,7 +227,7 @@ func (s Subscriptions) ForgetAttempts(ctx context.Context) (n int64, err error) 
 	}
 }
 
-// Event reads one event; ErrNoSuchEvent.
+// Event returns one event, or ErrNoSuchEvent.
 func (f Feed) Event(ctx context.Context, partner string, id uuid.UUID) (*Record, error) {
 	return readOne(ctx, f.Pool, partner, id)
 }

@@ -8,15 +8,15 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// EffectAttempt is one try to bring an effect to its target.
+// EffectAttempt is one attempt to carry out a delivery task.
 type EffectAttempt struct {
 	At      time.Time `json:"at"`
-	Address string    `json:"address"`           // URL, or path of the file, at that time
-	Failure string    `json:"failure,omitempty"` // "" is done
+	Address string    `json:"address"`           // the URL or file path used
+	Failure string    `json:"failure,omitempty"` // empty on success
 }
 
-// Toward notes where Send brings the step: settings change, and what is told of it later
-// is where it went. Nothing is noted of a step that is brought nowhere.
+// Toward records the address that Send uses, so that the log stays correct after settings change. An attempt without
+// an address is not logged.
 func (s *Step) Toward(address string) { s.address = storable(address) }
 
 // note writes an attempt, where the target said where to. What cannot be written is no
@@ -32,12 +32,11 @@ func (p *passage) note(ctx context.Context, s *Step, why error) {
 	if _, err := p.relay.Pool.Exec(context.WithoutCancel(ctx), `
 		insert into effect_attempt (partner_id, attempt_id, event_id, target, address, failure)
 		values ($1, $2, $3, $4, $5, left($6, 1000))`, s.Partner, p.relay.NewID(), s.Event, s.Target, s.address, failure); err != nil {
-		p.relay.Log.Warn("an attempt is not in the log", "effect", p, "address", s.address, "err", err)
+		p.relay.Log.Warn("recording a delivery attempt failed", "effect", p, "address", s.address, "err", err)
 	}
 }
 
-// Attempts gives the tries to bring an event to a target, the first one first, as long as
-// the effect is kept.
+// Attempts returns the attempts of a delivery task, oldest first. They are kept as long as the task.
 func (s Effects) Attempts(ctx context.Context, r EffectRef) ([]EffectAttempt, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select at, address, failure from effect_attempt

@@ -10,11 +10,10 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Change is something a person asks for, to be done in the transaction that writes its
-// audit line.
+// Change is an operator action. The caller runs it in the transaction that writes its audit entry.
 type Change func(ctx context.Context, tx pgx.Tx) error
 
-// Put makes or changes a subscription; changed says afterwards whether it did.
+// Put creates or updates a subscription, and sets *changed if that changed anything.
 func Put(spec Spec, changed *bool) Change {
 	return func(ctx context.Context, tx pgx.Tx) (err error) {
 		*changed, err = PutTx(ctx, tx, spec)
@@ -22,8 +21,8 @@ func Put(spec Spec, changed *bool) Change {
 	}
 }
 
-// On does it only if the subscription is still at the revision that it was asked on;
-// else the error is a *MovedError, or wraps ErrNoSubscription, and nothing is done.
+// On runs do only if the subscription is still at the given revision. Otherwise it returns a *MovedError or an error
+// that wraps ErrNoSubscription.
 func On(name string, revision int64, do Change) Change {
 	return func(ctx context.Context, tx pgx.Tx) error {
 		var now int64
@@ -40,37 +39,37 @@ func On(name string, revision int64, do Change) Change {
 	}
 }
 
-// MovedError says that a subscription is not what a change was made on.
+// MovedError reports that a subscription has changed since it was read.
 type MovedError struct {
 	Name    string
-	On, Now int64 // revisions
+	On, Now int64 // expected and current revision
 }
 
 func (e *MovedError) Error() string {
 	return fmt.Sprintf("subscription %s is at revision %d, not %d", e.Name, e.Now, e.On)
 }
 
-// Delete ends a subscription.
+// Delete deletes a subscription.
 func Delete(name string) Change {
 	return func(ctx context.Context, tx pgx.Tx) error { return DeleteTx(ctx, tx, name) }
 }
 
-// Pause stops a subscription, or of it one partner's events.
+// Pause pauses a subscription, or only one partner's events if partner is set.
 func Pause(name, partner, by, reason string) Change {
 	return func(ctx context.Context, tx pgx.Tx) error { return PauseTx(ctx, tx, name, partner, by, reason) }
 }
 
-// Resume lets it go on.
+// Resume undoes Pause.
 func Resume(name, partner string) Change {
 	return func(ctx context.Context, tx pgx.Tx) error { return ResumeTx(ctx, tx, name, partner) }
 }
 
-// Resend has one event sent again.
+// Resend schedules a resend of one event.
 func Resend(name, partner string, event uuid.UUID) Change {
 	return func(ctx context.Context, tx pgx.Tx) error { return ResendTx(ctx, tx, name, partner, event) }
 }
 
-// ResendAll has everything sent again that was set aside; n says afterwards how much.
+// ResendAll schedules a resend of all parked events and stores their number in *n.
 func ResendAll(name, partner string, n *int64) Change {
 	return func(ctx context.Context, tx pgx.Tx) (err error) {
 		*n, err = ResendAllTx(ctx, tx, name, partner)
@@ -78,23 +77,23 @@ func ResendAll(name, partner string, n *int64) Change {
 	}
 }
 
-// Dismiss gives up an event that was set aside.
+// Dismiss discards a parked event.
 func Dismiss(name, partner string, event uuid.UUID) Change {
 	return func(ctx context.Context, tx pgx.Tx) error { return DismissTx(ctx, tx, name, partner, event) }
 }
 
-// Health is how all subscriptions stand.
+// Health summarises the state of all subscriptions.
 type Health struct {
-	Streams  int           // that there are
-	Failing  int           // of them, those whose next event was not taken
-	SetAside int           // events that wait for a person
-	Paused   int           // subscriptions
+	Streams  int           // total number of streams
+	Failing  int           // streams whose next event failed
+	SetAside int           // parked events
+	Paused   int           // paused subscriptions
 	Shut     int           // subscriptions whose target cannot be opened
-	Oldest   time.Duration // since the oldest event was written that a stream stands before, of those not paused; 0 if there is none
+	Oldest   time.Duration // age of the oldest unsent event in a stream that is not paused; 0 if none
 }
 
-// Health counts. The stream of a partner whom a subscription no longer names is left out:
-// it stands where it stood, and goes on where he is named again.
+// Health returns the current counts. It omits the streams of partners that a subscription no longer lists; such a
+// stream keeps its position and resumes if the partner is listed again.
 func (s Subscriptions) Health(ctx context.Context) (h Health, err error) {
 	err = s.Pool.QueryRow(ctx, `
 		with wanted as (
@@ -110,7 +109,7 @@ func (s Subscriptions) Health(ctx context.Context) (h Health, err error) {
 						where o.partner_id = t.partner_id and (o.xid, o.event_id) > (t.xid, t.event_id) order by o.xid, o.event_id limit 1) as o
 				where t.paused_at is null), interval '0')`).Scan(&h.Streams, &h.Failing, &h.SetAside, &h.Paused, &h.Shut, &h.Oldest)
 	if err != nil {
-		return h, fmt.Errorf("how subscriptions stand: %w", err)
+		return h, fmt.Errorf("read subscription health: %w", err)
 	}
 	return h, nil
 }

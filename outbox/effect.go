@@ -17,22 +17,22 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// State is where an effect outside the database stands.
+// State is the state of a delivery task.
 type State int16
 
-// The states of an effect. Started is committed before the target is reached; what
-// is found in it later is reconciled, never repeated blindly.
+// The states of a delivery task. Started is committed before the target is contacted. A task found in that state later
+// is reconciled with the target before it is repeated.
 const (
 	Pending State = iota + 1
 	Started       // the target may have been reached
 	Done
-	GivenUp // it was certainly not done, and no attempt is left: for an operator
-	Unknown // nobody knows whether it was done: for an operator
+	GivenUp // certainly not delivered and out of attempts; needs an operator
+	Unknown // the result is unknown; needs an operator
 )
 
 var stateNames = [...]string{"", "pending", "started", "done", "given_up", "unknown"}
 
-// String gives the state's word.
+// String returns the name of the state.
 func (s State) String() string {
 	if s > 0 && int(s) < len(stateNames) {
 		return stateNames[s]
@@ -40,7 +40,7 @@ func (s State) String() string {
 	return fmt.Sprintf("state %d", int16(s))
 }
 
-// StateOf gives the state of a word; 0 if there is none.
+// StateOf returns the state with the given name, or 0.
 func StateOf(word string) State {
 	for s, name := range stateNames {
 		if name == word && s > 0 {
@@ -50,18 +50,17 @@ func StateOf(word string) State {
 	return 0
 }
 
-// Effect is one thing an event causes at one target. The event's id is its
-// idempotency key.
+// Effect is a delivery task: the work that one event causes at one target. The event ID is its idempotency key.
 type Effect struct {
 	Partner  string     `json:"partner"`
 	Event    uuid.UUID  `json:"event_id"`
 	Target   string     `json:"target"`
-	Month    time.Time  `json:"-"` // where the event stands
+	Month    time.Time  `json:"-"` // partition of the event
 	State    State      `json:"-"`
-	DueAt    time.Time  `json:"-"` // next try; of one that is being done, the end of its lease
+	DueAt    time.Time  `json:"-"` // next attempt, or lease expiry while in progress
 	Lease    uuid.UUID  `json:"-"`
-	Place    string     `json:"-"`        // of the target, where it was started; "" is nowhere yet
-	Attempts int        `json:"attempts"` // that failed
+	Place    string     `json:"-"`        // Target.Place at which it was started; empty before that
+	Attempts int        `json:"attempts"` // failed attempts
 	Failure  string     `json:"failure,omitempty"`
 	Created  time.Time  `json:"created_at"`
 	Started  *time.Time `json:"started_at,omitempty"`
@@ -99,33 +98,33 @@ func queueEffects(b *pgx.Batch, events []Event) {
 		from unnest($1::text[], $2::uuid[], $3::text[], $4::date[]) as e (partner_id, event_id, target, event_month)`, partner, id, target, month)
 }
 
-// Effects reads effects.
+// Effects reads delivery tasks.
 type Effects struct {
 	Pool *pgxpool.Pool
 }
 
-// EffectFilter narrows List; empty fields do not.
+// EffectFilter selects the results of List. Empty fields match everything.
 type EffectFilter struct {
 	Partner, Target string
 	States          []State
-	Before          *EffectRef // cursor: those before it
+	Before          *EffectRef // cursor: return older ones
 	Limit           int
 }
 
-// EffectRef names an effect.
+// EffectRef identifies a delivery task.
 type EffectRef struct {
 	Partner string
 	Event   uuid.UUID
 	Target  string
 }
 
-// List gives effects, the latest events first.
+// List returns the matching tasks, newest event first.
 func (s Effects) List(ctx context.Context, f EffectFilter) ([]*Effect, error) {
 	var search columns.Search
 	sql := f.statement(&search)
 	list, err := columns.Page(ctx, s.Pool, sql, search.Args, func(row pgx.CollectableRow) (*Effect, error) { return scanEffect(row) })
 	if err != nil {
-		return nil, fmt.Errorf("list effects: %w", err)
+		return nil, fmt.Errorf("list delivery tasks: %w", err)
 	}
 	return list, nil
 }
@@ -143,52 +142,50 @@ func inStates(list []State) string {
 	return ` and e.state in (` + strings.Join(n, ", ") + `)`
 }
 
-// Standing is how many effects stand in a state that is no end.
+// Standing is the number of unfinished tasks in one state.
 type Standing struct {
 	Target string
 	State  State
 	Count  int
-	Oldest time.Duration // since the oldest was caused
+	Oldest time.Duration // age of the oldest task
 }
 
-// NotBegun gives since when, at most, the effects of a target have been due that
-// nobody has begun with; 0 if there is none.
+// NotBegun returns how long the oldest unstarted task of a target has been due, or 0 if there is none.
 func (s Effects) NotBegun(ctx context.Context, target string) (since time.Duration, err error) {
 	err = s.Pool.QueryRow(ctx, `
 		select coalesce(max(now() - due_at), interval '0')
 		from effect where target = $1 and state = 1 and attempts = 0 and due_at <= now()`, target).Scan(&since)
 	if err != nil {
-		return 0, fmt.Errorf("look for effects that nobody begins with: %w", err)
+		return 0, fmt.Errorf("look up unstarted delivery tasks: %w", err)
 	}
 	return since, nil
 }
 
-// Open counts the effects that are not done.
+// Open counts the unfinished tasks.
 func (s Effects) Open(ctx context.Context) ([]Standing, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select target, state, count(*), now() - min(created_at) from effect where state in (1, 2) group by target, state
 		union all
 		select target, state, count(*), now() - min(created_at) from effect where state in (4, 5) group by target, state`)
 	if err != nil {
-		return nil, fmt.Errorf("count effects: %w", err)
+		return nil, fmt.Errorf("count delivery tasks: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (x Standing, err error) {
 		return x, row.Scan(&x.Target, &x.State, &x.Count, &x.Oldest)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("count effects: %w", err)
+		return nil, fmt.Errorf("count delivery tasks: %w", err)
 	}
 	return list, nil
 }
 
-// ErrNotStuck: the effect is not one that waits for an operator.
-var ErrNotStuck = errors.New("no such effect waits for an operator")
+// ErrNotStuck reports that a task does not exist or does not need an operator.
+var ErrNotStuck = errors.New("no such delivery task needs an operator")
 
-// QueueResolve ends by hand what waits for an operator: done, or to be repeated
-// from the start. An acknowledgement or a receipt may also be repeated where it was
-// sent, or waits for its next try or for what the partner says of it; of these the
-// target may be left out, since each leaves by one. resolved is called with the state it had and its target, and not where
-// there is nothing to resolve.
+// QueueResolve queues an operator's resolution of a task: mark it done, or repeat it from the start. An
+// acknowledgement or receipt can also be repeated after it was sent, or while it waits for a retry or for the
+// partner's response; for these the target may be omitted. resolved is called with the previous state and the target,
+// unless there was nothing to resolve.
 func QueueResolve(b *pgx.Batch, r EffectRef, repeat bool, resolved func(was State, target string)) {
 	b.Queue(`
 		update effect as e set state = case when $4 then 1 else 3 end, lease_id = null, attempts = 0, due_at = now(),
@@ -217,8 +214,7 @@ func QueueResolve(b *pgx.Batch, r EffectRef, repeat bool, resolved func(was Stat
 	}
 }
 
-// Forget deletes the effects that are done and whose event is purged, some thousand
-// at a time; those that wait for a person stay.
+// Forget deletes, in batches, the finished tasks whose event has been purged. Tasks that need an operator are kept.
 func (s Effects) Forget(ctx context.Context) (n int64, err error) {
 	for {
 		tag, err := s.Pool.Exec(ctx, `
@@ -233,7 +229,7 @@ func (s Effects) Forget(ctx context.Context) (n int64, err error) {
 			delete from effect e using old
 			where e.partner_id = old.partner_id and e.event_id = old.event_id and e.target = old.target`)
 		if err != nil {
-			return n, fmt.Errorf("forget effects that are done: %w", err)
+			return n, fmt.Errorf("purge finished delivery tasks: %w", err)
 		}
 		if n += tag.RowsAffected(); tag.RowsAffected() < 5000 {
 			return n, nil
@@ -241,7 +237,7 @@ func (s Effects) Forget(ctx context.Context) (n int64, err error) {
 	}
 }
 
-// Caused is what is known of the event of an effect.
+// Caused describes the event that caused a task.
 type Caused struct {
 	Type    string
 	Subject string
@@ -269,5 +265,5 @@ func (s Effects) caused(ctx context.Context, e *Effect) (*Caused, error) {
 	return &c, nil
 }
 
-// ErrNoEvent: the event that caused an effect is no longer kept.
-var ErrNoEvent = errors.New("the event is no longer kept")
+// ErrNoEvent reports that the event of a task has been purged.
+var ErrNoEvent = errors.New("the event has been purged")

@@ -2,20 +2,19 @@ package outbox
 
 import "fmt"
 
-// Ending says what a try that failed tells of an effect that may be tried again without
-// harm, as a functional acknowledgement may.
+// Ending classifies a failed attempt at a task that is safe to repeat, such as sending a functional acknowledgement.
 type Ending int
 
-// The endings: decision 38.
+// The classes of failure.
 const (
-	TryOn       Ending = iota // it was not taken: nobody is there, the door is shut, or it is of the moment
-	Lost                      // it may have been taken: the answer was lost, or proves nothing
-	Unexplained               // it is refused, and nothing says whether for what it is or of the moment
-	Refused                   // what it is, is refused
+	TryOn       Ending = iota // not accepted: the target is unreachable, misconfigured or temporarily failing
+	Lost                      // possibly accepted: the response was lost or is inconclusive
+	Unexplained               // rejected, without saying whether the content is the cause
+	Refused                   // the content is permanently rejected
 )
 
-// End is the error of Send that says so. A step that may have been taken before stays
-// one that may: no later try tells.
+// End returns the error with which Send reports such a failure. If an earlier attempt may have been accepted, the
+// result stays unknown, because a later failure does not disprove it.
 func (s *Step) End(err error, how Ending) error {
 	switch {
 	case err == nil:

@@ -1,6 +1,8 @@
-// Package outbox holds all that leaves after COMMIT: events, acknowledgements
-// and notices are rows written in the transaction that causes them. It owns the
-// table outbox and knows no network.
+// Package outbox implements the transactional outbox. Events, acknowledgements and notices are written as rows in the
+// transaction that causes them, and delivered after it commits.
+//
+// Subscriptions read events as ordered streams, one for each partner. Other outbound work is a delivery task
+// ([Effect]), which a [Relay] carries out. The network code is in package targets.
 package outbox
 
 import (
@@ -13,71 +15,70 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// The kinds of what leaves.
+// The kinds of outbox rows.
 const (
 	KindEvent           = "event"
 	KindNotice          = "notice"
 	KindAcknowledgement = "acknowledgement"
 )
 
-// Event types (design §9), each prefixed io.edigw. in CloudEvents.
+// Event types. In CloudEvents each has the prefix [TypePrefix].
 const (
 	MessageReceived    = "message.received"
 	MessageDuplicate   = "message.duplicate"
-	MessageProcessed   = "message.processed" // deferred work has ended
+	MessageProcessed   = "message.processed" // deferred processing has finished
 	DriftOpened        = "drift.opened"
 	DriftDecided       = "drift.decided"
 	DocumentCreated    = "document.created"
 	DocumentSuperseded = "document.superseded"
 
 	AcknowledgementFailed = "acknowledgement.failed" // a functional acknowledgement did not reach the partner
-	CertificateExpiring   = "certificate.expiring"   // a partner's certificate or one of our keys ends, and none follows
+	CertificateExpiring   = "certificate.expiring"   // a partner certificate or gateway key expires without a successor
 
-	PartnerSilent     = "partner.silent"      // nothing came for longer than is usual
-	PartnerHeard      = "partner.heard"       // a silence that was told has ended
-	SequenceGap       = "sequence.gap"        // control references of a partner who counts did not come
-	SequenceGapClosed = "sequence.gap_closed" // they came, or a person knows what became of them
+	PartnerSilent     = "partner.silent"      // no delivery for longer than usual
+	PartnerHeard      = "partner.heard"       // a partner reported as silent has delivered again
+	SequenceGap       = "sequence.gap"        // sequential control references are missing
+	SequenceGapClosed = "sequence.gap_closed" // they arrived, or an operator closed the gap
 )
 
-// Notices tell a partner what no acknowledgement told him: that what he was told
-// positively, or asked to be told about, is not processed.
+// Notices to partners. They report that a message will not be processed when no acknowledgement has said so.
 const (
-	NoticeRefused   = "notice.refused"   // by a decision on a drift
-	NoticeDiscarded = "notice.discarded" // a dead message that was given up
+	NoticeRefused   = "notice.refused"   // rejected by a drift decision
+	NoticeDiscarded = "notice.discarded" // a dead letter was discarded
 )
 
-// Notices to the operators: what happens to a drift alert.
+// Notices to operators about drift alerts.
 const (
 	AlertOpened   = "alert.opened"
-	AlertJoined   = "alert.joined"   // a payload came under it: a further one, or one that is known
-	AlertProposed = "alert.proposed" // a decision waits for a second person
+	AlertJoined   = "alert.joined"   // another payload, new or repeated, joined the alert
+	AlertProposed = "alert.proposed" // a decision awaits a second approver
 	AlertDecided  = "alert.decided"
-	AlertClosed   = "alert.closed" // without a decision of its own: by a delivery or another decision
+	AlertClosed   = "alert.closed" // closed by a delivery or by a decision on another alert
 )
 
-// Types are all of which a subscription may be told: events, and notices.
+// Types lists the event and notice types that can be subscribed to.
 var Types = []string{
 	AcknowledgementFailed, AlertClosed, AlertDecided, AlertJoined, AlertOpened, AlertProposed, CertificateExpiring,
 	DocumentCreated, DocumentSuperseded, DriftDecided, DriftOpened, MessageProcessed, MessageReceived,
 	NoticeDiscarded, NoticeRefused, PartnerHeard, PartnerSilent, SequenceGap, SequenceGapClosed,
 }
 
-// Event is a row to be written. Its id is the idempotency key of whoever reads it.
+// Event is an outbox row to be written. Consumers use its ID as an idempotency key.
 type Event struct {
 	Partner string
 	ID      uuid.UUID
-	Month   time.Time // of purge
+	Month   time.Time // partition: the month in which it is purged
 	Kind    string
 	Type    string
 	Subject string
-	Data    any      // marshalled as JSON: references, never payloads
-	Targets []string // what it causes outside the database: one Effect each
+	Data    any      // marshalled as JSON; contains references, never payloads
+	Targets []string // each gets a delivery task
 
-	Acknowledges *Acknowledgement // what it says of an interchange, where it is a functional acknowledgement
+	Acknowledges *Acknowledgement // set if the event carries a functional acknowledgement
 }
 
-// QueueEvents writes events in one statement, and what they cause in another. All of
-// them are a log that is read by cursor: what is to be delivered stands in effect.
+// QueueEvents queues one statement that writes the events and one that writes their delivery tasks. The events form a
+// log that is read by cursor; delivery state is in the effect table.
 func QueueEvents(b *pgx.Batch, events []Event) error {
 	if len(events) == 0 {
 		return nil

@@ -11,19 +11,18 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// ExpiryDays are the days before an end on which it is told, from the first on.
+// ExpiryDays lists how many days before an expiry it is reported, in descending order.
 var ExpiryDays = []int{30, 7, 1}
 
-// Expiry is the end of a certificate that none follows: from then on there is none for
-// the purposes.
+// Expiry is the expiry of a certificate that has no successor for the given purposes.
 type Expiry struct {
-	Whose       string // partner's id, or the organisation's
-	Ours        bool   // it is of a key of the organisation's
+	Whose       string // partner or organisation ID
+	Ours        bool   // the certificate belongs to a key of the organisation
 	Label       string
 	Purposes    []string
 	Fingerprint [32]byte // SHA-256 of the certificate
 	At          time.Time
-	Month       time.Time // of purge of the event
+	Month       time.Time // partition of the event
 }
 
 // expiryTold is the event's body.
@@ -53,17 +52,17 @@ func (e *Expiry) due(now time.Time) (days int) {
 
 func (e *Expiry) event(id uuid.UUID, days int) Event {
 	body := expiryTold{Of: "partner", Label: e.Label, Purposes: e.Purposes, Fingerprint: fmt.Sprintf("%x", e.Fingerprint), Ends: e.At.UTC(), Days: days}
-	whose := "the certificate " + e.Label + " of " + e.Whose
+	whose := "certificate " + e.Label + " of " + e.Whose
 	if e.Ours {
-		body.Of, whose = "organisation", "the certificate of our key "+e.Label+" of "+e.Whose
+		body.Of, whose = "organisation", "the certificate of key "+e.Label+" of "+e.Whose
 	}
-	body.Words = fmt.Sprintf("%s for %s ends %s, and none follows it", whose, strings.Join(e.Purposes, ", "), e.At.UTC().Format("2006-01-02 15:04:05Z"))
+	body.Words = fmt.Sprintf("%s for %s expires at %s and has no successor", whose, strings.Join(e.Purposes, ", "), e.At.UTC().Format("2006-01-02 15:04:05Z"))
 	return Event{Partner: e.Whose, ID: id, Month: e.Month, Kind: KindEvent, Type: CertificateExpiring, Subject: e.Whose + "/" + e.Label, Data: body}
 }
 
-// TellExpiring writes an event for each end that has come nearer than one of ExpiryDays,
-// once for each of them, whoever asks and however often, and gives how many. An end that
-// was put off is told again when it comes near again.
+// TellExpiring writes an event for each expiry that has come within one of ExpiryDays, and returns the number written.
+// Each threshold is reported once across all processes. An expiry that was postponed is reported again when it
+// approaches.
 func TellExpiring(ctx context.Context, pool *pgxpool.Pool, list []Expiry, now time.Time, newID func() uuid.UUID) (n int, err error) {
 	for i := range list {
 		e := &list[i]
@@ -87,11 +86,11 @@ func TellExpiring(ctx context.Context, pool *pgxpool.Pool, list []Expiry, now ti
 			return tx.SendBatch(ctx, &b).Close()
 		})
 		if err != nil {
-			return n, fmt.Errorf("tell that %s of %s ends: %w", e.Label, e.Whose, err)
+			return n, fmt.Errorf("report the expiry of %s of %s: %w", e.Label, e.Whose, err)
 		}
 	}
 	if _, err := pool.Exec(ctx, `delete from expiry_told where not_after < $1`, now.AddDate(0, 0, -30)); err != nil {
-		return n, fmt.Errorf("forget ends that were told: %w", err)
+		return n, fmt.Errorf("purge reported expiries: %w", err)
 	}
 	return n, nil
 }

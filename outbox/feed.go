@@ -10,36 +10,32 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Feed reads events of all partners for whoever asks: in the order of the transactions
-// that wrote them.
+// Feed reads the events of all partners in the order of the transactions that wrote them.
 type Feed struct {
 	Pool *pgxpool.Pool
 }
 
-// FeedFilter narrows Read.
+// FeedFilter selects the results of Read.
 type FeedFilter struct {
-	Partner string   // "" is all
-	Types   []string // exact ones
-	After   Place    // cursor: those after it
-	Limit   int      // events that are looked at
+	Partner string   // empty means all
+	Types   []string // exact types, not patterns
+	After   Place    // cursor: return later events
+	Limit   int      // number of events to examine
 }
 
-// FeedPage is what a reader gets at once.
+// FeedPage is one page of the feed.
 type FeedPage struct {
 	Events []*Record
-	Next   Place // to ask from next
-	More   bool  // there may be more at once
+	Next   Place // cursor for the next request
+	More   bool  // more events may be available now
 }
 
-// Read gives the events after a place. What a running transaction may still commit
-// before an event holds that event back until it has ended: a reader who asks from the
-// place he was given has missed nothing.
+// Read returns the events after a cursor. An event is withheld while a running transaction could still commit an
+// earlier one, so a reader that follows the returned cursor misses nothing.
 //
-// Whose events there are is read with them: a process that does not know a new partner
-// yet would else go past his events. Each partner's are read from the partner's own
-// place in the index, then the first of all. Where more partners have some than are asked
-// for, no event is among the first that stands behind the first one of so many partners:
-// up to there is read, and not so many of each of ten thousand.
+// The list of partners is read in the same query, so that a process that has not yet loaded a new partner does not
+// skip its events. Each partner's events are read from its own index range and merged. If more partners have events
+// than the limit, the read stops at the first event of the limit-th partner, which bounds the work.
 func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 	rows, err := f.Pool.Query(ctx, `
 		with recursive whose as (
@@ -92,9 +88,9 @@ func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 	return page, nil
 }
 
-// ErrAhead: the cursor is none of this database's: it stands ahead of all that was ever
-// written here, since the database was restored from a backup.
-var ErrAhead = errors.New("the cursor stands ahead of the database, which was restored from a backup; begin anew, and pass over the ids that you have")
+// ErrAhead reports a cursor that is ahead of everything in the database, which happens after a restore.
+var ErrAhead = errors.New("the cursor is ahead of the database, which was restored from a backup: start from " +
+	"the beginning and skip the event IDs that you already have")
 
 // known reports ErrAhead of a place where nothing can stand yet.
 func (f Feed) known(ctx context.Context, p Place) error {
@@ -108,8 +104,8 @@ func (f Feed) known(ctx context.Context, p Place) error {
 	return nil
 }
 
-// EventTypes gives the exact types of patterns like document.*; nil and the pattern
-// that stands for nothing, where one does not.
+// EventTypes expands patterns such as document.* to event types. If a pattern matches nothing, it returns nil and that
+// pattern.
 func EventTypes(patterns ...string) (types []string, unknown string) {
 	for _, pattern := range patterns {
 		list := typesOf(strings.TrimPrefix(pattern, TypePrefix))

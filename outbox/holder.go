@@ -8,9 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Holder says which transaction holds events back now, the one that has run longest in all
-// of the cluster: who it is and what ends it. "" where none does. A prepared transaction
-// has no session that could be seen in pg_stat_activity.
+// Holder describes the longest-running transaction in the cluster, which is holding back events, and how to end it. It
+// returns "" if there is none. Prepared transactions are included, although pg_stat_activity does not show them.
 func (s Subscriptions) Holder(ctx context.Context) (holder string, err error) {
 	err = s.Pool.QueryRow(ctx, `
 		with oldest as (select pg_snapshot_xmin(pg_current_snapshot())::xid as xid)
@@ -27,7 +26,7 @@ func (s Subscriptions) Holder(ctx context.Context) (holder string, err error) {
 		return "", nil
 	}
 	if err != nil {
-		return "", fmt.Errorf("look which transaction holds events back: %w", err)
+		return "", fmt.Errorf("find the transaction that holds back events: %w", err)
 	}
 	return holder, nil
 }

@@ -10,18 +10,17 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Later is the error of Send where the target took an effect, and says by itself what
-// became of it: an asynchronous MDN. The step stays started; if nothing came in the time
-// given, it is asked for, or sent again.
+// Later is returned by Send when the target has received the message and will report the result separately, as with an
+// asynchronous MDN. The task stays Started. If no result arrives in time, it is reconciled or sent again.
 type Later struct {
 	In  time.Duration
 	Why error
 }
 
-// Error says what is waited for.
+// Error describes what is awaited.
 func (l *Later) Error() string { return l.Why.Error() }
 
-// Unwrap gives it.
+// Unwrap returns Why.
 func (l *Later) Unwrap() error { return l.Why }
 
 // wait leaves a step started until its target says what became of it.
@@ -40,13 +39,13 @@ func (p *passage) wait(ctx context.Context, l *Later) error {
 		where partner_id = $1 and event_id = $2 and target = $3 and lease_id = $4`, state == Unknown, int16(state), n, l.In, firstLine(l))
 }
 
-// Awaited are effects whose target says by itself what became of them.
+// Awaited manages tasks whose target reports the result asynchronously.
 type Awaited struct {
 	Pool *pgxpool.Pool
 }
 
-// Expect keeps with a step's event, in its body under `checks`, what the target has to say
-// of it. It comes before the step is sent: the answer may be here before Send has ended.
+// Expect stores the digests that the target's response must contain in the event body, under "checks". Call it before
+// sending, because the response can arrive before Send returns.
 func (s Awaited) Expect(ctx context.Context, step *Step, checks []string) error {
 	tag, err := s.Pool.Exec(ctx, `
 		update outbox set body = jsonb_set(body, '{checks}', to_jsonb($4::text[]))
@@ -57,7 +56,7 @@ func (s Awaited) Expect(ctx context.Context, step *Step, checks []string) error 
 			where partner_id = $1 and event_id = $2`, step.Partner, step.Event, checks)
 	}
 	if err != nil {
-		return fmt.Errorf("keep what the answer to %s has to say: %w", step.Event, err)
+		return fmt.Errorf("store the expected response to %s: %w", step.Event, err)
 	}
 	if tag.RowsAffected() == 0 {
 		return ErrNoEvent
@@ -65,21 +64,20 @@ func (s Awaited) Expect(ctx context.Context, step *Step, checks []string) error 
 	return nil
 }
 
-// Find gives a step however it stands; nil where there is none, or its event is no longer
-// kept.
+// Find returns a task in any state, or nil if it does not exist or its event has been purged.
 func (s Awaited) Find(ctx context.Context, r EffectRef) (*Step, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select `+effectColumns+` from effect e
 		where e.partner_id = $1 and e.event_id = $2 and e.target = $3`, r.Partner, r.Event, r.Target)
 	if err != nil {
-		return nil, fmt.Errorf("look for %s: %w", r.Event, err)
+		return nil, fmt.Errorf("look up %s: %w", r.Event, err)
 	}
 	e, err := pgx.CollectExactlyOneRow(rows, func(row pgx.CollectableRow) (*Effect, error) { return scanEffect(row) })
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("look for %s: %w", r.Event, err)
+		return nil, fmt.Errorf("look up %s: %w", r.Event, err)
 	}
 	caused, err := Effects(s).caused(ctx, e)
 	if errors.Is(err, ErrNoEvent) {
@@ -91,11 +89,9 @@ func (s Awaited) Find(ctx context.Context, r EffectRef) (*Step, error) {
 	return NewStep(*e, *caused, nil), nil
 }
 
-// Settle ends a step by what its target said: nil, it was done; ErrFinal, the target will
-// not have it; ErrUnexplained, it says no more than that, and is asked again until it has
-// said so often. Anything else is noted, and the step is waited for as before. tell, if it
-// is not nil, says to others that it ended and was not done. What is done stays done,
-// whatever is said later.
+// Settle records the result that the target reported. A nil said marks the task done, and ErrFinal gives it up.
+// ErrUnexplained is retried a limited number of times. Any other error is recorded and the task keeps waiting. If the
+// task ends unsuccessfully and tell is not nil, that event is written. A finished task is never changed.
 func (s Awaited) Settle(ctx context.Context, step *Step, said error, tell *Event) error {
 	err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		switch {
@@ -113,7 +109,7 @@ func (s Awaited) Settle(ctx context.Context, step *Step, said error, tell *Event
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("note what was said of %s: %w", step.Event, err)
+		return fmt.Errorf("record the result of %s: %w", step.Event, err)
 	}
 	return nil
 }

@@ -28,30 +28,28 @@ const (
 	here     = `(select d.oid from pg_database d where d.datname = current_database()), 'outgoing'::regclass::oid, pg_current_xact_id()::xid`
 )
 
-// Outgoing says whether anything may leave: after a restore only when a person has
-// confirmed it.
+// Outgoing controls whether outbound delivery is allowed. After a restore it is held until an operator resumes it.
 type Outgoing struct {
 	Pool *pgxpool.Pool
 
-	// Restored is done in the transaction that begins to hold a database that was
-	// restored; nil: nothing is.
+	// Restored, if not nil, runs in the transaction that places the hold on a restored database.
 	Restored Change
 }
 
-// Hold is how what leaves stands.
+// Hold is the state of outbound delivery.
 type Hold struct {
 	Held        bool       `json:"held"`
 	Since       *time.Time `json:"held_since,omitempty"`
-	By          string     `json:"held_by,omitempty"` // "" where the gateway did it
+	By          string     `json:"held_by,omitempty"` // empty if the gateway placed the hold
 	Reason      string     `json:"reason,omitempty"`
-	ConfirmedAt *time.Time `json:"confirmed_at,omitempty"` // the last time
+	ConfirmedAt *time.Time `json:"confirmed_at,omitempty"` // most recent confirmation
 	ConfirmedBy string     `json:"confirmed_by,omitempty"`
 }
 
-// ErrNotHeld: nothing is held that could be confirmed.
-var ErrNotHeld = errors.New("what leaves is not held: there is nothing to confirm")
+// ErrNotHeld reports an attempt to resume outbound delivery when it is not on hold.
+var ErrNotHeld = errors.New("outbound delivery is not on hold")
 
-// Standing says how what leaves stands, for all processes.
+// Standing returns the state of outbound delivery, which all processes share.
 func (o Outgoing) Standing(ctx context.Context) (h Hold, err error) {
 	err = o.Pool.QueryRow(ctx, `
 		select not `+mayLeave+`, held_since, held_by, reason, confirmed_at, confirmed_by from outgoing`,
@@ -60,7 +58,7 @@ func (o Outgoing) Standing(ctx context.Context) (h Hold, err error) {
 		return Hold{}, nil
 	}
 	if err != nil {
-		return h, fmt.Errorf("look whether anything may leave: %w", err)
+		return h, fmt.Errorf("read the outbound delivery state: %w", err)
 	}
 	if h.Held && h.Since == nil { // seen by the statements, and by no look yet
 		h.Reason = RestoredReason
@@ -68,8 +66,7 @@ func (o Outgoing) Standing(ctx context.Context) (h Hold, err error) {
 	return h, nil
 }
 
-// HoldTx keeps everything from leaving until ConfirmTx; what is on its way still arrives.
-// One that holds already goes on as it was.
+// HoldTx stops outbound delivery until ConfirmTx. Requests in progress complete. An existing hold is left unchanged.
 func HoldTx(ctx context.Context, tx pgx.Tx, by, reason string) error {
 	_, err := tx.Exec(ctx, `
 		insert into outgoing as o (`+identity+`, held_since, held_by, reason)
@@ -78,24 +75,24 @@ func HoldTx(ctx context.Context, tx pgx.Tx, by, reason string) error {
 			held_by = case when o.held_since is null then $1 else o.held_by end,
 			reason = case when o.held_since is null then $2 else o.reason end`, by, reason)
 	if err != nil {
-		return fmt.Errorf("hold what leaves: %w", err)
+		return fmt.Errorf("hold outbound delivery: %w", err)
 	}
 	return nil
 }
 
-// ConfirmTx lets everything leave from here: this is the database that others are to hear
-// of. ErrNotHeld.
+// ConfirmTx resumes outbound delivery and marks this database as the authoritative one. It returns ErrNotHeld if there
+// is no hold.
 func ConfirmTx(ctx context.Context, tx pgx.Tx, by string) error {
 	system, err := systemIdentifier(ctx, tx)
 	if err != nil {
-		return fmt.Errorf("confirm what leaves: %w", err)
+		return fmt.Errorf("resume outbound delivery: %w", err)
 	}
 	tag, err := tx.Exec(ctx, `
 		update outgoing set (`+identity+`) = row (`+here+`), system_identifier = $2,
 			held_since = null, held_by = '', reason = '', confirmed_at = now(), confirmed_by = $1
 		where not `+mayLeave, by, system)
 	if err != nil {
-		return fmt.Errorf("confirm what leaves: %w", err)
+		return fmt.Errorf("resume outbound delivery: %w", err)
 	}
 	if tag.RowsAffected() == 0 {
 		return ErrNotHeld
@@ -103,18 +100,17 @@ func ConfirmTx(ctx context.Context, tx pgx.Tx, by string) error {
 	return nil
 }
 
-// HoldAll keeps everything from leaving.
+// HoldAll returns the Change that runs HoldTx.
 func HoldAll(by, reason string) Change {
 	return func(ctx context.Context, tx pgx.Tx) error { return HoldTx(ctx, tx, by, reason) }
 }
 
-// Confirm lets everything leave.
+// Confirm returns the Change that runs ConfirmTx.
 func Confirm(by string) Change {
 	return func(ctx context.Context, tx pgx.Tx) error { return ConfirmTx(ctx, tx, by) }
 }
 
-// Hold keeps everything from leaving, by the gateway itself, as of a database that was
-// restored.
+// Hold stops outbound delivery on behalf of the gateway, as after a restore.
 func (o Outgoing) Hold(ctx context.Context, reason string) error {
 	return pgx.BeginFunc(ctx, o.Pool, func(tx pgx.Tx) error { return o.hold(ctx, tx, reason) })
 }
@@ -137,13 +133,12 @@ type queryer interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 }
 
-// SeesCluster reports whether this role may read which cluster it works in. Where it may
-// not, a database that comes into another cluster with all its files, as pg_upgrade does
-// it, is not noticed; a dump is.
+// SeesCluster reports whether the database role may read the cluster's system identifier. If not, a file-level move
+// into another cluster, such as pg_upgrade, goes undetected. A dump and restore is detected either way.
 func (o Outgoing) SeesCluster(ctx context.Context) (bool, error) {
 	id, err := systemIdentifier(ctx, o.Pool)
 	if err != nil {
-		return false, fmt.Errorf("look which cluster this is: %w", err)
+		return false, fmt.Errorf("read the cluster identifier: %w", err)
 	}
 	return id != nil, nil
 }

@@ -9,16 +9,16 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Outstanding is an acknowledgement that is not known to have arrived.
+// Outstanding is an acknowledgement whose delivery is not confirmed.
 type Outstanding struct {
 	Partner, MessageID string
 	SHA256             []byte
-	Receipt            bool // of a transport: MessageID is a transport key
-	Failed             bool // given up, or nobody knows; else it is still tried
+	Receipt            bool // a transport receipt; MessageID is a transport key
+	Failed             bool // given up or unknown; otherwise it is still being retried
 }
 
-// Outstanding gives up to most of the partners', in no order: those that failed, and with
-// tried those that are still tried too. Effects that are done are not read.
+// Outstanding returns at most most failed acknowledgements of the partners, in no particular order. If tried is set,
+// it includes those that are still being retried.
 func (s Acknowledgements) Outstanding(ctx context.Context, partners []string, tried bool, most int) ([]Outstanding, error) {
 	states := []State{GivenUp, Unknown}
 	if tried {

@@ -11,10 +11,10 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// Table is the outbox, which is partitioned by the month of purge.
+// Table is the outbox table, which is partitioned by purge month.
 var Table = months.Table{Name: "outbox", ID: "event_id"}
 
-// Needed is an event that must not go yet, and why.
+// Needed is an event that cannot be purged yet, with the reason.
 type Needed struct {
 	Partner string
 	ID      uuid.UUID
@@ -22,12 +22,12 @@ type Needed struct {
 	Bytes   int64
 }
 
-// NeededIn gives events of a month that must not go, of each partner in order of id after
-// one: an effect of theirs is not done, a subscription has them set aside, or has not come
-// to them. A subscription reads the partners that are configured.
+// NeededIn returns the events in a partition that cannot be purged, ordered by partner and ID after the given
+// position: those with an unfinished task, parked ones, and those that a subscription has not reached. configured
+// lists the partners that subscriptions read.
 //
-// It is asked under the lock that drops the month, so it reads only what it finds: the
-// outbox stands in lateral subqueries with an order or a limit, of which no plan makes a join.
+// It runs under the lock that drops the partition and must be quick, so the outbox is read in lateral subqueries with
+// an order or limit, which the planner cannot turn into a join.
 func NeededIn(ctx context.Context, q months.Querier, month time.Time, configured []string, afterPartner string, after uuid.UUID, limit int) ([]Needed, error) {
 	rows, err := q.Query(ctx, `
 		with passed as materialized (
@@ -56,18 +56,18 @@ func NeededIn(ctx context.Context, q months.Querier, month time.Time, configured
 			where partner_id = n.partner_id and event_id = n.event_id and purge_month = $1 limit 1) as o
 		order by n.partner_id, n.event_id limit $5`, month, configured, afterPartner, after, limit)
 	if err != nil {
-		return nil, fmt.Errorf("read events that are needed: %w", err)
+		return nil, fmt.Errorf("read events to retain: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (n Needed, err error) {
 		return n, row.Scan(&n.Partner, &n.ID, &n.Reason, &n.Bytes)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read events that are needed: %w", err)
+		return nil, fmt.Errorf("read events to retain: %w", err)
 	}
 	return list, nil
 }
 
-// MoveEvents moves events of a partner to another month, with what points at them there.
+// MoveEvents moves a partner's events to another partition and updates the rows that refer to them.
 func MoveEvents(ctx context.Context, tx pgx.Tx, partner string, ids []uuid.UUID, from, to time.Time) (int64, error) {
 	n, err := Table.Move(ctx, tx, partner, ids, from, to)
 	if err != nil {
@@ -82,7 +82,7 @@ func MoveEvents(ctx context.Context, tx pgx.Tx, partner string, ids []uuid.UUID,
 	return n, nil
 }
 
-// NeededOf gives which of a partner's events must not go, whatever month they stand in.
+// NeededOf returns which of a partner's events, in any partition, cannot be purged.
 func NeededOf(ctx context.Context, q months.Querier, partner string, configured bool, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	rows, err := q.Query(ctx, `
 		select event_id from effect where partner_id = $1 and event_id = any($2) and state <> 3
@@ -95,7 +95,7 @@ func NeededOf(ctx context.Context, q months.Querier, partner string, configured 
 			and (coalesce(jsonb_array_length(nullif(s.spec->'partners', 'null')), 0) = 0 or s.spec->'partners' ? $1)
 			and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, '00000000-0000-0000-0000-000000000000'))`, partner, ids, configured)
 	if err != nil {
-		return nil, fmt.Errorf("read events of %s that are needed: %w", partner, err)
+		return nil, fmt.Errorf("read events of %s to retain: %w", partner, err)
 	}
 	needed := map[uuid.UUID]bool{}
 	var id uuid.UUID
@@ -103,16 +103,15 @@ func NeededOf(ctx context.Context, q months.Querier, partner string, configured 
 		needed[id] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read events of %s that are needed: %w", partner, err)
+		return nil, fmt.Errorf("read events of %s to retain: %w", partner, err)
 	}
 	return needed, nil
 }
 
-// Key names an interchange, or a transport id, that an acknowledgement answers.
+// Key identifies the interchange or transport message that an acknowledgement answers.
 type Key struct{ Partner, ID string }
 
-// Undelivered gives which of these keys have an acknowledgement on its way, or one that
-// waits for a person.
+// Undelivered returns which of the keys have an acknowledgement that is still being sent or needs an operator.
 func Undelivered(ctx context.Context, q months.Querier, keys []Key) (map[Key]bool, error) {
 	partners, ids := splitKeys(keys)
 	rows, err := q.Query(ctx, `
@@ -122,7 +121,7 @@ func Undelivered(ctx context.Context, q months.Querier, keys []Key) (map[Key]boo
 			join effect e on e.partner_id = f.partner_id and e.event_id = f.event_id
 		where e.state <> 3`, partners, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read acknowledgements that are not delivered: %w", err)
+		return nil, fmt.Errorf("read undelivered acknowledgements: %w", err)
 	}
 	found := map[Key]bool{}
 	var k Key
@@ -130,7 +129,7 @@ func Undelivered(ctx context.Context, q months.Querier, keys []Key) (map[Key]boo
 		found[k] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read acknowledgements that are not delivered: %w", err)
+		return nil, fmt.Errorf("read undelivered acknowledgements: %w", err)
 	}
 	return found, nil
 }
@@ -142,14 +141,13 @@ func splitKeys(keys []Key) (partners, ids []string) {
 	return partners, ids
 }
 
-// OldAcknowledgement is one that was sent, and what it answers.
+// OldAcknowledgement is a sent acknowledgement and the key it answers.
 type OldAcknowledgement struct {
 	Event     uuid.UUID
 	MessageID string
 }
 
-// OldAcknowledgements gives acknowledgements of a partner from before a time that nobody
-// waits for any more, in order of id, those after one.
+// OldAcknowledgements returns a partner's finished acknowledgements older than before, in ID order after the given ID.
 func OldAcknowledgements(ctx context.Context, q months.Querier, partner string, before time.Time, after uuid.UUID, limit int) ([]OldAcknowledgement, error) {
 	rows, err := q.Query(ctx, `
 		select f.event_id, f.message_id from functional_acknowledgement f
@@ -167,8 +165,8 @@ func OldAcknowledgements(ctx context.Context, q months.Querier, partner string, 
 	return nil, fmt.Errorf("list old acknowledgements of %s: %w", partner, err)
 }
 
-// ForgetSent deletes what is remembered of a partner's acknowledgements, and of the answers
-// to them; dry, it counts them.
+// ForgetSent deletes the records of a partner's acknowledgements and of the responses to them. If dry is set, it only
+// counts them.
 func ForgetSent(ctx context.Context, q months.Querier, partner string, events []uuid.UUID, dry bool) (acks, answers months.Has, err error) {
 	for _, t := range []struct {
 		table string
@@ -186,8 +184,8 @@ func ForgetSent(ctx context.Context, q months.Querier, partner string, events []
 	return acks, answers, nil
 }
 
-// ForgetAcknowledgements deletes what is remembered of acknowledgements of keys that go,
-// and of the partner's answers to them; dry, it counts them. By partner: rows and bytes.
+// ForgetAcknowledgements deletes the records of the acknowledgements of purged keys and of the responses to them, and
+// returns rows and bytes by partner. If dry is set, it only counts them.
 func ForgetAcknowledgements(ctx context.Context, q months.Querier, keys []Key, dry bool) (acks, answers map[string]months.Has, err error) {
 	partners, ids := splitKeys(keys)
 	const of = `

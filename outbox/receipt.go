@@ -9,14 +9,13 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// ReceiptDue is the type of the outbox row that holds a transport's receipt on its way;
-// nobody subscribes to it.
+// ReceiptDue is the type of an outbox row that holds a transport receipt to be sent. It cannot be subscribed to.
 const ReceiptDue = "receipt.due"
 
-// MDNTarget is the target that brings asynchronous MDNs over AS2.
+// MDNTarget is the target that sends asynchronous AS2 MDNs.
 const MDNTarget = "as2-mdn"
 
-// ReceiptBody is the outbox row's body: an entity, and where it goes.
+// ReceiptBody is the body of a ReceiptDue row: a MIME entity and its destination.
 type ReceiptBody struct {
 	Type        string      `json:"type"` // MDN
 	MessageID   string      `json:"message_id"`
@@ -26,21 +25,20 @@ type ReceiptBody struct {
 	Content     []byte      `json:"content"` // base64 in JSON
 }
 
-// Transaction is what SendReceiptAgain works in.
+// Transaction is the part of a database transaction that SendReceiptAgain uses.
 type Transaction interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
 }
 
-// SendReceiptAgain has a receipt sent again that was sent under the same binding, to the
-// address that is asked for now, or sends e where there was none, or it is forgotten. One
-// on its way under another binding, which the sender no longer waits for, is given up. Who
-// asks again is there again: what failed for his address before is put off no longer.
+// SendReceiptAgain resends the receipt with the same binding to the address now requested, or sends e if there is no
+// such receipt. A pending receipt with another binding is given up, since the sender no longer waits for it. The
+// request shows that the partner is reachable, so any backoff for its address is reset.
 func SendReceiptAgain(ctx context.Context, tx Transaction, e Event) error {
 	a := e.Acknowledges
 	body, ok := e.Data.(ReceiptBody)
 	if !ok {
-		return fmt.Errorf("a receipt of %s without its body", a.MessageID)
+		return fmt.Errorf("the receipt of %s has no body", a.MessageID)
 	}
 	var event uuid.UUID
 	var month time.Time
@@ -52,7 +50,7 @@ func SendReceiptAgain(ctx context.Context, tx Transaction, e Event) error {
 		where a.partner_id = $1 and a.message_id = $2 and a.payload_sha256 = $3 and a.type = $4 and a.binding is not distinct from $5
 		order by a.created_at desc, a.event_id desc limit 1`, e.Partner, a.MessageID, a.SHA256[:], a.Type, a.Binding).Scan(&event, &month)
 	if err != nil && err != pgx.ErrNoRows {
-		return fmt.Errorf("look for a receipt of %s: %w", a.MessageID, err)
+		return fmt.Errorf("look up the receipt of %s: %w", a.MessageID, err)
 	}
 	var b pgx.Batch
 	if err == nil {
@@ -87,7 +85,7 @@ func SendReceiptAgain(ctx context.Context, tx Transaction, e Event) error {
 	}
 	b.Queue(`delete from effect_pause where partner_id = $1 and target = any($2)`, e.Partner, e.Targets) // last: a relay locks it behind its effect
 	if err := tx.SendBatch(ctx, &b).Close(); err != nil {
-		return fmt.Errorf("send a receipt of %s again: %w", a.MessageID, err)
+		return fmt.Errorf("resend the receipt of %s: %w", a.MessageID, err)
 	}
 	return nil
 }

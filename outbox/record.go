@@ -13,41 +13,40 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Place is where an event stands in the order of its partner's events: by the
-// transaction that wrote it, then by its id. What is committed later never comes
-// before what was read, since only events of transactions are read that no running
-// one can precede.
+// Place is the position of an event in the order of events: by writing transaction, then by ID. Readers see only
+// transactions that no running transaction can precede, so a later commit never appears before a position already
+// read.
 type Place struct {
 	XID uint64
 	ID  uuid.UUID
 }
 
-// String gives the place as a cursor writes it.
+// String returns the position as a cursor.
 func (p Place) String() string { return strconv.FormatUint(p.XID, 10) + "-" + p.ID.String() }
 
-// ParsePlace reads what String gives.
+// ParsePlace parses the output of Place.String.
 func ParsePlace(s string) (p Place, err error) {
 	xid, id, _ := strings.Cut(s, "-")
 	if p.XID, err = strconv.ParseUint(xid, 10, 64); err != nil {
-		return p, fmt.Errorf("%q is no place of an event", s)
+		return p, fmt.Errorf("invalid event cursor %q", s)
 	}
 	if p.ID, err = uuid.Parse(id); err != nil {
-		return p, fmt.Errorf("%q is no place of an event", s)
+		return p, fmt.Errorf("invalid event cursor %q", s)
 	}
 	return p, nil
 }
 
-// Record is an event or notice as it was written.
+// Record is a stored event or notice.
 type Record struct {
 	Partner string
 	ID      uuid.UUID
 	Place   Place
-	Month   time.Time // of purge
+	Month   time.Time // partition: the month in which it is purged
 	Kind    string
 	Type    string
 	Subject string
 	At      time.Time
-	Body    json.RawMessage // nil where it was not asked for
+	Body    json.RawMessage // nil unless requested
 }
 
 // readAfter reads a partner's events in order, from the first after the place that can
@@ -100,16 +99,14 @@ func readOne(ctx context.Context, pool *pgxpool.Pool, partner string, id uuid.UU
 	return list[0], nil
 }
 
-// TypePrefix stands before a type in CloudEvents.
+// TypePrefix is the prefix of event types in CloudEvents.
 const TypePrefix = "io.edigw."
 
-// CloudEventType is the media type of AppendCloudEvent's bytes (CloudEvents 1.0.2,
-// JSON event format §3).
+// CloudEventType is the media type of the output of AppendCloudEvent (CloudEvents 1.0.2, JSON event format §3).
 const CloudEventType = "application/cloudevents+json"
 
-// AppendCloudEvent appends the event in CloudEvents' JSON format (1.0.2 §2): the same
-// bytes each time, whoever asks. partnerid is an extension attribute, which a consumer
-// orders and routes by.
+// AppendCloudEvent appends the event in the CloudEvents 1.0.2 JSON format. The output is deterministic. The extension
+// attribute partnerid lets consumers order and route events.
 func (r *Record) AppendCloudEvent(b []byte) []byte {
 	b = append(b, `{"specversion":"1.0","id":"`...)
 	b = append(b, r.ID.String()...)

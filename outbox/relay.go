@@ -16,72 +16,66 @@ import (
 	"github.com/edigw/edigw/lease"
 )
 
-// Target is something outside the database that effects happen at.
+// Target is an external system to which delivery tasks are sent.
 type Target struct {
 	Name string
-	// Place tells this target from others of its name that know nothing of what it
-	// did: of a folder its own id. "" where there is but one.
+	// Place distinguishes instances of a target that do not share state, such as folders on different hosts. It is
+	// empty if there is only one.
 	Place string
-	// Send makes the effect happen. nil: it has. An error that is ErrNotDone:
-	// certainly nothing happened. A *Later: the target says so by itself. With any other
-	// nobody knows.
+	// Send carries out a task and returns nil on success. ErrNotDone means that it certainly had no effect, and a
+	// *Later that the target will report the result. After any other error the result is unknown.
 	Send func(ctx context.Context, s *Step) error
-	// Ask says what became of a step that was started; nil where the target cannot
-	// be asked, so that an operator has to find out. After NotDone nothing that was
-	// started before may happen any more.
+	// Ask queries the result of a started task. It is nil if the target cannot be queried, in which case an operator
+	// must resolve the task. Once it has returned NotDone, no earlier attempt may take effect.
 	Ask func(ctx context.Context, s *Step) (Outcome, error)
 
-	// Failed is the event that tells others that an effect was given up or that nobody
-	// knows of; nil: nobody is told.
+	// Failed, if not nil, returns the event to write when a task is given up or its result is unknown.
 	Failed func(s *Step) *Event
 
-	Attempts int           // that may fail before it is given up; 0 is 12
-	First    time.Duration // before the second attempt, doubled each time; 0 is 2 seconds
-	Most     time.Duration // between two; 0 is an hour
+	Attempts int           // failures before giving up; 0 means 12
+	First    time.Duration // first retry delay, doubled each time; 0 means 2 seconds
+	Most     time.Duration // maximum retry delay; 0 means an hour
 }
 
-// What Send may say of a failure.
+// Errors with which Send classifies a failure.
 var (
-	// ErrNotDone: the effect certainly did not happen, and may be tried again.
+	// ErrNotDone means that the task certainly had no effect and can be retried.
 	ErrNotDone = errors.New("not done")
-	// ErrFinal: it reached the target, which will not have it however often it comes: it
-	// is given up at once.
-	ErrFinal = errors.New("refused for good")
-	// ErrUnexplained: it reached the target, which will not have it, and does not say
-	// whether for good: it is tried on, and given up where that is said again and again.
-	ErrUnexplained = errors.New("refused without a reason")
+	// ErrFinal means that the target rejected the content permanently. The task is given up at once.
+	ErrFinal = errors.New("permanently rejected")
+	// ErrUnexplained means that the target rejected the content without saying whether permanently. The task is given
+	// up after repeated rejections.
+	ErrUnexplained = errors.New("rejected without a reason")
 )
 
-// Outcome is what a target says about a step that was started.
+// Outcome is a target's answer to a query about a started task.
 type Outcome int
 
-// The outcomes of a step.
+// The outcomes of a task.
 const (
 	CannotKnow Outcome = iota
 	WasDone
 	NotDone
 )
 
-// Step is an effect on its way to its target.
+// Step is a delivery task in progress.
 type Step struct {
 	Effect
 	Caused
-	// Doubtful: it was started before, and nobody knows what became of that.
+	// Doubtful is set if an earlier attempt has an unknown result.
 	Doubtful bool
 
 	still   func(ctx context.Context) error
 	address string // see Toward
 }
 
-// NewStep makes a step for a Send outside of a Relay. still is what Still asks;
-// nil says that it is.
+// NewStep returns a step for calling Send outside a Relay. still implements Still; nil means that it always succeeds.
 func NewStep(e Effect, c Caused, still func(ctx context.Context) error) *Step {
 	return &Step{Effect: e, Caused: c, still: still}
 }
 
-// Still fails where another process has taken the step since, or may have: a
-// process that slept finds out. It is to be asked last before what cannot be taken
-// back.
+// Still returns an error if another process has or may have taken over the task, for example while this one was
+// suspended. Call it immediately before an irreversible action.
 func (s *Step) Still(ctx context.Context) error {
 	if s.still == nil {
 		return nil
@@ -89,22 +83,22 @@ func (s *Step) Still(ctx context.Context) error {
 	return s.still(ctx)
 }
 
-// Relay brings effects to one target: pending → started → done. Its Source is for
-// lease.Workers, which give it the leases.
+// Relay carries out the tasks of one target, moving each from pending through started to done. Run its Source with
+// lease.Workers.
 type Relay struct {
 	Pool   *pgxpool.Pool
 	Target Target
 	NewID  func() uuid.UUID
 	Log    *slog.Logger
-	Hook   func(point string) // of fault tests; nil otherwise
-	Share  int                // of one partner's effects at once here; 0 is as many as there are workers
+	Hook   func(point string) // fault injection in tests; otherwise nil
+	Share  int                // concurrent tasks per partner in this process; 0 means no limit
 
 	sharing sharing
 }
 
-// Source is the work of the relay.
+// Source returns the relay's work queue.
 func (r *Relay) Source() lease.Source {
-	return lease.Source{Name: "effects of " + r.Target.Name, Due: r.due, Take: r.take}
+	return lease.Source{Name: "delivery tasks of " + r.Target.Name, Due: r.due, Take: r.take}
 }
 
 func (r *Relay) due(ctx context.Context) ([]string, error) {
@@ -121,11 +115,11 @@ func (r *Relay) due(ctx context.Context) ([]string, error) {
 		where due_at <= now() and `+mayLeave+`
 			and not exists (select from effect_pause p where p.partner_id = f.partner_id and p.target = $1 and p.due_at > now())`, r.Target.Name)
 	if err != nil {
-		return nil, fmt.Errorf("look for effects that are due: %w", err)
+		return nil, fmt.Errorf("look up due delivery tasks: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("look for effects that are due: %w", err)
+		return nil, fmt.Errorf("look up due delivery tasks: %w", err)
 	}
 	return slices.DeleteFunc(list, func(partner string) bool { return !r.sharing.free(partner, r.Share) }), nil
 }
@@ -169,14 +163,14 @@ func (r *Relay) lease(ctx context.Context, partner string, term time.Duration) (
 			and (not exists (select from pause) or exists (select from tries))
 		returning `+effectColumns+`, due.state, coalesce((select failures from tries), 0)`, r.Target.Name, partner, r.NewID(), term, r.Target.Place)
 	if err != nil {
-		return nil, fmt.Errorf("take an effect of %s: %w", partner, err)
+		return nil, fmt.Errorf("lease a delivery task of %s: %w", partner, err)
 	}
 	p.effect, err = pgx.CollectExactlyOneRow(rows, func(row pgx.CollectableRow) (*Effect, error) { return scanEffect(row, &p.was, &p.failures) })
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("take an effect of %s: %w", partner, err)
+		return nil, fmt.Errorf("lease a delivery task of %s: %w", partner, err)
 	}
 	return p, nil
 }
@@ -199,18 +193,17 @@ type passage struct {
 	failures int // of the partner's target in a row, when it was taken
 }
 
-// String names the effect.
+// String identifies the task in logs.
 func (p *passage) String() string {
 	return fmt.Sprintf("%s/%s at %s", p.effect.Partner, p.effect.Event, p.effect.Target)
 }
 
-// Do reconciles what was started before, then sends. Every end of it is one
-// statement that asks whether the lease is still its own.
+// Do reconciles an earlier attempt, then sends. The result is recorded in one statement that also checks the lease.
 func (p *passage) Do(ctx context.Context) (err error) {
 	defer func() {
 		p.relay.sharing.end(p.effect.Partner)
 		if told := p.relay.told(context.WithoutCancel(ctx), p.effect.Partner, p.went, p.failures); told != nil {
-			p.relay.Log.Warn("a target is tried sooner or later than it should be", "effect", p, "err", told)
+			p.relay.Log.Warn("updating the target's backoff failed", "effect", p, "err", told)
 		}
 	}()
 	defer func() {
@@ -264,24 +257,25 @@ func (p *passage) Do(ctx context.Context) (err error) {
 // whether it is to be sent.
 func (p *passage) reconcile(ctx context.Context, s *Step) (again bool, err error) {
 	if p.relay.Target.Ask == nil {
-		return false, p.end(ctx, Unknown, errors.New("it was started, and the target cannot be asked what became of it"))
+		return false, p.end(ctx, Unknown, errors.New("the delivery was started, and the target cannot be queried for the result"))
 	}
 	if p.effect.Place != p.relay.Target.Place {
-		return false, p.end(ctx, Unknown, fmt.Errorf("it was started at another %s than the one of this process, which does not know what became of it", p.effect.Target))
+		return false, p.end(ctx, Unknown, fmt.Errorf("the delivery was started at a different %s than this process "+
+			"uses, so the result is unknown", p.effect.Target))
 	}
 	outcome, err := p.relay.Target.Ask(ctx, s)
 	switch {
 	case errors.Is(err, lease.ErrLost):
 		return false, err
 	case err != nil:
-		return false, p.failed(ctx, Started, Unknown, fmt.Errorf("ask what became of it: %w", err))
+		return false, p.failed(ctx, Started, Unknown, fmt.Errorf("query the result: %w", err))
 	case outcome == WasDone:
 		p.note(ctx, s, nil)
 		return false, p.end(ctx, Done, nil)
 	case outcome == NotDone:
 		return true, nil
 	}
-	return false, p.end(ctx, Unknown, errors.New("it was started, and the target does not know what became of it"))
+	return false, p.end(ctx, Unknown, errors.New("the delivery was started, and the target does not know the result"))
 }
 
 // unsure leaves a step started whose outcome nobody knows: the next who takes it
@@ -328,7 +322,7 @@ func (p *passage) failed(ctx context.Context, next, last State, why error) error
 	if n >= attempts {
 		next = last
 	}
-	p.relay.Log.Warn("an effect failed", "effect", p, "attempts", n, "left", max(0, attempts-n), "err", why)
+	p.relay.Log.Warn("delivery attempt failed", "effect", p, "attempts", n, "left", max(0, attempts-n), "err", why)
 	return p.leave(ctx, `
 		update effect set state = $5::int2, attempts = $6, due_at = now() + $7, failure = left($8, 1000), lease_id = null,
 			place = case when $5::int2 = 2 then place else '' end
@@ -341,7 +335,7 @@ func (p *passage) end(ctx context.Context, s State, why error) error {
 	failure := p.effect.Failure
 	if why != nil {
 		failure = firstLine(why)
-		p.relay.Log.Error("an effect waits for an operator", "effect", p, "state", s, "err", why)
+		p.relay.Log.Error("delivery task needs an operator", "effect", p, "state", s, "err", why)
 	}
 	return p.leave(ctx, `
 		update effect set state = $5::int2, failure = left($6, 1000), lease_id = null, ended_at = case when $5::int2 = 3 then now() end
@@ -362,7 +356,7 @@ func (p *passage) leave(ctx context.Context, sql string, stuck bool, args ...any
 		e := p.effect
 		tag, err := tx.Exec(ctx, sql, append([]any{e.Partner, e.Event, e.Target, e.Lease}, args...)...)
 		if err != nil {
-			return fmt.Errorf("note what became of %s: %w", p, err)
+			return fmt.Errorf("record the result of %s: %w", p, err)
 		}
 		if tag.RowsAffected() == 0 {
 			return lease.ErrLost
@@ -372,7 +366,7 @@ func (p *passage) leave(ctx context.Context, sql string, stuck bool, args ...any
 			return err
 		}
 		if err := tx.SendBatch(ctx, &b).Close(); err != nil {
-			return fmt.Errorf("tell that %s failed: %w", p, err)
+			return fmt.Errorf("write the failure event of %s: %w", p, err)
 		}
 		return nil
 	})
@@ -382,7 +376,7 @@ func (p *passage) write(ctx context.Context, sql string, args ...any) error {
 	e := p.effect
 	tag, err := p.relay.Pool.Exec(ctx, sql, append([]any{e.Partner, e.Event, e.Target, e.Lease}, args...)...)
 	if err != nil {
-		return fmt.Errorf("note what became of %s: %w", p, err)
+		return fmt.Errorf("record the result of %s: %w", p, err)
 	}
 	if tag.RowsAffected() == 0 {
 		return lease.ErrLost
@@ -402,7 +396,7 @@ func (p *passage) still(ctx context.Context) error {
 	return nil
 }
 
-// Renew makes the lease last.
+// Renew extends the lease.
 func (p *passage) Renew(ctx context.Context, term time.Duration) (bool, error) {
 	err := p.write(ctx, `
 		update effect set due_at = greatest(due_at, now() + $5)
@@ -416,7 +410,7 @@ func (p *passage) Renew(ctx context.Context, term time.Duration) (bool, error) {
 	return err == nil, err
 }
 
-// Return gives it back as it stands: started.
+// Return releases the lease and leaves the task started.
 func (p *passage) Return(ctx context.Context) error {
 	err := p.write(ctx, `
 		update effect set due_at = now(), lease_id = null

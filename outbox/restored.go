@@ -8,8 +8,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// RestoredReason is why nothing leaves after a restore.
-const RestoredReason = "the database was restored from a backup, copied or moved: what was sent from the one before may be sent again; confirm when this is the one that others are to hear of"
+// RestoredReason is the reason given for the hold on outbound delivery after a restore.
+const RestoredReason = "the database was restored from a backup, copied or moved, so messages already sent " +
+	"may be sent again; confirm that this is the production database to resume outbound delivery"
 
 // earlier is the transaction id that events of a former cluster get: lower than any that
 // this one gives.
@@ -30,11 +31,10 @@ const ahead = `
 			select o.xid from outbox o where o.partner_id = p.id order by o.xid desc, o.event_id desc limit 1) as last
 			where last.xid > pg_snapshot_xmax(pg_current_snapshot()))`
 
-// Look finds out whether this database was restored, copied or moved since a gateway last
-// looked, and then holds all that leaves until a person confirms it. Events and cursors of
-// another cluster are moved behind all that comes, each cursor before the first event that
-// it had not passed. It reports whether that was so. It is to be asked when a process
-// starts and now and then: a database may be replaced beneath one that runs.
+// Look reports whether the database has been restored, copied or moved since the last check, and if so holds outbound
+// delivery until an operator resumes it. Events and cursors from another cluster are renumbered to precede all new
+// events, with each cursor kept before its first unsent event. Call it at start and periodically, since a database can
+// be replaced while the gateway runs.
 func (o Outgoing) Look(ctx context.Context) (was bool, err error) {
 	found, err := o.look(ctx, o.Pool)
 	if err != nil || found == sound {
@@ -69,7 +69,7 @@ func (o Outgoing) Look(ctx context.Context) (was bool, err error) {
 
 func lookError(err error) error {
 	if err != nil {
-		return fmt.Errorf("look whether the database was restored: %w", err)
+		return fmt.Errorf("check whether the database was restored: %w", err)
 	}
 	return nil
 }

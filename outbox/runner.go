@@ -14,22 +14,21 @@ import (
 	"github.com/edigw/edigw/lease"
 )
 
-// Runner has this process work for every subscription there is: one that is added,
-// changed or removed anywhere is so here some seconds later. Each has workers of its
-// own, so that none waits for another.
+// Runner delivers events for all subscriptions and picks up configuration changes within seconds. Each subscription
+// has its own workers, so none delays another.
 type Runner struct {
 	Pool     *pgxpool.Pool
-	Open     func(Spec) (Sink, error) // makes the sink of a subscription
-	Partners func() []string          // all that are configured
+	Open     func(Spec) (Sink, error) // opens the sink of a subscription
+	Partners func() []string          // returns all configured partners
 	NewID    func() uuid.UUID
 	Log      *slog.Logger
-	Hook     func(point string)                        // of fault tests; nil otherwise
-	Sent     func(subscription, partner string, n int) // counts; nil: nobody does
-	Restored Change                                    // as of Outgoing
+	Hook     func(point string)                        // fault injection in tests; otherwise nil
+	Sent     func(subscription, partner string, n int) // optional metrics callback
+	Restored Change                                    // see Outgoing.Restored
 
-	Workers int           // for each subscription, at once; 0 is 4
-	Term    time.Duration // of a lease; 0 is lease.Workers' own
-	Look    time.Duration // how often it is looked for changes; 0 is 2 seconds
+	Workers int           // workers per subscription; 0 means 4
+	Term    time.Duration // lease duration; 0 means the default of lease.Workers
+	Look    time.Duration // interval between checks for changes; 0 means 2 seconds
 
 	mu      sync.Mutex
 	running map[string]*runningSubscription
@@ -43,7 +42,7 @@ type runningSubscription struct {
 	sink     Sink
 }
 
-// Start begins to look for subscriptions and to work for them.
+// Start starts delivering events in the background.
 func (r *Runner) Start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	r.cancel, r.ended, r.running = cancel, make(chan struct{}), map[string]*runningSubscription{}
@@ -75,17 +74,17 @@ func (r *Runner) lookWhetherRestored(ctx context.Context) bool {
 	was, err := Outgoing{r.Pool, r.Restored}.Look(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
-			r.Log.Error("no event is sent: whether the database was restored is not known", "err", err)
+			r.Log.Error("event delivery is suspended: the restore check failed", "err", err)
 		}
 		return false
 	}
 	if was {
-		r.Log.Error("nothing leaves", "because", RestoredReason)
+		r.Log.Error("outbound delivery is on hold", "because", RestoredReason)
 	}
 	return true
 }
 
-// Stop takes nothing more, and waits for what is on its way as long as ctx.
+// Stop stops taking new work and waits for deliveries in progress until ctx is done.
 func (r *Runner) Stop(ctx context.Context) {
 	if r.cancel == nil {
 		return
@@ -120,7 +119,7 @@ func (r *Runner) follow(ctx context.Context) {
 	list, err := Subscriptions{r.Pool}.List(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
-			r.Log.Error("which subscriptions there are is not known", "err", err)
+			r.Log.Error("listing subscriptions failed", "err", err)
 		}
 		return
 	}
@@ -157,10 +156,10 @@ func (r *Runner) open(ctx context.Context, s *Subscription) *runningSubscription
 	}
 	if failure != s.Failure {
 		if failure != "" {
-			r.Log.Error("a subscription cannot be opened", "subscription", s.Name, "err", err)
+			r.Log.Error("opening a subscription failed", "subscription", s.Name, "err", err)
 		}
 		if err := (Subscriptions{r.Pool}).note(ctx, s.Name, s.Revision, failure); err != nil && ctx.Err() == nil {
-			r.Log.Error("that is not noted", "err", err)
+			r.Log.Error("recording the subscription failure failed", "err", err)
 		}
 	}
 	if err != nil {

@@ -12,71 +12,70 @@ import (
 	"unicode"
 )
 
-// Spec is a subscription as it is configured: who is told of what, where.
+// Spec is the configuration of a subscription: which events are sent where.
 type Spec struct {
 	Name     string   `json:"name" yaml:"name"`
-	Types    []string `json:"types" yaml:"types"`                           // like document.created or document.*; none is all events
-	Partners []string `json:"partners,omitempty" yaml:"partners,omitempty"` // none is all
-	From     string   `json:"from" yaml:"from"`                             // where a new one begins: now or beginning
-	// Refusals is how often the target may refuse an event before it is set aside and
-	// the next one is sent.
+	Types    []string `json:"types" yaml:"types"`                           // such as document.created or document.*; empty means all events
+	Partners []string `json:"partners,omitempty" yaml:"partners,omitempty"` // empty means all partners
+	From     string   `json:"from" yaml:"from"`                             // start of a new subscription: now or beginning
+	// Refusals is how many times the target may reject an event before it is parked and the next one is sent.
 	Refusals int `json:"refusals" yaml:"refusals"`
 
-	// Exactly one of these says where.
+	// Exactly one target must be set.
 	Webhook *WebhookSpec `json:"webhook,omitempty" yaml:"webhook,omitempty"`
 	Kafka   *KafkaSpec   `json:"kafka,omitempty" yaml:"kafka,omitempty"`
 	Mail    *MailSpec    `json:"mail,omitempty" yaml:"mail,omitempty"`
 }
 
-// WebhookSpec is a Standard Webhooks receiver.
+// WebhookSpec configures a Standard Webhooks receiver.
 type WebhookSpec struct {
 	URL string `json:"url" yaml:"url"`
-	// Secrets name what it is signed with, one signature each: two while one is replaced.
+	// Secrets names the signing secrets. Each adds a signature, so list two during a rotation.
 	Secrets []string `json:"secrets" yaml:"secrets"`
-	Timeout string   `json:"timeout" yaml:"timeout"`           // of one request
-	CA      string   `json:"ca,omitempty" yaml:"ca,omitempty"` // PEM: who issued its certificate, in place of the system's
+	Timeout string   `json:"timeout" yaml:"timeout"`           // per request
+	CA      string   `json:"ca,omitempty" yaml:"ca,omitempty"` // PEM; replaces the system's root certificates
 }
 
-// KafkaSpec is a topic of an Apache Kafka cluster.
+// KafkaSpec configures an Apache Kafka topic.
 type KafkaSpec struct {
 	Brokers   []string `json:"brokers" yaml:"brokers"`
 	Topic     string   `json:"topic" yaml:"topic"`
 	TLS       bool     `json:"tls,omitempty" yaml:"tls,omitempty"`
 	Mechanism string   `json:"mechanism,omitempty" yaml:"mechanism,omitempty"` // SASL: plain, scram-sha-256 or scram-sha-512
 	User      string   `json:"user,omitempty" yaml:"user,omitempty"`
-	Secret    string   `json:"secret,omitempty" yaml:"secret,omitempty"` // names the password
+	Secret    string   `json:"secret,omitempty" yaml:"secret,omitempty"` // name of the secret that holds the password
 
-	CA          string `json:"ca,omitempty" yaml:"ca,omitempty"`                   // PEM: who issued the brokers' certificates, in place of the system's
-	Certificate string `json:"certificate,omitempty" yaml:"certificate,omitempty"` // PEM: ours, that the brokers ask for, its chain behind it
-	Key         string `json:"key,omitempty" yaml:"key,omitempty"`                 // names the secret that is its private key, in PEM
+	CA          string `json:"ca,omitempty" yaml:"ca,omitempty"`                   // PEM; replaces the system's root certificates
+	Certificate string `json:"certificate,omitempty" yaml:"certificate,omitempty"` // PEM client certificate, followed by its chain
+	Key         string `json:"key,omitempty" yaml:"key,omitempty"`                 // name of the secret that holds the PEM private key
 }
 
-// MailSpec is people who get mail, several events in one.
+// MailSpec configures email delivery, which combines several events in one message.
 type MailSpec struct {
 	Server string   `json:"server" yaml:"server"` // host:port
 	TLS    string   `json:"tls" yaml:"tls"`       // starttls, tls or none
 	User   string   `json:"user,omitempty" yaml:"user,omitempty"`
-	Secret string   `json:"secret,omitempty" yaml:"secret,omitempty"` // names the password
+	Secret string   `json:"secret,omitempty" yaml:"secret,omitempty"` // name of the secret that holds the password
 	From   string   `json:"from" yaml:"from"`
 	To     []string `json:"to" yaml:"to"`
-	Every  string   `json:"every" yaml:"every"`               // a partner's events are gathered for so long after a mail
-	CA     string   `json:"ca,omitempty" yaml:"ca,omitempty"` // PEM: who issued the server's certificate, in place of the system's
+	Every  string   `json:"every" yaml:"every"`               // minimum interval between messages about one partner
+	CA     string   `json:"ca,omitempty" yaml:"ca,omitempty"` // PEM; replaces the system's root certificates
 }
 
-// Where a new subscription begins.
+// Starting positions of a new subscription.
 const (
 	FromNow       = "now"
 	FromBeginning = "beginning"
 )
 
-// SpecFault says what is wrong with a spec, and what it must be.
+// SpecFault is a validation error in a Spec.
 type SpecFault struct {
-	Name string // of the subscription
-	Key  string // of the spec, with dots
+	Name string // subscription name
+	Key  string // dotted path of the setting
 	Text string
 }
 
-// Error gives "subscription erp: webhook.url: must be …".
+// Error returns a message such as "subscription erp: webhook.url: must be …".
 func (f *SpecFault) Error() string {
 	return fmt.Sprintf("subscription %s: %s: %s", f.Name, f.Key, f.Text)
 }
@@ -92,7 +91,7 @@ const (
 	defaultEvery    = "5m"
 )
 
-// Complete fills in what was left out and checks the whole. The error is a *SpecFault.
+// Complete sets defaults and validates the spec. The error is a *SpecFault.
 func (s *Spec) Complete() error {
 	fault := func(key, format string, args ...any) error {
 		return &SpecFault{s.Name, key, fmt.Sprintf(format, args...)}
@@ -107,14 +106,14 @@ func (s *Spec) Complete() error {
 	s.Types = slices.Compact(s.Types)
 	for _, pattern := range s.Types {
 		if len(typesOf(pattern)) == 0 {
-			return fault("types", "nothing is called %q; there are %s, and with an asterisk like document.* all of a kind", pattern, strings.Join(Types, ", "))
+			return fault("types", "unknown event type %q: use %s, or a pattern such as document.*", pattern, strings.Join(Types, ", "))
 		}
 	}
 	slices.Sort(s.Partners)
 	s.Partners = slices.Compact(s.Partners)
 	for _, p := range s.Partners {
 		if !plainName.MatchString(p) {
-			return fault("partners", "%q is no partner's id", p)
+			return fault("partners", "invalid partner ID %q", p)
 		}
 	}
 	if s.From == "" {
@@ -153,17 +152,17 @@ func (w *WebhookSpec) complete(fault faultOf) error {
 	u, err := url.Parse(w.URL)
 	switch {
 	case err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http":
-		return fault("webhook.url", "must be an address like https://erp.example/edigw, not %q", w.URL)
+		return fault("webhook.url", "must be a URL like https://erp.example/edigw, not %q", w.URL)
 	case u.User != nil:
-		return fault("webhook.url", "holds a name or password; requests are signed instead: leave it out")
+		return fault("webhook.url", "must not contain a user name or password: requests are authenticated by their signature")
 	case u.Fragment != "":
-		return fault("webhook.url", "has a fragment (#…), which is never sent; leave it out")
+		return fault("webhook.url", "must not have a fragment (#…), which is never sent")
 	case len(w.Secrets) == 0 || len(w.Secrets) > 5:
-		return fault("webhook.secrets", "must name 1 to 5 secrets, not %d; `edigw subscriptions secret` makes one", len(w.Secrets))
+		return fault("webhook.secrets", "must name 1 to 5 secrets, not %d; create one with `edigw subscriptions secret`", len(w.Secrets))
 	}
 	for _, name := range w.Secrets {
 		if !plainName.MatchString(name) {
-			return fault("webhook.secrets", "%q is no name of a secret, like erp-2026; never write the secret itself here", shortened(name))
+			return fault("webhook.secrets", "%q is not a secret name like erp-2026; do not put the secret itself here", shortened(name))
 		}
 	}
 	if err := trusted(w.CA, "webhook.ca", u.Scheme == "https", "write https:// in url", fault); err != nil {
@@ -182,7 +181,7 @@ func (k *KafkaSpec) complete(fault faultOf) error {
 		}
 	}
 	if !kafkaTopic.MatchString(k.Topic) || k.Topic == "." || k.Topic == ".." {
-		return fault("kafka.topic", "must be a topic's name: up to 249 letters, digits, dots, hyphens and underscores, not %q", k.Topic)
+		return fault("kafka.topic", "must be a topic name of up to 249 letters, digits, dots, hyphens and underscores, not %q", k.Topic)
 	}
 	if err := k.identified(fault); err != nil {
 		return err
@@ -197,7 +196,7 @@ func (k *KafkaSpec) complete(fault faultOf) error {
 		return fault("kafka.mechanism", "must be plain, scram-sha-256 or scram-sha-512, not %q", k.Mechanism)
 	}
 	if k.Mechanism == "plain" && !k.TLS {
-		return fault("kafka.mechanism", "plain sends the password as it is: set tls: true, or use scram-sha-512")
+		return fault("kafka.mechanism", "plain would send the password unencrypted: set tls: true, or use scram-sha-512")
 	}
 	return login(k.User, k.Secret, "kafka", fault)
 }
@@ -211,7 +210,7 @@ func (k *KafkaSpec) identified(fault faultOf) error {
 		return err
 	}
 	if (k.Certificate == "") != (k.Key == "") || k.Key != "" && !plainName.MatchString(k.Key) {
-		return fault("kafka.key", "certificate and the name of a secret, which holds its private key, go together")
+		return fault("kafka.key", "certificate and key (the name of the secret that holds the private key) must be set together")
 	}
 	return nil
 }
@@ -228,7 +227,7 @@ func (m *MailSpec) complete(fault faultOf) error {
 	}
 	if m.User != "" || m.Secret != "" {
 		if m.TLS == "none" {
-			return fault("mail.tls", "none would send the password as it is: use starttls or tls, or leave user and secret out")
+			return fault("mail.tls", "none would send the password unencrypted: use starttls or tls, or remove user and secret")
 		}
 		if err := login(m.User, m.Secret, "mail", fault); err != nil {
 			return err
@@ -253,7 +252,7 @@ func (m *MailSpec) complete(fault faultOf) error {
 
 func login(user, secret, where string, fault faultOf) error {
 	if user == "" || !plainName.MatchString(secret) {
-		return fault(where+".secret", "user and the name of a secret, which holds the password, go together")
+		return fault(where+".secret", "user and secret (the name of the secret that holds the password) must be set together")
 	}
 	if len(user) > 200 || strings.ContainsFunc(user, unicode.IsControl) {
 		return fault(where+".user", "must be a name of up to 200 characters on one line")
@@ -266,7 +265,7 @@ func duration(into *string, otherwise string, least, most time.Duration, key str
 		*into = otherwise
 	}
 	if d, err := time.ParseDuration(*into); err != nil || d < least || d > most {
-		return fault(key, "must be a time from %v to %v, like %s, not %q", least, most, otherwise, *into)
+		return fault(key, "must be a duration from %v to %v, like %s, not %q", least, most, otherwise, *into)
 	}
 	return nil
 }
@@ -288,7 +287,7 @@ func shortened(s string) string {
 	return s
 }
 
-// Wants gives the exact types that the spec's patterns stand for.
+// Wants returns the event types that match the spec's patterns.
 func (s *Spec) Wants() []string {
 	var list []string
 	for _, pattern := range s.Types {

@@ -17,75 +17,70 @@ import (
 	"github.com/edigw/edigw/lease"
 )
 
-// Sink is where a subscription's events go. It may get an event again that it has: the
-// event's id is the same each time.
+// Sink receives the events of a subscription. Delivery is at least once; a repeated event has the same ID.
 type Sink struct {
-	// Send hands over events of one partner, in order, and gives how many of them,
-	// from the first on, have certainly arrived; err says why not all. An error that
-	// is ErrRefused: the target will not have the first of the rest, which counts
-	// towards its being set aside. ErrGone: it wants nothing any more, and the
-	// subscription is paused. Any other: it is tried again for as long as it takes.
+	// Send delivers one partner's events in order and returns the length of the prefix that certainly arrived.
+	// ErrRefused means that the target rejected the next event, which counts towards parking it. ErrGone pauses the
+	// subscription. Any other error is retried indefinitely.
 	Send func(ctx context.Context, batch []*Record) (sent int, log []Attempt, err error)
-	// Batch is how many events Send takes at once; 0 is 1.
+	// Batch is the maximum number of events for one Send; 0 means 1.
 	Batch int
-	// Rest is how long a partner's events are gathered after something was sent; behind
-	// a full batch the next is sent at once.
+	// Rest is the delay after a send during which a partner's events accumulate. There is no delay after a full batch.
 	Rest time.Duration
-	// Close ends what the sink holds open; nil: nothing.
+	// Close, if not nil, releases the sink's resources.
 	Close func()
 }
 
-// Errors of a Sink.
+// Errors returned by Sink.Send.
 var (
-	ErrRefused = errors.New("the target refuses the event")
-	ErrGone    = errors.New("the target wants nothing any more")
+	ErrRefused = errors.New("the target rejected the event")
+	ErrGone    = errors.New("the target no longer accepts events")
 )
 
-// RetryError is a failure with the time after which the target wants to be asked again.
+// RetryError is a failure with the retry delay that the target requested.
 type RetryError struct {
 	Err   error
 	After time.Duration
 }
 
-// Error gives the failure.
+// Error returns the message of Err.
 func (e *RetryError) Error() string { return e.Err.Error() }
 
-// Unwrap gives the failure.
+// Unwrap returns Err.
 func (e *RetryError) Unwrap() error { return e.Err }
 
-// Attempt is one line of the delivery log.
+// Attempt is an entry for the delivery log.
 type Attempt struct {
 	Event   uuid.UUID     `json:"event_id"`
 	At      time.Time     `json:"at"`
-	Status  int           `json:"status"` // what the target answered, as its protocol counts; 0 is nothing
+	Status  int           `json:"status"` // the protocol's status code; 0 if there was no response
 	Took    time.Duration `json:"-"`
-	Failure string        `json:"failure,omitempty"` // "" is done
-	Answer  string        `json:"answer,omitempty"`  // the beginning of it
+	Failure string        `json:"failure,omitempty"` // empty on success
+	Answer  string        `json:"answer,omitempty"`  // the start of the response
 }
 
-// Streams brings the events of one subscription to its sink: each partner's in order,
-// the next only when the one before it arrived or was set aside, and no partner waiting
-// for another. Its Source is for lease.Workers.
+// Streams delivers the events of one subscription. Each partner's events are sent in order, the next one only after
+// the previous one has arrived or been parked. Partners do not delay each other. Run its Source with lease.Workers.
 type Streams struct {
 	Pool     *pgxpool.Pool
 	Spec     Spec
 	Sink     Sink
-	Partners func() []string // all that are configured
+	Partners func() []string // returns all configured partners
 	NewID    func() uuid.UUID
 	Log      *slog.Logger
-	Hook     func(point string) // of fault tests; nil otherwise
+	Hook     func(point string) // fault injection in tests; otherwise nil
 
-	First time.Duration // before the second attempt, doubled each time; 0 is a second
-	Most  time.Duration // between two; 0 is five minutes
-	Hold  time.Duration // how long one piece goes on while others wait; 0 is five seconds
+	First time.Duration // first retry delay, doubled each time; 0 means a second
+	Most  time.Duration // maximum retry delay; 0 means five minutes
+	Hold  time.Duration // how long one stream keeps a worker; 0 means five seconds
 
-	Sent func(partner string, n int) // counts; nil: nobody does
+	Sent func(partner string, n int) // optional metrics callback
 }
 
 // readAhead is how many events are read at once for a sink that takes few.
 const readAhead = 100
 
-// Source is the work of the streams.
+// Source returns the work queue of the streams.
 func (s *Streams) Source() lease.Source {
 	return lease.Source{Name: "subscription " + s.Spec.Name, Due: s.due, Take: s.take}
 }
@@ -110,11 +105,11 @@ func (s *Streams) due(ctx context.Context) ([]string, error) {
 					and o.xid < pg_snapshot_xmin(pg_current_snapshot())
 					order by o.xid, o.event_id limit 1))`, s.Spec.Name, s.partners())
 	if err != nil {
-		return nil, fmt.Errorf("look for events of subscription %s: %w", s.Spec.Name, err)
+		return nil, fmt.Errorf("look up events of subscription %s: %w", s.Spec.Name, err)
 	}
 	list, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("look for events of subscription %s: %w", s.Spec.Name, err)
+		return nil, fmt.Errorf("look up events of subscription %s: %w", s.Spec.Name, err)
 	}
 	return list, nil
 }
@@ -137,14 +132,14 @@ func (s *Streams) take(ctx context.Context, partner string, term time.Duration) 
 			return p, nil
 		}
 		if !errors.Is(err, pgx.ErrNoRows) {
-			return nil, fmt.Errorf("take the events of %s: %w", partner, err)
+			return nil, fmt.Errorf("lease the event stream of %s: %w", partner, err)
 		}
 		tag, err := s.Pool.Exec(ctx, `
 			insert into subscription_stream (partner_id, subscription, xid, event_id)
 			select $2, name, from_xid, '00000000-0000-0000-0000-000000000000' from subscription where name = $1 and paused_at is null and `+mayLeave+`
 			on conflict do nothing`, s.Spec.Name, partner)
 		if err != nil {
-			return nil, fmt.Errorf("begin the events of %s: %w", partner, err)
+			return nil, fmt.Errorf("create the event stream of %s: %w", partner, err)
 		}
 		if tag.RowsAffected() == 0 {
 			return nil, nil
@@ -163,7 +158,7 @@ type passing struct {
 	attempts, refusals int   // of what is next
 }
 
-// String names the stream.
+// String identifies the stream in logs.
 func (p *passing) String() string { return p.partner + " at " + p.streams.Spec.Name }
 
 func (p *passing) reached(point string) {
@@ -172,8 +167,7 @@ func (p *passing) reached(point string) {
 	}
 }
 
-// Do sends what is to be sent again, then the events in order, for some seconds or
-// until there are no more.
+// Do sends the requested resends, then new events in order, until there are none or its time slice ends.
 func (p *passing) Do(ctx context.Context) (err error) {
 	defer func() {
 		if e := recover(); e != nil {
@@ -264,7 +258,7 @@ func (p *passing) stuck(ctx context.Context, r *Record, log []Attempt, why error
 	s := p.streams
 	switch {
 	case errors.Is(why, ErrGone):
-		s.Log.Error("a subscription is paused: its target wants nothing any more", "subscription", s.Spec.Name, "err", why)
+		s.Log.Error("subscription paused: the target no longer accepts events", "subscription", s.Spec.Name, "err", why)
 		if err := (Subscriptions{s.Pool}).stop(ctx, s.Spec.Name, firstLine(why)); err != nil {
 			return false, err
 		}
@@ -273,7 +267,7 @@ func (p *passing) stuck(ctx context.Context, r *Record, log []Attempt, why error
 			if all, err := p.refusesAll(ctx); all || err != nil {
 				return false, errors.Join(err, p.failed(ctx, log, why))
 			}
-			s.Log.Error("an event is set aside: the target will not have it", "subscription", s.Spec.Name, "partner", p.partner, "event", r.ID, "type", r.Type, "err", why)
+			s.Log.Error("event parked: the target rejected it", "subscription", s.Spec.Name, "partner", p.partner, "event", r.ID, "type", r.Type, "err", why)
 			return true, p.setAside(ctx, r, log, why)
 		}
 	}
@@ -294,13 +288,14 @@ func (p *passing) refusesAll(ctx context.Context) (bool, error) {
 		select count(*) from subscription_event e
 		where e.subscription = $1 and e.state = 2
 			and e.since > coalesce((select max(t.sent_at) from subscription_stream t where t.subscription = $1), '-infinity')`, s.Spec.Name).Scan(&n); err != nil {
-		return false, fmt.Errorf("count what %s would not have: %w", s.Spec.Name, err)
+		return false, fmt.Errorf("count the parked events of %s: %w", s.Spec.Name, err)
 	}
 	if n < setAsideMost {
 		return false, nil
 	}
-	reason := fmt.Sprintf("the target has refused %d events one after the other and taken none: mend it, resume, and resend what was set aside", n)
-	s.Log.Error("a subscription is paused: its target refuses everything", "subscription", s.Spec.Name, "set_aside", n)
+	reason := fmt.Sprintf("the target rejected %d consecutive events: fix the target, resume the subscription "+
+		"and resend the parked events", n)
+	s.Log.Error("subscription paused: the target rejects every event", "subscription", s.Spec.Name, "set_aside", n)
 	return true, Subscriptions{s.Pool}.stop(ctx, s.Spec.Name, reason)
 }
 
@@ -357,7 +352,7 @@ func (p *passing) failed(ctx context.Context, log []Attempt, why error) error {
 	if later, ok := errors.AsType[*RetryError](why); ok {
 		wait = max(wait, min(later.After, time.Hour))
 	}
-	s.Log.Warn("events were not taken", "subscription", s.Spec.Name, "partner", p.partner, "attempts", p.attempts, "again_in", wait, "err", why)
+	s.Log.Warn("event delivery failed", "subscription", s.Spec.Name, "partner", p.partner, "attempts", p.attempts, "again_in", wait, "err", why)
 	var b pgx.Batch
 	lost := p.queue(&b, `
 		update subscription_stream set attempts = $4, refusals = $5, failure = left($6, 1000), failing_since = coalesce(failing_since, now()),
@@ -376,7 +371,7 @@ func (p *passing) rest(ctx context.Context, after time.Duration) error {
 		where partner_id = $1 and subscription = $2 and lease_id = $3`, after)
 }
 
-// Renew makes the lease last.
+// Renew extends the lease.
 func (p *passing) Renew(ctx context.Context, term time.Duration) (bool, error) {
 	err := p.write(ctx, `
 		update subscription_stream set due_at = greatest(due_at, now() + $4)
@@ -387,7 +382,7 @@ func (p *passing) Renew(ctx context.Context, term time.Duration) (bool, error) {
 	return err == nil, err
 }
 
-// Return gives the stream back as it stands.
+// Return releases the lease without moving the cursor.
 func (p *passing) Return(ctx context.Context) error {
 	if err := p.rest(ctx, 0); err != nil && !errors.Is(err, lease.ErrLost) {
 		return err
@@ -412,7 +407,7 @@ func (p *passing) queue(b *pgx.Batch, sql string, args ...any) *bool {
 
 func (p *passing) send(ctx context.Context, b *pgx.Batch, lost *bool) error {
 	if err := p.streams.Pool.SendBatch(ctx, b).Close(); err != nil {
-		return fmt.Errorf("note how far the events of %s have come: %w", p, err)
+		return fmt.Errorf("record the position of %s: %w", p, err)
 	}
 	if *lost {
 		return lease.ErrLost

@@ -11,28 +11,28 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Subscription is somebody who is told of events and notices, and how he stands.
+// Subscription is a configured consumer of events and notices, with its state.
 type Subscription struct {
 	Spec
-	Revision int        `json:"revision"` // counts changes of the spec
+	Revision int        `json:"revision"` // incremented when the spec changes
 	Paused   *time.Time `json:"paused_at,omitempty"`
-	PausedBy string     `json:"paused_by,omitempty"` // "" where the gateway did it
+	PausedBy string     `json:"paused_by,omitempty"` // empty if the gateway paused it
 	Reason   string     `json:"reason,omitempty"`
-	Failure  string     `json:"failure,omitempty"` // why a process cannot open its target
+	Failure  string     `json:"failure,omitempty"` // why its target cannot be opened
 	Created  time.Time  `json:"created_at"`
 	Changed  time.Time  `json:"changed_at"`
 }
 
-// Subscriptions keeps who is told, and reads how far each has come.
+// Subscriptions reads subscriptions and their delivery progress.
 type Subscriptions struct {
 	Pool *pgxpool.Pool
 }
 
-// Errors of what a person asks for.
+// Errors returned by operator actions.
 var (
-	ErrNoSubscription = errors.New("there is no subscription of that name")
-	ErrNoSuchEvent    = errors.New("there is no such event, or it is no longer kept")
-	ErrNotSetAside    = errors.New("no such event was set aside")
+	ErrNoSubscription = errors.New("no such subscription")
+	ErrNoSuchEvent    = errors.New("the event does not exist or has been purged")
+	ErrNotSetAside    = errors.New("no such parked event")
 )
 
 const subscriptionColumns = `s.spec, s.revision, s.paused_at, s.paused_by, s.reason, s.failure, s.created_at, s.changed_at`
@@ -49,7 +49,7 @@ func scanSubscription(row pgx.CollectableRow) (*Subscription, error) {
 	return &s, nil
 }
 
-// List gives all subscriptions by name.
+// List returns all subscriptions, ordered by name.
 func (s Subscriptions) List(ctx context.Context) ([]*Subscription, error) {
 	rows, err := s.Pool.Query(ctx, `select `+subscriptionColumns+` from subscription s order by s.name`)
 	if err != nil {
@@ -62,7 +62,7 @@ func (s Subscriptions) List(ctx context.Context) ([]*Subscription, error) {
 	return list, nil
 }
 
-// Get gives one; ErrNoSubscription.
+// Get returns one subscription, or ErrNoSubscription.
 func (s Subscriptions) Get(ctx context.Context, name string) (*Subscription, error) {
 	rows, err := s.Pool.Query(ctx, `select `+subscriptionColumns+` from subscription s where s.name = $1`, name)
 	if err != nil {
@@ -78,9 +78,8 @@ func (s Subscriptions) Get(ctx context.Context, name string) (*Subscription, err
 	return sub, nil
 }
 
-// PutTx makes a subscription, or changes it, in tx. A new one begins where its From
-// says; a changed one goes on where it stands. It reports whether anything changed. The
-// error is a SpecFault where the spec is wrong.
+// PutTx creates or updates a subscription and reports whether anything changed. A new subscription starts at From; an
+// existing one keeps its position. An invalid spec gives a *SpecFault.
 func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) {
 	if err := spec.Complete(); err != nil {
 		return false, err
@@ -100,8 +99,8 @@ func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) 
 	return tag.RowsAffected() > 0, nil
 }
 
-// DeleteTx ends a subscription with all it knew; ErrNoSubscription. Its delivery log stays
-// as long as every other: it tells what was sent where, and may be millions of rows.
+// DeleteTx deletes a subscription and its state, or returns ErrNoSubscription. The delivery log, which may have
+// millions of rows, is kept until it expires.
 func DeleteTx(ctx context.Context, tx pgx.Tx, name string) error {
 	for _, sql := range []string{
 		`delete from subscription where name = $1`,
@@ -119,8 +118,8 @@ func DeleteTx(ctx context.Context, tx pgx.Tx, name string) error {
 	return nil
 }
 
-// PauseTx stops a subscription, or of it one partner's events; what is on its way
-// still arrives. ErrNoSubscription.
+// PauseTx pauses a subscription, or only one partner's events if partner is set. Requests in progress complete. It
+// returns ErrNoSubscription for an unknown name.
 func PauseTx(ctx context.Context, tx pgx.Tx, name, partner, by, reason string) error {
 	if partner == "" {
 		return onSubscription(ctx, tx, name, `update subscription set paused_at = coalesce(paused_at, now()), paused_by = $2, reason = $3 where name = $1`, by, reason)
@@ -131,7 +130,7 @@ func PauseTx(ctx context.Context, tx pgx.Tx, name, partner, by, reason string) e
 		on conflict (partner_id, subscription) do update set paused_at = coalesce(t.paused_at, now()), failure = $3`, partner, reason)
 }
 
-// ResumeTx lets it go on where it stands, at once. ErrNoSubscription.
+// ResumeTx resumes a subscription immediately from its current position, or returns ErrNoSubscription.
 func ResumeTx(ctx context.Context, tx pgx.Tx, name, partner string) error {
 	if partner == "" {
 		if err := onSubscription(ctx, tx, name, `update subscription set paused_at = null, paused_by = '', reason = '' where name = $1`); err != nil {
@@ -164,7 +163,7 @@ func onSubscription(ctx context.Context, tx pgx.Tx, name, sql string, args ...an
 func (s Subscriptions) note(ctx context.Context, name string, revision int, failure string) error {
 	_, err := s.Pool.Exec(ctx, `update subscription set failure = left($3, 1000) where name = $1 and revision = $2 and failure <> left($3, 1000)`, name, revision, failure)
 	if err != nil {
-		return fmt.Errorf("note the failure of subscription %s: %w", name, err)
+		return fmt.Errorf("record the failure of subscription %s: %w", name, err)
 	}
 	return nil
 }
@@ -178,22 +177,22 @@ func (s Subscriptions) stop(ctx context.Context, name, reason string) error {
 	return nil
 }
 
-// Stream is how far one partner's events have come at one subscription.
+// Stream is the delivery progress of one partner's events in one subscription.
 type Stream struct {
 	Partner      string     `json:"partner"`
 	Subscription string     `json:"subscription"`
 	Sent         int64      `json:"sent"`
 	SentAt       *time.Time `json:"sent_at,omitempty"`
-	Attempts     int        `json:"attempts"` // that failed in a row
+	Attempts     int        `json:"attempts"` // consecutive failures
 	Failure      string     `json:"failure,omitempty"`
 	FailingSince *time.Time `json:"failing_since,omitempty"`
-	Next         *time.Time `json:"next_try,omitempty"` // where it failed
+	Next         *time.Time `json:"next_try,omitempty"` // set after a failure
 	Paused       *time.Time `json:"paused_at,omitempty"`
 	SetAside     int        `json:"set_aside"`
-	OldestUnsent *time.Time `json:"oldest_unsent_at,omitempty"` // of any type, since the subscription has not looked at it yet
+	OldestUnsent *time.Time `json:"oldest_unsent_at,omitempty"` // oldest unread event, of any type
 }
 
-// Streams gives those of a subscription, "" of all, by partner.
+// Streams returns the streams of a subscription, or of all if name is empty, ordered by partner.
 func (s Subscriptions) Streams(ctx context.Context, name string) ([]*Stream, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select t.partner_id, t.subscription, t.sent, t.sent_at, t.attempts, t.failure, t.failing_since,

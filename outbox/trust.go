@@ -11,24 +11,24 @@ import (
 // maxPEM bounds the certificates of a subscription, in bytes.
 const maxPEM = 64 << 10
 
-// Certificates reads PEM text (RFC 7468 §5) that holds certificates and nothing else.
+// Certificates parses PEM text (RFC 7468 §5) that contains only certificates.
 func Certificates(text string) (list []*x509.Certificate, err error) {
 	if len(text) > maxPEM {
-		return nil, fmt.Errorf("are %d bytes; at most %d are taken", len(text), maxPEM)
+		return nil, fmt.Errorf("has %d bytes; the limit is %d", len(text), maxPEM)
 	}
 	if strings.ContainsRune(text, 0) { // which no database keeps
-		return nil, errors.New("hold a NUL: they must be certificates in PEM, as text")
+		return nil, errors.New("contains a NUL byte: expected PEM certificates")
 	}
 	rest := []byte(text)
 	for strings.TrimSpace(string(rest)) != "" {
 		var block *pem.Block
 		switch block, rest = pem.Decode(rest); {
 		case block == nil:
-			return nil, errors.New("must be certificates in PEM, from -----BEGIN CERTIFICATE----- on")
+			return nil, errors.New("must be PEM certificates, starting with -----BEGIN CERTIFICATE-----")
 		case strings.Contains(block.Type, "PRIVATE KEY"):
-			return nil, errors.New("holds a private key, which must not stand here: replace it, since it was sent to the gateway")
+			return nil, errors.New("contains a private key: remove it, and replace the key, because it has been sent to the gateway")
 		case block.Type != "CERTIFICATE":
-			return nil, fmt.Errorf("holds %s, not only certificates", block.Type)
+			return nil, fmt.Errorf("contains %s: only certificates are allowed", block.Type)
 		}
 		c, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
@@ -37,7 +37,7 @@ func Certificates(text string) (list []*x509.Certificate, err error) {
 		list = append(list, c)
 	}
 	if len(list) == 0 {
-		return nil, errors.New("holds no certificate")
+		return nil, errors.New("contains no certificate")
 	}
 	return list, nil
 }
@@ -48,7 +48,7 @@ func trusted(ca, key string, tls bool, instead string, fault faultOf) error {
 		return nil
 	}
 	if !tls {
-		return fault(key, "is of no use without TLS: %s", instead)
+		return fault(key, "has no effect without TLS: %s", instead)
 	}
 	if _, err := Certificates(ca); err != nil {
 		return fault(key, "%v", err)

@@ -9,21 +9,21 @@ import (
 	"github.com/google/uuid"
 )
 
-// Waiting is what would leave for one target if it might.
+// Waiting is the outbound backlog of one target or subscription.
 type Waiting struct {
-	Target       string  `json:"target,omitempty"`       // of effects, like folder; "" of a subscription
-	Subscription string  `json:"subscription,omitempty"` // "" of effects
+	Target       string  `json:"target,omitempty"`       // such as folder; empty for a subscription
+	Subscription string  `json:"subscription,omitempty"` // empty for delivery tasks
 	Count        int     `json:"count"`
-	More         bool    `json:"more,omitempty"` // there are more than were counted
-	Oldest       float64 `json:"oldest_seconds"` // since the oldest was written
+	More         bool    `json:"more,omitempty"` // the count was cut off at a limit
+	Oldest       float64 `json:"oldest_seconds"` // age of the oldest item
 	Paused       bool    `json:"paused,omitempty"`
 }
 
 // countMost is how many of one partner's events are counted for a subscription.
 const countMost = 10_000
 
-// Waiting counts what would leave: effects by target, and events by subscription.
-// partners are all that are configured.
+// Waiting counts the outbound backlog: delivery tasks by target and events by subscription. partners lists all
+// configured partners.
 func (o Outgoing) Waiting(ctx context.Context, partners []string) ([]Waiting, error) {
 	standings, err := Effects{o.Pool}.Open(ctx)
 	if err != nil {
@@ -67,7 +67,7 @@ func (o Outgoing) Waiting(ctx context.Context, partners []string) ([]Waiting, er
 						order by o.xid, o.event_id limit $4) as x) as e
 			where s.name = $1`, s.Name, of, s.Wants(), countMost, uuid.Nil).Scan(&w.Count, &w.More, &w.Oldest)
 		if err != nil {
-			return nil, fmt.Errorf("count what subscription %s would be sent: %w", s.Name, err)
+			return nil, fmt.Errorf("count the backlog of subscription %s: %w", s.Name, err)
 		}
 		if w.Count > 0 {
 			list = append(list, w)

@@ -12,7 +12,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// Hole is a time in which answers left without a line.
+// Hole is an interval in which acknowledgements were sent but could not be logged.
 type Hole struct {
 	From    time.Time `json:"from"`
 	Until   time.Time `json:"until"`
@@ -23,7 +23,7 @@ type Hole struct {
 // since a disk that is full mostly has room for a name.
 const holeName = "hole_%d_%d_%d_%s"
 
-// Widen counts another answer into the hole.
+// Widen adds an unlogged acknowledgement to the interval.
 func (h *Hole) Widen(at time.Time) {
 	if h.Answers == 0 || at.Before(h.From) {
 		h.From = at
@@ -60,8 +60,8 @@ func (l *Log) saveHole() {
 	}
 }
 
-// Holes gives those of a folder that touch a span of time, the oldest first. own, which
-// may be nil, is the log of this process: it may know of one that the folder did not take.
+// Holes returns the holes recorded in dir that overlap an interval, oldest first. own, if not nil, is this process's
+// log, which may know of a hole that could not be written to dir.
 func Holes(dir string, own *Log, since, until time.Time) (list []Hole, err error) {
 	if own != nil {
 		own.mu.Lock()

@@ -1,11 +1,9 @@
-// Package receiptlog keeps, outside the database, what was acknowledged: a line of JSON
-// for each positive answer, written after its COMMIT and before the answer. A database
-// that went back knows nothing of what it has lost; these lines do.
+// Package receiptlog records acknowledgements outside the database, so that messages lost in a restore can be
+// identified. It appends one line of JSON for each positive acknowledgement, after the commit and before the response.
 //
-// The lines are the operating system's before the answer leaves, and on the disk within
-// a second: a process that is killed loses none, a power cut those of a second. A line
-// that cannot be written never stops an answer. Files are begun anew at a size, and the
-// oldest go when they are too old or too much in all.
+// A line reaches the operating system before the response is sent, and the disk within a second. Killing the process
+// loses no lines; a power failure loses up to a second. A write error never blocks a response. Files are rotated by
+// size, and the oldest are deleted by age and total size.
 package receiptlog
 
 import (
@@ -28,28 +26,28 @@ import (
 	"github.com/google/uuid"
 )
 
-// Entry is one positive answer.
+// Entry is one positive acknowledgement.
 type Entry struct {
-	At           time.Time     `json:"at"` // the database's time
+	At           time.Time     `json:"at"` // database time
 	Delivery     uuid.UUID     `json:"delivery_id"`
-	Database     uuid.UUID     `json:"database"`   // its identity, as package node has it
-	Partner      string        `json:"partner"`    // who sent it
-	MessageID    string        `json:"message_id"` // transport key, else interchange key, else sha256:
+	Database     uuid.UUID     `json:"database"`   // database identity; see package node
+	Partner      string        `json:"partner"`    // the sender
+	MessageID    string        `json:"message_id"` // transport key, interchange key or sha256: digest, in that order of preference
 	SHA256       Digest        `json:"payload_sha256"`
 	Verdict      string        `json:"verdict"`
 	Outcome      string        `json:"outcome"`
-	Interchanges []Interchange `json:"interchanges,omitempty"` // all that were taken
-	More         int           `json:"more,omitempty"`         // not noted: earlier programs stopped at 50
+	Interchanges []Interchange `json:"interchanges,omitempty"` // all accepted interchanges
+	More         int           `json:"more,omitempty"`         // interchanges omitted by older versions, which logged at most 50
 }
 
-// Interchange is a key that was acknowledged.
+// Interchange is an acknowledged interchange key.
 type Interchange struct {
-	Partner   string `json:"partner"` // whose key it is
+	Partner   string `json:"partner"` // owner of the key
 	MessageID string `json:"message_id"`
 	SHA256    Digest `json:"payload_sha256"`
 }
 
-// Digest is written in hex.
+// Digest is a SHA-256 digest, encoded as hex.
 type Digest [32]byte
 
 // MarshalText implements encoding.TextMarshaler.
@@ -58,7 +56,7 @@ func (d Digest) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, d[:
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (d *Digest) UnmarshalText(text []byte) error {
 	if len(text) != 2*len(d) {
-		return fmt.Errorf("a digest has %d hex digits", 2*len(d))
+		return fmt.Errorf("a digest must have %d hex digits", 2*len(d))
 	}
 	_, err := hex.Decode(d[:], text)
 	return err
@@ -73,11 +71,11 @@ const (
 	known     = 1 << 14     // repeats that need no further line
 )
 
-// Log is the one of a process. Several may share a folder.
+// Log is the receipt log of one process. Several processes can share a directory.
 type Log struct {
 	Dir  string
-	Days int   // that a file is kept after its last line
-	Cap  int64 // bytes of all files in Dir
+	Days int   // retention after a file's last line
+	Cap  int64 // maximum total bytes in Dir
 	Log  *slog.Logger
 
 	lost atomic.Int64 // answers without a line
@@ -95,19 +93,19 @@ type Log struct {
 	holeUnsaved bool
 }
 
-// Open makes the folder, and removes what is too old or too much.
+// Open creates the directory and deletes files beyond the age and size limits.
 func (l *Log) Open() error {
 	if err := os.MkdirAll(l.Dir, 0o700); err != nil {
-		return fmt.Errorf("the log of receipts: %w", err)
+		return fmt.Errorf("open the receipt log: %w", err)
 	}
 	l.had = map[[24]byte]struct{}{}
 	return l.trim()
 }
 
-// Lost counts the answers that left without a line.
+// Lost returns the number of acknowledgements that could not be logged.
 func (l *Log) Lost() int64 { return l.lost.Load() }
 
-// Repeat reports whether an answer given again has a line of this process already.
+// Repeat reports whether this process has already logged the same acknowledgement.
 func (l *Log) Repeat(e *Entry) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -133,7 +131,7 @@ func fnv(s string) uint64 {
 	return h
 }
 
-// Append writes a line. What fails is counted and told, and stops nobody.
+// Append writes an entry. A failure is counted and logged, not returned.
 func (l *Log) Append(e *Entry) {
 	line, err := json.Marshal(e)
 	if err == nil {
@@ -151,8 +149,8 @@ func (l *Log) Append(e *Entry) {
 	}
 	l.mu.Unlock()
 	if tell {
-		l.Log.Error("what is acknowledged is not noted outside the database: after a restore it would not be known to be missing", "err", err, "answers without a line", l.Lost(),
-			"do", "see to the disk of "+l.Dir)
+		l.Log.Error("writing the receipt log failed; a restore could lose these messages undetected", "err", err, "answers without a line", l.Lost(),
+			"do", "check the disk of "+l.Dir)
 	}
 }
 
@@ -217,7 +215,7 @@ func (l *Log) end() error {
 	return err
 }
 
-// Run brings lines to the disk each second, and trims, until ctx ends.
+// Run syncs the log every second and deletes old files, until ctx ends.
 func (l *Log) Run(ctx context.Context) {
 	t := time.NewTicker(every)
 	defer t.Stop()
@@ -233,7 +231,7 @@ func (l *Log) Run(ctx context.Context) {
 			err = errors.Join(err, l.trim())
 		}
 		if err != nil {
-			l.Log.Error("the log of receipts", "err", err)
+			l.Log.Error("receipt log maintenance failed", "err", err)
 		}
 	}
 }
@@ -263,7 +261,7 @@ func (l *Log) grown() bool {
 	return err == nil && total > l.Cap && len(files) > 1
 }
 
-// Close ends the file.
+// Close closes the current file.
 func (l *Log) Close() error {
 	if l == nil {
 		return nil

@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// Read gives the lines of a folder of a span of time, in each file as they were written.
-// begins is the time of the oldest line in it, zero if there is none: what was
-// acknowledged before is not known. A line that was cut off is passed over.
+// Read calls each for the entries in dir within an interval, in write order within each file. begins is the time of
+// the oldest entry in dir, or zero if there is none; earlier acknowledgements are unknown. Truncated lines are
+// skipped.
 func Read(dir string, since, until time.Time, each func(*Entry) error) (begins time.Time, err error) {
 	files, err := list(dir)
 	if err != nil {
@@ -79,8 +79,7 @@ const (
 	lastSlack = 10 * time.Minute
 )
 
-// Last gives the lines since a time that is not long ago: of each file only its end is
-// decoded.
+// Last calls each for the entries since a recent time. It decodes only the end of each file.
 func Last(dir string, since time.Time, each func(*Entry)) error {
 	files, err := list(dir)
 	if err != nil {
