@@ -13,28 +13,27 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Entry is one line of the audit log: who did what to what.
+// Entry is an entry in the audit log.
 type Entry struct {
 	ID      uuid.UUID       `json:"id"`                // set by Audit
 	At      time.Time       `json:"at"`                // set by the database, UTC
-	Who     string          `json:"who"`               // the person; "command line" where nobody is known
-	Role    Role            `json:"role"`              // that the person acted in
+	Who     string          `json:"who"`               // the user, or "command line" if unknown
+	Role    Role            `json:"role"`              // the role in which the user acted
 	Action  string          `json:"action"`            // noun.verb: partner.applied, drift.decided, token.created
-	Subject string          `json:"subject"`           // what it was done to: its id or name
-	Partner string          `json:"partner,omitempty"` // whose data it touched; empty if no one partner's
-	Detail  json.RawMessage `json:"detail"`            // an object; nil is {}
+	Subject string          `json:"subject"`           // ID or name of the affected object
+	Partner string          `json:"partner,omitempty"` // the affected partner, if there is exactly one
+	Detail  json.RawMessage `json:"detail"`            // a JSON object; nil means {}
 }
 
-// Execer is what Audit needs of a transaction.
+// Execer is the part of a transaction that Audit uses.
 type Execer interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 }
 
-// Audit adds a line in tx, so that the act and its line are committed together
-// or not at all. Lines are never changed: the database refuses it.
+// Audit adds an entry in tx, so that it commits together with the action. The database rejects changes to entries.
 func (s *Store) Audit(ctx context.Context, tx Execer, e Entry) error {
 	if e.Who == "" || e.Action == "" {
-		return fmt.Errorf("audit %q of %q: who and action must be said", e.Action, e.Subject)
+		return fmt.Errorf("audit %q of %q: user and action are required", e.Action, e.Subject)
 	}
 	id, err := s.newID()
 	if err != nil {
@@ -54,15 +53,15 @@ func (s *Store) Audit(ctx context.Context, tx Execer, e Entry) error {
 	return nil
 }
 
-// AuditFilter narrows ListAudit. Zero fields take everything.
+// AuditFilter selects the results of ListAudit. Zero fields match everything.
 type AuditFilter struct {
 	Who, Action, Subject, Partner string
-	Since, Until                  time.Time // Until is not in it
-	Before                        *Entry    // the last entry of the page before
-	Limit                         int       // 0 is 100; at most 1000
+	Since, Until                  time.Time // Until is exclusive
+	Before                        *Entry    // cursor: the last entry of the previous page
+	Limit                         int       // 0 means 100; at most 1000
 }
 
-// ListAudit gives entries, the latest first.
+// ListAudit returns the matching entries, newest first.
 func (s *Store) ListAudit(ctx context.Context, f AuditFilter) ([]Entry, error) {
 	limit := f.Limit
 	if limit <= 0 {

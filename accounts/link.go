@@ -11,19 +11,19 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// LinkLife is how long a link holds that is not used.
+// LinkLife is how long an unused link is valid.
 const LinkLife = 24 * time.Hour
 
-// Link lets whoever has it choose a password, once.
+// Link is a single-use link for setting a password.
 type Link struct {
-	Person  string // "": the first administrator, who chooses a name too
-	Secret  string // told once
+	Person  string // empty for the setup link, whose user also chooses a name
+	Secret  string // available only when the link is created
 	Expires time.Time
 }
 
-// SetupLink makes the link of the first administrator. A database has one ever, and none
-// where there is an administrator other than machine: the link stands in a log, which more
-// people read than should administer. Without one Secret is "".
+// SetupLink creates the link with which the first administrator signs up. The link is written to a log that many
+// people can read, so it is created only once per database, and only if there is no administrator other than machine.
+// Otherwise Secret is empty.
 func (s *Store) SetupLink(ctx context.Context, machine string) (Link, error) {
 	l := Link{Secret: rand.Text(), Expires: s.now().Add(LinkLife)}
 	tag, err := s.Pool.Exec(ctx, `
@@ -31,7 +31,7 @@ func (s *Store) SetupLink(ctx context.Context, machine string) (Link, error) {
 		select '', $1, $2 where not exists (select from account where role = 'admin' and person <> $3 or password is not null)
 		on conflict do nothing`, digest(l.Secret), l.Expires, machine)
 	if err != nil {
-		return Link{}, fmt.Errorf("make the set-up link: %w", err)
+		return Link{}, fmt.Errorf("create the setup link: %w", err)
 	}
 	if tag.RowsAffected() == 0 {
 		return Link{}, nil
@@ -39,9 +39,9 @@ func (s *Store) SetupLink(ctx context.Context, machine string) (Link, error) {
 	return l, nil
 }
 
-// NewLink makes a link for a person, in the place of any earlier one and of the set-up
-// link. The password there is holds until it is used. The error wraps ErrUnknown where there
-// is no such person, ErrUnfit where the person is disabled.
+// NewLink creates a link for a user, and invalidates the user's earlier link and the setup link. The current password
+// remains valid until the link is used. The error wraps ErrUnknown if the user does not exist, and ErrUnfit if the
+// user is disabled.
 func (s *Store) NewLink(ctx context.Context, by Identity, person string) (Link, error) {
 	l := Link{Secret: rand.Text(), Expires: s.now().Add(LinkLife).Truncate(time.Second)}
 	err := s.people(ctx, func(tx pgx.Tx, all []User) error {
@@ -50,7 +50,7 @@ func (s *Store) NewLink(ctx context.Context, by Identity, person string) (Link, 
 		case u == nil:
 			return fmt.Errorf("there is no user %q: %w", person, ErrUnknown)
 		case u.Disabled != nil:
-			return fmt.Errorf("%w: %s is disabled; `edigw users enable` ends that", ErrUnfit, u.Person)
+			return fmt.Errorf("%w: %s is disabled; run `edigw users enable` first", ErrUnfit, u.Person)
 		}
 		l.Person = u.Person
 		makers, err := makersOf(ctx, tx, by)
@@ -69,13 +69,13 @@ func (s *Store) NewLink(ctx context.Context, by Identity, person string) (Link, 
 		return s.auditUser(ctx, tx, by, "user.link", l.Person, map[string]any{"expires": l.Expires})
 	})
 	if err != nil {
-		return Link{}, fmt.Errorf("make a link: %w", err)
+		return Link{}, fmt.Errorf("create a link: %w", err)
 	}
 	return l, nil
 }
 
-// LinkOf gives whose link it is, and does not use it up: mail scanners open links. The error
-// wraps ErrNotAuthenticated where it is unknown, used or expired.
+// LinkOf returns the user of a link without consuming it, since mail scanners open links. The error wraps
+// ErrNotAuthenticated if the link is unknown, used or expired.
 func (s *Store) LinkOf(ctx context.Context, secret string) (person string, err error) {
 	return s.linkOf(ctx, s.Pool, secret)
 }
@@ -83,7 +83,7 @@ func (s *Store) LinkOf(ctx context.Context, secret string) (person string, err e
 func (s *Store) linkOf(ctx context.Context, q querier, secret string) (string, error) {
 	rows, err := q.Query(ctx, `select person from account_link where sha256 = $1 and expires_at > $2`, digest(secret), s.now())
 	if err != nil {
-		return "", fmt.Errorf("look for a link: %w", err)
+		return "", fmt.Errorf("look up a link: %w", err)
 	}
 	person, err := pgx.CollectOneRow(rows, pgx.RowTo[string])
 	if errors.Is(err, pgx.ErrNoRows) {
@@ -92,9 +92,9 @@ func (s *Store) linkOf(ctx context.Context, q querier, secret string) (string, e
 	return person, err
 }
 
-// UseLink sets the password of a link's person, ends the person's sessions and begins a new
-// one. name is that of the first administrator, and means nothing to other links. Errors are
-// those of LinkOf, and ErrUnfit for name and password, which leave the link as it is.
+// UseLink sets the password of the link's user, ends their sessions and starts a new one. name is used only with the
+// setup link. It returns the errors of LinkOf, or ErrUnfit for an invalid name or password, in which case the link
+// stays valid.
 func (s *Store) UseLink(ctx context.Context, secret, name, password, from string) (session string, err error) {
 	person, err := s.LinkOf(ctx, secret)
 	if err != nil {

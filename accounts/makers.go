@@ -9,11 +9,12 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Local is the person whose token the gateway leaves on its own machine.
+// Local is the user whose token the gateway stores in its data directory.
 const Local = "local"
 
-// Makers are those who could hold a token or a password: who made the token or the link, who
-// made what that person had proved himself with, and so on; each with the last time he did.
+// Makers lists the users who could know a credential: whoever created the token or password link, whoever created that
+// user's credential, and so on. The values are the times at which they last did so. Dual approval uses it to detect
+// one person acting under two names.
 type Makers map[string]time.Time
 
 // makersOf gives, as JSON, those of what by makes now. The time is the database's, as that of

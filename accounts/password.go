@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// The length of a password, in characters. What it is made of is the person's choice.
+// Password length limits, in characters. There are no composition rules.
 const (
 	ShortestPassword = 12
 	longestPassword  = 256
@@ -51,11 +51,11 @@ func (c cost) derive(ctx context.Context, password string, salt []byte) (string,
 // too short, too long or the person's name.
 func hashPassword(ctx context.Context, person, password string) (string, error) {
 	if n := utf8.RuneCountInString(password); n < ShortestPassword || n > longestPassword {
-		return "", unfitField("password", "a password has %d to %d characters; a few words make a good one", ShortestPassword, longestPassword)
+		return "", unfitField("password", "a password must have %d to %d characters; try a phrase of several words", ShortestPassword, longestPassword)
 	}
 	first, _ := utf8.DecodeRuneInString(password)
 	if strings.EqualFold(password, person) || strings.Trim(password, string(first)) == "" {
-		return "", unfitField("password", "this password would be guessed at once; a few words make a good one")
+		return "", unfitField("password", "this password is too easy to guess; try a phrase of several words")
 	}
 	return presentCost.derive(ctx, password, []byte(rand.Text()))
 }
@@ -72,7 +72,7 @@ func isPassword(ctx context.Context, stored, password string) (bool, error) {
 			salt, err = base64.RawStdEncoding.DecodeString(rest)
 		}
 		if err != nil || c.passes == 0 || c.lanes == 0 {
-			return false, errors.New("the stored password is no argon2id; `edigw users link` sets another")
+			return false, errors.New("the stored password hash is not argon2id; reset it with `edigw users link`")
 		}
 	}
 	again, err := c.derive(ctx, password, salt)

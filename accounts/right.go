@@ -6,28 +6,26 @@ import (
 	"slices"
 )
 
-// Right says whether a person may see what stands in payloads, beside what the role allows.
-// The zero Right is ByRole.
+// Right overrides whether a user's role allows viewing payloads. The zero value means ByRole.
 type Right string
 
-// Who may see payloads.
+// The values of a Right.
 const (
 	ByRole   Right = "by_role" // operators, approvers and administrators
 	Granted  Right = "granted"
 	Withheld Right = "withheld"
 )
 
-// Rights is every value of a Right.
+// Rights lists every value of a Right.
 var Rights = []Right{ByRole, Granted, Withheld}
 
-// SeesPayloads reports whether who acts may read payloads and the values in them.
+// SeesPayloads reports whether the user may view payloads and their values.
 func (i Identity) SeesPayloads() bool {
 	return i.Payloads == Granted || i.Payloads != Withheld && i.Role.AtLeast(Operator)
 }
 
-// SetPayloads grants or withholds the right to see payloads, for sessions and tokens alike
-// and at once. The error wraps ErrUnknown if there is no such person, ErrUnfit if there is no
-// such value.
+// SetPayloads grants or withholds the right to view payloads, with immediate effect on sessions and tokens. The error
+// wraps ErrUnknown if the user does not exist, and ErrUnfit if right is invalid.
 func (s *Store) SetPayloads(ctx context.Context, by Identity, person string, right Right) (User, error) {
 	if !slices.Contains(Rights, right) {
 		return User{}, fmt.Errorf("%w: %q is not one of %v", ErrUnfit, right, Rights)

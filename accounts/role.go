@@ -1,9 +1,8 @@
-// Package accounts knows who may do what on the operators' side: people with
-// their roles, passwords and sessions, API tokens and the audit log. It owns the tables
+// Package accounts manages users, roles, passwords, sessions, API tokens and the audit log. It owns the tables
 // account, account_link, account_session, api_token and audit_entry.
 //
-// Who acts is a person; a token only proves which. That is why "never the
-// proposer" compares persons: two tokens of one person are not two people.
+// Actions are attributed to users, not tokens. Dual approval therefore compares users: two tokens of one user do not
+// count as two people.
 package accounts
 
 import (
@@ -12,23 +11,22 @@ import (
 	"strings"
 )
 
-// Role is what a person may do. Each role may do all that those before it may.
-// The zero Role may do nothing.
+// Role determines what a user may do. Each role includes the permissions of the lower roles. The zero Role has none.
 type Role string
 
-// The roles, the least first.
+// The roles, from least to most privileged.
 const (
-	Viewer   Role = "viewer"   // reads
-	Consumer Role = "consumer" // exports documents, and reports what it did with them
+	Viewer   Role = "viewer"   // has read access
+	Consumer Role = "consumer" // exports documents and reports their ERP status
 	Operator Role = "operator" // reviews drift, replays, proposes decisions
-	Approver Role = "approver" // approves what another person proposed
-	Admin    Role = "admin"    // partners, retention, tokens
+	Approver Role = "approver" // approves decisions proposed by another user
+	Admin    Role = "admin"    // manages partners, retention and tokens
 )
 
-// Roles is every role, the least first.
+// Roles lists every role, from least to most privileged.
 var Roles = []Role{Viewer, Consumer, Operator, Approver, Admin}
 
-// ParseRole reads a role by its name.
+// ParseRole returns the role with the given name.
 func ParseRole(name string) (Role, error) {
 	if r := Role(name); slices.Contains(Roles, r) {
 		return r, nil
@@ -40,8 +38,7 @@ func ParseRole(name string) (Role, error) {
 	return "", fmt.Errorf("role %q is not one of %s", name, strings.Join(names, ", "))
 }
 
-// AtLeast reports whether r may do what least may. Nothing is at least a role
-// that does not exist.
+// AtLeast reports whether r includes the permissions of least. It is false if least is not a valid role.
 func (r Role) AtLeast(least Role) bool {
 	have, need := slices.Index(Roles, r), slices.Index(Roles, least)
 	return need >= 0 && have >= need

@@ -12,15 +12,15 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// A session ends when it was not used for SessionIdle, and SessionLife after its sign-in.
+// A session expires after SessionIdle without use, or SessionLife after sign-in.
 const (
 	SessionIdle = 2 * time.Hour
 	SessionLife = 12 * time.Hour
 )
 
-// SignIn checks a password and gives the secret of a new session. from is the address that
-// asked, for the audit log. The error wraps ErrNotAuthenticated alike where the person is
-// unknown, disabled, without a password or has another.
+// SignIn verifies a password and returns the secret of a new session. from is the client address, for the audit log.
+// The error wraps ErrNotAuthenticated if the user is unknown, disabled or has no password, or if the password is
+// wrong.
 func (s *Store) SignIn(ctx context.Context, person, password, from string) (session string, err error) {
 	u, err := s.proved(ctx, person, password)
 	if err != nil {
@@ -36,8 +36,8 @@ func (s *Store) SignIn(ctx context.Context, person, password, from string) (sess
 	return session, err
 }
 
-// ChangePassword gives a person who knows the password another one, ends all of the person's
-// sessions and begins a new one. Errors are those of SignIn, and ErrUnfit for the new password.
+// ChangePassword verifies the old password, sets the new one, ends all of the user's sessions and starts a new one. It
+// returns the errors of SignIn, or ErrUnfit for an invalid new password.
 func (s *Store) ChangePassword(ctx context.Context, person, old, password, from string) (session string, err error) {
 	u, err := s.proved(ctx, person, old)
 	if err != nil {
@@ -68,16 +68,16 @@ func (s *Store) proved(ctx context.Context, person, password string) (User, erro
 	case err != nil:
 		return User{}, fmt.Errorf("check a password: %w", err)
 	case u.Person == "": // not named: people type their password there
-		return User{}, fmt.Errorf("%w: unknown person", ErrNotAuthenticated)
+		return User{}, fmt.Errorf("%w: unknown user", ErrNotAuthenticated)
 	case !right || u.Disabled != nil:
-		return User{}, fmt.Errorf("%w: not the password of %s", ErrNotAuthenticated, u)
+		return User{}, fmt.Errorf("%w: wrong password for %s", ErrNotAuthenticated, u)
 	}
 	return u, nil
 }
 
 func stillProved(all []User, u User) error {
 	if now := find(all, u.Person); now == nil || now.Disabled != nil || now.Password != u.Password {
-		return fmt.Errorf("%w: %s was changed meanwhile", ErrNotAuthenticated, u.Person)
+		return fmt.Errorf("%w: %s was modified concurrently", ErrNotAuthenticated, u.Person)
 	}
 	return nil
 }
@@ -107,14 +107,13 @@ func (s *Store) beginSession(ctx context.Context, tx pgx.Tx, u User, from string
 		with ended as (delete from account_session where created_at < $4)
 		insert into account_session (sha256, person, created_at, last_used_at) values ($1, $2, $3, $3)`,
 		digest(session), u.Person, now, now.Add(-SessionLife)); err != nil {
-		return "", fmt.Errorf("begin a session of %s: %w", u.Person, err)
+		return "", fmt.Errorf("start a session for %s: %w", u.Person, err)
 	}
 	return session, s.auditUser(ctx, tx, Identity{Person: u.Person, Role: u.Role}, "user.signed_in", u.Person, map[string]any{"from": from})
 }
 
-// Session finds whose session it is, with the role and rights that the person has now. used
-// says that the person asks, and not a page that keeps itself up to date. The error wraps
-// ErrNotAuthenticated where there is none, or it has ended.
+// Session returns the user of a session, with their current role and rights. used resets the idle timeout; pass false
+// for automatic page refreshes. The error wraps ErrNotAuthenticated if the session does not exist or has expired.
 func (s *Store) Session(ctx context.Context, session string, used bool) (who Identity, err error) {
 	now := s.now()
 	var last time.Time
@@ -127,12 +126,12 @@ func (s *Store) Session(ctx context.Context, session string, used bool) (who Ide
 		return Identity{}, fmt.Errorf("%w: no session", ErrNotAuthenticated)
 	}
 	if err != nil {
-		return Identity{}, fmt.Errorf("look for a session: %w", err)
+		return Identity{}, fmt.Errorf("look up a session: %w", err)
 	}
 	if used && now.Sub(last) >= time.Minute {
 		if _, err := s.Pool.Exec(ctx, `update account_session set last_used_at = $2 where sha256 = $1`, digest(session), now); err != nil {
 			// A database whose disk is full must not keep its operators out.
-			s.log().Warn("last use of a session not noted", "person", who.Person, "error", err)
+			s.log().Warn("recording the last use of a session failed", "person", who.Person, "error", err)
 		}
 	}
 	return who, nil
@@ -151,9 +150,9 @@ func digest(secret string) []byte {
 	return sum[:]
 }
 
-// DeviceMark is what a browser keeps to show that it has signed in under a name. It lets
-// nobody in. Its key is the password's hash, whose salt is secret, so a new password ends it.
-// "" where the person is unknown or has no password.
+// DeviceMark returns a cookie value that shows that a browser has signed in as the user before. It does not
+// authenticate. It is keyed by the password hash, so a new password invalidates it. It is empty if the user is unknown
+// or has no password.
 func (s *Store) DeviceMark(ctx context.Context, person string) (string, error) {
 	u, err := s.User(ctx, person)
 	if err != nil && !errors.Is(err, ErrUnknown) {

@@ -12,11 +12,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// StandingToken gives the one token that a place keeps for itself, such as a data
-// folder: its label is the place's own. Where known, the text that stands in the
-// place, is that token and still holds, it is given again, until n.Expires; else
-// there is a new one. Every other token of that person and label is revoked: its
-// text is gone, or somebody else's. Otherwise it is as FirstToken.
+// StandingToken returns the single token stored in a location such as a data directory, identified by its label. If
+// known, the token currently stored there, is still valid, it is extended to n.Expires and returned. Otherwise a new
+// one is created. All other tokens with that user and label are revoked. In other respects it behaves like FirstToken.
 func (s *Store) StandingToken(ctx context.Context, by Identity, n NewToken, known string) (plain string, id uuid.UUID, err error) {
 	if err := s.first(ctx, by, n); err != nil {
 		return "", id, err
@@ -46,7 +44,7 @@ func (s *Store) StandingToken(ctx context.Context, by Identity, n NewToken, know
 		return err
 	})
 	if err != nil {
-		return "", uuid.Nil, fmt.Errorf("standing token: %w", err)
+		return "", uuid.Nil, fmt.Errorf("issue the local token: %w", err)
 	}
 	return plain, id, nil
 }
@@ -77,8 +75,7 @@ func (s *Store) standing(ctx context.Context, tx pgx.Tx, person string, n NewTok
 	return others, err
 }
 
-// ProlongToken moves the end of a token that holds, which no person has to do for
-// a place that is in use. The error wraps ErrUnknown where it holds no more.
+// ProlongToken extends a valid token. The error wraps ErrUnknown if the token is no longer valid.
 func (s *Store) ProlongToken(ctx context.Context, id uuid.UUID, until time.Time) error {
 	err := s.Pool.QueryRow(ctx, `
 		update api_token set expires_at = $2
@@ -87,7 +84,7 @@ func (s *Store) ProlongToken(ctx context.Context, id uuid.UUID, until time.Time)
 		err = ErrUnknown
 	}
 	if err != nil {
-		return fmt.Errorf("prolong token %s: %w", id, err)
+		return fmt.Errorf("extend token %s: %w", id, err)
 	}
 	return nil
 }

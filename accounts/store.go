@@ -11,9 +11,9 @@ import (
 // Store keeps accounts and the audit log in PostgreSQL.
 type Store struct {
 	Pool  *pgxpool.Pool
-	Now   func() time.Time // nil is time.Now
-	NewID func() uuid.UUID // nil makes UUIDv7
-	Log   *slog.Logger     // nil is slog.Default
+	Now   func() time.Time // nil means time.Now
+	NewID func() uuid.UUID // nil means UUIDv7
+	Log   *slog.Logger     // nil means slog.Default
 }
 
 func (s *Store) log() *slog.Logger {

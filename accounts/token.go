@@ -17,22 +17,20 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// TokenPrefix begins every API token, so that secret scanners know it.
+// TokenPrefix starts every API token, so that secret scanners can recognise it.
 const TokenPrefix = "edigw_t_"
 
-// ErrNotAuthenticated is wrapped where a token does not prove anybody. The
-// wrapping says why, for the log; whoever showed the token learns only this.
+// ErrNotAuthenticated is wrapped by authentication failures. The wrapping error gives the reason for the log; clients
+// see only this one.
 var ErrNotAuthenticated = errors.New("not authenticated")
 
-// ErrUnknown is wrapped where a person or a token is named that does not exist,
-// or a token that is revoked already.
+// ErrUnknown is wrapped when a user or token does not exist, or a token is already revoked.
 var ErrUnknown = errors.New("unknown")
 
-// ErrUnfit is wrapped where a person or a token cannot be made as asked; the text
-// says why.
-var ErrUnfit = errors.New("cannot be made as asked")
+// ErrUnfit is wrapped when the requested user or token is invalid. The message gives the reason.
+var ErrUnfit = errors.New("invalid request")
 
-// FieldError is ErrUnfit because of one value.
+// FieldError is an ErrUnfit caused by one field.
 type FieldError struct {
 	Field string // person, role, label or password
 	Text  string
@@ -46,40 +44,40 @@ func unfitField(field, format string, args ...any) error {
 	return &FieldError{field, fmt.Sprintf(format, args...)}
 }
 
-// Identity is who acts.
+// Identity is an authenticated user.
 type Identity struct {
 	Person   string
-	Role     Role      // the lesser of the token's and the person's
+	Role     Role      // the lower of the token's and the user's role
 	TokenID  uuid.UUID // zero if no token was used
 	Payloads Right
-	Makers   Makers // of the token or password
+	Makers   Makers // who could know the token or password
 }
 
-// Token is what we keep of an API token: never its text.
+// Token describes an API token. The secret itself is never stored.
 type Token struct {
 	ID       uuid.UUID  `json:"id"`
 	Person   string     `json:"person"`
 	Role     Role       `json:"role"`
 	Label    string     `json:"label"`
 	Created  time.Time  `json:"created"`
-	Expires  *time.Time `json:"expires,omitempty"`   // first instant it is refused; nil is never
+	Expires  *time.Time `json:"expires,omitempty"`   // exclusive; nil means never
 	LastUsed *time.Time `json:"last_used,omitempty"` // to the minute
 	Revoked  *time.Time `json:"revoked,omitempty"`
 }
 
-// NewToken is what a token is to be.
+// NewToken holds the attributes of a token to create.
 type NewToken struct {
 	Person  string
 	Role    Role
 	Label   string
-	Expires time.Time // zero is never
+	Expires time.Time // zero means never
 }
 
-// CreateToken makes a token of 32 random bytes, gives its text, this once, and
-// writes the audit line. by is who asks for it. The error wraps ErrUnfit if it
-// cannot be as asked: the person must be there, and a name that is spelt wrong
-// must not become a second person; and who asks again because the answer was lost
-// must not leave a token behind that holds and that nobody knows.
+// CreateToken creates a token of 32 random bytes on behalf of by, writes the audit entry and returns the secret, which
+// cannot be retrieved later.
+//
+// The error wraps ErrUnfit if the request is invalid. The user must exist, so that a typo does not create a second
+// one. The label must be unused, so that a retry after a lost response does not leave an unknown valid token.
 func (s *Store) CreateToken(ctx context.Context, by Identity, n NewToken) (plain string, t Token, err error) {
 	return s.createToken(ctx, by, n, true)
 }
@@ -100,13 +98,13 @@ func (s *Store) createTokenTx(ctx context.Context, tx pgx.Tx, by Identity, n New
 		return "", Token{}, fmt.Errorf("%w: %w", ErrUnfit, err)
 	}
 	if !oneLine(n.Person, 100) {
-		return "", Token{}, unfitField("person", "a person's name must be printable, on one line, of at most 100 characters")
+		return "", Token{}, unfitField("person", "a user name must be one line of at most 100 printable characters")
 	}
 	if !oneLine(n.Label, 60) {
-		return "", Token{}, unfitField("label", "a label must be printable, on one line, of 1 to 60 characters")
+		return "", Token{}, unfitField("label", "a label must be one line of 1 to 60 printable characters")
 	}
 	if !n.Expires.IsZero() && !n.Expires.After(s.now()) {
-		return "", Token{}, fmt.Errorf("%w: it would be expired since %s", ErrUnfit, n.Expires.UTC().Format(time.RFC3339))
+		return "", Token{}, fmt.Errorf("%w: the expiry time %s is in the past", ErrUnfit, n.Expires.UTC().Format(time.RFC3339))
 	}
 	secret := make([]byte, 32)
 	if _, err := rand.Read(secret); err != nil {
@@ -156,11 +154,12 @@ func (s *Store) onlyOne(ctx context.Context, tx pgx.Tx, t Token) error {
 	if err != nil {
 		return err
 	}
-	return unfitField("label", "%s has a token %q with the role %s since %s, whose text is told only once: end it with `edigw tokens revoke %s`, or take another label", t.Person, t.Label, t.Role, made.UTC().Format(time.RFC3339), id)
+	return unfitField("label", "%s already has a token %q with role %s, created %s; its secret cannot be shown "+
+		"again: revoke it with `edigw tokens revoke %s`, or use another label", t.Person, t.Label, t.Role, made.UTC().Format(time.RFC3339), id)
 }
 
-// RevokeToken ends a token for good and writes the audit line. The error wraps
-// ErrUnknown if there is no such token, or it was revoked before.
+// RevokeToken permanently revokes a token and writes the audit entry. The error wraps ErrUnknown if the token does not
+// exist or is already revoked.
 func (s *Store) RevokeToken(ctx context.Context, by Identity, id uuid.UUID) error {
 	return pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error { return s.revokeTokenTx(ctx, tx, by, id) })
 }
@@ -192,23 +191,23 @@ func (s *Store) auditToken(ctx context.Context, tx pgx.Tx, by Identity, action s
 	return s.Audit(ctx, tx, Entry{Who: by.Person, Role: by.Role, Action: action, Subject: t.ID.String(), Detail: detail})
 }
 
-// TokenFilter narrows ListTokens; empty fields do not.
+// TokenFilter selects the results of ListTokens. Empty fields match everything.
 type TokenFilter struct {
 	Person string
 	Role   Role
-	State  string // TokenValid and its like
-	Before *Token // cursor: those before it; Created and ID count
-	Limit  int    // 0 is all
+	State  string // such as TokenValid
+	Before *Token // cursor; only Created and ID are used
+	Limit  int    // 0 means no limit
 }
 
-// The states of a token. One that was revoked is no longer told as expired.
+// The states of a token. Revoked takes precedence over expired.
 const (
 	TokenValid   = "valid"
 	TokenExpired = "expired"
 	TokenRevoked = "revoked"
 )
 
-// ListTokens gives tokens, revoked ones too, the latest first.
+// ListTokens returns the matching tokens, including revoked ones, newest first.
 func (s *Store) ListTokens(ctx context.Context, f TokenFilter) ([]Token, error) {
 	var created *time.Time
 	var id uuid.UUID
@@ -241,12 +240,12 @@ func (s *Store) ListTokens(ctx context.Context, f TokenFilter) ([]Token, error) 
 	return tokens, nil
 }
 
-// Authenticate finds who shows a token. The error wraps ErrNotAuthenticated if
-// it proves nobody; any other is ours.
+// Authenticate returns the user of a token. The error wraps ErrNotAuthenticated if the token is invalid; any other
+// error is internal.
 func (s *Store) Authenticate(ctx context.Context, plain string) (Identity, error) {
 	// No token of ours is longer: do not digest megabytes for a stranger.
 	if !strings.HasPrefix(plain, TokenPrefix) || len(plain) > 200 {
-		return Identity{}, fmt.Errorf("%w: not a token of ours", ErrNotAuthenticated)
+		return Identity{}, fmt.Errorf("%w: not an edigw API token", ErrNotAuthenticated)
 	}
 	// The index is asked for the digest, from whose timing nothing can be
 	// learned about a token.
@@ -265,7 +264,7 @@ func (s *Store) Authenticate(ctx context.Context, plain string) (Identity, error
 	case err != nil:
 		return Identity{}, fmt.Errorf("authenticate: %w", err)
 	case mayBe == nil:
-		return Identity{}, fmt.Errorf("%w: there is no user %s, whom token %s is for", ErrNotAuthenticated, who.Person, who.TokenID)
+		return Identity{}, fmt.Errorf("%w: user %s of token %s does not exist", ErrNotAuthenticated, who.Person, who.TokenID)
 	case disabled != nil:
 		return Identity{}, fmt.Errorf("%w: %s is disabled", ErrNotAuthenticated, who.Person)
 	case revoked != nil:
@@ -284,7 +283,7 @@ func (s *Store) Authenticate(ctx context.Context, plain string) (Identity, error
 			who.TokenID, now)
 		if err != nil {
 			// A database whose disk is full must not keep its operators out.
-			s.log().Warn("last use of a token not noted", "token", who.TokenID, "error", err)
+			s.log().Warn("recording the last use of a token failed", "token", who.TokenID, "error", err)
 		}
 	}
 	return who, nil

@@ -11,23 +11,22 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// ErrLastAdmin is wrapped where nobody would be left who may add people.
+// ErrLastAdmin is wrapped when a change would leave no administrator.
 var ErrLastAdmin = errors.New("this is the last administrator")
 
-// User is a person who may act. Names that differ in case alone are one person's:
-// who approves must not be the proposer spelt otherwise.
+// User is a user account. Names are case-insensitive, so that a proposer cannot approve under another spelling.
 type User struct {
 	Person   string     `json:"person"`
-	Role     Role       `json:"role"` // the most that a token of the person allows
+	Role     Role       `json:"role"` // also limits the user's tokens
 	Created  time.Time  `json:"created"`
 	Disabled *time.Time `json:"disabled,omitempty"`
-	Tokens   int        `json:"tokens"` // that prove the person now
+	Tokens   int        `json:"tokens"` // number of valid tokens
 	Payloads Right      `json:"payloads"`
-	Password string     `json:"-"` // its argon2id; "": the person cannot sign in
+	Password string     `json:"-"` // argon2id hash; empty if the user cannot sign in
 }
 
-// AddUser adds a person. by is who asks for it. The error wraps ErrUnfit if the
-// name is unfit or taken, by a disabled person too, or the role unknown.
+// AddUser creates a user on behalf of by. The error wraps ErrUnfit if the role is unknown, or the name is invalid or
+// taken, even by a disabled user.
 func (s *Store) AddUser(ctx context.Context, by Identity, person string, role Role) (u User, err error) {
 	err = s.people(ctx, func(tx pgx.Tx, all []User) error {
 		u, err = s.addUser(ctx, tx, all, by, person, role)
@@ -44,10 +43,11 @@ func (s *Store) addUser(ctx context.Context, tx pgx.Tx, all []User, by Identity,
 		return User{}, fmt.Errorf("%w: %w", ErrUnfit, err)
 	}
 	if !oneLine(person, 100) || strings.TrimSpace(person) != person {
-		return User{}, unfitField("person", "a person's name must be printable, on one line, of at most 100 characters, without space around it")
+		return User{}, unfitField("person", "a user name must be one line of at most 100 printable characters, "+
+			"without leading or trailing spaces")
 	}
 	if other := find(all, person); other != nil {
-		return User{}, unfitField("person", "a user named %s exists already; choose another name", other.Person)
+		return User{}, unfitField("person", "a user named %s already exists; choose another name", other.Person)
 	}
 	u := User{Person: person, Role: role, Payloads: ByRole, Created: s.now().Truncate(time.Microsecond)}
 	if _, err := tx.Exec(ctx, `insert into account (person, role, created_at) values ($1, $2, $3)`, u.Person, string(u.Role), u.Created); err != nil {
@@ -61,9 +61,8 @@ func (s *Store) addUser(ctx context.Context, tx pgx.Tx, all []User, by Identity,
 	return u, s.auditUser(ctx, tx, by, "user.added", u.Person, map[string]any{"role": role})
 }
 
-// SetRole gives a person another role. Tokens that were made for more allow no
-// more than it from now on. The error wraps ErrUnknown if there is no such person,
-// ErrUnfit if there is no such role, ErrLastAdmin if no administrator were left.
+// SetRole changes a user's role, which also limits their existing tokens. The error wraps ErrUnknown for an unknown
+// user, ErrUnfit for an unknown role, and ErrLastAdmin if no administrator would remain.
 func (s *Store) SetRole(ctx context.Context, by Identity, person string, role Role) (User, error) {
 	if _, err := ParseRole(string(role)); err != nil {
 		return User{}, fmt.Errorf("%w: %w", ErrUnfit, err)
@@ -75,9 +74,8 @@ func (s *Store) SetRole(ctx context.Context, by Identity, person string, role Ro
 	})
 }
 
-// Disable ends what a person may do, at once and with every token: those are
-// revoked, so that whoever is enabled again gets new ones, and a new password. Errors are those of
-// SetRole.
+// Disable disables a user immediately and revokes their tokens and password, so a re-enabled user needs new ones. It
+// returns the errors of SetRole.
 func (s *Store) Disable(ctx context.Context, by Identity, person string) (User, error) {
 	return s.change(ctx, by, person, "user.disabled", func(u *User) map[string]any {
 		if u.Disabled == nil {
@@ -90,7 +88,7 @@ func (s *Store) Disable(ctx context.Context, by Identity, person string) (User, 
 	})
 }
 
-// Enable lets a person who was disabled act again. Errors are those of SetRole.
+// Enable re-enables a disabled user. It returns the errors of SetRole.
 func (s *Store) Enable(ctx context.Context, by Identity, person string) (User, error) {
 	return s.change(ctx, by, person, "user.enabled", func(u *User) map[string]any {
 		u.Disabled = nil
@@ -112,7 +110,7 @@ func (s *Store) change(ctx context.Context, by Identity, person, action string, 
 			return nil
 		}
 		if before.mayAdd() && !anyAdmin(all) {
-			return fmt.Errorf("%s: %w; make another one first", u.Person, ErrLastAdmin)
+			return fmt.Errorf("%s: %w; add another one first", u.Person, ErrLastAdmin)
 		}
 		if _, err := tx.Exec(ctx, `update account set role = $2, disabled_at = $3, payloads = $4 where person = $1`, u.Person, string(u.Role), u.Disabled, string(u.Payloads)); err != nil {
 			return err
@@ -156,7 +154,7 @@ func (s *Store) people(ctx context.Context, do func(tx pgx.Tx, all []User) error
 	})
 }
 
-// Users gives everybody, disabled people too, by name.
+// Users returns all users, including disabled ones, ordered by name.
 func (s *Store) Users(ctx context.Context) ([]User, error) {
 	users, err := s.readUsers(ctx, s.Pool)
 	if err != nil {
@@ -165,7 +163,7 @@ func (s *Store) Users(ctx context.Context) ([]User, error) {
 	return users, nil
 }
 
-// User finds a person by name. The error wraps ErrUnknown if there is none.
+// User returns the named user. The error wraps ErrUnknown if there is none.
 func (s *Store) User(ctx context.Context, person string) (User, error) {
 	users, err := s.Users(ctx)
 	if err != nil {
@@ -225,7 +223,7 @@ func anyAdmin(all []User) bool {
 	return false
 }
 
-// String says who it is, in words.
+// String returns the name, role and state of the user.
 func (u User) String() string {
 	text := fmt.Sprintf("%s, %s", u.Person, u.Role)
 	if u.Disabled != nil {
@@ -252,7 +250,7 @@ func (s *Store) fits(ctx context.Context, tx pgx.Tx, n NewToken) (string, error)
 	}
 	u := find(all, n.Person)
 	if u == nil {
-		return "", unfitField("person", "there is no user %q; `edigw users add` adds one", n.Person)
+		return "", unfitField("person", "there is no user %q; create one with `edigw users add`", n.Person)
 	}
 	var disabled *time.Time
 	err = tx.QueryRow(ctx, `select role, disabled_at from account where person = $1 for no key update`, u.Person).Scan(&u.Role, &disabled)
@@ -260,9 +258,9 @@ func (s *Store) fits(ctx context.Context, tx pgx.Tx, n NewToken) (string, error)
 	case err != nil:
 		return "", err
 	case disabled != nil:
-		return "", unfitField("person", "%s is disabled; `edigw users enable` ends that", u.Person)
+		return "", unfitField("person", "%s is disabled; run `edigw users enable` first", u.Person)
 	case !u.Role.AtLeast(n.Role):
-		return "", unfitField("role", "%s has the role %s, and a token allows no more; `edigw users role` gives another one", u.Person, u.Role)
+		return "", unfitField("role", "%s has the role %s, and a token cannot have a higher one; change it with `edigw users role`", u.Person, u.Role)
 	}
 	return u.Person, nil
 }
@@ -275,10 +273,8 @@ func least(a, b Role) Role {
 	return a
 }
 
-// FirstToken makes a token for a person who need not be there yet: for whoever
-// holds the database itself, where nobody can be asked. Errors are those of
-// CreateToken, but for a label that is there already: who has lost the text takes
-// another.
+// FirstToken creates a token, and its user if necessary. It is for callers with direct database access. It returns the
+// errors of CreateToken, except that a label may be reused, so that a lost token can be replaced.
 func (s *Store) FirstToken(ctx context.Context, by Identity, n NewToken) (string, Token, error) {
 	if err := s.first(ctx, by, n); err != nil {
 		return "", Token{}, err

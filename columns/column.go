@@ -13,12 +13,12 @@ import (
 	"github.com/google/uuid"
 )
 
-// ErrText is what Queue gives for a value that PostgreSQL cannot hold as text:
-// no UTF-8, or a NUL in it. Parsers refuse such text, so it is our fault.
-var ErrText = errors.New("text that PostgreSQL cannot hold")
+// ErrText is returned for text that PostgreSQL cannot store: invalid UTF-8 or a NUL. Parsers reject such text, so it
+// indicates a bug in the gateway.
+var ErrText = errors.New("text that PostgreSQL cannot store")
 
-// Column is one column of many rows. The zero value has no rows. Its type is the
-// parameter's; each row is added by the method of that type, or by Null.
+// Column holds the values of one column for many rows. The zero value is empty. Add each value with the method that
+// matches the parameter's type, or with Null.
 type Column struct {
 	cells []byte // each its length, -1 for null, and its bytes
 	rows  int32
@@ -27,7 +27,7 @@ type Column struct {
 	err   error // the first
 }
 
-// Rows is how many there are.
+// Rows returns the number of values.
 func (c *Column) Rows() int { return int(c.rows) }
 
 // Null adds a null.
@@ -53,7 +53,7 @@ func (c *Column) fail(err error) {
 	}
 }
 
-// Text adds s, an empty one as it is.
+// Text adds s, even if it is empty.
 func (c *Column) Text(s string) {
 	for i := range len(s) {
 		if b := s[i]; b == 0 || b >= utf8.RuneSelf {
@@ -67,7 +67,7 @@ func (c *Column) Text(s string) {
 	c.cells = append(c.cells, s...)
 }
 
-// TextOrNull adds s, null where it is empty.
+// TextOrNull adds s, or null if it is empty.
 func (c *Column) TextOrNull(s string) {
 	if s == "" {
 		c.Null()
@@ -76,7 +76,7 @@ func (c *Column) TextOrNull(s string) {
 	c.Text(s)
 }
 
-// Bytes adds b as bytea, null where it is nil.
+// Bytes adds b as bytea, or null if it is nil.
 func (c *Column) Bytes(b []byte) {
 	if b == nil {
 		c.Null()
@@ -114,7 +114,7 @@ func (c *Column) Bool(v bool) {
 	}
 }
 
-// UUID adds u, null where it is zero.
+// UUID adds u, or null if it is zero.
 func (c *Column) UUID(u uuid.UUID) {
 	if u == uuid.Nil {
 		c.Null()
@@ -127,7 +127,7 @@ func (c *Column) UUID(u uuid.UUID) {
 // epoch is PostgreSQL's, from which dates and times are counted.
 var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// Date adds the day of t, as t's zone has it; null where t is zero.
+// Date adds the date of t in t's zone, or null if t is zero.
 func (c *Column) Date(t time.Time) {
 	if t.IsZero() {
 		c.Null()
@@ -141,7 +141,7 @@ func (c *Column) date(t time.Time) {
 	c.Int4(int32((time.Date(y, m, d, 0, 0, 0, 0, time.UTC).Unix() - epoch.Unix()) / (24 * 60 * 60)))
 }
 
-// Day adds a date in the form CCYY-MM-DD, null where it is empty.
+// Day adds a date in the form CCYY-MM-DD, or null if s is empty.
 func (c *Column) Day(s string) {
 	if s == "" {
 		c.Null()
@@ -149,7 +149,7 @@ func (c *Column) Day(s string) {
 	}
 	t, err := time.Parse(time.DateOnly, s)
 	if err != nil || t.Year() == 0 {
-		c.fail(fmt.Errorf("no such day: %q", shorten(s)))
+		c.fail(fmt.Errorf("invalid date %q", shorten(s)))
 		t = epoch
 	}
 	c.date(t)
@@ -158,7 +158,7 @@ func (c *Column) Day(s string) {
 // Time adds t as timestamptz, in microseconds.
 func (c *Column) Time(t time.Time) { c.Int8(t.UnixMicro() - epoch.UnixMicro()) }
 
-// JSON adds raw as jsonb, null where there is none.
+// JSON adds raw as jsonb, or null if it is empty.
 func (c *Column) JSON(raw []byte) {
 	if len(raw) == 0 {
 		c.Null()

@@ -6,8 +6,7 @@ import (
 	"fmt"
 )
 
-// Numeric adds a decimal in plain notation with its scale: digits, at most one
-// point between them, a minus before them.
+// Numeric adds a decimal in plain notation, keeping its scale: an optional minus sign, digits and at most one point.
 func (c *Column) Numeric(plain []byte) {
 	const negative = 0x4000
 	sign, digits := uint16(0), plain
@@ -16,7 +15,7 @@ func (c *Column) Numeric(plain []byte) {
 	}
 	whole, places, _ := bytes.Cut(digits, []byte{'.'})
 	if len(whole) == 0 || notDigits(whole) || notDigits(places) {
-		c.fail(fmt.Errorf("no decimal: %q", shorten(string(plain))))
+		c.fail(fmt.Errorf("invalid decimal %q", shorten(string(plain))))
 		c.Null()
 		return
 	}

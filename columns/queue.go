@@ -1,14 +1,13 @@
-// Package columns writes many rows with one statement: a column of all rows is one
-// parameter, an array in PostgreSQL's binary format ("Array", array_recv), encoded
-// without reflection and without an allocation for each value. The statement
-// unnests them in its select list, side by side:
+// Package columns writes many rows with one statement. Each column is one parameter: an array in PostgreSQL's binary
+// format, encoded without reflection or per-value allocation. The statement unnests the arrays in its select list:
 //
 //	insert into t (partner_id, a, b) select $1::text, unnest($2::text[]), unnest($3::int4[])
 //
-// There the server makes the rows one by one; in FROM it would store every column
-// of every row before it joins them. Rows are in the order they were added. A column
-// that has nothing but nulls is sent empty, which the select list fills up with
-// nulls: at least one column of a statement must have a value in every row.
+// In the select list the server streams the rows; in FROM it would materialise each column first. Rows keep their
+// order. An all-null column is sent as an empty array, which the select list pads with nulls, so at least one column
+// must have a value in every row.
+//
+// The package also builds the conditions and plans of paginated lists; see [Search].
 package columns
 
 import (
@@ -19,14 +18,14 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// Queue queues a statement. Each *Column in args is sent as an array. Where one
-// has an error, the batch fails with it before anything is sent.
+// Queue queues a statement, sending each *Column in args as an array. If a column has an error, the batch fails before
+// anything is sent.
 func Queue(b *pgx.Batch, sql string, args ...any) *pgx.QueuedQuery {
 	all := make([]any, 0, 1+len(args))
 	return b.Queue(sql, append(append(all, checked{}), args...)...)
 }
 
-// Err is the first error of the columns in args.
+// Err returns the first error of the columns in args.
 func Err(args ...any) error {
 	for _, a := range args {
 		if c, ok := a.(*Column); ok && c.err != nil {
@@ -46,8 +45,8 @@ var elements = []uint32{
 	pgtype.UUIDOID, pgtype.DateOID, pgtype.TimestamptzOID, pgtype.JSONBOID, pgtype.NumericOID,
 }
 
-// RewriteQuery implements pgx.QueryRewriter: the only place where pgx lets an
-// argument meet the connection before it is encoded. It rewrites nothing.
+// RewriteQuery implements pgx.QueryRewriter, the only hook that sees the connection before arguments are encoded. It
+// leaves the query unchanged.
 func (checked) RewriteQuery(_ context.Context, conn *pgx.Conn, sql string, args []any) (string, []any, error) {
 	if err := Err(args...); err != nil {
 		return "", nil, err
@@ -91,8 +90,8 @@ func (c codec) PlanEncode(m *pgtype.Map, oid uint32, format int16, value any) pg
 
 type plan struct{ element uint32 }
 
-// Encode implements pgtype.EncodePlan: dimensions, whether there are nulls, type
-// of the elements, then for the one dimension its length and lower bound.
+// Encode implements pgtype.EncodePlan. The header has the number of dimensions, a null flag, the element type, and the
+// length and lower bound of the single dimension.
 func (p plan) Encode(value any, buf []byte) ([]byte, error) {
 	c := value.(*Column) // PlanEncode saw that it is one
 	dimensions, nulls := uint32(1), uint32(0)

@@ -9,14 +9,14 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Search gathers the conditions of a list. Only what is asked for is written: a kept
-// plan of "x = $1 or $1 is null" has no index.
+// Search builds the WHERE clause of a list query. It includes only the requested conditions, because a cached plan for
+// "x = $1 or $1 is null" cannot use an index.
 type Search struct {
 	where []string
 	Args  []any
 }
 
-// Bind gives sql with a parameter for each ?, which stands for the next of args.
+// Bind replaces each ? in sql with a parameter for the next of args.
 func (s *Search) Bind(sql string, args ...any) string {
 	for _, arg := range args {
 		s.Args = append(s.Args, arg)
@@ -25,17 +25,17 @@ func (s *Search) Bind(sql string, args ...any) string {
 	return sql
 }
 
-// If adds a condition where it is asked for.
+// If adds a condition if asked is true.
 func (s *Search) If(asked bool, condition string, args ...any) {
 	if asked {
 		s.where = append(s.where, s.Bind(condition, args...))
 	}
 }
 
-// Is adds that a column has a value, unless that is empty.
+// Is adds an equality condition, unless value is empty.
 func (s *Search) Is(column, value string) { s.If(value != "", column+" = ?", value) }
 
-// Where gives the clause, or nothing.
+// Where returns the clause, or "" if there are no conditions.
 func (s *Search) Where() string {
 	if len(s.where) == 0 {
 		return ""
@@ -49,16 +49,15 @@ func (s *Search) Where() string {
 const asWritten = `select set_config('enable_sort', 'off', true), set_config('enable_incremental_sort', 'off', true),
 	set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true)`
 
-// AsWritten gives a batch whose statements are planned as that of Page is.
+// AsWritten returns a batch whose statements use the planner settings of Page.
 func AsWritten() *pgx.Batch {
 	b := &pgx.Batch{}
 	b.Queue(asWritten)
 	return b
 }
 
-// Page reads a page of a list by one plan for all values, which walks the index that has
-// the statement's order. Few rows that are to be found by another index, and then sorted,
-// stand in a subquery with "offset 0".
+// Page reads one page of a list with a generic plan that scans the index matching the statement's order. To find a few
+// rows by another index and then sort them, put them in a subquery with "offset 0".
 func Page[T any](ctx context.Context, pool *pgxpool.Pool, sql string, args []any, scan pgx.RowToFunc[T]) (list []T, err error) {
 	b := AsWritten()
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) (err error) {

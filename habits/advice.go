@@ -8,7 +8,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Advice is a setting that the evidence speaks for.
+// Advice is a setting recommended by the observed traffic.
 type Advice struct {
 	Setting string `json:"setting"`
 	Now     string `json:"now"`
@@ -16,7 +16,7 @@ type Advice struct {
 	Because string `json:"because"`
 }
 
-// Warning is a setting that the evidence contradicts.
+// Warning is a setting that conflicts with the observed traffic.
 type Warning struct {
 	Setting string `json:"setting"`
 	Text    string `json:"text"`
@@ -39,14 +39,14 @@ type cycle struct {
 func cycleOf(e *Evidence, series map[string]*Series) (c cycle, ok bool) {
 	if e.Reused.Count > 0 {
 		c.days = time.Duration(e.Reused.Shortest*int64(time.Second)).Hours() / 24
-		c.because = fmt.Sprintf("a control reference was used again after %s (on %s; %d were)", days(c.days), e.Reused.At.Format(time.DateOnly), e.Reused.Count)
+		c.because = fmt.Sprintf("a control reference was reused after %s (on %s; %d reused in total)", days(c.days), e.Reused.At.Format(time.DateOnly), e.Reused.Count)
 		ok = true
 	}
 	for _, s := range series {
 		for _, w := range s.Wraps {
 			if !ok || w.Days < c.days {
 				c.days = w.Days
-				c.because = fmt.Sprintf("control references began anew behind %d on %s: each is used again after %s", w.Numbers, w.At.Format(time.DateOnly), days(c.days))
+				c.because = fmt.Sprintf("control references restarted after %d on %s, so each is reused after %s", w.Numbers, w.At.Format(time.DateOnly), days(c.days))
 				ok = true
 			}
 		}
@@ -70,13 +70,14 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 		warnings = append(warnings, Warning{setting, fmt.Sprintf(format, args...)})
 	}
 
-	longest, seen := e.Transport, "under the same transport id"
+	longest, seen := e.Transport, "under the same transport ID"
 	if e.Interchange.Longest > longest.Longest || longest.Count == 0 {
 		longest, seen = e.Interchange, "of the same interchange"
 	}
 	repeat := float64(longest.Longest) / 86400
 	need := 0 // days that cover the longest repeat, with a margin
-	repeated := fmt.Sprintf("the longest repeat came after %s (%s, on %s; %d repeats of transport ids and %d of interchanges were seen)",
+	repeated := fmt.Sprintf("the latest duplicate arrived after %s (%s, on %s; %d duplicate transport IDs and %d "+
+		"duplicate interchanges seen)",
 		days(repeat), seen, longest.At.Format(time.DateOnly), e.Transport.Count, e.Interchange.Count)
 	if longest.Count > 0 {
 		need = int(math.Ceil(repeat*1.5)) + 1
@@ -91,15 +92,15 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 			suggest("dedup_window", dedup, need, repeated)
 		}
 		if float64(retry) < repeat {
-			warn("retry_window", "it is %s, and %s", window(retry), repeated)
+			warn("retry_window", "is %s, but %s", window(retry), repeated)
 		}
 		if float64(dedup) < repeat {
-			warn("dedup_window", "it is %s, and %s: a repeat as late would be processed anew", window(dedup), repeated)
+			warn("dedup_window", "is %s, but %s: a duplicate that late would be processed again", window(dedup), repeated)
 		} else if dedup < need {
-			warn("dedup_window", "it is %s, and %s: that leaves too little margin", window(dedup), repeated)
+			warn("dedup_window", "is %s, but %s: the margin is too small", window(dedup), repeated)
 		}
 		if reuse > 0 && float64(reuse) < repeat {
-			warn("reuse_after", "it is %s, and %s: changed content that comes as late would be taken for a new interchange", window(reuse), repeated)
+			warn("reuse_after", "is %s, but %s: changed content that late would be treated as a new interchange", window(reuse), repeated)
 		}
 	}
 	switch {
@@ -108,22 +109,23 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 	case again:
 		within := int(math.Floor(c.days * 0.8))
 		if reuse > 0 && float64(reuse) > c.days {
-			warn("reuse_after", "it is %s, and %s: a number that is used again before is a drift", window(reuse), c.because)
+			warn("reuse_after", "is %s, but %s: earlier reuse is reported as drift", window(reuse), c.because)
 		}
 		if reuse == 0 && float64(dedup) > c.days && p.Policy.ControlReference == "unique" {
-			warn("dedup_window", "it is %s and reuse_after is off, and %s: numbers will meet keys that still stand, and be drifts", window(dedup), c.because)
+			warn("dedup_window", "is %s and reuse_after is off, but %s: reused references will match stored keys and be reported as drift", window(dedup), c.because)
 		}
 		if within > need && within > 0 && p.Policy.ControlReference == "unique" {
 			if reuse == 0 || float64(reuse) > c.days || float64(reuse) < repeat {
 				suggest("reuse_after", reuse, within, c.because)
 			}
 		} else if p.Policy.ControlReference == "unique" && within <= need {
-			advice = append(advice, Advice{"control_reference", p.Policy.ControlReference, "unique_per_day", c.because + ", and " + repeated + ": the day has to tell them apart"})
+			advice = append(advice, Advice{"control_reference", p.Policy.ControlReference, "unique_per_day", c.because + ", and " + repeated + ": the date is needed to distinguish them"})
 		}
 	}
 	if r := e.Reused; r.Soon >= 5 && r.Soon*5 > e.Deliveries && p.Policy.ControlReference != "unreliable" {
 		advice = append(advice, Advice{"control_reference", p.Policy.ControlReference, "unreliable",
-			fmt.Sprintf("%d of %d deliveries had another content under a control reference of the same week: it says nothing", r.Soon, e.Deliveries)})
+			fmt.Sprintf("%d of %d deliveries reused a control reference within a week with different content, so it "+
+				"does not identify an interchange", r.Soon, e.Deliveries)})
 	}
 	return advice, warnings
 }
@@ -131,11 +133,11 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 // rests says on what advice rests.
 func rests(e *Evidence) string {
 	if e.Deliveries == 0 {
-		return "nothing was received yet"
+		return "nothing has been received yet"
 	}
 	text := fmt.Sprintf("%d deliveries on %d days, from %s to %s", e.Deliveries, e.Days, e.First.Format(time.DateOnly), e.Last.Format(time.DateOnly))
 	if e.Deliveries < fewestDeliveries || e.Days < fewestDays {
-		text += fmt.Sprintf(": too few for advice, which takes %d deliveries on %d days", fewestDeliveries, fewestDays)
+		text += fmt.Sprintf(": too few for recommendations, which need %d deliveries on %d days", fewestDeliveries, fewestDays)
 	}
 	return text
 }

@@ -1,9 +1,7 @@
-// Package habits learns from the journal what partners usually do: how late they send
-// again, how they count their interchanges, and when something arrives. From that it
-// advises on windows, sees a number that is missing (a lost file), and a partner who has
-// fallen silent.
+// Package habits derives traffic baselines from the journal: how late each partner resends, how it numbers its
+// interchanges, and when it delivers. From these it recommends retention settings and detects sequence gaps and silent
+// partners.
 //
-// It reads what was received after it was answered and writes nothing of a delivery's own;
-// it owns the tables habit, habit_series, habit_pass, habit_outage and sequence_gap. What
-// it keeps are sums, so that the evidence outlives the purge.
+// It runs in the background and adds no work to a delivery. It owns the tables habit, habit_series, habit_pass,
+// habit_outage and sequence_gap, and stores only aggregates, so the baselines outlive the purge.
 package habits

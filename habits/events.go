@@ -25,19 +25,19 @@ type silentTold struct {
 }
 
 func (w *Watcher) silentEvent(p *partners.Partner, h *habit, id uuid.UUID) outbox.Event {
-	heard := "nothing was ever received from him"
+	heard := "it has never delivered anything"
 	if h.Heard != nil {
-		heard = "the last delivery came " + stamp(*h.Heard)
+		heard = "the last one arrived at " + stamp(*h.Heard)
 	}
 	return outbox.Event{Partner: p.ID, ID: id, Month: eventMonth(w.Now(), p), Kind: outbox.KindEvent, Type: outbox.PartnerSilent, Subject: p.ID,
 		Data: silentTold{SilentSince: utc(h.SilentSince), Heard: utc(h.Heard), ExpectedBy: utc(h.ExpectedBy), Setting: h.Silence,
-			Words: fmt.Sprintf("%s is silent: something was to come by %s, and %s", p.ID, stamp(*h.ExpectedBy), heard)}}
+			Words: fmt.Sprintf("%s is silent: a delivery was expected by %s, and %s", p.ID, stamp(*h.ExpectedBy), heard)}}
 }
 
 func (w *Watcher) heardEvent(p *partners.Partner, h *habit, at time.Time, because string) outbox.Event {
-	words := fmt.Sprintf("%s was heard again %s, after a silence that was told %s", p.ID, stamp(at), stamp(*h.SilentSince))
+	words := fmt.Sprintf("%s delivered again at %s, after being reported silent at %s", p.ID, stamp(at), stamp(*h.SilentSince))
 	if because != "" {
-		words = fmt.Sprintf("%s is no longer taken for silent: %s", p.ID, because)
+		words = fmt.Sprintf("%s is no longer considered silent: %s", p.ID, because)
 	}
 	return outbox.Event{Partner: p.ID, ID: w.NewID(), Month: eventMonth(w.Now(), p), Kind: outbox.KindEvent, Type: outbox.PartnerHeard, Subject: p.ID,
 		Data: silentTold{SilentSince: utc(h.SilentSince), Heard: utc(h.Heard), Setting: wordOf(p), Because: because, Words: words}}
@@ -51,13 +51,13 @@ type gapTold struct {
 
 func gapEvent(g *Gap, id uuid.UUID, month time.Time) outbox.Event {
 	return outbox.Event{Partner: g.Partner, ID: id, Month: month, Kind: outbox.KindEvent, Type: outbox.SequenceGap, Subject: g.Partner + "/" + g.ID.String(),
-		Data: gapTold{g, fmt.Sprintf("%s sent %s and then %s: %s did not come", g.Partner, g.Before, g.After, listed(g.Missing))}}
+		Data: gapTold{g, fmt.Sprintf("%s sent %s and then %s; missing: %s", g.Partner, g.Before, g.After, listed(g.Missing))}}
 }
 
 func closedEvent(g *Gap, id uuid.UUID, month time.Time) outbox.Event {
-	words := fmt.Sprintf("%s of %s came %s", listed(g.References), g.Partner, stamp(*g.Closed))
+	words := fmt.Sprintf("%s from %s arrived at %s", listed(g.References), g.Partner, stamp(*g.Closed))
 	if g.Cause == Dismissed {
-		words = fmt.Sprintf("%s of %s did not come; %s closed the gap: %s", listed(g.Missing), g.Partner, g.By, g.Reason)
+		words = fmt.Sprintf("%s from %s did not arrive; %s closed the gap: %s", listed(g.Missing), g.Partner, g.By, g.Reason)
 	}
 	return outbox.Event{Partner: g.Partner, ID: id, Month: month, Kind: outbox.KindEvent, Type: outbox.SequenceGapClosed, Subject: g.Partner + "/" + g.ID.String(),
 		Data: gapTold{g, words}}
@@ -78,7 +78,7 @@ func queueEvent(ctx context.Context, tx pgx.Tx, e outbox.Event) error {
 		return err
 	}
 	if err := tx.SendBatch(ctx, &b).Close(); err != nil {
-		return fmt.Errorf("tell %s of %s: %w", e.Type, e.Partner, err)
+		return fmt.Errorf("write event %s for %s: %w", e.Type, e.Partner, err)
 	}
 	return nil
 }

@@ -2,24 +2,24 @@ package habits
 
 import "time"
 
-// Evidence is what all deliveries of a partner came to.
+// Evidence summarises all deliveries of a partner.
 type Evidence struct {
 	Deliveries int64     `json:"deliveries"`
-	Days       int       `json:"days"` // on which something came, UTC
+	Days       int       `json:"days"` // UTC days with a delivery
 	First      time.Time `json:"first"`
 	Last       time.Time `json:"last"`
 
-	Transport   Repeats `json:"transport"`   // under the same transport id
+	Transport   Repeats `json:"transport"`   // with the same transport ID
 	Interchange Repeats `json:"interchange"` // of the same interchange
-	Reused      Reuse   `json:"reused"`      // control references with another content
+	Reused      Reuse   `json:"reused"`      // control references reused with different content
 	Rhythm      Rhythm  `json:"rhythm,omitempty"`
 }
 
-// Repeats are copies of what was received before.
+// Repeats summarises duplicates.
 type Repeats struct {
 	Count   int64     `json:"count"`
-	Longest int64     `json:"longest"` // seconds between the first delivery and a copy
-	At      time.Time `json:"at"`      // of that copy
+	Longest int64     `json:"longest"` // longest delay between a first delivery and its duplicate, in seconds
+	At      time.Time `json:"at"`      // arrival of that duplicate
 }
 
 func (r *Repeats) add(gap time.Duration, at time.Time) {
@@ -32,12 +32,12 @@ func (r *Repeats) add(gap time.Duration, at time.Time) {
 	}
 }
 
-// Reuse is control references that came again with another content. Within a week it is
-// no cycle, but a mistake, a change, or a reference that says nothing.
+// Reuse summarises control references that were reused with different content. Reuse within a week indicates a
+// mistake, a correction or a meaningless reference, not a counter that wraps.
 type Reuse struct {
 	Soon     int64     `json:"soon"`     // within a week
-	Count    int64     `json:"count"`    // after more than that
-	Shortest int64     `json:"shortest"` // seconds since the last delivery before, of Count
+	Count    int64     `json:"count"`    // after more than a week
+	Shortest int64     `json:"shortest"` // shortest interval among Count, in seconds
 	At       time.Time `json:"at"`
 }
 

@@ -17,17 +17,17 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Gap is numbers of a series that did not come: lost files.
+// Gap is a run of control references that did not arrive, which suggests lost files.
 type Gap struct {
 	Partner    string     `json:"partner"`
 	ID         uuid.UUID  `json:"gap_id"`
 	Series     string     `json:"series"`
 	Test       bool       `json:"test"`
-	References []string   `json:"references"` // all that were missing
-	Missing    []string   `json:"missing"`    // those that still are
-	Before     string     `json:"before"`     // the neighbours
+	References []string   `json:"references"` // all that were originally missing
+	Missing    []string   `json:"missing"`    // those still missing
+	Before     string     `json:"before"`     // the references on either side
 	After      string     `json:"after"`
-	Since      time.Time  `json:"since"` // when the one behind it came
+	Since      time.Time  `json:"since"` // arrival of the reference after the gap
 	Opened     time.Time  `json:"opened_at"`
 	Closed     *time.Time `json:"closed_at,omitempty"`
 	Cause      string     `json:"cause,omitempty"` // arrived or dismissed
@@ -39,7 +39,7 @@ type Gap struct {
 	touched          bool
 }
 
-// The causes of a gap's end.
+// The reasons for closing a gap.
 const (
 	Arrived   = "arrived"
 	Dismissed = "dismissed"
@@ -189,12 +189,12 @@ func (w *Watcher) open(ctx context.Context, tx pgx.Tx, p *partners.Partner, name
 	return queueEvent(ctx, tx, gapEvent(g, w.NewID(), eventMonth(now, p)))
 }
 
-// Store reads habits and gaps for people: the API, the metrics, the command line.
+// Store reads baselines and gaps for the API, metrics and command line.
 type Store struct {
 	Pool *pgxpool.Pool
 }
 
-// GapFilter narrows Gaps. Zero fields take everything.
+// GapFilter selects the results of Gaps. Zero fields match everything.
 type GapFilter struct {
 	Partner string
 	State   string // open, closed
@@ -202,13 +202,13 @@ type GapFilter struct {
 	Limit   int
 }
 
-// GapRef names a gap.
+// GapRef identifies a gap.
 type GapRef struct {
 	Partner string
 	ID      uuid.UUID
 }
 
-// Gaps lists gaps, the latest first.
+// Gaps lists gaps, newest first.
 func (s Store) Gaps(ctx context.Context, f GapFilter) ([]*Gap, error) {
 	var id *uuid.UUID
 	var partner string
@@ -231,8 +231,7 @@ func (s Store) Gaps(ctx context.Context, f GapFilter) ([]*Gap, error) {
 	return list, nil
 }
 
-// Dismiss closes an open gap by hand: nothing was lost, or it is known what became of it.
-// ErrNoGap.
+// Dismiss returns the change with which an operator closes an open gap. It fails with ErrNoGap if there is none.
 func Dismiss(p *partners.Partner, id uuid.UUID, person, reason string, now time.Time, event uuid.UUID) outbox.Change {
 	return func(ctx context.Context, tx pgx.Tx) error {
 		rows, err := tx.Query(ctx, `

@@ -38,14 +38,14 @@ func lockHabit(ctx context.Context, tx pgx.Tx, partner string, now time.Time) (h
 	if _, err := tx.Exec(ctx, `
 		insert into habit (partner_id, delivery_id, seq, evidence, silence, counted_from) values ($1, $2, 0, '{}', '', $3)
 		on conflict do nothing`, partner, uuid.Nil, now); err != nil {
-		return h, fmt.Errorf("begin a habit: %w", err)
+		return h, fmt.Errorf("create a baseline: %w", err)
 	}
 	rows, err := tx.Query(ctx, `select `+habitColumns+` from habit where partner_id = $1 for update`, partner)
 	if err != nil {
-		return h, fmt.Errorf("read a habit: %w", err)
+		return h, fmt.Errorf("read a baseline: %w", err)
 	}
 	if h, err = pgx.CollectExactlyOneRow(rows, scanHabit); err != nil {
-		return h, fmt.Errorf("read a habit: %w", err)
+		return h, fmt.Errorf("read a baseline: %w", err)
 	}
 	return h, nil
 }
@@ -57,7 +57,7 @@ func (h *habit) write(ctx context.Context, tx pgx.Tx) error {
 		where partner_id = $1`,
 		h.Mark.Partner, h.Mark.ID, h.Mark.Seq, h.Evidence, h.Silence, h.Heard, h.CountedFrom, h.ExpectedAt, h.ExpectedBy, h.SilentSince, h.SilentEvent)
 	if err != nil {
-		return fmt.Errorf("write a habit: %w", err)
+		return fmt.Errorf("write a baseline: %w", err)
 	}
 	return nil
 }
@@ -151,5 +151,5 @@ func (w *Watcher) heard(ctx context.Context, tx pgx.Tx, p *partners.Partner, h *
 	return nil
 }
 
-// ErrNoGap: there is no such gap, or it is closed.
-var ErrNoGap = errors.New("there is no such open gap")
+// ErrNoGap reports that a gap does not exist or is closed.
+var ErrNoGap = errors.New("no such open gap")

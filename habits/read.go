@@ -12,10 +12,10 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Report is what a partner's deliveries show of his habits.
+// Report describes a partner's traffic baseline.
 type Report struct {
 	Partner     string        `json:"partner"`
-	Rests       string        `json:"rests_on"` // in words
+	Rests       string        `json:"rests_on"` // description of the underlying data
 	Deliveries  int64         `json:"deliveries"`
 	Days        int           `json:"days"`
 	First       *time.Time    `json:"first_at,omitempty"`
@@ -29,14 +29,14 @@ type Report struct {
 	Warnings    []Warning     `json:"warnings"`
 }
 
-// RepeatsReport is Repeats for people.
+// RepeatsReport is the API form of Repeats.
 type RepeatsReport struct {
 	Count   int64      `json:"count"`
 	Longest int64      `json:"longest_seconds"`
 	At      *time.Time `json:"longest_at,omitempty"`
 }
 
-// ReuseReport is Reuse for people.
+// ReuseReport is the API form of Reuse.
 type ReuseReport struct {
 	Soon     int64      `json:"within_a_week"`
 	Later    int64      `json:"later"`
@@ -44,23 +44,23 @@ type ReuseReport struct {
 	At       *time.Time `json:"shortest_at,omitempty"`
 }
 
-// SeriesSeen is a series of references that is counted, or seems not to be.
+// SeriesSeen describes a series of control references, and whether it is sequential.
 type SeriesSeen struct {
 	Series  string    `json:"series"`
 	Test    bool      `json:"test"`
 	Counts  bool      `json:"counts"`
-	Last    string    `json:"last,omitempty"` // the highest reference of what is counted
+	Last    string    `json:"last,omitempty"` // highest reference of a sequential series
 	Step    int64     `json:"step,omitempty"`
-	Numbers int       `json:"numbers"`        // that came
-	Settle  int64     `json:"settle_seconds"` // how long one may be missing
+	Numbers int       `json:"numbers"`        // references received
+	Settle  int64     `json:"settle_seconds"` // how long a reference may be missing before a gap opens
 	LastAt  time.Time `json:"last_at"`
 	Wraps   []Wrap    `json:"wraps,omitempty"`
 }
 
-// Silence is how a partner's silence stands.
+// Silence is the state of silence detection for a partner.
 type Silence struct {
 	Setting     string     `json:"setting"`
-	Hours       int        `json:"hours_known"` // in which something came, that the rhythm is learned from
+	Hours       int        `json:"hours_known"` // hours with a delivery, from which the schedule is learned
 	Heard       *time.Time `json:"heard_at,omitempty"`
 	ExpectedAt  *time.Time `json:"expected_at,omitempty"`
 	ExpectedBy  *time.Time `json:"expected_by,omitempty"`
@@ -70,15 +70,15 @@ type Silence struct {
 // mostShown are the series that a report names, the latest first.
 const mostShown = 50
 
-// Of gives a partner's habits.
+// Of returns the baseline of a partner.
 func (s Store) Of(ctx context.Context, p *partners.Partner) (*Report, error) {
 	rows, err := s.Pool.Query(ctx, `select `+habitColumns+` from habit where partner_id = $1`, p.ID)
 	if err != nil {
-		return nil, fmt.Errorf("read a habit: %w", err)
+		return nil, fmt.Errorf("read a baseline: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, scanHabit)
 	if err != nil {
-		return nil, fmt.Errorf("read a habit: %w", err)
+		return nil, fmt.Errorf("read a baseline: %w", err)
 	}
 	var h habit
 	if len(list) > 0 {
@@ -129,26 +129,26 @@ func orNone(t time.Time) *time.Time {
 	return utc(&t)
 }
 
-// Standing is how a partner's silence and gaps stand, for the metrics.
+// Standing holds a partner's silence and gap figures, for metrics.
 type Standing struct {
 	Partner    string
 	Silent     bool
 	ExpectedBy *time.Time
-	Gaps       int // open ones, without those of test interchanges
+	Gaps       int // open gaps, excluding test interchanges
 }
 
-// Standings gives all of them that are known.
+// Standings returns the figures of every partner with a baseline.
 func (s Store) Standings(ctx context.Context) ([]Standing, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select h.partner_id, h.silent_since is not null, h.expected_by, coalesce(g.count, 0)
 		from habit h left join (
 			select partner_id, count(*) as count from sequence_gap where closed_at is null and not test group by partner_id) as g on g.partner_id = h.partner_id`)
 	if err != nil {
-		return nil, fmt.Errorf("how partners' habits stand: %w", err)
+		return nil, fmt.Errorf("read baseline metrics: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[Standing])
 	if err != nil {
-		return nil, fmt.Errorf("how partners' habits stand: %w", err)
+		return nil, fmt.Errorf("read baseline metrics: %w", err)
 	}
 	return list, nil
 }

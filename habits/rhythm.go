@@ -5,11 +5,10 @@ import (
 	"time"
 )
 
-// Rhythm is when something arrived: the hours in which anything did, since 1970, ascending.
-// A burst of a hundred files is one hour.
+// Rhythm lists the hours since 1970 in which a delivery arrived, in ascending order. A burst counts once.
 type Rhythm []int64
 
-// Span is a time in which nobody could have been heard.
+// Span is an outage, during which no delivery could have arrived.
 type Span struct{ From, To time.Time }
 
 const (
@@ -33,10 +32,10 @@ func (r *Rhythm) hear(at time.Time) {
 	*r = (*r)[max(i, len(*r)-mostHours):]
 }
 
-// Usual is what a rhythm says of the next arrival.
+// Usual predicts the next delivery.
 type Usual struct {
-	At time.Time // by when the next one is usual
-	By time.Time // by when it is that nobody has been heard for so long
+	At time.Time // when it is usually due
+	By time.Time // when the partner counts as silent
 }
 
 // expect says when the next arrival is due after from; false where too little is known.

@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// Reference is what an interchange key says of who counts, and how far he is.
+// Reference is an interchange key split into a series and a sequence number.
 type Reference struct {
-	Series string // the key without what counts: syntax, addresses, the prefix and length of the number
+	Series string // the key without the number: syntax, addresses, prefix and number length
 	Test   bool
 	Number int64
-	Width  int // digits of a number that has leading zeros; 0: it has none
+	Width  int // digits of a zero-padded number; 0 if it is not padded
 }
 
 // Longest number that is taken for one that is counted: more digits hold a time or are
@@ -23,12 +23,11 @@ var (
 	trailing = regexp.MustCompile(`[0-9]+$`)
 )
 
-// ReferenceOf reads an interchange key (dedup.InterchangeKey); false where it holds no
-// number: a digest, a file without interchange, a reference that ends in no digit.
+// ReferenceOf parses an interchange key (see dedup.InterchangeKey). It returns false if the key has no sequence
+// number: a digest, a file without an interchange, or a reference that does not end in a digit.
 //
-// UNB 0026 stays in the series: whoever has key_includes_application counts for each
-// application. A date at the end does not: the numbers go on or begin anew on the next day,
-// and which of both is seen.
+// UNB 0026 is part of the series, since a partner with key_includes_application counts per application. A trailing
+// date is not: whether numbers continue or restart each day is detected from the traffic.
 func ReferenceOf(key string) (Reference, bool) {
 	fields := splitKey(key)
 	syntax := fields[0]

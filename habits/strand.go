@@ -7,49 +7,49 @@ import (
 	"time"
 )
 
-// Series is what was seen of one series of references: strands of numbers that are
-// counted, and what fits none of them.
+// Series holds the observations of one series of references: its sequential runs (strands) and the numbers that fit
+// none.
 //
-// A sender may count several things in one series, a counter for each of its sub-addresses
-// say, or begin anew at a new year: each is a strand. Numbers at random make none.
+// A sender may use several counters in one series, for example one per sub-address, or restart each year. Each counter
+// is a strand. Random numbers form no strand.
 type Series struct {
 	Strands []*Strand `json:"strands,omitempty"`
-	Loose   []Seen    `json:"loose,omitempty"` // arrivals that fit no strand, the latest ones
+	Loose   []Seen    `json:"loose,omitempty"` // recent numbers that fit no strand
 	Width   int       `json:"width,omitempty"`
-	Wraps   []Wrap    `json:"wraps,omitempty"` // the latest ones
-	Numbers int       `json:"numbers"`         // that came
-	Late    []int64   `json:"late,omitempty"`  // seconds by which numbers came behind a later one, the latest ones
+	Wraps   []Wrap    `json:"wraps,omitempty"` // recent restarts
+	Numbers int       `json:"numbers"`         // numbers received
+	Late    []int64   `json:"late,omitempty"`  // recent delays of out-of-order numbers, in seconds
 }
 
-// Strand is numbers that follow each other.
+// Strand is a run of consecutive numbers.
 type Strand struct {
-	Low   int64     `json:"low"`  // the first that was seen of this round
+	Low   int64     `json:"low"`  // first number seen since the last restart
 	Head  int64     `json:"head"` // the highest
 	Step  int64     `json:"step"`
-	Since time.Time `json:"since"` // of Low
-	Last  time.Time `json:"last"`  // of the latest arrival
+	Since time.Time `json:"since"` // arrival of Low
+	Last  time.Time `json:"last"`  // latest arrival
 	Wait  []Missing `json:"wait,omitempty"`
 }
 
-// Seen is a number that came.
+// Seen is a received number.
 type Seen struct {
 	N  int64     `json:"n"`
 	At time.Time `json:"at"`
 }
 
-// Missing is a number that did not come in its turn and still may.
+// Missing is a skipped number that may still arrive.
 type Missing struct {
 	N      int64     `json:"n"`
-	At     time.Time `json:"at"` // when the one behind it came
+	At     time.Time `json:"at"` // arrival of the next higher number
 	Before int64     `json:"before"`
 	After  int64     `json:"after"`
 }
 
-// Wrap is a strand that began anew: its numbers are used again.
+// Wrap records that a strand restarted and reuses its numbers.
 type Wrap struct {
 	At      time.Time `json:"at"`
-	Numbers int64     `json:"numbers"` // the highest before it began anew
-	Days    float64   `json:"days"`    // from one use of a number to the next
+	Numbers int64     `json:"numbers"` // highest number before the restart
+	Days    float64   `json:"days"`    // interval between two uses of a number
 }
 
 const (
@@ -70,7 +70,7 @@ const (
 	longestSettle  = 48 * time.Hour
 )
 
-// Counts reports whether the sender is seen to count.
+// Counts reports whether the sender uses sequential references.
 func (s *Series) Counts() bool { return len(s.Strands) > 0 }
 
 // add takes an arrival, in the order of arrival. back: the number was one that was waited
@@ -141,9 +141,8 @@ func (s *Series) late(d time.Duration) {
 	}
 }
 
-// Settle is how long a number may be missing before it is lost: twice as long as numbers
-// usually were that came late. One that came late alone of all teaches nothing: it was lost
-// and sent again.
+// Settle returns how long a number may be missing before it counts as lost: twice the usual delay of out-of-order
+// numbers. A single late number is ignored, since it was probably lost and resent.
 func (s *Series) Settle() time.Duration {
 	late := slices.Sorted(slices.Values(s.Late))
 	late = late[:max(0, len(late)-1-len(late)/8)]

@@ -211,7 +211,7 @@ func forgetSeries(ctx context.Context, tx pgx.Tx, partner string) error {
 			select series from habit_series where partner_id = $1
 			order by state ? 'strands' desc, last_at desc offset $2)`, partner, mostSeries)
 	if err != nil {
-		return fmt.Errorf("forget series: %w", err)
+		return fmt.Errorf("delete old series: %w", err)
 	}
 	return nil
 }

@@ -16,15 +16,15 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Watcher takes evidence from the journal and says what it sees in it. Any number of
-// processes may have one: one of them at a time looks, as long as it renews its lease.
+// Watcher updates the baselines from the journal and writes gap and silence events. Every process may run one; a lease
+// ensures that only one is active.
 type Watcher struct {
 	Pool     *pgxpool.Pool
 	Partners func() []*partners.Partner
-	Now      func() time.Time // the database's
+	Now      func() time.Time // database time
 	NewID    func() uuid.UUID
 	Log      *slog.Logger
-	Batch    int // deliveries of a transaction; 0 is 500
+	Batch    int // deliveries per transaction; 0 means 500
 
 	lease   uuid.UUID
 	renewed time.Time
@@ -45,19 +45,19 @@ const (
 	oldestGap = 31 * 24 * time.Hour
 )
 
-// Run looks every minute until ctx ends.
+// Run calls Pass every minute until ctx ends.
 func (w *Watcher) Run(ctx context.Context) {
 	periodic.Run(ctx, every, func() {
 		if err := w.Pass(ctx); err != nil && ctx.Err() == nil && !errors.Is(err, errNotOurs) {
-			w.Log.Error("updating partner traffic baselines failed", "err", err)
+			w.Log.Error("updating traffic baselines failed", "err", err)
 		}
 	})
 }
 
 // errNotOurs: another process has the lease.
-var errNotOurs = errors.New("another process looks")
+var errNotOurs = errors.New("another process holds the lease")
 
-// Pass takes what is new, and says what is missing and who is silent.
+// Pass processes new deliveries, then reports gaps and silent partners.
 func (w *Watcher) Pass(ctx context.Context) error {
 	if w.lease == uuid.Nil {
 		w.lease = w.NewID()
@@ -101,7 +101,7 @@ func (w *Watcher) Pass(ctx context.Context) error {
 				return err
 			}
 			if more, err = w.take(ctx, of[id], now, down); err != nil {
-				return fmt.Errorf("habits of %s: %w", id, err)
+				return fmt.Errorf("baseline of %s: %w", id, err)
 			}
 		}
 	}
@@ -115,11 +115,11 @@ func (w *Watcher) Pass(ctx context.Context) error {
 func (w *Watcher) each(ctx context.Context, of map[string]*partners.Partner, find string, now time.Time, do func(context.Context, *partners.Partner, time.Time) error) error {
 	rows, err := w.Pool.Query(ctx, find, now)
 	if err != nil {
-		return fmt.Errorf("look at habits: %w", err)
+		return fmt.Errorf("update baselines: %w", err)
 	}
 	ids, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return fmt.Errorf("look at habits: %w", err)
+		return fmt.Errorf("update baselines: %w", err)
 	}
 	for _, id := range ids {
 		if of[id] == nil {
@@ -129,7 +129,7 @@ func (w *Watcher) each(ctx context.Context, of map[string]*partners.Partner, fin
 			return err
 		}
 		if err := do(ctx, of[id], now); err != nil {
-			return fmt.Errorf("habits of %s: %w", id, err)
+			return fmt.Errorf("baseline of %s: %w", id, err)
 		}
 	}
 	return nil
@@ -176,7 +176,7 @@ func (w *Watcher) begin(ctx context.Context) (down []Span, grown bool, err error
 		return err
 	})
 	if err != nil {
-		return nil, false, fmt.Errorf("begin to look at habits: %w", err)
+		return nil, false, fmt.Errorf("take the baseline lease: %w", err)
 	}
 	w.renewed = now
 	return down, grown, nil
@@ -192,7 +192,7 @@ func (w *Watcher) keep(ctx context.Context) error {
 		update habit_pass set leased_until = now() + make_interval(secs => $2), up_at = greatest(up_at, $3) where lease_id = $1`,
 		w.lease, leaseTerm.Seconds(), now)
 	if err != nil {
-		return fmt.Errorf("go on looking at habits: %w", err)
+		return fmt.Errorf("renew the baseline lease: %w", err)
 	}
 	if tag.RowsAffected() == 0 {
 		return errNotOurs
@@ -211,7 +211,7 @@ type standing struct {
 func (w *Watcher) standing(ctx context.Context) (map[string]standing, error) {
 	rows, err := w.Pool.Query(ctx, `select partner_id, delivery_id, seq, silence, expected_by is not null from habit`)
 	if err != nil {
-		return nil, fmt.Errorf("how far habits are known: %w", err)
+		return nil, fmt.Errorf("read baseline positions: %w", err)
 	}
 	known := map[string]standing{}
 	var s standing
@@ -219,7 +219,7 @@ func (w *Watcher) standing(ctx context.Context) (map[string]standing, error) {
 		known[s.Partner] = s
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("how far habits are known: %w", err)
+		return nil, fmt.Errorf("read baseline positions: %w", err)
 	}
 	return known, nil
 }

@@ -1,11 +1,8 @@
-// Package months works on tables that are partitioned by the month in which their rows
-// may go: what stands in a month that has passed, whose rows they are, moving rows from
-// one month to another, and dropping a month whole. It knows no table by name; the
-// stores hand over theirs.
+// Package months operates on tables that are partitioned by purge month: it lists expired partitions, counts and moves
+// their rows, and drops them. Callers supply the tables.
 //
-// A table has a partition for each month, named payload_202701, one for what is held,
-// payload_held, and one for months that have none, payload_default. Its rows are named
-// by partner_id and an id; several rows may have one id.
+// A table has a partition for each month (payload_202701), one for rows on hold (payload_held) and a default partition
+// (payload_default). Rows are identified by partner_id and an ID, which several rows may share.
 package months
 
 import (
@@ -21,25 +18,25 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Held is the month of what must not be purged.
+// Held is the purge month of rows that must not be purged.
 var Held = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// Of is the month of a row kept from t for keep: the first day of the month in which the
-// row may go. The month goes whole when it has passed.
+// Of returns the purge month of a row created at t and retained for keep, as the first day of that month. The
+// partition is dropped once the month has ended.
 func Of(t time.Time, keep time.Duration) time.Time {
 	y, m, _ := t.UTC().Add(keep).Date()
 	return time.Date(y, m, 1, 0, 0, 0, 0, time.UTC)
 }
 
-// Table is a partitioned one.
+// Table is a partitioned table.
 type Table struct {
 	Name string
-	ID   string // the column that names a row, beside partner_id
+	ID   string // the column that identifies a row together with partner_id
 }
 
 func (t Table) sanitized() string { return pgx.Identifier{t.Name}.Sanitize() }
 
-// Partition is a month of a table.
+// Partition is one month of a table.
 type Partition struct {
 	Table Table
 	Name  string
@@ -53,8 +50,8 @@ type Querier interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 }
 
-// Passed gives the months of a table that have passed for now, the oldest first. Those of
-// which rows stand in the default partition are among them, under its name.
+// Passed returns the partitions whose month ended before now, oldest first. Months whose rows are in the default
+// partition are included under its name.
 func Passed(ctx context.Context, q Querier, t Table, now time.Time) (list []Partition, err error) {
 	this := Of(now, 0)
 	rows, err := q.Query(ctx, `
@@ -63,14 +60,14 @@ func Passed(ctx context.Context, q Querier, t Table, now time.Time) (list []Part
 		where i.inhparent = to_regclass($1) and c.relname ~ '_[0-9]{6}$' and to_date(right(c.relname, 6), 'YYYYMM') < $2::date
 		order by 2`, t.Name, this)
 	if err != nil {
-		return nil, fmt.Errorf("list the months of %s: %w", t.Name, err)
+		return nil, fmt.Errorf("list the partitions of %s: %w", t.Name, err)
 	}
 	var p Partition
 	if _, err := pgx.ForEachRow(rows, []any{&p.Name, &p.Month}, func() error {
 		list = append(list, Partition{t, p.Name, p.Month})
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("list the months of %s: %w", t.Name, err)
+		return nil, fmt.Errorf("list the partitions of %s: %w", t.Name, err)
 	}
 	name := t.Name + "_default"
 	rows, err = q.Query(ctx, `select distinct purge_month from `+pgx.Identifier{name}.Sanitize()+` where purge_month < $1 order by 1`, this)
@@ -89,19 +86,18 @@ func Passed(ctx context.Context, q Querier, t Table, now time.Time) (list []Part
 // Default reports whether the month has no partition of its own.
 func (p Partition) Default() bool { return p.Name == p.Table.Name+"_default" }
 
-// Has is how much there is.
+// Has is a number of rows and their size.
 type Has struct {
 	Rows, Bytes int64
 }
 
-// Plus adds.
+// Plus returns h + o.
 func (h Has) Plus(o Has) Has { return Has{h.Rows + o.Rows, h.Bytes + o.Bytes} }
 
-// Minus takes away.
+// Minus returns h - o.
 func (h Has) Minus(o Has) Has { return Has{h.Rows - o.Rows, h.Bytes - o.Bytes} }
 
-// Count gives the rows of each partner in a month, and the bytes of their columns as they
-// are stored.
+// Count returns the rows and stored column bytes of each partner in the partition.
 func (p Partition) Count(ctx context.Context, q Querier) (map[string]Has, error) {
 	rows, err := q.Query(ctx, `
 		select partner_id, count(*), sum(`+p.Table.size()+`)::bigint
@@ -145,10 +141,9 @@ const lockPatience = 200 * time.Millisecond
 // for all of them.
 const underLock = 300 * time.Millisecond
 
-// Drop drops a month. check is called in the transaction that drops, when nobody can read
-// or write the month any more, and keeps it by an error. Where somebody else reads the table
-// all the time, as a dump of the database does, it gives up after so many tries, between
-// which it rests, and the error is Busy.
+// Drop drops the partition. It calls check in the same transaction, under an exclusive lock; an error from check
+// cancels the drop. If another session, such as a dump, keeps the table locked, Drop gives up after tries attempts
+// with an error for which Busy is true.
 func (p Partition) Drop(ctx context.Context, pool *pgxpool.Pool, tries int, check func(tx pgx.Tx) error) error {
 	for try := 1; ; try++ {
 		err := pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
@@ -184,8 +179,7 @@ func (p Partition) Drop(ctx context.Context, pool *pgxpool.Pool, tries int, chec
 	}
 }
 
-// Busy reports whether err is of a transaction that was in somebody's way, or waited for
-// somebody too long: done again it may succeed.
+// Busy reports whether err is a deadlock or lock timeout, after which a retry may succeed.
 func Busy(err error) bool {
 	pg, ok := errors.AsType[*pgconn.PgError](err)
 	if !ok {
@@ -199,15 +193,15 @@ func Busy(err error) bool {
 	return false
 }
 
-// Row names rows of one id, and the month they stand in.
+// Row describes the rows with one ID in one partition.
 type Row struct {
 	ID    uuid.UUID
 	Month time.Time
 	Has
 }
 
-// Page gives the ids of a partner in order after one, with the month they stand in; those
-// of one month alone where it is not zero.
+// Page returns a partner's IDs after the given one, in order, with their purge months. A non-zero month restricts it
+// to that partition.
 func (t Table) Page(ctx context.Context, q Querier, partner string, month time.Time, after uuid.UUID, limit int) ([]Row, error) {
 	where, args := `partner_id = $1 and `+t.ID+` > $2`, []any{partner, after, limit}
 	if !month.IsZero() {
@@ -230,7 +224,7 @@ func (t Table) Page(ctx context.Context, q Querier, partner string, month time.T
 	return list, nil
 }
 
-// Move moves rows of a partner from one month to another. It costs what writing them did.
+// Move moves a partner's rows to another partition, which rewrites them.
 func (t Table) Move(ctx context.Context, q Querier, partner string, ids []uuid.UUID, from, to time.Time) (int64, error) {
 	tag, err := q.Exec(ctx, `update `+t.sanitized()+` set purge_month = $4 where partner_id = $1 and `+t.ID+` = any($2) and purge_month = $3`, partner, ids, from, to)
 	if err != nil {
@@ -239,7 +233,7 @@ func (t Table) Move(ctx context.Context, q Querier, partner string, ids []uuid.U
 	return tag.RowsAffected(), nil
 }
 
-// Delete deletes rows of a partner from a month.
+// Delete deletes a partner's rows from a partition.
 func (t Table) Delete(ctx context.Context, q Querier, partner string, ids []uuid.UUID, month time.Time) (int64, error) {
 	tag, err := q.Exec(ctx, `delete from `+t.sanitized()+` where partner_id = $1 and `+t.ID+` = any($2) and purge_month = $3`, partner, ids, month)
 	if err != nil {
@@ -248,7 +242,7 @@ func (t Table) Delete(ctx context.Context, q Querier, partner string, ids []uuid
 	return tag.RowsAffected(), nil
 }
 
-// PartnersHeld gives who has rows in the partition held.
+// PartnersHeld returns the partners that have rows on hold.
 func (t Table) PartnersHeld(ctx context.Context, q Querier) ([]string, error) {
 	rows, err := q.Query(ctx, `
 		with recursive whose as (
@@ -258,16 +252,16 @@ func (t Table) PartnersHeld(ctx context.Context, q Querier) ([]string, error) {
 			from whose w where w.id is not null)
 		select id from whose where id is not null`)
 	if err != nil {
-		return nil, fmt.Errorf("list whose %s are held: %w", t.Name, err)
+		return nil, fmt.Errorf("list partners with %s rows on hold: %w", t.Name, err)
 	}
 	list, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("list whose %s are held: %w", t.Name, err)
+		return nil, fmt.Errorf("list partners with %s rows on hold: %w", t.Name, err)
 	}
 	return list, nil
 }
 
-// CountOf counts rows of a partner in a month.
+// CountOf counts a partner's rows with the given IDs in a partition.
 func (t Table) CountOf(ctx context.Context, q Querier, partner string, ids []uuid.UUID, month time.Time) (h Has, err error) {
 	if err := q.QueryRow(ctx, `
 		select count(*), coalesce(sum(`+t.size()+`), 0)::bigint from `+t.sanitized()+` as t
@@ -277,8 +271,8 @@ func (t Table) CountOf(ctx context.Context, q Querier, partner string, ids []uui
 	return h, nil
 }
 
-// Pages hands on the rows of a query in pages, by a cursor in tx: between two of them the
-// connection is free for other statements.
+// Pages passes the rows of a query to each in pages, using a cursor in tx, so that each can run other statements on
+// the same connection.
 func Pages[T any](ctx context.Context, tx pgx.Tx, query string, args []any, page int, scan pgx.RowToFunc[T], each func([]T) error) error {
 	if _, err := tx.Exec(ctx, `declare pages no scroll cursor for `+query, args...); err != nil {
 		return fmt.Errorf("read in pages: %w", err)
@@ -305,8 +299,7 @@ func Pages[T any](ctx context.Context, tx pgx.Tx, query string, args []any, page
 	return nil
 }
 
-// In gives which of these ids of a partner stand in a month; of all months but Held where it
-// is zero.
+// In returns which of a partner's IDs are in the given month's partition, or in any except Held if month is zero.
 func (t Table) In(ctx context.Context, q Querier, partner string, ids []uuid.UUID, month time.Time) ([]Row, error) {
 	where, args := `purge_month = $3`, []any{partner, ids, month}
 	if month.IsZero() {
@@ -317,13 +310,13 @@ func (t Table) In(ctx context.Context, q Querier, partner string, ids []uuid.UUI
 		where partner_id = $1 and `+t.ID+` = any($2) and `+where+`
 		group by `+t.ID+`, purge_month order by `+t.ID, args...)
 	if err != nil {
-		return nil, fmt.Errorf("look for %s of %s: %w", t.Name, partner, err)
+		return nil, fmt.Errorf("look up %s of %s: %w", t.Name, partner, err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r Row, err error) {
 		return r, row.Scan(&r.ID, &r.Month, &r.Rows, &r.Bytes)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("look for %s of %s: %w", t.Name, partner, err)
+		return nil, fmt.Errorf("look up %s of %s: %w", t.Name, partner, err)
 	}
 	return list, nil
 }

@@ -15,9 +15,8 @@ import (
 	"github.com/edigw/edigw/receiptlog"
 )
 
-// Check looks, on a connection that nobody has used yet, whether the database went back
-// since the last mark, and sees to it before anything leaves by that connection. A nil
-// Mark has seen nothing.
+// Check tests, on a new connection, whether the database has been restored to a state before the last checkpoint. If
+// so, it holds outbound delivery before the connection is used. It does nothing on a nil Mark.
 func (m *Mark) Check(ctx context.Context, conn *pgx.Conn) error {
 	if m == nil {
 		return nil
@@ -65,7 +64,7 @@ func (m *Mark) lost(ctx context.Context, conn *pgx.Conn, k *known) (bool, error)
 		}
 	})
 	if err != nil {
-		return false, fmt.Errorf("read the log of receipts: %w", err)
+		return false, fmt.Errorf("read the receipt log: %w", err)
 	}
 	for batch := range slices.Chunk(last, lookedAtOnce) {
 		missing, err := absent(ctx, conn, batch)
@@ -94,7 +93,7 @@ func (m *Mark) compare(ctx context.Context, conn *pgx.Conn, k *known) (b back, e
 		from database_identity d left join node n on n.node_id = $1`, k.at.Node).Scan(&identity, &number, &token, &b.to, &b.server)
 	switch {
 	case err != nil:
-		return b, fmt.Errorf("look whether the database went back: %w", err)
+		return b, fmt.Errorf("check whether the database was restored: %w", err)
 	case identity != k.identity: // exchanged for another beneath this process
 		b.is, b.to = true, nil
 	case number == nil:
@@ -105,7 +104,7 @@ func (m *Mark) compare(ctx context.Context, conn *pgx.Conn, k *known) (b back, e
 	return b, nil
 }
 
-var errBack = errors.New("the database went back")
+var errBack = errors.New("the database was restored to an earlier state")
 
 // wentBack holds all that leaves, lets control numbers skip ahead, notes it and marks the
 // database as it is now. backTo is the last mark that stands in it, nil if there is none.
@@ -144,13 +143,13 @@ func (m *Mark) wentBack(ctx context.Context, conn *pgx.Conn, k *known, backTo *t
 			returning marked_at`, next.Node, next.Number, next.Token).Scan(&next.MarkedAt)
 	})
 	if err != nil {
-		return fmt.Errorf("hold what leaves, since the database went back: %w", err)
+		return fmt.Errorf("hold outbound delivery after a restore: %w", err)
 	}
-	m.Log.Error("the database went back", "last mark in it", backTo, "last mark outside", seenAt,
-		"do", "edigw recover report says what may be missing, edigw outgoing show what is held")
+	m.Log.Error("the database was restored to an earlier state", "database_checkpoint", backTo, "local_checkpoint", seenAt,
+		"do", "run `edigw recover report` to list missing messages, and `edigw outgoing show` to see what is on hold")
 	m.known.Store(&known{next, identity, server})
 	if err := writeMark(m.file(identity), next); err != nil {
-		m.Log.Error("the mark of this gateway was not written", "err", err)
+		m.Log.Error("writing the local checkpoint failed", "err", err)
 	}
 	return nil
 }
@@ -160,32 +159,33 @@ func reason(backTo, seenAt *time.Time) string {
 	where := "the database was copied, moved or replaced"
 	switch {
 	case seenAt != nil && backTo != nil && backTo.Equal(*seenAt):
-		where = fmt.Sprintf("the database went back: what was acknowledged after %s does not all stand in it", stamp(*seenAt))
+		where = fmt.Sprintf("the database was restored to an earlier state: it lacks messages acknowledged after %s", stamp(*seenAt))
 	case seenAt != nil && backTo != nil:
-		where = fmt.Sprintf("the database went back: it stood at %s and stands at %s", stamp(*seenAt), stamp(*backTo))
+		where = fmt.Sprintf("the database was restored to an earlier state: from %s to %s", stamp(*seenAt), stamp(*backTo))
 	case seenAt != nil:
-		where = fmt.Sprintf("the database went back: it stood at %s and stands before this gateway's first mark", stamp(*seenAt))
+		where = fmt.Sprintf("the database was restored to an earlier state: from %s to before this gateway's first checkpoint", stamp(*seenAt))
 	}
-	return where + ": what was acknowledged since may be missing (edigw recover report), and what was sent may be sent again; confirm when this is the one that others are to hear of"
+	return where + "; acknowledged messages may be missing (run `edigw recover report`) and messages already " +
+		"sent may be sent again; confirm that this is the production database to resume outbound delivery"
 }
 
 func stamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05Z") }
 
-// Identity is that of the database.
+// Identity returns the ID of the database.
 func (m *Mark) Identity() uuid.UUID { return m.known.Load().identity }
 
-// ID is which gateway this is.
+// ID returns the ID of this gateway.
 func (m *Mark) ID() uuid.UUID { return m.known.Load().at.Node }
 
-var errMany = errors.New("16 gateways use this data folder already: give this one a data folder of its own")
+var errMany = errors.New("16 gateways already use this data directory: give this one its own")
 
-// RestoredTx notes that the database is one that was restored from a backup, of which all
-// that was acknowledged before a time is in it. No gateway has found it: its id is zero.
+// RestoredTx records that the database was restored from a backup that contains everything acknowledged before holds.
+// The record has a zero gateway ID.
 func RestoredTx(ctx context.Context, tx pgx.Tx, holds time.Time) error {
 	_, err := tx.Exec(ctx, `
 		insert into node_return (return_id, node_id, found_at, back_to, seen_at) values (gen_random_uuid(), $1, clock_timestamp(), $2, null)`, uuid.Nil, holds)
 	if err != nil {
-		return fmt.Errorf("note that the database was restored: %w", err)
+		return fmt.Errorf("record the restore: %w", err)
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ func (r Recovery) expiry(ctx context.Context, rep *Report) (*expiry, error) {
 		err = r.Pool.QueryRow(ctx, `select identity from database_identity`).Scan(&x.database)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("how long keys are kept: %w", err)
+		return nil, fmt.Errorf("read deduplication windows: %w", err)
 	}
 	for id, p := range windows.Partners {
 		before := windows.Now.Add(-p.InForce.DedupWindow)
@@ -51,7 +51,7 @@ func (r Recovery) expiry(ctx context.Context, rep *Report) (*expiry, error) {
 		return x, nil
 	}
 	if err := x.follow(r.Dir, windows.Now); err != nil {
-		return nil, fmt.Errorf("read the log of receipts: %w", err)
+		return nil, fmt.Errorf("read the receipt log: %w", err)
 	}
 	return x, nil
 }

@@ -61,7 +61,7 @@ func readMark(file string) (at mark, err error) {
 		return at, err
 	}
 	if at.Node == uuid.Nil || at.Token == uuid.Nil || at.MarkedAt.IsZero() {
-		return at, errors.New("it is not whole")
+		return at, errors.New("the file is truncated or corrupt")
 	}
 	return at, nil
 }

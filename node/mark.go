@@ -1,12 +1,10 @@
-// Package node keeps a mark of each gateway in the database and beside it, in the
-// gateway's data folder. A row that stands behind the file says that the database went
-// back: a backup was restored, a copy of its files or a snapshot put in its place, or a
-// standby took over that lacked what was committed. Then all that leaves is held, the
-// control numbers of acknowledgements skip ahead, and the gateway's memory is forgotten.
+// Package node detects that the database has been restored to an earlier state. Each gateway writes a checkpoint (a
+// mark) both to the database and to its data directory. A row older than the file means that a backup or snapshot was
+// restored, or that a lagging standby was promoted. Outbound delivery is then held, acknowledgement control numbers
+// skip ahead, and the gateway's caches are cleared.
 //
-// The file is written when the row's COMMIT has come back as durable, so that a failover
-// to a synchronous standby is none: docs/decisions/0056. Owns the tables node,
-// node_return and database_identity.
+// The file is written only after the row's commit is durable, so failover to a synchronous standby is not mistaken for
+// a restore. The package owns the tables node, node_return and database_identity.
 package node
 
 import (
@@ -26,27 +24,27 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// Options say where a gateway's mark stands and what hears of it.
+// Options configures a Mark.
 type Options struct {
-	Dir   string          // of the marks, in the data folder
-	Alone bool            // nobody else works on this database: it is the data folder's own
-	Conn  *pgx.ConnConfig // of the database; the mark has a connection of its own
+	Dir   string          // directory of the checkpoint files
+	Alone bool            // the database is embedded and used by no other gateway
+	Conn  *pgx.ConnConfig // for the dedicated checkpoint connection
 	Log   *slog.Logger
 
-	// Receipts is the folder of the log of receipts, "" where none is kept: what was
-	// acknowledged after the last mark is looked for as well.
+	// Receipts is the directory of the receipt log, or empty. If it is set, acknowledgements sent after the last
+	// checkpoint are also checked.
 	Receipts string
-	// Numbers gives the control numbers this process has leased, which are kept outside too.
+	// Numbers returns the control numbers leased by this process, which are saved in the checkpoint file.
 	Numbers func() []journal.Lease
-	// Stands hears that a connection to the database stands since it was last called, and
-	// that it does so no more: what was known of the database before holds no longer.
+	// Stands is called with true while the checkpoint connection is established, and with false when it is lost, after
+	// which cached database state cannot be trusted.
 	Stands func(stands bool)
 	NewID  func() uuid.UUID
 
-	Every time.Duration // between two marks; 0 is 5 seconds
+	Every time.Duration // interval between checkpoints; 0 means 5 seconds
 }
 
-// Mark is what this process knows of the database to stand.
+// Mark is this process's checkpoint of the database.
 type Mark struct {
 	Options
 	lock *os.File // of the slot
@@ -86,15 +84,15 @@ const (
 	staleAfter = 90 * 24 * time.Hour
 )
 
-// Open looks whether the database stands behind the mark of an earlier process, sees to
-// it where it does, and sets a mark.
+// Open compares the database with the checkpoint of an earlier process, handles a restore if it finds one, and writes
+// a new checkpoint.
 func Open(ctx context.Context, o Options) (*Mark, error) {
 	if o.Every == 0 {
 		o.Every = every
 	}
 	m := &Mark{Options: o}
 	if err := m.open(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("the mark of this gateway in %s: %w", o.Dir, err), m.release())
+		return nil, errors.Join(fmt.Errorf("open the checkpoint in %s: %w", o.Dir, err), m.release())
 	}
 	return m, nil
 }
@@ -111,7 +109,7 @@ func (m *Mark) open(ctx context.Context) (err error) {
 		return err
 	}
 	if err := m.beat(ctx); err != nil { // Run tries again; nothing is answered from memory until then
-		m.Log.Warn("no mark was set yet", "err", err)
+		m.Log.Warn("writing the first checkpoint failed", "err", err)
 		return m.conn.Close(ctx)
 	}
 	m.Stands(true)
@@ -144,14 +142,14 @@ func (m *Mark) begin(ctx context.Context) error {
 	var identity uuid.UUID
 	err := m.conn.QueryRow(ctx, `select identity, clock_timestamp() from database_identity`).Scan(&identity, &now)
 	if err != nil {
-		return fmt.Errorf("which database this is: %w", err)
+		return fmt.Errorf("read the database ID: %w", err)
 	}
 	at, err := readMark(m.file(identity))
 	switch {
 	case err == nil && (m.Alone || now.Sub(at.MarkedAt) < staleAfter):
 		return m.settle(ctx, m.conn, &known{at: at, identity: identity})
 	case err != nil && !errors.Is(err, os.ErrNotExist):
-		m.Log.Warn("the mark of this gateway cannot be read; it is made anew", "file", m.file(identity), "err", err)
+		m.Log.Warn("the checkpoint file is unreadable and will be recreated", "file", m.file(identity), "err", err)
 	}
 	others, err := otherMarks(m.Dir, identity)
 	if err != nil {
@@ -167,7 +165,7 @@ func (m *Mark) begin(ctx context.Context) error {
 		return m.wentBack(ctx, m.conn, &known{at: mark{Node: m.NewID()}, identity: identity}, nil)
 	}
 	if len(others) > 0 {
-		m.Log.Warn("this is another database than the one this data folder was used with", "marks", others)
+		m.Log.Warn("this data directory was previously used with a different database", "marks", others)
 	}
 	return m.anew(ctx, identity)
 }
@@ -177,7 +175,7 @@ func (m *Mark) anew(ctx context.Context, identity uuid.UUID) error {
 	k := &known{at: mark{Node: m.NewID(), Token: m.NewID()}, identity: identity}
 	_, err := m.conn.Exec(ctx, `insert into node (node_id, number, token, marked_at) values ($1, $2, $3, clock_timestamp())`, k.at.Node, k.at.Number, k.at.Token)
 	if err != nil {
-		return fmt.Errorf("mark the database: %w", err)
+		return fmt.Errorf("write the database checkpoint: %w", err)
 	}
 	m.known.Store(k)
 	return nil
@@ -202,14 +200,14 @@ func (m *Mark) beat(ctx context.Context) error {
 	case errors.Is(err, pgx.ErrNoRows):
 		return m.displaced(ctx, k)
 	case err != nil:
-		return fmt.Errorf("mark the database: %w", err)
+		return fmt.Errorf("write the database checkpoint: %w", err)
 	case m.warned.Load():
-		return errors.New("mark the database: the commit was not confirmed by the standby")
+		return errors.New("write the database checkpoint: the commit was not confirmed by the standby")
 	}
 	m.known.Store(&known{next, k.identity, k.server})
 	m.tried = uuid.Nil
 	if err := writeMark(m.file(k.identity), next); err != nil { // the database stands: what was written before still holds
-		m.Log.Error("the mark of this gateway was not written: that the database went back will not be noticed beyond the last one", "err", err)
+		m.Log.Error("writing the local checkpoint failed; a restore to a point after the previous one will not be detected", "err", err)
 	}
 	return nil
 }
@@ -225,12 +223,11 @@ func (m *Mark) displaced(ctx context.Context, k *known) error {
 	if back.is {
 		return errors.Join(errBack, m.wentBack(ctx, m.conn, k, back.to))
 	}
-	m.Log.Warn("another gateway goes by the mark of this data folder: was it copied? This one takes another", "dir", m.Dir)
+	m.Log.Warn("another gateway uses this gateway ID, probably from a copied data directory; switching to a new ID", "dir", m.Dir)
 	return m.anew(ctx, k.identity)
 }
 
-// Run marks the database until ctx ends. While its connection stands the database cannot
-// have gone back beneath this process.
+// Run writes checkpoints until ctx ends. The database cannot have been restored while its connection stays open.
 func (m *Mark) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		err := m.stay(ctx)
@@ -238,7 +235,7 @@ func (m *Mark) Run(ctx context.Context) {
 			break
 		}
 		m.Stands(false)
-		m.Log.Debug("the connection that watches the database has ended", "err", err)
+		m.Log.Debug("the checkpoint connection was lost", "err", err)
 		_ = m.conn.Close(ctx) // it is of no use any more
 		m.again(ctx)
 	}
@@ -282,15 +279,15 @@ func (m *Mark) again(ctx context.Context) {
 	}
 }
 
-// Close sets the last mark, where the database still answers, and gives the slot to
-// others. Run has ended before.
+// Close writes a final checkpoint if the database is reachable, and releases the slot in the data directory. Run must
+// have returned.
 func (m *Mark) Close(ctx context.Context) error {
 	if m == nil {
 		return nil
 	}
 	if m.conn != nil && !m.conn.IsClosed() {
 		if err := m.beat(ctx); err != nil {
-			m.Log.Warn("the last mark of this gateway was not set", "err", err)
+			m.Log.Warn("writing the final checkpoint failed", "err", err)
 		}
 	}
 	return m.release()

@@ -16,73 +16,73 @@ import (
 	"github.com/edigw/edigw/receiptlog"
 )
 
-// Recovery finds what was acknowledged and does not stand in a database that went back.
+// Recovery finds acknowledged messages that are missing from a restored database.
 type Recovery struct {
 	Pool *pgxpool.Pool
-	Dir  string           // of the log of receipts; "" where it is switched off
-	Node func() uuid.UUID // which gateway this is
+	Dir  string           // directory of the receipt log; empty if it is disabled
+	Node func() uuid.UUID // returns the ID of this gateway
 	Now  func() time.Time
-	Own  *receiptlog.Log // of this process; may be nil
+	Own  *receiptlog.Log // this process's log; may be nil
 }
 
-// Report is what was acknowledged by the gateways of one data folder and does not stand.
+// Report lists the missing messages that the gateways of one data directory acknowledged.
 type Report struct {
 	Node    uuid.UUID `json:"node_id"`
-	Returns []Return  `json:"returns"` // of the last 90 days, the latest first
+	Returns []Return  `json:"returns"` // restores in the last 90 days, newest first
 	Others  []Other   `json:"other_nodes"`
-	// Since and Until bound what was looked for; left out where nothing was.
+	// Since and Until bound the interval that was checked. They are nil if nothing was.
 	Since *time.Time `json:"since,omitempty"`
 	Until *time.Time `json:"until,omitempty"`
-	// LogBegins: what was acknowledged before that is not known.
+	// LogBegins is the start of the receipt log. Earlier acknowledgements are unknown.
 	LogBegins *time.Time `json:"log_begins,omitempty"`
 	LogOff    bool       `json:"log_off,omitempty"`
-	// Holes: what was acknowledged in them is not all known.
+	// Holes are the intervals for which the log is incomplete.
 	Holes []receiptlog.Hole `json:"holes,omitempty"`
 
-	Looked   int       `json:"looked"`            // acknowledged messages
-	Missing  int       `json:"missing"`           // of them
-	Expired  int       `json:"expired,omitempty"` // of them: gone with their dedup_window, and not missing
+	Looked   int       `json:"looked"`            // acknowledged messages checked
+	Missing  int       `json:"missing"`           // how many of them are missing
+	Expired  int       `json:"expired,omitempty"` // how many were purged after their dedup_window; not counted as missing
 	Partners []Partner `json:"partners"`
 
 	listed int // interchanges
 }
 
-// Return is one time that the database went back.
+// Return records one restore of the database.
 type Return struct {
 	ID      uuid.UUID  `json:"return_id"`
 	Node    uuid.UUID  `json:"node_id"`
 	FoundAt time.Time  `json:"found_at"`
-	BackTo  *time.Time `json:"back_to,omitempty"` // the last mark that stood; nil: none did
-	SeenAt  *time.Time `json:"seen_at,omitempty"` // the last mark outside; nil: the gateway had none
+	BackTo  *time.Time `json:"back_to,omitempty"` // latest checkpoint found in the database, if any
+	SeenAt  *time.Time `json:"seen_at,omitempty"` // latest checkpoint in the data directory, if any
 }
 
-// Other is another gateway of the database, which has a log of its own.
+// Other is another gateway on the same database, with its own receipt log.
 type Other struct {
 	Node     uuid.UUID `json:"node_id"`
 	MarkedAt time.Time `json:"marked_at"`
 }
 
-// Partner is what is missing of one.
+// Partner lists the missing messages of one partner.
 type Partner struct {
 	Partner  string    `json:"partner"`
 	Missing  int       `json:"missing"`
 	First    time.Time `json:"first_at"`
 	Last     time.Time `json:"last_at"`
 	Messages []Message `json:"messages"`
-	More     int       `json:"more,omitempty"` // messages that are not listed
-	Text     string    `json:"text"`           // for the partner
+	More     int       `json:"more,omitempty"` // number of messages not listed
+	Text     string    `json:"text"`           // a resend request to send to the partner
 }
 
-// Message is an acknowledged message that does not stand.
+// Message is an acknowledged message that is missing from the database.
 type Message struct {
 	At           time.Time                `json:"at"`
 	Delivery     uuid.UUID                `json:"delivery_id"`
 	MessageID    string                   `json:"message_id"`
 	SHA256       receiptlog.Digest        `json:"payload_sha256"`
 	Outcome      string                   `json:"outcome"`
-	Interchanges []receiptlog.Interchange `json:"interchanges,omitempty"` // that are missing
-	More         int                      `json:"more,omitempty"`         // that are missing and not listed
-	Replaced     bool                     `json:"replaced,omitempty"`     // other content stands under an id of it
+	Interchanges []receiptlog.Interchange `json:"interchanges,omitempty"` // the missing interchanges
+	More         int                      `json:"more,omitempty"`         // number of missing interchanges not listed
+	Replaced     bool                     `json:"replaced,omitempty"`     // one of its IDs now has different content
 
 	entry *receiptlog.Entry // until it is listed
 }
@@ -98,8 +98,8 @@ const (
 	alwaysListed       = 50
 )
 
-// Report looks for what was acknowledged since a time, or since the points to which the
-// database went back, and does not stand in it now: what came again does.
+// Report finds the messages acknowledged since the given time, or since the restore points if since is nil, that are
+// missing now. Messages that have been resent are not missing.
 func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error) {
 	rep := &Report{Node: r.Node(), Returns: []Return{}, Others: []Other{}, Partners: []Partner{}, LogOff: r.Dir == ""}
 	if err := r.returns(ctx, rep); err != nil {
@@ -145,7 +145,7 @@ func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error)
 		rep.Holes, err = receiptlog.Holes(r.Dir, r.Own, *rep.Since, *rep.Until)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the log of receipts: %w", err)
+		return nil, fmt.Errorf("read the receipt log: %w", err)
 	}
 	if cut.Answers > 0 {
 		rep.Holes = append(rep.Holes, cut)
@@ -177,7 +177,7 @@ func (r Recovery) returns(ctx context.Context, rep *Report) error {
 		rep.Others, err = pgx.CollectRows(rows, pgx.RowToStructByPos[Other])
 	}
 	if err != nil {
-		return fmt.Errorf("when the database went back: %w", err)
+		return fmt.Errorf("read the restore history: %w", err)
 	}
 	return nil
 }
@@ -291,14 +291,15 @@ func (p *Partner) add(m Message) {
 func textFor(p *Partner) string {
 	var b strings.Builder
 	const form = "2006-01-02 15:04:05"
-	fmt.Fprintf(&b, "We had to restore our EDI gateway from a backup. What you sent between %s and %s UTC and we acknowledged is not with us any more.\n"+
-		"Please send again, unchanged and under the same references, what you sent in that time: ", p.First.UTC().Truncate(time.Second).Format(form), p.Last.UTC().Add(time.Second).Truncate(time.Second).Format(form))
+	fmt.Fprintf(&b, "We had to restore our EDI gateway from a backup. Messages that you sent between %s and %s "+
+		"UTC were acknowledged but have been lost.\nPlease resend everything from that period, unchanged and "+
+		"with the same references: ", p.First.UTC().Truncate(time.Second).Format(form), p.Last.UTC().Add(time.Second).Truncate(time.Second).Format(form))
 	if p.Missing == 1 {
 		b.WriteString("1 message that we know of.\n")
 	} else {
 		fmt.Fprintf(&b, "%d messages that we know of.\n", p.Missing)
 	}
-	b.WriteString("You may send more than that: what we have is acknowledged as before, and not processed twice.\n")
+	b.WriteString("You can safely resend more. Messages that we still have are acknowledged as before and are not processed twice.\n")
 	for _, m := range p.Messages[:min(len(p.Messages), 100)] {
 		ids := []string{}
 		for _, i := range m.Interchanges {

@@ -9,23 +9,22 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Errors of changes that there was no need of.
+// Errors for operator actions that would change nothing.
 var (
-	ErrPausedAlready = errors.New("the purge is paused already")
+	ErrPausedAlready = errors.New("the purge is already paused")
 	ErrNotPaused     = errors.New("the purge is not paused")
-	ErrNotJumped     = errors.New("the database's clock did not jump")
+	ErrNotJumped     = errors.New("no database clock jump is awaiting confirmation")
 )
 
-// Pause is PauseTx for who writes an audit line beside it. The error wraps
-// ErrPausedAlready.
+// Pause returns PauseTx as an audited change. Its error wraps ErrPausedAlready if the purge is already paused.
 func Pause(by, why string) outbox.Change {
 	return orElse(ErrPausedAlready, func(ctx context.Context, tx pgx.Tx) (bool, error) { return PauseTx(ctx, tx, by, why) })
 }
 
-// Resume is ResumeTx likewise. The error wraps ErrNotPaused.
+// Resume returns ResumeTx as an audited change. Its error wraps ErrNotPaused if the purge is not paused.
 func Resume() outbox.Change { return orElse(ErrNotPaused, ResumeTx) }
 
-// Confirm is ConfirmTx likewise. The error wraps ErrNotJumped.
+// Confirm returns ConfirmTx as an audited change. Its error wraps ErrNotJumped if there is nothing to confirm.
 func Confirm() outbox.Change { return orElse(ErrNotJumped, ConfirmTx) }
 
 func orElse(not error, do func(context.Context, pgx.Tx) (bool, error)) outbox.Change {

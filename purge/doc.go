@@ -1,18 +1,14 @@
-// Package purge removes what has been kept as long as its partner's retention says, and
-// nothing else (design §7).
+// Package purge deletes data whose retention period has expired.
 //
-// A run goes through five steps, in short transactions of which each commits by itself:
-// it moves what stands in the wrong month since a retention changed; it deletes keys whose
-// day has passed, with what hangs on them, then guards, then documents; it drops the months
-// of payloads, evidence, acknowledgements, deliveries and events that have passed, after it
-// has moved what must stay out of them. The SQL is the stores'; what may go is judged here,
-// by the windows that are in force at that moment: the day that stands in a row says only
-// when to look at it.
+// A run has five steps, each made of short transactions. It moves rows that are in the wrong partition after a
+// retention change. It deletes expired inbox keys with their dependent rows, then business keys, then documents.
+// Finally it drops expired monthly partitions of payloads, evidence, acknowledgements, deliveries and events, after
+// moving out any rows that must be kept. The SQL belongs to the owning packages. This package decides what may be
+// deleted, from the retention periods currently in force; a row's purge date only says when to examine it.
 //
-// One process at a time has the run, by a lease in the table purge that every transaction
-// renews; who has lost it commits nothing more. A run that was killed is gone on with by
-// the next. It refuses where the database's clock jumped, where a stored retention says
-// what this program does not understand, and where a restored database waits for a person.
+// One process runs the purge at a time, under a lease that every transaction renews. An interrupted run is resumed by
+// the next one. The purge refuses to run after a database clock jump, if a stored retention setting is unknown to this
+// version, or while a restored database awaits confirmation.
 //
-// Preview judges by the same functions without deleting: what it counts is what goes.
+// [Purger.Preview] applies the same rules without deleting anything.
 package purge

@@ -11,11 +11,9 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// Hold has a person keep a message, and all that hangs on it, from being purged; of one
-// whose key has gone, what is left: its documents, and what was delivered. A purge that is
-// at work ends its transaction first, and sees the hold in its next one: what is there when
-// Hold has committed stays there. The error wraps dedup.ErrHeldAlready or
-// dedup.ErrNoSuchKey.
+// Hold returns the change that places a legal hold on a message and its dependent data. If the key has been purged,
+// the hold covers the remaining documents and deliveries. It waits for a running purge transaction, so anything that
+// exists when it commits is kept. The error wraps dedup.ErrHeldAlready or dedup.ErrNoSuchKey.
 func Hold(h dedup.LegalHold) func(context.Context, pgx.Tx) error {
 	return func(ctx context.Context, tx pgx.Tx) error {
 		// Every transaction of a run writes this row first of all.

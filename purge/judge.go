@@ -7,14 +7,13 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Reasons why something stays whose day has passed. Beside them stand those of
-// dedup.HeldFor, and outbox.Needed's.
+// Reasons for keeping expired data, in addition to those of dedup.HeldFor and outbox.Needed.
 const (
 	LegalHold   = "legal_hold"
-	InForce     = "window_in_force" // its window is longer than when it was written, or was until some days ago
+	InForce     = "window_in_force" // the retention period was extended, or a reduction is still in its grace period
 	OpenDrift   = "open_drift"
 	Undelivered = "undelivered_acknowledgement"
-	KeyStands   = "key_stands" // a guard never goes before its key
+	KeyStands   = "key_stands" // a business key is never purged before its inbox key
 )
 
 // When what stays is looked at again, in days.

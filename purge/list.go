@@ -10,11 +10,10 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// ErrNoRun: there is no run of that id, or no report of it any more.
-var ErrNoRun = errors.New("there is no such run")
+// ErrNoRun reports that a run does not exist or its report has expired.
+var ErrNoRun = errors.New("no such purge run")
 
-// Runs lists runs, the latest first, those that began before one. The steps of each are
-// those of all partners together: there may be ten thousand.
+// Runs lists the runs that started before the given one, newest first. Their steps are summed over all partners.
 func (p *Purger) Runs(ctx context.Context, before uuid.UUID, limit int) ([]Report, error) {
 	rows, err := p.Pool.Query(ctx, `
 		select run_id, started_at, ended_at, state, node, started_by, resumes, reason
@@ -38,7 +37,7 @@ func (p *Purger) Runs(ctx context.Context, before uuid.UUID, limit int) ([]Repor
 		select run_id, kind, reason, sum(rows)::bigint, sum(bytes)::bigint
 		from purge_step where run_id = any($1) group by run_id, kind, reason order by run_id, kind, reason`, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read what purge runs did: %w", err)
+		return nil, fmt.Errorf("read purge steps: %w", err)
 	}
 	var run uuid.UUID
 	var s Step
@@ -46,7 +45,7 @@ func (p *Purger) Runs(ctx context.Context, before uuid.UUID, limit int) ([]Repor
 		of[run].Steps = append(of[run].Steps, s)
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read what purge runs did: %w", err)
+		return nil, fmt.Errorf("read purge steps: %w", err)
 	}
 	return list, nil
 }
@@ -55,7 +54,7 @@ func scanRun(row pgx.CollectableRow) (r Report, err error) {
 	return r, row.Scan(&r.ID, &r.Started, &r.Ended, &r.State, &r.Node, &r.By, &r.Resumes, &r.Reason)
 }
 
-// Get gives a run with its steps by partner. The error wraps ErrNoRun where there is none.
+// Get returns a run with its steps by partner. The error wraps ErrNoRun if there is no such run.
 func (p *Purger) Get(ctx context.Context, run uuid.UUID) (*Report, error) {
 	rows, err := p.Pool.Query(ctx, `
 		select run_id, started_at, ended_at, state, node, started_by, resumes, reason from purge_run where run_id = $1`, run)
@@ -73,25 +72,25 @@ func (p *Purger) Get(ctx context.Context, run uuid.UUID) (*Report, error) {
 	return &r, err
 }
 
-// Standing is how the purge stands, for who watches.
+// Standing is the status of the purge, for monitoring.
 type Standing struct {
 	State
-	Last    string        // state of the run that began last; "" where there was none
-	LastWas time.Time     // when it began
-	Took    time.Duration // of the run that ended last
-	Success time.Time     // when the last one ended that did all; zero: none did
-	Late    time.Duration // since the day has passed of the key that is due longest
-	Now     time.Time     // the database's
+	Last    string        // state of the latest run; empty if there is none
+	LastWas time.Time     // start of the latest run
+	Took    time.Duration // duration of the latest finished run
+	Success time.Time     // end of the latest complete run; zero if there is none
+	Late    time.Duration // how long the oldest due key is overdue
+	Now     time.Time     // database time
 }
 
-// Refuses reports whether nothing is purged until a person has done something.
+// Refuses reports whether the purge is blocked until an operator acts.
 func (s *Standing) Refuses() bool { return s.JumpedFrom != nil || s.Last == Refused }
 
 // tryAgain is how long after a run that did not do all the next one begins by itself.
 const tryAgain = time.Hour
 
-// Due reports whether a run is to begin by itself where one is to every so often. One that
-// a node did not live to end is gone on with at once.
+// Due reports whether a scheduled run should start, given the interval between runs. An interrupted run is due
+// immediately.
 func (s *Standing) Due(every time.Duration) bool {
 	since := s.Now.Sub(s.LastWas)
 	switch {
@@ -105,7 +104,7 @@ func (s *Standing) Due(every time.Duration) bool {
 	return since >= min(every, tryAgain)
 }
 
-// Standing reads it.
+// Standing returns the current status.
 func (p *Purger) Standing(ctx context.Context) (s Standing, err error) {
 	if s.State, err = p.State(ctx); err != nil {
 		return s, err
@@ -121,7 +120,7 @@ func (p *Purger) Standing(ctx context.Context) (s Standing, err error) {
 			greatest(coalesce(extract(epoch from now() - ($1::date + 1)::timestamp at time zone 'utc'), 0), 0)::float8`, s.OldestDue,
 	).Scan(&s.Now, &s.Last, &was, &took, &success, &late)
 	if err != nil {
-		return s, fmt.Errorf("read how the purge stands: %w", err)
+		return s, fmt.Errorf("read the purge status: %w", err)
 	}
 	if was != nil {
 		s.LastWas = *was

@@ -35,7 +35,7 @@ var wide = []struct {
 const rescuePage = 200
 
 // errStays: something came to be held in a month while it was made ready to be dropped.
-var errStays = errors.New("something in the month came to be held")
+var errStays = errors.New("a row in the partition was put on hold")
 
 // months drops each month that has passed, after what must stay was moved out of it.
 func (w *run) months(ctx context.Context) error {
@@ -45,7 +45,7 @@ func (w *run) months(ctx context.Context) error {
 	for _, t := range wide {
 		passed, err := months.Passed(ctx, w.Pool, t.table, w.windows.Now)
 		if months.Busy(err) && ctx.Err() == nil {
-			w.busy = append(w.busy, "the months of "+t.kind)
+			w.busy = append(w.busy, "the partitions of "+t.kind)
 			continue
 		}
 		if err != nil {

@@ -16,19 +16,17 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Foreseen is what a purge would do now.
+// Foreseen is the result of a purge preview.
 type Foreseen struct {
 	At    time.Time `json:"at"`
 	Steps []Step    `json:"steps"`
 }
 
-// PreviewEnds is how long a preview may take: one over a hundred million keys is asked
-// for when there is time for it.
+// PreviewEnds is the timeout of a preview.
 const PreviewEnds = 5 * time.Minute
 
-// Preview counts what Run would remove at this moment, and what would stay and why: by the
-// windows in force, or, for partners in set, by those that are set there, without their
-// grace. Everything is read as of one moment.
+// Preview counts what Run would delete now, and what it would keep and why, from one snapshot. It uses the retention
+// periods in force, except for the partners in set, for which it uses the given periods without a grace period.
 func (p *Purger) Preview(ctx context.Context, set map[string]partners.Retention) (*Foreseen, error) {
 	ctx, cancel := context.WithTimeout(ctx, PreviewEnds)
 	defer cancel()

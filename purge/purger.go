@@ -19,22 +19,22 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Purger runs purges. Pool, Partners and NewID have to be set.
+// Purger runs purges. Pool, Partners and NewID are required.
 type Purger struct {
 	Pool     *pgxpool.Pool
 	Partners *partners.Store
 	NewID    func() uuid.UUID
-	Node     string // who it is, for people
+	Node     string // name of this process, shown to operators
 	Log      *slog.Logger
-	Batch    int                // keys of one transaction; 0 is 500
-	Rest     int                // after a transaction the run rests so many times as long as that took: see Gently
-	Tries    int                // of a drop, before it is left to the next run; 0 is 50: half a minute
-	Gone     func(Step)         // hears what went, when it has gone; nil: nobody does
-	Hook     func(point string) // of fault tests; nil otherwise
+	Batch    int                // keys per transaction; 0 means 500
+	Rest     int                // pause after each transaction, as a multiple of its duration; see Gently
+	Tries    int                // attempts to drop a partition in one run; 0 means 50, about half a minute
+	Gone     func(Step)         // optional; called after data has been deleted
+	Hook     func(point string) // fault injection in tests; otherwise nil
 }
 
-// Gently is how much a purge rests beside a gateway that receives: two thirds of the time.
-// Nobody waits for a purge to end, and who receives has the processor and the disk.
+// Gently is the value of Rest for a gateway that is receiving. The purge is then idle two thirds of the time, which
+// leaves CPU and disk to deliveries.
 const Gently = 2
 
 func (p *Purger) batch() int {
@@ -57,7 +57,7 @@ func (p *Purger) reached(point string) {
 	}
 }
 
-// Refusal is why nothing may be purged now: a person has to do something first.
+// Refusal explains why the purge is blocked until an operator acts.
 type Refusal struct{ Reason string }
 
 func (r *Refusal) Error() string { return r.Reason }
@@ -76,10 +76,9 @@ type run struct {
 	settled map[string]bool // partners whose rows were moved to other months than their keys say
 }
 
-// Run purges all that is due. The report says what went and what stayed; its State is
-// Refused where nothing may be purged now. The error wraps ErrElsewhere or ErrPaused where
-// no run was begun; any other says why the run ended before it had done all, which stands
-// in the report too.
+// Run purges everything that is due and reports what was deleted and kept. The report's State is Refused if the purge
+// is blocked. The error wraps ErrElsewhere or ErrPaused if no run was started. Any other error means that the run
+// ended early, which the report also records.
 func (p *Purger) Run(ctx context.Context, by string) (*Report, error) {
 	r, err := p.Begin(ctx, by)
 	if err != nil {
@@ -88,8 +87,8 @@ func (p *Purger) Run(ctx context.Context, by string) (*Report, error) {
 	return r, p.Finish(ctx, r)
 }
 
-// Finish does what Begin has begun, and completes its report. Who begins a run finishes
-// it: until its lease has run out nobody else may.
+// Finish carries out a run started by Begin and completes its report. No other process can purge until it finishes or
+// its lease expires.
 func (p *Purger) Finish(ctx context.Context, r *Report) error {
 	if r.State == Refused {
 		return p.tell(ctx, r)
@@ -209,7 +208,7 @@ func (w *run) fresh(ctx context.Context, q interface {
 		return err
 	}
 	if hold.Held {
-		return &Refusal{fmt.Sprintf("what leaves is held (%s): a person has to confirm it before anything is purged", hold.Reason)}
+		return &Refusal{fmt.Sprintf("outbound delivery is on hold (%s): resume it before purging", hold.Reason)}
 	}
 	w.windows, w.read = windows{all}, read
 	return nil
@@ -301,7 +300,7 @@ func (p *Purger) gone(t tally) {
 }
 
 // errChanged: a setting changed between reading it and the transaction that goes by it.
-var errChanged = errors.New("a setting changed meanwhile")
+var errChanged = errors.New("a retention setting changed during the run")
 
 // again runs batches until one says that there is no more. What changed meanwhile makes it
 // begin anew.

@@ -14,16 +14,16 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// Step is what went of a partner of one kind, or what stayed for one reason.
+// Step counts one partner's rows of one kind that were deleted, or kept for one reason.
 type Step struct {
 	Partner string `json:"partner,omitempty"`
 	Kind    string `json:"kind"`             // keys, variants, guards, payloads, …
-	Reason  string `json:"reason,omitempty"` // why they stayed; "": they went
+	Reason  string `json:"reason,omitempty"` // why the rows were kept; empty if they were deleted
 	Rows    int64  `json:"rows"`
-	Bytes   int64  `json:"bytes"` // of the columns as they are stored; headers of rows and indexes are extra
+	Bytes   int64  `json:"bytes"` // stored column sizes, excluding row headers and indexes
 }
 
-// Kinds are what may go, as reports call it.
+// Kinds lists the kinds of data that appear in reports.
 var Kinds = []string{
 	"keys", "variants", "message_states", "alerts", "drift_copies", "guards", "sent_acknowledgements", "answers",
 	"documents", "document_lines", "document_packages", "payloads", "evidence", "acknowledgements", "deliveries", "events",
@@ -33,20 +33,20 @@ var Kinds = []string{
 const (
 	Running = "running"
 	Done    = "done"
-	Refused = "refused" // nothing was done: Report.Reason says why
+	Refused = "refused" // nothing was done; see Report.Reason
 	Failed  = "failed"
-	Stopped = "stopped" // by a pause, the end of the process, or another node that took the lease
+	Stopped = "stopped" // by a pause, a shutdown or the loss of the lease
 )
 
-// Report is what a run did.
+// Report is the result of a run.
 type Report struct {
 	ID      uuid.UUID  `json:"run_id"`
 	Started time.Time  `json:"started_at"`
 	Ended   *time.Time `json:"ended_at,omitempty"`
 	State   string     `json:"state"`
 	Node    string     `json:"node"`
-	By      string     `json:"started_by,omitempty"` // "" is the gateway itself
-	Resumes *uuid.UUID `json:"resumes,omitempty"`    // a run that was cut off
+	By      string     `json:"started_by,omitempty"` // empty for a scheduled run
+	Resumes *uuid.UUID `json:"resumes,omitempty"`    // the interrupted run that this one continues
 	Reason  string     `json:"reason,omitempty"`
 	Steps   []Step     `json:"steps"`
 }
@@ -103,12 +103,12 @@ func (t tally) note(ctx context.Context, tx pgx.Tx, run uuid.UUID) error {
 		select $1, unnest($2::text[]), unnest($3::text[]), unnest($4::text[]), unnest($5::bigint[]), unnest($6::bigint[])
 		on conflict (run_id, partner_id, kind, reason) do update set rows = s.rows + excluded.rows, bytes = s.bytes + excluded.bytes`,
 		run, partner, kind, reason, rows, bytes); err != nil {
-		return fmt.Errorf("note what went: %w", err)
+		return fmt.Errorf("record purge steps: %w", err)
 	}
 	return nil
 }
 
-// Reports gives the last runs, the latest first, with what they did.
+// Reports returns the latest runs with their steps, newest first.
 func (p *Purger) Reports(ctx context.Context, before time.Time, limit int) ([]Report, error) {
 	if before.IsZero() {
 		before = time.Now().AddDate(1000, 0, 0)
@@ -156,7 +156,7 @@ func (w *run) forgetReports(ctx context.Context) error {
 	if _, err := w.Pool.Exec(ctx, `
 		with old as (delete from purge_run where started_at < now() - `+reportsKept+` and run_id <> $1 returning run_id)
 		delete from purge_step where run_id in (select run_id from old)`, w.id); err != nil {
-		return fmt.Errorf("forget purge runs: %w", err)
+		return fmt.Errorf("delete old purge reports: %w", err)
 	}
 	return nil
 }

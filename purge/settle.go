@@ -39,7 +39,7 @@ type settling struct {
 func (w *run) unsettled(ctx context.Context) ([]string, map[string]settling, error) {
 	rows, err := w.Pool.Query(ctx, `select partner_id, windows, toward, step, after from purge_settled`)
 	if err != nil {
-		return nil, nil, fmt.Errorf("read whose windows changed: %w", err)
+		return nil, nil, fmt.Errorf("read retention changes: %w", err)
 	}
 	known := map[string]settling{}
 	w.settled = map[string]bool{}
@@ -60,7 +60,7 @@ func (w *run) unsettled(ctx context.Context) ([]string, map[string]settling, err
 		known[partner], w.settled[partner] = s, true
 		return nil
 	}); err != nil {
-		return nil, nil, fmt.Errorf("read whose windows changed: %w", err)
+		return nil, nil, fmt.Errorf("read retention changes: %w", err)
 	}
 	var list []string
 	for _, id := range w.configured() {
@@ -90,7 +90,7 @@ func (w *run) settle(ctx context.Context) error {
 			return err
 		}
 	}
-	w.busy, w.waits = append(w.busy, "windows that change all the time"), true
+	w.busy, w.waits = append(w.busy, "retention settings that keep changing"), true
 	return nil
 }
 
@@ -98,7 +98,7 @@ func (w *run) settle(ctx context.Context) error {
 const settleTries = 5
 
 // errUnsettled: a partner's windows changed while its rows were brought to the ones before.
-var errUnsettled = errors.New("the windows changed again")
+var errUnsettled = errors.New("the retention settings changed again")
 
 func (w *run) settleAll(ctx context.Context) error {
 	list, known, err := w.unsettled(ctx)
@@ -144,7 +144,7 @@ func (w *run) settlePartner(ctx context.Context, partner string, s settling) err
 				on conflict (partner_id) do update set toward = excluded.toward, step = '', after = ''`, partner, was, toward)
 			return false, err
 		}); err != nil {
-			return fmt.Errorf("begin to settle %s: %w", partner, err)
+			return fmt.Errorf("start applying the retention change of %s: %w", partner, err)
 		}
 	}
 	type step struct {
@@ -190,7 +190,7 @@ func (w *run) settleStep(ctx context.Context, partner, name, after string, to pa
 			return false, err
 		}
 		if _, err := tx.Exec(ctx, `update purge_settled set step = $2, after = $3 where partner_id = $1`, partner, name, next); err != nil {
-			return false, fmt.Errorf("note how far %s is settled: %w", partner, err)
+			return false, fmt.Errorf("record the progress of the retention change of %s: %w", partner, err)
 		}
 		w.passed = func() { after = next }
 		return true, nil

@@ -12,12 +12,12 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// Errors that end a run before it has done all.
+// Errors that prevent or interrupt a run.
 var (
-	ErrElsewhere = errors.New("another node purges")
+	ErrElsewhere = errors.New("another gateway is running the purge")
 	ErrPaused    = errors.New("the purge is paused")
-	ErrLost      = errors.New("the lease of the purge was lost")
-	ErrBusy      = errors.New("somebody reads what was to be dropped, as a dump of the database does; the next run drops it")
+	ErrLost      = errors.New("the purge lease was lost")
+	ErrBusy      = errors.New("another session, such as a database dump, is using data that is due; the next run will delete it")
 )
 
 // How far the clock may move between two looks before it is taken to have jumped: back a
@@ -37,9 +37,9 @@ const leaseTerm = `interval '2 minutes'`
 // any can was taken while the clock was wrong: it is nobody's.
 const leaseStands = `coalesce(lease_until > now() and lease_until < now() + ` + leaseTerm + ` + ` + backAtMost + `, false)`
 
-// State is how the purge stands.
+// State is the shared state of the purge.
 type State struct {
-	Run        *uuid.UUID `json:"run_id,omitempty"` // that has the lease
+	Run        *uuid.UUID `json:"run_id,omitempty"` // the run that holds the lease
 	Node       string     `json:"node,omitempty"`
 	LeaseUntil *time.Time `json:"lease_until,omitempty"`
 	PausedAt   *time.Time `json:"paused_at,omitempty"`
@@ -47,10 +47,10 @@ type State struct {
 	PausedFor  string     `json:"paused_for,omitempty"`
 	JumpedFrom *time.Time `json:"clock_jumped_from,omitempty"`
 	JumpedTo   *time.Time `json:"clock_jumped_to,omitempty"`
-	OldestDue  *time.Time `json:"oldest_due,omitempty"` // the day that the key has which is due longest
+	OldestDue  *time.Time `json:"oldest_due,omitempty"` // purge date of the oldest due key
 }
 
-// State reads it.
+// State returns the current state.
 func (p *Purger) State(ctx context.Context) (s State, err error) {
 	err = p.Pool.QueryRow(ctx, `
 		select case when `+leaseStands+` then run_id end, case when `+leaseStands+` then node else '' end,
@@ -60,13 +60,13 @@ func (p *Purger) State(ctx context.Context) (s State, err error) {
 		s.OldestDue, err = dedup.OldestDue(ctx, p.Pool)
 	}
 	if err != nil {
-		return s, fmt.Errorf("read how the purge stands: %w", err)
+		return s, fmt.Errorf("read the purge state: %w", err)
 	}
 	return s, nil
 }
 
-// Look compares the database's clock with what it was when somebody looked last. A jump is
-// remembered until a person has said that the clock is right: Confirm.
+// Look compares the database clock with its value at the previous check. A jump blocks the purge until an operator
+// confirms the clock; see Confirm.
 func (p *Purger) Look(ctx context.Context) error {
 	if _, err := p.Pool.Exec(ctx, `
 		update purge set
@@ -74,12 +74,12 @@ func (p *Purger) Look(ctx context.Context) error {
 			jumped_to = case when jumped_at then now() else jumped_to end,
 			seen_at = now()
 		from (select `+jumpedNow+` as jumped_at from purge) j`); err != nil {
-		return fmt.Errorf("look at the clock: %w", err)
+		return fmt.Errorf("check the database clock: %w", err)
 	}
 	return nil
 }
 
-// ConfirmTx says that the clock is right as it is. False: it had not jumped.
+// ConfirmTx accepts the current database time as correct. It returns false if no jump was recorded.
 func ConfirmTx(ctx context.Context, tx pgx.Tx) (bool, error) {
 	tag, err := tx.Exec(ctx, `update purge set jumped_from = null, jumped_to = null, seen_at = now() where jumped_from is not null`)
 	if err != nil {
@@ -88,8 +88,8 @@ func ConfirmTx(ctx context.Context, tx pgx.Tx) (bool, error) {
 	return tag.RowsAffected() == 1, nil
 }
 
-// PauseTx stops the purge between two transactions, and keeps it from beginning, until
-// ResumeTx. False: it was paused already.
+// PauseTx stops the purge after its current transaction and prevents new runs until ResumeTx. It returns false if the
+// purge was already paused.
 func PauseTx(ctx context.Context, tx pgx.Tx, by, why string) (bool, error) {
 	tag, err := tx.Exec(ctx, `update purge set paused_at = now(), paused_by = $1, paused_for = $2 where paused_at is null`, by, why)
 	if err != nil {
@@ -98,7 +98,7 @@ func PauseTx(ctx context.Context, tx pgx.Tx, by, why string) (bool, error) {
 	return tag.RowsAffected() == 1, nil
 }
 
-// ResumeTx ends a pause. False: there was none.
+// ResumeTx ends a pause. It returns false if the purge was not paused.
 func ResumeTx(ctx context.Context, tx pgx.Tx) (bool, error) {
 	tag, err := tx.Exec(ctx, `update purge set paused_at = null, paused_by = '', paused_for = '' where paused_at is not null`)
 	if err != nil {
@@ -107,9 +107,8 @@ func ResumeTx(ctx context.Context, tx pgx.Tx) (bool, error) {
 	return tag.RowsAffected() == 1, nil
 }
 
-// Begin takes the lease and opens the report of a run. A run that had it and did not end
-// is the one that this resumes. ErrElsewhere and ErrPaused open none; a clock that jumped
-// is noted as refused.
+// Begin takes the lease and opens the report of a run, which resumes any interrupted run. ErrElsewhere and ErrPaused
+// open no report. After a clock jump, the run is recorded as refused.
 func (p *Purger) Begin(ctx context.Context, by string) (*Report, error) {
 	if err := p.Look(ctx); err != nil {
 		return nil, err
@@ -131,7 +130,7 @@ func (p *Purger) Begin(ctx context.Context, by string) (*Report, error) {
 		case paused:
 			return ErrPaused
 		case from != nil:
-			r.State, r.Reason = Refused, fmt.Sprintf("the database's clock jumped from %s to %s: a person has to look whether it is right, and say so", from.UTC().Format(time.RFC3339), to.UTC().Format(time.RFC3339))
+			r.State, r.Reason = Refused, fmt.Sprintf("the database clock jumped from %s to %s: check the clock and confirm it", from.UTC().Format(time.RFC3339), to.UTC().Format(time.RFC3339))
 		}
 		if last != nil {
 			var id uuid.UUID
@@ -158,7 +157,7 @@ func (p *Purger) Begin(ctx context.Context, by string) (*Report, error) {
 		return nil, err
 	}
 	if err != nil {
-		return nil, fmt.Errorf("begin a purge: %w", err)
+		return nil, fmt.Errorf("start a purge: %w", err)
 	}
 	return r, nil
 }
@@ -174,13 +173,13 @@ func (p *Purger) keep(ctx context.Context, tx pgx.Tx, run uuid.UUID) error {
 		returning coalesce(run_id = $1, false), paused_at is not null, jumped_from is not null or seen_at <> now()`, run).Scan(&mine, &paused, &jumped)
 	switch {
 	case err != nil:
-		return fmt.Errorf("keep the lease: %w", err)
+		return fmt.Errorf("renew the purge lease: %w", err)
 	case !mine:
 		return ErrLost
 	case paused:
 		return ErrPaused
 	case jumped:
-		return &Refusal{"the database's clock jumped while the run was at work: a person has to look whether it is right, and say so"}
+		return &Refusal{"the database clock jumped during the run: check the clock and confirm it"}
 	}
 	return nil
 }
@@ -195,7 +194,7 @@ func (p *Purger) end(ctx context.Context, r *Report) error {
 			update purge_run set state = $2, reason = $3, ended_at = now() where run_id = $1 returning ended_at`, r.ID, r.State, r.Reason).Scan(&r.Ended)
 	})
 	if err != nil {
-		return fmt.Errorf("end a purge: %w", err)
+		return fmt.Errorf("finish a purge: %w", err)
 	}
 	return nil
 }

@@ -12,13 +12,11 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Acknowledgements posts functional acknowledgements to the addresses of partners who
-// take them so: the interchange as it is, with the media type of RFC 1767, and under
-// webhook-id an id that is the same each time, so that one whose answer was lost may
-// come again.
+// Acknowledgements posts functional acknowledgements to partner URLs. The body is the interchange itself, with the
+// media type of RFC 1767. Delivery is at least once, and webhook-id is the same on every attempt.
 type Acknowledgements struct {
-	// Address gives where a partner takes them, and the name of the secret that they are
-	// signed with, "" for none. The error says why he takes none any more.
+	// Address returns the partner's URL and the name of its signing secret, which is empty for unsigned requests. It
+	// returns an error if the partner no longer accepts acknowledgements this way.
 	Address func(partner string) (url, secret string, err error)
 	Secret  func(name string) (string, error)
 	Guard   *Guard
@@ -30,7 +28,7 @@ type Acknowledgements struct {
 // acknowledgementTime bounds one request.
 const acknowledgementTime = 30 * time.Second
 
-// Target makes the target.
+// Target returns the outbox target.
 func (a *Acknowledgements) Target() outbox.Target {
 	a.client = a.Guard.Client(acknowledgementTime)
 	return outbox.Target{Name: outbox.AcknowledgementWebhook, Send: a.send, Most: 15 * time.Minute, Attempts: acknowledgementAttempts,
@@ -103,7 +101,7 @@ func withoutQuery(address string) string {
 	return u.String()
 }
 
-// MediaType is that of an interchange of syntax edifact or x12 (RFC 1767 §1).
+// MediaType returns the media type of an interchange whose syntax is edifact or x12 (RFC 1767 §1).
 func MediaType(syntax string) string {
 	if syntax == "x12" {
 		return "application/EDI-X12"
@@ -111,5 +109,5 @@ func MediaType(syntax string) string {
 	return "application/EDIFACT"
 }
 
-// ErrNoAddress: the partner takes no acknowledgements over a webhook any more.
-var ErrNoAddress = errors.New("the partner's settings name no acknowledge_url any more")
+// ErrNoAddress reports that the partner no longer has an acknowledge_url.
+var ErrNoAddress = errors.New("the partner no longer has an acknowledge_url")

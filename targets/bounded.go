@@ -13,9 +13,9 @@ type bounded struct {
 }
 
 // errEndless: the peer says more than anybody has to.
-var errEndless = errors.New("the server's answers have no end: is that a mail server?")
+var errEndless = errors.New("the server's response is too long: check that it is an SMTP server")
 
-// Read reads what may still be read.
+// Read reads up to the remaining limit.
 func (b *bounded) Read(p []byte) (int, error) {
 	if b.left == 0 {
 		return 0, errEndless

@@ -1,4 +1,6 @@
-// Package targets holds what effects outside the database happen at: each gives an
-// outbox.Target with Send, and with Ask where it can say what became of a step that
-// was started. It knows no SQL; leases, attempts and states are the outbox's.
+// Package targets implements outbound delivery to webhooks, Kafka, email and folders, and the egress policy that
+// restricts their addresses.
+//
+// Each type provides an [outbox.Target] or an [outbox.Sink]. Leases, retries and delivery state belong to package
+// outbox; this package contains no SQL.
 package targets

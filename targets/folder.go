@@ -16,26 +16,22 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Folder hands each effect over as a file: <dir>/<partner>/<event id>.json. The name
-// is the idempotency key. A file is there whole or not at all, and whoever reads
-// moves it into the folder taken beside it, so that it is known to have been handed
-// over; what is deleted instead may come again after a crash.
+// Folder delivers each task as a file named <dir>/<partner>/<event ID>.json, so the name is the idempotency key. Files
+// appear atomically. The consumer should move a file into the adjacent "taken" folder; a file that is deleted instead
+// may be delivered again after a crash.
 //
-// Each folder has an id of its own, in a hidden file, with which an effect is noted
-// when it is started: processes with a folder each of their own do not take another's
-// for empty.
+// A hidden file holds the folder's ID, which is recorded when a task starts. A process with a different folder
+// therefore does not conclude that the file was never written.
 //
-// The file is linked into its place from one with a hidden name, which holds the
-// lease. Ask deletes those before it looks: a process that slept on its way then has
-// nothing left to link.
+// A file is first written under a hidden name that contains the lease, then hard-linked into place. Ask deletes such
+// hidden files before it checks, so a suspended process cannot complete the link later.
 type Folder struct {
 	Dir string
-	// Content gives the file's bytes. An error that is outbox.ErrNotDone is counted
-	// as a failed attempt.
+	// Content returns the content of the file. An outbox.ErrNotDone counts as a failed attempt.
 	Content func(ctx context.Context, s *outbox.Step) ([]byte, error)
-	Hook    func(point string) // of fault tests; nil otherwise
-	Name    string             // of the target; "" is FolderName
-	Ending  string             // of the files' names; "" is .json
+	Hook    func(point string) // fault injection in tests; otherwise nil
+	Name    string             // target name; empty means FolderName
+	Ending  string             // file name extension; empty means .json
 
 	id string
 }
@@ -43,7 +39,7 @@ type Folder struct {
 // identity is the file that holds the folder's id.
 const identity = ".edigw-folder"
 
-// Open makes the folder where it is not there, and gives it its id if it has none.
+// Open creates the folder and its ID file if they do not exist.
 func (f *Folder) Open() error {
 	if err := os.MkdirAll(f.Dir, 0o770); err != nil {
 		return err
@@ -61,7 +57,7 @@ func (f *Folder) Open() error {
 	}
 	id, err := uuid.Parse(strings.TrimSpace(string(text)))
 	if err != nil {
-		return fmt.Errorf("%s does not hold the folder's id: %w", name, err)
+		return fmt.Errorf("%s does not contain a valid folder ID: %w", name, err)
 	}
 	f.id = id.String()
 	return nil
@@ -76,13 +72,14 @@ func (f *Folder) same() error {
 	}
 	text, err := os.ReadFile(filepath.Join(f.Dir, identity))
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s is not the folder that was opened: %s is missing in it; is its volume mounted?", f.Dir, identity)
+		return fmt.Errorf("%s is not the folder that was opened, because %s is missing: check that its volume is mounted", f.Dir, identity)
 	}
 	if err != nil {
 		return err
 	}
 	if id := strings.TrimSpace(string(text)); id != f.id {
-		return fmt.Errorf("%s is not the folder that was opened: its id was %s and is %s; mount that one, or start the gateway anew", f.Dir, f.id, id)
+		return fmt.Errorf("%s is not the folder that was opened, because its ID changed from %s to %s: mount the "+
+			"original volume, or restart the gateway", f.Dir, f.id, id)
 	}
 	return nil
 }
@@ -101,10 +98,10 @@ func (f *Folder) identify(name string) error {
 	return errors.Join(err, removed(part), syncFolder(f.Dir))
 }
 
-// FolderName is the target's name, as hand_over names it.
+// FolderName is the default target name, as used in the hand_over setting.
 const FolderName = "folder"
 
-// Target makes the target of a folder that was opened.
+// Target returns the outbox target. Call Open first.
 func (f *Folder) Target() outbox.Target {
 	name := f.Name
 	if name == "" {

@@ -12,22 +12,19 @@ import (
 	"time"
 )
 
-// Guard keeps what we call from leading back into our own network: an address that
-// somebody configured, or that a name resolves to when it is dialled, may be that of a
-// database or of a cloud's metadata (server-side request forgery). It looks at the
-// address the connection is made to, so that a name that changes in between does not
-// get past it.
+// Guard is the egress policy. It prevents server-side request forgery by refusing connections to non-public addresses,
+// such as a database or a cloud metadata service. It checks the address that is actually dialled, so DNS rebinding
+// does not bypass it.
 type Guard struct {
 	hosts    []string // allowed by name, lower case
 	prefixes []netip.Prefix
 }
 
-// ErrGuarded: the address is one that only the administrator can allow.
-var ErrGuarded = errors.New("is not on the public network, and --allow-targets does not name it")
+// ErrGuarded reports a non-public address that is not on the allow-list.
+var ErrGuarded = errors.New("is not a public address and is not listed in --allow-targets")
 
-// NewGuard makes a guard that lets through what the administrator allows: host names,
-// addresses, and networks like 10.1.0.0/16. IPv4 may be written in IPv6 (RFC 4291
-// §2.5.5.2), as a log may show it.
+// NewGuard returns a guard with an allow-list of host names, addresses and networks such as 10.1.0.0/16. IPv4-mapped
+// IPv6 notation (RFC 4291 §2.5.5.2) is accepted.
 func NewGuard(allow []string) (*Guard, error) {
 	g := &Guard{}
 	for _, a := range allow {
@@ -35,7 +32,8 @@ func NewGuard(allow []string) (*Guard, error) {
 		if p, err := netip.ParsePrefix(a); err == nil {
 			if p.Addr().Is4In6() {
 				if p.Bits() < 96 {
-					return nil, fmt.Errorf("%q is wider than IPv4 within IPv6; write the networks like 10.1.0.0/16 and 2001:db8::/32 each", a)
+					return nil, fmt.Errorf("%q extends beyond the IPv4-mapped range: list IPv4 and IPv6 networks separately, "+
+						"like 10.1.0.0/16 and 2001:db8::/32", a)
 				}
 				p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-96)
 			}
@@ -48,14 +46,14 @@ func NewGuard(allow []string) (*Guard, error) {
 			continue
 		}
 		if a == "" || strings.ContainsAny(a, "/:@ *") {
-			return nil, fmt.Errorf("%q is no host, address or network like erp.north.example, 10.1.2.3 or 10.1.0.0/16", a)
+			return nil, fmt.Errorf("invalid entry %q: expected a host, address or network like erp.north.example, 10.1.2.3 or 10.1.0.0/16", a)
 		}
 		g.hosts = append(g.hosts, a)
 	}
 	return g, nil
 }
 
-// Allows reports whether the administrator names the host.
+// Allows reports whether the host is on the allow-list.
 func (g *Guard) Allows(host string) bool {
 	host = strings.ToLower(strings.TrimSuffix(host, "."))
 	if slices.Contains(g.hosts, host) {
@@ -88,8 +86,7 @@ func public(ip netip.Addr) bool {
 	return ip.IsGlobalUnicast() && !ip.IsPrivate() && !slices.ContainsFunc(reserved, func(p netip.Prefix) bool { return p.Contains(ip) })
 }
 
-// DialContext dials as net.Dialer does. The error wraps ErrGuarded where the address is
-// refused.
+// DialContext dials like net.Dialer. If the address is refused, the error wraps ErrGuarded.
 func (g *Guard) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	d := net.Dialer{Timeout: 10 * time.Second, KeepAlive: 30 * time.Second}
 	host, _, err := net.SplitHostPort(address)

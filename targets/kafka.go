@@ -17,11 +17,9 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Kafka writes events to a topic in structured CloudEvents (Kafka protocol binding
-// 1.0.2 §3.3). The key is the partner, so that a partner's events stand in one partition
-// and in their order. A write counts when all replicas in sync have it; the client's own
-// retries write a record once (idempotent producer), ours after a crash may write it
-// again under the same id.
+// Kafka writes events to a topic as structured CloudEvents (Kafka protocol binding 1.0.2 §3.3). The record key is the
+// partner, which keeps each partner's events in order in one partition. Writes wait for all in-sync replicas. The
+// producer is idempotent, but a retry after a crash may write an event again with the same ID.
 type Kafka struct {
 	Spec   outbox.KafkaSpec
 	Secret func(name string) (string, error)
@@ -38,7 +36,7 @@ const kafkaBatch = 2000
 // is under way is waited for, since it may have arrived.
 const kafkaTime = 30 * time.Second
 
-// Open makes the client, which connects when there is something to send.
+// Open creates the client, which connects on first use.
 func (k *Kafka) Open() (outbox.Sink, error) {
 	opts := []kgo.Opt{
 		kgo.SeedBrokers(k.Spec.Brokers...), kgo.DefaultProduceTopic(k.Spec.Topic), kgo.ClientID("edigw"), kgo.Dialer(k.dial),
@@ -81,7 +79,7 @@ func (k *Kafka) identity() (*tls.Config, error) {
 	}
 	pair, err := tls.X509KeyPair([]byte(k.Spec.Certificate), []byte(key))
 	if err != nil {
-		return nil, fmt.Errorf("certificate, and secret %s as its key: %w", k.Spec.Key, err)
+		return nil, fmt.Errorf("load the client certificate with the key in secret %s: %w", k.Spec.Key, err)
 	}
 	c.Certificates = []tls.Certificate{pair}
 	return c, nil
@@ -100,7 +98,7 @@ func (k *Kafka) mechanism() (sasl.Mechanism, error) {
 	case "scram-sha-512":
 		return scram.Auth{User: k.Spec.User, Pass: password}.AsSha512Mechanism(), nil
 	}
-	return nil, fmt.Errorf("there is no mechanism %q", k.Spec.Mechanism)
+	return nil, fmt.Errorf("unknown SASL mechanism %q", k.Spec.Mechanism)
 }
 
 // dial goes where the guard lets it: to the brokers that are named, and to those that
@@ -170,7 +168,7 @@ func kafkaFault(err error) error {
 	case errors.Is(err, kerr.MessageTooLarge), errors.Is(err, kerr.RecordListTooLarge), errors.Is(err, kerr.InvalidRecord), errors.Is(err, kerr.InvalidTimestamp):
 		return fmt.Errorf("%w: %w", outbox.ErrRefused, err)
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		return fmt.Errorf("%w; create the topic, with as many partitions as you want partners side by side", err)
+		return fmt.Errorf("%w; create the topic, with one partition for each partner to be consumed in parallel", err)
 	}
 	return err
 }

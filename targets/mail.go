@@ -19,15 +19,15 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Mail sends people one mail for several events of a partner, grouped by what they are
-// about. The ids of the events stand in it: after a lost answer they may come again.
+// Mail sends a partner's events by email, several in one message, grouped by type. Delivery is at least once, so each
+// message lists its event IDs.
 type Mail struct {
 	Spec   outbox.MailSpec
 	Every  time.Duration
 	Secret func(name string) (string, error)
 	Guard  *Guard
 	Now    func() time.Time
-	// Console is where people reach it, for a link to each drift; "" gives none.
+	// Console is the base URL of the console, used for links to drift alerts. If it is empty, there are no links.
 	Console string
 
 	from *mail.Address
@@ -45,7 +45,7 @@ const (
 	mailAnswers = 1 << 20
 )
 
-// Open checks the secret and the addresses, and makes the sink.
+// Open validates the secret and the addresses, and returns the sink.
 func (m *Mail) Open() (outbox.Sink, error) {
 	var err error
 	if m.from, err = mail.ParseAddress(m.Spec.From); err != nil {
@@ -119,7 +119,7 @@ type unready struct {
 }
 
 // errNobody: the server knows none of the recipients.
-var errNobody = errors.New("the server takes mail for none of them")
+var errNobody = errors.New("the server rejected every recipient")
 
 // deliver speaks SMTP (RFC 5321). Only what the server says of the content itself
 // refuses it; a server that wants no mail from us or to them may do so tomorrow. It
@@ -154,7 +154,8 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message 
 	}
 	if m.Spec.TLS == "starttls" {
 		if ok, _ := c.Extension("STARTTLS"); !ok {
-			return nil, nil, fmt.Errorf("%s offers no STARTTLS: anybody on the way could read the mail; use another port with tls: tls, or say tls: none", m.Spec.Server)
+			return nil, nil, fmt.Errorf("%s offers no STARTTLS, so the mail would be unencrypted: use a port with "+
+				"implicit TLS and tls: tls, or set tls: none", m.Spec.Server)
 		}
 		if err := c.StartTLS(secure); err != nil {
 			return nil, nil, err
@@ -184,7 +185,7 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message 
 		case len(omitted):
 			return nil, nil, fmt.Errorf("%w: %s: %w", errNobody, to.Address, err)
 		case len(omitted) + len(later):
-			return nil, nil, fmt.Errorf("the server takes mail for none of them now: %s: %w", to.Address, err)
+			return nil, nil, fmt.Errorf("the server currently accepts none of the recipients: %s: %w", to.Address, err)
 		}
 	}
 	w, err := c.Data()

@@ -60,8 +60,9 @@ func (m *Mail) compose(batch []*outbox.Record, at time.Time) *gomail.Msg {
 
 // calls say, of the events that wait for a person, what that person has to do.
 var calls = map[string]struct{ subject, text string }{
-	outbox.AlertOpened:   {"decision needed", "This may repeat or change something that the partner sent before.\r\nIt is held back, and not processed until one of you decides."},
-	outbox.AlertProposed: {"approval needed", "A colleague has proposed a decision. Nothing changes until a second person approves it."},
+	outbox.AlertOpened: {"decision needed", "This message may duplicate or change one that the partner sent " +
+		"earlier.\r\nIt is on hold until an operator decides."},
+	outbox.AlertProposed: {"approval needed", "A decision has been proposed. It takes effect when a second user approves it."},
 }
 
 // documentsOf gives the numbers of an alert's documents behind a prefix; "" where it names none.

@@ -11,10 +11,8 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Refuse says of an address for requests, when it is configured, that it would be refused
-// when something is sent: it is not https, or of no public network. A name is not looked
-// up, since it may lead elsewhere tomorrow; the address it leads to is looked at when it
-// is dialled.
+// Refuse checks a URL at configuration time, and returns an error if it does not use HTTPS or is not public. Host
+// names are not resolved here, since the result can change; they are checked when dialled.
 func (g *Guard) Refuse(address string) error {
 	if err := g.Private(address); err != nil {
 		return err
@@ -42,8 +40,7 @@ func (g *Guard) refuseHost(host string) error {
 	return nil
 }
 
-// RefuseSpec says of a subscription, when it is configured, that its target would be
-// refused when something is sent. The error is an *outbox.SpecFault.
+// RefuseSpec applies the egress policy to a subscription at configuration time. The error is an *outbox.SpecFault.
 func (g *Guard) RefuseSpec(s *outbox.Spec) error {
 	fault := func(key string, err error) error {
 		if err == nil {

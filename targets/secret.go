@@ -11,22 +11,21 @@ import (
 	"strings"
 )
 
-// Secrets are what a configuration only names. Each stands in a file of its own or in
-// the environment of the process that uses it, and never in the database.
+// Secrets resolves the secret names used in the configuration. Each secret is in a file or an environment variable,
+// never in the database.
 type Secrets struct {
-	Dir string                      // folder with a file for each; "" is none
-	Env func(string) (string, bool) // of EDIGW_SECRET_…
+	Dir string                      // directory with one file per secret; may be empty
+	Env func(string) (string, bool) // looks up EDIGW_SECRET_… variables
 }
 
-// ErrNoSecret: this process does not have it.
-var ErrNoSecret = errors.New("there is no such secret in this process")
+// ErrNoSecret reports that a secret is not available to this process.
+var ErrNoSecret = errors.New("secret not found")
 
 // maxSecret bounds what is read of a file.
 const maxSecret = 16 << 10 // a private key of 8192 bits in PEM is 6 KiB
 
-// Secret gives the one of that name, which must be of letters, digits, dots, hyphens
-// and underscores; line ends behind it are none of it. A file is read each time, so that
-// it can be replaced while the gateway runs.
+// Secret returns the named secret without trailing line ends. The name may contain letters, digits, dots, hyphens and
+// underscores. The file is read on every call, so it can be replaced while the gateway runs.
 func (s *Secrets) Secret(name string) (string, error) {
 	variable := "EDIGW_SECRET_" + strings.ToUpper(strings.NewReplacer("-", "_", ".", "_").Replace(name))
 	if s.Dir != "" && filepath.IsLocal(name) && !strings.ContainsAny(name, `/\`) {
@@ -41,9 +40,9 @@ func (s *Secrets) Secret(name string) (string, error) {
 	if v, ok := s.Env(variable); ok && v != "" {
 		return v, nil
 	}
-	where := "set --secrets-dir and put it into a file of that name there"
+	where := "set --secrets-dir and create a file of that name there"
 	if s.Dir != "" {
-		where = "put it into " + filepath.Join(s.Dir, name)
+		where = "put it in " + filepath.Join(s.Dir, name)
 	}
 	return "", fmt.Errorf("secret %s: %w: %s, or set %s", name, ErrNoSecret, where, variable)
 }
@@ -54,7 +53,7 @@ func readSecret(path string) (string, error) {
 		return "", err
 	}
 	if !st.Mode().IsRegular() || st.Size() > maxSecret {
-		return "", fmt.Errorf("%s is no file of at most %d bytes", path, maxSecret)
+		return "", fmt.Errorf("%s must be a regular file of at most %d bytes", path, maxSecret)
 	}
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -70,7 +69,7 @@ func readSecret(path string) (string, error) {
 // secretPrefix stands before the Base64 of a webhook's secret (Standard Webhooks 1.0.0).
 const secretPrefix = "whsec_"
 
-// NewWebhookSecret makes one of 256 bits, as text.
+// NewWebhookSecret returns a random 256-bit secret in Standard Webhooks format.
 func NewWebhookSecret() string {
 	key := make([]byte, 32)
 	_, _ = rand.Read(key) // it never fails: crypto/rand ends the process first
@@ -82,7 +81,7 @@ func webhookKey(name, text string) ([]byte, error) {
 	encoded, ok := strings.CutPrefix(text, secretPrefix)
 	key, err := base64.StdEncoding.DecodeString(encoded)
 	if !ok || err != nil || len(key) < 24 || len(key) > 64 {
-		return nil, fmt.Errorf("secret %s must be %s and the Base64 of 24 to 64 bytes; `edigw subscriptions secret` makes one", name, secretPrefix)
+		return nil, fmt.Errorf("secret %s must be %s followed by 24 to 64 bytes in Base64; create one with `edigw subscriptions secret`", name, secretPrefix)
 	}
 	return key, nil
 }

@@ -14,9 +14,8 @@ import (
 // proposes: an old request that somebody kept is not taken again.
 const signatureHolds = 5 * time.Minute
 
-// Signed checks what a receiver of webhooks has to: that one who knows the secret has
-// signed this body, just now (Standard Webhooks 1.0.0). secret is as NewWebhookSecret
-// makes it.
+// Signed verifies the signature and timestamp of a webhook request (Standard Webhooks 1.0.0). secret has the format of
+// NewWebhookSecret.
 func Signed(h http.Header, body []byte, secret string, now time.Time) error {
 	key, err := webhookKey("of the webhook", strings.TrimSpace(secret))
 	if err != nil {
@@ -25,11 +24,11 @@ func Signed(h http.Header, body []byte, secret string, now time.Time) error {
 	id, stamp := h.Get("webhook-id"), h.Get("webhook-timestamp")
 	seconds, err := strconv.ParseInt(stamp, 10, 64)
 	if err != nil || id == "" {
-		return errors.New("webhook-id and webhook-timestamp are needed: is the subscription without secrets?")
+		return errors.New("webhook-id or webhook-timestamp is missing: check that the subscription has a secret")
 	}
 	at := time.Unix(seconds, 0)
 	if off := now.Sub(at).Abs(); off > signatureHolds {
-		return fmt.Errorf("the signature is %s off: are both clocks right?", off.Round(time.Second))
+		return fmt.Errorf("the signature's timestamp is off by %s: check both clocks", off.Round(time.Second))
 	}
 	want := http.Header{}
 	sign(want, id, at, body, [][]byte{key})
@@ -38,5 +37,5 @@ func Signed(h http.Header, body []byte, secret string, now time.Time) error {
 			return nil
 		}
 	}
-	return errors.New("no signature is of this secret: does the gateway have it under the name that the subscription has?")
+	return errors.New("no signature matches this secret: check that the gateway has it under the name used in the subscription")
 }

@@ -19,13 +19,13 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Webhook posts each event as a CloudEvent, signed as Standard Webhooks 1.0.0 asks for:
-// https://www.standardwebhooks.com. webhook-id is the event's id, the same each time.
+// Webhook posts each event as a CloudEvent, signed according to Standard Webhooks 1.0.0
+// (https://www.standardwebhooks.com). webhook-id is the event ID, which is the same on every attempt.
 type Webhook struct {
 	URL     string
-	Names   []string      // of the secrets; one signature each
-	Timeout time.Duration // of one request
-	CA      string        // PEM; "" is the system's
+	Names   []string      // secret names; each adds a signature
+	Timeout time.Duration // per request
+	CA      string        // PEM; empty means the system's root certificates
 	Secret  func(name string) (string, error)
 	Guard   *Guard
 	Now     func() time.Time
@@ -40,7 +40,7 @@ const (
 	answerRead = 64 << 10
 )
 
-// Open checks address and secrets, and makes the sink.
+// Open validates the URL and the secrets, and returns the sink.
 func (w *Webhook) Open() (outbox.Sink, error) {
 	if err := w.Guard.Private(w.URL); err != nil {
 		return outbox.Sink{}, err
@@ -56,21 +56,19 @@ func (w *Webhook) Open() (outbox.Sink, error) {
 	return outbox.Sink{Send: w.send, Close: w.client.CloseIdleConnections}, nil
 }
 
-// Private refuses an address that is not https, but for hosts that the administrator
-// names: anybody on the way could read what goes there, and change it.
+// Private returns an error if address does not use HTTPS, unless its host is on the allow-list.
 func (g *Guard) Private(address string) error {
 	u, err := url.Parse(address)
 	if err != nil {
 		return err
 	}
 	if u.Scheme != "https" && !g.Allows(u.Hostname()) {
-		return fmt.Errorf("%s is not https: anybody on the way could read it; use https, or name the host in --allow-targets", address)
+		return fmt.Errorf("%s is not https, so requests would be unencrypted: use https, or list the host in --allow-targets", address)
 	}
 	return nil
 }
 
-// Client makes a client that goes nowhere but where the guard lets it, and trusts whom
-// the system trusts.
+// Client returns an HTTP client that obeys the guard and trusts the system's root certificates.
 func (g *Guard) Client(timeout time.Duration) *http.Client {
 	return g.client(timeout, &tls.Config{MinVersion: tls.VersionTLS12})
 }
@@ -184,7 +182,7 @@ func sign(h http.Header, id string, at time.Time, body []byte, keys [][]byte) {
 // fault refuses it; a door that is shut, or at another place, is shut for all.
 func judged(resp *http.Response) error {
 	code := resp.StatusCode
-	status := fmt.Sprintf("it answered %d %s", code, http.StatusText(code))
+	status := fmt.Sprintf("the server returned %d %s", code, http.StatusText(code))
 	switch {
 	case code/100 == 2:
 		return nil
@@ -193,7 +191,7 @@ func judged(resp *http.Response) error {
 	case outbox.ForGood(code):
 		return fmt.Errorf("%w: %s", outbox.ErrRefused, status)
 	case code/100 == 3:
-		return fmt.Errorf("%s, to %q: redirects are not followed; put that address into the subscription", status, resp.Header.Get("Location"))
+		return fmt.Errorf("%s, to %q: redirects are not followed; configure that URL instead", status, resp.Header.Get("Location"))
 	}
 	if after := retryAfter(resp.Header.Get("Retry-After"), time.Now()); after > 0 {
 		return &outbox.RetryError{Err: errors.New(status), After: after}

@@ -245,7 +245,7 @@ func TestSecrets(t *testing.T) {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}
-	for name, text := range map[string]string{"other": "put it into " + filepath.Join(dir, "other"), "empty": "is empty", "../erp": "no such secret", "..": "no such secret"} {
+	for name, text := range map[string]string{"other": "put it in " + filepath.Join(dir, "other"), "empty": "is empty", "../erp": "no such secret", "..": "no such secret"} {
 		if got, err := s.Secret(name); err == nil || !strings.Contains(err.Error(), text) {
 			t.Errorf("%s: %q, %v, want %s", name, got, err, text)
 		}

@@ -143,7 +143,7 @@ func TestSleepingWorker(t *testing.T) {
 				p.processed(t, site.pool, invoices)
 				other.kill(t)
 				sleeper.signal(t, syscall.SIGCONT)
-				eventually(t, "it finds that its lease was taken", func() bool { return strings.Contains(sleeper.said(), "another worker has taken it") })
+				eventually(t, "it finds that its lease was taken", func() bool { return strings.Contains(sleeper.said(), "lease lost to another worker") })
 				p.processed(t, site.pool, invoices)
 				sleeper.noPanic(t)
 			})
@@ -221,7 +221,7 @@ func TestKillHandOver(t *testing.T) {
 				p.takes(t, dir)
 				other.kill(t)
 				sleeper.signal(t, syscall.SIGCONT)
-				eventually(t, "it finds that its lease was taken", func() bool { return strings.Contains(sleeper.said(), "another worker has taken it") })
+				eventually(t, "it finds that its lease was taken", func() bool { return strings.Contains(sleeper.said(), "lease lost to another worker") })
 				if list := p.handedOver(t, dir); len(list) != 0 {
 					t.Errorf("handed over again after it was taken: %v", list)
 				}

@@ -229,7 +229,7 @@ func movePostgres(t *testing.T, l *ledger, path, newer, point string) {
 	m.send(t, gateway, each)
 	l.say("%d more messages received", len(m.senders)*each)
 	held(t, m.site, false)
-	l.say("what leaves is not held")
+	l.say("outbound delivery is not on hold")
 	if out, state := m.run(t, nil, "retention", "purge"); !state.Success() {
 		t.Errorf("retention purge: %v\n%s", state, out)
 	}
