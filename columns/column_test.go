@@ -132,7 +132,7 @@ func TestWhatNoColumnHolds(t *testing.T) {
 		{"an escaped NUL in JSON", func(c *columns.Column) { c.JSON([]byte(`"\\\u0000"`)) }, true},
 		{"a day there is not", func(c *columns.Column) { c.Day("2026-02-30") }, false},
 		{"the year 0", func(c *columns.Column) { c.Day("0000-01-01") }, false},
-		{"no decimal", func(c *columns.Column) { c.Numeric([]byte("1,5")) }, false},
+		{"invalid decimal", func(c *columns.Column) { c.Numeric([]byte("1,5")) }, false},
 		{"an empty decimal", func(c *columns.Column) { c.Numeric(nil) }, false},
 		{"what is no JSON", func(c *columns.Column) { c.Marshal(func() {}) }, false},
 	} {

@@ -23,15 +23,15 @@ func TestSigned(t *testing.T) {
 	}{
 		"the specification's own example":     {header(id, stamp, good), body, secret, at, ""},
 		"one of several, while keys change":   {header(id, stamp, "v1,AAAA v1a,x "+good), body, secret, at.Add(4 * time.Minute), ""},
-		"another body":                        {header(id, stamp, good), body + " ", secret, at, "no signature is of this secret"},
-		"another id":                          {header("msg_2", stamp, good), body, secret, at, "no signature is of this secret"},
+		"another body":                        {header(id, stamp, good), body + " ", secret, at, "no signature matches"},
+		"another id":                          {header("msg_2", stamp, good), body, secret, at, "no signature matches"},
 		"one that was kept":                   {header(id, stamp, good), body, secret, at.Add(6 * time.Minute), "6m0s off"},
 		"one of a clock that is ahead":        {header(id, stamp, good), body, secret, at.Add(-6 * time.Minute), "6m0s off"},
-		"a moment that is no number":          {header(id, "now", good), body, secret, at, "webhook-timestamp are needed"},
-		"no headers":                          {http.Header{}, body, secret, at, "is the subscription without secrets?"},
-		"a secret that is none":               {header(id, stamp, good), body, "geheim", at, "`edigw subscriptions secret` makes one"},
-		"a secret of somebody else's":         {header(id, stamp, good), body, NewWebhookSecret(), at, "no signature is of this secret"},
-		"a signature without what it is made": {header(id, stamp, strings.TrimPrefix(good, "v1,")), body, secret, at, "no signature is of this secret"},
+		"a moment that is no number":          {header(id, "now", good), body, secret, at, "webhook-timestamp is missing"},
+		"no headers":                          {http.Header{}, body, secret, at, "check that the subscription has a secret"},
+		"a secret that is none":               {header(id, stamp, good), body, "geheim", at, "`edigw subscriptions secret`"},
+		"a secret of somebody else's":         {header(id, stamp, good), body, NewWebhookSecret(), at, "no signature matches"},
+		"a signature without what it is made": {header(id, stamp, strings.TrimPrefix(good, "v1,")), body, secret, at, "no signature matches"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := Signed(c.header, []byte(c.body), c.secret, c.now)

@@ -161,10 +161,10 @@ func TestWebhook(t *testing.T) {
 		}
 		for text, w := range map[string]*Webhook{
 			"whsec_":                 {URL: "https://erp.example", Secret: func(string) (string, error) { return "secret", nil }},
-			"Base64 of 24 to 64":     {URL: "https://erp.example", Secret: func(string) (string, error) { return "whsec_AAAA", nil }},
+			"24 to 64 bytes":         {URL: "https://erp.example", Secret: func(string) (string, error) { return "whsec_AAAA", nil }},
 			ErrNoSecret.Error():      {URL: "https://erp.example", Secret: func(string) (string, error) { return "", ErrNoSecret }},
 			"not https":              {URL: "http://erp.example", Secret: func(string) (string, error) { return NewWebhookSecret(), nil }},
-			"name the host in --all": {URL: "http://127.0.0.1:1", Secret: func(string) (string, error) { return NewWebhookSecret(), nil }},
+			"list the host in --all": {URL: "http://127.0.0.1:1", Secret: func(string) (string, error) { return NewWebhookSecret(), nil }},
 		} {
 			w.Names, w.Guard, w.Now = []string{"erp"}, guard, time.Now
 			if _, err := w.Open(); err == nil || !strings.Contains(err.Error(), text) {
@@ -245,7 +245,7 @@ func TestSecrets(t *testing.T) {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}
-	for name, text := range map[string]string{"other": "put it in " + filepath.Join(dir, "other"), "empty": "is empty", "../erp": "no such secret", "..": "no such secret"} {
+	for name, text := range map[string]string{"other": "put it in " + filepath.Join(dir, "other"), "empty": "is empty", "../erp": "secret not found", "..": "secret not found"} {
 		if got, err := s.Secret(name); err == nil || !strings.Contains(err.Error(), text) {
 			t.Errorf("%s: %q, %v, want %s", name, got, err, text)
 		}

@@ -87,7 +87,7 @@ func TestHabits(t *testing.T) {
 	r := newRig(t)
 	var report habits.Report
 	r.get(accounts.Viewer, "/partners/acme/habits", &report)
-	if report.Rests != "nothing was received yet" || report.Silence.Setting != "auto" || len(report.Advice) != 0 {
+	if report.Rests != "nothing has been received yet" || report.Silence.Setting != "auto" || len(report.Advice) != 0 {
 		t.Errorf("%+v", report)
 	}
 	report = habits.Report{}

@@ -55,7 +55,7 @@ func TestReceiverOfWebhooks(t *testing.T) {
 	})
 	t.Run("what another secret signed is not shown, and why is said", func(t *testing.T) {
 		log, shown, said := send(t, subscriptionsReceive{Answer: 204}, targets.NewWebhookSecret())
-		if len(log) != 1 || log[0].Status != http.StatusUnauthorized || shown != "" || !strings.Contains(said, "no signature is of this secret") {
+		if len(log) != 1 || log[0].Status != http.StatusUnauthorized || shown != "" || !strings.Contains(said, "no signature matches") {
 			t.Errorf("%+v %q %q", log, shown, said)
 		}
 	})

@@ -80,7 +80,7 @@ func TestRetentionOnTheCommandLine(t *testing.T) {
 	if r := g.do("retention", "purge"); r.code != exitFailed || !strings.Contains(r.stderr, "jumped") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
-	if r := g.must(nil, "retention", "status"); !strings.Contains(r.out, "the database's clock jumped") {
+	if r := g.must(nil, "retention", "status"); !strings.Contains(r.out, "the database clock jumped") {
 		t.Errorf("%s", r.out)
 	}
 	if _, text := g.get("/metrics"); !strings.Contains(text, "\nedigw_purge_refused 1\n") {

@@ -200,7 +200,7 @@ func TestImport(t *testing.T) {
 		begun := time.Now()
 		letGo := f.hold(t, site)
 		client, said = f.importing(t, dataDir)
-		eventually(t, "the second run is told that the import is held", func() bool { return strings.Contains(said.String(), "trying again in") })
+		eventually(t, "the second run is told that the import is held", func() bool { return strings.Contains(said.String(), "retrying in") })
 		letGo()
 		f.comesTo(t, site, f.rows, said)
 		t.Logf("%.0f rows a second", float64(f.rows-first)/time.Since(begun).Seconds())
@@ -213,7 +213,7 @@ func TestImport(t *testing.T) {
 		if err := client.Wait(); err != nil {
 			t.Fatalf("%v\n%s", err, said)
 		}
-		for _, want := range []string{fmt.Sprintf("resuming after row %d of %d\n", first, f.rows), "trying again in", fmt.Sprintf("%d  added\n", f.rows)} {
+		for _, want := range []string{fmt.Sprintf("resuming after row %d of %d\n", first, f.rows), "retrying in", fmt.Sprintf("%d  added\n", f.rows)} {
 			if !strings.Contains(said.String(), want) {
 				t.Errorf("%q is missing in\n%s", want, said)
 			}

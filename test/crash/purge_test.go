@@ -427,7 +427,7 @@ func TestPurgeWithoutItsDatabase(t *testing.T) {
 func (g *purging) givesUp(t *testing.T) {
 	t.Helper()
 	eventually(t, "the run is given up", func() bool {
-		return strings.Contains(g.said(), "end a purge") || strings.Contains(g.said(), `"msg":"purge"`)
+		return strings.Contains(g.said(), "finish a purge") || strings.Contains(g.said(), `"msg":"purge"`)
 	})
 }
 
@@ -441,7 +441,7 @@ func newAgedOnItsOwn(t *testing.T, s *site) *aged {
 func (a *aged) resumed(t *testing.T) {
 	t.Helper()
 	next := newPurging(t, a.url)
-	if out, code := next.retention(t, "purge"); code == 0 || !strings.Contains(out, "another node purges") {
+	if out, code := next.retention(t, "purge"); code == 0 || !strings.Contains(out, "another gateway is running the purge") {
 		t.Errorf("while the lease of one that was killed lasts: %d %s", code, out)
 	}
 	a.clock.Advance(3 * time.Minute)
