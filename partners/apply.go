@@ -11,13 +11,11 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Apply brings the configuration to what specs say, in tx, which must be READ
-// COMMITTED; concurrent applies wait for each other. What specs do not name
-// stays as it is: a partner is never deleted, it is paused. What is said
-// already makes no revision. Faults name the other partner where two claim the
-// same; nothing is written then.
+// Apply creates or updates the organisations and partners in specs. tx must be READ COMMITTED; concurrent applies are
+// serialised. Partners not in specs are unchanged: a partner is paused, never deleted. An unchanged spec creates no
+// revision. If the result would be invalid, nothing is written and the error is Faults.
 //
-// After COMMIT call Directory.Reload; other processes notice within a second.
+// Call Directory.Reload after the commit. Other processes notice the change within a second.
 func (s *Store) Apply(ctx context.Context, tx pgx.Tx, specs []Spec) (Changes, error) {
 	// The one row is the lock: revisions and uniqueness are judged on what
 	// nobody else is changing. The time is the database's, by which the purge tells
@@ -56,7 +54,7 @@ func (s *Store) Apply(ctx context.Context, tx pgx.Tx, specs []Spec) (Changes, er
 	return changes, nil
 }
 
-// Diff says what Apply would change, and changes nothing.
+// Diff returns the changes that Apply would make, without making them.
 func (s *Store) Diff(ctx context.Context, specs []Spec) (Changes, error) {
 	before, err := s.snapshot(ctx)
 	if err != nil {
@@ -73,7 +71,7 @@ func (s *Store) Diff(ctx context.Context, specs []Spec) (Changes, error) {
 // count tells every process that what it holds is old.
 func (s *Store) count(ctx context.Context, tx pgx.Tx) error {
 	if _, err := tx.Exec(ctx, `update configuration set counter = counter + 1, changed_at = now()`); err != nil {
-		return fmt.Errorf("count the change: %w", err)
+		return fmt.Errorf("increment the configuration counter: %w", err)
 	}
 	return nil
 }
@@ -208,7 +206,7 @@ func (c *configuration) with(specs []Spec) (*configuration, Faults) {
 	for _, spec := range specs {
 		kind, id := spec.name()
 		if other, ok := places[kind+" "+id]; ok {
-			faults = append(faults, spec.fault("id", "%s %s is given twice; the other is in %s", kind, id, other.place()))
+			faults = append(faults, spec.fault("id", "%s %s is defined twice; the other definition is in %s", kind, id, other.place()))
 			continue
 		}
 		places[kind+" "+id] = spec
@@ -277,8 +275,7 @@ func (s Spec) place() string {
 	return fmt.Sprintf("%s:%d", s.File, s.Line)
 }
 
-// IsFault reports whether err says that the configuration is wrong, and not that
-// we failed.
+// IsFault reports whether err is a validation error in the configuration, as opposed to an internal error.
 func IsFault(err error) bool {
 	var f Faults
 	return errors.As(err, &f)

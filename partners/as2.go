@@ -9,9 +9,9 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// AS2Spec is what a partner uses over AS2, RFC 4130.
+// AS2Spec holds a partner's AS2 settings (RFC 4130).
 type AS2Spec struct {
-	Names         []string    `yaml:"names" json:"names"` // of AS2-From; none: it does not send over AS2
+	Names         []string    `yaml:"names" json:"names"` // accepted AS2-From values; empty disables AS2
 	Signature     string      `yaml:"signature" json:"signature"`
 	Encryption    string      `yaml:"encryption" json:"encryption"`
 	OldAlgorithms []string    `yaml:"old_algorithms" json:"old_algorithms"`
@@ -24,9 +24,9 @@ type AS2Spec struct {
 	Send          AS2SendSpec `yaml:"send" json:"send"`
 }
 
-// AS2SendSpec is how we send to a partner over AS2.
+// AS2SendSpec configures outbound AS2 to a partner.
 type AS2SendSpec struct {
-	URL           string `yaml:"url" json:"url"` // none: nothing is sent
+	URL           string `yaml:"url" json:"url"` // "none" disables sending
 	From          string `yaml:"from" json:"from"`
 	To            string `yaml:"to" json:"to"`
 	Signature     string `yaml:"signature" json:"signature"`
@@ -37,45 +37,45 @@ type AS2SendSpec struct {
 	MDNTo         string `yaml:"mdn_to" json:"mdn_to"`
 }
 
-// OrganisationAS2 is what an organisation is called over AS2.
+// OrganisationAS2 holds an organisation's AS2 settings.
 type OrganisationAS2 struct {
-	Names []string `yaml:"names" json:"names"` // of AS2-To
+	Names []string `yaml:"names" json:"names"` // accepted AS2-To values
 }
 
-// AS2 is an AS2Spec as the transport works with it.
+// AS2 is the resolved form of an AS2Spec, used by the transport.
 type AS2 struct {
 	Names             []string
 	SignatureRequired bool
 	EncryptionNeeded  bool
 	CBCRefused        bool     // encryption: authenticated
-	OldAlgorithms     []string // of OldAlgorithms
+	OldAlgorithms     []string // the allowed subset of OldAlgorithms
 	ExpiredAccepted   bool     // expired_certificates
-	MICRequested      bool     // mic: the algorithm asked for, also where the signature's is another
-	CompressedMIC     string   // of AS2CompressedMICs: over what it is where a message is compressed and not signed
-	MDNDigest         string   // of our signature, or AS2Requested
-	PSS               bool     // signature_scheme: our RSA keys sign by RSASSA-PSS
-	MDNHosts          []string // where asynchronous MDNs may go
+	MICRequested      bool     // mic: use the requested algorithm even if the signature uses another
+	CompressedMIC     string   // MIC input for a compressed, unsigned message; one of AS2CompressedMICs
+	MDNDigest         string   // digest algorithm of the MDN signature, or AS2Requested
+	PSS               bool     // signature_scheme: sign with RSASSA-PSS
+	MDNHosts          []string // hosts allowed as asynchronous MDN destinations
 	Send              AS2Send
 }
 
-// AS2Send is an AS2SendSpec; URL "" sends nothing, From and To are names, MDNTo "" is
-// the response.
+// AS2Send is the resolved form of an AS2SendSpec. An empty URL disables sending, From and To are actual AS2 names, and
+// an empty MDNTo requests a synchronous MDN.
 type AS2Send AS2SendSpec
 
-// Over what the check of a message is that is compressed and not signed.
+// The data over which the MIC of a compressed, unsigned message is computed.
 const (
-	AS2MICOfEntity     = "entity"     // what was compressed, with its header: RFC 5402 §4.2
-	AS2MICOfBody       = "body"       // without it
+	AS2MICOfEntity     = "entity"     // the uncompressed entity with its headers (RFC 5402 §4.2)
+	AS2MICOfBody       = "body"       // the uncompressed body without headers
 	AS2MICOfCompressed = "compressed" // the compressed part
 )
 
-// AS2CompressedMICs are all of them, the default first.
+// AS2CompressedMICs lists these choices, with the default first.
 var AS2CompressedMICs = []string{AS2MICOfEntity, AS2MICOfBody, AS2MICOfCompressed}
 
-// AS2Requested is the MDNDigest by which a message says what its MDN is signed by.
+// AS2Requested is the MDNDigest value that signs each MDN with the algorithm that the message requests.
 const AS2Requested = requested
 
-// OldAlgorithms are those that a partner has to be allowed. A message by one of them is
+// OldAlgorithms lists the legacy algorithms that must be allowed explicitly for a partner. A message that uses one is
 // processed with a finding.
 var OldAlgorithms = []string{"3des", "md5", oldRSA, "sha1", "sha224"}
 
@@ -117,7 +117,7 @@ func (d *document) as2(into *AS2Spec, at map[string]*token.Token) func(ast.Node,
 			field{"compressed_mic", d.oneOf(&into.CompressedMIC, AS2CompressedMICs...)},
 			field{"signature_scheme", d.oneOf(&into.Scheme, rsaPKCS1, rsaPSS)},
 			field{"mdn_digest", d.oneOf(&into.MDNDigest, AS2Requested, "sha256", "sha384", "sha512", "sha1")},
-			field{"mdn_hosts", d.list(&into.MDNHosts, mdnHost, "a host like as2.acme.example, with :8443 behind it where the port is not the scheme's")},
+			field{"mdn_hosts", d.list(&into.MDNHosts, mdnHost, "a host like as2.acme.example, or as2.acme.example:8443 for a non-default port")},
 			field{"send", d.as2Send(&into.Send, at)},
 		) {
 			at[key] = tok
@@ -163,20 +163,20 @@ func (d *document) overAS2(s *AS2Spec, at map[string]*token.Token) {
 	switch {
 	case send.URL == nowhere:
 	case err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || u.User != nil:
-		d.fault(place("send.url"), "as2.send.url", "must be an address like https://acme.example/as2, without a name or password in it")
+		d.fault(place("send.url"), "as2.send.url", "must be a URL like https://acme.example/as2, without a user name or password")
 	case len(s.Names) == 0:
-		d.fault(place("names"), "as2.names", "is missing: what the partner is called in AS2-To, like `names: [ACME-AS2]`")
+		d.fault(place("names"), "as2.names", "is missing: expected the partner's AS2 ID, like `names: [ACME-AS2]`")
 	case send.To == onlyName && len(s.Names) > 1:
-		d.fault(place("send.to"), "as2.send.to", "is missing: which of the partner's names %v we send to", s.Names)
+		d.fault(place("send.to"), "as2.send.to", "is missing: choose one of the partner's AS2 names %v", s.Names)
 	case send.To != onlyName && !slices.Contains(s.Names, send.To):
-		d.fault(place("send.to"), "as2.send.to", "is none of the partner's names %v", s.Names)
+		d.fault(place("send.to"), "as2.send.to", "is not one of the partner's AS2 names %v", s.Names)
 	}
 	switch {
 	case send.MDNTo == response:
 	case backErr != nil || back.Host == "" || back.Scheme != "https" && back.Scheme != "http" || back.User != nil:
-		d.fault(place("send.mdn_to"), "as2.send.mdn_to", "must be response, or our own address of /as2 as the partner reaches it, like https://edi.north.example/as2")
+		d.fault(place("send.mdn_to"), "as2.send.mdn_to", "must be response, or the gateway's public AS2 URL, like https://edi.north.example/as2")
 	case send.MDN == "none":
-		d.fault(place("send.mdn_to"), "as2.send.mdn_to", "is of no use with mdn: none")
+		d.fault(place("send.mdn_to"), "as2.send.mdn_to", "has no effect with mdn: none")
 	}
 }
 
@@ -225,11 +225,11 @@ func (c *configuration) checkAS2(spec Spec) (faults Faults) {
 	switch {
 	case send.URL == nowhere:
 	case len(o.AS2.Names) == 0:
-		faults = append(faults, spec.fault("as2.send.url", "organisation %s has no AS2 name to send under: say as2: {names: […]} there", o.ID))
+		faults = append(faults, spec.fault("as2.send.url", "organisation %s has no AS2 name to send from: add as2: {names: […]} to it", o.ID))
 	case send.From == onlyName && len(o.AS2.Names) > 1:
-		faults = append(faults, spec.fault("as2.send.from", "is missing: which of our names %v we send under", o.AS2.Names))
+		faults = append(faults, spec.fault("as2.send.from", "is missing: choose one of the organisation's AS2 names %v", o.AS2.Names))
 	case send.From != onlyName && !slices.Contains(o.AS2.Names, send.From):
-		faults = append(faults, spec.fault("as2.send.from", "%q is none of the names %v of organisation %s", send.From, o.AS2.Names, o.ID))
+		faults = append(faults, spec.fault("as2.send.from", "%q is not one of the AS2 names %v of organisation %s", send.From, o.AS2.Names, o.ID))
 	}
 	return faults
 }
@@ -237,8 +237,7 @@ func (c *configuration) checkAS2(spec Spec) (faults Faults) {
 // as2Pair is who sends to whom.
 type as2Pair struct{ from, to string }
 
-// ByAS2 finds the partner that is called from and sends to the organisation called to;
-// nil if that is nobody. Both are names as they are meant, without quotation marks.
+// ByAS2 returns the partner with the given AS2-From and AS2-To names, or nil. The names must be unquoted.
 func (d *Directory) ByAS2(from, to string) *Partner {
 	if v := d.current.Load(); v != nil {
 		return v.byAS2[as2Pair{from, to}]

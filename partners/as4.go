@@ -2,8 +2,7 @@ package partners
 
 import "slices"
 
-// AS4 is what is agreed with a partner for AS4, as the gateway works with it: an
-// AS4Spec in which "" stands for what is not there.
+// AS4 is the resolved form of an AS4Spec, in which absent values are empty strings.
 type AS4 struct {
 	AS4Spec
 }
@@ -32,8 +31,7 @@ func (s *AS4Spec) pair() as4Pair {
 	return as4Pair{unless(s.From.ID, AS4None), unless(s.From.Type, AS4None), unless(s.To.ID, AS4None), unless(s.To.Type, AS4None)}
 }
 
-// ByAS4 finds whose messages have these eb:From and eb:To, each the id with its
-// type ("" where it has none); nil if they are nobody's.
+// ByAS4 returns the partner with the given eb:From and eb:To party IDs and types, or nil. An absent type is empty.
 func (d *Directory) ByAS4(from, fromType, to, toType string) *Partner {
 	if v := d.current.Load(); v != nil {
 		return v.byAS4[as4Pair{from, fromType, to, toType}]

@@ -11,53 +11,51 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// AS4Spec is what a partner uses on AS4: what is agreed with it, in AS4's words its
-// P-Mode. From and To are those of the messages it sends; what we send it has them
-// the other way round.
+// AS4Spec holds a partner's AS4 settings, its P-Mode. From and To describe inbound messages and are swapped for
+// outbound ones.
 type AS4Spec struct {
-	Profile       string       `yaml:"profile" json:"profile"` // of AS4Profiles; none is no AS4
+	Profile       string       `yaml:"profile" json:"profile"` // one of AS4Profiles; "none" disables AS4
 	From          AS4Party     `yaml:"from" json:"from"`       // the partner
-	To            AS4Party     `yaml:"to" json:"to"`           // we
+	To            AS4Party     `yaml:"to" json:"to"`           // the receiving organisation
 	Agreement     string       `yaml:"agreement" json:"agreement"`
 	AgreementType string       `yaml:"agreement_type" json:"agreement_type"`
 	MPC           string       `yaml:"mpc" json:"mpc"`
-	Services      []AS4Service `yaml:"services" json:"services"` // none: any
+	Services      []AS4Service `yaml:"services" json:"services"` // empty accepts any service
 
 	Unsigned     string   `yaml:"unsigned" json:"unsigned"`
 	UnsignedBody string   `yaml:"unsigned_body" json:"unsigned_body"`
 	Unencrypted  string   `yaml:"unencrypted" json:"unencrypted"`
-	Signatures   []string `yaml:"signatures" json:"signatures"` // of AS4Signatures
+	Signatures   []string `yaml:"signatures" json:"signatures"` // a subset of AS4Signatures
 	SHA1         string   `yaml:"sha1" json:"sha1"`
 	CBC          string   `yaml:"cbc" json:"cbc"`
 
 	Errors      string     `yaml:"errors" json:"errors"`
 	Token       string     `yaml:"token" json:"token"`
 	Compression string     `yaml:"compression" json:"compression"`
-	URL         string     `yaml:"url" json:"url"`     // where we send to
-	Reply       AS4Service `yaml:"reply" json:"reply"` // as what
+	URL         string     `yaml:"url" json:"url"`     // the partner's endpoint
+	Reply       AS4Service `yaml:"reply" json:"reply"` // service and action of outbound messages
 }
 
-// AS4Party is an eb:From or eb:To: ebMS 3.0 core §5.2.2.3. The word none stands for
-// what is not there.
+// AS4Party is an eb:From or eb:To (ebMS 3.0 core §5.2.2.3). The value "none" means absent.
 type AS4Party struct {
 	ID   string `yaml:"id" json:"id"`
 	Type string `yaml:"type" json:"type"`
 	Role string `yaml:"role" json:"role"`
 }
 
-// AS4Service is a service with an action that may be used; none is any action.
+// AS4Service is an allowed service and action. The action "none" matches any action.
 type AS4Service struct {
 	Service string `yaml:"service" json:"service"`
 	Type    string `yaml:"type" json:"type"`
 	Action  string `yaml:"action" json:"action"`
 }
 
-// Words of AS4Spec.
+// Keyword values in an AS4Spec.
 const (
 	AS4None      = "none"
 	AS4Refuse    = "refuse"
 	AS4Accept    = "accept"
-	AS4ByTLS     = "certificate" // unsigned, if the client certificate is the partner's
+	AS4ByTLS     = "certificate" // accept unsigned messages if the TLS client certificate is the partner's
 	AS4AsSignal  = "signal"
 	AS4AsFault   = "fault"
 	defaultMPC   = "default"
@@ -65,36 +63,33 @@ const (
 	as4Responder = "http://docs.oasis-open.org/ebxml-msg/ebms/v3.0/ns/core/200704/responder"
 )
 
-// AS4Signatures are the signature algorithms by their names: RFC 9231, and
-// eDelivery AS4 2.0 for Ed25519.
+// AS4Signatures lists the names of the signature algorithms (RFC 9231; eDelivery AS4 2.0 for Ed25519).
 var AS4Signatures = []string{"rsa-sha256", "rsa-sha384", "rsa-sha512", "rsa-pss-sha256", "rsa-pss-sha384", "rsa-pss-sha512", "ecdsa-sha256", "ecdsa-sha384", "ecdsa-sha512", "ed25519"}
 
-// AS4Tokens are how we name our certificate in what we sign: WSS X.509 token profile
-// §3.2.
+// AS4Tokens lists the ways to reference the signing certificate in outbound messages (WSS X.509 token profile §3.2).
 var AS4Tokens = []string{"bst", "pkipath", "ski", "issuer-serial"}
 
-// AS4Profile is a set of defaults of AS4Spec by name.
+// AS4Profile is a named set of AS4Spec defaults.
 type AS4Profile struct {
 	Name  string
-	For   string // what it is
+	For   string // description
 	apply func(*AS4Spec)
 }
 
-// AS4Profiles are those there are. A key that the YAML names wins over its profile.
+// AS4Profiles lists the profiles. Explicit YAML keys override a profile.
 var AS4Profiles = []AS4Profile{
 	{AS4None, "the partner does not use AS4", func(*AS4Spec) {}},
 	{"edelivery-1.15", "eDelivery AS4 1.15, Common Profile, and ENTSOG AS4 up to 3.6: RSA", func(*AS4Spec) {}},
-	{"edelivery-2.0", "eDelivery AS4 2.0: Ed25519 or ECDSA, X25519 or ECDH. It does not work with 1.15", func(s *AS4Spec) {
+	{"edelivery-2.0", "eDelivery AS4 2.0: Ed25519 or ECDSA, X25519 or ECDH; not compatible with 1.15", func(s *AS4Spec) {
 		s.Signatures = []string{"ecdsa-sha256", "ecdsa-sha384", "ecdsa-sha512", "ed25519"}
 	}},
-	{"peppol", "Peppol AS4 2.0: eDelivery 1.15 with the agreement and the party types of the network", func(s *AS4Spec) {
+	{"peppol", "Peppol AS4 2.0 message profile: eDelivery 1.15 with the Peppol agreement and party types", func(s *AS4Spec) {
 		s.Agreement = "urn:fdc:peppol.eu:2017:agreements:tia:ap_provider"
 		s.From.Type, s.To.Type = "urn:fdc:peppol.eu:2017:identifiers:ap", "urn:fdc:peppol.eu:2017:identifiers:ap"
 	}},
 }
 
-// AS4DefaultsOf is AS4Spec as it is where the YAML names this profile and says
-// nothing else; that of none for a name that is none.
+// AS4DefaultsOf returns the defaults of a profile. An unknown name gives those of the profile "none".
 func AS4DefaultsOf(name string) AS4Spec {
 	s := AS4Spec{
 		Profile:   AS4None,
@@ -176,7 +171,7 @@ func (d *document) as4Profile(n ast.Node, path string) AS4Spec {
 		case slices.Contains(names, strings.ToLower(s)):
 			name = strings.ToLower(s)
 		case near != "":
-			d.fault(e.Value.GetToken(), join(path, "profile"), "there is no profile %q; did you mean %s?", s, near)
+			d.fault(e.Value.GetToken(), join(path, "profile"), "unknown profile %q; did you mean %s?", s, near)
 		default:
 			d.fault(e.Value.GetToken(), join(path, "profile"), "must be %s, not %q", or(names), s)
 		}
@@ -188,7 +183,7 @@ func (d *document) as4Value(into *string) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
 		if ok && (len(s) > maxAS4Value || !as4Value.MatchString(s)) {
-			d.fault(n.GetToken(), path, "must be 1 to %d printable characters of ASCII without blanks, not %q", maxAS4Value, s)
+			d.fault(n.GetToken(), path, "must be 1 to %d printable ASCII characters without spaces, not %q", maxAS4Value, s)
 		}
 		*into = s
 	}
@@ -210,9 +205,9 @@ func (d *document) as4Services(into *[]AS4Service) func(ast.Node, string) {
 			switch {
 			case len(d.faults) > before:
 			case s.Service == AS4None:
-				d.fault(item.GetToken(), join(path, "service"), "is missing: the eb:Service that the partner sends")
+				d.fault(item.GetToken(), join(path, "service"), "is missing: expected the eb:Service that the partner sends")
 			case slices.Contains(*into, s):
-				d.fault(item.GetToken(), path, "%s with action %s stands twice", s.Service, s.Action)
+				d.fault(item.GetToken(), path, "%s with action %s is listed twice", s.Service, s.Action)
 			default:
 				*into = append(*into, s)
 			}
@@ -230,11 +225,11 @@ func (d *document) as4Signatures(into *[]string) func(ast.Node, string) {
 			switch {
 			case !ok:
 			case !slices.Contains(AS4Signatures, s) && near != "":
-				d.fault(item.GetToken(), path, "there is no algorithm %q; did you mean %s?", s, near)
+				d.fault(item.GetToken(), path, "unknown algorithm %q; did you mean %s?", s, near)
 			case !slices.Contains(AS4Signatures, s):
 				d.fault(item.GetToken(), path, "must be %s, not %q", or(AS4Signatures), s)
 			case slices.Contains(*into, s):
-				d.fault(item.GetToken(), path, "%s stands twice", s)
+				d.fault(item.GetToken(), path, "%s is listed twice", s)
 			default:
 				*into = append(*into, s)
 			}
@@ -250,21 +245,21 @@ func (d *document) agreedOnAS4(s *AS4Spec, mapping *token.Token, at map[string]*
 	if s.Profile == AS4None {
 		meant := slices.ContainsFunc(d.faults, func(f Fault) bool { return f.Key == "as4.profile" }) // another
 		if !meant && !same(withoutAS4, plainAS4(*s)) {
-			d.fault(mapping, "as4", "is of no use without profile: name one of edelivery-1.15, edelivery-2.0 and peppol")
+			d.fault(mapping, "as4", "has no effect without a profile: set profile to edelivery-1.15, edelivery-2.0 or peppol")
 		}
 		return
 	}
 	if s.From.ID == AS4None {
-		d.fault(mapping, "as4.from.id", "is missing: the eb:PartyId that the partner sends in eb:From")
+		d.fault(mapping, "as4.from.id", "is missing: expected the eb:PartyId that the partner sends in eb:From")
 	}
 	if s.To.ID == AS4None {
-		d.fault(mapping, "as4.to.id", "is missing: the eb:PartyId that the partner sends in eb:To, which is ours")
+		d.fault(mapping, "as4.to.id", "is missing: expected your eb:PartyId, which the partner sends in eb:To")
 	}
 	if (s.Reply.Service == AS4None) != (s.Reply.Action == AS4None) {
-		d.fault(at["reply"], "as4.reply", "needs both service and action: as what we send")
+		d.fault(at["reply"], "as4.reply", "requires both service and action")
 	}
 	if u, err := url.Parse(s.URL); s.URL != AS4None && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || u.User != nil) {
-		d.fault(at["url"], "as4.url", "must be an address like https://partner.example/as4, without a name or password in it")
+		d.fault(at["url"], "as4.url", "must be a URL like https://partner.example/as4, without a user name or password")
 	}
 }
 
@@ -287,10 +282,10 @@ func (s AS4Spec) written() any {
 	return plainAS4(s)
 }
 
-// MarshalJSON leaves out what says nothing.
+// MarshalJSON omits settings that have no effect.
 func (s AS4Spec) MarshalJSON() ([]byte, error) { return json.Marshal(s.written()) }
 
-// MarshalYAML leaves out what says nothing.
+// MarshalYAML omits settings that have no effect.
 func (s AS4Spec) MarshalYAML() (any, error) { return s.written(), nil }
 
 func (s *AS4Spec) normalise() {

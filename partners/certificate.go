@@ -16,33 +16,31 @@ import (
 	"time"
 )
 
-// What a partner's certificate is for. A purpose is looked up by all transports
-// alike: who signs, to whom is encrypted, who connects.
+// The purposes of a partner certificate. All transports look up certificates by purpose.
 const (
-	TLSClient  = "tls_client"  // who connects over TLS: RFC 8446 §4.4.2
-	AS2Sign    = "as2_sign"    // signs S/MIME: RFC 4130, RFC 8551
-	AS2Encrypt = "as2_encrypt" // is encrypted to: RFC 4130
-	AS4Sign    = "as4_sign"    // signs WS-Security: AS4 profile §5.1
-	AS4Encrypt = "as4_encrypt" // is encrypted to: AS4 profile §5.1
+	TLSClient  = "tls_client"  // TLS client authentication (RFC 8446 §4.4.2)
+	AS2Sign    = "as2_sign"    // S/MIME signatures (RFC 4130, RFC 8551)
+	AS2Encrypt = "as2_encrypt" // S/MIME encryption (RFC 4130)
+	AS4Sign    = "as4_sign"    // WS-Security signatures (AS4 profile §5.1)
+	AS4Encrypt = "as4_encrypt" // WS-Security encryption (AS4 profile §5.1)
 )
 
-// Purposes is every purpose there is.
+// Purposes lists every purpose.
 var Purposes = []string{TLSClient, AS2Sign, AS2Encrypt, AS4Sign, AS4Encrypt}
 
-// Certificate is one certificate of a partner as configured. Several may stand
-// for one purpose, so that an old and a new one overlap.
+// Certificate is a configured partner certificate. Several can share a purpose, so that they overlap during a renewal.
 type Certificate struct {
 	Label    string
 	Purposes []string
-	PinsKey  bool              // any certificate of the same key is taken
-	AnyUsage bool              // its key usage is not looked at
-	X509     *x509.Certificate // nil where Unread says why
-	Unread   error             // what stored long ago cannot be read by this program
-	From     time.Time         // zero is from the start of its own validity
-	Until    time.Time         // zero is to the end of its own validity
+	PinsKey  bool              // accept any certificate with the same public key
+	AnyUsage bool              // ignore the key usage extensions
+	X509     *x509.Certificate // nil if Unread is set
+	Unread   error             // why a stored certificate cannot be parsed by this version
+	From     time.Time         // zero means the start of its validity
+	Until    time.Time         // zero means the end of its validity
 }
 
-// Why a certificate is not taken, as errors.Is finds it.
+// Reasons for rejecting a certificate, for use with errors.Is.
 var (
 	ErrNotPinned   = errors.New("it is not configured for this partner and purpose")
 	ErrExpired     = errors.New("it is no longer valid")
@@ -50,9 +48,8 @@ var (
 	ErrUsage       = errors.New("its key usage does not allow the purpose")
 )
 
-// Window gives the first instant the certificate is used and the first it is
-// not: what it says itself (RFC 5280 §4.1.2.5, whose end is inclusive), narrowed
-// by from and until.
+// Window returns the interval in which the certificate is used, with an exclusive end: its validity period (RFC 5280
+// §4.1.2.5), narrowed by From and Until.
 func (c *Certificate) Window() (from, until time.Time) {
 	if c.X509 == nil {
 		return time.Time{}, time.Time{}
@@ -71,8 +68,7 @@ func (c *Certificate) windowOf(shown *x509.Certificate) (from, until time.Time) 
 	return from, until
 }
 
-// Usable says why the certificate is not to be used for purpose at an instant;
-// nil if it is.
+// Usable returns nil if the certificate can be used for purpose at the given time, and otherwise the reason.
 func (c *Certificate) Usable(purpose string, at time.Time) error {
 	if c.X509 == nil {
 		return fmt.Errorf("certificate %q: %w", c.Label, c.Unread)
@@ -87,9 +83,9 @@ func (c *Certificate) accepts(shown *x509.Certificate, purpose string, at time.T
 	case !slices.Contains(c.Purposes, purpose):
 		return fmt.Errorf("certificate %q for %s: %w", c.Label, purpose, ErrNotPinned)
 	case at.Before(from):
-		return fmt.Errorf("certificate %q: %w: from %s on", c.Label, ErrNotYetValid, from.UTC().Format(time.RFC3339))
+		return fmt.Errorf("certificate %q: %w: it starts at %s", c.Label, ErrNotYetValid, from.UTC().Format(time.RFC3339))
 	case !at.Before(until):
-		return fmt.Errorf("certificate %q: %w: it ended %s", c.Label, ErrExpired, until.UTC().Format(time.RFC3339))
+		return fmt.Errorf("certificate %q: %w: it expired at %s", c.Label, ErrExpired, until.UTC().Format(time.RFC3339))
 	case c.AnyUsage:
 		return nil
 	}
@@ -111,14 +107,14 @@ func (c *Certificate) pins(shown *x509.Certificate) bool {
 	return bytes.Equal(c.X509.Raw, shown.Raw)
 }
 
-// Use is what is done with a certificate's key.
+// Use is an operation performed with a certificate's key.
 type Use int
 
-// The uses that differ in what a certificate has to allow.
+// The uses that need different key usage extensions.
 const (
-	Signs       Use = iota // its owner signs
+	Signs       Use = iota // the owner signs
 	EncryptedTo            // others encrypt to it
-	Connects               // its owner is a TLS client
+	Connects               // the owner is a TLS client
 )
 
 // useOf is the use that a partner's purpose comes to.
@@ -132,12 +128,11 @@ func useOf(purpose string) Use {
 	return Signs
 }
 
-// CheckUsage holds key usage and extended key usage against a use; purpose is its
-// name in the error, which wraps ErrUsage. A certificate that says nothing of a
-// kind allows everything of it: RFC 5280 §4.2.1.3, §4.2.1.12.
+// CheckUsage checks the key usage and extended key usage for a use. The error wraps ErrUsage and names purpose. An
+// absent extension allows every use (RFC 5280 §4.2.1.3, §4.2.1.12).
 func CheckUsage(c *x509.Certificate, use Use, purpose string) error {
 	if agrees(c) && (use != EncryptedTo || purpose == AS2Encrypt) {
-		return fmt.Errorf("%w: an X25519 key is for %s alone, not for %s", ErrUsage, AS4Encrypt, purpose)
+		return fmt.Errorf("%w: an X25519 key can only be used for %s, not for %s", ErrUsage, AS4Encrypt, purpose)
 	}
 	usage, name := x509.KeyUsageDigitalSignature|x509.KeyUsageContentCommitment, "digitalSignature or nonRepudiation"
 	extended, extendedName := []x509.ExtKeyUsage(nil), ""
@@ -158,14 +153,13 @@ func CheckUsage(c *x509.Certificate, use Use, purpose string) error {
 	if extended != nil && !none && !slices.ContainsFunc(c.ExtKeyUsage, func(u x509.ExtKeyUsage) bool {
 		return u == x509.ExtKeyUsageAny || slices.Contains(extended, u)
 	}) {
-		return fmt.Errorf("%w: %s needs the extended usage %s", ErrUsage, purpose, extendedName)
+		return fmt.Errorf("%w: %s needs the extended key usage %s", ErrUsage, purpose, extendedName)
 	}
 	return nil
 }
 
-// CertificatesFor gives the partner's certificates that may be used for purpose
-// at an instant, the one whose use began last first: that is whom to encrypt to,
-// and all of them may have signed.
+// CertificatesFor returns the partner's certificates that are usable for purpose at the given time, most recently
+// started first. Encrypt to the first, and accept signatures from any.
 func (p *Partner) CertificatesFor(purpose string, at time.Time) []*Certificate {
 	var list []*Certificate
 	for _, c := range p.Certificates {
@@ -181,9 +175,8 @@ func (p *Partner) CertificatesFor(purpose string, at time.Time) []*Certificate {
 	return list
 }
 
-// Recognises says which certificate of the partner's is the one that was shown
-// for purpose. The error says why it is not taken: of several reasons the one
-// that comes nearest.
+// Recognises returns the configured certificate that matches the one presented for purpose. If none is acceptable, the
+// error gives the reason of the closest match.
 func (p *Partner) Recognises(shown *x509.Certificate, purpose string, at time.Time) (*Certificate, error) {
 	err := error(ErrNotPinned)
 	for _, c := range p.Certificates {
@@ -204,8 +197,7 @@ func (p *Partner) Recognises(shown *x509.Certificate, purpose string, at time.Ti
 	return nil, err
 }
 
-// Fingerprint is the SHA-256 of a certificate, in the form that people compare:
-// AB:CD:….
+// Fingerprint returns the SHA-256 fingerprint of a certificate in the form AB:CD:….
 func Fingerprint(c *x509.Certificate) string {
 	sum := sha256.Sum256(c.Raw)
 	text := []byte{}
@@ -218,8 +210,8 @@ func Fingerprint(c *x509.Certificate) string {
 	return string(bytes.ToUpper(text))
 }
 
-// KeyPin is the SHA-256 of a certificate's SubjectPublicKeyInfo in base64, as
-// RFC 7469 §2.4 and curl --pinnedpubkey write it.
+// KeyPin returns the base64 SHA-256 digest of a certificate's SubjectPublicKeyInfo, as used by RFC 7469 §2.4 and curl
+// --pinnedpubkey.
 func KeyPin(c *x509.Certificate) string {
 	sum := sha256.Sum256(c.RawSubjectPublicKeyInfo)
 	return base64.StdEncoding.EncodeToString(sum[:])
@@ -228,10 +220,10 @@ func KeyPin(c *x509.Certificate) string {
 // weak says what is wrong with a certificate's key; nil if nothing is.
 func weak(c *x509.Certificate) error {
 	if key, ok := c.PublicKey.(*rsa.PublicKey); ok && key.N.BitLen() < weakestRSA {
-		return fmt.Errorf("has an RSA key of %d bits; fewer than %d are not taken, and 2048 are good", key.N.BitLen(), weakestRSA)
+		return fmt.Errorf("has an RSA key of %d bits; the minimum is %d, and 2048 or more is recommended", key.N.BitLen(), weakestRSA)
 	}
 	if (c.PublicKeyAlgorithm == x509.UnknownPublicKeyAlgorithm || c.PublicKeyAlgorithm == x509.DSA) && !agrees(c) {
-		return errors.New("has a key that is neither RSA, EC, Ed25519 nor X25519")
+		return errors.New("has an unsupported key type: expected RSA, EC, Ed25519 or X25519")
 	}
 	return nil
 }
@@ -245,11 +237,11 @@ func incapable(c *x509.Certificate, use Use) error {
 	switch key := c.PublicKey.(type) {
 	case ed25519.PublicKey:
 		if use == EncryptedTo {
-			return errors.New("nobody can encrypt to an Ed25519 key") // RFC 8032: it signs
+			return errors.New("an Ed25519 key cannot be used for encryption") // RFC 8032: it signs
 		}
 	case *rsa.PublicKey:
 		if use == Connects && key.N.BitLen() > strongestRSA {
-			return fmt.Errorf("an RSA key of %d bits cannot connect: TLS takes %d at most here", key.N.BitLen(), strongestRSA)
+			return fmt.Errorf("an RSA key of %d bits cannot be used for TLS: the maximum is %d", key.N.BitLen(), strongestRSA)
 		}
 	}
 	return nil
@@ -266,17 +258,15 @@ func agrees(c *x509.Certificate) bool {
 	return err == nil && agrees
 }
 
-// End is when a partner's certificates for one purpose end.
+// End is the time at which a partner's last certificate for a purpose expires.
 type End struct {
 	Purpose string
-	Label   string // of the certificate that ends last
+	Label   string // the certificate that expires last
 	At      time.Time
 }
 
-// Ends says for each purpose that any of the partner's certificates is for when
-// the last of them ends that follow each other from now on without a gap: from
-// then on there is none. Where all have ended it is when the last did, and now
-// where none has begun.
+// Ends returns, for each purpose in use, the end of the unbroken chain of certificates that starts now. If all have
+// expired, it is the latest expiry. If none has started, it is now.
 func (p *Partner) Ends(now time.Time) []End {
 	var ends []End
 	for _, purpose := range Purposes {

@@ -18,16 +18,15 @@ import (
 	"github.com/edigw/edigw/cms"
 )
 
-// CertificateSpec is one certificate a partner uses. Only the public part ever
-// stands in a configuration.
+// CertificateSpec configures one partner certificate. It never contains a private key.
 type CertificateSpec struct {
 	Label       string     `yaml:"label" json:"label"`
 	Certificate string     `yaml:"certificate" json:"certificate"` // DER in base64, on one line
-	Purposes    []string   `yaml:"purposes" json:"purposes"`       // of Purposes
+	Purposes    []string   `yaml:"purposes" json:"purposes"`       // a subset of Purposes
 	Pin         string     `yaml:"pin" json:"pin"`                 // certificate or key
 	KeyUsage    string     `yaml:"key_usage" json:"key_usage"`     // enforce or ignore
 	From        *time.Time `yaml:"from,omitempty" json:"from,omitempty"`
-	Until       *time.Time `yaml:"until,omitempty" json:"until,omitempty"` // first instant it is not used, UTC
+	Until       *time.Time `yaml:"until,omitempty" json:"until,omitempty"` // exclusive, UTC
 }
 
 // What stands in a partner's list of certificates at most: how many, and how
@@ -56,7 +55,7 @@ func (d *document) certificate(item ast.Node, path string, into *[]CertificateSp
 			}
 		}},
 		field{"file", func(n ast.Node, path string) {
-			if text, ok := d.referenced(n, path, "give certificate here"); ok {
+			if text, ok := d.referenced(n, path, "use certificate instead"); ok {
 				d.decode(n, path, text, &c)
 			}
 		}},
@@ -71,15 +70,15 @@ func (d *document) certificate(item ast.Node, path string, into *[]CertificateSp
 	}
 	switch {
 	case (seen["certificate"] == nil) == (seen["file"] == nil):
-		d.fault(item.GetToken(), path, "needs one of certificate and file")
+		d.fault(item.GetToken(), path, "requires exactly one of certificate and file")
 	case c.Label == "":
-		d.fault(item.GetToken(), join(path, "label"), "is missing: a name to tell certificates apart, like `label: acme-2026`")
+		d.fault(item.GetToken(), join(path, "label"), "is missing: expected a name for the certificate, like `label: acme-2026`")
 	case len(c.Purposes) == 0:
-		d.fault(item.GetToken(), join(path, "purposes"), "is missing: what it is for, of %s", or(Purposes))
+		d.fault(item.GetToken(), join(path, "purposes"), "is missing: list one or more of %s", or(Purposes))
 	case slices.ContainsFunc(*into, func(o CertificateSpec) bool { return o.Label == c.Label }):
-		d.fault(item.GetToken(), join(path, "label"), "%q stands twice", c.Label)
+		d.fault(item.GetToken(), join(path, "label"), "%q is used twice", c.Label)
 	case c.From != nil && c.Until != nil && !c.From.Before(*c.Until):
-		d.fault(seen["until"], join(path, "until"), "is not after from")
+		d.fault(seen["until"], join(path, "until"), "must be later than from")
 	default:
 		d.fits(c, path, seen)
 		*into = append(*into, c)
@@ -94,7 +93,8 @@ func (d *document) fits(c CertificateSpec, path string, seen map[string]*token.T
 		return
 	}
 	if _, err := x509.ParseCertificate(value.X509.Raw); err != nil && slices.Contains(c.Purposes, TLSClient) {
-		d.fault(seen["purposes"], join(path, "purposes"), "nobody can connect over TLS with this certificate, which may only sign and be encrypted to: %v; ask the partner for another certificate for tls_client", err)
+		d.fault(seen["purposes"], join(path, "purposes"), "this certificate can be used for signing and encryption, "+
+			"but not for TLS: %v; ask the partner for another certificate for tls_client", err)
 	}
 	for _, purpose := range c.Purposes {
 		if err := incapable(value.X509, useOf(purpose)); err != nil {
@@ -106,7 +106,7 @@ func (d *document) fits(c CertificateSpec, path string, seen map[string]*token.T
 	}
 	for _, purpose := range c.Purposes {
 		if err := CheckUsage(value.X509, useOf(purpose), purpose); err != nil {
-			d.fault(seen["purposes"], join(path, "purposes"), "%v; ask the partner for another certificate, or say key_usage: ignore", err)
+			d.fault(seen["purposes"], join(path, "purposes"), "%v; ask the partner for another certificate, or set key_usage: ignore", err)
 		}
 	}
 	if from, until := value.Window(); !from.Before(until) {
@@ -114,7 +114,7 @@ func (d *document) fits(c CertificateSpec, path string, seen map[string]*token.T
 		if at == nil {
 			at = seen["until"]
 		}
-		d.fault(at, path, "is never used: the certificate is valid from %s to %s", value.X509.NotBefore.Format(time.RFC3339), value.X509.NotAfter.Format(time.RFC3339))
+		d.fault(at, path, "would never be used: the certificate is valid from %s to %s", value.X509.NotBefore.Format(time.RFC3339), value.X509.NotAfter.Format(time.RFC3339))
 	}
 }
 
@@ -126,7 +126,7 @@ func (d *document) decode(n ast.Node, path string, text []byte, into *Certificat
 		return
 	}
 	if len(cert.Raw) > maxCertificateBytes {
-		d.fault(n.GetToken(), path, "has %d bytes; at most %d are taken", len(cert.Raw), maxCertificateBytes)
+		d.fault(n.GetToken(), path, "has %d bytes; the limit is %d", len(cert.Raw), maxCertificateBytes)
 		return
 	}
 	if err := weak(cert); err != nil {
@@ -136,13 +136,11 @@ func (d *document) decode(n ast.Node, path string, text []byte, into *Certificat
 	into.Certificate = EncodeCertificate(cert)
 }
 
-// EncodeCertificate gives DER in base64, on one line.
+// EncodeCertificate returns the DER encoding in base64, on one line.
 func EncodeCertificate(c *x509.Certificate) string { return base64.StdEncoding.EncodeToString(c.Raw) }
 
-// ParseCertificate reads a certificate as people have it: PEM, base64 without its
-// lines, or DER. Of several in PEM it is the first, behind which their issuers
-// stand. A private key beside it is refused: it is not the partner's to give, nor
-// ours to have.
+// ParseCertificate parses a certificate in PEM, bare base64 or DER. Of a PEM chain it returns the first certificate.
+// It rejects input that contains a private key, which a partner must never share.
 func ParseCertificate(text []byte) (*x509.Certificate, error) {
 	var der []byte
 	if bytes.Contains(text, []byte("-----BEGIN")) {
@@ -152,19 +150,19 @@ func ParseCertificate(text []byte) (*x509.Certificate, error) {
 				break
 			}
 			if strings.HasSuffix(block.Type, "PRIVATE KEY") {
-				return nil, errors.New("holds a private key; give the certificate alone, and tell its owner to make a new one")
+				return nil, errors.New("contains a private key: supply only the certificate, and ask its owner to replace the key")
 			}
 			if block.Type == "CERTIFICATE" && der == nil {
 				der = block.Bytes
 			}
 		}
 		if der == nil {
-			return nil, errors.New("holds no PEM block CERTIFICATE")
+			return nil, errors.New("contains no PEM CERTIFICATE block")
 		}
 	} else if packed := bytes.Join(bytes.Fields(text), nil); len(packed) > 0 && packed[0] == 'M' {
 		plain, err := base64.StdEncoding.DecodeString(string(packed))
 		if err != nil {
-			return nil, errors.New("is no certificate in base64")
+			return nil, errors.New("is not a certificate in base64")
 		}
 		der = plain
 	} else {
@@ -179,7 +177,7 @@ func ParseCertificate(text []byte) (*x509.Certificate, error) {
 	if read, other := cms.ParseCertificate(der); other == nil && read.PublicKey != nil && !read.NotBefore.IsZero() && !read.NotAfter.IsZero() {
 		return read.X509(), nil
 	}
-	return nil, fmt.Errorf("is no certificate that can be read: %w", err)
+	return nil, fmt.Errorf("is not a valid certificate: %w", err)
 }
 
 // purposes reads the set of what a certificate is for.
@@ -195,7 +193,7 @@ func (d *document) purposes(n ast.Node, path string, into *[]string) {
 		case !slices.Contains(Purposes, s):
 			d.fault(item.GetToken(), path, "must be %s, not %q", or(Purposes), s)
 		case slices.Contains(*into, s):
-			d.fault(item.GetToken(), path, "%s stands twice", s)
+			d.fault(item.GetToken(), path, "%s is listed twice", s)
 		default:
 			*into = append(*into, s)
 		}
@@ -212,7 +210,7 @@ func (d *document) referenced(n ast.Node, path, instead string) ([]byte, bool) {
 		return nil, false
 	}
 	if d.reader.ReadFile == nil {
-		d.fault(n.GetToken(), path, "is only read on the machine that applies the file; %s", instead)
+		d.fault(n.GetToken(), path, "can only be resolved by the command line on the machine that has the file; %s", instead)
 		return nil, false
 	}
 	if !filepath.IsAbs(name) {
@@ -238,7 +236,7 @@ func (d *document) begins(into **time.Time) func(ast.Node, string) {
 			t, err = time.Parse(time.DateOnly, s)
 		}
 		if err != nil || t.Year() < 2000 || t.Year() > 9000 {
-			d.fault(n.GetToken(), path, "must be a day like 2027-01-01, or an instant like 2027-01-01T06:00:00Z, not %q", s)
+			d.fault(n.GetToken(), path, "must be a date like 2027-01-01 or a time like 2027-01-01T06:00:00Z, not %q", s)
 			return
 		}
 		t = t.UTC().Truncate(time.Second)

@@ -10,33 +10,33 @@ import (
 	"strings"
 )
 
-// Changes are what an apply changed, organisations first, each by id.
+// Changes lists the results of an apply: organisations, then partners, each ordered by ID.
 type Changes []Change
 
-// Change is one organisation or partner that changed.
+// Change describes a changed organisation or partner.
 type Change struct {
 	Kind     string        `json:"kind"` // Organisation or Partner
 	ID       string        `json:"id"`
-	Revision int32         `json:"revision,omitempty"` // the new one
-	Cause    string        `json:"cause"`              // created, changed, or what else moved: what was refused may be judged again
-	Fields   []FieldChange `json:"fields,omitempty"`   // empty if the partner's own configuration is as it was
+	Revision int32         `json:"revision,omitempty"` // the new revision
+	Cause    string        `json:"cause"`              // created, changed, or a related change that affects validation
+	Fields   []FieldChange `json:"fields,omitempty"`   // empty if the partner's own settings are unchanged
 }
 
-// FieldChange is one key before and after, as JSON; empty where it was not.
+// FieldChange holds the old and new JSON value of one setting. An absent value is empty.
 type FieldChange struct {
 	Key    string `json:"key"`
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
 }
 
-// String gives "retention.payloads: 90d → 30d".
+// String returns text such as "retention.payloads: 90d → 30d".
 func (f FieldChange) String() string {
 	show := func(s string) string { return strings.Trim(s, `"`) }
 	switch {
 	case f.Before == "":
 		return f.Key + ": " + show(f.After)
 	case f.After == "":
-		return f.Key + ": " + show(f.Before) + " → nothing"
+		return f.Key + ": " + show(f.Before) + " → (unset)"
 	}
 	return f.Key + ": " + show(f.Before) + " → " + show(f.After)
 }
@@ -65,7 +65,7 @@ func changesBetween(before, after *configuration) Changes {
 	for id, p := range sorted(after.partners) {
 		old := before.partners[id]
 		if old != nil && (!same(old.spec.Identifiers, p.spec.Identifiers) || old.spec.State != p.spec.State) {
-			moved["Partner "+id] = "partner " + id + ", for which it speaks, changed its identifiers or state"
+			moved["Partner "+id] = ", for which it delivers, changed its identifiers or state" + id + ", for which it speaks, changed its identifiers or state"
 		}
 	}
 	for id, p := range sorted(after.partners) {
@@ -147,7 +147,7 @@ func sorted[V any](m map[string]V) iter.Seq2[string, V] {
 	}
 }
 
-// String gives "partner acme: changed (revision 3)".
+// String returns text such as "partner acme: changed (revision 3)".
 func (c Change) String() string {
 	return fmt.Sprintf("%s %s: %s (revision %d)", strings.ToLower(c.Kind), c.ID, c.Cause, c.Revision)
 }

@@ -7,19 +7,17 @@ import (
 	"github.com/edigw/edigw/documents/checks"
 )
 
-// Checks says, by code, what a finding in a document does: it is told and kept
-// (note), refuses its message (refuse), or is nothing (off). The key "default" stands
-// for every code that has none; without it that is note. YAML writes one word where
-// all codes are alike.
+// Checks maps a finding code to its effect: note (report and store it), refuse (reject the message) or off. The key
+// "default" applies to all other codes, and itself defaults to note. In YAML a single word applies to all codes.
 type Checks map[string]string
 
-// String gives the one word, or the mapping as YAML writes it.
+// String returns the setting in YAML notation.
 func (c Checks) String() string { return byKey(c).text(checks.Note) }
 
-// MarshalYAML writes one word where all codes are alike.
+// MarshalYAML writes a single word if all codes have the same effect.
 func (c Checks) MarshalYAML() (any, error) { return byKey(c).yaml(checks.Note), nil }
 
-// Refusing gives the codes that refuse a message, in the order of the list.
+// Refusing returns the codes that reject a message, in the order of package checks.
 func (c Checks) Refusing() []string {
 	var codes []string
 	for _, code := range checks.Settable() {
@@ -54,7 +52,7 @@ func (d *document) checks(into *Checks) func(ast.Node, string) {
 			key, tok := keyOf(e), e.Key.GetToken()
 			full := join(path, key)
 			if at[key] != nil {
-				d.fault(tok, full, "stands twice; the first is in line %d", d.before+at[key].Position.Line)
+				d.fault(tok, full, "duplicate key; the first is on line %d", d.before+at[key].Position.Line)
 				continue
 			}
 			at[key] = tok
@@ -63,11 +61,11 @@ func (d *document) checks(into *Checks) func(ast.Node, string) {
 			case key == checks.Default, known && c.Settable():
 				word(key)(e.Value, full)
 			case known:
-				d.fault(tok, full, "is not to be set: what it finds is always told as it is")
+				d.fault(tok, full, "cannot be configured: this finding is always reported")
 			case near != "":
-				d.fault(tok, full, "there is no such finding; did you mean %s?", near)
+				d.fault(tok, full, "unknown finding code; did you mean %s?", near)
 			default:
-				d.fault(tok, full, "there is no such finding; docs/reference/documents.md lists them")
+				d.fault(tok, full, "unknown finding code; see docs/reference/documents.md")
 			}
 		}
 	}

@@ -11,10 +11,9 @@ import (
 // that a program which does not know classes reads what names none.
 const noClass = "none"
 
-// RetentionClass is what partners of an organisation have in common: windows, and what none
-// of them may go below, since a law says so. A partner has those of the class that it names,
-// and those of its organisation behind them. Keys are those of a partner's `retention`,
-// nested ones with dots.
+// RetentionClass holds retention periods shared by several partners of an organisation, and the legal minimums that
+// they cannot go below. A partner inherits from its class, then from its organisation. The keys are those of a
+// partner's retention setting, with dots for nested ones.
 type RetentionClass struct {
 	Windows map[string]Days `json:"windows"`
 	AtLeast map[string]Days `json:"at_least,omitempty"`
@@ -110,9 +109,9 @@ func (c RetentionClass) below(r RetentionSpec, name string) (key, text string) {
 		least, ok := c.AtLeast[key]
 		if is := r.value(key); ok && is != 0 && (least == 0 || is < least) {
 			if least == 0 {
-				return key, fmt.Sprintf("is %s, but %s keeps them for good: leave it out, or write off", is, name)
+				return key, fmt.Sprintf("is %s, but %s requires permanent retention: remove it, or set it to off", is, name)
 			}
-			return key, fmt.Sprintf("is %s, which is below at_least of %s (%s): write %s or more", is, name, least, least)
+			return key, fmt.Sprintf("is %s, which is below at_least of %s (%s): set it to %s or more", is, name, least, least)
 		}
 	}
 	return "", ""
@@ -148,7 +147,7 @@ func (c *configuration) inherit(specs []Spec) (faults Faults) {
 			if window != "class" {
 				format = window + " " + format
 			}
-			faults = append(faults, specs[theirs].fault(key, "of partner "+id+": "+format, args...))
+			faults = append(faults, specs[theirs].fault(key, "for partner "+id+": "+format, args...))
 		}
 		key := "retention"
 		classes := []RetentionClass{everybody}

@@ -29,7 +29,7 @@ func (d *document) grace(into *Days) func(ast.Node, string) {
 			return
 		}
 		if is < shortestGrace || is > longestGrace {
-			d.fault(n.GetToken(), path, "must be %s to %s, not %s: so long a change that was a mistake can be taken back, and must be waited for", shortestGrace, longestGrace, is)
+			d.fault(n.GetToken(), path, "must be %s to %s, not %s: it is the time for undoing a reduction before data is purged", shortestGrace, longestGrace, is)
 			return
 		}
 		*into = is
@@ -51,16 +51,17 @@ func (d *document) retentionClasses(into *map[string]RetentionClass, read *[]cla
 		}
 		entries := entriesOf(n)
 		if len(entries) == 0 || len(entries) > maxItems {
-			d.fault(n.GetToken(), path, "must be a mapping of 1 to %d names to windows, like {invoices-10y: {payloads: 400d}}", maxItems)
+			d.fault(n.GetToken(), path, "must map 1 to %d class names to retention periods, like {invoices-10y: {payloads: 400d}}", maxItems)
 			return
 		}
 		*into = map[string]RetentionClass{}
 		for _, e := range entries {
 			name, at := keyOf(e), e.Key.GetToken()
 			if _, twice := (*into)[name]; twice {
-				d.fault(at, join(path, name), "stands twice")
+				d.fault(at, join(path, name), "duplicate key")
 			} else if !shortName.MatchString(name) || name == noClass {
-				d.fault(at, path, "a class is called by 1 to 40 of a-z, 0-9, dot, dash and underscore, a letter or digit first, and not none; not %q", name)
+				d.fault(at, path, "a class name must be 1 to 40 characters from a-z, 0-9, dot, hyphen and underscore, "+
+					"start with a letter or digit, and not be none; got %q", name)
 			} else {
 				c := d.retentionClass(e.Value, join(path, name))
 				(*into)[name] = c.class
@@ -176,7 +177,7 @@ func windowsAsYAML(windows map[string]Days) (list yaml.MapSlice) {
 	return list
 }
 
-// MarshalYAML writes a class as it is read.
+// MarshalYAML writes a class in the form that Reader accepts.
 func (c RetentionClass) MarshalYAML() (any, error) {
 	list := windowsAsYAML(c.Windows)
 	if len(c.AtLeast) > 0 {
@@ -188,8 +189,8 @@ func (c RetentionClass) MarshalYAML() (any, error) {
 	return list, nil
 }
 
-// MarshalYAML writes what the partner itself says: what it has of its class, or of its
-// organisation, is theirs to say, so that it goes on having it when the text is applied.
+// MarshalYAML writes only the partner's own settings, so that inherited ones are still inherited when the text is
+// applied again.
 func (r RetentionSpec) MarshalYAML() (any, error) {
 	class := r.Class
 	if class == "" {

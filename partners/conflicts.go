@@ -69,7 +69,7 @@ func (c *configuration) conflicts(specs []Spec) (faults Faults) {
 		if o := spec.Organisation; o != nil {
 			for _, name := range o.AS2.Names {
 				if id, ok := u.organisationNames.other(name, o.ID); ok {
-					faults = append(faults, spec.fault("as2.names", "%q is a name of organisation %s", name, id))
+					faults = append(faults, spec.fault("as2.names", "%q is already an AS2 name of organisation %s", name, id))
 				}
 			}
 		} else if spec.Partner != nil {
@@ -103,11 +103,11 @@ func (u uniqueValues) checkAddresses(spec Spec) (faults Faults) {
 		}
 	}
 	if id, ok := u.as4Pairs.other(p.AS4.pair(), p.ID); ok && p.AS4.Profile != AS4None {
-		faults = append(faults, spec.fault("as4.from", "%s to %s is how partner %s sends; each needs an eb:PartyId of its own", p.AS4.From.ID, p.AS4.To.ID, id))
+		faults = append(faults, spec.fault("as4.from", "%s to %s is already used by partner %s; each partner needs its own eb:PartyId", p.AS4.From.ID, p.AS4.To.ID, id))
 	}
 	for _, name := range p.AS2.Names {
 		if id, ok := u.as2Names.other([2]string{p.Organisation, name}, p.ID); ok {
-			faults = append(faults, spec.fault("as2.names", "%q is a name of partner %s, who sends to %s as well", name, id, p.Organisation))
+			faults = append(faults, spec.fault("as2.names", "%q is already an AS2 name of partner %s in organisation %s", name, id, p.Organisation))
 		}
 	}
 	return faults
@@ -119,15 +119,15 @@ func (u uniqueValues) checkTokens(spec Spec) (faults Faults) {
 	for _, t := range p.HTTP.Tokens {
 		stored, isStored := u.storedTokens[t.SHA256]
 		if id, ok := u.declaredTokens.other(t.SHA256, p.ID); ok {
-			fault("token %q is also partner %s's; each needs its own", t.Label, id)
+			fault("token %q is already used by partner %s; each partner needs its own", t.Label, id)
 		}
 		if isStored && stored.Revoked != nil {
-			fault("token %q was revoked on %s; take it out", t.Label, stored.Revoked.Format(time.DateOnly))
+			fault("token %q was revoked on %s; remove it", t.Label, stored.Revoked.Format(time.DateOnly))
 		} else if isStored && stored.Partner != p.ID && !stored.Declared {
-			fault("token %q is also partner %s's; each needs its own", t.Label, stored.Partner)
+			fault("token %q is already used by partner %s; each partner needs its own", t.Label, stored.Partner)
 		}
 		if issued, ok := u.issuedLabels[[2]string{p.ID, t.Label}]; ok && issued.hex() != t.SHA256 {
-			fault("label %q is that of an issued token; take another, or revoke that one", t.Label)
+			fault("label %q belongs to an issued token; use another label, or revoke that token", t.Label)
 		}
 	}
 	return faults

@@ -1,7 +1,6 @@
 package partners
 
-// Counter counts every change of the configuration that this directory has
-// loaded; 0 before the first load.
+// Counter returns the change counter of the loaded configuration, or 0 before the first load.
 func (d *Directory) Counter() int64 {
 	if v := d.current.Load(); v != nil {
 		return v.counter

@@ -18,17 +18,16 @@ import (
 	"github.com/edigw/edigw/internal/periodic"
 )
 
-// Directory is what the hot path knows of partners: a snapshot in memory, read
-// without a lock and swapped whole. Before the first Load it knows nobody.
+// Directory is an in-memory snapshot of the partners for the receive path. It is read without locks and replaced
+// atomically, and is empty before the first Load.
 //
-// Paused partners are found like active ones, so that the answer can say so:
-// whoever authenticates one must look at Partner.Active.
+// Lookups also return paused partners, so that the response can say so. Callers that authenticate must check
+// Partner.Active.
 type Directory struct {
 	Store *Store
-	Every time.Duration // how often Watch looks; 0 is a second
-	Log   *slog.Logger  // nil is slog.Default
-	// Prepare is given the partners of a Load before anything is received under their
-	// settings; nil: nothing is to be done.
+	Every time.Duration // polling interval of Watch; 0 means a second
+	Log   *slog.Logger  // nil means slog.Default
+	// Prepare, if not nil, is called with the partners of a Load before their settings take effect.
 	Prepare func(context.Context, []*Partner)
 
 	loading sync.Mutex // of loads: an older one never replaces a newer
@@ -36,8 +35,7 @@ type Directory struct {
 	failing atomic.Bool // what Watch saw last
 }
 
-// Stale tells that the configuration could not be looked at the last time, so that what
-// is known may be out of date.
+// Stale reports whether the latest check for changes failed, so that the snapshot may be out of date.
 func (d *Directory) Stale() bool { return d.failing.Load() }
 
 // view is never changed once it is in use.
@@ -52,7 +50,7 @@ type view struct {
 	organisations map[string]map[Identifier]bool
 }
 
-// Load reads the configuration and swaps it in.
+// Load reads the configuration and replaces the snapshot.
 func (d *Directory) Load(ctx context.Context) error {
 	d.loading.Lock()
 	defer d.loading.Unlock()
@@ -134,13 +132,11 @@ func (d *Directory) inForce(ctx context.Context, v *view) error {
 	return nil
 }
 
-// Reload is Load for a process that has just applied: it need not wait for
-// Watch to notice.
+// Reload loads the configuration immediately after an apply, without waiting for Watch.
 func (d *Directory) Reload(ctx context.Context) error { return d.Load(ctx) }
 
-// Watch loads again whenever the configuration's counter has moved, until ctx
-// ends. While the database is away the last snapshot stays, and one line is
-// logged when it goes and when it is back.
+// Watch reloads the configuration whenever it changes, until ctx ends. While the database is unreachable it keeps the
+// last snapshot, and logs once at the start and at the end of the outage.
 func (d *Directory) Watch(ctx context.Context) {
 	periodic.RunDelayed(ctx, cmp.Or(d.Every, time.Second), func() {
 		err := d.look(ctx)
@@ -176,7 +172,7 @@ func (d *Directory) look(ctx context.Context) error {
 	return d.Load(ctx)
 }
 
-// Partner finds a partner by its id; nil if there is none.
+// Partner returns the partner with the given ID, or nil.
 func (d *Directory) Partner(id string) *Partner {
 	if v := d.current.Load(); v != nil {
 		return v.partners[id]
@@ -184,7 +180,7 @@ func (d *Directory) Partner(id string) *Partner {
 	return nil
 }
 
-// Partners gives all partners, by id.
+// Partners returns all partners, ordered by ID.
 func (d *Directory) Partners() []*Partner {
 	v := d.current.Load()
 	if v == nil {
@@ -193,8 +189,7 @@ func (d *Directory) Partners() []*Partner {
 	return slices.SortedFunc(maps.Values(v.partners), func(a, b *Partner) int { return cmp.Compare(a.ID, b.ID) })
 }
 
-// ByToken finds whose token plain is. ok is false if it is nobody's, has
-// expired or was revoked; which of these is not told apart.
+// ByToken returns the owner of a token. ok is false if the token is unknown, expired or revoked.
 func (d *Directory) ByToken(plain string) (p *Partner, ok bool) {
 	v := d.current.Load()
 	if v == nil {
@@ -211,14 +206,11 @@ func (d *Directory) ByToken(plain string) (p *Partner, ok bool) {
 	return v.partners[t.Partner], true
 }
 
-// BySender finds whose interchange address p is; nil if it is nobody's.
+// BySender returns the partner with the given interchange address, or nil.
 //
-// The qualifier is part of the address: 0007 and ISA05 say whose code it is, so
-// the same digits under 14 and under ZZZ are two addresses.
-//
-// QUIRK: partners change qualifiers between test and production, leave them
-// out, and write ZZ in X12 and ZZZ in EDIFACT. Nothing is guessed from that: a
-// partner that uses two addresses lists both.
+// The qualifier (0007, ISA05) is part of the address, so the same ID under 14 and ZZZ gives two addresses. Partners do
+// vary qualifiers between test and production, or between X12 and EDIFACT, but nothing is guessed: a partner must list
+// every address that it uses.
 func (d *Directory) BySender(p edi.Party) *Partner {
 	if v := d.current.Load(); v != nil {
 		return v.bySender[Identifier{Qualifier: p.Qualifier, ID: p.ID}]
@@ -226,8 +218,8 @@ func (d *Directory) BySender(p edi.Party) *Partner {
 	return nil
 }
 
-// IsOurs reports whether p is an address of the organisation. One that declares
-// no identifiers takes every recipient as its own; an unknown one has none.
+// IsOurs reports whether p is an address of the organisation. An organisation without identifiers accepts every
+// recipient, and an unknown one accepts none.
 func (d *Directory) IsOurs(organisation string, p edi.Party) bool {
 	v := d.current.Load()
 	if v == nil {
@@ -237,9 +229,8 @@ func (d *Directory) IsOurs(organisation string, p edi.Party) bool {
 	return known && (len(ids) == 0 || ids[Identifier{Qualifier: p.Qualifier, ID: p.ID}])
 }
 
-// MaySpeakFor reports whether transport, which is authenticated, may deliver
-// interchanges whose sender is owner: itself, or one it speaks for. A paused
-// partner delivers nothing, and nobody delivers for it.
+// MaySpeakFor reports whether the authenticated partner transport may deliver interchanges sent by owner, which must
+// be itself or listed in its speaks_for. It is false if either is paused.
 func (d *Directory) MaySpeakFor(transport, owner *Partner) bool {
 	if transport == nil || owner == nil || !transport.Active || !owner.Active {
 		return false

@@ -28,7 +28,7 @@ func documented(t *testing.T, heading string) map[string]string {
 		}
 		if m := row.FindStringSubmatch(line); in && m != nil {
 			if _, twice := rows[m[1]]; twice {
-				t.Errorf("%s stands twice", m[1])
+				t.Errorf("%s is listed twice", m[1])
 			}
 			rows[m[1]] = m[2]
 		}

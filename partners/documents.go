@@ -14,14 +14,13 @@ import (
 	"github.com/edigw/edigw/documents/roles"
 )
 
-// DocumentsSpec says how the partner's documents are read: by whose guide, and where
-// they depart from it.
+// DocumentsSpec configures the mapping of a partner's documents: an implementation guide profile and exceptions to it.
 type DocumentsSpec struct {
 	Profile string    `yaml:"profile" json:"profile"`
 	Roles   RolesSpec `yaml:"roles" json:"roles"`
 }
 
-// RolesSpec are qualifiers with another role than the profile gives them.
+// RolesSpec overrides the roles that the profile assigns to qualifiers.
 type RolesSpec struct {
 	Parties    Roles `yaml:"parties" json:"parties"`
 	References Roles `yaml:"references" json:"references"`
@@ -33,7 +32,7 @@ type RolesSpec struct {
 	Texts      Roles `yaml:"texts" json:"texts"`
 }
 
-// Roles are words of package roles by qualifier.
+// Roles maps a qualifier to a role name from package roles.
 type Roles map[string]string
 
 // of gives the map of a kind.
@@ -44,7 +43,7 @@ func (s *RolesSpec) of(k roles.Kind) *Roles {
 	}[k]
 }
 
-// String gives the mapping as YAML writes it.
+// String returns the mapping in YAML notation.
 func (r Roles) String() string {
 	var list []string
 	for _, q := range slices.Sorted(maps.Keys(r)) {
@@ -53,7 +52,7 @@ func (r Roles) String() string {
 	return "{" + strings.Join(list, ", ") + "}"
 }
 
-// MarshalYAML writes qualifiers in order.
+// MarshalYAML writes the qualifiers in sorted order.
 func (r Roles) MarshalYAML() (any, error) {
 	m := yaml.MapSlice{}
 	for _, q := range slices.Sorted(maps.Keys(r)) {
@@ -62,7 +61,7 @@ func (r Roles) MarshalYAML() (any, error) {
 	return m, nil
 }
 
-// MarshalJSON writes an object, also where there is nothing in it.
+// MarshalJSON writes an object, even if r is empty.
 func (r Roles) MarshalJSON() ([]byte, error) {
 	if len(r) == 0 {
 		return []byte("{}"), nil
@@ -109,7 +108,7 @@ func (d *document) documentProfile(into *string) func(ast.Node, string) {
 		s, ok := d.scalar(n, path)
 		if ok && !slices.Contains(names, s) {
 			if near := nearest(s, names); near != "" {
-				d.fault(n.GetToken(), path, "there is no profile %q; did you mean %s?", s, near)
+				d.fault(n.GetToken(), path, "unknown profile %q; did you mean %s?", s, near)
 			} else {
 				d.fault(n.GetToken(), path, "must be %s, not %q", or(names), s)
 			}
@@ -147,7 +146,7 @@ func (d *document) rolesOf(into *Roles, list *roles.List) func(ast.Node, string)
 		}
 		entries := entriesOf(n)
 		if len(entries) > maxItems {
-			d.fault(n.GetToken(), path, "has %d items, of which there may be at most %d", len(entries), maxItems)
+			d.fault(n.GetToken(), path, "has %d items; the limit is %d", len(entries), maxItems)
 			return
 		}
 		at := map[string]*token.Token{}
@@ -156,9 +155,9 @@ func (d *document) rolesOf(into *Roles, list *roles.List) func(ast.Node, string)
 			full := join(path, key)
 			switch {
 			case at[key] != nil:
-				d.fault(tok, full, "stands twice; the first is in line %d", d.before+at[key].Position.Line)
+				d.fault(tok, full, "duplicate key; the first is on line %d", d.before+at[key].Position.Line)
 			case !qualifier.MatchString(key):
-				d.fault(tok, full, "must be a qualifier of %s or %s: 1 to 3 capitals and digits", list.EDIFACT, list.X12)
+				d.fault(tok, full, "must be a qualifier of %s or %s: 1 to 3 capital letters or digits", list.EDIFACT, list.X12)
 			default:
 				at[key] = tok
 				if word, ok := d.role(e.Value, full, list); ok {
@@ -180,7 +179,7 @@ func (d *document) role(n ast.Node, path string, list *roles.List) (string, bool
 		words = append(words, w.Role)
 	}
 	if near := nearest(s, words); near != "" {
-		d.fault(n.GetToken(), path, "there is no role %q in %s; did you mean %s?", s, list.Name, near)
+		d.fault(n.GetToken(), path, "unknown role %q for %s; did you mean %s?", s, list.Name, near)
 	} else {
 		d.fault(n.GetToken(), path, "must be %s, not %q", or(words), s)
 	}

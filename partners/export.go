@@ -9,9 +9,8 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// Write gives specs as YAML, one document each, every key written out so that a
-// later version with other defaults reads the same. Reading it back gives the
-// same specs.
+// Write returns specs as YAML, one document each. It writes every key, so that a later version with different defaults
+// reads the same specs.
 func Write(specs []Spec) ([]byte, error) {
 	var out bytes.Buffer
 	for i, s := range specs {

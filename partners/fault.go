@@ -5,16 +5,16 @@ import (
 	"strings"
 )
 
-// Fault is one thing wrong in a configuration: where, what, and what is allowed.
+// Fault is a validation error in a configuration, with its location.
 type Fault struct {
-	File   string `json:"file,omitempty"`   // as given to Read; empty where no file is known
-	Line   int    `json:"line,omitempty"`   // from 1; 0 where no place is known
-	Column int    `json:"column,omitempty"` // from 1, in characters
+	File   string `json:"file,omitempty"`   // as passed to Read; may be empty
+	Line   int    `json:"line,omitempty"`   // counted from 1; 0 if unknown
+	Column int    `json:"column,omitempty"` // counted from 1, in characters
 	Key    string `json:"key,omitempty"`    // retention.dedup_window, identifiers[2].id
 	Text   string `json:"text"`             // one sentence
 }
 
-// String gives "acme.yaml:12:3: retention.dedup_window: must be …".
+// String returns text such as "acme.yaml:12:3: retention.dedup_window: must be …".
 func (f Fault) String() string {
 	var b strings.Builder
 	if f.File != "" {
@@ -33,11 +33,10 @@ func (f Fault) String() string {
 	return b.String()
 }
 
-// Faults are all that is wrong in what was read or applied. It is the error of
-// whoever wrote the configuration; any other error of this package is ours.
+// Faults lists all validation errors of a read or an apply. Other errors from this package are internal.
 type Faults []Fault
 
-// Error gives one line a fault.
+// Error returns one line for each fault.
 func (fs Faults) Error() string {
 	lines := make([]string, len(fs))
 	for i, f := range fs {
@@ -46,7 +45,7 @@ func (fs Faults) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// Nearest gives the name that word is most likely a slip of, or "" if there is none.
+// Nearest returns the name of which word is most likely a misspelling, or "".
 func Nearest(word string, names []string) string { return nearest(word, names) }
 
 // nearest gives the name most like word, or "" if none is near: at most a third

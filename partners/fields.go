@@ -34,7 +34,7 @@ func (d *document) organisation(body ast.Node) *OrganisationSpec {
 		field{"retention", d.everybodysRetention(&s.Retention, &classes)},
 		field{"retention_classes", d.retentionClasses(&s.RetentionClasses, &classes)},
 	)
-	d.require(body, seen, "id", "the organisation's short name, like `id: north`")
+	d.require(body, seen, "id", "expected the organisation's ID, like `id: north`")
 	if s.Name == "" {
 		s.Name = s.ID
 	}
@@ -58,7 +58,7 @@ func (d *document) partner(body ast.Node) *PartnerSpec {
 		field{"state", d.oneOf(&s.State, "active", "paused")},
 		field{"organisation", d.shortName(&s.Organisation)},
 		field{"identifiers", d.identifiers(&s.Identifiers)},
-		field{"speaks_for", d.list(&s.SpeaksFor, shortName, "a partner's id")},
+		field{"speaks_for", d.list(&s.SpeaksFor, shortName, "a partner ID")},
 		field{"types", d.types(&s.Types)},
 		field{"share", d.number(&s.Share, 1, 100)},
 		field{"rate", d.rate(&s.Rate)},
@@ -95,10 +95,10 @@ func (d *document) partner(body ast.Node) *PartnerSpec {
 		field{"as2", d.as2(&s.AS2, overAS2)},
 		field{"as4", d.as4(&s.AS4, as4)},
 	)
-	d.require(body, seen, "id", "the partner's short name, like `id: acme`")
-	d.require(body, seen, "organisation", "the id of the organisation of ours that this partner sends to")
+	d.require(body, seen, "id", "expected the partner's ID, like `id: acme`")
+	d.require(body, seen, "organisation", "expected the ID of the organisation that this partner sends to")
 	if outer, inner := seen["reuse_after"], windows["reuse_after"]; outer != nil && inner != nil {
-		d.fault(inner, "retention.reuse_after", "stands twice; the other is reuse_after in line %d", d.before+outer.Position.Line)
+		d.fault(inner, "retention.reuse_after", "is set twice; reuse_after is also on line %d", d.before+outer.Position.Line)
 	} else if outer != nil {
 		windows["reuse_after"] = outer
 	}
@@ -116,7 +116,7 @@ func (d *document) partner(body ast.Node) *PartnerSpec {
 	d.agreedOnAS4(&s.AS4, seen["as4"], as4)
 	d.longEnough(s, purposes)
 	if slices.Contains(s.SpeaksFor, s.ID) && s.ID != "" {
-		d.fault(seen["speaks_for"], "speaks_for", "names the partner itself; every partner speaks for itself")
+		d.fault(seen["speaks_for"], "speaks_for", "must not list the partner itself, which can always deliver its own interchanges")
 	}
 	if s.Name == "" {
 		s.Name = s.ID
@@ -135,7 +135,8 @@ func (d *document) shortName(into *string) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
 		if ok && !shortName.MatchString(s) {
-			d.fault(n.GetToken(), path, "must be 1 to 40 of a-z, 0-9, dot, dash and underscore, a letter or digit first, not %q", s)
+			d.fault(n.GetToken(), path, "must be 1 to 40 characters from a-z, 0-9, dot, hyphen and underscore, "+
+				"starting with a letter or digit, not %q", s)
 		}
 		*into = s
 	}
@@ -213,7 +214,7 @@ func (d *document) days(into *Days, off bool) func(ast.Node, string) {
 			return
 		}
 		if err := into.UnmarshalText([]byte(s)); err != nil || (s == "off" && !off) {
-			allowed := "days like 30d, 1d to 36500d"
+			allowed := "a number of days from 1d to 36500d, like 30d"
 			if off {
 				allowed += ", or off"
 			}
@@ -233,7 +234,7 @@ func (d *document) list(into *[]string, allowed *regexp.Regexp, what string) fun
 			case !allowed.MatchString(s):
 				d.fault(item.GetToken(), path, "must be %s, not %q", what, s)
 			case slices.Contains(*into, s):
-				d.fault(item.GetToken(), path, "%s stands twice", s)
+				d.fault(item.GetToken(), path, "%s is listed twice", s)
 			default:
 				*into = append(*into, s)
 			}
@@ -242,12 +243,12 @@ func (d *document) list(into *[]string, allowed *regexp.Regexp, what string) fun
 }
 
 func (d *document) types(into *[]string) func(ast.Node, string) {
-	read := d.list(into, messageType, "a message type in capitals like INVOIC or 810")
+	read := d.list(into, messageType, "an upper-case message type like INVOIC or 810")
 	return func(n ast.Node, path string) {
 		before := len(d.faults)
 		read(n, path)
 		if len(*into) == 0 && len(d.faults) == before {
-			d.fault(n.GetToken(), path, "must name at least one type; state: paused refuses everything")
+			d.fault(n.GetToken(), path, "must list at least one type; to reject all messages, set state: paused")
 		}
 	}
 }
@@ -268,9 +269,9 @@ func (d *document) identifiers(into *[]Identifier) func(ast.Node, string) {
 			switch id.ID = strings.TrimRight(id.ID, " "); {
 			case len(d.faults) > before:
 			case id.ID == "":
-				d.fault(item.GetToken(), join(path, "id"), "is missing: the address itself, like `id: \"5412345000013\"`")
+				d.fault(item.GetToken(), join(path, "id"), "is missing: expected the interchange address, like `id: \"5412345000013\"`")
 			case slices.Contains(*into, id):
-				d.fault(item.GetToken(), path, "%s stands twice", id)
+				d.fault(item.GetToken(), path, "%s is listed twice", id)
 			default:
 				*into = append(*into, id)
 			}
@@ -289,7 +290,7 @@ func (d *document) code(into *string, longest int) func(ast.Node, string) {
 	}
 }
 
-// String gives the address as people write it: qualifier and id, or the id alone.
+// String returns "qualifier:id", or only the ID if there is no qualifier.
 func (id Identifier) String() string {
 	if id.Qualifier == "" {
 		return id.ID
@@ -362,11 +363,11 @@ func (r RetentionSpec) broken() (list []contradiction) {
 	}
 	if r.RetryWindow > r.Acknowledgements {
 		list = append(list, contradiction{"retry_window", "acknowledgements",
-			fmt.Sprintf("%s is longer than acknowledgements (%s): a late retry would not get the first answer", r.RetryWindow, r.Acknowledgements)})
+			fmt.Sprintf("%s is longer than acknowledgements (%s): a late retry would not get the original acknowledgement", r.RetryWindow, r.Acknowledgements)})
 	}
 	if r.ReuseAfter >= r.DedupWindow {
 		list = append(list, contradiction{"reuse_after", "dedup_window",
-			fmt.Sprintf("%s is not shorter than dedup_window (%s), after which a reference is forgotten anyway", r.ReuseAfter, r.DedupWindow)})
+			fmt.Sprintf("%s must be shorter than dedup_window (%s), after which a reference is purged anyway", r.ReuseAfter, r.DedupWindow)})
 	}
 	return list
 }

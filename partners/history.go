@@ -11,19 +11,17 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Revision is one configuration that was applied: who, when, and what differed
-// from the one before.
+// Revision describes one applied configuration and how it differs from the previous one.
 type Revision struct {
 	Number  int32         `json:"revision"`
 	Cause   string        `json:"cause"`
-	By      string        `json:"applied_by,omitempty"` // "" where it was not written down
+	By      string        `json:"applied_by,omitempty"` // empty if not recorded
 	Applied time.Time     `json:"applied_at"`
 	Fields  []FieldChange `json:"fields,omitempty"`
 }
 
-// History gives revisions of a partner, the latest first: limit of them, those
-// before the revision before; 0 is all. The error wraps ErrUnknown if there is no
-// such partner.
+// History returns at most limit revisions of a partner, newest first, older than the revision before. Zero means no
+// bound. The error wraps ErrUnknown if the partner does not exist.
 func (s *Store) History(ctx context.Context, partner string, before int32, limit int) ([]Revision, error) {
 	return s.history(ctx, partner, `
 		select revision, cause, applied_by, applied_at, spec
@@ -31,8 +29,8 @@ func (s *Store) History(ctx context.Context, partner string, before int32, limit
 		order by revision desc limit nullif($3, 0)`, before, limit, func(spec []byte) (any, error) { return partnerSpec(spec) })
 }
 
-// OrganisationHistory gives revisions of an organisation as History does. One that
-// has not changed since before there were revisions has none.
+// OrganisationHistory is History for an organisation. One that has not changed since revisions were introduced has
+// none.
 func (s *Store) OrganisationHistory(ctx context.Context, organisation string, before int32, limit int) ([]Revision, error) {
 	return s.history(ctx, organisation, `
 		select revision, cause, applied_by, applied_at, spec
@@ -45,8 +43,7 @@ func (s *Store) OrganisationHistory(ctx context.Context, organisation string, be
 	})
 }
 
-// RevisionOf gives a partner's configuration as it was under a revision. The
-// error wraps ErrUnknown if it never had that.
+// RevisionOf returns a partner's configuration at a revision. The error wraps ErrUnknown if there is no such revision.
 func (s *Store) RevisionOf(ctx context.Context, partner string, number int32) (*PartnerSpec, error) {
 	return revisionOf(ctx, s.Pool, partner, number)
 }
@@ -69,8 +66,8 @@ func revisionOf(ctx context.Context, q rowQuerier, partner string, number int32)
 	return &spec, nil
 }
 
-// Spec gives a partner's configuration as it is now, with what it inherits. The error wraps
-// ErrUnknown if there is no such partner.
+// Spec returns a partner's current configuration, including inherited settings. The error wraps ErrUnknown if the
+// partner does not exist.
 func (s *Store) Spec(ctx context.Context, partner string) (*PartnerSpec, error) {
 	c, err := s.snapshotOf(ctx, partner)
 	if err != nil {
@@ -126,18 +123,15 @@ func (s *Store) history(ctx context.Context, id, query string, before int32, lim
 	return list, nil
 }
 
-// Left is what a restore did not bring back: labels of tokens and certificates
-// that the partner had under the revision, and has not now.
+// Left lists the labels of the tokens and certificates that a restore did not bring back.
 type Left struct {
 	Tokens       []string `json:"tokens_left_out,omitempty"`
 	Certificates []string `json:"certificates_left_out,omitempty"`
 }
 
-// RestoreTx makes a partner's configuration what it was under a revision, as a
-// revision of its own. Its tokens and certificates stay as they are now: one that
-// was taken out may be in somebody else's hands. withCredentials makes them too
-// what they were; tokens that were revoked since, or are another's now, stay away
-// even then.
+// RestoreTx restores a partner's configuration from an earlier revision, as a new revision. It keeps the current
+// tokens and certificates, since a removed one may be compromised. withCredentials restores those too, except tokens
+// that have been revoked or now belong to another partner.
 func (s *Store) RestoreTx(ctx context.Context, tx pgx.Tx, partner string, number int32, withCredentials bool) (changes Changes, left Left, err error) {
 	spec, err := revisionOf(ctx, tx, partner, number)
 	if err != nil {

@@ -5,13 +5,11 @@ import (
 	"errors"
 )
 
-// ByCertificate finds the partner of this id if the certificate that was shown
-// over TLS is one of its own for TLSClient. That the sender has the private key
-// is for TLS, or the proxy that ends it, to have checked.
+// ByCertificate returns the partner with the given ID if shown is one of its TLSClient certificates. TLS, or the proxy
+// that terminates it, must have verified possession of the private key. The ID is needed because two partners may
+// share a certificate.
 //
-// The error says why not; for an id that is nobody's it is ErrNotPinned, as for a
-// certificate that is nobody's. Two partners may have the same certificate (a
-// company that sends as two): the id says which of them it is.
+// The error gives the reason for a rejection. An unknown ID and an unknown certificate both give ErrNotPinned.
 func (d *Directory) ByCertificate(shown *x509.Certificate, id string) (*Partner, *Certificate, error) {
 	p := d.Partner(id)
 	if p == nil || shown == nil {
@@ -24,7 +22,7 @@ func (d *Directory) ByCertificate(shown *x509.Certificate, id string) (*Partner,
 	return p, c, nil
 }
 
-// WhyNot is one word for an error of Recognises, for logs and the journal.
+// WhyNot returns a reason code for an error from Recognises, for logs and the journal.
 func WhyNot(err error) string {
 	switch {
 	case errors.Is(err, ErrExpired):

@@ -7,32 +7,31 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Where a partner or an organisation is kept. The console leaves alone what is kept in a
-// file, since the next apply would undo the change. No delivery is judged by it, so it is
-// no part of a spec and makes no revision.
+// How a partner or organisation is managed. The console does not edit one that is managed in a file, since the next
+// apply would undo the change. This does not affect deliveries, so it is not part of a spec and creates no revision.
 const (
 	ByFile    = "file"
 	ByConsole = "console"
 )
 
-// Managed says ByFile or ByConsole of each, by id.
+// Managed maps each ID to ByFile or ByConsole.
 type Managed struct {
 	Partners, Organisations map[string]string
 }
 
-// Managed gives where all are kept.
+// Managed returns how each partner and organisation is managed.
 func (s *Store) Managed(ctx context.Context) (m Managed, err error) {
 	err = s.Pool.QueryRow(ctx, `
 		select (select jsonb_object_agg(partner_id, managed_by) from partner),
 			(select jsonb_object_agg(organisation_id, managed_by) from organisation)`).Scan(&m.Partners, &m.Organisations)
 	if err != nil {
-		return m, fmt.Errorf("read where partners are kept: %w", err)
+		return m, fmt.Errorf("read managed_by: %w", err)
 	}
 	return m, nil
 }
 
-// ManageTx notes where all that specs name is kept, after Apply and under its lock. It gives
-// those whose mark it changed, like "partner acme".
+// ManageTx records how the entries in specs are managed. Call it after Apply, in the same transaction. It returns
+// those that changed, such as "partner acme".
 func (s *Store) ManageTx(ctx context.Context, tx pgx.Tx, specs []Spec, by string) (marked []string, err error) {
 	ids := map[string][]string{}
 	for _, spec := range specs {
@@ -45,7 +44,7 @@ func (s *Store) ManageTx(ctx context.Context, tx pgx.Tx, specs []Spec, by string
 		select array(select 'organisation ' || organisation_id from o union all select 'partner ' || partner_id from p order by 1)`,
 		by, ids["Organisation"], ids["Partner"]).Scan(&marked)
 	if err != nil {
-		return nil, fmt.Errorf("note where partners are kept: %w", err)
+		return nil, fmt.Errorf("set managed_by: %w", err)
 	}
 	return marked, nil
 }

@@ -11,17 +11,17 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Moved is a revision that somebody made since a moment.
+// Moved is a revision made since the configuration was read.
 type Moved struct {
 	Kind     string // Organisation or Partner
 	ID       string
 	Revision int32
-	By       string // "" where it was not written down
+	By       string // empty if not recorded
 	Applied  time.Time
 	Fields   []FieldChange
 }
 
-// String gives "revision 8 by bert, 2026-11-30T11:00:00Z: on_drift: reject → hold".
+// String returns text such as "revision 8 by bert, 2026-11-30T11:00:00Z: on_drift: reject → hold".
 func (m Moved) String() string {
 	by := m.By
 	if by == "" {
@@ -38,15 +38,14 @@ func (m Moved) String() string {
 	return text
 }
 
-// MovedError says that the configuration is not what a change was made on. It
-// wraps ErrMoved.
+// MovedError reports that the configuration has changed since it was read. It wraps ErrMoved.
 type MovedError struct {
-	On, Now int64   // of Number
-	Since   []Moved // the latest first, at most mostMoved
+	On, Now int64   // expected and current Store.Number
+	Since   []Moved // the most recent revisions, newest first
 }
 
 func (e *MovedError) Error() string {
-	return fmt.Sprintf("the configuration is at %d, not %d: %v", e.Now, e.On, ErrMoved)
+	return fmt.Sprintf("the configuration is at version %d, not %d: %v", e.Now, e.On, ErrMoved)
 }
 
 func (e *MovedError) Unwrap() error { return ErrMoved }
@@ -54,8 +53,8 @@ func (e *MovedError) Unwrap() error { return ErrMoved }
 // mostMoved revisions are told of those that came between.
 const mostMoved = 20
 
-// Number counts the revisions of all partners and organisations: it moves with
-// every change of what stands in an export, and with nothing else.
+// Number returns the version of the whole configuration: the sum of all revisions. It changes exactly when an export
+// would.
 func (s *Store) Number(ctx context.Context) (int64, error) { return number(ctx, s.Pool) }
 
 func number(ctx context.Context, q rowQuerier) (n int64, err error) {
@@ -66,8 +65,8 @@ func number(ctx context.Context, q rowQuerier) (n int64, err error) {
 	return n, nil
 }
 
-// ApplyOn is Apply if the configuration is still at a number; else the error is a
-// *MovedError, which says what changed meanwhile, and nothing is written.
+// ApplyOn runs Apply if the configuration is still at version on. Otherwise it writes nothing and returns a
+// *MovedError.
 func (s *Store) ApplyOn(ctx context.Context, tx pgx.Tx, on int64, specs []Spec) (Changes, error) {
 	if err := s.StillAt(ctx, tx, on); err != nil {
 		return nil, err
@@ -75,7 +74,7 @@ func (s *Store) ApplyOn(ctx context.Context, tx pgx.Tx, on int64, specs []Spec) 
 	return s.Apply(ctx, tx, specs)
 }
 
-// StillAt locks the configuration; the error is a *MovedError unless it is at the number on.
+// StillAt locks the configuration, and returns a *MovedError unless it is at version on.
 func (s *Store) StillAt(ctx context.Context, tx pgx.Tx, on int64) error {
 	if _, err := tx.Exec(ctx, `select counter from configuration for update`); err != nil {
 		return fmt.Errorf("lock configuration: %w", err)
@@ -104,7 +103,7 @@ func movedSince(ctx context.Context, tx pgx.Tx, n int64) ([]Moved, error) {
 		from organisation_revision r left join organisation_revision b on b.organisation_id = r.organisation_id and b.revision = r.revision - 1
 		order by 5 desc, 1, 2, 3 desc limit $1`, max(0, min(n, mostMoved)))
 	if err != nil {
-		return nil, fmt.Errorf("read what has changed: %w", err)
+		return nil, fmt.Errorf("read recent revisions: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (m Moved, err error) {
 		var spec, before []byte
@@ -115,7 +114,7 @@ func movedSince(ctx context.Context, tx pgx.Tx, n int64) ([]Moved, error) {
 		return m, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read what has changed: %w", err)
+		return nil, fmt.Errorf("read recent revisions: %w", err)
 	}
 	return list, nil
 }

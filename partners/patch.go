@@ -12,14 +12,12 @@ import (
 	"github.com/edigw/edigw/jsontext"
 )
 
-// ErrMoved is wrapped where a change was made on what is not the present
-// configuration any more.
-var ErrMoved = errors.New("the configuration has changed since")
+// ErrMoved is wrapped when a change is based on an outdated configuration.
+var ErrMoved = errors.New("the configuration has changed since it was read")
 
-// PatchTx changes what a JSON merge patch (RFC 7396) names of a partner's
-// configuration, if the partner is still at the revision it was made on; a key
-// that it sets to null has its default again. The error wraps ErrUnknown or
-// ErrMoved, and is Faults where the result cannot be.
+// PatchTx applies a JSON merge patch (RFC 7396) to a partner's configuration, if it is still at the given revision. A
+// null value resets a key to its default. The error wraps ErrUnknown or ErrMoved, or is Faults if the result is
+// invalid.
 func (s *Store) PatchTx(ctx context.Context, tx pgx.Tx, partner string, revision int32, patch []byte) (Changes, error) {
 	if _, err := tx.Exec(ctx, `select counter from configuration for update`); err != nil {
 		return nil, fmt.Errorf("lock configuration: %w", err)
@@ -50,7 +48,7 @@ func (s PartnerSpec) patched(patch []byte) (*PartnerSpec, error) {
 		return nil, err
 	}
 	if id, ok := changes["id"]; ok && id != any(s.ID) {
-		return nil, Faults{{Key: "id", Text: "a partner keeps its id, which stands in every key"}}
+		return nil, Faults{{Key: "id", Text: "a partner's ID cannot be changed, because it is part of every key"}}
 	}
 	text, err := json.Marshal(s.lists())
 	if err != nil {
@@ -95,7 +93,7 @@ func (s PartnerSpec) patched(patch []byte) (*PartnerSpec, error) {
 // twice is a fault, as it is in YAML.
 func objectOf(text []byte) (map[string]any, error) {
 	if at, twice := jsontext.Twice(text); twice {
-		return nil, Faults{{Key: at, Text: "stands twice"}}
+		return nil, Faults{{Key: at, Text: "duplicate key"}}
 	}
 	object := map[string]any(nil)
 	if json.Valid(text) {

@@ -7,26 +7,25 @@ import (
 	"github.com/goccy/go-yaml/ast"
 )
 
-// Standard is the preset that changes no default.
+// Standard is the preset that keeps every default.
 const Standard = "standard"
 
-// Presets are sets of defaults by name, for kinds of partners there are many of.
-// A key that a partner's YAML names wins over its preset.
+// Presets lists named sets of defaults for common kinds of partner. Explicit YAML keys override a preset.
 var Presets = []Preset{
-	{Standard, "what fits most partners", func(*PartnerSpec) {}},
-	{"strict", "a partner whose texts are to be as the standards say: whatever departs from them is refused", func(s *PartnerSpec) {
+	{Standard, "suitable for most partners", func(*PartnerSpec) {}},
+	{"strict", "rejects any deviation from the standards", func(s *PartnerSpec) {
 		s.Reading.ByteOrderMark, s.Reading.BlankLines, s.Reading.Padding = "refuse", "refuse", "refuse"
 		s.Reading.LeadingZeros, s.Reading.SurroundingText, s.Reading.Structure = "refuse", "refuse", "refuse"
 	}},
-	{"lenient", "an old system whose references and texts are worth little: what can be understood is taken", func(s *PartnerSpec) {
+	{"lenient", "a legacy system with unreliable references and syntax: accepts whatever can be parsed", func(s *PartnerSpec) {
 		s.ControlReference, s.MessageReference, s.TransportID = "unreliable", "unreliable", "unreliable"
 		s.Acceptance, s.OnDrift = "message", "hold"
 		s.Reading.LineWraps, s.Reading.Structure = "accept", "off"
 	}},
-	{"edelivery", "an access point of an eDelivery network, which tries again by itself when it is told to", func(s *PartnerSpec) {
+	{"edelivery", "an eDelivery access point, which retries by itself after an error", func(s *PartnerSpec) {
 		s.OnDead, s.AcknowledgeBy = "refuse", "none"
 	}},
-	{"van", "a value added network, which delivers for many and cannot mend what they send", func(s *PartnerSpec) {
+	{"van", "a value-added network, which delivers for many senders and cannot correct their messages", func(s *PartnerSpec) {
 		s.OnDrift, s.Acceptance, s.TransportID, s.Share = "hold", "message", "unreliable", 80
 	}},
 }
@@ -34,12 +33,11 @@ var Presets = []Preset{
 // Preset is one of Presets.
 type Preset struct {
 	Name  string
-	For   string // whom it is for
+	For   string // description
 	apply func(*PartnerSpec)
 }
 
-// DefaultsOf is a partner as it is where its YAML names this preset and says
-// nothing else; Defaults for a name that is none.
+// DefaultsOf returns the defaults of a preset. An unknown name gives Defaults.
 func DefaultsOf(name string) PartnerSpec {
 	s := Defaults()
 	if i := slices.IndexFunc(Presets, func(p Preset) bool { return p.Name == name }); i >= 0 {
@@ -63,7 +61,7 @@ func (d *document) preset(body ast.Node) PartnerSpec {
 		if s, ok := d.scalar(e.Value, "preset"); ok && slices.Contains(names, strings.ToLower(s)) {
 			name = strings.ToLower(s)
 		} else if near := nearest(s, names); ok && near != "" {
-			d.fault(e.Value.GetToken(), "preset", "there is no preset %q; did you mean %s?", s, near)
+			d.fault(e.Value.GetToken(), "preset", "unknown preset %q; did you mean %s?", s, near)
 		} else if ok {
 			d.fault(e.Value.GetToken(), "preset", "must be %s, not %q", or(names), s)
 		}

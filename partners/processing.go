@@ -8,13 +8,12 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// Processing says, by message type, whether messages are processed inline, while
-// the partner waits, or deferred: received and acknowledged at once, and processed
-// by a worker. The key "default" stands for every type that has none; without it
-// that is inline. YAML writes one word where all types are alike.
+// Processing maps a message type to its processing mode: inline, before the response, or deferred to a worker after
+// the acknowledgement. The key "default" applies to all other types, and itself defaults to inline. In YAML a single
+// word applies to all types.
 type Processing map[string]string
 
-// The words of processing.
+// The processing modes.
 const (
 	Inline   = "inline"
 	Deferred = "deferred"
@@ -38,10 +37,10 @@ func (p Processing) Any() bool {
 	return false
 }
 
-// String gives the one word, or the mapping as YAML writes it.
+// String returns the setting in YAML notation.
 func (p Processing) String() string { return byKey(p).text(Inline) }
 
-// MarshalYAML writes one word where all types are alike.
+// MarshalYAML writes a single word if all types have the same mode.
 func (p Processing) MarshalYAML() (any, error) { return byKey(p).yaml(Inline), nil }
 
 // normalise leaves out what says what is so anyway.
@@ -68,9 +67,9 @@ func (d *document) processing(into *Processing, at map[string]*token.Token) func
 			key, tok := keyOf(e), e.Key.GetToken()
 			switch full := join(path, key); {
 			case at[key] != nil:
-				d.fault(tok, full, "stands twice; the first is in line %d", d.before+at[key].Position.Line)
+				d.fault(tok, full, "duplicate key; the first is on line %d", d.before+at[key].Position.Line)
 			case key != otherKeys && !messageType.MatchString(key):
-				d.fault(tok, full, "must be default or a message type in capitals like INVOIC or 810")
+				d.fault(tok, full, "must be default or an upper-case message type like INVOIC or 810")
 			default:
 				at[key] = tok
 				word(key)(e.Value, full)

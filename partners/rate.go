@@ -9,8 +9,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 )
 
-// Rate is how many deliveries of a partner a process takes in a time; the zero Rate is
-// no bound.
+// Rate limits a partner's deliveries per process. The zero Rate means no limit.
 type Rate struct {
 	Deliveries int
 	Within     time.Duration // a second, a minute or an hour
@@ -27,7 +26,7 @@ var rateUnits = []struct {
 	within time.Duration
 }{{"h", time.Hour}, {"min", time.Minute}, {"s", time.Second}}
 
-// String gives "600/min", or "off".
+// String returns text such as "600/min", or "off".
 func (r Rate) String() string {
 	for _, u := range rateUnits {
 		if r.Deliveries > 0 && r.Within == u.within {
@@ -37,7 +36,7 @@ func (r Rate) String() string {
 	return noRate
 }
 
-// ParseRate reads what String gives.
+// ParseRate parses the output of Rate.String.
 func ParseRate(word string) (Rate, error) {
 	if word == noRate {
 		return Rate{}, nil
@@ -49,7 +48,7 @@ func ParseRate(word string) (Rate, error) {
 			return Rate{n, u.within}, nil
 		}
 	}
-	return Rate{}, fmt.Errorf("%q is not off or a rate like 600/min", word)
+	return Rate{}, fmt.Errorf("invalid rate %q: expected off or a rate like 600/min", word)
 }
 
 func (d *document) rate(into *string) func(ast.Node, string) {
@@ -59,7 +58,7 @@ func (d *document) rate(into *string) func(ast.Node, string) {
 			return
 		}
 		if _, err := ParseRate(s); err != nil {
-			d.fault(n.GetToken(), path, "must be off, or 1 to %d deliveries in a second, a minute or an hour, like 10/s, 600/min or 5000/h, not %q", mostRate, s)
+			d.fault(n.GetToken(), path, "must be off, or 1 to %d deliveries per second, minute or hour, like 10/s, 600/min or 5000/h, not %q", mostRate, s)
 		}
 		*into = s
 	}

@@ -16,8 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/textfile"
 )
 
-// MaxText bounds one configuration: ten thousand partners, every key written
-// out, are 12 MB.
+// MaxText is the size limit of a configuration file. Ten thousand partners with every key written out take 12 MB.
 const MaxText = 16 << 20
 
 // maxDocument bounds one document, since the YAML parser takes time that grows
@@ -35,20 +34,18 @@ const (
 	maxTokens = 20
 )
 
-// Reader reads partners and organisations from YAML. Getenv and ReadFile
-// resolve tokens given as `env:` and `file:`; where they are nil such a token is
-// a fault, so that a file sent to a server cannot read the server's secrets.
+// Reader parses partners and organisations from YAML. Getenv and ReadFile resolve `env:` and `file:` references. If
+// they are nil, such references are errors, so that an uploaded file cannot read the server's secrets.
 type Reader struct {
 	Getenv   func(name string) (string, bool) // os.LookupEnv
 	ReadFile func(path string) ([]byte, error)
 }
 
-// Read gives what the documents of text say, in their order. The error is
-// Faults, all of them; then there are no specs. name is the file's, for faults
-// and for `file:` references relative to it.
+// Read returns the specs in text, in order. If there are errors, it returns all of them as Faults, and no specs. name
+// is the file name, used in errors and as the base of `file:` references.
 func (r Reader) Read(name string, text []byte) ([]Spec, error) {
 	if len(text) > MaxText {
-		return nil, Faults{{File: name, Text: fmt.Sprintf("a configuration file has at most %d bytes; split it", MaxText)}}
+		return nil, Faults{{File: name, Text: fmt.Sprintf("the file is larger than %d bytes; split it", MaxText)}}
 	}
 	var specs []Spec
 	var faults Faults
@@ -103,9 +100,8 @@ func documentsOf(text []byte) []part {
 	return append(parts, current)
 }
 
-// Documents cuts YAML into its documents for another reader, without those that hold
-// nothing. As many empty lines stand before each as it has lines before it, so that
-// faults name the lines of the whole.
+// Documents splits a YAML stream into its non-empty documents, for use with another parser. Each is preceded by empty
+// lines, so that line numbers match the original.
 func Documents(text []byte) (list [][]byte) {
 	for _, p := range documentsOf(text) {
 		if !blank(p.text) {
@@ -131,11 +127,11 @@ func (d *document) read(text []byte) *Spec {
 	at := Fault{File: d.file, Line: d.before + 1, Column: 1}
 	switch {
 	case len(text) > maxDocument:
-		at.Text = fmt.Sprintf("a document has at most %d bytes", maxDocument)
+		at.Text = fmt.Sprintf("the YAML document is larger than %d bytes", maxDocument)
 		d.faults = append(d.faults, at)
 		return nil
 	case nesting(text) > maxNesting:
-		at.Text = "brackets are nested too deep"
+		at.Text = "brackets are nested too deeply"
 		d.faults = append(d.faults, at)
 		return nil
 	}
@@ -157,7 +153,7 @@ func (d *document) read(text []byte) *Spec {
 	}
 	if body == nil {
 		if !blank(text) {
-			at.Text = "is no YAML mapping: begin with `kind: Partner`"
+			at.Text = "is not a YAML mapping: start with `kind: Partner`"
 			d.faults = append(d.faults, at)
 		}
 		return nil
@@ -180,7 +176,7 @@ func (d *document) spec(body ast.Node) *Spec {
 	spec := &Spec{File: d.file, Line: d.before + tok.Position.Line}
 	switch {
 	case len(entriesOf(body)) == 0:
-		d.fault(tok, "", "is no YAML mapping: begin with `kind: Partner`")
+		d.fault(tok, "", "is not a YAML mapping: start with `kind: Partner`")
 	case strings.EqualFold(kind, "Organisation"):
 		spec.Organisation = d.organisation(body)
 	case strings.EqualFold(kind, "Partner"):
@@ -195,10 +191,10 @@ func (d *document) spec(body ast.Node) *Spec {
 
 // syntax turns the parser's error into a fault at its place.
 func (d *document) syntax(err error) {
-	f := Fault{File: d.file, Line: d.before + 1, Column: 1, Text: "is no YAML: " + err.Error()}
+	f := Fault{File: d.file, Line: d.before + 1, Column: 1, Text: "invalid YAML: " + err.Error()}
 	if at := yaml.Error(nil); errors.As(err, &at) && at.GetToken() != nil {
 		pos := at.GetToken().Position
-		f.Line, f.Column, f.Text = d.before+pos.Line, pos.Column, "is no YAML: "+at.GetMessage()
+		f.Line, f.Column, f.Text = d.before+pos.Line, pos.Column, "invalid YAML: "+at.GetMessage()
 	}
 	d.faults = append(d.faults, f)
 }

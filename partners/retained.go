@@ -28,14 +28,13 @@ func (s RetentionSpec) windows() Retention {
 	}
 }
 
-// Retained is how long what is kept of a partner is kept.
+// Retained holds a partner's configured and effective retention periods.
 type Retained struct {
-	Set     Retention // as it is written now
-	InForce Retention // each window the longest of those whose grace has not passed
-	From    time.Time // when all of Set is in force; zero where it is
+	Set     Retention // as currently configured
+	InForce Retention // for each period, the longest value still within its grace period
+	From    time.Time // when Set takes full effect; zero if it already has
 
-	// Grace is how long a window that is made shorter now goes on as it was: whoever did it
-	// by mistake has so long to take it back before anything goes.
+	// Grace is how long a reduced period keeps its old value, so that a mistake can be undone before data is purged.
 	Grace time.Duration
 
 	history []dated          // the oldest first
@@ -50,9 +49,8 @@ type dated struct {
 	Retention
 }
 
-// KnownSince is from when on every delivery is known for as long as its key's window was in
-// force: a window that was made longer gives nothing back of what was purged under the one
-// before. What is dated before that may have come, and been purged.
+// KnownSince returns the time since which every delivery is still known for its whole deduplication window. Extending
+// the window does not bring back purged keys, so an older message may have been received and purged.
 func (r *Retained) KnownSince() (since time.Time) {
 	for i := 1; i < len(r.history); i++ {
 		before := Retained{history: r.history[:i]}
@@ -66,9 +64,8 @@ func (r *Retained) KnownSince() (since time.Time) {
 	return since
 }
 
-// Ever gives the windows that the partner has and ever had, each once, and the longest that
-// were in force in the grace of a change: what is kept of it was written, or moved, by one
-// of them.
+// Ever returns each distinct set of periods that has ever been in force for the partner, including during grace
+// periods. Every stored row was placed according to one of them.
 func (r *Retained) Ever() []Retention {
 	list := []Retention{r.InForce}
 	for _, d := range r.history {
@@ -79,7 +76,7 @@ func (r *Retained) Ever() []Retention {
 	return list
 }
 
-// With is what would be in force under other windows, once their grace has passed.
+// With returns the retention that would be in force with other periods, after their grace period.
 func (r *Retained) With(set Retention) *Retained {
 	return &Retained{Set: set, InForce: set, history: r.history}
 }
@@ -104,21 +101,18 @@ func (r *Retention) longer(o Retention) {
 	}
 }
 
-// Retentions are the windows of all partners at one moment of the database, of those
-// that were removed as they were last.
+// Retentions is a snapshot of the retention periods of all partners, including the last periods of removed ones.
 type Retentions struct {
-	Now      time.Time // the database's
-	Counter  int64     // of the configuration
+	Now      time.Time // database time
+	Counter  int64     // configuration change counter
 	Partners map[string]*Retained
 }
 
-// ErrUnknownRetention: a retention that is stored says what this program does not
-// understand, as one of a newer program's may. What it means for the rest is not known
-// either, so that nothing may be purged by it.
-var ErrUnknownRetention = errors.New("a stored retention has a setting that this program does not know")
+// ErrUnknownRetention reports a stored retention setting that this version does not understand, as a newer version may
+// write. Nothing can be purged safely in that case.
+var ErrUnknownRetention = errors.New("a stored retention setting is unknown to this version")
 
-// Retentions reads the windows. The error wraps ErrUnknownRetention where one of them
-// cannot be read whole.
+// Retentions reads the retention periods. The error wraps ErrUnknownRetention if one contains an unknown setting.
 func (s *Store) Retentions(ctx context.Context) (*Retentions, error) {
 	r := &Retentions{Partners: map[string]*Retained{}}
 	err := s.atOnce(ctx, func(tx pgx.Tx) error {
@@ -196,7 +190,7 @@ func known(stored []byte, into any) error {
 func knownWindows(keys []string) error {
 	for _, key := range keys {
 		if !slices.Contains(classWindows, key) {
-			return fmt.Errorf("unknown window %q", key)
+			return fmt.Errorf("unknown retention period %q", key)
 		}
 	}
 	return nil
@@ -280,7 +274,7 @@ func (p *Retained) graceAt(i int, at time.Time) time.Duration {
 	return grace
 }
 
-// Counter gives the number that every change of the configuration moves.
+// Counter returns the counter that every configuration change increments.
 func Counter(ctx context.Context, q rowQuerier) (n int64, err error) {
 	if err := q.QueryRow(ctx, `select counter from configuration`).Scan(&n); err != nil {
 		return 0, fmt.Errorf("read configuration counter: %w", err)
@@ -288,7 +282,7 @@ func Counter(ctx context.Context, q rowQuerier) (n int64, err error) {
 	return n, nil
 }
 
-// CounterLocked is Counter for who goes by it: until tx ends nothing is changed.
+// CounterLocked is like Counter, and blocks configuration changes until tx ends.
 func CounterLocked(ctx context.Context, tx pgx.Tx) (n int64, err error) {
 	if err := tx.QueryRow(ctx, `select counter from configuration for share`).Scan(&n); err != nil {
 		return 0, fmt.Errorf("read configuration counter: %w", err)
@@ -296,10 +290,10 @@ func CounterLocked(ctx context.Context, tx pgx.Tx) (n int64, err error) {
 	return n, nil
 }
 
-// First gives the windows under which the partner's first rows were written.
+// First returns the periods under which the partner's first rows were written.
 func (r *Retained) First() Retention { return r.history[0].Retention }
 
-// Spec gives windows as a configuration says them.
+// Spec returns the periods in configuration form.
 func (r Retention) Spec() RetentionSpec {
 	days := func(d time.Duration) Days { return Days(d / (24 * time.Hour)) }
 	return RetentionSpec{DedupWindow: days(r.DedupWindow), RetryWindow: days(r.RetryWindow), Payloads: days(r.Payloads), Acknowledgements: days(r.Acknowledgements),
@@ -307,8 +301,7 @@ func (r Retention) Spec() RetentionSpec {
 		Documents: DocumentsRetention{Invoice: days(r.Invoices), Despatch: days(r.Despatches), Other: days(r.OtherDocuments)}}
 }
 
-// Origins says of each window where its value is from: "partner", "class invoices-10y",
-// "organisation", or "default" where it is the one that there is without being written.
+// Origins returns the source of each period: "partner", "class NAME", "organisation" or "default".
 func (r *Retained) Origins() map[string]string {
 	origins := map[string]string{"legal_hold": "default"}
 	if r.Set.LegalHold {
@@ -330,26 +323,25 @@ func (r *Retained) Origins() map[string]string {
 	return origins
 }
 
-// Specs gives what is set and what is in force as a configuration says them, with the grace.
+// Specs returns the configured and the effective periods in configuration form, with the grace period.
 func (r *Retained) Specs() (set, inForce RetentionSpec) {
 	set, inForce = r.Set.Spec(), r.InForce.Spec()
 	set.Grace, inForce.Grace = r.spec.value("grace"), Days(r.Grace/(24*time.Hour))
 	return set, inForce
 }
 
-// Class is the class that the partner names; "" is none.
+// Class returns the partner's retention class, or "".
 func (r *Retained) Class() string { return r.spec.Class }
 
-// RetentionWith gives a partner's windows as a merge patch of its `retention` would have
-// them, judged as if it had been written; nothing is changed. The error wraps ErrUnknown, or
-// is Faults.
+// RetentionWith validates a merge patch of a partner's retention setting and returns the resulting periods, without
+// changing anything. The error wraps ErrUnknown, or is Faults.
 func (s *Store) RetentionWith(ctx context.Context, partner string, patch []byte) (Retention, error) {
 	c, err := s.snapshotOf(ctx, partner)
 	if err != nil {
 		return Retention{}, err
 	}
 	if !json.Valid(patch) {
-		return Retention{}, Faults{{Key: "retention", Text: "must be a JSON object of windows, like {\"payloads\": \"60d\"}"}}
+		return Retention{}, Faults{{Key: "retention", Text: "must be a JSON object of retention periods, like {\"payloads\": \"60d\"}"}}
 	}
 	spec, err := c.partners[partner].spec.patched(append(append([]byte(`{"retention":`), patch...), '}'))
 	if err != nil {
@@ -362,22 +354,21 @@ func (s *Store) RetentionWith(ctx context.Context, partner string, patch []byte)
 	return c.partners[partner].spec.Retention.windows(), nil
 }
 
-// RetentionChange is what a change of the configuration would make of a partner's windows.
+// RetentionChange describes how a configuration change would affect a partner's retention periods.
 type RetentionChange struct {
 	Partner string
-	Class   string        // that it would name; "" is none
-	Fields  []FieldChange // those under retention that differ
-	Spec    RetentionSpec // all that would be set
+	Class   string        // the resulting class, or ""
+	Fields  []FieldChange // the retention settings that would change
+	Spec    RetentionSpec // the resulting settings
 	Set     Retention
 }
 
-// RetentionsWith gives the partners whose windows would change if specs were applied, by
-// themselves or by what they inherit; nothing is changed. A partner that would be new has
-// nothing that is kept, and is left out. The error is Faults where it could not be applied.
+// RetentionsWith returns the partners whose own or inherited retention periods would change if specs were applied. It
+// changes nothing, and omits new partners, which have no data. The error is Faults if specs are invalid.
 func (s *Store) RetentionsWith(ctx context.Context, specs []Spec) ([]RetentionChange, error) {
 	before, err := s.snapshot(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("retentions with a change: %w", err)
+		return nil, fmt.Errorf("preview retention changes: %w", err)
 	}
 	after, faults := before.with(specs)
 	if len(faults) > 0 {

@@ -9,11 +9,11 @@ import (
 	"github.com/goccy/go-yaml/ast"
 )
 
-// Silence is after how long without a delivery a partner is taken for silent: auto, as his
-// rhythm says, off, or so many hours.
+// Silence is the time without a delivery after which a partner is reported as silent: auto (learned from its traffic),
+// off, or a number of hours.
 type Silence int
 
-// The words of silence.
+// The special values of Silence.
 const (
 	SilenceAuto Silence = 0
 	SilenceOff  Silence = -1
@@ -21,10 +21,10 @@ const (
 
 const mostSilence = 9600 // hours, 400 days
 
-// Every is the time that is set; 0 where none is.
+// Every returns the configured duration, or 0 for auto and off.
 func (s Silence) Every() time.Duration { return max(0, time.Duration(s)) * time.Hour }
 
-// String gives "auto", "off" or "72h".
+// String returns "auto", "off" or text such as "72h".
 func (s Silence) String() string {
 	switch s {
 	case SilenceAuto:
@@ -35,10 +35,10 @@ func (s Silence) String() string {
 	return strconv.Itoa(int(s)) + "h"
 }
 
-// MarshalText gives what String gives.
+// MarshalText returns the output of String.
 func (s Silence) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText reads what MarshalText gives; 1h to 9600h.
+// UnmarshalText parses the output of MarshalText. Durations range from 1h to 9600h.
 func (s *Silence) UnmarshalText(text []byte) error {
 	switch word := string(text); word {
 	case "auto":
@@ -49,7 +49,7 @@ func (s *Silence) UnmarshalText(text []byte) error {
 		digits, found := strings.CutSuffix(word, "h")
 		n, err := strconv.Atoi(digits)
 		if !found || err != nil || n < 1 || n > mostSilence || strconv.Itoa(n) != digits {
-			return fmt.Errorf("%q is not auto, off or hours like 72h", word)
+			return fmt.Errorf("invalid value %q: expected auto, off or hours like 72h", word)
 		}
 		*s = Silence(n)
 	}
@@ -60,7 +60,7 @@ func (d *document) silence(into *Silence) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
 		if ok && into.UnmarshalText([]byte(s)) != nil {
-			d.fault(n.GetToken(), path, "must be auto, off, or hours like 72h, 1h to %dh, not %q", mostSilence, s)
+			d.fault(n.GetToken(), path, "must be auto, off, or a number of hours from 1h to %dh, like 72h, not %q", mostSilence, s)
 		}
 	}
 }

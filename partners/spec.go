@@ -13,20 +13,20 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Spec is one YAML document: an organisation or a partner, complete with its
-// defaults. File and Line say where it was read, for faults found later.
+// Spec is one YAML document, an organisation or a partner, with its defaults filled in. File and Line locate it in
+// error messages.
 type Spec struct {
 	Organisation *OrganisationSpec
 	Partner      *PartnerSpec
 	File         string
 	Line         int
 
-	// What the text is an export of, as a comment in it says; zero is unknown.
+	// The revision from which the text was exported, taken from its header comment; zero if unknown.
 	Revision int32
 	Applied  time.Time
 }
 
-// OrganisationSpec is `kind: Organisation`: one of the companies we receive for.
+// OrganisationSpec is a `kind: Organisation` document: a company for which the gateway receives.
 type OrganisationSpec struct {
 	ID          string       `yaml:"id" json:"id"`
 	Name        string       `yaml:"name" json:"name"`
@@ -34,13 +34,12 @@ type OrganisationSpec struct {
 
 	AS2 OrganisationAS2 `yaml:"as2" json:"as2"`
 
-	Retention        *RetentionClass           `yaml:"retention,omitempty" json:"retention,omitempty"`                 // of partners that say nothing themselves, nor by their class
+	Retention        *RetentionClass           `yaml:"retention,omitempty" json:"retention,omitempty"`                 // defaults for periods that neither a partner nor its class sets
 	RetentionClasses map[string]RetentionClass `yaml:"retention_classes,omitempty" json:"retention_classes,omitempty"` // by name
 }
 
-// PartnerSpec is `kind: Partner`. docs/reference/partners.md explains every key.
-// It is stored as JSON with the same names, and read back over Defaults, so that
-// a key added later has its default in what was stored before.
+// PartnerSpec is a `kind: Partner` document; docs/reference/partners.md describes every key. It is stored as JSON with
+// the same names and read over Defaults, so keys added later get their default values.
 type PartnerSpec struct {
 	ID           string       `yaml:"id" json:"id"`
 	Name         string       `yaml:"name" json:"name"`
@@ -71,13 +70,13 @@ type PartnerSpec struct {
 	Checks                 Checks        `yaml:"checks" json:"checks"`
 	Documents              DocumentsSpec `yaml:"documents" json:"documents"`
 
-	// Of X12.
+	// X12 acknowledgement settings.
 	FunctionalAcknowledgement string `yaml:"functional_acknowledgement" json:"functional_acknowledgement"`
 	TA1                       string `yaml:"ta1" json:"ta1"`
 
 	AcknowledgeBy     string      `yaml:"acknowledge_by" json:"acknowledge_by"`
-	AcknowledgeURL    string      `yaml:"acknowledge_url" json:"acknowledge_url"`       // of acknowledge_by: webhook; else none
-	AcknowledgeSecret string      `yaml:"acknowledge_secret" json:"acknowledge_secret"` // names what it is signed with; none: not at all
+	AcknowledgeURL    string      `yaml:"acknowledge_url" json:"acknowledge_url"`       // for acknowledge_by: webhook; otherwise "none"
+	AcknowledgeSecret string      `yaml:"acknowledge_secret" json:"acknowledge_secret"` // name of the signing secret; "none" means unsigned
 	AdviseBy          string      `yaml:"advise_by" json:"advise_by"`
 	HandOver          string      `yaml:"hand_over" json:"hand_over"`
 	Silence           Silence     `yaml:"silence" json:"silence"`
@@ -90,14 +89,13 @@ type PartnerSpec struct {
 	AS4          AS4Spec           `yaml:"as4" json:"as4"`
 }
 
-// KnownDocument says what other content under a known document number does, by
-// class of document.
+// KnownDocument sets, for each document class, the effect of different content under a known document number.
 type KnownDocument struct {
 	Invoice  string `yaml:"invoice" json:"invoice"`
 	Despatch string `yaml:"despatch" json:"despatch"`
 }
 
-// ReadingSpec is how strictly the partner's text is read: edi.Tolerance in words.
+// ReadingSpec is the configuration form of edi.Tolerance: how strictly payloads are parsed.
 type ReadingSpec struct {
 	Charset         string `yaml:"charset" json:"charset"`
 	DefaultCharset  string `yaml:"default_charset" json:"default_charset"`
@@ -147,15 +145,15 @@ func (s ReadingSpec) tolerance() edi.Tolerance {
 	}
 }
 
-// RetentionSpec holds the windows of one partner, those of its class among them.
+// RetentionSpec holds a partner's retention periods, including inherited ones.
 type RetentionSpec struct {
-	Class string   `yaml:"class" json:"class,omitempty"` // of its organisation; "" is none
-	Own   []string `yaml:"-" json:"own,omitzero"`        // of classWindows those that it sets itself; nil: it inherits none
-	Grace Days     `yaml:"grace" json:"grace,omitempty"` // how long a window that was made shorter goes on; 0 is defaultGrace
+	Class string   `yaml:"class" json:"class,omitempty"` // a retention class of the organisation, or ""
+	Own   []string `yaml:"-" json:"own,omitzero"`        // the periods that the partner sets itself; nil if it inherits none
+	Grace Days     `yaml:"grace" json:"grace,omitempty"` // delay before a reduction takes effect; 0 means the default
 
 	DedupWindow      Days `yaml:"dedup_window" json:"dedup_window"`
 	RetryWindow      Days `yaml:"retry_window" json:"retry_window"`
-	ReuseAfter       Days `yaml:"reuse_after" json:"reuse_after"` // 0 is off
+	ReuseAfter       Days `yaml:"reuse_after" json:"reuse_after"` // 0 means off
 	Payloads         Days `yaml:"payloads" json:"payloads"`
 	Acknowledgements Days `yaml:"acknowledgements" json:"acknowledgements"`
 	Quarantine       Days `yaml:"quarantine" json:"quarantine"`
@@ -165,31 +163,31 @@ type RetentionSpec struct {
 	LegalHold bool               `yaml:"legal_hold" json:"legal_hold"`
 }
 
-// DocumentsRetention says how long documents are kept, by class; 0 is for good.
+// DocumentsRetention holds the retention period of each document class. Zero means forever.
 type DocumentsRetention struct {
 	Invoice  Days `yaml:"invoice" json:"invoice"`
 	Despatch Days `yaml:"despatch" json:"despatch"`
-	Other    Days `yaml:"other" json:"other"` // of types that have no handler
+	Other    Days `yaml:"other" json:"other"` // message types without a mapping
 }
 
-// HTTPSpec is what a partner uses on plain HTTP.
+// HTTPSpec holds a partner's plain HTTP settings.
 type HTTPSpec struct {
 	Credentials string      `yaml:"credentials" json:"credentials"`
 	Tokens      []TokenSpec `yaml:"tokens" json:"tokens"`
 }
 
-// TokenSpec is one token a partner may show. Its text never stands in a
-// configuration: env and file references are digested where they are read.
+// TokenSpec configures one partner token. It holds only a digest: env and file references are hashed when they are
+// read.
 type TokenSpec struct {
 	Label   string     `yaml:"label" json:"label"`
 	SHA256  string     `yaml:"sha256" json:"sha256"`                       // of the token's bytes, 64 lower-case hex digits
-	Expires *time.Time `yaml:"expires,omitempty" json:"expires,omitempty"` // first instant it is refused, UTC; nil is never
+	Expires *time.Time `yaml:"expires,omitempty" json:"expires,omitempty"` // exclusive, UTC; nil means never
 }
 
-// Days is a duration in whole days, written 400d; zero is written off.
+// Days is a duration in whole days, written as 400d. Zero is written as off.
 type Days int
 
-// String gives "400d" or "off".
+// String returns text such as "400d", or "off".
 func (d Days) String() string {
 	if d == 0 {
 		return "off"
@@ -197,10 +195,10 @@ func (d Days) String() string {
 	return strconv.Itoa(int(d)) + "d"
 }
 
-// MarshalText gives what String gives.
+// MarshalText returns the output of String.
 func (d Days) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText reads what MarshalText gives; 1d to 36500d.
+// UnmarshalText parses the output of MarshalText. Values range from 1d to 36500d.
 func (d *Days) UnmarshalText(text []byte) error {
 	s := string(text)
 	if s == "off" {
@@ -216,7 +214,7 @@ func (d *Days) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// Duration is d in hours of which a day has 24: windows count in UTC.
+// Duration returns d with 24 hours to a day, since retention is counted in UTC.
 func (d Days) Duration() time.Duration { return time.Duration(d) * 24 * time.Hour }
 
 // Words for what X12 is answered with where nothing is set.
@@ -233,7 +231,7 @@ func unless(value, none string) string {
 	return value
 }
 
-// Defaults is a partner as it is where its YAML says nothing.
+// Defaults returns the default settings of a partner.
 func Defaults() PartnerSpec {
 	return PartnerSpec{
 		State:                     "active",

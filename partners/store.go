@@ -15,22 +15,20 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// ErrUnknown is wrapped where a partner, or its token, is named that does not
-// exist.
+// ErrUnknown is wrapped when a partner or token does not exist.
 var ErrUnknown = errors.New("unknown")
 
 // Store keeps the configuration in PostgreSQL.
 type Store struct {
 	Pool *pgxpool.Pool
-	By   string           // who applies, for the revisions; "" is nobody that is known
-	Now  func() time.Time // of tokens and what has run out; nil is time.Now. What is applied has the database's time
-	// Refuses says why nothing may be sent to an address, when it is configured; nil: no
-	// address is refused.
+	By   string           // the user recorded in revisions; may be empty
+	Now  func() time.Time // clock for tokens and expiry; nil means time.Now. Revisions use database time
+	// Refuses, if not nil, checks a configured URL against the egress policy.
 	Refuses func(address string) error
-	NewID   func() uuid.UUID // nil makes UUIDv7
+	NewID   func() uuid.UUID // nil means UUIDv7
 }
 
-// As gives a store by which a person applies.
+// As returns a store that records person as the author of its changes.
 func (s *Store) As(person string) *Store {
 	as := *s
 	as.By = person
@@ -51,7 +49,7 @@ func (s *Store) newID() (uuid.UUID, error) {
 	return uuid.NewV7()
 }
 
-// List gives every partner, by id.
+// List returns all partners, ordered by ID.
 func (s *Store) List(ctx context.Context) ([]*Partner, error) {
 	c, err := s.snapshot(ctx)
 	if err != nil {
@@ -65,7 +63,7 @@ func (s *Store) List(ctx context.Context) ([]*Partner, error) {
 	return list, nil
 }
 
-// IDs gives the ids of List without reading the configuration.
+// IDs returns the IDs of List without reading the configuration.
 func (s *Store) IDs(ctx context.Context) (ids []string, err error) {
 	if err := s.Pool.QueryRow(ctx, `select array(select partner_id from partner order by partner_id)`).Scan(&ids); err != nil {
 		return nil, fmt.Errorf("list partners: %w", err)
@@ -73,18 +71,18 @@ func (s *Store) IDs(ctx context.Context) (ids []string, err error) {
 	return ids, nil
 }
 
-// Speakers gives, by partner, the others that may deliver its interchanges.
+// Speakers maps each partner to the other partners that may deliver its interchanges.
 func (s *Store) Speakers(ctx context.Context) (of map[string][]string, err error) {
 	if err := s.Pool.QueryRow(ctx, `
 		select coalesce(jsonb_object_agg(owner, speakers), '{}') from (
 			select owner, array_agg(partner_id) as speakers
 			from partner, jsonb_array_elements_text(nullif(spec->'speaks_for', 'null')) as owner group by owner) as s`).Scan(&of); err != nil {
-		return nil, fmt.Errorf("list who speaks for whom: %w", err)
+		return nil, fmt.Errorf("read speaks_for: %w", err)
 	}
 	return of, nil
 }
 
-// Get gives one partner; the error wraps ErrUnknown if there is none.
+// Get returns one partner. The error wraps ErrUnknown if it does not exist.
 func (s *Store) Get(ctx context.Context, id string) (*Partner, error) {
 	c, err := s.snapshotOf(ctx, id)
 	if err != nil {
@@ -93,7 +91,7 @@ func (s *Store) Get(ctx context.Context, id string) (*Partner, error) {
 	return c.partners[id].value(s.now()), nil
 }
 
-// Organisations gives every organisation, by id.
+// Organisations returns all organisations, ordered by ID.
 func (s *Store) Organisations(ctx context.Context) ([]OrganisationSpec, error) {
 	c, err := s.snapshot(ctx)
 	if err != nil {
@@ -106,9 +104,8 @@ func (s *Store) Organisations(ctx context.Context) ([]OrganisationSpec, error) {
 	return list, nil
 }
 
-// Export gives all organisations and partners as YAML that changes nothing when
-// it is applied, or, if ids are given, those partners with their organisations.
-// Tokens that were issued are not in it: they are no part of the configuration.
+// Export returns YAML that can be applied again without change: the whole configuration, or the partners in ids with
+// their organisations. Issued tokens are not part of the configuration and are omitted.
 func (s *Store) Export(ctx context.Context, ids ...string) ([]byte, error) {
 	if len(ids) > 0 {
 		c, err := s.snapshotOf(ctx, ids...)

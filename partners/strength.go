@@ -25,9 +25,8 @@ const oldRSA = "rsa-1024"
 // ErrWeak is wrapped where a certificate's key is too short for a purpose.
 var ErrWeak = errors.New("its key is too short for the purpose")
 
-// FewestRSA is the length of the shortest RSA key that the partner may use for a purpose,
-// in bits. A TLS client is held to what crypto/tls takes: who connects is pinned, and signs
-// nothing that lasts.
+// FewestRSA returns the minimum RSA key size, in bits, that the partner may use for a purpose. For TLS clients it is
+// the minimum of crypto/tls, since the certificate is pinned and signs nothing that is kept.
 func (p *Partner) FewestRSA(purpose string) int { return fewestRSA(purpose, p.AS2.OldAlgorithms) }
 
 func fewestRSA(purpose string, old []string) int {
@@ -48,11 +47,11 @@ func short(c *x509.Certificate, purpose string, old []string) error {
 	switch key := c.PublicKey.(type) {
 	case *rsa.PublicKey:
 		if fewest := fewestRSA(purpose, old); key.N.BitLen() < fewest {
-			return fmt.Errorf("%w: %s takes RSA keys of %d bits and more, and it has %d", ErrWeak, purpose, fewest, key.N.BitLen())
+			return fmt.Errorf("%w: %s requires an RSA key of at least %d bits, but it has %d", ErrWeak, purpose, fewest, key.N.BitLen())
 		}
 	case *ecdsa.PublicKey:
 		if bits := key.Curve.Params().BitSize; bits < goodEC && (purpose == AS4Sign || purpose == AS4Encrypt) {
-			return fmt.Errorf("%w: %s takes EC keys of %d bits and more, and it has %d", ErrWeak, purpose, goodEC, bits)
+			return fmt.Errorf("%w: %s requires an EC key of at least %d bits, but it has %d", ErrWeak, purpose, goodEC, bits)
 		}
 	}
 	return nil

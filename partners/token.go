@@ -17,25 +17,24 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// TokenPrefix begins every token we issue, so that secret scanners know it.
+// TokenPrefix starts every issued partner token, so that secret scanners can recognise it.
 const TokenPrefix = "edigw_p_"
 
-// Token is what we keep of a partner's token: its digest, never its text.
+// Token describes a partner token. Only its digest is stored.
 type Token struct {
 	ID       uuid.UUID
 	Partner  string
 	Label    string
 	SHA256   [32]byte
-	Declared bool       // it stands in the partner's YAML
+	Declared bool       // it is declared in the partner's YAML
 	Created  time.Time  // UTC
-	Expires  *time.Time // first instant it is refused; nil is never
+	Expires  *time.Time // exclusive; nil means never
 	Revoked  *time.Time
 }
 
 func (t Token) hex() string { return hex.EncodeToString(t.SHA256[:]) }
 
-// IssueToken makes a token for a partner in a transaction of its own. See
-// IssueTokenTx.
+// IssueToken runs IssueTokenTx in a new transaction.
 func (s *Store) IssueToken(ctx context.Context, partner, label string, expires time.Time) (plain string, err error) {
 	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		plain, err = s.IssueTokenTx(ctx, tx, partner, label, expires)
@@ -47,10 +46,9 @@ func (s *Store) IssueToken(ctx context.Context, partner, label string, expires t
 	return plain, nil
 }
 
-// IssueTokenTx makes a token of 32 random bytes for a partner and gives its
-// text, this once. label tells the partner's tokens apart; the zero time never
-// expires. The error wraps ErrUnknown if there is no such partner, and is Faults
-// if the label is taken or unfit.
+// IssueTokenTx creates a token of 32 random bytes for a partner and returns the secret, which cannot be retrieved
+// later. A zero expires means never. The error wraps ErrUnknown if the partner does not exist, and is Faults if the
+// label is invalid or in use.
 func (s *Store) IssueTokenTx(ctx context.Context, tx pgx.Tx, partner, label string, expires time.Time) (plain string, err error) {
 	if label == "" || utf8.RuneCountInString(label) > 60 || !printable(label) {
 		return "", Faults{{Key: "label", Text: "must be 1 to 60 printable characters on one line"}}
@@ -58,7 +56,7 @@ func (s *Store) IssueTokenTx(ctx context.Context, tx pgx.Tx, partner, label stri
 	until := (*time.Time)(nil)
 	if !expires.IsZero() {
 		if !expires.After(s.now()) {
-			return "", Faults{{Key: "expires", Text: "is past: " + expires.UTC().Format(time.RFC3339)}}
+			return "", Faults{{Key: "expires", Text: "is in the past: " + expires.UTC().Format(time.RFC3339)}}
 		}
 		until = &expires
 	}
@@ -82,7 +80,7 @@ func (s *Store) IssueTokenTx(ctx context.Context, tx pgx.Tx, partner, label stri
 	if pg := (*pgconn.PgError)(nil); errors.As(err, &pg) {
 		switch pg.ConstraintName {
 		case "partner_token_label":
-			return "", Faults{{Key: "label", Text: fmt.Sprintf("partner %s has a token %q; take another label, or revoke that one", partner, label)}}
+			return "", Faults{{Key: "label", Text: fmt.Sprintf("partner %s already has a token %q; use another label, or revoke that token", partner, label)}}
 		case "partner_token_partner_id_fkey":
 			return "", fmt.Errorf("partner %s: %w", partner, ErrUnknown)
 		}
@@ -93,15 +91,14 @@ func (s *Store) IssueTokenTx(ctx context.Context, tx pgx.Tx, partner, label stri
 	return plain, s.count(ctx, tx)
 }
 
-// RevokeToken revokes a token in a transaction of its own. See RevokeTokenTx.
+// RevokeToken runs RevokeTokenTx in a new transaction.
 func (s *Store) RevokeToken(ctx context.Context, partner, label string) error {
 	return pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error { return s.RevokeTokenTx(ctx, tx, partner, label) })
 }
 
-// RevokeTokenTx ends a partner's token for good. One declared in YAML leaves the
-// partner's configuration too, with a new revision; a file that still names it
-// is refused afterwards, so that no old file brings it back. The error wraps
-// ErrUnknown if no live token of the partner has the label.
+// RevokeTokenTx permanently revokes a partner's token. A token declared in YAML is also removed from the
+// configuration, in a new revision, and files that still contain it are rejected. The error wraps ErrUnknown if the
+// partner has no valid token with that label.
 func (s *Store) RevokeTokenTx(ctx context.Context, tx pgx.Tx, partner, label string) error {
 	if _, err := tx.Exec(ctx, `select counter from configuration for update`); err != nil {
 		return fmt.Errorf("lock configuration: %w", err)
@@ -132,7 +129,7 @@ func (s *Store) RevokeTokenTx(ctx context.Context, tx pgx.Tx, partner, label str
 	return s.count(ctx, tx)
 }
 
-// Tokens gives all tokens of a partner, revoked ones too, oldest first.
+// Tokens returns all tokens of a partner, including revoked ones, oldest first.
 func (s *Store) Tokens(ctx context.Context, partner string) ([]Token, error) {
 	var tokens []Token
 	err := s.atOnce(ctx, func(tx pgx.Tx) error {
@@ -194,7 +191,7 @@ func (s *Store) writeDeclaredTokens(ctx context.Context, tx pgx.Tx, before, afte
 		delete from partner_token
 		where partner_id = any($1) and declared and revoked_at is null and sha256 <> all($2)`,
 		changed, append([][]byte{}, kept...)); err != nil {
-		return fmt.Errorf("take tokens away: %w", err)
+		return fmt.Errorf("delete tokens: %w", err)
 	}
 	for _, partner := range changed {
 		for _, t := range after.partners[partner].spec.HTTP.Tokens {

@@ -32,7 +32,7 @@ func (d *document) token(item ast.Node, path string, into *HTTPSpec) {
 	digested := func(n ast.Node, path string, secret []byte) {
 		secret = []byte(strings.TrimRight(string(secret), "\r\n"))
 		if len(secret) < minToken {
-			d.fault(n.GetToken(), path, "names a token of %d bytes; fewer than %d can be guessed", len(secret), minToken)
+			d.fault(n.GetToken(), path, "refers to a token of %d bytes; at least %d are required", len(secret), minToken)
 			return
 		}
 		sum := sha256.Sum256(secret)
@@ -52,7 +52,7 @@ func (d *document) token(item ast.Node, path string, into *HTTPSpec) {
 			switch {
 			case !ok:
 			case d.reader.Getenv == nil:
-				d.fault(n.GetToken(), path, "is only read on the machine that applies the file; give sha256 here")
+				d.fault(n.GetToken(), path, "can only be resolved by the command line on the machine that has the variable; use sha256 instead")
 			default:
 				secret, set := d.reader.Getenv(name)
 				if !set {
@@ -63,7 +63,7 @@ func (d *document) token(item ast.Node, path string, into *HTTPSpec) {
 			}
 		}},
 		field{"file", func(n ast.Node, path string) {
-			if secret, ok := d.referenced(n, path, "give sha256 here"); ok {
+			if secret, ok := d.referenced(n, path, "use sha256 instead"); ok {
 				digested(n, path, secret)
 			}
 		}},
@@ -80,13 +80,13 @@ func (d *document) token(item ast.Node, path string, into *HTTPSpec) {
 	}
 	switch {
 	case given != 1:
-		d.fault(item.GetToken(), path, "needs one of sha256, env and file")
+		d.fault(item.GetToken(), path, "requires exactly one of sha256, env and file")
 	case t.Label == "":
-		d.fault(item.GetToken(), join(path, "label"), "is missing: a name to tell tokens apart, like `label: erp-2026`")
+		d.fault(item.GetToken(), join(path, "label"), "is missing: expected a name for the token, like `label: erp-2026`")
 	case slices.ContainsFunc(into.Tokens, func(o TokenSpec) bool { return o.Label == t.Label }):
-		d.fault(item.GetToken(), join(path, "label"), "%q stands twice", t.Label)
+		d.fault(item.GetToken(), join(path, "label"), "%q is used twice", t.Label)
 	case slices.ContainsFunc(into.Tokens, func(o TokenSpec) bool { return o.SHA256 == t.SHA256 }):
-		d.fault(item.GetToken(), path, "is the same token as another of this partner")
+		d.fault(item.GetToken(), path, "duplicates another token of this partner")
 	default:
 		into.Tokens = append(into.Tokens, t)
 	}
@@ -105,7 +105,7 @@ func (d *document) expires(into **time.Time) func(ast.Node, string) {
 			t = t.AddDate(0, 0, 1)
 		}
 		if err != nil || t.Year() < 2000 || t.Year() > 9000 {
-			d.fault(n.GetToken(), path, "must be a day like 2027-12-31, or an instant like 2027-12-31T18:00:00Z, not %q", s)
+			d.fault(n.GetToken(), path, "must be a date like 2027-12-31 or a time like 2027-12-31T18:00:00Z, not %q", s)
 			return
 		}
 		t = t.UTC().Truncate(time.Second)

@@ -49,7 +49,7 @@ func (d *document) mapping(n ast.Node, path string, fields ...field) map[string]
 		case i < 0:
 			d.unknown(at, path, key, fields)
 		case seen[key] != nil:
-			d.fault(at, full, "stands twice; the first is in line %d", d.before+seen[key].Position.Line)
+			d.fault(at, full, "duplicate key; the first is on line %d", d.before+seen[key].Position.Line)
 		default:
 			seen[key] = at
 			fields[i].read(e.Value, full)
@@ -70,7 +70,7 @@ func (d *document) unknown(at *token.Token, path, key string, fields []field) {
 	case near != "":
 		d.fault(at, join(path, key), "unknown key; did you mean %s?", near)
 	default:
-		d.fault(at, join(path, key), "unknown key; known are %s", keysOf(fields))
+		d.fault(at, join(path, key), "unknown key; valid keys are %s", keysOf(fields))
 	}
 }
 
@@ -81,11 +81,11 @@ func (d *document) sequence(n ast.Node, path string, most int, each func(item as
 	}
 	s, ok := n.(*ast.SequenceNode)
 	if !ok {
-		d.fault(n.GetToken(), path, "must be a list: write [a, b], or one `- item` a line")
+		d.fault(n.GetToken(), path, "must be a list: write [a, b], or one `- item` per line")
 		return
 	}
 	if len(s.Values) > most {
-		d.fault(n.GetToken(), path, "has %d items, of which there may be at most %d", len(s.Values), most)
+		d.fault(n.GetToken(), path, "has %d items; the limit is %d", len(s.Values), most)
 		return
 	}
 	for i, item := range s.Values {
@@ -116,11 +116,11 @@ func (d *document) scalar(n ast.Node, path string) (string, bool) {
 func (d *document) plain(n ast.Node, path string) bool {
 	switch n.(type) {
 	case nil:
-		d.fault(nil, path, "has no value; leave the key out for the default")
+		d.fault(nil, path, "has no value; omit the key to use the default")
 	case *ast.NullNode:
-		d.fault(n.GetToken(), path, "has no value; leave the key out for the default")
+		d.fault(n.GetToken(), path, "has no value; omit the key to use the default")
 	case *ast.AnchorNode, *ast.AliasNode, *ast.TagNode:
-		d.fault(n.GetToken(), path, "anchors, aliases and tags are not read here; write the value out")
+		d.fault(n.GetToken(), path, "anchors, aliases and tags are not supported; write the value in full")
 	default:
 		return true
 	}
