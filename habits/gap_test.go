@@ -108,7 +108,7 @@ func TestAGapEnds(t *testing.T) {
 		r.pass(last.Add(3 * time.Minute))
 		r.pass(last.Add(2 * time.Hour))
 		r.pass(last.Add(3 * time.Hour))
-		want := []string{"sequence.gap acme: acme sent 19 and then 22: 20, 21 did not come", "sequence.gap acme: acme sent 24 and then 26: 25 did not come"}
+		want := []string{"sequence.gap acme: acme sent 19 and then 22; missing: 20, 21", "sequence.gap acme: acme sent 24 and then 26; missing: 25"}
 		if diff := cmp.Diff(want, r.events()); diff != "" {
 			t.Error(diff)
 		}
@@ -125,7 +125,7 @@ func TestAGapEnds(t *testing.T) {
 		if diff := cmp.Diff([]string{"19 [] 22 arrived"}, r.gaps("closed")); diff != "" {
 			t.Error(diff)
 		}
-		if got := r.events(); len(got) != 1 || !strings.HasPrefix(got[0], "sequence.gap_closed acme: 20, 21 of acme came") {
+		if got := r.events(); len(got) != 1 || !strings.HasPrefix(got[0], "sequence.gap_closed acme: 20, 21 from acme arrived at") {
 			t.Errorf("told: %q", got)
 		}
 	})
@@ -145,7 +145,7 @@ func TestAGapEnds(t *testing.T) {
 		if err := dismiss(); err != habits.ErrNoGap {
 			t.Errorf("again: %v", err)
 		}
-		if diff := cmp.Diff([]string{"sequence.gap_closed acme: 25 of acme did not come; dora closed the gap: it was a test of theirs"}, r.events()); diff != "" {
+		if diff := cmp.Diff([]string{"sequence.gap_closed acme: 25 from acme did not arrive; dora closed the gap: it was a test of theirs"}, r.events()); diff != "" {
 			t.Error(diff)
 		}
 	})

@@ -301,7 +301,7 @@ func TestStreams(t *testing.T) {
 		}
 		subs := outbox.Subscriptions{Pool: p.pool}
 		s, err := subs.Get(ctx, "erp")
-		if err != nil || s.Paused == nil || !strings.Contains(s.Reason, "refused 5 events") {
+		if err != nil || s.Paused == nil || !strings.Contains(s.Reason, "rejected 5 consecutive events") {
 			t.Fatalf("%+v, %v", s, err)
 		}
 		if list, err := subs.Asides(ctx, outbox.AsideFilter{Limit: 100}); err != nil || len(list) != 5 {

@@ -332,10 +332,10 @@ func TestAKeyThatCannotDoWhatItIsFor(t *testing.T) {
 		want                  string // "" where it is taken
 	}{
 		{"Ed25519 signs and connects", "as2_sign, as4_sign, tls_client", "enforce", of(edwards), ""},
-		{"nobody encrypts to Ed25519", "as4_sign, as4_encrypt", "enforce", of(edwards), "as4_encrypt: nobody can encrypt to an Ed25519 key; ask the partner for another certificate"},
-		{"whatever the usage says", "as2_encrypt", "ignore", of(edwards), "as2_encrypt: nobody can encrypt to an Ed25519 key"},
+		{"nobody encrypts to Ed25519", "as4_sign, as4_encrypt", "enforce", of(edwards), "as4_encrypt: an Ed25519 key cannot be used for encryption; ask the partner for another certificate"},
+		{"whatever the usage says", "as2_encrypt", "ignore", of(edwards), "as2_encrypt: an Ed25519 key cannot be used for encryption"},
 		{"a long RSA key signs", "as2_sign", "enforce", of(long), ""},
-		{"TLS takes none so long", "tls_client", "enforce", of(long), "tls_client: an RSA key of 9001 bits cannot connect: TLS takes 8192 at most here"},
+		{"TLS takes none so long", "tls_client", "enforce", of(long), "tls_client: an RSA key of 9001 bits cannot be used for TLS: the maximum is 8192"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			text := "kind: Partner\nid: acme\norganisation: north\ncertificates:\n  - {" + entry("a", c.cert, "purposes: ["+c.purposes+"]", "key_usage: "+c.usage) + "}\n"

@@ -73,7 +73,7 @@ func TestCertificatesThatDepartFromTheStandard(t *testing.T) {
 			}
 			_, err = reader.Read("acme.yaml", []byte("kind: Partner\nid: acme\norganisation: north\ncertificates:\n  - {"+
 				entry("old", c, "purposes: [as2_sign, tls_client]", "key_usage: ignore")+"}\n"))
-			if err == nil || !strings.Contains(err.Error(), "nobody can connect over TLS with this certificate") {
+			if err == nil || !strings.Contains(err.Error(), "but not for TLS") {
 				t.Errorf("for tls_client: %v", err)
 			}
 		})

@@ -145,8 +145,8 @@ func TestTokens(t *testing.T) {
 		}{
 			{"acme", "", time.Time{}, "label: must be 1 to 60 printable characters on one line"},
 			{"acme", "a\nb", time.Time{}, "label: must be 1 to 60 printable characters on one line"},
-			{"acme", "erp", time.Time{}, `label: partner acme has a token "erp"; take another label, or revoke that one`},
-			{"acme", "x", clock.Now(), "expires: is past: 2026-03-01T12:00:00Z"},
+			{"acme", "erp", time.Time{}, `label: partner acme already has a token "erp"; use another label, or revoke that token`},
+			{"acme", "x", clock.Now(), "expires: is in the past: 2026-03-01T12:00:00Z"},
 			{"ghost", "x", time.Time{}, "partner ghost: unknown"},
 		} {
 			plain, err := s.IssueToken(t.Context(), c.partner, c.label, c.expires)
@@ -246,8 +246,8 @@ func TestDeclaredTokens(t *testing.T) {
 		issue(t, s, "acme", "a", time.Time{})
 		betas := issue(t, s, "beta", "b", time.Time{})
 		_, err := tryApply(t, s, declare(token("a", one), token("x", betas)))
-		want := `test.yaml:2:1: http.tokens: label "a" is that of an issued token; take another, or revoke that one
-test.yaml:2:1: http.tokens: token "x" is also partner beta's; each needs its own`
+		want := `test.yaml:2:1: http.tokens: label "a" belongs to an issued token; use another label, or revoke that token
+test.yaml:2:1: http.tokens: token "x" is already used by partner beta; each partner needs its own`
 		if err == nil || err.Error() != want {
 			t.Errorf("got %v", err)
 		}
@@ -263,7 +263,7 @@ test.yaml:2:1: http.tokens: token "x" is also partner beta's; each needs its own
 			t.Errorf("revision %d", d.Partner("acme").Revision)
 		}
 		_, err := tryApply(t, s, text)
-		if want := `test.yaml:2:1: http.tokens: token "a" was revoked on 2026-03-01; take it out`; err == nil || err.Error() != want {
+		if want := `test.yaml:2:1: http.tokens: token "a" was revoked on 2026-03-01; remove it`; err == nil || err.Error() != want {
 			t.Errorf("got %v", err)
 		}
 		exported, err := s.Export(t.Context())

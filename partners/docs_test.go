@@ -43,7 +43,7 @@ func keysOf(t *testing.T, text string) []string {
 	if err == nil {
 		t.Fatalf("no fault in %q", text)
 	}
-	m := regexp.MustCompile(`unknown_to_everybody_here: unknown key; known are (.*)`).FindStringSubmatch(err.Error())
+	m := regexp.MustCompile(`unknown_to_everybody_here: unknown key; valid keys are (.*)`).FindStringSubmatch(err.Error())
 	if m == nil {
 		t.Fatalf("%q: %v", text, err)
 	}

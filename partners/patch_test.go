@@ -77,24 +77,24 @@ func TestPatch(t *testing.T) {
 	})
 	t.Run("on what is not the present revision it changes nothing", func(t *testing.T) {
 		_, err := patch(t, s, 1, `{"attempts": 4}`)
-		if !errors.Is(err, partners.ErrMoved) || err.Error() != "partner acme is at revision 2, not 1: the configuration has changed since" {
+		if !errors.Is(err, partners.ErrMoved) || err.Error() != "partner acme is at revision 2, not 1: the configuration has changed since it was read" {
 			t.Errorf("got %v", err)
 		}
 	})
 	for text, want := range map[string]string{
 		`{"attempts": 0}`:                `attempts: must be a number, 1 to 100, not "0"`,
 		`{"attemps": 4}`:                 "attemps: unknown key; did you mean attempts?",
-		`{"id": "other"}`:                "id: a partner keeps its id, which stands in every key",
+		`{"id": "other"}`:                "id: a partner's ID cannot be changed, because it is part of every key",
 		`{"organisation": "south"}`:      "Partner acme: organisation: there is no organisation south: apply `kind: Organisation` with that id first, or in the same file",
-		`{"attempts": 3, "attempts": 4}`: "attempts: stands twice",
-		`{"retention": {"payloads": "60d", "payloads": "70d"}}`:  "retention.payloads: stands twice",
-		`{"identifiers": [{"id": "A"}, {"id": "B", "id": "C"}]}`: "identifiers[2].id: stands twice",
+		`{"attempts": 3, "attempts": 4}`: "attempts: duplicate key",
+		`{"retention": {"payloads": "60d", "payloads": "70d"}}`:  "retention.payloads: duplicate key",
+		`{"identifiers": [{"id": "A"}, {"id": "B", "id": "C"}]}`: "identifiers[2].id: duplicate key",
 		`{"attempts": 3} {}`:         "the change must be a JSON object with the keys to change",
 		strings.Repeat("[", 1<<20):   "the change must be a JSON object with the keys to change",
 		`[]`:                         "the change must be a JSON object with the keys to change",
 		`null`:                       "the change must be a JSON object with the keys to change",
 		`{"retention": "short"}`:     "retention: must be a mapping with the keys class, grace, dedup_window, retry_window, reuse_after, payloads, acknowledgements, quarantine, deliveries, documents, legal_hold",
-		`{"http": {"tokens": [{}]}}`: "http.tokens[1]: needs one of sha256, env and file",
+		`{"http": {"tokens": [{}]}}`: "http.tokens[1]: requires exactly one of sha256, env and file",
 		`{"kind": "Organisation"}`:   "",
 	} {
 		t.Run("a fault names the key: "+text[:min(len(text), 60)], func(t *testing.T) {

@@ -217,7 +217,7 @@ func TestReadFaults(t *testing.T) {
 		}}
 		text := "kind: Partner\nid: a\norganisation: n\nhttp: {tokens: [{label: x, file: x.token}, {label: y, file: /run/y.token}]}\n"
 		_, err := r.Read("conf/partners/a.yaml", []byte(text))
-		want := "conf/partners/a.yaml:4:44: http.tokens[2]: is the same token as another of this partner"
+		want := "conf/partners/a.yaml:4:44: http.tokens[2]: duplicates another token of this partner"
 		if err == nil || err.Error() != want {
 			t.Errorf("got %v", err)
 		}
@@ -227,18 +227,18 @@ func TestReadFaults(t *testing.T) {
 	})
 	t.Run("a server reads no secrets of its own", func(t *testing.T) {
 		_, err := partners.Reader{}.Read("sent.yaml", []byte("kind: Partner\nid: a\norganisation: n\nhttp: {tokens: [{label: x, env: HOME}, {label: y, file: secret}]}\n"))
-		want := "sent.yaml:4:33: http.tokens[1].env: is only read on the machine that applies the file; give sha256 here\n" +
-			"sent.yaml:4:57: http.tokens[2].file: is only read on the machine that applies the file; give sha256 here"
+		want := "sent.yaml:4:33: http.tokens[1].env: can only be resolved by the command line on the machine that has the variable; use sha256 instead\n" +
+			"sent.yaml:4:57: http.tokens[2].file: can only be resolved by the command line on the machine that has the file; use sha256 instead"
 		if err == nil || err.Error() != want {
 			t.Errorf("got %v", err)
 		}
 	})
 	t.Run("hostile texts are refused before they are parsed", func(t *testing.T) {
 		for text, want := range map[string]string{
-			strings.Repeat("[", 60_000):                  "x.yaml:1:1: brackets are nested too deep",
-			"---\na: " + strings.Repeat("{a: ", 15_000):  "x.yaml:1:1: brackets are nested too deep",
-			"a: 1\n---\n" + strings.Repeat("a", 192<<10): "x.yaml:2:1: a document has at most 196608 bytes",
-			strings.Repeat("#\n", 8<<20+1):               "x.yaml: a configuration file has at most 16777216 bytes; split it",
+			strings.Repeat("[", 60_000):                  "x.yaml:1:1: brackets are nested too deeply",
+			"---\na: " + strings.Repeat("{a: ", 15_000):  "x.yaml:1:1: brackets are nested too deeply",
+			"a: 1\n---\n" + strings.Repeat("a", 192<<10): "x.yaml:2:1: the YAML document is larger than 196608 bytes",
+			strings.Repeat("#\n", 8<<20+1):               "x.yaml: the file is larger than 16777216 bytes; split it",
 		} {
 			_, err := reader.Read("x.yaml", []byte(text))
 			if err == nil || !strings.HasSuffix(err.Error(), want) {
@@ -286,7 +286,7 @@ func TestReadFaults(t *testing.T) {
 				end = "]}\n"
 			}
 			_, err := reader.Read("more.yaml", []byte("kind: Partner\nid: a\norganisation: n\n"+more+end))
-			if err == nil || !strings.Contains(err.Error(), "items, of which there may be at most") || strings.Count(err.Error(), "\n") > 0 {
+			if err == nil || !strings.Contains(err.Error(), "items; the limit is") || strings.Count(err.Error(), "\n") > 0 {
 				t.Errorf("%.20s: got %.200v", more, err)
 			}
 		}

@@ -317,9 +317,9 @@ func TestRevisionMovesWith(t *testing.T) {
 			"organisation north: changed (revision 2); partner other: organisation north changed its identifiers (revision 2); partner sender: organisation north changed its identifiers (revision 2); partner van: organisation north changed its identifiers (revision 2)"},
 		"our name, not at all": {north + "name: Nord\nidentifiers: [{id: WE}]\n", "organisation north: changed (revision 2)"},
 		"the address of one it speaks for": {partner("sender", "identifiers: [{id: S}, {id: T}]"),
-			"partner sender: changed (revision 2); partner van: partner sender, for which it speaks, changed its identifiers or state (revision 2)"},
+			"partner sender: changed (revision 2); partner van: partner sender, for which it delivers, changed its identifiers or state (revision 2)"},
 		"the state of one it speaks for": {partner("sender", "identifiers: [{id: S}]", "state: paused"),
-			"partner sender: changed (revision 2); partner van: partner sender, for which it speaks, changed its identifiers or state (revision 2)"},
+			"partner sender: changed (revision 2); partner van: partner sender, for which it delivers, changed its identifiers or state (revision 2)"},
 		"a setting of one it speaks for, not at all": {partner("sender", "identifiers: [{id: S}]", "attempts: 2"), "partner sender: changed (revision 2)"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -351,26 +351,26 @@ func TestApplyFaults(t *testing.T) {
 		"speaking for nobody": {
 			north, partner("acme", "speaks_for: [ghost]"), "test.yaml:2:1: speaks_for: there is no partner ghost"},
 		"a partner twice": {
-			north, partner("acme") + partner("acme"), "test.yaml:7:1: id: Partner acme is given twice; the other is in test.yaml:2"},
+			north, partner("acme") + partner("acme"), "test.yaml:7:1: id: Partner acme is defined twice; the other definition is in test.yaml:2"},
 		"a token of another partner": {
 			north + partner("acme", "http: {tokens: [{label: x, sha256: "+sum+"}]}"),
 			partner("beta", "http: {tokens: [{label: y, sha256: "+sum+"}]}"),
-			`test.yaml:2:1: http.tokens: token "y" is also partner acme's; each needs its own`},
+			`test.yaml:2:1: http.tokens: token "y" is already used by partner acme; each partner needs its own`},
 		"an AS2 name of a partner who sends to the same organisation": {
 			north + partner("acme", "as2: {names: [A, B]}"), partner("beta", "as2: {names: [B]}"),
-			`test.yaml:2:1: as2.names: "B" is a name of partner acme, who sends to north as well`},
+			`test.yaml:2:1: as2.names: "B" is already an AS2 name of partner acme in organisation north`},
 		"an AS2 name of another organisation": {
 			north + "as2: {names: [N]}\n", "kind: Organisation\nid: south\nas2: {names: [S, N]}\n",
-			`test.yaml:1:1: as2.names: "N" is a name of organisation north`},
+			`test.yaml:1:1: as2.names: "N" is already an AS2 name of organisation north`},
 		"sending over AS2 under no name": {
 			north, partner("acme", "as2: {names: [A], send: {url: 'https://acme.example'}}"),
-			`test.yaml:2:1: as2.send.url: organisation north has no AS2 name to send under: say as2: {names: […]} there`},
+			`test.yaml:2:1: as2.send.url: organisation north has no AS2 name to send from: add as2: {names: […]} to it`},
 		"sending over AS2 under one of two names": {
 			north + "as2: {names: [N, M]}\n", partner("acme", "as2: {names: [A], send: {url: 'https://acme.example'}}"),
-			`test.yaml:2:1: as2.send.from: is missing: which of our names [M N] we send under`},
+			`test.yaml:2:1: as2.send.from: is missing: choose one of the organisation's AS2 names [M N]`},
 		"sending over AS2 under another's name": {
 			north + "as2: {names: [N]}\n", partner("acme", "as2: {names: [A], send: {url: 'https://acme.example', from: X}}"),
-			`test.yaml:2:1: as2.send.from: "X" is none of the names [N] of organisation north`},
+			`test.yaml:2:1: as2.send.from: "X" is not one of the AS2 names [N] of organisation north`},
 		"all at once": {
 			north + partner("acme", "identifiers: [{id: A}]"),
 			partner("beta", "identifiers: [{id: A}]", "speaks_for: [ghost]"),

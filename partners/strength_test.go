@@ -36,10 +36,10 @@ func TestShortKeys(t *testing.T) {
 		// What configuration says of it for each purpose: "" takes it.
 		as2, as2Allowed, as4 string
 	}{
-		"RSA 1024": {lengthened, "", "as4_sign takes RSA keys of 2048 bits and more, and it has 1024; ask the partner for another certificate"},
-		"RSA 2047": {lengthened, "", "as4_sign takes RSA keys of 2048 bits and more, and it has 2047"},
+		"RSA 1024": {lengthened, "", "as4_sign requires an RSA key of at least 2048 bits, but it has 1024; ask the partner for another certificate"},
+		"RSA 2047": {lengthened, "", "as4_sign requires an RSA key of at least 2048 bits, but it has 2047"},
 		"RSA 2048": {},
-		"P-224":    {"", "", "as4_sign takes EC keys of 256 bits and more, and it has 224"},
+		"P-224":    {"", "", "as4_sign requires an EC key of at least 256 bits, but it has 224"},
 		"P-256":    {},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -149,7 +149,7 @@ func (l *Log) Append(e *Entry) {
 	}
 	l.mu.Unlock()
 	if tell {
-		l.Log.Error("writing the receipt log failed; a restore could lose these messages undetected", "err", err, "answers without a line", l.Lost(),
+		l.Log.Error("writing the receipt log failed; a restore could lose these messages undetected", "err", err, "unlogged", l.Lost(),
 			"do", "check the disk of "+l.Dir)
 	}
 }

@@ -145,7 +145,7 @@ func TestPartnersByCertificate(t *testing.T) {
 		file := filepath.Join(dir, "wrong.yaml")
 		testkit.WriteFile(t, file, append(text, "certificates: [{label: a, file: "+server+", purposes: [tls_client]}]\n"...))
 		r := g.do("partners", "apply", "-f", file)
-		if r.code != exitFailed || !strings.Contains(r.stderr, "needs the extended usage clientAuth") {
+		if r.code != exitFailed || !strings.Contains(r.stderr, "needs the extended key usage clientAuth") {
 			t.Errorf("%d %s", r.code, r.stderr)
 		}
 	})

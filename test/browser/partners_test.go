@@ -33,7 +33,7 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 	b.follow("#new")
 	b.submit("#partner", "name", "Muster Kaffee & Söhne", "id", "Muster Kaffee", "our.name", "Nordhandel AG", "our.identifiers", "14:9520002000019",
 		"certificates", "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----")
-	b.sees("Partner id: ", "Identifiers: this is required", "Organisation id: this is required", "holds a private key")
+	b.sees("Partner id: ", "Identifiers: this is required", "Organisation id: this is required", "contains a private key")
 	b.lacks("c2VjcmV0")
 	b.look("partner-new-faults")
 	b.submit("#partner", "id", "muster-kaffee", "identifiers", "9520001000010:14\nZZ:MUSTER", "our.id", "nordhandel")
@@ -108,7 +108,7 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.open("/partners/papierwerk/certificates")
 	b.partnersDrop("certificates", next)
 	b.submit("#add", "label", "successor", "from", "2999-01-01")
-	b.sees("is never used")
+	b.sees("would never be used")
 	b.submit("#add", "from", "") // the file need not be dropped again
 	b.sees("Ends in 12 days", "Overlaps with successor")
 	b.click(".partners-certificate summary")
