@@ -1,4 +1,4 @@
-# One series that fires and one that does not, for each alert: `promtool test rules`.
+# A firing and a quiet case for each alert. Run with `promtool test rules`.
 rule_files: [edigw.rules.yaml]
 evaluation_interval: 5m
 tests:
@@ -12,8 +12,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: 'edigw', instance: 'a:8081', severity: 'critical'}
             exp_annotations:
-              summary: 'A gateway process does not answer Prometheus'
-              description: 'Nothing of a:8081 is known. If it is the only process, partners get no answer, and send again later.'
+              summary: 'A gateway process is unreachable'
+              description: 'Prometheus cannot scrape a:8081. If it is the only process, partners cannot deliver.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDown.md
   - name: EdigwDown, is quiet
     interval: 1m
@@ -33,8 +33,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: 'edigw', instance: 'a:8081', severity: 'warning'}
             exp_annotations:
-              summary: 'A gateway process starts again and again'
-              description: 'a:8081 was started more than three times within an hour.'
+              summary: 'A gateway process restarts repeatedly'
+              description: 'a:8081 restarted more than three times in the last hour.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwRestarts.md
   - name: EdigwRestarts, is quiet
     interval: 1m
@@ -55,8 +55,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: 'edigw', instance: 'a:8081', severity: 'warning'}
             exp_annotations:
-              summary: 'A gateway process has nearly no file descriptors left'
-              description: 'a:8081 uses more than four fifths of its file descriptors. Without any it takes no connection.'
+              summary: 'A gateway process is running out of file descriptors'
+              description: 'a:8081 uses more than 80% of its file descriptors.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwFilesExhausted.md
   - name: EdigwFilesExhausted, is quiet
     interval: 1m
@@ -78,8 +78,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'Processes of several versions run on one database'
-              description: 'An upgrade is not at its end for an hour.'
+              summary: 'Several versions are running'
+              description: 'An upgrade has been incomplete for an hour.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwMixedVersions.md
   - name: EdigwMixedVersions, is quiet
     interval: 1m
@@ -100,8 +100,8 @@ tests:
         exp_alerts:
           - exp_labels: {transport: 'as2', severity: 'critical'}
             exp_annotations:
-              summary: 'Deliveries fail on our side'
-              description: 'Partners are told 503 over as2, and send again.'
+              summary: 'Deliveries are failing with gateway errors'
+              description: 'Deliveries over as2 are getting 503. Partners must retry.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDeliveriesFailed.md
   - name: EdigwDeliveriesFailed, is quiet
     interval: 1m
@@ -123,8 +123,8 @@ tests:
         exp_alerts:
           - exp_labels: {transport: 'http', severity: 'warning'}
             exp_annotations:
-              summary: 'Deliveries take long'
-              description: 'Of the deliveries over http the slowest hundredth takes more than ten seconds. Many partners give up after 30 to 60.'
+              summary: 'Deliveries are slow'
+              description: 'The 99th percentile response time over http exceeds 10 seconds. Many partners time out after 30 to 60.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwReceiveSlow.md
   - name: EdigwReceiveSlow, is quiet
     interval: 1m
@@ -147,8 +147,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: 'edigw', instance: 'a:8081', severity: 'warning'}
             exp_annotations:
-              summary: 'All connections to the database are in use'
-              description: 'Deliveries to a:8081 wait for a connection.'
+              summary: 'All database connections are in use'
+              description: 'Deliveries to a:8081 are waiting for a connection.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDatabaseConnectionsExhausted.md
   - name: EdigwDatabaseConnectionsExhausted, is quiet
     interval: 1m
@@ -169,8 +169,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
-              summary: 'Deliveries of a partner wait in line'
-              description: 'More than fifty deliveries of acme wait for a processor, a connection or memory, for ten minutes.'
+              summary: 'A partner''s deliveries are queuing'
+              description: 'More than 50 deliveries from acme have been waiting for CPU, connections or memory for 10 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerWaits.md
   - name: EdigwPartnerWaits, is quiet
     interval: 1m
@@ -190,8 +190,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
-              summary: 'A partner sends more at once than its share'
-              description: 'Deliveries of acme were answered 503, with a time to come again.'
+              summary: 'A partner exceeds its share or rate limit'
+              description: 'Deliveries from acme got 503 with Retry-After.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCrowded.md
   - name: EdigwPartnerCrowded, is quiet
     interval: 1m
@@ -211,8 +211,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
-              summary: 'A partner sends what is refused'
-              description: 'More than ten deliveries of acme were refused for their content within an hour.'
+              summary: 'A partner''s messages are being rejected'
+              description: 'More than 10 deliveries from acme were rejected for their content in the last hour.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerRefused.md
   - name: EdigwPartnerRefused, is quiet
     interval: 1m
@@ -232,8 +232,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'Somebody who is no partner sends'
-              description: 'More than a hundred requests within ten minutes proved to be nobody''s.'
+              summary: 'Many requests are unauthenticated'
+              description: 'More than 100 requests failed authentication in the last 10 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwStrangers.md
   - name: EdigwStrangers, is quiet
     interval: 1m
@@ -253,8 +253,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', reason: 'authentication-failed', severity: 'warning'}
             exp_annotations:
-              summary: 'Signatures of a partner do not hold'
-              description: 'Messages in the name of acme are refused: authentication-failed.'
+              summary: 'A partner''s signatures are invalid'
+              description: 'Messages claiming to be from acme are being rejected: authentication-failed.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSignaturesFail.md
   - name: EdigwSignaturesFail, is quiet
     interval: 1m
@@ -274,8 +274,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', reason: 'decryption-failed', severity: 'warning'}
             exp_annotations:
-              summary: 'Messages of a partner cannot be decrypted'
-              description: 'acme encrypts to a certificate that is not ours, or no more.'
+              summary: 'A partner''s messages cannot be decrypted'
+              description: 'acme may be encrypting to a wrong or retired certificate.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDecryptionFails.md
   - name: EdigwDecryptionFails, is quiet
     interval: 1m
@@ -295,8 +295,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', reason: 'policy-noncompliance', severity: 'warning'}
             exp_annotations:
-              summary: 'A partner does not sign or encrypt as agreed'
-              description: 'Messages of acme are refused: policy-noncompliance.'
+              summary: 'A partner violates the security policy'
+              description: 'Messages from acme are being rejected: policy-noncompliance.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSecurityRefused.md
   - name: EdigwSecurityRefused, is quiet
     interval: 1m
@@ -316,8 +316,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
-              summary: 'Large payloads are turned away'
-              description: 'The spool had no room for a payload of acme; it is told to come again.'
+              summary: 'The spool is full'
+              description: 'A large payload from acme got 503 because the spool had no room.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSpoolFull.md
   - name: EdigwSpoolFull, is quiet
     interval: 1m
@@ -337,8 +337,8 @@ tests:
         exp_alerts:
           - exp_labels: {instance: 'a:8081', volume: 'database', severity: 'critical'}
             exp_annotations:
-              summary: 'Deliveries are refused since a volume is nearly full'
-              description: 'The volume of the database of a:8081 has little left. Partners are told to come again; nothing is lost.'
+              summary: 'Disk space is low'
+              description: 'The database volume of a:8081 is nearly full. Deliveries are getting 503.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwVolumeLow.md
   - name: EdigwVolumeLow, is quiet
     interval: 1m
@@ -358,8 +358,8 @@ tests:
         exp_alerts:
           - exp_labels: {class: 'business', severity: 'critical'}
             exp_annotations:
-              summary: 'A known invoice came with other money'
-              description: 'Drift of class business: amounts, bank account, payee or quantities differ from the copy that was taken.'
+              summary: 'A critical drift needs review'
+              description: 'A drift of class business changes amounts, quantities, bank account or payee.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftCritical.md
   - name: EdigwDriftCritical, is quiet
     interval: 1m
@@ -379,8 +379,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'A drift has waited for two days'
-              description: 'Nobody has decided it.'
+              summary: 'A drift has been open for two days'
+              description: 'The oldest undecided drift is more than two days old.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftWaits.md
   - name: EdigwDriftWaits, is quiet
     interval: 1m
@@ -400,8 +400,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
-              summary: 'Something was received and cannot be processed'
-              description: 'A message is dead: its handler has failed, and it is not tried again by itself.'
+              summary: 'A message could not be processed'
+              description: 'A dead letter is waiting for an operator to replay or discard it.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDeadLetters.md
   - name: EdigwDeadLetters, is quiet
     interval: 1m
@@ -421,8 +421,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'Deferred messages are not processed'
-              description: 'The oldest has waited for more than ten minutes.'
+              summary: 'Deferred messages are waiting'
+              description: 'The oldest deferred message has been waiting for more than 10 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDeferredLate.md
   - name: EdigwDeferredLate, is quiet
     interval: 1m
@@ -442,8 +442,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
-              summary: 'Nothing leaves the gateway'
-              description: 'The database was restored, or somebody holds what leaves.'
+              summary: 'Outbound delivery is on hold'
+              description: 'The database was restored, or an operator put outbound delivery on hold.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwOutgoingHeld.md
   - name: EdigwOutgoingHeld, is quiet
     interval: 1m
@@ -463,8 +463,8 @@ tests:
         exp_alerts:
           - exp_labels: {by: 'as2', severity: 'critical'}
             exp_annotations:
-              summary: 'A partner does not get its acknowledgements'
-              description: 'Functional acknowledgements by as2 were given up, or nobody knows whether they arrived.'
+              summary: 'Acknowledgement delivery has failed'
+              description: 'Functional acknowledgements sent by as2 have failed or have an unknown result.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwAcknowledgementsStuck.md
   - name: EdigwAcknowledgementsStuck, is quiet
     interval: 1m
@@ -484,8 +484,8 @@ tests:
         exp_alerts:
           - exp_labels: {by: 'webhook', severity: 'warning'}
             exp_annotations:
-              summary: 'A partner has not taken an acknowledgement for an hour'
-              description: 'The oldest functional acknowledgement by webhook is on its way for more than an hour.'
+              summary: 'An acknowledgement has been pending for an hour'
+              description: 'The oldest functional acknowledgement to be sent by webhook is more than an hour old.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwAcknowledgementsLate.md
   - name: EdigwAcknowledgementsLate, is quiet
     interval: 1m
@@ -505,8 +505,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'A partner does not take its asynchronous MDNs'
-              description: 'It will send again what was received, and call.'
+              summary: 'Asynchronous MDNs are not being delivered'
+              description: 'An asynchronous MDN has failed or is more than an hour old. The partner may resend its message.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwMDNsLate.md
   - name: EdigwMDNsLate, is quiet
     interval: 1m
@@ -527,8 +527,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
-              summary: 'Somebody has to say whether a document was handed over'
-              description: 'A file was begun to be handed over, and nobody knows whether it arrived.'
+              summary: 'A document file needs confirmation'
+              description: 'Writing a document file failed, or its result is unknown.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverStuck.md
   - name: EdigwHandOverStuck, is quiet
     interval: 1m
@@ -548,8 +548,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'Documents are not handed over'
-              description: 'The oldest has waited for more than half an hour.'
+              summary: 'Document files are not being written'
+              description: 'The oldest document has been waiting for more than 30 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverLate.md
   - name: EdigwHandOverLate, is quiet
     interval: 1m
@@ -569,8 +569,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'A subscription does not come on'
-              description: 'The oldest event that a subscription has not come past is older than a quarter of an hour.'
+              summary: 'A subscription is falling behind'
+              description: 'The oldest undelivered event is more than 15 minutes old.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwEventsLate.md
   - name: EdigwEventsLate, is quiet
     interval: 1m
@@ -590,8 +590,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'A target refused an event, or cannot be opened'
-              description: 'What was refused is not sent again by itself.'
+              summary: 'A subscription has parked events or is misconfigured'
+              description: 'Parked events are not retried automatically.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwEventsSetAside.md
   - name: EdigwEventsSetAside, is quiet
     interval: 1m
@@ -613,7 +613,7 @@ tests:
           - exp_labels: {severity: 'info'}
             exp_annotations:
               summary: 'A subscription has been paused for six hours'
-              description: 'Its events wait, and are kept until it goes on.'
+              description: 'Its events stay queued until it is resumed.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSubscriptionPaused.md
   - name: EdigwSubscriptionPaused, is quiet
     interval: 1m
@@ -633,8 +633,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', purpose: 'as2_sign', severity: 'warning'}
             exp_annotations:
-              summary: 'A certificate of a partner ends within two weeks'
-              description: 'acme has none for as2_sign after that: its messages are then refused.'
+              summary: 'A partner certificate expires within two weeks'
+              description: 'acme has no successor certificate for as2_sign.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCertificateExpires.md
   - name: EdigwPartnerCertificateExpires, is quiet
     interval: 1m
@@ -654,8 +654,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', purpose: 'as2_sign', severity: 'critical'}
             exp_annotations:
-              summary: 'A certificate of a partner ends within two days'
-              description: 'acme has none for as2_sign after that: its messages are then refused.'
+              summary: 'A partner certificate expires within two days'
+              description: 'acme has no successor certificate for as2_sign.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCertificateEnds.md
   - name: EdigwPartnerCertificateEnds, is quiet
     interval: 1m
@@ -675,8 +675,8 @@ tests:
         exp_alerts:
           - exp_labels: {organisation: 'we', purpose: 'as2_sign', severity: 'warning'}
             exp_annotations:
-              summary: 'A certificate of ours ends within a month'
-              description: 'we has no key for as2_sign after that.'
+              summary: 'Your certificate expires within a month'
+              description: 'we has no successor key for as2_sign.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyExpires.md
   - name: EdigwKeyExpires, is quiet
     interval: 1m
@@ -696,8 +696,8 @@ tests:
         exp_alerts:
           - exp_labels: {organisation: 'we', purpose: 'as2_sign', severity: 'critical'}
             exp_annotations:
-              summary: 'A certificate of ours ends within three days'
-              description: 'we has no key for as2_sign after that.'
+              summary: 'Your certificate expires within three days'
+              description: 'we has no successor key for as2_sign.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyEnds.md
   - name: EdigwKeyEnds, is quiet
     interval: 1m
@@ -717,8 +717,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', job: 'watch', instance: 'w:9090', severity: 'warning'}
             exp_annotations:
-              summary: 'A file in a watched folder is not sent'
-              description: 'A file of acme has waited for more than a quarter of an hour.'
+              summary: 'A file is waiting in a drop folder'
+              description: 'A file from acme has been waiting for more than 15 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwWatchFileWaits.md
   - name: EdigwWatchFileWaits, is quiet
     interval: 1m
@@ -738,8 +738,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', job: 'watch', instance: 'w:9090', severity: 'warning'}
             exp_annotations:
-              summary: 'A watched folder cannot be read'
-              description: 'The folder of acme hangs, or is not to be read.'
+              summary: 'A drop folder is unreadable'
+              description: 'The folder of acme has not been scanned successfully for 5 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwWatchBlind.md
   - name: EdigwWatchBlind, is quiet
     interval: 1m
@@ -759,8 +759,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
-              summary: 'The purge refuses until a person has looked'
-              description: 'The clock of the database jumped, or settings are there that this program does not know. Nothing is removed.'
+              summary: 'The purge is blocked'
+              description: 'A safety check has stopped the purge. Run edigw retention status for the reason.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeRefused.md
   - name: EdigwPurgeRefused, is quiet
     interval: 1m
@@ -780,8 +780,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'The purge fails'
-              description: 'The last run failed, for two hours.'
+              summary: 'The purge is failing'
+              description: 'No run has succeeded since a failure two hours ago.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeFails.md
   - name: EdigwPurgeFails, is quiet
     interval: 1m
@@ -802,8 +802,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'Nothing was purged for two days'
-              description: 'What is due has waited for more than two days, and no run has done all of it.'
+              summary: 'The purge is two days behind'
+              description: 'Expired keys are more than two days overdue, and no run has completed in that time.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeLate.md
   - name: EdigwPurgeLate, is quiet
     interval: 1m
@@ -824,8 +824,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'The purge is paused for half a day'
-              description: 'A person has paused it, and what is due is kept.'
+              summary: 'The purge has been paused for twelve hours'
+              description: 'Expired data is kept until the purge is resumed.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgePaused.md
   - name: EdigwPurgePaused, is quiet
     interval: 1m
@@ -845,8 +845,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
-              summary: 'A partner is silent for longer than is usual'
-              description: 'Nothing has come from acme for much longer than it usually takes.'
+              summary: 'A partner is unusually silent'
+              description: 'acme has sent nothing for much longer than usual.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerSilent.md
   - name: EdigwPartnerSilent, is quiet
     interval: 1m
@@ -866,8 +866,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
-              summary: 'A number of a partner is missing'
-              description: 'References of acme count, and at least one has not come.'
+              summary: 'A control reference is missing'
+              description: 'At least one number is missing from the control references of acme.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSequenceGap.md
   - name: EdigwSequenceGap, is quiet
     interval: 1m
@@ -887,8 +887,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'critical', instance: 'a:8081', check: 'database'}
             exp_annotations:
-              summary: 'A gateway process takes no deliveries'
-              description: 'database of a:8081 is not well: /readyz says why. A balancer leaves the process out, and partners are told 503.'
+              summary: 'A gateway process is not ready'
+              description: 'The database check fails on a:8081. See /readyz for details.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwNotReady.md
   - name: EdigwNotReady, is quiet
     interval: 1m
@@ -908,8 +908,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning', instance: 'a:8081', of: 'tls_certificates'}
             exp_annotations:
-              summary: 'A change is not taken over'
-              description: 'a:8081 cannot read its tls_certificates again, and goes on with what it has.'
+              summary: 'A configuration reload failed'
+              description: 'a:8081 cannot reload tls_certificates and is using the previous version.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwStale.md
   - name: EdigwStale, is quiet
     interval: 1m
@@ -929,8 +929,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning', partner: 'acme'}
             exp_annotations:
-              summary: 'What comes in the name of a partner and cannot be opened is kept no more today'
-              description: 'The cap of the day is reached for acme: somebody sends what its keys do not open, or it does itself.'
+              summary: 'A partner''s daily quarantine is full'
+              description: 'Further failed verifications for acme will not be stored today.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwQuarantineFull.md
   - name: EdigwQuarantineFull, is quiet
     interval: 1m
@@ -950,8 +950,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning', instance: 'a:8081'}
             exp_annotations:
-              summary: 'What is acknowledged is not noted outside the database'
-              description: 'a:8081 cannot write its receipt log. Nothing is lost while the database stands; after a restore nobody could say what is missing.'
+              summary: 'The receipt log cannot be written'
+              description: 'a:8081 cannot write its receipt log. After a restore, the recovery report would be incomplete.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwReceiptsNotNoted.md
   - name: EdigwReceiptsNotNoted, is quiet
     interval: 1m

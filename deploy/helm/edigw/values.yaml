@@ -1,61 +1,61 @@
-# external: a PostgreSQL of yours, and as many processes as replicas says (a Deployment).
-# embedded: PostgreSQL in the container, and one process with a volume (a StatefulSet).
+# external: your PostgreSQL server, with `replicas` gateway pods (a Deployment).
+# embedded: PostgreSQL inside a single gateway pod with a volume (a StatefulSet).
 database:
   mode: external
-  # A secret with the URL, for external: postgres://…
+  # Secret that holds the database URL (external mode).
   secret: {name: edigw-database, key: url}
 
 image:
-  # Built by `make image`; its target is that of database.mode.
+  # Build it with `make image`, with TARGET set to database.mode, and push it to your registry.
   repository: edigw
-  tag: ""            # the chart's appVersion if empty, with -external or -embedded behind
+  tag: ""            # default: appVersion, followed by -external or -embedded
   pullPolicy: IfNotPresent
-  pullSecrets: []    # names
+  pullSecrets: []    # Secret names
 
-# For external; an embedded database has one process. Two at least where an upgrade is to stop nothing.
+# External mode only. Rolling upgrades need at least two.
 replicas: 2
 
-# Settings of `edigw serve`, by their keys in the file: docs/reference/cli.md#settings.
+# Settings for `edigw serve`, by their configuration file keys; see docs/reference/cli.md.
 settings: {}
 
-# Settings that are secrets, each by the secret and key that it stands in:
+# Secret settings, each as a Secret name and key:
 #   master_key: {name: edigw-master-key, key: key}
 secrets: {}
 
-# A secret of type kubernetes.io/tls for the ingress; without it a proxy in front speaks TLS.
+# A kubernetes.io/tls Secret for the ingress. Leave empty if a proxy terminates TLS.
 tls:
   secret: ""
 
-# Where partners send to.
+# The Service that partners connect to.
 ingress:
   type: ClusterIP
   port: 8080
   annotations: {}
-# Where operators and Prometheus ask. It never leaves the cluster.
+# The cluster-internal Service for the console, API and metrics.
 operations:
   port: 8081
 
-# For embedded.
+# Database volume (embedded mode).
 volume:
   size: 20Gi
   storageClass: ""
-# For payloads while they are received.
+# Temporary space for large payloads.
 spool:
   size: 8Gi
 
 resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 2560Mi}
-# The heap. Leave at least as much again to the limit: docs/how-to/deploy.md.
+# Go heap target. Keep the memory limit at least twice as high; see docs/operations/deploy.md.
 goMemLimit: 512MiB
 
-# As --stop-timeout; the pod is given a minute more.
+# The value of --stop-timeout. The termination grace period is a minute longer.
 stopSeconds: 30
 
 networkPolicy:
   enabled: true
-  # Who may reach the ingress, and who the operations listener: peers of a NetworkPolicy.
-  # An empty list lets nobody in.
+  # NetworkPolicy peers for each listener; an empty list denies everything. These defaults match only pods.
+  # Add an ipBlock for a LoadBalancer Service, and a namespaceSelector for Prometheus in another namespace.
   ingressFrom:
     - namespaceSelector: {}
   operationsFrom:
@@ -64,7 +64,7 @@ networkPolicy:
 podDisruptionBudget:
   enabled: true
 
-# For the Prometheus operator.
+# Resources for the Prometheus operator.
 serviceMonitor:
   enabled: false
   labels: {}

@@ -18,7 +18,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default (printf "%s-%s" .Chart.AppVersion .Values.database.mode) }}
 {{- end }}
 
-{{- /* The pod, the same for both kinds of workload. */ -}}
+{{- /* Pod template shared by the Deployment and the StatefulSet. */ -}}
 {{- define "edigw.pod" -}}
 metadata:
   labels:
@@ -35,7 +35,7 @@ spec:
     - name: {{ . }}
     {{- end }}
   {{- end }}
-  {{- /* OnRootMismatch: PostgreSQL refuses a data folder that its group may write. */}}
+  {{- /* OnRootMismatch: PostgreSQL refuses a group-writable data directory. */}}
   securityContext:
     runAsNonRoot: true
     runAsUser: 65532
@@ -66,7 +66,7 @@ spec:
         - {name: EDIGW_TLS_CERT, value: /run/secrets/tls/tls.crt}
         - {name: EDIGW_TLS_KEY, value: /run/secrets/tls/tls.key}
         {{- end }}
-      {{- /* An embedded database recovers for as long as it takes: to end it in the middle makes the next start longer. */}}
+      {{- /* Allow time for database recovery, since interrupting it makes the next start slower. */}}
       startupProbe:
         httpGet: {path: /livez, port: operations}
         periodSeconds: 5

@@ -24,7 +24,7 @@ metadata:
     edigw/listener: operations
 spec:
   type: ClusterIP
-  {{- /* What is not ready is asked too: Prometheus has to see it. */}}
+  {{- /* Prometheus must also scrape pods that are not ready. */}}
   publishNotReadyAddresses: true
   selector:
     {{- include "edigw.selector" . | nindent 4 }}

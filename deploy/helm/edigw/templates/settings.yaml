@@ -9,5 +9,5 @@ data:
     {{- with .Values.settings }}
     {{- toYaml . | nindent 4 }}
     {{- else }}
-    # Every setting has its default.
+    # All settings have their defaults.
     {{- end }}

@@ -7,7 +7,7 @@ metadata:
     {{- include "edigw.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
-  {{- /* One after the other, and the new one first: docs/how-to/upgrade.md. */}}
+  {{- /* Replace one pod at a time, starting the new one first; see docs/operations/upgrade.md. */}}
   strategy:
     type: RollingUpdate
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
