@@ -16,31 +16,30 @@ import (
 //go:embed schema.sql
 var schema string
 
-// prepare makes the tables that are not there.
+// prepare creates any missing tables.
 func prepare(ctx context.Context, pool *pgxpool.Pool) error {
 	if _, err := pool.Exec(ctx, schema); err != nil {
-		return fmt.Errorf("make the tables: %w", err)
+		return fmt.Errorf("create tables: %w", err)
 	}
 	return nil
 }
 
-// consumer has each event's effect once.
+// consumer applies each event once.
 type consumer struct {
 	pool     *pgxpool.Pool
-	document func(ctx context.Context, id string) (document, error) // from edigw's API; errNotKept
+	document func(ctx context.Context, id string) (document, error) // fetches from the API; may return errNotKept
 }
 
-// errNotKept: edigw has the document no longer, and never will.
-var errNotKept = errors.New("the document is no longer kept")
+// errNotKept means that edigw has purged the document.
+var errNotKept = errors.New("the document has been purged")
 
-// consume does what an event asks for, if that was not done before. also is done in
-// the same transaction, whether it was or not; nil for nothing.
+// consume applies an event unless it has been applied before. If also is not nil, it runs in the same transaction in
+// either case.
 //
-// Two copies at once: the second waits in its insert for the first to end. If that
-// is committed, the second finds the id and does nothing; if it is rolled back, the
-// second is the one.
+// If two copies arrive at once, the second blocks on its insert until the first transaction ends, and applies the
+// event only if that transaction rolled back.
 func (c *consumer) consume(ctx context.Context, e event, also func(pgx.Tx) error) error {
-	effect, err := c.effectOf(ctx, e) // before the transaction: nothing waits for the network in it
+	effect, err := c.effectOf(ctx, e) // outside the transaction, because it calls the API
 	if err != nil {
 		return fmt.Errorf("event %s: %w", e.ID, err)
 	}
@@ -65,16 +64,16 @@ func (c *consumer) consume(ctx context.Context, e event, also func(pgx.Tx) error
 	return nil
 }
 
-// effectOf says what an event causes. What does not concern us causes nothing, and
-// is kept like the rest: a type that is added later shall not stop us.
+// effectOf returns the database change for an event. Other event types have no effect, so that a type added later does
+// not stop the consumer.
 func (c *consumer) effectOf(ctx context.Context, e event) (func(tx pgx.Tx) error, error) {
 	nothing := func(pgx.Tx) error { return nil }
 	if e.Type != documentCreated && e.Type != documentSuperseded {
 		return nothing, nil
 	}
-	var data of
+	var data documentEvent
 	if err := json.Unmarshal(e.Data, &data); err != nil || data.Document == "" {
-		return nil, fmt.Errorf("%s without a document: %s", e.Type, e.Data)
+		return nil, fmt.Errorf("%s has no document ID: %s", e.Type, e.Data)
 	}
 	if e.Type == documentSuperseded {
 		state := "replaced"
@@ -87,15 +86,14 @@ func (c *consumer) effectOf(ctx context.Context, e event) (func(tx pgx.Tx) error
 		}, nil
 	}
 	d, err := c.document(ctx, data.Document)
-	if errors.Is(err, errNotKept) { // to ask again would stop all that follows, for good
-		slog.Error("an event without effect: look for its document elsewhere", "event", e.ID, "partner", e.Partner, "document", data.Document, "err", err)
+	if errors.Is(err, errNotKept) { // retrying would block all later events
+		slog.Error("skipping event: its document has been purged", "event", e.ID, "partner", e.Partner, "document", data.Document, "err", err)
 		return nothing, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	// One that does not stand any more is left out: what ended it may have been told
-	// already, and would not be told again.
+	// Skip a document that is no longer live: the event that superseded it may already have been consumed.
 	if d.Class != "invoice" || !d.Live {
 		return nothing, nil
 	}

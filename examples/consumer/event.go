@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// event is a CloudEvent 1.0 in JSON, as far as this service reads it.
+// event holds the CloudEvents 1.0 attributes that this service uses.
 type event struct {
 	SpecVersion string          `json:"specversion"`
 	ID          string          `json:"id"` // the idempotency key
@@ -14,36 +14,35 @@ type event struct {
 	Data        json.RawMessage `json:"data"`
 }
 
-// The types that concern a ledger.
+// The event types that affect the ledger.
 const (
 	documentCreated    = "io.edigw.document.created"
 	documentSuperseded = "io.edigw.document.superseded"
 )
 
-// readEvent reads one, and refuses what is none.
+// readEvent parses and validates an event.
 func readEvent(text []byte) (e event, err error) {
 	if err := json.Unmarshal(text, &e); err != nil {
-		return e, fmt.Errorf("no JSON: %w", err)
+		return e, fmt.Errorf("invalid JSON: %w", err)
 	}
 	if e.SpecVersion != "1.0" || e.ID == "" || e.Type == "" {
-		return e, fmt.Errorf("no CloudEvent 1.0: specversion %q, id %q, type %q", e.SpecVersion, e.ID, e.Type)
+		return e, fmt.Errorf("not a CloudEvents 1.0 event: specversion %q, id %q, type %q", e.SpecVersion, e.ID, e.Type)
 	}
 	return e, nil
 }
 
-// of is the data of document.created and document.superseded.
-type of struct {
+// documentEvent is the data of document.created and document.superseded.
+type documentEvent struct {
 	Document  string `json:"document_id"`
-	Cancelled bool   `json:"cancelled"` // of one that was superseded: nothing took its place
+	Cancelled bool   `json:"cancelled"` // superseded without a replacement
 }
 
-// document is what the API tells of a document, as far as this service reads it.
-// Amounts are text: a JSON number would be read as a float.
+// document holds the fields of an API document that this service uses. Amounts are strings to avoid rounding.
 type document struct {
 	ID       string `json:"document_id"`
 	Class    string `json:"class"`
 	Number   string `json:"number"`
-	Live     bool   `json:"live"` // neither replaced nor cancelled, now
+	Live     bool   `json:"live"` // currently neither replaced nor cancelled
 	Currency string `json:"currency"`
 	Totals   struct {
 		Payable      string `json:"payable"`

@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// gateway asks edigw's API.
+// gateway is a client for edigw's API.
 type gateway struct {
 	url, token string
 	http       *http.Client
@@ -46,8 +46,7 @@ func (g *gateway) get(ctx context.Context, path string, v any) error {
 	return json.Unmarshal(text, v)
 }
 
-// problem is what edigw itself says is wrong (RFC 9457); a proxy's page before it, which
-// may have the same status, is none.
+// problem is an RFC 9457 error from edigw, as opposed to an error page from a proxy.
 type problem struct {
 	Type   string `json:"type"`
 	Detail string `json:"detail"`
@@ -55,32 +54,32 @@ type problem struct {
 
 const problemBase = "https://edigw.dev/problems/"
 
-// Error gives the detail.
+// Error returns the problem's detail.
 func (p *problem) Error() string { return p.Detail }
 
-// says reports whether err is edigw's problem of that name.
-func says(err error, name string) bool {
+// isProblem reports whether err is the named edigw problem.
+func isProblem(err error, name string) bool {
 	p, ok := errors.AsType[*problem](err)
 	return ok && p.Type == problemBase+name
 }
 
-// document reads one document; errNotKept where its retention has passed.
+// document fetches a document. It returns errNotKept if the document has been purged.
 func (g *gateway) document(ctx context.Context, id string) (d document, err error) {
 	err = g.get(ctx, "/documents/"+url.PathEscape(id), &d)
-	if says(err, "not-found") || says(err, "no-longer-kept") {
+	if isProblem(err, "not-found") || isProblem(err, "no-longer-kept") {
 		return d, fmt.Errorf("%w: %w", errNotKept, err)
 	}
 	return d, err
 }
 
-// page is what the feed gives at once.
+// page is one response from the feed.
 type page struct {
 	Items []json.RawMessage `json:"items"`
-	Next  string            `json:"next"` // to ask with, whether there were items or not
-	More  bool              `json:"more"` // at once
+	Next  string            `json:"next"` // cursor for the next request, even if there are no items
+	More  bool              `json:"more"` // more events are available now
 }
 
-// events asks for those after a place; "" is the beginning.
+// events fetches the events after a cursor, or from the beginning if it is empty.
 func (g *gateway) events(ctx context.Context, after string) (p page, err error) {
 	q := url.Values{"type": {"document.*"}}
 	if after != "" {
@@ -89,20 +88,19 @@ func (g *gateway) events(ctx context.Context, after string) (p page, err error) 
 	return p, g.get(ctx, "/events?"+q.Encode(), &p)
 }
 
-// How long the feed is left alone when it has nothing new, and when it failed.
+// Delays after reaching the end of the feed and after an error.
 const (
 	pause     = time.Second
 	afterFail = 5 * time.Second
 )
 
-// follow takes events until ctx ends. What fails is tried again from the place
-// that is kept: what was done of it is not done twice.
+// follow consumes the feed until ctx is cancelled. After an error it retries from the stored cursor.
 func follow(ctx context.Context, c *consumer, g *gateway) error {
 	for ctx.Err() == nil {
 		more, err := step(ctx, c, g)
 		wait := pause
 		if err != nil && ctx.Err() == nil {
-			slog.Warn("the feed is asked again", "in", afterFail, "err", err)
+			slog.Warn("reading the feed failed; retrying", "in", afterFail, "err", err)
 			wait = afterFail
 		}
 		if more && err == nil {
@@ -116,8 +114,7 @@ func follow(ctx context.Context, c *consumer, g *gateway) error {
 	return nil
 }
 
-// step takes one page. The place goes on in the transaction of its last event; if it
-// breaks off before, the page is read again.
+// step consumes one page. The cursor advances in the last event's transaction, so an interrupted page is read again.
 func step(ctx context.Context, c *consumer, g *gateway) (more bool, err error) {
 	var after string
 	err = c.pool.QueryRow(ctx, `select after from feed_place`).Scan(&after)
@@ -125,10 +122,10 @@ func step(ctx context.Context, c *consumer, g *gateway) (more bool, err error) {
 		return false, err
 	}
 	p, err := g.events(ctx, after)
-	if after != "" && says(err, "bad-parameter") {
-		// edigw's database was restored from a backup, and the place is ahead of it, or it
-		// is of another edigw. What comes again has its id here, and causes nothing.
-		slog.Warn("the feed does not know the place, and is read from its beginning", "place", after, "err", err)
+	if after != "" && isProblem(err, "bad-parameter") {
+		// The cursor is from another gateway, or edigw's database was restored. Restarting is safe, because known
+		// event IDs are ignored.
+		slog.Warn("unknown cursor; restarting from the beginning of the feed", "cursor", after, "err", err)
 		_, err = c.pool.Exec(ctx, `delete from feed_place`)
 		return err == nil, err
 	}
@@ -154,7 +151,7 @@ func step(ctx context.Context, c *consumer, g *gateway) (more bool, err error) {
 			return false, err
 		}
 	}
-	if len(p.Items) == 0 && p.Next != after { // events of other types were passed
+	if len(p.Items) == 0 && p.Next != after { // the page had only other event types
 		err = pgx.BeginFunc(ctx, c.pool, keep)
 	}
 	return p.More, err

@@ -1,12 +1,9 @@
-// Command consumer is a downstream service that takes invoices from edigw into a
-// ledger of its own, each once: an example to begin from, with nothing of edigw
-// imported.
+// Command consumer is an example service that copies each invoice from edigw into its own ledger exactly once. It
+// imports nothing from edigw, so you can use it as a starting point.
 //
-// edigw tells of an event at least once, under one id. The whole trick is in
-// consume.go: the id is kept in the transaction of what the event causes, so that
-// both are there or neither is, and an id that is there already causes nothing.
-// feed.go asks the pull feed and keeps its place in the same transactions;
-// webhook.go is told instead, and verifies who tells (Standard Webhooks 1.0.0).
+// edigw delivers events at least once. consume.go stores each event ID in the same transaction as the event's effect,
+// and ignores IDs that it already has. feed.go polls the event feed and stores its cursor in those transactions.
+// webhook.go is the alternative: it receives events and verifies their Standard Webhooks signature.
 package main
 
 import (
@@ -24,25 +21,25 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-const usage = `consumer takes invoices from edigw into the table payable. It is set up by its environment:
+const usage = `consumer copies invoices from edigw into the table payable. It reads these environment variables:
 
-  DATABASE_URL      its own PostgreSQL
-  EDIGW_API         edigw's operations listener, like http://127.0.0.1:8081
-  EDIGW_TOKEN       a token with the role viewer
-  LISTEN            where webhooks are told, like 127.0.0.1:9000; without it the feed is asked
-  WEBHOOK_SECRETS   the webhook's secrets, separated by blanks: two while one replaces the other
+  DATABASE_URL      the consumer's own PostgreSQL database
+  EDIGW_API         edigw's operations listener, such as http://127.0.0.1:8081
+  EDIGW_TOKEN       an API token with the viewer role
+  LISTEN            address for webhooks, such as 127.0.0.1:9000; if unset, the feed is polled
+  WEBHOOK_SECRETS   webhook secrets, separated by spaces (two during a rotation)
 `
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if err := run(ctx, os.Getenv); err != nil {
-		slog.Error("consumer ends", "err", err)
+		slog.Error("consumer failed", "err", err)
 		os.Exit(1)
 	}
 }
 
-// run takes events until ctx ends.
+// run consumes events until ctx is cancelled.
 func run(ctx context.Context, env func(string) string) error {
 	for _, needed := range []string{"DATABASE_URL", "EDIGW_API", "EDIGW_TOKEN"} {
 		if env(needed) == "" {
@@ -60,7 +57,7 @@ func run(ctx context.Context, env func(string) string) error {
 	gateway := &gateway{url: env("EDIGW_API"), token: env("EDIGW_TOKEN"), http: &http.Client{Timeout: time.Minute}}
 	c := &consumer{pool: pool, document: gateway.document}
 	if env("LISTEN") == "" {
-		slog.Info("asking the feed", "at", gateway.url)
+		slog.Info("polling the feed", "at", gateway.url)
 		return follow(ctx, c, gateway)
 	}
 	secrets, err := readSecrets(env("WEBHOOK_SECRETS"))
@@ -71,12 +68,12 @@ func run(ctx context.Context, env func(string) string) error {
 	if err != nil {
 		return err
 	}
-	slog.Info("being told", "at", ln.Addr())
+	slog.Info("listening for webhooks", "at", ln.Addr())
 	server := &http.Server{Handler: &webhook{consumer: c, secrets: secrets, now: time.Now}, ReadTimeout: time.Minute}
 	unhook := context.AfterFunc(ctx, func() {
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 		defer cancel()
-		_ = server.Shutdown(last) // what it cuts off is told again
+		_ = server.Shutdown(last) // edigw redelivers any interrupted event
 	})
 	defer unhook()
 	if err := server.Serve(ln); !errors.Is(err, http.ErrServerClosed) {

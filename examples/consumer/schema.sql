@@ -1,16 +1,16 @@
--- What was worked on. A row is written in the transaction of what its event causes.
+-- IDs of consumed events. Each row commits together with the effect of its event.
 create table if not exists consumed_event (
   event_id    text primary key,
   consumed_at timestamptz not null default now()
 );
 
--- Where the feed goes on; one row. Webhooks need none.
+-- The feed cursor, in a single row. Not used with webhooks.
 create table if not exists feed_place (
   only_one boolean primary key default true check (only_one),
   after    text not null
 );
 
--- What this service is for.
+-- The ledger.
 create table if not exists payable (
   document_id text primary key,
   partner     text not null,
