@@ -93,7 +93,7 @@ func TestNoOracleForGCM(t *testing.T) {
 	}{
 		{"a partner who signs", rules(), false},
 		{"one who need not sign, and for whom CBC is refused", rules(unsigned, authenticated), false},
-		// What becomes of the interchange is the answer: docs/decisions/0022-cms.md. This is
+		// What becomes of the interchange is the answer: docs/architecture/security.md. This is
 		// what the other setting is for.
 		{"one who need not sign, and may use CBC", rules(unsigned), true},
 	} {

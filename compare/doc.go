@@ -6,7 +6,7 @@
 // as content. Segments are aligned by segment group and by line (number and
 // item), so that a line put in the middle is one added line. Which difference
 // is a drift is never decided here: digests decide that (docs/reference/
-// digests.md), this package only says how bad it is. docs/explanation/drift.md
+// digests.md), this package only says how bad it is. docs/drift.md
 // tells the rules.
 //
 // It imports edi only, knows no database, and takes the names of segments and

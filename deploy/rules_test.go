@@ -156,10 +156,10 @@ func TestEveryAlertHasItsPage(t *testing.T) {
 		if !strings.Contains(string(text), "Severity: `"+r.Labels["severity"]+"`") {
 			t.Errorf("the page of %s does not name its severity, %s", r.Alert, r.Labels["severity"])
 		}
-		for _, heading := range []string{"What it means", "What to look at", "What to do", "What not to do"} {
+		for _, heading := range []string{"Diagnosis", "Resolution", "Caution"} {
 			_, behind, found := strings.Cut(string(text), "\n## "+heading+"\n\n")
 			if !found || strings.HasPrefix(behind, "#") || strings.TrimSpace(behind) == "" {
-				t.Errorf("the page of %s does not say %s", r.Alert, strings.ToLower(heading))
+				t.Errorf("the page of %s has no section %s", r.Alert, heading)
 			}
 		}
 		if row := "| [" + r.Alert + "](" + r.Alert + ".md) | `" + r.Labels["severity"] + "` |"; !strings.Contains(index, row) {

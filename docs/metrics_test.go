@@ -1,11 +1,11 @@
+//go:build integration
+
 package docs_test
 
 import (
 	"io"
 	"maps"
 	"net/http"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,19 +23,18 @@ var (
 	metric    = regexp.MustCompile(`\bedigw_[a-z_]+`)
 )
 
-// TestMetricsAreDocumented holds the table against a gateway that has received,
-// refused and turned away.
+// TestMetricsAreDocumented compares the reference with a gateway that has accepted and rejected deliveries.
 func TestMetricsAreDocumented(t *testing.T) {
 	t.Parallel()
-	shown := map[string]string{}
+	documented := map[string]string{}
 	for _, m := range metricRow.FindAllStringSubmatch(readPage(t, "docs/reference/metrics.md").text, -1) {
 		labels := strings.FieldsFunc(m[3], func(r rune) bool { return strings.ContainsRune("` ,", r) })
 		slices.Sort(labels)
-		shown[m[1]] = m[2] + " " + strings.Join(labels, " ")
+		documented[m[1]] = m[2] + " " + strings.Join(labels, " ")
 	}
 
 	s := newSandbox(t, pgtest.URL(t), true)
-	s.run(readPage(t, "docs/tutorial/first-partner.md"))
+	s.run(readPage(t, "docs/getting-started.md"))
 	response, err := http.Get("http://127.0.0.1:" + s.port("8081") + "/metrics")
 	if err != nil {
 		t.Fatal(err)
@@ -47,9 +46,9 @@ func TestMetricsAreDocumented(t *testing.T) {
 	if err := response.Body.Close(); err != nil {
 		t.Fatal(err)
 	}
-	s.end()
+	s.stopJobs()
 
-	are := map[string]string{}
+	exported := map[string]string{}
 	for _, m := range typeLine.FindAllStringSubmatch(string(b), -1) {
 		labels := map[string]bool{}
 		for _, series := range regexp.MustCompile(`(?m)^`+m[1]+`(?:_bucket)?\{(.*)\}`).FindAllStringSubmatch(string(b), -1) {
@@ -58,24 +57,24 @@ func TestMetricsAreDocumented(t *testing.T) {
 			}
 		}
 		delete(labels, "le")
-		are[m[1]] = m[2] + " " + strings.Join(slices.Sorted(maps.Keys(labels)), " ")
+		exported[m[1]] = m[2] + " " + strings.Join(slices.Sorted(maps.Keys(labels)), " ")
 	}
-	// The tutorial's partner has no certificate and no habits, and its organisation no key;
-	// internal/server tests them.
-	are["edigw_certificate_expiry_timestamp_seconds"] = "gauge partner purpose"
-	are["edigw_partner_expected_by_timestamp_seconds"] = "gauge partner"
-	are["edigw_key_expiry_timestamp_seconds"] = "gauge organisation purpose"
-	if diff := cmp.Diff(are, shown); diff != "" {
+	// The tutorial creates no certificate, key or traffic baseline, so these series are absent.
+	exported["edigw_certificate_expiry_timestamp_seconds"] = "gauge partner purpose"
+	exported["edigw_partner_expected_by_timestamp_seconds"] = "gauge partner"
+	exported["edigw_key_expiry_timestamp_seconds"] = "gauge organisation purpose"
+	if diff := cmp.Diff(exported, documented); diff != "" {
 		t.Errorf("metrics (-) and docs/reference/metrics.md (+):\n%s", diff)
 	}
 
-	monitor, err := os.ReadFile(filepath.Join(root, "docs/how-to/monitor.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range metric.FindAllString(string(monitor), -1) {
-		if _, known := are[name]; !known {
-			t.Errorf("docs/how-to/monitor.md names %s, which is no metric", name)
+	for _, p := range pages(t) {
+		if !strings.HasPrefix(p.path, "docs/operations/") && !strings.HasPrefix(p.path, "docs/runbook/") {
+			continue
+		}
+		for _, name := range metric.FindAllString(p.text, -1) {
+			if _, ok := exported[name]; !ok {
+				t.Errorf("%s: unknown metric %s", p.path, name)
+			}
 		}
 	}
 }

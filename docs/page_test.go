@@ -1,3 +1,23 @@
+// Package docs_test checks the manual. The fast tests check links, names and length. With the build tag
+// "integration", TestCommands runs every shell block and compares its output with the page:
+//
+//	go test -count=1 -tags integration ./docs -run TestCommands/docs/drift
+//	go test -count=1 -tags integration ./docs -run TestCommands -update
+//
+// A fenced block of language sh is a script. Its fence may carry these attributes:
+//
+//	background       start it, wait until it is ready, and leave it running until the page ends
+//	stopped          interrupt the background jobs first
+//	eventually       repeat it until it succeeds and its output matches
+//	exit=3           expect this exit status from its last command
+//	no-run="reason"  do not run it
+//
+// A text or json block that follows a script is its expected output, in which "…" matches any text within a line or,
+// on a line of its own, any number of lines. A block with file=NAME is written to that file, and one with same=PATH
+// must equal that file in the repository.
+//
+// Two HTML comments configure a page: "after: PATH" runs that page first, and "database: none" withholds the database
+// URL, so that the gateway starts its embedded PostgreSQL.
 package docs_test
 
 import (
@@ -10,10 +30,13 @@ import (
 	"testing"
 )
 
-// page is one file of the documentation. Paths are relative to the repository.
+const root = ".."
+
+// page is one Markdown file. Paths are relative to the repository.
 type page struct {
 	path            string
-	text            string // without fenced blocks
+	source          string
+	text            string // source without fenced blocks
 	blocks          []*block
 	after, database string
 }
@@ -21,53 +44,53 @@ type page struct {
 // block is a fenced block.
 type block struct {
 	page   string
-	line   int // of its fence, from 1
+	line   int // of the opening fence, from 1
 	lang   string
 	attrs  map[string]string
 	text   string
-	output *block // what it prints, if the page shows it
+	output *block // expected output, if the page shows it
 }
 
 func (b *block) has(attr string) bool { _, ok := b.attrs[attr]; return ok }
 
-func (p *page) runs() bool {
-	return slices.ContainsFunc(p.blocks, func(b *block) bool { return b.lang == "sh" && !b.has("no-run") })
-}
-
-// paths are all pages: README.md, CONTRIBUTING.md and those in docs.
-func paths(t *testing.T) []string {
+// pages reads README.md, CONTRIBUTING.md and every page under docs.
+func pages(t *testing.T) []*page {
 	t.Helper()
-	found := []string{"README.md", "CONTRIBUTING.md"}
-	err := filepath.WalkDir(filepath.Join(root, "docs"), func(path string, d fs.DirEntry, err error) error {
+	all := []*page{readPage(t, "README.md"), readPage(t, "CONTRIBUTING.md")}
+	err := fs.WalkDir(os.DirFS(root), "docs", func(path string, _ fs.DirEntry, err error) error {
 		if err == nil && filepath.Ext(path) == ".md" {
-			path, err = filepath.Rel(root, path)
-			found = append(found, path)
+			all = append(all, readPage(t, path))
 		}
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return found
+	return all
 }
 
 var (
-	fence     = regexp.MustCompile("^```([^ `]*) *(.*)$")
-	attribute = regexp.MustCompile(`([a-z-]+)(?:=(?:"([^"]*)"|(\S+)))?`)
-	directive = regexp.MustCompile(`(?m)^<!-- (after|database): (\S+) -->$`)
-	known     = []string{"background", "stopped", "eventually", "exit", "no-run", "file", "same"}
+	fence           = regexp.MustCompile("^```([^ `]*) *(.*)$")
+	attribute       = regexp.MustCompile(`([a-z-]+)(?:=(?:"([^"]*)"|(\S+)))?`)
+	directive       = regexp.MustCompile(`(?m)^<!-- (after|database): (\S+) -->$`)
+	knownAttributes = []string{"background", "stopped", "eventually", "exit", "no-run", "file", "same"}
 )
 
-func readPage(t *testing.T, path string) *page {
+func readFile(t *testing.T, path string) string {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(root, path))
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &page{path: path}
+	return string(b)
+}
+
+func readPage(t *testing.T, path string) *page {
+	t.Helper()
+	p := &page{path: path, source: readFile(t, path)}
 	var open *block
 	var text, code strings.Builder
-	for i, line := range strings.Split(string(b), "\n") {
+	for i, line := range strings.Split(p.source, "\n") {
 		switch m := fence.FindStringSubmatch(line); {
 		case open != nil && line == "```":
 			open.text = code.String()
@@ -79,21 +102,21 @@ func readPage(t *testing.T, path string) *page {
 			open = &block{page: path, line: i + 1, lang: m[1], attrs: map[string]string{}}
 			code.Reset()
 			for _, a := range attribute.FindAllStringSubmatch(m[2], -1) {
-				if !slices.Contains(known, a[1]) {
-					t.Errorf("%s:%d: a block cannot have %q", path, i+1, a[1])
+				if !slices.Contains(knownAttributes, a[1]) {
+					t.Errorf("%s:%d: unknown block attribute %q", path, i+1, a[1])
 				}
 				open.attrs[a[1]] = a[2] + a[3]
 			}
-			if why, not := open.attrs["no-run"]; not && why == "" {
+			if reason, ok := open.attrs["no-run"]; ok && reason == "" {
 				t.Errorf("%s:%d: no-run needs a reason", path, i+1)
 			}
 		default:
 			text.WriteString(line)
 		}
-		text.WriteString("\n") // lines keep their numbers
+		text.WriteString("\n") // preserve line numbers
 	}
 	if open != nil {
-		t.Fatalf("%s:%d: the block does not end", path, open.line)
+		t.Fatalf("%s:%d: unterminated block", path, open.line)
 	}
 	p.text = text.String()
 	for _, m := range directive.FindAllStringSubmatch(p.text, -1) {
@@ -106,7 +129,7 @@ func readPage(t *testing.T, path string) *page {
 	return p
 }
 
-// add appends a block; text behind commands is what they print.
+// add appends a block and links it to the preceding script if it is that script's output.
 func (p *page) add(b *block) {
 	if n := len(p.blocks); n > 0 && (b.lang == "text" || b.lang == "json") && p.blocks[n-1].lang == "sh" {
 		p.blocks[n-1].output = b

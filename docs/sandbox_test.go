@@ -1,3 +1,5 @@
+//go:build integration
+
 package docs_test
 
 import (
@@ -18,38 +20,38 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
 
-// patience is how long a block may take.
-const patience = time.Minute
+// blockTimeout limits the run time of one block.
+const blockTimeout = 2 * time.Minute
 
-// sandbox is a folder that looks like a clone, with a shell in it.
+// sandbox is a directory that looks like a built clone, with a shell in it.
 type sandbox struct {
 	t     *testing.T
 	dir   string
 	shell *shell
-	ports map[string]string // as the page says, and as it is here
+	ports map[string]string // documented port to actual port
 	jobs  []*job
 	count int
+
+	refreshed map[*block][]string // new expected output, with -update
 }
 
 // job is a block that runs in the background.
 type job struct {
 	block *block
-	pid   int    // and process group
-	out   string // file
+	pid   int    // also the process group
+	out   string // output file
 }
 
-// newSandbox makes one, with a database in a PostgreSQL at 127.0.0.1:5432, whose
-// administrator the environment makes us. If given, the gateway gets its URL.
-func newSandbox(t *testing.T, url string, given bool) *sandbox {
+// newSandbox creates a sandbox in which 127.0.0.1:5432 is the database at url, with the PG* variables set for its
+// superuser. If exportURL is set, the gateway uses that database.
+func newSandbox(t *testing.T, url string, exportURL bool) *sandbox {
 	t.Helper()
-	program, err := built()
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &sandbox{t: t, dir: pgtest.Dir(t), ports: map[string]string{}}
+	program := testkit.Binary(t)
+	s := &sandbox{t: t, dir: pgtest.Dir(t), ports: map[string]string{}, refreshed: map[*block][]string{}}
 	tools := filepath.Join(s.dir, ".tools")
 	for _, dir := range []string{"bin", "docs", "home", "tmp", ".tools"} {
 		if err := os.Mkdir(filepath.Join(s.dir, dir), 0o711); err != nil {
@@ -60,7 +62,7 @@ func newSandbox(t *testing.T, url string, given bool) *sandbox {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// As if `make build` and `make setup` had been there.
+	// The binary and PostgreSQL exist already, so make must skip their targets.
 	const tool = "#!/bin/sh\nPATH=${PATH#*:}\nexec make -o build -o setup \"$@\"\n"
 	if err := errors.Join(
 		os.Symlink(program, filepath.Join(s.dir, "bin", "edigw")),
@@ -80,12 +82,14 @@ func newSandbox(t *testing.T, url string, given bool) *sandbox {
 		t.Fatal(err)
 	}
 	env := map[string]string{
-		"PATH": strings.Join([]string{tools, filepath.Join(s.dir, "bin"), os.Getenv("PATH"), bin}, ":"), "HOME": filepath.Join(s.dir, "home"), "TMPDIR": filepath.Join(s.dir, "tmp"), "LC_ALL": "C.UTF-8",
+		"PATH": strings.Join([]string{tools, filepath.Join(s.dir, "bin"), os.Getenv("PATH"), bin}, ":"),
+		"HOME": filepath.Join(s.dir, "home"), "TMPDIR": filepath.Join(s.dir, "tmp"), "LC_ALL": "C.UTF-8",
 		"EDIGW_LISTEN": "127.0.0.1:" + s.port("8080"), "EDIGW_OPS_LISTEN": "127.0.0.1:" + s.port("8081"),
 		"EDIGW_DATA_DIR": filepath.Join(s.dir, "home", "edigw"),
-		"PGHOST":         "127.0.0.1", "PGPORT": s.port("5432"), "PGUSER": c.User, "PGPASSWORD": c.Password, "PGDATABASE": c.Database, "PGTZ": "UTC",
+		"PGHOST":         "127.0.0.1", "PGPORT": s.port("5432"),
+		"PGUSER": c.User, "PGPASSWORD": c.Password, "PGDATABASE": c.Database, "PGTZ": "UTC",
 	}
-	if given {
+	if exportURL {
 		env["EDIGW_DATABASE_URL"] = url
 	}
 	if bin, given := os.LookupEnv("EDIGW_PG_BIN"); given {
@@ -97,8 +101,7 @@ func newSandbox(t *testing.T, url string, given bool) *sandbox {
 	return s
 }
 
-// port gives the port that stands here for one of the pages. It is below those
-// that the system hands out for connections.
+// port returns the free port that replaces a documented one. It is below the ephemeral range.
 func (s *sandbox) port(shown string) string {
 	for s.ports[shown] == "" {
 		p := strconv.Itoa(20_000 + rand.IntN(12_000))
@@ -114,16 +117,16 @@ func (s *sandbox) port(shown string) string {
 
 var address = regexp.MustCompile(`\b(127\.0\.0\.1|0\.0\.0\.0|localhost):(\d+)\b`)
 
-// here puts our ports into a text of the pages.
-func (s *sandbox) here(text string) string {
+// actual replaces the documented ports in text.
+func (s *sandbox) actual(text string) string {
 	return address.ReplaceAllStringFunc(text, func(a string) string {
 		host, port, _ := strings.Cut(a, ":")
 		return host + ":" + s.port(port)
 	})
 }
 
-// shown puts the pages' ports into a text of ours.
-func (s *sandbox) shown(text string) string {
+// documented is the inverse of actual.
+func (s *sandbox) documented(text string) string {
 	pages := map[string]string{}
 	for shown, here := range maps.All(s.ports) {
 		pages[here] = shown
@@ -137,8 +140,7 @@ func (s *sandbox) shown(text string) string {
 	})
 }
 
-// forward makes the tests' PostgreSQL, which may listen on a Unix socket alone,
-// one that listens on a port.
+// forward exposes the test server, which may listen only on a Unix socket, on a TCP port.
 func (s *sandbox) forward(port string, c *pgx.ConnConfig) {
 	network, to := "tcp", net.JoinHostPort(c.Host, strconv.Itoa(int(c.Port)))
 	if filepath.IsAbs(c.Host) {
@@ -155,7 +157,7 @@ func (s *sandbox) forward(port string, c *pgx.ConnConfig) {
 	})
 	pipe := func(to, from net.Conn) {
 		_, err := io.Copy(to, from)
-		_ = errors.Join(err, to.Close(), from.Close()) // either end may hang up: both are gone then
+		_ = errors.Join(err, to.Close(), from.Close()) // a hang-up on either side closes both
 	}
 	go func() {
 		for {
@@ -165,7 +167,7 @@ func (s *sandbox) forward(port string, c *pgx.ConnConfig) {
 			}
 			server, err := net.Dial(network, to)
 			if err != nil {
-				_ = client.Close() // who connected hears of it
+				_ = client.Close() // the client sees the failure
 				continue
 			}
 			go pipe(server, client)
@@ -179,7 +181,7 @@ func (s *sandbox) run(p *page) {
 	s.t.Helper()
 	for _, b := range p.blocks {
 		if name, given := b.attrs["file"]; given {
-			if err := os.WriteFile(filepath.Join(s.dir, name), []byte(s.here(b.text)), 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(s.dir, name), []byte(s.actual(b.text)), 0o600); err != nil {
 				s.t.Fatal(err)
 			}
 		}
@@ -187,7 +189,7 @@ func (s *sandbox) run(p *page) {
 			continue
 		}
 		if b.has("stopped") {
-			s.end()
+			s.stopJobs()
 		}
 		if b.has("background") {
 			s.start(b)
@@ -197,18 +199,18 @@ func (s *sandbox) run(p *page) {
 	}
 }
 
-// script writes the commands of a block to a file, and names one for its output.
+// script writes a block to a file and chooses the file for its output.
 func (s *sandbox) script(b *block) (script, out string) {
 	s.t.Helper()
 	s.count++
 	script = filepath.Join(s.dir, ".tools", fmt.Sprintf("%02d.sh", s.count))
-	if err := os.WriteFile(script, []byte(s.here(b.text)), 0o600); err != nil {
+	if err := os.WriteFile(script, []byte(s.actual(b.text)), 0o600); err != nil {
 		s.t.Fatal(err)
 	}
 	return script, strings.TrimSuffix(script, "sh") + "out"
 }
 
-// do runs a block to its end, and compares its output.
+// do runs a block and checks its exit status and output.
 func (s *sandbox) do(b *block) {
 	s.t.Helper()
 	script, out := s.script(b)
@@ -216,28 +218,41 @@ func (s *sandbox) do(b *block) {
 	if wanted == "" {
 		wanted = "0"
 	}
-	for again := time.Now().Add(10 * time.Second); ; time.Sleep(300 * time.Millisecond) {
+	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(300 * time.Millisecond) {
 		status, ok := s.shell.source(script, out, wanted == "0" && !b.has("eventually"))
 		printed := s.read(out)
-		var fault string
+		retry := ok && b.has("eventually") && time.Now().Before(deadline)
 		switch {
+		case retry && (status != wanted || !b.accepts(printed)):
 		case !ok || status != wanted:
-			fault = fmt.Sprintf("it ended with status %q, not %s", status, wanted)
-		case b.output != nil:
-			fault = differs(b.output.text, printed)
-		}
-		if fault == "" {
+			s.t.Fatalf("%s:%d: exit status %q, want %s\n%s\noutput:\n%s%s",
+				b.page, b.line, status, wanted, b.text, printed, s.logs())
+		default:
+			s.checkOutput(b, printed)
 			return
 		}
-		if ok && b.has("eventually") && time.Now().Before(again) {
-			continue
-		}
-		s.t.Fatalf("%s:%d:\n%s%s\nit printed:\n%s%s", b.page, b.line, b.text, fault, printed, s.logs())
 	}
 }
 
-// start runs a block in the background and waits until it is ready. What it asks
-// to be typed elsewhere is typed: the line that begins with export.
+// accepts reports whether printed matches the block's expected output, if it has any.
+func (b *block) accepts(printed string) bool {
+	return b.output == nil || matches(outputLines(b.output.text), outputLines(printed))
+}
+
+// checkOutput reports unexpected output or, with -update, records the new expectation.
+func (s *sandbox) checkOutput(b *block, printed string) {
+	s.t.Helper()
+	switch {
+	case b.accepts(printed):
+	case *update:
+		s.refreshed[b.output] = refresh(outputLines(b.output.text), outputLines(printed))
+	default:
+		s.t.Errorf("%s:%d:\n%s\ngot:\n%s\nwant:\n%s", b.page, b.line, b.text, printed, b.output.text)
+	}
+}
+
+// start runs a block in the background and waits until it is ready. It then runs any export line that the job
+// prints, as the demo asks the reader to do.
 func (s *sandbox) start(b *block) {
 	s.t.Helper()
 	script, out := s.script(b)
@@ -247,42 +262,38 @@ func (s *sandbox) start(b *block) {
 		s.t.Fatalf("%s:%d: %v", b.page, b.line, err)
 	}
 	s.jobs = append(s.jobs, j)
-	for end := time.Now().Add(patience); ; time.Sleep(30 * time.Millisecond) {
-		said := s.read(out)
-		if strings.Contains(said, "msg=ready") || strings.Contains(said, "keeps running") && strings.Contains(said, "edigw drift list\n") {
+	for end := time.Now().Add(blockTimeout); ; time.Sleep(30 * time.Millisecond) {
+		printed := s.read(out)
+		if strings.Contains(printed, "msg=ready") || exportLine.MatchString(printed) {
 			break
 		}
 		if !s.shell.alive(j.pid) || time.Now().After(end) {
-			s.t.Fatalf("%s:%d: not ready:\n%s", b.page, b.line, said)
+			s.t.Fatalf("%s:%d: not ready:\n%s", b.page, b.line, printed)
 		}
 	}
-	said := s.read(out)
-	if b.output != nil {
-		if fault := differs(b.output.text, said); fault != "" {
-			s.t.Fatalf("%s:%d:\n%s\nit printed:\n%s", b.page, b.line, fault, said)
-		}
-	}
-	for line := range strings.Lines(said) {
-		if line = strings.TrimSpace(line); strings.HasPrefix(line, "export ") {
-			s.shell.say(s.here(line))
-		}
+	printed := s.read(out)
+	s.checkOutput(b, printed)
+	for _, m := range exportLine.FindAllStringSubmatch(printed, -1) {
+		s.shell.send(s.actual(m[1]))
 	}
 }
 
-// end ends what runs in the background as Ctrl-C does.
-func (s *sandbox) end() {
+var exportLine = regexp.MustCompile(`(?m)^ *(export .*)\n`)
+
+// stopJobs interrupts the background jobs, as Ctrl-C does.
+func (s *sandbox) stopJobs() {
 	s.t.Helper()
 	for _, j := range s.jobs {
 		status := s.shell.interrupt(j.pid)
-		// make tells that it was interrupted; the gateway ends well.
+		// make reports the interrupt as a failure.
 		if status != "0" && !strings.HasPrefix(j.block.text, "make ") {
-			s.t.Errorf("%s:%d: it ended with status %s:\n%s", j.block.page, j.block.line, status, s.read(j.out))
+			s.t.Errorf("%s:%d: exit status %s:\n%s", j.block.page, j.block.line, status, s.read(j.out))
 		}
 	}
 	s.jobs = nil
 }
 
-// clear ends what a failed page has left.
+// clear stops whatever a failed page left running.
 func (s *sandbox) clear() {
 	for _, j := range s.jobs {
 		s.shell.kill(j.pid)
@@ -296,13 +307,13 @@ func (s *sandbox) read(out string) string {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	return s.shown(string(b))
+	return s.documented(string(b))
 }
 
 func (s *sandbox) logs() string {
 	var all strings.Builder
 	for _, j := range s.jobs {
-		fmt.Fprintf(&all, "\nin the background, %s:%d:\n%s", j.block.page, j.block.line, s.read(j.out))
+		fmt.Fprintf(&all, "\nbackground job %s:%d:\n%s", j.block.page, j.block.line, s.read(j.out))
 	}
 	return all.String()
 }

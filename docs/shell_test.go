@@ -1,3 +1,5 @@
+//go:build integration
+
 package docs_test
 
 import (
@@ -14,13 +16,12 @@ import (
 	"time"
 )
 
-// shell is one bash that runs the blocks of a page one after the other, so that
-// variables set in one hold in the next.
+// shell is the bash process that runs a page's blocks, so that variables carry over between them.
 type shell struct {
-	t    *testing.T
-	cmd  *exec.Cmd
-	in   io.WriteCloser
-	says *bufio.Reader // its descriptor 3
+	t       *testing.T
+	cmd     *exec.Cmd
+	in      io.WriteCloser
+	replies *bufio.Reader // file descriptor 3
 }
 
 func newShell(t *testing.T, dir string, env map[string]string) *shell {
@@ -34,7 +35,7 @@ func newShell(t *testing.T, dir string, env map[string]string) *shell {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.says = bufio.NewReader(r)
+	s.replies = bufio.NewReader(r)
 	s.cmd.ExtraFiles = []*os.File{w}
 	t.Cleanup(func() {
 		if err := r.Close(); err != nil {
@@ -47,57 +48,56 @@ func newShell(t *testing.T, dir string, env map[string]string) *shell {
 	if err := errors.Join(s.cmd.Start(), w.Close()); err != nil {
 		t.Fatal(err)
 	}
-	// With -m a job is a process group of its own and hears SIGINT. When our
-	// end of its input closes, also because we were killed, the jobs end.
-	s.say("set -um -o pipefail; jobs=(); trap 'for j in \"${jobs[@]}\"; do kill -INT -- -$j; done 2>/dev/null' EXIT")
+	// With -m each job is a process group that can receive SIGINT. The trap stops the jobs when the shell's input
+	// closes, even if the test is killed.
+	s.send("set -um -o pipefail; jobs=(); trap 'for j in \"${jobs[@]}\"; do kill -INT -- -$j; done 2>/dev/null' EXIT")
 	return s
 }
 
-// say has it run a line. A shell that has ended answers nothing.
-func (s *shell) say(line string) {
+// send runs one line. It ignores a shell that has exited.
+func (s *shell) send(line string) {
 	if _, err := io.WriteString(s.in, line+"\n"); err != nil && !errors.Is(err, syscall.EPIPE) {
 		s.t.Error(err)
 	}
 }
 
-// answer is the next line on descriptor 3, "" if the shell has ended.
-func (s *shell) answer() string {
-	line, err := s.says.ReadString('\n')
+// receive returns the next line on descriptor 3, or "" if the shell has exited.
+func (s *shell) receive() string {
+	line, err := s.replies.ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		s.t.Error(err)
 	}
 	return strings.TrimSpace(line)
 }
 
-// source runs a file. If strict, the first command that fails ends the shell,
-// and ok is false.
+// source runs a script. If strict, the first failing command exits the shell and ok is false.
 func (s *shell) source(script, out string, strict bool) (status string, ok bool) {
 	mode := "set +e"
 	if strict {
 		mode = "set -e"
 	}
-	late := time.AfterFunc(patience, func() { _ = s.cmd.Process.Kill() }) // it may have ended by itself
+	late := time.AfterFunc(blockTimeout, func() { _ = s.cmd.Process.Kill() }) // it may have exited already
 	defer late.Stop()
-	s.say(fmt.Sprintf("%s; . %s >%s 2>&1 </dev/null 3>&-; echo $? >&3", mode, script, out))
-	status = s.answer()
+	s.send(fmt.Sprintf("%s; . %s >%s 2>&1 </dev/null 3>&-; echo $? >&3", mode, script, out))
+	status = s.receive()
 	return status, status != ""
 }
 
-// background starts a file as a job.
+// background starts a script as a job.
 func (s *shell) background(script, out string) (pid int, err error) {
-	s.say(fmt.Sprintf(": >%s; . %s >>%s 2>&1 </dev/null 3>&- & jobs+=($!); echo $! >&3", out, script, out))
-	return strconv.Atoi(s.answer())
+	s.send(fmt.Sprintf(": >%s; . %s >>%s 2>&1 </dev/null 3>&- & jobs+=($!); echo $! >&3", out, script, out))
+	return strconv.Atoi(s.receive())
 }
 
 func (s *shell) alive(pid int) bool { return syscall.Kill(-pid, 0) == nil }
 
-// interrupt does to a job what Ctrl-C does, and waits for its end.
+// interrupt sends SIGINT to a job and waits for it.
 func (s *shell) interrupt(pid int) (status string) {
-	s.say(fmt.Sprintf("set +e; kill -INT -- -%d; wait %d; echo $? >&3", pid, pid))
-	return s.answer()
+	s.send(fmt.Sprintf("set +e; kill -INT -- -%d; wait %d; echo $? >&3", pid, pid))
+	return s.receive()
 }
 
-// kill ends a job whose shell may be gone.
+// kill stops a job without using the shell, which may have exited.
 func (s *shell) kill(pid int) {
 	for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
 		if err := syscall.Kill(-pid, sig); err != nil && !errors.Is(err, syscall.ESRCH) {
@@ -110,6 +110,6 @@ func (s *shell) kill(pid int) {
 }
 
 func (s *shell) close() {
-	_ = s.in.Close() // it may have ended by itself
-	_ = s.cmd.Wait() // its status is that of the last command
+	_ = s.in.Close() // it may have exited already
+	_ = s.cmd.Wait() // the status is that of the last command
 }

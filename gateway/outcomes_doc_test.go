@@ -85,7 +85,7 @@ What is absorbed is so whatever the partner's [` + "`checks`" + `](documents.md#
 now: its document was posted before they did, and the findings are told as notes and
 warnings. What the guard would post or hold is refused.
 
-What is held is told by no CONTRL or 997: a partner who [takes them](../how-to/acknowledge.md#what-no-acknowledgement-says)
+What is held is told by no CONTRL or 997: a partner who [takes them](../partners/acknowledgements.md#application-advices)
 gets one APERAK or 824 that names all that the interchange has held, and another when it is decided.
 
 An example: REF1 brings R-1 and R-2; another REF1 with R-1 alone drifts, and replace
@@ -99,7 +99,7 @@ const decisionsHead = `
 What an operator decides about a drift. Each is one transaction under the key's
 lock, checked against what stands then, and is applied once; while something under
 the key is being processed it is refused. A notice is an APERAK or 824 to a partner who
-[takes them](../how-to/acknowledge.md#what-no-acknowledgement-says), and an event for your people. D is the payload that drifted. One that
+[takes them](../partners/acknowledgements.md#application-advices), and an event for your people. D is the payload that drifted. One that
 posts, replaces or cancels an invoice needs a second person, unless the partner's
 ` + "`four_eyes`" + ` is ` + "`off`" + `. After row I1 there is no original: keep_original, process_as_new
 and reject_and_notify apply.

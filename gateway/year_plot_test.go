@@ -143,11 +143,11 @@ func (y *year) plot(file string) {
 
 // The plot is of the whole year: the file in docs is what it wrote.
 func TestTheYearIsPlotted(t *testing.T) {
-	text, err := os.ReadFile("../docs/explanation/year.svg")
+	text, err := os.ReadFile("../docs/images/year.svg")
 	if err != nil {
 		t.Fatalf("%v: `make year` writes it", err)
 	}
 	if n := strings.Count(string(text), "<polyline"); n != 6 || !strings.Contains(string(text), fmt.Sprintf("over %d weeks", yearLong.length/7)) {
-		t.Errorf("docs/explanation/year.svg has %d lines, or is not of the whole year: `make year` writes it anew", n)
+		t.Errorf("docs/images/year.svg has %d lines, or is not of the whole year: `make year` writes it anew", n)
 	}
 }

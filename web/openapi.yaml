@@ -2306,7 +2306,7 @@ components:
         last: {type: boolean, default: false, description: Nothing follows}
     ImportRow:
       type: object
-      description: A value for each column; docs/how-to/import-keys.md
+      description: A value for each column; docs/partners/import-keys.md
       additionalProperties: false
       properties:
         partner: {type: string}

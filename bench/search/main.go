@@ -1,5 +1,5 @@
 // Command search fills a database with messages, and measures each list and search of
-// the API beside reading the same rows by their primary keys: docs/console/search.md.
+// the API beside reading the same rows by their primary keys: docs/performance.md.
 package main
 
 import (

@@ -46,7 +46,7 @@ func (n backupNote) holds() string {
 
 const backupNoteName = "backup.json"
 
-var errOwnServer = usage.Errorf("edigw backup and restore are for the PostgreSQL in --data-dir; of a server of your own use pg_dump, or pg_basebackup with its WAL: docs/how-to/back-up.md shows how")
+var errOwnServer = usage.Errorf("edigw backup and restore are for the PostgreSQL in --data-dir; of a server of your own use pg_dump, or pg_basebackup with its WAL: docs/operations/backup.md shows how")
 
 // Run backs up.
 func (c *backupCommand) Run(a *app) (err error) {

@@ -191,6 +191,6 @@ func (d *doctor) masterKey() {
 		former = strings.Split(values["former-master-keys"], ",")
 	}
 	if _, err := keys.ParseMaster(values["master-key"], former...); err != nil {
-		d.ill("master_key", "see docs/how-to/keys.md", "%v", err)
+		d.ill("master_key", "see docs/operations/keys.md", "%v", err)
 	}
 }

@@ -25,7 +25,7 @@ const endsSoon = 30 * 24 * time.Hour
 // proxies.
 func (d *doctor) tls(f server.ListenConfig) {
 	if rule, err := f.Proxies(); err != nil {
-		d.ill("proxies", "see docs/how-to/tls.md", "%v", err)
+		d.ill("proxies", "see docs/operations/tls.md", "%v", err)
 	} else if len(rule.Trusted) > 0 {
 		header := "no header with client certificates"
 		if rule.Header != "" {

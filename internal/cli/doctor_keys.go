@@ -17,7 +17,7 @@ import (
 func (d *doctor) privateKeys(ctx context.Context, pool *pgxpool.Pool, f server.MasterKeyConfig) {
 	master, err := keys.ParseMaster(f.MasterKey, f.FormerMasterKeys...)
 	if err != nil {
-		d.ill("private keys", "see docs/how-to/keys.md", "%v", err)
+		d.ill("private keys", "see docs/operations/keys.md", "%v", err)
 		return
 	}
 	ring := &keys.Ring{Store: &keys.Store{Pool: pool, Master: master}, Log: slog.New(slog.DiscardHandler)}
@@ -33,7 +33,7 @@ func (d *doctor) privateKeys(ctx context.Context, pool *pgxpool.Pool, f server.M
 	list = slices.DeleteFunc(list, func(k *keys.Key) bool { return k.Retired != nil })
 	closed := ring.Closed()
 	for _, k := range closed {
-		d.ill("private keys", "give the master key with EDIGW_MASTER_KEY_FILE; if it is lost see docs/how-to/keys.md", "%v", k.Err)
+		d.ill("private keys", "give the master key with EDIGW_MASTER_KEY_FILE; if it is lost see docs/operations/keys.md", "%v", k.Err)
 	}
 	ends, now := keys.Ends(list, time.Now()), time.Now()
 	ill := len(closed)

@@ -51,7 +51,7 @@ func (c *keysList) Run(a *app) error {
 			return err
 		}
 		for _, k := range ring.Closed() {
-			a.progress("%v; see docs/how-to/keys.md", k.Err)
+			a.progress("%v; see docs/operations/keys.md", k.Err)
 		}
 		return nil
 	})

@@ -83,7 +83,7 @@ func (r *Ring) load(ctx context.Context) error {
 		old := before[k.ID]
 		if h.err != nil && (old == nil || old.err == nil || old.err.Error() != h.err.Error()) {
 			r.log().ErrorContext(ctx, "a private key cannot be opened", "organisation", k.Organisation, "key", k.Label, "for", strings.Join(k.Purposes, " "),
-				"still_open", old != nil && old.private != nil, "error", h.err, "see", "docs/how-to/keys.md")
+				"still_open", old != nil && old.private != nil, "error", h.err, "see", "docs/operations/keys.md")
 		}
 		if h.private == nil && old != nil && old.SPKI == k.SPKI {
 			h.private = old.private

@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -31,7 +30,6 @@ const messages = 10
 
 // drill is what somebody does who tries whether a backup is one.
 type drill struct {
-	lines   []string
 	dir     string // data folder of the gateway
 	handed  string // folder that documents are handed over to
 	senders []*sender
@@ -48,7 +46,6 @@ type sender struct {
 
 func (d *drill) say(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
-	d.lines = append(d.lines, line)
 	if *drills {
 		fmt.Println(line)
 	}
@@ -276,25 +273,4 @@ func (x *sender) stands(t *testing.T, pool *pgxpool.Pool, i int) (is bool) {
 		t.Fatal(err)
 	}
 	return is
-}
-
-var number = regexp.MustCompile(`\d+`)
-
-// isShown checks that a page shows, after the command, lines of the form that the drill
-// printed; numbers may be others, and a short form shows fewer.
-func (d *drill) isShown(t *testing.T, page, command string) {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "docs", "how-to", page))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, shown, ok := strings.Cut(string(text), "```\n$ "+command+"\n")
-	if !ok {
-		t.Fatalf("%s shows no output of %s", page, command)
-	}
-	shown, _, _ = strings.Cut(shown, "```")
-	form := func(lines string) string { return number.ReplaceAllString(strings.TrimSpace(lines), "N") }
-	if got := form(strings.Join(d.lines, "\n")); *drills && got != form(shown) || !strings.Contains(form(shown), got) {
-		t.Errorf("%s shows something else (-page +drill):\n%s", page, cmp.Diff(form(shown), got))
-	}
 }

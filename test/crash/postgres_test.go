@@ -164,7 +164,7 @@ func TestPostgresMoves(t *testing.T) {
 			}
 			var l ledger
 			movePostgres(t, &l, path, newer, point)
-			l.stands(t, "how-to/upgrade.md", "make drill-postgres")
+			l.stands(t, "operations/upgrade.md", "make drill-postgres")
 		})
 	}
 }

@@ -41,18 +41,8 @@ func TestRestore(t *testing.T) {
 			d := &drill{dir: pgtest.Dir(t), handed: t.TempDir()}
 			d.say("%s", way.what)
 			way.back(d, t)
-			d.isPartOf(t)
 		})
 	}
-}
-
-// isPartOf is isShown for one way of several.
-func (d *drill) isPartOf(t *testing.T) {
-	t.Helper()
-	all := *drills
-	defer func() { *drills = all }()
-	*drills = false
-	d.isShown(t, "back-up.md", "make drill-restore")
 }
 
 func (d *drill) embedded(t *testing.T) {

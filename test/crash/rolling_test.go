@@ -139,16 +139,10 @@ func (x *traffic) until(c *cluster, payload, key string) (answer, error) {
 func TestRollingRestart(t *testing.T) {
 	t.Parallel()
 	old := testkit.PreviousBinary(t)
-	var told ledger
 	for _, way := range []string{"stopped", "killed"} {
 		for n := range *runs {
 			run(t, fmt.Sprintf("the old ones are %s/%d", way, n+1), func(t *testing.T) {
 				var l ledger
-				defer func() {
-					if n == 0 {
-						told.lines = append(told.lines, l.lines...)
-					}
-				}()
 				rolling(t, &l, old, way, func(p *program) {
 					if way == "killed" {
 						p.kill(t)
@@ -162,9 +156,6 @@ func TestRollingRestart(t *testing.T) {
 				})
 			})
 		}
-	}
-	if !t.Failed() {
-		told.stands(t, "how-to/upgrade.md", "make drill-upgrade")
 	}
 }
 

@@ -5,7 +5,7 @@
  * A delivery is any of three interchanges under any of two transport ids, given
  * to any node at any time: a copy, a retry after any failure, a correction, a
  * drift. Nothing in it depends on what the partner was told, so every partner is
- * among them. Follow gateway/receive.go in node.pml; docs/explanation/model.md
+ * among them. Follow gateway/receive.go in node.pml; docs/architecture/testing.md
  * says what is left out, and what each mutation, a macro, is and breaks.
  */
 #define DELIVERIES 3

@@ -3,7 +3,7 @@
 // Package model_test has spin search every state of the model of receiving
 // (edigw.pml): two nodes, three deliveries, two jobs of the back office. The
 // invariants of docs/reference/outcomes.md hold in all of them, and in each
-// mutation named in docs/explanation/model.md one does not: the page's table is
+// mutation named in docs/architecture/testing.md one does not: the page's table is
 // what is run. It needs spin and a C compiler.
 package model_test
 
@@ -22,7 +22,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 )
 
-const page = "../../docs/explanation/model.md"
+const page = "../../docs/architecture/testing.md"
 
 var mutants, caught atomic.Int64
 

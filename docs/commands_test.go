@@ -1,0 +1,76 @@
+//go:build integration
+
+package docs_test
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/pgtest"
+)
+
+var update = flag.Bool("update", false, "rewrite the expected-output blocks that no longer match")
+
+// TestCommands runs each page in its own directory and database.
+func TestCommands(t *testing.T) {
+	t.Parallel()
+	server, _ := pgtest.Server(t) // with fsync on, which readiness requires
+	for _, p := range pages(t) {
+		if !slices.ContainsFunc(p.blocks, func(b *block) bool { return b.lang == "sh" && !b.has("no-run") }) {
+			continue
+		}
+		var before *page // read now, since -update may rewrite it while the subtests run
+		if p.after != "" {
+			before = readPage(t, p.after)
+		}
+		t.Run(strings.TrimSuffix(p.path, ".md"), func(t *testing.T) {
+			t.Parallel()
+			s := newSandbox(t, newDatabase(t, server.URL()), p.database != "none")
+			if before != nil {
+				s.run(before)
+			}
+			s.run(p)
+			s.stopJobs()
+			if source := p.withOutputs(s.refreshed); source != p.source {
+				t.Log("updating", p.path)
+				if err := os.WriteFile(filepath.Join(root, p.path), []byte(source), 0o644); err != nil {
+					t.Fatal(err)
+				}
+			}
+		})
+	}
+}
+
+var databases atomic.Int64
+
+// newDatabase clones the server's migrated database and returns the clone's URL.
+func newDatabase(t *testing.T, server string) string {
+	t.Helper()
+	u, err := url.Parse(server)
+	if err != nil {
+		t.Fatal(err)
+	}
+	template := strings.TrimPrefix(u.Path, "/")
+	u.Path = "/template1" // a template must have no connections
+	conn, err := pgx.Connect(t.Context(), u.String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	name := fmt.Sprintf("page_%d", databases.Add(1))
+	_, err = conn.Exec(t.Context(), fmt.Sprintf(`create database %s template %s strategy file_copy`, name, template))
+	if err := errors.Join(err, conn.Close(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	u.Path = "/" + name
+	return u.String()
+}
