@@ -13,9 +13,8 @@ import (
 	"syscall"
 )
 
-// account is the operating system's user the server runs as. PostgreSQL
-// refuses to run as root, so root drops to postgres, or to nobody where no
-// package made that user. The zero account is our own user.
+// account is the operating system user that the server runs as. PostgreSQL refuses to run as root, so root drops to
+// postgres, or to nobody if that user does not exist. Any other user runs the server itself.
 type account struct {
 	name     string
 	uid, gid int
@@ -41,12 +40,12 @@ func accountFor(euid int) (account, error) {
 		}
 		return account{name: name, uid: uid, gid: gid, drop: true}, nil
 	}
-	return account{}, errors.New("PostgreSQL cannot run as root, and there is neither a user postgres nor a user nobody: run the gateway as another user")
+	return account{}, errors.New("PostgreSQL cannot run as root, and neither the user postgres nor nobody " +
+		"exists: run the gateway as another user")
 }
 
-// attributes make a child of that account, in a process group of its own: an
-// interrupt typed at the terminal goes to the gateway, which stops the server
-// when the last delivery is answered.
+// attributes runs a child as the account, in its own process group. Ctrl-C then reaches only the gateway, which stops
+// the server after the last delivery is answered.
 func (a account) attributes() *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{Setpgid: true}
 	if a.drop {
@@ -55,8 +54,8 @@ func (a account) attributes() *syscall.SysProcAttr {
 	return attr
 }
 
-// makeHome makes the server's folder. Only what is below it belongs to the
-// account; the account must be able to walk through what is above.
+// makeHome creates the server's directory and checks that the account can traverse its parents. Only the contents
+// belong to the account.
 func (a account) makeHome(dir string) error {
 	mode := os.FileMode(0o700)
 	if a.drop {
@@ -74,7 +73,8 @@ func (a account) makeHome(dir string) error {
 			return err
 		}
 		if !a.enters(st) {
-			return fmt.Errorf("PostgreSQL runs as user %s here, which cannot enter %s (mode %04o): choose a data directory elsewhere, such as /var/lib/edigw, or chmod o+x that folder", a.name, d, st.Mode().Perm())
+			return fmt.Errorf("PostgreSQL runs as user %s, which cannot enter %s (mode %04o): "+
+				"choose another data directory, such as /var/lib/edigw, or run chmod o+x on that directory", a.name, d, st.Mode().Perm())
 		}
 		if d == filepath.Dir(d) {
 			return nil

@@ -15,13 +15,14 @@ import (
 	"strings"
 )
 
-// Backup copies the files of the server that runs in dataDir into a folder that is empty
-// or not there, with the log that makes them whole, and has the copy verified. Receipt
-// goes on meanwhile. pg_basebackup and not pg_dump: it takes as long as copying does, keeps
-// nobody from dropping a month, and what it made can be held against its checksums.
+// Backup copies the cluster of the server running in dataDir, with the write-ahead log needed to recover it, and
+// verifies the copy. The target directory must be empty or absent. The gateway keeps receiving.
+//
+// It uses pg_basebackup rather than pg_dump because a physical copy is faster, does not block dropping partitions, and
+// can be verified against checksums.
 func Backup(ctx context.Context, dataDir, to string) error {
 	if err := backup(ctx, dataDir, to); err != nil {
-		return fmt.Errorf("back up the PostgreSQL in %s: %w", dataDir, err)
+		return fmt.Errorf("back up PostgreSQL in %s: %w", dataDir, err)
 	}
 	return nil
 }
@@ -40,7 +41,7 @@ func backup(ctx context.Context, dataDir, to string) error {
 		return err
 	}
 	if left, err := os.ReadDir(to); err == nil && len(left) > 0 {
-		return fmt.Errorf("%s is not empty; nothing was changed: name a folder that is not there yet", to)
+		return fmt.Errorf("%s is not empty; nothing was changed: choose a new directory", to)
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -64,12 +65,12 @@ func backup(ctx context.Context, dataDir, to string) error {
 	return syncDir(to)
 }
 
-// run runs one of PostgreSQL's programs on a server. The password is not for everybody
-// who lists processes.
+// run runs a PostgreSQL client program, connected to the URL at if that is not empty. The password is passed in the
+// environment to keep it out of the process list.
 func (b binaries) run(ctx context.Context, at, program string, args ...string) error {
 	path := filepath.Join(b.dir, program)
 	if _, err := os.Stat(path); err != nil {
-		return fmt.Errorf("%w: install PostgreSQL %d's client programs, postgresql-client-%d of Debian", err, b.major, b.major)
+		return fmt.Errorf("%w: install the client programs of PostgreSQL %d (on Debian, postgresql-client-%d)", err, b.major, b.major)
 	}
 	cmd := exec.CommandContext(ctx, path, args...)
 	cmd.Env = append(os.Environ(), "LC_ALL=C")

@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// Oldest is the first major version of PostgreSQL the gateway's SQL runs on.
+// Oldest is the oldest supported major version of PostgreSQL.
 const Oldest = 15
 
 // binaries is one installation of PostgreSQL.
@@ -25,32 +25,31 @@ type binaries struct {
 func (b binaries) postgres() string { return filepath.Join(b.dir, "postgres") }
 func (b binaries) initdb() string   { return filepath.Join(b.dir, "initdb") }
 
-// NotFoundError says that no usable PostgreSQL is installed.
+// NotFoundError reports that no supported PostgreSQL is installed.
 type NotFoundError struct {
-	// Looked are the folders that were looked into, in order.
+	// Looked lists the directories that were searched, in order.
 	Looked []string
-	// TooOld are installations found there that are older than Oldest.
+	// TooOld lists the installations found that are older than Oldest.
 	TooOld []string
 }
 
 func (e *NotFoundError) Error() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "no PostgreSQL %d or newer on this machine", Oldest)
+	fmt.Fprintf(&b, "PostgreSQL %d or newer not found", Oldest)
 	if len(e.TooOld) > 0 {
 		fmt.Fprintf(&b, " (too old: %s)", strings.Join(e.TooOld, ", "))
 	}
-	fmt.Fprintf(&b, ": install it with `%s`, or name its folder in EDIGW_PG_BIN, or give --database-url to use a server that runs elsewhere", InstallCommand)
+	fmt.Fprintf(&b, ": install it with `%s`, set EDIGW_PG_BIN to its bin directory, or use an external server with --database-url", InstallCommand)
 	return b.String()
 }
 
 // InstallCommand installs the binaries on Debian and Ubuntu.
 const InstallCommand = "apt-get install postgresql"
 
-// VersionError says that the cluster needs another major version of the
-// binaries. Nothing was changed.
+// VersionError reports that the binaries of the cluster's major version are not installed. Nothing was changed.
 type VersionError struct {
 	DataDir string
-	Cluster int   // major version that made the data directory
+	Cluster int   // major version that created the data directory
 	Found   []int // major versions that are installed
 }
 
@@ -59,10 +58,10 @@ func (e *VersionError) Error() string {
 	for i, m := range e.Found {
 		found[i] = strconv.Itoa(m)
 	}
-	text := fmt.Sprintf("%s was made by PostgreSQL %d, but here is %s; nothing was changed: install postgresql-%d",
+	text := fmt.Sprintf("%s was created by PostgreSQL %d, but only %s is installed; nothing was changed: install postgresql-%d",
 		e.DataDir, e.Cluster, strings.Join(found, ", "), e.Cluster)
 	if slices.Max(e.Found) > e.Cluster {
-		text += ", and then, to go on with the newer one, run `edigw migrate postgres`"
+		text += ", then run `edigw migrate postgres` to upgrade to the newer version"
 	}
 	return text
 }
@@ -79,12 +78,12 @@ func clusterVersion(data string) (int, error) {
 	}
 	major, err := strconv.Atoi(string(bytes.TrimSpace(b)))
 	if err != nil {
-		return 0, fmt.Errorf("%s/PG_VERSION holds %q, which is no version that is supported; nothing was changed", data, bytes.TrimSpace(b))
+		return 0, fmt.Errorf("%s/PG_VERSION contains the unsupported version %q; nothing was changed", data, bytes.TrimSpace(b))
 	}
 	return major, nil
 }
 
-// find gives the newest installation, or the one that fits a cluster of the
+// find returns the newest installation, or the one that fits a cluster of the
 // major version want (0: no cluster yet).
 func find(bin string, want int) (binaries, error) {
 	if bin == "" {
@@ -118,7 +117,7 @@ func find(bin string, want int) (binaries, error) {
 	return binaries{}, mismatch
 }
 
-// installed gives what is in the folders, the newest first, or *NotFoundError.
+// installed returns the installations in dirs, newest first, or *NotFoundError.
 func installed(dirs []string) (all []binaries, err error) {
 	missing := &NotFoundError{Looked: dirs}
 	for _, dir := range dirs {
@@ -139,14 +138,13 @@ func installed(dirs []string) (all []binaries, err error) {
 	return all, nil
 }
 
-// Bin gives the folder of the newest PostgreSQL on this machine, for programs
-// that need pg_dump or psql of the same version.
+// Bin returns the directory of the newest installed PostgreSQL, for callers that need a matching pg_dump or psql.
 func Bin() (string, error) {
 	b, err := find("", 0)
 	return b.dir, err
 }
 
-// usualPlaces are the folders where packages put postgres and initdb: Debian
+// usualPlaces are the directories where packages put postgres and initdb: Debian
 // keeps them off PATH on purpose.
 func usualPlaces() []string {
 	var dirs []string
@@ -171,7 +169,7 @@ func usualPlaces() []string {
 	}
 	var real []string
 	for _, dir := range dirs {
-		// A link in /usr/local/bin leads to the folder that has pg_dump too.
+		// A link in /usr/local/bin leads to the directory that has pg_dump too.
 		server, err := filepath.EvalSymlinks(filepath.Join(dir, "postgres"))
 		if err != nil {
 			continue // no PostgreSQL here
@@ -197,7 +195,7 @@ func majorOf(dir string) (int, error) {
 	}
 	major, err := strconv.Atoi(digits)
 	if !ok || err != nil {
-		return 0, fmt.Errorf("%s/postgres --version says %q", dir, strings.TrimSpace(string(out)))
+		return 0, fmt.Errorf("%s/postgres --version printed the unexpected output %q", dir, strings.TrimSpace(string(out)))
 	}
 	return major, nil
 }

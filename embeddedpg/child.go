@@ -23,11 +23,11 @@ type child struct {
 	cmd     *exec.Cmd
 	exited  chan struct{}
 	err     error         // of Wait; read after exited is closed
-	tail    tail          // its last lines, for the error of a failed start
-	drained chan struct{} // its output is read to the end
+	tail    tail          // last log lines, for the error of a failed start
+	drained chan struct{} // closed when its output has been read
 
 	mu    sync.Mutex
-	asked bool // we stopped it
+	asked bool // stop was called
 }
 
 // startChild starts postgres from a thread of its own that lives as long as
@@ -47,7 +47,7 @@ func startChild(path string, args []string, dir string, acct account, log *slog.
 
 	started := make(chan error)
 	go func() {
-		runtime.LockOSThread() // never unlocked: the thread ends with us
+		runtime.LockOSThread() // never unlocked: the thread ends with this goroutine
 		err := c.cmd.Start()
 		started <- errors.Join(err, w.Close())
 		if err != nil {
@@ -63,7 +63,7 @@ func startChild(path string, args []string, dir string, acct account, log *slog.
 	return c, nil
 }
 
-// read passes postgres's lines on. Its details and statements are switched off
+// read forwards postgres's output to the log. Its details and statements are switched off
 // in settings.go, since they would carry payloads into the log.
 func (c *child) read(r io.ReadCloser, log *slog.Logger) {
 	lines := bufio.NewScanner(r)
@@ -73,13 +73,13 @@ func (c *child) read(r io.ReadCloser, log *slog.Logger) {
 		log.Log(context.Background(), level(line), "postgres: "+line)
 	}
 	if err := errors.Join(lines.Err(), r.Close()); err != nil {
-		log.Warn("postgres: its log cannot be read any more", "error", err)
+		log.Warn("reading the postgres log failed", "error", err)
 	}
 	close(c.drained)
 }
 
-// settle waits a moment for the last lines of a child that has ended. Not for
-// ever: orphaned backends hold the pipe open until they notice.
+// settle waits a moment for the last lines of a child that has ended. The wait is
+// limited because orphaned backends hold the pipe open until they notice.
 func (c *child) settle() {
 	select {
 	case <-c.drained:
@@ -95,7 +95,7 @@ func level(line string) slog.Level {
 	case "FATAL", "WARNING":
 		return slog.LevelWarn
 	}
-	return slog.LevelDebug // an ERROR went to the client, which tells it
+	return slog.LevelDebug // the client receives and reports an ERROR
 }
 
 // stop asks for a fast shutdown, and forces it when ctx ends.
@@ -125,17 +125,17 @@ func (c *child) stop(ctx context.Context) error {
 		case <-step.wait():
 		}
 	}
-	return fmt.Errorf("postgres (process %d) does not end", c.cmd.Process.Pid)
+	return fmt.Errorf("postgres (process %d) did not exit", c.cmd.Process.Pid)
 }
 
 // kill ends a start that failed.
 func (c *child) kill() {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	_ = c.stop(ctx) // the start's own error is the one to tell
+	_ = c.stop(ctx) // the caller reports the start error
 }
 
-// failure says how the child ended and what it said last.
+// failure returns the exit status with the last log lines.
 func (c *child) failure() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -146,7 +146,7 @@ func (c *child) failure() error {
 	if c.err != nil {
 		how = c.err.Error()
 	}
-	return fmt.Errorf("postgres ended (%s): %s", how, c.tail.String())
+	return fmt.Errorf("postgres exited (%s): %s", how, c.tail.String())
 }
 
 // tail keeps the last lines.

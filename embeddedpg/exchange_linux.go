@@ -6,8 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// exchange gives two folders each other's names, in one step. errors.ErrUnsupported
-// where the file system cannot.
+// exchange atomically swaps two directories. It returns errors.ErrUnsupported if the file system cannot.
 func exchange(a, b string) error {
 	err := unix.Renameat2(unix.AT_FDCWD, a, unix.AT_FDCWD, b, unix.RENAME_EXCHANGE)
 	if errors.Is(err, unix.EINVAL) {

@@ -4,5 +4,5 @@ package embeddedpg
 
 import "errors"
 
-// exchange is two renames where the kernel has no such step.
+// exchange is unsupported here; callers fall back to two renames.
 func exchange(string, string) error { return errors.ErrUnsupported }

@@ -12,16 +12,15 @@ import (
 	"strings"
 )
 
-// initCluster makes the cluster in dir/data if there is none. It is made beside
-// and renamed when complete, so that an initdb that was killed leaves nothing
-// that looks like a cluster; such a leftover is the only thing ever removed.
+// initCluster creates the cluster in dir/data if there is none. It runs initdb in another directory and renames it,
+// so that a killed initdb leaves nothing that looks like a cluster. Only such a leftover is ever removed.
 func initCluster(ctx context.Context, dir string, bin binaries, acct account, unsafe bool) error {
 	data := filepath.Join(dir, "data")
 	if _, err := os.Stat(filepath.Join(data, "PG_VERSION")); err == nil {
 		return nil
 	}
 	if left, err := os.ReadDir(data); err == nil && len(left) > 0 {
-		return fmt.Errorf("%s is not empty and holds no PostgreSQL cluster; nothing was changed", data)
+		return fmt.Errorf("%s is not empty and contains no PostgreSQL cluster; nothing was changed", data)
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -48,7 +47,7 @@ func initdb(ctx context.Context, dir, data string, bin binaries, acct account, u
 	}
 	args := []string{
 		"-D", data, "-U", User, "-E", "UTF8", "--locale=" + locale,
-		"-k", // page checksums: a rotten block is told, not read
+		"-k", // page checksums: detect corrupt blocks
 		"--auth-host=reject",
 	}
 	if unsafe {
@@ -85,7 +84,7 @@ func childEnv() []string {
 		name, _, _ := strings.Cut(kv, "=")
 		if strings.HasPrefix(name, "PG") || strings.HasPrefix(name, "EDIGW_") ||
 			strings.HasPrefix(name, "LC_") || name == "LANG" || name == "LANGUAGE" ||
-			name == "NOTIFY_SOCKET" || strings.HasPrefix(name, "WATCHDOG_") { // systemd hears of the gateway, not of its postgres
+			name == "NOTIFY_SOCKET" || strings.HasPrefix(name, "WATCHDOG_") { // only the gateway notifies systemd
 			continue
 		}
 		env = append(env, kv)

@@ -19,20 +19,19 @@ import (
 	"time"
 )
 
-// InUseError says that another process runs a server in the folder.
+// InUseError reports that another process holds the data directory.
 type InUseError struct {
-	Pid string // of that process, if it is known
+	Pid string // that process, or "" if unknown
 }
 
 func (e *InUseError) Error() string {
 	if e.Pid == "" {
 		return "in use by another process"
 	}
-	return fmt.Sprintf("in use by process %s: stop that gateway, or give this one a data directory of its own", e.Pid)
+	return fmt.Sprintf("in use by process %s: stop that gateway, or use another data directory", e.Pid)
 }
 
-// lockDir takes the folder for this process. The operating system gives it
-// back when we end, however we end.
+// lockDir locks the directory. The operating system releases the lock when the process ends.
 func lockDir(dir string) (*os.File, error) {
 	f, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -55,15 +54,13 @@ func lockDir(dir string) (*os.File, error) {
 	return f, nil
 }
 
-// stopping bounds the wait for the postgres of a gateway that was killed: it
-// is told by the kernel and stops by itself, after a checkpoint.
+// stopping limits the wait for the postgres of a killed gateway, which the kernel signals and which stops after a
+// checkpoint.
 const stopping = time.Minute
 
-// clearStalePid deals with the postmaster.pid of an earlier run. A postgres of
-// this cluster that is still stopping is waited for. A process that got the
-// same number by chance, or a zombie, would make the new postgres refuse to
-// start: then the file goes. A number that is free is left to postgres, which
-// looks at the shared memory too. The caller holds the lock.
+// clearStalePid handles the postmaster.pid of an earlier run. It waits for a postgres of this cluster that is still
+// stopping. If the PID belongs to a zombie or an unrelated process, postgres would refuse to start, so the file is
+// removed. An unused PID is left to postgres, which also checks the shared memory. The caller holds the lock.
 func clearStalePid(ctx context.Context, data string, log *slog.Logger) error {
 	file := filepath.Join(data, "postmaster.pid")
 	for begun := time.Now(); ; {
@@ -80,18 +77,18 @@ func clearStalePid(ctx context.Context, data string, log *slog.Logger) error {
 			return nil
 		}
 		if !slices.Contains(commandLine(pid), data) {
-			log.Warn("removing the postmaster.pid of an earlier run", "pid", pid)
-			if err := os.Remove(file); !errors.Is(err, fs.ErrNotExist) { // a postgres that ended meanwhile took it away
+			log.Warn("removing a stale postmaster.pid", "pid", pid)
+			if err := os.Remove(file); !errors.Is(err, fs.ErrNotExist) { // postgres may just have removed it
 				return err
 			}
 			return nil
 		}
 		if time.Since(begun) > stopping {
-			return fmt.Errorf("a postgres (process %d) still runs in %s after %s: stop it", pid, data, stopping)
+			return fmt.Errorf("postgres (process %d) is still running in %s after %s: stop it", pid, data, stopping)
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for process %d, the postgres of an earlier run, to stop: %w", pid, ctx.Err())
+			return fmt.Errorf("wait for postgres (process %d) from an earlier run to stop: %w", pid, ctx.Err())
 		case <-time.After(10 * time.Millisecond):
 		}
 	}

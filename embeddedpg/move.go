@@ -12,69 +12,64 @@ import (
 	"path/filepath"
 )
 
-// MoveOptions say what is moved, and where to.
+// MoveOptions configures a major-version upgrade.
 type MoveOptions struct {
-	// DataDir is that of Options.
+	// DataDir is the same directory as Options.DataDir.
 	DataDir string
 
-	// Bin is the folder of the newer version's binaries. Empty: the newest on this
-	// machine that is not newer than Newest. The older ones are looked for as by Start.
+	// Bin is the directory with the binaries of the target version. If it is empty, Move uses the newest installation
+	// up to the major version Newest (0 means no limit). The old binaries are located as in Start.
 	Bin    string
 	Newest int
 
-	// CheckOnly leaves everything as it is, and says whether a move would go.
+	// CheckOnly reports whether the upgrade would succeed, without changing anything.
 	CheckOnly bool
 
-	// Log gets the servers' own lines. Nil: nothing is logged.
+	// Log receives the servers' log lines. Nil discards them.
 	Log *slog.Logger
 
-	// Say is told what is done, a line each. Nil: nobody is.
+	// Say, if not nil, receives one progress line per step.
 	Say func(line string)
 
-	// Carried is called with the connection URL of the new cluster and the system
-	// identifier of the one before, when all is there and nobody works with it yet.
-	// Nil: nothing is to be done.
+	// Carried, if not nil, is called with the URL of the new cluster and the system identifier of the old one, after
+	// the copy is verified and before the new cluster is put in place.
 	Carried func(ctx context.Context, url string, before int64) error
 
-	// Free gives the bytes that may still be written below a folder. Nil: the file
-	// system is asked.
+	// Free returns the bytes available under a directory. Nil queries the file system.
 	Free func(dir string) (uint64, error)
 
-	// Hook is called when a point is reached, for tests that end the process there.
+	// Hook, if not nil, is called at each step, so that tests can kill the process there.
 	Hook func(point string)
 }
 
-// Moved is what a move did.
+// Moved is the result of Move.
 type Moved struct {
 	From, To int
-	Bytes    int64  // of the cluster that was copied, without its write-ahead log
-	Tables   int    // and indexes, each of the same size before and after
-	Kept     string // the folder of the cluster before, which is complete; "" after a check
-	Finished bool   // an earlier move that was cut off had done all but to set the folder aside
+	Bytes    int64  // size of the copied cluster, without its write-ahead log
+	Tables   int    // tables and indexes whose size was verified
+	Kept     string // directory of the intact old cluster; "" after a check
+	Finished bool   // Move only completed an interrupted upgrade, by setting the old cluster aside
 }
 
-// move is one under way.
+// move is an upgrade in progress.
 type move struct {
 	MoveOptions
 	dir  string // DataDir
-	data string // the cluster that is there
-	in   string // dir/moving: everything that comes into being
+	data string // the old cluster
+	in   string // dir/moving: the working directory
 	next string // dir/moving/data: the new cluster
 	from binaries
 	to   binaries
 	acct account
 
 	socket  socketDir
-	control control // of the cluster that is there
+	control control // of the old cluster
 }
 
-// Move takes the cluster to a newer major version with pg_upgrade, which copies its
-// files. The folder is ours from the first look to the end, so that no gateway writes
-// into what is copied. The new cluster comes into being beside the old one; the switch
-// is one rename that exchanges both, at the very end. A process that is killed before
-// leaves the old cluster, one that is killed after leaves the new one, and the next Start
-// or Move clears up. The old one is kept and never written to again. It fails with
-// *InUseError, *VersionError and *NotFoundError as Start does.
+// Move upgrades the cluster to a newer major version with pg_upgrade in copy mode. It holds the directory lock
+// throughout, builds the new cluster beside the old one, and finally swaps them atomically. A process killed before
+// the swap leaves the old cluster in place, and one killed after it leaves the new one; the next Start or Move cleans
+// up. The old cluster is kept. Like Start, Move can fail with *InUseError, *VersionError or *NotFoundError.
 func Move(ctx context.Context, opts MoveOptions) (Moved, error) {
 	dir, err := filepath.Abs(opts.DataDir)
 	if err != nil {
@@ -95,7 +90,7 @@ func Move(ctx context.Context, opts MoveOptions) (Moved, error) {
 	}
 	moved, err := m.run(ctx)
 	if err != nil {
-		return moved, fmt.Errorf("move PostgreSQL in %s: %w", dir, err)
+		return moved, fmt.Errorf("upgrade PostgreSQL in %s: %w", dir, err)
 	}
 	return moved, nil
 }
@@ -131,16 +126,16 @@ func (m *move) run(ctx context.Context) (moved Moved, err error) {
 		return moved, err
 	}
 	moved = Moved{From: m.from.major, To: m.to.major}
-	m.Say(fmt.Sprintf("PostgreSQL %d in %s goes to PostgreSQL %d, with the programs in %s", m.from.major, m.data, m.to.major, m.to.dir))
+	m.Say(fmt.Sprintf("upgrading PostgreSQL %d in %s to PostgreSQL %d, using the binaries in %s", m.from.major, m.data, m.to.major, m.to.dir))
 	if err := m.movable(); err != nil {
 		return moved, err
 	}
 	if moved.Bytes, err = m.room(); err != nil {
 		return moved, err
 	}
-	defer func() { // on every way out goes what is half, or done with
+	defer func() { // always remove the working directory
 		if err != nil && moved.Kept == "" {
-			err = fmt.Errorf("%w\nnothing was changed: the cluster of PostgreSQL %d is as it was", err, m.from.major)
+			err = fmt.Errorf("%w\nnothing was changed: the PostgreSQL %d cluster is intact", err, m.from.major)
 		}
 		_, clear := settle(context.WithoutCancel(ctx), m.dir, m.Log)
 		err = errors.Join(err, clear)
@@ -164,7 +159,7 @@ func (m *move) run(ctx context.Context) (moved Moved, err error) {
 	if err := m.pgUpgrade(ctx, "--check"); err != nil {
 		return moved, err
 	}
-	m.Say("pg_upgrade --check finds nothing against it")
+	m.Say("pg_upgrade --check passed")
 	m.Hook("checked")
 	moved.Tables = len(was)
 	if m.CheckOnly {
@@ -173,7 +168,7 @@ func (m *move) run(ctx context.Context) (moved Moved, err error) {
 	if err := m.pgUpgrade(ctx); err != nil {
 		return moved, err
 	}
-	m.Say("copied by pg_upgrade")
+	m.Say("pg_upgrade copied the cluster")
 	m.Hook("copied")
 	if err := m.sums(ctx); err != nil {
 		return moved, err
@@ -185,9 +180,9 @@ func (m *move) run(ctx context.Context) (moved Moved, err error) {
 	if err := m.new(ctx, was); err != nil {
 		return moved, err
 	}
-	m.Say(fmt.Sprintf("%d tables and indexes are there, each of the size it had; statistics are made anew", len(was)))
+	m.Say(fmt.Sprintf("verified the sizes of %d tables and indexes, and rebuilt the statistics", len(was)))
 	m.Hook("new looked at")
-	// The last moment to change one's mind.
+	// This is the last point at which the upgrade can be cancelled.
 	if err := ctx.Err(); err != nil {
 		return moved, err
 	}
@@ -196,11 +191,10 @@ func (m *move) run(ctx context.Context) (moved Moved, err error) {
 }
 
 func (m *move) none() error {
-	return errors.New("there is no PostgreSQL of the gateway's own here; a server that is yours is moved with its own pg_upgrade")
+	return errors.New("no embedded PostgreSQL cluster found: upgrade an external server with its own pg_upgrade")
 }
 
-// prepare makes the folder in which all comes into being. Only what is in data and work
-// belongs to the account that PostgreSQL runs as.
+// prepare creates the working directory. Only data and work belong to the server's account.
 func (m *move) prepare() (err error) {
 	if err := m.acct.makeHome(m.in); err != nil {
 		return err
@@ -208,7 +202,7 @@ func (m *move) prepare() (err error) {
 	if err := m.acct.mkdir(filepath.Join(m.in, "work"), 0o700); err != nil {
 		return err
 	}
-	// Not the socket that the command line looks for: nobody joins a server that copies.
+	// A separate socket keeps CLI commands from connecting during the upgrade.
 	m.socket, err = makeSocketDir(m.in, m.acct)
 	return err
 }

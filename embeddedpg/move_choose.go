@@ -11,7 +11,7 @@ import (
 	"syscall"
 )
 
-// choose finds the programs of both versions.
+// choose locates the binaries of both versions.
 func (m *move) choose(major int) error {
 	dirs := usualPlaces()
 	for _, dir := range []string{os.Getenv("EDIGW_PG_BIN"), m.Bin} {
@@ -43,19 +43,19 @@ func (m *move) choose(major int) error {
 	case m.from.dir == "":
 		return have
 	case m.to.dir == "" && m.Bin != "":
-		newest, _ := majorOf(m.Bin) // it was asked above
-		return fmt.Errorf("%s has PostgreSQL %d; this release is tested up to %d: give the folder of one of these", m.Bin, newest, m.Newest)
+		newest, _ := majorOf(m.Bin) // checked above
+		return fmt.Errorf("%s has PostgreSQL %d, but this release is tested up to %d: choose a supported version with --bin", m.Bin, newest, m.Newest)
 	case m.to.dir == "":
-		return fmt.Errorf("there is no PostgreSQL on this machine that this release is tested with: install postgresql-%d", m.Newest)
+		return fmt.Errorf("no supported PostgreSQL version is installed: install postgresql-%d", m.Newest)
 	case m.to.major < major:
-		return fmt.Errorf("%s was made by PostgreSQL %d, and a cluster does not go back to %d: give a newer one with --bin", m.data, major, m.to.major)
+		return fmt.Errorf("%s was created by PostgreSQL %d and cannot be downgraded to %d: choose a newer version with --bin", m.data, major, m.to.major)
 	case m.to.major == major:
-		return fmt.Errorf("%s is of PostgreSQL %d, and nothing newer was found: install one, such as postgresql-%d, or give its folder with --bin", m.data, major, major+1)
+		return fmt.Errorf("%s is on PostgreSQL %d and no newer version was found: install one, such as postgresql-%d, or use --bin", m.data, major, major+1)
 	}
 	return m.complete()
 }
 
-// complete looks for the programs that a move needs, which some packages leave out.
+// complete checks for the programs that an upgrade needs, which some packages omit.
 func (m *move) complete() error {
 	for _, need := range []struct {
 		b     binaries
@@ -73,7 +73,7 @@ func (m *move) complete() error {
 	return nil
 }
 
-// movable refuses what one exchange of two folders cannot move.
+// movable rejects layouts that cannot be upgraded by swapping two directories.
 func (m *move) movable() error {
 	for _, dir := range []string{m.data, filepath.Join(m.data, "pg_wal")} {
 		st, err := os.Lstat(dir)
@@ -81,7 +81,7 @@ func (m *move) movable() error {
 			return err
 		}
 		if !st.IsDir() {
-			return fmt.Errorf("%s is a link to another folder: put the folder itself there, and move again", dir)
+			return fmt.Errorf("%s is a link: replace it with the directory itself and retry", dir)
 		}
 	}
 	above, err := os.Stat(m.dir)
@@ -95,14 +95,14 @@ func (m *move) movable() error {
 	a, ok := above.Sys().(*syscall.Stat_t)
 	b, okToo := data.Sys().(*syscall.Stat_t)
 	if ok && okToo && a.Dev != b.Dev {
-		return fmt.Errorf("%s is a file system of its own, and cannot be exchanged for a new folder: mount %s instead", m.data, m.dir)
+		return fmt.Errorf("%s is a mount point and cannot be swapped with a new directory: mount %s instead", m.data, m.dir)
 	}
 	spaces, err := os.ReadDir(filepath.Join(m.data, "pg_tblspc"))
 	if err != nil {
 		return err
 	}
 	if len(spaces) > 0 {
-		return fmt.Errorf("the cluster has %d tablespaces of its own: put what is in them into pg_default, and drop them", len(spaces))
+		return fmt.Errorf("the cluster has %d custom tablespaces: move their contents to pg_default and drop them", len(spaces))
 	}
 	return nil
 }

@@ -116,7 +116,7 @@ func TestMoveThatIsKilledBetweenTwoRenames(t *testing.T) {
 
 	t.Run("what was not complete is neither taken nor removed", func(t *testing.T) {
 		_, err := embeddedpg.Start(t.Context(), embeddedpg.Options{DataDir: dir})
-		if err == nil || !strings.Contains(err.Error(), "not complete; nothing was changed") {
+		if err == nil || !strings.Contains(err.Error(), "incomplete upgrade; nothing was changed") {
 			t.Errorf("got %v", err)
 		}
 		if _, err := os.Stat(filepath.Join(dir, "moving", "data", "PG_VERSION")); err != nil {

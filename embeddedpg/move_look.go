@@ -14,11 +14,10 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// sizes are relations by name, and how long their main files are.
+// sizes maps relation names to the sizes of their main forks.
 type sizes map[string]int64
 
-// old starts the cluster that is there, so that it recovers what a power cut left, and
-// looks at it.
+// old starts the old cluster, which completes any crash recovery, and records its relation sizes.
 func (m *move) old(ctx context.Context) (was sizes, err error) {
 	if err := clearStalePid(ctx, m.data, m.Log); err != nil {
 		return nil, err
@@ -28,22 +27,22 @@ func (m *move) old(ctx context.Context) (was sizes, err error) {
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("look at the cluster of PostgreSQL %d: %w", m.from.major, err)
+		return nil, fmt.Errorf("inspect the PostgreSQL %d cluster: %w", m.from.major, err)
 	}
 	if m.control, err = m.readControl(ctx, m.from, m.data); err != nil {
 		return nil, err
 	}
 	if !m.control.clean {
-		return nil, fmt.Errorf("the cluster of PostgreSQL %d was stopped, and is not shut down", m.from.major)
+		return nil, fmt.Errorf("the PostgreSQL %d cluster did not shut down cleanly", m.from.major)
 	}
 	return was, nil
 }
 
-// new starts the new cluster as the gateway would, and looks whether all has come.
+// new starts the new cluster with the gateway's settings and verifies its relation sizes.
 func (m *move) new(ctx context.Context, was sizes) error {
 	quiet := map[string]string{
-		"archive_mode":              "off", // it is thrown away if we are killed: none of its log is archived
-		"synchronous_standby_names": "",    // there is no standby of it yet
+		"archive_mode":              "off", // the cluster may still be discarded
+		"synchronous_standby_names": "",    // it has no standby yet
 	}
 	err := m.serve(ctx, m.next, m.to, quiet, func(ctx context.Context, conn *pgx.Conn) error {
 		is, err := sizesOf(ctx, conn)
@@ -51,13 +50,13 @@ func (m *move) new(ctx context.Context, was sizes) error {
 			return err
 		}
 		if !maps.Equal(was, is) {
-			return fmt.Errorf("tables or indexes differ from the former: %s", difference(was, is))
+			return fmt.Errorf("tables or indexes differ from the old cluster: %s", difference(was, is))
 		}
 		// pg_upgrade carries no statistics before PostgreSQL 18, and not all since.
 		if _, err := conn.Exec(ctx, `analyze`); err != nil {
 			return err
 		}
-		if _, err := conn.Exec(ctx, `drop database if exists postgres`); err != nil { // of initdb; ours has its own name
+		if _, err := conn.Exec(ctx, `drop database if exists postgres`); err != nil { // created by initdb and unused
 			return err
 		}
 		if m.Carried == nil {
@@ -66,13 +65,12 @@ func (m *move) new(ctx context.Context, was sizes) error {
 		return m.Carried(ctx, conn.Config().ConnString(), m.control.system)
 	})
 	if err != nil {
-		return fmt.Errorf("look at the cluster of PostgreSQL %d: %w", m.to.major, err)
+		return fmt.Errorf("inspect the PostgreSQL %d cluster: %w", m.to.major, err)
 	}
 	return nil
 }
 
-// serve runs a server on a cluster while look works with it, and shuts it down. The
-// socket is in our own folder.
+// serve runs a server for a cluster on the private socket while look runs.
 func (m *move) serve(ctx context.Context, cluster string, bin binaries, more map[string]string, look func(context.Context, *pgx.Conn) error) (err error) {
 	s := &Server{dir: m.dir, data: cluster, socket: socketDir{path: m.socket.path}, log: m.Log}
 	if s.url, err = connection(m.dir, m.socket.path); err != nil {
@@ -81,7 +79,7 @@ func (m *move) serve(ctx context.Context, cluster string, bin binaries, more map
 	if err := s.socket.clear(); err != nil {
 		return err
 	}
-	set := map[string]string{"autovacuum": "off"} // nothing changes while it is looked at
+	set := map[string]string{"autovacuum": "off"} // keeps the sizes stable
 	maps.Copy(set, more)
 	if err := s.launch(ctx, bin, m.acct, Options{Settings: set}); err != nil {
 		return err
@@ -99,7 +97,7 @@ func (m *move) serve(ctx context.Context, cluster string, bin binaries, more map
 	return look(ctx, conn)
 }
 
-// sizesOf asks for every table and index that is not the server's own.
+// sizesOf returns the sizes of all user tables and indexes.
 func sizesOf(ctx context.Context, conn *pgx.Conn) (sizes, error) {
 	rows, err := conn.Query(ctx, `
 		select n.nspname || '.' || c.relname, pg_relation_size(c.oid)
@@ -118,7 +116,7 @@ func sizesOf(ctx context.Context, conn *pgx.Conn) (sizes, error) {
 	return all, err
 }
 
-// difference names a few that differ.
+// difference describes up to five differences.
 func difference(was, is sizes) string {
 	var told []string
 	for _, name := range slices.Sorted(maps.Keys(was)) {

@@ -44,7 +44,7 @@ func TestMoveRefused(t *testing.T) {
 
 	t.Run("there is no cluster", func(t *testing.T) {
 		for _, empty := range []string{pgtest.Dir(t), filepath.Join(dir, "nothing")} {
-			if _, err := move(t, embeddedpg.MoveOptions{DataDir: empty, Bin: bin}); err == nil || !strings.Contains(err.Error(), "no PostgreSQL of the gateway's own") {
+			if _, err := move(t, embeddedpg.MoveOptions{DataDir: empty, Bin: bin}); err == nil || !strings.Contains(err.Error(), "no embedded PostgreSQL") {
 				t.Errorf("got %v", err)
 			}
 		}
@@ -89,7 +89,7 @@ func TestMoveRefused(t *testing.T) {
 		if err := os.WriteFile(conf, append(was, "old_snapshot_threshold = 60\n"...), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		refused(t, embeddedpg.MoveOptions{Bin: bin}, "does not take the settings", "old_snapshot_threshold", "is as it was")
+		refused(t, embeddedpg.MoveOptions{Bin: bin}, "rejects the settings", "old_snapshot_threshold", "is intact")
 		if err := os.WriteFile(conf, was, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -102,7 +102,7 @@ func TestMoveRefused(t *testing.T) {
 				cancel()
 			}
 		}})
-		if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "is as it was") {
+		if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "is intact") {
 			t.Errorf("got %v", err)
 		}
 		stop(t, startWhatIsThere(t, dir, bin, false))

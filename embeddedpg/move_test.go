@@ -140,14 +140,14 @@ func TestMove(t *testing.T) {
 	t.Run("there is no way back, and none to where it is", func(t *testing.T) {
 		t.Setenv("EDIGW_PG_BIN", bin)
 		t.Setenv("PATH", os.Getenv("PATH"))
-		if _, err := move(t, embeddedpg.MoveOptions{DataDir: dir}); err == nil || !strings.Contains(err.Error(), "nothing newer was found") {
+		if _, err := move(t, embeddedpg.MoveOptions{DataDir: dir}); err == nil || !strings.Contains(err.Error(), "no newer version was found") {
 			t.Errorf("got %v", err)
 		}
 		older, err := filepath.Glob("/usr/lib/postgresql/" + major + "/bin")
 		if err != nil || len(older) != 1 {
 			t.Fatalf("PostgreSQL %s is not where Debian has it: %v", major, err)
 		}
-		if _, err := move(t, embeddedpg.MoveOptions{DataDir: dir, Bin: older[0]}); err == nil || !strings.Contains(err.Error(), "does not go back to "+major) {
+		if _, err := move(t, embeddedpg.MoveOptions{DataDir: dir, Bin: older[0]}); err == nil || !strings.Contains(err.Error(), "cannot be downgraded to "+major) {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -17,12 +17,12 @@ import (
 	"syscall"
 )
 
-// control is what a cluster's control file says.
+// control holds fields of a cluster's control file.
 type control struct {
-	system  int64 // its identifier
-	clean   bool  // it is shut down
+	system  int64 // system identifier
+	clean   bool  // shut down cleanly
 	sums    bool  // pages have checksums
-	segment int   // megabytes of a file of the write-ahead log
+	segment int   // WAL segment size in megabytes
 }
 
 func (m *move) readControl(ctx context.Context, bin binaries, cluster string) (c control, err error) {
@@ -48,14 +48,13 @@ func (m *move) readControl(ctx context.Context, bin binaries, cluster string) (c
 	c.sums = sums != "0"
 	bytes, err := strconv.Atoi(segment)
 	if err != nil || c.system == 0 || sums == "" {
-		return c, fmt.Errorf("pg_controldata says of %s neither its system identifier nor its sizes", cluster)
+		return c, fmt.Errorf("pg_controldata reported no system identifier or sizes for %s", cluster)
 	}
 	c.segment = bytes >> 20
 	return c, nil
 }
 
-// fresh makes the new cluster as the old one was made. Locale and encoding are taken
-// over by pg_upgrade itself.
+// fresh creates the new cluster with the options of the old one. pg_upgrade carries over the locale and encoding.
 func (m *move) fresh(ctx context.Context) error {
 	if err := m.acct.mkdir(m.next, 0o700); err != nil {
 		return err
@@ -64,7 +63,7 @@ func (m *move) fresh(ctx context.Context) error {
 	switch {
 	case m.control.sums:
 		args = append(args, "-k")
-	case m.to.major >= 18: // they are on by default since
+	case m.to.major >= 18: // checksums are the default from version 18
 		args = append(args, "--no-data-checksums")
 	}
 	password, err := os.ReadFile(passwordFile(m.dir))
@@ -73,47 +72,45 @@ func (m *move) fresh(ctx context.Context) error {
 		if err := m.acct.write(filepath.Join(m.in, "password"), []byte(text+"\n")); err != nil {
 			return err
 		}
-		// For the tools that pg_upgrade starts. It goes with the folder.
+		// For the tools that pg_upgrade starts. It is removed with the working directory.
 		if err := m.acct.write(m.passFile(), []byte("*:*:*:"+User+":"+text+"\n")); err != nil {
 			return err
 		}
 		args = append(args, "--auth-local=scram-sha-256", "--pwfile="+filepath.Join(m.in, "password"))
 	} else {
-		args = append(args, "--auth-local=trust") // of a server without durability, which has no password
+		args = append(args, "--auth-local=trust") // an Unsafe server has no password
 	}
 	if err := m.tool(ctx, m.to, "initdb", args, nil, nil); err != nil {
 		return err
 	}
-	// The gateway's database is the one that initdb calls postgres, renamed, and
-	// pg_upgrade keeps its oid. The tools want a postgres in the new cluster, so there
-	// is one elsewhere until all is done.
+	// The gateway's database is initdb's "postgres" renamed, and pg_upgrade preserves its OID. The tools need a
+	// database named postgres in the new cluster, so it is recreated with another OID.
 	const free = "4000000000"
 	return m.single(ctx, "drop database postgres;\ncreate database postgres template template0 oid = "+free+";\n")
 }
 
 func (m *move) passFile() string { return filepath.Join(m.in, "pgpass") }
 
-// single runs statements on the new cluster, a line each, where no server runs.
+// single runs statements, one per line, on the stopped new cluster in single-user mode.
 func (m *move) single(ctx context.Context, sql string) error {
 	return m.tool(ctx, m.to, "postgres", []string{"--single", "-j", "-D", m.next, "template1"}, strings.NewReader(strings.ReplaceAll(sql, ";\n", ";\n\n")), nil)
 }
 
-// settingsFit has the newer server read the configuration, which is that of its command
-// line and what stands in the files of the old cluster.
+// settingsFit checks that the new version accepts the gateway's settings and the old cluster's configuration files.
 func (m *move) settingsFit(ctx context.Context) error {
 	for _, name := range []string{"postgresql.conf", "postgresql.auto.conf"} {
 		args := append([]string{"-C", "server_version", "-D", m.next}, settings(Options{})...)
 		args = append(args, "-c", "config_file="+filepath.Join(m.data, name))
 		if err := m.tool(ctx, m.to, "postgres", args, nil, nil); err != nil {
-			return fmt.Errorf("PostgreSQL %d does not take the settings, those of the gateway and of %s: %w", m.to.major, name, err)
+			return fmt.Errorf("PostgreSQL %d rejects the settings of the gateway or of %s: %w", m.to.major, name, err)
 		}
 	}
 	return nil
 }
 
-// pgUpgrade runs pg_upgrade, which starts one server at a time on our own socket.
+// pgUpgrade runs pg_upgrade, which starts one server at a time on the private socket.
 func (m *move) pgUpgrade(ctx context.Context, more ...string) error {
-	// A schema of many months is one transaction of many locks.
+	// Restoring many partitions takes many locks in one transaction.
 	const locks = "-c max_locks_per_transaction=1024"
 	args := append([]string{
 		"-b", m.from.dir, "-B", m.to.dir, "-d", m.data, "-D", m.next, "-U", User,
@@ -134,11 +131,11 @@ func (m *move) pgUpgrade(ctx context.Context, more ...string) error {
 
 var logName = regexp.MustCompile(`"([^"]+\.(?:log|txt))"`)
 
-// logOf gives the end of the file that pg_upgrade refers to.
+// logOf returns the end of the log file that pg_upgrade's output refers to.
 func (m *move) logOf(said string) string {
 	name := logName.FindStringSubmatch(said)
 	if name == nil {
-		for line := range strings.Lines(said) { // a report stands on a line of its own
+		for line := range strings.Lines(said) { // a report's path is on its own line
 			if line = strings.TrimSpace(line); strings.HasPrefix(line, m.next) && strings.HasSuffix(line, ".txt") {
 				name = []string{line, line}
 			}
@@ -166,14 +163,14 @@ func (m *move) sums(ctx context.Context) error {
 	if err := m.tool(ctx, m.to, "pg_checksums", []string{"--check", "-D", m.next}, nil, nil); err != nil {
 		return err
 	}
-	m.Say("the checksum of every page is right")
+	m.Say("verified the checksum of every page")
 	return nil
 }
 
-// settings carries what somebody has set in the old cluster.
+// settings copies the old cluster's configuration files.
 func (m *move) settings() error {
 	for _, name := range []string{"postgresql.conf", "postgresql.auto.conf", "pg_hba.conf", "pg_ident.conf"} {
-		// Both clusters are another account's: no link of its leads us to files of ours.
+		// The clusters belong to another account, so a symbolic link there must not be followed.
 		f, err := os.OpenFile(filepath.Join(m.data, name), os.O_RDONLY|syscall.O_NOFOLLOW, 0)
 		if err != nil {
 			return err
@@ -193,8 +190,8 @@ func (m *move) settings() error {
 	return syncDir(m.next)
 }
 
-// tool runs one of PostgreSQL's programs as its account, in a folder of its own, and
-// ends it when ctx ends. It dies with us, where the kernel sees to that.
+// tool runs a PostgreSQL program as the server's account in the working directory. The program is killed when ctx ends
+// and, on Linux, when this process ends.
 func (m *move) tool(ctx context.Context, bin binaries, name string, args []string, in *strings.Reader, line func(string)) error {
 	cmd := exec.Command(filepath.Join(bin.dir, name), args...)
 	cmd.Dir = filepath.Join(m.in, "work")
@@ -221,7 +218,7 @@ func (m *move) tool(ctx context.Context, bin binaries, name string, args []strin
 	if err := <-started; err != nil {
 		return errors.Join(fmt.Errorf("%s: %w", name, err), r.Close())
 	}
-	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() }) // it may have ended by itself
+	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() }) // it may have exited already
 	defer stop()
 	var said tail
 	lines := bufio.NewScanner(r)

@@ -8,8 +8,7 @@ import (
 	"syscall"
 )
 
-// commandLine gives the arguments of a live process, nothing for a zombie or
-// none.
+// commandLine returns the arguments of a live process. They are empty for a zombie or an unused PID.
 func commandLine(pid int) []string {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
 	if err != nil {
@@ -18,12 +17,12 @@ func commandLine(pid int) []string {
 	return strings.Split(string(b), "\x00")
 }
 
-// processes gives the command lines of all live processes, their arguments apart by NUL.
+// processes returns the NUL-separated command lines of all live processes.
 func processes() map[int]string {
 	all := map[int]string{}
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
-		return all // without /proc nothing can be found, and nothing was started that outlives us
+		return all // without /proc there is nothing to find
 	}
 	for _, e := range entries {
 		pid, err := strconv.Atoi(e.Name())
@@ -37,9 +36,9 @@ func processes() map[int]string {
 	return all
 }
 
-// dieWithUs has the kernel send SIGINT, postgres's fast stop, when the thread
-// that starts the child ends. The caller keeps that thread locked.
+// dieWithUs makes the kernel send SIGINT (fast shutdown) to the child when the thread that started it ends. The caller
+// keeps that thread locked.
 func dieWithUs(attr *syscall.SysProcAttr) { attr.Pdeathsig = syscall.SIGINT }
 
-// endWithUs has it send SIGKILL, to a tool that leaves only what is thrown away.
+// endWithUs does the same with SIGKILL, for tools whose partial output is discarded.
 func endWithUs(attr *syscall.SysProcAttr) { attr.Pdeathsig = syscall.SIGKILL }

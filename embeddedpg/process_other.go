@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// commandLine gives the arguments of a live process, nothing for none.
+// commandLine returns the arguments of a live process, or nil.
 func commandLine(pid int) []string {
 	out, err := exec.Command("ps", "-o", "command=", "-p", strconv.Itoa(pid)).Output()
 	if err != nil {
@@ -18,14 +18,14 @@ func commandLine(pid int) []string {
 	return strings.Fields(string(out))
 }
 
-// dieWithUs does nothing where the kernel has no such signal: a postgres whose
-// gateway was killed then runs on, and the next start says so.
+// dieWithUs does nothing without a parent-death signal. The postgres of a killed gateway keeps running, and the next
+// start reports it.
 func dieWithUs(*syscall.SysProcAttr) {}
 
 // endWithUs does nothing, likewise.
 func endWithUs(*syscall.SysProcAttr) {}
 
-// processes gives the command lines of all live processes, their arguments apart by NUL.
+// processes returns the NUL-separated command lines of all live processes.
 func processes() map[int]string {
 	all := map[int]string{}
 	out, err := exec.Command("ps", "-axo", "pid=,command=").Output()

@@ -57,7 +57,7 @@ func TestFolderThatIsNoCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := embeddedpg.Start(t.Context(), embeddedpg.Options{DataDir: dir})
-	if err == nil || !strings.Contains(err.Error(), "holds no PostgreSQL cluster") {
+	if err == nil || !strings.Contains(err.Error(), "contains no PostgreSQL cluster") {
 		t.Errorf("got %v", err)
 	}
 	if b, err := os.ReadFile(filepath.Join(dir, "data", "thesis.txt")); string(b) != "only copy" {

@@ -15,11 +15,10 @@ import (
 	"time"
 )
 
-// Restore puts a backup in the place of what is in dataDir, which is moved aside and
-// never deleted. The backup is verified, copied and started beside it first, and ready is
-// asked with its URL: until it agrees nothing is replaced. It fails with *InUseError where
-// a server runs in dataDir, and with *VersionError where no PostgreSQL here fits. aside is
-// "" where there was no cluster.
+// Restore replaces the cluster in dataDir with the backup in from. It first verifies the backup, copies it beside
+// dataDir, starts it and calls ready with its URL; nothing is replaced unless ready returns nil. The old directory is
+// never deleted: aside is its new path, or "" if it held no cluster. Restore fails with *InUseError if a server is
+// running in dataDir, and with *VersionError if no installed version matches the backup.
 func Restore(ctx context.Context, from, dataDir string, log *slog.Logger, ready func(url string) error) (aside string, err error) {
 	dir, err := filepath.Abs(dataDir)
 	if err == nil {
@@ -51,7 +50,7 @@ func restore(ctx context.Context, from, dir string, log *slog.Logger, ready func
 		return "", err
 	}
 	beside := dir + restoring
-	if err := os.RemoveAll(beside); err != nil { // of a restore that was broken off
+	if err := os.RemoveAll(beside); err != nil { // left by an interrupted restore
 		return "", err
 	}
 	err = acct.bring(from, beside)
@@ -64,7 +63,7 @@ func restore(ctx context.Context, from, dir string, log *slog.Logger, ready func
 	return takePlace(dir, beside)
 }
 
-// verifyBackup holds a backup against the checksums it was made with.
+// verifyBackup checks a backup against its manifest.
 func verifyBackup(ctx context.Context, from string) error {
 	data := filepath.Join(from, "data")
 	version, err := clusterVersion(data)
@@ -72,7 +71,7 @@ func verifyBackup(ctx context.Context, from string) error {
 		return err
 	}
 	if version == 0 {
-		return fmt.Errorf("%s holds no backup", from)
+		return fmt.Errorf("%s contains no backup", from)
 	}
 	bin, err := find("", version)
 	if mismatch, ok := errors.AsType[*VersionError](err); ok {
@@ -101,7 +100,7 @@ func (a account) bring(from, to string) error {
 		case d.IsDir():
 			return a.mkdir(filepath.Join(to, name), 0o700)
 		case !d.Type().IsRegular():
-			return fmt.Errorf("%s is no file: a backup of `edigw backup` has none such", path)
+			return fmt.Errorf("%s is not a regular file, so it was not written by `edigw backup`", path)
 		}
 		return a.copyFile(path, filepath.Join(to, name))
 	})
@@ -112,7 +111,7 @@ func (a account) bring(from, to string) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(passwordFile(to), password, 0o600) // ours, not the server's
+	return os.WriteFile(passwordFile(to), password, 0o600) // owned by the gateway, not the server
 }
 
 func (a account) copyFile(from, to string) (err error) {
@@ -135,7 +134,7 @@ func (a account) copyFile(from, to string) (err error) {
 	return a.own(to)
 }
 
-// try starts what was copied, which recovers it to the end of the backup, and asks.
+// try starts the copy, which recovers to the end of the backup, and calls ready.
 func try(ctx context.Context, dir string, log *slog.Logger, ready func(url string) error) (err error) {
 	s, err := Start(ctx, Options{DataDir: dir, Log: log})
 	if err != nil {
@@ -149,10 +148,9 @@ func try(ctx context.Context, dir string, log *slog.Logger, ready func(url strin
 	return ready(s.URL())
 }
 
-// takePlace moves what is in dir aside and beside in its place, in one step where the
-// file system has it. Where it has not, a process that is killed between two leaves no
-// folder, which the next Start sees. What stands aside under its name is never cleared up,
-// whichever of the two it is.
+// takePlace sets dir aside and moves beside into its place, atomically if the file system allows. Otherwise a process
+// killed between the two renames leaves no directory, which the next Start detects. The directory named aside is never
+// cleaned up automatically, because it may hold either cluster.
 func takePlace(dir, beside string) (aside string, err error) {
 	aside = dir + before + time.Now().UTC().Format("20060102T150405.000")
 	if err := os.Rename(beside, aside); err != nil {
@@ -164,7 +162,7 @@ func takePlace(dir, beside string) (aside string, err error) {
 		if err = os.Rename(aside, beside); err == nil {
 			err = renameBoth(dir, beside, aside)
 		}
-	case err != nil: // as where dir is a file system of its own
+	case err != nil: // for example, dir is a mount point
 		err = errors.Join(fmt.Errorf("nothing was changed: %w", err), os.RemoveAll(aside))
 	}
 	if err != nil {
@@ -176,10 +174,10 @@ func takePlace(dir, beside string) (aside string, err error) {
 	if version, err := clusterVersion(filepath.Join(aside, "data")); err != nil || version > 0 {
 		return aside, err
 	}
-	if _, err := os.Lstat(moving(aside)); err == nil { // a move that was cut off may have the cluster there
+	if _, err := os.Lstat(moving(aside)); err == nil { // an interrupted upgrade may hold the cluster there
 		return aside, nil
 	}
-	if _, err := os.Stat(filepath.Join(aside, "data")); errors.Is(err, fs.ErrNotExist) { // the folder was made for its lock
+	if _, err := os.Stat(filepath.Join(aside, "data")); errors.Is(err, fs.ErrNotExist) { // the directory held only the lock
 		return "", os.RemoveAll(aside)
 	}
 	return aside, nil
@@ -196,21 +194,20 @@ func renameBoth(dir, beside, aside string) error {
 	return nil
 }
 
-// Names of what stands beside a folder: what is being restored, and what was there before.
+// Suffixes of the directory being restored and of the one it replaced.
 const (
 	restoring = ".restoring"
 	before    = ".before-"
 )
 
-// notCutOff refuses to make a cluster in dir where a restore was cut off between two
-// steps: an empty one would tell each partner that nobody knows him, and take each
-// delivery for a new one.
+// notCutOff refuses to create a cluster in dir after an interrupted restore. An empty cluster would reject every
+// partner and, once configured, treat duplicates as new.
 func notCutOff(dir string) error {
 	version, err := clusterVersion(filepath.Join(dir, "data"))
 	if err != nil || version > 0 {
 		return err
 	}
-	if _, err := os.Lstat(moving(dir)); err == nil { // which settle puts in its place
+	if _, err := os.Lstat(moving(dir)); err == nil { // settle recovers this case
 		return nil
 	}
 	near, err := os.ReadDir(filepath.Dir(dir))
@@ -230,5 +227,6 @@ func notCutOff(dir string) error {
 	if len(left) == 0 {
 		return nil
 	}
-	return fmt.Errorf("there is no cluster, and beside it stands what a restore has left that is under way or was cut off: %s; no empty one is made: restore again, or put the folder that is to be used in its place; to begin with nothing move them elsewhere", strings.Join(left, ", "))
+	return fmt.Errorf("no cluster found, but a restore is running or was interrupted (%s): restore again, "+
+		"or rename the directory to use into place; to start with an empty database, move these directories elsewhere", strings.Join(left, ", "))
 }

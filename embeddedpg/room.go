@@ -12,11 +12,10 @@ import (
 	"syscall"
 )
 
-// spare is what a move needs beside the copy: a new cluster, its write-ahead log, the
-// schema as text.
+// spare is the space that an upgrade needs besides the copy: a new cluster, its write-ahead log and the schema dump.
 const spare = 256 << 20
 
-// room looks whether a second copy fits, and gives the size of the first.
+// room checks that a copy of the cluster fits, and returns the cluster's size.
 func (m *move) room() (int64, error) {
 	used, err := used(m.data)
 	if err != nil {
@@ -27,14 +26,14 @@ func (m *move) room() (int64, error) {
 		return used, err
 	}
 	need := uint64(used) + spare
-	m.Say(fmt.Sprintf("%d MB are copied; %d MB are free", used>>20, free>>20))
+	m.Say(fmt.Sprintf("%d MB to copy, %d MB free", used>>20, free>>20))
 	if free < need {
-		return used, fmt.Errorf("%d MB are needed in %s, and %d MB are free; nothing was changed: make room, and move again", need>>20, m.dir, free>>20)
+		return used, fmt.Errorf("%d MB are needed in %s, but only %d MB are free; nothing was changed: free some space and retry", need>>20, m.dir, free>>20)
 	}
 	return used, nil
 }
 
-// used is how much a cluster takes up, without its write-ahead log, which is not copied.
+// used returns the size of a cluster without its write-ahead log, which is not copied.
 func used(data string) (sum int64, err error) {
 	err = filepath.WalkDir(data, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {

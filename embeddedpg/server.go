@@ -1,13 +1,8 @@
-// Package embeddedpg runs the PostgreSQL binaries of this machine as a child
-// of the gateway, for the case that no database URL is given.
+// Package embeddedpg runs the locally installed PostgreSQL as a child process, for gateways without a database URL.
 //
-// It runs postgres itself, not pg_ctl, and it listens on a Unix socket in a
-// private folder only. It never deletes a data directory: one of another major
-// version is an error that says what to do, and Move takes it to a newer one when
-// somebody asks for that, and keeps the former. It downloads
-// nothing: missing binaries are an error that names the package to install.
-// fergusstrange/embedded-postgres does the opposite of both, and cannot run as
-// root, which is why these few files exist.
+// The server listens only on a Unix socket in a private directory. The package never deletes a data directory: a
+// cluster of another major version is an error, and Move upgrades it on request and keeps the old one. It downloads
+// nothing, and it works as root. These are the reasons for not using fergusstrange/embedded-postgres.
 package embeddedpg
 
 import (
@@ -27,57 +22,54 @@ import (
 	"time"
 )
 
-// User and Database are the role and the database that Start makes.
+// User and Database are the role and the database that Start creates.
 const (
 	User     = "edigw"
 	Database = "edigw"
 )
 
-// Options say where the server lives and how it runs.
+// Options configures Start.
 type Options struct {
-	// DataDir holds everything of the server: data/ (the cluster), run/ (the
-	// socket), password and lock. It is made when absent.
+	// DataDir holds data/ (the cluster), run/ (the socket), the password and the lock. It is created if necessary.
 	DataDir string
 
-	// Bin is the folder with postgres and initdb. Empty: EDIGW_PG_BIN, then
-	// PATH and the usual places.
+	// Bin is the directory with postgres and initdb. If it is empty, Start uses EDIGW_PG_BIN, or searches PATH and the
+	// usual installation directories.
 	Bin string
 
-	// Log gets the server's own lines. Nil: nothing is logged.
+	// Log receives the server's log lines. Nil discards them.
 	Log *slog.Logger
 
-	// Unsafe turns off everything that makes a COMMIT survive a power cut, and
-	// the password. For tests only.
+	// Unsafe disables durability and password authentication. It is for tests only.
 	Unsafe bool
 
-	// Settings are added to the server's configuration and win over ours.
+	// Settings are server parameters that override the defaults.
 	Settings map[string]string
 }
 
-// Server is a running child.
+// Server is a running PostgreSQL server.
 type Server struct {
 	dir    string
-	data   string // the cluster: dir/data, but while it is moved
+	data   string // the cluster: dir/data, except during an upgrade
 	url    string
 	child  *child
 	lock   *os.File
 	socket socketDir
 	log    *slog.Logger
 
+	created bool // Start has just run initdb
+
 	stopping sync.Once
 	stopped  error
 }
 
-// silence bounds how long a started server may say nothing at all. A server
-// that answers "starting up" is recovering, and is waited for as long as ctx
-// allows: killing a recovery only makes the next one longer.
+// silence limits how long a started server may stay unreachable. A server in recovery is awaited for as long as the
+// context allows, because killing it only prolongs the next recovery.
 const silence = time.Minute
 
-// Start makes the cluster if there is none, starts it and waits until it
-// answers. It fails with *InUseError when another process holds the folder,
-// with *VersionError when the cluster is of another major version, and with
-// *NotFoundError when there are no binaries; in none of these cases is
-// anything changed.
+// Start creates the cluster if necessary, starts it and waits until it accepts connections. It returns *InUseError if
+// another process holds the directory, *VersionError if the cluster's major version is not installed, and
+// *NotFoundError if PostgreSQL is not installed. In these cases nothing is changed.
 func Start(ctx context.Context, opts Options) (*Server, error) {
 	if opts.DataDir == "" {
 		return nil, errors.New("embedded PostgreSQL: no data directory given")
@@ -128,6 +120,11 @@ func (s *Server) start(ctx context.Context, opts Options) (err error) {
 			return err
 		}
 	}
+	version, err := clusterVersion(s.data)
+	if err != nil {
+		return err
+	}
+	s.created = version == 0
 	if err := initCluster(ctx, s.dir, bin, acct, opts.Unsafe); err != nil {
 		return err
 	}
@@ -182,16 +179,16 @@ func (s *Server) launch(ctx context.Context, bin binaries, acct account, opts Op
 	}
 }
 
-// URL is the connection URL of the database, for pgx and libpq.
+// URL returns the connection URL of the database, for pgx and libpq.
 func (s *Server) URL() string { return s.url }
 
-// Pid is the process id of the postmaster.
+// Pid returns the process ID of the postmaster.
 func (s *Server) Pid() int { return s.child.cmd.Process.Pid }
 
-// Exited is closed when postgres has ended, asked or not.
+// Exited returns a channel that is closed when postgres exits for any reason.
 func (s *Server) Exited() <-chan struct{} { return s.child.exited }
 
-// Err says why postgres ended. It is nil while it runs and after a clean stop.
+// Err returns the reason why postgres exited. It is nil while postgres runs and after a clean stop.
 func (s *Server) Err() error {
 	select {
 	case <-s.child.exited:
@@ -201,10 +198,9 @@ func (s *Server) Err() error {
 	}
 }
 
-// Stop ends the server: transactions are rolled back, everything committed is
-// flushed. When ctx ends first, postgres is stopped hard, and the next start
-// recovers from the write-ahead log. Stop of a server that has ended or was stopped
-// is fine.
+// Stop performs a fast shutdown, which rolls back open transactions and writes a checkpoint. If ctx ends first, it
+// forces an immediate shutdown, and the next start recovers from the write-ahead log. Stop may be called repeatedly
+// and after the server has exited.
 func (s *Server) Stop(ctx context.Context) error {
 	s.stopping.Do(func() {
 		err := s.child.stop(ctx)
@@ -217,9 +213,8 @@ func (s *Server) Stop(ctx context.Context) error {
 	return s.stopped
 }
 
-// URL gives the connection URL of the server that another process runs in
-// dataDir, or fs.ErrNotExist when none was ever made there. It does not
-// connect.
+// URL returns the connection URL of the server in dataDir, without connecting. The error wraps fs.ErrNotExist if there
+// is no cluster.
 func URL(dataDir string) (string, error) {
 	dir, err := filepath.Abs(dataDir)
 	if err != nil {

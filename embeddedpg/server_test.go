@@ -1,6 +1,7 @@
 package embeddedpg_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -238,4 +239,17 @@ func mover(dir string) {
 	})
 	fmt.Println("not killed:", err)
 	os.Exit(1)
+}
+
+func TestHealthyStartLogsNoWarning(t *testing.T) {
+	t.Parallel()
+	dir := pgtest.Dir(t)
+	for _, kind := range []string{"first", "second"} {
+		var logged bytes.Buffer
+		log := slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelWarn}))
+		stop(t, start(t, embeddedpg.Options{DataDir: dir, Log: log}))
+		if logged.Len() > 0 {
+			t.Errorf("the %s start logged:\n%s", kind, &logged)
+		}
+	}
 }

@@ -5,16 +5,15 @@ import (
 	"slices"
 )
 
-// settings are the command-line arguments that configure the server. They are
-// given at every start instead of being written into postgresql.conf, so that
-// a new version of the gateway changes them for a cluster that is there.
+// settings returns the server's parameters as command-line arguments. They are not written to postgresql.conf, so
+// that a new release can change them for an existing cluster.
 func settings(opts Options) []string {
 	s := map[string]string{
 		"listen_addresses":        "",
 		"unix_socket_permissions": "0700",
 		"cluster_name":            "edigw",
 
-		// No acknowledgement leaves before its row is durable.
+		// Acknowledgements are sent only after a durable commit.
 		"fsync":              "on",
 		"full_page_writes":   "on",
 		"synchronous_commit": "on",
@@ -26,12 +25,12 @@ func settings(opts Options) []string {
 		"checkpoint_timeout":              "15min",
 		"wal_compression":                 "lz4",
 		"default_toast_compression":       "lz4",
-		"jit":                             "off", // costs more than it gives on short statements
+		"jit":                             "off", // slows down short statements
 		"max_parallel_workers_per_gather": "0",   // needs shared memory that containers do not have
 		"track_io_timing":                 "on",
 
-		// The statement of a gateway that is gone ends, also when the
-		// postmaster was killed: until it does no other one can start.
+		// Abort the statements of a dead gateway. After a postmaster is killed, its
+		// orphaned backends prevent a new one from starting.
 		"client_connection_check_interval": "1s",
 
 		// Times are UTC; the log carries no values and no statements.

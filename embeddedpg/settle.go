@@ -16,13 +16,13 @@ import (
 	"time"
 )
 
-// moving is the folder in which a move works.
+// moving returns the working directory of an upgrade.
 func moving(dir string) string { return filepath.Join(dir, "moving") }
 
-// ready stands in it when the new cluster is complete.
+// readyMark returns the file that marks the new cluster as complete.
 func readyMark(dir string) string { return filepath.Join(moving(dir), "complete") }
 
-// keptName is a folder for the cluster of a former version that is not there yet.
+// keptName returns an unused directory name for the old cluster.
 func keptName(dir string, major int) (string, error) {
 	for n := 1; ; n++ {
 		name := filepath.Join(dir, fmt.Sprintf("data-%d", major))
@@ -37,7 +37,7 @@ func keptName(dir string, major int) (string, error) {
 	}
 }
 
-// change puts the new cluster where the old one is, and keeps that aside.
+// change puts the new cluster in place and sets the old one aside.
 func (m *move) change() (kept string, err error) {
 	if err := syncDir(m.next); err != nil {
 		return "", err
@@ -53,7 +53,7 @@ func (m *move) change() (kept string, err error) {
 	}
 	m.Hook("complete")
 	err = exchange(m.data, m.next)
-	if errors.Is(err, errors.ErrUnsupported) { // two renames; settle knows what stands between them
+	if errors.Is(err, errors.ErrUnsupported) { // settle recovers from a crash between the two renames
 		if err := os.Rename(m.data, kept); err != nil {
 			return "", err
 		}
@@ -76,7 +76,7 @@ func (m *move) change() (kept string, err error) {
 	return kept, syncDir(m.dir)
 }
 
-// writeSynced writes a file that is there after a power cut.
+// writeSynced writes a file durably.
 func writeSynced(path string, b []byte) error {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
@@ -88,18 +88,13 @@ func writeSynced(path string, b []byte) error {
 
 // leftover is what settle found.
 type leftover struct {
-	was  bool   // a move had been cut off
-	kept string // it had come to its end: the folder of the former cluster
+	was  bool   // an upgrade was interrupted
+	kept string // the old cluster's directory, if the upgrade had succeeded
 }
 
-// settle clears up after a move that was cut off, and reports whether there was one. The
-// caller holds the folder. What the move's processes still do is ended first. Then:
-//
-//   - the cluster that is there is the older: it stands, and what was half made beside it goes;
-//   - it is the newer: it stands, and the older one beside it is kept aside;
-//   - none is there, between two renames: the new one, which is complete, goes in.
-//
-// No other cluster is ever removed.
+// settle cleans up after an interrupted upgrade. The caller holds the lock. It stops leftover processes, then looks at
+// the cluster in place. If that is the old one, the partial copy is removed. If it is the new one, the old one is set
+// aside. If there is none, the complete new cluster is moved in. No other cluster is ever removed.
 func settle(ctx context.Context, dir string, log *slog.Logger) (found leftover, err error) {
 	in, data := moving(dir), filepath.Join(dir, "data")
 	next := filepath.Join(in, "data")
@@ -132,7 +127,7 @@ func settle(ctx context.Context, dir string, log *slog.Logger) (found leftover, 
 		}
 		found.kept = string(mark)
 	case here == 0:
-		return found, fmt.Errorf("%s is gone, and %s is what a move has left that was not complete; nothing was changed: put the cluster back that was there", data, in)
+		return found, fmt.Errorf("%s is missing and %s holds an incomplete upgrade; nothing was changed: put the original cluster back", data, in)
 	case other > 0 && other < here:
 		if found.kept, err = keptName(dir, other); err != nil {
 			return found, err
@@ -141,10 +136,11 @@ func settle(ctx context.Context, dir string, log *slog.Logger) (found leftover, 
 			return found, err
 		}
 	case other == here:
-		return found, fmt.Errorf("%s and %s are both of PostgreSQL %d; nothing was changed: take the one away that is not the gateway's", data, next, here)
+		return found, fmt.Errorf("%s and %s are both PostgreSQL %d clusters; nothing was changed: move away the one "+
+			"that is not the gateway's", data, next, here)
 	}
 	if found.kept != "" {
-		log.Warn("a move to another major version of PostgreSQL was cut off when it had done all: the former cluster is kept aside", "folder", found.kept)
+		log.Warn("completed an interrupted PostgreSQL upgrade; the old cluster is kept", "folder", found.kept)
 	}
 	if short := socketPath(in); filepath.Dir(short) != in {
 		if err := os.RemoveAll(short); err != nil {
@@ -154,14 +150,12 @@ func settle(ctx context.Context, dir string, log *slog.Logger) (found leftover, 
 	return found, errors.Join(syncDir(dir), os.RemoveAll(in), syncDir(dir))
 }
 
-// programs are those that a move starts, and that these start; sh stands before some.
+// programs lists what an upgrade starts directly or indirectly. Some are started through sh.
 var programs = []string{"postgres", "initdb", "pg_ctl", "pg_upgrade", "pg_dump", "pg_dumpall", "pg_restore", "psql", "vacuumdb",
 	"pg_controldata", "pg_resetwal", "pg_checksums", "sh"}
 
-// endOrphans ends what a move has left running whose process was killed: pg_upgrade
-// starts servers that outlive it. Each names the move's folder, or its socket, on its
-// command line. The servers are shut down, so that the cluster that is there needs
-// no recovery.
+// endOrphans stops the processes of a killed upgrade; pg_upgrade starts servers that outlive it. They are recognised
+// by the working directory or socket on their command line. Servers are shut down cleanly to avoid crash recovery.
 func endOrphans(ctx context.Context, in string) error {
 	begun := time.Now()
 	for told := map[int]bool{}; ; {
@@ -177,25 +171,25 @@ func endOrphans(ctx context.Context, in string) error {
 				continue
 			}
 			told[pid] = true
-			signal := syscall.SIGKILL // a tool: what it made is thrown away
+			signal := syscall.SIGKILL // a tool, whose output is discarded
 			if program == "postgres" {
 				if signal = syscall.SIGINT; time.Since(begun) > stopping {
 					signal = syscall.SIGQUIT
 				}
 			}
 			if err := syscall.Kill(pid, signal); err != nil && !errors.Is(err, syscall.ESRCH) {
-				return fmt.Errorf("end process %d of a move that was cut off: %w", pid, err)
+				return fmt.Errorf("stop process %d of an interrupted upgrade: %w", pid, err)
 			}
 		}
 		if left == 0 {
 			return nil
 		}
 		if time.Since(begun) > 2*stopping {
-			return fmt.Errorf("process %d of a move that was cut off does not end", left)
+			return fmt.Errorf("process %d of an interrupted upgrade did not exit", left)
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for process %d of a move that was cut off: %w", left, ctx.Err())
+			return fmt.Errorf("wait for process %d of an interrupted upgrade: %w", left, ctx.Err())
 		case <-time.After(20 * time.Millisecond):
 		}
 	}

@@ -20,14 +20,13 @@ const port = "5432"
 // bytes on Linux, 104 on macOS and the BSDs, with a NUL at the end.
 const socketLimit = len(syscall.RawSockaddrUnix{}.Path) - 1
 
-// socketDir is the private folder of the server's socket.
+// socketDir is the private directory of the server's socket.
 type socketDir struct {
 	path  string
-	short bool // stands outside the data directory and goes with the server
+	short bool // outside the data directory; removed when the server stops
 }
 
-// socketPath is dir/run, or a short folder in /tmp named after dir where the
-// socket's path would be too long for the operating system.
+// socketPath returns dir/run or, if the socket path would be too long, a directory in /tmp derived from dir.
 func socketPath(dir string) string {
 	run := filepath.Join(dir, "run")
 	if len(run)+len("/.s.PGSQL.")+len(port) <= socketLimit {
@@ -43,21 +42,20 @@ func makeSocketDir(dir string, acct account) (socketDir, error) {
 	if err := acct.mkdir(s.path, 0o700); err != nil {
 		return s, err
 	}
-	// /tmp is everybody's: a folder that somebody else prepared is not used.
+	// /tmp is shared, so a directory prepared by another user is rejected.
 	st, err := os.Lstat(s.path)
 	if err != nil {
 		return s, err
 	}
 	sys, ok := st.Sys().(*syscall.Stat_t)
 	if !st.IsDir() || st.Mode().Perm() != 0o700 || !ok || int(sys.Uid) != acct.uid {
-		return s, fmt.Errorf("socket folder %s is not a private folder of ours: remove it", s.path)
+		return s, fmt.Errorf("socket directory %s must belong to the server's user and have mode 0700: remove it", s.path)
 	}
 	return s, nil
 }
 
-// clear takes away what a server that was killed has left. Its lock names a
-// process as postmaster.pid does, whose number another one may have by now; the
-// caller holds the folder and has seen that no server runs in it.
+// clear removes the socket and socket lock of a killed server, since the PID in the lock may have been reused. The
+// caller holds the directory lock and has checked that no server is running.
 func (s socketDir) clear() error {
 	for _, name := range []string{".s.PGSQL." + port + ".lock", ".s.PGSQL." + port} {
 		if err := os.Remove(filepath.Join(s.path, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {

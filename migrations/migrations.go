@@ -1,9 +1,7 @@
-// Package migrations holds the schema as numbered SQL files, embedded in the
-// program, and brings a database up to date with them.
+// Package migrations embeds the schema as numbered SQL files and applies them.
 //
-// Migrations only add: the program before runs on the schema after, so that a
-// rolling upgrade needs no stop. There is no way down. schema.sql shows the
-// result; it is made by `make schema` and checked by `make verify`.
+// Migrations only add, so the previous release keeps running on the new schema during a rolling upgrade. There are no
+// down migrations. schema.sql shows the resulting schema; `make schema` regenerates it.
 package migrations
 
 import (
@@ -27,10 +25,8 @@ import (
 //go:embed 0*.sql
 var files embed.FS
 
-// Up applies what the database lacks. Any number of gateways may start at
-// once: one of them applies, the others wait for it, up to five minutes. A
-// file with a lower number than the newest applied one is applied too, since
-// branches are merged in any order.
+// Up applies all pending migrations, including any numbered below the newest applied one. If several gateways call it
+// at once, one migrates and the others wait for up to five minutes.
 func Up(ctx context.Context, pool *pgxpool.Pool, log *slog.Logger) error {
 	return up(ctx, pool, files, log)
 }
@@ -54,7 +50,7 @@ func up(ctx context.Context, pool *pgxpool.Pool, fsys fs.FS, log *slog.Logger) (
 	return nil
 }
 
-// Migration is one file and whether the database has it.
+// Migration is the status of one migration file.
 type Migration struct {
 	Version   int64
 	File      string
@@ -62,7 +58,7 @@ type Migration struct {
 	AppliedAt time.Time // zero unless Applied
 }
 
-// Status lists the migrations of this program in the order of their numbers.
+// Status lists the embedded migrations in version order.
 func Status(ctx context.Context, pool *pgxpool.Pool) (list []Migration, err error) {
 	p, db, err := provider(pool, files)
 	if err != nil {
@@ -84,9 +80,8 @@ func Status(ctx context.Context, pool *pgxpool.Pool) (list []Migration, err erro
 	return list, nil
 }
 
-// Version gives the newest version the database has, 0 for an empty one, and
-// the newest this program knows. A database that is ahead belongs to a newer
-// program, which is no fault.
+// Version returns the newest applied version (0 for an empty database) and the newest embedded one. The database is
+// ahead after a newer release has migrated it, which is not an error.
 func Version(ctx context.Context, pool *pgxpool.Pool) (database, program int64, err error) {
 	p, db, err := provider(pool, files)
 	if err != nil {
@@ -100,8 +95,7 @@ func Version(ctx context.Context, pool *pgxpool.Pool) (database, program int64, 
 	return database, program, nil
 }
 
-// Digest names this set of migrations: a database made from it can be kept and
-// copied until the digest changes.
+// Digest returns a hash of the embedded migrations, for use as the cache key of a migrated database.
 func Digest() (string, error) {
 	names, err := fs.Glob(files, "*.sql")
 	if err != nil {
@@ -118,15 +112,14 @@ func Digest() (string, error) {
 	return hex.EncodeToString(h.Sum(nil))[:16], nil
 }
 
-// provider opens connections of its own, beside the pool's: goose wants a
-// *sql.DB, holds its lock on one connection for long, and must not be cut off
-// by the pool's timeouts.
+// provider opens connections outside the pool, because goose needs a *sql.DB, holds a session lock for a long time,
+// and must not be subject to the pool's timeouts.
 func provider(pool *pgxpool.Pool, fsys fs.FS) (*goose.Provider, *sql.DB, error) {
 	config := pool.Config().ConnConfig
 	for _, timeout := range []string{"lock_timeout", "statement_timeout", "idle_in_transaction_session_timeout"} {
 		delete(config.RuntimeParams, timeout)
 	}
-	// goose polls its lock every 5 s unless told otherwise: here 1 s, 300 times.
+	// Poll the lock every second, 300 times; the default interval is 5 s.
 	locker, err := lock.NewPostgresSessionLocker(lock.WithLockTimeout(1, 300))
 	if err != nil {
 		return nil, nil, err

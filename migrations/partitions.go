@@ -9,13 +9,12 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// IndexPartitions gives indexes of partitioned tables to the partitions that were there
-// before the index was: a migration cannot, since it does not know their names, and PostgreSQL
-// makes no such index concurrently. It mends the indexes of every table that were broken
-// off. It does not stop deliveries, and may be broken off.
+// IndexPartitions builds the indexes of partitioned tables on partitions that predate them, and rebuilds invalid
+// indexes. A migration cannot do this: it does not know the partition names, and PostgreSQL cannot index a
+// partitioned table concurrently.
 //
-// Of a partition of many millions it takes minutes, for which the time limits of other
-// statements are lifted; what another process is at is left to it.
+// It does not block deliveries and is safe to interrupt. A large partition can take minutes, so timeouts are
+// disabled. Tables that another process is indexing are skipped.
 func IndexPartitions(ctx context.Context, pool *pgxpool.Pool) error {
 	conn, err := pool.Acquire(ctx)
 	if err != nil {
@@ -34,73 +33,71 @@ func IndexPartitions(ctx context.Context, pool *pgxpool.Pool) error {
 			and not exists (select from pg_stat_progress_create_index p where p.relid = c.oid)
 		order by c.relname, i.relname`)
 	if err != nil {
-		return fmt.Errorf("look for partitions without an index: %w", err)
+		return fmt.Errorf("find partitions with missing indexes: %w", err)
 	}
 	var of, partition, index, what string
-	var makes []func() error
+	var steps []func() error
 	if _, err := pgx.ForEachRow(rows, []any{&of, &partition, &index, &what}, func() error {
 		parent, table, name, definition := pgx.Identifier{of}.Sanitize(), pgx.Identifier{partition}.Sanitize(), pgx.Identifier{index}.Sanitize(), what
-		makes = append(makes, func() error {
-			err := atLeisure(ctx, conn,
-				`drop index concurrently if exists `+name, // one that was broken off is not valid
+		steps = append(steps, func() error {
+			err := withoutTimeouts(ctx, conn,
+				`drop index concurrently if exists `+name, // an interrupted build leaves an invalid index
 				`create index concurrently `+name+` on `+table+definition)
 			if err == nil {
 				_, err = conn.Exec(ctx, `alter index `+parent+` attach partition `+name)
 			}
 			if err != nil {
-				return fmt.Errorf("give %s its index %s: %w", table, name, err)
+				return fmt.Errorf("index partition %s with %s: %w", table, name, err)
 			}
 			return nil
 		})
 		return nil
 	}); err != nil {
-		return fmt.Errorf("look for partitions without an index: %w", err)
+		return fmt.Errorf("find partitions with missing indexes: %w", err)
 	}
-	for _, make := range makes {
-		if err := make(); err != nil {
+	for _, step := range steps {
+		if err := step(); err != nil {
 			return err
 		}
 	}
-	return mendIndexes(ctx, conn)
+	return rebuildInvalidIndexes(ctx, conn)
 }
 
-// mendIndexes makes those indexes anew that are not valid: a migration that was broken
-// off leaves one, which is written and not read, and the next start takes it for what is
-// to be made. What a making anew that was broken off has left beside them goes. Tables
-// that are somebody else's are left alone, and one index that cannot be made, as a unique
-// one of a person's over rows that are not, keeps no other from it.
-func mendIndexes(ctx context.Context, conn *pgxpool.Conn) error {
+// rebuildInvalidIndexes rebuilds the invalid indexes that interrupted migrations leave, which are maintained but
+// never read, and drops the leftovers of interrupted rebuilds. It skips other roles' tables and continues after a
+// failure.
+func rebuildInvalidIndexes(ctx context.Context, conn *pgxpool.Conn) error {
 	rows, err := conn.Query(ctx, `
 		select c.relname::text, c.relname ~ '_cc(new|old)[0-9]*$'
 		from pg_index x join pg_class c on c.oid = x.indexrelid
 		where c.relkind = 'i' and c.relnamespace = 'public'::regnamespace and not x.indisvalid
-			and pg_has_role(c.relowner, 'usage') -- who makes an index anew has to own it
+			and pg_has_role(c.relowner, 'usage') -- only the owner can reindex
 			and not exists (select from pg_stat_progress_create_index p where p.relid = x.indrelid)
 		order by 1`)
 	if err != nil {
-		return fmt.Errorf("look for indexes that were broken off: %w", err)
+		return fmt.Errorf("find invalid indexes: %w", err)
 	}
 	var name string
-	var beside bool
-	var makes []func() error
-	if _, err := pgx.ForEachRow(rows, []any{&name, &beside}, func() error {
+	var leftover bool
+	var steps []func() error
+	if _, err := pgx.ForEachRow(rows, []any{&name, &leftover}, func() error {
 		index, statement := pgx.Identifier{name}.Sanitize(), `reindex index concurrently `
-		if beside {
+		if leftover {
 			statement = `drop index concurrently if exists `
 		}
-		makes = append(makes, func() error {
-			if err := atLeisure(ctx, conn, statement+index); err != nil {
-				return fmt.Errorf("%s%s, which is not valid: %w", statement, index, err)
+		steps = append(steps, func() error {
+			if err := withoutTimeouts(ctx, conn, statement+index); err != nil {
+				return fmt.Errorf("%s%s (invalid index): %w", statement, index, err)
 			}
 			return nil
 		})
 		return nil
 	}); err != nil {
-		return fmt.Errorf("look for indexes that were broken off: %w", err)
+		return fmt.Errorf("find invalid indexes: %w", err)
 	}
 	var failed []error
-	for _, make := range makes {
-		if err := make(); ctx.Err() != nil {
+	for _, step := range steps {
+		if err := step(); ctx.Err() != nil {
 			return err
 		} else if err != nil {
 			failed = append(failed, err)
@@ -109,9 +106,9 @@ func mendIndexes(ctx context.Context, conn *pgxpool.Conn) error {
 	return errors.Join(failed...)
 }
 
-// atLeisure runs statements that keep nobody waiting, however long they take themselves.
-func atLeisure(ctx context.Context, conn *pgxpool.Conn, statements ...string) (err error) {
-	defer func() { // of a connection that has ended there is nothing to take back
+// withoutTimeouts runs non-blocking statements with statement_timeout and lock_timeout disabled.
+func withoutTimeouts(ctx context.Context, conn *pgxpool.Conn, statements ...string) (err error) {
+	defer func() { // a closed connection needs no reset
 		if _, e := conn.Exec(context.WithoutCancel(ctx), `reset statement_timeout; reset lock_timeout`); !conn.Conn().IsClosed() {
 			err = errors.Join(err, e)
 		}

@@ -12,9 +12,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Clock is a database whose time a test sets: now() and clock_timestamp() give it, in
-// statements and in the defaults of columns, to every connection. What takes the time by
-// other words (current_date, 'now') is not reached.
+// Clock is a database whose time the test controls. now() and clock_timestamp() return that time on every connection,
+// also in column defaults. Other sources, such as current_date and 'now', are not affected.
 type Clock struct {
 	Pool *pgxpool.Pool
 	URL  string
@@ -22,16 +21,16 @@ type Clock struct {
 	t  testing.TB
 	mu sync.Mutex
 	at time.Time
-	n  uint32 // of ids in the millisecond
+	n  uint32 // orders IDs within a millisecond
 }
 
-// NewClock makes a migrated database for t alone that stands at a time.
+// NewClock creates a migrated database for t with its clock stopped at the given time.
 func NewClock(t testing.TB, at time.Time) *Clock {
 	t.Helper()
 	return ClockOn(t, URL(t), at)
 }
 
-// ClockOn has a migrated database stand at a time.
+// ClockOn stops the clock of an existing migrated database at the given time.
 func ClockOn(t testing.TB, url string, at time.Time) *Clock {
 	t.Helper()
 	c := &Clock{t: t, URL: url}
@@ -49,8 +48,7 @@ func ClockOn(t testing.TB, url string, at time.Time) *Clock {
 		`create function clock.clock_timestamp() returns timestamptz language sql volatile as 'select t from clock.at'`,
 		// public comes first, so that a program that migrates finds its tables there.
 		`do $$ begin execute format('alter database %I set search_path = public, clock, pg_catalog', current_database()); end $$`,
-		// Defaults are bound to a function when they are made. A partitioned table's are
-		// its partitions' only where these are made later.
+		// A default is bound to its function when it is defined, and existing partitions do not inherit a change.
 		`do $$ declare c record; begin
 			for c in select d.adrelid::regclass as tab, a.attname, pg_get_expr(d.adbin, d.adrelid) as was
 				from pg_attrdef d join pg_attribute a on a.attrelid = d.adrelid and a.attnum = d.adnum
@@ -59,7 +57,7 @@ func ClockOn(t testing.TB, url string, at time.Time) *Clock {
 			end loop; end $$`,
 	} {
 		if _, err := conn.Exec(ctx, sql); err != nil {
-			t.Fatalf("pgtest: make a clock: %v\n%s", err, sql)
+			t.Fatalf("pgtest: create the clock: %v\n%s", err, sql)
 		}
 	}
 	c.Pool = Pool(t, c.URL)
@@ -78,20 +76,20 @@ func (c *Clock) Set(at time.Time) {
 	c.at = at
 }
 
-// Advance moves it forward.
+// Advance moves the clock forward by d.
 func (c *Clock) Advance(d time.Duration) {
 	c.t.Helper()
 	c.Set(c.Now().Add(d))
 }
 
-// Now is the time it stands at.
+// Now returns the clock's time.
 func (c *Clock) Now() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.at
 }
 
-// NewID gives a UUIDv7 of that time: ids are in the order in which they were made.
+// NewID returns a UUIDv7 with the clock's time. IDs of the same millisecond sort in creation order.
 func (c *Clock) NewID() uuid.UUID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -104,5 +102,5 @@ func (c *Clock) NewID() uuid.UUID {
 	return id
 }
 
-// String shows it.
+// String formats the clock's time.
 func (c *Clock) String() string { return fmt.Sprint(c.Now().Format(time.DateTime)) }

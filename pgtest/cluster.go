@@ -19,7 +19,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// copyOfCluster gives a folder with a stopped, migrated cluster.
+// copyOfCluster returns a new directory with a stopped, migrated cluster.
 func copyOfCluster(ctx context.Context) (string, error) {
 	kept, err := keptCluster(ctx)
 	if err != nil {
@@ -39,8 +39,8 @@ func copyOfCluster(ctx context.Context) (string, error) {
 	return dir, nil
 }
 
-// keptCluster makes the migrated cluster that all copies are made from, once
-// for each set of migrations and each installation of PostgreSQL.
+// keptCluster returns the cached cluster that all copies are made from. It is created once per set of migrations and
+// PostgreSQL installation.
 func keptCluster(ctx context.Context) (dir string, err error) {
 	digest, err := migrations.Digest()
 	if err != nil {
@@ -69,7 +69,7 @@ func keptCluster(ctx context.Context) (dir string, err error) {
 	if err := removeOld(root); err != nil {
 		return "", err
 	}
-	if err := os.RemoveAll(dir); err != nil { // half made by a process that was killed
+	if err := os.RemoveAll(dir); err != nil { // left incomplete by a killed process
 		return "", err
 	}
 	pg, err := embeddedpg.Start(ctx, embeddedpg.Options{
@@ -85,8 +85,7 @@ func keptCluster(ctx context.Context) (dir string, err error) {
 	return dir, os.WriteFile(complete, nil, 0o600)
 }
 
-// removeOld clears what other sets of migrations have left. Two hours are longer
-// than any test that may still copy from one.
+// removeOld removes cached clusters that were not used for two hours.
 func removeOld(root string) error {
 	kept, err := filepath.Glob(filepath.Join(root, "kept-*"))
 	if err != nil {
@@ -127,8 +126,8 @@ func lockFile(path string) (unlock func() error, err error) {
 	return f.Close, nil
 }
 
-// memory is a folder for what need not outlive the tests. A database is 300
-// files, which a disk's file system makes ten times slower than tmpfs.
+// memory returns a directory for temporary clusters, on tmpfs if possible. A database has hundreds of files, and
+// copying them is ten times slower on disk.
 func memory() string {
 	const dir, needed = "/dev/shm", 2 << 30
 	var st syscall.Statfs_t
@@ -138,7 +137,7 @@ func memory() string {
 	return dir
 }
 
-// base is the folder of all test servers of this user.
+// base returns the directory of all test servers of this user.
 func base() (string, error) {
 	dir := filepath.Join(memory(), "edigw-pgtest-"+strconv.Itoa(os.Geteuid()))
 	if err := os.Mkdir(dir, 0o711); err != nil && !errors.Is(err, fs.ErrExist) {
@@ -147,7 +146,7 @@ func base() (string, error) {
 	return dir, nil
 }
 
-// freshDir makes a folder below that of this process.
+// freshDir creates a directory inside this process's directory.
 func freshDir() (string, error) {
 	parent, err := ours()
 	if err != nil {
@@ -156,7 +155,7 @@ func freshDir() (string, error) {
 	return open(parent, "pg-")
 }
 
-// ours is the folder of this process, which goes when the process has ended.
+// ours is this process's directory, which is removed after the process exits.
 var ours = sync.OnceValues(func() (string, error) {
 	root, err := base()
 	if err != nil {
@@ -169,7 +168,7 @@ var ours = sync.OnceValues(func() (string, error) {
 	return dir, removeAfterUs(dir)
 })
 
-// open makes a new folder that others can walk through but not list.
+// open creates a directory that other users can traverse but not list.
 func open(parent, prefix string) (string, error) {
 	dir, err := os.MkdirTemp(parent, prefix)
 	if err != nil {
@@ -178,11 +177,8 @@ func open(parent, prefix string) (string, error) {
 	return dir, os.Chmod(dir, 0o711)
 }
 
-// removeAfterUs starts a shell that outlives this process: it reads a pipe
-// that closes when we end, however we end, gives postgres, which the kernel
-// tells, five seconds to stop, and removes the folder. Package testing has no
-// hook for the end of the process, and a TestMain in every package would not
-// run after a kill.
+// removeAfterUs starts a shell that removes dir after this process has exited and postgres has had five seconds to
+// stop. Package testing has no exit hook, and a TestMain would not run after a kill.
 func removeAfterUs(dir string) error {
 	r, w, err := os.Pipe()
 	if err != nil {
@@ -202,6 +198,5 @@ rm -rf "$1"`
 	return nil
 }
 
-// alive holds our end of removeAfterUs's pipe, which the garbage collector
-// would close.
+// alive keeps the write ends of removeAfterUs's pipes from being closed by the garbage collector.
 var alive []*os.File

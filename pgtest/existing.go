@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// onExisting prepares a migrated template on a server that somebody runs.
+// onExisting prepares a migrated template on an external server.
 func onExisting(ctx context.Context, given string) (server, error) {
 	digest, err := migrations.Digest()
 	if err != nil {
@@ -29,8 +29,8 @@ func onExisting(ctx context.Context, given string) (server, error) {
 
 // makeTemplate migrates under another name and renames when complete.
 func makeTemplate(ctx context.Context, conn *pgx.Conn, given, name string) error {
-	// Packages are tested in several processes at once: one of them makes it.
-	// The lock goes with the connection.
+	// Packages are tested in several processes at once: one of them creates it.
+	// The lock is released with the connection.
 	if _, err := conn.Exec(ctx, `select pg_advisory_lock(hashtext('edigw pgtest'))`); err != nil {
 		return err
 	}

@@ -1,12 +1,8 @@
-// Package pgtest gives tests a real PostgreSQL: every test a migrated database
-// of its own, within some tens of milliseconds.
+// Package pgtest gives each test its own migrated PostgreSQL database.
 //
-// Each test process runs one server that flushes nothing to disk. Its cluster
-// is a copy of one that is made once for a set of migrations and kept in the
-// temporary folder, so that packages tested at the same time share no state
-// and none of them waits for initdb. EDIGW_TEST_DATABASE_URL names a server to
-// use instead. Without PostgreSQL a test fails, with the command that installs
-// it; it never skips.
+// Each test process runs one server with durability turned off. Its cluster is a copy of a cached one, so packages
+// share no state and do not wait for initdb. Set EDIGW_TEST_DATABASE_URL to use an external server instead. If
+// PostgreSQL is not installed, tests fail rather than skip.
 package pgtest
 
 import (
@@ -23,15 +19,14 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// New gives a pool on a migrated database that belongs to t alone and goes
-// with it. Decimals are registered on its connections.
+// New returns a pool on a new migrated database, with the decimal type registered. The database is dropped when t
+// ends.
 func New(t testing.TB) *pgxpool.Pool {
 	t.Helper()
 	return Pool(t, URL(t))
 }
 
-// URL makes a migrated database for t alone and gives its connection URL, for
-// tests that hand it to another process.
+// URL creates a migrated database for t and returns its connection URL.
 func URL(t testing.TB) string {
 	t.Helper()
 	srv, err := shared()
@@ -41,7 +36,7 @@ func URL(t testing.TB) string {
 	return createDatabase(t, srv, srv.template)
 }
 
-// EmptyURL makes a database without any table, for tests of migrations.
+// EmptyURL creates an empty database for t and returns its connection URL.
 func EmptyURL(t testing.TB) string {
 	t.Helper()
 	srv, err := shared()
@@ -82,7 +77,7 @@ func createDatabase(t testing.TB, srv server, template string) string {
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
-		// force: a connection that the test left open is its own affair.
+		// force closes any connection that the test left open.
 		if err := execute(ctx, srv.url, `drop database `+quote(name)+` with (force)`); err != nil {
 			t.Errorf("pgtest: %v", err)
 		}
@@ -94,8 +89,7 @@ func createDatabase(t testing.TB, srv server, template string) string {
 	return u
 }
 
-// databaseName shows in pg_stat_activity which test it is. PostgreSQL cuts
-// names at 63 bytes.
+// databaseName returns a unique name that identifies the test in pg_stat_activity and fits the 63-byte limit.
 func databaseName(t testing.TB) string {
 	short := strings.Map(func(r rune) rune {
 		switch {
@@ -113,8 +107,7 @@ func databaseName(t testing.TB) string {
 	return "t_" + hex.EncodeToString(b) + "_" + short[:min(len(short), 40)]
 }
 
-// execute runs one statement on a connection of its own: create and drop database
-// allow no transaction and no pool that lingers.
+// execute runs one statement on a new connection.
 func execute(ctx context.Context, url, sql string) error {
 	conn, err := pgx.Connect(ctx, url)
 	if err != nil {

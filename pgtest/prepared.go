@@ -10,9 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Prepared gives a function like URL, whose databases have had prepare done to them. That
-// is done once and copied: to make the partitions of all months takes longer than most
-// tests. On a server that is not ours, where a template would stay behind, it is done to each.
+// Prepared returns a function like URL whose databases have been set up by prepare. prepare runs once, on a template
+// that is then copied. On an external server, where the template would be left behind, it runs for each database.
 func Prepared(prepare func(context.Context, *pgxpool.Pool) error) func(testing.TB) string {
 	on := func(url string) error {
 		pool, err := pgxpool.New(context.Background(), url)
@@ -49,7 +48,7 @@ func Prepared(prepare func(context.Context, *pgxpool.Pool) error) func(testing.T
 	}
 }
 
-// derive makes a migrated database that stays as long as the server, and changes it.
+// derive creates a template from the migrated one and applies change to it.
 func (s server) derive(name string, change func(url string) error) error {
 	create := fmt.Sprintf(`create database %s template %s strategy %s`, quote(name), quote(s.template), s.strategy)
 	if err := execute(context.Background(), s.url, create); err != nil {

@@ -12,15 +12,14 @@ import (
 	"github.com/edigw/edigw/embeddedpg"
 )
 
-// server is where this process makes its databases.
+// server is where this process creates its databases.
 type server struct {
 	url      string // of a database that is not the template
 	template string // a migrated database that nobody connects to
 	strategy string // of create database: file_copy is twice as fast where nothing is flushed
 }
 
-// shared is the server of this process. It ends with the process: the kernel
-// tells postgres, and removeAfterUs clears its folder.
+// shared is this process's server. The kernel stops it when the process exits, and removeAfterUs removes its files.
 var shared = sync.OnceValues(func() (server, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	defer cancel()
@@ -39,9 +38,8 @@ var shared = sync.OnceValues(func() (server, error) {
 	return server{url: url, template: embeddedpg.Database, strategy: "file_copy"}, err
 })
 
-// Server gives t a server of its own with every setting of production, which t
-// may stop, kill and start again in dir. Its database is migrated. Its folder
-// is in memory, so a rate measured on it says nothing about disks.
+// Server starts a dedicated, migrated server with production settings, which t may stop, kill and restart in dir. Its
+// files are in memory, so it is unsuitable for measuring disk performance.
 func Server(t testing.TB) (pg *embeddedpg.Server, dir string) {
 	t.Helper()
 	dir = Cluster(t)
@@ -55,8 +53,7 @@ func Server(t testing.TB) (pg *embeddedpg.Server, dir string) {
 	return pg, dir
 }
 
-// Cluster gives t a folder with a migrated cluster that is stopped, for t to
-// start as it likes; quicker than a cold start.
+// Cluster returns a directory with a stopped, migrated cluster for t to start.
 func Cluster(t testing.TB) (dir string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
@@ -69,7 +66,7 @@ func Cluster(t testing.TB) (dir string) {
 	return dir
 }
 
-// Stop ends a server within ten seconds. A server that has ended is fine.
+// Stop stops a server within ten seconds. The server may already have exited.
 func Stop(t testing.TB, pg *embeddedpg.Server) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
@@ -79,8 +76,8 @@ func Stop(t testing.TB, pg *embeddedpg.Server) {
 	}
 }
 
-// Dir makes a folder for t that the user PostgreSQL runs as can walk through,
-// also when we are root: t.TempDir is closed to others.
+// Dir creates a temporary directory that the server's user can traverse. Under root, t.TempDir is closed to that
+// user.
 func Dir(t testing.TB) string {
 	t.Helper()
 	dir, err := freshDir()

@@ -1,8 +1,6 @@
-// Package invoic makes the interchanges that receiving is measured with: INVOIC
-// D.96A as a food wholesaler's supplier sends them, from 9520001000010 to
-// 9520002000019 (both 0007 = 14). What one makes of n differs from what it makes
-// of any other number in its control reference and in its document's number, so
-// that each is a message of its own.
+// Package invoic generates the EDIFACT D.96A INVOIC interchanges that the receive benchmarks send, from 9520001000010
+// to 9520002000019 (qualifier 14). The argument n determines the control reference and the document number, so
+// different values never deduplicate.
 package invoic
 
 import (
@@ -27,22 +25,21 @@ const (
 	number    = "RE000000000001" // BGM 1004
 )
 
-// TwentyLines is interchange n: one invoice of 20 LIN groups, about 4 KB.
-// 0 ≤ n < 10¹².
+// TwentyLines returns interchange n, 0 ≤ n < 10¹²: one invoice of 20 lines, about 4 KB.
 func TwentyLines(n int64) []byte {
 	t := NewTemplate(0)
 	return t.Set(n)
 }
 
-// A Template holds the text of one interchange and writes numbers into it, so
-// that a load costs next to nothing to make. Not for concurrent use.
+// A Template generates interchanges cheaply by overwriting the numbers in one buffer. It is not safe for concurrent
+// use.
 type Template struct {
 	text       []byte
 	references [2]int
 	number     int
 }
 
-// NewTemplate is the invoice of 20 lines behind room for head bytes.
+// NewTemplate returns a template of the 20-line invoice, preceded by head spare bytes.
 func NewTemplate(head int) *Template {
 	t := &Template{text: append(make([]byte, head, head+len(twenty)), twenty...)}
 	t.references = [2]int{head + bytes.Index(twenty, []byte(reference)), head + bytes.LastIndex(twenty, []byte(reference))}
@@ -50,11 +47,10 @@ func NewTemplate(head int) *Template {
 	return t
 }
 
-// Size is the length of the interchange, in bytes.
+// Size returns the length of the 20-line interchange in bytes.
 func Size() int { return len(twenty) }
 
-// Set gives the text, head and all, with interchange n in it. It is valid until
-// the next Set.
+// Set returns the buffer, including the head, with interchange n in it. It is valid until the next call.
 func (t *Template) Set(n int64) []byte {
 	for _, at := range t.references {
 		digits(t.text[at:at+len(reference)], n)
@@ -63,7 +59,7 @@ func (t *Template) Set(n int64) []byte {
 	return t.text
 }
 
-// From gives the interchange another sender, of as many digits as Sender has.
+// From sets the sender. The address must be as long as Sender.
 func (t *Template) From(address string) {
 	for rest := t.text; ; {
 		at := bytes.Index(rest, []byte(Sender))

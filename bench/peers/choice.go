@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// Choice is a choice of combinations by their names. The zero Choice is of all.
+// Choice selects test combinations by name. The zero value selects all.
 type Choice struct{ run map[string]bool }
 
-// Chosen is the choice of the names in lines.
+// Chosen returns the choice of the names in lines, one per line.
 func Chosen(lines string) Choice {
 	c := Choice{map[string]bool{}}
 	for line := range strings.Lines(strings.TrimSpace(lines)) {
@@ -18,7 +18,7 @@ func Chosen(lines string) Choice {
 	return c
 }
 
-// Wants tells whether a combination is chosen, and notes that it is run.
+// Wants reports whether a combination is selected, and marks it as run.
 func (c Choice) Wants(name string) bool {
 	if c.run == nil {
 		return true
@@ -30,8 +30,7 @@ func (c Choice) Wants(name string) bool {
 	return true
 }
 
-// Missing are those that nobody has asked about: names that are written wrong, or that
-// have changed.
+// Missing returns the selected names that were never passed to Wants, usually misspelt or renamed ones.
 func (c Choice) Missing() []string {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(c.run)) {

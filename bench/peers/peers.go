@@ -1,6 +1,5 @@
-// Package peers runs other people's EDI parsers beside ours: each as a process of
-// its own, fetched when it is needed from Maven, PyPI and npm, with a few lines
-// of our own around it in programs/. Nothing of theirs is linked or kept here.
+// Package peers runs third-party EDI parsers for comparison. They are fetched on demand from Maven, PyPI and npm, and
+// run as separate processes through the wrappers in programs/. None of their code is linked or committed.
 package peers
 
 import (
@@ -14,16 +13,16 @@ import (
 	"strings"
 )
 
-// Peer is a parser of somebody else's.
+// Peer is a third-party parser.
 type Peer struct {
 	Name, Version string
 	Syntaxes      string // "edifact x12"
 	Licence       string
-	Judges        bool // what stands in messages, by tables of its own
+	Judges        bool // it validates message structure against its own tables
 	command       func(dir string) []string
 }
 
-// All are the peers. dir, where they were fetched to, stands in their commands.
+// All lists the peers. In their commands, dir is a placeholder for the download directory.
 var All = []Peer{
 	{"staedi", "1.26.0", "edifact x12", "Apache-2.0", false, java("staedi-1.26.0.jar", "Staedi.java")},
 	{"edireader", "4.7.3.1", "edifact x12", "GPL-3.0", false, java("edireader-4.7.3.1.jar", "EdiReader.java")},
@@ -57,8 +56,7 @@ func node(program string) func(string) []string {
 // Reads reports whether p reads a syntax.
 func (p *Peer) Reads(syntax string) bool { return strings.Contains(p.Syntaxes, syntax) }
 
-// Fetch brings the peers into dir. It needs the repository's root as the working
-// folder, as Run does.
+// Fetch downloads the peers into dir. Like Run, it must be called from the repository root.
 func Fetch(ctx context.Context, dir string) error {
 	c := exec.CommandContext(ctx, "bench/peers/fetch", dir)
 	c.Stdout, c.Stderr = os.Stderr, os.Stderr
@@ -68,15 +66,14 @@ func Fetch(ctx context.Context, dir string) error {
 	return nil
 }
 
-// Answer is what a peer says of one file.
+// Answer is a peer's result for one file.
 type Answer struct {
 	Read     bool
-	Segments int    // where it was read
-	Reason   string // where it was refused
+	Segments int    // if the file was read
+	Reason   string // if the file was rejected
 }
 
-// Run has p read files in one process and gives its answers by file, with the
-// CPU seconds of the process.
+// Run parses files in one process of p. It returns the results by file and the CPU seconds used.
 func (p *Peer) Run(ctx context.Context, dir string, files ...string) (map[string]Answer, float64, error) {
 	lines, cpu, err := run(ctx, p.Name, append(p.command(dir), files...))
 	if err != nil {
@@ -89,7 +86,7 @@ func (p *Peer) Run(ctx context.Context, dir string, files ...string) (map[string
 		if word == "read" {
 			n, err := strconv.Atoi(rest)
 			if err != nil {
-				return nil, 0, fmt.Errorf("%s: %q tells no number of segments", p.Name, line)
+				return nil, 0, fmt.Errorf("%s: no segment count in %q", p.Name, line)
 			}
 			a = Answer{Read: true, Segments: n}
 		}
@@ -98,8 +95,7 @@ func (p *Peer) Run(ctx context.Context, dir string, files ...string) (map[string
 	return answers, cpu, nil
 }
 
-// Lines has a further Python program of ours, around the peer of that name, look
-// at files, and gives by file what it says: one line with tabs in it.
+// Lines runs another Python wrapper for the named peer, and returns its tab-separated output line for each file.
 func Lines(ctx context.Context, dir, peer, program string, files ...string) (map[string]string, error) {
 	lines, _, err := run(ctx, peer, append(python(program)(dir), files...))
 	return lines, err

@@ -11,8 +11,8 @@ import (
 	"sync"
 )
 
-// Process is a program of ours around a peer that runs beside us: it is told lines
-// and tells lines, and ends when its input does, so that it never outlives us.
+// Process is a running wrapper around a peer, with a line-based protocol. It exits when its input closes, so it never
+// outlives the caller.
 type Process struct {
 	name   string
 	cmd    *exec.Cmd
@@ -21,7 +21,7 @@ type Process struct {
 	stderr tail
 }
 
-// Start starts it. It is killed when ctx ends.
+// Start starts a process, which is killed when ctx ends.
 func Start(ctx context.Context, name string, argv ...string) (*Process, error) {
 	p := &Process{name: name, cmd: exec.CommandContext(ctx, argv[0], argv[1:]...)}
 	var err error
@@ -39,30 +39,30 @@ func Start(ctx context.Context, name string, argv ...string) (*Process, error) {
 	return p, nil
 }
 
-// Pid is its process id.
+// Pid returns the process ID.
 func (p *Process) Pid() int { return p.cmd.Process.Pid }
 
-// Line is the next line that it tells, without its end.
+// Line returns the next output line without its line ending.
 func (p *Process) Line() (string, error) {
 	line, err := p.output.ReadString('\n')
 	if err != nil {
-		return "", fmt.Errorf("%s has ended: %w: %s", p.name, err, p.stderr.String())
+		return "", fmt.Errorf("%s exited: %w: %s", p.name, err, p.stderr.String())
 	}
 	return strings.TrimRight(line, "\r\n"), nil
 }
 
-// Ask tells it a line and gives the line that it answers.
+// Ask sends a line and returns the reply.
 func (p *Process) Ask(line string) (string, error) {
 	if _, err := io.WriteString(p.input, line+"\n"); err != nil {
-		return "", fmt.Errorf("%s takes no line: %w: %s", p.name, err, p.stderr.String())
+		return "", fmt.Errorf("write to %s: %w: %s", p.name, err, p.stderr.String())
 	}
 	return p.Line()
 }
 
-// Said is the end of what it has written to its standard error.
+// Said returns the end of the process's standard error.
 func (p *Process) Said() string { return p.stderr.String() }
 
-// Stop ends its input and waits until it has ended.
+// Stop closes the input and waits for the process to exit.
 func (p *Process) Stop() error {
 	err := p.input.Close()
 	if wait := p.cmd.Wait(); wait != nil {

@@ -5,15 +5,15 @@ import (
 	"io"
 )
 
-// Tally is what became of combinations, one a line.
+// Tally counts and prints the results of test combinations, one per line.
 type Tally struct {
 	Out        io.Writer
-	Columns    int // of a name
+	Columns    int // width of the name column
 	Choice     Choice
 	ok, failed int
 }
 
-// Says counts a combination and prints what became of it.
+// Says records and prints the result of one combination.
 func (t *Tally) Says(name string, err error) {
 	word := "ok"
 	if err != nil {
@@ -25,8 +25,7 @@ func (t *Tally) Says(name string, err error) {
 	fmt.Fprintf(t.Out, "%-*s %s\n", t.Columns, name, word)
 }
 
-// End prints how many there were, with those that were chosen and are none, which have
-// failed. It prints nothing where nothing was combined.
+// End prints the totals, counting unknown selected names as failures. It prints nothing if no combination ran.
 func (t *Tally) End() error {
 	missing := t.Choice.Missing()
 	if t.ok+t.failed+len(missing) == 0 {
@@ -44,5 +43,5 @@ func (t *Tally) End() error {
 	return nil
 }
 
-// Failed reports whether one did.
+// Failed reports whether any combination failed.
 func (t *Tally) Failed() bool { return t.failed > 0 }

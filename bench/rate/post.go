@@ -22,7 +22,7 @@ import (
 	"github.com/edigw/edigw/bench/site"
 )
 
-// Message is a request as it goes over the line.
+// Message is an HTTP request to send.
 type Message struct {
 	Header http.Header
 	Body   []byte
@@ -49,10 +49,9 @@ type figures struct {
 // posts is the argument that makes a program the generator.
 const posts = "post"
 
-// Main is for the first line of a program that measures. It is the generator, a process
-// of its own so that its processor time is told apart, where the program was started as
-// that, and does not return then; positive tells of an answer's body whether the message
-// was taken.
+// Main must be the first call in a benchmark's main function. The load generator runs as a child process, so that its
+// CPU time is measured separately; in that child, Main runs it and does not return. positive reports whether a
+// response body acknowledges the message.
 func Main(positive func(body []byte) bool) {
 	if len(os.Args) != 2 || os.Args[1] != posts {
 		return

@@ -1,11 +1,8 @@
-// Package rate measures how fast programs receive messages that were made before and are
-// all different, and says of ours what share it reaches of the most that there can be:
-// on each core one message in the time of its bare cryptography and of the least that a
-// database has to write for it (package limit).
+// Package rate measures how fast programs receive distinct, pre-generated messages. It reports edigw's rate as a share
+// of an upper bound, in which a message costs only its cryptography and the minimum database writes (package limit).
 //
-// Rounds are interleaved, so that other load on the machine hits all alike, and medians
-// are shown. Every answer is held to be positive: one that is not ends the run. A program
-// that measures calls Main first.
+// Rounds are interleaved so that background load affects all receivers equally, and medians are reported. A negative
+// response aborts the run. A benchmark must call Main first.
 package rate
 
 import (
@@ -22,42 +19,40 @@ import (
 	"github.com/edigw/edigw/bench/site"
 )
 
-// Receiver is a program that receives.
+// Receiver is a program under test.
 type Receiver struct {
 	Name  string
 	URL   string
-	Fresh bool // it ends each connection after its answer, without saying so
-	// CPU is the processor time so far of the program and of its database.
+	Fresh bool // it closes each connection after responding, without announcing it
+	// CPU returns the CPU time used so far by the program and by its database.
 	CPU func() (program, database time.Duration, err error)
 }
 
-// Load is one kind of messages.
+// Load is one kind of message.
 type Load struct {
 	Name     string
-	Messages int // in a round
-	Lines    int // of each invoice, for pg-limit
-	Invoices int // in a message
-	// Make makes message n, which no other has the like of. It is called on all cores.
+	Messages int // per round
+	Lines    int // per invoice, for the database limit
+	Invoices int // per message
+	// Make returns the unique message n. It is called concurrently.
 	Make func(n int) (Message, error)
-	// Crypto does the cryptography of such a message, and nothing else. It is called on
-	// all cores.
+	// Crypto performs only the cryptography of one message. It is called concurrently.
 	Crypto func() error
-	// Bar is what share of the most that there can be the first receiver has to reach; 0
-	// where the database's limit is none of these messages. Times is what multiple of the
-	// second one's rate, 0 for none.
+	// Bar is the share of the upper bound that the first receiver must reach, and Times the multiple of the second
+	// receiver's rate. Zero disables the check.
 	Bar, Times float64
 }
 
-// Clients are at once.
+// Clients is the number of concurrent clients.
 const Clients = 8
 
-// Bench is a run.
+// Bench describes a benchmark run.
 type Bench struct {
-	Receivers  []Receiver // the first is ours
+	Receivers  []Receiver // the first is edigw
 	Limit      limit.Program
-	Checkpoint func(context.Context) error // of our database
+	Checkpoint func(context.Context) error // of edigw's database
 	Rounds     int
-	Warm       int // rounds before, of the first load
+	Warm       int // warm-up rounds of the first load
 	Out        io.Writer
 }
 

@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// Keyed is a site with a master key, the program, and the gateway once it runs.
+// Keyed is a Site with a master key and a built binary.
 type Keyed struct {
 	Site    *Site
 	Running *Gateway // nil before Start
@@ -21,8 +21,8 @@ type Keyed struct {
 	env     []string
 }
 
-// OpenKeyed opens a site of the partners, in YAML, builds the program and writes a master
-// key into folder. The program has env besides, each name=value.
+// OpenKeyed opens a site with the partners given in YAML, builds the binary and writes a master key into folder. env
+// holds extra name=value variables for the binary.
 func OpenKeyed(ctx context.Context, partners, folder string, env ...string) (_ *Keyed, err error) {
 	k := &Keyed{}
 	if k.Site, err = OpenWith(ctx, Options{Partners: partners}); err != nil {
@@ -54,7 +54,7 @@ func (k *Keyed) Start(ctx context.Context) (err error) {
 	return err
 }
 
-// Run runs a command of the program and gives its output.
+// Run runs an edigw command and returns its output.
 func (k *Keyed) Run(ctx context.Context, arguments ...string) ([]byte, error) {
 	c := exec.CommandContext(ctx, k.program, arguments...)
 	c.Env = append(append(os.Environ(), "EDIGW_DATABASE_URL="+k.Site.URL()), k.env...)

@@ -17,13 +17,13 @@ import (
 	"time"
 )
 
-// Build builds the program into the site's folder and gives its path.
+// Build builds edigw in the site's directory and returns its path.
 func (s *Site) Build(ctx context.Context) (string, error) {
 	path := filepath.Join(s.Dir, "edigw")
 	return path, Build(ctx, path)
 }
 
-// Build builds the program at path. flags are go build's, such as -tags.
+// Build builds edigw at path, passing flags to go build.
 func Build(ctx context.Context, path string, flags ...string) error {
 	args := append(append([]string{"build", "-trimpath", "-o", path}, flags...), "github.com/edigw/edigw/cmd/edigw")
 	cmd := exec.CommandContext(ctx, "go", args...)
@@ -33,10 +33,10 @@ func Build(ctx context.Context, path string, flags ...string) error {
 	return nil
 }
 
-// Gateway is the running program.
+// Gateway is a running edigw process.
 type Gateway struct {
 	Address    string // host:port of the ingress
-	Operations string // host:port of the operators' listener
+	Operations string // host:port of the operations listener
 	Pid        int
 
 	cmd    *exec.Cmd
@@ -45,8 +45,7 @@ type Gateway struct {
 	log    string
 }
 
-// Start runs the program at path on the site's database and waits until it is
-// ready. Spool is the folder of its spool files.
+// Start runs the binary at path against the site's database and waits until it is ready.
 func (s *Site) Start(ctx context.Context, path string, env ...string) (*Gateway, error) {
 	data, err := os.MkdirTemp(s.Dir, "gateway-")
 	if err != nil {
@@ -84,14 +83,14 @@ func (s *Site) Start(ctx context.Context, path string, env ...string) (*Gateway,
 		case <-ctx.Done():
 			return g, errors.Join(ctx.Err(), g.Kill())
 		case <-g.exited:
-			return g, fmt.Errorf("the gateway ended at its start (%w): %s", g.err, g.Log())
+			return g, fmt.Errorf("the gateway exited during startup (%w): %s", g.err, g.Log())
 		default:
 		}
 	}
 	return g, fmt.Errorf("the gateway is not ready after a minute: %s", g.Log())
 }
 
-// Spool is the folder of spool files.
+// Spool returns the spool directory.
 func (s *Site) Spool() string { return filepath.Join(s.Dir, "spool") }
 
 // ready looks for the line that tells the addresses.
@@ -108,10 +107,10 @@ func (g *Gateway) ready() error {
 	return lines.Err()
 }
 
-// Exited is closed when it has ended, asked or not.
+// Exited returns a channel that is closed when the process exits.
 func (g *Gateway) Exited() <-chan struct{} { return g.exited }
 
-// Log is what it has written so far.
+// Log returns the log output so far.
 func (g *Gateway) Log() string {
 	text, err := os.ReadFile(g.log)
 	if err != nil {
@@ -120,7 +119,7 @@ func (g *Gateway) Log() string {
 	return string(text)
 }
 
-// Stop ends it in order.
+// Stop shuts the gateway down gracefully.
 func (g *Gateway) Stop() error {
 	if err := g.cmd.Process.Signal(os.Interrupt); err != nil {
 		return err
@@ -129,7 +128,7 @@ func (g *Gateway) Stop() error {
 	return g.err
 }
 
-// Kill ends it with SIGKILL.
+// Kill sends SIGKILL and waits for the process to exit.
 func (g *Gateway) Kill() error {
 	if err := g.cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return err
@@ -146,7 +145,7 @@ func (g *Gateway) Kill() error {
 // that Go runs on.
 const tick = 10 * time.Millisecond
 
-// CPU is how much processor time a process has taken, in user and system mode.
+// CPU returns the user and system CPU time of a process.
 func CPU(pid int) (time.Duration, error) {
 	f, err := stat(pid)
 	if err != nil {
@@ -155,8 +154,7 @@ func CPU(pid int) (time.Duration, error) {
 	return ticks(f[11], f[12])
 }
 
-// TreeCPU is CPU of a process, of its children that run and of those that have
-// ended.
+// TreeCPU returns the CPU time of a process and of its running and exited children.
 func TreeCPU(parent int) (time.Duration, error) {
 	for {
 		before, err := stat(parent)
@@ -199,7 +197,7 @@ func childrenCPU(parent int) (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// Children are the processes that a process has started and that run.
+// Children returns the running child processes of parent.
 func Children(parent int) (pids []int, err error) {
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
@@ -219,7 +217,7 @@ func Children(parent int) (pids []int, err error) {
 	return pids, nil
 }
 
-// Runs tells whether a program of that name runs in a process group.
+// Runs reports whether a program with the given name is running in a process group.
 func Runs(group int, name string) (bool, error) {
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
@@ -242,7 +240,7 @@ func Runs(group int, name string) (bool, error) {
 	return false, nil
 }
 
-// OwnCPU is CPU of this process, finer than ticks.
+// OwnCPU returns the CPU time of this process, with finer resolution than CPU.
 func OwnCPU() (time.Duration, error) {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
@@ -276,7 +274,7 @@ func ticks(fields ...string) (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// PeakMemory is VmHWM of a process, the most it ever had in memory, in bytes.
+// PeakMemory returns the peak resident size (VmHWM) of a process in bytes.
 func PeakMemory(pid int) (int64, error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {

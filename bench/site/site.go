@@ -1,6 +1,5 @@
-// Package site sets up what the benchmarks measure: a PostgreSQL that flushes as
-// in production, with the settings of the database's own limit it is compared
-// with, and the built program on it, as processes of their own.
+// Package site sets up the system that benchmarks measure: a PostgreSQL server with production durability, and edigw
+// processes that use it.
 package site
 
 import (
@@ -27,7 +26,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Partner and Token are of the one partner there is.
+// Partner and Token identify the default partner.
 const (
 	Partner = "brennholm"
 	Token   = "edigw_p_bench"
@@ -38,7 +37,7 @@ var settings = map[string]string{
 	"shared_buffers": "1GB", "max_wal_size": "8GB", "wal_compression": "lz4", "max_connections": "200",
 }
 
-// Site is a database with partners, in a folder that goes with it.
+// Site is a database with partners in a temporary directory.
 type Site struct {
 	Dir  string
 	Pool *pgxpool.Pool
@@ -48,20 +47,19 @@ type Site struct {
 	release func() error // of the volume
 }
 
-// Options say what a site is to be beside what the benchmarks measure.
+// Options customises a Site.
 type Options struct {
-	Settings map[string]string                                  // of the server; "" takes one of ours back
-	Volume   func(dir string) (release func() error, err error) // mounts what the server's folder, dir/postgres, is to be on
-	Partners string                                             // YAML of organisations and partners; "" is the one of the benchmarks
+	Settings map[string]string                                  // server parameters; "" removes a default
+	Volume   func(dir string) (release func() error, err error) // mounts a volume for dir/postgres
+	Partners string                                             // YAML of organisations and partners; "" means the default partner
 }
 
-// Open makes a site with more settings of the server. Close takes everything away
-// again.
+// Open creates a site with additional server parameters. Close removes it.
 func Open(ctx context.Context, more map[string]string) (*Site, error) {
 	return OpenWith(ctx, Options{Settings: more})
 }
 
-// OpenWith is Open with partners of its own, and a volume.
+// OpenWith creates a site with the given options.
 func OpenWith(ctx context.Context, o Options) (_ *Site, err error) {
 	s := &Site{}
 	if s.Dir, err = os.MkdirTemp("", "edigw-bench-"); err != nil {
@@ -98,7 +96,7 @@ func OpenWith(ctx context.Context, o Options) (_ *Site, err error) {
 	return s, s.Connect(ctx, o.Partners)
 }
 
-// StartServer starts PostgreSQL, the first time or after it has ended.
+// StartServer starts or restarts PostgreSQL.
 func (s *Site) StartServer(ctx context.Context) error {
 	if pg := s.pg.Load(); pg != nil {
 		if err := pg.Stop(ctx); err != nil {
@@ -113,11 +111,10 @@ func (s *Site) StartServer(ctx context.Context) error {
 	return nil
 }
 
-// ServerExited is closed when PostgreSQL has ended, asked or not.
+// ServerExited returns a channel that is closed when PostgreSQL exits.
 func (s *Site) ServerExited() <-chan struct{} { return s.pg.Load().Exited() }
 
-// Connect applies organisations and partners. A program that runs knows of them a moment
-// later.
+// Connect applies organisations and partners. A running gateway picks them up shortly afterwards.
 func (s *Site) Connect(ctx context.Context, yaml string) error {
 	specs, err := partners.Reader{}.Read("", []byte(yaml))
 	if err != nil {
@@ -147,10 +144,10 @@ http:
 `, invoic.Qualifier, invoic.Recipient, invoic.Sender, Partner, hex.EncodeToString(digest[:]))
 }
 
-// URL is the database's.
+// URL returns the connection URL of the database.
 func (s *Site) URL() string { return s.pg.Load().URL() }
 
-// Database makes an empty database beside ours and gives its URL.
+// Database creates an empty database on the same server and returns its URL.
 func (s *Site) Database(ctx context.Context, name string) (string, error) {
 	if _, err := s.Pool.Exec(ctx, `create database `+pgx.Identifier{name}.Sanitize()); err != nil {
 		return "", err
@@ -166,11 +163,8 @@ func (s *Site) Database(ctx context.Context, name string) (string, error) {
 // received are the tables that deliveries fill.
 const received = `inbox, variant, document_key, drift_alert, drift_copy, payload, evidence, job, message_state, acknowledgement, delivery, outbox, document, document_line, document_package`
 
-// Empty takes away what was received, and flushes, so that every measurement
-// begins alike.
-//
-// A gateway may be at work in them, which journals duplicates behind its answers: where
-// it stands in the way of all at once, it is asked again.
+// Empty truncates the received data and checkpoints, so that every measurement starts from the same state. It retries
+// after a deadlock with a gateway that is still journalling duplicates.
 func (s *Site) Empty(ctx context.Context) error {
 	var err error
 	for range 5 {
@@ -186,22 +180,22 @@ func (s *Site) Empty(ctx context.Context) error {
 	return s.Checkpoint(ctx)
 }
 
-// Checkpoint flushes what is dirty.
+// Checkpoint forces a checkpoint.
 func (s *Site) Checkpoint(ctx context.Context) error {
 	_, err := s.Pool.Exec(ctx, `checkpoint`)
 	return err
 }
 
-// Count runs a query that gives one number.
+// Count runs a query that returns one number.
 func (s *Site) Count(ctx context.Context, sql string) (n int64, err error) {
 	err = s.Pool.QueryRow(ctx, sql).Scan(&n)
 	return n, err
 }
 
-// Postmaster is the process id of the server.
+// Postmaster returns the process ID of the server.
 func (s *Site) Postmaster() int { return s.pg.Load().Pid() }
 
-// CPU gives the processor time so far of a gateway and of the database.
+// CPU returns a function that reports the CPU time used so far by a gateway and by the database.
 func (s *Site) CPU(g *Gateway) func() (gateway, database time.Duration, err error) {
 	return func() (gateway, database time.Duration, err error) {
 		if gateway, err = CPU(g.Pid); err != nil {
@@ -212,7 +206,7 @@ func (s *Site) CPU(g *Gateway) func() (gateway, database time.Duration, err erro
 	}
 }
 
-// Close stops the server and removes the folder.
+// Close stops the server and removes the directory.
 func (s *Site) Close(ctx context.Context) error {
 	var errs []error
 	if s.Pool != nil {

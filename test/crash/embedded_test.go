@@ -89,7 +89,7 @@ func TestTwoOnOneFolder(t *testing.T) {
 	if ended, ok := errors.AsType[*exec.ExitError](err); !ok || ended.ExitCode() != 1 {
 		t.Errorf("the second one: %v", err)
 	}
-	if want := fmt.Sprintf("in use by process %d: stop that gateway, or give this one a data directory of its own", first.process.Pid); !strings.Contains(string(said), want) {
+	if want := fmt.Sprintf("in use by process %d: stop that gateway, or use another data directory", first.process.Pid); !strings.Contains(string(said), want) {
 		t.Errorf("it does not say %q:\n%s", want, said)
 	}
 	if status := first.ready(t); status != http.StatusOK {

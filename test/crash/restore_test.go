@@ -99,7 +99,7 @@ func (d *drill) refuses(t *testing.T, kept, parent string) {
 			b[0] ^= 1
 			replace(t, file, b)
 		}},
-		{"one of another PostgreSQL", "was made by PostgreSQL 9", func(t *testing.T, dir string) {
+		{"one of another PostgreSQL", "was created by PostgreSQL 9", func(t *testing.T, dir string) {
 			replace(t, filepath.Join(dir, "data", "PG_VERSION"), []byte("9\n"))
 		}},
 		{"a folder that has nothing", "holds no whole backup", func(t *testing.T, dir string) { command(t, "rm", "-r", dir) }},
