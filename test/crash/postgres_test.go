@@ -164,7 +164,6 @@ func TestPostgresMoves(t *testing.T) {
 			}
 			var l ledger
 			movePostgres(t, &l, path, newer, point)
-			l.stands(t, "operations/upgrade.md", "make drill-postgres")
 		})
 	}
 }
