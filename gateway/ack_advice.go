@@ -186,20 +186,18 @@ func (g *Gateway) numberRefused(p *part, messages []edi.AdvisedMessage) error {
 // storedEnvelope reads the envelope of a payload that is kept, to advise on it: nil where it is
 // no longer kept, or can no longer be read. Of its messages it has what envelopeOf keeps.
 func (g *Gateway) storedEnvelope(ctx context.Context, ref dedup.Ref, v *dedup.Variant, owner *partners.Partner, named []int) (_ *part, err error) {
-	ctx, timely, cancel := inTime(ctx, v.Length)
-	defer cancel()
 	p := &part{owner: owner, read: readingOf(owner), key: ref}
 	body, err := g.readStored(ctx, ref.Partner, v)
 	if r := (*Refusal)(nil); errors.As(err, &r) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, timely(err)
+		return nil, err
 	}
 	defer func() { err = errors.Join(err, body.Close()) }()
 	p.format, err = formatAt(body.Payload, g.Formats, 0)
 	if err != nil {
-		return nil, timely(err)
+		return nil, err
 	}
 	if p.ic, err = p.format.Split(body.Payload, 0, p.read); err == nil {
 		err = g.envelopeOf(ctx, p, body.Payload, named)
@@ -207,7 +205,7 @@ func (g *Gateway) storedEnvelope(ctx context.Context, ref dedup.Ref, v *dedup.Va
 	if fault := (*edi.Error)(nil); errors.As(err, &fault) || errors.Is(err, errReadOtherwise) {
 		return nil, nil
 	}
-	return p, timely(err)
+	return p, err
 }
 
 // envelopeOf scans an interchange that was split for what an advice says of it, and leases

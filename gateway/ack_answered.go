@@ -272,10 +272,6 @@ func (r *result) answersOf() (list []*heard) {
 }
 
 // queueAnswers notes what partners say of what we sent them.
-func (pl *plan) queueAnswers(b *pgx.Batch) error {
-	return queueAnswers(b, pl.results)
-}
-
 func queueAnswers(b *pgx.Batch, results []*result) error {
 	by := map[string][]outbox.Answer{}
 	for _, r := range results {

@@ -2,8 +2,8 @@ package gateway
 
 import (
 	"context"
+	"maps"
 	"slices"
-	"time"
 
 	"github.com/google/uuid"
 
@@ -11,120 +11,102 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// documentsAtOnce bounds the documents that are queued at a time, with their
-// events.
-const documentsAtOnce = 500
+// A chunk of documents ends at either limit. Mapped and encoded, a message takes about twenty times its size.
+const (
+	chunkDocuments = 500
+	chunkBytes     = 1 << 20 // of message text
+)
 
-// bytesAtOnce bounds the messages of those, which may be large: as documents and as
-// columns they fill twenty times as much.
-const bytesAtOnce = 1 << 20
-
-// documentWriter queues the documents of a delivery, and sends them where they
-// become many.
-type documentWriter struct {
-	g         *Gateway
-	s         *session
-	pl        *plan
-	revisions map[uuid.UUID]revisionRow
-	rows      []documents.Row // of one partner
-	queued    int             // since the last were sent
-	bytes     int64           // of their messages
+// postedDocument is a document row with the interchange that it came from.
+type postedDocument struct {
+	documents.Row
+	pl *plan
+	r  *result
 }
 
-// writeDocuments writes the documents of every message to be posted: from
-// memory, or for a large delivery by reading it a second time.
-func (g *Gateway) writeDocuments(ctx context.Context, s *session, pl *plan) error {
-	w := &documentWriter{g: g, s: s, pl: pl, revisions: pl.revisions()}
+// eachDocumentChunk calls visit with bounded chunks of the documents that the plans post. Every chunk but the last is
+// full, and the last may be empty. Documents that were not kept in memory are mapped again from the payload.
+func (g *Gateway) eachDocumentChunk(plans []*plan, visit func(chunk []postedDocument, full bool) error) error {
+	var chunk []postedDocument
+	var size int64
+	for _, pl := range plans {
+		revisions := pl.revisions()
+		for _, r := range pl.results {
+			err := g.eachDocument(r, func(i int, d *documents.Document) error {
+				chunk, size = append(chunk, postedDocument{pl.documentRow(r, i, d, revisions[d.ID]), pl, r}), size+r.p.ic.Messages[i].Length
+				if len(chunk) < chunkDocuments && size < chunkBytes {
+					return nil
+				}
+				full := chunk
+				chunk, size = nil, 0
+				return visit(full, true)
+			})
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return visit(chunk, false)
+}
+
+// eachDocument calls visit with the index and document of each message that r posts.
+func (g *Gateway) eachDocument(r *result, visit func(i int, d *documents.Document) error) (err error) {
+	if len(r.posts) > 0 && !r.p.retained {
+		return g.documentsOf(r.p, r.posts, visit)
+	}
+	for n := 0; n < len(r.posts) && err == nil; n++ {
+		err = visit(int(r.posts[n]), r.p.docs[r.posts[n]])
+	}
+	return err
+}
+
+// writeDocuments writes the posted documents and ends the ones that they replace or cancel. A full chunk is sent at once
+// with its document.created events. The events of the last chunk are returned for the caller to queue.
+func (g *Gateway) writeDocuments(ctx context.Context, tx *session, plans []*plan) (events []outbox.Event) {
 	posted := 0
-	for _, r := range pl.results {
-		posted += len(r.posts)
-		if err := w.write(ctx, r); err != nil {
-			return err
+	tx.Check(g.eachDocumentChunk(plans, func(chunk []postedDocument, full bool) error {
+		for _, d := range chunk {
+			events = g.appendCreated(events, &d)
+		}
+		if posted += len(chunk); tx.Hook != nil && len(chunk) > 0 {
+			queueDocuments(tx, chunk[:1])
+			tx.Point(ctx, "first document")
+			chunk = chunk[1:]
+		}
+		if queueDocuments(tx, chunk); !full {
+			return nil
+		}
+		tx.Check(outbox.QueueEvents(tx.Batch, events))
+		events = nil
+		return tx.Flush(ctx)
+	}))
+	for _, pl := range plans {
+		for _, x := range pl.supersede {
+			if x.cancel {
+				documents.QueueCancel(tx.Batch, x.partner, []uuid.UUID{x.old}, x.new, x.stamp, x.sent)
+			} else {
+				documents.QueueSupersede(tx.Batch, x.partner, []uuid.UUID{x.old}, x.new, x.stamp)
+			}
 		}
 	}
-	for _, x := range pl.supersede {
-		if x.cancel {
-			documents.QueueCancel(s.batch, x.partner, []uuid.UUID{x.old}, x.new, x.stamp, x.sent)
-		} else {
-			documents.QueueSupersede(s.batch, x.partner, []uuid.UUID{x.old}, x.new, x.stamp)
-		}
+	if posted > 0 {
+		tx.Point(ctx, "last document")
 	}
-	if posted == 0 {
-		return nil
-	}
-	return s.point(ctx, "last document")
+	return events
 }
 
-func (w *documentWriter) write(ctx context.Context, r *result) error {
-	if len(r.posts) == 0 {
-		return nil
+// queueDocuments queues one statement per table and partner.
+func queueDocuments(tx *session, chunk []postedDocument) {
+	rows := map[string][]documents.Row{}
+	for _, d := range chunk {
+		rows[d.r.p.owner.ID] = append(rows[d.r.p.owner.ID], d.Row)
 	}
-	add := func(i int, d *documents.Document) error { return w.add(ctx, r, i, d) }
-	if !r.p.retained {
-		if err := w.g.documentsOf(r.p, r.posts, add); err != nil {
-			return err
-		}
-		return w.queue(ctx, r)
+	for _, partner := range slices.Sorted(maps.Keys(rows)) {
+		tx.Check(documents.Queue(tx.Batch, partner, rows[partner]))
 	}
-	for _, i := range r.posts {
-		if err := add(int(i), r.p.docs[i]); err != nil {
-			return err
-		}
-	}
-	return w.queue(ctx, r)
 }
 
-func (w *documentWriter) add(ctx context.Context, r *result, i int, d *documents.Document) error {
-	row := r.documentRow(w.pl.in.now, i, d)
-	if rev, ok := w.revisions[d.ID]; ok {
-		row.Revision, row.Supersedes, row.SupersededBy, row.CancelledBy = rev.number, rev.supersedes, rev.supersededBy, rev.cancelledBy
-	}
-	w.rows = append(w.rows, row)
-	w.g.tellCreated(w.pl, r, i)
-	w.bytes += r.p.ic.Messages[i].Length
-	if len(w.rows) == documentsAtOnce || w.bytes >= bytesAtOnce {
-		return w.queue(ctx, r)
-	}
-	return nil
-}
-
-// queue queues the rows, which are of r's partner.
-func (w *documentWriter) queue(ctx context.Context, r *result) error {
-	rows := w.rows
-	if len(rows) == 0 {
-		return nil
-	}
-	w.rows = w.rows[:0]
-	w.queued += len(rows)
-	if err := w.s.queueDocuments(ctx, r.p.owner.ID, rows); err != nil {
-		return err
-	}
-	if w.queued < documentsAtOnce && w.bytes < bytesAtOnce {
-		return nil
-	}
-	if err := outbox.QueueEvents(w.s.batch, w.pl.created); err != nil {
-		return err
-	}
-	w.queued, w.bytes, w.pl.created = 0, 0, w.pl.created[:0]
-	return w.s.flush(ctx)
-}
-
-// queueDocuments queues rows in one statement a table; a fault test can stop
-// after the first document.
-func (s *session) queueDocuments(ctx context.Context, partner string, rows []documents.Row) error {
-	if s.hook != nil && len(rows) > 0 {
-		if err := documents.Queue(s.batch, partner, rows[:1]); err != nil {
-			return err
-		}
-		if err := s.point(ctx, "first document"); err != nil {
-			return err
-		}
-		rows = rows[1:]
-	}
-	return documents.Queue(s.batch, partner, rows)
-}
-
-// documentCreated is what the event of that name says.
+// documentCreated is the data of the document.created event.
 type documentCreated struct {
 	Document      uuid.UUID `json:"document_id"`
 	MessageID     string    `json:"message_id"`
@@ -133,58 +115,56 @@ type documentCreated struct {
 	MessageSHA256 string    `json:"message_sha256"`
 }
 
-// tellCreated tells of message i's document.
-func (g *Gateway) tellCreated(pl *plan, r *result, i int) {
-	if r.p.ic.Test {
-		return
+// appendCreated appends the document.created event of d, unless d is a test document.
+func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outbox.Event {
+	p, i := d.r.p, d.MessageIndex
+	if p.ic.Test {
+		return events
 	}
-	var targets []string
-	if to := r.p.owner.Policy.HandOver; to != "" && to != "none" {
-		targets = []string{to}
+	e := g.newEvent(d.pl.in.now, p.owner, outbox.KindEvent, outbox.DocumentCreated, d.MessageID, documentCreated{
+		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, classes[p.judged[i].class], hexOf(d.MessageSHA256)})
+	if to := p.owner.Policy.HandOver; to != "" && to != "none" {
+		e.Targets = []string{to}
 	}
-	pl.created = append(pl.created, outbox.Event{Targets: targets, Partner: r.key.Partner, ID: g.NewID(), Month: month(pl.in.now, r.p.owner, r.p.owner.Retention.Payloads),
-		Kind: outbox.KindEvent, Type: outbox.DocumentCreated, Subject: r.key.Partner + "/" + r.key.ID,
-		Data: documentCreated{documentID(r.p.base, i), r.key.ID, r.p.ic.Messages[i].Type.Type, classes[r.p.judged[i].class], hexOf(r.variant.Messages[i].SHA256)}})
+	return append(events, e)
 }
 
-// documentRow is the row of message i's document, the first of its identity.
-func (r *result) documentRow(now time.Time, i int, d *documents.Document) documents.Row {
+// documentRow returns the row for the document of message i.
+func (pl *plan) documentRow(r *result, i int, d *documents.Document, rev revisionLinks) documents.Row {
 	if len(r.p.elsewhere) > 0 {
 		d.KeepElsewhere(r.p.elsewhere[i])
 	}
-	return documents.Row{Document: d, State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
+	row := documents.Row{
+		Document: d, State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
 		MessageSHA256: r.variant.Messages[i].SHA256, MessageReference: r.p.ic.MessageReference(i), MessageIndex: i,
-		Stamp: documents.Stamp(r.p.ic, i), Revision: 1, PurgeOn: r.documentEnds(now, d)}
-}
-
-// documentEnds is the day on which a document may go; nil: it is kept. A legal hold is
-// looked at on that day.
-func (r *result) documentEnds(now time.Time, d *documents.Document) *time.Time {
-	keep := r.p.owner.Retention.Document(d.Class)
-	if keep == 0 {
-		return nil
+		Stamp: documents.Stamp(r.p.ic, i), Revision: max(1, rev.number),
+		Supersedes: rev.supersedes, SupersededBy: rev.supersededBy, CancelledBy: rev.cancelledBy,
 	}
-	on := purgeOn(now, keep)
-	return &on
+	if keep := r.p.owner.Retention.Document(d.Class); keep != 0 { // a legal hold is checked on the day of the purge
+		on := purgeOn(pl.in.now, keep)
+		row.PurgeOn = &on
+	}
+	return row
 }
 
-type revisionRow struct {
+// revisionLinks relates a new document to other revisions. The zero value describes a first revision.
+type revisionLinks struct {
 	number                                int
 	supersedes, supersededBy, cancelledBy *uuid.UUID
 }
 
-// revisions says how the documents of this delivery stand to earlier ones.
-func (pl *plan) revisions() map[uuid.UUID]revisionRow {
-	rows := map[uuid.UUID]revisionRow{}
+// revisions returns the links of the plan's new documents by document ID.
+func (pl *plan) revisions() map[uuid.UUID]revisionLinks {
+	links := map[uuid.UUID]revisionLinks{}
 	for _, x := range slices.Concat(pl.again, pl.supersede) {
-		row := revisionRow{number: x.number, supersedes: &x.old}
+		l := revisionLinks{number: x.number, supersedes: &x.old}
 		if x.cancel {
-			row.cancelledBy = &x.new // a cancellation is no document that counts
+			l.cancelledBy = &x.new // a cancellation is never live itself
 		}
-		rows[x.new] = row
+		links[x.new] = l
 	}
 	for _, x := range pl.stale {
-		rows[x.old] = revisionRow{number: x.number, supersededBy: &x.new}
+		links[x.old] = revisionLinks{number: x.number, supersededBy: &x.new}
 	}
-	return rows
+	return links
 }

@@ -6,98 +6,81 @@ import (
 	"fmt"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/pgtx"
 )
 
-// errCondemned: the database refuses documents of the delivery, and they were judged
-// by what it said.
-var errCondemned = fmt.Errorf("documents could not be stored: %w", errStartAgain)
+// maxLoggedFailures bounds the log lines about the unstorable documents of one plan.
+const maxLoggedFailures = 100
 
-// blame finds the messages whose documents the database refuses, after a
-// transaction failed on one: each half in a savepoint of its own until single
-// messages are left, all of it rolled back. They are judged refused (SQLSTATE
-// 22xxx and 23xxx: their content) or dead, and the delivery starts again. The
-// happy path pays nothing for it.
-func (g *Gateway) blame(ctx context.Context, in *intake, pl *plan, failed error) error {
-	if errors.Is(failed, errUnknownCommit) || IsMomentary(failed) || !pl.documentsRetained() {
-		return failed
+// isolateOnFailure takes the result of a transaction that wrote pl. If the database rejected some of the documents, it
+// marks their messages as failed and returns errStartAgain, so that the next attempt stores the outcome without them.
+func (g *Gateway) isolateOnFailure(ctx context.Context, tx *session, pl *plan, err error) error {
+	if err == nil || errors.Is(err, errStartAgain) || errors.Is(err, pgtx.ErrUnknownCommit) || pgtx.IsMomentary(err) {
+		return err
 	}
-	s, err := g.beginInTurn(ctx, in)
+	tx.End() // the search needs its locks and its connection
+	if n := g.isolateFailure(ctx, pl, err); n > 0 {
+		return fmt.Errorf("%d documents could not be stored: %w", n, errStartAgain)
+	}
+	return err
+}
+
+// isolateFailure finds the documents that the database rejects, marks their messages, and returns their number. It
+// inserts each chunk in a savepoint and bisects the chunks that fail, in a transaction that is rolled back.
+func (g *Gateway) isolateFailure(ctx context.Context, pl *plan, cause error) int {
+	tx, err := g.beginFor(ctx, pl.in)
 	if err != nil {
-		return failed
+		return 0
 	}
-	defer s.end()
-	found, tried, states := 0, 0, map[string]bool{}
-	var condemned []func()
-	var try func(r *result, posts []int32) error
-	try = func(r *result, posts []int32) error {
-		rows := make([]documents.Row, len(posts))
-		for n, i := range posts {
-			rows[n] = r.documentRow(in.now, int(i), r.p.docs[i])
+	defer tx.End()
+	type failure struct {
+		p       *part
+		message int
+		invalid bool
+	}
+	var failures []failure
+	tried, states := 0, map[string]bool{}
+	var bisect func(docs []postedDocument) error
+	bisect = func(docs []postedDocument) error {
+		rejected, err := tx.Try(ctx, func() { queueDocuments(tx, docs) })
+		if rejected == nil || err != nil || len(docs) == 0 {
+			return err
 		}
-		s.batch.Queue("savepoint document")
-		err := documents.Queue(s.batch, r.p.owner.ID, rows)
-		if err == nil {
-			s.batch.Queue("release savepoint document")
-			err = s.flush(ctx)
-			if err == nil {
-				return nil
-			}
-			if IsMomentary(err) {
-				return err
-			}
-			if _, rerr := s.conn.Exec(ctx, "rollback to savepoint document"); rerr != nil {
-				return rerr
-			}
+		if half := len(docs) / 2; half > 0 {
+			return errors.Join(bisect(docs[:half]), bisect(docs[half:]))
 		}
-		if len(posts) > 1 {
-			if err := try(r, posts[:len(posts)/2]); err != nil {
-				return err
-			}
-			return try(r, posts[len(posts)/2:])
+		d := docs[0]
+		failures, states[pgtx.SQLState(rejected)] = append(failures, failure{d.r.p, d.MessageIndex, pgtx.IsDataError(rejected)}), true
+		if len(failures) <= maxLoggedFailures {
+			g.Log.Error("a document could not be stored",
+				"partner", d.r.p.owner.ID, "message_id", d.MessageID, "message", d.r.p.ic.Messages[d.MessageIndex].Reference, "err", rejected)
 		}
-		found++
-		states[sqlState(err)] = true
-		condemned = append(condemned, func() { g.condemn(r.p, int(posts[0]), err) })
 		return nil
 	}
-	for _, r := range pl.results {
-		if len(r.posts) == 0 {
-			continue
-		}
-		tried += len(r.posts)
-		if err := try(r, r.posts); err != nil {
-			return failed
-		}
+	err = g.eachDocumentChunk([]*plan{pl}, func(chunk []postedDocument, _ bool) error {
+		tried += len(chunk)
+		return bisect(chunk)
+	})
+	// If all of several documents fail for the same reason, the fault lies with the database, not with the documents.
+	if err != nil || len(failures) == tried && tried > 1 && len(states) == 1 && !pgtx.IsPermanent(cause) {
+		return 0
 	}
-	if found == 0 || found == tried && tried > 1 && len(states) == 1 && !isLasting(failed) {
-		return failed // none, or every one for the same reason: no document's fault
+	for _, f := range failures {
+		f.p.markUnstorable(f.message, f.invalid)
 	}
-	for _, f := range condemned {
-		f()
-	}
-	return fmt.Errorf("%w: %d of them", errCondemned, found)
+	return len(failures)
 }
 
-func (pl *plan) documentsRetained() bool {
-	for _, r := range pl.results {
-		if len(r.posts) > 0 && !r.p.retained {
-			return false
-		}
-	}
-	return true
-}
-
-// condemn judges message i by what the database said of its document.
-func (g *Gateway) condemn(p *part, i int, err error) {
+// markUnstorable rejects message i if the database found its content invalid, and otherwise makes it a dead letter.
+func (p *part) markUnstorable(i int, invalid bool) {
 	at := edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1}
-	g.Log.Error("a document could not be stored", "partner", p.owner.ID, "message_id", p.key.ID, "message", p.ic.Messages[i].Reference, "err", err)
-	if isTheirs(err) {
-		p.judged[i] = p.refuse(i, &edi.Error{Code: "not-storable", Standard: "18", Severity: edi.SeverityError,
-			Text: "A value of this message is outside of what can be stored.", Location: at})
+	if invalid {
+		p.judged[i] = p.refuse(i, &edi.Error{Code: "not-storable", Standard: "18", Severity: edi.SeverityError, Location: at,
+			Text: "The message contains a value that cannot be stored."})
 		return
 	}
 	p.judged[i] = judgement{fate: dedup.DeadMsg}
-	p.remember(i, []*edi.Error{{Code: "not-processed", Severity: edi.SeverityNote, Text: "The message was kept; processing it failed on our side.", Location: at}})
+	p.remember(i, []*edi.Error{{Code: "not-processed", Severity: edi.SeverityNote, Location: at,
+		Text: "The message was stored, but an internal error prevented its processing."}})
 }

@@ -3,6 +3,7 @@ package gateway
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -12,152 +13,136 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// recent keeps what was accepted lately as the database holds it, so that a plain
-// repeat is answered without asking it: retries come within minutes, in floods
-// where an acknowledgement was lost on the way. It only holds what rows T3 and I2
-// answer: what is accepted stays so, and so does its answer, whatever is decided
-// about other variants. A decision about a message that is held changes the answer
-// of its own: such a variant is not kept.
+// recent caches the keys and acknowledgements of accepted deliveries, so that a flood of retries is answered without
+// the database. It holds only what rules T3 and I2 answer, which never changes. An interchange with a held message is
+// not cached, because a decision on that message changes its response.
 type recent struct {
-	mu    sync.Mutex
-	by    map[recentKey]*remembered
-	order []recentKey // oldest first
-	bytes int64
+	mu      sync.Mutex
+	entries map[cacheKey]*cacheEntry
+	order   []cacheKey // oldest first
+	bytes   int64
 
-	doubted bool
-	era     int // grows when all is forgotten
+	disabled   bool
+	generation int // incremented whenever the cache is disabled or enabled
 }
 
-// recentKey is a payload under its transport id, or under the key of its only
-// interchange.
-type recentKey struct {
+// cacheKey identifies a payload by its transport ID or, without one, by the key of its only interchange.
+type cacheKey struct {
 	ref    dedup.Ref
 	digest [32]byte
 }
 
-type remembered struct {
-	keys  map[dedup.Ref]*dedup.Key
-	acks  map[uuid.UUID]*journal.Acknowledgement
-	until time.Time
-	bytes int64
+type cacheEntry struct {
+	keys    map[dedup.Ref]*dedup.Key
+	acks    map[uuid.UUID]*journal.Acknowledgement
+	expires time.Time
+	bytes   int64
 }
 
 const (
-	rememberedFor = 30 * time.Minute // far below every retention, whose purge other processes may do
-	rememberedAt  = 64 << 10         // bytes of one delivery's keys and answers at most
-	keyBytes      = 1 << 10          // of a key beside its messages, about
+	cacheTTL      = 30 * time.Minute // far below every retention period, since another process may purge
+	maxCacheEntry = 64 << 10         // bytes
+
+	// Estimated memory use in bytes.
+	cachedKeySize     = 1 << 10
+	cachedMessageSize = 44
 )
 
-func (in *intake) recentKey() (recentKey, bool) {
-	switch {
-	case in.key.ID != "":
-		return recentKey{in.key, in.SHA256}, true
-	case len(in.parts) == 1 && in.parts[0].key.ID != "":
-		return recentKey{in.parts[0].key, in.SHA256}, true
+func (in *intake) cacheKey() (key cacheKey, ok bool) {
+	if in.key.ID == "" && len(in.parts) == 1 {
+		return cacheKey{in.parts[0].key, in.SHA256}, in.parts[0].key.ID != ""
 	}
-	return recentKey{}, false
+	return cacheKey{in.key, in.SHA256}, in.key.ID != ""
 }
 
-// remember keeps a delivery that was accepted, with the answers that were stored
-// or read. Others are left to the database.
-func (g *Gateway) remember(in *intake) {
-	key, ok := in.recentKey()
-	if g.Recent == 0 || !ok || !in.plain() || len(in.keys) > 1+len(in.parts) {
-		return
-	}
-	for _, k := range in.keys {
-		if k.HoldsMessage() {
-			return
-		}
-	}
-	m := &remembered{keys: in.keys, acks: maps.Clone(in.acks), until: in.now.Add(rememberedFor)}
-	for _, a := range in.written {
-		m.acks[a.ID] = a
-	}
-	for _, r := range in.ackRefs() {
-		if m.acks[r.ID] == nil {
-			return
-		}
-	}
-	for _, a := range m.acks {
-		m.bytes += int64(len(a.Receipt) + len(a.Answer) + len(a.Functional) + len(a.Binding) + a.Fields.Size())
-	}
-	for _, k := range m.keys {
-		m.bytes += keyBytes + int64(len(k.Variants[0].Messages))*44
-	}
-	if m.bytes <= rememberedAt {
-		g.recent.keep(key, m, g.Recent, in.era)
-	}
-}
-
-// Doubt forgets what was accepted lately, and answers nothing from memory until Trust:
-// the database may have gone back beneath this process, and what is remembered may stand
-// in it no more.
-func (g *Gateway) Doubt() {
-	x := &g.recent
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	x.by, x.order, x.bytes, x.doubted = nil, nil, 0, true
-	x.era++
-}
-
-// Trust lets what is accepted from now on be remembered again.
-func (g *Gateway) Trust() {
-	g.recent.mu.Lock()
-	defer g.recent.mu.Unlock()
-	g.recent.doubted = false
-	g.recent.era++ // what was read while it was doubted may be from before
-}
-
-// keep keeps what a delivery of an era found or wrote: of an earlier one it may have
-// been in a database that is gone.
-func (x *recent) keep(key recentKey, m *remembered, most int64, era int) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if x.doubted || era != x.era {
-		return
-	}
-	if x.by == nil {
-		x.by = map[recentKey]*remembered{}
-	}
-	if old := x.by[key]; old != nil {
-		x.bytes += m.bytes - old.bytes
-		x.by[key] = m
-		return
-	}
-	x.by[key], x.order, x.bytes = m, append(x.order, key), x.bytes+m.bytes
-	for x.bytes > most && len(x.order) > 0 {
-		x.bytes -= x.by[x.order[0]].bytes
-		delete(x.by, x.order[0])
-		x.order = x.order[1:]
-	}
-}
-
-func (x *recent) find(key recentKey) (m *remembered, era int) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.by[key], x.era
-}
-
-// remembered answers a plain repeat from memory; nil if it is none.
-func (g *Gateway) remembered(ctx context.Context, in *intake) (*Receipt, error) {
-	key, ok := in.recentKey()
+// answerDuplicateFromCache returns the receipt of a recently accepted duplicate, and nil for any other delivery.
+func (g *Gateway) answerDuplicateFromCache(ctx context.Context, in *intake) (*Receipt, error) {
+	key, ok := in.cacheKey()
 	if g.Recent == 0 || !ok {
 		return nil, nil
 	}
-	m, era := g.recent.find(key)
-	in.era = era
-	if m == nil || in.now.After(m.until) {
+	var e *cacheEntry
+	if e, in.era = g.recent.get(key); e == nil || in.now.After(e.expires) ||
+		slices.ContainsFunc(in.parts, func(p *part) bool { return p.key.ID == "" || len(p.earlier(in.now)) > 0 }) {
 		return nil, nil
 	}
-	for _, p := range in.parts {
-		if p.key.ID == "" || len(p.earlier(in.now)) > 0 {
-			return nil, nil
+	if in.keys, in.acks = e.keys, e.acks; !in.matchesFirstVariants() {
+		return nil, nil
+	}
+	if in.Elsewhere != nil { // resending an asynchronous receipt needs a connection
+		release, err := g.acquire(ctx, in, transactionConn)
+		if err != nil {
+			return nil, err
 		}
+		defer release()
 	}
-	in.keys, in.acks = m.keys, m.acks
-	if !in.plain() {
-		return nil, nil
+	return g.repeatReceipt(ctx, in)
+}
+
+// cacheResponse caches a delivery if it was accepted and all its acknowledgements are at hand.
+func (g *Gateway) cacheResponse(in *intake) {
+	key, ok := in.cacheKey()
+	if g.Recent == 0 || !ok || !in.matchesFirstVariants() || len(in.keys) > 1+len(in.parts) {
+		return
 	}
-	return g.repeat(ctx, in)
+	e := &cacheEntry{keys: in.keys, acks: maps.Clone(in.acks), expires: in.now.Add(cacheTTL)}
+	for _, k := range e.keys {
+		if k.HoldsMessage() {
+			return
+		}
+		e.bytes += cachedKeySize + int64(len(k.Variants[0].Messages))*cachedMessageSize
+	}
+	for _, a := range in.written {
+		e.acks[a.ID] = a
+	}
+	for _, a := range e.acks {
+		e.bytes += int64(len(a.Receipt) + len(a.Answer) + len(a.Functional) + len(a.Binding) + a.Fields.Size())
+	}
+	if e.bytes <= maxCacheEntry && !slices.ContainsFunc(in.ackRefs(), func(r journal.AckRef) bool { return e.acks[r.ID] == nil }) {
+		g.recent.put(key, e, g.Recent, in.era)
+	}
+}
+
+// Doubt empties the response cache and disables it until Trust is called. Call it when the database may have been
+// restored to an earlier state, which may lack the cached deliveries.
+func (g *Gateway) Doubt() {
+	c := &g.recent
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.entries, c.order, c.bytes, c.disabled, c.generation = nil, nil, 0, true, c.generation+1
+}
+
+// Trust enables the response cache again, for deliveries that start after the call.
+func (g *Gateway) Trust() {
+	g.recent.mu.Lock()
+	defer g.recent.mu.Unlock()
+	g.recent.disabled, g.recent.generation = false, g.recent.generation+1
+}
+
+// put adds an entry and evicts the oldest ones beyond limit bytes. It ignores an entry from an earlier generation, which
+// may describe a database state that no longer exists.
+func (c *recent) put(key cacheKey, e *cacheEntry, limit int64, generation int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.disabled || generation != c.generation {
+		return
+	}
+	if c.entries == nil {
+		c.entries = map[cacheKey]*cacheEntry{}
+	}
+	if old := c.entries[key]; old != nil {
+		c.bytes -= old.bytes
+	} else {
+		c.order = append(c.order, key)
+	}
+	for c.entries[key], c.bytes = e, c.bytes+e.bytes; c.bytes > limit; c.order = c.order[1:] {
+		c.bytes -= c.entries[c.order[0]].bytes
+		delete(c.entries, c.order[0])
+	}
+}
+
+func (c *recent) get(key cacheKey) (e *cacheEntry, generation int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.entries[key], c.generation
 }

@@ -1,9 +1,6 @@
 package gateway
 
-import (
-	"context"
-	"errors"
-)
+import "context"
 
 // Foresee says what Receive would answer to a delivery at this moment, and does
 // nothing of it: its transaction is rolled back where Receive begins to write, so
@@ -25,21 +22,13 @@ func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
 	defer g.leaveRoom(in)
 	wait := g.wait()
 	in.mayWait, in.foreseen = &wait, true
-	for range startsAgain {
-		r, err := g.foresee(ctx, in)
-		if !errors.Is(err, errStartAgain) {
-			return r, err
+	return restartOnConflict(func() (*Receipt, error) {
+		if err := g.lookUp(ctx, in); err != nil {
+			return nil, err
 		}
-	}
-	return nil, errUnsettled
-}
-
-func (g *Gateway) foresee(ctx context.Context, in *intake) (*Receipt, error) {
-	if err := g.lookUp(ctx, in); err != nil {
-		return nil, err
-	}
-	if err := g.prepare(ctx, in); err != nil {
-		return nil, err
-	}
-	return g.commit(ctx, in)
+		if err := g.prepare(ctx, in); err != nil {
+			return nil, err
+		}
+		return g.commit(ctx, in)
+	})
 }

@@ -2,21 +2,38 @@ package gateway
 
 import (
 	"context"
-	"fmt"
+	"maps"
 	"slices"
-	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 )
 
-// lookUp reads the delivery's keys without a lock: enough to answer plain
-// duplicates, and to know what has to be prepared.
+// lookUpAndAnswerDuplicate reads the delivery's keys within the partner's connection share. It returns the stored
+// receipt of an accepted duplicate, and nil for any other delivery.
+func (g *Gateway) lookUpAndAnswerDuplicate(ctx context.Context, in *intake) (*Receipt, error) {
+	release, err := g.acquire(ctx, in, lookupConn)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	if err := g.lookUp(ctx, in); err != nil {
+		return nil, err
+	}
+	if r, err := g.answerDuplicate(ctx, in); r != nil || err != nil {
+		return r, err
+	}
+	return nil, g.readMessages(ctx, in)
+}
+
+// lookUp reads the delivery's keys without locks. That is enough to answer an accepted duplicate and to know which
+// interchanges need preparing.
 func (g *Gateway) lookUp(ctx context.Context, in *intake) error {
-	ctx, cancel := context.WithTimeout(ctx, acquireTimeout)
+	ctx, cancel := context.WithTimeout(ctx, pgtx.AcquireTimeout)
 	defer cancel()
 	var earlier []dedup.Ref
 	for _, p := range in.parts {
@@ -25,61 +42,24 @@ func (g *Gateway) lookUp(ctx context.Context, in *intake) error {
 		}
 	}
 	refs := dedup.SortRefs(append(in.refs(), earlier...))
-	in.forget()
-	read := g.readKeys
-	if in.mayWait == nil || len(earlier)+len(in.alsoLock) > 0 { // keys that others may ask for too
-		read = g.readKeysAlone
+	// A batch hands out each key once, so only keys that this delivery has locked in the process can be batched.
+	if err := g.readKeys(ctx, in, refs, in.mayWait != nil && len(earlier)+len(in.alsoLock) == 0); err != nil {
+		return wrap("look up keys", err)
 	}
-	if err := read(ctx, refs, in.keys); err != nil {
-		return err
-	}
-	if len(in.keys) > 0 && (len(earlier) > 0 || !in.plain()) {
-		var whole pgx.Batch
-		in.queueRead(&whole, refs)
-		if err := g.Pool.SendBatch(ctx, &whole).Close(); err != nil {
-			return fmt.Errorf("look up keys: %w", err)
+	if len(in.keys) > 0 && (len(earlier) > 0 || !in.matchesFirstVariants()) {
+		if err := g.query(ctx, func(b *pgx.Batch) { in.queueRead(b, refs) }); err != nil {
+			return wrap("look up keys", err)
 		}
 	}
 	in.useEarlierKeys()
-	if t := in.keys[in.key]; t != nil { // what T carried decides rows T4 to T6
-		var more []dedup.Ref
-		for _, c := range t.Carried {
-			if in.keys[c.Ref] == nil {
-				more = append(more, c.Ref)
-			}
-		}
-		if len(more) > 0 && t.Find(in.SHA256) == nil {
-			in.alsoLock = dedup.SortRefs(append(in.alsoLock, more...))
-			carried, err := dedup.LoadFor(ctx, g.Pool, in.alsoLock, nil)
-			if err != nil {
-				return err
-			}
-			for r, k := range carried {
-				in.keys[r] = k
-			}
-		}
-	}
-	if in.purged = in.unread(); len(in.purged) > 0 { // or they were committed with the id between the two reads
-		asked := slices.DeleteFunc(in.asked(), func(a dedup.Asked) bool { return !slices.Contains(in.purged, a.Ref) })
-		late, err := dedup.LoadFor(ctx, g.Pool, in.purged, asked)
-		if err != nil {
-			return err
-		}
-		for r, k := range late {
-			in.keys[r] = k
-		}
-		in.purged = in.unread()
+	if err := g.lookUpCarried(ctx, in); err != nil {
+		return err
 	}
 	in.looked = map[dedup.Ref]bool{}
 	for _, r := range append(refs, in.alsoLock...) {
 		in.looked[r] = true
 	}
-	return g.lookUpQuarantine(ctx, in)
-}
-
-// lookUpQuarantine: what is refused without a key is stored on every try, so it
-// counts against the partner's quarantine of the day.
-func (g *Gateway) lookUpQuarantine(ctx context.Context, in *intake) error {
+	// A payload rejected without a key is stored on every attempt, so it counts against the daily quarantine quota.
 	if in.key.ID != "" || !slices.ContainsFunc(in.parts, func(p *part) bool { return p.key.ID == "" }) {
 		return nil
 	}
@@ -88,33 +68,101 @@ func (g *Gateway) lookUpQuarantine(ctx context.Context, in *intake) error {
 	return err
 }
 
-// readMessages reads the message records that lookUp left out, since no plain
-// duplicate needs them: those of interchanges with very many.
-func (g *Gateway) readMessages(ctx context.Context, in *intake) error {
-	var b pgx.Batch
-	if !dedup.QueueMessages(&b, in.keys) {
+// lookUpCarried reads the keys of the interchanges that a known transport ID carried earlier.
+func (g *Gateway) lookUpCarried(ctx context.Context, in *intake) error {
+	var refs []dedup.Ref
+	var asked []dedup.Asked
+	if t := in.keys[in.key]; t != nil && t.Find(in.SHA256) == nil { // another payload: they decide rules T4 to T6
+		for _, c := range t.Carried {
+			if in.keys[c.Ref] == nil {
+				refs = append(refs, c.Ref)
+			}
+		}
+		if len(refs) > 0 {
+			in.alsoLock = dedup.SortRefs(append(in.alsoLock, refs...))
+			refs = in.alsoLock
+		}
+	} else if refs = in.missingCarried(); len(refs) > 0 { // purged, or committed between the reads
+		asked = slices.DeleteFunc(in.digestsByKey(), func(a dedup.Asked) bool { return !slices.Contains(refs, a.Ref) })
+	}
+	if in.purged = nil; len(refs) == 0 {
 		return nil
 	}
-	if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
-		return fmt.Errorf("read message states: %w", err)
+	keys, err := dedup.LoadFor(ctx, g.Pool, refs, asked)
+	maps.Copy(in.keys, keys)
+	in.purged = in.missingCarried()
+	return err
+}
+
+// query sends the statements that queue adds, if any, in one round trip outside a transaction.
+func (g *Gateway) query(ctx context.Context, queue func(*pgx.Batch)) error {
+	var b pgx.Batch
+	if queue(&b); b.Len() == 0 {
+		return nil
+	}
+	return g.Pool.SendBatch(ctx, &b).Close()
+}
+
+// lookers batches the key lookups of concurrent deliveries.
+type lookers = batcher[*lookup]
+
+// lookup is a request for keys. found is shared by its batch, and is nil if the batch failed.
+type lookup struct {
+	refs  []dedup.Ref
+	found map[dedup.Ref]*dedup.Key
+}
+
+// readKeys replaces in.keys with the existing keys among refs, each with only its first variant.
+func (g *Gateway) readKeys(ctx context.Context, in *intake, refs []dedup.Ref, batched bool) error {
+	in.clearLookup()
+	l := &lookup{refs: refs}
+	item := &batchItem[*lookup]{partner: in.Partner.ID, value: l}
+	// The error of a batch may be caused by another delivery's key, so a failed lookup is repeated individually.
+	if !batched || g.lookers.do(ctx, item, 1, overdue, g.readKeyBatch) != nil || l.found == nil {
+		return g.query(ctx, func(b *pgx.Batch) { dedup.QueueKeys(b, refs, in.keys) })
+	}
+	for _, r := range refs {
+		if k := l.found[r]; k != nil {
+			in.keys[r] = k
+		}
 	}
 	return nil
 }
 
-// queueRead reads of a key what this delivery may meet: of the drifts under it only
-// those that it may be, as a constant control reference makes one of every file. A
-// decision, and whoever closes drifts, reads keys whole.
-func (in *intake) queueRead(b *pgx.Batch, refs []dedup.Ref) {
-	in.forget()
-	if in.wholly {
-		dedup.QueueRead(b, refs, in.keys)
-		return
+// readKeyBatch serves several lookups in one round trip.
+func (g *Gateway) readKeyBatch(lookups []*lookup) {
+	ctx, cancel := context.WithTimeout(context.Background(), pgtx.AcquireTimeout)
+	defer cancel()
+	var refs []dedup.Ref
+	for _, l := range lookups {
+		refs = append(refs, l.refs...)
 	}
-	dedup.QueueReadFor(b, refs, in.asked(), in.keys)
+	found := map[dedup.Ref]*dedup.Key{}
+	if g.query(ctx, func(b *pgx.Batch) { dedup.QueueKeys(b, dedup.SortRefs(refs), found) }) == nil {
+		for _, l := range lookups {
+			l.found = found
+		}
+	}
 }
 
-// asked are the digests of the delivery under its keys.
-func (in *intake) asked() (asked []dedup.Asked) {
+// readMessages reads the message statuses of very large interchanges, which lookUp omits because duplicates do not need
+// them.
+func (g *Gateway) readMessages(ctx context.Context, in *intake) error {
+	return wrap("read message states", g.query(ctx, func(b *pgx.Batch) { dedup.QueueMessages(b, in.keys) }))
+}
+
+// queueRead reads keys with their variants. Unless in.wholly is set, it skips quarantined variants that this delivery
+// cannot match: a partner with a constant control reference adds one with every file.
+func (in *intake) queueRead(b *pgx.Batch, refs []dedup.Ref) {
+	if in.clearLookup(); in.wholly {
+		dedup.QueueRead(b, refs, in.keys)
+	} else {
+		dedup.QueueReadFor(b, refs, in.digestsByKey(), in.keys)
+	}
+}
+
+// digestsByKey returns the digests that the delivery could match under each of its keys.
+func (in *intake) digestsByKey() (asked []dedup.Asked) {
 	if in.key.ID != "" {
 		asked = append(asked, dedup.Asked{Ref: in.key, SHA256: in.SHA256})
 	}
@@ -132,11 +180,9 @@ func (in *intake) asked() (asked []dedup.Asked) {
 	return asked
 }
 
-// unread gives the interchange keys that the transport id carried with the bytes
-// that come now, and that were not found: they are purged, or were committed with
-// the id after they were looked for, by a decision that processed the payload or
-// by the first copy.
-func (in *intake) unread() (refs []dedup.Ref) {
+// missingCarried returns the interchange keys that the transport ID carried with this payload but that were not found.
+// They were either purged or committed after the read, by the first copy or by an operator's decision.
+func (in *intake) missingCarried() (refs []dedup.Ref) {
 	t := in.keys[in.key]
 	if in.key.ID == "" || t == nil || t.Find(in.SHA256) == nil {
 		return nil
@@ -149,32 +195,13 @@ func (in *intake) unread() (refs []dedup.Ref) {
 	return dedup.SortRefs(refs)
 }
 
-// forget what was read before.
-func (in *intake) forget() {
+// clearLookup discards the keys, alerts and acknowledgements that were read earlier.
+func (in *intake) clearLookup() {
 	in.keys, in.alerts, in.acks = map[dedup.Ref]*dedup.Key{}, map[dedup.Ref][]*dedup.Alert{}, map[uuid.UUID]*journal.Acknowledgement{}
 }
 
-// plain reports whether every key of the delivery is known with its digest as the
-// first variant, and that one is accepted: row I2, whatever came besides.
-func (in *intake) plain() bool {
-	first := func(r dedup.Ref, digest [32]byte) bool {
-		k := in.keys[r]
-		return k != nil && !k.Variants[0].NoDigest && k.Variants[0].SHA256 == digest &&
-			(k.Variants[0].State == dedup.Accepted || k.Variants[0].State == dedup.Superseded)
-	}
-	if in.key.ID != "" && !first(in.key, in.SHA256) {
-		return false
-	}
-	for _, p := range in.parts {
-		if p.key.ID == "" || !first(p.key, p.ic.PayloadSHA256) {
-			return false
-		}
-	}
-	return true
-}
-
-// useEarlierKeys: after a change of the partner's key settings, an interchange
-// whose digest stands under the key the earlier setting gives is handled there.
+// useEarlierKeys handles a change of the partner's key settings: an interchange whose digest is stored under its former
+// key keeps that key. Keys that remain unused are dropped, so that they are not locked.
 func (in *intake) useEarlierKeys() {
 	for _, p := range in.parts {
 		if p.key == (dedup.Ref{}) {
@@ -187,181 +214,19 @@ func (in *intake) useEarlierKeys() {
 			}
 		}
 	}
-	used := map[dedup.Ref]bool{}
-	for _, r := range in.refs() {
-		used[r] = true
-	}
-	for r := range in.keys { // those that are not used are not locked either
-		if !used[r] {
-			delete(in.keys, r)
-		}
-	}
+	used := in.refs()
+	maps.DeleteFunc(in.keys, func(r dedup.Ref, _ *dedup.Key) bool {
+		_, ok := slices.BinarySearchFunc(used, r, dedup.Ref.Compare)
+		return !ok
+	})
 }
 
-// knownRefs gives the keys that have a row, sorted.
-func (in *intake) knownRefs() []dedup.Ref {
-	var refs []dedup.Ref
+// knownRefs returns the sorted keys that existed before this delivery.
+func (in *intake) knownRefs() (refs []dedup.Ref) {
 	for r, k := range in.keys {
 		if !k.FromClaim() {
 			refs = append(refs, r)
 		}
 	}
 	return dedup.SortRefs(refs)
-}
-
-// readUnderLock reads keys, their variants, alerts and stored answers in the
-// statement after the one that locked them.
-func (in *intake) readUnderLock(ctx context.Context, s *session, known []dedup.Ref) error {
-	in.queueRead(s.batch, known)
-	dedup.QueueOpenDrifts(s.batch, known, func(r dedup.Ref, a *dedup.Alert) { in.alerts[r] = append(in.alerts[r], a) })
-	if err := s.flush(ctx); err != nil {
-		return fmt.Errorf("read keys: %w", err)
-	}
-	for _, r := range in.unread() { // what the id carries meanwhile was not locked
-		if !slices.Contains(in.purged, r) {
-			return errStartAgain
-		}
-	}
-	dedup.QueueMessages(s.batch, in.keys)
-	journal.QueueReadAcknowledgements(s.batch, in.ackRefs(), in.acks)
-	if err := s.flush(ctx); err != nil {
-		return fmt.Errorf("read acknowledgements: %w", err)
-	}
-	if journal.QueueReadMoved(s.batch, in.ackRefs(), in.acks); s.batch.Len() > 0 {
-		if err := s.flush(ctx); err != nil {
-			return fmt.Errorf("read acknowledgements: %w", err)
-		}
-	}
-	return nil
-}
-
-// ackRefs gives the stored answers that this delivery may have to give again.
-func (in *intake) ackRefs() []journal.AckRef {
-	var refs []journal.AckRef
-	add := func(partner string, k *dedup.Key, d [32]byte) {
-		if k == nil {
-			return
-		}
-		if v := k.Find(d); v != nil && v.Ack.ID != uuid.Nil {
-			refs = append(refs, journal.AckRef{Partner: partner, ID: v.Ack.ID, Month: v.Ack.Month})
-		}
-	}
-	if in.key.ID != "" {
-		add(in.key.Partner, in.keys[in.key], in.SHA256)
-	}
-	for _, p := range in.parts {
-		if p.key.ID != "" {
-			add(p.key.Partner, in.keys[p.key], p.ic.PayloadSHA256)
-		}
-	}
-	return refs
-}
-
-// known answers a delivery of which every interchange is accepted or superseded
-// (row I2), the only row that may be decided on an unlocked read: what is
-// accepted stays so. nil if it is not that.
-func (g *Gateway) known(ctx context.Context, in *intake) (*Receipt, error) {
-	if len(in.alsoLock) > 0 || !in.accepted() {
-		return nil, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, acquireTimeout)
-	defer cancel()
-	var b pgx.Batch
-	standby := false
-	journal.QueueReadAcknowledgements(&b, in.ackRefs(), in.acks)
-	b.Queue("select current_setting('synchronous_standby_names') <> ''").QueryRow(func(row pgx.Row) error { return row.Scan(&standby) })
-	if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
-		return nil, fmt.Errorf("read acknowledgements: %w", err)
-	}
-	var moved pgx.Batch
-	if journal.QueueReadMoved(&moved, in.ackRefs(), in.acks); moved.Len() > 0 {
-		if err := g.Pool.SendBatch(ctx, &moved).Close(); err != nil {
-			return nil, fmt.Errorf("read acknowledgements: %w", err)
-		}
-	}
-	if standby { // what is read may be of a COMMIT whose wait was cancelled, here or in another process
-		if err := g.settled(ctx); err != nil {
-			return nil, err
-		}
-	}
-	r, err := g.repeat(ctx, in)
-	if r != nil {
-		g.remember(in)
-	}
-	return r, err
-}
-
-// accepted reports whether rows T3 and I2 answer the whole delivery.
-func (in *intake) accepted() bool {
-	if in.key.ID != "" {
-		k := in.keys[in.key]
-		if k == nil {
-			return false
-		}
-		if t := k.Find(in.SHA256); t == nil || t.State != dedup.Accepted {
-			return false
-		}
-	}
-	for _, p := range in.parts {
-		k := in.keys[p.key]
-		if p.key.ID == "" || k == nil {
-			return false
-		}
-		if row := Judge(&p.arrival, k); !row.is(ruleAcceptedDuplicate) || Answer(k.Find(p.ic.PayloadSHA256).Answer) == ToldTryAgain {
-			return false
-		}
-	}
-	return len(in.parts) > 0
-}
-
-// repeat gives the stored answers of an accepted delivery again; nil if the
-// transport id's receipt was made of others.
-func (g *Gateway) repeat(ctx context.Context, in *intake) (*Receipt, error) {
-	pl := &plan{in: in}
-	if in.key.ID != "" {
-		pl.tkey = in.keys[in.key]
-		pl.tvariant, pl.transport = pl.tkey.Find(in.SHA256), transportRule(ruleKnownPayload)
-	}
-	for _, p := range in.parts {
-		k := in.keys[p.key]
-		v := k.Find(p.ic.PayloadSHA256)
-		pl.results = append(pl.results, &result{p: p, row: Judge(&p.arrival, k), verdict: Duplicate, key: k, variant: v, answer: Answer(v.Answer), stored: true})
-	}
-	if pl.tvariant != nil {
-		pl.kept = in.keptParts(pl.tvariant)
-		if pl.fromStore = pl.sameAnswers(); !pl.fromStore {
-			return nil, nil
-		}
-	}
-	r, err := g.receipt(pl)
-	if err != nil {
-		return nil, err
-	}
-	if err := g.repeatElsewhere(ctx, in, r); err != nil {
-		return nil, err
-	}
-	g.Later.Add(g.journalRows(pl, r, nil)...)
-	return r, nil
-}
-
-// took is how long the delivery has been with us, in microseconds.
-func (in *intake) took() int32 { return int32(min(time.Since(in.started).Microseconds(), 1<<31-1)) }
-
-// LastDeliveries is queued with the journal rows of plain duplicates: the keys'
-// windows count from their last delivery, and an acknowledgement that did not reach the
-// partner is sent again.
-func LastDeliveries(b *pgx.Batch, ds []*journal.Delivery) {
-	var refs []dedup.Ref
-	for _, d := range ds {
-		if d.MessageID != "" {
-			refs = append(refs, dedup.Ref{Partner: d.Partner, ID: d.MessageID})
-		}
-		if d.TransportID != "" {
-			refs = append(refs, dedup.Ref{Partner: d.Partner, ID: d.TransportID})
-		}
-	}
-	if len(refs) > 0 {
-		dedup.QueueLastDelivery(b, dedup.SortRefs(refs))
-	}
-	queueRepeated(b, ds)
 }

@@ -5,150 +5,116 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/lease"
-	"github.com/edigw/edigw/partners"
 )
 
-// Deferred is the work on pending messages, for lease.Workers.
+// Deferred returns the queue of messages that were acknowledged before they were processed, for lease.Workers.
 func (g *Gateway) Deferred() lease.Source {
 	jobs := dedup.Jobs{Pool: g.Pool}
-	return lease.Source{Name: "deferred messages", Due: jobs.Due, Take: func(ctx context.Context, partner string, term time.Duration) (lease.Piece, error) {
+	take := func(ctx context.Context, partner string, term time.Duration) (lease.Piece, error) {
 		j, err := jobs.Take(ctx, partner, g.NewID(), term)
 		if j == nil || err != nil {
 			return nil, err
 		}
-		g.reached("job taken")
-		return &deferredJob{g: g, job: j, jobs: jobs}, nil
-	}}
+		x := &deferredJob{reprocessing: reprocessing{g: g, ref: j.Ref}, job: j, jobs: jobs}
+		x.faultPoint("taken")
+		return x, nil
+	}
+	return lease.Source{Name: "deferred messages", Due: jobs.Due, Take: take}
 }
 
-// wakeFor tells the workers of this process what a delivery has left to them.
-func (g *Gateway) wakeFor(in *intake) {
-	if g.Wake == nil {
-		return
-	}
-	for _, p := range in.parts {
-		if k := in.keys[p.key]; k != nil && pending(k) {
-			g.Wake()
-			return
-		}
+// wakeDeferredWorkers signals the workers of this process if a committed delivery left them a job.
+func (g *Gateway) wakeDeferredWorkers(in *intake) {
+	if g.Wake != nil && slices.ContainsFunc(in.parts, func(p *part) bool { return in.keys[p.key] != nil && pending(in.keys[p.key]) }) {
+		g.Wake()
 	}
 }
 
-// reached is a point of a fault test outside of a transaction.
-func (g *Gateway) reached(point string) {
-	if g.Hook != nil {
-		g.Hook(point)
-	}
-}
-
-// deferredJob is a job on its way: what Receive left pending is judged again, posted and
-// acknowledged as it would have been there, in one transaction under the key's
-// lock, in which the lease is checked.
+// deferredJob processes the pending messages of one interchange as Receive would have. Its transaction checks the
+// lease, so a worker that lost its job writes nothing.
 type deferredJob struct {
-	g    *Gateway
+	reprocessing
 	job  *dedup.Job
 	jobs dedup.Jobs
 
-	owner *partners.Partner
-	in    *intake
-	key   *dedup.Key
-	v     *dedup.Variant
-	ended bool // nothing is pending any more
-
-	outlasted bool // the run is counted for failing too often in a row on what should pass
+	transientStreak int // consecutive transient errors including this attempt, if that made the attempt count
 }
 
-// String names the payload.
+// String identifies the payload in logs.
 func (x *deferredJob) String() string {
 	return fmt.Sprintf("%s/%s %x", x.job.Partner, x.job.ID, x.job.SHA256[:6])
 }
 
-// Renew makes the lease last.
+// Renew extends the lease.
 func (x *deferredJob) Renew(ctx context.Context, term time.Duration) (bool, error) {
 	return x.jobs.Renew(ctx, x.job, term)
 }
 
-// Return gives the job back.
+// Return gives up the lease.
 func (x *deferredJob) Return(ctx context.Context) error { return x.jobs.Return(ctx, x.job) }
 
 const (
-	// How long after a run that failed a job is tried again: doubled each time.
-	firstRetry = 5 * time.Second
-	lastRetry  = time.Hour
-	// How long after what passes, of which no run counts, doubled each time too.
-	firstPassing = 2 * time.Second
-	lastPassing  = 5 * time.Minute
-	// tooOftenPassing is how often in a row that may happen, in more than an hour,
-	// until it is asked whether it does pass.
-	tooOftenPassing = 20
-	// tooOftenLost is how many processes may die on a job before it is failed
-	// without being run: one of them may be its content's doing.
-	tooOftenLost = 20
+	// Exponential backoff after a failed attempt, and after a transient error, which does not count as an attempt.
+	firstRetry, lastRetry                   = 5 * time.Second, time.Hour
+	firstTransientRetry, lastTransientRetry = 2 * time.Second, 5 * time.Minute
+
+	// maxTransientErrors in a row, which take over an hour, suggest that the job itself is the cause.
+	maxTransientErrors = 20
+	// After maxLostLeases, a job fails without being run, because its content may be crashing the process.
+	maxLostLeases = 20
+
+	stateDiskFull = "53100"
 )
 
-// Do runs the handlers on what is pending. A run that fails is counted with the
-// messages and put off, and the last one leaves them dead. What is ours and
-// passing counts nothing, unless it goes on while the database takes other work.
-func (x *deferredJob) Do(ctx context.Context) (err error) {
-	defer func() { x.in.close() }()
-	err = x.run(ctx)
+var (
+	errNotConfigured  = errors.New("the partner is not configured")
+	errNothingPending = errors.New("the job has no pending messages")
+)
+
+// Do runs the job. A failure counts as an attempt for each pending message, and the last attempt makes them dead
+// letters. A transient error only reschedules the job, unless it persists while the database accepts other work.
+func (x *deferredJob) Do(ctx context.Context) error {
+	err := x.runRecovering(ctx)
 	switch {
 	case err == nil || errors.Is(err, lease.ErrLost):
 		return err
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case !passes(err) || x.lasts(ctx, err):
-		x.g.Log.Error("a deferred message could not be processed", "partner", x.job.Partner, "message_id", x.job.ID, "err", err)
-		failed := x.fail(ctx, err)
-		if failed == nil || errors.Is(failed, lease.ErrLost) {
-			return errors.Join(err, failed)
+	case x.countsAsAttempt(ctx, err):
+		x.g.Log.Error("processing a deferred message failed", "partner", x.job.Partner, "message_id", x.job.ID, "err", err)
+		failed := x.recordFailure(ctx, err)
+		if err = errors.Join(err, failed); failed == nil || errors.Is(failed, lease.ErrLost) {
+			return err
 		}
-		err = errors.Join(err, failed)
 	}
-	x.g.Log.Warn("a deferred message is tried again", "partner", x.job.Partner, "message_id", x.job.ID, "in_a_row", x.job.Passing+1, "err", err)
-	return errors.Join(err, x.jobs.PutOff(ctx, x.job, lease.Backoff(x.job.Passing+1, firstPassing, lastPassing), oneLine(err)))
+	x.g.Log.Warn("rescheduling a deferred message after a transient error",
+		"partner", x.job.Partner, "message_id", x.job.ID, "in_a_row", x.job.Passing+1, "err", err)
+	return errors.Join(err, x.jobs.PutOff(ctx, x.job, lease.Backoff(x.job.Passing+1, firstTransientRetry, lastTransientRetry), firstLine(err)))
 }
 
-// lasts reports whether what should pass has failed too many runs of this job in a
-// row, and the database commits meanwhile: then it is the job's own. What others
-// cause for as long as they like is not.
-func (x *deferredJob) lasts(ctx context.Context, err error) bool {
-	if x.job.Passing+1 < tooOftenPassing || sqlState(err) == diskFull {
+// countsAsAttempt reports whether the job itself is the likely cause of err.
+func (x *deferredJob) countsAsAttempt(ctx context.Context, err error) bool {
+	external := []error{ErrBusy, errTooManyRestarts, pgtx.ErrUnknownCommit, errNotConfigured, ErrSpoolFull}
+	switch {
+	case errors.Is(err, errReprocessTimeout):
+		return true
+	case slices.ContainsFunc(external, func(e error) bool { return errors.Is(err, e) }) || pgtx.HasState(err, stateDiskFull):
 		return false
+	case !pgtx.IsInfrastructure(err):
+		return true
+	case x.job.Passing+1 >= maxTransientErrors && x.g.awaitDurability(ctx) == nil: // other transactions do commit
+		x.transientStreak = x.job.Passing + 1
 	}
-	for _, others := range []error{ErrBusy, errUnsettled, errUnknownCommit, errNotConfigured, ErrSpoolFull} {
-		if errors.Is(err, others) {
-			return false
-		}
-	}
-	x.outlasted = x.g.settled(ctx) == nil
-	return x.outlasted
+	return x.transientStreak > 0
 }
 
-const diskFull = "53100"
-
-// errNotConfigured: this process does not know the partner yet, or any more.
-var errNotConfigured = errors.New("the partner is not configured")
-
-// passes reports whether the job may be tried again without counting a run.
-func passes(err error) bool {
-	if errors.Is(err, errTooLong) {
-		return false
-	}
-	for _, e := range []error{ErrBusy, errUnsettled, errUnknownCommit, errNotConfigured, ErrSpoolFull} {
-		if errors.Is(err, e) {
-			return true
-		}
-	}
-	return isPassing(err)
-}
-
-// run does the work, from the start where the key was not left alone.
-func (x *deferredJob) run(ctx context.Context) (err error) {
+func (x *deferredJob) runRecovering(ctx context.Context) (err error) {
 	defer func() {
 		if e := recover(); e != nil {
 			err = fmt.Errorf("panic: %v\n%s", e, debug.Stack())
@@ -157,104 +123,66 @@ func (x *deferredJob) run(ctx context.Context) (err error) {
 	if x.owner = x.g.Partner(x.job.Partner); x.owner == nil {
 		return fmt.Errorf("%w: partner %s", errNotConfigured, x.job.Partner)
 	}
-	if x.job.Lost >= tooOftenLost {
-		return fmt.Errorf("%d processes ended while they worked on it", x.job.Lost)
+	if x.job.Lost >= maxLostLeases {
+		return fmt.Errorf("%d processes ended while working on this job", x.job.Lost)
 	}
-	for range startsAgain {
-		err := x.once(ctx)
-		if !errors.Is(err, errStartAgain) {
-			return x.g.wrote(err)
-		}
+	if err := x.run(ctx, x); !errors.Is(err, errNothingPending) {
+		return err
 	}
-	return errUnsettled
+	if dropped, err := x.jobs.Drop(ctx, x.job); dropped || err != nil {
+		return err
+	}
+	return lease.ErrLost // another worker finished it
 }
 
-func (x *deferredJob) once(ctx context.Context) error {
-	ref := x.job.Ref
-	keys, err := dedup.Load(ctx, x.g.Pool, []dedup.Ref{ref})
-	if err != nil {
-		return err
-	}
-	if !x.find(keys[ref]) {
-		if dropped, err := x.jobs.Drop(ctx, x.job); dropped || err != nil {
-			return err
+func (x *deferredJob) selectVariant(k *dedup.Key) (*dedup.Variant, error) {
+	if k != nil {
+		if v := k.Find(x.job.SHA256); v != nil && v.State == dedup.Received {
+			return v, nil
 		}
-		return lease.ErrLost // whoever has taken it has ended it
 	}
-	ctx, timely, cancel := inTime(ctx, x.v.Length)
-	defer cancel()
-	return timely(x.under(ctx))
+	return nil, errNothingPending
 }
 
-// under reads the payload, and does the work under the key's lock.
-func (x *deferredJob) under(ctx context.Context) (err error) {
-	if x.in == nil {
-		if x.in, err = x.g.intakeOf(ctx, x.key, x.v, x.owner, true); err != nil {
-			return err
-		}
-		x.in.Transport = "worker"
-		x.in.parts[0].arrival.Worker = true
-		x.g.reached("job prepared")
+func (x *deferredJob) prepare(ctx context.Context) error {
+	if x.in != nil {
+		return nil
 	}
-	s, err := x.begin(ctx)
-	if err != nil {
+	if err := x.load(ctx, true); err != nil {
 		return err
 	}
-	defer s.end()
-	if err := x.process(ctx, s); err != nil {
-		return err
-	}
-	if x.ended {
-		x.g.released(ctx, x.key)
-	}
+	x.in.Transport, x.in.parts[0].arrival.Worker = "worker", true
+	x.faultPoint("prepared")
 	return nil
 }
 
-// find reports whether there is something pending for the job under its key.
-func (x *deferredJob) find(k *dedup.Key) bool {
-	if k == nil {
-		return false
+// lock locks the key and then the job, in the same order as Discard, and checks the lease.
+func (x *deferredJob) lock(ctx context.Context, tx *session) error {
+	if tx.Hook != nil {
+		tx.Hook = x.faultPoint
 	}
-	x.key, x.v = k, k.Find(x.job.SHA256)
-	return x.v != nil && x.v.State == dedup.Received
-}
-
-// begin begins the transaction that ends a run: the key's lock, then the job's,
-// whose lease must still be this one's. Discard takes them in the same order.
-func (x *deferredJob) begin(ctx context.Context) (*session, error) {
-	s, err := x.g.begin(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if s.hook != nil {
-		s.hook = func(point string) { x.g.reached("job " + point) }
-	}
-	if err := x.lock(ctx, s); err != nil {
-		s.end()
-		return nil, err
-	}
-	return s, nil
-}
-
-func (x *deferredJob) lock(ctx context.Context, s *session) error {
-	in := x.in
-	if in == nil { // nothing could be read of it
-		in = &intake{Delivery: &Delivery{Partner: x.owner}, now: x.g.Now()}
-	}
-	if err := x.g.lock(ctx, s, in, []dedup.Ref{x.job.Ref}); err != nil {
+	if err := x.reprocessing.lock(ctx, tx); err != nil {
 		return err
 	}
-	var have *dedup.Job
-	dedup.QueueJobLock(s.batch, x.job.Ref, x.job.SHA256, func(j *dedup.Job) { have = j })
-	if err := s.flush(ctx); err != nil {
-		return fmt.Errorf("lock the job: %w", err)
+	leased := false
+	dedup.QueueJobLock(tx.Batch, x.ref, x.job.SHA256, func(j *dedup.Job) { leased = j.Lease == x.job.Lease })
+	if err := tx.Flush(ctx); err != nil || leased {
+		return wrap("lock the job", err)
 	}
-	if have == nil || have.Lease != x.job.Lease {
-		return lease.ErrLost
+	return lease.ErrLost
+}
+
+func (x *deferredJob) faultPoint(name string) { x.g.reached("job " + name) }
+
+// reached marks a fault injection point outside a transaction.
+func (g *Gateway) reached(point string) {
+	if g.Hook != nil {
+		g.Hook(point)
 	}
-	if !x.find(in.keys[x.job.Ref]) {
-		return fmt.Errorf("nothing is pending of %s, for which there is a job", x)
-	}
-	x.key.Quietly()
-	return nil
+}
+
+// firstLine returns the message of err without any stack trace.
+func firstLine(err error) string {
+	line, _, _ := strings.Cut(err.Error(), "\n")
+	return line
 }

@@ -552,7 +552,7 @@ func TestDecisionsWaitForWhatIsPending(t *testing.T) {
 		before := r.everything()
 		_, err := r.Decide(ctx, gateway.Decision{Alert: r.alert(), Choice: gateway.Replace, Reason: "corrected", By: anna})
 		r.refusal(err, gateway.StillPending, before)
-		if !strings.Contains(err.Error(), "1 runs have failed, the next is at ") {
+		if !strings.Contains(err.Error(), "failed attempts: 1,") {
 			t.Errorf("it does not say how it stands: %v", err)
 		}
 	})

@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
@@ -9,107 +10,92 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Discard gives the dead and the pending messages of a payload up: refused by us,
-// never posted from it again. What a worker has on its way is taken from it, by the
-// key's lock and the job's. Where the partner was told positively a notice says so; copies
-// go on getting the stored answer.
+// Discard permanently abandons the dead and pending messages of an interchange, and cancels a running deferred job.
+// If the partner received a positive response, a notice is queued. Duplicates still get the stored response. reason is a
+// code from DecisionReasons. With dry, Discard reports the result and changes nothing.
 func (g *Gateway) Discard(ctx context.Context, l Letter, reason, note string, by Person, dry bool) (*Replayed, error) {
 	if err := checkReason(reason, note); err != nil {
 		return nil, err
 	}
-	x := &letter{g: g, l: l, by: by, dry: dry, discards: true, reason: reason, note: note}
-	return x.run(ctx, false, x.discard)
+	x := &discardTask{letterTask: g.newLetterTask(l, by, dry), reason: reason, note: note}
+	return x.execute(ctx, x)
 }
 
-// givesUp lists the messages of a payload that Discard gives up: the dead and the pending.
-func givesUp(v *dedup.Variant) (gone []int) {
-	for i := range v.Messages {
-		if f := v.Messages[i].Fate; f.IsDead() || f == dedup.Pending {
-			gone = append(gone, i)
-		}
-	}
-	return gone
+type discardTask struct {
+	letterTask
+	reason, note string
+
+	named    []int // messages that the application advice names; nil if none is sent
+	envelope *part // envelope of those messages; nil if the payload cannot be read
 }
 
-// advises reports whether the partner is advised on what Discard gives up.
-func (x *letter) advises() bool {
-	return x.discards && !x.dry && adviseTarget(x.owner) != "" && Answer(x.v.Answer).positive()
+// unprocessed returns the indexes of the dead and pending messages.
+func unprocessed(v *dedup.Variant) []int {
+	return messagesWith(v, dedup.DeadMsg, dedup.DeadWithOne, dedup.Pending)
 }
 
-// readGivenUp reads of the payload what an advice says of the messages that are given up,
-// with nothing locked.
-func (x *letter) readGivenUp(ctx context.Context) error {
-	named := nameable(givesUp(x.v))
-	if !x.advises() || len(named) == 0 || slices.Equal(named, x.named) {
+// toName returns the messages that an application advice has to name, or nil if the partner gets none.
+func (x *discardTask) toName() []int {
+	if x.dryRun || adviseTarget(x.owner) == "" || !Answer(x.v.Answer).positive() {
 		return nil
 	}
-	envelope, err := x.g.storedEnvelope(ctx, x.ref(), x.v, x.owner, named)
-	if err != nil {
-		return err
-	}
-	x.envelope, x.named = envelope, named
-	return nil
+	return nameable(unprocessed(x.v))
 }
 
-func (x *letter) discard(ctx context.Context, s *session) error {
-	gone := givesUp(x.v)
-	for _, i := range gone {
+func (x *discardTask) prepare(ctx context.Context) (err error) {
+	if x.named, x.envelope = x.toName(), nil; len(x.named) > 0 {
+		if x.envelope, err = x.g.storedEnvelope(ctx, x.ref, x.v, x.owner, x.named); err != nil {
+			return err
+		}
+	}
+	return x.load(ctx, false)
+}
+
+func (x *discardTask) apply(ctx context.Context, tx *session) error {
+	discarded := unprocessed(x.v)
+	switch {
+	case pending(x.key) && x.v.State != dedup.Received:
+		return errDeferredPending
+	case len(discarded) == 0 || x.v.State == dedup.Superseded:
+		return refusal(NothingToDo, "the payload has no dead or pending messages")
+	case !slices.Equal(x.named, x.toName()): // a worker or a replay got the lock first
+		return errStartAgain
+	case x.v.State == dedup.Received:
+		dedup.QueueJobLock(tx.Batch, x.ref, x.v.SHA256, func(*dedup.Job) {})
+		dedup.QueueJobEnd(tx.Batch, x.ref, x.v.SHA256)
+	}
+	for _, i := range discarded {
 		x.v.Messages[i] = dedup.MessageState{SHA256: x.v.Messages[i].SHA256, Fate: dedup.Discarded}
-	}
-	if len(gone) == 0 || x.v.State == dedup.Superseded {
-		return refusal(NothingToDo, "nothing of the payload is dead or pending")
-	}
-	if x.v.State == dedup.Received {
-		dedup.QueueJobLock(s.batch, x.key.Ref, x.v.SHA256, func(*dedup.Job) {})
-		dedup.QueueJobEnd(s.batch, x.key.Ref, x.v.SHA256)
 	}
 	x.v.State = dedup.StateOf(x.v.Messages, dedup.Rejected)
 	x.key.Touch(x.v)
-	x.tell(&result{variant: x.v})
-	x.out.Discarded = len(gone)
-	var events []outbox.Event
+	x.summarize()
+	x.result.Discarded = len(discarded)
+	x.g.write(ctx, tx, &rowSet{plan: x.pl})
 	if Answer(x.v.Answer).positive() {
-		x.out.Notices = 1
-		data := map[string]any{"message_id": x.key.ID, "payload_sha256": hexOf(x.v.SHA256), "messages": len(gone), "reason": x.reason, "told_positively": true}
-		if x.note != "" {
-			data["note"] = x.note
-		}
-		advice, err := x.adviseGivenUp(gone)
-		if err != nil {
-			return err
-		}
-		events = append(withAdvice(events, advice, data), outbox.Event{Partner: x.key.Partner, ID: x.g.NewID(), Month: month(x.in.now, x.owner, x.owner.Retention.Payloads),
-			Kind: outbox.KindNotice, Type: outbox.NoticeDiscarded, Subject: x.key.Partner + "/" + x.key.ID, Data: data})
+		x.result.Notices = 1
+		tx.Check(x.notify(tx))
 	}
-	if x.dry {
-		return nil
-	}
-	pl := &plan{in: x.in}
-	if err := x.g.writeUnder(ctx, s, pl, x.key, nil); err != nil {
-		return err
-	}
-	if err := x.close(ctx, s, events, "message.discarded"); err != nil {
-		return err
-	}
-	return s.commit(ctx)
+	x.audit(ctx, tx, "message.discarded", map[string]any{"reason": x.reason, "note": x.note, "discarded": len(discarded)})
+	return nil
 }
 
-// adviseGivenUp advises on the messages that are given up, of which nothing is known but
-// where they stand: our handler has failed on them.
-func (x *letter) adviseGivenUp(gone []int) (*outbox.Event, error) {
-	if !x.advises() {
-		return nil, nil
+// notify queues the notice and, if the partner gets one, the application advice. The advice identifies messages by
+// position only, since they were never mapped.
+func (x *discardTask) notify(tx *session) (err error) {
+	data := map[string]any{"message_id": x.ref.ID, "payload_sha256": hexOf(x.v.SHA256), "messages": x.result.Discarded,
+		"reason": x.reason, "told_positively": true}
+	if x.note != "" {
+		data["note"] = x.note
 	}
-	named := nameable(gone)
-	if !slices.Equal(named, x.named) { // a worker or a replay came before the lock
-		return nil, errStartAgain
+	var advice *outbox.Event
+	if x.envelope != nil {
+		a := edi.Advice{Acceptance: edi.Rejected, Reason: edi.AdviceGivenUp, Text: adviseGivenUp + reasonsAdvised[x.reason],
+			Omitted: x.result.Discarded - len(x.named)}
+		for n := range x.named {
+			a.Messages = append(a.Messages, edi.AdvisedMessage{Index: n})
+		}
+		advice, err = x.g.advise(x.envelope, x.in.now, a)
 	}
-	if x.envelope == nil { // the payload can no longer be read
-		return nil, nil
-	}
-	a := edi.Advice{Acceptance: edi.Rejected, Reason: edi.AdviceGivenUp, Text: adviseGivenUp + reasonsAdvised[x.reason], Omitted: len(gone) - len(named)}
-	for n := range named {
-		a.Messages = append(a.Messages, edi.AdvisedMessage{Index: n})
-	}
-	return x.g.advise(x.envelope, x.in.now, a)
+	return errors.Join(err, outbox.QueueEvents(tx.Batch, append(withAdvice(nil, advice, data), x.event(outbox.KindNotice, outbox.NoticeDiscarded, data))))
 }

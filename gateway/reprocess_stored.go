@@ -1,44 +1,84 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/journal"
 )
 
-// decisionPatience bounds a decision, a replay or the run of a worker, beside what
-// the size of the payload allows for: it is read, judged and posted in it.
-const decisionPatience = 10 * time.Minute
-
-// errTooLong: what was to be done with a stored payload took longer than it may.
-var errTooLong = errors.New("it took longer than its size allows for")
-
-// inTime bounds what is done with length bytes of a stored payload. timely gives err,
-// marked where it came since the time was over.
-func inTime(ctx context.Context, length int64) (bounded context.Context, timely func(err error) error, cancel context.CancelFunc) {
-	bounded, cancel = context.WithTimeoutCause(ctx, decisionPatience+forSize(length), errTooLong)
-	return bounded, func(err error) error {
-		if err != nil && ctx.Err() == nil && errors.Is(context.Cause(bounded), errTooLong) {
-			return errors.Join(errTooLong, err)
-		}
-		return err
-	}, cancel
-}
-
-// readStored takes the bytes of a variant in as those of a delivery are: what is
-// large goes into the spool, chunk by chunk. It has to be closed.
+// readStored reads the bytes of a variant through the spool, like a request body. The caller must close the result.
 func (g *Gateway) readStored(ctx context.Context, partner string, v *dedup.Variant) (*Spooled, error) {
-	spool := g.Spool
-	if spool == nil {
-		spool = &Spool{Dir: g.SpoolDir}
-	}
 	stored := journal.PayloadReader(ctx, g.Pool, partner, v.Payload.ID, v.Payload.Month, v.Offset, v.Length)
-	in, err := spool.Take(nil, stored, v.Length, v.Length)
+	body, err := cmp.Or(g.Spool, &Spool{Dir: g.SpoolDir}).Take(nil, stored, v.Length, v.Length)
 	if errors.Is(err, journal.ErrPurged) {
 		return nil, refusal(NoLongerKept, "the payload %x is no longer kept", v.SHA256[:])
 	}
-	return in, err
+	return body, err
+}
+
+// newIntake returns the delivery state for a stored payload that has not been read.
+func (x *reprocessing) newIntake(digest [32]byte) *intake {
+	return &intake{Delivery: &Delivery{Transport: "decision", Partner: x.owner, SHA256: digest},
+		id: x.g.NewID(), payloadID: x.g.NewID(), started: time.Now(), now: x.g.Now(), wholly: true}
+}
+
+// load sets x.in to the selected interchange, unless an earlier attempt did. With validate, it also reads the
+// interchange and validates and maps it under the partner's current settings.
+func (x *reprocessing) load(ctx context.Context, validate bool) error {
+	if x.in != nil && x.in.SHA256 == x.v.SHA256 {
+		return nil
+	}
+	x.in.close()
+	in := x.newIntake(x.v.SHA256)
+	x.in, in.parts = nil, []*part{{owner: x.owner, read: readingOf(x.owner), key: x.ref, ic: &edi.Interchange{PayloadSHA256: x.v.SHA256}}}
+	if validate {
+		if err := x.g.prepareStored(ctx, in, x.v); err != nil {
+			in.close()
+			return err
+		}
+	}
+	x.in = in
+	return nil
+}
+
+// prepareStored does for a stored interchange what split and prepare do for a delivery.
+func (g *Gateway) prepareStored(ctx context.Context, in *intake, v *dedup.Variant) (err error) {
+	p, owner := in.parts[0], in.Partner
+	if in.spooled, err = g.readStored(ctx, owner.ID, v); err != nil {
+		return err
+	}
+	in.Payload, p.payload = in.spooled.Payload, in.spooled.Payload
+	if p.format, err = formatAt(in.Payload, g.Formats, 0); err != nil {
+		return err
+	}
+	var fault *edi.Error
+	switch p.ic, err = p.format.Split(in.Payload, 0, p.read); {
+	case errors.As(err, &fault):
+		return doesNotPost().quoting(fault.Text, "the interchange cannot be read")
+	case err != nil:
+		return fmt.Errorf("split a stored payload: %w", err)
+	case p.ic.PayloadSHA256 != v.SHA256:
+		return fmt.Errorf("the stored payload of %s has digest %x, expected %x", p.key.ID, p.ic.PayloadSHA256, v.SHA256)
+	}
+	p.arrival = Arrival{SHA256: v.SHA256, Date: p.ic.Date, Policy: &owner.Policy, Window: owner.Retention.DedupWindow,
+		KnownSince: owner.KnownSince, Connected: owner.Connected, Now: in.now, Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()}}
+	if err := g.judge(in, p); err != nil {
+		return err
+	}
+	if err := g.yield(ctx, in, p); err != nil {
+		return err
+	}
+	if err := g.matchAnswers(ctx, in, p); err != nil {
+		return err
+	}
+	if p.number, err = g.nextNumber(ctx, owner.ID); err != nil {
+		return err
+	}
+	return g.numberAdvice(ctx, p)
 }

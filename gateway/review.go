@@ -2,123 +2,284 @@ package gateway
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/pgtx"
 )
 
-// Assign gives an undecided drift to a person, who takes it in review; to ""
-// gives it back to everybody.
-func (g *Gateway) Assign(ctx context.Context, alert uuid.UUID, to string, by Person) (*Ruling, error) {
-	return g.review(ctx, alert, func(ctx context.Context, s *session, a *dedup.Alert) (string, error) {
-		state := a.State
-		if state != "awaiting_approval" {
-			state = standsIn(&dedup.Alert{Assignee: to})
-		}
-		dedup.QueueAssign(s.batch, a.Partner, a.ID, to, state)
-		if err := s.flush(ctx); err != nil {
-			return "", err
-		}
-		return state, g.audit(ctx, s, Act{By: by, Action: "drift.assigned", Subject: a.ID.String(), Partner: a.Partner, Detail: map[string]any{"to": to}})
-	})
-}
-
-// Withdraw drops the decision that waits for approval: by its proposer, or by
-// whoever would not approve it. note says why.
-func (g *Gateway) Withdraw(ctx context.Context, alert uuid.UUID, note string, by Person) (*Ruling, error) {
-	return g.WithdrawSeen(ctx, alert, nil, note, by)
-}
-
-// WithdrawSeen is Withdraw for the proposal that was made at that time; nil takes the
-// one that waits.
-func (g *Gateway) WithdrawSeen(ctx context.Context, alert uuid.UUID, proposed *time.Time, note string, by Person) (*Ruling, error) {
-	return g.review(ctx, alert, func(ctx context.Context, s *session, a *dedup.Alert) (string, error) {
-		if a.Proposed == nil {
-			return "", refusal(NothingToTake, "no decision is proposed")
-		}
-		if proposed != nil && !proposed.Equal(a.Proposed.At) {
-			return "", proposedAnew(a.Proposed)
-		}
-		state := standsIn(a)
-		dedup.QueueWithdrawal(s.batch, a.Partner, a.ID, state)
-		if err := s.flush(ctx); err != nil {
-			return "", err
-		}
-		return state, g.audit(ctx, s, Act{By: by, Action: "drift.withdrawn", Subject: a.ID.String(), Partner: a.Partner,
-			Detail: map[string]any{"decision": a.Proposed.Decision, "proposed_by": a.Proposed.By, "note": note}})
-	})
-}
-
-const needsApproval = "it moves an invoice: a second person has to approve it"
-
-// propose keeps a decision for a second person, in a transaction of its own: what
-// it was tried out on is rolled back, and met again when it is approved.
-func (g *Gateway) propose(ctx context.Context, x *deciding) error {
-	facts, err := json.Marshal(proposalFacts{*x.facts, x.d.By.Makers})
-	if err != nil {
-		return fmt.Errorf("facts of a proposal: %w", err)
+// Decide applies an operator's decision on a drift alert, in one transaction under the lock of the alert's key. If the
+// decision posts, replaces or cancels an invoice and the partner's four_eyes setting requires dual approval, it is
+// stored as a proposal instead.
+//
+// A *Refusal explains why the decision was not applied, and ErrBusy means that the key is in use. No error leaves a
+// change behind, unless the response to COMMIT was lost; the alert then shows whether the decision was applied.
+func (g *Gateway) Decide(ctx context.Context, d Decision) (*Ruling, error) {
+	if err := checkReason(d.Reason, d.Note); err != nil {
+		return nil, err
 	}
-	r, err := g.review(ctx, x.alert.ID, func(ctx context.Context, s *session, a *dedup.Alert) (string, error) {
-		if err := decidable(a); err != nil {
-			return "", err
+	a, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, "", d.Alert)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkDecidable(a); err != nil {
+		return nil, err
+	}
+	return g.applyDecision(ctx, a, d, Person{})
+}
+
+// Approve applies the proposed decision on an alert, provided that the facts it was based on have not changed. The
+// proposer cannot approve, whatever their role.
+func (g *Gateway) Approve(ctx context.Context, alert uuid.UUID, by Person) (*Ruling, error) {
+	return g.ApproveSeen(ctx, Approval{Alert: alert, By: by})
+}
+
+// ApproveSeen is like Approve, but can be limited to the proposal that the approver saw, and can be a dry run.
+func (g *Gateway) ApproveSeen(ctx context.Context, yes Approval) (*Ruling, error) {
+	a, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, "", yes.Alert)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkApprovable(a, yes.By); err != nil {
+		return nil, err
+	}
+	p := a.Proposed
+	if yes.Proposed != nil && !yes.Proposed.Equal(p.At) {
+		return nil, proposalReplaced(p)
+	}
+	return g.applyDecision(ctx, a, Decision{Alert: a.ID, Choice: Choice(p.Decision), Digest: p.Digest,
+		Reason: p.Reason, Note: p.Note, By: Person{Name: p.By}, DryRun: yes.DryRun}, yes.By)
+}
+
+// decisionTask applies a decision on interchange or document drift. transportDecisionTask extends it.
+type decisionTask struct {
+	reprocessing
+	d        Decision
+	row      *DecisionRow
+	approver Person // zero unless this is an approval
+	alert    *dedup.Alert
+
+	// Envelopes of the interchanges that get an application advice if they are rejected. nil means unreadable.
+	envelopes map[[32]byte][]*part
+
+	decisionAttempt
+}
+
+// decisionAttempt is the state that a restart discards.
+type decisionAttempt struct {
+	documents     []*documents.Brought // posted under the key, in any epoch
+	facts         *decisionFacts
+	result        Ruling
+	rejected      []*dedup.Variant
+	closedAlerts  []*dedup.Alert // document alerts whose held messages a replacement closes
+	held          []int          // the messages of a document alert
+	othersOpen    bool           // another payload of the alert remains undecided
+	needsApproval bool
+}
+
+// errNeedsApproval rolls back a decision that must be proposed instead.
+var errNeedsApproval = errors.New("the decision affects an invoice, so a second person must approve it")
+
+func (g *Gateway) applyDecision(ctx context.Context, a *dedup.Alert, d Decision, approver Person) (*Ruling, error) {
+	row, err := decisionRow(a.Kind, d.Choice)
+	if err != nil {
+		return nil, err
+	}
+	x := &decisionTask{d: d, row: row, approver: approver, alert: a, envelopes: map[[32]byte][]*part{},
+		reprocessing: reprocessing{g: g, ref: dedup.Ref{Partner: a.Partner, ID: a.MessageID}, owner: g.Partner(a.Partner), dryRun: d.DryRun}}
+	if x.owner == nil {
+		return nil, refusal(NoLongerKept, "partner %s is no longer configured", a.Partner)
+	}
+	var task reprocessTask = x
+	if row.Kind == dedup.KindTransport {
+		task = transportDecisionTask{x}
+	}
+	// A dry run leases no control numbers, because the partner would see a gap.
+	err = x.run(context.WithValue(context.WithoutCancel(ctx), dryRunKey{}, d.DryRun), task)
+	if errors.Is(err, errNeedsApproval) {
+		_, err = x.propose(ctx)
+		x.result = Ruling{Alert: a.ID}
+	}
+	switch {
+	case errors.Is(err, pgtx.ErrUnknownCommit):
+		return nil, fmt.Errorf("the decision may or may not have been applied; check the alert: %w", err)
+	case err != nil:
+		return nil, g.recordWriteResult(err)
+	case x.needsApproval:
+		x.result.State, x.result.Needs = awaitingApproval, errNeedsApproval.Error()
+	}
+	if x.result.DryRun = d.DryRun; d.DryRun {
+		x.result.Documents = nil // the real run assigns other IDs
+	}
+	return &x.result, nil
+}
+
+// selectVariant finds the payload that the decision is about.
+func (x *decisionTask) selectVariant(k *dedup.Key) (*dedup.Variant, error) {
+	if k == nil {
+		return nil, keyPurged(x.ref)
+	}
+	if x.row.Kind == dedup.KindDocument {
+		if i := slices.IndexFunc(k.Variants, func(v *dedup.Variant) bool { return isAbout(x.alert, v) }); i >= 0 {
+			return k.Variants[i], nil
 		}
-		dedup.QueueProposal(s.batch, a.Partner, a.ID, &dedup.Proposed{Decision: string(x.d.Choice), Digest: x.d.Digest, By: x.d.By.Name,
-			Reason: x.d.Reason, Note: x.d.Note, Facts: facts})
-		notice := x.g.alertNotice(outbox.AlertProposed, x.in.now, x.owner, a, a.MessageID, x.decidedData())
-		if err := outbox.QueueEvents(s.batch, []outbox.Event{notice}); err != nil {
-			return "", err
-		}
-		if err := s.flush(ctx); err != nil {
-			return "", err
-		}
-		detail := x.decidedData()
-		return "awaiting_approval", g.audit(ctx, s, Act{By: x.d.By, Action: "drift.proposed", Subject: a.ID.String(), Partner: a.Partner, Detail: detail})
+		return nil, refusal(NoLongerKept, "the interchange that contains the document is no longer kept")
+	}
+	open := x.undecided(k)
+	named := slices.IndexFunc(open, func(v *dedup.Variant) bool { return slices.Equal(v.SHA256[:], x.d.Digest) })
+	switch {
+	case len(open) == 0:
+		return nil, alreadyDecided(x.alert)
+	case named >= 0:
+		return open[named], nil
+	case x.d.Digest != nil:
+		return nil, refusal(WhichPayload, "the alert has no undecided payload with digest %x", x.d.Digest)
+	case len(open) > 1 && (x.row.Kind == dedup.KindTransport || x.row.Posts):
+		return nil, refusal(WhichPayload, "the alert has %d undecided payloads: specify the digest of one", len(open))
+	case len(open) > 1 && x.d.Payloads != len(open): // never reject a payload that the operator has not seen
+		return nil, refusal(WhichPayload,
+			"the alert has %d undecided payloads: specify the digest of one, or confirm that the decision covers %[1]d payloads", len(open))
+	}
+	return open[0], nil
+}
+
+// isAbout reports whether a is a document alert about messages of v.
+func isAbout(a *dedup.Alert, v *dedup.Variant) bool {
+	return a.Kind == dedup.KindDocument && len(a.Digests) == 1 && slices.Equal(a.Digests[0], v.SHA256[:])
+}
+
+// undecided returns the alert's quarantined payloads.
+func (x *decisionTask) undecided(k *dedup.Key) []*dedup.Variant {
+	return slices.DeleteFunc(slices.Clone(k.Variants), func(v *dedup.Variant) bool {
+		return v.State != dedup.Quarantined || v.AlertID != x.alert.ID
 	})
+}
+
+// toReject returns the payloads that a rejecting decision covers: the named one, or else all undecided ones.
+func (x *decisionTask) toReject() []*dedup.Variant {
+	if x.d.Digest == nil {
+		return x.undecided(x.key)
+	}
+	return []*dedup.Variant{x.v}
+}
+
+func (x *decisionTask) prepare(ctx context.Context) error {
+	if x.row.Kind == dedup.KindInterchange && !x.row.Posts {
+		if err := x.readEnvelopes(ctx, x.interchangeEnvelope); err != nil {
+			return err
+		}
+	}
+	return x.load(ctx, x.row.Posts || x.row.Kind == dedup.KindDocument)
+}
+
+// lock locks the key, checks the alert, and reads the documents that were posted under the key.
+func (x *decisionTask) lock(ctx context.Context, tx *session) error {
+	switch err := x.lockAlert(ctx, tx, x.ref); {
+	case err != nil:
+		return err
+	case x.key.Partly():
+		return fmt.Errorf("key %s was read without all its variants, which a decision needs", x.ref.ID)
+	case pending(x.key):
+		return errDeferredPending
+	}
+	documents.QueueBroughtBy(tx.Batch, x.ref.Partner, x.ref.ID, func(d documents.Brought) { x.documents = append(x.documents, &d) })
+	return wrap("read the documents of "+x.ref.ID, tx.Flush(ctx))
+}
+
+// lockAlert locks sorted keys, including the alert's, and checks that the alert still allows the decision.
+func (x *decisionTask) lockAlert(ctx context.Context, tx *session, refs ...dedup.Ref) error {
+	x.decisionAttempt = decisionAttempt{}
+	if err := x.lockAll(ctx, tx, refs...); err != nil {
+		return err
+	}
+	a, err := x.in.openAlert(x.ref, x.alert.ID)
 	if err != nil {
 		return err
 	}
-	x.did = *r
-	x.did.Needs = needsApproval
+	seen := x.alert.Proposed
+	if x.alert = a; x.approver.Name == "" {
+		return checkDecidable(a)
+	}
+	if err := checkApprovable(a, x.approver); err != nil {
+		return err
+	}
+	if p := a.Proposed; !p.At.Equal(seen.At) || p.Decision != seen.Decision || p.By != seen.By || !slices.Equal(p.Digest, seen.Digest) {
+		return proposalReplaced(p)
+	}
 	return nil
 }
 
-// review is one step in the life of an alert, under its key's lock.
-func (g *Gateway) review(ctx context.Context, alert uuid.UUID, step func(context.Context, *session, *dedup.Alert) (string, error)) (*Ruling, error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), defaultPatience)
-	defer cancel()
-	known, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, "", alert)
+func (x *decisionTask) apply(ctx context.Context, tx *session) (err error) {
+	x.facts = factsOf(x.key, x.alert, x.documents)
+	if x.row.Kind == dedup.KindDocument {
+		err = x.resolveHeld()
+	} else {
+		err = x.resolveInterchange()
+	}
+	if err == nil && x.row.Posts {
+		err = x.checkDocuments(ctx, tx)
+	}
+	if err == nil {
+		err = x.checkApproval()
+	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if !known.Undecided() {
-		return nil, decidedBefore(known)
+	x.g.write(ctx, tx, &rowSet{plan: x.pl, acks: x.pl.interchangeAcks()})
+	x.closeAlert(ctx, tx, x.cancelOmitted(tx))
+	return nil
+}
+
+// checkDocuments checks the document keys of a decision that posts, and derives the payload's new state and response.
+func (x *decisionTask) checkDocuments(ctx context.Context, tx *session) error {
+	if err := x.g.guard(ctx, tx, x.pl); err != nil {
+		return err
 	}
-	ref := dedup.Ref{Partner: known.Partner, ID: known.MessageID}
-	s, err := g.begin(ctx)
-	if err != nil {
-		return nil, err
+	if why := x.pl.ruling.inTheWay(); len(why) > 0 {
+		return &Refusal{Code: DoesNotPost, Why: why}
 	}
-	defer s.end()
-	in := &intake{Delivery: &Delivery{}, started: time.Now(), now: g.Now()}
-	if err := g.lock(ctx, s, in, []dedup.Ref{ref}); errors.Is(err, errStartAgain) {
-		return nil, refusal(NoLongerKept, "the key %s is no longer kept", ref.ID)
-	} else if err != nil {
-		return nil, err
+	x.facts.touch(x.pl.ruling.touched)
+	r := x.pl.results[0]
+	if x.v.State != dedup.Superseded {
+		x.v.State = dedup.StateOf(x.v.Messages, r.empty())
 	}
-	i := slices.IndexFunc(in.alerts[ref], func(a *dedup.Alert) bool { return a.ID == alert })
-	if i < 0 { // only those that wait are read
-		return nil, refusal(AlreadyDecided, "it was decided meanwhile")
+	if x.row.Kind == dedup.KindInterchange {
+		x.result.Absorbed = len(messagesWith(x.v, dedup.Absorbed))
 	}
-	state, err := step(ctx, s, in.alerts[ref][i])
-	if err != nil {
-		return nil, err
+	x.g.answerAfresh(x.pl, r, Tell(&r.p.arrival, x.v, r.p.onlyUnsupported()))
+	tx.Check(x.g.item(x.pl, 0, r))
+	return x.checkERPStatus(ctx, tx)
+}
+
+// checkApproval returns errNeedsApproval if the decision must be proposed first. It refuses an approval, or the
+// confirmation of a preview, if the facts have changed since.
+func (x *decisionTask) checkApproval() error {
+	if x.approver.Name != "" {
+		return x.facts.checkUnchanged(x.alert.Proposed)
 	}
-	return &Ruling{Alert: alert, State: state}, s.commit(ctx)
+	x.needsApproval = x.owner.Policy.FourEyes != "off" && x.affectsInvoice()
+	if err := x.checkBasis(); err != nil || !x.needsApproval || x.dryRun {
+		return err
+	}
+	return errNeedsApproval
+}
+
+// affectsInvoice reports whether the decision posts, replaces or cancels an invoice.
+func (x *decisionTask) affectsInvoice() bool {
+	return slices.ContainsFunc(x.pl.results, func(r *result) bool {
+		return slices.ContainsFunc(r.posts, func(i int32) bool { return classes[r.p.judged[i].class] == documents.ClassInvoice })
+	}) || slices.ContainsFunc(x.omitted(), func(d *documents.Brought) bool { return d.Class == documents.ClassInvoice })
+}
+
+// omitted returns the live documents that a replacement cancels because the new payload does not contain them.
+func (x *decisionTask) omitted() []*documents.Brought {
+	if x.pl.ruling == nil {
+		return nil
+	}
+	return x.pl.ruling.lacking()
 }

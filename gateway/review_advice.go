@@ -9,107 +9,69 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// maxAbroad bounds the interchanges of one payload that a partner is advised on.
-const maxAbroad = 100
+// maxAdvisedInterchanges bounds the application advices for one rejected payload.
+const maxAdvisedInterchanges = 100
 
-// tells reports whether a notice is due to the partner on a payload that is refused.
-func (x *deciding) tells(v *dedup.Variant) bool {
-	return adviseTarget(x.owner) != "" && (x.row.Notifies || Answer(v.Answer).positive())
+// readEnvelopes reads what the application advices on rejected payloads need, before any lock is taken.
+func (x *decisionTask) readEnvelopes(ctx context.Context, read func(context.Context, *dedup.Variant) ([]*part, error)) (err error) {
+	for _, v := range x.toReject() {
+		if _, done := x.envelopes[v.SHA256]; !done && err == nil && adviseTarget(x.owner) != "" && x.notifies(v) {
+			x.envelopes[v.SHA256], err = read(ctx, v)
+		}
+	}
+	return err
 }
 
-// readRefused reads what the decision would refuse, v or where none was named all of the
-// alert, as far as the partner is to be advised on it.
-func (x *deciding) readRefused(ctx context.Context, k *dedup.Key, v *dedup.Variant) error {
-	if x.row.Kind != dedup.KindInterchange || x.row.Posts {
-		return nil
+// interchangeEnvelope returns the envelope of a quarantined interchange, if it can still be read.
+func (x *decisionTask) interchangeEnvelope(ctx context.Context, v *dedup.Variant) ([]*part, error) {
+	p, err := x.g.storedEnvelope(ctx, x.ref, v, x.owner, nil)
+	if p == nil {
+		return nil, err
 	}
-	list := []*dedup.Variant{v}
-	if x.d.Digest == nil {
-		list = x.undecided(k)
-	}
-	for _, w := range list {
-		if _, read := x.refusing[w.SHA256]; read || !x.tells(w) {
-			continue
-		}
-		p, err := x.g.storedEnvelope(ctx, k.Ref, w, x.owner, nil)
-		if err != nil {
-			return err
-		}
-		if x.refusing == nil {
-			x.refusing = map[[32]byte]*part{}
-		}
-		x.refusing[w.SHA256] = p
-	}
-	return nil
+	return []*part{p}, err
 }
 
-// readAbroad reads the interchanges of a payload that drifted under its transport id:
-// the partner's own, since who sent the others is not advised by his ways.
-func (x *deciding) readAbroad(ctx context.Context, partner string, v *dedup.Variant) error {
-	if x.abroad != nil || !x.tells(v) {
-		return nil
-	}
-	body, err := x.g.readStored(ctx, partner, v)
-	if r := (*Refusal)(nil); errors.As(err, &r) { // no longer kept
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	defer func() { _ = body.Close() }() // it has no name: it is gone, whatever closing says
-	in, err := x.g.split(&Delivery{Transport: "decision", Partner: x.owner, Payload: body.Payload, SHA256: v.SHA256, Received: x.g.Now(),
-		Render: func(*Receipt) (Rendered, error) { return Rendered{}, nil }})
-	if r := (*Rejection)(nil); errors.As(err, &r) { // it cannot be read
-		return nil
-	}
-	if err != nil {
-		return err
+// payloadEnvelopes returns the envelopes of the partner's own interchanges in a payload with transport drift. The owners
+// of other interchanges cannot be reached through this partner's channels.
+func (x transportDecisionTask) payloadEnvelopes(ctx context.Context, v *dedup.Variant) (envelopes []*part, err error) {
+	in, err := x.splitStored(ctx, v)
+	if errors.As(err, new(*Refusal)) || errors.As(err, new(*Rejection)) { // purged or unreadable
+		return nil, nil
+	} else if err != nil {
+		return nil, err
 	}
 	defer in.close()
-	for _, p := range in.parts[:min(len(in.parts), maxAbroad)] {
-		if p.owner.ID != x.owner.ID || p.fault != nil || !p.advises() {
-			continue
+	for _, p := range in.parts[:min(len(in.parts), maxAdvisedInterchanges)] {
+		if err == nil && p.owner.ID == x.owner.ID && p.fault == nil && p.advises() {
+			envelopes, err = append(envelopes, p), x.g.envelopeOf(ctx, p, in.Payload, nil)
 		}
-		if err := x.g.envelopeOf(ctx, p, body.Payload, nil); err != nil {
-			return err
-		}
-		x.abroad = append(x.abroad, p)
 	}
-	return nil
+	return envelopes, err
 }
 
-// advices are the APERAK or 824 that tell the partner what the decision has done to what
-// he was told of, or asked to be told about.
-func (x *deciding) advices() (list []outbox.Event, err error) {
-	now := x.in.now
-	add := func(e *outbox.Event, failed error) {
-		if e != nil {
-			list = append(list, *e)
+// advices returns the APERAK or 824 messages that report the decision to the partner.
+func (x *decisionTask) advices(tx *session) (events []outbox.Event) {
+	add := func(e *outbox.Event, err error) {
+		events = appendEvent(events, e)
+		tx.Check(err)
+	}
+	if x.row.Kind == dedup.KindDocument {
+		advice := edi.Advice{Acceptance: edi.Rejected, Reason: edi.AdviceKnown, Text: adviseKnown + reasonsAdvised[x.d.Reason]}
+		if x.row.Posts {
+			advice = edi.Advice{Acceptance: edi.Accepted, Reason: edi.AdviceTaken, Text: adviseTaken}
 		}
-		err = errors.Join(err, failed)
+		add(x.g.adviseOn(x.in.parts[0], x.in.now, x.held, advice))
 	}
-	refused := func(p *part, text string) {
-		add(x.g.advise(p, now, edi.Advice{Acceptance: edi.Rejected, Reason: edi.AdviceDrift, Text: text + reasonsAdvised[x.d.Reason]}))
-	}
-	switch {
-	case x.row.Kind == dedup.KindDocument && x.row.Posts:
-		add(x.g.adviseOn(x.in.parts[0], now, x.stood, edi.Advice{Acceptance: edi.Accepted, Reason: edi.AdviceTaken, Text: adviseTaken}))
-	case x.row.Kind == dedup.KindDocument:
-		add(x.g.adviseOn(x.in.parts[0], now, x.stood, edi.Advice{Acceptance: edi.Rejected, Reason: edi.AdviceKnown, Text: adviseKnown + reasonsAdvised[x.d.Reason]}))
-	case len(x.refused) > 0: // of kind transport
-		for _, p := range x.abroad {
-			refused(p, adviseAbroad)
+	for _, v := range x.rejected {
+		text := adviseDrift
+		if x.row.Kind == dedup.KindTransport {
+			text = adviseAbroad
+		} else if v.ViaPurge {
+			text = adviseOld
 		}
-	}
-	for i, v := range x.refused {
-		p := x.refusing[v.SHA256]
-		switch {
-		case p == nil || !x.row.Notifies && !x.told[i]:
-		case v.ViaPurge:
-			refused(p, adviseOld)
-		default:
-			refused(p, adviseDrift)
+		for _, p := range x.envelopes[v.SHA256] {
+			add(x.g.advise(p, x.in.now, edi.Advice{Acceptance: edi.Rejected, Reason: edi.AdviceDrift, Text: text + reasonsAdvised[x.d.Reason]}))
 		}
 	}
-	return list, err
+	return events
 }

@@ -10,29 +10,29 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// Maker had a hand in making the token or sign-in link that a person is proved by, and so
-// could act as that person.
+// Maker is someone who took part in issuing the token or sign-in link that authenticated a person, and who could
+// therefore act as that person.
 type Maker struct {
 	Name    string    `json:"name"`
 	At      time.Time `json:"at"`
-	Machine bool      `json:"machine,omitempty"` // the command line of the gateway's own machine
+	Machine bool      `json:"machine,omitempty"` // issued from the command line on the gateway's host
 }
 
-// proposalFacts are kept with a proposal.
+// proposalFacts is stored with a proposal.
 type proposalFacts struct {
 	decisionFacts
 	Makers []Maker `json:"makers,omitempty"` // of the proposer
 }
 
-// fourEyes refuses an approval where one person is behind it and the proposal, or has
-// given himself the means to be since the drift was opened: docs/decisions/0062.
-func fourEyes(a *dedup.Alert, approver Person) error {
+// checkIndependentApprover enforces dual approval. It refuses if the approver is the proposer, or if one person could
+// be behind both because they issued credentials after the alert was opened.
+func checkIndependentApprover(a *dedup.Alert, approver Person) error {
 	if sameName(a.Proposed.By, approver.Name) {
-		return refusal(SamePerson, "%s has proposed it: another person has to approve", approver.Name)
+		return refusal(SamePerson, "%s proposed this decision; a different person must approve it", approver.Name)
 	}
 	var kept proposalFacts
 	if err := json.Unmarshal(a.Proposed.Facts, &kept); err != nil {
-		return fmt.Errorf("facts of the proposal: %w", err)
+		return fmt.Errorf("decode the facts of the proposal: %w", err)
 	}
 	proposer := Person{Name: a.Proposed.By, Makers: kept.Makers}
 	behind := func(name string, p Person) bool {
@@ -42,7 +42,7 @@ func fourEyes(a *dedup.Alert, approver Person) error {
 	const otherAccess = "ask another approver, or get new access from another administrator"
 	switch {
 	case behind(proposer.Name, approver) && slices.ContainsFunc(approver.Makers, func(m Maker) bool { return m.Machine && sameName(m.Name, proposer.Name) }):
-		return refusal(SamePerson, gave, proposer.Name, approver.Name, "withdraw it, and have it proposed under a person's own name")
+		return refusal(SamePerson, gave, proposer.Name, approver.Name, "withdraw the proposal and have it made under a personal account")
 	case behind(proposer.Name, approver):
 		return refusal(SamePerson, gave, proposer.Name, approver.Name, otherAccess)
 	case behind(approver.Name, proposer):

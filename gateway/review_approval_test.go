@@ -117,7 +117,7 @@ func TestFourEyes(t *testing.T) {
 		before := r.everything()
 		_, err := r.Approve(ctx, id, bert)
 		no := r.refusal(err, gateway.FactsChanged, before)
-		if !strings.Contains(no.Error(), "further payload") {
+		if !strings.Contains(no.Error(), "another payload") {
 			t.Errorf("why: %s", no)
 		}
 	})

@@ -11,10 +11,11 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// Choice is what an operator decides about a drift.
+// Choice is an operator's decision on a drift alert.
 type Choice string
 
-// The decisions. KeepOriginal is, after row I1, "already had it".
+// The choices; see Decisions for their effects. If the original has been purged (rule I1), KeepOriginal means that the
+// payload was already processed.
 const (
 	KeepOriginal    Choice = "keep_original"
 	Replace         Choice = "replace"
@@ -25,23 +26,22 @@ const (
 	RejectPayload   Choice = "reject"
 )
 
-// DecisionRow is a row of the table of decisions: what one does to a drift of
-// one kind.
+// DecisionRow describes the effect of one choice on one kind of drift.
 type DecisionRow struct {
 	Choice Choice
-	Kind   string // of drift
+	Kind   string // dedup.KindInterchange, KindTransport or KindDocument
 
-	D       string // what becomes of the payload that drifted
-	Current string // of the current variant
-	Copies  string // what later copies are told
+	// Descriptions for the reference manual.
+	D       string // effect on the payload that drifted
+	Current string // effect on the key's current variant
+	Copies  string // response to later duplicates
 
-	Posts    bool // taken only if every message posts or is absorbed
-	Notifies bool // always; else only where the partner was told positively
-	// WithoutOriginal: applies to a drift of row I1 too.
-	WithoutOriginal bool
+	Posts           bool // allowed only if every message can be posted or deduplicated
+	Notifies        bool // always notifies the partner; otherwise only after a positive response
+	WithoutOriginal bool // also applies if the original has been purged (rule I1)
 }
 
-// Decisions is the table of decisions: outcomes.md, Decisions of an operator.
+// Decisions lists the valid combinations of choice and kind of drift. It is published in docs/reference/outcomes.md.
 var Decisions = []DecisionRow{
 	{Choice: KeepOriginal, Kind: dedup.KindInterchange, WithoutOriginal: true,
 		D: "refused; where the drift was answered positively a notice says so", Current: "as it is", Copies: "of D its stored answer (I8), of the other as before"},
@@ -70,7 +70,7 @@ var Decisions = []DecisionRow{
 		D: "as keep_original", Current: "stays accepted", Copies: "its stored answer"},
 }
 
-// decisionRow finds the row of a choice for a kind of drift.
+// decisionRow looks up a choice for a kind of drift in Decisions.
 func decisionRow(kind string, c Choice) (*DecisionRow, error) {
 	var offered []string
 	for i := range Decisions {
@@ -82,120 +82,118 @@ func decisionRow(kind string, c Choice) (*DecisionRow, error) {
 		}
 		offered = append(offered, string(Decisions[i].Choice))
 	}
-	return nil, refusal(NotApplicable, "%q is no decision on a drift of kind %s; those are %s", c, kind, strings.Join(offered, ", "))
+	return nil, refusal(NotApplicable, "%q is not a valid decision for %s drift; use one of %s", c, kind, strings.Join(offered, ", "))
 }
 
-// DecisionReason is a reason code of a decision.
+// DecisionReason is a reason code with its description.
 type DecisionReason struct{ Code, Text string }
 
-// DecisionReasons are the reason codes; "other" needs a note.
+// DecisionReasons lists the valid reason codes. "other" requires a note.
 var DecisionReasons = []DecisionReason{
 	{"sent_by_mistake", "the partner sent it by mistake"},
-	{"corrected", "the partner corrected what he sent before"},
-	{"number_reused", "the partner used a number for another message"},
-	{"already_processed", "it was processed before, here or elsewhere"},
+	{"corrected", "the partner corrected an earlier message"},
+	{"number_reused", "the partner reused a number for a different message"},
+	{"already_processed", "it was already processed, here or elsewhere"},
 	{"wrong_content", "its content is wrong"},
-	{"confirmed_with_partner", "the partner was asked and has confirmed it"},
+	{"confirmed_with_partner", "the partner confirmed it"},
 	{"our_fault", "processing it failed on our side"},
-	{"other", "something else, in the note"},
+	{"other", "another reason, given in the note"},
 }
 
 func checkReason(code, note string) error {
-	if !slices.ContainsFunc(DecisionReasons, func(r DecisionReason) bool { return r.Code == code }) {
-		codes := make([]string, len(DecisionReasons))
-		for i, r := range DecisionReasons {
-			codes[i] = r.Code
-		}
-		return refusal(NoReason, "the reason %q is none of %s", code, strings.Join(codes, ", "))
+	var codes []string
+	for _, r := range DecisionReasons {
+		codes = append(codes, r.Code)
+	}
+	if !slices.Contains(codes, code) {
+		return refusal(NoReason, "unknown reason %q; use one of %s", code, strings.Join(codes, ", "))
 	}
 	if code == "other" && strings.TrimSpace(note) == "" {
-		return refusal(NoReason, `the reason "other" needs a note that says what`)
+		return refusal(NoReason, `the reason "other" requires a note`)
 	}
 	return nil
 }
 
-// Person is who acts: identity is the person, not the token.
+// Person is the operator who acts. People are identified by name, whichever token they use.
 type Person struct {
 	Name   string
-	Role   string // acted in
-	Makers []Maker
+	Role   string  // the role in which they act
+	Makers []Maker // who issued their credentials
 }
 
-// Decision is an operator's decision on a drift.
+// Decision is an operator's decision on a drift alert.
 type Decision struct {
 	Alert  uuid.UUID
 	Choice Choice
-	// Digest names one of the alert's payloads. nil takes the only undecided one.
+	// Digest selects one of the alert's payloads. nil selects the only undecided one.
 	Digest []byte
-	// Payloads is how many undecided payloads of the alert were seen: a decision that
-	// posts nothing and names none takes them all, if they are as many still.
+	// Payloads is the number of undecided payloads that the operator saw. A rejection without a Digest covers all of
+	// them, provided that the number still matches.
 	Payloads int
-	Reason   string // code of DecisionReasons
+	Reason   string // a code from DecisionReasons
 	Note     string
 	By       Person
-	// DryRun does all of it but COMMIT, also what would wait for a second person.
+	// DryRun performs the decision and rolls it back, even if it would need approval.
 	DryRun bool
-	// Basis is that of the dry run that was seen: on any other the decision is refused.
-	// "" takes what stands.
+	// Basis is Ruling.Basis of an earlier dry run. If it is set, the decision is refused unless it has the same basis.
 	Basis string
 }
 
-// Approval is a second person's yes to the decision that waits.
+// Approval is a second person's approval of a proposed decision.
 type Approval struct {
 	Alert uuid.UUID
-	// Proposed is when the proposal was made that the person has seen: any other is
-	// refused. nil takes the one that waits.
+	// Proposed is the time of the proposal that the approver saw; any other proposal is refused. nil accepts any.
 	Proposed *time.Time
 	By       Person
 	DryRun   bool
 }
 
-// Ruling is what came of a decision.
+// Ruling is the result of a decision.
 type Ruling struct {
 	Alert     uuid.UUID   `json:"alert_id"`
-	State     string      `json:"state"`               // of the alert: awaiting_approval if nothing was changed yet
-	Posted    int         `json:"posted"`              // documents
-	Replaced  int         `json:"superseded"`          // documents
-	Cancelled int         `json:"cancelled"`           // documents
-	Absorbed  int         `json:"absorbed"`            // messages
-	Notices   int         `json:"notices"`             // to the partner
-	Advices   int         `json:"advices,omitempty"`   // APERAK or 824
-	Documents []uuid.UUID `json:"documents,omitempty"` // posted, the first of them
-	Needs     string      `json:"needs,omitempty"`     // who has to act next, in words
-	DryRun    bool        `json:"dry_run,omitempty"`   // nothing was changed; the counts are those after any approval
-	Basis     string      `json:"basis,omitempty"`     // of a dry run: a digest of what it found
+	State     string      `json:"state"`               // of the alert; awaiting_approval if the decision was only proposed
+	Posted    int         `json:"posted"`              // documents posted
+	Replaced  int         `json:"superseded"`          // documents superseded
+	Cancelled int         `json:"cancelled"`           // documents cancelled
+	Absorbed  int         `json:"absorbed"`            // messages deduplicated
+	Notices   int         `json:"notices"`             // notices queued for the partner
+	Advices   int         `json:"advices,omitempty"`   // APERAK or 824 messages queued
+	Documents []uuid.UUID `json:"documents,omitempty"` // the first 100 posted documents
+	Needs     string      `json:"needs,omitempty"`     // the next step, for people to read
+	DryRun    bool        `json:"dry_run,omitempty"`   // nothing was changed; the counts assume any required approval
+	Basis     string      `json:"basis,omitempty"`     // of a dry run: a digest of the state it found
 }
 
-// RefusalCode says what kind of reason a decision was not taken for.
+// RefusalCode classifies a Refusal.
 type RefusalCode string
 
-// The reasons why a decision is not taken. Nothing was changed.
+// The refusal codes. After a refusal nothing has changed.
 const (
-	NotApplicable  RefusalCode = "not-applicable"    // no such decision here
-	NoReason       RefusalCode = "no-reason"         // the reason code is unknown, or its note missing
-	AlreadyDecided RefusalCode = "already-decided"   // applied once
-	AwaitsApproval RefusalCode = "awaits-approval"   // a proposal is to be approved or withdrawn first
-	NothingToTake  RefusalCode = "nothing-proposed"  // no proposal waits
-	SamePerson     RefusalCode = "same-person"       // the approver is the proposer, or could be
-	StillPending   RefusalCode = "still-pending"     // something under the key is being processed
-	DoesNotPost    RefusalCode = "does-not-post"     // a message would not be posted
-	InBooks        RefusalCode = "in-the-books"      // a document it would replace or cancel was reported as posted or paid
-	FactsChanged   RefusalCode = "facts-changed"     // what the proposal was made on is no longer so
-	WhichPayload   RefusalCode = "which-payload"     // several payloads, none named
-	NoLongerKept   RefusalCode = "key-not-kept"      // the key or payload is gone
-	NoLongerFits   RefusalCode = "no-longer-fits"    // a replay: other content stands under the key since
-	NothingToDo    RefusalCode = "nothing-to-replay" // a replay: nothing dead, nothing refused under older settings
+	NotApplicable  RefusalCode = "not-applicable"    // the choice does not apply to this alert
+	NoReason       RefusalCode = "no-reason"         // the reason code is unknown, or a required note is missing
+	AlreadyDecided RefusalCode = "already-decided"   // the alert is closed
+	AwaitsApproval RefusalCode = "awaits-approval"   // a proposal must be approved or withdrawn first
+	NothingToTake  RefusalCode = "nothing-proposed"  // there is no proposal
+	SamePerson     RefusalCode = "same-person"       // the approver is, or could be, the proposer
+	StillPending   RefusalCode = "still-pending"     // a deferred job under the key has not finished
+	DoesNotPost    RefusalCode = "does-not-post"     // a message cannot be posted
+	InBooks        RefusalCode = "in-the-books"      // a document to replace or cancel was reported as posted or paid
+	FactsChanged   RefusalCode = "facts-changed"     // the state has changed since the proposal or preview
+	WhichPayload   RefusalCode = "which-payload"     // the payload is ambiguous or unknown
+	NoLongerKept   RefusalCode = "key-not-kept"      // the key, payload or partner no longer exists
+	NoLongerFits   RefusalCode = "no-longer-fits"    // replay: different content has since been accepted under the key
+	NothingToDo    RefusalCode = "nothing-to-replay" // replay: no message is dead or was rejected under older settings
 )
 
-// Refusal says why a decision was not taken.
+// Refusal is the error for an operator action that is not allowed in the current state.
 type Refusal struct {
 	Code RefusalCode
-	Why  []string // in words, one for each thing in the way
+	Why  []string // one sentence per obstacle
 
-	bare map[int]string // those of Why that quote the payload, without the quotation
+	bare map[int]string // entries of Why that quote findings, without the findings
 }
 
-// quoting adds a reason, and behind it findings, which may hold values of the payload.
+// quoting adds a reason followed by findings, which may contain payload values.
 func (r *Refusal) quoting(findings, format string, args ...any) *Refusal {
 	if r.bare == nil {
 		r.bare = map[int]string{}
@@ -206,7 +204,7 @@ func (r *Refusal) quoting(findings, format string, args ...any) *Refusal {
 	return r
 }
 
-// WithoutValues is the refusal for who may not see payloads: it quotes no finding.
+// WithoutValues returns a copy without quoted findings, for users who may not see payload values.
 func (r *Refusal) WithoutValues() *Refusal {
 	out := &Refusal{Code: r.Code, Why: append([]string(nil), r.Why...)}
 	for i, why := range r.bare {
@@ -217,10 +215,18 @@ func (r *Refusal) WithoutValues() *Refusal {
 
 func doesNotPost() *Refusal { return &Refusal{Code: DoesNotPost} }
 
-// maxWhy bounds the reasons that Error gives; Why has all of them.
+// orNil returns r as an error if it has a reason.
+func (r *Refusal) orNil() error {
+	if len(r.Why) == 0 {
+		return nil
+	}
+	return r
+}
+
+// maxWhy bounds the reasons in the text of the error.
 const maxWhy = 10
 
-// Error gives the reasons.
+// Error returns the first reasons, separated by semicolons.
 func (r *Refusal) Error() string {
 	if n := len(r.Why); n > maxWhy {
 		return fmt.Sprintf("%s; and %d more", strings.Join(r.Why[:maxWhy], "; "), n-maxWhy)

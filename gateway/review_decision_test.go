@@ -241,7 +241,7 @@ func TestDecisionsOnInterchangeDrifts(t *testing.T) {
 		}
 		r.fail = func(n string) bool { return n == "R-1" }
 		no = r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.DoesNotPost)
-		if !strings.Contains(no.Error(), "message 1: processing it fails on our side") {
+		if !strings.Contains(no.Error(), "message 1 cannot be processed") {
 			t.Errorf("why: %s", no)
 		}
 	})

@@ -10,31 +10,27 @@ import (
 	"github.com/edigw/edigw/documents"
 )
 
-// askBooks refuses a decision that would replace or cancel a document which the
-// program that reads documents has reported as posted or paid: its books would
-// hold what no longer stands. Once it is reversed there, and reported as refused,
-// the decision is free. A partner's own replacement is not asked: the event tells
-// of it.
-func (x *deciding) askBooks(ctx context.Context, s *session) error {
+// checkERPStatus refuses a decision that replaces or cancels a document which the ERP system has reported as posted or
+// paid. The decision is allowed once the document is reversed there and reported as refused. A replacement sent by the
+// partner is not checked; the ERP system learns of it from the event.
+func (x *decisionTask) checkERPStatus(ctx context.Context, tx *session) error {
 	var ids []uuid.UUID
-	for _, o := range x.pl.supersede {
-		ids = append(ids, o.old)
+	for _, s := range x.pl.supersede {
+		ids = append(ids, s.old)
 	}
-	for _, d := range x.pl.ruling.lacking() {
+	for _, d := range x.omitted() {
 		ids = append(ids, d.ID)
 	}
 	if len(ids) == 0 {
 		return nil
 	}
-	var why []string
-	documents.QueueInBooks(s.batch, x.alert.Partner, ids, func(_ uuid.UUID, number string, r documents.Report) {
-		why = append(why, fmt.Sprintf("document %s was reported as %s by %s on %s: reverse it there, and report it as refused", number, r.Is, r.By, r.At.UTC().Format(time.DateOnly)))
+	refused := &Refusal{Code: InBooks}
+	documents.QueueInBooks(tx.Batch, x.ref.Partner, ids, func(_ uuid.UUID, number string, r documents.Report) {
+		refused.Why = append(refused.Why, fmt.Sprintf("document %s was reported as %s by %s on %s: reverse it in that system and report it as refused",
+			number, r.Is, r.By, r.At.UTC().Format(time.DateOnly)))
 	})
-	if err := s.flush(ctx); err != nil {
-		return fmt.Errorf("ask what is in the books: %w", err)
+	if err := tx.Flush(ctx); err != nil {
+		return fmt.Errorf("read the ERP status: %w", err)
 	}
-	if len(why) > 0 {
-		return &Refusal{Code: InBooks, Why: why}
-	}
-	return nil
+	return refused.orNil()
 }

@@ -12,18 +12,18 @@ import (
 	"github.com/edigw/edigw/documents"
 )
 
-// decisionFacts is what a decision is made on. A proposal keeps them, and its
-// approval meets them again or is refused.
+// decisionFacts is the state that a decision is based on. It is stored with a proposal and compared at approval, so its
+// encoding must stay stable across releases.
 type decisionFacts struct {
 	Epoch    int32             `json:"epoch"`
 	Current  string            `json:"current"`
-	Variants map[string]string `json:"variants"` // digest: state and what became of the messages
+	Variants map[string]string `json:"variants"` // state and message statuses by payload digest
 	Digests  []string          `json:"digests"`  // of the alert
-	Brought  string            `json:"brought"`  // documents of the key
-	Touched  []string          `json:"touched"`  // documents known from elsewhere
+	Brought  string            `json:"brought"`  // digest of the documents posted under the key
+	Touched  []string          `json:"touched"`  // document keys that already existed
 }
 
-// factsOf notes how the key stands, before the decision changes it.
+// factsOf captures the state of a key before the decision changes it.
 func factsOf(k *dedup.Key, a *dedup.Alert, brought []*documents.Brought) *decisionFacts {
 	f := &decisionFacts{Epoch: k.Epoch, Variants: map[string]string{}, Digests: []string{}, Touched: []string{}}
 	for _, v := range k.Variants {
@@ -54,32 +54,29 @@ func (f *decisionFacts) touch(guards []string) {
 	f.Touched = slices.Compact(f.Touched)
 }
 
-// changedSince says in words what differs from the facts of a proposal.
-func (f *decisionFacts) changedSince(kept json.RawMessage) ([]string, error) {
+// checkUnchanged refuses an approval if the facts differ from those of the proposal, and lists the differences.
+func (f *decisionFacts) checkUnchanged(p *dedup.Proposed) error {
 	var then decisionFacts
-	if err := json.Unmarshal(kept, &then); err != nil {
-		return nil, fmt.Errorf("facts of the proposal: %w", err)
+	if err := json.Unmarshal(p.Facts, &then); err != nil {
+		return fmt.Errorf("decode the facts of the proposal: %w", err)
 	}
-	var why []string
-	if then.Epoch != f.Epoch || then.Current != f.Current {
-		why = append(why, "another payload is the current one of the key")
-	}
-	for _, d := range slices.Sorted(maps.Keys(f.Variants)) {
-		switch before, known := then.Variants[d]; {
-		case !known:
-			why = append(why, "the payload "+d+" arrived")
-		case before != f.Variants[d]:
-			why = append(why, "the payload "+d+" was decided or processed")
+	refused := refusal(FactsChanged, "the facts have changed since %s proposed this decision; withdraw it and decide again", p.By)
+	report := func(changed bool, what string) {
+		if changed {
+			refused.Why = append(refused.Why, what)
 		}
 	}
-	if !slices.Equal(then.Digests, f.Digests) {
-		why = append(why, "the alert holds other payloads")
+	report(then.Epoch != f.Epoch || then.Current != f.Current, "the key has a different current payload")
+	for _, d := range slices.Sorted(maps.Keys(f.Variants)) {
+		before, known := then.Variants[d]
+		report(!known, "the payload "+d+" arrived")
+		report(known && before != f.Variants[d], "the payload "+d+" was decided or processed")
 	}
-	if then.Brought != f.Brought {
-		why = append(why, "a document of this key was posted, replaced or cancelled")
+	report(!slices.Equal(then.Digests, f.Digests), "the alert has different payloads")
+	report(then.Brought != f.Brought, "a document of this key was posted, replaced or cancelled")
+	report(!slices.Equal(then.Touched, f.Touched), "a document of the payload was posted or revised by another interchange")
+	if len(refused.Why) == 1 {
+		return nil
 	}
-	if !slices.Equal(then.Touched, f.Touched) {
-		why = append(why, "a document of the payload was posted or revised by another interchange")
-	}
-	return why, nil
+	return refused
 }

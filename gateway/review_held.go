@@ -6,91 +6,57 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// decideHeld says what becomes of the messages that the document guard holds:
-// the table of decisions, kind document.
-func (x *deciding) decideHeld() error {
-	v, err := x.payloadOf(x.key)
-	if err != nil {
+// decisionRule is the rule under which an operator's decision posts. It is not in the outcome table.
+var decisionRule = Row{Name: "decision", Effect: None}
+
+// resolveHeld applies a decision on a document alert: it posts the held messages or closes them permanently.
+func (x *decisionTask) resolveHeld() error {
+	if x.held = x.heldMessages(); len(x.held) == 0 {
+		return alreadyDecided(x.alert)
+	}
+	x.key.Touch(x.v)
+	if !x.row.Posts {
+		for _, i := range x.held {
+			x.v.Messages[i].Fate = dedup.HeldClosed
+		}
+		return nil
+	}
+	if err := x.checkMessageCount(DoesNotPost); err != nil {
 		return err
 	}
-	if x.row.Posts && x.in.parts[0].ic.PayloadSHA256 != v.SHA256 {
-		return errStartAgain
-	}
-	x.pl = &plan{in: x.in}
-	if !x.row.Posts {
-		return x.closeHeld(v)
-	}
-	p := x.in.parts[0]
-	r := &result{p: p, row: &Row{Name: "decision", Effect: None}, verdict: First, key: x.key, variant: v}
-	x.pl.results, x.pl.ruling = []*result{r}, newRuling(x.row)
-	if len(p.judged) != len(v.Messages) {
-		return refusal(DoesNotPost, "the interchange is read as %d messages now, as %d before", len(p.judged), len(v.Messages))
-	}
-	held := x.held(v)
-	x.stood = held
-	no := doesNotPost()
-	posted := x.posted()
-	for i := range v.Messages {
-		if _, is := slices.BinarySearch(held, i); !is { // held is in order
-			if d, ok := posted[v.Messages[i].SHA256]; ok {
+	r, posted, refused := x.addResult(&decisionRule, First), x.documentsByMessage(), doesNotPost()
+	x.pl.ruling = newRuling(x.row)
+	for i := range x.v.Messages {
+		switch _, held := slices.BinarySearch(x.held, i); {
+		case !held:
+			if d, ok := posted[x.v.Messages[i].SHA256]; ok {
 				r.link(i, d)
 			}
-			continue
+		case r.p.judged[i].fate != dedup.Posted:
+			refused.quoting(errorTexts(r.p.ic.MessageErrors[i], r.p.errs[i]), "message %d is no longer valid", i+1)
+		default:
+			x.v.Messages[i].Fate, r.posts = dedup.Posted, append(r.posts, int32(i))
 		}
-		if p.judged[i].fate != dedup.Posted {
-			no.quoting(faults(append(onlyErrors(p.ic.MessageErrors[i]), onlyErrors(p.errs[i])...)), "message %d is not posted any more", i+1)
-			continue
-		}
-		v.Messages[i].Fate = dedup.Posted
-		r.posts = append(r.posts, int32(i))
 	}
-	switch {
-	case len(no.Why) > 0:
-		return no
-	case len(r.posts) == 0:
-		return decidedBefore(x.alert)
-	}
-	x.key.Touch(v)
-	return nil
+	return refused.orNil()
 }
 
-// closeHeld leaves the messages held, for good.
-func (x *deciding) closeHeld(v *dedup.Variant) error {
-	held := x.held(v)
-	if len(held) == 0 {
-		return decidedBefore(x.alert)
-	}
-	x.stood = held
-	for _, i := range held {
-		v.Messages[i].Fate = dedup.HeldClosed
-	}
-	x.key.Touch(v)
-	return nil
-}
-
-// held gives the alert's held messages, in order: all that are held, or where the
-// guard opened several alerts on the interchange those of this one's class.
-func (x *deciding) held(v *dedup.Variant) []int {
-	var all []int
-	for i := range v.Messages {
-		if v.Messages[i].Fate == dedup.Held {
-			all = append(all, i)
+// heldMessages returns the sorted indexes of the messages that the alert covers. An interchange has one alert per
+// document class, so if it has several, these are the held messages of the alert's class.
+func (x *decisionTask) heldMessages() []int {
+	all, p := messagesWith(x.v, dedup.Held), x.in.parts[0]
+	var otherClasses []string
+	for _, a := range x.in.alerts[x.ref] {
+		if a.ID != x.alert.ID && a.Undecided() && isAbout(a, x.v) {
+			otherClasses = append(otherClasses, a.HeldClass())
 		}
 	}
-	p := x.in.parts[0]
-	var others []string // classes
-	for _, a := range x.in.alerts[x.key.Ref] {
-		if a.Kind == dedup.KindDocument && a.ID != x.alert.ID && a.Undecided() && len(a.Digests) == 1 && string(a.Digests[0]) == string(v.SHA256[:]) {
-			others = append(others, a.HeldClass())
-		}
-	}
-	if len(others) == 0 || len(p.judged) != len(v.Messages) {
+	if len(otherClasses) == 0 || len(p.judged) != len(x.v.Messages) {
 		return all
 	}
-	own := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return classes[p.judged[i].class] != x.alert.HeldClass() })
-	if len(own) > 0 {
+	if own := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return classes[p.judged[i].class] != x.alert.HeldClass() }); len(own) > 0 {
 		return own
 	}
-	// By the partner's present settings they give no document of their class.
-	return slices.DeleteFunc(all, func(i int) bool { return slices.Contains(others, classes[p.judged[i].class]) })
+	// Under the partner's current settings, no message maps to the alert's class.
+	return slices.DeleteFunc(all, func(i int) bool { return slices.Contains(otherClasses, classes[p.judged[i].class]) })
 }

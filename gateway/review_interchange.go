@@ -1,7 +1,9 @@
 package gateway
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -11,219 +13,155 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// decideInterchange says what becomes of the payload that drifted and of what
-// stands under its key: the table of decisions, kind interchange. The document
-// guard comes after it.
-func (x *deciding) decideInterchange() error {
-	k := x.key
-	v, err := x.payloadOf(k)
-	if err != nil {
-		return err
+// resolveInterchange applies a decision on an interchange alert to the quarantined payload and to the other variants of
+// its key. Document keys are checked afterwards.
+func (x *decisionTask) resolveInterchange() error {
+	if x.v.ViaPurge && !x.row.WithoutOriginal {
+		return refusal(NotApplicable, "%s needs an original, and this key has none; use %s, %s or %s",
+			x.d.Choice, KeepOriginal, ProcessAsNew, RejectAndNotify)
 	}
-	if v.ViaPurge && !x.row.WithoutOriginal {
-		return refusal(NotApplicable, "there is no original under the key to %s: %s, %s and %s apply", x.d.Choice, KeepOriginal, ProcessAsNew, RejectAndNotify)
-	}
-	if x.in.parts[0].ic.PayloadSHA256 != v.SHA256 {
-		return errStartAgain
-	}
-	x.pl = &plan{in: x.in}
 	if !x.row.Posts {
-		x.refuse(v)
+		x.reject()
 		return nil
 	}
-	x.nextOpen = len(x.undecided(k)) > 1
-	current := k.Current()
-	p := x.in.parts[0]
-	r := &result{p: p, row: &Row{Name: "decision", Effect: None}, verdict: Drift, key: k, variant: v}
-	x.pl.results = []*result{r}
-	x.pl.ruling = x.leave(v)
-	if err := x.take(r); err != nil {
-		return err
-	}
-	v.AlertID = x.alert.ID
-	if x.row.Choice == ProcessAsNew {
-		k.NextEpoch(v)
-		return nil
-	}
-	v.Epoch = k.Epoch
-	x.supersede(v, current)
-	k.SetCurrent(v)
-	return nil
-}
-
-// leave makes the ruling: which documents the guard leaves out since the decision
-// supersedes them. They are those that the key brought in its current epoch, but
-// for what stands in D byte for byte.
-func (x *deciding) leave(v *dedup.Variant) *ruling {
-	u := newRuling(x.row)
-	if x.row.Choice != Replace {
-		return u
-	}
-	stands := x.standing()
-	inD := map[[32]byte]bool{}
-	for i := range v.Messages {
-		inD[v.Messages[i].SHA256] = true
-	}
-	for _, d := range x.brought {
-		if d.Epoch == x.key.Epoch && !(inD[d.MessageSHA256] && stands[d.MessageSHA256]) {
-			u.leave[d.ID] = d
-		}
-	}
-	return u
-}
-
-// standing gives what is posted, absorbed or held in the current epoch, in
-// variants not superseded.
-func (x *deciding) standing() map[[32]byte]bool {
-	s := map[[32]byte]bool{}
-	for _, w := range x.key.Variants {
-		if w.Epoch != x.key.Epoch || w.State == dedup.Superseded {
-			continue
-		}
-		for i := range w.Messages {
-			if w.Messages[i].Fate.Effective() {
-				s[w.Messages[i].SHA256] = true
+	x.othersOpen, x.pl.ruling = len(x.undecided(x.key)) > 1, newRuling(x.row)
+	current, done := x.key.Current(), had(x.key, x.v)
+	if x.row.Choice == Replace {
+		// The key's documents in this epoch are superseded, except those that the new payload repeats byte for byte.
+		done = x.effectiveMessages()
+		repeated := messageDigests(x.v)
+		for _, d := range x.documents {
+			if d.Epoch == x.key.Epoch && !(repeated[d.MessageSHA256] && done[d.MessageSHA256]) {
+				x.pl.ruling.leave[d.ID] = d
 			}
 		}
 	}
-	return s
+	if err := x.accept(x.addResult(&decisionRule, Drift), done); err != nil {
+		return err
+	}
+	if x.v.AlertID = x.alert.ID; x.row.Choice == ProcessAsNew {
+		x.key.NextEpoch(x.v)
+		return nil
+	}
+	x.v.Epoch = x.key.Epoch
+	x.supersedeVariants(current)
+	x.key.SetCurrent(x.v)
+	return nil
 }
 
-// posted gives the documents that the key brought by the bytes of their messages, the
-// last one where there are several.
-func (x *deciding) posted() map[[32]byte]uuid.UUID {
-	ids := make(map[[32]byte]uuid.UUID, len(x.brought))
-	for _, d := range x.brought {
+func newRuling(row *DecisionRow) *ruling {
+	return &ruling{row: row, leave: map[uuid.UUID]*documents.Brought{}, over: map[uuid.UUID]bool{}, why: map[int]string{}}
+}
+
+func messageDigests(v *dedup.Variant) map[[32]byte]bool {
+	digests := map[[32]byte]bool{}
+	for i := range v.Messages {
+		digests[v.Messages[i].SHA256] = true
+	}
+	return digests
+}
+
+// effectiveMessages returns the digests of the messages that are posted, deduplicated or held in the current epoch,
+// ignoring superseded variants.
+func (x *decisionTask) effectiveMessages() map[[32]byte]bool {
+	digests := map[[32]byte]bool{}
+	for _, v := range x.key.Variants {
+		for i := range v.Messages {
+			if v.Epoch == x.key.Epoch && v.State != dedup.Superseded && v.Messages[i].Fate.Effective() {
+				digests[v.Messages[i].SHA256] = true
+			}
+		}
+	}
+	return digests
+}
+
+// documentsByMessage returns the latest document posted under the key for each message digest.
+func (x *decisionTask) documentsByMessage() map[[32]byte]uuid.UUID {
+	ids := make(map[[32]byte]uuid.UUID, len(x.documents))
+	for _, d := range x.documents {
 		ids[d.MessageSHA256] = d.ID
 	}
 	return ids
 }
 
-// take gives every message of D its fate; one that would not post is in the way
-// of the whole decision.
-func (x *deciding) take(r *result) error {
+// accept posts each message of the payload, or deduplicates it if its digest is in done. A message that cannot be
+// posted refuses the whole decision.
+func (x *decisionTask) accept(r *result, done map[[32]byte]bool) error {
 	p, v := r.p, r.variant
-	done := had(x.key, v)
-	if x.row.Choice == Replace {
-		done = x.standing()
-	}
 	if len(p.judged) == 0 {
-		return doesNotPost().quoting(faults(p.ic.Errors), "the interchange holds no message")
+		return doesNotPost().quoting(errorTexts(p.ic.Errors), "the interchange contains no message")
 	}
 	v.Messages = v.Messages[:0]
-	here, posted := map[[32]byte]bool{}, x.posted()
-	no := doesNotPost()
+	seen, posted, refused := map[[32]byte]bool{}, x.documentsByMessage(), doesNotPost()
 	for i := range p.judged {
 		m := dedup.MessageState{SHA256: p.ic.Messages[i].SHA256, Fate: dedup.Posted, Revision: p.arrival.Revision}
-		switch f := p.judged[i].fate; {
-		case done[m.SHA256], here[m.SHA256]:
+		switch status := p.judged[i].fate; {
+		case done[m.SHA256], seen[m.SHA256]:
 			m.Fate = dedup.Absorbed
 			if d, ok := posted[m.SHA256]; ok {
 				r.link(i, d)
 			}
-		case f == dedup.Posted:
-			here[m.SHA256] = true
-			r.posts = append(r.posts, int32(i))
-		case f == dedup.DeadMsg:
-			no.Why = append(no.Why, fmt.Sprintf("message %d: processing it fails on our side", i+1))
+		case status == dedup.Posted:
+			seen[m.SHA256], r.posts = true, append(r.posts, int32(i))
+		case status == dedup.DeadMsg:
+			refused.Why = append(refused.Why, fmt.Sprintf("message %d cannot be processed because of an internal error", i+1))
 		default:
-			errs := append(onlyErrors(p.ic.MessageErrors[i]), onlyErrors(p.errs[i])...)
+			var groupErrors []*edi.Error
 			if g := p.ic.Messages[i].Group; g >= 0 {
-				errs = append(errs, onlyErrors(p.ic.Groups[g].Errors)...)
+				groupErrors = p.ic.Groups[g].Errors
 			}
-			no.quoting(faults(append(errs, onlyErrors(p.ic.Errors)...)), "message %d is refused", i+1)
+			refused.quoting(errorTexts(p.ic.MessageErrors[i], p.errs[i], groupErrors, p.ic.Errors), "message %d is rejected", i+1)
 		}
 		v.Messages = append(v.Messages, m)
 	}
-	if len(no.Why) > 0 {
-		return no
-	}
-	v.State = dedup.Accepted
-	v.Content, v.ContentVersion = p.ic.ContentSHA256, contentVersion(p)
+	v.State, v.Content, v.ContentVersion = dedup.Accepted, p.ic.ContentSHA256, contentVersion(p)
 	x.key.Touch(v)
-	return nil
+	return refused.orNil()
 }
 
-func faults(errs []*edi.Error) string {
-	texts := make([]string, 0, len(errs))
-	for _, e := range errs {
-		if len(texts) < 5 {
-			texts = append(texts, e.Text)
-		}
+// errorTexts joins the texts of the first five errors among the findings.
+func errorTexts(findings ...[]*edi.Error) string {
+	var texts []string
+	errs := onlyErrors(slices.Concat(findings...))
+	for _, e := range errs[:min(len(errs), 5)] {
+		texts = append(texts, e.Text)
 	}
-	if len(texts) == 0 {
-		return "it cannot be read"
-	}
-	return strings.Join(texts, " ")
+	return cmp.Or(strings.Join(texts, " "), "it cannot be read")
 }
 
-// supersede puts v in the place of the current variant and of every other
-// accepted or partly one of the epoch. What is dead in them counts as discarded;
-// what is held and not in v is closed.
-func (x *deciding) supersede(v, current *dedup.Variant) {
-	in := map[[32]byte]bool{}
-	for i := range v.Messages {
-		in[v.Messages[i].SHA256] = true
-	}
-	for _, w := range x.key.Variants {
-		if w == v || w.Epoch != x.key.Epoch || w.State == dedup.Quarantined || w.State == dedup.Refused || w.State == dedup.Superseded {
+// supersedeVariants supersedes the former current variant and every other accepted or partly accepted one in the epoch.
+// Their dead messages are discarded. A replacement also closes held messages that the new payload omits.
+func (x *decisionTask) supersedeVariants(current *dedup.Variant) {
+	repeated := messageDigests(x.v)
+	for _, v := range x.key.Variants {
+		if v == x.v || v.Epoch != x.key.Epoch || v.State == dedup.Quarantined || v.State == dedup.Refused || v.State == dedup.Superseded ||
+			v != current && v.State != dedup.Accepted && v.State != dedup.Partly {
 			continue
 		}
-		if w != current && w.State != dedup.Accepted && w.State != dedup.Partly {
-			continue
-		}
-		w.State = dedup.Superseded
-		held := false
-		for i := range w.Messages {
-			switch m := &w.Messages[i]; {
+		v.State = dedup.Superseded
+		for i := range v.Messages {
+			switch m := &v.Messages[i]; {
 			case m.Fate.IsDead():
 				*m = dedup.MessageState{SHA256: m.SHA256, Fate: dedup.Discarded}
-			case m.Fate == dedup.Held && x.row.Choice == Replace && !in[m.SHA256]:
+			case m.Fate == dedup.Held && x.row.Choice == Replace && !repeated[m.SHA256]:
 				m.Fate = dedup.HeldClosed
 			}
-			held = held || w.Messages[i].Fate == dedup.Held
 		}
-		x.key.Touch(w)
-		for _, a := range x.in.alerts[x.key.Ref] {
-			if a.Kind == dedup.KindDocument && a.Undecided() && !held && len(a.Digests) == 1 && string(a.Digests[0]) == string(w.SHA256[:]) {
-				x.settled = append(x.settled, a)
+		x.key.Touch(v)
+		for _, a := range x.in.alerts[x.ref] {
+			if a.Undecided() && isAbout(a, v) && len(messagesWith(v, dedup.Held)) == 0 {
+				x.closedAlerts = append(x.closedAlerts, a)
 			}
 		}
 	}
 }
 
-// refuse decides against the payload, or where none was named against all of the
-// alert. After a held drift the answer stays positive, so that a notice is due.
-func (x *deciding) refuse(v *dedup.Variant) {
-	list := []*dedup.Variant{v}
-	open := x.undecided(x.key)
-	if x.d.Digest == nil {
-		list = open
+// reject marks the payloads that the decision covers as refused. Their stored responses do not change (rule I8).
+func (x *decisionTask) reject() {
+	x.rejected = x.toReject()
+	x.othersOpen = len(x.undecided(x.key)) > len(x.rejected)
+	for _, v := range x.rejected {
+		v.State = dedup.Refused
+		x.key.Touch(v)
 	}
-	x.nextOpen = len(open) > len(list)
-	for _, w := range list {
-		w.State = dedup.Refused
-		x.key.Touch(w)
-		x.refused = append(x.refused, w)
-		x.told = append(x.told, Answer(w.Answer).positive())
-	}
-}
-
-// restate derives D's state again after the guard and writes its new answer.
-func (x *deciding) restate() {
-	r := x.pl.results[0]
-	v := r.variant
-	if v.State != dedup.Superseded {
-		v.State = dedup.StateOf(v.Messages, r.empty())
-	}
-	for i := range v.Messages {
-		if v.Messages[i].Fate == dedup.Absorbed && x.row.Kind == dedup.KindInterchange {
-			x.did.Absorbed++
-		}
-	}
-	x.g.answerAfresh(x.pl, r, Tell(&r.p.arrival, v, r.p.onlyUnsupported()))
-}
-
-func newRuling(row *DecisionRow) *ruling {
-	return &ruling{row: row, leave: map[uuid.UUID]*documents.Brought{}, over: map[uuid.UUID]bool{}, why: map[int]string{}}
 }

@@ -2,175 +2,83 @@ package gateway
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
+	"slices"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 )
 
-// maxRuled bounds the documents that a ruling names one by one.
-const maxRuled = 100
+// maxListedDocuments bounds Ruling.Documents.
+const maxListedDocuments = 100
 
-// write queues everything a decision leaves behind; the last of it goes with
-// COMMIT.
-func (x *deciding) write(ctx context.Context, s *session) error {
-	acks, err := x.answers()
-	if err != nil {
-		return err
-	}
-	if err := x.g.writeUnder(ctx, s, x.pl, x.key, acks); err != nil {
-		return err
-	}
-	x.cancelLacking(s)
-	return x.close(ctx, s, append(x.g.events(x.pl), x.cancelEvents()...))
-}
-
-// writeUnder writes what was done under one key without a delivery: its variants,
-// documents and the new answers. The guard has queued its keys.
-func (g *Gateway) writeUnder(ctx context.Context, s *session, pl *plan, k *dedup.Key, acks []*journal.Acknowledgement) error {
-	dedup.QueueChanges(s.batch, []*dedup.Key{k})
-	if err := s.flush(ctx); err != nil {
-		return fmt.Errorf("write the key: %w", err)
-	}
-	if err := dedup.WriteMessages(ctx, s.conn, map[dedup.Ref]*dedup.Key{k.Ref: k}); err != nil {
-		return err
-	}
-	if err := g.writeDocuments(ctx, s, pl); err != nil {
-		return err
-	}
-	journal.QueueAcknowledgements(s.batch, acks)
-	return pl.queueAnswers(s.batch)
-}
-
-// close writes the alert's end, what is told of it and the audit line.
-func (x *deciding) close(ctx context.Context, s *session, events []outbox.Event) error {
-	x.count()
-	x.settle(s)
-	advices, err := x.advices()
-	if err != nil {
-		return err
-	}
-	notices := x.notices(advices)
-	x.did.Notices, x.did.Advices = len(notices), len(advices)
-	events = append(append(append(events, advices...), notices...), x.alertNotices()...)
-	if !x.alert.Test {
-		events = append(events, x.event(outbox.KindEvent, outbox.DriftDecided, x.decidedData()))
-	}
-	if err := outbox.QueueEvents(s.batch, events); err != nil {
-		return err
-	}
-	if err := s.flush(ctx); err != nil {
-		return fmt.Errorf("write the decision: %w", err)
-	}
-	action, by := "drift.decided", x.d.By
-	if x.approver.Name != "" {
-		action, by = "drift.approved", x.approver
-	}
-	detail := x.decidedData()
-	detail["posted"], detail["superseded"], detail["cancelled"] = x.did.Posted, x.did.Replaced, x.did.Cancelled
-	return x.g.audit(ctx, s, Act{By: by, Action: action, Subject: x.alert.ID.String(), Partner: x.alert.Partner, Detail: detail})
-}
-
-func (g *Gateway) audit(ctx context.Context, s *session, a Act) error {
-	if g.Audit == nil {
-		return errors.New("decisions need an audit log: Gateway.Audit is not set")
-	}
-	return g.Audit(ctx, s.conn, a)
-}
-
-// settle writes where the alert stands now.
-func (x *deciding) settle(s *session) {
-	x.did.Alert, x.did.State = x.alert.ID, "resolved"
-	if x.nextOpen {
-		x.did.State, x.did.Needs = standsIn(x.alert), "another payload of the alert is still to be decided"
-	}
-	dedup.QueueDecided(s.batch, x.alert.Partner, x.alert.ID, x.did.State, string(x.d.Choice)+": "+x.d.Reason,
-		&dedup.Decided{Decision: string(x.d.Choice), By: x.d.By.Name, ApprovedBy: x.approver.Name, Reason: x.d.Reason, Note: x.d.Note})
-	for _, a := range x.settled {
-		dedup.QueueAlertClose(s.batch, a.Partner, a.ID, "resolved", "its interchange was replaced by a decision on drift "+x.alert.ID.String())
-	}
-}
-
-// standsIn is the state of an undecided alert that nothing is proposed for.
-func standsIn(a *dedup.Alert) string {
-	if a.Assignee != "" {
-		return "in_review"
-	}
-	return "open"
-}
-
-// cancelLacking voids the documents that stood under the key and have no place in
-// the payload that replaces it.
-func (x *deciding) cancelLacking(s *session) {
-	if x.pl.ruling == nil {
-		return
-	}
+// cancelOmitted cancels the documents that a replacement omits, and returns their events.
+func (x *decisionTask) cancelOmitted(tx *session) (events []outbox.Event) {
 	var ids []uuid.UUID
-	for _, d := range x.pl.ruling.lacking() {
-		ids = append(ids, d.ID)
+	for _, d := range x.omitted() {
+		if ids = append(ids, d.ID); !x.alert.Test {
+			events = append(events, x.g.newEvent(x.in.now, x.owner, outbox.KindEvent, outbox.DocumentSuperseded, d.ID.String(),
+				map[string]any{"document_id": d.ID, "by": x.alert.ID, "cancelled": true}))
+		}
 	}
-	if len(ids) > 0 {
-		documents.QueueCancel(s.batch, x.alert.Partner, ids, x.alert.ID, documents.StampOfDecision, documents.Stamp(x.in.parts[0].ic, 0))
+	if x.result.Cancelled = len(ids); len(ids) > 0 {
+		documents.QueueCancel(tx.Batch, x.ref.Partner, ids, x.alert.ID, documents.StampOfDecision, documents.Stamp(x.in.parts[0].ic, 0))
 	}
-	x.did.Cancelled = len(ids)
+	return events
 }
 
-func (x *deciding) count() {
-	if x.pl == nil {
-		return
+// closeAlert records the decision on the alert, queues events followed by the decision's own events and notices, and
+// writes the audit log entry.
+func (x *decisionTask) closeAlert(ctx context.Context, tx *session, events []outbox.Event) {
+	advices := x.advices(tx)
+	notices := x.partnerNotices(advices)
+	x.summarize(len(notices), len(advices))
+	dedup.QueueDecided(tx.Batch, x.ref.Partner, x.alert.ID, x.result.State, string(x.d.Choice)+": "+x.d.Reason,
+		&dedup.Decided{Decision: string(x.d.Choice), By: x.d.By.Name, ApprovedBy: x.approver.Name, Reason: x.d.Reason, Note: x.d.Note})
+	data := x.eventData()
+	data["state"] = x.result.State
+	events = append(slices.Concat(events, advices, notices), x.g.alertNotice(outbox.AlertDecided, x.in.now, x.owner, x.alert, x.ref.ID, data))
+	for _, a := range x.closedAlerts {
+		dedup.QueueAlertClose(tx.Batch, a.Partner, a.ID, "resolved", "its interchange was replaced by a decision on drift "+x.alert.ID.String())
+		events = append(events, x.g.alertNotice(outbox.AlertClosed, x.in.now, x.owner, a, a.MessageID, map[string]any{"kind": a.Kind, "by_alert_id": x.alert.ID}))
+	}
+	if !x.alert.Test {
+		events = append(events, x.event(outbox.KindEvent, outbox.DriftDecided, x.eventData()))
+	}
+	tx.Check(outbox.QueueEvents(tx.Batch, events))
+	act := Act{By: x.d.By, Action: "drift.decided", Subject: x.alert.ID.String(), Partner: x.ref.Partner, Detail: x.eventData()}
+	if x.approver.Name != "" {
+		act.By, act.Action = x.approver, "drift.approved"
+	}
+	act.Detail["posted"], act.Detail["superseded"], act.Detail["cancelled"] = x.result.Posted, x.result.Replaced, x.result.Cancelled
+	x.g.audit(ctx, tx, act)
+}
+
+// summarize completes the result.
+func (x *decisionTask) summarize(notices, advices int) {
+	out := &x.result
+	out.Alert, out.State, out.Replaced, out.Notices, out.Advices = x.alert.ID, "resolved", len(x.pl.supersede), notices, advices
+	if x.othersOpen {
+		out.State, out.Needs = undecidedState(x.alert), "another payload of this alert still needs a decision"
 	}
 	for _, r := range x.pl.results {
-		x.did.Posted += len(r.posts)
-		for _, i := range r.posts[:min(len(r.posts), maxRuled-len(x.did.Documents))] {
-			x.did.Documents = append(x.did.Documents, documentID(r.p.base, int(i)))
+		out.Posted += len(r.posts)
+		for _, i := range r.posts[:min(len(r.posts), maxListedDocuments-len(out.Documents))] {
+			out.Documents = append(out.Documents, documentID(r.p.base, int(i)))
 		}
 	}
-	x.did.Replaced = len(x.pl.supersede)
 }
 
-// answers gives the new stored answers: of a payload that posts made from what
-// came of it, of a refused one as it was told, with what was decided.
-func (x *deciding) answers() ([]*journal.Acknowledgement, error) {
-	var acks []*journal.Acknowledgement
-	for i, r := range x.pl.results {
-		if err := x.g.item(x.pl, i, r); err != nil {
-			return nil, err
-		}
-		acks = append(acks, &journal.Acknowledgement{Partner: r.key.Partner, ID: r.ack.ID, Month: r.ack.Month, Answer: r.item.JSON})
+// eventData describes the decision for events and the audit log. It holds references, never payload values.
+func (x *decisionTask) eventData() map[string]any {
+	digests := []string{hexOf(x.in.SHA256)}
+	for i, v := range x.rejected {
+		digests = append(digests[:i], hexOf(v.SHA256))
 	}
-	for _, v := range x.refused {
-		if v.Ack.ID == uuid.Nil {
-			continue
-		}
-		var stored []byte
-		if ack := x.in.acks[v.Ack.ID]; ack != nil {
-			stored = ack.Answer
-		}
-		answer, err := refusedAnswer(stored, x.key.Ref, v, x.alert.ID)
-		if err != nil {
-			return nil, err
-		}
-		v.Ack = dedup.Stored{ID: x.g.NewID(), Month: month(x.in.now, x.owner, x.owner.Retention.Acknowledgements)}
-		acks = append(acks, &journal.Acknowledgement{Partner: x.key.Partner, ID: v.Ack.ID, Month: v.Ack.Month, Answer: answer})
-	}
-	return acks, nil
-}
-
-func (x *deciding) event(kind, typ string, data map[string]any) outbox.Event {
-	return outbox.Event{Partner: x.alert.Partner, ID: x.g.NewID(), Month: month(x.in.now, x.owner, x.owner.Retention.Payloads), Kind: kind, Type: typ,
-		Subject: x.alert.Partner + "/" + x.alert.MessageID, Data: data}
-}
-
-// decidedData says what was decided: references, never payloads.
-func (x *deciding) decidedData() map[string]any {
-	data := map[string]any{"alert_id": x.alert.ID, "kind": x.alert.Kind, "message_id": x.alert.MessageID, "decision": x.d.Choice,
-		"reason": x.d.Reason, "by": x.d.By.Name, "payload_sha256": x.digests()}
+	data := map[string]any{"alert_id": x.alert.ID, "kind": x.alert.Kind, "message_id": x.ref.ID, "decision": x.d.Choice,
+		"reason": x.d.Reason, "by": x.d.By.Name, "payload_sha256": digests}
 	if x.d.Note != "" {
 		data["note"] = x.d.Note
 	}
@@ -180,25 +88,18 @@ func (x *deciding) decidedData() map[string]any {
 	return data
 }
 
-// digests names the payloads the decision was about.
-func (x *deciding) digests() []string {
-	var list []string
-	for _, v := range x.refused {
-		list = append(list, hexOf(v.SHA256))
-	}
-	if len(list) == 0 {
-		list = append(list, hexOf(x.in.SHA256))
-	}
-	return list
+// notifies reports whether the partner must be notified that v is rejected: either the decision asks for it, or the
+// partner received a positive response.
+func (x *decisionTask) notifies(v *dedup.Variant) bool {
+	return x.row.Notifies || Answer(v.Answer).positive()
 }
 
-// notices tells the partner what no answer told him. After a held drift, and for
-// a held document, he was told positively and is told otherwise now. Where an advice
-// tells him the same, it is named.
-func (x *deciding) notices(advices []outbox.Event) []outbox.Event {
-	add := func(digest [32]byte, positively bool) outbox.Event {
-		data := map[string]any{"alert_id": x.alert.ID, "message_id": x.alert.MessageID, "payload_sha256": hexOf(digest), "decision": x.d.Choice,
-			"reason": x.d.Reason, "told_positively": positively}
+// partnerNotices returns a notice for each rejection that the partner must hear of. It refers to the application advice
+// that reports the same, if there is one.
+func (x *decisionTask) partnerNotices(advices []outbox.Event) (notices []outbox.Event) {
+	add := func(digest [32]byte, positively bool) {
+		data := map[string]any{"alert_id": x.alert.ID, "message_id": x.ref.ID, "payload_sha256": hexOf(digest),
+			"decision": x.d.Choice, "reason": x.d.Reason, "told_positively": positively}
 		if x.d.Note != "" {
 			data["note"] = x.d.Note
 		}
@@ -213,56 +114,15 @@ func (x *deciding) notices(advices []outbox.Event) []outbox.Event {
 				data["advice"] = adviceIn(&advices[i])
 			}
 		}
-		return x.event(outbox.KindNotice, outbox.NoticeRefused, data)
+		notices = append(notices, x.event(outbox.KindNotice, outbox.NoticeRefused, data))
 	}
-	var list []outbox.Event
-	for i, v := range x.refused {
-		if x.row.Notifies || x.told[i] {
-			list = append(list, add(v.SHA256, x.told[i]))
+	for _, v := range x.rejected {
+		if x.notifies(v) {
+			add(v.SHA256, Answer(v.Answer).positive())
 		}
 	}
 	if x.row.Kind == dedup.KindDocument && x.row.Notifies {
-		list = append(list, add(x.in.SHA256, true))
+		add(x.in.SHA256, true)
 	}
-	return list
-}
-
-// alertNotices tells the operators of the decision, and of the alerts that it
-// settled with its own.
-func (x *deciding) alertNotices() []outbox.Event {
-	data := x.decidedData()
-	data["state"] = x.did.State
-	list := []outbox.Event{x.g.alertNotice(outbox.AlertDecided, x.in.now, x.owner, x.alert, x.alert.MessageID, data)}
-	for _, a := range x.settled {
-		list = append(list, x.g.alertNotice(outbox.AlertClosed, x.in.now, x.owner, a, a.MessageID, map[string]any{"kind": a.Kind, "by_alert_id": x.alert.ID}))
-	}
-	return list
-}
-
-// cancelEvents adds what a decision causes beside its posts: documents that were
-// cancelled since the new payload lacks them.
-func (x *deciding) cancelEvents() []outbox.Event {
-	var list []outbox.Event
-	if x.pl.ruling == nil || x.alert.Test {
-		return nil
-	}
-	for _, d := range x.pl.ruling.lacking() {
-		list = append(list, outbox.Event{Partner: x.alert.Partner, ID: x.g.NewID(), Month: month(x.in.now, x.owner, x.owner.Retention.Payloads), Kind: outbox.KindEvent,
-			Type: outbox.DocumentSuperseded, Subject: x.alert.Partner + "/" + d.ID.String(), Data: map[string]any{"document_id": d.ID, "by": x.alert.ID, "cancelled": true}})
-	}
-	return list
-}
-
-// refusedAnswer is the stored answer of a payload that was decided against: what
-// was told, with the outcome it has now.
-func refusedAnswer(stored []byte, ref dedup.Ref, v *dedup.Variant, alert uuid.UUID) ([]byte, error) {
-	told := Answer(v.Answer).Told()
-	out := InterchangeReceipt{MessageID: ref.ID, Verdict: Drift, Problem: told.Problem, PayloadSHA256: hexOf(v.SHA256), Alert: alert.String()}
-	if stored != nil {
-		if err := json.Unmarshal(stored, &out); err != nil {
-			return nil, fmt.Errorf("stored answer of %s: %w", ref.ID, err)
-		}
-	}
-	out.Outcome = dedup.Refused.String()
-	return json.Marshal(out)
+	return notices
 }

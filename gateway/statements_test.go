@@ -31,9 +31,9 @@ var unlocated = map[string]string{
 	"select current_setting('synchronous_standby_names') <> ''": "whether COMMIT waits for a standby",
 	"set local lock_timeout = '20ms'":                           "a setting of the transaction",
 	"reset lock_timeout":                                        "a setting of the session",
-	"savepoint document":                                        "finds the document that was refused",
-	"release savepoint document":                                "finds the document that was refused",
-	"rollback to savepoint document":                            "finds the document that was refused",
+	"savepoint attempt":                                         "isolates a document that the database rejects",
+	"release savepoint attempt":                                 "isolates a document that the database rejects",
+	"rollback to savepoint attempt; release savepoint attempt":  "isolates a document that the database rejects",
 }
 
 // tracer keeps each statement that is sent while it is on, with the parameters it

@@ -55,7 +55,7 @@ func TestFourEyesAskWhoGaveAccess(t *testing.T) {
 		{"by way of others", admin, token(token(token(admin, "cleo"), accounts.Local), "bert"), 403},
 	} {
 		do(c.proposer, path+"/decide", replace)
-		if a := r.ask(c.approver, "POST", path+"/approve?dry_run=true", ""); a.status != c.want || strings.Contains(a.body, "a person's own name") != (c.proposer == local) {
+		if a := r.ask(c.approver, "POST", path+"/approve?dry_run=true", ""); a.status != c.want || strings.Contains(a.body, "a personal account") != (c.proposer == local) {
 			t.Errorf("%s: %d %s", c.name, a.status, a.body)
 		}
 		do(admin, path+"/withdraw", `{}`)

@@ -82,15 +82,15 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.expect("anna as operator", exitFailed, `reason: "because" is not one of sent_by_mistake`, "drift", "decide", alert, "--decision", "replace", "--reason", "because")
 	o.expect("anna as operator", exitFailed, "RG-1 is known with other content", "drift", "decide", alert, "--decision", "process_as_new", "--reason", "number_reused")
 	o.expect("anna as operator", exitOK, "awaiting_approval: 0 posted", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected", "--note", "by phone")
-	o.expect("bert", exitFailed, "is to be approved or withdrawn first", "drift", "decide", alert, "--decision", "keep_original", "--reason", "corrected")
+	o.expect("bert", exitFailed, "approve or withdraw that proposal first", "drift", "decide", alert, "--decision", "keep_original", "--reason", "corrected")
 	o.expect("bert", exitOK, "open", "drift", "withdraw", alert, "--note", "not yet")
-	o.expect("bert", exitFailed, "no decision is proposed", "drift", "approve", alert)
+	o.expect("bert", exitFailed, "no decision has been proposed", "drift", "approve", alert)
 	o.expect("anna as operator", exitOK, "awaiting_approval", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")
 	o.expect("anna as operator", exitFailed, "needs the role approver", "drift", "approve", alert)
-	o.expect("anna", exitFailed, "another person has to approve", "drift", "approve", alert)
+	o.expect("anna", exitFailed, "a different person must approve", "drift", "approve", alert)
 	o.must(nil, "users", "role", "anna", "admin")
 	o.tokens["anna as admin"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "ANNA", "--role", "admin", "--label", "third").out)
-	o.expect("anna as admin", exitFailed, "another person has to approve", "drift", "approve", alert)
+	o.expect("anna as admin", exitFailed, "a different person must approve", "drift", "approve", alert)
 	o.expect("bert", exitOK, "resolved: 1 posted, 1 superseded, 0 cancelled, 0 absorbed, 0 notices", "drift", "approve", alert)
 	o.expect("bert", exitFailed, "anna has decided replace already", "drift", "approve", alert)
 
@@ -132,7 +132,7 @@ func TestDeadLettersAtTheCommandLine(t *testing.T) {
 	}
 	o.expect("anna", exitFailed, "which-payload", "deadletters", "replay", "acme", keyUnder("DEAD0"), "--digest", strings.Repeat("0", 64))
 	o.expect("anna", exitOK, "rejected", "deadletters", "discard", "acme", keyUnder("DEAD3"), "--reason", "wrong_content")
-	o.expect("anna", exitFailed, "nothing of the payload is dead", "deadletters", "discard", "acme", keyUnder("DEAD3"), "--reason", "wrong_content")
+	o.expect("anna", exitFailed, "no dead or pending messages", "deadletters", "discard", "acme", keyUnder("DEAD3"), "--reason", "wrong_content")
 	o.expect("anna", exitOK, "accepted", "deadletters", "replay", "acme", keyUnder("DEAD0"))
 	o.expect("anna", exitOK, "DEAD2", "deadletters", "replay", "acme")
 	if r := o.must(nil, "deadletters", "list"); strings.Contains(r.out, ":DEAD") {
@@ -157,7 +157,7 @@ func TestMessagesReEvaluatedAtTheCommandLine(t *testing.T) {
 		o.send("422", fmt.Sprintf("REF%d", n), fmt.Sprintf("RG-%d", n), "119.01")
 	}
 	o.expect("anna", exitOK, "", "messages", "re-evaluate", "acme") // nothing was judged under older settings
-	o.expect("anna", exitFailed, "judged under the settings that hold now", "messages", "re-evaluate", "acme", keyUnder("REF0"))
+	o.expect("anna", exitFailed, "validated under the current settings", "messages", "re-evaluate", "acme", keyUnder("REF0"))
 	apply("INVOIC")
 	o.expect("vera", exitFailed, "needs the role operator", "messages", "re-evaluate", "acme")
 	o.expect("anna", exitOK, "accepted", "messages", "re-evaluate", "--all", "--dry-run")

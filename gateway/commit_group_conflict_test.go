@@ -9,16 +9,16 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// TestSpoiledGroups lets a partner send what no group takes, in one group with
-// twenty new messages of another.
-func TestSpoiledGroups(t *testing.T) {
+// TestGroupConflicts has one partner send deliveries that roll a group back, together with twenty new messages of
+// another partner.
+func TestGroupConflicts(t *testing.T) {
+	t.Parallel()
 	const n = 20
 	ofBolt := func(ref string) string {
 		return strings.ReplaceAll(interchangeFrom("9520001000027:14", "261129:1015", ref, message{number: ref}), "NAD+SU+9520001000010", "NAD+SU+9520001000027")
 	}
-	// together has acme send its payloads and bolt twenty new ones while every
-	// committer is stopped, so that all of them are there when the next is free. It
-	// gives what acme was told.
+	// together sends acme's payloads and bolt's twenty while every committer is stopped, so that they all join the next
+	// group. It returns acme's responses.
 	together := func(t *testing.T, r *rig, of func(i int) string) (told [n]gateway.Answer) {
 		t.Helper()
 		gate := stopAt(t, r, "begin", 4)
@@ -54,9 +54,6 @@ func TestSpoiledGroups(t *testing.T) {
 		if got := r.count(`select count(*) from outbox where partner_id = 'bolt' and type = 'document.created'`); got != n {
 			t.Errorf("%d documents of the other partner, want %d", got, n)
 		}
-		if got := r.count(`select count(distinct xid::text) from outbox where partner_id = 'bolt' and type = 'document.created'`); got != 1 {
-			t.Errorf("the other partner's %d messages were committed in %d transactions, want 1", n, got)
-		}
 		return told
 	}
 	all := func(t *testing.T, told [n]gateway.Answer, want func(i int) gateway.Answer) {
@@ -69,6 +66,30 @@ func TestSpoiledGroups(t *testing.T) {
 	}
 	accepted := func(int) gateway.Answer { return gateway.ToldAccepted }
 
+	t.Run("a partner whose delivery met a known document stays out of the next groups", func(t *testing.T) {
+		r := newRigOn(t, poolOf20(t))
+		r.must("", interchange("A", message{number: "A"}), gateway.First, gateway.ToldAccepted, "I1b")
+		transactions := 0
+		r.Hook = func(point string) {
+			if point == "begin" {
+				transactions++
+			}
+		}
+		resend := func(ref string) int {
+			transactions = 0
+			r.must("", interchange(ref, message{number: "A"}), gateway.First, gateway.ToldAccepted, "I1b")
+			return transactions
+		}
+		if got := resend("AGAIN"); got != 2 {
+			t.Errorf("%d transactions, want a group that rolls back and a retry", got)
+		}
+		// The exclusion expires, so a slow machine may need several tries.
+		for i := 0; resend(fmt.Sprint("AGAIN", i)) != 1; i++ {
+			if i == 5 {
+				t.Fatal("the partner keeps rolling groups back")
+			}
+		}
+	})
 	t.Run("known documents under new control references", func(t *testing.T) {
 		r := newRigOn(t, poolOf20(t))
 		number := func(i int) message { return message{number: fmt.Sprintf("A%d", i)} }
@@ -80,7 +101,7 @@ func TestSpoiledGroups(t *testing.T) {
 			t.Errorf("%d documents of the partner, want %d", got, n+4)
 		}
 	})
-	t.Run("what stands in an open drift", func(t *testing.T) {
+	t.Run("copies of a quarantined document", func(t *testing.T) {
 		r := newRigOn(t, poolOf20(t))
 		r.must("", interchange("D", message{number: "D0"}), gateway.First, gateway.ToldAccepted, "I1b")
 		r.must("", interchange("D", message{number: "D1", amount: "7.00"}), gateway.Drift, gateway.ToldDrift, "I13")

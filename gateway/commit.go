@@ -1,0 +1,145 @@
+package gateway
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/edigw/edigw/internal/pgtx"
+	"github.com/edigw/edigw/journal"
+)
+
+// Notices detects commits that a synchronous standby did not confirm. Its zero value is ready to use; set its Note
+// method as the OnNotice handler of every connection in the pool.
+type Notices = pgtx.Notices
+
+// IsMomentary reports whether a database error is transient, so that repeating the same work may succeed.
+func IsMomentary(err error) bool { return pgtx.IsMomentary(err) }
+
+var (
+	// errStartAgain means that something read without a lock has changed. The transaction is rolled back, and
+	// restartOnConflict repeats the work from the lookup.
+	errStartAgain = errors.New("the keys were changed concurrently")
+	// errTooManyRestarts means that the work restarted maxAttempts times.
+	errTooManyRestarts = errors.New("too many concurrent changes to the same keys; try again")
+)
+
+// restartOnConflict calls attempt until it returns something other than errStartAgain.
+func restartOnConflict[T any](attempt func() (*T, error)) (*T, error) {
+	for range maxAttempts {
+		if result, err := attempt(); !errors.Is(err, errStartAgain) {
+			return result, err
+		}
+	}
+	return nil, errTooManyRestarts
+}
+
+// begin starts a transaction that is not counted against a partner's share of connections.
+func (g *Gateway) begin(ctx context.Context) (*session, error) {
+	return wrapTx(pgtx.Begin(ctx, g.Pool, g.Notices, g.Hook))
+}
+
+// beginFor starts a transaction within the connection share of the delivery's partner.
+func (g *Gateway) beginFor(ctx context.Context, in *intake) (*session, error) {
+	release, err := g.acquire(ctx, in, transactionConn)
+	if err != nil {
+		return nil, err
+	}
+	tx, err := g.begin(ctx)
+	if err != nil {
+		release()
+		return nil, err
+	}
+	tx.OnEnd = release
+	return tx, nil
+}
+
+// commit stores one delivery in its own transaction: claim new keys, lock known keys, classify, check document keys,
+// write. With pgtx.ErrUnknownCommit it also returns the receipt that may have been committed.
+func (g *Gateway) commit(ctx context.Context, in *intake) (*Receipt, error) {
+	pl, err := g.decide(in) // from the unlocked lookup, because a claim inserts the complete row of a new key
+	if err != nil {
+		return nil, err
+	}
+	tx, err := g.beginFor(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	defer tx.End()
+	tx.Point(ctx, "begin")
+	if err := pl.claimKeys(ctx, tx); err != nil {
+		return nil, err
+	}
+	if known := in.knownRefs(); len(known) > 0 {
+		if err := in.lockAndRead(ctx, tx, known...); err != nil {
+			return nil, err
+		}
+		if pl, err = g.replan(tx, pl); err != nil {
+			return nil, err
+		}
+	}
+	tx.Point(ctx, "claim")
+	rows, err := g.completePlan(ctx, tx, pl)
+	if err != nil {
+		return nil, err
+	}
+	if in.foreseen {
+		return rows.receipt, nil
+	}
+	g.write(ctx, tx, rows)
+	return rows.receipt, g.isolateOnFailure(ctx, tx, pl, tx.Commit(ctx))
+}
+
+// replan classifies a delivery again, from the keys as read under their locks, and takes over the earlier plan's claims.
+func (g *Gateway) replan(tx *session, claimed *plan) (*plan, error) {
+	pl, err := g.decide(claimed.in)
+	if err != nil {
+		return nil, err
+	}
+	return pl, pl.adopt(tx, claimed)
+}
+
+// completePlan runs the checks that follow the claim, renders the receipt and returns the rows to write.
+func (g *Gateway) completePlan(ctx context.Context, tx *session, pl *plan) (rows *rowSet, err error) {
+	if pl.closed, err = pl.closeTransportDrifts(); err != nil {
+		return nil, err
+	}
+	if err := g.guard(ctx, tx, pl); err != nil {
+		return nil, err
+	}
+	r, err := g.receipt(pl)
+	if err != nil {
+		return nil, err
+	}
+	return g.deliveryRows(pl, r)
+}
+
+// confirmTimeout bounds confirmCommit.
+const confirmTimeout = 3 * time.Second
+
+// confirmCommit returns r if a delivery whose COMMIT went unanswered turns out to be committed and durable. A missing
+// journal row proves nothing, because the COMMIT may still be running, so the partner has to retry in that case.
+func (g *Gateway) confirmCommit(ctx context.Context, in *intake, r *Receipt, lost error) (*Receipt, error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), confirmTimeout)
+	defer cancel()
+	committed, err := journal.Committed(ctx, g.Pool, in.Partner.ID, in.id)
+	if committed {
+		err = g.awaitDurability(ctx)
+	}
+	if !committed || err != nil {
+		return nil, errors.Join(lost, err)
+	}
+	return r, nil
+}
+
+// awaitDurability commits an empty WAL record. When that returns, every earlier commit is as durable as the
+// configuration promises, including one whose own wait for a synchronous standby was interrupted.
+func (g *Gateway) awaitDurability(ctx context.Context) error {
+	tx, err := pgtx.Begin(ctx, g.Pool, g.Notices, nil)
+	if err != nil {
+		return err
+	}
+	defer tx.End()
+	tx.Batch.Queue("select pg_logical_emit_message(true, 'edigw', '')")
+	return tx.Commit(ctx)
+}

@@ -1,0 +1,166 @@
+package gateway
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/pgtx"
+	"github.com/edigw/edigw/journal"
+)
+
+// The lock order is: new keys, known keys, document keys, each sorted. Every transaction follows it.
+
+// claimKeys inserts the new keys of a plan. It returns errStartAgain if another transaction inserted one first.
+func (pl *plan) claimKeys(ctx context.Context, tx *session) error {
+	queueClaims(tx, pl)
+	err := tx.Flush(ctx)
+	switch {
+	case pgtx.IsLockTimeout(err) && pl.lostClaim(): // otherwise the wait was for a document key
+		return ErrBusy
+	case err != nil:
+		return fmt.Errorf("claim keys: %w", err)
+	case pl.lostClaim():
+		return errStartAgain
+	}
+	return nil
+}
+
+// queueClaims queues the first round trip of a transaction, for one plan or a group. Keys and document keys are each
+// claimed in one sorted statement. A plan with known keys claims its document keys later, after it has locked those.
+func queueClaims(tx *session, plans ...*plan) {
+	var keys []*dedup.Key
+	var documentKeys []*dedup.Guard
+	var unknown []*plan
+	// If two plans want the same key, the first gets it and the second sees a conflict.
+	keyOf, owned := map[dedup.Ref]*dedup.Key{}, map[dedup.GuardRef]*bool{}
+	for _, pl := range plans {
+		for _, k := range pl.claims {
+			if keyOf[k.Ref] == nil {
+				keys, keyOf[k.Ref] = append(keys, k), k
+			}
+		}
+		if len(pl.in.knownRefs()) > 0 {
+			continue
+		}
+		unknown = append(unknown, pl)
+		if tx.Check(pl.orderGuards()); pl.guarding == nil || !pl.guarding.few {
+			continue
+		}
+		claims, err := pl.guardClaims(0, len(pl.guarding.first))
+		tx.Check(err)
+		pl.guarding.asked = true
+		for i, c := range claims {
+			if owned[c.GuardRef] == nil {
+				documentKeys, owned[c.GuardRef] = append(documentKeys, c), &pl.guarding.owned[i]
+			}
+		}
+	}
+	if len(keys) > 0 {
+		slices.SortFunc(keys, func(a, b *dedup.Key) int { return a.Compare(b.Ref) })
+		dedup.QueueClaim(tx.Batch, keys, func(r dedup.Ref) { keyOf[r].Claimed() })
+	}
+	queueCopyLookup(tx, plans...)
+	queueUnits(tx.Batch, unknown...)
+	if len(documentKeys) > 0 {
+		slices.SortFunc(documentKeys, func(a, b *dedup.Guard) int { return a.Compare(b.GuardRef) })
+		dedup.QueueGuards(tx.Batch, documentKeys, func(r dedup.GuardRef) { *owned[r] = true })
+	}
+}
+
+// lostClaim reports whether a new key of the plan was not inserted.
+func (pl *plan) lostClaim() bool { return slices.ContainsFunc(pl.claims, (*dedup.Key).New) }
+
+// conflicts reports whether the claims met existing rows. Such a plan needs more locks, so it cannot stay in a group.
+func (pl *plan) conflicts() bool {
+	return pl.lostClaim() || slices.Contains(pl.guarding.owned, false) || len(pl.in.copies) > 0
+}
+
+// maxCopies bounds the digests per interchange or payload that take part in copy detection.
+const maxCopies = 1000
+
+// queueCopyLookup looks for drift alerts that hold an interchange or a document that the plans process, and stores the
+// matches in intake.copies. It queues one statement per partner.
+func queueCopyLookup(tx *session, plans ...*plan) {
+	wanted := map[string]map[[32]byte][]*intake{}
+	for _, pl := range plans {
+		pl.in.copies = nil
+		want := func(partner string, digest [32]byte) {
+			if wanted[partner] == nil {
+				wanted[partner] = map[[32]byte][]*intake{}
+			}
+			if !slices.Contains(wanted[partner][digest], pl.in) {
+				wanted[partner][digest] = append(wanted[partner][digest], pl.in)
+			}
+		}
+		for _, r := range pl.results {
+			if r.row == nil || !r.row.Effect.works() {
+				continue
+			}
+			want(pl.in.Partner.ID, r.p.ic.PayloadSHA256)
+			for _, i := range r.posts[:min(len(r.posts), maxCopies)] {
+				if digest := r.p.copyOf(int(i)); digest != ([32]byte{}) {
+					want(r.p.owner.ID, digest)
+				}
+			}
+		}
+	}
+	for partner, byDigest := range wanted {
+		var digests [][]byte
+		for digest := range byDigest {
+			digests = append(digests, digest[:])
+		}
+		dedup.QueueCopies(tx.Batch, partner, digests, func(c dedup.Copy) {
+			for _, in := range byDigest[c.Content] {
+				in.copies = append(in.copies, foundCopy{Copy: c, partner: partner})
+			}
+		})
+	}
+}
+
+// lockRows locks the rows of sorted keys. It returns ErrBusy on a lock timeout, and errStartAgain if a key was purged.
+func lockRows(ctx context.Context, tx *session, refs []dedup.Ref) error {
+	locked := 0
+	dedup.QueueLock(tx.Batch, refs, func(dedup.Ref) { locked++ })
+	switch err := tx.Flush(ctx); {
+	case pgtx.IsLockTimeout(err):
+		return ErrBusy
+	case err != nil:
+		return fmt.Errorf("lock keys: %w", err)
+	case locked < len(refs):
+		return errStartAgain
+	}
+	return nil
+}
+
+// lockAndRead locks sorted keys, then reads them with their variants, open alerts and stored acknowledgements. The
+// read is a separate statement, because the locking statement sees the snapshot from before its wait.
+func (in *intake) lockAndRead(ctx context.Context, tx *session, refs ...dedup.Ref) error {
+	if err := lockRows(ctx, tx, refs); err != nil {
+		return err
+	}
+	in.queueRead(tx.Batch, refs)
+	dedup.QueueOpenDrifts(tx.Batch, refs, func(r dedup.Ref, a *dedup.Alert) { in.alerts[r] = append(in.alerts[r], a) })
+	if err := tx.Flush(ctx); err != nil {
+		return fmt.Errorf("read keys: %w", err)
+	}
+	// The transport key may have gained an interchange since the lookup, and that key is not locked.
+	if slices.ContainsFunc(in.missingCarried(), func(r dedup.Ref) bool { return !slices.Contains(in.purged, r) }) {
+		return errStartAgain
+	}
+	dedup.QueueMessages(tx.Batch, in.keys)
+	journal.QueueReadAcknowledgements(tx.Batch, in.ackRefs(), in.acks)
+	if tx.Flush(ctx) == nil {
+		journal.QueueReadMoved(tx.Batch, in.ackRefs(), in.acks)
+	}
+	return wrap("read acknowledgements", tx.Flush(ctx))
+}
+
+// wrap adds the failed operation to err, unless err is nil.
+func wrap(operation string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %w", operation, err)
+}

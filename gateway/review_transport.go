@@ -1,0 +1,95 @@
+package gateway
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/edigw/edigw/dedup"
+)
+
+// transportDecisionTask applies a decision on a payload that reused a transport ID. To process the payload, it takes
+// the steps of Receive as if the ID were new.
+type transportDecisionTask struct{ *decisionTask }
+
+func (x transportDecisionTask) prepare(ctx context.Context) (err error) {
+	if x.row.Choice == RejectPayload {
+		x.in = x.newIntake(x.v.SHA256)
+		x.in.key = x.ref
+		return x.readEnvelopes(ctx, x.payloadEnvelopes)
+	}
+	if x.in == nil || x.in.SHA256 != x.v.SHA256 {
+		x.in.close()
+		var rejection *Rejection
+		if x.in, err = x.splitStored(ctx, x.v); errors.As(err, &rejection) {
+			return doesNotPost().quoting(rejection.Detail, "the payload is rejected")
+		} else if err != nil {
+			return err
+		}
+	}
+	if err := x.g.lookUp(ctx, x.in); err != nil {
+		return err
+	}
+	return x.g.prepare(ctx, x.in)
+}
+
+// splitStored reads a quarantined payload and splits it like a delivery. The caller must close the result.
+func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant) (*intake, error) {
+	body, err := x.g.readStored(ctx, x.ref.Partner, v)
+	if err != nil {
+		return nil, err
+	}
+	transport, _, _ := strings.Cut(x.ref.ID, ":")
+	in, err := x.g.split(&Delivery{Transport: transport, Partner: x.owner, TransportID: x.ref.ID, Payload: body.Payload, SHA256: v.SHA256,
+		Received: x.g.Now(), WithAcknowledgement: true, Render: func(*Receipt) (Rendered, error) { return Rendered{}, nil }})
+	if err != nil {
+		return nil, errors.Join(err, body.Close())
+	}
+	in.spooled, in.decided, in.stored, in.wholly = body, x.alert, v.Payload, true
+	return in, nil
+}
+
+func (x transportDecisionTask) lock(ctx context.Context, tx *session) (err error) {
+	if x.row.Choice == RejectPayload {
+		return x.lockAlert(ctx, tx, x.ref)
+	}
+	if x.pl, err = x.g.decide(x.in); err != nil {
+		return err
+	}
+	if err := x.pl.claimKeys(ctx, tx); err != nil {
+		return err
+	}
+	return x.lockAlert(ctx, tx, x.in.knownRefs()...)
+}
+
+func (x transportDecisionTask) apply(ctx context.Context, tx *session) (err error) {
+	x.facts, x.othersOpen = factsOf(x.key, x.alert, nil), len(x.undecided(x.key)) > 1
+	rows := &rowSet{plan: x.pl}
+	if x.row.Choice == RejectPayload { // later duplicates get the stored response (rule T2b)
+		x.reject()
+	} else if rows, err = x.process(ctx, tx); err != nil {
+		return err
+	}
+	if err := x.checkApproval(); err != nil {
+		return err
+	}
+	x.g.write(ctx, tx, rows)
+	x.closeAlert(ctx, tx, nil)
+	return nil
+}
+
+// process plans the payload under the locks, and adds the verdict of each interchange to the facts.
+func (x transportDecisionTask) process(ctx context.Context, tx *session) (rows *rowSet, err error) {
+	if x.pl, err = x.g.replan(tx, x.pl); err != nil {
+		return nil, err
+	}
+	rows, err = x.g.completePlan(ctx, tx, x.pl)
+	for _, r := range x.pl.results {
+		id := ""
+		if r.key != nil {
+			id = r.key.ID
+		}
+		x.facts.touch([]string{string(r.verdict) + " " + id})
+	}
+	return rows, err
+}
