@@ -70,7 +70,7 @@ var importRules = []importRule{
 	{"documents/ubl", pure, []string{"documents"}},
 	{"documents", sqlOnly, []string{"edi", "columns", "months"}},
 	{"dedup", sqlOnly, []string{"edi", "columns", "months"}},
-	{"journal", sqlOnly, []string{"edi", "columns", "months"}},
+	{"journal", sqlOnly, []string{"edi", "columns", "months", "internal/pgtx"}},
 	{"outbox", sqlOnly, []string{"edi", "columns", "lease", "months"}},
 	{"partners", sqlOnly, []string{"edi", "cms", "jsontext", "documents/checks", "documents/roles"}},
 

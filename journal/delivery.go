@@ -40,9 +40,10 @@ type Delivery struct {
 	Signer      string     `json:"signer,omitempty"` // label of the partner's certificate that signed it
 }
 
-// QueueDeliveries writes journal rows in one statement. Texts are cleaned and cut
-// here, whoever they came from.
-func QueueDeliveries(b *pgx.Batch, ds []*Delivery) {
+// QueueDeliveries inserts journal rows in one statement. Text fields are sanitised and truncated.
+func QueueDeliveries(b *pgx.Batch, ds []*Delivery) { queueDeliveries(b, ds, "") }
+
+func queueDeliveries(b *pgx.Batch, ds []*Delivery, onConflict string) {
 	if len(ds) == 0 {
 		return
 	}
@@ -80,7 +81,8 @@ func QueueDeliveries(b *pgx.Batch, ds []*Delivery) {
 		select unnest($1::text[]), unnest($2::uuid[]), unnest($3::int4[]), unnest($4::date[]), unnest($5::timestamptz[]), unnest($6::text[]),
 			unnest($7::text[]), unnest($8::text[]), unnest($9::bytea[]), unnest($10::text[]), unnest($11::text[]), unnest($12::text[]),
 			unnest($13::int2[]), unnest($14::int8[]), unnest($15::int4[]), unnest($16::uuid[]), unnest($17::date[]), unnest($18::uuid[]),
-			unnest($19::date[]), unnest($20::uuid[]), unnest($21::text[]), unnest($22::text[]), unnest($23::text[]), unnest($24::text[])`,
+			unnest($19::date[]), unnest($20::uuid[]), unnest($21::text[]), unnest($22::text[]), unnest($23::text[]), unnest($24::text[])
+		`+onConflict,
 		&partner, &id, &seq, &month, &received, &transport, &transportID, &messageID, &sha, &verdict, &outcome, &rule, &status,
 		&bytes, &took, &payload, &payloadIn, &ack, &ackIn, &alert, &remote, &filename, &detail, &signer)
 }

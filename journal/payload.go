@@ -65,7 +65,7 @@ func QueueChunks(b *pgx.Batch, chunks []Chunk) {
 // WritePayload writes length bytes from offset of a spooled payload chunk by chunk
 // in tx, holding one chunk in memory.
 func WritePayload(ctx context.Context, tx Execer, partner string, payload uuid.UUID, month time.Time, p *edi.Payload, offset, length int64) error {
-	buf := make([]byte, ChunkSize)
+	buf := make([]byte, min(length, ChunkSize))
 	for seq, off := 0, offset; off < offset+length; seq++ {
 		n := min(int64(ChunkSize), offset+length-off)
 		if _, err := io.ReadFull(p.Reader(off, n), buf[:n]); err != nil {
