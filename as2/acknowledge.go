@@ -17,15 +17,14 @@ import (
 // acknowledgementAttempts at up to 15 minutes apart are about two days.
 const acknowledgementAttempts = 200
 
-// Acknowledgements sends functional acknowledgements to partners who take them over AS2:
-// acknowledge_by: as2.
+// Acknowledgements sends functional acknowledgements to partners configured with acknowledge_by: as2.
 type Acknowledgements struct {
 	Sender  *Sender
 	Partner func(id string) *partners.Partner
-	Type    func(syntax string) string // the media type of a syntax: targets.MediaType
+	Type    func(syntax string) string // media type of an EDI syntax; see targets.MediaType
 
-	// Of MDNs that come by themselves, outbox.Awaited: Expect keeps what one has to say, Find
-	// gives what it is about, and Settle ends that.
+	// Expect, Find and Settle track asynchronous MDNs; see outbox.Awaited. Expect stores the acceptable MICs, Find
+	// returns the step that an MDN refers to, and Settle records its result.
 	Expect func(ctx context.Context, s *outbox.Step, checks []string) error
 	Find   func(ctx context.Context, r outbox.EffectRef) (*outbox.Step, error)
 	Settle func(ctx context.Context, s *outbox.Step, said error) error
@@ -35,8 +34,8 @@ type Acknowledgements struct {
 // again: others wait for 16 to 30 minutes.
 const mdnWait = 30 * time.Minute
 
-// Target makes the target. The Message-ID is made of the event, so that one whose MDN
-// was lost is known when it comes again.
+// Target returns the outbox target. The Message-ID is derived from the event ID, so the partner can recognise a retry
+// after a lost MDN.
 func (a *Acknowledgements) Target() outbox.Target {
 	return outbox.Target{Name: outbox.AcknowledgementAS2, Send: a.send, First: 5 * time.Second, Most: 15 * time.Minute, Attempts: acknowledgementAttempts,
 		Ask: func(context.Context, *outbox.Step) (outbox.Outcome, error) { return outbox.NotDone, nil }}
@@ -60,7 +59,7 @@ func (a *Acknowledgements) post(ctx context.Context, s *outbox.Step) error {
 	}
 	p := a.Partner(s.Partner)
 	if p == nil {
-		return fmt.Errorf("%w: there is no partner %s", ErrNotConfigured, s.Partner)
+		return fmt.Errorf("%w: unknown partner %s", ErrNotConfigured, s.Partner)
 	}
 	o := Outgoing{MessageID: s.Event.String() + ourIDs, Type: a.Type(body.Syntax), Filename: body.Type + "-" + body.Reference + ".edi",
 		Subject: body.Type + " " + body.Reference, Content: body.Bytes()}
@@ -80,9 +79,8 @@ func (a *Acknowledgements) post(ctx context.Context, s *outbox.Step) error {
 // ourIDs is how the Message-IDs of what we send end.
 const ourIDs = "@edigw"
 
-// Notify takes an MDN that came by itself: Handler.Notify. It is held against what was
-// sent, over whichever connection it came, and counts only if it is signed where a signed
-// one was asked for: anybody could post another.
+// Notify implements Handler.Notify. It verifies an asynchronous MDN against the message that was sent. Anyone can post
+// an MDN, so an unsigned one has no effect if a signed one was requested.
 func (a *Acknowledgements) Notify(ctx context.Context, p *partners.Partner, n *Notification, m *Opened) (awaited bool, why, err error) {
 	id, _ := ParseMessageID(n.Original)
 	text, ours := strings.CutSuffix(id.Plain, ourIDs)

@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// MDNTarget is the outbox target that brings asynchronous MDNs.
+// MDNTarget is the name of the outbox target that delivers asynchronous MDNs.
 const MDNTarget = "as2-mdn"
 
 // maxErrors are the Error fields of an MDN at most.
@@ -30,7 +30,7 @@ type refusal struct {
 	cause    error
 }
 
-// Error is for the log.
+// Error implements error.
 func (r *refusal) Error() string {
 	if r.cause != nil {
 		return r.reason + ": " + r.cause.Error()
@@ -38,7 +38,7 @@ func (r *refusal) Error() string {
 	return r.reason
 }
 
-// Unwrap gives the cause.
+// Unwrap returns the cause.
 func (r *refusal) Unwrap() error { return r.cause }
 
 // reasonOf splits an error into what the log line says of it.
@@ -72,7 +72,7 @@ func (o *opened) render(r *gateway.Receipt) (gateway.Rendered, error) {
 	m := o.mdn(processed)
 	if signal == gateway.SignalNegative {
 		m.Disposition.Modifier, m.Errors = told.AS2, complaints(r)
-		m.Text = "The message was received as you sent it, and was not accepted:"
+		m.Text = "The message was received intact but was rejected:"
 		if r.Partial() {
 			m.Text = "The message was received intact and was only partly accepted:"
 		}
@@ -95,12 +95,13 @@ func (o *opened) render(r *gateway.Receipt) (gateway.Rendered, error) {
 // mdn is what every MDN for this message says.
 func (o *opened) mdn(d Disposition) MDN {
 	m := MDN{From: o.from, To: o.to, Original: o.id.Raw, Disposition: d,
-		Text: "The message was received as you sent it. Whether what it says is accepted is told by a functional acknowledgement, where we agreed on one."}
+		Text: "The message was received intact. Acceptance of its content is reported by a functional " +
+			"acknowledgement (997, 999 or CONTRL), if one has been agreed."}
 	if o.m != nil {
 		m.MIC = o.m.MIC
 	}
 	if o.notFor != "" {
-		m.Text += " This notification is in the response to it. " + o.notFor
+		m.Text += " This MDN is returned synchronously. " + o.notFor
 	}
 	return m
 }
@@ -131,7 +132,7 @@ func complaints(r *gateway.Receipt) (list []string) {
 			head = ic.Detail
 		}
 		if head == "" {
-			head = "Some of its messages were not accepted"
+			head = "Some messages in the interchange were rejected"
 		}
 		if len(r.Items) > 1 {
 			head = fmt.Sprintf("Interchange %d of %d: %s", i+1, len(r.Items), head)
@@ -147,13 +148,13 @@ func complaints(r *gateway.Receipt) (list []string) {
 		list = []string{sentence(r.Answer.Told().Title)}
 	}
 	if len(list) > maxErrors {
-		list = append(list[:maxErrors-1], fmt.Sprintf("There are %d more.", len(list)-maxErrors+1))
+		list = append(list[:maxErrors-1], fmt.Sprintf("%d more errors omitted.", len(list)-maxErrors+1))
 	}
 	if r.Partial() {
 		list = append(list, gateway.PartialNotice)
 	}
 	if r.AlertID != uuid.Nil {
-		list = append(list, "If you ask us, name alert "+r.AlertID.String()+".")
+		list = append(list, "Support reference: "+r.AlertID.String()+".")
 	}
 	return list
 }
@@ -231,7 +232,7 @@ func (h *Handler) refuse(w http.ResponseWriter, r *http.Request, o *opened, err 
 		}
 	}
 	if failed != nil {
-		h.log().ErrorContext(r.Context(), "an MDN could not be made", "error", failed)
+		h.log().ErrorContext(r.Context(), "creating the MDN failed", "error", failed)
 		answer = gateway.Rendered{Status: http.StatusServiceUnavailable}
 	}
 	return answer.Status, errors.Join(failed, write(w, answer))
@@ -244,7 +245,7 @@ func (o *opened) told(f *Fault) (gateway.Rendered, error) {
 	}
 	reason, _ := reasonNamed(f.Reason)
 	m := o.mdn(Disposition{reason.Kind, reason.Modifier})
-	m.Text, m.Errors = "The message was not accepted:", []string{f.Detail}
+	m.Text, m.Errors = "The message was rejected:", []string{f.Detail}
 	return o.notice(m)
 }
 
@@ -266,11 +267,11 @@ func (o *opened) refused(r *gateway.Rejection) int {
 // and never sent anywhere.
 func (h *Handler) stranger(o *opened) (gateway.Rendered, error) {
 	if h.UnknownBy403 || !o.wanted.MDN {
-		return plainly(http.StatusForbidden, "Nobody of this AS2-From sends to this AS2-To."), nil
+		return plainly(http.StatusForbidden, "Unknown AS2-From/AS2-To pair."), nil
 	}
 	reason, _ := reasonNamed(unknownPartner)
 	m := MDN{From: o.from, To: o.to, Original: o.id.Raw, Disposition: Disposition{reason.Kind, reason.Modifier},
-		Text: "The message was not accepted:", Errors: []string{"Nobody of this AS2-From sends to this AS2-To. Names are case-sensitive."}}
+		Text: "The message was rejected:", Errors: []string{"Unknown AS2-From/AS2-To pair. AS2 names are case-sensitive."}}
 	return m.Render(nil)
 }
 

@@ -13,12 +13,11 @@ import (
 	"github.com/edigw/edigw/cms"
 )
 
-// Composed is a MIME entity: its Content-… fields apart from its body, as HTTP sends
-// them.
+// Composed is a MIME entity whose Content-* fields are kept separate from its body, as HTTP requires.
 type Composed struct {
 	ContentType string
-	Disposition string // Content-Disposition, "" for none
-	Encoding    string // Content-Transfer-Encoding, "" for none: binary
+	Disposition string // Content-Disposition; may be empty
+	Encoding    string // Content-Transfer-Encoding; empty means binary
 	Body        []byte
 }
 
@@ -36,17 +35,16 @@ func (c Composed) bytes() []byte {
 	return b.Bytes()
 }
 
-// Wrapping is what is done to a payload before it is sent, RFC 4130 §5.2: it is
-// compressed, signed, encrypted, each where it is asked for.
+// Wrapping selects how a payload is compressed, signed and encrypted before it is sent (RFC 4130 §5.2).
 type Wrapping struct {
 	Compress      bool
-	CompressAfter bool // behind the signature, RFC 5402 §3: some want it so
+	CompressAfter bool // compress after signing (RFC 5402 §3), as some partners require
 	Signature     *cms.Signature
 	Envelope      *cms.Envelope
 }
 
-// Wrap composes a message. The MIC is what an MDN has to say of it: RFC 4130 §7.3.1;
-// of one that is not signed it is by the algorithm asked for.
+// Wrap builds a message and returns the MIC that its MDN must report (RFC 4130 §7.3.1). For an unsigned message the
+// MIC uses the hash asked.
 func (w Wrapping) Wrap(content Composed, asked crypto.Hash) (Composed, MIC, error) {
 	c, mics, err := w.wrap(content, asked)
 	if err != nil {
@@ -102,13 +100,13 @@ func (w Wrapping) wrap(content Composed, asked crypto.Hash) (Composed, []MIC, er
 		}
 	}
 	if err != nil {
-		return Composed{}, nil, fmt.Errorf("compose a message: %w", err)
+		return Composed{}, nil, fmt.Errorf("compose message: %w", err)
 	}
 	var mics []MIC
 	for _, text := range append([][]byte{checked}, also...) {
 		mic, err := micOver(hash, digestName(hash), func(to io.Writer) error { _, err := to.Write(text); return err })
 		if err != nil {
-			return Composed{}, nil, fmt.Errorf("compose a message: %w", err)
+			return Composed{}, nil, fmt.Errorf("compose message: %w", err)
 		}
 		mics = append(mics, mic)
 	}

@@ -16,9 +16,9 @@ import (
 func (o *opening) enveloped(der []byte) error {
 	switch {
 	case o.malleable(): // what it is inside CBC is told as everything else that is wrong there
-		return malformed(nil, "The message is encrypted twice.")
+		return malformed(nil, "The message is encrypted more than once.")
 	case o.m.Encrypted:
-		return fault(unexpected, nil, "The message is encrypted twice.")
+		return fault(unexpected, nil, "The message is encrypted more than once.")
 	}
 	o.m.Encrypted = true
 	if o.m.Signed {
@@ -33,14 +33,14 @@ func (o *opening) enveloped(der []byte) error {
 	}
 	if e.Encryption == cms.TripleDES {
 		if !o.allows("3des") {
-			return fault(insufficientSecurity, nil, "The message is encrypted with 3DES, which is not accepted from you. Use AES.")
+			return fault(insufficientSecurity, nil, "3DES encryption is not permitted for this partner. Use AES.")
 		}
 		o.note("encrypted with 3DES")
 	}
 	if o.Partner.AS2.CBCRefused && !e.Encryption.Authenticates() {
 		// Before a key works for it: what was encrypted with GCM and is said to be of CBC is
 		// refused as well.
-		return fault(insufficientSecurity, nil, "The message is encrypted with %s, which is not accepted from you. Use AES-GCM.", e.Encryption)
+		return fault(insufficientSecurity, nil, "%s encryption is not permitted for this partner. Use AES-GCM.", e.Encryption)
 	}
 	var keys []cms.Key
 	if o.Keys != nil {
@@ -71,12 +71,12 @@ func (o *opening) enveloped(der []byte) error {
 // compressed decompresses, RFC 5402, and opens what was compressed.
 func (o *opening) compressed(der []byte) error {
 	if o.m.Compressed { // RFC 5402 §3
-		return fault(decompressionFailed, nil, "The message is compressed twice.")
+		return fault(decompressionFailed, nil, "The message is compressed more than once.")
 	}
 	o.m.Compressed = true
 	c, err := cms.ParseCompressed(der, cms.Limits{})
 	if err != nil {
-		return o.cannotDecompress(err, "The compressed part cannot be read.")
+		return o.cannotDecompress(err, "The compressed part is malformed.")
 	}
 	most := min(o.left, max(freeRatio, ratio*int64(c.Size)))
 	content, err := o.inflate(c, most)
@@ -84,9 +84,10 @@ func (o *opening) compressed(der []byte) error {
 	case isRoom(err):
 		return err
 	case errors.Is(err, cms.ErrLimit):
-		return fault(decompressionFailed, err, "The message is larger than %d bytes when it is decompressed, or more than %d times as large. Send it uncompressed, or in several.", o.left, ratio)
+		return fault(decompressionFailed, err, "The decompressed message exceeds %d bytes or %d times its "+
+			"compressed size. Send it uncompressed or split it into several messages.", o.left, ratio)
 	case err != nil:
-		return o.cannotDecompress(err, "The compressed part is broken.")
+		return o.cannotDecompress(err, "The compressed data is corrupt.")
 	}
 	o.left -= int64(len(content))
 	if !o.m.Signed {

@@ -18,18 +18,18 @@ import (
 // for at least one.
 const mdnAttempts = 200
 
-// Deliverer brings asynchronous MDNs: RFC 4130 §7.3, by HTTP POST to the address that the
-// sender gave, as long as it is one of the partner's mdn_hosts.
+// Deliverer posts asynchronous MDNs (RFC 4130 §7.3) to the URL that the sender requested, provided that its host is
+// in the partner's mdn_hosts.
 type Deliverer struct {
 	Partner func(id string) *partners.Partner
-	// Client is guarded: the address is the sender's choice (targets.Guard.Client).
+	// Client must enforce an egress policy, because the sender chooses the URL; see targets.Guard.Client.
 	Client *http.Client
 }
 
-// ErrNoHost: the address of an MDN is not, or no longer, among the partner's mdn_hosts.
-var ErrNoHost = errors.New("the address of the MDN is not among the partner's mdn_hosts")
+// ErrNoHost reports that the host of an MDN URL is not, or is no longer, in the partner's mdn_hosts.
+var ErrNoHost = errors.New("the MDN URL is not allowed by the partner's mdn_hosts")
 
-// Target makes the target.
+// Target returns the outbox target.
 func (d *Deliverer) Target() outbox.Target {
 	return outbox.Target{Name: MDNTarget, Send: d.send, First: 5 * time.Second, Most: 15 * time.Minute, Attempts: mdnAttempts,
 		// One that may have arrived may be sent again: it has the same Message-ID.
@@ -52,11 +52,11 @@ func (d *Deliverer) post(ctx context.Context, s *outbox.Step) error {
 	}
 	p := d.Partner(s.Partner)
 	if p == nil {
-		return fmt.Errorf("%w: there is no partner %s", ErrNoHost, s.Partner)
+		return fmt.Errorf("%w: unknown partner %s", ErrNoHost, s.Partner)
 	}
 	u, why := Wanted{Async: body.Address}.asyncURL(p.AS2.MDNHosts)
 	if why != "" {
-		return fmt.Errorf("%w: it %s", ErrNoHost, why)
+		return fmt.Errorf("%w: the URL %s", ErrNoHost, why)
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, u.String(), bytes.NewReader(body.Content))
 	if err != nil {
@@ -83,5 +83,5 @@ func did(c *http.Client, r *http.Request) error {
 	if resp.StatusCode >= 200 && resp.StatusCode <= 299 {
 		return nil
 	}
-	return fmt.Errorf("%s answered %d: %.200q", r.URL.Host, resp.StatusCode, text)
+	return fmt.Errorf("%s returned HTTP %d: %.200q", r.URL.Host, resp.StatusCode, text)
 }

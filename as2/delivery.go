@@ -58,11 +58,11 @@ func (o *opened) elsewhere(d *gateway.Delivery) {
 		return
 	}
 	if _, why := o.wanted.asyncURL(o.partner.AS2.MDNHosts); why != "" {
-		o.notFor = "The address that you gave for it " + why + ": ask us to allow it."
+		o.notFor = "The Receipt-Delivery-Option URL " + why + ". Contact us to have it allowed."
 		if o.m == nil {
 			o.m = &Opened{}
 		}
-		o.m.Notes = append(o.m.Notes, "the address for the MDN "+why)
+		o.m.Notes = append(o.m.Notes, "the asynchronous MDN URL "+why)
 		return
 	}
 	d.Elsewhere = &gateway.Elsewhere{Type: "MDN", Target: MDNTarget, Address: o.wanted.Async}
@@ -85,7 +85,7 @@ func (o *opened) payload(d *gateway.Delivery) {
 	for _, p := range parts {
 		sums = append(sums, sha256.Sum256(p.Body))
 		if !isEDI(p) {
-			o.m.Notes = append(o.m.Notes, fmt.Sprintf("a part of type %.60q is kept and not read", p.Type))
+			o.m.Notes = append(o.m.Notes, fmt.Sprintf("a part of type %.60q was stored but not processed", p.Type))
 			continue
 		}
 		list = append(list, p.Body)

@@ -54,14 +54,14 @@ func digestName(h crypto.Hash) string {
 	return ""
 }
 
-// MIC is a message integrity check (RFC 4130 §7.3.1): the digest of what was
-// received, and its algorithm as the sender spells it.
+// MIC is a message integrity check (RFC 4130 §7.3.1): the digest of the received content, and the algorithm name as
+// the sender spells it.
 type MIC struct {
 	Digest    []byte
 	Algorithm string
 }
 
-// String is the value of Received-content-MIC: RFC 4130 §7.4.3.
+// String returns the value of the Received-content-MIC field (RFC 4130 §7.4.3).
 func (m MIC) String() string {
 	if m.Digest == nil {
 		return ""
@@ -69,16 +69,14 @@ func (m MIC) String() string {
 	return base64.StdEncoding.EncodeToString(m.Digest) + ", " + m.Algorithm
 }
 
-// Equal reports whether two are of the same content: digests are compared as bytes,
-// and algorithms by what they are.
+// Equal reports whether two MICs have the same digest and algorithm, however the algorithm is spelled.
 func (m MIC) Equal(o MIC) bool {
 	return m.Digest != nil && string(m.Digest) == string(o.Digest) && digestNamed(m.Algorithm) == digestNamed(o.Algorithm)
 }
 
-// ParseMIC reads Received-content-MIC as it comes.
+// ParseMIC parses a Received-content-MIC value.
 //
-// QUIRK: the comma without a blank, the value folded or in pieces, the algorithm in
-// any spelling.
+// QUIRK: it accepts a comma without a space, a folded or fragmented digest, and any spelling of the algorithm.
 func ParseMIC(value string) (MIC, error) {
 	text, algorithm, _ := strings.Cut(value, ",")
 	text = strings.TrimRight(strings.Join(strings.Fields(text), ""), "=")
@@ -86,7 +84,7 @@ func ParseMIC(value string) (MIC, error) {
 	algorithm, _, _ = strings.Cut(strings.TrimSpace(algorithm), ",")
 	switch {
 	case err != nil || len(digest) == 0:
-		return MIC{}, fmt.Errorf("%.80q is no base64 and algorithm", value)
+		return MIC{}, fmt.Errorf("invalid MIC %.80q: expected a base64 digest and an algorithm", value)
 	case algorithm == "": // RFC 2298 had none: SHA-1
 		algorithm = "sha1"
 	}

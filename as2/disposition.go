@@ -5,16 +5,17 @@ import (
 	"strings"
 )
 
-// Disposition says what became of a message: RFC 8098 §3.2.6, RFC 4130 §7.4.3.
+// Disposition is the result that an MDN reports (RFC 8098 §3.2.6, RFC 4130 §7.4.3).
 type Disposition struct {
 	Kind     string // processed or failed
-	Modifier string // "error: decryption-failed", "warning: …", "failure: …"; "" for none
+	Modifier string // "error: decryption-failed", "warning: …", "failure: …" or empty
 }
 
 // processed is that of a message that was received intact.
 var processed = Disposition{Kind: "processed"}
 
-// String gives the field's value with its blanks exactly so: some compare it whole.
+// String returns the value of the Disposition field. The spacing is fixed because some products compare the whole
+// string.
 func (d Disposition) String() string {
 	s := "automatic-action/MDN-sent-automatically; " + d.Kind
 	if d.Modifier != "" {
@@ -23,15 +24,14 @@ func (d Disposition) String() string {
 	return s
 }
 
-// Positive reports whether the message arrived: processed, with a warning or without.
+// Positive reports whether the message was processed, with or without a warning.
 func (d Disposition) Positive() bool {
 	return d.Kind == "processed" && (d.Modifier == "" || strings.HasPrefix(d.Modifier, "warning"))
 }
 
-// ParseDisposition reads the field as others write it.
+// ParseDisposition parses a Disposition value.
 //
-// QUIRK: any case, blanks and tabs anywhere or nowhere, no action mode, a modifier
-// without its kind.
+// QUIRK: it accepts any letter case and spacing, a missing action mode, and a modifier without its kind.
 func ParseDisposition(value string) (Disposition, error) {
 	text := value
 	if _, after, ok := strings.Cut(value, ";"); ok {
@@ -47,7 +47,7 @@ func ParseDisposition(value string) (Disposition, error) {
 		if m := plainModifier(text); strings.HasPrefix(m, "error") || strings.HasPrefix(m, "failure") || strings.HasPrefix(m, "warning") {
 			return Disposition{"processed", m}, nil
 		}
-		return Disposition{}, fmt.Errorf("%.80q is no disposition", value)
+		return Disposition{}, fmt.Errorf("invalid disposition %.80q", value)
 	}
 	return d, nil
 }

@@ -1,14 +1,10 @@
-// Package as2 receives and sends EDI over HTTP with S/MIME and MDNs: AS2, RFC 4130,
-// with compression (RFC 5402), and what its successor demands
-// (draft-ietf-ediint-rfc4130bis) where that does no harm to those who know the
-// RFC alone.
+// Package as2 sends and receives EDI by AS2 (RFC 4130), with compression (RFC 5402) and MDNs (RFC 8098). It follows
+// draft-ietf-ediint-rfc4130bis where that is compatible with RFC 4130 implementations.
 //
-// A request is opened (MIME, decryption, decompression, signature), received, and
-// acknowledged or refused by an MDN (RFC 8098): Handler. Nothing is remembered of a
-// message before the signature on it was found to be the partner's. What a delivery
-// is and does is decided behind Handler.Receive; this package reads no EDI and knows
-// no SQL. docs/divergences.md says where it departs from the RFCs.
+// [Handler] decodes a request (MIME, decryption, decompression and signature verification), passes it to the gateway
+// and returns an MDN. A Message-ID is not recorded for deduplication until the signature has been verified. [Sender]
+// sends messages and verifies their MDNs. The package does not parse EDI or access the database. docs/divergences.md
+// lists its deviations from the RFCs.
 //
-// It does not do certificates exchanged by CEM, restart of transfers, nor mailto
-// addresses for MDNs.
+// Certificate exchange (CEM), transfer restart and mailto: MDN addresses are not supported.
 package as2

@@ -9,16 +9,16 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// Fault says why a message is not taken as it was sent.
+// Fault is a reason for rejecting a message that is reported in its MDN.
 type Fault struct {
-	Reason string // of Reasons: for metrics and the journal, and what the MDN says
-	Detail string // a sentence, for the partner
-	Cause  error  // for our own log alone
+	Reason string // a name from Reasons; used in metrics, the journal and the MDN
+	Detail string // a sentence for the partner
+	Cause  error  // logged, never sent to the partner
 
 	structural bool // it may have come of a decryption that went wrong
 }
 
-// Error is for the log.
+// Error implements error. The text includes Cause, so it must not be sent to the partner.
 func (f *Fault) Error() string {
 	text := f.Reason + ": " + f.Detail
 	if f.Cause == nil {
@@ -30,15 +30,14 @@ func (f *Fault) Error() string {
 	return text + " (" + f.Cause.Error() + ")"
 }
 
-// Unwrap gives the cause.
+// Unwrap returns the cause.
 func (f *Fault) Unwrap() error { return f.Cause }
 
-// Reason is a reason for which this package refuses, and how an MDN says it: RFC 4130
-// §7.4.3 and §7.5.3, RFC 8098 §3.2.6.
+// Reason maps a rejection reason to an MDN disposition (RFC 4130 §7.4.3 and §7.5.3, RFC 8098 §3.2.6).
 type Reason struct {
 	Name     string
 	Kind     string // processed, failed
-	Modifier string // what stands behind the slash
+	Modifier string // the text after the slash
 }
 
 // The reasons.
@@ -56,8 +55,8 @@ const (
 	empty                = "empty"
 )
 
-// Reasons is every one there is. `failed` is of MDNs that cannot be made as they were
-// asked for: RFC 4130 §7.5.3.
+// Reasons lists all rejection reasons. The kind "failed" means that the MDN cannot be produced as requested (RFC 4130
+// §7.5.3).
 var Reasons = []Reason{
 	{authenticationFailed, "processed", "error: authentication-failed"},
 	{integrityFailed, "processed", "error: integrity-check-failed"},
@@ -116,7 +115,9 @@ func malformed(cause error, format string, args ...any) *Fault {
 // cannotDecrypt is one fault for all that may go wrong behind an encryption: a sender
 // who could tell one from the other could find out what others have encrypted.
 func cannotDecrypt(cause error) *Fault {
-	return fault(decryptionFailed, cause, "The message could not be decrypted, or is no message that we agreed on inside. Encrypt it to the certificate that we gave you, with an algorithm that we agreed on; where we agreed on a signature, it belongs inside.")
+	return fault(decryptionFailed, cause, "The message could not be decrypted, or its content does not meet the "+
+		"security policy. Encrypt it to our current certificate with an agreed algorithm. If a signature is "+
+		"required, sign before encrypting.")
 }
 
 // behindEncryption is what a fault of decrypted content is told as.

@@ -17,56 +17,55 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// Transport is the name of AS2 in keys, metrics and logs.
+// Transport identifies AS2 in keys, metrics and logs.
 const Transport = "as2"
 
-// Handler is the transport. ByName, Receive, Keys and Spool have to be set.
+// Handler is the AS2 endpoint. ByName, Receive, Keys and Spool are required.
 type Handler struct {
-	// ByName finds the partner that is called from and sends to us as to:
-	// partners.Directory.ByAS2.
+	// ByName returns the partner for an AS2-From and AS2-To pair, or nil; see partners.Directory.ByAS2.
 	ByName func(from, to string) *partners.Partner
-	// Client says who sent a request: proxy.Rule.Of; nil believes no proxy.
+	// Client identifies the client of a request; see proxy.Rule.Of. If it is nil, no proxy is trusted.
 	Client func(*http.Request) (proxy.Client, error)
-	// Receive is gateway.Gateway.Receive.
+	// Receive processes a delivery; see gateway.Gateway.Receive.
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
-	// Keys gives the keys of an organisation for a purpose, of which the first is the one
-	// to sign with. An error is ours, and passing.
+	// Keys returns an organisation's keys for a purpose. The first is used for signing. An error is treated as a
+	// transient server error.
 	Keys func(ctx context.Context, organisation string, purpose Purpose) ([]Key, error)
-	// Leads reports whether text begins an interchange; nil takes all for one.
+	// Leads reports whether text starts with an interchange. If it is nil, every part is treated as EDI.
 	Leads func(text []byte) bool
-	// Notify takes an MDN that came for a message of ours: whether it was waited for, and
-	// why it does not acknowledge that; nil waits for none. An error is ours.
+	// Notify handles an asynchronous MDN. It reports whether the MDN was expected and, if it does not acknowledge the
+	// message, why. err is a server error. If Notify is nil, no MDN is expected.
 	Notify func(context.Context, *partners.Partner, *Notification, *Opened) (awaited bool, why, err error)
-	// Admit and Reserve are gateway.Gateway's AdmitUnproved and ReserveUnproved; nil lets
-	// in all, and reserves nothing.
+	// Admit and Reserve apply admission control; see gateway.Gateway.AdmitUnproved and ReserveUnproved. Either may be
+	// nil.
 	Admit   func(p *partners.Partner, address string) (*gateway.Entry, bool)
 	Reserve func(partner, transportKey string) (release func(), ok bool)
-	// UnknownBy403 answers strangers with 403 instead of an unsigned MDN: unknown_as2.
+	// UnknownBy403 answers unknown AS2 names with 403 instead of an unsigned MDN.
 	UnknownBy403 bool
 
 	Spool   *gateway.Spool
 	Limits  Limits
-	Metrics *gateway.Metrics // nil for none
+	Metrics *gateway.Metrics // may be nil
 	Now     func() time.Time // nil is time.Now
 	Log     *slog.Logger     // nil is slog.Default
 
 	memory admission.Limiter // bytes of large messages being decoded
 }
 
-// DefaultMemory is Limits.Memory where it says nothing.
+// DefaultMemory is the default of Limits.Memory.
 const DefaultMemory = admission.DefaultAS2Decoded
 
 // opensTo is how many times its size a message needs most often: what came, and what it
 // is decoded to.
 const opensTo = 2
 
-// Limits bound what one message may cost. Zero values are the defaults.
+// Limits bounds the resources of a message. Zero values select the defaults.
 type Limits struct {
-	MaxBody   int64         // bytes of a body; 0 is 2 GiB
-	MaxOpened int64         // bytes of one that has to be opened in memory: encrypted, signed, compressed, of several parts; 0 is 256 MiB, or what Memory allows
-	Memory    int64         // bytes of all large ones of these together; 0 is 1 GiB
-	Wait      time.Duration // for Memory; 0 is 2 s
-	Pace      time.Duration // within which each 32 KiB have to arrive; 0 is 30 s
+	MaxBody   int64         // body size in bytes; 0 is 2 GiB
+	MaxOpened int64         // size of a message that must be decoded in memory; 0 is 256 MiB, or less if Memory is small
+	Memory    int64         // total bytes for decoding large messages; 0 is 1 GiB
+	Wait      time.Duration // longest wait for Memory; 0 is 2 s
+	Pace      time.Duration // timeout for each 32 KiB of the body; 0 is 30 s
 }
 
 func (l Limits) withDefaults() Limits {
@@ -86,23 +85,23 @@ func (l Limits) withDefaults() Limits {
 	return l
 }
 
-// Purpose is what a key of ours is for, by the names of partners/keys.
+// Purpose is the use of a private key, named as in package partners/keys.
 type Purpose string
 
-// The purposes.
+// Key purposes.
 const (
 	ForSigning    Purpose = "as2_sign"
 	ForDecryption Purpose = "as2_decrypt"
 )
 
-// Key is a key of ours with its certificate and those of its issuers behind it.
+// Key is one of the organisation's private keys, with its certificate followed by the issuer chain.
 type Key struct {
 	Label        string
 	Private      crypto.Signer
 	Certificates []*x509.Certificate
 }
 
-// ServeHTTP opens the delivery, has it received, and acknowledges or refuses.
+// ServeHTTP receives one AS2 message or asynchronous MDN.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch r.Method {
 	case http.MethodPost:
@@ -110,7 +109,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case http.MethodHead, http.MethodGet:
 		// Who asks whether the transfer may be resumed (draft-harding-as2-restart) learns
 		// from a length of nothing that it may not; people see that something is here.
-		text := []byte("This is an AS2 endpoint: POST messages here.\n")
+		text := []byte("This is an AS2 endpoint. Send messages with POST.\n")
 		if r.Method == http.MethodHead {
 			text = nil
 		}
@@ -194,7 +193,7 @@ func (h *Handler) receive(ctx context.Context, d *opened) (*gateway.Receipt, err
 		return nil, d.fault
 	}
 	if err == nil && (r == nil || r.Rendered.Status == 0) {
-		return nil, errors.New("the delivery was received without an answer")
+		return nil, errors.New("the gateway returned no response for the delivery")
 	}
 	return r, err
 }
@@ -203,7 +202,7 @@ func (h *Handler) receive(ctx context.Context, d *opened) (*gateway.Receipt, err
 func (h *Handler) notified(ctx context.Context, d *opened) error {
 	n, err := ParseReport(d.report)
 	if err != nil {
-		return &refusal{status: http.StatusBadRequest, reason: "unreadable-mdn", text: "The MDN cannot be read.", cause: err}
+		return &refusal{status: http.StatusBadRequest, reason: "unreadable-mdn", text: "The MDN is malformed.", cause: err}
 	}
 	awaited, why := false, error(nil)
 	if h.Notify != nil {
@@ -221,9 +220,9 @@ func (h *Handler) notified(ctx context.Context, d *opened) error {
 		h.Metrics.Reject(Transport, d.partner.ID, unproven.reason)
 		h.log().WarnContext(ctx, unproven.says, append(about, "because", why)...)
 	case why != nil:
-		h.log().WarnContext(ctx, "an MDN came that does not acknowledge what was sent", append(about, "because", why)...)
+		h.log().WarnContext(ctx, "received an MDN that does not acknowledge the message", append(about, "because", why)...)
 	default:
-		h.log().InfoContext(ctx, "an MDN came", about...)
+		h.log().InfoContext(ctx, "received an MDN", about...)
 	}
 	return nil
 }
@@ -233,8 +232,8 @@ func (h *Handler) notified(ctx context.Context, d *opened) error {
 type unheeded struct{ reason, says string }
 
 var (
-	unawaited = unheeded{reason: "unawaited-mdn", says: "an MDN came that nobody waits for"}
-	unproven  = unheeded{reason: "unproven-mdn", says: "an MDN came that proves nothing of what was sent"}
+	unawaited = unheeded{reason: "unawaited-mdn", says: "received an unexpected MDN"}
+	unproven  = unheeded{reason: "unproven-mdn", says: "received an MDN that cannot be verified"}
 )
 
 // short is text of others as the log has it: 200 bytes at most.

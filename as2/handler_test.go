@@ -398,7 +398,7 @@ func TestNotify(t *testing.T) {
 		if diff := cmp.Diff([]string{"talquist", "<a@b>", "true", "talquist", "<a@b>", "true"}, got); diff != "" {
 			t.Error(diff)
 		}
-		if log := in.logged(); strings.Count(log, "an MDN came") != 2 || strings.Contains(log, "level=ERROR") || strings.Contains(log, "msg=delivery") {
+		if log := in.logged(); strings.Count(log, "received an MDN") != 2 || strings.Contains(log, "level=ERROR") || strings.Contains(log, "msg=delivery") {
 			t.Errorf("the log says %s", log)
 		}
 		if len(in.got) != 0 {

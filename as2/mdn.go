@@ -21,18 +21,18 @@ const version = "1.2"
 // retry is known by its Message-ID.
 const features = "multiple-attachments, AS2-Reliability"
 
-// MDN is a message disposition notification that we give: RFC 4130 §7.4.
+// MDN is an outbound message disposition notification (RFC 4130 §7.4).
 type MDN struct {
-	From, To    Name   // as the message had them: From sent it, To is what it calls us
-	Original    string // its Message-ID, byte for byte; "" if it had none
+	From, To    Name   // AS2-From and AS2-To of the original message
+	Original    string // its Message-ID, byte for byte; empty if it had none
 	Disposition Disposition
-	MIC         MIC      // what was received; none where nothing could be opened
-	Errors      []string // sentences, for people
-	Text        string   // for people, before those
+	MIC         MIC      // of the received content; zero if the message could not be decoded
+	Errors      []string // human-readable error sentences
+	Text        string   // human-readable text that precedes Errors
 }
 
-// Render makes the entity with its header. With a signature it is signed, RFC 4130
-// §7.3; the same MDN with the same signature is the same bytes.
+// Render returns the MDN with its header fields, signed with s unless that is nil (RFC 4130 §7.3). The same MDN and
+// signature always give the same bytes.
 func (m MDN) Render(s *cms.Signature) (gateway.Rendered, error) {
 	report := m.report()
 	c := report

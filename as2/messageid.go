@@ -5,17 +5,16 @@ import "strings"
 // longestID is the longest Message-ID that is taken, in characters: RFC 4130 §5.3.3.
 const longestID = 998
 
-// MessageID is the sender's id of a message, RFC 4130 §5.3.3.
+// MessageID is the sender's ID of a message (RFC 4130 §5.3.3).
 type MessageID struct {
-	Plain string // without angle brackets: what a transport key is made of
-	Raw   string // as it came: what an MDN names in Original-Message-ID
+	Plain string // without angle brackets; used in the transport key
+	Raw   string // as received; echoed in Original-Message-ID
 }
 
-// ParseMessageID reads whatever stands there; ok is false where it is no id at all:
-// empty, too long, or with control characters.
+// ParseMessageID parses a Message-ID value. ok is false if it is empty, too long or contains control characters.
 //
-// QUIRK: senders leave the brackets out, or the @, or put blanks in. RFC 5322 §3.6.4
-// forbids all of it, and nobody is helped by a refusal: an id is compared, not read.
+// QUIRK: senders omit the brackets or the @, or include spaces. RFC 5322 §3.6.4 forbids this, but it is harmless
+// because IDs are only compared.
 func ParseMessageID(raw string) (id MessageID, ok bool) {
 	id.Raw = strings.Trim(raw, " \t")
 	id.Plain = id.Raw

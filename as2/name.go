@@ -8,18 +8,15 @@ import (
 // longestName is the longest AS2 name, in characters: RFC 4130 §6.2.
 const longestName = 128
 
-// Name is the value of AS2-From or AS2-To (RFC 4130 §6.2): the name itself, and as
-// it was written, since an MDN gives it back in the sender's own style.
+// Name is an AS2-From or AS2-To value (RFC 4130 §6.2). The original spelling is kept because the MDN echoes it.
 type Name struct {
-	Plain string // without quotation marks, escapes resolved; case counts
-	Raw   string // as it came
+	Plain string // unquoted and unescaped; case-sensitive
+	Raw   string // as received
 }
 
-// ParseName reads a name as senders write it. The error says what is wrong with
-// one that cannot be a name.
+// ParseName parses an AS2 name. It fails if the name is empty, too long or contains control characters.
 //
-// QUIRK: names with blanks come without quotation marks; what is quoted and does not
-// end is taken as it stands.
+// QUIRK: it accepts unquoted names with spaces, and takes an unterminated quoted name literally.
 func ParseName(raw string) (Name, error) {
 	n := Name{Raw: strings.Trim(raw, " \t")}
 	n.Plain = n.Raw
@@ -30,7 +27,7 @@ func ParseName(raw string) (Name, error) {
 	case n.Plain == "":
 		return n, fmt.Errorf("the name is empty")
 	case len(n.Plain) > longestName:
-		return n, fmt.Errorf("the name has %d characters, at most %d are taken", len(n.Plain), longestName)
+		return n, fmt.Errorf("the name has %d characters; the limit is %d", len(n.Plain), longestName)
 	}
 	for i := range len(n.Plain) {
 		if c := n.Plain[i]; c < 0x20 || c == 0x7f {
@@ -40,7 +37,7 @@ func ParseName(raw string) (Name, error) {
 	return n, nil
 }
 
-// NameOf is a name as we write it: in quotation marks only where it has to be.
+// NameOf returns the Name for plain, quoted only if necessary.
 func NameOf(plain string) Name {
 	if !strings.ContainsAny(plain, " \"\\") {
 		return Name{plain, plain}

@@ -8,23 +8,23 @@ import (
 	"github.com/edigw/edigw/entity"
 )
 
-// Notification is an MDN that others gave, as far as it could be read.
+// Notification is an MDN received from a partner.
 type Notification struct {
-	Original    string // Original-Message-ID as it stands
+	Original    string // Original-Message-ID as received
 	Disposition Disposition
-	MIC         MIC // none where it tells none
+	MIC         MIC // zero if the MDN has none
 	Reporter    string
-	Errors      []string // of its Error, Warning and Failure fields
-	Text        string   // for people
+	Errors      []string // values of the Error, Warning and Failure fields
+	Text        string   // the human-readable part
 }
 
 // errNoNotification is of a report that is no MDN.
-var errNoNotification = errors.New("the report has no part message/disposition-notification")
+var errNoNotification = errors.New("the report has no message/disposition-notification part")
 
-// ParseReport reads the multipart/report of an MDN: RFC 4130 §7.4.2.
+// ParseReport parses the multipart/report of an MDN (RFC 4130 §7.4.2).
 //
-// QUIRK: parts in any order, a blank line before the fields, fields folded or in
-// base64, text before the report.
+// QUIRK: it accepts parts in any order, a blank line before the fields, folded or base64-encoded fields, and text
+// before the report.
 func ParseReport(report *entity.Entity) (*Notification, error) {
 	m, err := report.Multipart()
 	if err != nil {
@@ -75,7 +75,7 @@ func (n *Notification) read(fields *entity.Entity) (err error) {
 	return err
 }
 
-// Is reports whether an MDN is for the message of an id, brackets or none.
+// Is reports whether the MDN refers to the message with this ID, ignoring angle brackets.
 func (n *Notification) Is(id string) bool {
 	a, ok := ParseMessageID(n.Original)
 	b, known := ParseMessageID(id)

@@ -95,10 +95,10 @@ func TestNotifications(t *testing.T) {
 		says  string
 		plain bool // not signed
 	}{
-		"the right one ends it": {func(c MIC) MDN { return MDN{Original: ours, Disposition: processed, MIC: c} }, nil, "an MDN came", false},
+		"the right one ends it": {func(c MIC) MDN { return MDN{Original: ours, Disposition: processed, MIC: c} }, nil, "received an MDN", false},
 		"without brackets, and in another spelling": {func(c MIC) MDN {
 			return MDN{Original: ours[1 : len(ours)-1], Disposition: processed, MIC: MIC{c.Digest, "SHA256"}}
-		}, nil, "an MDN came", false},
+		}, nil, "received an MDN", false},
 		"a negative one of the content is final": {func(c MIC) MDN {
 			return MDN{Original: ours, Disposition: Disposition{"processed", "error: decompression-failed"}}
 		}, outbox.ErrFinal, "decompression-failed", false},

@@ -111,13 +111,14 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 // that we know is told one thing, whichever of the two it is.
 func (h *Handler) who(header http.Header, o *opened) error {
 	if header.Values("AS2-From") == nil || header.Values("AS2-To") == nil {
-		return &refusal{status: http.StatusBadRequest, reason: "no-as2-names", text: "AS2-From and AS2-To are missing: RFC 4130 §6.2. Plain HTTP is taken elsewhere."}
+		return &refusal{status: http.StatusBadRequest, reason: "no-as2-names", text: "The AS2-From and AS2-To headers are " +
+			"required (RFC 4130 §6.2). For plain HTTP, use /in/{partner}."}
 	}
 	// QUIRK: of a repeated field the first counts.
 	from, err := ParseName(header.Get("AS2-From"))
 	to, err2 := ParseName(header.Get("AS2-To"))
 	if err := errors.Join(err, err2); err != nil {
-		return &refusal{status: http.StatusBadRequest, reason: "no-as2-names", text: "AS2-From or AS2-To is no name of 1 to 128 printable characters: RFC 4130 §6.2.", cause: err}
+		return &refusal{status: http.StatusBadRequest, reason: "no-as2-names", text: "AS2-From and AS2-To must each have 1 to 128 printable characters (RFC 4130 §6.2).", cause: err}
 	}
 	o.from, o.to = from, to
 	o.id, _ = ParseMessageID(header.Get("Message-ID"))
@@ -167,9 +168,9 @@ func (h *Handler) take(w http.ResponseWriter, r *http.Request, o *opened, limits
 	if !isPlain(r.Header) {
 		limit = min(limit, limits.MaxOpened)
 	}
-	large := &refusal{status: http.StatusRequestEntityTooLarge, reason: "content-too-large", text: fmt.Sprintf("The message is larger than %d bytes. Send its interchanges in several.", limit)}
+	large := &refusal{status: http.StatusRequestEntityTooLarge, reason: "content-too-large", text: fmt.Sprintf("The message exceeds %d bytes. Split its interchanges across several messages.", limit)}
 	if coding := strings.ToLower(strings.TrimSpace(r.Header.Get("Content-Encoding"))); coding != "" && coding != "identity" {
-		return &refusal{status: http.StatusUnsupportedMediaType, reason: "unsupported-content-encoding", text: "Content-Encoding is not taken over AS2. Compress by RFC 5402, or not at all."}
+		return &refusal{status: http.StatusUnsupportedMediaType, reason: "unsupported-content-encoding", text: "Content-Encoding is not supported for AS2. Use AS2 compression (RFC 5402) or none."}
 	}
 	if r.ContentLength > limit {
 		return large
@@ -188,9 +189,9 @@ func (h *Handler) take(w http.ResponseWriter, r *http.Request, o *opened, limits
 	case errors.Is(err, gateway.ErrSpoolFull):
 		return &refusal{status: http.StatusServiceUnavailable, reason: "spool-full", cause: err}
 	case errors.Is(err, wire.ErrSlow):
-		return &refusal{status: http.StatusRequestTimeout, reason: "request-timeout", text: "The body did not come. Send the message again.", broken: true, cause: err}
+		return &refusal{status: http.StatusRequestTimeout, reason: "request-timeout", text: "Timed out reading the request body. Resend the message.", broken: true, cause: err}
 	case errors.Is(err, wire.ErrIncomplete):
-		return &refusal{status: http.StatusBadRequest, reason: "incomplete-body", text: "The request ended before its announced end. Send the message again.", broken: true, cause: err}
+		return &refusal{status: http.StatusBadRequest, reason: "incomplete-body", text: "The request body is incomplete. Resend the message.", broken: true, cause: err}
 	case err != nil:
 		return err
 	}
@@ -216,7 +217,7 @@ func (h *Handler) signer(ctx context.Context, o *opened) error {
 	}
 	keys, err := h.Keys(ctx, o.partner.Organisation, ForSigning)
 	if err != nil {
-		return fmt.Errorf("keys for MDNs: %w", err)
+		return fmt.Errorf("load MDN signing keys: %w", err)
 	}
 	if len(keys) > 0 {
 		o.signing = &keys[0]
@@ -227,7 +228,7 @@ func (h *Handler) signer(ctx context.Context, o *opened) error {
 // message opens what was taken in.
 func (h *Handler) message(r *http.Request, o *opened, limits Limits) error {
 	if o.from.Plain == o.to.Plain {
-		return fault(senderIsReceiver, nil, "AS2-From and AS2-To are the same.")
+		return fault(senderIsReceiver, nil, "AS2-From and AS2-To are identical.")
 	}
 	if o.spooled.Blank {
 		return fault(empty, nil, "The message is empty.")
@@ -249,11 +250,11 @@ func (h *Handler) message(r *http.Request, o *opened, limits Limits) error {
 	case len(o.m.Parts) == 1 && o.m.Parts[0].Body != nil && len(bytes.TrimSpace(o.m.Parts[0].Body)) == 0:
 		return fault(empty, nil, "The message is empty.")
 	case o.wanted.UnknownProtocol != "":
-		return fault(unsupportedFormat, nil, "You require an MDN signed by %s, which is not known here. pkcs7-signature is.", o.wanted.UnknownProtocol)
+		return fault(unsupportedFormat, nil, "The required signed-receipt-protocol %s is not supported. Use pkcs7-signature.", o.wanted.UnknownProtocol)
 	case o.wanted.UnknownMICs != "":
-		return fault(unsupportedMIC, nil, "You require the algorithm %s for the check, which is not known here. sha-256 is.", o.wanted.UnknownMICs)
+		return fault(unsupportedMIC, nil, "The required signed-receipt-micalg %s is not supported. Use sha-256.", o.wanted.UnknownMICs)
 	case o.wanted.SignedRequired && o.signing == nil:
-		return fault(unsupportedFormat, nil, "You require a signed MDN, and we have no key to sign it with. Ask us.")
+		return fault(unsupportedFormat, nil, "A signed MDN is required, but no signing key is configured. Please contact us.")
 	}
 	return nil
 }
@@ -318,7 +319,7 @@ func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 func (h *Handler) opens(ctx context.Context, organisation string) ([]cms.Key, error) {
 	list, err := h.decrypters(ctx, organisation)
 	if err == nil && len(list) == 0 {
-		err = fmt.Errorf("a message is encrypted, and organisation %s has no key for %s that holds now; `edigw keys create` makes one", organisation, ForDecryption)
+		err = fmt.Errorf("cannot decrypt the message: organisation %s has no valid %s key; create one with `edigw keys create`", organisation, ForDecryption)
 	}
 	return list, err
 }
@@ -326,7 +327,7 @@ func (h *Handler) opens(ctx context.Context, organisation string) ([]cms.Key, er
 func (h *Handler) decrypters(ctx context.Context, organisation string) (list []cms.Key, err error) {
 	keys, err := h.Keys(ctx, organisation, ForDecryption)
 	if err != nil {
-		return nil, fmt.Errorf("keys to decrypt with: %w", err)
+		return nil, fmt.Errorf("load decryption keys: %w", err)
 	}
 	for _, k := range keys {
 		c, err := cms.CertificateOf(k.Certificates[0])

@@ -24,48 +24,47 @@ const (
 	defaultMaxBytes = 256 << 20
 )
 
-// Opener opens the messages of a partner: what they have to be, by whom they may be
-// signed, and what they may be encrypted to.
+// Opener decodes one partner's messages and enforces its security policy.
 type Opener struct {
 	Partner *partners.Partner
-	Keys    func() ([]cms.Key, error) // ours, that may be encrypted to; nil: none
-	Leads   func([]byte) bool         // whether text begins an interchange; nil: all does
+	Keys    func() ([]cms.Key, error) // returns the decryption keys; may be nil
+	Leads   func([]byte) bool         // reports whether text starts with an interchange; nil accepts any
 	Now     time.Time
-	Max     int64 // bytes of a message, decompressed; 0 is 256 MiB
-	// Room takes memory for so many bytes beside the message itself, until what was opened
-	// is done with. The message is left with its error, ErrNoRoom or ErrTooMuch. nil has room.
+	Max     int64 // decompressed size limit in bytes; 0 is 256 MiB
+	// Room reserves n more bytes of memory for as long as the result is in use. Its error, ErrNoRoom or ErrTooMuch,
+	// aborts decoding. If it is nil, memory is unlimited.
 	Room func(n int64) error
 }
 
-// Opened is a message as far as it could be opened, also where there is a fault.
+// Opened is a decoded message. After a fault it holds whatever was decoded up to that point.
 type Opened struct {
 	Parts  []Part         // in order
-	Report *entity.Entity // it is an MDN: RFC 4130 §7.4
-	MIC    MIC            // what an MDN says of it, where it could be computed
+	Report *entity.Entity // set if the message is an MDN (RFC 4130 §7.4)
+	MIC    MIC            // for the MDN; zero if it could not be computed
 
 	Encrypted  bool
 	Compressed bool
 	Signed     bool
-	Signer     *partners.Certificate // whose signature it is
-	Shown      []byte                // in DER, another certificate of the same key that the signature is by; nil where it is the Signer's
+	Signer     *partners.Certificate // the partner's certificate that verified the signature
+	Shown      []byte                // DER of the certificate in the signature, if it has Signer's key but is a different certificate
 	Hash       crypto.Hash           // of the signature
-	Header     []byte                // of the signed entity, as RFC 8551 §3.5 has it, where it stood in that of HTTP
-	Entity     []byte                // the signed entity, behind Header
-	Opaque     bool                  // Entity is a SignedData with its content, in DER or BER
-	Detached   []byte                // a SignedData without its content, in DER or BER; Entity is what it is over
-	Notes      []string              // what was let pass, in words
+	Header     []byte                // MIME header of the signed entity (RFC 8551 §3.5), if it arrived as HTTP headers
+	Entity     []byte                // the signed entity, following Header
+	Opaque     bool                  // Entity is a SignedData with embedded content, in DER or BER
+	Detached   []byte                // a detached SignedData over Entity, in DER or BER
+	Notes      []string              // tolerated irregularities, for the log
 
 	checked []byte // what the MIC is over; nil where the body is
 	digest  []byte // of checked, by Hash, where it is signed
 	micalg  string // what the signed entity calls that algorithm
 }
 
-// Part is one part of the payload.
+// Part is one attachment of a message.
 type Part struct {
-	Type     string // of its content
-	Filename string // a label
+	Type     string // media type
+	Filename string // a label, never a path
 	Body     []byte // decoded
-	EDI      bool   // it begins an interchange, or nobody can say
+	EDI      bool   // it starts with an interchange, or Opener.Leads is nil
 }
 
 // size is that of the parts together, in bytes.
@@ -76,9 +75,9 @@ func (m *Opened) size() (n int64) {
 	return n
 }
 
-// Open opens a message: encryption, compression and signature in any order and each
-// at most once (RFC 4130 §5.2, RFC 5402 §3). The error is a *Fault, or that of Keys. The body may be
-// spoilt afterwards: it is decrypted where it lies.
+// Open decodes a message. Encryption, compression and a signature may each occur once, in any order (RFC 4130 §5.2,
+// RFC 5402 §3). The error is a *Fault or comes from Keys or Room. Decryption is in place, so Open may overwrite the
+// body.
 func (o *Opener) Open(outer *entity.Entity, wanted Wanted) (*Opened, error) {
 	op := &opening{Opener: o, m: &Opened{}, left: o.Max}
 	if op.left == 0 {
@@ -112,15 +111,15 @@ type opening struct {
 // layer opens one entity, and those inside it.
 func (o *opening) layer(e *entity.Entity) error {
 	if o.depth++; o.depth > maxLayers {
-		return malformed(nil, "The message has more than %d layers of MIME.", maxLayers)
+		return malformed(nil, "The message has more than %d nested MIME layers.", maxLayers)
 	}
 	if o.count++; o.count > maxEntities {
-		return malformed(nil, "The message has more than %d MIME entities in each other.", maxEntities)
+		return malformed(nil, "The message has more than %d MIME entities.", maxEntities)
 	}
 	t := e.ContentType()
 	switch {
 	case o.among && (isCMS(t) || t.Word == "multipart/signed"):
-		return malformed(nil, "One part among several is encrypted, compressed or signed by itself. Do that to all of them together.")
+		return malformed(nil, "An individual attachment is encrypted, compressed or signed. Apply these to the whole message instead.")
 	case isCMS(t):
 		return o.cms(e)
 	case t.Word == "multipart/signed":
@@ -152,14 +151,14 @@ func isCMS(t entity.Value) bool {
 // as often as it is missing.
 func (o *opening) cms(e *entity.Entity) error {
 	if o.malleable() && garbled(e) {
-		return malformed(nil, "The header of the signed or compressed part is garbled.")
+		return malformed(nil, "The header of the signed or compressed part is malformed.")
 	}
 	der, err := o.undress(e)
 	if isRoom(err) {
 		return err
 	}
 	if err != nil {
-		return malformed(err, "The transfer encoding of the encrypted or compressed part cannot be undone.")
+		return malformed(err, "The encrypted or compressed part has an invalid transfer encoding.")
 	}
 	switch cms.KindOf(der) {
 	case cms.EnvelopedData, cms.AuthEnvelopedData:
@@ -173,7 +172,7 @@ func (o *opening) cms(e *entity.Entity) error {
 	case "signed-data":
 		return o.unreadable(nil)
 	case "compressed-data":
-		return o.cannotDecompress(nil, "The compressed part cannot be read.")
+		return o.cannotDecompress(nil, "The compressed part is malformed.")
 	}
 	return cannotDecrypt(nil)
 }
@@ -238,7 +237,8 @@ func (o *opening) room(n int) error {
 // tooMuch is of a message that is decoded, decrypted or decompressed to more than one may
 // need.
 func tooMuch(err error) *Fault {
-	return malformed(err, "The message is too large for how it is encoded: opened it needs more memory than one message may have. Send it in binary, or its interchanges in several.")
+	return malformed(err, "Decoding the message would exceed the memory limit. Use binary transfer encoding, or "+
+		"split its interchanges across several messages.")
 }
 
 // isRoom reports whether an error is of memory, not of what was read.
@@ -252,12 +252,12 @@ func (o *opening) inner(content []byte) error {
 	if entity.HasHeader(content) {
 		e, err := entity.Parse(content)
 		if err != nil {
-			return malformed(err, "A header in the message cannot be read.")
+			return malformed(err, "A MIME header in the message is malformed.")
 		}
 		return o.layer(e)
 	}
 	if !o.leads(content) {
-		return malformed(nil, "What was encrypted or compressed is neither a MIME entity nor an interchange.")
+		return malformed(nil, "The encrypted or compressed content is neither a MIME entity nor an interchange.")
 	}
 	return o.layer(&entity.Entity{Raw: content, Body: content, Fields: []entity.Field{{Name: "Content-Type", Value: "application/octet-stream"}}})
 }
@@ -270,9 +270,9 @@ func (o *opening) attachments(e *entity.Entity) error {
 	m, err := e.Multipart()
 	switch {
 	case err != nil:
-		return malformed(err, "The parts of a multipart body cannot be told apart: its boundary is missing or not the one that its Content-Type names.")
+		return malformed(err, "The boundary of a multipart body is missing or does not match its Content-Type.")
 	case !m.Closed:
-		return malformed(nil, "The last boundary of a multipart body is missing: the end of the message may be too.")
+		return malformed(nil, "A multipart body has no closing boundary. The message may be truncated.")
 	}
 	o.among = true
 	depth := o.depth
@@ -295,7 +295,7 @@ func (o *opening) part(e *entity.Entity) error {
 		return err
 	}
 	if err != nil {
-		return malformed(err, "The transfer encoding of a part cannot be undone.")
+		return malformed(err, "A part has an invalid transfer encoding.")
 	}
 	o.m.Parts = append(o.m.Parts, Part{Type: e.ContentType().Word, Filename: e.Filename(), Body: body, EDI: o.leads(body) || edi.MayHoldInterchange(body)})
 	return nil
@@ -308,9 +308,9 @@ func (o *opening) required() error {
 	}
 	switch rules := o.Partner.AS2; {
 	case rules.EncryptionNeeded && !o.m.Encrypted:
-		return fault(insufficientSecurity, nil, "The message is not encrypted, and has to be.")
+		return fault(insufficientSecurity, nil, "The message must be encrypted.")
 	case rules.SignatureRequired && !o.m.Signed:
-		f := fault(insufficientSecurity, nil, "The message is not signed, and has to be.")
+		f := fault(insufficientSecurity, nil, "The message must be signed.")
 		if o.m.Encrypted && !o.sealed {
 			// Of CBC nobody knows whether it is what was encrypted: a recorded message whose
 			// start was changed into a bare interchange would tell here that it is padded well.

@@ -9,20 +9,19 @@ import (
 	"unicode/utf8"
 )
 
-// Wanted is the MDN that a sender asks for: RFC 4130 §7.3.
+// Wanted describes the MDN that a sender requests (RFC 4130 §7.3).
 type Wanted struct {
-	MDN    bool   // Disposition-Notification-To stands there; its value says nothing
-	Async  string // Receipt-Delivery-Option: where to; "" is in the answer
+	MDN    bool   // Disposition-Notification-To is present; its value is ignored
+	Async  string // the Receipt-Delivery-Option URL; empty for a synchronous MDN
 	Signed bool   // signed-receipt-protocol names pkcs7-signature
 
-	// MICs are the algorithms of signed-receipt-micalg that are known, in the
-	// sender's order and spelling.
+	// MICs lists the supported algorithms of signed-receipt-micalg, in the sender's order and spelling.
 	MICs []string
 
-	// SignedRequired: pkcs7-signature is required, not only asked for.
+	// SignedRequired is set if pkcs7-signature is required rather than optional.
 	SignedRequired bool
 
-	// What was required and is not known here: RFC 4130 §7.5.3. "" for nothing.
+	// UnknownProtocol and UnknownMICs name required options that are not supported (RFC 4130 §7.5.3), or are empty.
 	UnknownProtocol, UnknownMICs string
 }
 
@@ -122,15 +121,15 @@ func (w Wanted) asyncURL(hosts []string) (*url.URL, string) {
 	u, err := url.Parse(w.Async)
 	switch {
 	case err != nil || !utf8.ValidString(w.Async):
-		return nil, "is no address"
+		return nil, "is invalid"
 	case u.Scheme != "http" && u.Scheme != "https":
-		return nil, "is neither http nor https"
+		return nil, "must use http or https"
 	case u.User != nil:
-		return nil, "holds a name or password"
+		return nil, "must not contain credentials"
 	case !slices.ContainsFunc(hosts, func(h string) bool {
 		return strings.EqualFold(h, u.Host) || strings.EqualFold(h+usualPort[u.Scheme], u.Host)
 	}):
-		return nil, "names a host that is not among the partner's mdn_hosts"
+		return nil, "has a host that is not in the partner's mdn_hosts"
 	}
 	return u, ""
 }

@@ -20,63 +20,61 @@ import (
 // maxAnswer is the longest answer that is read, in bytes.
 const maxAnswer = 4 << 20
 
-// Sender sends to partners, as their as2.send says, and judges what they answer.
+// Sender sends messages according to a partner's as2.send settings and verifies the MDNs.
 type Sender struct {
-	// Keys gives the keys of an organisation, as Handler.Keys.
+	// Keys returns an organisation's keys; see Handler.Keys.
 	Keys func(ctx context.Context, organisation string, purpose Purpose) ([]Key, error)
-	// Client is guarded (targets.Guard.Client): an administrator names the address.
+	// Client should enforce an egress policy, because the URL is configurable; see targets.Guard.Client.
 	Client *http.Client
 	Now    func() time.Time // nil is time.Now
 }
 
-// Outgoing is what is to be sent. Each try of it has the same MessageID, by which the
-// partner knows that it is one (RFC 4130 §5.5).
+// Outgoing is a message to send. Retries must use the same MessageID, so that the partner can detect duplicates (RFC
+// 4130 §5.5).
 type Outgoing struct {
-	MessageID string // with angle brackets or without
-	Type      string // of the content: application/EDIFACT
+	MessageID string // with or without angle brackets
+	Type      string // media type, such as application/EDIFACT
 	Filename  string
 	Subject   string
 	Content   []byte
 
-	// Expect is called before a message leaves whose MDN comes by itself (mdn_to), with the
-	// checks that it may have; nil has the MDN come in the response.
+	// Expect is called with the acceptable MICs before sending a message whose MDN is asynchronous (mdn_to). If it is
+	// nil, a synchronous MDN is requested.
 	Expect func(checks []MIC) error
 }
 
-// Sent is what a partner said to a message that reached him.
+// Sent is the partner's response to a message.
 type Sent struct {
 	Status       int
-	MIC          MIC           // of what was sent
-	Checks       []MIC         // MIC, and what else is taken for it
-	Notification *Notification // nil where none was asked for
-	Signed       bool          // by one of the partner's certificates
-	Certificate  string        // its label
+	MIC          MIC           // of the sent content
+	Checks       []MIC         // MIC and the alternatives that are also accepted
+	Notification *Notification // nil if no MDN was requested
+	Signed       bool          // the MDN is signed with one of the partner's certificates
+	Certificate  string        // label of that certificate
 }
 
-// What a partner may answer that is no acknowledgement, as errors.Is finds it.
+// Errors of Sender.Send, for use with errors.Is.
 var (
-	// ErrRefused: the message arrived, and the partner will not have it, or says of another
-	// content that it arrived. To send it again is of no use.
-	ErrRefused = errors.New("the partner did not accept the message")
-	// ErrUnexplained: the partner will not have it, and does not say whether for what it is.
-	ErrUnexplained = errors.New("the partner did not accept the message, and says nothing of its content")
-	// ErrShut: the partner takes nothing that is sent as this was, until one of us mends that.
-	ErrShut = errors.New("the partner takes no message as this was sent")
-	// ErrLost: the message left, and what became of it is not known.
-	ErrLost = errors.New("the answer is lost")
-	// ErrUnproven: what came back does not prove that the message arrived: no MDN that can
-	// be read, for this message, and signed where that was asked for.
-	ErrUnproven = errors.New("the partner's answer does not acknowledge the message")
-	// ErrNotConfigured: the partner's settings do not say how to send, or a certificate or
-	// key is missing.
-	ErrNotConfigured = errors.New("sending over AS2 is not configured")
-	// ErrAwaited: the message was taken, and its MDN comes by itself.
-	ErrAwaited = errors.New("the partner took the message, and its MDN has not come yet")
+	// ErrRefused reports that the partner rejected the content or returned a different MIC. Retrying is pointless.
+	ErrRefused = errors.New("the partner rejected the message")
+	// ErrUnexplained reports a rejection that does not say whether the content is at fault.
+	ErrUnexplained = errors.New("the partner rejected the message without a specific reason")
+	// ErrShut reports a rejection that affects every message until one side fixes its configuration.
+	ErrShut = errors.New("the partner rejects messages sent with this configuration")
+	// ErrLost reports that the message was sent but its outcome is unknown.
+	ErrLost = errors.New("the response was lost")
+	// ErrUnproven reports that the response has no valid MDN for this message, or that the MDN lacks a requested
+	// signature.
+	ErrUnproven = errors.New("the partner's response does not acknowledge the message")
+	// ErrNotConfigured reports missing send settings, a missing certificate or a missing key.
+	ErrNotConfigured = errors.New("AS2 sending is not configured")
+	// ErrAwaited reports that the message was delivered and its asynchronous MDN is pending.
+	ErrAwaited = errors.New("the message was delivered; waiting for the asynchronous MDN")
 )
 
-// Send sends once. The error wraps one of those above, but for ErrNotConfigured and ErrLost
-// with what was answered in Sent; any other means that nothing arrived. After all but
-// ErrRefused the same may be sent again.
+// Send makes one attempt to send a message. If the partner responded, Sent describes the response even when there is
+// an error. An error that wraps none of the errors above means that the message was not delivered. The message may be
+// resent after any error except ErrRefused.
 func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Sent, error) {
 	r, checks, err := s.compose(ctx, p, o)
 	if err != nil {
@@ -102,7 +100,7 @@ func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Se
 	sent := &Sent{Status: resp.StatusCode, MIC: checks[0], Checks: checks}
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
 		text, _ := io.ReadAll(io.LimitReader(resp.Body, 4<<10)) // what it says is for people
-		err := fmt.Errorf("%s answered %d: %.200q", r.URL.Host, resp.StatusCode, text)
+		err := fmt.Errorf("%s returned HTTP %d: %.200q", r.URL.Host, resp.StatusCode, text)
 		if wire.Taken(resp.StatusCode) {
 			return sent, fmt.Errorf("%w: %w", ErrLost, err)
 		}
@@ -131,7 +129,7 @@ func (s *Sender) judge(p *partners.Partner, o Outgoing, sent *Sent, header http.
 		return fmt.Errorf("%w: %w", ErrUnproven, err)
 	}
 	if m.Report == nil {
-		return fmt.Errorf("%w: there is no MDN in it", ErrUnproven)
+		return fmt.Errorf("%w: it contains no MDN", ErrUnproven)
 	}
 	n, err := ParseReport(m.Report)
 	if err != nil {
@@ -149,17 +147,17 @@ func (s *Sender) judge(p *partners.Partner, o Outgoing, sent *Sent, header http.
 func acknowledges(p *partners.Partner, n *Notification, signed bool, id string, checks []MIC) error {
 	switch positive := n.Disposition.Positive(); {
 	case n.Original != "" && !n.Is(id):
-		return fmt.Errorf("%w: it is for message %.80q", ErrUnproven, n.Original)
+		return fmt.Errorf("%w: the MDN refers to message %.80q", ErrUnproven, n.Original)
 	case p.AS2.Send.MDN == "signed" && !signed:
-		return fmt.Errorf("%w: %.200s, and it is not signed; say mdn: unsigned under as2.send if that is all the partner can", ErrUnproven, n.Disposition)
+		return fmt.Errorf("%w: the MDN (%.200s) is not signed; set mdn: unsigned under as2.send if the partner cannot sign", ErrUnproven, n.Disposition)
 	case !positive && n.Original == "":
-		return fmt.Errorf("%w: %.200s, and it names no message", ErrUnproven, n.Disposition)
+		return fmt.Errorf("%w: the MDN (%.200s) has no Original-Message-ID", ErrUnproven, n.Disposition)
 	case !positive:
 		return fmt.Errorf("%w: %.200s %.500s", n.Disposition.refusal(), n.Disposition, strings.Join(n.Errors, " "))
 	case n.MIC.Digest == nil && signed:
-		return fmt.Errorf("%w: the MDN tells no Received-content-MIC", ErrUnproven)
+		return fmt.Errorf("%w: the MDN has no Received-content-MIC", ErrUnproven)
 	case n.MIC.Digest != nil && !slices.ContainsFunc(checks, n.MIC.Equal):
-		return fmt.Errorf("%w: it has the check %s, and what was sent has %s: it arrived as something else", ErrRefused, n.MIC, checks[0])
+		return fmt.Errorf("%w: MIC mismatch: the MDN reports %s, expected %s", ErrRefused, n.MIC, checks[0])
 	}
 	return nil
 }
@@ -229,10 +227,10 @@ func (s *Sender) wrapping(ctx context.Context, p *partners.Partner) (w Wrapping,
 	if how.Signature != "none" {
 		keys, err := s.Keys(ctx, p.Organisation, ForSigning)
 		if err != nil {
-			return w, fmt.Errorf("keys to sign with: %w", err)
+			return w, fmt.Errorf("load signing keys: %w", err)
 		}
 		if len(keys) == 0 {
-			return w, fmt.Errorf("%w: organisation %s has no key for as2_sign; `edigw keys create` makes one", ErrNotConfigured, p.Organisation)
+			return w, fmt.Errorf("%w: organisation %s has no as2_sign key; create one with `edigw keys create`", ErrNotConfigured, p.Organisation)
 		}
 		if w.Signature, err = signatureBy(&keys[0], how.Signature, p.AS2.PSS, s.now()); err != nil {
 			return w, err
@@ -241,7 +239,7 @@ func (s *Sender) wrapping(ctx context.Context, p *partners.Partner) (w Wrapping,
 	if how.Encryption != "none" {
 		to := p.CertificatesFor(partners.AS2Encrypt, s.now())
 		if len(to) == 0 {
-			return w, fmt.Errorf("%w: partner %s has no certificate for as2_encrypt that holds now", ErrNotConfigured, p.ID)
+			return w, fmt.Errorf("%w: partner %s has no valid as2_encrypt certificate", ErrNotConfigured, p.ID)
 		}
 		c, err := cms.CertificateOf(to[0].X509)
 		if err != nil {

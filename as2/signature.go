@@ -18,27 +18,27 @@ import (
 // was signed: the bytes that the signature is over, and no others.
 func (o *opening) signed(e *entity.Entity) error {
 	if o.malleable() && garbled(e) {
-		return malformed(nil, "The header of the signed message is garbled.")
+		return malformed(nil, "The header of the signed message is malformed.")
 	}
 	m, err := e.Multipart()
 	switch {
 	case err != nil:
-		return malformed(err, "The parts of the signed message cannot be told apart: its boundary is missing or not the one that its Content-Type names.")
+		return malformed(err, "The boundary of the signed message is missing or does not match its Content-Type.")
 	case len(m.Parts) != 2:
-		return malformed(nil, "A signed message has two parts, and this one has %d.", len(m.Parts))
+		return malformed(nil, "A signed message must have two parts, but this one has %d.", len(m.Parts))
 	case o.malleable() && garbled(m.Parts[1]):
-		return malformed(nil, "The header of the signature is garbled.")
+		return malformed(nil, "The header of the signature part is malformed.")
 	case o.malleable() && len(bytes.TrimSpace(m.Rest)) > 0:
 		// Whoever recorded an encrypted message could put blocks behind it, and see by the
 		// answer whether they are padded well.
-		return malformed(nil, "Something stands behind the last boundary of the signed message.")
+		return malformed(nil, "The signed message has data after its closing boundary.")
 	}
 	der, err := o.undress(m.Parts[1])
 	if isRoom(err) {
 		return err
 	}
 	if err != nil {
-		return malformed(err, "The transfer encoding of the signature cannot be undone.")
+		return malformed(err, "The signature has an invalid transfer encoding.")
 	}
 	s, err := cms.ParseSigned(der, cms.Limits{})
 	if err != nil {
@@ -53,10 +53,10 @@ func (o *opening) signed(e *entity.Entity) error {
 			return err
 		}
 		if canonical, other := withoutLoneLF(content.Raw); other && o.verify(s, cms.InMemory(canonical)) == nil {
-			o.note("signed with CRLF, and sent with LF")
+			o.note("signed with CRLF line endings but sent with LF")
 			err = nil
 			if content, err = entity.Parse(canonical); err != nil {
-				return malformed(err, "The header of the signed part cannot be read.")
+				return malformed(err, "The header of the signed part is malformed.")
 			}
 			changed = true
 		}
@@ -89,7 +89,7 @@ func (o *opening) opaque(e *entity.Entity, der []byte) error {
 		return o.unreadable(err)
 	}
 	if s.Content == nil {
-		return malformed(nil, "The signature stands alone: what it is over is missing.")
+		return malformed(nil, "The message contains a signature but no signed content.")
 	}
 	malleable := o.malleable()
 	if err := o.verify(s, nil); err != nil {
@@ -107,7 +107,7 @@ func (o *opening) opaque(e *entity.Entity, der []byte) error {
 
 // unreadable is of a signature that cannot be read.
 func (o *opening) unreadable(err error) *Fault {
-	f := fault(integrityFailed, err, "The signature cannot be read.")
+	f := fault(integrityFailed, err, "The signature is malformed.")
 	f.structural = true
 	return f
 }
@@ -115,7 +115,7 @@ func (o *opening) unreadable(err error) *Fault {
 // verify checks that one of the partner's certificates signed the content.
 func (o *opening) verify(s *cms.Signed, content cms.Content) error {
 	if o.m.Signed {
-		return fault(unexpected, nil, "The message is signed twice.")
+		return fault(unexpected, nil, "The message is signed more than once.")
 	}
 	candidates, owners := o.signers()
 	policy := cms.Policy{RSA: o.Partner.FewestRSA(partners.AS2Sign)}
@@ -128,13 +128,14 @@ func (o *opening) verify(s *cms.Signed, content cms.Content) error {
 	o.proved = err == nil || errors.Is(err, cms.ErrDigest)
 	switch {
 	case errors.Is(err, cms.ErrUnknownSigner):
-		return fault(authenticationFailed, err, "The message is signed by a certificate that is not one of yours with us.")
+		return fault(authenticationFailed, err, "The message is signed with an unregistered certificate.")
 	case errors.Is(err, cms.ErrForbidden):
-		return fault(insufficientSecurity, err, "The signature was made with an algorithm or a key that is not accepted from you. Use SHA-256 and a key of 2048 bits or more.")
+		return fault(insufficientSecurity, err, "The signature algorithm or key size is not permitted for this "+
+			"partner. Use SHA-256 and a key of at least 2048 bits.")
 	case errors.Is(err, cms.ErrDigest), errors.Is(err, cms.ErrSignature):
-		return fault(integrityFailed, err, "The content is not what was signed, or the signature is another's.")
+		return fault(integrityFailed, err, "Signature verification failed: the content was modified or a different key was used.")
 	case errors.Is(err, cms.ErrUnsupported):
-		return fault(integrityFailed, err, "The signature was made in a way that is not known here.")
+		return fault(integrityFailed, err, "The signature algorithm is not supported.")
 	case err != nil:
 		return o.unreadable(err)
 	}
@@ -184,7 +185,8 @@ func (o *opening) recognise(c *partners.Certificate, v *cms.Verified) error {
 	if v.Matched == cms.ByKey {
 		switch shown := v.Shown; {
 		case !c.PinsKey:
-			return fault(authenticationFailed, nil, "The message is signed with the key of your certificate %q, and another certificate of it. Send us that one.", c.Label)
+			return fault(authenticationFailed, nil, "The signing certificate has the same key as your registered "+
+				"certificate %q, but is not itself registered. Please send it to us.", c.Label)
 		case shown != nil && !shown.NotAfter.IsZero() && o.Now.After(shown.NotAfter.Add(time.Second)):
 			err = partners.ErrExpired
 		case shown != nil:
@@ -199,12 +201,12 @@ func (o *opening) recognise(c *partners.Certificate, v *cms.Verified) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, partners.ErrExpired) && o.Partner.AS2.ExpiredAccepted:
-		o.note(fmt.Sprintf("signed with the certificate %q, which has ended", c.Label))
+		o.note(fmt.Sprintf("signed with expired certificate %q", c.Label))
 		return nil
 	case errors.Is(err, partners.ErrExpired):
-		return fault(authenticationFailed, err, "The message is signed with your certificate %q, which has ended. Sign with its successor, and send us that before.", c.Label)
+		return fault(authenticationFailed, err, "Your signing certificate %q has expired. Send us its replacement, then sign with that.", c.Label)
 	}
-	return fault(authenticationFailed, err, "The message is signed with your certificate %q, which may not be used for it now: %s.", c.Label, partners.WhyNot(err))
+	return fault(authenticationFailed, err, "Your signing certificate %q cannot be used: %s.", c.Label, partners.WhyNot(err))
 }
 
 // keep keeps the signed entity: as it stands, and of an HTTP message with the fields

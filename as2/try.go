@@ -23,21 +23,20 @@ import (
 	"github.com/edigw/edigw/proxy"
 )
 
-// Tried is what became of a message that was made as the partner would make it.
+// Tried is the result of a simulated delivery.
 type Tried struct {
-	Steps       []string // what was done, and found, in words
+	Steps       []string // human-readable steps and results
 	Disposition string   // of the MDN
 	Signed      bool
 	Errors      []string // of the MDN
-	Sound       bool     // the MDN is positive, and has the check of what was sent
+	Sound       bool     // the MDN is positive and its MIC matches
 }
 
 // errNoNames: the partner or the organisation has no AS2 name.
 var errNoNames = errors.New("the partner or its organisation has no AS2 name")
 
-// Try sends a payload to ourselves as the partner would: signed with a key made for it,
-// encrypted to our own, opened, received by receive, and acknowledged. to is the name of
-// ours that it goes to. Nothing of it goes over a network.
+// Try simulates a delivery from p without using the network. It signs the payload with a temporary key, encrypts it to
+// the organisation's certificate, decodes it, passes it to receive and verifies the MDN. to is the AS2-To name.
 func (h *Handler) Try(ctx context.Context, p *partners.Partner, to string, payload []byte, receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)) (*Tried, error) {
 	if len(p.AS2.Names) == 0 || to == "" {
 		return nil, errNoNames
@@ -48,7 +47,7 @@ func (h *Handler) Try(ctx context.Context, p *partners.Partner, to string, paylo
 		return nil, err
 	}
 	w := Wrapping{Signature: signature}
-	t.step("signed as it would be, with SHA-256")
+	t.step("signed with SHA-256 and a temporary key")
 	keys, err := h.decrypters(ctx, p.Organisation)
 	if err != nil {
 		return nil, err
@@ -58,9 +57,9 @@ func (h *Handler) Try(ctx context.Context, p *partners.Partner, to string, paylo
 		if p.AS2.CBCRefused {
 			w.Envelope.Encryption = cms.AES128GCM
 		}
-		t.step("encrypted with AES to our %s", keys[0].Certificate)
+		t.step("encrypted with AES to %s", keys[0].Certificate)
 	} else {
-		t.step("not encrypted: we have no key for as2_decrypt")
+		t.step("not encrypted: no as2_decrypt key is configured")
 	}
 	c, mic, err := w.Wrap(Composed{ContentType: "application/octet-stream", Encoding: "binary", Body: payload}, signature.Hash)
 	if err != nil {
@@ -71,7 +70,7 @@ func (h *Handler) Try(ctx context.Context, p *partners.Partner, to string, paylo
 		return nil, err
 	}
 	if answer.Status != http.StatusOK {
-		t.step("told %d: it would come again", answer.Status)
+		t.step("HTTP %d: the sender would retry", answer.Status)
 		return t, nil
 	}
 	return t, h.read(ctx, p, answer, mic, t)
@@ -148,7 +147,7 @@ func (h *Handler) loop(ctx context.Context, p, with *partners.Partner, to string
 func (h *Handler) read(ctx context.Context, p *partners.Partner, answer gateway.Rendered, mic MIC, t *Tried) error {
 	keys, err := h.Keys(ctx, p.Organisation, ForSigning)
 	if err != nil {
-		return fmt.Errorf("keys for MDNs: %w", err)
+		return fmt.Errorf("load MDN signing keys: %w", err)
 	}
 	us := &partners.Partner{}
 	for _, k := range keys {
@@ -156,24 +155,24 @@ func (h *Handler) read(ctx context.Context, p *partners.Partner, answer gateway.
 	}
 	m, err := (&Opener{Partner: us, Now: h.now()}).Open(&entity.Entity{Body: bytes.Clone(answer.Body), Fields: []entity.Field{{Name: "Content-Type", Value: answer.ContentType}}}, Wanted{})
 	if err != nil {
-		return fmt.Errorf("read our own MDN: %w", err)
+		return fmt.Errorf("parse the generated MDN: %w", err)
 	}
 	n, err := ParseReport(m.Report)
 	if err != nil {
-		return fmt.Errorf("read our own MDN: %w", err)
+		return fmt.Errorf("parse the generated MDN: %w", err)
 	}
 	t.Disposition, t.Signed, t.Errors = strings.TrimPrefix(n.Disposition.String(), "automatic-action/MDN-sent-automatically; "), m.Signed, n.Errors
 	if m.Signed {
-		t.step("answered with an MDN that is signed by our key %q", m.Signer.Label)
+		t.step("MDN signed with key %q", m.Signer.Label)
 	} else {
-		t.step("answered with an MDN that is not signed: we have no key for as2_sign")
+		t.step("MDN not signed: no as2_sign key is configured")
 	}
 	same := n.MIC.Equal(mic)
 	switch {
 	case same:
-		t.step("its check is that of what was sent: %s", n.MIC)
+		t.step("the MIC matches: %s", n.MIC)
 	case n.MIC.Digest != nil:
-		t.step("its check is %s, and what was sent has %s", n.MIC, mic)
+		t.step("MIC mismatch: the MDN reports %s, expected %s", n.MIC, mic)
 	}
 	t.Sound = same && n.Disposition.Positive()
 	return nil

@@ -12,16 +12,14 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Acknowledgements send functional acknowledgements to partners that take them over
-// AS4: each is a message of ours, under a MessageId that is the same however often it
-// is sent, until its receipt is there.
+// Acknowledgements sends functional acknowledgements to partners configured with acknowledge_by: as4. Each is a user
+// message that is retried under the same MessageId until a receipt arrives.
 type Acknowledgements struct {
 	Partner func(id string) *partners.Partner
-	Type    func(syntax string) string // the media type of a syntax: targets.MediaType
-	// Signers give what an organisation of ours signs with, the key whose use began last
-	// first; none where it has none.
+	Type    func(syntax string) string // media type of an EDI syntax; see targets.MediaType
+	// Signers returns an organisation's signing keys, most recently activated first. There may be none.
 	Signers func(ctx context.Context, organisation string) ([]*wssec.Signing, error)
-	// Private fails where an address may not be sent to: targets.Guard.Private.
+	// Private returns an error if the egress policy forbids a URL; see targets.Guard.Private.
 	Private func(address string) error
 	HTTP    *http.Client
 	Now     func() time.Time
@@ -30,7 +28,7 @@ type Acknowledgements struct {
 // acknowledgementAttempts at 15 minutes apart are about two days.
 const acknowledgementAttempts = 200
 
-// Target makes the target.
+// Target returns the outbox target.
 func (a *Acknowledgements) Target() outbox.Target {
 	return outbox.Target{Name: outbox.AcknowledgementAS4, Send: a.send, Most: 15 * time.Minute, Attempts: acknowledgementAttempts,
 		// What may have arrived may be sent again under the same MessageId.
@@ -48,7 +46,7 @@ func (a *Acknowledgements) send(ctx context.Context, s *outbox.Step) error {
 func (a *Acknowledgements) push(ctx context.Context, s *outbox.Step) (*Answered, error) {
 	p := a.Partner(s.Partner)
 	if p == nil {
-		return nil, fmt.Errorf("%w: there is no partner %s", ErrNotConfigured, s.Partner)
+		return nil, fmt.Errorf("%w: unknown partner %s", ErrNotConfigured, s.Partner)
 	}
 	var body outbox.AcknowledgementBody
 	if err := json.Unmarshal(s.Body, &body); err != nil {

@@ -22,7 +22,7 @@ type notSOAP struct {
 	text string
 }
 
-// Error says what is wrong with the envelope.
+// Error implements error.
 func (n *notSOAP) Error() string { return n.code + ": " + n.text }
 
 // The content types and statuses of answers. Errors have 200, since they are
@@ -51,7 +51,7 @@ func (a *answering) withKey(ctx context.Context) error {
 	}
 	ours, err := a.h.Signers(ctx, a.partner.Organisation)
 	if err != nil {
-		return fmt.Errorf("key to sign with: %w", err)
+		return fmt.Errorf("load signing key: %w", err)
 	}
 	a.signing = signingFor(a.partner.AS4, ours)
 	return nil
@@ -81,7 +81,7 @@ choice:
 	return &named
 }
 
-// TokenForm gives the form of a token reference by its name in partners.AS4Tokens.
+// TokenForm returns the token reference form for a name in partners.AS4Tokens.
 func TokenForm(name string) wssec.TokenForm {
 	switch name {
 	case "pkipath":
@@ -138,7 +138,7 @@ func (a *answering) receipt(u *UserMessage, of *proved) (gateway.Rendered, error
 }
 
 // errNoKey: a signed message has a signed receipt.
-var errNoKey = errors.New("our organisation has no key for as4_sign that holds now; `edigw keys create` makes one")
+var errNoKey = errors.New("the organisation has no valid as4_sign key; create one with `edigw keys create`")
 
 // render makes Delivery.Render: signed once for each thing that may be told, since a
 // signature is costly and what was drafted has to be what leaves.
@@ -202,7 +202,7 @@ func detailOf(r *gateway.Receipt, told gateway.Told) string {
 		lines = append(lines, line)
 	}
 	if omitted > 0 {
-		lines = append(lines, fmt.Sprintf("%d further interchanges", omitted))
+		lines = append(lines, fmt.Sprintf("%d more interchanges omitted", omitted))
 	}
 	if len(lines) == 0 {
 		lines = append(lines, told.Title)
@@ -228,10 +228,10 @@ func interchangeLine(ic *gateway.InterchangeReceipt, title string) string {
 	case title != "":
 		words = append(words, title)
 	default:
-		words = append(words, "some of its messages were refused")
+		words = append(words, "some messages in the interchange were rejected")
 	}
 	if ic.Alert != "" {
-		return strings.Join(append(words, "If you ask us, name alert "+ic.Alert), ": ")
+		return strings.Join(append(words, "Support reference: "+ic.Alert), ": ")
 	}
 	for _, f := range ic.Findings {
 		if f.Severity != edi.SeverityError.String() {

@@ -57,20 +57,20 @@ const earlyBytes = 16 << 20
 func contentOf(value string) (boundary, start string, multi bool, err error) {
 	m, fault := mediaType(value)
 	if fault != nil {
-		return "", "", false, &notSOAP{code: "Sender", text: fmt.Sprintf("the Content-Type %.80q cannot be read: %v", value, fault)}
+		return "", "", false, &notSOAP{code: "Sender", text: fmt.Sprintf("invalid Content-Type %.80q: %v", value, fault)}
 	}
 	kind := strings.ToLower(m.Get("type"))
 	switch {
 	case m.Word == soapType:
 		return "", "", false, nil
 	case m.Word == "text/xml" || m.Word == "multipart/related" && kind == "text/xml":
-		return "", "", false, &notSOAP{code: "VersionMismatch", text: "the message is of SOAP 1.1; AS4 is SOAP 1.2, whose media type is application/soap+xml"}
+		return "", "", false, &notSOAP{code: "VersionMismatch", text: "SOAP 1.1 is not supported; AS4 requires SOAP 1.2 (application/soap+xml)"}
 	case m.Word == "multipart/related" && (kind == "" || kind == soapType):
 		return m.Get("boundary"), m.Get("start"), true, nil
 	case m.Word == "multipart/related":
-		return "", "", false, &notSOAP{code: "Sender", text: fmt.Sprintf("the parameter type of multipart/related is %.40q; it has to be %s", kind, soapType)}
+		return "", "", false, &notSOAP{code: "Sender", text: fmt.Sprintf("the type parameter of multipart/related is %.40q; expected %s", kind, soapType)}
 	}
-	return "", "", false, &notSOAP{code: "Sender", text: fmt.Sprintf("the Content-Type is %.60q; an AS4 message is multipart/related or %s", m.Word, soapType)}
+	return "", "", false, &notSOAP{code: "Sender", text: fmt.Sprintf("unsupported Content-Type %.60q; expected multipart/related or %s", m.Word, soapType)}
 }
 
 // readEnvelope reads as far as the end of the SOAP part.
@@ -91,7 +91,7 @@ func readEnvelope(contentType string, from io.Reader, l Limits, spool *gateway.S
 	for e.soap == nil {
 		p, err := e.parts.Next()
 		if err == io.EOF {
-			return e, misframed("no part is the SOAP part: the parameter start is %.60q", start)
+			return e, misframed("no part matches the start parameter %.60q", start)
 		}
 		if err != nil {
 			return e, err
@@ -103,7 +103,7 @@ func readEnvelope(contentType string, from io.Reader, l Limits, spool *gateway.S
 		if e.start != "" && contentID(p.Get("Content-ID")) != e.start {
 			a, err := e.take(p, from, nil, earlyBytes-early)
 			if errors.Is(err, gateway.ErrTooLarge) {
-				return e, misframed("more than %d bytes of parts stand before the SOAP part; put that first", earlyBytes)
+				return e, misframed("more than %d bytes of attachments precede the SOAP part; send the SOAP part first", earlyBytes)
 			}
 			if err != nil {
 				return e, err
@@ -114,7 +114,7 @@ func readEnvelope(contentType string, from io.Reader, l Limits, spool *gateway.S
 		}
 		if t := p.Get("Content-Type"); t != "" {
 			if m, err := mediaType(t); err != nil || m.Word != soapType {
-				return e, misframed("the first part, or the one that start names, is %.60q; the SOAP part is %s", t, soapType)
+				return e, misframed("the root part has Content-Type %.60q; expected %s", t, soapType)
 			}
 		}
 		e.root = contentID(p.Get("Content-ID"))
@@ -136,7 +136,7 @@ func soapPart(from io.Reader) ([]byte, error) {
 		return nil, err
 	}
 	if len(b) > maxSOAP {
-		return nil, &notSOAP{code: "Sender", text: fmt.Sprintf("the SOAP part is larger than %d bytes; send payloads as parts beside it", maxSOAP)}
+		return nil, &notSOAP{code: "Sender", text: fmt.Sprintf("the SOAP part exceeds %d bytes; send payloads as attachments", maxSOAP)}
 	}
 	return b, nil
 }
@@ -166,33 +166,33 @@ func (e *envelopeReader) rest(p *partners.Partner) error {
 	// RFC 2046 §5.1.1 has what stands behind the closing boundary ignored.
 	n, err := io.Copy(io.Discard, io.LimitReader(e.from, maxEpilogue+1))
 	if err == nil && n > maxEpilogue {
-		return misframed("more than %d bytes stand behind the closing boundary", maxEpilogue)
+		return misframed("more than %d bytes follow the closing boundary", maxEpilogue)
 	}
 	return err
 }
 
 func (e *envelopeReader) take(p *entity.Part, from io.Reader, of *partners.Partner, limit int64) (*attachment, error) {
 	if len(e.before)+len(e.taken) >= maxParts {
-		return nil, misframed("the message has more than %d parts beside the SOAP part", maxParts)
+		return nil, misframed("the message has more than %d attachments", maxParts)
 	}
 	a := &attachment{id: contentID(p.Get("Content-ID")), name: "application/octet-stream"}
 	if a.id == "" {
-		return nil, misframed("part %d beside the SOAP part has no Content-ID, by which eb:PartInfo could name it", len(e.before)+len(e.taken)+1)
+		return nil, misframed("attachment %d has no Content-ID, so eb:PartInfo cannot refer to it", len(e.before)+len(e.taken)+1)
 	}
 	if a.id == e.root { // RFC 2392 §2: an id is of one part
-		return nil, misframed("a part has the Content-ID of the SOAP part, %.80q", a.id)
+		return nil, misframed("an attachment has the same Content-ID as the SOAP part, %.80q", a.id)
 	}
 	for _, list := range [][]*attachment{e.before, e.taken} {
 		for _, other := range list {
 			if other.id == a.id {
-				return nil, misframed("two parts have the Content-ID %.80q", a.id)
+				return nil, misframed("duplicate Content-ID %.80q", a.id)
 			}
 		}
 	}
 	if t := p.Get("Content-Type"); t != "" {
 		m, err := mediaType(t)
 		if err != nil {
-			return nil, misframed("the Content-Type of part %.80q, %.60q, cannot be read: %v", a.id, t, err)
+			return nil, misframed("attachment %.80q has invalid Content-Type %.60q: %v", a.id, t, err)
 		}
 		a.name = m.Word
 	}
@@ -240,11 +240,11 @@ func match(infos []PartInfo, parts []*attachment) ([]*attachment, error) {
 	for _, info := range infos {
 		a := referred(parts, info.Href)
 		if a == nil {
-			return nil, faulty(ExternalPayloadError, "the message has no part with the Content-ID that the href %.80q names", info.Href)
+			return nil, faulty(ExternalPayloadError, "no attachment has the Content-ID that href %.80q refers to", info.Href)
 		}
 		for i, other := range list {
 			if other == a {
-				return nil, faulty(ValueInconsistent, "the hrefs %.80q and %.80q name the same part", infos[i].Href, info.Href)
+				return nil, faulty(ValueInconsistent, "hrefs %.80q and %.80q refer to the same attachment", infos[i].Href, info.Href)
 			}
 		}
 		a.signed = info.MimeType
@@ -259,7 +259,7 @@ func match(infos []PartInfo, parts []*attachment) ([]*attachment, error) {
 			named = named || a == b
 		}
 		if !named {
-			return nil, faulty(ExternalPayloadError, "no eb:PartInfo names the part with the Content-ID %.80q", a.id)
+			return nil, faulty(ExternalPayloadError, "no eb:PartInfo refers to the attachment with Content-ID %.80q", a.id)
 		}
 	}
 	return list, nil

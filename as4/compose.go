@@ -15,39 +15,39 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 )
 
-// Payload is a payload of a message that we send.
+// Payload is an attachment of an outbound message.
 type Payload struct {
-	ContentID    string // without brackets; "" is made of the message's id
+	ContentID    string // without angle brackets; derived from the MessageId if empty
 	MimeType     string
 	CharacterSet string
 	Compress     bool
-	Properties   []Property // further ones
+	Properties   []Property // additional part properties
 
-	// Open reads it from its beginning. It is called several times, and gives the same
-	// bytes each time.
+	// Open returns the content from its beginning. It is called several times and must return the same bytes each
+	// time.
 	Open func() (io.ReadCloser, error)
 }
 
-// Bytes makes a payload of what is in memory.
+// Bytes returns a Payload that reads from b.
 func Bytes(b []byte, mimeType string) Payload {
 	return Payload{MimeType: mimeType, Open: func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(b)), nil }}
 }
 
-// Composed is a message as it goes out: the same bytes as often as they are read.
+// Composed is a message that is ready to send. Body returns the same bytes on every call.
 type Composed struct {
 	MessageID   string
 	ContentType string
-	References  []wssec.Reference // that its receipt has to name; none of what is not signed
+	References  []wssec.Reference // signed references that the receipt must repeat; empty if unsigned
 
 	boundary string
 	secured  *wssec.Secured
 }
 
-// Compose builds a message: compressed, then signed, then encrypted, as eDelivery AS4
-// 1.15 §1.4.3.1 has it. nil signs or encrypts nothing.
+// Compose builds a message. It compresses, signs and encrypts in that order (eDelivery AS4 1.15 §1.4.3.1). signing
+// and encrypting may be nil.
 func Compose(u *UserMessage, payloads []Payload, signing *wssec.Signing, encrypting *wssec.Encrypting) (*Composed, error) {
 	if u.MessageInfo.MessageID == "" {
-		return nil, errors.New("a message needs a MessageId")
+		return nil, errors.New("MessageId is required")
 	}
 	out := *u
 	out.Parts = nil
@@ -57,7 +57,7 @@ func Compose(u *UserMessage, payloads []Payload, signing *wssec.Signing, encrypt
 			p.ContentID = fmt.Sprintf("payload-%d.%s", i+1, u.MessageInfo.MessageID)
 		}
 		if strings.ContainsAny(p.ContentID, "<>\r\n \t") {
-			return nil, fmt.Errorf("the Content-ID %q has brackets or blanks in it", p.ContentID)
+			return nil, fmt.Errorf("Content-ID %q contains angle brackets or white space", p.ContentID)
 		}
 		info := PartInfo{Href: "cid:" + cidOf(p.ContentID), Properties: []Property{{Name: mimeTypeProperty, Value: p.MimeType}}}
 		if p.CharacterSet != "" {
@@ -110,7 +110,7 @@ func compressed(open func() (io.ReadCloser, error)) func() (io.ReadCloser, error
 	}
 }
 
-// Body reads the message.
+// Body returns the HTTP request body.
 func (c *Composed) Body() io.ReadCloser {
 	r, w := io.Pipe()
 	go func() {

@@ -1,13 +1,12 @@
-// Package as4 receives and sends ebMS 3.0 messages by the AS4 profile: OASIS ebXML
-// Messaging Services 3.0 Part 1 (core), AS4 Profile 1.0, and of their profiles
-// eDelivery AS4 1.15 and 2.0 and Peppol AS4.
+// Package as4 sends and receives ebMS 3.0 messages by AS4. It implements OASIS ebXML Messaging Services 3.0 Part 1
+// ("core"), the AS4 Profile 1.0, eDelivery AS4 1.15 and 2.0, and Peppol AS4.
 //
-// A message is SOAP 1.2, with its payloads as further parts of multipart/related.
-// The package reads the parts, the ebMS header and the WS-Security header, finds the
-// partner and what was agreed with it (PMode), decrypts, verifies and decompresses,
-// and answers with a signed receipt or error. A repeat gets the receipt again: the
-// stored one where it was signed over the same references, else one made afresh.
+// A message is a SOAP 1.2 envelope with payloads as multipart/related attachments. [Handler] parses the ebMS and
+// WS-Security headers, finds the partner and its P-Mode, decrypts, verifies and decompresses the payloads, passes them
+// to the gateway and returns a signed receipt or error. A duplicate gets the stored receipt if its signed references
+// are the same, and a new receipt otherwise. The MessageIds <x> and x identify the same message.
 //
-// What a delivery is and does is decided behind Handler.Receive. This package reads
-// no EDI and knows no SQL. It does neither pull nor split and join.
+// [Compose] builds outbound messages, and [Sender] sends them and verifies their receipts.
+//
+// The package does not parse EDI or access the database. Pull and split/join are not supported.
 package as4

@@ -5,17 +5,17 @@ import (
 	"slices"
 )
 
-// Error is an eb:Error: what is wrong with a message, for its sender (core §6.2).
+// Error is an eb:Error that is returned to the sender (core §6.2).
 type Error struct {
-	Code   string // EBMS:0009
-	Detail string // what, where and what to do
-	// Reason is for metrics and the journal, where it says more than the code.
+	Code   string // for example EBMS:0009
+	Detail string // the problem and its remedy
+	// Reason optionally refines Code in metrics and the journal.
 	Reason string
-	// Cause is for the log; the sender does not learn it.
+	// Cause is logged, and never sent to the partner.
 	Cause error
 }
 
-// Error gives the code with its detail, and the cause.
+// Error returns the code, the detail and the cause.
 func (e *Error) Error() string {
 	if e.Cause != nil {
 		return fmt.Sprintf("%s %s: %s: %v", e.Code, e.Row().Short, e.Detail, e.Cause)
@@ -23,10 +23,10 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s %s: %s", e.Code, e.Row().Short, e.Detail)
 }
 
-// Unwrap gives the cause.
+// Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Cause }
 
-// Row gives what the specifications say of the code.
+// Row returns the standard definition of the code.
 func (e *Error) Row() ErrorRow {
 	if i := slices.IndexFunc(Errors, func(r ErrorRow) bool { return r.Code == e.Code }); i >= 0 {
 		return Errors[i]
@@ -38,12 +38,12 @@ func faulty(code, format string, args ...any) *Error {
 	return &Error{Code: code, Detail: fmt.Sprintf(format, args...)}
 }
 
-// ErrorRow is a code as core §6.7 and the AS4 profile §2.2.4 and §4 list it.
+// ErrorRow defines an error code (core §6.7, AS4 profile §2.2.4 and §4).
 type ErrorRow struct {
 	Code, Short, Severity, Category, Origin string
 }
 
-// Codes that the package tells, or reads.
+// Error codes that this package sends or interprets.
 const (
 	ValueNotRecognized       = "EBMS:0001"
 	ValueInconsistent        = "EBMS:0003"
@@ -64,7 +64,7 @@ const (
 	DecompressionFailure     = "EBMS:0303"
 )
 
-// Errors lists every code of the two specifications.
+// Errors lists every error code of ebMS core and the AS4 profile.
 var Errors = []ErrorRow{
 	{ValueNotRecognized, "ValueNotRecognized", "failure", "Content", "ebMS"},
 	{"EBMS:0002", "FeatureNotSupported", "warning", "Content", "ebMS"},

@@ -17,38 +17,34 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// Transport is the name of AS4 in keys, metrics and logs.
+// Transport identifies AS4 in keys, metrics and logs.
 const Transport = "as4"
 
-// Handler is the transport. ByParties, Signers, Decrypters, Receive and Spool have to
-// be set.
+// Handler is the AS4 endpoint. ByParties, Signers, Decrypters, Receive and Spool are required.
 type Handler struct {
-	// ByParties finds whose messages have these eb:From and eb:To:
-	// partners.Directory.ByAS4.
+	// ByParties returns the partner for an eb:From and eb:To pair, or nil; see partners.Directory.ByAS4.
 	ByParties func(from, fromType, to, toType string) *partners.Partner
-	// Signers give what an organisation of ours signs with, the key whose use began last
-	// first; none where it has none.
+	// Signers returns an organisation's signing keys, most recently activated first. There may be none.
 	Signers func(ctx context.Context, organisation string) ([]*wssec.Signing, error)
-	// Decrypters gives the keys that partners may have encrypted to. Where there is none,
-	// what is encrypted is told to come again.
+	// Decrypters returns an organisation's decryption keys. If there are none, encrypted messages get a retryable
+	// error.
 	Decrypters func(ctx context.Context, organisation string) ([]wssec.DecryptionKey, error)
-	// Client says who sent a request: proxy.Rule.Of; nil believes no proxy.
+	// Client identifies the client of a request; see proxy.Rule.Of. If it is nil, no proxy is trusted.
 	Client func(*http.Request) (proxy.Client, error)
-	// Receive is gateway.Gateway.Receive.
+	// Receive processes a delivery; see gateway.Gateway.Receive.
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
-	// Admit lets a delivery in before its parts are read, by its envelope, which may be a
-	// copy that somebody else sends: gateway.Gateway.AdmitUnproved. nil admits all.
+	// Admit admits a delivery before its attachments are read; see gateway.Gateway.AdmitUnproved. The sender counts as
+	// unauthenticated at this point, because the envelope may be a replay. It may be nil.
 	Admit func(p *partners.Partner, address string) (*gateway.Entry, bool)
-	// Reserve takes a known transport id before large parts are read; not ok while
-	// another copy is being received, or a few are being read:
-	// gateway.Gateway.ReserveUnproved. nil reserves nothing.
+	// Reserve limits concurrent copies of a large message before its attachments are read; see
+	// gateway.Gateway.ReserveUnproved. It may be nil.
 	Reserve func(partner, transportKey string) (release func(), ok bool)
 
 	Spool   *gateway.Spool
 	Limits  Limits
-	Metrics *gateway.Metrics // nil for none
+	Metrics *gateway.Metrics // may be nil
 	Now     func() time.Time // nil is time.Now
-	NewID   func() uuid.UUID // nil makes UUIDv4
+	NewID   func() uuid.UUID // nil generates UUIDv4
 	Log     *slog.Logger     // nil is slog.Default
 
 	preAuth  gateway.Crowd     // bytes of requests whose envelope is not yet authenticated
@@ -56,7 +52,7 @@ type Handler struct {
 	captures admission.Limiter // bytes of request copies kept for the quarantine
 }
 
-// ServeHTTP opens the delivery, has it received, and acknowledges or refuses.
+// ServeHTTP receives one AS4 message and responds with a receipt or an error.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	start := time.Now()
 	defer h.Metrics.Enter(Transport)()
@@ -113,7 +109,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (h *Handler) receive(ctx context.Context, d *gateway.Delivery) (*gateway.Receipt, error) {
 	r, err := h.Receive(ctx, d)
 	if err == nil && (r == nil || r.Rendered.Status == 0) {
-		return nil, errors.New("the delivery was received without an answer")
+		return nil, errors.New("the gateway returned no response for the delivery")
 	}
 	return r, err
 }

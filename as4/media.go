@@ -12,7 +12,7 @@ import (
 func mediaType(s string) (entity.Value, error) {
 	m := entity.ParseValue(s)
 	if kind, sub, ok := strings.Cut(m.Word, "/"); !ok || kind == "" || sub == "" || strings.ContainsAny(m.Word, `"=,`) {
-		return m, errors.New("it is not a media type like application/soap+xml")
+		return m, errors.New("expected a media type such as application/soap+xml")
 	}
 	if m.Doubt != "" {
 		return m, errors.New(m.Doubt)

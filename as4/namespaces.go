@@ -13,7 +13,7 @@ const (
 	nsWSU    = "http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-utility-1.0.xsd"
 )
 
-// Values that the core specification and the profile give.
+// URIs defined by ebMS core and the AS4 profile.
 const (
 	DefaultMPC    = nsEBMS + "defaultMPC"                                    // core §3.4.1
 	InitiatorRole = nsEBMS + "initiator"                                     // core §5.2.2.5

@@ -7,9 +7,9 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 )
 
-// ReceiptSignal is an eb:Receipt as a partner sent it.
+// ReceiptSignal is an eb:Receipt received from a partner.
 type ReceiptSignal struct {
-	// References are those of its NonRepudiationInformation; none where it has none.
+	// References are the entries of its NonRepudiationInformation, if any.
 	References []wssec.Reference
 }
 
@@ -33,7 +33,7 @@ func (r *reader) receipt(e *etree.Element) *ReceiptSignal {
 		}
 		reference, err := wssec.ParseReference(ref)
 		if err != nil {
-			r.fail(InvalidHeader, "a ds:Reference of the receipt cannot be read: %v", err)
+			r.fail(InvalidHeader, "invalid ds:Reference in the receipt: %v", err)
 			return s
 		}
 		s.References = append(s.References, reference)

@@ -69,7 +69,8 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 		return o, limits.spoolFault(wire.ErrLarge)
 	}
 	if coding := strings.ToLower(strings.TrimSpace(r.Header.Get("Content-Encoding"))); coding != "" && coding != "identity" {
-		return o, &notSOAP{code: "Sender", text: fmt.Sprintf("the request has the Content-Encoding %.40q; send it as it is, and compress payloads by their CompressionType", coding)}
+		return o, &notSOAP{code: "Sender", text: fmt.Sprintf("Content-Encoding %.40q is not supported; compress "+
+			"payloads with the CompressionType property instead", coding)}
 	}
 	var err error
 	if o.reader, err = readEnvelope(r.Header.Get("Content-Type"), o.request, limits, h.Spool); err != nil {
@@ -154,13 +155,13 @@ func (o *opened) claimed(head *header) {
 // of the header it gives what could be read of it; nil where there is none.
 func (o *opened) readEnvelope(env *wssec.Envelope) (*header, error) {
 	if env.SOAP != nsSOAP {
-		return nil, &notSOAP{code: "VersionMismatch", text: "the envelope is of SOAP 1.1; AS4 is SOAP 1.2 (AS4 profile §2.1)"}
+		return nil, &notSOAP{code: "VersionMismatch", text: "SOAP 1.1 is not supported; AS4 requires SOAP 1.2 (AS4 profile §2.1)"}
 	}
 	if err := understood(env); err != nil {
 		return nil, err
 	}
 	if env.Messaging == nil {
-		return nil, faulty(InvalidHeader, "the SOAP header holds no eb:Messaging")
+		return nil, faulty(InvalidHeader, "the SOAP header has no eb:Messaging element")
 	}
 	head, err := readHeader(env.Messaging)
 	o.named = head.named
@@ -171,7 +172,7 @@ func (o *opened) readEnvelope(env *wssec.Envelope) (*header, error) {
 		// eDelivery AS4 1.15 §1.4.2.3, and no PartInfo can name it.
 		text, err := infoset.Text(env.Body)
 		if err != nil || strings.Trim(text, linearSpace) != "" {
-			return head, faulty(ValueInconsistent, "the SOAP Body is not empty; send payloads as parts beside the SOAP part")
+			return head, faulty(ValueInconsistent, "the SOAP Body must be empty; send payloads as attachments")
 		}
 	}
 	return head, nil
@@ -185,7 +186,7 @@ func understood(env *wssec.Envelope) error {
 		role, _ := infoset.Attr(block, soap("role"))
 		ours := role == "" || role == nsSOAP+"/role/next" || role == nsSOAP+"/role/ultimateReceiver"
 		if (must == "true" || must == "1") && ours && block != env.Messaging && block != env.Security {
-			return &notSOAP{code: "MustUnderstand", text: fmt.Sprintf("the header block %s has to be understood, and is not", infoset.NameOf(block))}
+			return &notSOAP{code: "MustUnderstand", text: fmt.Sprintf("header block %s is marked mustUnderstand but is not supported", infoset.NameOf(block))}
 		}
 	}
 	return nil
@@ -196,9 +197,10 @@ func understood(env *wssec.Envelope) error {
 func unexpected(s *SignalMessage) error {
 	switch {
 	case s.Pull != nil:
-		return faulty(FeatureNotSupported, "messages cannot be pulled here; they are pushed")
+		return faulty(FeatureNotSupported, "pull requests are not supported; use push")
 	case s.Receipt != nil:
-		return faulty(FeatureNotSupported, "receipts are taken in the HTTP response to the message alone (eDelivery AS4 1.15 §1.4.3.2)")
+		return faulty(FeatureNotSupported, "asynchronous receipts are not supported; return the receipt in the HTTP "+
+			"response (eDelivery AS4 1.15 §1.4.3.2)")
 	}
 	return &errorSent{s.Errors}
 }
@@ -207,7 +209,7 @@ func unexpected(s *SignalMessage) error {
 // error: core §6.
 type errorSent struct{ errors []ErrorSignal }
 
-// Error is for the log.
+// Error implements error.
 func (e *errorSent) Error() string {
 	return fmt.Sprintf("the partner sent %s %s: %.200s", e.errors[0].Code, e.errors[0].Severity, e.errors[0].Detail)
 }
@@ -252,7 +254,7 @@ func (o *opened) open(ctx context.Context, env *wssec.Envelope, u *UserMessage, 
 		return err
 	}
 	if proved.messaging != env.Messaging {
-		return errors.New("the element that was verified is not the one that was read")
+		return errors.New("the verified eb:Messaging element is not the one that was parsed")
 	}
 	o.proved, o.signer = o.partner, proved.signer
 	if !o.entry.Proved() {
@@ -263,7 +265,7 @@ func (o *opened) open(ctx context.Context, env *wssec.Envelope, u *UserMessage, 
 	}
 	if now := o.h.now(); u.MessageInfo.Timestamp.After(now.Add(skew)) {
 		// It is no security timestamp, and decides nothing.
-		o.h.log().WarnContext(ctx, "an AS4 message is of the future; compare the clocks", "partner", o.partner.ID, "message_id", o.key, "timestamp", u.MessageInfo.Timestamp, "now", now)
+		o.h.log().WarnContext(ctx, "AS4 message timestamp is in the future; check for clock skew", "partner", o.partner.ID, "message_id", o.key, "timestamp", u.MessageInfo.Timestamp, "now", now)
 	}
 	if err := agreed(o.partner.AS4, u); err != nil {
 		return err

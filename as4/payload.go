@@ -172,9 +172,9 @@ func (u unzip) Read(b []byte) (int, error) {
 	n, err := u.Unzip.Read(b)
 	switch {
 	case errors.Is(err, wire.ErrRatio):
-		err = &Error{Code: DecompressionFailure, Reason: "compression-ratio", Detail: fmt.Sprintf("the part %.80q decompresses to more than %d times its size; send it uncompressed", u.id, u.Ratio)}
+		err = &Error{Code: DecompressionFailure, Reason: "compression-ratio", Detail: fmt.Sprintf("attachment %.80q decompresses to more than %d times its size; send it uncompressed", u.id, u.Ratio)}
 	case errors.Is(err, wire.ErrNotGzip):
-		err = &Error{Code: DecompressionFailure, Detail: fmt.Sprintf("the part %.80q is not gzip that can be decompressed, as its CompressionType says", u.id), Cause: err}
+		err = &Error{Code: DecompressionFailure, Detail: fmt.Sprintf("attachment %.80q has a CompressionType but is not valid gzip", u.id), Cause: err}
 	}
 	return n, err
 }

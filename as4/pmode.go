@@ -12,7 +12,7 @@ import (
 // known: no stranger learns which names there are.
 func unknownSender() *Error {
 	return &Error{Code: ValueInconsistent, Reason: "unknown-sender",
-		Detail: "no agreement is known for the eb:From and eb:To of this message; compare their ids and types with what was agreed"}
+		Detail: "no P-Mode matches eb:From and eb:To; check the party IDs and their types"}
 }
 
 // sender finds the partner that the message claims to come from. Nothing is proved
@@ -35,23 +35,23 @@ func agreed(a *partners.AS4, u *UserMessage) error {
 	}
 	switch {
 	case u.MPC != mpc:
-		return faulty(ValueNotRecognized, "the channel %.80q (mpc) is not agreed; it is %q", u.MPC, mpc)
+		return faulty(ValueNotRecognized, "unexpected mpc %.80q; expected %q", u.MPC, mpc)
 	case a.From.Role != "" && u.From.Role != a.From.Role:
-		return faulty(ProcessingModeMismatch, "the eb:Role in eb:From is %.120q; agreed is %q", u.From.Role, a.From.Role)
+		return faulty(ProcessingModeMismatch, "eb:Role in eb:From is %.120q; expected %q", u.From.Role, a.From.Role)
 	case a.To.Role != "" && u.To.Role != a.To.Role:
-		return faulty(ProcessingModeMismatch, "the eb:Role in eb:To is %.120q; agreed is %q", u.To.Role, a.To.Role)
+		return faulty(ProcessingModeMismatch, "eb:Role in eb:To is %.120q; expected %q", u.To.Role, a.To.Role)
 	case a.Agreement != "" && (c.Agreement.Value != a.Agreement || a.AgreementType != "" && c.Agreement.Type != a.AgreementType):
-		return faulty(ProcessingModeMismatch, "eb:AgreementRef is %.120q; agreed is %q", c.Agreement.Value, a.Agreement)
+		return faulty(ProcessingModeMismatch, "eb:AgreementRef is %.120q; expected %q", c.Agreement.Value, a.Agreement)
 	case u.IsTest():
 		return nil
 	case c.Service == TestService: // core §5.2.2.8: for the test alone
-		return faulty(ProcessingModeMismatch, "eb:Service is that of tests, and eb:Action %.120q is not %s", c.Action, TestAction)
+		return faulty(ProcessingModeMismatch, "eb:Action is %.120q; the test service requires %s", c.Action, TestAction)
 	case len(a.Services) > 0 && !slices.ContainsFunc(a.Services, func(s partners.AS4Service) bool {
 		return s.Service == c.Service && s.Type == c.ServiceType && (s.Action == "" || s.Action == c.Action)
 	}):
-		return faulty(ProcessingModeMismatch, "eb:Service %.120q (type %.80q) with eb:Action %.120q is not agreed", c.Service, c.ServiceType, c.Action)
+		return faulty(ProcessingModeMismatch, "eb:Service %.120q (type %.80q) with eb:Action %.120q is not in the P-Mode", c.Service, c.ServiceType, c.Action)
 	case len(u.Parts) == 0:
-		return faulty(ProcessingModeMismatch, "the message has no payload; without one only the test service is answered")
+		return faulty(ProcessingModeMismatch, "the message has no payload; only test service messages may omit it")
 	}
 	return nil
 }
@@ -81,5 +81,5 @@ func mayBeSignedBy(a *partners.AS4, method string) error {
 			return nil
 		}
 	}
-	return faulty(PolicyNoncompliance, "the signature is by %.120q; agreed are %s", method, strings.Join(a.Signatures, ", "))
+	return faulty(PolicyNoncompliance, "signature algorithm %.120q is not permitted; use %s", method, strings.Join(a.Signatures, ", "))
 }

@@ -12,31 +12,28 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Pusher makes the messages that we send to partners, as their settings say: with our
-// keys, to their certificates.
+// Pusher builds outbound messages from a partner's settings and certificates and the organisation's signing keys.
 type Pusher struct {
-	// Signers give what an organisation of ours signs with, the key whose use began last
-	// first; none where it has none.
+	// Signers returns an organisation's signing keys, most recently activated first. There may be none.
 	Signers func(ctx context.Context, organisation string) ([]*wssec.Signing, error)
 	Now     func() time.Time
 }
 
-// Outgoing is what is to be sent to a partner.
+// Outgoing describes a message to send.
 type Outgoing struct {
 	MessageID    string
-	At           time.Time // eb:Timestamp: the same on each try, so that signing again gives the same references
+	At           time.Time // eb:Timestamp; keep it the same on retries so that the signed references do not change
 	Conversation string
-	Service      partners.AS4Service // without a service: the partner's as4.reply
+	Service      partners.AS4Service // defaults to the partner's as4.reply
 	Payloads     []Payload
 }
 
-// ErrNotConfigured: the partner's settings do not say how to send, or a certificate or
-// key is missing.
-var ErrNotConfigured = errors.New("sending over AS4 is not configured")
+// ErrNotConfigured reports missing send settings, a missing certificate or a missing key.
+var ErrNotConfigured = errors.New("AS4 sending is not configured")
 
-// Compose makes the message, From and To of what the partner sends the other way round,
-// and gives the certificates one of which has to have signed its receipt; none where it
-// need not be signed. The error wraps ErrNotConfigured, or is ours.
+// Compose builds a message to p, with the partner's inbound From and To swapped. It also returns the certificates that
+// may sign the receipt; if there are none, the receipt need not be signed. A configuration error wraps
+// ErrNotConfigured.
 func (s Pusher) Compose(ctx context.Context, p *partners.Partner, o Outgoing) (*Composed, []*x509.Certificate, error) {
 	lacks := func(what string) error { return fmt.Errorf("%w: partner %s has no %s", ErrNotConfigured, p.ID, what) }
 	if p.AS4 == nil {
@@ -48,13 +45,13 @@ func (s Pusher) Compose(ctx context.Context, p *partners.Partner, o Outgoing) (*
 	}
 	switch {
 	case p.AS4.URL == "":
-		return nil, nil, lacks("as4.url to send to")
+		return nil, nil, lacks("as4.url")
 	case service.Service == "":
-		return nil, nil, lacks("as4.reply to send it as")
+		return nil, nil, lacks("as4.reply")
 	}
 	ours, err := s.Signers(ctx, p.Organisation)
 	if err != nil {
-		return nil, nil, fmt.Errorf("key to sign with: %w", err)
+		return nil, nil, fmt.Errorf("load signing key: %w", err)
 	}
 	signing := signingFor(p.AS4, ours)
 	if signing == nil && p.AS4.Unsigned == partners.AS4Refuse {
@@ -65,14 +62,14 @@ func (s Pusher) Compose(ctx context.Context, p *partners.Partner, o Outgoing) (*
 	case len(to) > 0:
 		encrypting = &wssec.Encrypting{Recipient: to[0].X509}
 	case p.AS4.Unencrypted == partners.AS4Refuse && len(o.Payloads) > 0:
-		return nil, nil, lacks("certificate for as4_encrypt that holds now")
+		return nil, nil, lacks("valid as4_encrypt certificate")
 	}
 	var signers []*x509.Certificate
 	for _, c := range p.CertificatesFor(partners.AS4Sign, s.Now()) {
 		signers = append(signers, c.X509)
 	}
 	if len(signers) == 0 && p.AS4.Unsigned == partners.AS4Refuse {
-		return nil, nil, lacks("certificate for as4_sign that holds now, by which its receipt could be verified")
+		return nil, nil, lacks("valid as4_sign certificate to verify its receipts")
 	}
 	u := &UserMessage{
 		MPC:         p.AS4.MPC,

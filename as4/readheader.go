@@ -39,10 +39,10 @@ func readHeader(messaging *etree.Element) (*header, error) {
 	users, signals := infoset.Children(messaging, eb("UserMessage")), infoset.Children(messaging, eb("SignalMessage"))
 	switch {
 	case len(users)+len(signals) == 0:
-		return h, faulty(InvalidHeader, "eb:Messaging holds neither a UserMessage nor a SignalMessage")
+		return h, faulty(InvalidHeader, "eb:Messaging contains neither a UserMessage nor a SignalMessage")
 	case len(users)+len(signals) > 1:
 		// Core §5.2.4 allows a signal beside a user message; AS4 profile §2.1 does not.
-		return h, faulty(ValueInconsistent, "eb:Messaging holds %d user messages and %d signals; send each in an envelope of its own", len(users), len(signals))
+		return h, faulty(ValueInconsistent, "eb:Messaging contains %d user messages and %d signals; send one per envelope", len(users), len(signals))
 	case len(users) == 1:
 		h.named = idWithin(users[0])
 		h.from, h.to = partiesWithin(users[0])
@@ -105,7 +105,7 @@ func (r *reader) only(of *etree.Element, name string) *etree.Element {
 	}
 	e, err := infoset.Only(of, eb(name))
 	if err != nil {
-		r.fail(InvalidHeader, "eb:%s has %d elements eb:%s, and has to have one", of.Tag, len(infoset.Children(of, eb(name))), name)
+		r.fail(InvalidHeader, "eb:%s has %d eb:%s elements; expected exactly one", of.Tag, len(infoset.Children(of, eb(name))), name)
 	}
 	return e
 }
@@ -126,7 +126,7 @@ func (r *reader) text(e *etree.Element) string {
 	}
 	s, err := infoset.Text(e)
 	if err != nil {
-		r.fail(InvalidHeader, "eb:%s holds elements where its value is expected", e.Tag)
+		r.fail(InvalidHeader, "eb:%s contains elements; expected text", e.Tag)
 		return ""
 	}
 	return r.bounded("eb:"+e.Tag, strings.Trim(s, linearSpace))
@@ -175,7 +175,7 @@ next:
 				continue next
 			}
 		}
-		r.fail(InvalidHeader, "eb:%s has no place in eb:%s", n.Local, of.Tag)
+		r.fail(InvalidHeader, "eb:%s is not allowed in eb:%s", n.Local, of.Tag)
 		return
 	}
 }
@@ -186,7 +186,7 @@ next:
 func (r *reader) messageID(e *etree.Element) string {
 	id := r.value(e)
 	if strings.ContainsFunc(id, func(c rune) bool { return unicode.IsSpace(c) || !unicode.IsPrint(c) }) {
-		r.fail(InvalidHeader, "eb:%s has blanks or characters that cannot be printed in it", e.Tag)
+		r.fail(InvalidHeader, "eb:%s contains white space or non-printable characters", e.Tag)
 		return ""
 	}
 	return id
@@ -215,7 +215,7 @@ func (r *reader) timestamp(e *etree.Element) time.Time {
 			return t
 		}
 	}
-	r.fail(InvalidHeader, "eb:Timestamp is not a time like 2026-11-29T10:15:00.000Z: %.40q", s)
+	r.fail(InvalidHeader, "invalid eb:Timestamp %.40q; expected a time such as 2026-11-29T10:15:00.000Z", s)
 	return time.Time{}
 }
 
@@ -231,7 +231,7 @@ func (r *reader) party(of *etree.Element, name string) (p Party) {
 		r.fail(InvalidHeader, "eb:%s has no eb:PartyId", name)
 		return p
 	case len(ids) > 1: // core allows several names of one party, eDelivery one
-		r.fail(ValueInconsistent, "eb:%s has %d eb:PartyId; send one", name, len(ids))
+		r.fail(ValueInconsistent, "eb:%s has %d eb:PartyId elements; send exactly one", name, len(ids))
 		return p
 	}
 	p.ID, p.Type = r.value(ids[0]), r.attribute(ids[0], "type")
@@ -291,7 +291,7 @@ func (r *reader) payload(u *UserMessage, of *etree.Element) {
 	r.known(of, "PartInfo")
 	parts := infoset.Children(of, eb("PartInfo"))
 	if len(parts) > maxParts {
-		r.fail(ProcessingModeMismatch, "eb:PayloadInfo has %d parts, of which there may be at most %d", len(parts), maxParts)
+		r.fail(ProcessingModeMismatch, "eb:PayloadInfo has %d parts; the limit is %d", len(parts), maxParts)
 		return
 	}
 	for _, e := range parts {
@@ -308,9 +308,9 @@ func (r *reader) partInfo(e *etree.Element) (p PartInfo) {
 	switch {
 	case r.err != nil:
 	case p.Href == "" || strings.HasPrefix(p.Href, "#"): // core §5.2.2.12: a payload in the Body
-		r.fail(ExternalPayloadError, "a PartInfo has no href to a part of the message; send payloads as parts, not in the SOAP Body")
+		r.fail(ExternalPayloadError, "an eb:PartInfo has no href to an attachment; send payloads as attachments, not in the SOAP Body")
 	case !hasScheme(p.Href, "cid"):
-		r.fail(ExternalPayloadError, "the href %.80q is not of the form cid:…; payloads are not fetched from elsewhere", p.Href)
+		r.fail(ExternalPayloadError, "href %.80q is not a cid: URL; external payloads are not supported", p.Href)
 	}
 	if properties := r.optional(e, "PartProperties"); properties != nil {
 		p.Properties = r.properties(properties)
@@ -318,28 +318,28 @@ func (r *reader) partInfo(e *etree.Element) (p PartInfo) {
 	for i, property := range p.Properties {
 		// QUIRK: properties of any other name stand twice in messages of the wild.
 		if slices.Contains(ourProperties, property.Name) && slices.ContainsFunc(p.Properties[:i], func(o Property) bool { return o.Name == property.Name }) {
-			r.fail(ValueInconsistent, "%s has the property %s twice", p.Href, property.Name)
+			r.fail(ValueInconsistent, "%s has a duplicate %s property", p.Href, property.Name)
 		}
 		switch property.Name {
 		case mimeTypeProperty:
 			p.MimeType = property.Value
 			if _, err := mediaType(property.Value); err != nil {
-				r.fail(ValueInconsistent, "the property MimeType of %s is %.40q: %v", p.Href, property.Value, err)
+				r.fail(ValueInconsistent, "%s has invalid MimeType %.40q: %v", p.Href, property.Value, err)
 			}
 		case characterSetProperty:
 			p.CharacterSet = property.Value
 			if !encName.MatchString(property.Value) {
-				r.fail(ValueInconsistent, "the property CharacterSet of %s is %.40q, which is not the name of a character set (XML 1.0 §4.3.3)", p.Href, property.Value)
+				r.fail(ValueInconsistent, "%s has invalid CharacterSet %.40q (XML 1.0 §4.3.3)", p.Href, property.Value)
 			}
 		case compressionTypeProperty:
 			p.CompressionType = property.Value
 			if property.Value != GZIP {
-				r.fail(ValueInconsistent, "the property CompressionType of %s is %.40q; there is only %s", p.Href, property.Value, GZIP)
+				r.fail(ValueInconsistent, "%s has unsupported CompressionType %.40q; expected %s", p.Href, property.Value, GZIP)
 			}
 		}
 	}
 	if p.CompressionType != "" && p.MimeType == "" { // AS4 profile §3.1
-		r.fail(ValueInconsistent, "%s has a CompressionType without a MimeType, which says what the payload is when decompressed", p.Href)
+		r.fail(ValueInconsistent, "%s has a CompressionType but no MimeType for the decompressed payload", p.Href)
 	}
 	return p
 }
@@ -368,7 +368,7 @@ func readSignal(e *etree.Element) (*SignalMessage, error) {
 	switch {
 	case r.err != nil:
 	case kinds != 1:
-		r.fail(InvalidHeader, "eb:SignalMessage has to be a PullRequest, a Receipt, or one or more Errors")
+		r.fail(InvalidHeader, "eb:SignalMessage must contain a PullRequest, a Receipt, or one or more Errors")
 	case pull != nil:
 		mpc := r.attribute(pull, "mpc")
 		if mpc == "" {
@@ -388,7 +388,7 @@ func (r *reader) errorSignal(e *etree.Element) ErrorSignal {
 	s := ErrorSignal{Code: r.attribute(e, "errorCode"), Severity: strings.ToLower(r.attribute(e, "severity")), Category: r.attribute(e, "category"),
 		Origin: r.attribute(e, "origin"), Short: r.attribute(e, "shortDescription"), RefToMessage: r.attribute(e, "refToMessageInError")}
 	if s.Code == "" || s.Severity != "failure" && s.Severity != "warning" {
-		r.fail(InvalidHeader, "an eb:Error has no errorCode, or a severity that is neither failure nor warning")
+		r.fail(InvalidHeader, "an eb:Error has no errorCode, or a severity other than failure or warning")
 	}
 	// Texts are for people: one that cannot be read is no reason to refuse the rest.
 	for name, into := range map[string]*string{"Description": &s.Description, "ErrorDetail": &s.Detail} {

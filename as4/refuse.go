@@ -45,7 +45,7 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 	if errors.As(err, &e) || errors.As(err, &theirs) {
 		if err := o.withKey(ctx); err != nil {
 			// An unsigned error says what is wrong, where a signed one cannot be made.
-			o.h.log().WarnContext(ctx, "an AS4 error leaves unsigned", "error", err)
+			o.h.log().WarnContext(ctx, "sending an AS4 error unsigned", "error", err)
 		}
 	}
 	switch {
@@ -54,7 +54,8 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 	case errors.As(err, &n):
 		return o.notSOAP(n)
 	case errors.Is(err, wire.ErrSlow), errors.Is(err, wire.ErrIncomplete):
-		return o.errors(statusFault, faulty(MimeInconsistency, "the request ended after %d bytes, before its announced end; nothing was processed: send it again", o.request.Size()))
+		return o.errors(statusFault, faulty(MimeInconsistency, "the request body is incomplete after %d bytes; "+
+			"nothing was processed, so resend the message", o.request.Size()))
 	case errors.As(err, &s):
 		return gateway.Rendered{Status: http.StatusAccepted}, nil
 	case errors.As(err, &theirs) && theirs.Answer.Told().AS4 != "":
@@ -64,14 +65,14 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 		}
 		return o.errors(statusError, &Error{Code: code, Detail: text})
 	case errors.Is(err, gateway.ErrBusy):
-		return o.errors(statusAgain, faulty(DeliveryFailure, "the first copy of this message is still being processed; send it again later"))
+		return o.errors(statusAgain, faulty(DeliveryFailure, "an earlier copy of this message is still being processed; retry later"))
 	case errors.As(err, &fast) && o.proved != nil: // anybody may use the name: he is told the next, and no figures
-		return o.errors(statusAgain, faulty(DeliveryFailure, "more messages than %s were sent, which are taken of you at most; send it again after %d seconds", fast.Rate, fast.Seconds()))
+		return o.errors(statusAgain, faulty(DeliveryFailure, "rate limit of %s exceeded; retry after %d seconds", fast.Rate, fast.Seconds()))
 	case errors.Is(err, gateway.ErrCrowded):
-		return o.errors(statusAgain, faulty(DeliveryFailure, "more of your messages are on their way than are taken at once; send it again later"))
+		return o.errors(statusAgain, faulty(DeliveryFailure, "too many concurrent messages; retry later"))
 	}
 	// eDelivery AS4 1.15 §1.4.3.2: who cannot complete processing says so by 0202.
-	return o.errors(statusAgain, faulty(DeliveryFailure, "the message could not be processed now; send it again later"))
+	return o.errors(statusAgain, faulty(DeliveryFailure, "the message could not be processed; retry later"))
 }
 
 // journalled are the codes of faults under a known name that are worth a line in the
@@ -103,7 +104,7 @@ func (h *Handler) quarantine(ctx context.Context, o *opened, client proxy.Client
 	}
 	var theirs *gateway.Rejection
 	if _, err := h.Receive(context.WithoutCancel(ctx), d); err != nil && !errors.As(err, &theirs) {
-		return fmt.Errorf("journal the refusal %q: %w", e.Error(), err)
+		return fmt.Errorf("journal the rejection %q: %w", e.Error(), err)
 	}
 	return refused
 }

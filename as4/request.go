@@ -13,13 +13,14 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// Limits bound what one request may cost. Zero values are the defaults.
+// Limits bounds the resources of a request. Zero values select the defaults.
 type Limits struct {
-	MaxBody  int64         // bytes of the request, and of the payloads decompressed, all together; 0 is 2 GiB
-	MaxRatio int64         // decompressed bytes for each compressed one, beyond the first 16 MiB; 0 is 200
-	Pace     time.Duration // within which each 32 KiB of the body have to arrive, and all of what comes before its sender is authenticated; 0 is 30 s
-	// MaxUnproved bounds the bytes of all requests together whose sender is not
-	// authenticated yet; 0 is 64 MiB. Who has most of them by his address gets a 503.
+	MaxBody  int64         // bytes of the request, and of all decompressed payloads together; 0 is 2 GiB
+	MaxRatio int64         // largest compression ratio after the first 16 MiB of output; 0 is 200
+	Pace     time.Duration // timeout for reading up to the end of the envelope, then for each 32 KiB; 0 is 30 s
+	// MaxUnproved bounds the total bytes of requests whose envelope is not yet authenticated. When it is reached, the
+	// address that holds the most gets 503. 0 is a third of Go's memory limit, which is DefaultMaxUnproved if there is
+	// none.
 	MaxUnproved int64
 }
 
@@ -114,7 +115,8 @@ func (q *request) keep(data []byte) {
 func (l Limits) spoolFault(err error) error {
 	switch {
 	case errors.Is(err, wire.ErrLarge), errors.Is(err, gateway.ErrTooLarge):
-		return faulty(ProcessingModeMismatch, "the message, or its payloads decompressed, is larger than %d bytes; send its interchanges in several messages", l.MaxBody)
+		return faulty(ProcessingModeMismatch, "the message or its decompressed payloads exceed %d bytes; split the "+
+			"interchanges across several messages", l.MaxBody)
 	case errors.Is(err, gateway.ErrSpoolShare):
 		return fmt.Errorf("%w: %w", gateway.ErrCrowded, err)
 	}

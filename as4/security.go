@@ -59,10 +59,11 @@ func (h *Handler) secure(ctx context.Context, p *partners.Partner, env *wssec.En
 	if encrypted(env.Security) {
 		var err error
 		if d.Keys, err = h.Decrypters(ctx, p.Organisation); err != nil {
-			return nil, fmt.Errorf("keys to decrypt with: %w", err)
+			return nil, fmt.Errorf("load decryption keys: %w", err)
 		}
 		if len(d.Keys) == 0 { // the sender has a certificate of ours, and cannot know
-			return nil, fmt.Errorf("a message is encrypted, and organisation %s has no key for as4_decrypt that holds now; `edigw keys create` makes one", p.Organisation)
+			return nil, fmt.Errorf("cannot decrypt the message: organisation %s has no valid as4_decrypt key; create "+
+				"one with `edigw keys create`", p.Organisation)
 		}
 	}
 	decrypted, err := env.Decrypt(parts, d)
@@ -81,7 +82,7 @@ func (h *Handler) secure(ctx context.Context, p *partners.Partner, env *wssec.En
 	}
 	signer, err := p.Recognises(s.Certificate, partners.AS4Sign, h.now())
 	if err != nil { // it was taken a moment ago
-		return nil, &Error{Code: FailedAuthentication, Detail: "the certificate of the signature does not hold any more: " + partners.WhyNot(err), Cause: err}
+		return nil, &Error{Code: FailedAuthentication, Detail: "the signing certificate is no longer valid: " + partners.WhyNot(err), Cause: err}
 	}
 	return &proved{messaging: s.Messaging, parts: s.Parts, references: s.References, signer: signer.Label}, nil
 }
@@ -105,16 +106,17 @@ func unsigned(p *partners.Partner, env *wssec.Envelope, parts int, shown *x509.C
 	case partners.AS4Accept:
 	case partners.AS4ByTLS:
 		if shown == nil {
-			return faulty(PolicyNoncompliance, "the message is not signed, and the connection showed no client certificate")
+			return faulty(PolicyNoncompliance, "the message is not signed and no TLS client certificate was presented")
 		}
 		if _, err := p.Recognises(shown, partners.TLSClient, now); err != nil {
-			return &Error{Code: FailedAuthentication, Reason: partners.WhyNot(err), Detail: "the message is not signed, and the client certificate of the connection is not one of the partner's", Cause: err}
+			return &Error{Code: FailedAuthentication, Reason: partners.WhyNot(err), Detail: "the message is not signed and the TLS " +
+				"client certificate is not registered for this partner", Cause: err}
 		}
 	default:
-		return faulty(PolicyNoncompliance, "the message is not signed")
+		return faulty(PolicyNoncompliance, "the message must be signed")
 	}
 	if p.AS4.Unencrypted != partners.AS4Accept && env.Security == nil && parts > 0 {
-		return faulty(PolicyNoncompliance, "the parts of the message are not encrypted")
+		return faulty(PolicyNoncompliance, "the attachments must be encrypted")
 	}
 	return nil
 }
@@ -131,7 +133,7 @@ func signerOf(p *partners.Partner, now time.Time) func(wssec.Token) (*x509.Certi
 	return func(t wssec.Token) (*x509.Certificate, error) {
 		if t.Certificate != nil {
 			if _, err := p.Recognises(t.Certificate, partners.AS4Sign, now); err != nil {
-				return nil, fmt.Errorf("the certificate %s, %.120q, is not taken for this partner: %s", partners.Fingerprint(t.Certificate), t.Certificate.Subject.String(), partners.WhyNot(err))
+				return nil, fmt.Errorf("certificate %s (%.120q) is not accepted for this partner: %s", partners.Fingerprint(t.Certificate), t.Certificate.Subject.String(), partners.WhyNot(err))
 			}
 			return t.Certificate, nil
 		}
@@ -154,14 +156,14 @@ func expired(security *etree.Element, now time.Time) error {
 		for _, e := range infoset.Children(stamp, infoset.Name{Space: nsWSU, Local: "Expires"}) {
 			text, err := infoset.Text(e)
 			if err != nil {
-				return faulty(InvalidHeader, "wsu:Expires holds elements")
+				return faulty(InvalidHeader, "wsu:Expires contains elements; expected a time")
 			}
 			t, err := time.Parse(time.RFC3339, strings.Trim(text, linearSpace))
 			if err != nil {
-				return faulty(InvalidHeader, "wsu:Expires is not a time: %.40q", text)
+				return faulty(InvalidHeader, "invalid wsu:Expires %.40q", text)
 			}
 			if now.After(t.Add(skew)) {
-				return faulty(PolicyNoncompliance, "the message expired at %s, and it is %s; compare the clocks", t.UTC().Format(time.RFC3339), now.UTC().Format(time.RFC3339))
+				return faulty(PolicyNoncompliance, "the message expired at %s and the time is now %s; check for clock skew", t.UTC().Format(time.RFC3339), now.UTC().Format(time.RFC3339))
 			}
 		}
 	}

@@ -14,31 +14,30 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// Sender sends messages and holds what answers them against what was sent. A message
-// is sent again under the same MessageId until there is an answer: the receiver
-// processes it once (AS4 profile §3.2).
+// Sender sends messages and verifies their receipts. Retry under the same MessageId until there is a response; the
+// receiver eliminates duplicates (AS4 profile §3.2).
 type Sender struct {
-	HTTP *http.Client // nil is one without a bound of time; redirects are not followed
-	SHA1 bool         // a receipt may be signed with SHA-1
+	HTTP *http.Client // nil is a client without a timeout; redirects are never followed
+	SHA1 bool         // accept receipts signed with SHA-1
 }
 
-// Answered is what a partner answered.
+// Answered is a partner's response.
 type Answered struct {
 	Status  int
-	SOAP    []byte            // the envelope as it came: the evidence
-	Signal  *SignalMessage    // nil where there is none
-	Signer  *x509.Certificate // nil where it is not signed
-	Receipt bool              // the message was received: the receipt fits what was sent
+	SOAP    []byte            // the envelope as received, for non-repudiation
+	Signal  *SignalMessage    // nil if the response has none
+	Signer  *x509.Certificate // nil if the response is unsigned
+	Receipt bool              // the response is a valid receipt for the message
 }
 
-// Refused says that the partner answered with errors. The message was not taken.
+// Refused reports that the partner rejected the message with ebMS errors.
 type Refused struct {
 	Errors []ErrorSignal
-	Again  bool // the partner asks to send it again later
-	Proven bool // it names the message, and is signed where a signed receipt is asked for
+	Again  bool // the partner asks for a later retry
+	Proven bool // the response refers to the message, and is signed if receipts must be
 }
 
-// Error gives what the partner said.
+// Error lists the partner's errors.
 func (r *Refused) Error() string {
 	words := make([]string, len(r.Errors))
 	for i, e := range r.Errors {
@@ -50,22 +49,23 @@ func (r *Refused) Error() string {
 			words[i] += ": " + text
 		}
 	}
-	return "the partner refused the message: " + strings.Join(words, "; ")
+	return "the partner rejected the message: " + strings.Join(words, "; ")
 }
 
-// ErrInvalidReceipt is wrapped where a receipt does not say what it should: EBMS:0302.
+// ErrInvalidReceipt reports a receipt that does not match the message or fails verification (EBMS:0302).
 var ErrInvalidReceipt = errors.New("EBMS:0302 InvalidReceipt")
 
-// ErrMissingReceipt is wrapped where there is no answer that says anything: EBMS:0301.
+// ErrMissingReceipt reports a response with neither a receipt nor an error for the message (EBMS:0301).
 var ErrMissingReceipt = errors.New("EBMS:0301 MissingReceipt")
 
-// ErrLost is wrapped where the message left, and the connection ended before its answer.
-var ErrLost = errors.New("its answer is lost")
+// ErrLost reports that the connection ended after the message was sent and before the response arrived.
+var ErrLost = errors.New("the response was lost")
 
-// Send pushes a message. signers are the certificates that may have signed the
-// receipt; with none its signature is not asked for. The error is a *Refused, wraps
-// ErrInvalidReceipt, ErrMissingReceipt or ErrLost, or is of the network: all but a *Refused
-// without Again call for sending it again.
+// Send makes one attempt to push a message. signers are the certificates that may sign the receipt; if there are none,
+// it need not be signed.
+//
+// The error is a *Refused or a network error, or wraps ErrInvalidReceipt, ErrMissingReceipt or ErrLost. Retry after
+// every error except a *Refused without Again.
 func (s Sender) Send(ctx context.Context, address string, c *Composed, signers []*x509.Certificate) (*Answered, error) {
 	body := c.Body()
 	ctx, left := wire.Left(ctx)
@@ -112,14 +112,14 @@ func (a *Answered) read(answer *http.Response) error {
 		return err
 	}
 	if env.Messaging == nil {
-		return errors.New("the answer holds no eb:Messaging: a SOAP Fault, or something else than AS4")
+		return errors.New("the response has no eb:Messaging; it is a SOAP Fault or not AS4")
 	}
 	head, err := readHeader(env.Messaging)
 	if err != nil {
 		return err
 	}
 	if head.signal == nil {
-		return errors.New("the answer is a user message, where a receipt is expected")
+		return errors.New("the response is a user message; expected a receipt")
 	}
 	a.Signal = head.signal
 	return nil
@@ -138,20 +138,20 @@ func (a *Answered) judge(c *Composed, signers []*x509.Certificate, sha1 bool) er
 			}
 		}
 		if len(refused.Errors) == 0 {
-			return fmt.Errorf("%w: the answer holds warnings alone", ErrMissingReceipt)
+			return fmt.Errorf("%w: the response contains only warnings", ErrMissingReceipt)
 		}
 		if ref != "" && ref != c.MessageID {
-			return fmt.Errorf("%w: the errors are of another message, %.120q", ErrMissingReceipt, ref)
+			return fmt.Errorf("%w: the errors refer to another message, %.120q", ErrMissingReceipt, ref)
 		}
 		named := ref != "" || slices.ContainsFunc(refused.Errors, func(e ErrorSignal) bool { return e.RefToMessage == c.MessageID })
 		refused.Proven = named && (len(signers) == 0 || a.signed(signers, sha1) == nil)
 		return refused
 	}
 	if a.Signal.Receipt == nil {
-		return fmt.Errorf("%w: the answer is neither a receipt nor an error", ErrMissingReceipt)
+		return fmt.Errorf("%w: the response is neither a receipt nor an error", ErrMissingReceipt)
 	}
 	if ref != c.MessageID {
-		return fmt.Errorf("%w: the receipt is of another message, %.120q", ErrInvalidReceipt, ref)
+		return fmt.Errorf("%w: the receipt refers to another message, %.120q", ErrInvalidReceipt, ref)
 	}
 	if len(c.References) > 0 {
 		if err := wssec.Compare(c.References, a.Signal.Receipt.References); err != nil {
@@ -160,7 +160,7 @@ func (a *Answered) judge(c *Composed, signers []*x509.Certificate, sha1 bool) er
 	}
 	if len(signers) > 0 {
 		if err := a.signed(signers, sha1); err != nil {
-			return fmt.Errorf("%w: its signature: %w", ErrInvalidReceipt, err)
+			return fmt.Errorf("%w: verify signature: %w", ErrInvalidReceipt, err)
 		}
 	}
 	a.Receipt = true
@@ -178,7 +178,7 @@ func (a *Answered) signed(signers []*x509.Certificate, sha1 bool) error {
 		return err
 	}
 	if signature.Messaging != env.Messaging {
-		return errors.New("it covers another element")
+		return errors.New("the signature covers a different element")
 	}
 	a.Signer = signature.Certificate
 	return nil
