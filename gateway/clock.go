@@ -12,9 +12,8 @@ import (
 	"github.com/edigw/edigw/internal/periodic"
 )
 
-// Clock tells the database's time without asking it each time: it measures once
-// and goes on with this process's monotonic clock, so that neither a step of the
-// node's clock nor two nodes that disagree reach a date that is stored.
+// Clock provides the database's time without a query for each reading. It measures the offset periodically and
+// advances with the monotonic clock, so stored times are unaffected by clock steps and by skew between nodes.
 type Clock struct {
 	at   atomic.Pointer[reading]
 	last atomic.Int64 // of NewID: milliseconds since 1970 with 12 more bits
@@ -25,26 +24,25 @@ type reading struct {
 	mono     time.Time // carries Go's monotonic reading
 }
 
-// Measure asks the database for its time.
+// Measure synchronises the clock with the database.
 func (c *Clock) Measure(ctx context.Context, pool *pgxpool.Pool) error {
 	before := time.Now()
 	var now time.Time
 	if err := pool.QueryRow(ctx, `select clock_timestamp()`).Scan(&now); err != nil {
-		return fmt.Errorf("ask the database for its time: %w", err)
+		return fmt.Errorf("query the database time: %w", err)
 	}
 	c.at.Store(&reading{now.Add(time.Since(before) / 2), time.Now()})
 	return nil
 }
 
-// Now gives the database's time in UTC. Measure must have been called.
+// Now returns the database's time in UTC. Measure must have succeeded once.
 func (c *Clock) Now() time.Time {
 	r := c.at.Load()
 	return r.database.Add(time.Since(r.mono)).UTC()
 }
 
-// NewID makes a UUIDv7 (RFC 9562 §5.7) of the database's time, so that rows stand
-// in the order of arrival though the clocks of nodes step or disagree. Those of
-// one process only grow (§6.2, method 3).
+// NewID returns a UUIDv7 (RFC 9562 §5.7) based on the database's time, so IDs sort by arrival across nodes. Within a
+// process they increase strictly (§6.2, method 3).
 func (c *Clock) NewID() uuid.UUID {
 	now := c.Now().UnixNano()
 	at := now/1e6<<12 | now%1e6<<12/1e6
@@ -63,7 +61,7 @@ func (c *Clock) NewID() uuid.UUID {
 	return id
 }
 
-// Run measures again every minute until ctx ends.
+// Run calls Measure every minute until ctx ends.
 func (c *Clock) Run(ctx context.Context, pool *pgxpool.Pool) {
 	periodic.RunDelayed(ctx, time.Minute, func() {
 		_ = c.Measure(ctx, pool) // the last offset stays valid, and the readiness check reports the database

@@ -9,33 +9,32 @@ import (
 	"github.com/google/uuid"
 )
 
-// Line is what is said of one delivery once it was answered: one line in the
-// log, and the metrics. Payloads and secrets have no place in it.
+// Line describes a completed delivery for the log and the metrics. It must not contain payloads or secrets.
 type Line struct {
 	Transport string
-	Partner   string // id from the configuration, or UnknownPartner
+	Partner   string // configured partner ID, or UnknownPartner
 	Claimed   string // the configured partner that an unauthenticated sender claimed to be, if any
 	Remote    string
-	Status    int // of the answer
+	Status    int // HTTP status of the response
 	Bytes     int64
 	Took      time.Duration
-	MessageID string // where there is no receipt to tell it
+	MessageID string // used if there is no receipt
 
 	Signer string   // label of the partner's certificate that signed it
-	Notes  []string // what was let pass, in words
+	Notes  []string // tolerated irregularities
 
-	Receipt *Receipt // nil: none was given, for Reason or Err
-	Word    string   // outcome of what is answered and never delivered: tested
-	Reason  string   // why the transport refused it, in a word of a fixed list
-	Err     error    // *Rejection, ErrBusy, ErrCrowded, or a failure of ours
-	Lost    error    // the answer could not be written
+	Receipt *Receipt // nil if the delivery failed with Reason or Err
+	Word    string   // outcome of a request that is acknowledged but not processed: "tested"
+	Reason  string   // the transport's rejection reason, from a fixed set
+	Err     error    // a *Rejection, ErrBusy, ErrCrowded or an internal error
+	Lost    error    // error writing the response
 }
 
-// linedKeys is the number of keys that a line names.
-const linedKeys = 8
+// maxLoggedKeys bounds the keys and rules listed in a log line.
+const maxLoggedKeys = 8
 
-// Outcome is what the partner was told, in a word: an outcome of Answers, or
-// tested, busy, crowded, refused or failed where there is no receipt.
+// Outcome returns the outcome label: a word from Answers or, without a receipt, tested, busy, crowded, refused or
+// failed.
 func (l *Line) Outcome() string {
 	var r *Rejection
 	switch {
@@ -53,8 +52,7 @@ func (l *Line) Outcome() string {
 	return "failed"
 }
 
-// Write writes the line: a failure of ours as an error, what the sender has to
-// change as a warning.
+// Write logs the line. Internal failures are errors, and rejections are warnings.
 func (l *Line) Write(ctx context.Context, log *slog.Logger) {
 	level, outcome := slog.LevelInfo, l.Outcome()
 	switch {
@@ -78,11 +76,11 @@ func (l *Line) Write(ctx context.Context, log *slog.Logger) {
 		add(slog.String("verdict", string(r.Verdict)))
 		add(slog.String("delivery", r.Delivery.String()))
 		add(slog.String("message_id", r.MessageID))
-		add(slog.Any("keys", r.Keys[:min(len(r.Keys), linedKeys)]))
-		if n := len(r.Keys) - linedKeys; n > 0 {
+		add(slog.Any("keys", r.Keys[:min(len(r.Keys), maxLoggedKeys)]))
+		if n := len(r.Keys) - maxLoggedKeys; n > 0 {
 			add(slog.Int("keys_omitted", n))
 		}
-		add(slog.Any("rules", r.Rules[:min(len(r.Rules), linedKeys)]))
+		add(slog.Any("rules", r.Rules[:min(len(r.Rules), maxLoggedKeys)]))
 		add(slog.Int("documents", r.Posted))
 		if r.AlertID != uuid.Nil {
 			add(slog.String("alert", r.AlertID.String()))

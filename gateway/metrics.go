@@ -9,12 +9,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// UnknownPartner is the partner label of whoever could not be authenticated.
-// Every other value of that label is a partner's id from the configuration, so
-// that no stranger can make new time series.
+// UnknownPartner is the partner label of unauthenticated requests. All other values of the label are configured
+// partner IDs, so a client cannot create time series.
 const UnknownPartner = "unknown"
 
-// Metrics are what receiving is measured by. A nil *Metrics measures nothing.
+// Metrics holds the metrics of receiving. The methods of a nil *Metrics do nothing.
 type Metrics struct {
 	Inflight   *prometheus.GaugeVec // by transport
 	SpoolBytes prometheus.Gauge     // for Spool.Gauge
@@ -24,37 +23,38 @@ type Metrics struct {
 	rejections *prometheus.CounterVec
 	seconds    *prometheus.HistogramVec
 	last       *prometheus.GaugeVec
-	away       turnedAway
+	refusals   refusalCounters
 }
 
-// NewMetrics makes the metrics and registers them with r.
+// NewMetrics creates the metrics and registers them with r.
 func NewMetrics(r prometheus.Registerer, version string) (*Metrics, error) {
 	m := &Metrics{
 		Inflight: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "edigw_inflight", Help: "Deliveries being received now.",
+			Name: "edigw_inflight", Help: "Deliveries currently being received.",
 		}, []string{"transport"}),
 		SpoolBytes: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "edigw_spool_bytes", Help: "Bytes of large payloads in spool files now.",
+			Name: "edigw_spool_bytes", Help: "Bytes currently in spool files.",
 		}),
 		deliveries: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "edigw_deliveries_total", Help: "Deliveries answered, by what the partner was told; tested, busy, crowded, refused and failed have no receipt.",
+			Name: "edigw_deliveries_total", Help: "Deliveries by outcome. The outcomes tested, busy, crowded, refused " +
+				"and failed have no receipt.",
 		}, []string{"transport", "partner", "outcome"}),
 		verdicts: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "edigw_verdicts_total", Help: "Deliveries with a receipt, by what they were: first, duplicate, drift and so on.",
+			Name: "edigw_verdicts_total", Help: "Deliveries with a receipt, by verdict (first, duplicate, drift and so on).",
 		}, []string{"transport", "verdict"}),
 		rejections: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "edigw_rejections_total", Help: "Deliveries answered negatively, by reason and by whose they were, or whose name they used.",
+			Name: "edigw_rejections_total", Help: "Rejected deliveries by reason and by authenticated or claimed partner.",
 		}, []string{"transport", "partner", "reason"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "edigw_receive_seconds", Help: "Time from the request's header to the answer, of authenticated deliveries.",
+			Name: "edigw_receive_seconds", Help: "Time from the request headers to the response, for authenticated deliveries.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60, 300},
 		}, []string{"transport"}),
 		last: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "edigw_partner_last_delivery_timestamp_seconds", Help: "When the partner's last delivery with a receipt was answered, Unix time.",
+			Name: "edigw_partner_last_delivery_timestamp_seconds", Help: "Unix time of the partner's last delivery with a receipt.",
 		}, []string{"partner"}),
 	}
 	build := prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "edigw_build_info", Help: "Always 1; the labels say what runs.",
+		Name: "edigw_build_info", Help: "Always 1. The labels identify the build.",
 		ConstLabels: prometheus.Labels{"version": version, "commit": commit(), "go": runtime.Version()},
 	})
 	build.Set(1)
@@ -66,7 +66,7 @@ func NewMetrics(r prometheus.Registerer, version string) (*Metrics, error) {
 	return m, nil
 }
 
-// Enter counts a delivery in, and gives what counts it out.
+// Enter counts a delivery as in flight until leave is called.
 func (m *Metrics) Enter(transport string) (leave func()) {
 	if m == nil {
 		return func() {}
@@ -76,20 +76,20 @@ func (m *Metrics) Enter(transport string) (leave func()) {
 	return g.Dec
 }
 
-// Count counts a delivery that was answered at the time now.
+// Count records a delivery whose response was sent at now.
 func (m *Metrics) Count(l *Line, now time.Time) {
 	if m == nil {
 		return
 	}
 	m.deliveries.WithLabelValues(l.Transport, l.Partner, l.Outcome()).Inc()
 	if reason := l.reason(); reason != "" {
-		m.rejections.WithLabelValues(l.Transport, l.named(), reason).Inc()
+		m.rejections.WithLabelValues(l.Transport, l.attributedPartner(), reason).Inc()
 		if l.Receipt == nil {
-			m.away.note(l, reason, now)
+			m.refusals.note(l, reason, now)
 		}
 	}
 	if l.Partner == UnknownPartner {
-		return // how fast strangers are turned away would drown the rest
+		return // fast rejections of unauthenticated clients would distort the latency
 	}
 	m.seconds.WithLabelValues(l.Transport).Observe(l.Took.Seconds())
 	if l.Receipt != nil {
@@ -98,25 +98,23 @@ func (m *Metrics) Count(l *Line, now time.Time) {
 	}
 }
 
-// Reject counts something under a configured partner's name that is no delivery, and is
-// not believed: an MDN of nobody's.
+// Reject counts a rejected request that is not a delivery, such as an unexpected MDN. partner must be a configured ID.
 func (m *Metrics) Reject(transport, partner, reason string) {
 	if m != nil {
 		m.rejections.WithLabelValues(transport, partner, reason).Inc()
 	}
 }
 
-// named is the partner whose a delivery was or, where nobody has proved to be one, whose
-// name it used: a signature that does not hold is a matter of that partner's.
-func (l *Line) named() string {
+// attributedPartner returns the authenticated partner, or else the claimed one, so that a failed signature is reported under the
+// partner that it concerns.
+func (l *Line) attributedPartner() string {
 	if l.Partner == UnknownPartner && l.Claimed != "" {
 		return l.Claimed
 	}
 	return l.Partner
 }
 
-// reason says why an answer was negative, in words of a fixed list; "" for a
-// positive one and for failures of ours.
+// reason returns the rejection reason, from a fixed set. It is empty for successes and internal errors.
 func (l *Line) reason() string {
 	if l.Receipt != nil {
 		return l.Receipt.Answer.Told().Problem

@@ -17,11 +17,11 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// Limits bound what one request may cost. Zero values are the defaults.
+// Limits bounds the resources of a request. Zero values select the defaults.
 type Limits struct {
-	MaxBody  int64         // bytes of the payload, decompressed; 0 is 2 GiB
-	MaxRatio int64         // decompressed bytes for each compressed one, beyond the first 16 MiB; 0 is 200
-	Pace     time.Duration // within which each 32 KiB of the body have to arrive; 0 is 30 s
+	MaxBody  int64         // decompressed payload size in bytes; 0 is 2 GiB
+	MaxRatio int64         // largest compression ratio after the first 16 MiB of output; 0 is 200
+	Pace     time.Duration // timeout for each 32 KiB of the body; 0 is 30 s
 }
 
 // Defaults of Limits.
@@ -72,7 +72,7 @@ func (h *Handler) body(w http.ResponseWriter, r *http.Request, wants digests) (*
 	case "gzip", "x-gzip": // RFC 9110 §8.4.1.3: the two are one
 		b.gzipped = true
 	default:
-		return nil, &refusal{problem: "unsupported-content-encoding", detail: "Content-Encoding names a coding other than gzip. Send the body as it is, or compressed by gzip alone."}
+		return nil, &refusal{problem: "unsupported-content-encoding", detail: "Only gzip is supported as Content-Encoding. Send the body uncompressed or with gzip."}
 	}
 	_, trailer := r.Trailer["Content-Digest"]
 	if trailer || wants.sha512 != nil {
@@ -106,7 +106,8 @@ func (b *body) take(spool *gateway.Spool, from *partners.Partner) (*gateway.Spoo
 	case errors.Is(err, wire.ErrSlow):
 		return in, &refusal{problem: "request-timeout", cause: err}
 	case errors.Is(err, wire.ErrIncomplete):
-		return in, &refusal{problem: "incomplete-body", detail: fmt.Sprintf("The request ended after %d bytes of its body, before its announced end. Nothing was processed: send it again.", b.wire.Size()), cause: err}
+		return in, &refusal{problem: "incomplete-body", detail: fmt.Sprintf("The request body is incomplete after %d "+
+			"bytes. Nothing was processed. Resend the message.", b.wire.Size()), cause: err}
 	case errors.Is(err, gateway.ErrSpoolShare):
 		return in, &refusal{problem: "too-many-at-once", reason: "spool-share", cause: gateway.ErrCrowded}
 	case errors.Is(err, gateway.ErrSpoolFull):
@@ -147,7 +148,9 @@ func (b *body) verify() *refusal {
 	if name == "sha-512" {
 		got = sum512
 	}
-	return &refusal{problem: "digest-mismatch", detail: fmt.Sprintf("The %d bytes that arrived have %s=:%s:, which is not what Content-Digest says. They were changed on the way, or the digest is of something else: it is taken of the body as it is sent. Nothing was processed.",
+	return &refusal{problem: "digest-mismatch", detail: fmt.Sprintf("The %d bytes received have %s=:%s:, which "+
+		"does not match Content-Digest. Either they were modified in transit or the digest was not computed "+
+		"over the body as sent. Nothing was processed.",
 		b.wire.Size(), name, base64.StdEncoding.EncodeToString(got))}
 }
 
@@ -158,7 +161,7 @@ func drain(w *wire.Body) error {
 	for {
 		n, err := w.Read(b[:])
 		if n > 0 {
-			return brokenGzip(errors.New("bytes behind the end"))
+			return brokenGzip(errors.New("trailing data after the gzip stream"))
 		}
 		if err == io.EOF {
 			return nil
@@ -191,5 +194,5 @@ func brokenGzip(err error) error {
 }
 
 func tooLarge(limit int64) *refusal {
-	return &refusal{problem: "content-too-large", limit: limit, detail: fmt.Sprintf("The body is larger than %d bytes. Send its interchanges in several requests.", limit)}
+	return &refusal{problem: "content-too-large", limit: limit, detail: fmt.Sprintf("The body exceeds %d bytes. Split its interchanges across several requests.", limit)}
 }

@@ -39,7 +39,7 @@ func wantedDigests(values []string) (digests, error) {
 		}
 		sum, ok := byteSequence(strings.TrimLeft(value, " \t"))
 		if !ok || len(sum) != size {
-			return digests{}, &refusal{problem: "invalid-content-digest", detail: fmt.Sprintf("%s in Content-Digest is not a digest of %d bytes as base64 between colons.", name, size)}
+			return digests{}, &refusal{problem: "invalid-content-digest", detail: fmt.Sprintf("The %s value in Content-Digest must be %d bytes, base64-encoded between colons.", name, size)}
 		}
 		if size == 32 {
 			d.sha256 = sum
@@ -48,7 +48,8 @@ func wantedDigests(values []string) (digests, error) {
 		}
 	}
 	if !d.any() && len(others) > 0 {
-		return digests{}, &refusal{problem: "invalid-content-digest", detail: fmt.Sprintf("Content-Digest names neither sha-256 nor sha-512, but %q. Add one of them, or leave the field out.", shortened(strings.Join(others, ", ")))}
+		return digests{}, &refusal{problem: "invalid-content-digest", detail: fmt.Sprintf("Content-Digest has only unsupported "+
+			"algorithms: %q. Add sha-256 or sha-512, or omit the header.", shortened(strings.Join(others, ", ")))}
 	}
 	return d, nil
 }

@@ -1,15 +1,12 @@
-// Package httpin receives interchanges over plain HTTP: POST /in/{partner} with
-// the interchange as the request's body. docs/reference/http.md tells a partner
-// all of it.
+// Package httpin receives interchanges over plain HTTP as POST /in/{partner}. docs/reference/http.md describes the
+// protocol for partners.
 //
-// It authenticates by token or client certificate, takes the id of the message from Idempotency-Key
-// (draft-ietf-httpapi-idempotency-key-header-07) or EDI-Message-Id, checks
-// Content-Digest (RFC 9530), reads the body within limits, and answers with a
-// receipt in JSON or with problem details (RFC 9457). A repeat gets the first
-// answer with status 200 instead of 201.
+// It authenticates by token or client certificate, takes the message ID from Idempotency-Key
+// (draft-ietf-httpapi-idempotency-key-header-07) or EDI-Message-Id, and verifies Content-Digest (RFC 9530). The
+// response is a JSON receipt or problem details (RFC 9457). A duplicate gets the original response with status 200
+// instead of 201.
 //
-// What a delivery is and does is decided behind Handler.Receive. This package
-// reads no EDI and knows no SQL.
+// The package does not parse EDI or access the database; Handler.Receive does.
 package httpin
 
 import (
@@ -28,45 +25,40 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// Transport is the name of plain HTTP in keys, metrics and logs.
+// Transport identifies plain HTTP in keys, metrics and logs.
 const Transport = "http"
 
-// Handler is the transport. ByToken, Receive and Spool have to be set.
+// Handler is the HTTP endpoint. ByToken, Receive and Spool are required.
 type Handler struct {
-	// ByToken finds whose token it is: partners.Directory.ByToken.
+	// ByToken returns the partner that owns a token; see partners.Directory.ByToken.
 	ByToken func(plain string) (*partners.Partner, bool)
-	// ByCertificate finds the partner of an id by the certificate its sender showed:
-	// partners.Directory.ByCertificate; nil takes no certificates.
+	// ByCertificate authenticates the partner id by a client certificate; see partners.Directory.ByCertificate. If it
+	// is nil, certificates are not accepted.
 	ByCertificate func(shown *x509.Certificate, id string) (*partners.Partner, *partners.Certificate, error)
-	// Client says who sent a request: proxy.Rule.Of; nil believes no proxy.
+	// Client identifies the client of a request; see proxy.Rule.Of. If it is nil, no proxy is trusted.
 	Client func(*http.Request) (proxy.Client, error)
-	// Partner finds a partner by id: partners.Directory.Partner. It is asked only
-	// after a refused sender has had its answer, so that the log can name the
-	// partner it claimed to be; nil leaves that out.
+	// Partner returns a partner by ID, so that a failed authentication can be logged under the claimed name. It is
+	// called only after the response, so timing does not reveal which partners exist. It may be nil.
 	Partner func(id string) *partners.Partner
-	// Receive is gateway.Gateway.Receive.
+	// Receive processes a delivery; see gateway.Gateway.Receive.
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
-	// Pace takes a partner's delivery out of its rate, before its body is read:
-	// gateway.Gateway.Pace. nil knows no rates.
+	// Pace applies the partner's rate limit before the body is read; see gateway.Gateway.Pace. It may be nil.
 	Pace func(*partners.Partner) error
-	// Admit lets a partner's delivery in before its body is read; not ok while the
-	// partner has its share of deliveries here, and this one is then refused unread.
-	// nil admits all.
+	// Admit limits a partner's concurrent deliveries before the body is read; see gateway.Gateway.Admit. It may be
+	// nil.
 	Admit func(*partners.Partner) (leave func(), ok bool)
-	// Reserve takes a known transport id before a large body is read; not ok while
-	// another copy is being read or received, and this one is then refused unread.
-	// nil reserves nothing.
+	// Reserve refuses a concurrent copy of a large message before its body is read; see gateway.Gateway.Reserve. It
+	// may be nil.
 	Reserve func(partner, transportKey string) (release func(), ok bool)
 
 	Spool   *gateway.Spool
 	Limits  Limits
-	Metrics *gateway.Metrics // nil for none
+	Metrics *gateway.Metrics // may be nil
 	Now     func() time.Time // nil is time.Now
 	Log     *slog.Logger     // nil is slog.Default
 }
 
-// Routes is the ingress: POST /in/{partner} and, until others are added,
-// nothing else. Whatever is not there has one constant answer.
+// Routes returns a router with POST /in/{partner}. Callers may add routes. All unknown paths get the same response.
 func Routes(h *Handler) *chi.Mux {
 	mux := chi.NewRouter()
 	mux.Use(decodeUnreserved)
@@ -81,7 +73,7 @@ func Routes(h *Handler) *chi.Mux {
 	return mux
 }
 
-// ServeHTTP opens the delivery, has it received, and acknowledges or refuses.
+// ServeHTTP receives one delivery and responds with a receipt or a problem.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	start := time.Now()
 	defer h.Metrics.Enter(Transport)()
@@ -125,7 +117,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (h *Handler) receive(ctx context.Context, d *opened) (*gateway.Receipt, error) {
 	r, err := h.Receive(ctx, d.delivery)
 	if err == nil && (r == nil || r.Rendered.Status == 0) {
-		return nil, errors.New("the delivery was received without an answer")
+		return nil, errors.New("the gateway returned no response for the delivery")
 	}
 	return r, err
 }

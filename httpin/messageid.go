@@ -21,7 +21,7 @@ func messageID(header http.Header) (string, error) {
 				return "", &refusal{problem: "invalid-message-id", detail: fmt.Sprintf("%s: %s.", name, err)}
 			}
 			if id != "" && v != id {
-				return "", &refusal{problem: "invalid-message-id", detail: name + " says another id than was said before it: one message has one id."}
+				return "", &refusal{problem: "invalid-message-id", detail: name + " conflicts with another message ID in the request. Send only one."}
 			}
 			id = v
 		}
@@ -39,19 +39,19 @@ func parseMessageID(value string) (string, error) {
 	if strings.HasPrefix(value, `"`) {
 		inner, rest, ok := quoted(value)
 		if !ok || rest != "" && !strings.HasPrefix(rest, ";") {
-			return "", fmt.Errorf("a value that begins with a quotation mark has to be a whole string in quotation marks, \" and \\ in it escaped by \\")
+			return "", fmt.Errorf("a quoted value must be one complete string, with \" and \\ escaped by \\")
 		}
 		value = inner
 	}
 	if value == "" {
-		return "", fmt.Errorf("the id is empty; leave the field out if there is none")
+		return "", fmt.Errorf("the ID is empty; omit the header if there is none")
 	}
 	if len(value) > longestID {
-		return "", fmt.Errorf("the id has %d characters, at most %d are taken", len(value), longestID)
+		return "", fmt.Errorf("the ID has %d characters; the limit is %d", len(value), longestID)
 	}
 	for i := range len(value) {
 		if value[i] < 0x20 || value[i] > 0x7e {
-			return "", fmt.Errorf("character %d of the id is not printable ASCII", i+1)
+			return "", fmt.Errorf("character %d of the ID is not printable ASCII", i+1)
 		}
 	}
 	return value, nil

@@ -138,14 +138,14 @@ func acceptable(header http.Header) error {
 	// curl --data-binary says application/x-www-form-urlencoded. The content tells
 	// what it is. Only a body that has to be taken apart first is refused.
 	if (err == nil || errors.Is(err, mime.ErrInvalidMediaParameter)) && strings.HasPrefix(media, "multipart/") {
-		hint := "Send the interchange itself as the body, in one part."
+		hint := "Send the interchange as the raw request body."
 		switch media {
 		case "multipart/form-data":
-			hint = "Send the interchange itself as the body: with curl, --data-binary @file and not -F."
+			hint = "Send the interchange as the raw request body. With curl, use --data-binary @file instead of -F."
 		case "multipart/signed", "multipart/report":
-			hint = "Send the interchange itself as the body, neither signed nor encrypted."
+			hint = "Send the interchange as the raw request body, without S/MIME signing or encryption."
 		}
-		return &refusal{problem: "unsupported-content-type", detail: fmt.Sprintf("The body is %s. %s", media, hint)}
+		return &refusal{problem: "unsupported-content-type", detail: fmt.Sprintf("Content-Type %s is not supported. %s", media, hint)}
 	}
 	return nil
 }

@@ -10,39 +10,44 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// ProblemBase is what every problem's type begins with (RFC 9457 §3.1.1); behind
-// it stands the problem's name, whose section in docs/reference/problems.md says
-// what it means and what to do.
+// ProblemBase is the prefix of every problem type (RFC 9457 §3.1.1). The problem's name follows it and is documented
+// in docs/reference/problems.md.
 const ProblemBase = "https://edigw.dev/problems/"
 
-// Problem is a kind of negative answer.
+// Problem is a type of error response.
 type Problem struct {
-	Name   string // stable: type is ProblemBase + Name
+	Name   string // stable; the type URI is ProblemBase + Name
 	Status int
 	Title  string
-	Detail string // where nothing more is known: what happened, and what to do
+	Detail string // default explanation and remedy
 }
 
-// Problems are the answers of plain HTTP that are made before a receipt, or
-// instead of one. Those with a receipt stand in gateway.Answers.
+// Problems lists the error responses that have no receipt. Those with a receipt are in gateway.Answers.
 var Problems = []Problem{
-	{"invalid-message-id", 400, "The message id cannot be used", "Send 1 to 255 printable ASCII characters in Idempotency-Key or EDI-Message-Id, once."},
-	{"invalid-content-digest", 400, "Content-Digest cannot be read", "Send Content-Digest as RFC 9530 says, or leave it out."},
-	{"digest-mismatch", 400, "The body is not what Content-Digest says", "The body was changed on the way, or the digest is of something else. Nothing was processed."},
-	{"incomplete-body", 400, "The body did not arrive whole", "Nothing was processed: send it again."},
-	{"invalid-content-encoding", 400, "The body is no sound gzip", "Content-Encoding is gzip, but the body cannot be decompressed. Send it again, or uncompressed and without Content-Encoding."},
-	{"empty", 400, "The payload is empty", "The body holds nothing, or only white space. Send the interchange itself as the body: with curl, --data-binary @file."},
-	{"unauthorized", 401, "The partner's credentials are needed", "Send the token of the partner in the path, as Authorization: Bearer, or as the password of Basic, or connect with the partner's client certificate, as was agreed. Wrong credentials, those of another partner and a path without partner are answered alike."},
-	{"not-found", 404, "There is nothing here", "Interchanges are received by POST at /in/ and the partner's name."},
-	{"method-not-allowed", 405, "Only POST is received here", "Send the interchange as the body of a POST."},
-	{"request-timeout", 408, "The body came too slowly", "Nothing was processed: send it again."},
-	{"in-progress", 409, "The first copy is still being received", "This message is being received at this moment. Send it again after the time in Retry-After: the answer will be that of the first copy."},
-	{"content-too-large", 413, "The body is too large", "Send its interchanges in several requests."},
-	{"unsupported-content-type", 415, "The body has to be the interchange itself", "Send the interchange itself as the body, in one part."},
-	{"unsupported-content-encoding", 415, "Only gzip is decompressed here", "Send the body as it is, or compressed by gzip alone."},
-	{"too-many-at-once", 503, "More of your deliveries are on their way than are taken at once", "Nothing was kept. Send the same again under the same id after the time in Retry-After, and fewer at a time."},
-	{"rate-exceeded", 503, "More deliveries were sent than your rate allows", "Nothing was kept. Send the same again under the same id after the time in Retry-After."},
-	{"unavailable", 503, "Nothing can be received at the moment", "Nothing was kept. Send the same again under the same id after the time in Retry-After."},
+	{"invalid-message-id", 400, "Invalid message ID",
+		"Send one ID of 1 to 255 printable ASCII characters in Idempotency-Key or EDI-Message-Id."},
+	{"invalid-content-digest", 400, "Invalid Content-Digest", "Format Content-Digest according to RFC 9530, or omit it."},
+	{"digest-mismatch", 400, "The body does not match Content-Digest",
+		"The body was modified in transit, or the digest is of other data. Nothing was processed."},
+	{"incomplete-body", 400, "Incomplete request body", "Nothing was processed. Resend the message."},
+	{"invalid-content-encoding", 400, "Invalid gzip data",
+		"The body cannot be decompressed. Resend it, or send it uncompressed without Content-Encoding."},
+	{"empty", 400, "The payload is empty", "The body is empty or only white space. " + sendRawBody},
+	{"unauthorized", 401, "Authentication required",
+		"Send the token of the partner named in the path as a Bearer token or Basic password, or connect with its " +
+			"client certificate. Wrong credentials and unknown partners get the same response."},
+	{"not-found", 404, "Not found", "Send interchanges with POST to /in/{partner}."},
+	{"method-not-allowed", 405, "Method not allowed", "Send the interchange as the body of a POST request."},
+	{"request-timeout", 408, "Timed out reading the request body", "Nothing was processed. Resend the message."},
+	{"in-progress", 409, "An earlier copy is still being processed",
+		"Retry after the time in Retry-After to get the response to the earlier copy."},
+	{"content-too-large", 413, "The body is too large", "Split its interchanges across several requests."},
+	{"unsupported-content-type", 415, "Unsupported Content-Type", "Send the interchange as the raw request body."},
+	{"unsupported-content-encoding", 415, "Unsupported Content-Encoding", "Send the body uncompressed or with gzip."},
+	{"too-many-at-once", 503, "Too many concurrent deliveries",
+		"Nothing was stored. " + retryLater + " Use fewer concurrent requests."},
+	{"rate-exceeded", 503, "Rate limit exceeded", "Nothing was stored. " + retryLater},
+	{"unavailable", 503, "Service temporarily unavailable", "Nothing was stored. " + retryLater},
 }
 
 // problemNamed finds a problem of this package.
@@ -94,20 +99,29 @@ func capital(s string) string {
 	return string(unicode.ToUpper(first)) + s[n:]
 }
 
-// advice is what a partner is to do about an answer of gateway.Answers, by its
-// problem.
+// Remedies that several problems share.
+const (
+	retryLater  = "Resend the same message with the same ID after the time in Retry-After."
+	sendRawBody = "Send the interchange as the raw request body. With curl, use --data-binary @file."
+)
+
+// advice maps a problem of gateway.Answers to the remedy for the partner.
 var advice = map[string]string{
-	"digest-mismatch":                     "Send the same message again, whole",
-	problem(gateway.ToldUnproven):         "Send the credentials that were agreed, under a name of your own.",
-	problem(gateway.ToldRejected):         "Nothing of it was processed: mend it and send it again, its control reference may be used again.",
-	problem(gateway.ToldUnreadable):       "An interchange begins with UNA, UNB or ISA. Check that the file is one and was sent as it is: with curl, --data-binary @file.",
-	problem(gateway.ToldDrift):            "Nothing of it was processed. If this is another message, send it under an id and a control reference of its own; if it is the same, send the bytes that were sent first. Our operators have been told.",
-	problem(gateway.ToldTryAgain):         "The reason is on our side. Send the same again under the same id after the time in Retry-After.",
-	problem(gateway.ToldDeadRefused):      "It is kept, but could not be processed, for a reason on our side; our operators have been told. Sending it again will not help: ask us.",
-	problem(gateway.ToldSenderNotAllowed): "The sender in an interchange has to be one of your own addresses, or one that you may send for: correct it, or ask us to allow it.",
-	problem(gateway.ToldUnsupported):      "Nothing of it was processed. Ask us to accept this type from you, then send it again.",
-	problem(gateway.ToldReplaced):         "There is nothing to do: what was sent in its place was taken.",
-	problem(gateway.ToldEmpty):            "Send the interchange itself as the body: with curl, --data-binary @file.",
+	"digest-mismatch":             "Resend the complete message.",
+	problem(gateway.ToldUnproven): "Use your own partner name and its agreed credentials.",
+	problem(gateway.ToldRejected): "Nothing was processed. Fix the errors and resend. You may reuse the control reference.",
+	problem(gateway.ToldUnreadable): "An interchange must start with UNA, UNB or ISA. Check that the file is EDI and was sent " +
+		"unmodified. With curl, use --data-binary @file.",
+	problem(gateway.ToldDrift): "Nothing was processed. If this is a new message, send it with a new ID and control reference. " +
+		"If it is a retry, send the original bytes. Our operators have been notified.",
+	problem(gateway.ToldTryAgain): "This is a temporary gateway error. " + retryLater,
+	problem(gateway.ToldDeadRefused): "The message was stored, but a gateway error prevented processing. Our operators have been " +
+		"notified. Resending will not help; please contact us.",
+	problem(gateway.ToldSenderNotAllowed): "The interchange sender must be one of your identifiers, or one that you are authorised " +
+		"to send for. Correct it, or ask us to allow it.",
+	problem(gateway.ToldUnsupported): "Nothing was processed. Ask us to enable this message type, then resend.",
+	problem(gateway.ToldReplaced):    "No action is needed: its replacement was accepted.",
+	problem(gateway.ToldEmpty):       sendRawBody,
 }
 
 func problem(a gateway.Answer) string { return a.Told().Problem }

@@ -19,7 +19,7 @@ type refusal struct {
 	cause   error // for the log
 }
 
-// Error is for the log: the cause, if there is one.
+// Error implements error. The text is for the log only.
 func (r *refusal) Error() string {
 	if r.cause != nil {
 		return r.problem + ": " + r.cause.Error()
@@ -27,7 +27,7 @@ func (r *refusal) Error() string {
 	return r.problem
 }
 
-// Unwrap gives the cause.
+// Unwrap returns the cause.
 func (r *refusal) Unwrap() error { return r.cause }
 
 func (r *refusal) text() string {
@@ -95,7 +95,7 @@ func answerTo(err error) answer {
 	case errors.As(err, &ours):
 		name, detail, limit = ours.problem, ours.detail, ours.limit
 	case errors.As(err, &fast):
-		name, detail = "rate-exceeded", fmt.Sprintf("More than %s were sent, which are taken of you at most. Nothing was kept. Send the same again under the same id after the time in Retry-After.", fast.Rate)
+		name, detail = "rate-exceeded", fmt.Sprintf("The rate limit of %s was exceeded. Nothing was stored. %s", fast.Rate, retryLater)
 	case errors.Is(err, gateway.ErrCrowded):
 		name = "too-many-at-once"
 	case errors.As(err, &theirs):

@@ -22,9 +22,8 @@ const (
 	maxErrors    = 50        // of errors
 )
 
-// Render makes the body of the answer. It depends on what the receipt says and
-// on nothing else: no time, no random number, so that what was told once can be
-// told again. The receipt's id is made of the rest of it.
+// Render returns the response for a receipt. It is deterministic, with no timestamp or random value, so the same
+// receipt always gives the same bytes. receipt_id is a hash of the rest of the body.
 func Render(r *gateway.Receipt) (gateway.Rendered, error) {
 	told := r.Answer.Told()
 	rendered := gateway.Rendered{Status: told.HTTP, ContentType: receiptJSON}
@@ -165,10 +164,10 @@ func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 		p.Detail = join(p.Detail, gateway.PartialNotice)
 	}
 	if len(r.Items) > 1 {
-		p.Detail = join(p.Detail, "What became of the others stands beside each in interchanges")
+		p.Detail = join(p.Detail, "See interchanges for the outcome of each interchange")
 	}
 	if r.AlertID != uuid.Nil {
-		p.Detail = join(p.Detail, "If you ask us, name alert "+r.AlertID.String())
+		p.Detail = join(p.Detail, "Support reference: "+r.AlertID.String())
 	}
 	return p, nil
 }

@@ -36,15 +36,18 @@ func (h *Handler) stranger(r *http.Request, remote string, refused error) {
 		Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason, Detail: told[reason]},
 	})
 	if err != nil && !errors.As(err, &theirs) {
-		h.log().WarnContext(r.Context(), "a refused sender could not be journalled", "claimed", p.ID, "reason", reason, "error", err)
+		h.log().WarnContext(r.Context(), "journalling a failed authentication failed", "claimed", p.ID, "reason", reason, "error", err)
 	}
 }
 
 // told is what the journal says of each, to our own people.
 var told = map[string]string{
-	proxy.ReasonForged:          "Somebody who is no trusted proxy sent a client certificate in the proxies' header. If it was a proxy, add its address to --trusted-proxies; else somebody tried to pass for this partner.",
-	proxy.ReasonDoubtful:        "The trusted proxy's header does not hold one client certificate; the log says what was wrong with it.",
-	"expired-certificate":       "The sender showed a certificate of this partner that is not valid any more. Add its successor to the partner's certificates.",
-	"certificate-not-yet-valid": "The sender showed a certificate of this partner that is not valid yet.",
-	"certificate-not-for-this":  "The sender showed a certificate of this partner whose key usage does not allow TLS clients.",
+	proxy.ReasonForged: "A client that is not a trusted proxy sent the client certificate header. If it " +
+		"is your proxy, add its address to --trusted-proxies. Otherwise someone tried to impersonate this " +
+		"partner.",
+	proxy.ReasonDoubtful: "The header from the trusted proxy does not contain exactly one client " +
+		"certificate. See the log for details.",
+	"expired-certificate":       "The client certificate has expired. Add its replacement to the partner's certificates.",
+	"certificate-not-yet-valid": "The client certificate is not yet valid.",
+	"certificate-not-for-this":  "The key usage of the client certificate does not allow TLS client authentication.",
 }

@@ -10,8 +10,7 @@ import (
 	"strings"
 )
 
-// certificateIn reads the certificate a proxy wrote into a header; nil if it says
-// that there was none.
+// certificateIn parses the certificate in a proxy's header. It returns nil if the client presented none.
 func certificateIn(value string) (*x509.Certificate, error) {
 	value = strings.TrimSpace(value)
 	switch {
@@ -26,23 +25,21 @@ func certificateIn(value string) (*x509.Certificate, error) {
 	return encodedIn(value)
 }
 
-// itemIn reads Client-Cert of RFC 9440 §2.2: a byte sequence of RFC 8941 §3.3.5
-// with the certificate in DER.
+// itemIn parses Client-Cert (RFC 9440 §2.2): a DER certificate as an RFC 8941 §3.3.5 byte sequence.
 func itemIn(value string) (*x509.Certificate, error) {
 	value, _, _ = strings.Cut(value, ";") // parameters mean nothing here
 	text, ok := strings.CutSuffix(strings.TrimSpace(value)[1:], ":")
 	if !ok {
-		return nil, errors.New("no byte sequence between colons, as RFC 9440 wants it")
+		return nil, errors.New("expected a byte sequence between colons (RFC 9440)")
 	}
 	der, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
-		return nil, errors.New("between the colons is no base64")
+		return nil, errors.New("the byte sequence is not valid base64")
 	}
 	return x509.ParseCertificate(der)
 }
 
-// elementOf reports whether a value is one of X-Forwarded-Client-Cert: keys and
-// values, as Envoy writes them.
+// elementOf reports whether value has the format of Envoy's X-Forwarded-Client-Cert.
 func elementOf(value string) bool {
 	key, _, ok := strings.Cut(value, "=")
 	if !ok {
@@ -55,15 +52,14 @@ func elementOf(value string) bool {
 	return false
 }
 
-// elementIn reads the one element of X-Forwarded-Client-Cert: key=value pairs
-// with ; between them, values in quotes where they hold , ; or =. A second
-// element is what the client had sent itself, or another proxy's hearsay.
+// elementIn parses X-Forwarded-Client-Cert: key=value pairs separated by semicolons, with optional quoting. It allows
+// only one element, because a second could come from the client or an untrusted proxy.
 func elementIn(value string) (*x509.Certificate, error) {
 	cert, found := "", false
 	for rest := value; rest != ""; {
 		key, after, ok := strings.Cut(rest, "=")
 		if !ok {
-			return nil, errors.New("a key without a value")
+			return nil, errors.New("key without a value")
 		}
 		text, end, err := quoted(after)
 		if err != nil {
@@ -71,7 +67,7 @@ func elementIn(value string) (*x509.Certificate, error) {
 		}
 		if strings.EqualFold(strings.TrimSpace(key), "Cert") {
 			if found {
-				return nil, errors.New("the key Cert stands twice")
+				return nil, errors.New("duplicate Cert key")
 			}
 			cert, found = text, true
 		}
@@ -79,11 +75,13 @@ func elementIn(value string) (*x509.Certificate, error) {
 		case end == "" || end[0] == ';':
 			rest = strings.TrimPrefix(end, ";")
 		default:
-			return nil, errors.New("more than one element: let the proxy replace what its clients send (in Envoy forward_client_cert_details: SANITIZE_SET)")
+			return nil, errors.New("more than one element; configure the proxy to overwrite the client's header " +
+				"(Envoy: forward_client_cert_details: SANITIZE_SET)")
 		}
 	}
 	if !found {
-		return nil, errors.New("no Cert in it: let the proxy send the certificate itself (in Envoy set_current_client_cert_details: {cert: true})")
+		return nil, errors.New("no Cert key; configure the proxy to send the certificate (Envoy: " +
+			"set_current_client_cert_details: {cert: true})")
 	}
 	return encodedIn(cert)
 }
@@ -105,18 +103,17 @@ func quoted(s string) (value, rest string, err error) {
 		case s[i] == '"':
 			rest = s[i+1:]
 			if rest != "" && rest[0] != ';' && rest[0] != ',' {
-				return "", "", errors.New("text behind a closing quote")
+				return "", "", errors.New("unexpected text after a closing quote")
 			}
 			return b.String(), rest, nil
 		default:
 			b.WriteByte(s[i])
 		}
 	}
-	return "", "", errors.New("a quote that is not closed")
+	return "", "", errors.New("unterminated quote")
 }
 
-// encodedIn reads PEM, percent-encoded or with blanks for its line breaks, or DER
-// in base64.
+// encodedIn parses base64 DER, or PEM that is percent-encoded or has spaces in place of line breaks.
 func encodedIn(value string) (*x509.Certificate, error) {
 	// Not QueryUnescape: nginx and AWS leave the + of base64 as it is.
 	text, err := url.PathUnescape(value)
@@ -128,10 +125,10 @@ func encodedIn(value string) (*x509.Certificate, error) {
 	if isPEM {
 		inner, behind, ok := strings.Cut(body, end)
 		if !ok {
-			return nil, errors.New("PEM without its end")
+			return nil, errors.New("PEM has no END line")
 		}
 		if strings.Contains(behind, begin) {
-			return nil, errors.New("more than one certificate; let the proxy send its client's alone")
+			return nil, errors.New("more than one certificate; configure the proxy to send only the client's")
 		}
 		body = inner
 	} else {
@@ -139,7 +136,7 @@ func encodedIn(value string) (*x509.Certificate, error) {
 	}
 	der, err := base64.StdEncoding.DecodeString(string(bytes.Join(bytes.Fields([]byte(body)), nil)))
 	if err != nil {
-		return nil, errors.New("neither PEM nor DER in base64")
+		return nil, errors.New("neither PEM nor base64-encoded DER")
 	}
 	return x509.ParseCertificate(der)
 }

@@ -1,14 +1,11 @@
-// Package proxy says who is at the other end of a request: the address it came
-// from and the client certificate that was proved there, whether the gateway
-// ended TLS itself or a proxy before it did.
+// Package proxy determines the address and TLS client certificate of a request's client, whether TLS ends at the
+// gateway or at a reverse proxy.
 //
-// A proxy is believed by rule alone: if its address is in Rule.Trusted. It tells
-// the certificate of its client in a header that Rule.Header names, in any of the
-// forms that proxies write (RFC 9440, Envoy's X-Forwarded-Client-Cert, escaped
-// PEM, base64), and the address in X-Forwarded-For. The same header from anybody
-// else is a forgery, and the request one to refuse.
+// A proxy is trusted only if its address is in Rule.Trusted. It passes the client's address in X-Forwarded-For, and
+// the certificate in the header named by Rule.Header, as RFC 9440, Envoy's X-Forwarded-Client-Cert, escaped PEM or
+// base64. That header from any other peer is treated as forged.
 //
-// It does not say whose certificate it is, nor whether it holds: partners does.
+// Package partners maps the certificate to a partner and validates it.
 package proxy
 
 import (
@@ -21,27 +18,27 @@ import (
 	"strings"
 )
 
-// Rule says which proxies are believed. The zero Rule believes none.
+// Rule lists the trusted proxies. The zero Rule trusts none.
 type Rule struct {
-	Trusted []netip.Prefix // where proxies connect from
-	Header  string         // that a proxy writes its client's certificate into; "" is none
+	Trusted []netip.Prefix // addresses of the proxies
+	Header  string         // header that carries the client certificate; empty for none
 }
 
-// Client is who is at the other end.
+// Client is the originator of a request.
 type Client struct {
 	Address     string            // without port
-	Certificate *x509.Certificate // nil if none was shown; that its key is there has been proved
-	Proxy       string            // address of the proxy that told so; "" if there is none
+	Certificate *x509.Certificate // nil if none was presented; TLS has proved possession of its key
+	Proxy       string            // address of the proxy that forwarded the request, if any
 }
 
-// Why a request is not believed; errors.Is finds them.
+// Errors of Rule.Of, for use with errors.Is.
 var (
-	ErrForged   = errors.New("a client certificate stands in a header that no trusted proxy sent")
-	ErrDoubtful = errors.New("the proxy's header does not name one certificate")
+	ErrForged   = errors.New("client certificate header from an untrusted peer")
+	ErrDoubtful = errors.New("the proxy's header does not contain exactly one certificate")
 )
 
-// Of says who sent r. Where the error is not nil the request is to be refused;
-// the address is told all the same, and no certificate.
+// Of returns the client of r. With an error, the request should be rejected; the Client then has an address but no
+// certificate.
 func (rule Rule) Of(r *http.Request) (Client, error) {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	c := Client{Address: r.RemoteAddr}
@@ -61,15 +58,15 @@ func (rule Rule) Of(r *http.Request) (Client, error) {
 		}
 		return c, nil
 	}
-	// What the proxy shows on its own connection is the proxy's.
+	// A certificate on this connection would be the proxy's, so it is ignored.
 	c.Proxy, c.Address = c.Address, rule.behind(c.Address, r.Header.Values("X-Forwarded-For"))
 	switch len(told) {
 	case 0:
 		return c, nil
 	case 1:
 	default:
-		// The proxy added its own to what its client had sent.
-		return c, fmt.Errorf("%w: %s stands %d times; have the proxy replace what its clients send", ErrDoubtful, rule.Header, len(told))
+		// The proxy appended to a header that the client sent.
+		return c, fmt.Errorf("%w: %s occurs %d times; configure the proxy to overwrite the client's header", ErrDoubtful, rule.Header, len(told))
 	}
 	if c.Certificate, err = certificateIn(told[0]); err != nil {
 		return c, fmt.Errorf("%w: %s from %s: %w", ErrDoubtful, rule.Header, c.Proxy, err)
@@ -82,8 +79,7 @@ func (rule Rule) trusts(a netip.Addr) bool {
 	return slices.ContainsFunc(rule.Trusted, func(p netip.Prefix) bool { return p.Contains(a) })
 }
 
-// behind is the address that the trusted proxies tell: the last one in the list
-// that is none of theirs, since everything before it is hearsay.
+// behind returns the last address in X-Forwarded-For that is not a trusted proxy. Earlier entries can be forged.
 func (rule Rule) behind(proxy string, forwarded []string) string {
 	list := strings.Split(strings.Join(forwarded, ","), ",")
 	for _, text := range slices.Backward(list) {
@@ -98,9 +94,9 @@ func (rule Rule) behind(proxy string, forwarded []string) string {
 	return proxy
 }
 
-// address reads what X-Forwarded-For holds.
+// address parses an X-Forwarded-For entry.
 //
-// QUIRK: some proxies add the port, which the field has no place for.
+// QUIRK: some proxies append a port.
 func address(text string) (netip.Addr, error) {
 	if a, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
 		return a.WithZone(""), nil
@@ -109,8 +105,8 @@ func address(text string) (netip.Addr, error) {
 	return a.Addr(), err
 }
 
-// ParseTrusted reads addresses and networks like 10.0.0.0/8. Every address there
-// is cannot be trusted: the header would be anybody's to write.
+// ParseTrusted parses IP addresses and CIDR networks such as 10.0.0.0/8. It rejects a /0 network, which would let
+// anyone forge the header.
 func ParseTrusted(list []string) ([]netip.Prefix, error) {
 	var trusted []netip.Prefix
 	for _, text := range list {
@@ -120,14 +116,14 @@ func ParseTrusted(list []string) ([]netip.Prefix, error) {
 			a = a.Unmap()
 			p, err = netip.PrefixFrom(a, a.BitLen()), nil
 		}
-		if err == nil && p.Addr().Is4In6() && p.Bits() >= 96 { // what it is held against is unmapped
+		if err == nil && p.Addr().Is4In6() && p.Bits() >= 96 { // peer addresses are unmapped before comparison
 			p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-96)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%q is no address and no network: write 10.0.0.7 or 10.0.0.0/24", text)
+			return nil, fmt.Errorf("invalid address or network %q; expected a value such as 10.0.0.7 or 10.0.0.0/24", text)
 		}
 		if p.Bits() == 0 {
-			return nil, fmt.Errorf("%s trusts everybody to say who they are: name the proxies' own addresses", text)
+			return nil, fmt.Errorf("%s would trust every client; list the addresses of your proxies instead", text)
 		}
 		trusted = append(trusted, p.Masked())
 	}

@@ -16,9 +16,9 @@ const (
 	smallBody      = 64 << 10
 )
 
-// Send writes an answer whose header is set but for its length. Its error says that
-// it did not reach the network. Who is told to come again is told when, each at
-// another time, unless the header says it.
+// Send writes and flushes a response, adding Content-Length. For 409 and 503 it adds a randomised Retry-After unless
+// one is set, so that senders do not retry together. An error means that the response was not written to the
+// connection.
 func Send(w http.ResponseWriter, status int, body []byte) error {
 	header := w.Header()
 	if status != http.StatusNoContent {
@@ -44,30 +44,28 @@ func Send(w http.ResponseWriter, status int, body []byte) error {
 	if err := control.Flush(); err != nil {
 		return err
 	}
-	// It would stand over the next request of the connection.
+	// Clear the deadline, which would otherwise apply to the next request on the connection.
 	return control.SetWriteDeadline(time.Time{})
 }
 
-// LeaveUnread bounds what net/http does with a body that nobody read: what is small it
-// reads, so that the connection can be used again. broken: it did not come as it was
-// announced.
+// LeaveUnread prepares to respond without reading the body. net/http may drain a small body for a short time to reuse
+// the connection; otherwise the connection is closed. broken means that reading the body has already failed.
 func LeaveUnread(w http.ResponseWriter, r *http.Request, broken bool) {
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(unreadPatience)) // the connection is gone, which the answer will find
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(unreadPatience)) // a closed connection fails the response instead
 	if broken || r.ContentLength < 0 || r.ContentLength > smallBody {
 		w.Header().Set("Connection", "close")
 	}
 }
 
-// Linger waits, when a refusal was sent, for a sender that is still sending. Closed at
-// once, with its bytes unread, the connection would be reset, and the answer lost before
-// it was read: net/http sees to that only for those who meant to keep the connection.
+// Linger discards input for a short time after an early error response. Closing a connection with unread data would
+// reset it, and the sender could lose the response. net/http lingers only for keep-alive requests.
 func Linger(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("Expect") != "" {
-		return // it waits for us
+		return // the sender is waiting for 100 Continue
 	}
 	until := time.Now().Add(lingerTime)
-	_ = http.NewResponseController(w).SetReadDeadline(until) // the connection is gone
+	_ = http.NewResponseController(w).SetReadDeadline(until) // fails only if the connection is closed
 	if _, err := io.CopyN(io.Discard, r.Body, lingerBytes); err == nil {
-		time.Sleep(time.Until(until)) // it is held up by its own window, and may look up
+		time.Sleep(time.Until(until)) // flow control blocks the sender, which gives it time to read the response
 	}
 }

@@ -1,7 +1,6 @@
-// Package wire reads the bodies of requests at a pace, and writes answers to senders
-// that may be slow or gone: what every transport over HTTP has to do alike.
-//
-// It knows nothing of what is sent.
+// Package wire provides the HTTP plumbing that the transports share: reading request bodies with size and throughput
+// limits, decompressing them, and writing responses to slow or disconnected clients. It does not interpret the
+// content.
 package wire
 
 import (
@@ -16,48 +15,46 @@ import (
 	"time"
 )
 
-// DefaultPace is within which each 32 KiB of a body have to arrive.
+// DefaultPace is the default timeout for each PaceBytes of a body.
 const DefaultPace = 30 * time.Second
 
 // PaceBytes is the block size to which the pace applies.
 const PaceBytes = 32 << 10
 
-// What is wrong with a body, as errors.Is finds it.
+// Errors of Body.Read, for use with errors.Is.
 var (
-	ErrSlow       = errors.New("the body does not come at its pace")
-	ErrIncomplete = errors.New("the body ended before its announced end")
-	ErrLarge      = errors.New("the body is larger than its limit")
+	ErrSlow       = errors.New("timed out reading the body")
+	ErrIncomplete = errors.New("the body is incomplete")
+	ErrLarge      = errors.New("the body exceeds the size limit")
 )
 
-// Body reads a body as it comes from the network. A sender has to keep the pace: a
-// deadline stands over every 32 KiB, not over the whole, which may be large, nor over
-// each read, which may bring one byte.
+// Body reads a request body and enforces a minimum throughput. The timeout applies to each 32 KiB: one for the whole
+// body would break large uploads, and one per read would let a client trickle single bytes.
 type Body struct {
 	From   io.Reader
-	Limit  int64         // bytes; more are ErrLarge
-	Pace   time.Duration // 0 is DefaultPace
-	Hashes []hash.Hash   // of the bytes as they come
-	// Whole has one deadline stand over all that is read, until Paced: of who is not
-	// known yet.
+	Limit  int64         // size in bytes beyond which Read returns ErrLarge
+	Pace   time.Duration // timeout for each PaceBytes; NewBody defaults it to DefaultPace
+	Hashes []hash.Hash   // receive the bytes as they are read
+	// Whole applies a single timeout to everything read until Paced is called. It is for unidentified clients.
 	Whole bool
-	// Steady has what comes behind the first two deadlines come at four times the pace on
-	// average, and so all of it end: of who is not proved yet.
+	// Steady also requires, after a grace period of two timeouts, an average throughput of four times the minimum. It
+	// is for unauthenticated clients.
 	Steady bool
 	// BestEffort reads on without deadlines if the connection does not support them.
 	BestEffort bool
 
 	control *http.ResponseController
 	read    int64
-	due     int64     // byte at which the next deadline is set
-	began   time.Time // when the pace began, with the byte
+	due     int64     // offset at which the deadline is next extended
+	began   time.Time // start of pacing, at offset from
 	from    int64
 
 	mu    sync.Mutex
-	cut   error // why it is not read on
-	ended bool  // the connection's deadline is not this body's any more
+	cut   error // set by Cut
+	ended bool  // the connection's deadline no longer belongs to this body
 }
 
-// NewBody is the body of a request.
+// NewBody returns a Body for r. A pace of 0 selects DefaultPace.
 func NewBody(w http.ResponseWriter, r *http.Request, limit int64, pace time.Duration) *Body {
 	if pace == 0 {
 		pace = DefaultPace
@@ -65,13 +62,13 @@ func NewBody(w http.ResponseWriter, r *http.Request, limit int64, pace time.Dura
 	return &Body{From: r.Body, Limit: limit, Pace: pace, control: http.NewResponseController(w)}
 }
 
-// Size is how many bytes were read so far.
+// Size returns the number of bytes read so far.
 func (b *Body) Size() int64 { return b.read }
 
-// steadily is how many times the pace a steady body comes at.
+// steadily is the throughput that Steady requires, as a multiple of the minimum.
 const steadily = 4
 
-// deadline is when what comes from now on has to have come.
+// deadline returns the time by which the next block must arrive.
 func (b *Body) deadline(now time.Time) time.Time {
 	if b.began.IsZero() {
 		b.began, b.from = now, b.read
@@ -87,7 +84,7 @@ func (b *Body) deadline(now time.Time) time.Time {
 	return next
 }
 
-// Cut ends the reading with err: at once where it is waited for more.
+// Cut makes reading fail with err, and interrupts a blocked Read. It may be called from any goroutine.
 func (b *Body) Cut(err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -95,7 +92,7 @@ func (b *Body) Cut(err error) {
 		return
 	}
 	b.cut = err
-	_ = b.control.SetReadDeadline(time.Unix(1, 0)) // the connection is gone, and with it who is waited for
+	_ = b.control.SetReadDeadline(time.Unix(1, 0)) // fails only if the connection is already closed
 }
 
 // extend sets the next deadline, unless the reading was cut.
@@ -146,21 +143,20 @@ func (b *Body) Read(p []byte) (int, error) {
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		return n, fmt.Errorf("%w: %w", ErrSlow, err)
 	}
-	// Whatever else net/http says of a body is the sender's or the network's.
+	// Any other error from net/http is caused by the client or the network.
 	return n, fmt.Errorf("%w, after %d bytes: %w", ErrIncomplete, b.read, err)
 }
 
-// Paced gives what comes from now on a pace of its own.
+// Paced ends the effect of Whole and starts pacing from the current offset.
 func (b *Body) Paced() { b.Whole, b.due, b.began = false, b.read, time.Time{} }
 
-// Release takes the deadline away, which would else end the request's context while
-// the delivery is being received.
+// Release clears the read deadline, which would otherwise cancel the request's context during processing.
 func (b *Body) Release() {
 	b.end()
-	_ = b.control.SetReadDeadline(time.Time{}) // the connection is gone, which the answer will find
+	_ = b.control.SetReadDeadline(time.Time{}) // a closed connection fails the response instead
 }
 
-// end tells that nothing is waited for any more: a late Cut finds nothing to end.
+// end marks reading as finished, so that a late Cut has no effect.
 func (b *Body) end() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

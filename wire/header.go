@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// readingFields are the fields of a request that one needs to read its body again, or to
-// tell who sent it with what, the most needed first. No credentials are among them.
+// readingFields are the request headers needed to decode a body or identify the sending software, most important
+// first. They include no credentials.
 var readingFields = []string{
 	"MIME-Version", "Content-Type", "Content-Transfer-Encoding", "Content-Disposition", "Content-Description", "Content-ID",
 	"Message-ID", "AS2-From", "AS2-To", "AS2-Version", "AS2-Product", "EDIINT-Features",
@@ -17,16 +17,15 @@ var readingFields = []string{
 // maxReadingHeader bounds a ReadingHeader, in bytes.
 const maxReadingHeader = 4 << 10
 
-// ReadingHeader gives a request's header as that of a MIME entity (RFC 2045), with the
-// empty line behind it: before the body it makes a message that tools for mail and S/MIME
-// read. It has the fields about the body and of AS2, each once, and is bounded: a field
-// that does not fit is left out.
+// ReadingHeader formats the content and AS2 headers of a request as a MIME header (RFC 2045), including the final
+// blank line. Followed by the body, it forms a message that mail and S/MIME tools can read. Each field appears once,
+// and fields beyond the size limit are omitted.
 func ReadingHeader(h http.Header) []byte {
 	var b strings.Builder
 	for _, name := range readingFields {
 		v := h.Get(name)
 		if v == "" && name == "MIME-Version" {
-			v = "1.0" // what has a Content-Type is read by it: AS2 over HTTP leaves the field out
+			v = "1.0" // AS2 senders often omit it, but MIME tools need it
 		}
 		if v != "" && b.Len()+len(name)+len(v)+6 <= maxReadingHeader {
 			b.WriteString(name + ": " + oneLine.Replace(v) + "\r\n")
@@ -35,5 +34,5 @@ func ReadingHeader(h http.Header) []byte {
 	return []byte(b.String() + "\r\n")
 }
 
-// oneLine keeps a value from being more than a line.
+// oneLine prevents header injection.
 var oneLine = strings.NewReplacer("\r", " ", "\n", " ", "\x00", " ")

@@ -7,20 +7,20 @@ import (
 	"io"
 )
 
-// What is wrong with something compressed, as errors.Is finds it.
+// Errors of Unzip.Read, for use with errors.Is.
 var (
-	ErrNotGzip = errors.New("it is not gzip, or was cut")
-	ErrRatio   = errors.New("it decompresses to too many times its size")
+	ErrNotGzip = errors.New("invalid or truncated gzip data")
+	ErrRatio   = errors.New("compression ratio exceeds the limit")
 )
 
-// freeRatio are the decompressed bytes for which no ratio is asked.
+// freeRatio is the output, in bytes, that is exempt from the ratio limit.
 const freeRatio = 16 << 20
 
-// Unzip decompresses gzip (RFC 1952) as it comes, and stops where too few bytes become too
-// many. Errors of what it reads from are given as they are.
+// Unzip decompresses a gzip stream (RFC 1952) and stops if the compression ratio is too high. Errors of From are
+// returned unchanged.
 type Unzip struct {
 	From  io.Reader
-	Ratio int64 // decompressed bytes for each compressed one, beyond the first 16 MiB
+	Ratio int64 // largest ratio of output to input after the first 16 MiB of output
 
 	zip    *gzip.Reader
 	read   int64 // compressed
@@ -28,7 +28,7 @@ type Unzip struct {
 	failed error // of From
 }
 
-// Size is how many compressed bytes were read so far.
+// Size returns the number of compressed bytes read so far.
 func (u *Unzip) Size() int64 { return u.read }
 
 // Read implements io.Reader.
@@ -58,7 +58,7 @@ func (u *Unzip) broken(err error) error {
 	return fmt.Errorf("%w: %w", ErrNotGzip, err)
 }
 
-// compressed is what an Unzip reads from.
+// compressed counts the input of an Unzip and records its errors.
 type compressed Unzip
 
 // Read implements io.Reader.
