@@ -33,7 +33,7 @@ func TestBoundsOfMIME(t *testing.T) {
 		message Composed
 		says    string
 	}{
-		{"layers", deep, "more than 8 layers of MIME"},
+		{"layers", deep, "more than 8 nested MIME layers"},
 		{"parts", mixed(slices.Repeat([]Composed{edifact}, maxAttachments+1)...), "more than 100 parts"},
 		{"entities", mixed(slices.Repeat([]Composed{hundred}, 20)...), "more than 1000 MIME entities"},
 	} {

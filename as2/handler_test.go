@@ -306,10 +306,10 @@ func TestServe(t *testing.T) {
 		}
 	})
 	t.Run("an address that the partner may not name is not used: the MDN is in the response, and says so", func(t *testing.T) {
-		for _, address := range []string{"http://169.254.169.254/latest", "file:///etc/passwd", "https://user:secret@as2.talquist.example/mdn"} {
+		for _, address := range []string{"http://127.0.0.1:1/mdn", "file:///mdn", "https://user:secret@as2.talquist.example/mdn"} {
 			in := newIngress(t, unsigned, func(p *partners.Partner) { p.AS2.MDNHosts = []string{"as2.talquist.example"} })
 			a := in.send(edifact, "Receipt-Delivery-Option: "+address)
-			if a.says() != "200 processed" || in.got[0].Elsewhere != nil || !strings.Contains(a.report.Text, "ask us to") || !strings.Contains(in.logged(), "the address for the MDN") {
+			if a.says() != "200 processed" || in.got[0].Elsewhere != nil || !strings.Contains(a.report.Text, "Receipt-Delivery-Option") || !strings.Contains(in.logged(), "the asynchronous MDN URL") {
 				t.Errorf("%s: got %s, %+v, %s", address, a.says(), in.got[0].Elsewhere, in.logged())
 			}
 		}
@@ -425,7 +425,7 @@ func TestNotify(t *testing.T) {
 	})
 	t.Run("one that nobody waits for is logged", func(t *testing.T) {
 		in := newIngress(t)
-		if a := in.send(c); a.status != http.StatusOK || !strings.Contains(in.logged(), "nobody waits for") {
+		if a := in.send(c); a.status != http.StatusOK || !strings.Contains(in.logged(), "unexpected MDN") {
 			t.Errorf("got %d, %s", a.status, in.logged())
 		}
 	})

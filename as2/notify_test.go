@@ -110,16 +110,16 @@ func TestNotifications(t *testing.T) {
 		}, ErrShut, "decryption-failed", false},
 		"the check of another content is final": {func(MIC) MDN {
 			return MDN{Original: ours, Disposition: processed, MIC: MIC{make([]byte, 32), "sha256"}}
-		}, outbox.ErrFinal, "it arrived as something else", false},
-		"a right one that is not signed proves nothing": {func(c MIC) MDN { return MDN{Original: ours, Disposition: processed, MIC: c} }, ErrUnproven, "it is not signed", true},
+		}, outbox.ErrFinal, "MIC mismatch", false},
+		"a right one that is not signed proves nothing": {func(c MIC) MDN { return MDN{Original: ours, Disposition: processed, MIC: c} }, ErrUnproven, "is not signed", true},
 		"a negative one that is not signed ends nothing": {func(MIC) MDN {
 			return MDN{Original: ours, Disposition: Disposition{"processed", "error: authentication-failed"}}
-		}, ErrUnproven, "it is not signed", true},
+		}, ErrUnproven, "is not signed", true},
 		"one without a check proves nothing":              {func(MIC) MDN { return MDN{Original: ours, Disposition: processed} }, ErrUnproven, "no Received-content-MIC", false},
-		"one of a message that is not ours is waited for": {func(c MIC) MDN { return MDN{Original: "<x@edigw>", Disposition: processed, MIC: c} }, errNone, "nobody waits for", false},
+		"one of a message that is not ours is waited for": {func(c MIC) MDN { return MDN{Original: "<x@edigw>", Disposition: processed, MIC: c} }, errNone, "unexpected MDN", false},
 		"nor is one of another message of ours": {func(c MIC) MDN {
 			return MDN{Original: "<01980000-0000-7000-8000-000000000002@edigw>", Disposition: processed, MIC: c}
-		}, errNone, "nobody waits for", false},
+		}, errNone, "unexpected MDN", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a, p, settled, mic := awaiting(t)

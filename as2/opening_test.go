@@ -360,7 +360,7 @@ func TestOpenRefuses(t *testing.T) {
 		{"a partner without certificates", rules(func(p *partners.Partner) { p.Certificates = nil }), signed(all.partner), authenticationFailed, nil},
 		{"a certificate for another purpose", rules(func(p *partners.Partner) { p.Certificates[0].Purposes = []string{partners.AS2Encrypt} }), signed(all.partner), authenticationFailed, nil},
 		{"a certificate that has ended", rules(), signed(all.ended), authenticationFailed, nil},
-		{"a certificate that has ended, by permission", rules(expired), signed(all.ended), "ok", []string{`signed with the certificate "old", which has ended`}},
+		{"a certificate that has ended, by permission", rules(expired), signed(all.ended), "ok", []string{`signed with expired certificate "old"`}},
 		{"a certificate that is not used yet", rules(func(p *partners.Partner) { p.Certificates[0].From = noon.Add(time.Hour) }), signed(all.partner), authenticationFailed, nil},
 		{"another certificate of the same key", rules(), signed(all.renewed), authenticationFailed, nil},
 		{"another certificate of the same key, which is what is pinned", rules(func(p *partners.Partner) { p.Certificates[0].PinsKey = true }), signed(all.renewed), "ok", nil},

@@ -149,7 +149,7 @@ func TestRefuse(t *testing.T) {
 		if a := in.send(c, signedMDN); a.status != http.StatusServiceUnavailable || a.header.Get("Retry-After") == "" || len(a.body) != 0 || len(in.got) != 0 {
 			t.Errorf("got %d %s, and %d were received", a.status, a.body, len(in.got))
 		}
-		if want := "has no key for as2_decrypt that holds now; `edigw keys create` makes one"; !strings.Contains(in.logged(), want) {
+		if want := "has no valid as2_decrypt key; create one with `edigw keys create`"; !strings.Contains(in.logged(), want) {
 			t.Errorf("%q is not in\n%s", want, in.logged())
 		}
 		in.Keys = of

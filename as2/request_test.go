@@ -136,13 +136,13 @@ func TestWanted(t *testing.T) {
 			"https://[2001:db8::2]/x":                      "has a host that is not in the partner's mdn_hosts",
 			"https://as2.talquist.example:5432/":           "has a host that is not in the partner's mdn_hosts",
 			"https://mdn.talquist.example/x":               "has a host that is not in the partner's mdn_hosts",
-			"http://169.254.169.254/latest":                "has a host that is not in the partner's mdn_hosts",
+			"http://127.0.0.1:1/mdn":                       "has a host that is not in the partner's mdn_hosts",
 			"https://as2.talquist.example.evil.example/":   "has a host that is not in the partner's mdn_hosts",
 			"https://user:secret@as2.talquist.example/mdn": "must not contain credentials",
-			"file:///etc/passwd":                           "must use http or https",
-			"mailto:edi@talquist.example":                  "must use http or https",
-			"https://[::1":                                 "is invalid",
-			"https://as2.talquist.example/\xff":            "is invalid",
+			"file:///mdn":                       "must use http or https",
+			"mailto:edi@talquist.example":       "must use http or https",
+			"https://[::1":                      "is invalid",
+			"https://as2.talquist.example/\xff": "is invalid",
 		} {
 			if _, got := (Wanted{Async: address}).asyncURL(hosts); got != why {
 				t.Errorf("%s: got %q, want %q", address, got, why)

@@ -75,10 +75,10 @@ func TestWhatCannotBeDecryptedGetsOneAnswer(t *testing.T) {
 		{"garbage where MIME should be", seal(garbage, cms.AES128CBC, 0), nil, "neither a MIME entity"},
 		{"garbage where MIME should be, GCM", seal(garbage, cms.AES128GCM, 0), nil, "neither a MIME entity"},
 		{"half of a MIME entity", seal(good[:len(good)/2], cms.AES128CBC, 0), nil, "unexpected-processing-error"},
-		{"a header alone", seal([]byte("Content-Type: multipart/signed; boundary=x\r\n\r\n"), cms.AES128CBC, 0), nil, "told apart"},
+		{"a header alone", seal([]byte("Content-Type: multipart/signed; boundary=x\r\n\r\n"), cms.AES128CBC, 0), nil, "boundary"},
 		{"CMS of no kind inside", seal([]byte("Content-Type: application/pkcs7-mime\r\n\r\n0\x03\x02\x01\x01"), cms.AES128CBC, 0), nil, "could not be decrypted"},
 		{"nothing inside", seal(nil, cms.AES128CBC, 0), nil, "neither a MIME entity"},
-		{"what has to be signed is not", seal(edifact.bytes(), cms.AES128CBC, 0), nil, "has to be"},
+		{"what has to be signed is not", seal(edifact.bytes(), cms.AES128CBC, 0), nil, "must be signed"},
 	}
 	for what, fields := range map[string][]string{"a signed MDN": {signedMDN}, "an unsigned MDN": nil, "no MDN": {"Disposition-Notification-To: -"}} {
 		t.Run("asked for "+what, func(t *testing.T) {

@@ -267,7 +267,7 @@ func TestWithoutOurKey(t *testing.T) {
 		}
 	})
 	t.Run("the log says which key is missing, and how it is made", func(t *testing.T) {
-		if !strings.Contains(r.logged(), "organisation nordhafen has no key for as4_decrypt that holds now; `edigw keys create` makes one") {
+		if !strings.Contains(r.logged(), "organisation nordhafen has no valid as4_decrypt key; create one with `edigw keys create`") {
 			t.Error(r.logged())
 		}
 	})

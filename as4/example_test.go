@@ -19,6 +19,7 @@ import (
 func Example() {
 	pmode := partners.AS4DefaultsOf("edelivery-1.15")
 	pmode.Unsigned, pmode.Unencrypted = partners.AS4Accept, partners.AS4Accept
+	pmode.From.Role, pmode.To.Role, pmode.MPC, pmode.Agreement = "", "", "", "" // not restricted
 	supplier := &partners.Partner{ID: "supplier", Active: true, AS4: &partners.AS4{AS4Spec: pmode}}
 
 	server := httptest.NewServer(&as4.Handler{

@@ -61,7 +61,7 @@ func TestWhatIsToldOverAS4(t *testing.T) {
 		r := newRig(t, "")
 		send(r, "m1", good)
 		a := send(r, "m2", interchange("REF1", "R-9", "900.00"))
-		if a.codes() != as4.OtherError || !strings.Contains(a.Signal.Errors[0].Detail, "alert") || bytes.Contains(a.body, []byte("R-1")) || r.posted() != 1 {
+		if a.codes() != as4.OtherError || !strings.Contains(a.Signal.Errors[0].Detail, "Support reference: ") || bytes.Contains(a.body, []byte("R-1")) || r.posted() != 1 {
 			t.Errorf("%s\n%s", a.codes(), a.body)
 		}
 	})

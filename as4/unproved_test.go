@@ -59,7 +59,7 @@ func TestUnproved(t *testing.T) {
 		}
 		r.received(r.compose(message("m1"), gzipped(interchange("REF1", "R-1", "1.00"))))
 		c := r.compose(message("m2"), gzipped(interchange("REF2", "R-2", "1.00")))
-		if a := r.post(c.ContentType, r.wireOf(c)); a.status != 503 || a.told() != "EBMS:0202, fault Receiver" || !strings.Contains(a.body, "more messages than 1/h") {
+		if a := r.post(c.ContentType, r.wireOf(c)); a.status != 503 || a.told() != "EBMS:0202, fault Receiver" || !strings.Contains(a.body, "rate limit of 1/h") {
 			t.Errorf("who is proved is told the rate: %d\n%s", a.status, a.body)
 		}
 		a := r.send(c) // in chunks, and so refused before its signature is looked at: no figures

@@ -94,12 +94,12 @@ func TestReceiveFails(t *testing.T) {
 		outcome string
 	}{
 		{"the first copy is still running", nil, fmt.Errorf("receive: %w", gateway.ErrBusy), 409, "in-progress", "Retry-After", "busy"},
-		{"the sender is not allowed", nil, &gateway.Rejection{Answer: gateway.ToldSenderNotAllowed, Reason: "sender-not-allowed", Detail: "4012345000009 is nobody's"}, 403, "sender-not-allowed", "4012345000009 is nobody's. The sender", "refused"},
+		{"the sender is not allowed", nil, &gateway.Rejection{Answer: gateway.ToldSenderNotAllowed, Reason: "sender-not-allowed", Detail: "4012345000009 is nobody's"}, 403, "sender-not-allowed", "4012345000009 is nobody's. The interchange sender", "refused"},
 		{"a rejection that is wrapped", nil, fmt.Errorf("split: %w", &gateway.Rejection{Answer: gateway.ToldUnsupported, Reason: "type"}), 422, "unsupported", "Ask us", "refused"},
-		{"a rejection without an answer", nil, &gateway.Rejection{Reason: "odd", Detail: "password"}, 503, "unavailable", "Nothing was kept", "refused"},
-		{"the database is away", nil, secret, 503, "unavailable", "Nothing was kept", "failed"},
-		{"no receipt", nil, nil, 503, "unavailable", "Nothing was kept", "failed"},
-		{"a receipt without an answer", &gateway.Receipt{}, nil, 503, "unavailable", "Nothing was kept", "failed"},
+		{"a rejection without an answer", nil, &gateway.Rejection{Reason: "odd", Detail: "password"}, 503, "unavailable", "Nothing was stored", "refused"},
+		{"the database is away", nil, secret, 503, "unavailable", "Nothing was stored", "failed"},
+		{"no receipt", nil, nil, 503, "unavailable", "Nothing was stored", "failed"},
+		{"a receipt without an answer", &gateway.Receipt{}, nil, 503, "unavailable", "Nothing was stored", "failed"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := serve(t, func(in *ingress) {

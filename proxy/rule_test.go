@@ -171,12 +171,12 @@ func TestOf(t *testing.T) {
 
 func TestParseTrusted(t *testing.T) {
 	for text, want := range map[string]string{
-		"10.0.0":            `"10.0.0" is no address and no network: write 10.0.0.7 or 10.0.0.0/24`,
-		"proxy":             `"proxy" is no address and no network: write 10.0.0.7 or 10.0.0.0/24`,
-		"":                  `"" is no address and no network: write 10.0.0.7 or 10.0.0.0/24`,
-		"0.0.0.0/0":         "0.0.0.0/0 trusts everybody to say who they are: name the proxies' own addresses",
-		"::ffff:0.0.0.0/96": "::ffff:0.0.0.0/96 trusts everybody to say who they are: name the proxies' own addresses",
-		"::/0":              "::/0 trusts everybody to say who they are: name the proxies' own addresses",
+		"10.0.0":            `invalid address or network "10.0.0"; expected a value such as 10.0.0.7 or 10.0.0.0/24`,
+		"proxy":             `invalid address or network "proxy"; expected a value such as 10.0.0.7 or 10.0.0.0/24`,
+		"":                  `invalid address or network ""; expected a value such as 10.0.0.7 or 10.0.0.0/24`,
+		"0.0.0.0/0":         "0.0.0.0/0 would trust every client; list the addresses of your proxies instead",
+		"::ffff:0.0.0.0/96": "::ffff:0.0.0.0/96 would trust every client; list the addresses of your proxies instead",
+		"::/0":              "::/0 would trust every client; list the addresses of your proxies instead",
 	} {
 		if _, err := proxy.ParseTrusted([]string{"10.0.0.1", text}); err == nil || err.Error() != want {
 			t.Errorf("%q: got %v", text, err)

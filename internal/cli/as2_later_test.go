@@ -80,15 +80,15 @@ as2: {names: [NORTH-AS2], signature_scheme: rsa-pss, send: {url: %[2]q, mdn_to: 
 	var id string
 	t.Run("an acknowledgement is sent when its MDN has come, over another connection", func(t *testing.T) {
 		list := until(t, "it is not done", func(l []sent) bool { return len(l) == 1 && l[0].State == "done" })
-		if id = list[0].Event; list[0].Type != "CONTRL" || list[0].SentAt == nil || list[0].Failure != "" || !strings.Contains(g.log.String(), `msg="an MDN came" partner=north-company`) {
+		if id = list[0].Event; list[0].Type != "CONTRL" || list[0].SentAt == nil || list[0].Failure != "" || !strings.Contains(g.log.String(), `msg="received an MDN" partner=north-company`) {
 			t.Errorf("%+v\n%s", list, g.log)
 		}
 	})
 	t.Run("an operator has it sent again, and its MDN comes again", func(t *testing.T) {
-		before := strings.Count(g.log.String(), `msg="an MDN came" partner=north-company`)
+		before := strings.Count(g.log.String(), `msg="received an MDN" partner=north-company`)
 		must("acknowledgements", "resend", "north-company", id, "--note", "they lost it")
 		until(t, "no MDN came again", func(l []sent) bool {
-			return strings.Count(g.log.String(), `msg="an MDN came" partner=north-company`) > before && l[0].State == "done"
+			return strings.Count(g.log.String(), `msg="received an MDN" partner=north-company`) > before && l[0].State == "done"
 		})
 		if r := must("messages", "list", "--partner", "south-company", "-o", "json"); strings.Count(r.out, `"verdict": "first"`) != 1 {
 			t.Errorf("the partner has it twice: %s", r.out)

@@ -96,10 +96,10 @@ as4:
 			t.Errorf("%d %s", r.code, r.stderr)
 		}
 		apply("")
-		if r := send("--ping"); r.code != exitFailed || !strings.Contains(r.stderr, "partner south-company has no as4.url to send to") {
+		if r := send("--ping"); r.code != exitFailed || !strings.Contains(r.stderr, "partner south-company has no as4.url") {
 			t.Errorf("%d %s", r.code, r.stderr)
 		}
-		if r := send("--url", g.at.Ingress+"/as4", invoice); r.code != exitFailed || !strings.Contains(r.stderr, "has no as4.reply to send it as") {
+		if r := send("--url", g.at.Ingress+"/as4", invoice); r.code != exitFailed || !strings.Contains(r.stderr, "has no as4.reply") {
 			t.Errorf("%d %s", r.code, r.stderr)
 		}
 		if r := send("--url", g.at.Ingress+"/as4", "--ping"); r.code != 0 {

@@ -64,7 +64,9 @@ func TestAS4(t *testing.T) {
 		if r.code != exitFailed || !strings.Contains(r.out+r.stderr, "EBMS:0202") {
 			t.Errorf("exit %d\n%s%s\n%s", r.code, r.out, r.stderr, g.log)
 		}
-		waitFor(t, func() bool { return strings.Contains(g.log.String(), "organisation north has no key for as4_decrypt") })
+		waitFor(t, func() bool {
+			return strings.Contains(g.log.String(), "organisation north has no valid as4_decrypt key")
+		})
 	})
 	if r := edigw(t, "", env, "keys", "create", "north", "as4", "--for", "as4_sign,as4_decrypt", "--algorithm", "rsa-2048"); r.code != 0 {
 		t.Fatal(r.stderr)

@@ -46,7 +46,7 @@ func TestAS2OddBytes(t *testing.T) {
 	t.Run("the address of an MDN: it is none, and the MDN is in the response", func(t *testing.T) {
 		m := send("Message-ID: <later@x>\r\n"+asksMDN+"Receipt-Delivery-Option: http://mdn.talquist.example/\xff\r\n", "application/EDIFACT", fresh())
 		r.told(m, positive, "")
-		if !strings.Contains(strings.Join(strings.Fields(m.says.Text), " "), "is no address") {
+		if !strings.Contains(strings.Join(strings.Fields(m.says.Text), " "), "URL is invalid") {
 			t.Errorf("it says %q", m.says.Text)
 		}
 	})

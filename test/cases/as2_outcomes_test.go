@@ -82,7 +82,7 @@ func TestAS2Outcomes(t *testing.T) {
 		{name: "rejected, and nothing else says so", payload: broken("1", "R-1"), want: negative, again: negative, says: "UNT"},
 		{name: "rejected, and a functional acknowledgement says so", settings: "acknowledge_by: folder\n", payload: broken("1", "R-1"), want: positive, again: positive},
 		{name: "unreadable", payload: "This is no EDI at all.", want: negative, again: negative},
-		{name: "drift, on_drift: reject", first: []string{good}, payload: changed, want: negative, again: negative, says: "name alert"},
+		{name: "drift, on_drift: reject", first: []string{good}, payload: changed, want: negative, again: negative, says: "Support reference"},
 		{name: "drift, on_drift: hold", settings: "on_drift: hold\n", first: []string{good}, payload: changed, want: positive, again: positive},
 		{name: "deferred", settings: "processing: deferred\n", payload: good, want: positive, again: positive, run: (*rig).work},
 		{name: "dead, on_dead: refuse, of whom anything is deferred", settings: "processing: {default: inline, DESADV: deferred}\non_dead: refuse\n", payload: dead, want: positive, again: positive},

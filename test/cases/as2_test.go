@@ -226,7 +226,7 @@ func foldsAreKept(t *testing.T, r *rig) {
 func lineEndsAreJudged(t *testing.T, r *rig) {
 	r.told(r.raw("52-as2-mic-line-ends-a.http"), asSigned, "uZllyUPYSHBdRGbKBww0k3t45YIpyDpIs5SUSZNDOME=, sha-256")
 	r.told(r.raw("52-as2-mic-line-ends-b.http"), asSigned, "Pn0f10GHZcLz6fQFCQYGSX9tR5i3RKgRHOm9sh8dwrI=, sha-256")
-	if !strings.Contains(r.logged(), "signed with CRLF, and sent with LF") {
+	if !strings.Contains(r.logged(), "signed with CRLF line endings but sent with LF") {
 		t.Error("the log does not say it")
 	}
 	text, err := journal.Reader{Pool: r.pool}.Payload(t.Context(), "talquist", *r.deliveries(1)[0].Payload, *r.deliveries(1)[0].PayloadIn, 0, 200)
@@ -254,7 +254,7 @@ func addressesAreNotDialled(t *testing.T, r *rig) {
 		number := fmt.Sprint("RG-26-2087", i)
 		m := r.raw(file, "RG-26-10871", number)
 		r.told(m, "200 unsigned processed", "")
-		if !strings.Contains(m.says.Text, "ask us to") {
+		if !strings.Contains(m.says.Text, "Receipt-Delivery-Option") {
 			t.Errorf("%s: it does not say why the MDN is here: %s", file, m.says.Text)
 		}
 		r.postedOnce(number)
@@ -262,7 +262,7 @@ func addressesAreNotDialled(t *testing.T, r *rig) {
 	if n := r.count(`select count(*) from effect where target = 'as2-mdn'`); n != 0 {
 		t.Errorf("%d MDNs are on their way", n)
 	}
-	if strings.Count(r.logged(), "the address for the MDN") != 4 {
+	if strings.Count(r.logged(), "the asynchronous MDN URL") != 4 {
 		t.Error("the log does not say it")
 	}
 	r.settings("as2: {names: [TALQUIST-AS2], signature: optional, mdn_hosts: [\"gw.nordhafen.example:5432\"]}\n")
@@ -298,7 +298,7 @@ func anMDNIsNoMessage(t *testing.T, r *rig) {
 			t.Errorf("%d rows in %s", n, table)
 		}
 	}
-	if strings.Count(r.logged(), "nobody waits for") != 2 {
+	if strings.Count(r.logged(), "unexpected MDN") != 2 {
 		t.Error("the log does not say it")
 	}
 }

@@ -77,15 +77,15 @@ func (l limitsSite) insideAS2(t *testing.T, p partner) {
 		message        as2.Composed
 		modifier, says string
 	}{
-		{"layers of MIME", deep, unexpected, "more than 8 layers"},
+		{"layers of MIME", deep, unexpected, "more than 8 nested"},
 		{"parts", mixed("a", plain, 101), unexpected, "more than 100 parts"},
 		{"entities", mixed("a", mixed("b", mixed("c", plain, 0), 100), 10), unexpected, "more than 1000 MIME entities"},
-		{"elements of CMS in each other, within the limit", compressed(small, 20), "insufficient-message-security", "is not signed"},
-		{"elements of CMS in each other", compressed(small, 33), decompression, "cannot be read"},
-		{"a million elements of CMS in each other", compressed(small, 1_000_000), decompression, "cannot be read"},
-		{"the ratio of zlib", compressed(deflated(t, 2, mebibyte(0)), 0), decompression, "more than 200 times"},
-		{"the total of zlib", compressed(deflated(t, securedBody>>20+1, mebibyte(16<<10)), 0), decompression, fmt.Sprintf("larger than %d bytes", securedBody)},
-		{"a bomb of zlib", compressed(deflated(t, zlibBomb>>20, mebibyte(0)), 0), decompression, "more than 200 times"},
+		{"elements of CMS in each other, within the limit", compressed(small, 20), "insufficient-message-security", "must be signed"},
+		{"elements of CMS in each other", compressed(small, 33), decompression, "is malformed"},
+		{"a million elements of CMS in each other", compressed(small, 1_000_000), decompression, "is malformed"},
+		{"the ratio of zlib", compressed(deflated(t, 2, mebibyte(0)), 0), decompression, "200 times"},
+		{"the total of zlib", compressed(deflated(t, securedBody>>20+1, mebibyte(16<<10)), 0), decompression, fmt.Sprintf("exceeds %d bytes", securedBody)},
+		{"a bomb of zlib", compressed(deflated(t, zlibBomb>>20, mebibyte(0)), 0), decompression, "200 times"},
 	} {
 		run(t, "AS2: "+c.name, func(t *testing.T) {
 			l.postAS2(t, p, c.message).says(t, http.StatusOK, "processed/error: "+c.modifier, c.says)
