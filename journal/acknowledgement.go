@@ -11,22 +11,22 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Acknowledgement is an answer kept: for a transport key the rendered receipt
-// as it left, for an interchange key its part of the receipt.
+// Acknowledgement is a stored response. For a transport key it is the rendered receipt exactly as sent; for an
+// interchange key it is that interchange's part of the receipt.
 type Acknowledgement struct {
 	Partner     string
 	ID          uuid.UUID
 	Month       time.Time
 	Status      int16 // HTTP status of the rendered receipt
 	ContentType string
-	Fields      Fields // of the rendered receipt's header, beside Content-Type
+	Fields      Fields // header fields of the rendered receipt, except Content-Type
 	Receipt     []byte
-	Binding     []byte // what its bytes are tied to; nil: to nothing
+	Binding     []byte // identifies the request that the receipt is valid for; nil means any
 	Answer      []byte // JSON: an interchange's gateway.InterchangeReceipt, or a list of them by position
-	Functional  []byte // CONTRL, TA1, 997 where it does not travel in the receipt
+	Functional  []byte // CONTRL, TA1 or 997, if it is sent separately from the receipt
 }
 
-// QueueAcknowledgements writes them in one statement.
+// QueueAcknowledgements inserts acknowledgements in one statement.
 func QueueAcknowledgements(b *pgx.Batch, acks []*Acknowledgement) {
 	if len(acks) == 0 {
 		return
@@ -51,23 +51,22 @@ func QueueAcknowledgements(b *pgx.Batch, acks []*Acknowledgement) {
 		&partner, &id, &month, &status, &contentType, &receipt, &answer, &functional, &fields, &binding)
 }
 
-// AckRef names a stored acknowledgement.
+// AckRef identifies a stored acknowledgement.
 type AckRef struct {
 	Partner string
 	ID      uuid.UUID
 	Month   time.Time
 }
 
-// QueueReadAcknowledgements reads what is still kept of refs into acks.
+// QueueReadAcknowledgements reads the acknowledgements among refs that still exist into acks.
 func QueueReadAcknowledgements(b *pgx.Batch, refs []AckRef, acks map[uuid.UUID]*Acknowledgement) {
 	for _, r := range refs {
 		b.Queue(readAcknowledgement+` and purge_month = $3`, r.Partner, r.ID, r.Month).Query(into(acks))
 	}
 }
 
-// QueueReadMoved reads those of refs that are not in acks in whatever month they stand
-// now: where a retention changed or a legal hold came, they were moved. It queues nothing
-// where none is missing.
+// QueueReadMoved searches all partitions for the refs that are not in acks yet. A change of retention or a legal hold
+// moves rows to another partition. It queues nothing if none is missing.
 func QueueReadMoved(b *pgx.Batch, refs []AckRef, acks map[uuid.UUID]*Acknowledgement) {
 	for _, r := range refs {
 		if acks[r.ID] == nil {
@@ -94,12 +93,12 @@ func into(acks map[uuid.UUID]*Acknowledgement) func(pgx.Rows) error {
 	}
 }
 
-// Batcher sends a batch: a pool, a connection or a transaction.
+// Batcher is a pool, connection or transaction that can send a batch.
 type Batcher interface {
 	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
 }
 
-// ReadAcknowledgements reads what is still kept of refs.
+// ReadAcknowledgements returns the acknowledgements among refs that still exist, by ID.
 func ReadAcknowledgements(ctx context.Context, q Batcher, refs []AckRef) (map[uuid.UUID]*Acknowledgement, error) {
 	acks := make(map[uuid.UUID]*Acknowledgement, len(refs))
 	if len(refs) == 0 {

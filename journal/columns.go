@@ -8,10 +8,10 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// textOrNull adds s cleaned and cut, null where it is empty.
+// textOrNull appends s, cleaned and truncated, or NULL if it is empty.
 func textOrNull(c *columns.Column, s string) { c.TextOrNull(clean(s, maxText)) }
 
-// idOrNull adds u, null where there is none.
+// idOrNull appends u, or NULL if it is nil.
 func idOrNull(c *columns.Column, u *uuid.UUID) {
 	if u == nil {
 		c.Null()
@@ -20,7 +20,7 @@ func idOrNull(c *columns.Column, u *uuid.UUID) {
 	c.UUID(*u)
 }
 
-// monthOrNull adds t, null where there is none.
+// monthOrNull appends t, or NULL if it is nil.
 func monthOrNull(c *columns.Column, t *time.Time) {
 	if t == nil {
 		c.Null()

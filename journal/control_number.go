@@ -11,9 +11,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Numbers gives the control references of our acknowledgements, from blocks
-// that each process leases: a counter row in the ingress transaction would
-// halve one partner's rate. Gaps are legal (ISO 9735-1 asks for uniqueness).
+// Numbers allocates control references for outgoing acknowledgements. Each process leases blocks of numbers, because
+// updating a counter in every delivery's transaction would halve a partner's throughput. Gaps are allowed: ISO 9735-1
+// requires only uniqueness.
 type Numbers struct {
 	Pool  *pgxpool.Pool
 	Block int64 // numbers leased at once; 0 is 100
@@ -22,15 +22,15 @@ type Numbers struct {
 	leased map[string]*block
 }
 
-// block is what was leased for a partner and scope. Its lock is held while the
-// database is asked for more, so that nobody else waits for it.
+// block is the leased range for one partner and scope. It has its own lock, so that leasing does not delay other
+// partners.
 type block struct {
 	mu        sync.Mutex
 	next, end int64
-	beyond    atomic.Int64 // end, for who only looks
+	beyond    atomic.Int64 // a copy of end for readers that do not take the lock
 }
 
-// Next gives a number that no process gave before for partner and scope.
+// Next returns a number that no process has returned before for this partner and scope.
 func (n *Numbers) Next(ctx context.Context, partner, scope string) (int64, error) {
 	b := n.block(partner + "\t" + scope)
 	b.mu.Lock()
@@ -55,14 +55,14 @@ func (n *Numbers) Next(ctx context.Context, partner, scope string) (int64, error
 	return b.next - 1, nil
 }
 
-// Lease is how far a counter was leased.
+// Lease is the upper end of the numbers leased from one counter.
 type Lease struct {
 	Partner string `json:"partner"`
 	Scope   string `json:"scope"`
-	Next    int64  `json:"next"` // the first number beyond
+	Next    int64  `json:"next"` // the first number that was not leased
 }
 
-// Leased says how far this process has leased each counter.
+// Leased returns how far this process has leased each counter.
 func (n *Numbers) Leased() []Lease {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -76,21 +76,21 @@ func (n *Numbers) Leased() []Lease {
 	return list
 }
 
-// skipped is by how much counters go ahead after a restore: more numbers than all
-// processes lease between a mark and a loss.
-const skipped = 100_000
+// restoreGap is how far counters advance after a restore. It exceeds what all processes can lease between the last
+// recorded lease and a data loss.
+const restoreGap = 100_000
 
-// SkipTx lets every counter go ahead after the database went back, beyond what was leased
-// before as far as it is known: numbers that were given then are not given again.
+// SkipTx advances every counter after the database was restored, past the known leases, so that no control number is
+// used twice.
 func SkipTx(ctx context.Context, tx pgx.Tx, leased []Lease) error {
-	if _, err := tx.Exec(ctx, `update control_number set next = next + $1`, skipped); err != nil {
+	if _, err := tx.Exec(ctx, `update control_number set next = next + $1`, restoreGap); err != nil {
 		return fmt.Errorf("skip control numbers: %w", err)
 	}
 	var b pgx.Batch
 	for _, l := range leased {
 		b.Queue(`
 			insert into control_number (partner_id, scope, next) values ($1, $2, $3)
-			on conflict (partner_id, scope) do update set next = greatest(control_number.next, $3)`, l.Partner, l.Scope, l.Next+skipped)
+			on conflict (partner_id, scope) do update set next = greatest(control_number.next, $3)`, l.Partner, l.Scope, l.Next+restoreGap)
 	}
 	if err := tx.SendBatch(ctx, &b).Close(); err != nil {
 		return fmt.Errorf("skip control numbers: %w", err)

@@ -11,8 +11,7 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Delivery is one row of the journal: a delivery, or for several interchanges
-// each of them.
+// Delivery is one row of the journal. A delivery with several interchanges has one row for each.
 type Delivery struct {
 	Partner     string     `json:"partner"`
 	ID          uuid.UUID  `json:"delivery_id"`
@@ -87,7 +86,7 @@ func queueDeliveries(b *pgx.Batch, ds []*Delivery, onConflict string) {
 		&bytes, &took, &payload, &payloadIn, &ack, &ackIn, &alert, &remote, &filename, &detail, &signer)
 }
 
-// Committed reports whether a delivery's rows are there.
+// Committed reports whether the journal has a row for the delivery.
 func Committed(ctx context.Context, q interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 }, partner string, delivery uuid.UUID) (bool, error) {
@@ -98,16 +97,16 @@ func Committed(ctx context.Context, q interface {
 	return there, nil
 }
 
-// Refused is what was kept of a partner's deliveries of a day that made no key: those
-// that failed verification, and those whose sender was not allowed.
+// Refused counts a partner's deliveries of one day that were refused without a key, because they failed verification
+// or their sender was not allowed.
 type Refused struct {
-	Day   time.Time // of the database, UTC
-	Rows  int       // up to as many as were asked about
-	Bytes int64     // of the payloads that were kept with these
+	Day   time.Time // the database's current date in UTC
+	Rows  int       // capped at the requested maximum
+	Bytes int64     // total size of their stored payloads
 }
 
-// refusedToday are those of today (UTC), in the order of the index delivery_refused. The
-// partner's other deliveries of the day are not looked at: anybody can have this asked.
+// refusedToday selects today's (UTC) refused deliveries in the order of the index delivery_refused. It must not scan
+// the partner's other deliveries, because an unauthenticated client can trigger it.
 const refusedToday = `
 		from delivery
 		where partner_id = $1 and (verdict = 'refused' or message_id is null and transport_id is null) and received_at >= date_trunc('day', now() at time zone 'utc') at time zone 'utc'
@@ -118,21 +117,20 @@ const countRefusedToday = `
 		select (now() at time zone 'utc')::date, count(*), coalesce(sum(r.bytes) filter (where r.payload_id is not null), 0)
 		from (select bytes, payload_id` + refusedToday + ` limit $2) r`
 
-// RefusedToday counts up to most of what was kept today of a partner's deliveries that
-// made no key.
+// RefusedToday counts today's deliveries of a partner that were refused without a key, up to most.
 func RefusedToday(ctx context.Context, q interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 }, partner string, most int) (Refused, error) {
 	return scanRefused(q.QueryRow(ctx, countRefusedToday, partner, most))
 }
 
-// QueueRefusedToday is RefusedToday for a transaction that adds one, and waits for others
-// that do. They meet at the first of the day; who finds none is among the first.
+// QueueRefusedToday is like RefusedToday, for a transaction that adds such a delivery. It serialises those
+// transactions by locking the day's first row; before that row exists, the count is far below any limit.
 func QueueRefusedToday(b *pgx.Batch, partner string, most int, found func(Refused)) {
 	b.Queue(`
 		select delivery_id`+refusedToday+` limit 1
 		for no key update`, partner)
-	b.Queue(countRefusedToday, partner, most).QueryRow(func(row pgx.Row) error { // a following statement: the lock's own would see what was before the wait
+	b.Queue(countRefusedToday, partner, most).QueryRow(func(row pgx.Row) error { // a separate statement, because the locking one sees the snapshot from before its wait
 		r, err := scanRefused(row)
 		if err != nil {
 			return err

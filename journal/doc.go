@@ -1,8 +1,7 @@
-// Package journal keeps what came in and what was answered: every delivery with
-// its outcome, payloads as they came, acknowledgements as they left, and the
-// control numbers of our acknowledgements. It owns the tables delivery, payload,
-// acknowledgement and control_number.
+// Package journal stores what was received and what was answered: each delivery with its outcome, payloads as
+// received, evidence of their origin, acknowledgements as sent, and the counters for outgoing control numbers. It owns
+// the tables delivery, payload, evidence, acknowledgement and control_number.
 //
-// The wide tables are partitioned by the month of purge, which is computed when
-// a row is written; what must not be purged stands in the partition held.
+// The large tables are partitioned by purge month, which is computed when a row is written. Rows that must not be
+// purged are in the held partition.
 package journal

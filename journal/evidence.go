@@ -15,22 +15,22 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Stretch says that bytes of the payload belong into an exhibit.
+// Stretch is a range of the payload that belongs in an exhibit and is not stored with it a second time.
 type Stretch struct {
-	At     int64 `json:"at"`     // before this byte of what is stored of the exhibit
+	At     int64 `json:"at"`     // insertion point in the stored bytes of the exhibit
 	Offset int64 `json:"offset"` // in the payload
 	Length int64 `json:"length"`
 }
 
-// Exhibit is a piece of what proves who sent a payload.
+// Exhibit is one piece of the evidence of who sent a payload, such as a signed MIME entity.
 type Exhibit struct {
 	Name      string
 	MediaType string
-	Stretches []Stretch // in order; of the payload whose evidence it is
+	Stretches []Stretch // payload ranges to insert into Body, in order
 	Body      *edi.Payload
 }
 
-// Evidence are the exhibits of a stored payload.
+// Evidence holds the exhibits of a stored payload.
 type Evidence struct {
 	Partner  string
 	Payload  uuid.UUID
@@ -43,7 +43,7 @@ const insertExhibit = `
 	select unnest($1::text[]), unnest($2::uuid[]), unnest($3::int2[]), unnest($4::int4[]), unnest($5::date[]), unnest($6::text[]), unnest($7::text[]),
 		unnest($8::jsonb[]), unnest($9::bytea[])`
 
-// exhibitRows are rows of evidence on their way.
+// exhibitRows collects rows for the evidence table.
 type exhibitRows struct {
 	partner, payload, exhibit, seq, month, name, mediaType, stretches, body columns.Column
 	n                                                                       int
@@ -74,7 +74,7 @@ func (r *exhibitRows) queue(b *pgx.Batch) {
 	}
 }
 
-// QueueEvidence writes evidence that is in memory, in one statement.
+// QueueEvidence inserts evidence in one statement. All of it is read into memory.
 func QueueEvidence(b *pgx.Batch, list []*Evidence) error {
 	var rows exhibitRows
 	for _, e := range list {
@@ -99,12 +99,12 @@ func QueueEvidence(b *pgx.Batch, list []*Evidence) error {
 	return nil
 }
 
-// EvidenceSender is what WriteEvidence needs of a transaction.
+// EvidenceSender is the transaction that WriteEvidence writes to.
 type EvidenceSender interface {
 	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
 }
 
-// WriteEvidence writes evidence chunk by chunk in tx, holding one chunk in memory.
+// WriteEvidence inserts evidence chunk by chunk, with one chunk in memory at a time.
 func WriteEvidence(ctx context.Context, tx EvidenceSender, e *Evidence) error {
 	buf := make([]byte, ChunkSize)
 	for i := range e.Exhibits {
@@ -129,22 +129,21 @@ func WriteEvidence(ctx context.Context, tx EvidenceSender, e *Evidence) error {
 	return nil
 }
 
-// ExhibitReader names an exhibit that is kept, and reads it whole: with the stretches of
-// the payload where they belong.
+// ExhibitReader reads a complete stored exhibit, with its ranges of the payload inserted.
 type ExhibitReader struct {
 	Name      string
 	MediaType string
 	io.Reader
 }
 
-// ReadEvidence gives the exhibits of a stored payload, each with one chunk in memory
-// when it is read. There are none where the transport proves nothing, or no longer.
+// ReadEvidence returns the exhibits of a stored payload. Each reader holds one chunk in memory. The list is empty if
+// the transport provided no evidence or the evidence was purged.
 func ReadEvidence(ctx context.Context, q Rower, partner string, payload uuid.UUID, month time.Time) ([]ExhibitReader, error) {
 	list, err := readEvidence(ctx, q, partner, payload, month)
 	if err != nil || len(list) > 0 {
 		return list, err
 	}
-	now, err := monthOf(ctx, q, partner, payload) // evidence stands where its payload does
+	now, err := monthOf(ctx, q, partner, payload) // evidence is in the same partition as its payload
 	if errors.Is(err, ErrPurged) || err == nil && now.Equal(month) {
 		return nil, nil
 	}
@@ -187,9 +186,9 @@ func readEvidence(ctx context.Context, q Rower, partner string, payload uuid.UUI
 	return list, nil
 }
 
-// exhibitOf reads what is stored of one exhibit.
+// exhibitOf locates the stored bytes of one exhibit.
 type exhibitOf struct {
-	ctx     context.Context // of this one reading
+	ctx     context.Context // bounds the reads
 	q       Rower
 	partner string
 	payload uuid.UUID

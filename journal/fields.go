@@ -2,13 +2,13 @@ package journal
 
 import "strings"
 
-// Field is a field of an answer's header.
+// Field is a header field of a response.
 type Field struct{ Name, Value string }
 
-// Fields are stored as lines, in order.
+// Fields is an ordered list of header fields.
 type Fields []Field
 
-// String gives the lines. What would break one is a blank (RFC 9110 §5.5).
+// String returns one line per field. CR, LF and NUL become spaces (RFC 9110 §5.5).
 func (f Fields) String() string {
 	var b strings.Builder
 	for _, x := range f {
@@ -22,7 +22,7 @@ func (f Fields) String() string {
 
 var oneLine = strings.NewReplacer("\r", " ", "\n", " ", "\x00", " ")
 
-// ParseFields reads what String gave.
+// ParseFields parses the output of String.
 func ParseFields(s string) Fields {
 	var f Fields
 	for line := range strings.Lines(s) {
@@ -33,7 +33,7 @@ func ParseFields(s string) Fields {
 	return f
 }
 
-// Size is about what they hold, in bytes.
+// Size returns the approximate size of the fields in bytes.
 func (f Fields) Size() int {
 	n := 0
 	for _, x := range f {

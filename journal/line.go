@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Line gives a partner's first line of a delivery from a position on; nil where there is none.
+// Line returns the partner's first journal row of a delivery at or after the position, or nil if there is none.
 func (r Reader) Line(ctx context.Context, partner string, at Position) (*Delivery, error) {
 	rows, err := r.Pool.Query(ctx, `
 		select `+deliveryColumns+`

@@ -13,46 +13,45 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Position is where a page of the journal ends: the delivery and the interchange
-// in it that stood last.
+// Position is a pagination cursor: the delivery ID and interchange number of the last row of a page.
 type Position struct {
 	ID  uuid.UUID
 	Seq int32
 }
 
-// Key stands for a partner's lines of that interchange key, and for those of that transport
-// key that have no interchange key. Without ID it stands for those of Filter.Unkeyed.
+// Key selects a partner's rows with that interchange key, and rows with that transport key and no interchange key. An
+// empty ID selects the rows of Filter.Unkeyed.
 type Key struct{ Partner, ID string }
 
-// Subject is what an acknowledgement speaks of: all that came under a transport key, or
-// one payload under an interchange key.
+// Subject is the scope of an acknowledgement: all deliveries under a transport key, or one payload under an
+// interchange key.
 type Subject struct {
 	Partner, ID string
 	SHA256      []byte
-	Carried     string // where ID is another's transport key: the interchange key of Partner that came under it
+	Carried     string // if ID is another partner's transport key: Partner's interchange key that it carried
 }
 
-// Filter narrows List. Zero fields take everything, but Partners: only theirs is given.
+// Filter selects rows for List. A zero field does not restrict the result, except that only rows of Partners are
+// returned.
 type Filter struct {
 	Partners   []string
-	Keys       []Key     // only lines under these; nil: any
-	MessageIDs []string  // interchange keys, of any of Partners; nil: any
-	Under      string    // transport key: with MessageIDs, also what came under it without an interchange
-	Named      []string  // only lines whose interchange or transport key is one of these; Keys has to find them
-	Unkeyed    [][]byte  // with MessageIDs, also payloads of these digests that came without any key
-	SHA256     []byte    // of the line's payload
-	Of, NotOf  []Subject // lines of one of the first, and of none of the second; Keys has to find those Of
+	Keys       []Key     // rows under these keys
+	MessageIDs []string  // rows with these interchange keys, for any of Partners
+	Under      string    // with MessageIDs: also rows under this transport key that have no interchange
+	Named      []string  // rows whose interchange or transport key is one of these; requires Keys
+	Unkeyed    [][]byte  // with MessageIDs: also rows with these payload digests and no key
+	SHA256     []byte    // digest of the row's payload
+	Of, NotOf  []Subject // rows of a subject in Of and of none in NotOf; Of requires Keys
 	Transport  string    // http, as2, as4, worker
-	Verdict    string    // of gateway.Verdict
-	Outcome    string    // word of gateway.Told
-	After      time.Time // received then or later
-	Before     time.Time // received earlier than that
-	From       *Position // the last one of the page before
+	Verdict    string    // a gateway.Verdict
+	Outcome    string    // a gateway.Told.Word
+	After      time.Time // received at or after this time
+	Before     time.Time // received before this time
+	From       *Position // last row of the previous page
 	Limit      int
 }
 
-// List gives deliveries, the latest first; of one with several interchanges
-// each, the last first.
+// List returns journal rows, newest first. The interchanges of one delivery are in reverse order.
 func (r Reader) List(ctx context.Context, f Filter) ([]*Delivery, error) {
 	if len(f.Partners) == 0 {
 		return nil, nil
@@ -66,16 +65,16 @@ func (r Reader) List(ctx context.Context, f Filter) ([]*Delivery, error) {
 	return ds, nil
 }
 
-// lane is what the index delivery_latest begins with; lanes has those that are not 0.
+// lane is the leading expression of the index delivery_latest. lanes lists its non-zero values.
 const lane = `case transport when 'as2' then 1 when 'as4' then 2 when 'worker' then 3 else 0 end`
 
 var lanes = map[string]int32{"as2": 1, "as4": 2, "worker": 3}
 
-// lineKey is what the index delivery_key is of.
+// lineKey is the expression of the index delivery_key.
 const lineKey = `coalesce(message_id, left(transport_id, 200))`
 
-// statement chooses the index, that of the condition which leaves least, by writing its
-// expression or predicate (migration 00040) and no other's.
+// statement builds the query. It steers the planner to the index of the most selective condition by using that index's
+// expression or predicate (migration 00040) and no other.
 func (f *Filter) statement(s *columns.Search) string {
 	const lines = `select ` + deliveryColumns + ` from `
 	latest := s.Bind(` order by delivery_id desc, seq desc limit ?`, f.Limit)
@@ -86,8 +85,8 @@ func (f *Filter) statement(s *columns.Search) string {
 	case f.SHA256 != nil:
 		source = s.Bind(`(`+lines+`delivery where substr(payload_sha256, 1, 7) = substr(?::bytea, 1, 7) offset 0) as d`, f.SHA256)
 	case one && f.Keys == nil && f.MessageIDs != nil:
-		// A message's own lines, which programs ask for too: also by the index that months have
-		// which still wait for those of an upgrade.
+		// The rows of a message are also queried by API clients, so this must work with the older index on partitions
+		// whose new indexes have not been built yet after an upgrade.
 		source = s.Bind(`(`+lines+`delivery where partner_id = ? and message_id = any(?::text[]) offset 0)`, f.Partners[0], f.MessageIDs)
 		bare := ` union all (` + lines + `delivery where partner_id = ? and message_id is null and ` + lineKey
 		if f.Under != "" {
@@ -98,7 +97,7 @@ func (f *Filter) statement(s *columns.Search) string {
 		}
 		source = `(` + source + `) as d`
 	case f.Keys != nil || f.MessageIDs != nil:
-		source = s.Bind(`(`+lines+`delivery where `+lineKey+` = any(?::text[]) offset 0)`, f.sought())
+		source = s.Bind(`(`+lines+`delivery where `+lineKey+` = any(?::text[]) offset 0)`, f.lookupKeys())
 		if f.Unkeyed != nil {
 			source = s.Bind(`(`+source+` union all (`+lines+`(`+lines+`delivery
 				where substr(payload_sha256, 1, 7) = any(array(select substr(unnest(?::bytea[]), 1, 7))) offset 0) as d
@@ -107,12 +106,12 @@ func (f *Filter) statement(s *columns.Search) string {
 		source += ` as d`
 	case !one && f.Verdict != "" && f.Verdict != "first" && f.Outcome != "" && f.Outcome != "accepted":
 		s.If(true, `verdict <> 'first' and outcome <> 'accepted' and verdict || ' ' || outcome = ?`, f.Verdict+" "+f.Outcome)
-	// Duplicates are many beside what is rejected; all of a deferred partner's is received.
+	// Duplicates far outnumber rejections, and every row of a deferred partner has the outcome "received".
 	case f.Verdict != "" && f.Verdict != "first" && (f.Verdict != "duplicate" || f.Outcome == "" || f.Outcome == "accepted" || f.Outcome == "received"):
-		f.unusual(s, `verdict`, f.Verdict, `'first'`)
+		f.byPartialIndex(s, `verdict`, f.Verdict, `'first'`)
 		s.Is(`outcome`, f.Outcome)
 	case f.Outcome != "" && f.Outcome != "accepted":
-		f.unusual(s, `outcome`, f.Outcome, `'accepted'`)
+		f.byPartialIndex(s, `outcome`, f.Outcome, `'accepted'`)
 		s.Is(`verdict`, f.Verdict)
 	case one && f.Transport != "":
 		s.Is(`partner_id || ' ' || transport`, f.Partners[0]+" "+f.Transport)
@@ -127,8 +126,8 @@ func (f *Filter) statement(s *columns.Search) string {
 	return lines + source + s.Where() + latest
 }
 
-// unusual asks for a value by the index of those lines whose column has not the usual one.
-func (f *Filter) unusual(s *columns.Search, column, value, usual string) {
+// byPartialIndex filters by a value through the partial index that excludes the column's usual value.
+func (f *Filter) byPartialIndex(s *columns.Search, column, value, usual string) {
 	s.If(true, column+` <> `+usual)
 	if len(f.Partners) == 1 {
 		column, value = `partner_id || ' ' || `+column, f.Partners[0]+" "+value
@@ -136,8 +135,8 @@ func (f *Filter) unusual(s *columns.Search, column, value, usual string) {
 	s.Is(column, value)
 }
 
-// conditions writes what a line has to meet, whichever index finds it. A column that an
-// index begins with has an empty text added, so that it chooses none.
+// conditions adds the filters that apply whichever index is used. Appending an empty string to a leading index column
+// keeps the planner from choosing that index.
 func (f *Filter) conditions(s *columns.Search) {
 	s.If(len(f.Partners) == 1, `partner_id || '' = ?`, f.Partners[0])
 	s.If(len(f.Partners) > 1, `array_position(?::text[], partner_id) is not null`, f.Partners)
@@ -164,8 +163,8 @@ func (f *Filter) conditions(s *columns.Search) {
 	}
 }
 
-// among is the condition that a line is of one of the subjects. What failed verification
-// is of none: the key it names may be another's.
+// among returns the condition that a row belongs to one of the subjects. A delivery that failed verification belongs
+// to none, because it may name someone else's key.
 func among(s *columns.Search, subjects []Subject) string {
 	all := set{}
 	for _, x := range subjects {
@@ -179,16 +178,16 @@ func among(s *columns.Search, subjects []Subject) string {
 		partner_id || ' ' || transport_id || e'\t' || message_id, partner_id || ' ' || message_id || e'\n' || encode(payload_sha256, 'hex')]))`, all)
 }
 
-// set is sent as a JSON object, whose names PostgreSQL searches by halves. A list it would
-// go through for each line, or hash anew for each month.
+// set is sent as a JSON object, whose keys PostgreSQL finds by binary search. An array would be scanned for each row,
+// or hashed again for each partition.
 type set = map[string]bool
 
-// idSlack is more than lies between a delivery's id and its time, which are taken from one
-// clock, one after the other.
+// idSlack exceeds the difference between the timestamp in a delivery's ID and its received_at, which are consecutive
+// readings of one clock.
 const idSlack = time.Minute
 
-// window writes time and cursor as bounds of the id, by which the indexes are ordered. Of
-// two upper ends only the nearer is written: PostgreSQL might begin at the other.
+// window expresses the time range and the cursor as bounds on the ID, which orders the indexes. Only the tighter upper
+// bound is written, or PostgreSQL might start its scan at the other.
 func (f *Filter) window(s *columns.Search) {
 	idAt := func(t time.Time) uuid.UUID { return firstID(time.UnixMilli(max(t.UnixMilli(), 0))) }
 	s.If(!f.After.IsZero(), `received_at >= ? and delivery_id >= ?`, f.After, idAt(f.After.Add(-idSlack)))
@@ -204,8 +203,8 @@ func (f *Filter) window(s *columns.Search) {
 	}
 }
 
-// sought gives what is looked up in delivery_key, each once.
-func (f *Filter) sought() []string {
+// lookupKeys returns the distinct values to look up in delivery_key.
+func (f *Filter) lookupKeys() []string {
 	var ids []string
 	if f.Keys == nil {
 		ids = append(slices.Clone(f.MessageIDs), f.Under)

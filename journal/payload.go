@@ -18,14 +18,14 @@ import (
 // ChunkSize is the size of a stored chunk of a payload, in bytes.
 const ChunkSize = 1 << 20
 
-// Execer is what WritePayload needs of a transaction.
+// Execer is the transaction that WritePayload writes to.
 type Execer interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 }
 
 const insertChunk = `insert into payload (partner_id, payload_id, seq, purge_month, body) values ($1, $2, $3, $4, $5)`
 
-// QueuePayload queues a payload that is in memory, in chunks.
+// QueuePayload inserts a payload from memory, one statement per chunk.
 func QueuePayload(b *pgx.Batch, partner string, payload uuid.UUID, month time.Time, body []byte) {
 	for seq := 0; seq == 0 || len(body) > 0; seq++ {
 		n := min(len(body), ChunkSize)
@@ -34,7 +34,7 @@ func QueuePayload(b *pgx.Batch, partner string, payload uuid.UUID, month time.Ti
 	}
 }
 
-// Chunk is a stored piece of a payload.
+// Chunk is one stored row of a payload, of at most ChunkSize bytes.
 type Chunk struct {
 	Partner string
 	ID      uuid.UUID
@@ -43,7 +43,7 @@ type Chunk struct {
 	Body    []byte
 }
 
-// QueueChunks writes chunks of several payloads in one statement.
+// QueueChunks inserts chunks of any number of payloads in one statement.
 func QueueChunks(b *pgx.Batch, chunks []Chunk) {
 	if len(chunks) == 0 {
 		return
@@ -62,8 +62,7 @@ func QueueChunks(b *pgx.Batch, chunks []Chunk) {
 		&partner, &id, &seq, &month, &body)
 }
 
-// WritePayload writes length bytes from offset of a spooled payload chunk by chunk
-// in tx, holding one chunk in memory.
+// WritePayload inserts length bytes of p, starting at offset, with one chunk in memory at a time.
 func WritePayload(ctx context.Context, tx Execer, partner string, payload uuid.UUID, month time.Time, p *edi.Payload, offset, length int64) error {
 	buf := make([]byte, min(length, ChunkSize))
 	for seq, off := 0, offset; off < offset+length; seq++ {
@@ -79,9 +78,8 @@ func WritePayload(ctx context.Context, tx Execer, partner string, payload uuid.U
 	return nil
 }
 
-// QueueRelease moves a payload from the partition held to the month of its purge,
-// for itself, its evidence, and the rows of the deliveries that brought it. A chunk
-// costs as much as writing it did.
+// QueueRelease moves a payload and its evidence from the held partition to a purge month, and updates the journal rows
+// of the deliveries that refer to it. Moving a chunk costs as much as writing it.
 func QueueRelease(b *pgx.Batch, partner string, payload uuid.UUID, to time.Time, deliveries []uuid.UUID) {
 	b.Queue(`update payload set purge_month = $4 where partner_id = $1 and payload_id = $2 and purge_month = $3`, partner, payload, Held, to)
 	b.Queue(`update evidence set purge_month = $4 where partner_id = $1 and payload_id = $2 and purge_month = $3`, partner, payload, Held, to)
@@ -90,17 +88,17 @@ func QueueRelease(b *pgx.Batch, partner string, payload uuid.UUID, to time.Time,
 		where partner_id = $1 and delivery_id = any($5) and payload_id = $2 and payload_month = $3`, partner, payload, Held, to, deliveries)
 }
 
-// ErrPurged: the payload or acknowledgement is no longer kept.
-var ErrPurged = errors.New("no longer kept: its retention has passed")
+// ErrPurged means that the payload or acknowledgement has been purged.
+var ErrPurged = errors.New("no longer kept: its retention period has expired")
 
-// Rower is a pool, a connection or a transaction.
+// Rower is a pool, connection or transaction that can run a query.
 type Rower interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }
 
-// ReadPayload gives length bytes from offset of a stored payload; the month
-// makes the look-up prune. Where it stands in another month, since a retention changed or
-// a legal hold came, it is read from there. ErrPurged if it is gone.
+// ReadPayload returns length bytes of a stored payload, starting at offset. It reads the partition of month first, and
+// then the others, because a change of retention or a legal hold moves rows. It returns ErrPurged if the payload no
+// longer exists.
 func ReadPayload(ctx context.Context, q Rower, partner string, payload uuid.UUID, month time.Time, offset, length int64) ([]byte, error) {
 	body, err := readPayload(ctx, q, partner, payload, month, offset, length)
 	if !errors.Is(err, ErrPurged) {
@@ -113,7 +111,7 @@ func ReadPayload(ctx context.Context, q Rower, partner string, payload uuid.UUID
 	return readPayload(ctx, q, partner, payload, now, offset, length)
 }
 
-// monthOf looks for a payload in all months. ErrPurged if it is in none.
+// monthOf searches all partitions for a payload. It returns ErrPurged if there is none.
 func monthOf(ctx context.Context, q Rower, partner string, payload uuid.UUID) (time.Time, error) {
 	rows, err := q.Query(ctx, `select purge_month from payload where partner_id = $1 and payload_id = $2 and seq = 0`, partner, payload)
 	if err != nil {
@@ -159,22 +157,22 @@ func readPayload(ctx context.Context, q Rower, partner string, payload uuid.UUID
 	return body, nil
 }
 
-// PayloadReader reads length bytes from offset of a stored payload with one chunk in
-// memory, each in a statement of its own, so that none lasts as long as the payload
-// is large. Its Read gives ErrPurged where a chunk is gone.
+// PayloadReader streams length bytes of a stored payload, starting at offset. It reads each chunk in a separate
+// statement, so that memory use and statement duration do not grow with the payload. Read returns ErrPurged if a chunk
+// is missing.
 func PayloadReader(ctx context.Context, q Rower, partner string, payload uuid.UUID, month time.Time, offset, length int64) io.Reader {
 	return &chunkReader{ctx: ctx, q: q, partner: partner, payload: payload, month: month, at: offset, left: length}
 }
 
 type chunkReader struct {
-	ctx     context.Context // of this one reading
+	ctx     context.Context // bounds the reads
 	q       Rower
 	partner string
 	payload uuid.UUID
 	month   time.Time
-	at      int64 // of what is read next
+	at      int64 // offset of the next read
 	left    int64
-	chunk   []byte // read and not given yet
+	chunk   []byte // fetched but not yet returned
 }
 
 func (r *chunkReader) Read(b []byte) (int, error) {
@@ -194,10 +192,9 @@ func (r *chunkReader) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-func madeMeanwhile(err error) bool {
+func createdConcurrently(err error) bool {
 	var pg *pgconn.PgError
-	// 42P07 duplicate_table, 23505 on pg_class or pg_type, 42P17 when another
-	// process made an overlapping one, 23514 when rows of that month stand in the
-	// default partition.
+	// 42P07 (duplicate_table), 23505 on pg_class or pg_type, and 42P17 (overlap) mean that another process created the
+	// partition. 23514 means that the default partition has rows of that month.
 	return errors.As(err, &pg) && (pg.Code == "42P07" || pg.Code == "23505" || pg.Code == "42P17" || pg.Code == "23514")
 }

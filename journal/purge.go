@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// DeliveriesOf gives the deliveries of a message that stand in a month.
+// DeliveriesOf returns the IDs of a message's deliveries in the partition of month.
 func DeliveriesOf(ctx context.Context, q months.Querier, partner, messageID string, month time.Time) ([]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `
 		select distinct delivery_id from delivery where partner_id = $1 and message_id = $2 and purge_month = $3`, partner, messageID, month)
@@ -25,7 +25,7 @@ func DeliveriesOf(ctx context.Context, q months.Querier, partner, messageID stri
 	return ids, nil
 }
 
-// OfMessages gives which of a partner's deliveries brought one of these messages.
+// OfMessages returns those deliveries in among that carried one of the partner's messages.
 func OfMessages(ctx context.Context, q months.Querier, partner string, messages []string, among []uuid.UUID) ([]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `
 		select distinct delivery_id from delivery where partner_id = $1 and delivery_id = any($2) and message_id = any($3)`, partner, among, messages)
@@ -38,7 +38,7 @@ func OfMessages(ctx context.Context, q months.Querier, partner string, messages 
 	return nil, fmt.Errorf("list deliveries of %s: %w", partner, err)
 }
 
-// PayloadsOf gives the payloads that deliveries of a message brought.
+// PayloadsOf returns the IDs of the payloads stored with a message's deliveries.
 func PayloadsOf(ctx context.Context, q months.Querier, partner, messageID string) ([]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `
 		select distinct payload_id from delivery where partner_id = $1 and message_id = $2 and payload_id is not null`, partner, messageID)
@@ -51,7 +51,7 @@ func PayloadsOf(ctx context.Context, q months.Querier, partner, messageID string
 	return nil, fmt.Errorf("list payloads of %s: %w", messageID, err)
 }
 
-// Brought reports whether a delivery of a message is still known.
+// Brought reports whether the journal still has a delivery of the message.
 func Brought(ctx context.Context, q months.Querier, partner, messageID string) (there bool, err error) {
 	if err := q.QueryRow(ctx, `select exists (select from delivery where partner_id = $1 and message_id = $2)`, partner, messageID).Scan(&there); err != nil {
 		return false, fmt.Errorf("look for deliveries of %s: %w", messageID, err)

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Reader reads the journal for people: the API, the console, the command line.
+// Reader queries the journal for the API, the console and the command line.
 type Reader struct {
 	Pool *pgxpool.Pool
 }
@@ -19,8 +19,7 @@ type Reader struct {
 const deliveryColumns = `partner_id, delivery_id, seq, received_at, transport, transport_id, message_id, payload_sha256,
 	verdict, outcome, rule, status, bytes, took_us, payload_id, payload_month, ack_id, ack_month, alert_id, remote, filename, detail, signer`
 
-// Refused gives the delivery of that id, if it is one that failed verification; nil where
-// there is none.
+// Refused returns the delivery with the given ID if it failed verification, and nil otherwise.
 func (r Reader) Refused(ctx context.Context, partner string, id uuid.UUID) (*Delivery, error) {
 	rows, err := r.Pool.Query(ctx, `
 		select `+deliveryColumns+`
@@ -59,22 +58,22 @@ func scanDelivery(row pgx.CollectableRow) (*Delivery, error) {
 	return &d, err
 }
 
-// Payload gives length bytes from offset of a stored payload, as ReadPayload.
+// Payload returns length bytes of a stored payload, starting at offset. See ReadPayload.
 func (r Reader) Payload(ctx context.Context, partner string, payload uuid.UUID, month time.Time, offset, length int64) ([]byte, error) {
 	return ReadPayload(ctx, r.Pool, partner, payload, month, offset, length)
 }
 
-// Evidence gives what proves who sent a stored payload.
+// Evidence returns the exhibits of a stored payload. See ReadEvidence.
 func (r Reader) Evidence(ctx context.Context, partner string, payload uuid.UUID, month time.Time) ([]ExhibitReader, error) {
 	return ReadEvidence(ctx, r.Pool, partner, payload, month)
 }
 
-// Acknowledgements gives what is still kept of refs, by id.
+// Acknowledgements returns the acknowledgements among refs that still exist, by ID.
 func (r Reader) Acknowledgements(ctx context.Context, refs []AckRef) (map[uuid.UUID]*Acknowledgement, error) {
 	return ReadAcknowledgements(ctx, r.Pool, refs)
 }
 
-// MissingPartitions names the partitions that EnsurePartitions would make.
+// MissingPartitions returns the names of the partitions that EnsurePartitions would create.
 func MissingPartitions(ctx context.Context, pool *pgxpool.Pool, tables ...string) ([]string, error) {
 	rows, err := pool.Query(ctx, `
 		select format('%s_%s', t.name, to_char(m.month, 'YYYYMM'))

@@ -10,21 +10,21 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Hour is what arrived in one. A delivery counts once for each interchange in it, as it was
-// answered then.
+// Hour counts the deliveries of one hour. A delivery counts once per interchange, with the outcome it had when it was
+// answered.
 type Hour struct {
 	From       time.Time      `json:"from"`
-	Outcomes   map[string]int `json:"outcomes"`   // "refused" is what failed verification
-	Duplicates int            `json:"duplicates"` // among them
+	Outcomes   map[string]int `json:"outcomes"`   // "refused" counts failed verifications
+	Duplicates int            `json:"duplicates"` // also included in Outcomes
 }
 
-// Tally counts the last 24 hours of the journal and remembers what it has counted, so that
-// asking again reads the last minutes and not the day. It is for one caller at a time.
+// Tally counts the last 24 hours of the journal. It caches its counts, so that a later call reads only the last few
+// minutes. It is not safe for concurrent use.
 type Tally struct {
-	spans map[time.Time]*span // by their beginning
+	spans map[time.Time]*span // by start time
 }
 
-// span is what arrived in spanLength.
+// span holds the counts for one interval of spanLength.
 type span struct {
 	Hour
 	counted time.Time
@@ -35,8 +35,8 @@ const (
 	spansPerHour = int(time.Hour / spanLength)
 )
 
-// due reports whether a span is to be counted. A delivery has its id before it is committed, so
-// one that has ended is counted again, whenever it has become eight times as old.
+// due reports whether a span must be counted again. A delivery gets its ID before it commits, so a past span is
+// recounted each time its age has grown eightfold.
 func (s *span) due(now time.Time) bool {
 	if s == nil {
 		return true
@@ -45,8 +45,8 @@ func (s *span) due(now time.Time) bool {
 	return s.counted.Before(end) || now.Before(s.counted) || now.Sub(end) > 8*s.counted.Sub(end)
 }
 
-// Day gives the hour of now and the 23 before it, the oldest first. It counts from the latest
-// back, and begins no further hour when patience is used up: complete says that none is missing.
+// Day returns the current hour and the 23 before it, oldest first. It counts backwards from now and starts no further
+// hour once patience has elapsed. complete reports whether every hour was counted.
 func (t *Tally) Day(ctx context.Context, r Reader, partners []string, now time.Time, patience time.Duration) (hours []Hour, complete bool, err error) {
 	if t.spans == nil {
 		t.spans = map[time.Time]*span{}
@@ -77,7 +77,7 @@ func (t *Tally) Day(ctx context.Context, r Reader, partners []string, now time.T
 	return hours, complete, nil
 }
 
-// count counts an hour from the first of its spans that is due.
+// count counts an hour, starting at its first span that is due.
 func (t *Tally) count(ctx context.Context, r Reader, partners []string, hour, now time.Time) error {
 	var due []*span
 	var bounds []uuid.UUID
@@ -89,8 +89,8 @@ func (t *Tally) count(ctx context.Context, r Reader, partners []string, hour, no
 	if len(due) == 0 {
 		return nil
 	}
-	// Ids begin with the time: each partner's rows are a range of the primary key. What a worker
-	// notes later is no delivery.
+	// IDs start with the time, so each partner's rows are a range of the primary key. Rows written by deferred workers
+	// are not deliveries.
 	rows, err := r.Pool.Query(ctx, `
 		select d.span, d.outcome, d.count, d.duplicates
 		from unnest($1::text[]) as p (id) cross join lateral (
