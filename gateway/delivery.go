@@ -15,94 +15,89 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Delivery is one arrival of a message over a transport; a retry is another
-// delivery of the same message. The transport has authenticated the partner,
-// decrypted, verified and decompressed before it makes one.
+// Delivery is one arrival of a message over a transport. A retry is another delivery of the same message. The
+// transport creates it after it has authenticated the partner and decrypted, verified and decompressed the payload.
 type Delivery struct {
 	Transport string            // http, as2, as4
-	Partner   *partners.Partner // the authenticated one
-	// TransportID is the transport key (dedup.TransportKey), "" if the sender
-	// gave no id.
+	Partner   *partners.Partner // the authenticated partner
+	// TransportID is the transport key (see dedup.TransportKey), or "" if the sender supplied no ID.
 	TransportID string
 	Payload     *edi.Payload
-	Parts       []int64  // where its parts end, if it came in several; no interchange goes over an end
-	SHA256      [32]byte // of the payload: dedup.PartsDigest
+	Parts       []int64  // end offsets of the parts of a multipart payload; an interchange cannot span parts
+	SHA256      [32]byte // digest of the payload; see dedup.PartsDigest
 	MaxBody     int64    // limit on the payload, which also applies after undeclared gzip is decoded; 0 means the default
 	Received    time.Time
-	Remote      string // address, for the journal
-	Filename    string // a label, never a path
-	Signer      string // label of the partner's certificate that signed it, "" for none
+	Remote      string // client address, for the journal
+	Filename    string // informational; never used as a path
+	Signer      string // label of the partner certificate that signed the message, if any
 
-	// Fault is set where the delivery could not be opened under a known name: it
-	// is refused and journalled, and no key is made.
+	// Fault is set if the request names a known partner but could not be verified or decoded. The delivery is then
+	// journalled and refused, and no key is recorded.
 	Fault *Rejection
-	// Refusal gives the HTTP status under which a Rejection is told, for the journal;
-	// nil: that of plain HTTP.
+	// Refusal returns the HTTP status that the transport sends for a Rejection, for the journal. If it is nil, the
+	// status of plain HTTP is recorded.
 	Refusal func(*Rejection) int
 
-	// Evidence is what proves who sent it: kept with the payload, and as long. With a
-	// Fault it is AsRequest.
+	// Evidence proves who sent the delivery. It is stored with the payload and has the same retention. With a Fault,
+	// use AsRequest.
 	Evidence []Exhibit
 
-	// Render makes the answer's bytes before they are committed.
+	// Render encodes the response. It is called before the commit, so that the exact bytes are stored.
 	Render func(*Receipt) (Rendered, error)
-	// Signs says that Render is costly and remembers what it made. It is then asked
-	// once before a connection is taken, for what the delivery will be told as things
-	// stand.
+	// Signs indicates that Render is expensive and caches its result. Render is then called early with the expected
+	// receipt, before a database connection is acquired.
 	Signs bool
-	// Binding is what an answer's bytes are tied to beside what is told: the sender
-	// holds them against what he sent last. Of AS2 it is the MIC with its algorithm and
-	// the kind of receipt that is asked for, of AS4 the references of the signature; of
-	// both the certificate that we sign with. Where a stored answer was made under
-	// another binding, the same outcome is rendered afresh. nil ties it to nothing.
+	// Binding identifies the properties of the request that the response bytes depend on, and that the sender checks
+	// them against. For AS2 these are the MIC, its algorithm and the requested receipt options; for AS4, the signature
+	// references; for both, our signing certificate. If a stored response has a different binding, the same outcome is
+	// rendered again. nil means that the response fits any request.
 	Binding []byte
-	// Elsewhere has the answer leave by the outbox instead of in the response. Receive
-	// takes it away from a Fault that is beyond what is kept of a partner and day.
+	// Elsewhere, if set, sends the response through the outbox, as for an asynchronous MDN. Receive clears it for a
+	// Fault beyond the partner's daily quarantine quota.
 	Elsewhere *Elsewhere
-	// WithAcknowledgement: functional acknowledgements travel in the answer.
+	// WithAcknowledgement includes functional acknowledgements in the response.
 	WithAcknowledgement bool
 }
 
-// Rendered is an answer as it leaves: the entity that is stored, and given again as it
-// is.
+// Rendered is an encoded response. It is stored, and duplicates receive the same bytes.
 type Rendered struct {
 	Status      int
 	ContentType string
-	Fields      Fields // further header fields
+	Fields      Fields // other header fields
 	Body        []byte
 }
 
-// Fields are fields of an answer's header, in order.
+// Fields is an ordered list of response header fields.
 type Fields = journal.Fields
 
-// Receipt is our stored promise for one delivery.
+// Receipt is the committed result of one delivery.
 type Receipt struct {
 	Partner   string
-	MessageID string // the transport key, else the interchange key, else sha256: of the payload
+	MessageID string // the transport key, or else the interchange key, or else "sha256:" and the payload digest
 	SHA256    [32]byte
-	Answer    Answer // over all items, as Overall
+	Answer    Answer // Overall of the items
 	Items     []Item
 
-	// What the delivery itself was: for the response header, metrics and log.
-	Verdict  Verdict // "mixed" if the interchanges disagree
-	Repeat   bool    // a stored answer is given again
+	// The remaining fields describe this delivery, for response headers, metrics and logs.
+	Verdict  Verdict // Mixed if the interchanges have different verdicts
+	Repeat   bool    // the response is a stored one
 	Delivery uuid.UUID
 	Rendered Rendered
 	Keys     []string
-	Rules    []string // rows of the outcome table
+	Rules    []string // the outcome table rules that applied
 	AlertID  uuid.UUID
 	Posted   int // documents posted
 
-	Taken []Taken // all interchanges that are positively answered: maxInterchanges at most
+	Taken []Taken // the interchanges that got a positive response
 }
 
-// Taken is a key and a content that the answer tells the partner to be with us.
+// Taken identifies an interchange that was acknowledged positively, by key and payload digest.
 type Taken struct {
 	dedup.Ref
 	SHA256 [32]byte
 }
 
-// take notes an interchange that is positively answered.
+// take adds an interchange to Taken if its response is positive.
 func (r *Receipt) take(res *result) {
 	if res.p == nil || res.key == nil || res.variant == nil || !res.item.Answer.positive() {
 		return
@@ -110,8 +105,7 @@ func (r *Receipt) take(res *result) {
 	r.Taken = append(r.Taken, Taken{dedup.Ref{Partner: res.key.Partner, ID: res.key.ID}, res.p.ic.PayloadSHA256})
 }
 
-// Positive reports whether the partner is told that something of the delivery is with
-// us, and nothing more is expected of him for that.
+// Positive reports whether at least part of the delivery was acknowledged, so that the partner need not send it again.
 func (r *Receipt) Positive() bool { return r.Answer.positive() || len(r.Taken) > 0 }
 
 // PartialNotice is the sentence that every transport adds to a negative response for a Partial delivery.
@@ -145,8 +139,8 @@ func (r *Receipt) Outcome() string {
 	return r.Answer.Told().Word
 }
 
-// status is the HTTP status under which the receipt of d is told: a repeat of what was
-// created is told 200, and what goes elsewhere leaves nothing for the response, 204.
+// status returns the HTTP status of the response to d: 200 instead of 201 for a duplicate, and 204 if the receipt is
+// sent asynchronously.
 func (r *Receipt) status(d *Delivery) int16 {
 	switch {
 	case r.Repeat && r.Rendered.Status == 201:
@@ -157,18 +151,18 @@ func (r *Receipt) status(d *Delivery) int16 {
 	return int16(r.Rendered.Status)
 }
 
-// Mixed is the verdict of a delivery whose interchanges have several.
+// Mixed is the verdict of a delivery whose interchanges have different verdicts.
 const Mixed Verdict = "mixed"
 
-// Item is one interchange's part of a receipt. JSON is InterchangeReceipt,
-// stored and given again byte for byte.
+// Item is one interchange's part of a receipt. JSON is an encoded InterchangeReceipt, which duplicates receive byte
+// for byte.
 type Item struct {
 	Answer       Answer
 	JSON         json.RawMessage
-	Acknowledged bool // a functional acknowledgement that the partner gets says so
+	Acknowledged bool // the partner also gets this result in a functional acknowledgement
 }
 
-// InterchangeReceipt is what a receipt says of one interchange.
+// InterchangeReceipt is the result for one interchange.
 type InterchangeReceipt struct {
 	Syntax           string                     `json:"syntax,omitempty"`
 	MessageID        string                     `json:"message_id,omitempty"`
@@ -187,7 +181,7 @@ type InterchangeReceipt struct {
 	FindingsOmitted  int                        `json:"findings_omitted,omitempty"`
 }
 
-// DocumentReceipt names a document of an interchange.
+// DocumentReceipt is the result for one document of an interchange.
 type DocumentReceipt struct {
 	Type     string     `json:"type"`
 	Number   string     `json:"number"`
@@ -195,11 +189,11 @@ type DocumentReceipt struct {
 	State    string     `json:"state"` // posted, absorbed, held, refused, dead
 }
 
-// FunctionalAcknowledgement is a CONTRL, or TA1 and 997, as text; content that
-// is no UTF-8 goes as base64. One that leaves by another way has no content here.
+// FunctionalAcknowledgement is a CONTRL, or a TA1 with a 997 or 999. Content that is not valid UTF-8 is in Base64.
+// Both are empty if the acknowledgement is sent through another channel.
 type FunctionalAcknowledgement struct {
 	Type    string `json:"type"`
-	By      string `json:"by,omitempty"` // acknowledge_by, where it is not the response
+	By      string `json:"by,omitempty"` // the acknowledge_by channel, unless it is the response
 	Content string `json:"content,omitempty"`
 	Base64  []byte `json:"content_base64,omitempty"`
 }
@@ -212,12 +206,12 @@ type Finding struct {
 	Message  string        `json:"message"`
 	Location *edi.Location `json:"location,omitempty"`
 
-	// Of a message of the interchange; 0 and "" of its envelope.
-	MessageIndex     int    `json:"message_index,omitempty"`     // position in the interchange, from 1
-	MessageReference string `json:"message_reference,omitempty"` // as sent, behind that of its group
+	// The message that the finding is about; zero values mean the envelope.
+	MessageIndex     int    `json:"message_index,omitempty"`     // position in the interchange, starting at 1
+	MessageReference string `json:"message_reference,omitempty"` // as sent, prefixed with the reference of its group
 }
 
-// FindingOf makes a finding of an error in the text.
+// FindingOf converts a parse or validation error to a Finding.
 func FindingOf(e *edi.Error) Finding {
 	f := Finding{Severity: e.Severity.String(), Code: e.Code, Standard: e.Standard, Message: e.Text}
 	if e.Location != (edi.Location{}) || e.Stray() {
@@ -227,59 +221,56 @@ func FindingOf(e *edi.Error) Finding {
 	return f
 }
 
-// Refuses reports whether what the finding stands in is refused for it.
+// Refuses reports whether the finding is an error, which rejects its message or interchange.
 func (f Finding) Refuses() bool { return f.Severity == edi.SeverityError.String() }
 
-// Rejection says that the sender has to change something. Anything else that
-// goes wrong is a failure, and ours.
+// Rejection is an error that the sender must correct. Other errors are internal failures.
 type Rejection struct {
 	Answer Answer
-	Reason string // stable, for metrics and the journal
-	Detail string // for the partner
+	Reason string // stable code for metrics and the journal
+	Detail string // explanation for the partner
 }
 
-// Error gives the reason with its detail.
+// Error returns the reason and the detail.
 func (r *Rejection) Error() string { return fmt.Sprintf("%s: %s", r.Reason, r.Detail) }
 
-// ErrBusy: the first copy of a known id is still running past the wait. The
-// partner is told to come again (409 or 503).
+// ErrBusy means that another copy of the message was still being processed when the wait expired. The transport asks
+// the partner to retry (409 or 503).
 var ErrBusy = errors.New("the first copy of this message is still being processed")
 
-// Format is one EDI syntax. Formats are values in a visible list; the gateway
-// knows none by name.
+// Format provides the operations for one EDI syntax. The gateway has no built-in syntax; see Gateway.Formats.
 type Format struct {
 	Name string
 	// Leads reports whether head begins with this syntax's first service segment.
 	Leads func(head []byte) bool
-	// Split reads envelope and bounds of the interchange at from, and the digest
-	// of its bytes: cheap. An *edi.Error means that no envelope can be read; the
-	// interchange returned then says how many bytes to leave behind.
+	// Split reads the envelope, extent and payload digest of the interchange at offset from, without parsing its
+	// messages. An *edi.Error means that the envelope is unreadable; the returned interchange then gives the bytes to
+	// skip.
 	Split func(p *edi.Payload, from int64, o Reading) (*edi.Interchange, error)
-	// Scan reads all of it: messages, content digest, errors; visit gets each
-	// message parsed.
+	// Scan parses the whole interchange, fills in its messages, content digest and errors, and calls visit for each
+	// message.
 	Scan func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(i int, b *edi.Body) error) error
-	// Again reads messages of an interchange that was scanned once more, one by one.
+	// Again returns a function that parses individual messages of a scanned interchange a second time.
 	Again func(p *edi.Payload, ic *edi.Interchange, o Reading) func(i int) (*edi.Body, error)
 	// Charset returns the character set in which the values of an interchange are read. UTF-16
 	// text is converted to it. If Charset is nil, such text is converted to UTF-8.
 	Charset func(ic *edi.Interchange, o Reading) edi.Charset
-	// Acknowledge writes the functional acknowledgement and names what it is. It is
-	// nil where the syntax has nothing to say.
+	// Acknowledge returns the type and content of the functional acknowledgement. The content is nil if the syntax has
+	// nothing to report.
 	Acknowledge func(ic *edi.Interchange, a edi.Acknowledgement) (kind string, content []byte, err error)
-	// Advise writes the application advice on an interchange, and names what it is. It is
-	// nil where there is nothing to name; without it nobody is advised.
+	// Advise returns the type and content of an application advice. The content is nil if there is nothing to refer
+	// to. If Advise itself is nil, no advices are sent.
 	Advise func(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err error)
-	// Answers hands out what an interchange that was scanned says of interchanges
-	// of ours: CONTRL and APERAK, or TA1, 997, 999 and 824. It reads nothing where
-	// there are none. It is nil where the syntax has no answers.
+	// Answers calls visit for each acknowledgement of our own interchanges that a scanned interchange contains: CONTRL
+	// and APERAK, or TA1, 997, 999 and 824. It reads nothing if there are none. It may be nil.
 	Answers func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(edi.Answer) error) error
-	// NeverAcknowledged are types that are acknowledgements themselves.
+	// NeverAcknowledged lists the message types that are acknowledgements themselves.
 	NeverAcknowledged []string
 }
 
-// Reading is what a partner's settings change about how text is read.
+// Reading holds the partner settings that affect parsing.
 type Reading struct {
 	edi.Tolerance
 	UnreliableMessageReferences bool
-	Undigested                  bool // digests stay zero: for who only judges the text
+	Undigested                  bool // skip computing digests, for callers that only validate
 }
