@@ -33,7 +33,7 @@ func (c *call) acceptable() error {
 	if len(gives) == 0 {
 		return nil
 	}
-	return &problem{Status: http.StatusNotAcceptable, Type: "not-acceptable", Detail: "the answer is " + strings.Join(gives, " or ") + ", which the request's Accept does not take"}
+	return &problem{Status: http.StatusNotAcceptable, Type: "not-acceptable", Detail: "the response type is " + strings.Join(gives, " or ") + ", which the Accept header does not allow"}
 }
 
 // accepts reports whether a list of media ranges takes a type. Of the ranges that

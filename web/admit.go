@@ -30,7 +30,7 @@ func (c *call) admit() error {
 		}
 	}
 	if c.who.Payloads == accounts.Withheld && slices.Contains(ofDocuments, rt.Path) {
-		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "the right to see payloads is withheld from this person, and with it whole documents and events; an administrator can change that"}
+		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this user may not view payloads, which includes full documents and events; an administrator can grant that right"}
 	}
 	if err := c.acceptable(); err != nil {
 		return err
@@ -59,9 +59,9 @@ func (c *call) allowed() error {
 	switch reads := slices.Contains(ofPayloads, rt.Path); {
 	case reads && c.who.SeesPayloads():
 	case rt.Role != "" && !c.who.Role.AtLeast(rt.Role):
-		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this needs the role %s; the token has the role %s", rt.Role, c.who.Role)}
+		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this requires the role %s; the token has the role %s", rt.Role, c.who.Role)}
 	case reads:
-		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this needs the right to see payloads, which an administrator grants"}
+		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this requires the right to view payloads, which an administrator can grant"}
 	}
 	return nil
 }
@@ -70,7 +70,7 @@ func (c *call) allowed() error {
 // and revoked tokens get the same answer.
 func (c *call) authenticate() error {
 	refused := &problem{Status: http.StatusUnauthorized, Type: "not-authenticated",
-		Detail: "send `Authorization: Bearer` with a token that `edigw tokens create` gave and that has neither expired nor been revoked"}
+		Detail: "send `Authorization: Bearer` with a valid API token; create one with `edigw tokens create`"}
 	shown := c.r.Header.Values("Authorization")
 	if len(shown) != 1 { // none; or several, of which it is not for us to choose
 		return refused
@@ -109,12 +109,12 @@ func (c *call) path(name string) (string, error) {
 	if c.r.URL.RawPath != "" { // else chi has matched the unescaped path
 		u, err := url.PathUnescape(v)
 		if err != nil {
-			return "", badParameter("%s in the path is not escaped well: %v", name, err)
+			return "", badParameter("invalid escape in path parameter %s: %v", name, err)
 		}
 		v = u
 	}
 	if !utf8.ValidString(v) || strings.ContainsRune(v, 0) {
-		return "", &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("%s %q is no text", name, v)}
+		return "", &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("%s %q is not valid text", name, v)}
 	}
 	return v, nil
 }
@@ -127,7 +127,7 @@ func (c *call) pathID(name string) (uuid.UUID, error) {
 	}
 	id, err := uuid.Parse(v)
 	if err != nil {
-		return uuid.UUID{}, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("%q is no id", v)}
+		return uuid.UUID{}, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("invalid ID %q: expected a UUID", v)}
 	}
 	return id, nil
 }

@@ -24,7 +24,7 @@ func withAnswers(root any, text []byte) ([]byte, error) {
 	for name, example := range answers {
 		parts := strings.Fields(name)
 		if len(parts) != 3 {
-			return nil, fmt.Errorf("answers.json: %q is no method, path and status", name)
+			return nil, fmt.Errorf("answers.json: %q is not a method, path and status", name)
 		}
 		at := root
 		for _, key := range []string{"paths", parts[1], strings.ToLower(parts[0]), "responses", parts[2], "content", "application/json"} {

@@ -1,13 +1,12 @@
-// Package web is the operations side over HTTP: the console, the API below /api/v1, metrics
-// and health. It asks the packages that own the tables and holds no SQL; what
-// must be atomic over several of them comes in as a func that the wiring makes.
+// Package web serves the operations listener: the console, the API under /api/v1, metrics and health checks. It
+// contains no SQL. It calls the packages that own the tables, and receives operations that span several of them as
+// functions.
 //
-// The API is described by openapi.yaml (OpenAPI 3.1), which is written by hand;
-// a test holds routes, parameters, roles and real responses against it. Errors
-// are application/problem+json (RFC 9457).
+// The API is described by openapi.yaml (OpenAPI 3.1), which is maintained by hand and tested against the routes,
+// parameters, roles and real responses. Errors are application/problem+json (RFC 9457).
 //
-// The console (console*.go, templates, texts, assets) is a client of that API inside the
-// process: a page asks routes as the person who is signed in, and can do nothing else.
+// The console (console*.go, templates, texts, assets) is an in-process client of the API. A page can only call routes,
+// as the signed-in user.
 package web
 
 import (
@@ -32,7 +31,7 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// API serves the operations listener. Every field is needed.
+// API serves the operations listener. All fields are required.
 type API struct {
 	Accounts         *accounts.Store
 	Partners         *partners.Store
@@ -47,84 +46,77 @@ type API struct {
 	Subscriptions    outbox.Subscriptions
 	Acknowledgements outbox.Acknowledgements
 	Habits           habits.Store
-	Gateway          *gateway.Gateway // decides drifts, replays and discards
-	Purger           *purge.Purger    // says how the purge stands, and what it would do
+	Gateway          *gateway.Gateway // applies drift decisions, replays and discards
+	Purger           *purge.Purger    // reports purge status and previews
 
-	// Apply brings partners to what the YAML says and writes the audit line, in
-	// one transaction. The error is partners.Faults where the text is wrong, and a
-	// *partners.MovedError where the configuration is not at the number on, if that is
-	// not nil. All that it names is managedBy partners.ByFile or partners.ByConsole then.
+	// Apply applies partner YAML and writes the audit entry in one transaction, and marks its entries as managedBy
+	// partners.ByFile or partners.ByConsole. The error is partners.Faults if the YAML is invalid, and a
+	// *partners.MovedError if on is not nil and differs from the configuration version.
 	Apply func(ctx context.Context, by accounts.Identity, text []byte, on *int64, managedBy string) (partners.Changes, error)
-	Front Front // what partners see
-	// Receiving knows whom this process turned away.
+	Front Front // the ingress as partners see it
+	// Receiving counts the requests that this process rejected without a receipt.
 	Receiving *gateway.Metrics
-	// PatchPartner changes what a merge patch names, if the partner is at the
-	// revision, and writes the audit line, in one transaction.
+	// PatchPartner applies a merge patch if the partner is at the given revision, and writes the audit entry in the
+	// same transaction.
 	PatchPartner func(ctx context.Context, by accounts.Identity, partner string, revision int32, patch []byte) (partners.Changes, error)
-	// RestorePartner makes a revision of before the next one and writes the audit
-	// line, in one transaction; it gives what stays away. on is as for Apply.
+	// RestorePartner restores an earlier revision as a new one and writes the audit entry in the same transaction. It
+	// returns the credentials that were not restored. on is as for Apply.
 	RestorePartner func(ctx context.Context, by accounts.Identity, partner string, revision int32, withCredentials bool, on *int64) (partners.Changes, partners.Left, error)
-	// Foresee says what a payload would be answered if it came from the partner over
-	// plain HTTP now, under an Idempotency-Key or "", and does nothing of it.
+	// Foresee performs a dry run of a plain HTTP delivery from the partner, with an optional Idempotency-Key, and
+	// returns the receipt.
 	Foresee func(ctx context.Context, p *partners.Partner, messageID string, payload []byte) (*gateway.Receipt, error)
-	// TryAS2 makes the message that a partner would send over AS2 and says what he would
-	// see, and does nothing of it; nil where there is no AS2.
+	// TryAS2 performs a dry run of an AS2 delivery from the partner and returns the response. It is nil if AS2 is not
+	// available.
 	TryAS2 func(ctx context.Context, p *partners.Partner, payload []byte) (*TriedAS2, error)
-	// SupplyKeys makes the keys of ours that a partner's transports lack and writes the audit
-	// lines, in one transaction. The error wraps accounts.ErrUnfit where there is no master key.
+	// SupplyKeys creates the missing gateway keys for a partner's transports and writes the audit entries in one
+	// transaction. The error wraps accounts.ErrUnfit if no master key is configured.
 	SupplyKeys func(ctx context.Context, by accounts.Identity, p *partners.Partner) error
-	// IssueToken makes a token for plain HTTP and writes the audit line, in one
-	// transaction; the text is given this once.
+	// IssueToken creates a partner token for plain HTTP and writes the audit entry in one transaction. The returned
+	// secret cannot be retrieved later.
 	IssueToken func(ctx context.Context, by accounts.Identity, partner, label string, expires time.Time) (string, error)
-	// RevokeToken ends a partner's token for good and writes the audit line, in one
-	// transaction.
+	// RevokeToken permanently revokes a partner token and writes the audit entry in one transaction.
 	RevokeToken func(ctx context.Context, by accounts.Identity, partner, label string) error
-	// Report notes what was done with a document and writes the audit line, in one
-	// transaction. The error wraps documents.ErrReport where it does not fit.
+	// Report records the ERP status of a document and writes the audit entry in one transaction. The error wraps
+	// documents.ErrReport if the report is invalid.
 	Report func(ctx context.Context, by accounts.Identity, partner string, document uuid.UUID, r documents.Report) error
-	// BeginImport notes a file of keys of a former gateway, or gives the import that
-	// knows it, and writes the audit line where rows are to come from the first one
-	// on (opened), in one transaction.
+	// BeginImport starts the import of a key file, or returns the existing import of that file. opened reports that it
+	// starts at the first row, in which case the audit entry is written in the same transaction.
 	BeginImport func(ctx context.Context, by accounts.Identity, im dedup.Import, again bool) (begun dedup.Import, opened bool, err error)
-	// ImportRows imports the next rows of a file, and writes the audit line with the
-	// last ones, in one transaction. The error is a *gateway.NotTheNextRow where they
-	// are not the next ones.
+	// ImportRows imports the next rows of a file in one transaction, which for the last rows includes the audit entry.
+	// The error is a *gateway.NotTheNextRow if they are out of order.
 	ImportRows func(ctx context.Context, by accounts.Identity, id uuid.UUID, rows gateway.ImportRows) (dedup.Import, []gateway.ImportFault, error)
-	// Change does something about subscriptions and writes the audit line, in one
-	// transaction. The error is a *outbox.SpecFault where a spec is wrong.
+	// Change runs do and writes the audit entry in one transaction. The error is an *outbox.SpecFault if a
+	// subscription is invalid.
 	Change func(ctx context.Context, by accounts.Identity, e accounts.Entry, detail any, do outbox.Change) error
-	// DismissGap closes a gap in a partner's control references, for Change.
+	// DismissGap returns the change that closes a gap in a partner's control references.
 	DismissGap func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change
-	// RefuseTarget says why a subscription's target would be refused when something is
-	// sent: an *outbox.SpecFault.
+	// RefuseTarget returns an *outbox.SpecFault if the egress policy forbids a subscription's target.
 	RefuseTarget func(*outbox.Spec) error
-	// SignEvidence signs a manifest for an organisation. The error wraps ErrUnsigned
-	// where it has no key for it.
+	// SignEvidence signs a manifest for an organisation. The error wraps ErrUnsigned if it has no suitable key.
 	SignEvidence func(ctx context.Context, organisation string, manifest []byte) (*Signature, error)
-	// Purge writes the audit line, begins a run of the purge and leaves it to itself. The
-	// error wraps purge.ErrElsewhere or purge.ErrPaused where none was begun.
+	// Purge writes the audit entry and starts a purge run in the background. The error wraps purge.ErrElsewhere or
+	// purge.ErrPaused if no run was started.
 	Purge func(ctx context.Context, by accounts.Identity) (*purge.Report, error)
-	// Recover finds what was acknowledged since a time, or since the database went back,
-	// and does not stand in it.
+	// Recover finds messages that were acknowledged since the given time, or since the last restore, and are missing
+	// from the database.
 	Recover func(ctx context.Context, since *time.Time) (*node.Report, error)
-	// Expiries gives the ends of certificates that none follows, of active partners and of our keys.
+	// Expiries returns the expiries of active partners' certificates and gateway keys that have no successor.
 	Expiries func(ctx context.Context, now time.Time) ([]outbox.Expiry, error)
-	// Settings gives those of the process, without the values of secrets.
+	// Settings returns the settings of the process, without secret values.
 	Settings func() []Setting
-	// Outline cuts a text into segments from an offset on, read as the partner's are; without
-	// a partner into lines.
+	// Outline splits text into segments from an offset, using the partner's reading settings. Without a partner it
+	// splits into lines.
 	Outline func(p *partners.Partner, text []byte, from int64) (*Outline, error)
-	// Record writes an audit line on its own.
+	// Record writes an audit entry in its own transaction.
 	Record func(ctx context.Context, e accounts.Entry) error
-	// Compare reads two payloads and says how the second differs; a nil original
-	// is one that is no longer kept.
+	// Compare returns the differences between two payloads. original is nil if it has been purged.
 	Compare func(original, later []byte) *compare.Result
 
-	// ConsoleURL is where people reach this listener, without a slash at its end.
+	// ConsoleURL returns the public URL of this listener, without a trailing slash.
 	ConsoleURL func() string
-	// Client gives the address that a request came from, behind trusted proxies too.
+	// Client returns the client address of a request, taking trusted proxies into account.
 	Client func(*http.Request) string
-	// Stopping is closed when the process stops: live pages end then. nil: never.
+	// Stopping is closed at shutdown, which ends live page updates. It may be nil.
 	Stopping <-chan struct{}
 
 	Checks  []Check      // for /readyz

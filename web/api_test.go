@@ -323,9 +323,9 @@ func TestParametersAreStrict(t *testing.T) {
 		{"limit=501", "bad-parameter", `parameter "limit" must be a number from 1 to 500, not "501"`},
 		{"limit=0", "bad-parameter", `parameter "limit" must be a number from 1 to 500, not "0"`},
 		{"cursor=%25", "bad-parameter", `parameter "cursor" holds what no cursor does: take "next" of the page before, or leave it out`},
-		{"cursor=YQ", "bad-parameter", `parameter "cursor" is not one that this list gave: take "next" of the page before, or leave it out`},
-		{"cursor=0w", "bad-parameter", `parameter "cursor" is not one that this list gave: take "next" of the page before, or leave it out`}, // a byte that is no UTF-8
-		{"cursor=AA", "bad-parameter", `parameter "cursor" is not one that this list gave: take "next" of the page before, or leave it out`}, // a NUL
+		{"cursor=YQ", "bad-parameter", "parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it"},
+		{"cursor=0w", "bad-parameter", "parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it"}, // a byte that is no UTF-8
+		{"cursor=AA", "bad-parameter", "parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it"}, // a NUL
 		{"partner=%00", "bad-parameter", `parameter "partner" is no text`},
 		{"a;b", "bad-parameter", "the query cannot be read: invalid semicolon separator in query"},
 	} {

@@ -30,7 +30,7 @@ func (c *call) body(limit int64, types ...string) ([]byte, error) {
 	}
 	if coded := c.r.Header.Get("Content-Encoding"); coded != "" && !strings.EqualFold(coded, "identity") {
 		c.w.Header().Set("Accept-Encoding", "identity") // RFC 9110 §12.5.3
-		return nil, &problem{Status: http.StatusUnsupportedMediaType, Type: "bad-body", Detail: fmt.Sprintf("send the body as it is, without `Content-Encoding: %s`", coded)}
+		return nil, &problem{Status: http.StatusUnsupportedMediaType, Type: "bad-body", Detail: fmt.Sprintf("send the body uncompressed, without `Content-Encoding: %s`", coded)}
 	}
 	text, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, limit))
 	if err != nil {
@@ -41,9 +41,9 @@ func (c *call) body(limit int64, types ...string) ([]byte, error) {
 			return nil, err
 		}
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			return nil, badBody("the body stopped arriving: each %d KiB have %v. Send it again", paceBytes>>10, defaultPace)
+			return nil, badBody("timeout reading the body: each %d KiB must arrive within %v; send it again", paceBytes>>10, defaultPace)
 		}
-		return nil, &problem{Status: http.StatusBadRequest, Type: "bad-body", Detail: "the body was cut short"}
+		return nil, &problem{Status: http.StatusBadRequest, Type: "bad-body", Detail: "the body is truncated"}
 	}
 	return text, nil
 }
@@ -69,7 +69,7 @@ func (c *call) decodeUpTo(limit int64, into any) error {
 		}
 	}
 	if err != nil {
-		return badBody("the JSON cannot be understood: %v", err)
+		return badBody("invalid JSON: %v", err)
 	}
 	return nil
 }
@@ -86,15 +86,15 @@ const maxViolations = 20
 // gives the value.
 func (c *call) fits(text []byte) (value any, err error) {
 	if !utf8.Valid(text) {
-		return nil, badBody("the JSON is not in UTF-8")
+		return nil, badBody("the JSON is not valid UTF-8")
 	}
 	if at, twice := jsontext.Twice(text); twice {
-		p := badBody("%s stands twice in the JSON; leave one out", at)
-		p.Faults = []fault{{Key: at, Detail: "stands twice"}}
+		p := badBody("duplicate key %s in the JSON; remove one", at)
+		p.Faults = []fault{{Key: at, Detail: "duplicate key"}}
 		return nil, p
 	}
 	if err := strict(text, &value); err != nil {
-		return nil, badBody("the JSON cannot be understood: %v", err)
+		return nil, badBody("invalid JSON: %v", err)
 	}
 	d, err := openAPIDocument()
 	if err != nil {
@@ -102,19 +102,19 @@ func (c *call) fits(text []byte) (value any, err error) {
 	}
 	op := d.operations[c.route.Method+" "+c.route.Path]
 	if op == nil || op.RequestBody == nil {
-		return nil, fmt.Errorf("openapi.yaml describes no body of %s %s", c.route.Method, c.route.Path)
+		return nil, fmt.Errorf("openapi.yaml describes no body for %s %s", c.route.Method, c.route.Path)
 	}
 	found, err := d.validate(op.RequestBody.Content["application/json"].Schema, value)
 	if err != nil {
 		return nil, err
 	}
 	if at, ok := findNUL(value, ""); ok {
-		found = append(found, violation{at, "holds a NUL, which is no text"})
+		found = append(found, violation{at, "contains a NUL character"})
 	}
 	if len(found) == 0 {
 		return value, nil
 	}
-	p := badBody("the body does not fit what is described")
+	p := badBody("the body does not match the schema")
 	for i, f := range found {
 		f.At = strings.TrimPrefix(f.At, ".")
 		if i == 0 {
@@ -167,7 +167,7 @@ func strict(text []byte, into any) error {
 	}
 	// Not More, which takes a ] or } behind the value for the end of an outer one.
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("something follows the value")
+		return errors.New("unexpected data after the value")
 	}
 	return nil
 }

@@ -43,7 +43,7 @@ func (c *call) exportConfiguration() error {
 	h.Set("Content-Length", strconv.Itoa(len(text)))
 	c.w.WriteHeader(http.StatusOK)
 	if _, err := c.w.Write(text); err != nil {
-		c.api.Log.DebugContext(c.ctx(), "the client went away during an export", "err", err)
+		c.api.Log.DebugContext(c.ctx(), "the client disconnected during an export", "err", err)
 	}
 	return nil
 }
@@ -53,7 +53,7 @@ func (c *call) exportConfiguration() error {
 func (c *call) asOfRevision(export []byte) ([]byte, error) {
 	n, err := strconv.ParseInt(c.text["revision"], 10, 32)
 	if err != nil || n < 1 || c.text["partner"] == "" {
-		return nil, unfitParameter(`parameter "revision" must be a number from 1, and needs "partner"`)
+		return nil, unfitParameter(`parameter "revision" must be a positive number, and requires "partner"`)
 	}
 	then, err := c.api.Partners.RevisionOf(c.ctx(), c.text["partner"], int32(n))
 	if err != nil {
@@ -172,7 +172,7 @@ func (c *call) revision() (int32, error) {
 	}
 	n, err := strconv.ParseInt(text, 10, 32)
 	if err != nil || n < 1 {
-		return 0, badParameter("revision must be a number from 1, not %q", text)
+		return 0, badParameter("revision must be a positive number, not %q", text)
 	}
 	return int32(n), nil
 }
@@ -212,7 +212,7 @@ func (c *call) patchPartner() error {
 		return err
 	}
 	if !given {
-		return &problem{Status: http.StatusPreconditionRequired, Type: "precondition-required", Detail: "send If-Match with the ETag of GET /partners/{partner}, on which the change was made"}
+		return &problem{Status: http.StatusPreconditionRequired, Type: "precondition-required", Detail: "send If-Match with the ETag from GET /partners/{partner} on which the change is based"}
 	}
 	patch, err := c.body(partners.MaxText, "application/merge-patch+json", "application/json")
 	if err != nil {
@@ -223,7 +223,7 @@ func (c *call) patchPartner() error {
 	}
 	changes, err := c.api.PatchPartner(c.ctx(), c.who, id, int32(min(revision, math.MaxInt32)), patch)
 	if errors.Is(err, partners.ErrMoved) {
-		return &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + err.Error() + "; read it again, and make the change on that"}
+		return &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + err.Error() + "; read it again and repeat the change"}
 	}
 	if err != nil {
 		return err
@@ -245,13 +245,13 @@ func (c *call) matched(from string) (n int64, given bool, err error) {
 	}
 	if strings.TrimSpace(strings.Join(shown, "")) == "" { // an empty list, which is true of no state (RFC 9110 §5.6.1, §13.1.1)
 		return 0, false, &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile",
-			Detail: fmt.Sprintf("If-Match is empty and names no state, so nothing was changed; send the ETag of %s, like %s", from, etag(int64(3)))}
+			Detail: fmt.Sprintf("If-Match is empty, so nothing was changed; send the ETag from %s, like %s", from, etag(int64(3)))}
 	}
 	text, ok := strings.CutPrefix(strings.TrimSpace(shown[0]), `"`)
 	text, end := strings.CutSuffix(text, `"`)
 	n, err = strconv.ParseInt(text, 10, 64)
 	if len(shown) > 1 || !ok || !end || err != nil || n < 0 || etag(n) != strings.TrimSpace(shown[0]) {
-		return 0, false, badParameter("If-Match must be one ETag of %s, like %s, not %q", from, etag(int64(3)), strings.Join(shown, ", "))
+		return 0, false, badParameter("If-Match must be one ETag from %s, like %s, not %q", from, etag(int64(3)), strings.Join(shown, ", "))
 	}
 	return n, true, nil
 }

@@ -13,17 +13,17 @@ import (
 	"github.com/edigw/edigw/accounts"
 )
 
-// Page is one thing the console shows or does.
+// Page is a console page or form action.
 type Page struct {
 	Method, Path string
-	Role         accounts.Role // the least that may; "" needs no session. The routes it asks have their own say
-	Live         bool          // its template "live" is sent again whenever it comes out otherwise
+	Role         accounts.Role // minimum role; empty needs no session. The API routes that it calls check their own roles
+	Live         bool          // its "live" template is pushed again whenever it changes
 
 	do    func(*visit) error
 	again func(*visit) error // of a form: shows it once more, with what was typed and why it was refused
 }
 
-// Pages is the whole console: what there is, and who may.
+// Pages lists every console page with its required role.
 var Pages = slices.Concat(signInPages, operationsPages, driftPages, messagesPages, partnersPages, peoplePages)
 
 // consolePolicy lets a page load our own files and nothing else: no inline script or style.

@@ -50,7 +50,7 @@ func (v *visit) driftItems(list []alert) []driftItem {
 	return items
 }
 
-// Words say what changed.
+// Words describes what changed.
 func (d driftItem) Words() string { return cmp.Or(d.Headline, wordOf("drift.class", d.Class)) }
 
 var spacedAmount = regexp.MustCompile(`\b\d{1,3}( \d{3}\b)*(\.\d+)?( [A-Z]{3}\b)?`)
@@ -60,10 +60,10 @@ func unbroken(text string) string {
 	return spacedAmount.ReplaceAllStringFunc(text, func(amount string) string { return strings.ReplaceAll(amount, " ", "\u00a0") })
 }
 
-// Key is that of the message, safe to show.
+// Key returns the message key, escaped for display.
 func (d driftItem) Key() string { return compare.Clean(d.MessageID) }
 
-// Pick names the alert with its last payload: one that arrives later is not decided unseen.
+// Pick identifies the alert and its latest payload, so that a payload that arrives later is not decided unseen.
 func (d driftItem) Pick() string {
 	if len(d.Digests) == 0 {
 		return d.ID.String()
@@ -71,13 +71,13 @@ func (d driftItem) Pick() string {
 	return d.ID.String() + "." + d.Digests[len(d.Digests)-1]
 }
 
-// Decidable reports whether a decision can be taken or proposed.
+// Decidable reports whether a decision can be made or proposed.
 func (d driftItem) Decidable() bool { return d.Undecided() && d.State != "awaiting_approval" }
 
-// Pickable reports whether it can be decided from its row, which describes one payload only.
+// Pickable reports whether the alert can be decided from the list, which shows only one payload.
 func (d driftItem) Pickable() bool { return d.Decidable() && d.Seen == 1 }
 
-// Age is how long ago it was opened, roughly.
+// Age returns the approximate time since the alert was opened.
 func (d driftItem) Age() string {
 	switch age := time.Since(d.Opened); {
 	case age < time.Minute:
@@ -98,12 +98,12 @@ type driftListView struct {
 	Filtered bool
 }
 
-// Values are those that a filter takes.
+// Values returns the allowed values of a filter.
 func (driftListView) Values(filter string) []string {
 	return driftFilters[slices.IndexFunc(driftFilters, func(p Parameter) bool { return p.Name == filter })].Values
 }
 
-// Decidable reports whether any of the items is.
+// Decidable reports whether any item is decidable.
 func (l driftListView) Decidable() bool { return slices.ContainsFunc(l.Items, driftItem.Decidable) }
 
 func (v *visit) driftList() error {

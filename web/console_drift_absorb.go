@@ -19,7 +19,7 @@ type driftRule struct {
 	InFile bool     `json:"-"` // the console leaves the partner alone
 }
 
-// YAML is its line in the partner's file.
+// YAML returns the rule as a line of partner YAML.
 func (r *driftRule) YAML() string { return "absorb: [" + strings.Join(r.Absorb, ", ") + "]" }
 
 // driftRuleOf gives the rule that would spare people such a decision; nil where there can be

@@ -217,7 +217,7 @@ func (b *driftBytes) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Text shows every byte: line ends, and what is not UTF-8 or does not print, as escapes.
+// Text returns the bytes with line ends, invalid UTF-8 and non-printable characters escaped.
 func (b *driftBytes) Text() string {
 	var out strings.Builder
 	for rest := b.head; len(rest) > 0; {
@@ -252,7 +252,7 @@ func (d *driftView) narrow() {
 	}
 }
 
-// Tabs are the numbers of the first, the last, and those near the one that is shown.
+// Tabs returns the numbers of the first and last interchange and of those near the current one.
 func (in *driftInterchanges) Tabs() (numbers []int) {
 	for n := 1; n <= in.Differing; n++ {
 		if n == 1 || n == in.Differing || max(n-in.Compared, in.Compared-n) <= 5 {

@@ -200,7 +200,7 @@ func (v *visit) driftHere() string {
 	return v.driftAlong(at("drift", v.param("alert_id")), "view", "show")
 }
 
-// ProposedAt names the proposal that is shown.
+// ProposedAt identifies the displayed proposal.
 func (d *driftView) ProposedAt() string { return d.Proposed.At.Format(time.RFC3339Nano) }
 
 func (v *visit) driftApproval(proposed string, dry bool) (*gateway.Ruling, error) {

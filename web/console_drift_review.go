@@ -52,7 +52,7 @@ type driftSide struct {
 	Lacks      bool // the interchange that is shown
 }
 
-// First is the earliest reception that is listed, nil if none is.
+// First returns the earliest listed delivery, or nil.
 func (s driftSide) First() *delivery {
 	if len(s.Receptions) == 0 {
 		return nil
@@ -60,15 +60,16 @@ func (s driftSide) First() *delivery {
 	return &s.Receptions[len(s.Receptions)-1]
 }
 
-// To is the address of a page below the review, or of the review, for the payload shown.
+// To returns the URL of the review, or of a page below it, for the displayed payload.
 func (d *driftView) To(below ...any) string {
 	return link(d.v.driftAlong(at("drift", d.ID)+at(below...), "view", "show", "interchange"), "digest", d.Drift.Compared)
 }
 
-// List is the address of the list that the person came from.
+// List returns the URL of the list that the user came from.
 func (d *driftView) List() string { return d.v.driftAlong("/drift") }
 
-// Shown has class, severity and headline of the payload shown; the alert has those of its worst.
+// Shown returns the alert with the class, severity and headline of the displayed payload instead of its most severe
+// one.
 func (d *driftView) Shown() dedup.Alert {
 	a := *d.Alert
 	if d.Seen == 1 || d.Kind != dedup.KindInterchange {
@@ -90,7 +91,7 @@ func (d *driftView) ruleOf(decision string) *driftRule {
 	return driftRuleOf(d.alert, decision, d.Owner)
 }
 
-// Verdict is what changed in the payload shown, in one line.
+// Verdict summarises the changes in the displayed payload in one line.
 func (d *driftView) Verdict() string {
 	switch c := d.Drift.Comparison; {
 	case c == nil || c.Headline == "" || c.Class == compare.OriginalPurged || d.Drift.Incomplete:
@@ -102,7 +103,7 @@ func (d *driftView) Verdict() string {
 	}
 }
 
-// Told says what the partner believes of the payload that waits.
+// Told describes the response that the partner received for the held payload.
 func (d *driftView) Told() string {
 	if later := d.Sides[1].Variant; later != nil {
 		switch later.told {
@@ -115,8 +116,7 @@ func (d *driftView) Told() string {
 	return ""
 }
 
-// Hint is the question to ask oneself, by the class of the payload shown; "" where it is
-// not that simple.
+// Hint returns a guiding question for the class of the displayed payload, or "".
 func (d *driftView) Hint() string {
 	original := d.Sides[0].Variant
 	if d.Drift.Comparison == nil || d.Kind == dedup.KindTransport || original != nil && original.State != dedup.Accepted.String() {
@@ -128,7 +128,7 @@ func (d *driftView) Hint() string {
 	return wordOf("drift.hint", d.Drift.Comparison.Class)
 }
 
-// Case names what happened, for the sentence that explains it.
+// Case selects the text that explains what happened.
 func (d *driftView) Case() string {
 	if driftLacksOriginal(d.alert) {
 		return "old"
@@ -136,18 +136,18 @@ func (d *driftView) Case() string {
 	return d.Kind
 }
 
-// Open reports whether the payload shown is still to be decided.
+// Open reports whether the displayed payload is undecided.
 func (d *driftView) Open() bool {
 	return d.Undecided() && (d.Kind == dedup.KindDocument || slices.Contains(d.Waiting, d.Drift.Compared))
 }
 
-// OtherSigner reports whether the two were not signed alike.
+// OtherSigner reports whether the two payloads have different signers.
 func (d *driftView) OtherSigner() bool {
 	a, b := d.Sides[0].First(), d.Sides[1].First()
 	return a != nil && b != nil && a.Signer != b.Signer
 }
 
-// Outdated reports whether another payload has taken the original's place.
+// Outdated reports whether another payload has replaced the original.
 func (d *driftView) Outdated() bool {
 	original := d.Sides[0].Variant
 	return d.Open() && d.Kind == dedup.KindInterchange && original != nil && !original.Current
@@ -261,7 +261,7 @@ func (d *driftView) others() error {
 	return err
 }
 
-// Elsewhere reports whether the proposal is about another payload than the one shown.
+// Elsewhere reports whether the proposal concerns a payload other than the displayed one.
 func (d *driftView) Elsewhere() bool {
 	return !d.Open() || len(d.Proposed.Digest) > 0 && hex.EncodeToString(d.Proposed.Digest) != d.Drift.Compared
 }

@@ -83,7 +83,7 @@ func (v *visit) driftSeveral() (err error) {
 	return v.show("drift_several", s)
 }
 
-// Unlike reports whether they are of several kinds or classes.
+// Unlike reports whether the alerts differ in kind or class.
 func (s driftSeveralView) Unlike() bool {
 	sorts := map[[2]string]bool{}
 	for _, d := range s.Items {

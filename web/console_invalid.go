@@ -12,8 +12,8 @@ func (p *problem) about(fields ...string) *problem {
 	return p
 }
 
-// Invalid stands in the tag of a field, and marks it if the refusal is about one of the names:
-// the field's own, or what the API calls it.
+// Invalid returns the attributes that mark a form field as invalid, if the error concerns one of names: the field's
+// own name or its name in the API.
 func (s screen) Invalid(names ...string) template.HTMLAttr {
 	if s.Problem == nil {
 		return ""
@@ -26,13 +26,13 @@ func (s screen) Invalid(names ...string) template.HTMLAttr {
 	return ""
 }
 
-// FormField is the field that a fault is about: "identifiers" of "Partner acme: identifiers[2].id".
+// FormField returns the form field of a fault, such as "identifiers" for "Partner acme: identifiers[2].id".
 func (f fault) FormField() string {
 	name, _, _ := strings.Cut(f.Key[strings.LastIndex(f.Key, " ")+1:], "[")
 	return name
 }
 
-// Label is what a partner's forms call the field of a fault; "" if it has none.
+// Label returns the label of a fault's field in the partner forms, or "".
 func (f fault) Label() string {
 	name := f.FormField()
 	if window, ok := strings.CutPrefix(name, "retention."); ok {

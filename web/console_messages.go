@@ -29,7 +29,7 @@ type messagesView struct {
 	Filtered bool
 }
 
-// Choices are the filters that take one of a few words.
+// Choices returns the filters that have a fixed set of values.
 func (messagesView) Choices() []Parameter {
 	return slices.DeleteFunc(slices.Clone(messageFilters), func(p Parameter) bool { return p.Values == nil })
 }
@@ -103,7 +103,7 @@ func messagesTime(text string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// Advice says to an operator why a delivery was refused; "" for a cause without such words.
+// Advice explains to an operator why a delivery was rejected, or returns "".
 func (d delivery) Advice() string {
 	if text, err := textOf("partners.cause." + d.Outcome); err == nil {
 		return text
@@ -111,7 +111,7 @@ func (d delivery) Advice() string {
 	return ""
 }
 
-// MessagePage is that of the line's content under its key; "" where there is no key.
+// MessagePage returns the URL of the delivery's message, or "" if it has no key.
 func (d delivery) MessagePage() string {
 	switch d.key {
 	case "":
@@ -122,12 +122,12 @@ func (d delivery) MessagePage() string {
 	return at("messages", d.Partner, d.key)
 }
 
-// ReceptionPage is that of the line itself.
+// ReceptionPage returns the URL of the delivery.
 func (d delivery) ReceptionPage() string {
 	return link(at("deliveries", d.Partner, d.ID), "seq", d.Seq)
 }
 
-// TookMS is how long it took to its answer, in milliseconds.
+// TookMS returns the response time in milliseconds.
 func (d delivery) TookMS() float64 { return float64(d.Took/100) / 10 }
 
 // messageBadge is one of the three states, as it is shown.
@@ -138,7 +138,7 @@ var messageTones = map[string]string{
 	"invalid": "bad", "unverified": "bad", "dead": "bad", "failed": "bad",
 }
 
-// Badges are the states that are known, in their order.
+// Badges returns the known states in display order.
 func (s messageStates) Badges() (list []messageBadge) {
 	for _, x := range [][2]string{{"messages.validation", s.Validation}, {"messages.processing", s.Processing}, {"messages.acknowledgement", s.Acknowledgement}} {
 		if x[1] != "" {
@@ -148,8 +148,8 @@ func (s messageStates) Badges() (list []messageBadge) {
 	return list
 }
 
-// Badges are those of the line's states, worded so that a duplicate does not look processed twice,
-// nor a refusal like a receipt.
+// Badges returns the delivery's states, worded so that a duplicate does not look processed twice and a rejection does
+// not look like a receipt.
 func (d delivery) Badges() []messageBadge {
 	s := d.States
 	switch {

@@ -56,7 +56,7 @@ type errand struct {
 	Invalid template.HTMLAttr // of the field why
 }
 
-// Errand makes one that keeps the page's filters; hidden are names and values in turn.
+// Errand returns a form action that keeps the page's filters. hidden holds alternating field names and values.
 func (s screen) Errand(text, path string, hidden ...any) errand {
 	r := s.visit.r
 	e := errand{Text: text, Action: s.visit.sameView(path), Hidden: map[string]string{}, Refused: s.Problem != nil && r.URL.EscapedPath() == path}

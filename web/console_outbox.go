@@ -45,7 +45,7 @@ func (v *visit) resolveEffect() error {
 	return v.errand("/effects/resolve", body, "/outbox", wordOf("outbox.resolved", v.field("as")))
 }
 
-// Sums are those of all its streams.
+// Sums returns the totals of the subscription's streams.
 func (s subscription) Sums() (sums struct{ Sent, SetAside, Failing int64 }) {
 	for _, t := range s.Streams {
 		sums.Sent += t.Sent

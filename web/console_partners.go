@@ -41,7 +41,7 @@ const partnersSoon = 30 * 24 * time.Hour
 // partnersSign is a badge.
 type partnersSign struct{ Tone, Text string }
 
-// Signs say how a partner stands that was read with its health.
+// Signs returns the status indicators of a partner that was read with its health.
 func (p partnerItem) Signs() []partnersSign {
 	h, first := p.Health, partnersSign{"good", say("partners.health.receiving")}
 	switch {
@@ -156,8 +156,8 @@ func (v *visit) partnersSupplyKeys() error {
 	return v.done(here+"/sheet", say("partners.key_made"))
 }
 
-// KeysOfOtherProfile reports whether all our keys that sign for AS4, or all that decrypt, are of a
-// kind that the partner's profile does not use: eDelivery 2.0 has curves, the others RSA.
+// KeysOfOtherProfile reports whether all AS4 signing keys, or all decryption keys, have a type that the partner's
+// profile does not use. eDelivery 2.0 uses elliptic curves; the other profiles use RSA.
 func (s sheet) KeysOfOtherProfile() bool {
 	return s.ofOtherProfile("as4_sign") || s.ofOtherProfile("as4_decrypt")
 }
@@ -176,7 +176,7 @@ func (s sheet) ofOtherProfile(purpose string) (other bool) {
 	return other
 }
 
-// LackingKeys are the purposes that the partner's transports need a key of ours for, and have none.
+// LackingKeys returns the purposes for which the partner's transports need a gateway key that does not exist.
 func (s sheet) LackingKeys() (purposes []string) {
 	if s.AS2 != nil {
 		purposes = append(purposes, "as2_sign", "as2_decrypt")
@@ -189,7 +189,7 @@ func (s sheet) LackingKeys() (purposes []string) {
 	})
 }
 
-// OverHTTP reports whether the partner has anything to prove itself by on plain HTTP.
+// OverHTTP reports whether the partner has a credential for plain HTTP.
 func (s sheet) OverHTTP() bool {
 	return len(s.Tokens) > 0 || slices.ContainsFunc(s.Certificates, func(c sheetCertificate) bool { return slices.Contains(c.Purposes, partners.TLSClient) })
 }

@@ -51,7 +51,7 @@ func partnersOptions(name string) (options []string) {
 	return options
 }
 
-// PartnerField is for the templates "partners-field" and "partners-drop"; otherwise as of Field.
+// PartnerField returns the data of the templates "partners-field" and "partners-drop". See Field for otherwise.
 func (s screen) PartnerField(name string, otherwise ...any) partnersField {
 	f := partnersField{Name: name, Value: s.Field(name, otherwise...), Options: partnersOptions(name), Invalid: s.Invalid(name),
 		Lines: strings.HasSuffix(name, "identifiers") || name == "as2.names"}
@@ -109,7 +109,7 @@ func partnersValue(key, typed string) any {
 	return typed
 }
 
-// Setting is the value of a dotted key as partnersValue reads it.
+// Setting returns the value of a dotted key in the form that partnersValue parses.
 func (p partnersView) Setting(key string) string {
 	var texts []string
 	switch key {
@@ -146,7 +146,7 @@ type partnersGroup struct {
 	Keys []string
 }
 
-// Groups are the settings that the form has; the YAML has all.
+// Groups returns the settings shown in the form. The others are available in YAML.
 func (p partnersView) Groups() []partnersGroup {
 	return slices.DeleteFunc([]partnersGroup{
 		{"who", []string{"name", "identifiers", "types", "silence"}},

@@ -25,7 +25,7 @@ type usersView struct {
 	Roles []string
 }
 
-// FourEyes reports whether two people can sign in, of whom one proposes and one approves.
+// FourEyes reports whether dual approval is possible: a proposer and a different approver can both sign in.
 func (u usersView) FourEyes() bool {
 	deciders, approves := 0, false
 	for _, x := range u.Users {
@@ -36,7 +36,7 @@ func (u usersView) FourEyes() bool {
 	return deciders > 1 && approves
 }
 
-// SeesPayloads reports what role and right come to.
+// SeesPayloads reports whether the user's role and right allow viewing payloads.
 func (u userItem) SeesPayloads() bool {
 	return accounts.Identity{Role: u.Role, Payloads: u.Payloads}.SeesPayloads()
 }
@@ -105,7 +105,7 @@ func (v *visit) changeUser() error {
 	return v.done(to, say("users.changed", u.Person))
 }
 
-// State is valid, expired or revoked.
+// State returns valid, expired or revoked.
 func (t tokenItem) State() string {
 	switch {
 	case t.Revoked != nil:

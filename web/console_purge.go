@@ -14,7 +14,7 @@ type purgeSteps struct {
 	Rows, Bytes int64 // that go
 }
 
-// PurgeSteps is for the template "purge-steps".
+// PurgeSteps returns the data of the template "purge-steps".
 func (screen) PurgeSteps(steps []purge.Step) (p purgeSteps) {
 	for _, s := range steps {
 		if s.Reason != "" {

@@ -102,14 +102,14 @@ type screen struct {
 	visit   *visit
 }
 
-// May reports whether the person has a role, or a greater one.
+// May reports whether the user has at least the given role.
 func (s screen) May(least accounts.Role) bool { return s.Who.Role.AtLeast(least) }
 
-// Asked is a filter, or another parameter that a link may set.
+// Asked returns a filter or another parameter that a link may set.
 func (s screen) Asked(name string) string { return s.visit.r.Form.Get(name) }
 
-// Field is what was posted in a field, else the first of otherwise. It never reads the address:
-// a link could pass its own values off as the stored ones, and have them saved.
+// Field returns the posted value of a field, or else the first of otherwise. It ignores the query string, since a link
+// could otherwise present its own values as the stored ones and have them saved.
 func (s screen) Field(name string, otherwise ...any) string {
 	if form := s.visit.r.PostForm; form.Has(name) || len(otherwise) == 0 {
 		return form.Get(name)
@@ -117,7 +117,7 @@ func (s screen) Field(name string, otherwise ...any) string {
 	return fmt.Sprint(otherwise[0])
 }
 
-// With is the page's address with other parameters, as link sets them.
+// With returns the page's URL with the given parameters changed.
 func (s screen) With(pairs ...any) string {
 	if s.visit.r.Method == http.MethodPost { // a form that is shown again is not at its page's address
 		return link(cmp.Or(s.visit.referrer(), "/"), pairs...)
@@ -128,7 +128,7 @@ func (s screen) With(pairs ...any) string {
 // pager leads through a list.
 type pager struct{ First, Next string }
 
-// Pager is for the template "pager"; next is the cursor that a list gave.
+// Pager returns the data of the template "pager". next is the list's cursor.
 func (s screen) Pager(next string) (p pager) {
 	if s.Asked("cursor") != "" {
 		p.First = s.With("cursor", "")
@@ -139,10 +139,10 @@ func (s screen) Pager(next string) (p pager) {
 	return p
 }
 
-// Live reports whether the page keeps itself up to date.
+// Live reports whether the page updates itself.
 func (s screen) Live() bool { return s.visit.page.Live && s.Problem == nil }
 
-// Theme is light or dark where the person chose one.
+// Theme returns light or dark, if the user has chosen one.
 func (s screen) Theme() string { return s.visit.cookie(themeCookie) }
 
 // section is an entry of the navigation; g and its key lead there.
@@ -170,7 +170,7 @@ var sections = []section{
 // sectionOf has the pages whose address does not begin with that of their section.
 var sectionOf = map[string]string{"documents": "messages", "deliveries": "messages", "gaps": "partners"}
 
-// Sections are those that the person may open.
+// Sections returns the sections that the user may open.
 func (s screen) Sections() (list []section) {
 	first, _, _ := strings.Cut(strings.TrimPrefix(s.visit.r.URL.Path, "/"), "/")
 	for _, x := range sections {

@@ -35,7 +35,7 @@ var consoleTexts = sync.OnceValues(func() (map[string]string, error) {
 		}
 		for key, text := range some {
 			if _, twice := all[key]; twice {
-				return fmt.Errorf("%s: %s stands in another file too", file, key)
+				return fmt.Errorf("%s: %s is also defined in another file", file, key)
 			}
 			all[key] = text
 		}

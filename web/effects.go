@@ -83,7 +83,7 @@ func (c *call) resolveEffect() error {
 		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "as must be done or repeat"}
 	}
 	if asked.Target == "" && asked.As == "done" {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "target is missing: at which the effect is done"}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "target is required"}
 	}
 	r := outbox.EffectRef{Partner: asked.Partner, Event: asked.Event, Target: asked.Target}
 	err := c.api.Gateway.ResolveEffect(c.ctx(), r, asked.As == "repeat", asked.Note, c.person())
@@ -92,9 +92,9 @@ func (c *call) resolveEffect() error {
 	case errors.As(err, &no):
 		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: no.Error()}
 	case errors.Is(err, outbox.ErrNotStuck):
-		detail := "no such effect waits for an operator: it is not there, is done, or is still tried"
+		detail := "no such delivery task needs an operator: it does not exist, is finished, or is still being retried"
 		if asked.Target == "" {
-			detail = "no acknowledgement with this id leaves to this partner by another way than the response, or it is being sent just now"
+			detail = "this partner has no separately delivered acknowledgement with this ID, or it is being sent right now"
 		}
 		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: detail}
 	case err != nil:

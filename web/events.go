@@ -40,7 +40,8 @@ func (c *call) listEvents() error {
 	if c.cursor != "" {
 		var err error
 		if f.After, err = outbox.ParsePlace(c.cursor); err != nil {
-			return unfitParameter("parameter \"after\" is not one that this feed gave: take \"next\" of the answer before, or leave it out to begin at the oldest event")
+			return unfitParameter("parameter \"after\" is not a cursor of this feed: use \"next\" from the previous " +
+				"response, or omit it to start at the oldest event")
 		}
 	}
 	read, err := c.api.Feed.Read(c.ctx(), f)
@@ -87,5 +88,5 @@ func (c *call) showEvent() error {
 }
 
 func unknownType(name string) error {
-	return unfitParameter("parameter \"type\": nothing is called %q; there are %s, and with an asterisk like document.* all of a kind", name, strings.Join(outbox.Types, ", "))
+	return unfitParameter("parameter \"type\": unknown event type %q: use %s, or a pattern such as document.*", name, strings.Join(outbox.Types, ", "))
 }

@@ -97,7 +97,7 @@ func (c *call) evidenceOf() error {
 	if err != nil {
 		// The status has left: only a broken connection tells that bytes are missing.
 		if c.ctx().Err() == nil {
-			c.api.Log.ErrorContext(c.ctx(), "evidence broke off", "partner", k.Partner, "message_id", k.ID, "err", err)
+			c.api.Log.ErrorContext(c.ctx(), "evidence export interrupted", "partner", k.Partner, "message_id", k.ID, "err", err)
 		}
 		panic(http.ErrAbortHandler)
 	}
@@ -181,7 +181,7 @@ type evidenceWriter struct {
 	file   evidenceFile
 }
 
-// Write takes a piece of the file.
+// Write writes part of the current file.
 func (w *evidenceWriter) Write(b []byte) (int, error) {
 	n, err := w.w.Write(b)
 	_, _ = w.digest.Write(b[:n]) // a hash takes all

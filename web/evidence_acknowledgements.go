@@ -58,7 +58,8 @@ func (e *evidence) sentAcknowledgements() error {
 	if len(list) == 0 {
 		return nil
 	}
-	return e.json("acknowledgements.json", "functional acknowledgements that leave by another way than the response: where to, attempts, state, and what the partner said of them", list)
+	return e.json("acknowledgements.json", "functional acknowledgements delivered separately from the response: "+
+		"destination, attempts, state and the partner's reply", list)
 }
 
 // withoutQuery is an address as it may be shown.
@@ -87,7 +88,7 @@ func (e *evidence) sentAcknowledgement(s *sentEvidence) error {
 	}
 	event, err := e.api.Feed.Event(e.ctx(), s.Partner, s.Event)
 	if errors.Is(err, outbox.ErrNoSuchEvent) {
-		e.gap("the bytes of the %s %s that left by %s are no longer kept: their retention has passed", s.Type, s.Reference, s.By)
+		e.gap("the content of the %s %s sent by %s has been purged", s.Type, s.Reference, s.By)
 		return nil
 	}
 	if err != nil {
@@ -98,5 +99,5 @@ func (e *evidence) sentAcknowledgement(s *sentEvidence) error {
 		return fmt.Errorf("acknowledgement %s: %w", s.Event, err)
 	}
 	s.File = "acknowledgements/" + s.Event.String() + ".edi"
-	return e.file(s.File, fmt.Sprintf("functional acknowledgement %s %s, byte for byte as it leaves by %s, %s", s.Type, s.Reference, s.By, s.State), bytes.NewReader(body.Bytes()))
+	return e.file(s.File, fmt.Sprintf("functional acknowledgement %s %s, exactly as sent by %s, %s", s.Type, s.Reference, s.By, s.State), bytes.NewReader(body.Bytes()))
 }

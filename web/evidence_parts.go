@@ -36,7 +36,7 @@ func (e *evidence) message() error {
 	for _, c := range e.key.Carried {
 		out.Carried = append(out.Carried, ref{c.Partner, c.ID, hexOf(c.SHA256), messagePath(c.Partner, c.ID)})
 	}
-	return e.json("message.json", "every content seen under the id, its state, and what was answered", out)
+	return e.json("message.json", "each payload received under this ID, with its state and response", out)
 }
 
 // payloads writes every payload that is kept, byte for byte as it was received
@@ -45,15 +45,15 @@ func (e *evidence) payloads() error {
 	for _, v := range e.key.Variants {
 		switch {
 		case v.NoDigest:
-			e.gap("a content that a former gateway processed: neither its bytes nor its digest are known")
+			e.gap("a payload processed by a previous gateway: its content and digest are unknown")
 			continue
 		case v.Payload.ID == uuid.Nil:
-			e.gap("payload %s was not stored under this id", hexOf(v.SHA256))
+			e.gap("payload %s was not stored under this ID", hexOf(v.SHA256))
 			continue
 		}
 		// The first piece tells whether it is still kept.
 		if _, err := e.piece(storedAs(e.key.Partner, v), 0); isPurged(err) {
-			e.gap("payload %s is no longer kept: its retention has passed", hexOf(v.SHA256))
+			e.gap("payload %s has been purged", hexOf(v.SHA256))
 			continue
 		} else if err != nil {
 			return err
@@ -74,7 +74,7 @@ func (e *evidence) payloads() error {
 		e.end()
 		// The digest of a transport id that carried several parts is made of theirs.
 		if got := e.files[len(e.files)-1].SHA256; got != hexOf(v.SHA256) && e.key.Kind == dedup.Interchange {
-			return fmt.Errorf("payload %s of %s is stored with other bytes, %s", hexOf(v.SHA256), e.key.ID, got)
+			return fmt.Errorf("payload %s of %s is corrupt: the stored bytes have digest %s", hexOf(v.SHA256), e.key.ID, got)
 		}
 	}
 	return nil
@@ -90,7 +90,7 @@ func (e *evidence) journal() error {
 	slices.Sort(f.Partners)
 	f.Partners = slices.Compact(f.Partners)
 	underKey(&f, e.key)
-	if err := e.begin("journal.jsonl", "every reception and its outcome, a line each, the latest first"); err != nil {
+	if err := e.begin("journal.jsonl", "every delivery and its outcome, one per line, newest first"); err != nil {
 		return err
 	}
 	acks := acknowledgementsOf(e.key)
@@ -127,7 +127,7 @@ func (e *evidence) journal() error {
 			return err
 		}
 		if k == nil {
-			e.gap("the receipt of transport id %s is no longer kept, or stands with the partner who delivered it", ref.ID)
+			e.gap("the receipt of transport ID %s has been purged, or belongs to the partner that delivered it", ref.ID)
 			continue
 		}
 		acks = append(acks, acknowledgementsOf(k)...)
@@ -160,7 +160,7 @@ func (e *evidence) acknowledgements(refs []journal.AckRef) error {
 			seen[r.ID] = true
 			a := acks[r.ID]
 			if a == nil {
-				e.gap("acknowledgement %s is no longer kept: its retention has passed", r.ID)
+				e.gap("acknowledgement %s has been purged", r.ID)
 				continue
 			}
 			if len(a.Fields) > 0 || strings.HasPrefix(a.ContentType, "multipart/") { // its header is part of what a tool reads
@@ -235,9 +235,9 @@ func (e *evidence) drifts() error {
 		e.alerts = append(e.alerts, a.ID.String())
 	}
 	if len(list) == maxLimit {
-		e.gap("of the drifts under the id the latest %d", maxLimit)
+		e.gap("drift alerts under this ID other than the latest %d", maxLimit)
 	}
-	return e.json("drifts.json", "other content that came under the id, and what was decided", list)
+	return e.json("drifts.json", "different content received under this ID, and the decisions about it", list)
 }
 
 // audit writes what people did to the message, its drifts and documents.
@@ -258,51 +258,51 @@ func (e *evidence) audit() error {
 		}
 	}
 	slices.SortStableFunc(entries, func(a, b accounts.Entry) int { return a.At.Compare(b.At) })
-	return e.json("audit.json", "who did what to it", entries)
+	return e.json("audit.json", "audit entries for this message", entries)
 }
 
 // evidenceReadme says what is in the zip and how it is checked; signed is what there is
 // to say of the manifest's signature.
 func evidenceReadme(m manifest, signed string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, `Evidence of message
+	fmt.Fprintf(&b, `Evidence for message
   %s
 of partner %s, exported on %s by %s.
 
-What is here
+Contents
 `, m.MessageID, m.Partner, m.At.Format("2006-01-02 15:04:05 MST"), m.By)
 	for _, f := range m.Files {
 		fmt.Fprintf(&b, "  %s\n      %s\n", f.Name, f.What)
 	}
 	b.WriteString(`
-How to check that nothing was changed
-  Unpack it, and in its folder:
+Verifying the archive
+  Unpack it, and run in its directory:
 
     sha256sum -c SHA256SUMS
 
-  or, file by file, with openssl; each digest has to be the one in manifest.json:
+  Or compare the digest of each file with manifest.json:
 
     openssl dgst -sha256 -r payloads/* acknowledgements/* documents/* *.json *.jsonl
 
-  The name of a payload is its own digest. The gateway decided by it what is the same
-  message: it stands in message.json, in journal.jsonl and in the receipt that the
-  partner got.
+  Each payload is named by its SHA-256 digest, which the gateway used to detect
+  duplicates. The digest also appears in message.json, in journal.jsonl and in the
+  receipt sent to the partner.
 
-  That this manifest is the one that was exported then, the gateway's audit log tells:
-  its entry evidence.exported has the manifest's SHA-256, and entries are never changed.
+  The gateway's audit log, which cannot be changed, records the digest of this
+  manifest in the entry evidence.exported. Compare it with:
 
     openssl dgst -sha256 -r manifest.json
 
 `)
 	b.WriteString(signed)
 	b.WriteString(`
-  Plain HTTP carries no signature. What a transport signed is in signatures/, in a folder
-  for each payload, where there is such a folder. In it is what was signed, with its
-  signature, byte for byte, and the certificate that the gateway verified it with.
+  Plain HTTP has no signature. For signed AS2 and AS4 messages, signatures/ has a
+  directory for each payload with the signed content, its signature and the
+  certificate with which the gateway verified it.
 `)
 	b.WriteString(signedReadme(m.Files))
 	if len(m.Gaps) > 0 {
-		b.WriteString("\nWhat is not here\n")
+		b.WriteString("\nNot included\n")
 		for _, g := range m.Gaps {
 			fmt.Fprintf(&b, "  - %s\n", g)
 		}

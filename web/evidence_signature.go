@@ -10,14 +10,13 @@ import (
 	"strings"
 )
 
-// Signature is over a manifest, by a key of the partner's organisation.
+// Signature is a signature of a manifest, made with a key of the partner's organisation.
 type Signature struct {
 	Value        []byte              // PKCS #1 v1.5 or ECDSA over SHA-256, or Ed25519
 	Certificates []*x509.Certificate // the signer's, then its issuers
 }
 
-// ErrUnsigned is wrapped where a manifest cannot be signed for want of a key. It says
-// what to do.
+// ErrUnsigned is wrapped when there is no key to sign a manifest. The wrapping error gives the remedy.
 var ErrUnsigned = errors.New("the manifest is not signed")
 
 // sign writes the signature over the manifest and who made it, and gives what
@@ -29,7 +28,7 @@ func (e *evidence) sign(manifest []byte) (told string, err error) {
 	}
 	s, err := e.api.SignEvidence(e.ctx(), p.Organisation, manifest)
 	if errors.Is(err, ErrUnsigned) {
-		return fmt.Sprintf("  Nobody has signed it: %s.\n", strings.TrimPrefix(err.Error(), ErrUnsigned.Error()+": ")), nil
+		return fmt.Sprintf("  The manifest is not signed: %s.\n", strings.TrimPrefix(err.Error(), ErrUnsigned.Error()+": ")), nil
 	}
 	if err != nil {
 		return "", err
@@ -51,11 +50,11 @@ func (e *evidence) sign(manifest []byte) (told string, err error) {
 	if _, is := signer.PublicKey.(ed25519.PublicKey); is {
 		verify = "openssl pkeyutl -verify -pubin -inkey signer.key -rawin -in manifest.json -sigfile manifest.sig"
 	}
-	return fmt.Sprintf(`  It is signed by
+	return fmt.Sprintf(`  The manifest is signed by
     %s
   issued by
     %s
-  Compare the fingerprint with the one that the receiver has told you by another way:
+  Compare the fingerprint with one that you have obtained from the receiver separately:
 
     openssl x509 -in signer.pem -noout -fingerprint -sha256
     openssl x509 -in signer.pem -noout -pubkey > signer.key

@@ -22,9 +22,9 @@ func (e *evidence) signatures() error {
 		}
 		for _, x := range list {
 			name := "signatures/" + hexOf(v.SHA256) + "/" + plainName.ReplaceAllString(x.Name, "_")
-			err := e.file(name, "of the delivery that brought payload "+hexOf(v.SHA256)+", "+x.MediaType, x)
+			err := e.file(name, "from the delivery of payload "+hexOf(v.SHA256)+", "+x.MediaType, x)
 			if isPurged(err) {
-				e.gap("%s is kept in part only: its retention has passed", name)
+				e.gap("%s is incomplete: part of it has been purged", name)
 				continue
 			}
 			if err != nil {
@@ -54,7 +54,8 @@ func signedReadme(files []evidenceFile) string {
 		case name == "signature.p7s":
 			form = "-binary -inform DER -content " + folder + "signed-content -in "
 		case name == "envelope.xml":
-			fmt.Fprintf(&as4, "\n  AS4: %s is the SOAP envelope with its signature, and the parts that the\n  signature refers to by cid: stand beside it.\n", f.Name)
+			fmt.Fprintf(&as4, "\n  AS4: %s is the signed SOAP envelope. The parts that the signature\n  references by "+
+				"cid: are in the same directory.\n", f.Name)
 			continue
 		default:
 			continue
@@ -63,10 +64,10 @@ func signedReadme(files []evidenceFile) string {
 	}
 	if as2.Len() > 0 {
 		return `
-  AS2: signed-entity.eml is a MIME entity. In its place may stand signed-data.p7m, a
-  SignedData with its content, or signature.p7s, one of signed-content. -noverify leaves out who issued the certificate, since
-  partners agree on certificates by themselves; -binary -crlfeol leaves line ends as they
-  are.
+  AS2: signed-entity.eml is a signed MIME entity. Instead there may be signed-data.p7m,
+  a SignedData with its content, or signature.p7s, a detached signature of
+  signed-content. -noverify skips the issuer check, since partners exchange their
+  certificates directly. -binary -crlfeol preserves line ends.
 
 ` + as2.String() + as4.String()
 	}

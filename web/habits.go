@@ -68,7 +68,7 @@ func (c *call) dismissGap() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Reason) == "" {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason must say what became of the numbers; it stands in the gap and in the audit log"}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason is required: explain the missing references; it is stored with the gap and in the audit log"}
 	}
 	p, err := c.api.Partners.Get(c.ctx(), partner)
 	if err != nil {
@@ -76,7 +76,7 @@ func (c *call) dismissGap() error {
 	}
 	err = c.api.Change(c.ctx(), c.who, accounts.Entry{Action: "gap.dismissed", Subject: id.String(), Partner: partner}, asked, c.api.DismissGap(p, id, c.who.Person, asked.Reason))
 	if errors.Is(err, habits.ErrNoGap) {
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "there is no such open gap: `edigw gaps list` shows those there are"}
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no such open gap; see `edigw gaps list`"}
 	}
 	if err != nil {
 		return err

@@ -14,7 +14,7 @@ import (
 // methods are those that somebody may ask with (RFC 9110 §9, RFC 5789).
 var methods = []string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
 
-// Handler is everything the operations listener answers.
+// Handler returns the handler of the operations listener.
 func (a *API) Handler() http.Handler {
 	mux := chi.NewRouter()
 	mux.Use(a.paced, headers, middleware.GetHead)
@@ -24,7 +24,7 @@ func (a *API) Handler() http.Handler {
 			console.nowhere(w, r)
 			return
 		}
-		a.render(w, r, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "there is nothing at " + r.URL.Path + "; /api/v1/openapi.json lists what there is"})
+		a.render(w, r, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no route for " + r.URL.Path + "; /api/v1/openapi.json lists the routes"})
 	})
 	mux.MethodNotAllowed(func(w http.ResponseWriter, r *http.Request) {
 		if isForPeople(r) { // the address of a form that was sent, opened again
@@ -37,7 +37,7 @@ func (a *API) Handler() http.Handler {
 			w.WriteHeader(http.StatusNoContent)
 			return
 		}
-		a.render(w, r, &problem{Status: http.StatusMethodNotAllowed, Type: "method-not-allowed", Detail: r.Method + " is not offered here, but " + strings.Join(offered, ", ") + "; /api/v1/openapi.json lists what is"})
+		a.render(w, r, &problem{Status: http.StatusMethodNotAllowed, Type: "method-not-allowed", Detail: r.Method + " is not allowed here; use " + strings.Join(offered, ", ") + "; /api/v1/openapi.json lists the routes"})
 	})
 	console.mount(mux)
 	mux.Get("/livez", a.livez)

@@ -107,7 +107,7 @@ func TestBodiesAreAsDescribed(t *testing.T) {
 		{"a role of another word", `{"person":"p","role":"root","label":"l"}`, "role", `"root" is not one of viewer, consumer, operator, approver, admin`},
 		{"a time of another form", `{"person":"p","role":"viewer","label":"l","expires_at":"tomorrow"}`, "expires_at", `"tomorrow" is not a valid date-time`},
 		{"no object", `[]`, "", "[] is not of type object"},
-		{"a NUL", `{"person":"p\u0000","role":"viewer","label":"l"}`, "person", "holds a NUL, which is no text"},
+		{"a NUL", `{"person":"p\u0000","role":"viewer","label":"l"}`, "person", "contains a NUL character"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			a := r.ask(r.tokens[accounts.Admin], http.MethodPost, "/tokens", c.body, "Content-Type", "application/json")

@@ -10,12 +10,11 @@ import (
 	"time"
 )
 
-// Check is one thing that must be so before deliveries can be taken. Run says
-// what is wrong and what to do.
+// Check is a readiness check. Its Run returns the problem and the remedy.
 type Check struct {
 	Name string
 	Run  func(ctx context.Context) error
-	// Only says that what is found is to be known and keeps no delivery from being taken.
+	// Only marks a check as informational: a failure is reported but does not affect readiness.
 	Only bool
 }
 
@@ -63,8 +62,7 @@ func runAll(ctx context.Context, checks []Check) []error {
 	return results
 }
 
-// RunChecks asks what keeps deliveries from being taken, and gives by name what each
-// found, nil for nothing.
+// RunChecks runs the checks that affect readiness and returns their results by name.
 func RunChecks(ctx context.Context, checks []Check) map[string]error {
 	found := map[string]error{}
 	checks = slices.DeleteFunc(slices.Clone(checks), func(c Check) bool { return c.Only })
@@ -78,6 +76,6 @@ func (a *API) plain(w http.ResponseWriter, r *http.Request, status int, text str
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.WriteHeader(status)
 	if _, err := w.Write([]byte(text)); err != nil {
-		a.Log.DebugContext(r.Context(), "the client went away during the answer", "path", r.URL.Path, "err", err)
+		a.Log.DebugContext(r.Context(), "the client disconnected during the response", "path", r.URL.Path, "err", err)
 	}
 }

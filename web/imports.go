@@ -86,7 +86,7 @@ func (c *call) beginImport() error {
 	sum, err := hex.DecodeString(asked.SHA256)
 	switch {
 	case err != nil || len(sum) != 32:
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "file_sha256 must be the SHA-256 of the file, 64 hex digits"}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "file_sha256 must be the SHA-256 digest of the file, as 64 hex digits"}
 	case asked.Name == "" || utf8.RuneCountInString(asked.Name) > 200 || !printableText(asked.Name):
 		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "name must be the file's name, 1 to 200 printable characters"}
 	}
@@ -125,7 +125,7 @@ func (c *call) importRows() error {
 		return err
 	}
 	if len(asked.Rows) > gateway.MaxImportRows {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: fmt.Sprintf("%d rows are too many at a time: send at most %d", len(asked.Rows), gateway.MaxImportRows)}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: fmt.Sprintf("the request has %d rows; the limit is %d", len(asked.Rows), gateway.MaxImportRows)}
 	}
 	im, faults, err := c.api.ImportRows(c.ctx(), c.who, id, gateway.ImportRows{First: asked.First, Rows: asked.Rows, Last: asked.Last})
 	if err != nil {

@@ -38,9 +38,9 @@ func (c *call) heldAsAsked() (h held, err error) {
 	}
 	switch {
 	case strings.TrimSpace(h.Reason) == "":
-		return h, notAsAsked("reason must say why; it is shown with the message, and stands in the audit log")
+		return h, notAsAsked("reason is required; it is shown with the message and stored in the audit log")
 	case h.Partner == "" || h.MessageID == "":
-		return h, notAsAsked("partner and message_id must name a message, as GET /messages lists it")
+		return h, notAsAsked("partner and message_id must identify a message, as listed by GET /messages")
 	}
 	return h, nil
 }

@@ -8,28 +8,28 @@ import (
 )
 
 const (
-	// OutlineBytes of a payload are shown at a time, and the rest of the segment they end in.
+	// OutlineBytes is how much of a payload is shown at a time, extended to the end of a segment.
 	OutlineBytes = 32 << 10
 	// maxOutlined bytes are parsed for a person: all of it is read for each stretch that is shown.
 	maxOutlined = 8 << 20
 )
 
-// Outline is a stretch of a payload, segment by segment. Offsets count bytes from its start.
+// Outline is part of a payload, split into segments. Offsets are in bytes from the start of the payload.
 type Outline struct {
-	Bytes           int64             `json:"bytes"`  // of the whole
-	Parsed          bool              `json:"parsed"` // else it is too large, and text alone
+	Bytes           int64             `json:"bytes"`  // size of the whole payload
+	Parsed          bool              `json:"parsed"` // false if the payload is too large to parse and is shown as text
 	Segments        []OutlineSegment  `json:"segments"`
 	Next            int64             `json:"next_offset,omitempty"`
-	Findings        []gateway.Finding `json:"findings,omitempty"` // of the whole
+	Findings        []gateway.Finding `json:"findings,omitempty"` // for the whole payload
 	FindingsOmitted int               `json:"findings_omitted,omitempty"`
 }
 
-// OutlineSegment is a segment, or a piece of text that is none.
+// OutlineSegment is a segment, or text between segments.
 type OutlineSegment struct {
 	Offset   int64             `json:"offset"`
-	Length   int64             `json:"length"`           // with the line ends behind it
-	Number   int               `json:"number,omitempty"` // in its message
-	Depth    int               `json:"depth"`            // in the tree; the envelope has 0
+	Length   int64             `json:"length"`           // including trailing line ends
+	Number   int               `json:"number,omitempty"` // position in its message
+	Depth    int               `json:"depth"`            // nesting depth; 0 for the envelope
 	Tag      string            `json:"tag,omitempty"`
 	Name     string            `json:"name,omitempty"`
 	Text     []OutlineText     `json:"text"`
@@ -37,20 +37,20 @@ type OutlineSegment struct {
 	Findings []gateway.Finding `json:"findings,omitempty"`
 }
 
-// OutlineText is raw text, control characters as their pictures.
+// OutlineText is raw text, with control characters replaced by their Unicode symbols.
 type OutlineText struct {
 	Text   string `json:"text"`
-	Marked bool   `json:"marked,omitempty"` // a finding is about it
+	Marked bool   `json:"marked,omitempty"` // a finding refers to it
 }
 
-// OutlineValue is a value that is not empty.
+// OutlineValue is a non-empty value.
 type OutlineValue struct {
 	Element    int    `json:"element"`
-	Repetition int    `json:"repetition,omitempty"` // from the second on
-	Component  int    `json:"component,omitempty"`  // where the element has several
+	Repetition int    `json:"repetition,omitempty"` // set from the second repetition
+	Component  int    `json:"component,omitempty"`  // set if the element has several components
 	Name       string `json:"name,omitempty"`
 	Value      string `json:"value"`
-	Meaning    string `json:"meaning,omitempty"` // of a code
+	Meaning    string `json:"meaning,omitempty"` // description of a code
 }
 
 // messageSegments reads a stored payload by the partner's settings of today.

@@ -173,7 +173,7 @@ func (c *call) key() (*dedup.Key, error) {
 	}
 	if k == nil {
 		return nil, &problem{Status: http.StatusNotFound, Type: "not-found",
-			Detail: fmt.Sprintf("partner %s has no message %q; keys are those of message_id in a list, escaped for a path", partner, id)}
+			Detail: fmt.Sprintf("partner %s has no message %q; use a message_id from the list, URL-escaped", partner, id)}
 	}
 	return k, nil
 }

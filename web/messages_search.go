@@ -92,7 +92,8 @@ func (c *call) searchByAcknowledgement(f *journal.Filter, state string) error {
 		return err
 	}
 	if len(list) > maxOutstanding {
-		return unfitParameter("more than %d acknowledgements are not delivered, too many to search messages by: name one partner, or list the acknowledgements themselves", maxOutstanding)
+		return unfitParameter("more than %d acknowledgements are undelivered, too many for a message search: choose "+
+			"one partner, or list the acknowledgements", maxOutstanding)
 	}
 	var receipts []dedup.Ref
 	for _, a := range list {

@@ -118,7 +118,7 @@ func (c *call) openAPI() error {
 	c.w.Header().Set("Content-Type", "application/json")
 	c.w.WriteHeader(http.StatusOK)
 	if _, err := c.w.Write(d.json); err != nil {
-		c.api.Log.DebugContext(c.ctx(), "the client went away during the answer", "err", err)
+		c.api.Log.DebugContext(c.ctx(), "the client disconnected during the response", "err", err)
 	}
 	return nil
 }

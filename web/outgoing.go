@@ -52,7 +52,7 @@ func (c *call) holdOutgoing() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Reason) == "" {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason must say why nothing is to leave; whoever finds it so is shown it"}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason is required; it is shown to other operators while outbound delivery is on hold"}
 	}
 	if err := c.api.Change(c.ctx(), c.who, accounts.Entry{Action: "outgoing.held", Subject: "outgoing"}, asked, outbox.HoldAll(c.who.Person, asked.Reason)); err != nil {
 		return err
@@ -70,7 +70,7 @@ func (c *call) confirmOutgoing() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Note) == "" {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "note must say how it is known that what waits may leave from this database; it stands in the audit log"}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "note is required: explain why this database may resume outbound delivery; it is stored in the audit log"}
 	}
 	was, err := c.outgoingNow()
 	if err != nil {

@@ -24,7 +24,7 @@ type partnerHealth struct {
 	Strangers  []gateway.TurnedAway `json:"strangers,omitempty"` // not in the list
 }
 
-// Uncovered reports whether a purpose of its certificates has none that is valid now.
+// Uncovered reports whether any purpose currently has no valid certificate.
 func (h *partnerHealth) Uncovered() bool { return h.Ends != nil && !h.Ends.After(time.Now()) }
 
 // healthOf reads it; standings are those of all partners.

@@ -18,7 +18,7 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// ProblemBase stands before every problem type; docs/reference/api.md lists them.
+// ProblemBase is the prefix of every problem type. docs/reference/api.md lists the types.
 const ProblemBase = "https://edigw.dev/problems/"
 
 // problem is an error as it is told (RFC 9457).
@@ -56,31 +56,31 @@ type fault struct {
 	Detail string `json:"detail"`
 }
 
-// Error gives the detail.
+// Error returns the type and detail.
 func (p *problem) Error() string { return p.Type + ": " + p.Detail }
 
-// Titles names every problem the API tells, by its type.
+// Titles maps each problem type of the API to its title.
 var Titles = map[string]string{
-	"not-authenticated":     "A valid token is needed",
-	"too-many-tries":        "Too many tokens proved nobody",
-	"not-allowed":           "The token's role may not do this",
-	"not-found":             "There is no such thing",
-	"method-not-allowed":    "The method is not offered here",
-	"not-acceptable":        "The answer has no type that the request takes",
-	"unknown-parameter":     "A parameter is not known here",
-	"bad-parameter":         "A parameter cannot be understood",
-	"bad-body":              "The body cannot be understood",
-	"too-large":             "The body is too large",
-	"invalid-configuration": "The configuration has faults",
-	"not-as-asked":          "It cannot be made as asked",
-	"not-decided":           "It was not done, and nothing was changed",
-	"changed-meanwhile":     "It was changed by somebody else meanwhile",
-	"precondition-required": "It has to be said what the change was made on",
-	"busy":                  "The message is being worked on",
-	"not-the-next-row":      "The import is at another row",
-	"no-longer-kept":        "Its retention has passed",
-	"unavailable":           "The database does not answer in time",
-	"failed":                "Something went wrong on our side",
+	"not-authenticated":     "Authentication required",
+	"too-many-tries":        "Too many failed authentication attempts",
+	"not-allowed":           "Permission denied",
+	"not-found":             "Not found",
+	"method-not-allowed":    "Method not allowed",
+	"not-acceptable":        "No acceptable response type",
+	"unknown-parameter":     "Unknown parameter",
+	"bad-parameter":         "Invalid parameter",
+	"bad-body":              "Invalid request body",
+	"too-large":             "Request body too large",
+	"invalid-configuration": "Invalid configuration",
+	"not-as-asked":          "Invalid request",
+	"not-decided":           "The action conflicts with the current state",
+	"changed-meanwhile":     "Modified concurrently",
+	"precondition-required": "If-Match required",
+	"busy":                  "The message is locked",
+	"not-the-next-row":      "Import rows out of order",
+	"no-longer-kept":        "The data has been purged",
+	"unavailable":           "Database timeout",
+	"failed":                "Internal error",
 }
 
 // asProblem says how an error is told. Whatever has no type of its own is ours.
@@ -100,7 +100,7 @@ func asProblem(err error) *problem {
 	case errors.As(err, &row):
 		return &problem{Status: http.StatusConflict, Type: "not-the-next-row", Detail: row.Error(), RowsDone: &row.Rows}
 	case errors.Is(err, gateway.ErrBusy):
-		return &problem{Status: http.StatusConflict, Type: "busy", Detail: "a copy of the message is being received, or another decision on it taken; try again"}
+		return &problem{Status: http.StatusConflict, Type: "busy", Detail: "a copy of the message is being received, or another decision on it is in progress; try again"}
 	case errors.As(err, &faults):
 		p := &problem{Status: http.StatusUnprocessableEntity, Type: "invalid-configuration", Detail: "nothing was changed: " + faults.Error()}
 		for _, f := range faults {
@@ -108,25 +108,25 @@ func asProblem(err error) *problem {
 		}
 		return p
 	case errors.As(err, &tooLarge):
-		return &problem{Status: http.StatusRequestEntityTooLarge, Type: "too-large", Detail: "at most " + strconv.FormatInt(tooLarge.Limit, 10) + " bytes are taken here"}
+		return &problem{Status: http.StatusRequestEntityTooLarge, Type: "too-large", Detail: "the limit is " + strconv.FormatInt(tooLarge.Limit, 10) + " bytes"}
 	case errors.Is(err, partners.ErrUnknown), errors.Is(err, accounts.ErrUnknown), errors.Is(err, dedup.ErrNoAlert), errors.Is(err, dedup.ErrNoImport), errors.Is(err, purge.ErrNoRun), errors.Is(err, documents.ErrNotFound):
 		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: err.Error()}
 	case errors.As(err, &refuses):
-		return &problem{Status: http.StatusConflict, Type: "not-decided", Detail: "nothing may be purged: " + err.Error()}
+		return &problem{Status: http.StatusConflict, Type: "not-decided", Detail: "the purge is blocked: " + err.Error()}
 	case errors.Is(err, purge.ErrPausedAlready), errors.Is(err, purge.ErrNotPaused), errors.Is(err, purge.ErrNotJumped):
 		return &problem{Status: http.StatusConflict, Type: "not-decided", Detail: "nothing was changed: " + err.Error()}
 	case errors.Is(err, purge.ErrElsewhere), errors.Is(err, purge.ErrPaused):
-		return &problem{Status: http.StatusConflict, Type: "not-decided", Detail: "no run was begun: " + err.Error()}
+		return &problem{Status: http.StatusConflict, Type: "not-decided", Detail: "no run was started: " + err.Error()}
 	case errors.Is(err, accounts.ErrLastAdmin):
 		return &problem{Status: http.StatusConflict, Type: "not-decided", Detail: "nothing was changed: " + err.Error()}
 	case errors.Is(err, accounts.ErrUnfit):
 		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: err.Error()}
 	case errors.Is(err, journal.ErrPurged):
-		return &problem{Status: http.StatusGone, Type: "no-longer-kept", Detail: "the payload is no longer kept: the partner's retention for payloads has passed; its digest and outcome still are"}
+		return &problem{Status: http.StatusGone, Type: "no-longer-kept", Detail: "the payload has been purged under the partner's retention settings; its digest and outcome are still available"}
 	case errors.As(err, &network), errors.Is(err, context.DeadlineExceeded), gateway.IsMomentary(err):
-		return &problem{Status: http.StatusServiceUnavailable, Type: "unavailable", Detail: "the database does not answer in time; try again"}
+		return &problem{Status: http.StatusServiceUnavailable, Type: "unavailable", Detail: "the database did not respond in time; try again"}
 	}
-	return &problem{Status: http.StatusInternalServerError, Type: "failed", Detail: "this is no fault of the request; the log has the cause under the request's id"}
+	return &problem{Status: http.StatusInternalServerError, Type: "failed", Detail: "an internal error occurred; search the log for the request ID"}
 }
 
 // render tells an error. What is ours is logged, and only its id told.
@@ -160,7 +160,7 @@ func (a *API) render(w http.ResponseWriter, r *http.Request, err error) {
 func (a *API) write(w http.ResponseWriter, r *http.Request, status int, v any) {
 	body, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
-		a.Log.ErrorContext(r.Context(), "an answer could not be written as JSON", "path", r.URL.Path, "err", err)
+		a.Log.ErrorContext(r.Context(), "encoding a JSON response failed", "path", r.URL.Path, "err", err)
 		status, body = http.StatusInternalServerError, []byte(`{"type":"`+ProblemBase+`failed","title":"`+Titles["failed"]+`","status":500}`)
 	}
 	h := w.Header()
@@ -170,7 +170,7 @@ func (a *API) write(w http.ResponseWriter, r *http.Request, status int, v any) {
 	h.Set("Content-Length", strconv.Itoa(len(body)+1))
 	w.WriteHeader(status)
 	if _, err := w.Write(append(body, '\n')); err != nil {
-		a.Log.DebugContext(r.Context(), "the client went away during the answer", "path", r.URL.Path, "err", err)
+		a.Log.DebugContext(r.Context(), "the client disconnected during the response", "path", r.URL.Path, "err", err)
 	}
 }
 

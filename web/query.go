@@ -18,7 +18,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// Kind is what a query parameter holds.
+// Kind is the type of a query parameter.
 type Kind int
 
 // The kinds of query parameters.
@@ -30,15 +30,15 @@ const (
 	Whole               // a number of up to 12 digits
 	Digest              // SHA-256, 64 hex digits
 	ID                  // a UUID
-	Cursor              // "next" of the page before
+	Cursor              // "next" from the previous page
 	Limit               // 1 to 500 items, default 50
 )
 
-// Parameter is a query parameter that a route understands.
+// Parameter is a query parameter that a route accepts.
 type Parameter struct {
 	Name   string
 	Kind   Kind
-	Values []string // all that are allowed; nil: any
+	Values []string // allowed values; nil means any
 }
 
 // The size of a page, in items.
@@ -66,7 +66,7 @@ func parseQuery(path, raw string, known []Parameter) (query, error) {
 	q := query{text: map[string]string{}, times: map[string]time.Time{}, list: path, limit: defaultLimit}
 	values, err := url.ParseQuery(raw)
 	if err != nil {
-		return q, badParameter("the query cannot be read: %v", err)
+		return q, badParameter("invalid query string: %v", err)
 	}
 	for name, sent := range values {
 		i := slices.IndexFunc(known, func(p Parameter) bool { return p.Name == name })
@@ -76,7 +76,7 @@ func parseQuery(path, raw string, known []Parameter) (query, error) {
 		case len(sent) > 1:
 			return q, badParameter("parameter %q is given %d times; give it once", name, len(sent))
 		case sent[0] == "":
-			return q, badParameter("parameter %q is empty; leave it out or give it a value", name)
+			return q, badParameter("parameter %q is empty; omit it or give it a value", name)
 		}
 		if err := q.set(known[i], sent[0]); err != nil {
 			return q, asProblem(err).about(name)
@@ -95,7 +95,7 @@ func (q *query) set(p Parameter, v string) error {
 		q.times[p.Name] = t
 	case Day:
 		if t, err := time.Parse(time.DateOnly, v); err != nil || t.Year() < 1 {
-			return badParameter("parameter %q must be a day like 2026-11-28, not %q", p.Name, v)
+			return badParameter("parameter %q must be a date like 2026-11-28, not %q", p.Name, v)
 		}
 		q.text[p.Name] = v
 	case Decimal:
@@ -111,18 +111,18 @@ func (q *query) set(p Parameter, v string) error {
 	case ID:
 		id, err := uuid.Parse(v)
 		if err != nil {
-			return badParameter("parameter %q must be an id like 01a22d9b-c3ad-7b87-a21a-781afc700000, not %q", p.Name, v)
+			return badParameter("parameter %q must be a UUID like 01a22d9b-c3ad-7b87-a21a-781afc700000, not %q", p.Name, v)
 		}
 		q.text[p.Name] = id.String()
 	case Digest:
 		b, err := hex.DecodeString(v)
 		if err != nil || len(b) != 32 {
-			return badParameter("parameter %q must be a SHA-256, 64 hex digits, not %q", p.Name, v)
+			return badParameter("parameter %q must be a SHA-256 digest of 64 hex digits, not %q", p.Name, v)
 		}
 		q.digest = b
 	case Cursor:
 		if strings.Trim(v, base64URL) != "" {
-			return badParameter("parameter %q holds what no cursor does: take \"next\" of the page before, or leave it out", p.Name)
+			return badParameter("parameter %q is not a valid cursor: use \"next\" from the previous page, or omit it", p.Name)
 		}
 		b, err := base64.RawURLEncoding.DecodeString(v)
 		if err != nil || !utf8.Valid(b) || bytes.IndexByte(b, 0) >= 0 {
@@ -146,7 +146,7 @@ func (q *query) set(p Parameter, v string) error {
 			return badParameter("parameter %q must be one of %s, not %q", p.Name, strings.Join(p.Values, ", "), v)
 		}
 		if !utf8.ValidString(v) || strings.ContainsRune(v, 0) {
-			return badParameter("parameter %q is no text", p.Name)
+			return badParameter("parameter %q is not valid text", p.Name)
 		}
 		q.text[p.Name] = v
 	}
@@ -169,9 +169,9 @@ func unknownParameter(name string, known []Parameter) error {
 	for i, p := range known {
 		names[i] = p.Name
 	}
-	detail := fmt.Sprintf("parameter %q is not known here; none is", name)
+	detail := fmt.Sprintf("unknown parameter %q; this route has no parameters", name)
 	if len(names) > 0 {
-		detail = fmt.Sprintf("parameter %q is not known here; these are: %s", name, strings.Join(names, ", "))
+		detail = fmt.Sprintf("unknown parameter %q; valid parameters are: %s", name, strings.Join(names, ", "))
 	}
 	return &problem{Status: http.StatusBadRequest, Type: "unknown-parameter", Detail: detail}
 }
@@ -190,7 +190,7 @@ func unfitParameter(format string, args ...any) error {
 
 // badCursor refuses one that looks like a cursor and is none of this list's.
 func badCursor() error {
-	return unfitParameter("parameter \"cursor\" is not one that this list gave: take \"next\" of the page before, or leave it out")
+	return unfitParameter("parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it")
 }
 
 // mark begins the cursors of a list: one that another list gave would be a place in

@@ -53,7 +53,7 @@ func (c *call) rawDelivery() error {
 	case d == nil:
 		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("%s has no delivery %s that failed verification", partner, id)}
 	case d.Payload == nil:
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "its bytes are not kept: it was too large, or the partner's quarantine of that day was full"}
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "the request was not stored: it was too large, or the partner's quarantine was full that day"}
 	}
 	body := stored{partner, *d.Payload, *d.PayloadIn, 0, d.Bytes, d.SHA256}
 	if c.text["with"] == "header" {
@@ -71,7 +71,7 @@ func (c *call) attachRequest(subject string, p stored) error {
 	}
 	i := slices.IndexFunc(list, func(x journal.ExhibitReader) bool { return x.Name == gateway.RequestExhibit })
 	if i < 0 {
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "its header was not kept; ask for the body without it"}
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "the headers were not stored; request only the body"}
 	}
 	text, err := io.ReadAll(list[i])
 	if err != nil {
@@ -83,7 +83,7 @@ func (c *call) attachRequest(subject string, p stored) error {
 	}
 	c.attachment(p, digest, ".eml", int64(len(text)))
 	if _, err := c.w.Write(text); err != nil {
-		c.api.Log.DebugContext(c.ctx(), "the client went away during a payload", "err", err)
+		c.api.Log.DebugContext(c.ctx(), "the client disconnected during a payload download", "err", err)
 	}
 	return nil
 }
@@ -119,7 +119,7 @@ func (c *call) attach(subject string, p stored, ending string) error {
 	c.attachment(p, digest, ending, p.length)
 	for at := int64(0); ; {
 		if _, err := c.w.Write(first); err != nil {
-			c.api.Log.DebugContext(c.ctx(), "the client went away during a payload", "err", err)
+			c.api.Log.DebugContext(c.ctx(), "the client disconnected during a payload download", "err", err)
 			return nil
 		}
 		if at += int64(len(first)); at >= p.length {
@@ -127,7 +127,7 @@ func (c *call) attach(subject string, p stored, ending string) error {
 		}
 		if first, err = c.piece(p, at); err != nil {
 			// The status has left: only a broken connection tells that bytes are missing.
-			c.api.Log.ErrorContext(c.ctx(), "a payload broke off", "partner", p.partner, "subject", subject, "at", at, "err", err)
+			c.api.Log.ErrorContext(c.ctx(), "payload download interrupted", "partner", p.partner, "subject", subject, "at", at, "err", err)
 			panic(http.ErrAbortHandler)
 		}
 	}
@@ -160,10 +160,10 @@ func chosen(k *dedup.Key, digest []byte) (*dedup.Variant, error) {
 		v = k.Find([32]byte(digest))
 	}
 	if v == nil || v.NoDigest {
-		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("%s never had a payload with that digest", k.ID)}
+		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("%s has no payload with that digest", k.ID)}
 	}
 	if v.Payload.ID == uuid.Nil {
-		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this key; ask for the interchanges that it carried"}
+		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this key; request the interchanges that it contained"}
 	}
 	return v, nil
 }

@@ -82,13 +82,13 @@ func (c *call) previewPurge() error {
 // that are set there. One is counted at a time: each reads all that is due.
 func (c *call) foreseePurge(set map[string]partners.Retention) (*purge.Foreseen, error) {
 	if !c.api.foreseeing.TryLock() {
-		return nil, &problem{Status: http.StatusServiceUnavailable, Type: "unavailable", Detail: "a preview is being counted for somebody; try again when it is there", RetryAfter: "30"}
+		return nil, &problem{Status: http.StatusServiceUnavailable, Type: "unavailable", Detail: "another preview is running; try again when it has finished", RetryAfter: "30"}
 	}
 	defer c.api.foreseeing.Unlock()
 	f, err := c.api.Purger.Preview(c.ctx(), set)
 	if errors.Is(err, context.DeadlineExceeded) && c.ctx().Err() == nil {
 		return nil, &problem{Status: http.StatusServiceUnavailable, Type: "unavailable", RetryAfter: "3600",
-			Detail: "so much is due that it could not be counted within " + purge.PreviewEnds.String() + "; nothing is told rather than an estimate: look at the runs' reports, or ask when less is received"}
+			Detail: "too much data is due to be counted within " + purge.PreviewEnds.String() + "; see the reports of recent runs, or try again at a quieter time"}
 	}
 	return f, err
 }
@@ -100,7 +100,7 @@ func (c *call) beginPurge() error {
 		return err
 	}
 	if r.State == purge.Refused {
-		return &problem{Status: http.StatusConflict, Type: "not-decided", Detail: "nothing may be purged: " + r.Reason}
+		return &problem{Status: http.StatusConflict, Type: "not-decided", Detail: "the purge is blocked: " + r.Reason}
 	}
 	r.Steps = []purge.Step{}
 	return c.reply(http.StatusAccepted, r)
@@ -115,7 +115,7 @@ func (c *call) pausePurge() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Reason) == "" {
-		return notAsAsked("reason must say why nothing is to be purged; whoever finds it so is shown it")
+		return notAsAsked("reason is required; it is shown to other operators while the purge is paused")
 	}
 	return c.changePurge("retention.paused", asked, purge.Pause(c.who.Person, asked.Reason))
 }
@@ -134,7 +134,7 @@ func (c *call) confirmClock() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Note) == "" {
-		return notAsAsked("note must say how it is known that the database's clock is right; it stands in the audit log")
+		return notAsAsked("note is required: explain how you verified the database clock; it is stored in the audit log")
 	}
 	s, err := c.api.Purger.State(c.ctx())
 	if err != nil {

@@ -6,18 +6,18 @@ import (
 	"github.com/edigw/edigw/accounts"
 )
 
-// Prefix stands before the path of every route.
+// Prefix is the path prefix of every route.
 const Prefix = "/api/v1"
 
-// Route is one thing the API does.
+// Route is one API operation.
 type Route struct {
 	Method, Path string
-	Role         accounts.Role // the least that may; "" needs no token
-	Query        []Parameter   // those that are understood; any other is refused
+	Role         accounts.Role // minimum role; empty needs no token
+	Query        []Parameter   // accepted parameters; others are rejected
 	do           func(*call) error
 }
 
-// Routes is the whole API: what there is, and who may.
+// Routes lists every API operation with its required role.
 var Routes = []Route{
 	{http.MethodGet, "/openapi.json", "", nil, (*call).openAPI},
 	{http.MethodGet, schemaPath, "", nil, (*call).documentSchema},

@@ -2,10 +2,10 @@ package web
 
 import "net/http"
 
-// Setting is one of the process, as it holds.
+// Setting is the effective value of one process setting.
 type Setting struct {
 	Key    string `json:"key"`
-	Value  string `json:"value"`  // of a secret only that there is one
+	Value  string `json:"value"`  // for a secret, only whether it is set
 	Origin string `json:"origin"` // flag, $NAME, the file, or default
 	Secret bool   `json:"secret,omitempty"`
 }

@@ -10,16 +10,16 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Front is what partners see of the gateway, for the sheet that is sent to one.
+// Front describes the ingress for a partner's connection details.
 type Front struct {
-	URL         func() string            // of the ingress, as partners reach it
-	Certificate func() *x509.Certificate // that it shows; nil without TLS, or where a proxy ends it
+	URL         func() string            // public URL of the ingress
+	Certificate func() *x509.Certificate // server certificate; nil without TLS or if a proxy terminates it
 	MaxBody     int64                    // bytes
 	Keys        func(ctx context.Context, organisation string) ([]SheetKey, error)
 }
 
-// SheetKey is a certificate of ours for partners: of a key that is in use, or that
-// signs from a day on that has been said. Partners may encrypt to it at once.
+// SheetKey is a gateway certificate for partners, whose key is in use or scheduled to start signing. Partners can
+// encrypt to it immediately.
 type SheetKey struct {
 	Label       string    `json:"label"`
 	Purposes    []string  `json:"purposes"`

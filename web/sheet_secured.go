@@ -2,8 +2,7 @@ package web
 
 import "github.com/edigw/edigw/partners"
 
-// SheetAS2 is what a partner has to know to send over AS2: every setting that makes one
-// of its messages fail, or changes what it is told of one.
+// SheetAS2 holds the AS2 settings that a partner needs: all those that can make a message fail or change its MDN.
 type SheetAS2 struct {
 	URL        string   `json:"url"`
 	From       []string `json:"as2_from"`
@@ -12,17 +11,17 @@ type SheetAS2 struct {
 	Encryption string   `json:"encryption"`
 	MDNHosts   []string `json:"mdn_hosts"`
 
-	OldAlgorithms []string      `json:"old_algorithms"` // that are taken
-	RSABits       int           `json:"rsa_bits"`       // of the shortest RSA key that may sign
+	OldAlgorithms []string      `json:"old_algorithms"` // accepted legacy algorithms
+	RSABits       int           `json:"rsa_bits"`       // minimum size of an RSA signing key
 	Expired       bool          `json:"expired_certificates_accepted"`
-	MIC           string        `json:"mic"`            // by the signature's algorithm, or by the requested one
-	CompressedMIC string        `json:"compressed_mic"` // of partners.AS2CompressedMICs
-	MDNDigest     string        `json:"mdn_digest"`     // of our signature
-	PSS           bool          `json:"rsa_pss"`        // RSA keys of ours sign by RSASSA-PSS
+	MIC           string        `json:"mic"`            // whether the MIC uses the signature's algorithm or the requested one
+	CompressedMIC string        `json:"compressed_mic"` // one of partners.AS2CompressedMICs
+	MDNDigest     string        `json:"mdn_digest"`     // digest algorithm of the MDN signature
+	PSS           bool          `json:"rsa_pss"`        // the gateway's RSA keys sign with RSASSA-PSS
 	Sends         *SheetAS2Send `json:"we_send,omitempty"`
 }
 
-// SheetAS2Send is how we send to the partner, where we do.
+// SheetAS2Send describes outbound AS2 to the partner.
 type SheetAS2Send struct {
 	URL           string `json:"url"`
 	From          string `json:"as2_from"`
@@ -32,10 +31,10 @@ type SheetAS2Send struct {
 	KeyEncryption string `json:"key_encryption"`
 	Compression   bool   `json:"compression"`
 	MDN           string `json:"mdn"`
-	MDNTo         string `json:"mdn_to,omitempty"` // "" is the response
+	MDNTo         string `json:"mdn_to,omitempty"` // empty for a synchronous MDN
 }
 
-// SheetAS4 is what is agreed for AS4, of what the partner sends.
+// SheetAS4 holds the AS4 settings for the partner's inbound messages.
 type SheetAS4 struct {
 	URL           string                `json:"url"`
 	Profile       string                `json:"profile"`
@@ -45,17 +44,17 @@ type SheetAS4 struct {
 	AgreementType string                `json:"agreement_type,omitempty"`
 	Services      []partners.AS4Service `json:"services"`
 	Signatures    []string              `json:"signatures"`
-	RSABits       int                   `json:"rsa_bits"`  // of the shortest RSA key that may sign
-	Encrypted     bool                  `json:"encrypted"` // it has to be
+	RSABits       int                   `json:"rsa_bits"`  // minimum size of an RSA signing key
+	Encrypted     bool                  `json:"encrypted"` // encryption is required
 	MPC           string                `json:"mpc"`
-	SHA1          bool                  `json:"sha1"` // is taken
-	CBC           bool                  `json:"cbc"`  // likewise
+	SHA1          bool                  `json:"sha1"` // SHA-1 is accepted
+	CBC           bool                  `json:"cbc"`  // AES-CBC is accepted
 	Errors        string                `json:"errors"`
-	Token         string                `json:"token"` // how we name our certificate, of partners.AS4Tokens
+	Token         string                `json:"token"` // how the gateway references its certificate; one of partners.AS4Tokens
 	Sends         *SheetAS4Send         `json:"we_send,omitempty"`
 }
 
-// SheetAS4Send is how we send to the partner, where we do.
+// SheetAS4Send describes outbound AS4 to the partner.
 type SheetAS4Send struct {
 	URL         string              `json:"url"`
 	Reply       partners.AS4Service `json:"reply"`

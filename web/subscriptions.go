@@ -117,7 +117,7 @@ func (c *call) putSubscription() error {
 		spec.Name = name
 	}
 	if spec.Name != name {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "the body is of subscription " + spec.Name + ", the address of " + name}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "the body names subscription " + spec.Name + ", but the URL names " + name}
 	}
 	if err := spec.Complete(); err != nil {
 		return subscriptionProblem(err)
@@ -209,7 +209,7 @@ func (c *call) resendEvents() error {
 			return outbox.ResendAll(name, a.Partner, &n), nil
 		}
 		if a.Partner == "" {
-			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "an event is named by partner and event_id; leave both out to resend all that were set aside"}
+			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "give both partner and event_id, or omit both to resend all parked events"}
 		}
 		return outbox.Resend(name, a.Partner, a.Event), nil
 	})
@@ -218,7 +218,7 @@ func (c *call) resendEvents() error {
 func (c *call) dismissEvent() error {
 	return c.onSubscription("event.dismissed", func(name string, a askedOfSubscription) (outbox.Change, error) {
 		if a.Event == uuid.Nil || a.Partner == "" || strings.TrimSpace(a.Reason) == "" {
-			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "partner, event_id and reason must be given: the event is not sent any more"}
+			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "partner, event_id and reason are required, since the event will not be sent"}
 		}
 		return outbox.Dismiss(name, a.Partner, a.Event), nil
 	})
@@ -235,7 +235,7 @@ func subscriptionProblem(err error) error {
 		return &problem{Status: http.StatusUnprocessableEntity, Type: "invalid-configuration", Detail: wrong.Error(), Faults: []fault{{Key: wrong.Key, Detail: wrong.Text}}}
 	}
 	if moved, ok := errors.AsType[*outbox.MovedError](err); ok {
-		return &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + moved.Error() + "; read it again, and make the change on that"}
+		return &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + moved.Error() + "; read it again and repeat the change"}
 	}
 	for _, e := range []error{outbox.ErrNoSubscription, outbox.ErrNoSuchEvent, outbox.ErrNotSetAside} {
 		if errors.Is(err, e) {

@@ -56,13 +56,13 @@ type triedDelivery struct {
 	AS2     *TriedAS2       `json:"as2,omitempty"`     // of a partner who has names there
 }
 
-// TriedAS2 is what a partner would see over AS2.
+// TriedAS2 is the result of an AS2 dry run.
 type TriedAS2 struct {
-	Steps       []string `json:"steps,omitempty"`       // what was done, and found, in words
+	Steps       []string `json:"steps,omitempty"`       // descriptions of the steps and their results
 	Disposition string   `json:"disposition,omitempty"` // of the MDN
 	Signed      bool     `json:"mdn_signed"`
 	Errors      []string `json:"errors,omitempty"` // of the MDN
-	Sound       bool     `json:"sound"`            // the MDN is positive, and has the check of what was sent
+	Sound       bool     `json:"sound"`            // the MDN is positive and its MIC matches
 	Failure     string   `json:"failure,omitempty"`
 }
 
@@ -78,7 +78,7 @@ func (c *call) tryPartner() error {
 		return err
 	}
 	if len(asked.Payload) == 0 && asked.Certificate == "" {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "there is nothing to try: send a payload, a certificate or both"}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "nothing to test: send a payload, a certificate or both"}
 	}
 	p, err := c.api.Partners.Get(c.ctx(), id)
 	if err != nil {
@@ -117,7 +117,7 @@ func tryCertificate(p *partners.Partner, cert *x509.Certificate, now time.Time) 
 
 func (c *call) tryPayload(p *partners.Partner, asked trial) (*triedDelivery, error) {
 	if !p.Active { // it would not get in
-		return &triedDelivery{Status: http.StatusUnauthorized, Outcome: "refused", Detail: "the partner is paused: whatever it sends is refused"}, nil
+		return &triedDelivery{Status: http.StatusUnauthorized, Outcome: "refused", Detail: "the partner is paused, so all its deliveries are rejected"}, nil
 	}
 	r, err := c.api.Foresee(c.ctx(), p, asked.MessageID, asked.Payload)
 	if no := (*gateway.Rejection)(nil); errors.As(err, &no) {

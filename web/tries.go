@@ -112,5 +112,5 @@ func source(remote string) netip.Prefix {
 func tooManyTries(wait time.Duration) *problem {
 	seconds := strconv.Itoa(int((wait + time.Second - 1) / time.Second))
 	return &problem{Status: http.StatusTooManyRequests, Type: "too-many-tries", RetryAfter: seconds,
-		Detail: "your address has shown too many tokens that prove nobody; come again in " + seconds + " s with one that `edigw tokens create` gave"}
+		Detail: "too many invalid tokens from your address; retry in " + seconds + " s with a token from `edigw tokens create`"}
 }

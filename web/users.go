@@ -92,7 +92,7 @@ type userLink struct {
 	Expires time.Time `json:"expires_at"`
 }
 
-// LinkURL is the address of a link's page, at a console.
+// LinkURL returns the URL of a link's page in the console.
 func LinkURL(console string, l accounts.Link) string {
 	return console + link("/welcome", "link", l.Secret)
 }

@@ -11,7 +11,7 @@ details: Details
 filter: Filter
 never: Never
 partner: Partner
-person: Person
+person: User
 save: Save
 state: State
 time: Time
@@ -46,16 +46,16 @@ live.on: ● Live
 live.paused: ‖ Paused
 live.stale: ▲ Not up to date
 live.switch: Pause or resume live updates
-keys.title: Keys
+keys.title: Keyboard shortcuts
 keys.rows: Next and previous row; Enter opens it
 keys.select: Select the row
 keys.escape: Esc
 keys.leave: Leave a field
-keys.off: Turn these keys off in this browser
+keys.off: Turn off keyboard shortcuts in this browser
 
 error.forbidden: Not allowed
 error.missing: Not found
-error.ours: The gateway could not answer
+error.ours: Internal error
 error.refused: That did not work
 error.home: Go to the overview
 error.nowhere: There is no page at this address.
@@ -64,4 +64,4 @@ error.role: This needs the role {0}, and yours is {1}. An administrator can chan
 error.large: The form is larger than {0}. Send a smaller file.
 error.form: The request could not be read. Load the page again and repeat it.
 error.line: "Line {0}:"
-error.request: "Request id in the log:"
+error.request: "Request ID in the log:"

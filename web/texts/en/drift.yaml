@@ -1,5 +1,5 @@
 # The list of drifts, the review of one, and a decision on several.
-drift.lead: A partner sent something under an id that is already known, but with other content. It waits here for your decision.
+drift.lead: A partner reused a known ID with different content. The new payload is held here for your decision.
 drift.mine: Assigned to me
 drift.what: What changed
 drift.assignee: Assignee
@@ -41,16 +41,16 @@ drift.class.different_document: Different document
 drift.class.unparseable: Unreadable
 drift.class.original_purged: Original not kept
 drift.kind.interchange: Same control reference
-drift.kind.transport: Same transport id
+drift.kind.transport: Same transport ID
 drift.kind.document: Same document number
 
-drift.case.interchange: The partner sent a control reference again, with other content.
-drift.case.transport: The partner used a transport id again, for another payload.
-drift.case.document: A known document number came in a new interchange, with other content.
-drift.case.old: This interchange is older than the gateway remembers, so it may have been processed before.
+drift.case.interchange: The partner reused a control reference with different content.
+drift.case.transport: The partner reused a transport ID for a different payload.
+drift.case.document: A known document number arrived in a new interchange with different content.
+drift.case.old: This interchange is older than the deduplication window, so it may have been processed before.
 drift.held: The new one has not been processed.
-drift.told.refused: The partner's system was answered with a refusal.
-drift.told.received: The partner's system was answered that it was received.
+drift.told.refused: The partner received a rejection.
+drift.told.received: The partner received a positive receipt.
 drift.to_list: Back to the list
 drift.skip: Next drift
 drift.no_next: No other drift in this list is waiting for you.
@@ -91,7 +91,7 @@ drift.counts: "Segments: {0} changed, {1} added, {2} removed, {3} the same."
 drift.equal_messages.one: One more message is the same in both.
 drift.equal_messages.other: "{0} more messages are the same in both."
 drift.same_documents: The documents themselves are the same in both.
-drift.withheld: You see what changed and where. The values need the right to see payloads, which an administrator grants.
+drift.withheld: Only the locations of the changes are shown. To see values, ask an administrator for the right to view payloads.
 drift.cut: The comparison is too long to show in full. Towards the end it shows only changes to money, bank accounts and the payee. Download both payloads under Raw bytes and compare them with edigw diff.
 drift.raw_cut: Only the beginning is shown. The download has all of it.
 drift.download: Download ({0})
@@ -112,18 +112,18 @@ drift.sent.given_up: Not delivered
 drift.sent.unknown: Delivery unknown
 drift.receptions.one: Received once
 drift.receptions.other: Received {0} times
-drift.reception: "{0} from {1}, answered {2}"
-drift.older_receptions: Older receptions are not listed here
+drift.reception: "{0} from {1}, response {2}"
+drift.older_receptions: Older deliveries are not listed here
 drift.transport.http: HTTP
 drift.transport.as2: AS2
 drift.transport.as4: AS4
 drift.verdict.first: first delivery
-drift.verdict.duplicate: exact repeat
+drift.verdict.duplicate: exact duplicate
 drift.verdict.drift: drift
 drift.variant.accepted: Accepted
-drift.document_held: but this document is held back
+drift.document_held: but this document is held
 drift.variant.partly: Partly accepted
-drift.variant.quarantined: Held back
+drift.variant.quarantined: Held
 drift.variant.refused: Refused by a decision
 drift.variant.rejected: Rejected
 drift.variant.superseded: Superseded
@@ -136,7 +136,7 @@ drift.assigned_to: Assigned to {0}
 drift.take: Assign to me
 drift.give_back: Unassign
 drift.assign_other: Assign to someone else
-drift.assign_name: Person
+drift.assign_name: User
 drift.assign: Assign
 
 drift.hint.business: Replace the original only if the change is genuine and you accept it. Otherwise keep it, or reject. If in doubt, ask the partner.
@@ -155,14 +155,14 @@ drift.decision.process: Process the payload
 drift.decision.reject: Reject the payload
 drift.means.interchange.keep_original: The new one is not processed.
 drift.means.interchange.replace: The new one takes its place.
-drift.means.interchange.process_as_new: Both count; the reference was reused.
+drift.means.interchange.process_as_new: Both are processed; the reference was reused.
 drift.means.interchange.complete: Adds the documents that it lacked.
-drift.means.interchange.reject_and_notify: The original stands. The preview says who is told.
+drift.means.interchange.reject_and_notify: The original is kept. The preview shows who is notified.
 drift.means.document.keep_original: The new document is not posted.
 drift.means.document.replace: The new document becomes the next revision.
-drift.means.document.process_as_new: Both documents count, under the same number.
-drift.means.document.reject_and_notify: The original stands. The preview says who is told.
-drift.means.transport.process: Treat it as if it had come under an id of its own.
+drift.means.document.process_as_new: Both documents are live, under the same number.
+drift.means.document.reject_and_notify: The original is kept. The preview shows who is notified.
+drift.means.transport.process: Treat it as if it had arrived under a new ID.
 drift.means.transport.reject: It is not processed.
 drift.reason: Reason
 drift.reason_choose: – choose –
@@ -172,7 +172,7 @@ drift.reason.number_reused: Number used for another message
 drift.reason.already_processed: Already processed
 drift.reason.wrong_content: Wrong content, or not agreed
 drift.reason.confirmed_with_partner: Partner was asked and confirmed it
-drift.reason.our_fault: Failed on our side
+drift.reason.our_fault: Gateway failure
 drift.reason.other: Other, explained in the note
 drift.note_optional: Note for colleagues (optional)
 drift.for_all: For all {0} undecided payloads
@@ -219,7 +219,7 @@ drift.other_payload: The proposal is about another payload. Show that one
 drift.withdraw: Withdraw the proposal
 drift.withdraw_why: Reason to withdraw (optional)
 
-drift.rule.make: Absorb such drifts from now on
+drift.rule.make: Accept such drifts automatically from now on
 drift.rule.formatting: When this partner repeats an accepted interchange and only its formatting differs, it is acknowledged, not processed again, and needs no review.
 drift.rule.envelope: When this partner repeats an accepted interchange and only its envelope differs, it is acknowledged, not processed again, and needs no review.
 drift.rule.add: Add the rule
@@ -248,7 +248,7 @@ drift.several.done.one: 1 drift was decided.
 drift.several.done.other: "{0} drifts were decided."
 drift.several.proposed.one: 1 waits for approval.
 drift.several.proposed.other: "{0} wait for approval."
-drift.several.untold: "Not told by their system: {0}. Tell them yourself, unless a subscription passes notices on."
+drift.several.untold: "These partners get no automatic notification: {0}. Contact them yourself, unless a subscription forwards notices."
 drift.several.left: Those below were left out.
 
 drift.done.decided: "Decided: {0} ({1}: {2})."
@@ -259,7 +259,7 @@ drift.done.more: This drift has another payload to decide.
 drift.done.withdrawn: The proposal was withdrawn.
 drift.done.assigned: Assigned to {0}.
 drift.done.unassigned: It is no longer assigned.
-drift.done.rule: "{0} drifts of {1} are absorbed from now on."
+drift.done.rule: "{0} drifts of {1} are accepted automatically from now on."
 drift.done.no_rule: "The rule was not added: {0}"
 drift.error.unchosen: Choose a decision and a reason.
 drift.error.further: Another payload arrived after you opened this page. Look at it before you decide for all of them.
@@ -272,13 +272,13 @@ drift.error.in_file: "This partner is managed in a file. Put this line into it: 
 # By the code of a refusal; {0} is the gateway's own account.
 drift.refused.not-applicable: That decision does not apply to this drift. Choose one of those offered.
 drift.refused.no-reason: Choose one of the reasons offered. “Other” needs a note.
-drift.refused.already-decided: This has been decided in the meantime, so nothing was changed. The drift's page shows how it stands.
-drift.refused.awaits-approval: A decision has already been proposed. It has to be approved or withdrawn before another can be taken.
+drift.refused.already-decided: This has been decided in the meantime, so nothing was changed. The drift's page shows its current state.
+drift.refused.awaits-approval: A decision has already been proposed. It has to be approved or withdrawn before another can be made.
 drift.refused.nothing-proposed: The proposal is no longer there. The drift needs a new decision.
 drift.refused.same-person: "You cannot approve this, because {0}."
-drift.refused.still-pending: An earlier message under this id is still being processed. Decide when that has finished; the message's page shows how far it is.
+drift.refused.still-pending: An earlier message under this ID is still being processed. Decide when that has finished; the message's page shows its progress.
 drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can also reject the new payload."
-drift.refused.in-the-books: "This would change a document that is already in your books, since {0}. Then decide again."
+drift.refused.in-the-books: "This would change a document that your ERP system has already booked: {0}. Then decide again."
 drift.refused.facts-changed: "Nothing was done, because {0}."
 drift.refused.which-payload: Select one undecided payload and decide about that one. Several at once can only be left unprocessed, and only if no other has arrived since.
 drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner and its retention, or have the partner send it again."

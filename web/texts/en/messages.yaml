@@ -1,16 +1,16 @@
 # The search for messages; the pages of a message, a reception and a document.
-messages.lead: Everything that partners have sent, the latest first. A repeat has a row of its own.
+messages.lead: Everything that partners have sent, newest first. Each duplicate has its own row.
 messages.search: Search
 messages.clear: Clear
 messages.after: From (UTC)
 messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
-messages.none_by_number: Numbers of rejected or held documents are not searched, nor references whose retention has passed. Try the partner and the time.
+messages.none_by_number: Numbers of rejected or held documents are not searched, nor references that have been purged. Try the partner and the time.
 messages.none_by_digest: The digest searched is that of one interchange. A file with a line break at its end, or with several interchanges, has another. Try the control reference.
-messages.bad_digest: A SHA-256 has 64 characters, 0 to 9 and a to f. Paste the whole of it.
+messages.bad_digest: A SHA-256 has 64 characters, 0 to 9 and a to f. Paste the full digest.
 messages.bad_time: "“{0}” is not a time. Write it like 2026-11-27T14:30."
-messages.unknown: This partner has no message with this key. Its retention may have passed.
+messages.unknown: This partner has no message with this key. It may have been purged.
 
 messages.message: Message
 messages.number: Document number
@@ -29,7 +29,7 @@ messages.received: Received
 messages.from: From
 messages.filename: File name
 messages.certificate: Certificate
-messages.answer: Answer given
+messages.answer: Response
 messages.status: HTTP {0}
 messages.ms: "{0} ms"
 messages.rule: Row {0} of the outcome table in the documentation
@@ -38,7 +38,7 @@ messages.transport: Transport
 messages.transport.http: HTTP
 messages.transport.as2: AS2
 messages.transport.as4: AS4
-messages.transport.worker: Deferred work
+messages.transport.worker: Deferred processing
 messages.transport.webhook: Webhook
 messages.transport.folder: Folder
 messages.verdict: Recognised as
@@ -73,7 +73,7 @@ messages.validation: Validation
 messages.validation.valid: Valid
 messages.validation.partly: Partly valid
 messages.validation.invalid: Invalid
-messages.validation.undecided: Not judged
+messages.validation.undecided: Not validated
 messages.validation.unverified: Not verified
 messages.processing: Processing
 messages.processing.processed: Processed
@@ -99,13 +99,13 @@ messages.drift: A drift of this message is waiting for a decision.
 messages.drift_review: Review the drift
 messages.stale: The settings have changed since this was rejected. You can have it checked again; you see a dry run first.
 messages.re_evaluate: Re-evaluate…
-messages.dead: Processing failed on our side. The gateway's log has the cause, under this message's key. Once it is fixed, replay the message from
+messages.dead: Processing failed in the gateway. The gateway's log has the cause, under this message's key. Once it is fixed, replay the message from
 messages.next_try: "Waiting to be processed. Next attempt:"
 messages.variants: Contents
 messages.carried: Interchanges
 messages.in_all: "{0} in all"
 messages.kept: Key kept until
-messages.kept_longer: and for as long as something about it is open
+messages.kept_longer: or longer while related work is unfinished
 messages.withheld: Values from the payload are hidden. An administrator can give you the right to see them.
 messages.more: There is more than this page shows. The evidence download has all of it.
 messages.cut: This is only the beginning. The evidence download has the whole text.
@@ -113,7 +113,7 @@ messages.keys: Next and previous finding in the content
 messages.tabs: Parts of the message
 messages.tab.timeline: Timeline
 messages.tab.content: Content
-messages.tab.receptions: Receptions
+messages.tab.receptions: Deliveries
 messages.tab.acknowledgements: Acknowledgements
 messages.tab.documents: Documents
 messages.tab.events: Events
@@ -121,7 +121,7 @@ messages.tab.audit: Audit
 
 messages.step.first: First seen
 messages.step.received: Received over {0}
-messages.step.worked: Taken up for deferred processing
+messages.step.worked: Deferred processing started
 messages.step.from: "{0} from {1}"
 messages.step.signed: Signature verified with certificate “{0}”
 messages.step.document: "{0} {1} stored"
@@ -133,7 +133,7 @@ messages.step.unsent: Attempts to deliver the {0} ended
 messages.step.answered: "The partner answered the {0}: {1}"
 
 messages.findings: Findings
-messages.findings_told: Findings in the answer
+messages.findings_told: Findings in the response
 messages.findings_show: Show them in the content
 messages.findings_more: And {0} more.
 messages.severity.error: Error
@@ -148,15 +148,15 @@ messages.parsed: Parsed
 messages.text: Raw text
 messages.unparsed: At {0} this payload is too large to parse here, so it is shown as text. Download it and use “edigw inspect” for the tree.
 messages.so_far: Up to {0} of {1}
-messages.no_content: No payload is kept under this key. Its retention has passed, or it was never stored here.
+messages.no_content: No payload is kept under this key. It has been purged, or was never stored here.
 
-messages.reception: Reception
+messages.reception: Delivery
 messages.refused: Delivery that failed verification
 messages.refused_cause: Details to pass on to the partner
 messages.refused_agreed: See what is agreed with this partner
 messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can send it again under the same ID.
-messages.all_receptions: These are the latest. Show all receptions
-messages.no_receptions: The journal holds no reception of this message.
+messages.all_receptions: These are the latest. Show all deliveries
+messages.no_receptions: The journal has no delivery of this message.
 messages.receipt: Receipt as sent
 messages.receipt_part: Stored result for this interchange
 messages.queued: Queued
@@ -181,9 +181,9 @@ messages.no_documents: No document is kept under this key.
 messages.class.invoice: Invoice
 messages.class.despatch: Despatch advice
 messages.class.generic: Document
-messages.document.live: In force
+messages.document.live: Live
 messages.document.held: Held
-messages.document.ended: Not in force
+messages.document.ended: Void
 messages.document.test: Test
 messages.document.superseded: A later revision has replaced this document.
 messages.document.cancelled: This document was cancelled.

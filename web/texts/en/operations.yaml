@@ -1,4 +1,4 @@
-# The overview, dead letters, what leaves, gaps and settings.
+# The overview, dead letters, outbound delivery, gaps and settings.
 errand.no_reason: Give a reason. It goes into the audit log.
 
 overview.calm: Nothing is waiting for you.
@@ -24,16 +24,16 @@ overview.expected: A delivery was expected by
 overview.first: First steps
 overview.first.done: Done
 overview.first.message: Receive the first message
-overview.first.message_how: Send the partner its reply sheet. This page changes when something arrives.
+overview.first.message_how: Send the partner its connection details. This page changes when something arrives.
 overview.first.partner: Set up a partner
-overview.first.partner_how: An administrator says who sends, and whether over HTTP, AS2 or AS4.
+overview.first.partner_how: An administrator adds the sender and chooses HTTP, AS2 or AS4.
 overview.first.users: Invite a colleague
 overview.first.users_how: Posting a changed invoice takes a second person's approval.
 overview.hour: Hour from
 overview.need.approve.one: decision awaiting your approval
 overview.need.approve.other: decisions awaiting your approval
-overview.need.aside.one: event set aside
-overview.need.aside.other: events set aside
+overview.need.aside.one: parked event
+overview.need.aside.other: parked events
 overview.need.assigned.one: drift assigned to you
 overview.need.assigned.other: drifts assigned to you
 overview.need.certificates.one: certificate to renew
@@ -94,12 +94,12 @@ letters.failed: Failed messages
 letters.final: "Discarding cannot be undone: these messages will never be posted from this payload."
 letters.instead: Discard instead
 letters.last: Last received
-letters.lead: Messages that arrived safely but that our own processing failed on. The gateway's log has the cause, under each message's key. Fix it, then replay them; nothing is posted twice.
+letters.lead: Messages that were received and stored, but could not be processed. The gateway's log has the cause, under each message's key. Fix it, then replay them; nothing is posted twice.
 letters.message: Message
 letters.no_reason: Choose a reason for discarding. “Something else” also needs a note.
 letters.none_chosen: "Select between 1 and {0} dead letters first."
 letters.note: Note
-letters.notice: The partner believes it was taken, so this raises a notice.
+letters.notice: The partner received a positive receipt, so this raises a notice.
 letters.of: "{0} of {1}"
 letters.posted.one: "{0} document was posted."
 letters.posted.other: "{0} documents were posted."
@@ -123,7 +123,7 @@ letters.result.replay: Result of the replay
 letters.select: "Select {0}"
 letters.still.one: "{0} message still fails. The gateway's log says why."
 letters.still.other: "{0} messages still fail. The gateway's log says why."
-letters.told: Partner was told
+letters.told: Response to partner
 letters.try: Replay selected…
 letters.try_all: Replay all on this page…
 letters.try_discard: Discard selected…
@@ -142,7 +142,7 @@ acks.by.as4: Over AS4
 acks.by.folder: Into the folder
 acks.by.webhook: By webhook
 acks.empty: No acknowledgements to show.
-acks.lead: "Those that we send separately: by webhook, folder, AS2 or AS4. One that went back in the response is shown with its message."
+acks.lead: "Acknowledgements sent separately by webhook, folder, AS2 or AS4. One returned in the response is shown with its message."
 acks.named: "{0}, reference {1}"
 acks.one: Acknowledgement
 acks.reference: Our control reference
@@ -154,21 +154,21 @@ outbox.attempts.one: "{0} failed attempt"
 outbox.attempts.other: "{0} failed attempts"
 outbox.confirm: Resume sending
 outbox.confirm.done: Sending has resumed.
-outbox.confirm.why: How do you know that what is waiting may be sent from this database?
+outbox.confirm.why: How did you verify that this database may send its backlog?
 outbox.effects: Documents and acknowledgements
 outbox.empty: Nothing is in this state.
 outbox.events_for: "Events for {0}"
-outbox.held: Nothing leaves until an administrator resumes sending.
+outbox.held: Nothing is sent until an administrator resumes sending.
 outbox.hold: Hold all sending
-outbox.hold.done: Sending is on hold. Receiving goes on.
+outbox.hold.done: Sending is on hold. Receiving continues.
 outbox.hold.why: Why? Only an administrator can resume it.
 outbox.idle: Nothing is waiting to be sent.
-outbox.lead: "Everything that leaves the gateway: documents, acknowledgements and events."
+outbox.lead: "Everything that the gateway sends: documents, acknowledgements and events."
 outbox.mark: Mark as delivered
 outbox.mark.why: How do you know it arrived?
 outbox.more: "More than {0} waiting"
 outbox.next: Next attempt
-outbox.no_subscriptions: Nobody is told of events yet. An administrator adds a webhook, mail or Kafka subscription with “edigw subscriptions apply”.
+outbox.no_subscriptions: There are no subscriptions. An administrator can add a webhook, email or Kafka subscription with “edigw subscriptions apply”.
 outbox.repeat: Send again
 outbox.repeat.why: How do you know it did not arrive?
 outbox.resolved.done: Marked as delivered.
@@ -177,8 +177,8 @@ outbox.sending: Sending
 outbox.state.done: Delivered
 outbox.state.given_up: Given up
 outbox.state.pending: Waiting
-outbox.state.started: Under way
-outbox.state.stuck: Needs a person
+outbox.state.started: In progress
+outbox.state.stuck: Needs an operator
 outbox.state.undelivered: Not delivered
 outbox.state.unknown: May have arrived
 outbox.subscriptions: Event subscriptions
@@ -191,8 +191,8 @@ outbox.target.folder: Document into the folder
 outbox.waiting: "{0} waiting"
 
 subscription.all: All
-subscription.aside: Set aside
-subscription.aside_lead: Events that the target kept refusing. Later events do not wait for them.
+subscription.aside: Parked
+subscription.aside_lead: Events that the target repeatedly rejected. Later events do not wait for them.
 subscription.current: Up to date
 subscription.dismiss: Dismiss
 subscription.dismiss.why: Why should it never be sent?
@@ -206,7 +206,7 @@ subscription.kafka: "Kafka topic {0}"
 subscription.last: Last sent
 subscription.mail: "Mail to {0}"
 subscription.name: Subscription
-subscription.no_aside: No refused event is waiting.
+subscription.no_aside: There are no parked events.
 subscription.no_streams: No event has been sent yet.
 subscription.pause: Pause
 subscription.pause.why: Why pause it?
@@ -217,7 +217,7 @@ subscription.state.active: Active
 subscription.state.failing: Failing
 subscription.state.held: On hold
 subscription.state.paused: Paused
-subscription.state.set_aside: Set aside
+subscription.state.set_aside: Parked
 subscription.state.to_be_sent: Queued
 subscription.streams: By partner
 subscription.webhook: "Webhook {0}"
@@ -225,7 +225,7 @@ subscription.webhook: "Webhook {0}"
 gaps.between: "between {0} and {1}"
 gaps.dismiss: Dismiss
 gaps.dismiss.done: The gap is dismissed.
-gaps.dismiss.why: What became of these numbers?
+gaps.dismiss.why: What happened to these references?
 gaps.empty: No gaps to show.
 gaps.lead: Control references that a partner skipped, which may be lost files. A gap closes by itself when they arrive.
 gaps.missing: Missing

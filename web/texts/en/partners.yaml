@@ -25,8 +25,8 @@ partners.health.failing: Last attempt failed
 partners.health.silent: Unusually silent
 partners.health.waiting: No messages yet
 partners.health.no_certificate: Lacks a valid certificate
-partners.health.ending.one: Certificate ends within a day
-partners.health.ending.other: Certificate ends in {0} days
+partners.health.ending.one: Certificate expires within a day
+partners.health.ending.other: Certificate expires in {0} days
 partners.health.gaps.one: 1 gap in its numbering
 partners.health.gaps.other: "{0} gaps in its numbering"
 
@@ -35,28 +35,28 @@ partners.tab.settings: Settings
 partners.tab.certificates: Certificates
 partners.tab.tokens: Tokens
 partners.tab.retention: Retention
-partners.tab.sheet: Reply sheet
+partners.tab.sheet: Connection details
 partners.tab.test: Test
 partners.tab.yaml: YAML
 partners.tab.revisions: Revisions
 
 partners.add: Add a partner
-partners.add_lead: Everything except the partner id and the organisation id can be changed later.
+partners.add_lead: Everything except the partner ID and the organisation ID can be changed later.
 partners.create: Create the partner
-partners.created: The partner was created. Send them the reply sheet once nothing is missing below.
+partners.created: The partner was created. Send them the connection details once nothing is missing below.
 partners.created_without_token: The partner was created, but its token was not ({0}). Issue one below.
 partners.new_organisation: A new organisation…
 partners.first_organisation: This is the first partner, so name your own company too.
 partners.http_certificate: Leave the certificate empty to get a token. Add one only if the partner uses a TLS client certificate instead.
 partners.faults: "Nothing was changed. Please correct the following:"
 partners.needed: this is required
-partners.taken: "{0} exists already; choose another id"
+partners.taken: "{0} already exists; choose another ID"
 partners.as2_name_in_file: "the organisation {0} is applied from a file, so a new AS2 name has to be added there. Its names now: {1}"
 partners.saved: The change is saved and in effect.
 partners.unchanged: Nothing differs from the current settings.
 partners.moved: Someone changed this partner after you opened the page, so nothing was saved. Open the tab again and repeat your change.
 partners.raced: Someone changed the configuration at the same moment, so nothing was saved. Send the form again.
-partners.bad_day: "{0} is not a day like 2027-12-31."
+partners.bad_day: "{0} is not a date like 2027-12-31."
 partners.more_in_yaml: All other settings are on the YAML tab.
 partners.file: Or choose a file, or drop it here
 partners.file_hint: A file is used instead of the text above.
@@ -73,11 +73,11 @@ partners.transport.as4: AS4
 partners.transport.worker: Deferred processing
 partners.transport_means.http: A plain POST with a token.
 partners.transport_means.as2: Signed, answered with an MDN.
-partners.transport_means.as4: Signed and encrypted; eDelivery or Peppol.
+partners.transport_means.as4: Signed and encrypted, with an eDelivery or Peppol message profile.
 
 partners.field.name: Name
-partners.hint.name: As people know the company.
-partners.field.id: Partner id
+partners.hint.name: The company's usual name.
+partners.field.id: Partner ID
 partners.hint.id: Lower-case letters, digits and hyphens, like acme-foods. It is part of the URL.
 partners.field.identifiers: Identifiers
 partners.hint.identifiers: "The sender in UNB or ISA, one per line, qualifier first: 14:9520001000010 or ZZ:ACME."
@@ -92,8 +92,8 @@ partners.option.preset.edelivery: Access point of an eDelivery network
 partners.option.preset.van: Network (VAN) that delivers for others
 partners.field.organisation: Our organisation
 partners.field.our.name: Our company's name
-partners.hint.our.name: Shown on the reply sheet.
-partners.field.our.id: Organisation id
+partners.hint.our.name: Shown in the connection details.
+partners.field.our.id: Organisation ID
 partners.hint.our.id: Lower-case letters, digits and hyphens.
 partners.field.our.identifiers: Our identifiers
 partners.hint.our.identifiers: The recipient in UNB or ISA, one per line, qualifier first. Leave empty to accept any.
@@ -144,11 +144,11 @@ partners.hint.as4.profile: Both sides must use the same one.
 partners.option.as4.profile.edelivery-1.15: eDelivery 1.15
 partners.option.as4.profile.edelivery-2.0: eDelivery 2.0
 partners.option.as4.profile.peppol: Peppol
-partners.field.as4.from.id: Their party id
+partners.field.as4.from.id: Their party ID
 partners.hint.as4.from.id: The PartyId in eb:From.
 partners.field.as4.from.type: Their party type
 partners.hint.as4.from.type: Leave empty for the profile's default.
-partners.field.as4.to.id: Our party id
+partners.field.as4.to.id: Our party ID
 partners.hint.as4.to.id: The PartyId in eb:To.
 partners.field.as4.to.type: Our party type
 partners.hint.as4.to.type: Leave empty for the profile's default.
@@ -167,20 +167,20 @@ partners.waiting_means: Nothing has arrived under this partner's name. Attempts 
 partners.arrived: Latest deliveries
 partners.strangers: Attempts that matched no active partner
 partners.strangers_means: Seen in the last hour. They may come from this partner or from anyone else.
-partners.came: Came by
+partners.came: Transport
 partners.times: "{0} times"
 partners.open_message: Open the message
 partners.unseen: They say they sent something, but it is not here?
-partners.unseen.network: "A request that fails earlier cannot be shown: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask which URL they used and what answer they got."
-partners.unseen.names: AS2 and AS4 messages with unknown names, or from a paused partner, are not counted for any partner. Compare their names with the reply sheet.
+partners.unseen.network: "A request that fails earlier cannot be shown: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask which URL they used and what response they got."
+partners.unseen.names: AS2 and AS4 messages with unknown names, or from a paused partner, are not counted for any partner. Compare their names with the connection details.
 partners.unseen.process: Attempts that leave no record, such as a wrong token, are known only to the gateway process that refused them, until it restarts. If you run several, look in their logs.
 partners.connection: Connection
 partners.since: Added on
-partners.no_key: "{0} lacks a key to sign receipts or decrypt this partner's messages. An administrator can create it here; its self-signed certificate, valid for two years, then appears on the reply sheet."
+partners.no_key: "{0} lacks a key to sign receipts or decrypt this partner's messages. An administrator can create it here; its self-signed certificate, valid for two years, then appears in the connection details."
 partners.no_key_import: If your partners already know a certificate of yours, import its key with “edigw keys import” instead.
 partners.no_key_peppol: The Peppol network accepts only certificates that it issued. Import yours with “edigw keys import”, or create a key here and have it certified with “edigw keys request”.
 partners.make_key: Create our key
-partners.key_made: Our key is ready, and its certificate is on this sheet. Send the sheet to the partner next.
+partners.key_made: Our key is ready, and its certificate is shown here. Send these details to the partner next.
 partners.other_keys: "Our AS4 keys were made for another profile: eDelivery 2.0 uses elliptic curves, the others use RSA. Add keys of the right kind with “edigw keys create”."
 partners.no_way: This partner cannot connect by itself yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
 partners.pause.title: Pause and resume
@@ -203,7 +203,7 @@ partners.cause.rejected: The connection works, but the content was rejected.
 partners.cause.no-credentials: The request had no token. It belongs in the header Authorization, after the word Bearer.
 partners.cause.unknown-token: The token is wrong, expired or revoked. Check that it was copied whole, or issue a new one.
 partners.cause.other-partner: The token belongs to another partner.
-partners.cause.unknown-address: The URL ends in an id that no partner has.
+partners.cause.unknown-address: The URL ends in an unknown partner ID.
 partners.cause.paused: The partner was paused.
 partners.cause.token-needed: This partner must present a token, and no valid one came.
 partners.cause.certificate-needed: This partner must present a client certificate, and none came. A proxy may have dropped it.
@@ -222,13 +222,13 @@ partners.cause.no-as2-names: The header AS2-From or AS2-To is missing or malform
 partners.cause.unknown-trading-partner: No partner has this pair of AS2-From and AS2-To. Check the spelling, and that they are not swapped.
 partners.cause.authentication-failed: The sender could not be verified. Compare the fingerprint of their signing certificate.
 partners.cause.integrity-check-failed: The content does not match its signature. Something may have changed it on the way.
-partners.cause.decryption-failed: The message could not be decrypted. They need our certificate from the reply sheet.
+partners.cause.decryption-failed: The message could not be decrypted. They need our certificate from the connection details.
 partners.cause.insufficient-message-security: The message is not signed or encrypted as agreed.
-partners.cause.unknown-sender: No active partner has this pair of AS4 party ids and types.
+partners.cause.unknown-sender: No active partner has this pair of AS4 party IDs and types.
 partners.cause.failed-authentication: The signature could not be verified. Compare the fingerprint of their signing certificate.
-partners.cause.failed-decryption: The message could not be decrypted. They need our certificate from the reply sheet.
+partners.cause.failed-decryption: The message could not be decrypted. They need our certificate from the connection details.
 partners.cause.policy-noncompliance: The message is not signed or encrypted as agreed.
-partners.cause.processing-mode-mismatch: The message's header differs from what is agreed on the reply sheet.
+partners.cause.processing-mode-mismatch: The message's header differs from what is agreed in the connection details.
 
 partners.purposes: Used for
 partners.purpose.tls_client: TLS client authentication
@@ -246,14 +246,14 @@ partners.certificate.uncovered: At least one use below has no valid certificate 
 partners.certificate.valid: Valid
 partners.certificate.coming: Not in use yet
 partners.certificate.ended: Ended
-partners.certificate.ending.one: Ends within a day
-partners.certificate.ending.other: Ends in {0} days
+partners.certificate.ending.one: Expires within a day
+partners.certificate.ending.other: Expires in {0} days
 partners.certificate.today: Today
 partners.certificate.horizon: In two years
 partners.certificate.window: In use
 partners.certificate.overlaps: Overlaps with {0}, so the partner can switch without interruption.
 partners.certificate.add: Add a certificate
-partners.certificate.add_means: Add the successor before the old certificate ends. Both are accepted while they overlap.
+partners.certificate.add_means: Add the successor before the old certificate expires. Both are accepted while they overlap.
 partners.certificate.first_day: First day (UTC)
 partners.certificate.when_valid: Leave empty to use it as soon as it is valid.
 partners.certificate.last_day: Last day (UTC)
@@ -276,10 +276,10 @@ partners.token.try: How to send a message with it
 partners.token.command: "curl -H \"Authorization: Bearer {0}\" --data-binary @invoice.edi {1}"
 partners.token.watch: Watch for messages
 
-partners.sheet.lead: "What the partner needs to connect. It holds no secrets: copy it into a mail, or print this page to PDF."
+partners.sheet.lead: "What the partner needs to connect. It contains no secrets: copy it into an email, or print this page to PDF."
 partners.sheet.title: Sending from {0} to {1}
-partners.sheet.sender: You, in UNB or ISA
-partners.sheet.recipient: We, in UNB or ISA
+partners.sheet.sender: Your ID in UNB or ISA
+partners.sheet.recipient: Our ID in UNB or ISA
 partners.sheet.speaks_for: You may also send for
 partners.sheet.qualifier: with qualifier {0}
 partners.sheet.size: Largest message
@@ -291,22 +291,22 @@ partners.sheet.by.as2: Sent to you over AS2
 partners.sheet.by.as4: Sent to you over AS4
 partners.sheet.by.none: Not sent
 partners.sheet.refusing: Checks that refuse a message
-partners.sheet.retries: If you get no answer
-partners.sheet.retries_mean: Send the same bytes again within {0} days. Repeats are recognised for {1} days and are not processed twice.
+partners.sheet.retries: If you get no response
+partners.sheet.retries_mean: Send the same bytes again within {0} days. Duplicates are recognised for {1} days and are not processed twice.
 partners.sheet.server: Our TLS certificate
 partners.sheet.url: URL
 partners.sheet.example: Example
 partners.sheet.token: You receive the token separately.
-partners.sheet.as2_from: You (AS2-From)
-partners.sheet.as2_to: We (AS2-To)
+partners.sheet.as2_from: Your AS2 ID (AS2-From)
+partners.sheet.as2_to: Our AS2 ID (AS2-To)
 partners.sheet.rsa: RSA keys need at least {0} bits.
 partners.sheet.old: Old algorithms accepted
 partners.sheet.mdn: MDN
 partners.sheet.mdn_sync: Synchronous
 partners.sheet.mdn_async: Synchronous, or asynchronous to {0}
 partners.sheet.we_send: We send to
-partners.sheet.as4_from: You (eb:From)
-partners.sheet.as4_to: We (eb:To)
+partners.sheet.as4_from: Your party (eb:From)
+partners.sheet.as4_to: Our party (eb:To)
 partners.sheet.type: "Type: {0}"
 partners.sheet.role: "Role: {0}"
 partners.sheet.agreement: Agreement
@@ -323,7 +323,7 @@ partners.test.payload: What would happen with this interchange
 partners.test.certificate: What this certificate would be accepted for
 partners.test.disposition: MDN disposition
 partners.test.status: HTTP status
-partners.test.answer: The answer the partner would get
+partners.test.answer: The response that the partner would get
 
 partners.yaml.label: All settings as YAML
 partners.yaml.hint: This is the format that “edigw partners apply” reads. If you apply it as a file, the partner and its organisation become read-only here.
@@ -332,9 +332,9 @@ partners.yaml.changes: What would change
 partners.yaml.apply: Apply these changes
 partners.yaml.again: Nothing was applied, because the text or the configuration changed after the preview. Check this new one.
 partners.yaml.moved: Someone changed this partner after you opened the editor. Check that the list below does not undo their change.
-partners.yaml.retention: Where a window is shortened or a legal hold lifted, the purge goes by the old value until the grace period is over.
-partners.yaml.private_key: The text held a private key. It has been taken out, and nothing was saved. Give the certificate alone, and tell its owner to make a new key.
-partners.yaml.other: This editor changes only the partner {0} and its organisation {1}. Their ids must stay as they are.
+partners.yaml.retention: If a retention period is reduced or a legal hold lifted, the purge uses the old value until the grace period is over.
+partners.yaml.private_key: The text contained a private key. It has been removed, and nothing was saved. Supply only the certificate, and ask its owner to replace the key.
+partners.yaml.other: This editor changes only the partner {0} and its organisation {1}. Their IDs must stay as they are.
 partners.kind.Partner: Partner
 partners.kind.Organisation: Organisation
 partners.setting: Setting

@@ -1,11 +1,11 @@
 # Signing in, users, tokens and the audit log.
 signin.title: Sign in
 signin.wrong: The name or the password is wrong.
-signin.too_many: Too many tries. Wait a minute, then try again.
+signin.too_many: Too many attempts. Wait a minute, then try again.
 signin.not_done: Your session had ended, so nothing was changed. Sign in and repeat the last step.
 signin.out: You are signed out.
 signin.lost: No password, or forgot it?
-signin.lost_how: "An administrator can make you a link to choose one. The first start of the gateway prints the link for the first administrator. If that is gone, run this on the gateway's machine:"
+signin.lost_how: "An administrator can create a link for you to set one. The first start of the gateway prints the link for the first administrator. If that is gone, run this on the gateway's machine:"
 signin.lost_commands: "edigw users add NAME --role admin\nedigw users link NAME"
 
 welcome.title: Choose your password
@@ -37,7 +37,7 @@ role.consumer: Consumer
 role.operator: Operator
 role.approver: Approver
 role.admin: Administrator
-role_means.viewer: Looks at messages, documents and drift. Changes nothing.
+role_means.viewer: Views messages, documents and drift. Changes nothing.
 role_means.consumer: A viewer who also exports documents and reports on them. Meant for an ERP's token.
 role_means.operator: A consumer who also reads payloads, decides drift and replays dead letters.
 role_means.approver: An operator who also approves what another person proposed.
@@ -47,7 +47,7 @@ right.granted: Granted
 right.withheld: Withheld
 
 users.lead: People who may use the console and the API. “local” is the command line on the gateway's own machine.
-users.alone: A decision that posts an invoice needs two people, one of them an approver or administrator. So far no such two can sign in.
+users.alone: A decision that posts an invoice needs two people, one of them an approver or administrator. There is no second user who can approve yet.
 users.name: Name
 users.role: Role
 users.payloads: Sees payloads
@@ -56,7 +56,7 @@ users.active: Can sign in
 users.no_password: No password
 users.disabled: Disabled
 users.add: Add a user
-users.add_submit: Add and make a password link
+users.add_submit: Add and create a password link
 users.unknown: There is no user “{0}”.
 users.changed: Saved for {0}. It applies at once.
 users.tokens.one: "{0} API token"
@@ -66,29 +66,29 @@ users.rights_hint: With “By role”, operators, approvers and administrators s
 users.save_role: Save role
 users.save_right: Save right
 users.access: Access
-users.link: Make a password link
-users.link_hint: With a link the person chooses a password, the first one or a new one.
+users.link: Create a password link
+users.link_hint: The user opens the link to set or reset their password.
 users.link_title: Password link for {0}
-users.link_once: Give this link to the person alone. It works once, and is not shown again.
+users.link_once: Give this link only to this user. It works once, and is not shown again.
 users.link_url: Link
 users.back: Back to users
 users.disable: Disable this user
-users.disable_hint: Sessions, password and API tokens end at once and for good. The name stays in the audit log.
+users.disable_hint: Sessions, password and API tokens are revoked immediately and permanently. The name stays in the audit log.
 users.disable_now: Disable now
 users.enable: Enable
-users.enable_hint: Once enabled, the person needs a new password link and new tokens.
+users.enable_hint: Once enabled, the user needs a new password link and new tokens.
 
 tokens.lead: For programs and the command line. Partners' tokens are on each partner's page.
 tokens.label: Label
 tokens.label_hint: What will use it.
-tokens.role_hint: At most the person's own.
+tokens.role_hint: Cannot exceed the user's role.
 tokens.expires: Expires
 tokens.used: Last used
 tokens.create: Create a token
 tokens.once: Copy the token now. It is not shown again.
 tokens.none: No token matches.
 tokens.revoke: Revoke
-tokens.revoke_now: Revoke for good
+tokens.revoke_now: Revoke permanently
 tokens.revoked: The token is revoked.
 token_state.valid: Valid
 token_state.expired: Expired
@@ -99,10 +99,10 @@ token_days.90: In 90 days
 token_days.365: In a year
 token_days.never: Never
 
-audit.lead: Who did what, the latest first. Entries cannot be changed or removed.
+audit.lead: All user actions, newest first. Entries cannot be changed or removed.
 audit.action: Action
 audit.subject: Subject
 audit.from: From (UTC)
 audit.to: To (UTC)
 audit.none: No entry matches.
-audit.bad_day: “{0}” is not a day. Write it like 2026-11-28.
+audit.bad_day: “{0}” is not a date. Write it like 2026-11-28.

@@ -3,38 +3,38 @@ retention.admin_only: Only an administrator can save this change.
 retention.advice: "Suggested: {0}, because {1}."
 retention.anyway: Due without the change
 retention.bad_days: "{0}: “{1}” is not a number of days from 1 to 36500."
-retention.by_partner: Windows by partner
+retention.by_partner: Retention by partner
 retention.change: "Change retention for {0}"
 retention.choose: Choose a partner to see how long its data is kept, or to preview a change.
 retention.column.in_force: In force
 retention.column.origin: Set by
 retention.column.own: Own value, in days
 retention.column.seen: Evidence
-retention.column.window: Window
+retention.column.window: Period
 retention.days.one: "{0} day"
 retention.days.other: "{0} days"
-retention.for_good: For good
+retention.for_good: Forever
 retention.from_file: This partner is applied from a file. A change can be previewed here, but has to be made in the file.
-retention.grace.one: "The purge goes by the old values for a grace period of at least {0} day. Until then the change can be taken back without loss."
-retention.grace.other: "The purge goes by the old values for a grace period of at least {0} days. Until then the change can be taken back without loss."
+retention.grace.one: "The purge uses the old values for a grace period of at least {0} day. Until then the change can be undone without loss."
+retention.grace.other: "The purge uses the old values for a grace period of at least {0} days. Until then the change can be undone without loss."
 retention.held: "A legal hold is in force: nothing of this partner is purged."
-retention.hint: Leave a field empty to inherit its value. Type “off” to keep documents for good.
+retention.hint: Leave a field empty to inherit its value. Type “off” to keep documents forever.
 retention.hours.one: "{0} hour"
 retention.hours.other: "{0} hours"
-retention.in_grace: A change is in its grace period and can still be taken back. It takes full effect on
+retention.in_grace: A change is in its grace period and can still be undone. It takes full effect on
 retention.inherited: Inherited
 retention.lead: How long things are kept, and what the purge has removed. Unfinished work is never purged.
-retention.means.acknowledgements: What a repeat is answered with.
+retention.means.acknowledgements: The responses replayed for duplicates.
 retention.means.class: One that the organisation defines, or empty.
-retention.means.dedup_window: How long a repeat is recognised as one.
+retention.means.dedup_window: How long duplicates are recognised.
 retention.means.deliveries: The record of each delivery.
 retention.means.documents.despatch: With their lines and packages.
 retention.means.documents.invoice: With credit notes and their lines.
-retention.means.documents.other: Those of any other type.
-retention.means.grace: How long a shortened window keeps its old value.
+retention.means.documents.other: Documents of any other type.
+retention.means.grace: How long a reduced period keeps its old value.
 retention.means.legal_hold: Keeps everything of this partner.
 retention.means.payloads: The bytes as received. A drift is compared with them.
-retention.means.quarantine: Refused variants, and what failed verification.
+retention.means.quarantine: Rejected payloads, and requests that failed verification.
 retention.means.retry_window: The longest the partner may take to send again.
 retention.means.reuse_after: When a control reference may be used for something new.
 retention.minutes.one: "{0} minute"
@@ -51,9 +51,9 @@ retention.preview: Preview the change
 retention.rests: "Evidence: {0}."
 retention.save: Save the change
 retention.saved: The retention is saved.
-retention.seen.no_repeat: No repeat seen.
+retention.seen.no_repeat: No duplicates seen.
 retention.seen.no_reuse: No cycle of references seen.
-retention.seen.repeat: "The slowest repeat came after {0}."
+retention.seen.repeat: "The latest duplicate arrived after {0}."
 retention.seen.reuse: "The earliest reuse came after {0}."
 retention.then: "{0} after the grace period"
 retention.to_runs: Purge runs
@@ -72,7 +72,7 @@ retention.window.payloads: Payloads
 retention.window.quarantine: Quarantine
 retention.window.retry_window: Retry window
 retention.window.reuse_after: Reference reuse
-retention.would: Due for removal under the new windows
+retention.would: Due for removal under the new periods
 
 purge.all: All runs
 purge.back: Back to retention
@@ -81,11 +81,11 @@ purge.by: Started by
 purge.clock: Confirm the clock
 purge.clock.done: The clock is confirmed.
 purge.clock.why: How do you know it is right?
-purge.counted: Counted by the windows in force. Nothing has been removed.
+purge.counted: Counted with the retention periods in force. Nothing has been removed.
 purge.due: Oldest key due since
 purge.ended: Ended
 purge.excluded: Excluded, and why
-purge.final: What is purged cannot be brought back.
+purge.final: Purged data cannot be recovered.
 purge.jumped: The database's clock has jumped, or no gateway ran for a long time. Nothing is purged until an administrator confirms the clock.
 purge.kind.acknowledgements: Stored responses
 purge.kind.alerts: Decided drifts
@@ -97,7 +97,7 @@ purge.kind.documents: Documents
 purge.kind.drift_copies: Drift fingerprints
 purge.kind.events: Events
 purge.kind.evidence: Signature evidence
-purge.kind.guards: Document number guards
+purge.kind.guards: Document keys
 purge.kind.keys: Message keys
 purge.kind.message_states: Message states
 purge.kind.payloads: Payloads
@@ -122,7 +122,7 @@ purge.reason.undelivered_acknowledgement: Its acknowledgement has not been deliv
 purge.reason.undelivered_effect: Still in the outbox
 purge.reason.undelivered_event: A subscriber refused the event
 purge.reason.unread_event: A subscriber has not been sent the event yet
-purge.reason.window_in_force: A window in force keeps it longer
+purge.reason.window_in_force: A retention period in force keeps it longer
 purge.removed: Removed
 purge.resume: Resume the purge
 purge.resume.done: The purge may run again.
@@ -146,14 +146,14 @@ purge.sum.one: "{0} row, {1}"
 purge.sum.other: "{0} rows, {1}"
 purge.title: Purge
 purge.what: What
-purge.why: Why it stays
+purge.why: Reason for keeping
 purge.would: Would be removed
 
 holds.add: Hold a message
 holds.add.done: The message is under a legal hold.
-holds.empty: No single message is held. A hold on a whole partner is shown with its windows.
+holds.empty: No single message is held. A hold on a whole partner is shown with its retention periods.
 holds.end: Release
-holds.end.done: The hold is released. The message goes when its retention has passed.
+holds.end.done: The hold is released. The message is purged when its retention period ends.
 holds.end.why: Why? The next purge may remove it.
 holds.key: Message key
 holds.key_hint: Copy it from the message's page.
