@@ -90,7 +90,7 @@ func TestReviewComparesWithWhatStands(t *testing.T) {
 	other := billed("F", "RE-2", "2.00")
 	other = strings.NewReplacer("UNH+1", "UNH+2", "UNT+14+1", "UNT+14+2", "UNZ+1", "UNZ+2").Replace(other[strings.Index(other, "UNH"):])
 	both := r.drift("", billed("E", "RE-2", "1.00"), strings.Replace(billed("F", "RE-1", "149.00"), "UNZ+1+F'", other, 1))
-	r.shows(r.open(both), "the document that stands: INVOIC RE-2<")
+	r.shows(r.open(both), "the live document: INVOIC RE-2<")
 
 	preview := r.send(answer{}, third+"/decide", "decision", "replace")
 	r.decide(both, "replace")
@@ -142,7 +142,7 @@ func TestReviewOfSeveralPayloads(t *testing.T) {
 	r.shows(r.open("/drift"), "119.00 → 129.00")
 	form := r.open(path)
 	r.shows(form, `"badge">Formatting`, "more serious")
-	r.shows(r.send(form, path+"/decide", "decision", "keep_original", "digest", hexOf(sha(dearer))), `"badge">Business content`, "What this will do", "!Absorb such")
+	r.shows(r.send(form, path+"/decide", "decision", "keep_original", "digest", hexOf(sha(dearer))), `"badge">Business content`, "What this will do", "!Accept such")
 	r.shows(r.send(answer{}, "/drift/several", "decision", "keep_original", "pick", strings.TrimPrefix(path, "/drift/")+"."+hexOf(sha(folded))), "review it on its own")
 
 	preview := r.send(form, path+"/decide", "decision", "keep_original", "payloads", "2")
@@ -164,7 +164,7 @@ func TestReviewProposesOnlyAsPreviewed(t *testing.T) {
 	if after := r.one(numbers); after != before {
 		t.Errorf("previews took control numbers: %s, then %s", before, after)
 	}
-	r.shows(r.send(several, "/drift/several", "decision", "reject_and_notify"), "Not told by their system: acme.")
+	r.shows(r.send(several, "/drift/several", "decision", "reject_and_notify"), "no automatic notification: acme.")
 	r.twoEyes()
 	r.shows(r.send(one, path+"/decide", "step", "confirm"), "changed since the preview")
 	r.shows(r.send(several, "/drift/several", "step", "confirm"), "changed since the preview")

@@ -533,7 +533,7 @@ func TestUBLGoesOnBehindAFullZip(t *testing.T) {
 		}
 	})
 	t.Run("behind a document that is not there, or none, it does not go on", func(t *testing.T) {
-		if a := r.ask(r.tokens[accounts.Consumer], http.MethodGet, "/documents/export?after=x", ""); a.status != http.StatusBadRequest || !strings.Contains(a.problem(t).Detail, "must be an id") {
+		if a := r.ask(r.tokens[accounts.Consumer], http.MethodGet, "/documents/export?after=x", ""); a.status != http.StatusBadRequest || !strings.Contains(a.problem(t).Detail, "must be a UUID") {
 			t.Errorf("%d %s", a.status, a.body)
 		}
 		for query, want := range map[string]string{"after=" + uuid.NewString(): "there is no document", "partner=acme&after=" + all[4]: "there is no document"} {

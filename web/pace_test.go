@@ -51,13 +51,13 @@ func TestBodiesThatDoNotCome(t *testing.T) {
 		status              int
 		detail              string
 	}{
-		{"where there is nothing", "POST /anything HTTP/1.1\r\n", "", http.StatusNotFound, "there is nothing at"},
+		{"where there is nothing", "POST /anything HTTP/1.1\r\n", "", http.StatusNotFound, "no route for"},
 		{"to a question about health", "GET /livez HTTP/1.1\r\n", "", http.StatusOK, "ok"},
 		{"to the metrics", "GET /metrics HTTP/1.1\r\n", "", http.StatusNotFound, ""},
-		{"by a method that is not offered", "DELETE " + Prefix + "/partners HTTP/1.1\r\n", "", http.StatusMethodNotAllowed, "not offered"},
+		{"by a method that is not offered", "DELETE " + Prefix + "/partners HTTP/1.1\r\n", "", http.StatusMethodNotAllowed, "not allowed here"},
 		{"without a token", "PUT " + Prefix + "/partners HTTP/1.1\r\n", "", http.StatusUnauthorized, "edigw tokens create"},
 		{"to a route that takes none", "GET " + Prefix + "/partners HTTP/1.1\r\n" + admin, "", http.StatusOK, "acme"},
-		{"to a route that waits for it", "PUT " + Prefix + "/partners HTTP/1.1\r\nContent-Type: application/yaml\r\n" + admin, "kind: ", http.StatusBadRequest, "the body stopped arriving"},
+		{"to a route that waits for it", "PUT " + Prefix + "/partners HTTP/1.1\r\nContent-Type: application/yaml\r\n" + admin, "kind: ", http.StatusBadRequest, "timeout reading the body"},
 		{"beyond what is taken", "POST " + Prefix + "/tokens HTTP/1.1\r\nContent-Type: application/json\r\n" + admin, strings.Repeat(" ", maxBody+1), http.StatusRequestEntityTooLarge, "at most"},
 	} {
 		for _, length := range []string{"Content-Length: 100000\r\n", "Transfer-Encoding: chunked\r\n"} {

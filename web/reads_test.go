@@ -464,7 +464,7 @@ func TestRawDeliveries(t *testing.T) {
 		if _, err := r.pool.Exec(t.Context(), `delete from evidence`); err != nil {
 			t.Fatal(err)
 		}
-		if a := r.ask(r.tokens[accounts.Operator], http.MethodGet, path+"?with=header", ""); a.status != http.StatusNotFound || !strings.Contains(a.body, "its header was not kept") {
+		if a := r.ask(r.tokens[accounts.Operator], http.MethodGet, path+"?with=header", ""); a.status != http.StatusNotFound || !strings.Contains(a.body, "the headers were not stored") {
 			t.Errorf("%d %q", a.status, a.body)
 		}
 	})

@@ -34,7 +34,7 @@ func TestEvidence(t *testing.T) {
 	})
 	t.Run("without a key it says that it is not signed, and how it would be", func(t *testing.T) {
 		dir := unzip(t, file)
-		if readme := read(t, filepath.Join(dir, "README.txt")); !strings.Contains(readme, "Nobody has signed it: north has no key for it; `edigw keys create north evidence --for evidence_sign` makes one.") {
+		if readme := read(t, filepath.Join(dir, "README.txt")); !strings.Contains(readme, "The manifest is not signed: north has no key for it; `edigw keys create north evidence --for evidence_sign` makes one.") {
 			t.Errorf("%s", readme)
 		}
 	})

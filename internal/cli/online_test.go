@@ -260,11 +260,11 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if r := g.do(append([]string{"messages", "list"}, as...)...); r.code != 0 {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
-		if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "this needs the role operator; the token has the role viewer") {
+		if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "this requires the role operator; the token has the role viewer") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 		g.must(nil, "tokens", "revoke", made.ID)
-		if r := g.do(append([]string{"messages", "list"}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "A valid token is needed") {
+		if r := g.do(append([]string{"messages", "list"}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "Authentication required") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 		if r := g.must(nil, "tokens", "list"); !strings.Contains(r.out, "vera") {
@@ -294,7 +294,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if r := g.must(nil, "users", "disable", "otto"); r.out != "otto: viewer, disabled, 0 tokens\n" {
 			t.Errorf("%s", r.out)
 		}
-		if r := g.do(append([]string{"messages", "list"}, approver...)...); r.code != exitFailed || !strings.Contains(r.stderr, "A valid token is needed") {
+		if r := g.do(append([]string{"messages", "list"}, approver...)...); r.code != exitFailed || !strings.Contains(r.stderr, "Authentication required") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 		if r := g.do("tokens", "create", "--role", "viewer", "--person", "otto"); r.code != exitFailed || !strings.Contains(r.stderr, "otto is disabled") {
@@ -332,7 +332,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if r := g.must(nil, "partners", "revoke", "acme", "lent out"); r.stderr != "token lent out of acme is revoked\n" {
 			t.Errorf("%s", r.stderr)
 		}
-		if r := g.do("partners", "revoke", "acme", "lent out"); r.code != exitFailed || !strings.Contains(r.stderr, "There is no such thing") {
+		if r := g.do("partners", "revoke", "acme", "lent out"); r.code != exitFailed || !strings.Contains(r.stderr, "Not found") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})

@@ -55,7 +55,7 @@ func TestPartnersFromTheCommandLine(t *testing.T) {
 		"acme types=[INVOIC":                          "types: a list ends with ]",
 		"acme retention=x retention.payloads=3d":      "retention.payloads: retention is given both as a whole and in part",
 		"acme attempts=3 attempts=4":                  "attempts: is given twice",
-		"nobody attempts=3":                           "There is no such thing",
+		"nobody attempts=3":                           "Not found",
 		"acme processing=deferred processing.INVOIC=": "is given both as a whole and in part",
 	} {
 		t.Run("a fault says what: "+args, func(t *testing.T) {

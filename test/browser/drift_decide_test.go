@@ -187,7 +187,7 @@ func TestDriftSeveralAtOnceAndARule(t *testing.T) {
 	s.send("papierwerk", sample(t, "despatch.edi", "3", "3", driftFewer...), http.StatusUnprocessableEntity)
 	b.click("[name=absorb]")
 	b.submit("#several")
-	b.sees("2 drifts were decided", "absorbed from now on", "another payload arrived")
+	b.sees("2 drifts were decided", "accepted automatically from now on", "another payload arrived")
 	if n := s.count(`select count(*) from drift_alert where state = 'open'`); n != 3 {
 		t.Errorf("%d drifts are open, want 3", n)
 	}

@@ -70,7 +70,7 @@ func driftTour(t *testing.T) {
 	b.submit("#filters", "severity", "critical", "partner", "muster-kaffee")
 	b.lacks(hostile)
 	b.follow(`tbody a[href^="` + invoice + `"]`)
-	b.sees("Invoice RE-20931: total", "answered with a refusal", "Net price Line 2 · Espresso beans", "PRI+AAA:18.90", "PRI+AAA:21.90", "Received 2 times", "exact repeat", "Not signed", "Keep the original · Already processed")
+	b.sees("Invoice RE-20931: total", "received a rejection", "Net price Line 2 · Espresso beans", "PRI+AAA:18.90", "PRI+AAA:21.90", "Received 2 times", "exact duplicate", "Not signed", "Keep the original · Already processed")
 	b.lacks("Speicherweg")
 	if got := b.text("ins mark"); !strings.HasPrefix(got, "525.60 21.90 ") {
 		t.Errorf("marked as new: %s", got)
@@ -126,7 +126,7 @@ func driftTour(t *testing.T) {
 
 	viewer := s.signedIn("vera", "viewer")
 	viewer.open(invoice + "?view=raw&show=all")
-	viewer.sees("Line 2", "The values need the right")
+	viewer.sees("Line 2", "To see values")
 	viewer.lacks("21.90")
 	viewer.lacks("Withdraw")
 	if viewer.open(invoice + "/raw"); viewer.status != http.StatusForbidden {

@@ -128,7 +128,7 @@ func messagesTour(t *testing.T) {
 	b.look("document")
 
 	b.open(messagesPage("4712"))
-	b.sees("Findings in the answer", "dozen")
+	b.sees("Findings in the response", "dozen")
 	b.follow("#tab-content")
 	if marked, row := b.text("mark"), b.text("[data-change]"); marked != "dozen" || !strings.Contains(row, "QTY+47:dozen:PCE'") || !strings.Contains(row, `Error "dozen"`) {
 		t.Errorf("%q is marked in %q", marked, row)

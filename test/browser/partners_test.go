@@ -33,7 +33,7 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 	b.follow("#new")
 	b.submit("#partner", "name", "Muster Kaffee & Söhne", "id", "Muster Kaffee", "our.name", "Nordhandel AG", "our.identifiers", "14:9520002000019",
 		"certificates", "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----")
-	b.sees("Partner id: ", "Identifiers: this is required", "Organisation id: this is required", "contains a private key")
+	b.sees("Partner ID: ", "Identifiers: this is required", "Organisation id: this is required", "contains a private key")
 	b.lacks("c2VjcmV0")
 	b.look("partner-new-faults")
 	b.submit("#partner", "id", "muster-kaffee", "identifiers", "9520001000010:14\nZZ:MUSTER", "our.id", "nordhandel")
@@ -55,7 +55,7 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 	s.send("muster-kaffee", sample(t, "invoice.edi", "4710", "RE-20930", "9520001000010", "9520001000999"), http.StatusForbidden)
 	b.awaits("9520001000999")
 	b.awaits("The token is wrong")
-	b.sees("Waiting for the first message", "an id that no partner has", "Last attempt failed")
+	b.sees("Waiting for the first message", "an unknown partner ID", "Last attempt failed")
 	b.look("partner-waiting")
 	s.send("muster-kaffee", invoice, http.StatusCreated)
 	b.awaits("Receiving")

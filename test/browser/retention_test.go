@@ -54,7 +54,7 @@ func retentionTour(t *testing.T) {
 	b.lacks("Save the change")
 
 	b.open("/partners/muster-kaffee/retention")
-	b.sees("400 days Default The slowest repeat came after 24 days")
+	b.sees("400 days Default The latest duplicate arrived after 24 days")
 	b.submit("#windows", "dedup_window", "a month", "documents.invoice", "45")
 	b.sees("“a month” is not a number of days")
 	b.submit("#windows", "dedup_window", "20")

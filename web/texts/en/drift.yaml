@@ -198,13 +198,13 @@ drift.effect.cancelled.one: 1 document is cancelled, because the new payload lac
 drift.effect.cancelled.other: "{0} documents are cancelled, because the new payload lacks them."
 drift.effect.absorbed.one: 1 message is already known and is not posted again.
 drift.effect.absorbed.other: "{0} messages are already known and are not posted again."
-drift.effect.notices.one: 1 notice of refusal is recorded.
-drift.effect.notices.other: "{0} notices of refusal are recorded."
-drift.effect.advices.one: The partner's system is told (APERAK or 824).
+drift.effect.notices.one: 1 rejection notice is recorded.
+drift.effect.notices.other: "{0} rejection notices are recorded."
+drift.effect.advices.one: The partner is notified by APERAK or 824.
 drift.effect.advices.other: "{0} APERAK or 824 messages are sent."
-drift.effect.no_advice: The partner's system is not told. Tell them yourself, unless a subscription passes notices on.
-drift.effect.untold: Nothing is set up to pass the refusal on to this partner, so tell them yourself.
-drift.effect.subscribed: "The refusal goes to: {0}. Unless that reaches the partner, tell them yourself."
+drift.effect.no_advice: The partner gets no automatic notification. Contact them yourself, unless a subscription forwards notices.
+drift.effect.untold: No subscription forwards the rejection to this partner, so contact them yourself.
+drift.effect.subscribed: "The rejection notice goes to: {0}. Unless that reaches the partner, contact them yourself."
 drift.effect.state.resolved: The drift is closed. This cannot be undone.
 drift.effect.state.awaiting_approval: An invoice is affected, so nothing happens until a second person approves.
 drift.effect.state.open: The drift stays open for its other payloads.
