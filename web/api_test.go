@@ -315,7 +315,7 @@ func checkAnswer(t *testing.T, document *document, op *operation, call string, a
 func TestParametersAreStrict(t *testing.T) {
 	r := newRig(t)
 	for _, c := range []struct{ query, problem, detail string }{
-		{"partnr=acme", "unknown-parameter", `parameter "partnr" is not known here; these are: partner, message_id, transport, verdict, outcome, document, reference, sha256, acknowledgement, after, before, cursor, limit`},
+		{"partnr=acme", "unknown-parameter", `unknown parameter "partnr"; valid parameters are: partner, message_id, transport, verdict, outcome, document, reference, sha256, acknowledgement, after, before, cursor, limit`},
 		{"partner=", "bad-parameter", `parameter "partner" is empty; omit it or give it a value`},
 		{"partner=a&partner=b", "bad-parameter", `parameter "partner" is given 2 times; give it once`},
 		{"verdict=second", "bad-parameter", `parameter "verdict" must be one of first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, refused, not "second"`},
@@ -326,7 +326,7 @@ func TestParametersAreStrict(t *testing.T) {
 		{"cursor=YQ", "bad-parameter", "parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it"},
 		{"cursor=0w", "bad-parameter", "parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it"}, // a byte that is no UTF-8
 		{"cursor=AA", "bad-parameter", "parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it"}, // a NUL
-		{"partner=%00", "bad-parameter", `parameter "partner" is no text`},
+		{"partner=%00", "bad-parameter", `parameter "partner" is not valid text`},
 		{"a;b", "bad-parameter", "invalid query string: invalid semicolon separator in query"},
 	} {
 		t.Run(c.query, func(t *testing.T) {

@@ -102,7 +102,7 @@ func TestReviewNamesFurtherInterchanges(t *testing.T) {
 	r.twoEyes()
 	first := billed("A", "RE-1", "119.00")
 	path := r.drift("m1", first, strings.ReplaceAll(first, "'", "'\n")+billed("B", "RE-2", "9.00"))
-	r.shows(r.open(path), "also about: INVOIC RE-2<", "the transport id was used before", "!same in both")
+	r.shows(r.open(path), "also covers: INVOIC RE-2<", "the transport id was used before", "!same in both")
 	r.shows(r.open(path+"?interchange=2"), "B is only in the new payload", "MOA+77:9.00", "!MOA+77:119.00")
 	r.decide(path, "process")
 
@@ -110,7 +110,7 @@ func TestReviewNamesFurtherInterchanges(t *testing.T) {
 	path = r.drift("m2", c+d+e, c+billed("E", "RE-5", "55.00")+billed("F", "RE-6", "6.00"))
 	r.shows(r.open(path), "2 with differences, 1 unchanged", "<mark>5.00", "<mark>55.00", "interchange=2")
 	r.shows(r.open(path+"?interchange=2"), "<mark>RE-4", "<mark>RE-6")
-	r.shows(r.open(path+"?interchange=3"), "not 3 interchanges")
+	r.shows(r.open(path+"?interchange=3"), "no interchange number 3")
 	r.one(`with gone as (delete from payload where payload_id in (select payload_id from inbox)) select ''`)
 	r.shows(r.open(path+"?interchange=3"), "F cannot be compared", "MOA+77:6.00")
 }

@@ -31,7 +31,7 @@ func TestAllWordsStandInTheTexts(t *testing.T) {
 			}
 			for _, m := range used.FindAllStringSubmatch(string(b), -1) {
 				if all[m[1]] == "" {
-					t.Errorf("%s: there is no text %s", file, m[1])
+					t.Errorf("%s: there is not valid text %s", file, m[1])
 				}
 			}
 			for _, m := range counted.FindAllStringSubmatch(string(b), -1) {

@@ -132,7 +132,7 @@ func TestEvidence(t *testing.T) {
 			}
 		}
 		files := unpacked(t, r.ask(r.tokens[accounts.Operator], http.MethodGet, path, "").body)
-		for _, want := range []string{"payload " + fmt.Sprintf("%x", sha(text)) + " is no longer kept", "acknowledgement "} {
+		for _, want := range []string{"payload " + fmt.Sprintf("%x", sha(text)) + " has been purged", "acknowledgement "} {
 			if !strings.Contains(files["README.txt"], want) {
 				t.Errorf("%q is missing in\n%s", want, files["README.txt"])
 			}

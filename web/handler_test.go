@@ -136,7 +136,7 @@ func TestBodiesAreAsDescribed(t *testing.T) {
 			path := parameter.ReplaceAllString(strings.ReplaceAll(rt.Path, "{partner}", "acme"), uuid.NewString())
 			a := r.ask(r.tokens[accounts.Admin], rt.Method, path, `{"note": {"x": 1, "y": [{"x": 1, "x": 2}]}}`, "Content-Type", "application/json")
 			p := a.problem(t)
-			if a.status != http.StatusBadRequest || p.Type != "bad-body" || len(p.Errors) != 1 || p.Errors[0].Key != "note.y[1].x" || !strings.Contains(p.Detail, "note.y[1].x stands twice") {
+			if a.status != http.StatusBadRequest || p.Type != "bad-body" || len(p.Errors) != 1 || p.Errors[0].Key != "note.y[1].x" || !strings.Contains(p.Detail, "duplicate key note.y[1].x") {
 				t.Errorf("%s %s: %d %s", rt.Method, rt.Path, a.status, a.body)
 			}
 		}

@@ -2,12 +2,12 @@ openapi: 3.1.0
 info:
   title: edigw operations API
   version: "1"
-  summary: What came in, what became of it, and who may send.
-  description: |
-    Served on the operations listener below /api/v1. Every route but this document needs a bearer token;
-    x-role names the least role that may use it: viewer, operator, approver, admin, each including those before it.
-    Lists are pages: "next", where it stands, is the cursor of the following page. Parameters that are not
-    described are refused. Errors are application/problem+json (RFC 9457).
+  summary: Manage partners, and inspect messages, documents and drift.
+  description: >-
+    Served on the operations listener under /api/v1. Every route except this document and the document schema
+    requires a bearer token. x-role gives the minimum role: viewer, consumer, operator, approver or admin, each of
+    which includes the earlier ones. Lists are paginated; "next", if present, is the cursor of the next page.
+    Unknown parameters are rejected. Errors are application/problem+json (RFC 9457).
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -32,7 +32,7 @@ paths:
     get:
       operationId: documentSchema
       summary: JSON Schema of a document
-      description: Draft 2020-12. Each field has its description, and its business term of EN 16931 as title.
+      description: Draft 2020-12. Each field has a description, and its EN 16931 business term as its title.
       security: []
       responses:
         "200":
@@ -44,7 +44,7 @@ paths:
   /partners:
     get:
       operationId: listPartners
-      summary: Partners, by id
+      summary: List partners, ordered by ID
       x-role: viewer
       parameters:
         - name: organisation
@@ -55,15 +55,15 @@ paths:
           schema: {type: string, enum: [active, paused]}
         - name: identifier
           in: query
-          description: "Whose it is: an id, with its qualifier (14:9520001000010) or without"
+          description: An interchange ID of the partner, with its qualifier (14:9520001000010) or without
           schema: {type: string, minLength: 1}
         - name: type
           in: query
-          description: A message type that it may send
+          description: A message type that the partner may send
           schema: {type: string, minLength: 1}
         - name: with
           in: query
-          description: Adds how the connection stands
+          description: Include connection health
           schema: {type: string, enum: [health]}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -79,18 +79,18 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: applyPartners
-      summary: Bring partners and organisations to what the YAML says
-      description: |
-        One or several YAML documents, as docs/reference/partners.md describes them. What they do not name stays as
-        it is; what they say already changes nothing. All of it is applied, or, where there is a fault, nothing.
-        Tokens given as env or file are refused here: the command line resolves them before it sends. With If-Match it
-        is applied only if the configuration is still what it was: the ETag of GET /configuration or of the difference.
-        Else it is 412, and errors name who changed what meanwhile.
+      summary: Create or update partners and organisations from YAML
+      description: >-
+        Accepts one or more YAML documents, as described in docs/reference/partners.md. Partners that they do not
+        name are unchanged. If there is any error, nothing is applied. Tokens given as env or file are rejected;
+        the command line resolves those before sending. If-Match, with the ETag of GET /configuration or of a
+        diff, applies the YAML only if the configuration has not changed since. Otherwise the status is 412, and
+        errors lists the intervening changes.
       x-role: admin
       parameters:
         - name: managed_by
           in: query
-          description: Where all that the YAML names is kept from now on; without it, in a file
+          description: How these partners and organisations are managed from now on; the default is file
           schema: {type: string, enum: [file, console]}
         - name: If-Match
           in: header
@@ -110,7 +110,7 @@ paths:
               identifiers: [{qualifier: "14", id: "9520001000010"}]
       responses:
         "200":
-          description: What changed
+          description: The changes
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Changes"}
@@ -120,12 +120,12 @@ paths:
       - {$ref: "#/components/parameters/partnerInPath"}
     get:
       operationId: showPartner
-      summary: One partner with all its settings and its tokens
+      summary: Get a partner with its settings and tokens
       x-role: viewer
       parameters:
         - name: with
           in: query
-          description: Adds how the connection stands
+          description: Include connection health
           schema: {type: string, enum: [health]}
       responses:
         "200":
@@ -138,11 +138,11 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     patch:
       operationId: patchPartner
-      summary: Change single settings of a partner
-      description: |
-        A JSON merge patch (RFC 7396) of the partner's configuration: what it names changes, what it sets to null has
-        its default again, the rest stays. If-Match says on which revision it was made: the ETag of the partner.
-        Without it the answer is 428; where the partner has moved on, 412, and nothing is changed.
+      summary: Change individual settings of a partner
+      description: >-
+        Accepts a JSON merge patch (RFC 7396) of the partner's configuration. A null value resets a setting to its
+        default. If-Match must give the partner's ETag. The status is 428 if it is missing, and 412 if the partner
+        has changed since.
       x-role: admin
       parameters:
         - name: If-Match
@@ -158,7 +158,7 @@ paths:
             example: {on_drift: hold, retention: {payloads: 60d}}
       responses:
         "200":
-          description: What changed
+          description: The changes
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Changes"}
@@ -168,11 +168,11 @@ paths:
       - {$ref: "#/components/parameters/partnerInPath"}
     get:
       operationId: partnerSheet
-      summary: "What a partner needs to connect: address, ids, certificates, answers, limits"
+      summary: "Get the connection details for a partner: URLs, IDs, certificates, acknowledgements and limits"
       x-role: viewer
       responses:
         "200":
-          description: The sheet
+          description: The connection details
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Sheet"}
@@ -182,11 +182,11 @@ paths:
       - {$ref: "#/components/parameters/partnerInPath"}
     get:
       operationId: partnerHabits
-      summary: What a partner usually does, and which settings that speaks for or against
+      summary: Get a partner's traffic baseline and recommended settings
       x-role: viewer
       responses:
         "200":
-          description: What was seen, and on how much it rests
+          description: The observations and the amount of data behind them
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Habits"}
@@ -196,10 +196,10 @@ paths:
       - {$ref: "#/components/parameters/partnerInPath"}
     post:
       operationId: tryPartner
-      summary: What would happen with this payload, or this certificate, of the partner
-      description: |
-        The payload is judged as if it came from the partner over plain HTTP at this moment, known documents and drifts
-        included, and nothing of it is done. The certificate is looked up for every purpose.
+      summary: Test a payload or certificate in a dry run
+      description: >-
+        The payload is evaluated as if the partner had just sent it over plain HTTP, including duplicate and drift
+        detection. Nothing is stored. The certificate is checked for every purpose.
       x-role: operator
       requestBody:
         required: true
@@ -209,7 +209,7 @@ paths:
             example: {payload: "VU5CK1VOT0M6MytBOjE0K0I6MTQrMjYxMTI5OjEwMTUrUjEnVU5aKzArUjEn"}
       responses:
         "200":
-          description: What would happen
+          description: The result of the dry run
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Tried"}
@@ -219,7 +219,7 @@ paths:
       - {$ref: "#/components/parameters/partnerInPath"}
     get:
       operationId: listPartnerRevisions
-      summary: What the partner's configuration was, the latest first
+      summary: List a partner's configuration revisions, newest first
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/cursor"}
@@ -237,7 +237,7 @@ paths:
       - {$ref: "#/components/parameters/revisionInPath"}
     get:
       operationId: showPartnerRevision
-      summary: The partner's configuration under one revision
+      summary: Get a partner's configuration at one revision
       x-role: viewer
       responses:
         "200":
@@ -252,13 +252,14 @@ paths:
       - {$ref: "#/components/parameters/revisionInPath"}
     post:
       operationId: restorePartner
-      summary: Make the configuration what it was, as a revision of its own
-      description: Tokens and certificates stay as they are now; the labels of what the revision had beside them are told.
+      summary: Restore an earlier revision as a new revision
+      description: >-
+        Current tokens and certificates are kept. The response lists the labels of those that were not restored.
       x-role: admin
       parameters:
         - name: credentials
           in: query
-          description: Make the tokens and certificates what they were, too. Tokens that were revoked since stay revoked
+          description: Also restore tokens and certificates. Revoked tokens stay revoked
           schema: {enum: ["true"]}
         - name: If-Match
           in: header
@@ -268,7 +269,7 @@ paths:
           example: '"3"'
       responses:
         "200":
-          description: What changed
+          description: The changes
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Changes"}
@@ -276,7 +277,7 @@ paths:
   /organisations:
     get:
       operationId: listOrganisations
-      summary: The companies we receive for, by id
+      summary: List the organisations for which the gateway receives, ordered by ID
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/cursor"}
@@ -298,8 +299,8 @@ paths:
         schema: {type: string}
     get:
       operationId: listOrganisationRevisions
-      summary: What the organisation's configuration was, the latest first
-      description: One that has not changed since before there were revisions has none, and is not found.
+      summary: List an organisation's configuration revisions, newest first
+      description: Returns 404 for an organisation that has not changed since revisions were introduced.
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/cursor"}
@@ -314,23 +315,26 @@ paths:
   /configuration:
     get:
       operationId: exportConfiguration
-      summary: Partners and organisations as YAML that changes nothing when it is applied
-      description: The digests of declared tokens stand in it. Issued tokens are no part of the configuration.
+      summary: Export partners and organisations as YAML
+      description: >-
+        Applying the export changes nothing. It includes the digests of declared tokens, but not issued tokens.
       x-role: admin
       parameters:
         - name: partner
           in: query
-          description: This partner and its organisation alone
+          description: Export only this partner and its organisation
           schema: {type: string, minLength: 1}
         - name: revision
           in: query
-          description: With partner, that partner alone as it was under this revision, with the tokens and certificates of today. Applying it restores the revision
+          description: >-
+            With partner, export that partner at this revision, with its current tokens and certificates. Applying
+            the result restores the revision
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
           description: The YAML
           headers:
-            ETag: {description: "The number of the whole configuration, for If-Match", schema: {type: string}}
+            ETag: {description: "The version of the whole configuration, for If-Match", schema: {type: string}}
           content:
             application/yaml:
               schema: {type: string}
@@ -338,7 +342,7 @@ paths:
   /configuration/diff:
     post:
       operationId: diffConfiguration
-      summary: What it would change to apply this YAML
+      summary: Preview the changes that applying YAML would make
       x-role: admin
       requestBody:
         required: true
@@ -350,9 +354,9 @@ paths:
               id: north
       responses:
         "200":
-          description: What would change; nothing was
+          description: The changes that would be made
           headers:
-            ETag: {description: "The number of the configuration that it was compared with, for If-Match", schema: {type: string}}
+            ETag: {description: "The configuration version used for the comparison, for If-Match", schema: {type: string}}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Changes"}
@@ -362,18 +366,20 @@ paths:
       - {$ref: "#/components/parameters/partnerInPath"}
     post:
       operationId: supplyKeys
-      summary: Make the keys that the partner's organisation lacks for its AS2 and AS4
-      description: A purpose that has a key gets no other; if that key does not fit the partner's AS4 profile, the request is refused and none is made. The gateway needs its master key for it; no private key is ever told.
+      summary: Create the gateway keys that a partner's AS2 and AS4 settings need
+      description: >-
+        Only purposes without a key get one. If an existing key does not fit the partner's AS4 profile, the
+        request is rejected and no key is created. Requires a master key. Private keys are never returned.
       x-role: admin
       responses:
-        "204": {description: None is missing now; their certificates are on the partner's sheet}
+        "204": {description: All keys exist; their certificates are in the partner's connection details}
         default: {$ref: "#/components/responses/Problem"}
   /partners/{partner}/tokens:
     parameters:
       - {$ref: "#/components/parameters/partnerInPath"}
     post:
       operationId: issuePartnerToken
-      summary: Make a token that the partner shows on plain HTTP
+      summary: Issue a partner token for plain HTTP
       x-role: admin
       requestBody:
         required: true
@@ -383,7 +389,7 @@ paths:
             example: {label: warehouse, expires_at: "2099-12-31T00:00:00Z"}
       responses:
         "201":
-          description: The token; its text is given this once
+          description: The token, which is shown only once
           content:
             application/json:
               schema: {$ref: "#/components/schemas/IssuedPartnerToken"}
@@ -399,17 +405,17 @@ paths:
         schema: {type: string}
     delete:
       operationId: revokePartnerToken
-      summary: End a partner's token for good
-      description: A file that still declares it is refused afterwards.
+      summary: Revoke a partner token permanently
+      description: A file that still declares the token is rejected from then on.
       x-role: admin
       responses:
-        "204": {description: It is revoked}
+        "204": {description: Revoked}
         default: {$ref: "#/components/responses/Problem"}
   /messages:
     get:
       operationId: listMessages
-      summary: The journal, the latest first
-      description: One item for each interchange of each delivery; a retry is another delivery.
+      summary: List journal entries, newest first
+      description: There is one item for each interchange of each delivery. A retry is a separate delivery.
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -419,35 +425,38 @@ paths:
           schema: {enum: [http, as2, as4, worker]}
         - name: verdict
           in: query
-          description: What the delivery was, judged against what was known; refused where it failed verification
+          description: How the delivery was classified against earlier ones; refused if it failed verification
           schema: {enum: [first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, refused]}
         - name: outcome
           in: query
-          description: What the partner was told
+          description: The outcome reported to the partner
           schema: {enum: [accepted, partly, rejected, quarantined, received, dead]}
         - name: document
           in: query
-          description: Number of a document that the interchange brought
+          description: Number of a document in the interchange
           schema: {type: string, minLength: 1}
         - name: reference
           in: query
-          description: What a partner quotes, a document number, Message-ID, eb:MessageId, Idempotency-Key or interchange control reference
+          description: A document number, Message-ID, eb:MessageId, Idempotency-Key or interchange control reference
           schema: {type: string, minLength: 1}
         - name: sha256
           in: query
-          description: Digest of the interchange as it came, payload_sha256 of an item; not that of a file which holds more
+          description: >-
+            Digest of the interchange as received (an item's payload_sha256), not of a file that contains more
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - name: acknowledgement
           in: query
-          description: It left in the response or was delivered; is still tried; was given up or has an unknown end. Of several the worst counts
+          description: >-
+            Whether the acknowledgement was delivered (also in the response), is still being retried, or failed or
+            has an unknown result. If there are several, the worst state applies
           schema: {enum: [delivered, pending, failed]}
         - name: after
           in: query
-          description: Received then or later
+          description: Received at or after this time
           schema: {type: string, format: date-time}
         - name: before
           in: query
-          description: Received earlier than that
+          description: Received before this time
           schema: {type: string, format: date-time}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -467,7 +476,7 @@ paths:
       - {$ref: "#/components/parameters/messageIDInPath"}
     get:
       operationId: showMessage
-      summary: A key with its variants, receptions, alerts, documents and acknowledgements
+      summary: Get a message with its payload variants, deliveries, alerts, documents and acknowledgements
       x-role: viewer
       responses:
         "200":
@@ -482,17 +491,18 @@ paths:
       - {$ref: "#/components/parameters/messageIDInPath"}
     get:
       operationId: rawMessage
-      summary: The payload's bytes as they came
-      description: Always an attachment. Reading a payload is a right of its own and is written to the audit log.
+      summary: Download a payload as received
+      description: >-
+        Always sent as an attachment. Requires the right to view payloads, and is recorded in the audit log.
       x-role: operator
       parameters:
         - name: sha256
           in: query
-          description: Digest of the variant; the current one if it is left out
+          description: Digest of the variant; the default is the current one
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
       responses:
         "200":
-          description: The bytes
+          description: The payload
           content:
             application/octet-stream: {}
         default: {$ref: "#/components/responses/Problem"}
@@ -502,23 +512,23 @@ paths:
       - {$ref: "#/components/parameters/messageIDInPath"}
     get:
       operationId: messageSegments
-      summary: A stretch of the payload, parsed, with findings at their place
-      description: |
-        Up to 300 segments or 32 KiB, read by the partner's settings of today; a payload of more than 8 MiB as text alone.
-        Reading a payload is a right of its own and is written to the audit log.
+      summary: Get part of a payload as parsed segments with their findings
+      description: >-
+        Returns up to 300 segments or 32 KiB, parsed with the partner's current settings. A payload over 8 MiB is
+        returned as text only. Requires the right to view payloads, and is recorded in the audit log.
       x-role: operator
       parameters:
         - name: sha256
           in: query
-          description: Digest of the variant; the current one if it is left out
+          description: Digest of the variant; the default is the current one
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - name: offset
           in: query
-          description: The byte to begin at, as next_offset or a finding names it
+          description: Byte offset at which to start, taken from next_offset or a finding
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
-          description: The stretch
+          description: The segments
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Outline"}
@@ -529,8 +539,10 @@ paths:
       - {$ref: "#/components/parameters/messageIDInPath"}
     get:
       operationId: listMessageEvents
-      summary: The events and notices about a key, the earliest first
-      description: Up to 200 that were written within five seconds of a reception, a drift, an acknowledgement or an audited act that is recorded of it.
+      summary: List the events and notices about a message, oldest first
+      description: >-
+        Returns up to 200 events written within five seconds of one of the message's deliveries, drift alerts,
+        acknowledgements or audit entries.
       x-role: viewer
       responses:
         "200":
@@ -548,16 +560,16 @@ paths:
         schema: {type: string, format: uuid}
     get:
       operationId: showDelivery
-      summary: A line of the journal, with the answer it was given
+      summary: Get a journal entry with its response
       x-role: viewer
       parameters:
         - name: seq
           in: query
-          description: Which interchange of the delivery; the partner's first from there on
+          description: Index of the interchange in the delivery; returns the partner's first entry at or after it
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
-          description: The line
+          description: The entry
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Reception"}
@@ -571,21 +583,21 @@ paths:
         schema: {type: string, format: uuid}
     get:
       operationId: rawDelivery
-      summary: What failed verification, as it came
-      description: |
-        The request's body of a delivery that is refused in the journal, encrypted and signed as it was, as long as it is
-        kept. Always an attachment, and written to the audit log.
+      summary: Download a request that failed verification
+      description: >-
+        Returns the request body of a refused delivery as received, still signed and encrypted, until it is
+        purged. Always sent as an attachment, and recorded in the audit log.
       x-role: operator
       parameters:
         - name: with
           in: query
-          description: |
-            header: before the body stand the fields of the request that it is read by, so that the whole is a MIME message
-            which openssl and others verify and decrypt
+          description: >-
+            header: prepend the request's MIME headers, so that openssl and other tools can verify and decrypt the
+            result
           schema: {enum: [header]}
       responses:
         "200":
-          description: The bytes
+          description: The request body
           content:
             application/octet-stream: {}
         default: {$ref: "#/components/responses/Problem"}
@@ -595,22 +607,22 @@ paths:
       - {$ref: "#/components/parameters/messageIDInPath"}
     get:
       operationId: evidenceOf
-      summary: All that is kept of a message, as a zip that openssl can verify
-      description: |
-        Payloads as received, receipts as sent, the journal, documents, drifts, audit, and manifest.json with the SHA-256
-        of each. A zip without its end broke off. Reading it is written to the audit log, and so is the digest of its
-        manifest.
+      summary: Download the evidence for a message as a zip file
+      description: >-
+        Contains the payloads as received, the receipts as sent, journal entries, documents, drift alerts, audit
+        entries, and manifest.json with the SHA-256 digest of each file. An interrupted download is not a valid
+        zip file. The download and the digest of its manifest are recorded in the audit log.
       x-role: operator
       responses:
         "200":
-          description: The zip
+          description: The zip file
           content:
             application/zip: {}
         default: {$ref: "#/components/responses/Problem"}
   /messages/refused:
     get:
       operationId: listRefused
-      summary: Payloads of which refused messages were judged under older settings, by partner and key
+      summary: List payloads with messages that were rejected under earlier settings
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -619,7 +631,7 @@ paths:
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page; limit counts keys, of which a page may show none
+          description: A page, ordered by partner and key; limit counts the keys examined, so a page may be empty
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RefusedPage"}
@@ -630,7 +642,7 @@ paths:
   /messages/re-evaluate:
     post:
       operationId: reevaluateMessages
-      summary: Judge refused messages again under the settings that hold now, with dead ones beside them
+      summary: Re-evaluate rejected messages under the current settings, and replay dead letters in the same payloads
       x-role: operator
       requestBody:
         required: true
@@ -640,7 +652,7 @@ paths:
             example: {letters: [{partner: acme, message_id: "unb:9520001000010:14:9520002000019:14:REF000709"}]}
       responses:
         "200":
-          description: What came of each
+          description: The result for each message
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Replayed"}
@@ -648,14 +660,14 @@ paths:
   /drift:
     get:
       operationId: listDrift
-      summary: Known ids that came with other content, the latest first
+      summary: List drift alerts, newest first
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
         - {$ref: "#/components/parameters/messageID"}
         - name: state
           in: query
-          description: undecided stands for open, in_review and awaiting_approval
+          description: undecided means open, in_review or awaiting_approval
           schema: {enum: [undecided, open, in_review, awaiting_approval, resolved, auto_resolved]}
         - name: kind
           in: query
@@ -671,11 +683,11 @@ paths:
           schema: {type: string, minLength: 1}
         - name: not_proposed_by
           in: query
-          description: Without the alerts on which a proposal of this person waits
+          description: Omit alerts with a pending proposal by this user
           schema: {type: string, minLength: 1}
         - name: alert_id
           in: query
-          description: One alert, without the comparison for which its payloads are read
+          description: Return only this alert, without reading its payloads for a comparison
           schema: {type: string, format: uuid}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -697,24 +709,26 @@ paths:
         schema: {type: string, format: uuid}
     get:
       operationId: showDrift
-      summary: A drift with the comparison by segment, in words
-      description: |
-        Values of the payloads are shown to operators and above, and the audit log says to whom. A viewer gets class,
-        severity, words and counts, and of each change its kind and place: before, after, item and the text of segments
-        are left out or empty.
+      summary: Get a drift alert with a segment-level comparison
+      description: >-
+        Payload values are shown to operators and higher roles, and access is recorded in the audit log. A viewer
+        gets the class, severity, summary and counts, and the kind and location of each change; before, after,
+        item and segment text are omitted or empty.
       x-role: viewer
       parameters:
         - name: digest
           in: query
-          description: Which of the alert's digests to compare; if it is left out, the one that a proposal is about, else the last undecided one, else the last one
+          description: >-
+            Which payload of the alert to compare. The default is that of the proposal, otherwise the latest
+            undecided one, otherwise the latest
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - name: interchange
           in: query
-          description: Which of the interchanges that differ to compare, from 1; the first if it is left out or 0
+          description: Which of the differing interchanges to compare, counted from 1; the default is the first
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
-          description: The drift
+          description: The drift alert
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Drift"}
@@ -727,7 +741,7 @@ paths:
         schema: {type: string, format: uuid}
     post:
       operationId: assignDrift
-      summary: Give an undecided drift to a person, or back to everybody
+      summary: Assign or unassign an undecided drift alert
       x-role: operator
       requestBody:
         required: true
@@ -737,12 +751,12 @@ paths:
             example: {person: dora}
       responses:
         "200":
-          description: How the alert stands now
+          description: The updated alert
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Ruling"}
         "202":
-          description: A proposal still waits
+          description: A proposal is still pending
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Ruling"}
@@ -755,7 +769,7 @@ paths:
         schema: {type: string, format: uuid}
     post:
       operationId: decideDrift
-      summary: Take a decision on a drift, once
+      summary: Decide a drift alert
       x-role: operator
       requestBody:
         required: true
@@ -765,12 +779,12 @@ paths:
             example: {decision: keep_original, reason: sent_by_mistake, note: Confirmed by telephone}
       responses:
         "200":
-          description: It is applied
+          description: The decision was applied
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Ruling"}
         "202":
-          description: It waits for a second person; nothing else was changed
+          description: The decision awaits approval by a second user; nothing else was changed
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Ruling"}
@@ -783,20 +797,20 @@ paths:
         schema: {type: string, format: uuid}
     post:
       operationId: approveDrift
-      summary: Apply what another person proposed
+      summary: Approve another user's proposal
       x-role: approver
       parameters:
         - name: proposed_at
           in: query
-          description: The `at` of the proposal that was seen; any other is not approved
+          description: The `at` value of the proposal to approve; a different proposal is not approved
           schema: {type: string, format: date-time}
         - name: dry_run
           in: query
-          description: Tell what would come of it, and change nothing
+          description: Return the result without changing anything
           schema: {enum: ["true", "false"]}
       responses:
         "200":
-          description: It is applied
+          description: The decision was applied
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Ruling"}
@@ -809,12 +823,12 @@ paths:
         schema: {type: string, format: uuid}
     post:
       operationId: withdrawDrift
-      summary: Drop a proposal
+      summary: Withdraw a proposal
       x-role: operator
       parameters:
         - name: proposed_at
           in: query
-          description: The `at` of the proposal that was seen; any other is not withdrawn
+          description: The `at` value of the proposal to withdraw; a different proposal is not withdrawn
           schema: {type: string, format: date-time}
       requestBody:
         required: true
@@ -824,7 +838,7 @@ paths:
             example: {note: The partner looks into it}
       responses:
         "200":
-          description: How the alert stands now
+          description: The updated alert
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Ruling"}
@@ -832,7 +846,7 @@ paths:
   /gaps:
     get:
       operationId: listGaps
-      summary: Control references that did not come, the latest first
+      summary: List gaps in control references, newest first
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -859,7 +873,7 @@ paths:
         schema: {$ref: "#/components/schemas/UUID"}
     post:
       operationId: dismissGap
-      summary: Close a gap by hand
+      summary: Dismiss a gap
       x-role: operator
       requestBody:
         required: true
@@ -869,12 +883,12 @@ paths:
             example: {reason: The partner drew the number for a test and never sent it}
       responses:
         "204":
-          description: It is closed
+          description: The gap is closed
         default: {$ref: "#/components/responses/Problem"}
   /effects:
     get:
       operationId: listEffects
-      summary: What events cause outside the database, the latest first
+      summary: List outbound delivery tasks, newest first
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -888,7 +902,7 @@ paths:
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page; the state stuck stands for given_up and unknown
+          description: A page; the state stuck means given_up or unknown
           content:
             application/json:
               schema: {$ref: "#/components/schemas/EffectPage"}
@@ -898,7 +912,7 @@ paths:
   /effects/resolve:
     post:
       operationId: resolveEffect
-      summary: Say what became of an effect that was given up or that nobody knows of
+      summary: Resolve a delivery task that was given up or has an unknown result
       x-role: operator
       requestBody:
         required: true
@@ -908,16 +922,16 @@ paths:
             example: {partner: acme, event_id: 01980c3e-1b2c-7d3e-8f40-5162738495a6, target: folder, as: done, note: The file is in the folder}
       responses:
         "204":
-          description: It is as it was said
+          description: Resolved
         default: {$ref: "#/components/responses/Problem"}
   /overview:
     get:
       operationId: showOverview
-      summary: What waits for people, what arrived in 24 hours, and how the process stands
+      summary: Get open work, the last 24 hours of traffic, and process health
       x-role: viewer
       responses:
         "200":
-          description: Drift as it is now; the rest may have been counted ten seconds ago
+          description: Drift counts are current; the others may be up to ten seconds old
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Overview"}
@@ -925,11 +939,11 @@ paths:
   /settings:
     get:
       operationId: showSettings
-      summary: Version and settings of the process that answers
+      summary: Get the version and settings of this process
       x-role: admin
       responses:
         "200":
-          description: Every setting with its origin
+          description: Every setting with its source
           content:
             application/json:
               schema: {$ref: "#/components/schemas/ProcessSettings"}
@@ -937,11 +951,11 @@ paths:
   /outgoing:
     get:
       operationId: showOutgoing
-      summary: Whether anything may leave, and what would
+      summary: Get the state and backlog of outbound delivery
       x-role: viewer
       responses:
         "200":
-          description: How it stands, for all processes
+          description: The state, shared by all processes
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Outgoing"}
@@ -949,7 +963,7 @@ paths:
   /outgoing/hold:
     post:
       operationId: holdOutgoing
-      summary: Let nothing leave until it is confirmed; what is on its way still arrives
+      summary: Hold outbound delivery; requests in progress complete
       x-role: operator
       requestBody:
         required: true
@@ -959,7 +973,7 @@ paths:
             example: {reason: The ERP is restored from a backup}
       responses:
         "200":
-          description: How it stands now
+          description: The updated state
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Outgoing"}
@@ -967,10 +981,10 @@ paths:
   /outgoing/confirm:
     post:
       operationId: confirmOutgoing
-      summary: Let leave what is held
+      summary: Resume outbound delivery
       description: >-
-        After a restore it says that this is the database that others are to hear of. The
-        answer and the audit log have what waited.
+        After a restore, this confirms that the database is the production one. The response and the audit log
+        record the backlog.
       x-role: admin
       requestBody:
         required: true
@@ -980,7 +994,7 @@ paths:
             example: {note: The gateway that the backup was made of is switched off}
       responses:
         "200":
-          description: How it stands now, and what waited
+          description: The updated state and the backlog
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Outgoing"}
@@ -988,20 +1002,19 @@ paths:
   /recovery:
     get:
       operationId: showRecovery
-      summary: What was acknowledged and does not stand in a database that went back
+      summary: List acknowledged messages that are missing after a restore
       description: >-
-        Read from the log of receipts that the gateways of one data folder keep outside the
-        database. What the partner sends again drops out. Where the database did not go
-        back, nothing is looked for unless `since` says from when.
+        Reads the receipt log that the gateways of one data directory keep outside the database. Messages that
+        have been resent are omitted. If no restore was detected, nothing is checked unless `since` is given.
       x-role: viewer
       parameters:
         - name: since
           in: query
-          description: Acknowledged from then on; since the points to which the database went back if left out
+          description: Check messages acknowledged from this time; the default is the restore points
           schema: {type: string, format: date-time}
       responses:
         "200":
-          description: What is missing, by partner
+          description: The missing messages, by partner
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Recovery"}
@@ -1009,11 +1022,11 @@ paths:
   /retention/status:
     get:
       operationId: showPurge
-      summary: How the purge stands, in all processes, and what its last run did
+      summary: Get the purge status and its latest run
       x-role: viewer
       responses:
         "200":
-          description: How it stands
+          description: The status
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PurgeStanding"}
@@ -1021,7 +1034,7 @@ paths:
   /retention/runs:
     get:
       operationId: listPurgeRuns
-      summary: Runs of the purge, the latest first; the steps of each are those of all partners together
+      summary: List purge runs, newest first, with totals over all partners
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/cursor"}
@@ -1047,7 +1060,7 @@ paths:
         schema: {$ref: "#/components/schemas/UUID"}
     get:
       operationId: showPurgeRun
-      summary: A run of the purge, with what went and what stayed of each partner
+      summary: Get a purge run with the rows deleted and kept for each partner
       x-role: viewer
       responses:
         "200":
@@ -1059,27 +1072,25 @@ paths:
   /retention/preview:
     get:
       operationId: previewPurge
-      summary: What a purge would remove now, to the row, and what would stay and why
+      summary: Preview what a purge would delete and keep
       description: >-
-        It is counted by the functions that the purge judges by, as of one moment. That takes as
-        long as reading all that is due; what cannot be counted within five minutes is answered
-        with 503, never with an estimate.
+        Counts are exact and use the purge's own rules on one snapshot. This reads all expired data. If it takes
+        more than five minutes, the status is 503; no estimate is returned.
       x-role: operator
       responses:
         "200":
-          description: What would go
+          description: The preview
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PurgePreview"}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: previewConfiguration
-      summary: What a purge would remove if this YAML were applied
+      summary: Preview what a purge would delete if this YAML were applied
       description: >-
-        Every partner is told whose windows it alters, by the partner's own document or by what its
-        class or organisation says, with what a purge would do as it is, and under the windows that
-        it would have when their grace has passed. Nothing is changed. With the ETag in If-Match
-        PUT /partners applies it only if the configuration is still the one that it was judged on.
+        Lists each partner whose own or inherited retention periods would change, with a purge preview under the
+        current periods and one under the new periods after the grace period. Nothing is changed. Pass the ETag in
+        If-Match to PUT /partners to apply the YAML only if the configuration is unchanged.
       x-role: operator
       requestBody:
         required: true
@@ -1092,9 +1103,9 @@ paths:
               retention: {payloads: 60d}
       responses:
         "200":
-          description: What would go; nothing did
+          description: The preview
           headers:
-            ETag: {description: "The number of the configuration that it was judged on, for If-Match", schema: {type: string}}
+            ETag: {description: "The configuration version used for the preview, for If-Match", schema: {type: string}}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RetentionChanges"}
@@ -1102,8 +1113,8 @@ paths:
   /retention/purge:
     post:
       operationId: beginPurge
-      summary: Begin a run of the purge in this process
-      description: The answer is the run's report as it begins; GET /retention/runs/{run_id} tells how it goes on.
+      summary: Start a purge run in this process
+      description: Returns the initial report. Follow progress with GET /retention/runs/{run_id}.
       x-role: admin
       responses:
         "202":
@@ -1117,7 +1128,7 @@ paths:
   /retention/pause:
     post:
       operationId: pausePurge
-      summary: Stop the purge between two of its transactions, and let none begin
+      summary: Pause the purge after its current transaction
       x-role: operator
       requestBody:
         required: true
@@ -1127,7 +1138,7 @@ paths:
             example: {reason: The auditors copy the archive this week}
       responses:
         "200":
-          description: How it stands now
+          description: The updated status
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PurgeStanding"}
@@ -1135,11 +1146,11 @@ paths:
   /retention/resume:
     post:
       operationId: resumePurge
-      summary: End a pause of the purge
+      summary: Resume the purge
       x-role: admin
       responses:
         "200":
-          description: How it stands now
+          description: The updated status
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PurgeStanding"}
@@ -1147,7 +1158,7 @@ paths:
   /retention/holds:
     get:
       operationId: listLegalHolds
-      summary: Messages that a person keeps from being purged
+      summary: List messages under a legal hold
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -1162,7 +1173,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: addLegalHold
-      summary: Keep a message from being purged, with all that is its own
+      summary: Place a legal hold on a message and its data
       x-role: admin
       requestBody:
         required: true
@@ -1172,7 +1183,7 @@ paths:
             example: {partner: muster-kaffee, message_id: "unb:9520001000010:14:9520002000019:14:0001", reason: The tax audit of 2026}
       responses:
         "200":
-          description: What is held of this partner
+          description: The partner's holds
           content:
             application/json:
               schema: {$ref: "#/components/schemas/LegalHolds"}
@@ -1180,7 +1191,7 @@ paths:
   /retention/holds/end:
     post:
       operationId: endLegalHold
-      summary: End the hold of a message
+      summary: Release the legal hold on a message
       x-role: admin
       requestBody:
         required: true
@@ -1190,7 +1201,7 @@ paths:
             example: {partner: muster-kaffee, message_id: "unb:9520001000010:14:9520002000019:14:0001", reason: The audit is over}
       responses:
         "200":
-          description: What is held of this partner still
+          description: The partner's remaining holds
           content:
             application/json:
               schema: {$ref: "#/components/schemas/LegalHolds"}
@@ -1200,11 +1211,11 @@ paths:
       - {$ref: "#/components/parameters/partnerInPath"}
     get:
       operationId: showRetention
-      summary: How long what is kept of a partner is kept, by what is set and by what is in force
+      summary: Get a partner's configured and effective retention periods
       x-role: viewer
       responses:
         "200":
-          description: The windows
+          description: The retention periods
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PartnerRetention"}
@@ -1214,17 +1225,17 @@ paths:
       - {$ref: "#/components/parameters/partnerInPath"}
     post:
       operationId: previewRetention
-      summary: What a purge would remove of a partner if its windows were changed so; nothing is changed
+      summary: Preview what a purge would delete under different retention periods
       x-role: operator
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, description: "A merge patch of what stands under retention"}
+            schema: {type: object, description: A merge patch of the partner's retention setting}
             example: {payloads: 60d}
       responses:
         "200":
-          description: What a purge would do now, and what by these windows
+          description: The previews under the current and the new periods
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RetentionPreview"}
@@ -1232,7 +1243,7 @@ paths:
   /retention/confirm-clock:
     post:
       operationId: confirmClock
-      summary: Say that the database's clock is right, which had jumped
+      summary: Confirm the database clock after a jump
       x-role: admin
       requestBody:
         required: true
@@ -1242,7 +1253,7 @@ paths:
             example: {note: The gateway was switched off for a week; the clock is that of our time server}
       responses:
         "200":
-          description: How the purge stands now
+          description: The updated purge status
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PurgeStanding"}
@@ -1250,32 +1261,32 @@ paths:
   /acknowledgements:
     get:
       operationId: listAcknowledgements
-      summary: Functional acknowledgements that leave by another way than the response
+      summary: List functional acknowledgements delivered separately from the response
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
         - {$ref: "#/components/parameters/messageID"}
         - name: reference
           in: query
-          description: Control reference of our interchange
+          description: Control reference of the outgoing interchange
           schema: {type: string, minLength: 1}
         - name: state
           in: query
-          description: Only those that are not known to have arrived
+          description: Only those whose delivery is not confirmed
           schema: {enum: [undelivered]}
         - name: acceptance
           in: query
-          description: What the partner's answers come to
+          description: The overall result of the partner's responses
           schema: {enum: [unknown, received, accepted, accepted with errors, partly accepted, rejected]}
         - name: answer_message_id
           in: query
-          description: Key of an interchange of the partner's that answers them
+          description: Key of a partner interchange that responds to them
           schema: {type: string, minLength: 1}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page, the latest first
+          description: A page, newest first
           content:
             application/json:
               schema: {$ref: "#/components/schemas/AcknowledgementPage"}
@@ -1283,22 +1294,24 @@ paths:
   /events:
     get:
       operationId: listEvents
-      summary: The pull feed, events in order after a cursor that passes none over
+      summary: Read events in order from a cursor, without gaps
       x-role: viewer
       parameters:
         - name: after
           in: query
-          description: '"next" of the answer before; left out, from the oldest event'
+          description: "\"next\" from the previous response; omit it to start at the oldest event"
           schema: {type: string, minLength: 1, pattern: "^[A-Za-z0-9_-]+$"}
         - {$ref: "#/components/parameters/partner"}
         - name: type
           in: query
-          description: 'Types like document.created or document.*, with commas; notices like alert.* have to be named'
+          description: >-
+            Comma-separated types such as document.created or document.*; notices such as alert.* must be listed
+            explicitly
           schema: {type: string, minLength: 1}
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page; ask again with next, whether there were items or not
+          description: A page; continue with next, even if it is empty
           content:
             application/json:
               schema: {$ref: "#/components/schemas/EventPage"}
@@ -1314,7 +1327,7 @@ paths:
         schema: {type: string, format: uuid}
     get:
       operationId: showEvent
-      summary: One event, and every attempt to deliver it
+      summary: Get an event with its delivery attempts
       x-role: viewer
       responses:
         "200":
@@ -1326,7 +1339,7 @@ paths:
   /subscriptions:
     get:
       operationId: listSubscriptions
-      summary: Who is told of events, and how far each has come, by name
+      summary: List subscriptions and their progress, ordered by name
       x-role: viewer
       parameters:
         - name: state
@@ -1334,11 +1347,13 @@ paths:
           schema: {type: string, enum: [active, paused, held, failing]}
         - name: partner
           in: query
-          description: Only those that are told of this partner's events
+          description: Only subscriptions to this partner's events
           schema: {type: string, minLength: 1}
         - name: type
           in: query
-          description: "Only those that are told of a type like document.created, or of one of document.*"
+          description: >-
+            Only subscriptions to a type such as document.created, or to any type matching a pattern such as
+            document.*
           schema: {type: string, minLength: 1}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -1354,11 +1369,11 @@ paths:
       - {$ref: "#/components/parameters/subscriptionInPath"}
     get:
       operationId: showSubscription
-      summary: One subscription
+      summary: Get a subscription
       x-role: viewer
       responses:
         "200":
-          description: How it stands
+          description: The subscription
           headers:
             ETag: {description: "Its revision, for If-Match", schema: {type: string}}
           content:
@@ -1367,9 +1382,8 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putSubscription
-      summary: Make a subscription, or change it; it goes on where it stands
-      description: |
-        With If-Match it is changed only if it is still at that revision: the ETag of the subscription. Else it is 412.
+      summary: Create or update a subscription, keeping its position
+      description: With If-Match, the subscription is changed only if its ETag matches. Otherwise the status is 412.
       x-role: admin
       parameters:
         - name: If-Match
@@ -1385,7 +1399,7 @@ paths:
             example: {types: [document.*], from: now, webhook: {url: "https://erp.example/edigw", secrets: [erp]}}
       responses:
         "200":
-          description: How it stands now
+          description: The updated subscription
           headers:
             ETag: {description: "Its revision, for If-Match", schema: {type: string}}
           content:
@@ -1394,9 +1408,8 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteSubscription
-      summary: End a subscription, with all it knew
-      description: |
-        With If-Match only if it is still at that revision, as for a change.
+      summary: Delete a subscription and its state
+      description: With If-Match, the subscription is deleted only if its ETag matches.
       x-role: admin
       parameters:
         - name: If-Match
@@ -1406,14 +1419,14 @@ paths:
           example: '"3"'
       responses:
         "204":
-          description: It is gone
+          description: Deleted
         default: {$ref: "#/components/responses/Problem"}
   /subscriptions/{subscription}/set-aside:
     parameters:
       - {$ref: "#/components/parameters/subscriptionInPath"}
     get:
       operationId: listSetAside
-      summary: Events that the target refused, and those that are to be sent again
+      summary: List parked events and pending resends
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -1421,7 +1434,7 @@ paths:
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page, the latest events first
+          description: A page, newest event first
           content:
             application/json:
               schema: {$ref: "#/components/schemas/AsidePage"}
@@ -1433,7 +1446,7 @@ paths:
       - {$ref: "#/components/parameters/subscriptionInPath"}
     post:
       operationId: pauseSubscription
-      summary: Stop sending, to all or of one partner
+      summary: Pause a subscription, or one partner's events
       x-role: operator
       requestBody:
         required: true
@@ -1443,7 +1456,7 @@ paths:
             example: {partner: acme, reason: Their ERP moves}
       responses:
         "200":
-          description: How it stands now
+          description: The updated subscription
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Subscription"}
@@ -1453,7 +1466,7 @@ paths:
       - {$ref: "#/components/parameters/subscriptionInPath"}
     post:
       operationId: resumeSubscription
-      summary: Go on where it stands
+      summary: Resume a subscription from its current position
       x-role: operator
       requestBody:
         required: true
@@ -1463,7 +1476,7 @@ paths:
             example: {partner: acme}
       responses:
         "200":
-          description: How it stands now
+          description: The updated subscription
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Subscription"}
@@ -1473,7 +1486,7 @@ paths:
       - {$ref: "#/components/parameters/subscriptionInPath"}
     post:
       operationId: resendEvents
-      summary: Send one event again, or all that were set aside
+      summary: Resend one event, or all parked events
       x-role: operator
       requestBody:
         required: true
@@ -1483,7 +1496,7 @@ paths:
             example: {partner: acme}
       responses:
         "200":
-          description: How it stands now
+          description: The updated subscription
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Subscription"}
@@ -1493,7 +1506,7 @@ paths:
       - {$ref: "#/components/parameters/subscriptionInPath"}
     post:
       operationId: dismissEvent
-      summary: Give up an event that was set aside
+      summary: Dismiss a parked event
       x-role: operator
       requestBody:
         required: true
@@ -1503,7 +1516,7 @@ paths:
             example: {partner: acme, event_id: 01980c3e-1b2c-7d3e-8f40-5162738495a6, reason: Booked by hand}
       responses:
         "200":
-          description: How it stands now
+          description: The updated subscription
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Subscription"}
@@ -1511,7 +1524,7 @@ paths:
   /deadletters:
     get:
       operationId: listDeadLetters
-      summary: Payloads of which a message is dead, by partner and key
+      summary: List payloads with dead letters, ordered by partner and key
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -1520,7 +1533,7 @@ paths:
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page; limit counts keys, which may have several payloads
+          description: A page; limit counts keys, each of which may have several payloads
           content:
             application/json:
               schema: {$ref: "#/components/schemas/DeadLetterPage"}
@@ -1531,7 +1544,7 @@ paths:
   /deadletters/replay:
     post:
       operationId: replayDeadLetters
-      summary: Run dead messages again, and refused ones under new settings
+      summary: Replay dead letters, and re-evaluate rejected messages under new settings
       x-role: operator
       requestBody:
         required: true
@@ -1541,7 +1554,7 @@ paths:
             example: {letters: [{partner: acme, message_id: "unb:9520001000010:14:9520002000019:14:REF000709"}]}
       responses:
         "200":
-          description: What came of each
+          description: The result for each message
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Replayed"}
@@ -1549,7 +1562,7 @@ paths:
   /deadletters/discard:
     post:
       operationId: discardDeadLetters
-      summary: Give dead messages up, with a reason
+      summary: Discard dead letters, giving a reason
       x-role: operator
       requestBody:
         required: true
@@ -1559,7 +1572,7 @@ paths:
             example: {letters: [{partner: acme, message_id: "unb:9520001000010:14:9520002000019:14:REF000709"}], reason: our_fault, dry_run: true}
       responses:
         "200":
-          description: What came of each
+          description: The result for each message
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Replayed"}
@@ -1567,14 +1580,13 @@ paths:
   /documents:
     get:
       operationId: listDocuments
-      summary: Invoices and despatch advices, the latest first
+      summary: List invoices and despatch advices, newest first
       description: >-
-        Without a partner each partner is asked in turn. number, number_prefix,
-        message_id, order_reference and sscc find few documents by an index; class and
-        live may stand alone. Any other condition needs one of these, or received_from
-        with at most 366 days up to received_to or now: else 422. Where no index serves a
-        condition, or more documents than that have such a prefix, order or SSCC, a page looks
-        at 50,000 documents, and may be short, or empty, with next.
+        Without a partner, each partner is searched in turn. number, number_prefix, message_id, order_reference
+        and sscc use an index, and class and live can be used alone. Any other filter also needs one of those, or
+        a received_from at most 366 days before received_to or now; otherwise the status is 422. If no index
+        applies, or very many documents match a prefix, order or SSCC, a page examines at most 50,000 documents
+        and may be short or empty while still having next.
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -1615,14 +1627,13 @@ paths:
   /documents/export:
     get:
       operationId: exportDocuments
-      summary: All documents that a search finds, in one answer of any length
+      summary: Export all matching documents in one streamed response
       description: >-
-        By partner, the oldest first, each document that is there at the beginning
-        once; what arrives meanwhile is not in it. An answer that broke off has no end:
-        the connection is cut. It is written to the audit log before the first byte, and
-        what left before the last one. The trailers Edigw-Documents and Edigw-Left-Out say
-        how many documents are in it, and how many UBL has no form for; Edigw-Next, where a zip
-        is full, behind which document to go on. Not over HTTP/1.0.
+        Documents are ordered by partner, oldest first. Each one that exists at the start appears once; later
+        arrivals are omitted. If the export fails, the connection is closed without completing the response. The
+        export is recorded in the audit log before the first byte, and its totals before the last. The trailers
+        Edigw-Documents and Edigw-Left-Out give the number exported and the number omitted. If a zip file is full,
+        Edigw-Next gives the document after which to continue. HTTP/1.0 is not supported.
       x-role: consumer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -1651,25 +1662,25 @@ paths:
         - name: format
           in: query
           description: >-
-            jsonl, the default, has a document a line, as /schemas/document.json
-            describes it; csv has a header line (RFC 4180, UTF-8); ubl is a zip with a UBL 2.1
-            file for each invoice and manifest.jsonl, which says what of it could not be UBL
+            jsonl (the default) has one document per line, as described by /schemas/document.json. csv has a
+            header row (RFC 4180, UTF-8). ubl is a zip file with a UBL 2.1 file for each invoice, and
+            manifest.jsonl, which lists what UBL could not represent
           schema: {enum: [jsonl, csv, ubl]}
         - name: rows
           in: query
-          description: Of CSV, a row a document, which is the default, or a row a line
+          description: For CSV, one row per document (the default) or per line
           schema: {enum: [documents, lines]}
         - name: cells
           in: query
           description: >-
-            Of CSV. guarded, the default, has an apostrophe before what a
-            spreadsheet would take for a formula, at the beginning of a text and where it may split one
+            For CSV. guarded (the default) puts an apostrophe before text that a spreadsheet would treat as a
+            formula, at the start of a value and wherever it might split one
           schema: {enum: [guarded, as-sent]}
         - name: after
           in: query
           description: >-
-            Go on behind this document: with those of its partner behind it, then with the
-            partners that come then. An answer that was not all has it in the trailer Edigw-Next
+            Continue after this document, with the rest of its partner and then the following partners. An
+            incomplete export returns this value in the trailer Edigw-Next
           schema: {type: string, format: uuid}
       responses:
         "200":
@@ -1687,7 +1698,7 @@ paths:
         schema: {type: string, format: uuid}
     get:
       operationId: showDocument
-      summary: One document with its lines and packages
+      summary: Get a document with its lines and packages
       x-role: viewer
       responses:
         "200":
@@ -1704,10 +1715,10 @@ paths:
         schema: {type: string, format: uuid}
     post:
       operationId: reportDocument
-      summary: Say what was done with a document where it is read
+      summary: Report the ERP status of a document
       description: >-
-        A decision on a drift does not replace or cancel what was reported as
-        posted or paid, until it is reported as refused. The same again is taken.
+        A drift decision cannot replace or cancel a document reported as posted or paid until it is reported as
+        refused. Repeating a report is allowed.
       x-role: consumer
       requestBody:
         required: true
@@ -1725,19 +1736,19 @@ paths:
   /imports:
     get:
       operationId: listImports
-      summary: Files of keys of a former gateway, the latest first
+      summary: List key imports, newest first
       x-role: admin
       parameters:
         - name: person
           in: query
-          description: Who began it
+          description: The user who started it
           schema: {type: string, minLength: 1}
         - name: state
           in: query
           schema: {type: string, enum: [unfinished, finished]}
         - name: file_sha256
           in: query
-          description: Of the file
+          description: Digest of the file
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -1753,10 +1764,10 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: beginImport
-      summary: Begin to import a file of keys, or find where its import stopped
-      description: |
-        A file is known by its digest: the same one again is the same import, whatever its name, and goes on behind
-        rows_done. A dry run is always a new import, and writes nothing but its own row.
+      summary: Start or resume the import of a key file
+      description: >-
+        A file is identified by its digest, so the same content resumes the same import after rows_done, whatever
+        its name. A dry run is always a new import and stores no keys.
       x-role: admin
       requestBody:
         required: true
@@ -1766,12 +1777,12 @@ paths:
             example: {name: keys.csv, file_sha256: 0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f, dry_run: true}
       responses:
         "200":
-          description: The file is known; rows are to come from rows_done + 1 on, or none if it is finished
+          description: The import exists; continue at row rows_done + 1 unless it is finished
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Import"}
         "201":
-          description: It is begun
+          description: The import was started
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Import"}
@@ -1781,7 +1792,7 @@ paths:
       - {$ref: "#/components/parameters/importInPath"}
     get:
       operationId: showImport
-      summary: How far an import is
+      summary: Get the progress of an import
       x-role: admin
       responses:
         "200":
@@ -1796,9 +1807,9 @@ paths:
     post:
       operationId: importRows
       summary: Import the next rows of a file
-      description: |
-        All of them in one transaction. Rows that are not the next ones change nothing and are answered with
-        not-the-next-row and rows_done: after an answer that was lost, go on from there.
+      description: >-
+        The rows are imported in one transaction. If they are out of order, nothing is changed and the problem
+        not-the-next-row gives rows_done. After a lost response, continue from there.
       x-role: admin
       requestBody:
         required: true
@@ -1808,7 +1819,7 @@ paths:
             example: {first_row: 1, rows: [{partner: acme, kind: interchange, syntax: edifact, sender: "9520001000010", sender_qualifier: "14", recipient: "9520002000019", recipient_qualifier: "14", reference: "000708"}], last: true}
       responses:
         "200":
-          description: What became of them
+          description: The progress and the faulty rows
           content:
             application/json:
               schema: {$ref: "#/components/schemas/ImportedRows"}
@@ -1816,7 +1827,7 @@ paths:
   /audit:
     get:
       operationId: listAudit
-      summary: Who did what to what, the latest first
+      summary: List audit entries, newest first
       x-role: admin
       parameters:
         - name: person
@@ -1824,20 +1835,20 @@ paths:
           schema: {type: string, minLength: 1}
         - name: action
           in: query
-          description: Like drift.decided
+          description: For example drift.decided
           schema: {type: string, minLength: 1}
         - name: subject
           in: query
-          description: The id or name of what it was done to
+          description: ID or name of the affected object
           schema: {type: string, minLength: 1}
         - {$ref: "#/components/parameters/partner"}
         - name: after
           in: query
-          description: Done then or later
+          description: At or after this time
           schema: {type: string, format: date-time}
         - name: before
           in: query
-          description: Done earlier than that
+          description: Before this time
           schema: {type: string, format: date-time}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -1853,7 +1864,7 @@ paths:
   /users:
     get:
       operationId: listUsers
-      summary: Everybody who may act, disabled people too, by name
+      summary: List users, including disabled ones, ordered by name
       x-role: admin
       parameters:
         - name: role
@@ -1873,7 +1884,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: addUser
-      summary: Add a person
+      summary: Add a user
       x-role: admin
       requestBody:
         required: true
@@ -1883,7 +1894,7 @@ paths:
             example: {person: vera, role: viewer}
       responses:
         "201":
-          description: The person
+          description: The user
           content:
             application/json:
               schema: {$ref: "#/components/schemas/User"}
@@ -1895,10 +1906,8 @@ paths:
       - {$ref: "#/components/parameters/personInPath"}
     post:
       operationId: setUserRole
-      summary: Give a person another role
-      description: >-
-        The person's tokens allow no more than it from now on. The last
-        administrator stays one.
+      summary: Change a user's role
+      description: The new role also limits the user's existing tokens. The last administrator cannot be demoted.
       x-role: admin
       requestBody:
         required: true
@@ -1908,7 +1917,7 @@ paths:
             example: {role: operator}
       responses:
         "200":
-          description: The person
+          description: The user
           content:
             application/json:
               schema: {$ref: "#/components/schemas/User"}
@@ -1918,7 +1927,7 @@ paths:
       - {$ref: "#/components/parameters/personInPath"}
     post:
       operationId: setUserPayloads
-      summary: Grant or withhold the right to see payloads
+      summary: Grant or withhold the right to view payloads
       x-role: admin
       requestBody:
         required: true
@@ -1933,7 +1942,7 @@ paths:
             example: {payloads: granted}
       responses:
         "200":
-          description: The person
+          description: The user
           content:
             application/json:
               schema: {$ref: "#/components/schemas/User"}
@@ -1943,12 +1952,12 @@ paths:
       - {$ref: "#/components/parameters/personInPath"}
     post:
       operationId: createUserLink
-      summary: Make a link by which a person chooses a password for the console
-      description: It holds for a day and for one use, and takes the place of an earlier one.
+      summary: Create a link with which a user sets a console password
+      description: The link is valid for one day and one use, and replaces any earlier link.
       x-role: admin
       responses:
         "201":
-          description: The link, this once
+          description: The link, which is shown only once
           content:
             application/json:
               schema:
@@ -1965,14 +1974,12 @@ paths:
       - {$ref: "#/components/parameters/personInPath"}
     post:
       operationId: disableUser
-      summary: End what a person may do
-      description: >-
-        At once; the person's tokens are revoked. The last administrator cannot
-        be disabled.
+      summary: Disable a user
+      description: Takes effect immediately and revokes the user's tokens. The last administrator cannot be disabled.
       x-role: admin
       responses:
         "200":
-          description: The person
+          description: The user
           content:
             application/json:
               schema: {$ref: "#/components/schemas/User"}
@@ -1982,12 +1989,12 @@ paths:
       - {$ref: "#/components/parameters/personInPath"}
     post:
       operationId: enableUser
-      summary: Let a disabled person act again
-      description: With new tokens; those from before stay revoked.
+      summary: Enable a disabled user
+      description: Revoked tokens stay revoked.
       x-role: admin
       responses:
         "200":
-          description: The person
+          description: The user
           content:
             application/json:
               schema: {$ref: "#/components/schemas/User"}
@@ -1995,7 +2002,7 @@ paths:
   /tokens:
     get:
       operationId: listTokens
-      summary: API tokens, revoked ones too, the latest first
+      summary: List API tokens, including revoked ones, newest first
       x-role: admin
       parameters:
         - name: person
@@ -2006,7 +2013,7 @@ paths:
           schema: {type: string, enum: [viewer, consumer, operator, approver, admin]}
         - name: state
           in: query
-          description: One that was revoked is no longer told as expired
+          description: A revoked token is listed as revoked even if it has also expired
           schema: {type: string, enum: [valid, expired, revoked]}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -2019,7 +2026,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: createToken
-      summary: Make an API token for a person
+      summary: Create an API token for a user
       x-role: admin
       requestBody:
         required: true
@@ -2029,7 +2036,7 @@ paths:
             example: {person: dora, role: viewer, label: dashboard, expires_at: "2099-12-31T00:00:00Z"}
       responses:
         "201":
-          description: The token; its text is given this once
+          description: The token, which is shown only once
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Token"}
@@ -2044,23 +2051,23 @@ paths:
         schema: {type: string, format: uuid}
     delete:
       operationId: revokeToken
-      summary: End a token for good
+      summary: Revoke an API token permanently
       x-role: admin
       responses:
-        "204": {description: It is revoked}
+        "204": {description: Revoked}
         default: {$ref: "#/components/responses/Problem"}
 components:
   securitySchemes:
     token:
       type: http
       scheme: bearer
-      description: Made by `edigw tokens create`
+      description: Created by `edigw tokens create`
   parameters:
     partnerInPath:
       name: partner
       in: path
       required: true
-      description: The partner's id
+      description: Partner ID
       schema: {type: string}
     revisionInPath:
       name: revision
@@ -2076,24 +2083,24 @@ components:
       name: subscription
       in: path
       required: true
-      description: The subscription's name
+      description: Subscription name
       schema: {type: string}
     personInPath:
       name: person
       in: path
       required: true
-      description: The person's name, escaped for a path
+      description: User name, URL-escaped
       schema: {type: string}
     messageIDInPath:
       name: message_id
       in: path
       required: true
-      description: A key as message_id tells it, escaped for a path
+      description: A message_id value, URL-escaped
       schema: {type: string}
     partner:
       name: partner
       in: query
-      description: The partner's id
+      description: Partner ID
       schema: {type: string, minLength: 1}
     documentNumber:
       name: number
@@ -2102,7 +2109,7 @@ components:
     documentNumberPrefix:
       name: number_prefix
       in: query
-      description: Numbers that begin so; an index serves three bytes or more
+      description: Prefix of the document number; uses an index from three bytes
       schema: {type: string, minLength: 1}
     documentClass:
       name: class
@@ -2116,7 +2123,7 @@ components:
     documentOrderReference:
       name: order_reference
       in: query
-      description: Order reference of the document as a whole; an index serves 140 bytes or fewer
+      description: Header-level order reference; uses an index up to 140 bytes
       schema: {type: string, minLength: 1}
     documentLineOrder:
       name: line_order
@@ -2126,42 +2133,42 @@ components:
     documentItem:
       name: item
       in: query
-      description: GTIN of a line, or the supplier's or the buyer's number of its item
+      description: GTIN, supplier item number or buyer item number of a line
       schema: {type: string, minLength: 1}
     documentSscc:
       name: sscc
       in: query
-      description: Despatch advices that name this logistic unit
+      description: Despatch advices that contain this logistic unit
       schema: {type: string, minLength: 1}
     documentSupplier:
       name: supplier
       in: query
-      description: The supplier's id, or a part of the name in any case
+      description: Supplier ID, or part of the name in any letter case
       schema: {type: string, minLength: 1}
     documentBuyer:
       name: buyer
       in: query
-      description: The buyer's id, or a part of the name in any case
+      description: Buyer ID, or part of the name in any letter case
       schema: {type: string, minLength: 1}
     documentIssueFrom:
       name: issue_from
       in: query
-      description: Issued on this day or later
+      description: Issued on or after this date
       schema: {type: string, format: date}
     documentIssueTo:
       name: issue_to
       in: query
-      description: Issued on this day or before
+      description: Issued on or before this date
       schema: {type: string, format: date}
     documentReceivedFrom:
       name: received_from
       in: query
-      description: Received then or later
+      description: Received at or after this time
       schema: {type: string, format: date-time}
     documentReceivedTo:
       name: received_to
       in: query
-      description: Received before
+      description: Received before this time
       schema: {type: string, format: date-time}
     documentCurrency:
       name: currency
@@ -2170,12 +2177,12 @@ components:
     documentAmountFrom:
       name: amount_from
       in: query
-      description: What is due, or the total with tax where that is not said, is this or more
+      description: Minimum amount due, or minimum total with tax if no amount due is given
       schema: {type: string, pattern: "^-?[0-9]{1,20}(\\.[0-9]{1,15})?$"}
     documentAmountTo:
       name: amount_to
       in: query
-      description: It is this or less
+      description: Maximum of the same amount
       schema: {type: string, pattern: "^-?[0-9]{1,20}(\\.[0-9]{1,15})?$"}
     documentState:
       name: state
@@ -2184,36 +2191,36 @@ components:
     documentLive:
       name: live
       in: query
-      description: Only documents that count, neither replaced, cancelled, held nor test
+      description: "Only live documents: not replaced, cancelled, held or test"
       schema: {enum: ["true"]}
     documentReport:
       name: report
       in: query
-      description: What was reported of it last
+      description: Latest reported ERP status
       schema: {enum: [none, taken, posted, paid, refused]}
     documentFinding:
       name: finding
       in: query
-      description: Code of a finding that is kept with it
+      description: Code of a finding on the document
       schema: {type: string, minLength: 1}
     messageID:
       name: message_id
       in: query
-      description: A key, of an interchange or of a transport
+      description: An interchange or transport key
       schema: {type: string, minLength: 1}
     cursor:
       name: cursor
       in: query
-      description: '"next" of the page before, and nothing else'
+      description: "\"next\" from the previous page"
       schema: {type: string, minLength: 1, pattern: "^[A-Za-z0-9_-]+$"}
     limit:
       name: limit
       in: query
-      description: Items of a page
+      description: Page size
       schema: {type: integer, minimum: 1, maximum: 500, default: 50}
   responses:
     Problem:
-      description: What went wrong; docs/reference/api.md lists the types
+      description: An error; docs/reference/api.md lists the types
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Problem"}
@@ -2222,7 +2229,7 @@ components:
     Time: {type: string, format: date-time}
     Date: {type: string, format: date}
     UUID: {type: string, format: uuid}
-    Number: {type: string, pattern: "^-?[0-9]+(\\.[0-9]+)?$", description: "A decimal as text, its scale kept"}
+    Number: {type: string, pattern: "^-?[0-9]+(\\.[0-9]+)?$", description: "A decimal as text, with its scale preserved"}
     Role: {enum: [viewer, consumer, operator, approver, admin]}
     Problem:
       type: object
@@ -2234,7 +2241,7 @@ components:
         status: {type: integer}
         detail: {type: string}
         request_id: {$ref: "#/components/schemas/UUID"}
-        rows_done: {type: integer, description: "not-the-next-row: rows of the file that are done"}
+        rows_done: {type: integer, description: "For not-the-next-row, the number of rows already processed"}
         errors:
           type: array
           items:
@@ -2251,10 +2258,10 @@ components:
       additionalProperties: false
       required: [name, file_sha256]
       properties:
-        name: {type: string, minLength: 1, maxLength: 200, description: "The file's name, for people"}
+        name: {type: string, minLength: 1, maxLength: 200, description: "File name, for display"}
         file_sha256: {$ref: "#/components/schemas/SHA256"}
-        dry_run: {type: boolean, default: false, description: Count what would become of the rows}
-        again: {type: boolean, default: false, description: Read a finished file from its start}
+        dry_run: {type: boolean, default: false, description: Validate and count the rows without importing them}
+        again: {type: boolean, default: false, description: Process a finished file again from the start}
     ImportItem:
       type: object
       required: [import_id, name, file_sha256, person, dry_run, started_at, rows_done, added, known, differs, faulty, expired]
@@ -2262,16 +2269,16 @@ components:
         import_id: {$ref: "#/components/schemas/UUID"}
         name: {type: string}
         file_sha256: {$ref: "#/components/schemas/SHA256"}
-        person: {type: string, description: Who imports}
+        person: {type: string, description: The user who started the import}
         dry_run: {type: boolean}
         started_at: {$ref: "#/components/schemas/Time"}
         finished_at: {$ref: "#/components/schemas/Time"}
-        rows_done: {type: integer, description: "Of the file, in its order"}
+        rows_done: {type: integer, description: "Rows processed, from the start of the file"}
         added: {type: integer}
-        known: {type: integer, description: The key was there already; it stays}
-        differs: {type: integer, description: "It was there with another digest; it stays"}
+        known: {type: integer, description: Keys that already existed}
+        differs: {type: integer, description: Keys that already existed with a different digest; left unchanged}
         faulty: {type: integer}
-        expired: {type: integer, description: Its window has passed}
+        expired: {type: integer, description: Keys older than the deduplication window}
         faults: {type: array, items: {$ref: "#/components/schemas/ImportFault"}}
       additionalProperties: false
     Import:
@@ -2293,9 +2300,9 @@ components:
       additionalProperties: false
       required: [row, detail]
       properties:
-        row: {type: integer, description: "Of the file, from 1; the header is none"}
+        row: {type: integer, description: "Data row, counted from 1 after the header"}
         column: {type: string}
-        detail: {type: string, description: What is wrong and what to do}
+        detail: {type: string, description: The error and how to fix it}
     ImportRows:
       type: object
       additionalProperties: false
@@ -2303,15 +2310,15 @@ components:
       properties:
         first_row: {type: integer, minimum: 1, maximum: 999999999999, description: rows_done + 1}
         rows: {type: array, maxItems: 5000, items: {$ref: "#/components/schemas/ImportRow"}}
-        last: {type: boolean, default: false, description: Nothing follows}
+        last: {type: boolean, default: false, description: The file ends with these rows}
     ImportRow:
       type: object
-      description: A value for each column; docs/partners/import-keys.md
+      description: One value for each column; see docs/partners/import-keys.md
       additionalProperties: false
       properties:
         partner: {type: string}
         kind: {type: string, description: "One of interchange, transport, document. Any other value makes the row faulty."}
-        message_id: {type: string, description: The key as edigw writes it}
+        message_id: {type: string, description: The key in edigw's notation}
         syntax: {type: string, description: "One of edifact, x12. Any other value makes the row faulty."}
         sender: {type: string}
         sender_qualifier: {type: string}
@@ -2331,7 +2338,7 @@ components:
         test: {type: string}
         payload_sha256: {type: string}
         received_at: {type: string}
-        unread: {type: string, description: Why the line could not be read as a row; it is faulty}
+        unread: {type: string, description: Why the line could not be parsed; marks the row as faulty}
     Identifier:
       type: object
       additionalProperties: false
@@ -2347,8 +2354,8 @@ components:
         name: {type: string}
         state: {enum: [active, paused]}
         organisation: {type: string}
-        managed_by: {enum: [file, console], description: Where it is kept; what is kept in a file is read-only in the console}
-        revision: {type: integer, description: Counts changes of the configuration}
+        managed_by: {enum: [file, console], description: How it is managed; one managed in a file is read-only in the console}
+        revision: {type: integer, description: Incremented by each configuration change}
         connected_on: {$ref: "#/components/schemas/Date"}
         identifiers: {type: array, items: {$ref: "#/components/schemas/Identifier"}}
         types: {type: array, items: {type: string}}
@@ -2365,16 +2372,16 @@ components:
       additionalProperties: false
       required: [last_try_refused, silent, open_gaps]
       properties:
-        last_delivery_at: {type: string, format: date-time, description: Of the latest row in its journal}
-        last_try_refused: {type: boolean, description: "The latest request under its name was refused or rejected, whoever sent it"}
+        last_delivery_at: {type: string, format: date-time, description: Time of its latest journal entry}
+        last_try_refused: {type: boolean, description: "The latest request in its name was refused or rejected, whether or not it was authenticated"}
         silent: {type: boolean}
         open_gaps: {type: integer}
-        certificates_end_at: {type: string, format: date-time, description: From then on one of the purposes of its certificates has none}
+        certificates_end_at: {type: string, format: date-time, description: The time from which one purpose has no valid certificate}
         turned_away: {type: array, items: {$ref: "#/components/schemas/TurnedAway"}}
-        strangers: {type: array, description: What could be put down to no partner; not in the list, items: {$ref: "#/components/schemas/TurnedAway"}}
+        strangers: {type: array, description: Rejected requests that match no partner; omitted in lists, items: {$ref: "#/components/schemas/TurnedAway"}}
     TurnedAway:
       type: object
-      description: Requests refused without a receipt by the process that answers, since it started
+      description: Requests that this process has rejected without a receipt since it started
       additionalProperties: false
       required: [transport, reason, count, last_at, remote]
       properties:
@@ -2382,7 +2389,7 @@ components:
         reason: {type: string}
         count: {type: integer}
         last_at: {type: string, format: date-time}
-        remote: {type: string, description: Of the last one}
+        remote: {type: string, description: Client address of the latest one}
     OrganisationPage:
       type: object
       additionalProperties: false
@@ -2413,7 +2420,7 @@ components:
       properties:
         token_id: {$ref: "#/components/schemas/UUID"}
         label: {type: string}
-        declared: {type: boolean, description: It stands in the partner's YAML}
+        declared: {type: boolean, description: Declared in the partner's YAML}
         created_at: {$ref: "#/components/schemas/Time"}
         expires_at: {$ref: "#/components/schemas/Time"}
         revoked_at: {$ref: "#/components/schemas/Time"}
@@ -2459,8 +2466,8 @@ components:
                     key: {type: string}
                     before: {type: string}
                     after: {type: string}
-        tokens_left_out: {type: array, items: {type: string}, description: Labels of tokens that a restore did not bring back}
-        certificates_left_out: {type: array, items: {type: string}, description: Labels of certificates that a restore did not bring back}
+        tokens_left_out: {type: array, items: {type: string}, description: Labels of tokens that were not restored}
+        certificates_left_out: {type: array, items: {type: string}, description: Labels of certificates that were not restored}
     Sheet:
       type: object
       additionalProperties: false
@@ -2481,7 +2488,7 @@ components:
         as4:
           type: object
           additionalProperties: false
-          description: What is agreed for AS4; not there for who does not use it
+          description: AS4 settings; absent if the partner does not use AS4
           required: [url, profile, from, to, services, signatures, rsa_bits, encrypted, mpc, sha1, cbc, errors, token]
           properties:
             url: {type: string}
@@ -2494,16 +2501,16 @@ components:
               type: array
               items: {type: object, additionalProperties: false, required: [service, type, action], properties: {service: {type: string}, type: {type: string}, action: {type: string}}}
             signatures: {type: array, items: {type: string}}
-            rsa_bits: {type: integer, description: Of the shortest RSA key that may sign}
-            token: {enum: [bst, pkipath, ski, issuer-serial], description: How our signatures name our certificate}
-            encrypted: {type: boolean, description: Parts have to be encrypted}
+            rsa_bits: {type: integer, description: Minimum size of an RSA signing key}
+            token: {enum: [bst, pkipath, ski, issuer-serial], description: How the gateway's signatures reference its certificate}
+            encrypted: {type: boolean, description: Payload parts must be encrypted}
             mpc: {type: string}
-            sha1: {type: boolean, description: SHA-1 is taken in signatures}
-            cbc: {type: boolean, description: CBC is taken in encryption}
-            errors: {enum: [signal, fault], description: "How an error is told: a signal alone, or with a SOAP Fault"}
+            sha1: {type: boolean, description: SHA-1 signatures are accepted}
+            cbc: {type: boolean, description: CBC encryption is accepted}
+            errors: {enum: [signal, fault], description: "How errors are returned: as an error signal only, or with a SOAP Fault"}
             we_send:
               type: object
-              description: How we send to the partner; not there where we do not
+              description: Outbound settings; absent if the gateway does not send to the partner
               additionalProperties: false
               required: [url, reply, compression]
               properties:
@@ -2567,7 +2574,7 @@ components:
             ta1: {type: string}
             receipt_action: {type: integer}
             acceptance: {type: string}
-            refusing: {type: array, items: {type: string}, description: "Findings in documents that refuse a message, by their codes, beside those that always do"}
+            refusing: {type: array, items: {type: string}, description: Codes of the document findings that are configured to reject a message}
         limits:
           type: object
           additionalProperties: false
@@ -2579,26 +2586,26 @@ components:
             share_percent: {type: integer}
         as2:
           type: object
-          description: Left out where either side has no AS2 name
+          description: Absent unless both sides have an AS2 name
           additionalProperties: false
           required: [url, as2_from, as2_to, signature, encryption, mdn_hosts, old_algorithms, rsa_bits, expired_certificates_accepted, mic, compressed_mic, mdn_digest, rsa_pss]
           properties:
             url: {type: string}
-            as2_from: {type: array, items: {type: string}, description: The partner's names}
-            as2_to: {type: array, items: {type: string}, description: Ours}
+            as2_from: {type: array, items: {type: string}, description: The partner's AS2 names}
+            as2_to: {type: array, items: {type: string}, description: The organisation's AS2 names}
             signature: {enum: [required, optional]}
             encryption: {enum: [required, optional, authenticated]}
-            mdn_hosts: {type: array, items: {type: string}, description: Where asynchronous MDNs may go}
-            old_algorithms: {type: array, items: {type: string}, description: Those that are taken still}
-            rsa_bits: {type: integer, description: Of the shortest RSA key that may sign}
-            expired_certificates_accepted: {type: boolean, description: A signature counts by a certificate of the partner's that has ended}
-            compressed_mic: {enum: [entity, body, compressed], description: Over what the check of a message is that is compressed and not signed}
-            rsa_pss: {type: boolean, description: "RSA keys of ours sign by RSASSA-PSS, MDNs and what we send"}
-            mic: {enum: [signature, requested], description: "The check of a signed message is by the signature's algorithm, or by the one that is asked for"}
-            mdn_digest: {enum: [requested, sha256, sha384, sha512, sha1], description: What MDNs are signed by}
+            mdn_hosts: {type: array, items: {type: string}, description: Hosts allowed as asynchronous MDN destinations}
+            old_algorithms: {type: array, items: {type: string}, description: Accepted legacy algorithms}
+            rsa_bits: {type: integer, description: Minimum size of an RSA signing key}
+            expired_certificates_accepted: {type: boolean, description: Signatures made with an expired partner certificate are accepted}
+            compressed_mic: {enum: [entity, body, compressed], description: "The data over which the MIC of a compressed, unsigned message is computed"}
+            rsa_pss: {type: boolean, description: The gateway's RSA keys sign MDNs and messages with RSASSA-PSS}
+            mic: {enum: [signature, requested], description: Whether the MIC of a signed message uses the signature's algorithm or the requested one}
+            mdn_digest: {enum: [requested, sha256, sha384, sha512, sha1], description: Digest algorithm of MDN signatures}
             we_send:
               type: object
-              description: How we send to the partner; not there where we do not
+              description: Outbound settings; absent if the gateway does not send to the partner
               additionalProperties: false
               required: [url, as2_from, as2_to, signature, encryption, key_encryption, compression, mdn]
               properties:
@@ -2609,14 +2616,14 @@ components:
                 encryption: {type: string}
                 key_encryption: {type: string}
                 compression: {type: boolean}
-                mdn: {type: string, description: as2.send.mdn of the settings}
-                mdn_to: {type: string, description: Where we want it; not there where that is the response}
+                mdn: {type: string, description: The as2.send.mdn setting}
+                mdn_to: {type: string, description: URL for asynchronous MDNs; absent for synchronous ones}
     Trial:
       type: object
       additionalProperties: false
       properties:
         payload: {type: string, pattern: "^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$", description: The payload in base64}
-        message_id: {type: string, description: The Idempotency-Key that it would be sent under}
+        message_id: {type: string, description: The Idempotency-Key to test with}
         certificate: {type: string, description: "PEM, or DER in base64"}
     Tried:
       type: object
@@ -2632,7 +2639,7 @@ components:
           properties:
             subject: {type: string}
             sha256_fingerprint: {type: string}
-            key_sha256: {type: string, description: "Of its SubjectPublicKeyInfo, in base64"}
+            key_sha256: {type: string, description: "Digest of its SubjectPublicKeyInfo, in base64"}
             valid_from: {$ref: "#/components/schemas/Time"}
             valid_until: {$ref: "#/components/schemas/Time"}
             purposes:
@@ -2644,7 +2651,7 @@ components:
                 properties:
                   purpose: {type: string}
                   taken: {type: boolean}
-                  label: {type: string, description: Of the partner's certificate that it is}
+                  label: {type: string, description: Label of the matching partner certificate}
                   reason: {type: string}
                   detail: {type: string}
         delivery:
@@ -2652,23 +2659,23 @@ components:
           additionalProperties: false
           required: [status, outcome]
           properties:
-            status: {type: integer, description: Of plain HTTP}
+            status: {type: integer, description: Status code on plain HTTP}
             verdict: {type: string}
             outcome: {type: string}
             rules: {type: array, items: {type: string}, description: Rows of the outcome table}
-            detail: {type: string, description: Why it would be refused without a key}
-            receipt: {description: What the partner would be told; its ids are made up}
+            detail: {type: string, description: Why it would be rejected before a key is recorded}
+            receipt: {description: "The receipt that the partner would get, with placeholder IDs"}
             as2:
               type: object
-              description: Of a partner who has AS2 names, what he would see there
+              description: The AS2 result, if the partner has AS2 names
               additionalProperties: false
               required: [mdn_signed, sound]
               properties:
                 steps: {type: array, items: {type: string}}
-                disposition: {type: string, description: Of the MDN}
+                disposition: {type: string, description: MDN disposition}
                 mdn_signed: {type: boolean}
-                errors: {type: array, items: {type: string}, description: Of the MDN}
-                sound: {type: boolean, description: "The MDN is positive, and has the check of what was sent"}
+                errors: {type: array, items: {type: string}, description: MDN error fields}
+                sound: {type: boolean, description: The MDN is positive and its MIC matches}
                 failure: {type: string}
     RevisionPage:
       type: object
@@ -2684,7 +2691,7 @@ components:
       properties:
         revision: {type: integer}
         cause: {type: string}
-        applied_by: {type: string, description: The person; not there where it was not written down}
+        applied_by: {type: string, description: The user; absent if not recorded}
         applied_at: {$ref: "#/components/schemas/Time"}
         fields:
           type: array
@@ -2711,18 +2718,18 @@ components:
       properties:
         partner: {type: string}
         delivery_id: {$ref: "#/components/schemas/UUID"}
-        seq: {type: integer, description: "Which interchange of the delivery, from 0"}
+        seq: {type: integer, description: "Index of the interchange in the delivery, from 0"}
         received_at: {$ref: "#/components/schemas/Time"}
-        transport: {type: string, description: "http, or worker for the end of deferred work"}
-        next_try: {type: string, format: date-time, description: Of what is pending still}
+        transport: {type: string, description: "The transport, or worker for the completion of deferred processing"}
+        next_try: {type: string, format: date-time, description: "Next attempt, if processing is pending"}
         transport_id: {type: string, description: The transport key}
         message_id: {type: string, description: The interchange key; absent where no interchange was read}
         payload_sha256: {$ref: "#/components/schemas/SHA256"}
         verdict: {type: string}
         outcome: {type: string}
         rule: {type: string, description: Row of the outcome table}
-        status: {type: integer, description: HTTP status of the answer}
-        bytes: {type: integer, description: Of the whole payload}
+        status: {type: integer, description: HTTP status of the response}
+        bytes: {type: integer, description: Size of the whole payload}
         took_us: {type: integer, description: Microseconds}
         payload_id: {$ref: "#/components/schemas/UUID"}
         acknowledgement_id: {$ref: "#/components/schemas/UUID"}
@@ -2730,18 +2737,18 @@ components:
         remote: {type: string}
         filename: {type: string}
         detail: {type: string}
-        signer: {type: string, description: Label of the partner's certificate that it was signed by}
-        message: {type: string, description: Where to read more. Absent of what failed verification}
+        signer: {type: string, description: Label of the partner certificate that signed it}
+        message: {type: string, description: URL of the message; absent if verification failed}
         states:
           type: object
-          description: Where its content stands now
+          description: Current state of its content
           additionalProperties: false
           required: [validation, processing, acknowledgement]
           properties:
             validation: {enum: [valid, partly, invalid, undecided, unverified]}
             processing: {enum: [processed, partly, pending, held, decided, dead, superseded, none]}
             acknowledgement: {enum: [delivered, pending, failed]}
-        document_numbers: {type: array, items: {type: string}, description: Of up to three documents under its key}
+        document_numbers: {type: array, items: {type: string}, description: Numbers of up to three documents under its key}
         document_numbers_omitted: {type: boolean}
     Reception:
       type: object
@@ -2749,7 +2756,7 @@ components:
       required: [delivery]
       properties:
         delivery: {$ref: "#/components/schemas/Delivery"}
-        acknowledgement: {type: object, description: "As that of a variant; where it is kept, and for who may see payloads"}
+        acknowledgement: {type: object, description: As in a variant; present if it is still stored and the user may view payloads}
     MessageEvents:
       type: object
       additionalProperties: false
@@ -2765,16 +2772,16 @@ components:
               event_id: {$ref: "#/components/schemas/UUID"}
               type: {type: string}
               at: {$ref: "#/components/schemas/Time"}
-        omitted: {type: boolean, description: There are later ones}
+        omitted: {type: boolean, description: Later events were omitted}
     Outline:
       type: object
       additionalProperties: false
       required: [bytes, parsed, segments]
       properties:
-        bytes: {type: integer, description: Of the whole payload}
+        bytes: {type: integer, description: Size of the whole payload}
         parsed: {type: boolean}
         next_offset: {type: integer, description: Absent at the end}
-        findings: {type: array, items: {type: object}, description: "Of the whole payload, in the form that a receipt has"}
+        findings: {type: array, items: {type: object}, description: "Findings for the whole payload, in the format of a receipt"}
         findings_omitted: {type: integer}
         segments:
           type: array
@@ -2784,14 +2791,14 @@ components:
             required: [offset, length, depth, text]
             properties:
               offset: {type: integer}
-              length: {type: integer, description: "In bytes, with the line ends behind it"}
-              number: {type: integer, description: In its message}
-              depth: {type: integer, description: In the tree; the envelope has 0}
-              tag: {type: string, description: Absent of text that is no segment}
+              length: {type: integer, description: "Bytes, including trailing line ends"}
+              number: {type: integer, description: Position in its message}
+              depth: {type: integer, description: Nesting depth; 0 for the envelope}
+              tag: {type: string, description: Absent for text outside a segment}
               name: {type: string}
               text:
                 type: array
-                description: The raw text in pieces, marked where a finding is about one
+                description: The raw text in pieces; those that a finding refers to are marked
                 items: {type: object, required: [text], properties: {text: {type: string}, marked: {type: boolean}}}
               values:
                 type: array
@@ -2830,7 +2837,7 @@ components:
         partner: {type: string}
         message_id: {type: string}
         kind: {enum: [transport, interchange]}
-        epoch: {type: integer, description: How often the number was used anew}
+        epoch: {type: integer, description: How many times the reference has been reused}
         first_at: {$ref: "#/components/schemas/Time"}
         last_at: {$ref: "#/components/schemas/Time"}
         purge_on: {$ref: "#/components/schemas/Date"}
@@ -2842,8 +2849,8 @@ components:
         alerts: {type: array, items: {$ref: "#/components/schemas/Alert"}}
         documents: {type: array, items: {$ref: "#/components/schemas/DocumentItem"}}
         documents_continued: {type: string}
-        sent_acknowledgements: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: "Functional acknowledgements of it that leave by another way than the response"}
-        answers: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: "Of an interchange that answers: the acknowledgements of ours that it says something of"}
+        sent_acknowledgements: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: Its functional acknowledgements that are delivered separately from the response}
+        answers: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: "If the interchange is a response, the outgoing acknowledgements that it refers to"}
     Variant:
       type: object
       additionalProperties: false
@@ -2854,10 +2861,10 @@ components:
         state: {enum: [received, accepted, partly, rejected, dead, quarantined, refused, superseded, imported]}
         current: {type: boolean}
         epoch: {type: integer}
-        answer: {type: string, description: Outcome that the partner was told}
+        answer: {type: string, description: The outcome reported to the partner}
         delivery_id: {$ref: "#/components/schemas/UUID"}
         bytes: {type: integer}
-        raw: {type: string, description: Where the payload is read}
+        raw: {type: string, description: URL of the payload}
         alert_id: {$ref: "#/components/schemas/UUID"}
         messages:
           type: array
@@ -2873,22 +2880,22 @@ components:
         pending:
           type: object
           additionalProperties: false
-          description: What pending messages wait for
+          description: The deferred job of pending messages
           required: [since, next_try, running, failures, passing]
           properties:
             since: {type: string, format: date-time}
             next_try: {type: string, format: date-time}
-            running: {type: boolean, description: A worker has it; next_try is the end of its lease}
+            running: {type: boolean, description: A worker is processing it; next_try is the lease expiry}
             failures: {type: integer}
-            passing: {type: integer, description: 'Runs in a row that failed on what should pass: no attempts.'}
-            failure: {type: string, description: The last one}
+            passing: {type: integer, description: "Consecutive transient failures, which do not count as attempts"}
+            failure: {type: string, description: The latest error}
         acknowledgement:
           type: object
           additionalProperties: false
           properties:
             status: {type: integer}
             content_type: {type: string}
-            receipt: {type: string, description: The bytes as they were sent}
+            receipt: {type: string, description: The receipt as sent}
             answer: {type: [object, array], description: An interchange's part of the receipt}
             functional: {type: string}
     AcknowledgementPage:
@@ -2907,24 +2914,24 @@ components:
       properties:
         partner: {type: string}
         event_id: {$ref: "#/components/schemas/UUID"}
-        reference: {type: string, description: Control reference of our interchange}
-        type: {type: string, description: 'CONTRL, TA1, 997 or 999; of an application advice APERAK or 824'}
-        by: {type: string, description: 'acknowledge_by of the partner, or advise_by'}
-        message_id: {type: string, description: Key of the interchange that it is about}
+        reference: {type: string, description: Control reference of the outgoing interchange}
+        type: {type: string, description: "CONTRL, TA1, 997 or 999; APERAK or 824 for an application advice"}
+        by: {type: string, description: The partner's acknowledge_by or advise_by setting}
+        message_id: {type: string, description: Key of the acknowledged interchange}
         created_at: {type: string, format: date-time}
         state: {enum: [pending, started, done, given_up, unknown]}
-        attempts: {type: integer, description: That failed}
+        attempts: {type: integer, description: Failed attempts}
         failure: {type: string}
         sent_at: {type: string, format: date-time}
-        answered_by: {type: string, description: Kind of the partner's answer}
-        acceptance: {type: string, description: What it says}
+        answered_by: {type: string, description: Type of the partner's response}
+        acceptance: {type: string, description: Result of the partner's response}
         answer_message_id: {type: string}
         answered_at: {type: string, format: date-time}
         group_reference: {type: string, description: GS06 of its first group}
-        message_reference: {type: string, description: '0062 or ST02 of what stands first in it'}
+        message_reference: {type: string, description: 0062 or ST02 of its first message}
         answers:
           type: array
-          description: What the partner said of it, the latest first, 20 at most; the fields before are of the first
+          description: Up to 20 responses from the partner, newest first; the preceding fields describe the newest
           items:
             type: object
             additionalProperties: false
@@ -2932,21 +2939,21 @@ components:
             properties:
               kind: {enum: [CONTRL, APERAK, TA1, "997", "999", "824"]}
               acceptance: {enum: [unknown, received, accepted, accepted with errors, partly accepted, rejected]}
-              message_id: {type: string, description: Key of the interchange that held it}
-              part: {type: string, description: "Of ours that it is about: GS06 of a group, GS06/ST02 of a set; absent where it is the whole"}
+              message_id: {type: string, description: Key of the interchange that contained the response}
+              part: {type: string, description: "The part that it refers to: GS06 for a group, GS06/ST02 for a set; absent for the whole interchange"}
               at: {type: string, format: date-time}
               told:
                 type: object
                 additionalProperties: false
                 required: [level]
                 properties:
-                  number: {type: string, description: "The answer's own number: BGM 1004, BGN02"}
+                  number: {type: string, description: "Document number of the response: BGM 1004 or BGN02"}
                   level: {enum: [interchange, group, message, document]}
                   action: {type: string, description: The code as sent}
                   text: {type: string}
                   objections: {type: array, items: {$ref: "#/components/schemas/Objection"}}
                   objections_omitted: {type: integer}
-                  doubts: {type: array, items: {type: string}, description: Codes of what is wrong with the answer itself}
+                  doubts: {type: array, items: {type: string}, description: Finding codes for the response itself}
     EventPage:
       type: object
       additionalProperties: false
@@ -2954,14 +2961,14 @@ components:
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/CloudEvent"}}
         next: {type: string}
-        more: {type: boolean, description: There may be more at once}
+        more: {type: boolean, description: More events may be available now}
     CloudEvent:
       type: object
       description: CloudEvents 1.0 in its JSON format
       required: [specversion, id, source, type, subject, time, partnerid, datacontenttype, data]
       properties:
         specversion: {enum: ["1.0"]}
-        id: {type: string, format: uuid, description: The same each time the event is told; the key to do a thing once}
+        id: {type: string, format: uuid, description: The same on every delivery of the event; use it as an idempotency key}
         source: {type: string}
         type: {type: string}
         subject: {type: string}
@@ -2985,10 +2992,10 @@ components:
               subscription: {type: string}
               event_id: {$ref: "#/components/schemas/UUID"}
               at: {type: string, format: date-time}
-              status: {type: integer, description: What the target answered; 0 is nothing}
+              status: {type: integer, description: Status returned by the target; 0 if there was no response}
               took_ms: {type: integer}
               failure: {type: string}
-              answer: {type: string, description: The beginning of it}
+              answer: {type: string, description: The start of the response}
     SubscriptionPage:
       type: object
       additionalProperties: false
@@ -3011,9 +3018,9 @@ components:
           required: [url, secrets]
           properties:
             url: {type: string}
-            secrets: {type: array, items: {type: string}, description: Their names}
+            secrets: {type: array, items: {type: string}, description: Secret names}
             timeout: {type: string}
-            ca: {type: string, description: "PEM: who issued its certificate, in place of the system's"}
+            ca: {type: string, description: PEM CA certificates that replace the system's}
         kafka:
           type: object
           additionalProperties: false
@@ -3025,9 +3032,9 @@ components:
             mechanism: {type: string}
             user: {type: string}
             secret: {type: string}
-            ca: {type: string, description: "PEM: who issued the brokers' certificates, in place of the system's"}
-            certificate: {type: string, description: "PEM: ours, that the brokers ask for"}
-            key: {type: string, description: Name of the secret that is its private key}
+            ca: {type: string, description: PEM CA certificates that replace the system's}
+            certificate: {type: string, description: PEM client certificate}
+            key: {type: string, description: Name of the secret that holds its private key}
         mail:
           type: object
           additionalProperties: false
@@ -3040,7 +3047,7 @@ components:
             from: {type: string}
             to: {type: array, items: {type: string}}
             every: {type: string}
-            ca: {type: string, description: "PEM: who issued the server's certificate, in place of the system's"}
+            ca: {type: string, description: PEM CA certificates that replace the system's}
     Subscription:
       type: object
       additionalProperties: false
@@ -3059,7 +3066,7 @@ components:
         paused_at: {type: string, format: date-time}
         paused_by: {type: string}
         reason: {type: string}
-        failure: {type: string, description: Why a process cannot open its target}
+        failure: {type: string, description: Why its target cannot be opened}
         created_at: {type: string, format: date-time}
         changed_at: {type: string, format: date-time}
         streams:
@@ -3073,7 +3080,7 @@ components:
               subscription: {type: string}
               sent: {type: integer}
               sent_at: {type: string, format: date-time}
-              attempts: {type: integer, description: That failed in a row}
+              attempts: {type: integer, description: Consecutive failures}
               failure: {type: string}
               failing_since: {type: string, format: date-time}
               next_try: {type: string, format: date-time}
@@ -3113,38 +3120,38 @@ components:
       required: [partner, rests_on, deliveries, days, transport_repeats, interchange_repeats, references_used_again, series, silence, advice, warnings]
       properties:
         partner: {type: string}
-        rests_on: {type: string, description: On what advice rests}
-        deliveries: {type: integer, description: Without those that failed verification}
-        days: {type: integer, description: On which something came}
+        rests_on: {type: string, description: The data on which recommendations are based}
+        deliveries: {type: integer, description: Excluding those that failed verification}
+        days: {type: integer, description: Days with a delivery}
         first_at: {type: string, format: date-time}
         last_at: {type: string, format: date-time}
         transport_repeats: {$ref: "#/components/schemas/HabitRepeats"}
         interchange_repeats: {$ref: "#/components/schemas/HabitRepeats"}
         references_used_again:
           type: object
-          description: Control references that came again with another content
+          description: Control references reused with different content
           additionalProperties: false
           required: [within_a_week, later, shortest_seconds]
           properties:
-            within_a_week: {type: integer, description: That is no cycle}
+            within_a_week: {type: integer, description: Reused too soon to be a counter that wraps}
             later: {type: integer}
-            shortest_seconds: {type: integer, description: "Of those that came later, since the delivery before"}
+            shortest_seconds: {type: integer, description: Shortest interval among the later reuses}
             shortest_at: {type: string, format: date-time}
         series:
           type: array
-          description: "Series of control references: those that are counted first, up to 50"
+          description: Up to 50 series of control references, sequential ones first
           items:
             type: object
             additionalProperties: false
             required: [series, test, counts, numbers, settle_seconds, last_at]
             properties:
-              series: {type: string, description: "The interchange key with # where the number stands"}
+              series: {type: string, description: "The interchange key with # in place of the number"}
               test: {type: boolean}
-              counts: {type: boolean, description: The partner is seen to count}
+              counts: {type: boolean, description: The references are sequential}
               last: {type: string, description: The highest reference}
               step: {type: integer}
-              numbers: {type: integer, description: That came}
-              settle_seconds: {type: integer, description: How long a number may be late}
+              numbers: {type: integer, description: References received}
+              settle_seconds: {type: integer, description: How long a number may be missing before a gap opens}
               last_at: {type: string, format: date-time}
               wraps:
                 type: array
@@ -3154,18 +3161,18 @@ components:
                   required: [at, numbers, days]
                   properties:
                     at: {type: string, format: date-time}
-                    numbers: {type: integer, description: The highest before they began anew}
-                    days: {type: number, description: From one use of a number to the next}
+                    numbers: {type: integer, description: The highest number before the restart}
+                    days: {type: number, description: Interval between two uses of a number}
         silence:
           type: object
           additionalProperties: false
           required: [setting, hours_known]
           properties:
             setting: {type: string, description: "auto, off, hours like 72h, or paused"}
-            hours_known: {type: integer, description: Hours in which something came that the rhythm is learned from}
+            hours_known: {type: integer, description: "Hours with a delivery, from which the schedule is learned"}
             heard_at: {type: string, format: date-time}
-            expected_at: {type: string, format: date-time, description: When the next delivery is usual}
-            expected_by: {type: string, format: date-time, description: When the partner is silent}
+            expected_at: {type: string, format: date-time, description: When the next delivery is usually due}
+            expected_by: {type: string, format: date-time, description: When the partner counts as silent}
             silent_since: {type: string, format: date-time}
         advice:
           type: array
@@ -3189,12 +3196,12 @@ components:
               text: {type: string}
     HabitRepeats:
       type: object
-      description: Copies of what was received before
+      description: Duplicate deliveries
       additionalProperties: false
       required: [count, longest_seconds]
       properties:
         count: {type: integer}
-        longest_seconds: {type: integer, description: Between the first delivery and a copy}
+        longest_seconds: {type: integer, description: Longest delay between a first delivery and its duplicate}
         longest_at: {type: string, format: date-time}
     GapPage:
       type: object
@@ -3210,13 +3217,13 @@ components:
       properties:
         partner: {type: string}
         gap_id: {$ref: "#/components/schemas/UUID"}
-        series: {type: string, description: "The interchange key with # where the number stands"}
+        series: {type: string, description: "The interchange key with # in place of the number"}
         test: {type: boolean}
-        references: {type: array, items: {type: string}, description: All that were missing}
-        missing: {type: array, items: {type: string}, description: Those that still are}
-        before: {type: string, description: The reference before them}
-        after: {type: string, description: The one behind them}
-        since: {type: string, format: date-time, description: When the one behind them came}
+        references: {type: array, items: {type: string}, description: All references that were originally missing}
+        missing: {type: array, items: {type: string}, description: References still missing}
+        before: {type: string, description: The reference before the gap}
+        after: {type: string, description: The reference after the gap}
+        since: {type: string, format: date-time, description: Arrival of the reference after the gap}
         opened_at: {type: string, format: date-time}
         closed_at: {type: string, format: date-time}
         cause: {enum: [arrived, dismissed]}
@@ -3227,7 +3234,7 @@ components:
       additionalProperties: false
       required: [reason]
       properties:
-        reason: {type: string, minLength: 1, description: What became of the numbers}
+        reason: {type: string, minLength: 1, description: What happened to the missing references}
     EffectPage:
       type: object
       additionalProperties: false
@@ -3244,8 +3251,8 @@ components:
         event_id: {$ref: "#/components/schemas/UUID"}
         target: {type: string}
         state: {enum: [pending, started, done, given_up, unknown]}
-        attempts: {type: integer, description: That failed}
-        failure: {type: string, description: The last one}
+        attempts: {type: integer, description: Failed attempts}
+        failure: {type: string, description: The latest error}
         created_at: {type: string, format: date-time}
         started_at: {type: string, format: date-time}
         ended_at: {type: string, format: date-time}
@@ -3262,17 +3269,17 @@ components:
           properties:
             undecided: {type: integer}
             critical: {type: integer}
-            assigned: {type: integer, description: "To who asks"}
-            to_approve: {type: integer, description: "Proposed by others, if who asks may approve"}
-        dead_letters: {type: integer, description: "Keys with a dead message"}
+            assigned: {type: integer, description: Assigned to the caller}
+            to_approve: {type: integer, description: "Proposed by other users, if the caller may approve"}
+        dead_letters: {type: integer, description: Keys with a dead letter}
         undelivered_acknowledgements: {type: integer}
         stuck_effects: {type: integer}
         events_set_aside: {type: integer}
-        failing_streams: {type: integer, description: "Streams whose next event was not taken, and targets that cannot be opened"}
-        gaps: {type: integer, description: "Open ones, without those of test interchanges"}
+        failing_streams: {type: integer, description: "Streams whose next event failed, and targets that cannot be opened"}
+        gaps: {type: integer, description: "Open gaps, excluding test interchanges"}
         certificates:
           type: array
-          description: Those that end within 30 days and that none follows
+          description: Certificates that expire within 30 days without a successor
           items:
             type: object
             additionalProperties: false
@@ -3285,7 +3292,7 @@ components:
               ended: {type: boolean}
         silent_partners:
           type: array
-          description: Those that were expected and have sent nothing
+          description: Partners whose expected delivery is overdue
           items:
             type: object
             additionalProperties: false
@@ -3294,22 +3301,22 @@ components:
               partner: {type: string}
               expected_by: {type: string, format: date-time}
         partners: {type: integer}
-        received: {type: boolean, description: "Anything was received of them"}
+        received: {type: boolean, description: Whether any delivery has been received}
         hours:
           type: array
-          description: This hour and the 23 before it, the oldest first
+          description: The current hour and the 23 before it, oldest first
           items:
             type: object
             additionalProperties: false
             required: [from, outcomes, duplicates]
             properties:
               from: {type: string, format: date-time}
-              outcomes: {type: object, additionalProperties: {type: integer}, description: Interchanges by outcome; refused is what failed verification}
-              duplicates: {type: integer, description: "Among them"}
-        hours_complete: {type: boolean, description: "False while earlier hours are not counted yet; ask again"}
+              outcomes: {type: object, additionalProperties: {type: integer}, description: Interchanges by outcome; refused means failed verification}
+              duplicates: {type: integer, description: How many of them were duplicates}
+        hours_complete: {type: boolean, description: False while earlier hours are still being counted}
         checks:
           type: array
-          description: Those of /readyz
+          description: The checks of /readyz
           items:
             type: object
             additionalProperties: false
@@ -3317,9 +3324,9 @@ components:
             properties:
               name: {type: string}
               failure: {type: string}
-              vital: {type: boolean, description: "The process is not ready while it fails"}
+              vital: {type: boolean, description: A failure makes the process not ready}
         purge: {enum: [none, running, done, refused, failed, stopped, paused]}
-        purged_at: {type: string, format: date-time, description: "When the last run ended that did all"}
+        purged_at: {type: string, format: date-time, description: End of the latest complete purge run}
         version: {type: string}
     ProcessSettings:
       type: object
@@ -3331,14 +3338,14 @@ components:
         console_url: {type: string}
         settings:
           type: array
-          description: By key
+          description: Ordered by key
           items:
             type: object
             additionalProperties: false
             required: [key, value, origin]
             properties:
               key: {type: string}
-              value: {type: string, description: "Of a secret only that there is one"}
+              value: {type: string, description: "For a secret, only whether it is set"}
               origin: {type: string, description: "flag, $NAME, the file, or default"}
               secret: {type: boolean}
     Outgoing:
@@ -3346,48 +3353,50 @@ components:
       additionalProperties: false
       required: [held, waiting]
       properties:
-        held: {type: boolean, description: Nothing leaves until it is confirmed}
+        held: {type: boolean, description: Outbound delivery is on hold}
         held_since: {type: string, format: date-time}
-        held_by: {type: string, description: Left out where the gateway did it}
+        held_by: {type: string, description: Absent if the gateway placed the hold}
         reason: {type: string}
-        confirmed_at: {type: string, format: date-time, description: The last time}
+        confirmed_at: {type: string, format: date-time, description: The most recent confirmation}
         confirmed_by: {type: string}
         waiting:
           type: array
-          description: What would leave
+          description: The backlog
           items:
             type: object
             additionalProperties: false
             required: [count, oldest_seconds]
             properties:
-              target: {type: string, description: "Of effects, like folder"}
-              subscription: {type: string, description: Of events}
+              target: {type: string, description: "For delivery tasks, such as folder"}
+              subscription: {type: string, description: For events}
               count: {type: integer}
-              more: {type: boolean, description: There are more than were counted}
+              more: {type: boolean, description: The count was cut off at a limit}
               oldest_seconds: {type: number}
-              paused: {type: boolean, description: The subscription is; it stays so}
+              paused: {type: boolean, description: "The subscription is paused, and resuming outbound delivery does not change that"}
     Recovery:
       type: object
       additionalProperties: false
       required: [node_id, returns, other_nodes, looked, missing, partners]
       properties:
-        node_id: {type: string, format: uuid, description: Which gateway answers}
+        node_id: {type: string, format: uuid, description: ID of the responding gateway}
         returns:
           type: array
-          description: When the database went back within the last 90 days; the latest first
+          description: Restores detected in the last 90 days, newest first
           items:
             type: object
             additionalProperties: false
             required: [return_id, node_id, found_at]
             properties:
               return_id: {type: string, format: uuid}
-              node_id: {type: string, format: uuid, description: Who found it}
+              node_id: {type: string, format: uuid, description: The gateway that detected it}
               found_at: {type: string, format: date-time}
-              back_to: {type: string, format: date-time, description: The last mark that stood then; left out where none did}
-              seen_at: {type: string, format: date-time, description: The last mark outside; left out where there was none}
+              back_to: {type: string, format: date-time, description: "Latest checkpoint found in the database, if any"}
+              seen_at: {type: string, format: date-time, description: "Latest checkpoint in the data directory, if any"}
         other_nodes:
           type: array
-          description: Gateways that marked this database within 90 days; those of other data folders have a log of their own
+          description: >-
+            Gateways that used this database in the last 90 days; those with other data directories have their own
+            receipt logs
           items:
             type: object
             additionalProperties: false
@@ -3395,13 +3404,13 @@ components:
             properties:
               node_id: {type: string, format: uuid}
               marked_at: {type: string, format: date-time}
-        since: {type: string, format: date-time, description: From when on it was looked; left out where it was not}
+        since: {type: string, format: date-time, description: Start of the checked interval; absent if nothing was checked}
         until: {type: string, format: date-time}
-        log_begins: {type: string, format: date-time, description: What was acknowledged before is not noted}
-        log_off: {type: boolean, description: Nothing is noted}
+        log_begins: {type: string, format: date-time, description: Start of the receipt log; earlier acknowledgements are unknown}
+        log_off: {type: boolean, description: The receipt log is disabled}
         holes:
           type: array
-          description: Times in which answers were not noted or not whole; more may be missing of them than is told
+          description: Intervals in which the log is incomplete, so more messages may be missing than are listed
           items:
             type: object
             additionalProperties: false
@@ -3410,9 +3419,9 @@ components:
               from: {type: string, format: date-time}
               until: {type: string, format: date-time}
               answers: {type: integer}
-        looked: {type: integer, description: Acknowledged messages that were looked for}
-        missing: {type: integer, description: Those of them that do not stand}
-        expired: {type: integer, description: Those that are taken for purged since their dedup_window has passed; not counted as missing}
+        looked: {type: integer, description: Acknowledged messages checked}
+        missing: {type: integer, description: How many of them are missing}
+        expired: {type: integer, description: How many are assumed purged after their dedup_window; not counted as missing}
         partners:
           type: array
           items:
@@ -3424,8 +3433,8 @@ components:
               missing: {type: integer}
               first_at: {type: string, format: date-time}
               last_at: {type: string, format: date-time}
-              more: {type: integer, description: Messages that are not listed}
-              text: {type: string, description: What the partner may be told}
+              more: {type: integer, description: Number of messages not listed}
+              text: {type: string, description: A resend request to send to the partner}
               messages:
                 type: array
                 items:
@@ -3438,11 +3447,11 @@ components:
                     message_id: {type: string}
                     payload_sha256: {type: string}
                     outcome: {type: string}
-                    more: {type: integer, description: Interchanges of it that are missing and not listed}
-                    replaced: {type: boolean, description: Other content stands under an id of it}
+                    more: {type: integer, description: Number of its missing interchanges not listed}
+                    replaced: {type: boolean, description: One of its IDs now has different content}
                     interchanges:
                       type: array
-                      description: The ids that are missing
+                      description: The missing IDs
                       items:
                         type: object
                         additionalProperties: false
@@ -3456,17 +3465,17 @@ components:
       additionalProperties: false
       required: [refuses]
       properties:
-        run_id: {type: string, format: uuid, description: Of the run that is at work}
-        node: {type: string, description: Which process has it}
-        lease_until: {type: string, format: date-time, description: When another one may go on if nothing is heard of it}
+        run_id: {type: string, format: uuid, description: The run in progress}
+        node: {type: string, description: The process that is running it}
+        lease_until: {type: string, format: date-time, description: When another process may take over unless the lease is renewed}
         paused_at: {type: string, format: date-time}
         paused_by: {type: string}
-        paused_for: {type: string, description: Why}
-        clock_jumped_from: {type: string, format: date-time, description: The database's clock did and nobody has confirmed it}
+        paused_for: {type: string, description: Reason for the pause}
+        clock_jumped_from: {type: string, format: date-time, description: Set while a database clock jump is unconfirmed}
         clock_jumped_to: {type: string, format: date-time}
-        oldest_due: {type: string, format: date-time, description: The day that has passed of the key that is due longest}
-        refuses: {type: boolean, description: Nothing is purged until a person has done something; last_run or clock_jumped_from say what}
-        last_success_at: {type: string, format: date-time, description: When the last run ended that did all that was due}
+        oldest_due: {type: string, format: date-time, description: Purge date of the oldest due key}
+        refuses: {type: boolean, description: The purge is blocked until an operator acts; see last_run or clock_jumped_from}
+        last_success_at: {type: string, format: date-time, description: End of the latest complete run}
         last_run: {$ref: "#/components/schemas/PurgeRun"}
     PurgeRun:
       type: object
@@ -3480,26 +3489,26 @@ components:
           type: string
           enum: [running, done, refused, failed, stopped]
           description: >-
-            refused: nothing was purged, reason says why. stopped: by a pause, the end of the process or
-            of its hours, or without a word; the next run goes on.
-        node: {type: string, description: Which process}
-        started_by: {type: string, description: The person; left out where the gateway did it}
-        resumes: {type: string, format: uuid, description: A run that ended without a word and that this one went on with}
+            refused: nothing was purged; see reason. stopped: interrupted by a pause, a shutdown, the end of the
+            purge hours or a crash; the next run continues it.
+        node: {type: string, description: The process that ran it}
+        started_by: {type: string, description: The user; absent for a scheduled run}
+        resumes: {type: string, format: uuid, description: The interrupted run that this one continues}
         reason: {type: string}
         steps:
           type: array
-          description: What went, and what stayed; of this moment where the run is at work
+          description: Rows deleted and kept, so far if the run is in progress
           items: {$ref: "#/components/schemas/PurgeStep"}
     PurgeStep:
       type: object
       additionalProperties: false
       required: [kind, rows, bytes]
       properties:
-        partner: {type: string, description: Left out where it is of all together}
-        kind: {type: string, description: "Like keys, payloads or deliveries"}
-        reason: {type: string, description: Why these rows stayed whose day has passed; left out where they went}
+        partner: {type: string, description: Absent for a total over all partners}
+        kind: {type: string, description: "For example keys, payloads or deliveries"}
+        reason: {type: string, description: Why these expired rows were kept; absent if they were deleted}
         rows: {type: integer}
-        bytes: {type: integer, description: Of columns as they are stored}
+        bytes: {type: integer, description: Stored size of the columns}
     LegalHolds:
       type: object
       additionalProperties: false
@@ -3525,14 +3534,14 @@ components:
       properties:
         partner: {type: string, minLength: 1, maxLength: 200}
         message_id: {type: string, minLength: 1, maxLength: 200}
-        reason: {type: string, minLength: 1, maxLength: 500, description: It is shown and stands in the audit log}
+        reason: {type: string, minLength: 1, maxLength: 500, description: Shown to operators and stored in the audit log}
     Windows:
       type: object
-      description: Days, like 90d
+      description: Retention periods in days, like 90d
       additionalProperties: false
       required: [dedup_window, retry_window, reuse_after, payloads, acknowledgements, quarantine, deliveries, documents, legal_hold]
       properties:
-        grace: {type: string, description: How long a window that is made shorter goes on as it was}
+        grace: {type: string, description: How long a reduced period keeps its old value}
         dedup_window: {type: string}
         retry_window: {type: string}
         reuse_after: {type: string}
@@ -3555,12 +3564,12 @@ components:
       required: [partner, set, in_force, origin]
       properties:
         partner: {type: string}
-        class: {type: string, description: The class of its organisation that it names; left out where that is none}
+        class: {type: string, description: "Its retention class, if any"}
         set: {$ref: "#/components/schemas/Windows"}
         in_force: {$ref: "#/components/schemas/Windows"}
-        from: {type: string, format: date-time, description: When all that is set is in force; left out where it is}
+        from: {type: string, format: date-time, description: When the configured periods take full effect; absent if they already have}
         origin: {type: object, additionalProperties: {type: string, pattern: "^(default|organisation|partner|class [a-z0-9][a-z0-9._-]*)$"}}
-        grace: {type: string, description: How long a window that is made shorter now goes on as it was}
+        grace: {type: string, description: How long a period reduced now would keep its old value}
     RetentionPreview:
       type: object
       additionalProperties: false
@@ -3585,7 +3594,7 @@ components:
             required: [partner, fields, set, now, then]
             properties:
               partner: {type: string}
-              class: {type: string, description: The class that it would name; left out where that is none}
+              class: {type: string, description: "The resulting retention class, if any"}
               fields:
                 type: array
                 items:
@@ -3604,32 +3613,32 @@ components:
       additionalProperties: false
       required: [at, steps]
       properties:
-        at: {type: string, format: date-time, description: The moment that it is true of}
+        at: {type: string, format: date-time, description: Time of the snapshot}
         steps: {type: array, items: {$ref: "#/components/schemas/PurgeStep"}}
     PurgePause:
       type: object
       additionalProperties: false
       required: [reason]
       properties:
-        reason: {type: string, minLength: 1, maxLength: 500, description: It is shown and stands in the audit log}
+        reason: {type: string, minLength: 1, maxLength: 500, description: Shown to operators and stored in the audit log}
     ClockConfirmation:
       type: object
       additionalProperties: false
       required: [note]
       properties:
-        note: {type: string, minLength: 1, maxLength: 500, description: How it is known; it stands in the audit log}
+        note: {type: string, minLength: 1, maxLength: 500, description: How the clock was verified; stored in the audit log}
     OutgoingHold:
       type: object
       additionalProperties: false
       required: [reason]
       properties:
-        reason: {type: string, minLength: 1, description: It is shown}
+        reason: {type: string, minLength: 1, description: Shown to operators}
     OutgoingConfirmation:
       type: object
       additionalProperties: false
       required: [note]
       properties:
-        note: {type: string, minLength: 1, description: How it is known that it may leave}
+        note: {type: string, minLength: 1, description: Why outbound delivery may resume}
     EffectResolution:
       type: object
       additionalProperties: false
@@ -3637,9 +3646,9 @@ components:
       properties:
         partner: {type: string}
         event_id: {$ref: "#/components/schemas/UUID"}
-        target: {type: string, description: "May be left out to repeat an acknowledgement or MDN, however it stands: each leaves by one"}
+        target: {type: string, description: "Optional when repeating an acknowledgement or MDN, in any state, since each has one target"}
         as: {enum: [done, repeat]}
-        note: {type: string, minLength: 1, description: How it was found out}
+        note: {type: string, minLength: 1, description: How the result was verified}
     AuditPage:
       type: object
       additionalProperties: false
@@ -3654,11 +3663,11 @@ components:
       properties:
         entry_id: {$ref: "#/components/schemas/UUID"}
         at: {$ref: "#/components/schemas/Time"}
-        person: {type: string, description: Who acted; of what nobody asked for the part of the gateway that did it}
-        role: {type: string, description: That the person acted in}
+        person: {type: string, description: "The user, or the gateway component for an automatic action"}
+        role: {type: string, description: The role in which the user acted}
         action: {type: string}
         subject: {type: string}
-        partner: {type: string, description: Whose data it touched}
+        partner: {type: string, description: The affected partner}
         detail: {type: object}
     Alert:
       type: object
@@ -3672,22 +3681,22 @@ components:
         state: {enum: [open, in_review, awaiting_approval, resolved, auto_resolved]}
         class: {enum: [formatting, envelope, business, different_document, unparseable, original_purged]}
         severity: {enum: [info, low, medium, high, critical]}
-        headline: {type: string, description: "What changed, in words"}
+        headline: {type: string, description: Summary of the changes}
         original_sha256: {$ref: "#/components/schemas/SHA256"}
-        digests: {type: array, items: {$ref: "#/components/schemas/SHA256"}, description: "Those that drifted; of very many the first 50 and the last 50"}
-        digests_seen: {type: integer, description: How many drifted}
+        digests: {type: array, items: {$ref: "#/components/schemas/SHA256"}, description: Digests of the differing payloads; at most the first 50 and the last 50}
+        digests_seen: {type: integer, description: Number of differing payloads}
         documents: {type: array, items: {type: string}}
-        proposal: {type: string, description: A setting that the evidence speaks for}
+        proposal: {type: string, description: A recommended setting}
         reason: {type: string, description: Why it was closed}
-        assignee: {type: string, description: The person who looks at it}
+        assignee: {type: string, description: The assigned user}
         proposed: {$ref: "#/components/schemas/Proposal"}
         decided: {$ref: "#/components/schemas/Decided"}
         receptions: {type: integer}
         opened_at: {$ref: "#/components/schemas/Time"}
         updated_at: {$ref: "#/components/schemas/Time"}
         test: {type: boolean}
-        alert: {type: string, description: Where to read more}
-        message: {type: string, description: Where the message is}
+        alert: {type: string, description: URL of the alert}
+        message: {type: string, description: URL of the message}
     AlertPage:
       type: object
       additionalProperties: false
@@ -3707,45 +3716,45 @@ components:
         state: {enum: [open, in_review, awaiting_approval, resolved, auto_resolved]}
         class: {enum: [formatting, envelope, business, different_document, unparseable, original_purged]}
         severity: {enum: [info, low, medium, high, critical]}
-        headline: {type: string, description: "What changed, in words"}
+        headline: {type: string, description: Summary of the changes}
         original_sha256: {$ref: "#/components/schemas/SHA256"}
-        digests: {type: array, items: {$ref: "#/components/schemas/SHA256"}, description: "Those that drifted; of very many the first 50 and the last 50"}
-        digests_seen: {type: integer, description: How many drifted}
+        digests: {type: array, items: {$ref: "#/components/schemas/SHA256"}, description: Digests of the differing payloads; at most the first 50 and the last 50}
+        digests_seen: {type: integer, description: Number of differing payloads}
         documents: {type: array, items: {type: string}}
-        proposal: {type: string, description: A setting that the evidence speaks for}
+        proposal: {type: string, description: A recommended setting}
         reason: {type: string, description: Why it was closed}
-        assignee: {type: string, description: The person who looks at it}
+        assignee: {type: string, description: The assigned user}
         proposed: {$ref: "#/components/schemas/Proposal"}
         decided: {$ref: "#/components/schemas/Decided"}
         opened_at: {$ref: "#/components/schemas/Time"}
         updated_at: {$ref: "#/components/schemas/Time"}
         test: {type: boolean}
-        alert: {type: string, description: Where to read more}
-        message: {type: string, description: Where the message is}
+        alert: {type: string, description: URL of the alert}
+        message: {type: string, description: URL of the message}
         receptions: {type: integer}
         compared_sha256: {$ref: "#/components/schemas/SHA256"}
         compared_with: {$ref: "#/components/schemas/Reference"}
         comparison: {$ref: "#/components/schemas/Comparison"}
-        comparison_note: {type: string, description: Why there is less than a comparison}
-        comparison_incomplete: {type: boolean, description: A decision is about more than was compared; the note names it}
-        values_withheld: {type: boolean, description: "The reader may not see payloads: the comparison says what changed and where, without values"}
-        copies: {type: array, items: {$ref: "#/components/schemas/Delivery"}, description: "Every delivery under the key, the latest first"}
+        comparison_note: {type: string, description: Why the comparison is missing or partial}
+        comparison_incomplete: {type: boolean, description: A decision covers more than was compared; see the note}
+        values_withheld: {type: boolean, description: "The caller may not view payloads, so the comparison has locations but no values"}
+        copies: {type: array, items: {$ref: "#/components/schemas/Delivery"}, description: "Every delivery under the key, newest first"}
         copies_omitted: {type: boolean}
-        assignees: {type: array, items: {type: string}, description: "The people who could decide it; for operators and above, while it is undecided"}
+        assignees: {type: array, items: {type: string}, description: Users who could decide it; shown to operators and higher roles while it is undecided}
         interchanges:
           type: object
-          description: Where a payload under a transport id holds several
+          description: Present if a payload under a transport ID has several interchanges
           additionalProperties: false
           required: [differing, same, compared]
           properties:
             differing: {type: integer}
             same: {type: integer}
-            compared: {type: integer, description: "Which of those that differ, from 1; 0 if none does"}
+            compared: {type: integer, description: "Which differing interchange is compared, from 1; 0 if none differs"}
             original: {$ref: "#/components/schemas/ByteRange"}
             later: {$ref: "#/components/schemas/ByteRange"}
     ByteRange:
       type: object
-      description: Where an interchange stands in its payload
+      description: Position of an interchange in its payload
       additionalProperties: false
       required: [offset, length]
       properties:
@@ -3757,7 +3766,7 @@ components:
       required: [decision, by, at, reason]
       properties:
         decision: {type: string}
-        by: {type: string, description: The person}
+        by: {type: string, description: The user}
         at: {$ref: "#/components/schemas/Time"}
         reason: {type: string}
         note: {type: string}
@@ -3767,8 +3776,8 @@ components:
       required: [decision, by, at, reason]
       properties:
         decision: {type: string}
-        by: {type: string, description: The person}
-        approved_by: {type: string, description: "The second person, where one was needed"}
+        by: {type: string, description: The user}
+        approved_by: {type: string, description: "The second user, if approval was required"}
         at: {$ref: "#/components/schemas/Time"}
         reason: {type: string}
         note: {type: string}
@@ -3777,7 +3786,7 @@ components:
       additionalProperties: false
       required: [person]
       properties:
-        person: {type: string, description: "Empty: back to everybody"}
+        person: {type: string, description: Empty to unassign}
     Withdrawal:
       type: object
       additionalProperties: false
@@ -3789,12 +3798,12 @@ components:
       required: [decision, reason]
       properties:
         decision: {enum: [keep_original, replace, process_as_new, complete, reject_and_notify, process, reject]}
-        payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: "Which payload of the alert; needed where several are undecided and one is to be posted"}
-        payloads: {type: integer, minimum: 1, maximum: 2147483647, description: "How many undecided payloads were seen: without payload_sha256 a decision that posts nothing takes them all, if they are as many still"}
+        payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: The payload to decide; required if several are undecided and one is to be posted}
+        payloads: {type: integer, minimum: 1, maximum: 2147483647, description: "The number of undecided payloads that the caller has seen. Without payload_sha256, a decision that posts nothing applies to all of them if the number still matches"}
         reason: {enum: [sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault, other]}
-        note: {type: string, description: "Needed with the reason other"}
-        dry_run: {type: boolean, description: "Tell what would come of it, and change nothing"}
-        basis: {type: string, description: That of the dry run that was seen; on any other the decision is refused}
+        note: {type: string, description: Required if reason is other}
+        dry_run: {type: boolean, description: Return the result without changing anything}
+        basis: {type: string, description: The basis from the dry run; the decision is rejected if the facts have changed}
     Ruling:
       type: object
       additionalProperties: false
@@ -3806,12 +3815,12 @@ components:
         superseded: {type: integer, description: Documents}
         cancelled: {type: integer, description: Documents}
         absorbed: {type: integer, description: Messages}
-        notices: {type: integer, description: To the partner}
+        notices: {type: integer, description: Notices to the partner}
         documents: {type: array, items: {$ref: "#/components/schemas/UUID"}}
         advices: {type: integer, description: APERAK or 824 to the partner}
-        needs: {type: string, description: "Who has to act next, in words"}
+        needs: {type: string, description: Who must act next}
         dry_run: {type: boolean, description: "Nothing was changed; the counts are those after any approval"}
-        basis: {type: string, description: "Of a decision's dry run: a digest of what it found"}
+        basis: {type: string, description: "For a dry run, a digest of the facts that it found"}
     DeadLetterPage:
       type: object
       additionalProperties: false
@@ -3828,12 +3837,12 @@ components:
               message_id: {type: string}
               payload_sha256: {$ref: "#/components/schemas/SHA256"}
               state: {type: string}
-              told: {type: string, description: What the partner was told}
+              told: {type: string, description: The outcome reported to the partner}
               messages: {type: integer}
               dead: {type: integer}
-              attempts: {type: integer, description: Failed runs of the worst message}
+              attempts: {type: integer, description: Highest number of failed attempts among its messages}
               last_at: {$ref: "#/components/schemas/Time"}
-              message: {type: string, description: Where to read more}
+              message: {type: string, description: URL of the message}
         next: {type: string}
     RefusedPage:
       type: object
@@ -3851,11 +3860,11 @@ components:
               message_id: {type: string}
               payload_sha256: {$ref: "#/components/schemas/SHA256"}
               state: {type: string}
-              told: {type: string, description: What the partner was told}
+              told: {type: string, description: The outcome reported to the partner}
               messages: {type: integer}
               refused: {type: integer}
               last_at: {$ref: "#/components/schemas/Time"}
-              message: {type: string, description: Where to read more}
+              message: {type: string, description: URL of the message}
         next: {type: string}
     Letters:
       type: object
@@ -3872,10 +3881,10 @@ components:
             properties:
               partner: {type: string}
               message_id: {type: string}
-              payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: "Which payload; the current one if left out"}
-        reason: {type: string, description: "Of discarding, as of a decision"}
+              payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: The payload; the default is the current one}
+        reason: {type: string, description: "Reason for discarding, with the same values as for a decision"}
         note: {type: string}
-        dry_run: {type: boolean, description: Tell what would come of it and change nothing}
+        dry_run: {type: boolean, description: Return the result without changing anything}
     Replayed:
       type: object
       additionalProperties: false
@@ -3892,7 +3901,7 @@ components:
               payload_sha256: {$ref: "#/components/schemas/SHA256"}
               verdict: {enum: [retry, re-evaluation]}
               state: {type: string}
-              posted: {type: integer, description: This time}
+              posted: {type: integer, description: Documents posted by this request}
               held: {type: integer}
               refused: {type: integer}
               dead: {type: integer}
@@ -3915,7 +3924,7 @@ components:
       properties:
         class: {type: string}
         severity: {type: string}
-        words: {type: string, description: "One line, the gravest change first"}
+        words: {type: string, description: "One-line summary, with the most severe change first"}
         identical: {type: boolean}
         fault: {type: string}
         partial: {type: string}
@@ -3980,22 +3989,22 @@ components:
     Objection:
       type: object
       additionalProperties: false
-      description: One thing that the other side found wrong in what we sent
+      description: One error that the partner reported in an outgoing message
       required: [list, code, place, reported]
       properties:
-        list: {type: string, description: "The data element whose codes these are: 0085, 9321, I18, 723, …"}
+        list: {type: string, description: "The data element that defines the code: 0085, 9321, I18, 723, …"}
         code: {type: string}
-        meaning: {type: string, description: Of the code}
-        agency: {type: string, description: Whose list it is}
-        text: {type: string, description: In their words}
-        place: {$ref: "#/components/schemas/Location", description: In what we sent}
+        meaning: {type: string, description: Description of the code}
+        agency: {type: string, description: Agency responsible for the code list}
+        text: {type: string, description: The partner's own text}
+        place: {$ref: "#/components/schemas/Location", description: Location in the outgoing message}
         loop: {type: string}
         element: {type: string, description: Number of the data element}
-        value: {type: string, description: A copy of what we sent}
-        new_value: {type: string, description: What they made of it}
+        value: {type: string, description: Copy of the value that was sent}
+        new_value: {type: string, description: The value that the partner used instead}
         context: {type: array, items: {type: string}}
         about: {type: array, items: {$ref: "#/components/schemas/AnsweredReference"}}
-        reported: {$ref: "#/components/schemas/Location", description: In the answer}
+        reported: {$ref: "#/components/schemas/Location", description: Location in the response}
     AnsweredReference:
       type: object
       additionalProperties: false
@@ -4006,7 +4015,7 @@ components:
         line: {type: string}
         version: {type: string}
         date: {type: string, description: CCYYMMDD}
-        document: {type: boolean, description: The qualifier is a kind of document}
+        document: {type: boolean, description: The qualifier denotes a document type}
     Location:
       type: object
       additionalProperties: false
@@ -4036,18 +4045,18 @@ components:
         number: {type: string}
         issue_date: {$ref: "#/components/schemas/Date"}
         state: {enum: [live, held]}
-        live: {type: boolean, description: "It counts: neither replaced, cancelled, held nor test"}
+        live: {type: boolean, description: "Not replaced, cancelled, held or test"}
         test: {type: boolean}
         revision: {type: integer}
         supplier: {$ref: "#/components/schemas/Name"}
         buyer: {$ref: "#/components/schemas/Name"}
         currency: {type: string}
-        amount: {$ref: "#/components/schemas/Number", description: "BT-115, or BT-112 where that is not said"}
+        amount: {$ref: "#/components/schemas/Number", description: "BT-115, or BT-112 if that is absent"}
         line_count: {type: integer}
         package_count: {type: integer}
         message_id: {type: string}
         received_at: {$ref: "#/components/schemas/Time"}
-        document: {type: string, description: Where to read more}
+        document: {type: string, description: URL of the document}
     DocumentPage:
       type: object
       additionalProperties: false
@@ -4082,7 +4091,7 @@ components:
           properties:
             is: {enum: [taken, posted, paid, refused]}
             at: {$ref: "#/components/schemas/Time"}
-            by: {type: string, description: Who reported it}
+            by: {type: string, description: The user who reported it}
             note: {type: string}
         message_type: {type: string}
         issuer:
@@ -4114,9 +4123,9 @@ components:
         package_count: {type: integer}
         lines: {type: array, items: {$ref: "#/components/schemas/Line"}}
         packages: {type: array, items: {$ref: "#/components/schemas/Package"}}
-        detail: {type: object, description: "Parties, references, dates, texts and whatever has no field of its own"}
-        segments: {type: array, description: "The message itself, of a document kept without a mapping"}
-        message_id: {type: string, description: Interchange key that brought it}
+        detail: {type: object, description: "Parties, references, dates, texts and other data without a dedicated field"}
+        segments: {type: array, description: The segments of a document type that has no mapping}
+        message_id: {type: string, description: Key of the interchange that contained it}
         epoch: {type: integer}
         message_sha256: {$ref: "#/components/schemas/SHA256"}
         message_reference: {type: string}
@@ -4189,17 +4198,17 @@ components:
       additionalProperties: false
       required: [person, role, created_at, tokens, payloads, has_password]
       properties:
-        person: {type: string, description: Names that differ in case alone are one person's}
+        person: {type: string, description: Case-insensitive}
         role: {$ref: "#/components/schemas/Role"}
         created_at: {$ref: "#/components/schemas/Time"}
         disabled_at: {$ref: "#/components/schemas/Time"}
-        tokens: {type: integer, minimum: 0, description: That prove the person now}
+        tokens: {type: integer, minimum: 0, description: Number of valid tokens}
         payloads: {$ref: "#/components/schemas/PayloadRight"}
-        has_password: {type: boolean, description: The person can sign in to the console}
+        has_password: {type: boolean, description: The user can sign in to the console}
     PayloadRight:
       type: string
       enum: [by_role, granted, withheld]
-      description: Whether the person sees what stands in payloads; by_role is from operator on
+      description: Whether the user may view payloads; by_role allows operators and higher roles
     UserPage:
       type: object
       additionalProperties: false
@@ -4222,14 +4231,14 @@ components:
       required: [token_id, person, role, label, created_at]
       properties:
         token_id: {$ref: "#/components/schemas/UUID"}
-        person: {type: string, description: Who acts; two tokens of one person are not two people}
+        person: {type: string, description: The user; two tokens of one user do not count as two people}
         role: {$ref: "#/components/schemas/Role"}
         label: {type: string}
         created_at: {$ref: "#/components/schemas/Time"}
         expires_at: {$ref: "#/components/schemas/Time"}
         last_used_at: {$ref: "#/components/schemas/Time"}
         revoked_at: {$ref: "#/components/schemas/Time"}
-        token: {type: string, pattern: "^edigw_t_", description: Only where it was just made}
+        token: {type: string, pattern: "^edigw_t_", description: Present only when the token is created}
     TokenPage:
       type: object
       additionalProperties: false
