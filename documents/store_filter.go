@@ -28,8 +28,9 @@ type Filter struct {
 	ReceivedFrom, ReceivedTo time.Time
 
 	// Conditions that most documents of a partner meet.
-	Class string
-	Live  bool // only those that count: posted, not replaced, not cancelled, no cancellation, no test
+	Class        string
+	WithoutTests bool // omit test documents
+	Live         bool // only those that count: posted, not replaced, not cancelled, no cancellation, no test
 
 	// Conditions for which documents are read one by one: see Wide.
 	TypeCode             string
@@ -197,6 +198,9 @@ func (f *Filter) conditions() *conditions {
 	}
 	if f.Class != "" {
 		c.add("d.class = ?", f.Class)
+	}
+	if f.WithoutTests {
+		c.add("not d.test")
 	}
 	if f.Live {
 		c.add("d.state = 'live' and not d.test and d.function_code not in ('1', '17')")

@@ -71,6 +71,7 @@ type documentItem struct {
 	Partner   string           `json:"partner"`
 	Class     string           `json:"class"`
 	Type      string           `json:"message_type"`
+	TypeCode  string           `json:"type_code"` // UNTDID 1001: 380 invoice, 381 credit note
 	Number    string           `json:"number"`
 	IssueDate string           `json:"issue_date,omitempty"`
 	State     documents.State  `json:"state"`
@@ -94,7 +95,7 @@ func documentOf(d *documents.Stored) documentItem {
 		amount = d.Totals.TaxInclusive
 	}
 	return documentItem{
-		ID: d.ID, Partner: d.Partner, Class: d.Class, Type: d.MessageType, Number: d.Number, IssueDate: d.IssueDate, State: d.State,
+		ID: d.ID, Partner: d.Partner, Class: d.Class, Type: d.MessageType, TypeCode: d.TypeCode, Number: d.Number, IssueDate: d.IssueDate, State: d.State,
 		Live: d.Live, Test: d.Test, Revision: d.Revision, Supplier: d.Supplier, Buyer: d.Buyer, Currency: d.Currency, Amount: amount,
 		Lines: d.LineCount, Packages: d.PackageCount, MessageID: d.MessageID, Received: d.ReceivedAt.UTC().Format("2006-01-02T15:04:05.999999Z"),
 		Self: Prefix + "/documents/" + d.ID.String(),

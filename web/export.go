@@ -24,6 +24,7 @@ var exportFilters = slices.Concat(documentConditions, []Parameter{
 	{"rows", Text, []string{"documents", "lines"}},
 	{"cells", Text, []string{"guarded", "as-sent"}},
 	{"after", ID, nil},
+	{"include_tests", Text, []string{"true"}},
 })
 
 // exportFormat is a form in which documents leave together.
@@ -93,6 +94,7 @@ func (c *call) exportDocuments() error {
 	if err != nil {
 		return err
 	}
+	f.WithoutTests = c.text["include_tests"] == "" // a test invoice must not reach accounting by accident
 	if format.ending == ".zip" {
 		f.Class = documents.ClassInvoice
 	}

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -55,7 +56,7 @@ var documentColumns = []csvColumn{
 	ofDocument("issue_date", false, func(d *documents.Stored) string { return d.IssueDate }),
 	ofDocument("function_code", true, func(d *documents.Stored) string { return d.Function }),
 	ofDocument("test", false, func(d *documents.Stored) string { return strconv.FormatBool(d.Test) }),
-	ofDocument("state", false, func(d *documents.Stored) string { return string(d.State) }),
+	ofDocument("state", false, csvState),
 	ofDocument("live", false, func(d *documents.Stored) string { return strconv.FormatBool(d.Live) }),
 	ofDocument("revision", false, func(d *documents.Stored) string { return strconv.Itoa(d.Revision) }),
 	ofDocument("supersedes", false, func(d *documents.Stored) string { return idOrNone(d.Supersedes) }),
@@ -122,6 +123,47 @@ var lineColumns = []csvColumn{
 	ofLine("best_before", false, func(l *documents.Line) string { return l.BestBefore }),
 }
 
+// The currency columns were added later and follow all others, so that no column changes its position.
+var (
+	foreignTotalsColumn = ofDocument("foreign_totals", true, foreignTotals)
+	lineCurrencyColumns = []csvColumn{
+		{"net_amount_currency", func(r csvRow) string {
+			if r.line == nil || !r.line.NetAmount.Valid() {
+				return ""
+			}
+			currency, _ := r.line.Currencies()
+			return cmp.Or(currency, r.Currency)
+		}, true},
+		{"price_currency", func(r csvRow) string {
+			if r.line == nil || !r.line.Price.Valid() {
+				return ""
+			}
+			_, currency := r.line.Currencies()
+			return cmp.Or(currency, r.Currency)
+		}, true},
+	}
+)
+
+// csvState returns the state of a document, with "test" in place of "live" for a test document.
+func csvState(d *documents.Stored) string {
+	if d.Test && d.State == documents.StateLive {
+		return "test"
+	}
+	return string(d.State)
+}
+
+// foreignTotals lists the totals that were sent only in another currency, such as "payable 1110.00 SEK".
+func foreignTotals(d *documents.Stored) string {
+	if d.Detail.Invoice == nil {
+		return ""
+	}
+	var list []string
+	for _, a := range d.Detail.Invoice.ForeignTotals {
+		list = append(list, a.Role+" "+a.Amount.String()+" "+a.Currency)
+	}
+	return strings.Join(list, ", ")
+}
+
 func idOrNone(id *uuid.UUID) string {
 	if id == nil {
 		return ""
@@ -160,9 +202,9 @@ type csvExport struct {
 }
 
 func newCSVExport(e *export, lines bool) *csvExport {
-	w := &csvExport{e: e, columns: documentColumns, lines: lines, guarded: e.text["cells"] != "as-sent"}
+	w := &csvExport{e: e, columns: slices.Concat(documentColumns, []csvColumn{foreignTotalsColumn}), lines: lines, guarded: e.text["cells"] != "as-sent"}
 	if lines {
-		w.columns = slices.Concat(documentColumns, lineColumns)
+		w.columns = slices.Concat(documentColumns, lineColumns, []csvColumn{foreignTotalsColumn}, lineCurrencyColumns)
 	}
 	return w
 }

@@ -43,6 +43,7 @@ type ublLine struct {
 	Document string       `json:"document_id"`
 	Number   string       `json:"number"`
 	Live     bool         `json:"live"`
+	Test     bool         `json:"test,omitempty"`
 	Remarks  []ubl.Remark `json:"remarks,omitempty"`
 	LeftOut  string       `json:"left_out,omitempty"` // why there is no file
 }
@@ -67,7 +68,7 @@ func newUBLExport(e *export) exportWriter {
 }
 
 func (w *ublExport) write(d *documents.Stored) error {
-	line := ublLine{Partner: d.Partner, Document: d.ID.String(), Number: d.Number, Live: d.Live}
+	line := ublLine{Partner: d.Partner, Document: d.ID.String(), Number: d.Number, Live: d.Live, Test: d.Test}
 	if w.e.count+w.e.leftOut >= w.most || w.manifest.Len() >= w.room {
 		w.e.next = w.before
 		line.LeftOut = "a zip takes no more: this invoice and all behind it come with after=" + w.before
@@ -105,7 +106,11 @@ func ublName(d *documents.Stored) string {
 		}
 		return '_'
 	}, d.Number)
-	return d.Partner + "/" + number[:min(len(number), 40)] + "." + d.ID.String() + ".xml"
+	folder := d.Partner + "/"
+	if d.Test {
+		folder += "test/"
+	}
+	return folder + number[:min(len(number), 40)] + "." + d.ID.String() + ".xml"
 }
 
 func (w *ublExport) file(name string, r io.Reader) error {

@@ -116,6 +116,9 @@ func (o *out) period(dates []documents.Date, taxPoint string) {
 // notes writes BG-1. UBL has no place for the subject of a note (BT-21): it stands
 // before it as #AAI#, which CEN/TS 16931-3-2 asks for.
 func (o *out) notes() {
+	if o.d.Test {
+		o.x.leaf("Note", "TEST: this document was sent as a test and must not be paid.")
+	}
 	for i := range o.d.Detail.Texts {
 		t := &o.d.Detail.Texts[i]
 		switch {

@@ -125,7 +125,7 @@ func (o *out) fit() error {
 		return err
 	}
 	if d.Test {
-		o.tell(LeftOut, "", "it is a test; UBL cannot say so")
+		o.tell(LeftOut, "", "the test indicator: UBL has none, so only a note marks the document as a test")
 	}
 	switch d.Revision() {
 	case documents.RevisionReplace:

@@ -34,6 +34,8 @@ type document struct {
 	Partner   string `json:"partner"`
 	Class     string `json:"class"`
 	Type      string `json:"message_type"`
+	TypeCode  string `json:"type_code"`
+	Test      bool   `json:"test"`
 	Number    string `json:"number"`
 	IssueDate string `json:"issue_date"`
 	State     string `json:"state"`
@@ -44,18 +46,22 @@ type document struct {
 	MessageID string `json:"message_id"`
 }
 
-var documentTitles = []string{"DOCUMENT", "PARTNER", "TYPE", "NUMBER", "DATE", "STATE", "AMOUNT", "LINES", "MESSAGE ID"}
+var documentTitles = []string{"DOCUMENT", "PARTNER", "TYPE", "CODE", "NUMBER", "DATE", "STATE", "AMOUNT", "LINES", "MESSAGE ID"}
 
 func documentRow(d document) []string {
 	state := d.State
-	if !d.Live && state == "live" {
-		state = "void" // replaced, cancelled or a test
+	switch {
+	case state != "live" || d.Live:
+	case d.Test:
+		state = "test"
+	default:
+		state = "void" // replaced or cancelled
 	}
 	amount := d.Amount
 	if amount != "" {
 		amount += " " + d.Currency
 	}
-	return []string{d.ID, d.Partner, d.Type, d.Number, d.IssueDate, state, amount, strconv.Itoa(d.Lines), d.MessageID}
+	return []string{d.ID, d.Partner, d.Type, d.TypeCode, d.Number, d.IssueDate, state, amount, strconv.Itoa(d.Lines), d.MessageID}
 }
 
 func (c *documentsList) Run(a *app) error {

@@ -22,6 +22,8 @@ type documentsExport struct {
 	Cells  string `placeholder:"WORD" help:"Of csv: guarded, the default, with an apostrophe before what a spreadsheet takes for a formula; or as-sent."`
 	File   string `short:"o" placeholder:"FILE" help:"The file to write; what it held before is replaced when all is there. Standard output if left out, or -."`
 	After  string `placeholder:"ID" help:"Go on behind this document, which an export that was not all names."`
+
+	IncludeTests bool `help:"Also export test documents, which are labelled as tests."`
 	connection
 }
 
@@ -29,6 +31,9 @@ func (c *documentsExport) Run(a *app) (err error) {
 	asked, err := c.conditions()
 	if err != nil {
 		return err
+	}
+	if c.IncludeTests {
+		asked = append(asked, "include_tests", "true")
 	}
 	to, stream, err := c.open(a)
 	if err != nil {

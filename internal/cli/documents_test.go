@@ -1,0 +1,14 @@
+package cli
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestDocumentRowShowsTypeCodeAndTests(t *testing.T) {
+	t.Parallel()
+	row := documentRow(document{TypeCode: "381", State: "live", Test: true})
+	if code, state := row[slices.Index(documentTitles, "CODE")], row[slices.Index(documentTitles, "STATE")]; code != "381" || state != "test" {
+		t.Errorf("row %q", row)
+	}
+}
