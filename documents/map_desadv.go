@@ -433,7 +433,7 @@ func (m *desadv) finish() {
 	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
 	d.Issuer = m.issuer("supplier", "ship_from", "consignor")
 	d.Supplier = m.short("supplier", "ship_from", "consignor")
-	d.Buyer = m.short("buyer", "invoicee")
+	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
 	if m.lines >= 0 && m.lines != len(d.Lines) {
 		m.warn("line-count", m.count, "CNT says %d lines, there are %d", m.lines, len(d.Lines))
 	}

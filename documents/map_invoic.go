@@ -466,8 +466,8 @@ func (m *invoic) finish() {
 	d.LineCount = len(d.Lines)
 	d.Issuer = m.issuer("issuer", "supplier")
 	m.adoptCorrespondents() // after the issuer, which is part of the business key and must not depend on it
-	d.Supplier = m.short("supplier")
-	d.Buyer = m.short("buyer", "invoicee")
+	d.Supplier = m.invoiceSupplier()
+	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
 	m.exempt()
 	m.setTotals()
 	if m.lines >= 0 && m.lines != len(d.Lines) {

@@ -78,7 +78,7 @@ func (m *invoic) allowanceAmount(s *segment, a Amount) {
 		al.Amounts = append(al.Amounts, a)
 		// A grand total cannot belong to an allowance; the summary is out of order.
 		if kind, rank := m.totalOf(a.Qualifier); m.section == sectionSummary && rank > 0 && (kind == totalPayable || kind == totalTaxInclusive) {
-			m.nested = append(m.nested, nestedTotal{total{a, s.Location(1, 2), rank}, kind, underAllowance})
+			m.nested = append(m.nested, nestedTotal{total{a, s.Location(1, 2), rank}, kind, outsideTax})
 		}
 	}
 }

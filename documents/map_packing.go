@@ -172,7 +172,7 @@ func (m *desadv) gin(s *segment) {
 		switch sscc := trimSSCC(from); {
 		case m.line != nil:
 			m.lineIdentity(kind, from, to)
-		case m.current > 0 && len(sscc) <= maxIndexed && (kind == "BJ" || kind == "ML" && validSSCC(sscc)),
+		case m.current > 0 && len(sscc) <= maxIndexed && (kind == "BJ" || (kind == "ML" || kind == "SS") && validSSCC(sscc)),
 			m.current > 0 && kind == "AW" && !listsContents && len(sscc) == 18 && isDigits(sscc):
 			m.unit(sscc, trimSSCC(to), s.Location(e, 1))
 		case m.current > 0:

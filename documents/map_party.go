@@ -133,16 +133,42 @@ func (m *mapping) rffOf(s *segment) Reference {
 	return r
 }
 
-// short gives the short form of the first party that plays one of the roles.
+// short returns the short form of the leading party of the first role that has one.
 func (m *mapping) short(words ...string) Name {
 	parties := m.doc.Detail.Parties
 	for _, word := range words {
 		if i := m.leading(parties, word, anyParty); i >= 0 {
-			return Name{ID: parties[i].ID.Value, Name: parties[i].Name}
+			return parties[i].short()
 		}
 	}
 	return Name{}
 }
+
+// short returns the party's identifier and name. An unstructured name and address (C058) begins with the name.
+func (p *Party) short() Name {
+	if p.Name == "" && len(p.Address) > 0 {
+		return Name{ID: p.ID.Value, Name: p.Address[0]}
+	}
+	return Name{ID: p.ID.Value, Name: p.Name}
+}
+
+// invoiceSupplier returns the supplier of an invoice, or else its issuer, or else its payee. A payee without an
+// identifier does not qualify, because the remit-to party of an 810 is often a bank.
+func (m *mapping) invoiceSupplier() Name {
+	name, parties := m.short("supplier"), m.doc.Detail.Parties
+	if name == (Name{}) && !m.doc.selfBilled() {
+		name = m.short("issuer")
+	}
+	if name == (Name{}) {
+		if i := m.leading(parties, "payee", func(p *Party) bool { return p.ID.Value != "" }); i >= 0 {
+			return parties[i].short()
+		}
+	}
+	return name
+}
+
+// selfBilled reports whether the buyer issued the invoice or credit note.
+func (d *Document) selfBilled() bool { return d.TypeCode == "389" || d.TypeCode == "261" }
 
 // leading finds the party of a role whose qualifier has the highest rank, the first of
 // those, among the ones that fit; -1 if there is none.
@@ -188,9 +214,8 @@ func anyParty(*Party) bool { return true }
 // adoptCorrespondents makes the message sender (MS, FR) the supplier and the message recipient (MR) the buyer if the
 // invoice names no such party, as in the BDEW guides. A self-billed invoice is sent by the buyer.
 func (m *mapping) adoptCorrespondents() {
-	d := m.doc
 	sender, recipient := "supplier", "buyer"
-	if d.TypeCode == "389" || d.TypeCode == "261" {
+	if m.doc.selfBilled() {
 		sender, recipient = recipient, sender
 	}
 	m.adopt(sender, "MS")

@@ -1,6 +1,8 @@
 package documents
 
 import (
+	"slices"
+
 	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 )
@@ -82,24 +84,25 @@ func (m *invoic) total(a Amount, at edi.Location) {
 type nestedTotal struct {
 	total
 	kind totalKind
-	tax  int // index in Invoice.Taxes, or underAllowance
+	tax  int // index in Invoice.Taxes, or outsideTax
 }
 
-const underAllowance = -1
+const outsideTax = -1
 
 // promoteNested fills missing totals from amounts inside groups. Under the only TAX group, a subtotal is the total.
 // Under one of several it is a subtotal of that rate, unless the sender put all totals after the last group.
 func (m *invoic) promoteNested() {
+	m.dropRecapTax()
 	taxes := m.invoice.Taxes
 	trailing := m.totals == [totalKinds]total{}
 	var perRate [totalKinds]bool
 	for _, n := range m.nested {
-		perRate[n.kind] = perRate[n.kind] || n.tax != underAllowance && n.tax < len(taxes)-1
+		perRate[n.kind] = perRate[n.kind] || n.tax != outsideTax && n.tax < len(taxes)-1
 	}
 	var found [totalKinds]total
 	for _, n := range m.nested {
 		f := &found[n.kind]
-		documentWide := n.tax == underAllowance || len(taxes) == 1 || trailing && !perRate[n.kind]
+		documentWide := n.tax == outsideTax || len(taxes) == 1 || trailing && !perRate[n.kind]
 		switch {
 		case m.isForeign(&n.Amount):
 			if documentWide {
@@ -111,7 +114,7 @@ func (m *invoic) promoteNested() {
 		case (documentWide || n.kind == totalPrepaid) && n.rank > f.rank:
 			*f = n.total
 		}
-		if n.kind == totalTax && n.tax != underAllowance && !taxes[n.tax].Amount.Valid() && (len(taxes) == 1 || !documentWide) {
+		if n.kind == totalTax && n.tax != outsideTax && !taxes[n.tax].Amount.Valid() && (len(taxes) == 1 || !documentWide) {
 			taxes[n.tax].Amount = n.Amount.Amount // MOA+176 is also used for the tax of one rate
 		}
 	}
@@ -120,6 +123,33 @@ func (m *invoic) promoteNested() {
 			m.totals[kind] = found[kind]
 		}
 	}
+}
+
+// dropRecapTax removes a last TAX group that only introduces the totals: it has no amount or basis of its own, repeats
+// a rate or has none, and its MOA+176 is the sum of the other groups.
+func (m *invoic) dropRecapTax() {
+	taxes := m.invoice.Taxes
+	last := len(taxes) - 1
+	if last < 1 || taxes[last].Amount.Valid() || taxes[last].Basis.Valid() {
+		return
+	}
+	sum, repeats := Number{}, !taxes[last].Rate.Valid()
+	for _, t := range taxes[:last] {
+		sum = sum.plus(t.Amount)
+		repeats = repeats || t.Type == taxes[last].Type && near(t.Rate, taxes[last].Rate, Number{})
+	}
+	if !repeats || !slices.ContainsFunc(m.nested, func(n nestedTotal) bool {
+		return n.tax == last && n.kind == totalTax && !m.isForeign(&n.Amount) && near(n.Amount.Amount, sum, Number{})
+	}) {
+		return
+	}
+	for i := range m.nested {
+		if m.nested[i].tax == last {
+			m.nested[i].tax = outsideTax
+		}
+	}
+	m.doc.Detail.Amounts = append(m.doc.Detail.Amounts, taxes[last].Amounts...)
+	m.invoice.Taxes, m.places.taxes = taxes[:last], m.places.taxes[:last]
 }
 
 // messageTotal is the qualifier that senders use both for the total with tax and for the amount due.

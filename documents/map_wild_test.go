@@ -128,6 +128,11 @@ func TestPartnerDialects(t *testing.T) {
 		{"tax sent as a charge, remittance to a bank", "46", nil, "totals.tax=8.00;detail.invoice.allowance_charges.1=;supplier=", ""},
 		{"one tax sent as a charge and as TXI", "46", edit{"H850", "H750", "ST*6.00~TXI*CT*2.00", "ST*8.00"}, "totals.tax=8.00", ""},
 		{"tax after a charge", "47", nil, "totals.tax=8.00", ""},
+		{"a tax group that introduces the totals", "50", nil, "totals.tax=19.00;detail.invoice.taxes.1=", ""},
+		{"SSCC under SS", "51", nil, "packages.0.sscc=395200050000000215", ""},
+		{"issuer as supplier, with an unstructured name", "52", nil, "supplier.name=Fernlow Supply", ""},
+		{"the issuer of a self-billed invoice is not the supplier", "52", edit{"BGM+380", "BGM+389"}, "supplier=", ""},
+		{"shipper and sold-to party", "53", nil, "supplier.id=V10;buyer.id=B20;issuer.value=W53", ""},
 		{"currency only on the amounts", "45", nil, "currency=GBP;lines.0.detail=", ""},
 
 		{"line in another currency", "40", nil, "lines.1.net_amount=70.00;lines.1.detail.net_amount_currency=SEK", "note check-skipped,warning currency-mismatch"},

@@ -341,13 +341,8 @@ func (m *x810) finish() {
 	}
 	d.LineCount = len(d.Lines)
 	d.Issuer = m.issuer("issuer", "supplier")
-	// Many 810s name the vendor only as the remit-to party. Without an identifier that party is often a bank.
-	if d.Supplier = m.short("supplier"); d.Supplier == (Name{}) {
-		if i := m.leading(d.Detail.Parties, "payee", func(p *Party) bool { return p.ID.Value != "" }); i >= 0 {
-			d.Supplier = Name{ID: d.Detail.Parties[i].ID.Value, Name: d.Detail.Parties[i].Name}
-		}
-	}
-	d.Buyer = m.short("buyer", "invoicee")
+	d.Supplier = m.invoiceSupplier()
+	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
 	m.setTaxTotal()
 	if m.lines >= 0 && m.lines != m.items {
 		m.warn("line-count", m.count, "CTT01 says %d lines, there are %d", m.lines, m.items)

@@ -354,8 +354,8 @@ func (m *x856) finish() {
 	m.settle()
 	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
 	d.Issuer = m.issuer("supplier", "ship_from")
-	d.Supplier = m.short("supplier", "ship_from")
-	d.Buyer = m.short("buyer", "invoicee")
+	d.Supplier = m.short("supplier", "ship_from", "consignor")
+	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
 	// QUIRK: CTT01 counts levels; many guides have it count items.
 	if m.lines >= 0 && m.lines != len(m.levels) && m.lines != len(d.Lines) {
 		m.warn("line-count", m.count, "CTT01 says %d, there are %d levels (HL) and %d lines", m.lines, len(m.levels), len(d.Lines))

@@ -5,7 +5,9 @@ package roles
 var BaseX12 = Entries{
 	Parties: {
 		{"SU", "supplier", 3}, {"SE", "supplier", 2}, {"VN", "supplier", 1},
-		{"BY", "buyer", 1},
+		{"BY", "buyer", 2}, {"SO", "buyer", 1},
+		{"OB", "ordered_by", 1},
+		{"SH", "consignor", 1},
 		{"BT", "invoicee", 2}, {"BS", "invoicee", 1},
 		{"II", "issuer", 1},
 		{"RE", "payee", 2}, {"RI", "payee", 2}, {"PE", "payee", 1},

@@ -18,7 +18,6 @@ var retailX12 = Profile{
 	X12: Entries{
 		Parties: {
 			{"ST", "delivery", 1},
-			{"OB", "ordered_by", 1},
 		},
 		References: {
 			{"IA", "additional_id", 1}, // the number that the buyer knows the vendor by
