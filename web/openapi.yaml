@@ -1676,6 +1676,12 @@ paths:
             For CSV. guarded (the default) puts an apostrophe before text that a spreadsheet would treat as a
             formula, at the start of a value and wherever it might split one
           schema: {enum: [guarded, as-sent]}
+        - name: include_tests
+          in: query
+          description: >-
+            Also export test documents, which are omitted by default. They have test true in JSON,
+            the state test in CSV, and a note and the folder test/ in UBL.
+          schema: {enum: ["true"]}
         - name: after
           in: query
           description: >-
@@ -4036,12 +4042,13 @@ components:
     DocumentItem:
       type: object
       additionalProperties: false
-      required: [document_id, partner, class, message_type, number, state, live, test, revision, line_count, message_id, received_at, document]
+      required: [document_id, partner, class, message_type, type_code, number, state, live, test, revision, line_count, message_id, received_at, document]
       properties:
         document_id: {$ref: "#/components/schemas/UUID"}
         partner: {type: string}
         class: {enum: [invoice, despatch, generic]}
         message_type: {type: string}
+        type_code: {type: string, description: "UNTDID 1001: 380 invoice, 381 credit note, 351 despatch advice"}
         number: {type: string}
         issue_date: {$ref: "#/components/schemas/Date"}
         state: {enum: [live, held]}
