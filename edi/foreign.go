@@ -18,7 +18,8 @@ type foreignFormat struct {
 	what       string // completes "the data is …"
 	remedy     string
 	magic      []string
-	attachment bool // it cannot conceal an interchange, so it is ignored beside one
+	attachment bool   // it cannot conceal an interchange, so it is ignored beside one
+	trailer    string // marks the end of an attachment; what follows is examined like any other text
 }
 
 const (
@@ -34,7 +35,7 @@ const (
 var (
 	utf16Format  = &foreignFormat{name: FormatUTF16, what: "UTF-16 text", remedy: sendAsText}
 	xmlWrapper   = &foreignFormat{name: "XML wrapper", what: "XML that contains EDI segments", remedy: "send the interchange without the XML around it"}
-	officeFormat = &foreignFormat{name: "office document", what: "an office document", remedy: sendEDI, magic: []string{"\xD0\xCF\x11\xE0"}, attachment: true}
+	officeFormat = &foreignFormat{name: "office document", what: "an office document", remedy: sendEDI, attachment: true, trailer: "PK\x05\x06"}
 	xmlFormat    = &foreignFormat{name: "XML", what: "XML", remedy: sendEDI, attachment: true}
 
 	foreignFormats = []*foreignFormat{
@@ -47,8 +48,11 @@ var (
 		{name: "PGP", what: "a PGP message", remedy: "send it decrypted", magic: []string{"-----BEGIN PGP MESSAGE"}},
 		{name: "EBCDIC", what: "EBCDIC text, whose code page is not declared", remedy: sendAsText, magic: []string{ebcdicISA, ebcdicUNA, ebcdicUNB}},
 		{name: "UTF-32", what: "UTF-32 text", remedy: sendAsText, magic: []string{"U\x00\x00\x00N\x00\x00\x00", "I\x00\x00\x00S\x00\x00\x00A"}},
-		{name: "PDF", what: "a PDF file", remedy: sendEDI, magic: []string{"%PDF-"}, attachment: true},
-		{name: "image", what: "an image", remedy: sendEDI, magic: []string{"\x89PNG", "\xFF\xD8\xFF", "GIF89a", "II*\x00", "MM\x00*"}, attachment: true},
+		{name: "PDF", what: "a PDF file", remedy: sendEDI, magic: []string{"%PDF-"}, attachment: true, trailer: "%%EOF"},
+		{name: "PNG", what: "a PNG image", remedy: sendEDI, magic: []string{"\x89PNG"}, attachment: true, trailer: "IEND"},
+		{name: "JPEG", what: "a JPEG image", remedy: sendEDI, magic: []string{"\xFF\xD8\xFF"}, attachment: true, trailer: "\xFF\xD9"},
+		{name: "OLE", what: "an office document", remedy: sendEDI, magic: []string{"\xD0\xCF\x11\xE0"}, attachment: true},
+		{name: "image", what: "an image", remedy: sendEDI, magic: []string{"GIF89a", "II*\x00", "MM\x00*"}, attachment: true},
 		xmlFormat, officeFormat,
 	}
 

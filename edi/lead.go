@@ -101,6 +101,7 @@ func startsInterchange(b []byte) bool {
 type skipped struct {
 	format   *foreignFormat // recognised at its start
 	sample   []byte         // its content, with runs of padding shortened, up to maxIgnored+1 bytes
+	recent   [8]byte        // the last bytes, for finding the format's trailer
 	blanks   int            // length of the current run of padding
 	wide     bool           // it contains a UTF-16 header
 	marks    bool           // it consists of end-of-file marks and padding
@@ -109,30 +110,57 @@ type skipped struct {
 
 // scan examines the first n bytes of b, and returns how many precede the next header.
 func (s *skipped) scan(b []byte, n int, h Headers) int {
-	// An archive may store an interchange uncompressed, and XML escapes its characters.
-	opaque, markup := s.format != nil && !s.format.attachment, s.format == xmlFormat
 	for i, c := range b[:n] {
-		if blank[c] || c == endMark {
-			s.blanks++
-		} else {
-			s.blanks, s.marks = 0, false
-		}
-		if s.blanks <= 3 && len(s.sample) <= maxIgnored {
-			s.sample = append(s.sample, c)
-		}
-		if opaque {
+		s.add(c)
+		if s.format != nil && !s.format.attachment { // an archive may store an interchange uncompressed
 			continue
 		}
 		s.wide = s.wide || (c == 'U' || c == 'I') && startsWide(b[i:])
 		next := b[i+1:]
-		if len(next) > 0 && (h.Behind(c) || c == endMark) && h.Starts(next) || !(markup && c == '>') && startsInterchange(next) {
-			// The UNB behind a UNA that was passed over is not a start either.
-			if s.followed = !markup || !bytes.Contains(s.sample[max(0, len(s.sample)-16):], []byte(">UNA")); s.followed {
+		if len(next) > 0 && (h.Behind(c) || c == endMark) && h.Starts(next) || startsInterchange(next) {
+			if s.format != xmlFormat || c != '>' {
+				s.followed = true
 				return i + 1
 			}
+			s.format = xmlWrapper // its characters may be escaped
 		}
 	}
 	return n
+}
+
+// add appends c to the sample. The sample of an attachment starts again behind its trailer.
+func (s *skipped) add(c byte) {
+	if blank[c] || c == endMark {
+		s.blanks++
+	} else {
+		s.blanks, s.marks = 0, false
+	}
+	if s.blanks <= 3 && len(s.sample) <= maxIgnored {
+		s.sample = append(s.sample, c)
+	}
+	if s.format != nil && s.format.trailer != "" {
+		copy(s.recent[:], s.recent[1:])
+		s.recent[len(s.recent)-1] = c
+		if string(s.recent[len(s.recent)-len(s.format.trailer):]) == s.format.trailer {
+			s.sample = s.sample[:0]
+		}
+	}
+}
+
+// concealed returns the format of an interchange that the sample may conceal, or the reason to
+// suspect one. Both are zero for ordinary text.
+func (s *skipped) concealed() (_ *foreignFormat, reason string) {
+	switch format := formatWithin(s.sample); {
+	case format != nil:
+		return format, ""
+	case hasSegments(s.sample):
+		return nil, "they contain EDI segments without a valid interchange header"
+	case isBinary(s.sample):
+		return nil, "they contain binary data"
+	case len(s.sample) > maxIgnored && s.format != xmlFormat:
+		return nil, fmt.Sprintf("at most %d bytes of surrounding text are ignored", maxIgnored)
+	}
+	return nil, ""
 }
 
 // describe completes fault for a run of the given length.
@@ -142,18 +170,13 @@ func (s *skipped) describe(fault *Error, length int64, headers string) {
 	switch {
 	case s.wide:
 		format = utf16Format
-	case format == xmlFormat && hasSegments(s.sample):
-		format = xmlWrapper
-	case format != nil || s.marks:
-	default:
-		switch format = formatWithin(s.sample); {
-		case format != nil:
-		case hasSegments(s.sample):
-			reason = "they contain EDI segments without a valid interchange header"
-		case isBinary(s.sample):
-			reason = "they contain binary data"
-		case len(s.sample) > maxIgnored:
-			reason = fmt.Sprintf("at most %d bytes of surrounding text are ignored", maxIgnored)
+	case s.marks:
+	case format == nil:
+		format, reason = s.concealed()
+	case format == xmlFormat || format.trailer != "":
+		if hidden, why := s.concealed(); hidden != nil || why != "" {
+			// It is still named, but no longer ignored.
+			format = &foreignFormat{name: format.name + " with other data", what: format.what + " with other data that could hold an interchange", remedy: sendEDI}
 		}
 	}
 	switch {
@@ -214,7 +237,7 @@ func MayHoldInterchange(b []byte) bool {
 		return !s.format.attachment
 	}
 	s.scan(b, len(b), Headers{Behind: lineEnd, Starts: startsInterchange})
-	return s.followed || s.wide || !isBinary(s.sample) && (hasSegments(s.sample) || s.format == nil && formatWithin(s.sample) != nil)
+	return s.followed || s.wide || s.format == xmlWrapper || !isBinary(s.sample) && (hasSegments(s.sample) || s.format == nil && formatWithin(s.sample) != nil)
 }
 
 // Outside reports whether e is about bytes that belong to no interchange and cannot hold one,

@@ -138,8 +138,13 @@ func classifyWraps(p *Payload, from, to int64, d Delimiters, coded func(tag []by
 	case !inText, inBytes.fixed(inCode), inChars.fixed(inCode):
 		return Wrapped, nil
 	}
-	if ok, err := periodic(p, from, to, first, period); ok || err != nil {
-		return Wrapped, err
+	for k := int64(1); k <= 16; k++ { // breaks that fell between segments hide a shorter period
+		if period%k != 0 {
+			continue
+		}
+		if ok, err := periodic(p, from, to, first, period/k); ok || err != nil {
+			return Wrapped, err
+		}
 	}
 	if inCode || inBytes.trimmed() {
 		return WrappedUnevenly, nil
@@ -151,6 +156,7 @@ func classifyWraps(p *Payload, from, to int64, d Delimiters, coded func(tag []by
 type lineWidths struct {
 	line, lines int // the width of the current line, and the number of lines before it
 	longest     int
+	atLongest   int // lines of that width
 	breaks      int // lines that end inside a segment
 	partial     int // the width of the first line if it is one of them; the interchange may start mid-line
 	width       int // the greatest width among the others
@@ -172,14 +178,21 @@ func (w *lineWidths) endLine(inside bool) {
 	if inside {
 		w.breaks++
 	}
-	w.longest, w.line, w.lines = max(w.longest, w.line), 0, w.lines+1
+	if w.line > w.longest {
+		w.longest, w.atLongest = w.line, 0
+	}
+	if w.line == w.longest {
+		w.atLongest++
+	}
+	w.line, w.lines = 0, w.lines+1
 }
 
 // fixed reports whether every line that ends inside a segment ends at the same column, and no
 // line is longer. A narrow column counts only if a break is known not to be data.
 func (w *lineWidths) fixed(certain bool) bool {
 	if w.breaks == 1 {
-		return max(w.width, w.partial) == w.longest && slices.Contains(recordLengths, w.longest)
+		uniform := w.atLongest >= max(2, w.lines-2) // all lines but the first and the last
+		return max(w.width, w.partial) == w.longest && (uniform || slices.Contains(recordLengths, w.longest))
 	}
 	return w.short == 0 && w.width == w.longest && (certain || w.width >= minWidth)
 }
@@ -203,7 +216,8 @@ func periodic(p *Payload, from, to, first, period int64) (bool, error) {
 		}
 		n++
 	}
-	return n >= 3, nil
+	// Any two breaks have a period, so they count only if the first line has that length too.
+	return n >= 3 || n == 2 && (first-from)%period >= period-2, nil
 }
 
 func gcd(a, b int64) int64 {

@@ -31,7 +31,7 @@ func edifactFormat() gateway.Format { return formats.EDIFACT(nil) }
 // rig is a gateway on a database of its own, with partners that a test changes.
 type rig struct {
 	*gateway.Gateway
-	t    *testing.T
+	t    testing.TB
 	mu   sync.Mutex
 	by   map[string]*partners.Partner
 	now  time.Time
@@ -41,13 +41,13 @@ type rig struct {
 	x12  bool                     // what is written as EDIFACT is sent as X12: see inX12
 }
 
-func newRig(t *testing.T) *rig {
+func newRig(t testing.TB) *rig {
 	t.Helper()
 	pool := pgtest.Pool(t, withMonths(t))
 	return newRigOn(t, pool)
 }
 
-func newRigOn(t *testing.T, pool *pgxpool.Pool) *rig {
+func newRigOn(t testing.TB, pool *pgxpool.Pool) *rig {
 	t.Helper()
 	if err := journal.EnsurePartitions(context.Background(), pool, "payload", "evidence", "acknowledgement", "delivery", "outbox"); err != nil {
 		t.Fatal(err)

@@ -89,7 +89,7 @@ func (s *Store) write(ctx context.Context, tx pgx.Tx, now time.Time, before, aft
 		p.earlier = earlierKeys(old, p.spec, now)
 	}
 	p.revision = ch.Revision
-	spec, err := json.Marshal(p.spec)
+	spec, err := json.Marshal(p.spec.stored())
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ var Presets = []Preset{
 	{"strict", "rejects any deviation from the standards", func(s *PartnerSpec) {
 		s.Reading.ByteOrderMark, s.Reading.BlankLines, s.Reading.Padding = "refuse", "refuse", "refuse"
 		s.Reading.LeadingZeros, s.Reading.SurroundingText, s.Reading.Structure = "refuse", "refuse", "refuse"
+		s.Reading.LineWraps = "refuse"
 	}},
 	{"lenient", "a legacy system with unreliable references and syntax: accepts whatever can be parsed", func(s *PartnerSpec) {
 		s.ControlReference, s.MessageReference, s.TransportID = "unreliable", "unreliable", "unreliable"

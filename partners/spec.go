@@ -142,6 +142,7 @@ func (s ReadingSpec) tolerance() edi.Tolerance {
 		Structure:            structures[s.Structure],
 		Guide:                guide,
 		LineWraps:            s.LineWraps == "accept",
+		RefuseLineWraps:      s.LineWraps == "refuse",
 	}
 }
 
@@ -268,7 +269,7 @@ func Defaults() PartnerSpec {
 			SurroundingText: "accept",
 			Structure:       "note",
 			Guide:           ownGuide,
-			LineWraps:       "refuse",
+			LineWraps:       detectWraps,
 		},
 		Retention: RetentionSpec{
 			DedupWindow:      400,
@@ -329,11 +330,12 @@ func partnerSpec(stored []byte) (PartnerSpec, error) {
 	if err := json.Unmarshal(stored, &named); err != nil {
 		return PartnerSpec{}, fmt.Errorf("stored partner: %w", err)
 	}
-	s := DefaultsOf(named.Preset)
-	s.AS4 = AS4DefaultsOf(named.AS4.Profile)
-	if err := json.Unmarshal(stored, &s); err != nil {
-		return s, fmt.Errorf("stored partner: %w", err)
+	row := storedSpec{PartnerSpec: DefaultsOf(named.Preset)}
+	row.AS4 = AS4DefaultsOf(named.AS4.Profile)
+	if err := json.Unmarshal(stored, &row); err != nil {
+		return row.PartnerSpec, fmt.Errorf("stored partner: %w", err)
 	}
+	s := row.spec()
 	s.normalise()
 	return s, nil
 }

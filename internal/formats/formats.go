@@ -47,6 +47,7 @@ type reader interface {
 	Scan(p *edi.Payload, ic *edi.Interchange, visit func(int, *edi.Body) error) error
 	Again(p *edi.Payload, ic *edi.Interchange) func(int) (*edi.Body, error)
 	Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answer) error) error
+	TextCharset(ic *edi.Interchange) edi.Charset
 }
 
 // withReader returns a format whose parsing functions use a reader configured for each call.
@@ -64,5 +65,6 @@ func withReader[R reader](newReader func(gateway.Reading) R) gateway.Format {
 		Answers: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(edi.Answer) error) error {
 			return newReader(o).Answers(p, ic, visit)
 		},
+		Charset: func(ic *edi.Interchange, o gateway.Reading) edi.Charset { return newReader(o).TextCharset(ic) },
 	}
 }

@@ -1,6 +1,8 @@
 package inspect
 
 import (
+	"errors"
+
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
@@ -43,6 +45,17 @@ func Compare(a, b *edi.Payload) ([]Pair, error) {
 // readSides reads every interchange of p. others are those it will be compared
 // with, in order: of messages they share nothing is kept.
 func readSides(p *edi.Payload, others []*compare.Interchange) (sides []*compare.Interchange, err error) {
+	decoded, err := gateway.Decode(p, formats.All(nil), gateway.Reading{})
+	if fault := edi.AsError(err); fault != nil {
+		return []*compare.Interchange{compare.Unreadable(fault.Error())}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if decoded != nil {
+		defer func() { err = errors.Join(err, decoded.Close()) }()
+		p = decoded.Payload
+	}
 	err = gateway.Walk(p, formats.All(nil), gateway.Reading{}, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			if fault.Severity >= edi.SeverityError {

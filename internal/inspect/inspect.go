@@ -76,7 +76,7 @@ func Inspect(w io.Writer, p *edi.Payload, o Options, out Output) (errorCount int
 	if out.Segments || out.Tree {
 		in.detail, in.tree = o.Tables, out.Tree
 	}
-	if err := in.read(formats.All(o.Tables)); err != nil {
+	if err := in.decodeAndRead(formats.All(o.Tables)); err != nil {
 		return 0, err
 	}
 	return in.errors, r.findings(in.found, in.errors, in.omitted)
@@ -110,6 +110,22 @@ func newInspector(p *edi.Payload, o gateway.Reading, to reporter) *inspector {
 		in.handlers[h.Type] = h
 	}
 	return in
+}
+
+// decodeAndRead is read for a file that may be gzip or UTF-16.
+func (in *inspector) decodeAndRead(formats []gateway.Format) (err error) {
+	decoded, err := gateway.Decode(in.p, formats, in.reading)
+	if fault := edi.AsError(err); fault != nil {
+		return in.addFindings(nil, fault)
+	}
+	if err != nil {
+		return err
+	}
+	if decoded != nil {
+		defer func() { err = errors.Join(err, decoded.Close()) }()
+		in.p = decoded.Payload
+	}
+	return in.read(formats)
 }
 
 // read reads all there is.
