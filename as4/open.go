@@ -12,7 +12,6 @@ import (
 
 	"github.com/edigw/edigw/as4/infoset"
 	"github.com/edigw/edigw/as4/wssec"
-	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/admission"
@@ -24,17 +23,18 @@ import (
 // opened is a request as far as it could be opened: what is not known is nil.
 type opened struct {
 	answering
-	key      string            // transport key
-	proved   *partners.Partner // partner, once its message is verified
-	signer   string            // label of its certificate then
-	entry    *gateway.Entry    // among what the partner has here; nil without
-	release  func()            // of the reserved key; nil without
-	request  *request
-	reader   *envelopeReader
-	content  *content
-	delivery *gateway.Delivery
-	ping     *gateway.Rendered // the answer to the test service
-	closed   bool
+	key        string            // transport key
+	formerKeys []string          // see transportKeys
+	proved     *partners.Partner // partner, once its message is verified
+	signer     string            // label of its certificate then
+	entry      *gateway.Entry    // among what the partner has here; nil without
+	release    func()            // of the reserved key; nil without
+	request    *request
+	reader     *envelopeReader
+	content    *content
+	delivery   *gateway.Delivery
+	ping       *gateway.Rendered // the answer to the test service
+	closed     bool
 }
 
 // close lets go of what open took, once.
@@ -131,7 +131,7 @@ func (o *opened) identify(ctx context.Context, client proxy.Client) (*wssec.Enve
 	if o.partner, err = o.h.sender(u.From, u.To); err != nil {
 		return nil, nil, err
 	}
-	o.key = dedup.TransportKey(Transport, u.To.ID, u.MessageInfo.MessageID)
+	o.key, o.formerKeys = transportKeys(u.To.ID, u.MessageInfo.MessageID)
 	return env, u, o.h.authenticate(o.partner, env, len(u.Parts), client.Certificate)
 }
 
@@ -147,7 +147,7 @@ func (o *opened) claimed(head *header) {
 	}
 	o.partner = p
 	if head.named != "" {
-		o.key = dedup.TransportKey(Transport, head.to.ID, head.named)
+		o.key, _ = transportKeys(head.to.ID, head.named)
 	}
 }
 
@@ -297,6 +297,9 @@ func (o *opened) open(ctx context.Context, env *wssec.Envelope, u *UserMessage, 
 		Refusal:     o.refused,
 		Signs:       true,
 		Binding:     o.binding(proved),
+		MaxBody:     o.h.Limits.withDefaults().MaxBody,
+
+		FormerTransportIDs: o.formerKeys,
 	}
 	return nil
 }

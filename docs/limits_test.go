@@ -91,6 +91,7 @@ var limitConstants = map[string]string{
 	"Certificates in a PKIPath":       "as4/wssec.maxPath",
 
 	"Interchanges per payload":             "gateway.maxInterchanges",
+	"Text between interchanges":            "edi.maxIgnored",
 	"Message or transaction set size":      "edifact.MaxMessage x12.MaxMessage",
 	"Segments per message":                 "edifact.MaxSegments x12.MaxSegments",
 	"Delimiters per message":               "edi.maxMarks",

@@ -226,7 +226,7 @@ func (g *Gateway) lookForSent(ctx context.Context, in *intake, p *part, names []
 	if len(names) == 0 {
 		return nil, nil, nil
 	}
-	leave, err := g.turn(ctx, in, lookUp)
+	leave, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -335,3 +335,35 @@ func TestTurnsOfOne(t *testing.T) {
 		}
 	})
 }
+
+func TestCachedDuplicateWithAsynchronousReceiptCountsAgainstConnectionShare(t *testing.T) {
+	t.Parallel()
+	r := newRigOn(t, poolOf20(t))
+	r.Recent, r.Wait = 1<<20, 200*time.Millisecond
+	r.set("acme", noAddress, func(p *partners.Partner) { p.Share = 1 }) // one transaction at a time
+	payload := interchange("A1", message{number: "A1"})
+	send := func(to *gateway.Elsewhere) error {
+		_, err := r.Receive(t.Context(), &gateway.Delivery{Transport: "as2", Partner: r.by["acme"], Payload: edi.Bytes([]byte(payload)),
+			SHA256: sha(payload), Received: time.Now(), Render: render, Elsewhere: to})
+		return err
+	}
+	mdn := &gateway.Elsewhere{Type: "MDN", Target: "as2-mdn", Address: "http://127.0.0.1:1/mdn"}
+	if err := errors.Join(send(mdn), send(mdn)); err != nil {
+		t.Fatal(err)
+	}
+	r.must("", interchange("B1", message{number: "B1"}), gateway.First, gateway.ToldAccepted, "I1b")
+	gate := stopAt(t, r, "claim", 1)
+	drift := r.storm(interchange("B1", message{number: "B1", amount: "7.00"})) // holds the partner's only transaction
+	gate.reached(t, 1)
+	if err := send(nil); err != nil {
+		t.Errorf("a cached duplicate that needs no connection: %v", err)
+	}
+	if err := send(mdn); !errors.Is(err, gateway.ErrCrowded) {
+		t.Errorf("got %v, want ErrCrowded", err)
+	}
+	gate.release()
+	drift.wg.Wait()
+	if err := send(mdn); err != nil {
+		t.Errorf("after the transaction ended: %v", err)
+	}
+}

@@ -22,14 +22,18 @@ type Delivery struct {
 	Partner   *partners.Partner // the authenticated partner
 	// TransportID is the transport key (see dedup.TransportKey), or "" if the sender supplied no ID.
 	TransportID string
-	Payload     *edi.Payload
-	Parts       []int64  // end offsets of the parts of a multipart payload; an interchange cannot span parts
-	SHA256      [32]byte // digest of the payload; see dedup.PartsDigest
-	MaxBody     int64    // limit on the payload, which also applies after undeclared gzip is decoded; 0 means the default
-	Received    time.Time
-	Remote      string // client address, for the journal
-	Filename    string // informational; never used as a path
-	Signer      string // label of the partner certificate that signed the message, if any
+	// FormerTransportIDs lists keys under which an earlier release may have stored this message, in order of
+	// preference. Receive replaces TransportID with the first one that exists.
+	FormerTransportIDs []string
+
+	Payload  *edi.Payload
+	Parts    []int64  // end offsets of the parts of a multipart payload; an interchange cannot span parts
+	SHA256   [32]byte // digest of the payload; see dedup.PartsDigest
+	MaxBody  int64    // limit on the payload, which also applies after undeclared gzip is decoded; 0 means the default
+	Received time.Time
+	Remote   string // client address, for the journal
+	Filename string // informational; never used as a path
+	Signer   string // label of the partner certificate that signed the message, if any
 
 	// Fault is set if the request names a known partner but could not be verified or decoded. The delivery is then
 	// journalled and refused, and no key is recorded.

@@ -34,9 +34,13 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	defer in.close()
 	defer g.releaseMemory(in) // reserved while preparing
 
-	// Copies of one message take turns in this process, so that they do not each hold a database connection.
 	wait := g.wait()
 	in.mayWait = &wait
+	if err := g.resolveTransportID(ctx, in); err != nil {
+		return nil, err
+	}
+
+	// Copies of one message take turns in this process, so that they do not each hold a database connection.
 	unlock, ok := g.lockKeys(in)
 	if !ok {
 		return nil, ErrBusy

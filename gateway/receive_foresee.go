@@ -9,17 +9,17 @@ import "context"
 //
 // A number of our acknowledgements is used up, as by a delivery that fails.
 func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
-	ctx, cancel := context.WithTimeout(ctx, g.patience(d))
+	ctx, cancel := context.WithTimeout(ctx, g.timeout(d))
 	defer cancel()
 	if d.Fault != nil {
 		return nil, d.Fault
 	}
-	in, err := g.splitInTurn(ctx, d)
+	in, err := g.splitWithCPU(ctx, d)
 	if err != nil {
 		return nil, err
 	}
 	defer in.close()
-	defer g.leaveRoom(in)
+	defer g.releaseMemory(in)
 	wait := g.wait()
 	in.mayWait, in.foreseen = &wait, true
 	return restartOnConflict(func() (*Receipt, error) {

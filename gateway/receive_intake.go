@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/admission"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -37,8 +38,8 @@ type intake struct {
 	purged         []dedup.Ref        // keys that the transport id carried, and that were not found after it was read
 	written        []*journal.Acknowledgement
 
-	mayWait *time.Duration // for others in this process: what is left; nil: an operator's act, which takes no turn
-	room    *room          // of memory; nil: it took none
+	mayWait *time.Duration   // for others in this process: what is left; nil: an operator's act, which takes no turn
+	room    *admission.Lease // of memory; nil: it took none
 
 	keys   map[dedup.Ref]*dedup.Key // as read: without a lock at look-up, under it when deciding
 	alerts map[dedup.Ref][]*dedup.Alert

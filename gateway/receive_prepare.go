@@ -38,12 +38,12 @@ func (g *Gateway) prepare(ctx context.Context, in *intake) error {
 		}
 		p.number = n
 	}
-	if err := g.enterRoom(ctx, in, parts); err != nil {
+	if err := g.reserveMemory(ctx, in, parts); err != nil {
 		return err
 	}
 	for _, p := range parts {
 		if !p.prepared {
-			if err := g.atWork(ctx, in.Delivery, in.mayWait != nil, func() error { return g.judge(in, p) }); err != nil {
+			if err := g.withCPU(ctx, in.Delivery, in.mayWait != nil, func() error { return g.judge(in, p) }); err != nil {
 				return err
 			}
 		}
@@ -70,7 +70,7 @@ func (g *Gateway) draft(ctx context.Context, in *intake) error {
 		return nil
 	}
 	defer in.undecide()
-	return g.atWork(ctx, in.Delivery, in.mayWait != nil, func() error {
+	return g.withCPU(ctx, in.Delivery, in.mayWait != nil, func() error {
 		pl, err := g.decide(in)
 		if err != nil {
 			return err

@@ -30,7 +30,7 @@ func (g *Gateway) refuse(ctx context.Context, d *Delivery) error {
 	if g.quarantine.isFull(d.Partner.ID, in.now) {
 		return d.beyondQuarantine()
 	}
-	leave, err := g.turn(ctx, in, refusing)
+	leave, err := g.acquire(ctx, in, refusalConn)
 	if err != nil {
 		return err
 	}
