@@ -75,6 +75,7 @@ func Example() {
 func startDatabase(ctx context.Context, log *slog.Logger) (pool *pgxpool.Pool, stop func()) {
 	dir, err := os.MkdirTemp("", "edigw-example")
 	panicOn(err)
+	panicOn(os.Chmod(dir, 0o755)) // under root, PostgreSQL runs as another user
 	server, err := embeddedpg.Start(ctx, embeddedpg.Options{DataDir: dir, Unsafe: true})
 	panicOn(err)
 	pool, err = pgxpool.New(ctx, server.URL())

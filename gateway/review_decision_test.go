@@ -116,10 +116,11 @@ func TestDecisionsOnInterchangeDrifts(t *testing.T) {
 	t.Run("keep_original: the payload is refused, both copies are told as before", func(t *testing.T) {
 		r := drifted(t)
 		alert := r.alert()
+		before := r.must("", changed, gateway.Drift, gateway.ToldDrift, "I7")
 		r.decide(gateway.KeepOriginal)
 		rec := r.must("", changed, gateway.Duplicate, gateway.ToldDrift, "I8")
-		if !strings.Contains(string(rec.Items[0].JSON), `"outcome":"refused"`) {
-			t.Errorf("the stored answer does not tell the outcome: %s", rec.Items[0].JSON)
+		if string(rec.Rendered.Body) != string(before.Rendered.Body) {
+			t.Errorf("the response changed from\n%s\nto\n%s", before.Rendered.Body, rec.Rendered.Body)
 		}
 		r.must("", original, gateway.Duplicate, gateway.ToldAccepted, "I2")
 		if r.posted() != 2 || r.events("drift.decided") != 1 || r.events("notice.refused") != 0 {
