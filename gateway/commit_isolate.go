@@ -34,6 +34,9 @@ func (g *Gateway) isolateFailure(ctx context.Context, pl *plan, cause error) int
 		return 0
 	}
 	defer tx.End()
+	if pgtx.IsPermanent(cause) { // prepare the statements again, which tells a broken schema from a bad document
+		tx.Check(tx.Conn.Conn().DeallocateAll(ctx))
+	}
 	type failure struct {
 		p       *part
 		message int

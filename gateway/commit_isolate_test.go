@@ -46,6 +46,22 @@ func TestUnstorableDocumentAtEverySize(t *testing.T) {
 	}
 }
 
+func TestBrokenSchemaIsNotBlamedOnADocument(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	everyone(t, 20, func(i int) error { // prepares the statements on several connections
+		_, err := r.deliver("acme", "", interchange(fmt.Sprint("WARM", i), message{number: fmt.Sprint("W", i)}))
+		return err
+	})
+	invoice := interchange("REF1", message{number: "R-1"})
+	r.exec(`alter table document rename to gone`)
+	if rec, err := r.deliver("acme", "", invoice); err == nil {
+		t.Fatalf("got a receipt: %s", rec.Rendered.Body)
+	}
+	r.exec(`alter table gone rename to document`)
+	r.must("", invoice, gateway.First, gateway.ToldAccepted, "I1b")
+}
+
 func TestSmallPayloadInAFileIsStored(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

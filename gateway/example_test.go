@@ -68,7 +68,7 @@ func Example() {
 	// Output:
 	// first: status 201, 1 posted
 	// duplicate: status 201, 0 posted
-	// drift: status 409, 0 posted
+	// drift: status 422, 0 posted
 }
 
 // startDatabase runs PostgreSQL in a temporary directory and creates the schema.
