@@ -39,7 +39,7 @@ func TestGroups(t *testing.T) {
 			}
 		}
 	})
-	t.Run("members that meet a known key, a known document or each other go alone", func(t *testing.T) {
+	t.Run("members that meet a known key, a known document or each other retry individually", func(t *testing.T) {
 		r := newRig(t)
 		second := newRigOn(t, r.Pool)
 		everyone(t, 160, func(i int) error {
@@ -62,7 +62,7 @@ func TestGroups(t *testing.T) {
 			t.Errorf("%d events, want 40", n)
 		}
 	})
-	t.Run("one document the database refuses does not take the others with it", func(t *testing.T) {
+	t.Run("a document that the database rejects does not fail the other members", func(t *testing.T) {
 		r := newRig(t)
 		r.exec(`alter table document add constraint no_seven check (number <> 'G7')`)
 		everyone(t, 40, func(i int) error {
@@ -83,7 +83,7 @@ func TestGroups(t *testing.T) {
 	})
 }
 
-// everyone runs f n times at once.
+// everyone runs f in n concurrent goroutines.
 func everyone(t *testing.T, n int, f func(i int) error) {
 	t.Helper()
 	var wg sync.WaitGroup

@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-func TestRecent(t *testing.T) {
+func TestResponseCache(t *testing.T) {
 	m := newMeter(t)
 	r := newRigOn(t, m.pool)
 	r.Recent = 1 << 20
@@ -31,7 +31,7 @@ func TestRecent(t *testing.T) {
 	first := interchange("R1", message{number: "N1"})
 	was := send("id-1", first)
 
-	t.Run("a repeat of what was just accepted asks the database nothing", func(t *testing.T) {
+	t.Run("a duplicate of a recent delivery makes no query", func(t *testing.T) {
 		var again *gateway.Receipt
 		if n := trips(func() { again = send("id-1", first) }); n != 0 {
 			t.Errorf("%d round trips", n)
@@ -46,7 +46,7 @@ func TestRecent(t *testing.T) {
 			t.Errorf("%d rows", n)
 		}
 	})
-	t.Run("while the database may have gone back nothing is answered from memory, nor remembered", func(t *testing.T) {
+	t.Run("the cache is neither read nor filled while the database may have been restored", func(t *testing.T) {
 		r.Doubt()
 		for range 2 {
 			if n := trips(func() { send("id-1", first) }); n == 0 {
@@ -82,14 +82,14 @@ func TestRecent(t *testing.T) {
 			t.Errorf("%d rows", n)
 		}
 	})
-	t.Run("what was refused is not remembered", func(t *testing.T) {
+	t.Run("a rejection is not cached", func(t *testing.T) {
 		text := interchange("R3", message{number: "N3", bad: "count"})
 		send("id-3", text)
 		if n := trips(func() { send("id-3", text) }); n == 0 {
 			t.Error("no round trip")
 		}
 	})
-	t.Run("what holds a message is not remembered, so that a decision on it is told", func(t *testing.T) {
+	t.Run("an interchange with a held message is not cached, so that a decision on it takes effect", func(t *testing.T) {
 		r.policy(alone)
 		send("", interchange("H1", message{number: "H"}))
 		text := interchange("H2", message{number: "H", amount: "5.00"})
@@ -98,13 +98,13 @@ func TestRecent(t *testing.T) {
 			t.Fatalf("told %s", before)
 		}
 		r.decide(gateway.Replace)
-		for range 2 { // read from the database, then remembered
+		for range 2 { // read from the database, then cached
 			if after := string(send("", text).Rendered.Body); !strings.Contains(after, `"state":"posted"`) {
 				t.Errorf("told %s", after)
 			}
 		}
 	})
-	t.Run("where the address is nobody's any more the database is asked", func(t *testing.T) {
+	t.Run("a sender that is no longer configured bypasses the cache", func(t *testing.T) {
 		r.set("acme", edi.Party{}, func(p *partners.Partner) { p.Identifiers = nil })
 		defer r.set("acme", edi.Party{}, func(p *partners.Partner) {
 			p.Identifiers = []partners.Identifier{{Qualifier: "14", ID: "9520001000010"}}
@@ -113,7 +113,7 @@ func TestRecent(t *testing.T) {
 			t.Error("answered without asking")
 		}
 	})
-	t.Run("after a while the database is asked", func(t *testing.T) {
+	t.Run("entries expire", func(t *testing.T) {
 		r.now = r.now.Add(time.Hour)
 		if n := trips(func() { send("id-1", first) }); n == 0 {
 			t.Error("no round trip")
@@ -122,7 +122,7 @@ func TestRecent(t *testing.T) {
 			t.Errorf("%d round trips: what was read is not remembered", n)
 		}
 	})
-	t.Run("the oldest go when there is no room", func(t *testing.T) {
+	t.Run("the oldest entries are evicted when the cache is full", func(t *testing.T) {
 		r.Recent = 32 << 10
 		text := func(i int) string { return interchange(fmt.Sprintf("F%d", i), message{number: fmt.Sprintf("F%d", i)}) }
 		for i := range 40 {

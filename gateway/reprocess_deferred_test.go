@@ -17,7 +17,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// take takes the partner's next job, as a worker does; nil if none is due.
+// take leases the partner's next job, or returns nil if none is due.
 func (r *rig) take(partner string) lease.Piece {
 	r.t.Helper()
 	p, err := r.Deferred().Take(context.Background(), partner, time.Minute)
@@ -27,7 +27,7 @@ func (r *rig) take(partner string) lease.Piece {
 	return p
 }
 
-// work does what is due, one after the other, and gives how many runs that were.
+// work runs the due jobs in sequence and returns their number.
 func (r *rig) work() (runs int) {
 	r.t.Helper()
 	for {
@@ -40,14 +40,14 @@ func (r *rig) work() (runs int) {
 		}
 		for _, partner := range due {
 			if p := r.take(partner); p != nil {
-				_ = p.Do(context.Background()) // what a failed run leaves is looked at by the test
+				_ = p.Do(context.Background()) // the test inspects the state after a failure
 				runs++
 			}
 		}
 	}
 }
 
-// works does n jobs, none of which fails, and leaves none.
+// works runs exactly n jobs and expects each to succeed.
 func (r *rig) works(n int) {
 	r.t.Helper()
 	for range n {
@@ -64,15 +64,15 @@ func (r *rig) works(n int) {
 	}
 }
 
-// soon makes what was put off due now.
+// soon makes rescheduled jobs due now.
 func (r *rig) soon() { r.exec(`update job set due_at = now()`) }
 
-// deferring makes acme a partner whose messages are all deferred.
+// deferring defers all of acme's messages.
 func (r *rig) deferring() {
 	r.policy(func(p *partners.Policy) { p.Processing = partners.Processing{"default": "deferred"} })
 }
 
-// states gives the fates of the current variant's messages under a reference.
+// states returns the message statuses of the current variant under a control reference.
 func (r *rig) states(ref string) []string {
 	r.t.Helper()
 	key := dedup.Ref{Partner: "acme", ID: r.key(ref)}
@@ -99,7 +99,7 @@ func (r *rig) jobs() int { return r.count(`select count(*) from job`) }
 
 func TestDeferred(t *testing.T) {
 	text := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
-	t.Run("what is received is acknowledged at once and posted by a worker, once", func(t *testing.T) {
+	t.Run("a message is acknowledged at once and posted once by a worker", func(t *testing.T) {
 		r := newRig(t)
 		r.deferring()
 		first := r.must("id-1", text, gateway.First, gateway.ToldDeferred, "T1 I1b")
@@ -147,7 +147,7 @@ func TestDeferred(t *testing.T) {
 			t.Errorf("more than that was added:\n%s", diff)
 		}
 	})
-	t.Run("what is bad is told at once, and leaves no work", func(t *testing.T) {
+	t.Run("an invalid interchange is rejected at once and leaves no job", func(t *testing.T) {
 		r := newRig(t)
 		r.deferring()
 		r.must("", interchange("REF1", message{number: "R-1", bad: "count"}, message{number: "R-2"}), gateway.First, gateway.ToldRejected, "I1b")
@@ -160,7 +160,7 @@ func TestDeferred(t *testing.T) {
 			t.Errorf("posted %d", r.posted())
 		}
 	})
-	t.Run("acceptance: message refuses the bad one at once and defers the sound one", func(t *testing.T) {
+	t.Run("acceptance: message rejects the invalid one at once and defers the valid one", func(t *testing.T) {
 		r := newRig(t)
 		r.deferring()
 		r.policy(func(p *partners.Policy) { p.Acceptance = "message" })
@@ -184,7 +184,7 @@ func TestDeferred(t *testing.T) {
 			t.Errorf("posted %d", r.posted())
 		}
 	})
-	t.Run("one type is deferred, and under acceptance: interchange what came with it", func(t *testing.T) {
+	t.Run("one type is deferred, and with acceptance: interchange so are the messages beside it", func(t *testing.T) {
 		for _, c := range []struct {
 			acceptance string
 			want       []string
@@ -206,7 +206,7 @@ func TestDeferred(t *testing.T) {
 			}
 		}
 	})
-	t.Run("deliveries that commit in groups leave their work", func(t *testing.T) {
+	t.Run("deliveries that commit in groups create their jobs", func(t *testing.T) {
 		r := newRig(t)
 		r.deferring()
 		for _, ref := range []string{"REF1", "REF2", "REF3"} {
@@ -216,7 +216,7 @@ func TestDeferred(t *testing.T) {
 			t.Errorf("posted %d", r.posted())
 		}
 	})
-	t.Run("the guard holds what a worker posts as it holds anything", func(t *testing.T) {
+	t.Run("a worker holds a known document number as Receive does", func(t *testing.T) {
 		r := newRig(t)
 		r.must("", interchange("REF0", message{number: "R-1", amount: "5.00"}), gateway.First, gateway.ToldAccepted, "I1b")
 		r.deferring()
@@ -238,7 +238,7 @@ func TestDeferred(t *testing.T) {
 			t.Errorf("%d alerts name the copy", n)
 		}
 	})
-	t.Run("what the settings refuse by then is told by acknowledgement and notice", func(t *testing.T) {
+	t.Run("a rejection under newer settings is reported by acknowledgement and notice", func(t *testing.T) {
 		r := newRig(t)
 		r.deferring()
 		r.must("", text, gateway.First, gateway.ToldDeferred, "I1b")
@@ -262,7 +262,7 @@ func TestDeferredFailures(t *testing.T) {
 		r.fail = func(n string) bool { return n == "R-2" }
 		return r
 	}
-	t.Run("a failing run is put off and counted until no attempt is left, then it is dead", func(t *testing.T) {
+	t.Run("a failing job is rescheduled until no attempt is left, and then is dead", func(t *testing.T) {
 		r := failing(t, 3)
 		for n := 1; n <= 2; n++ {
 			if runs := r.work(); runs != 1 {
@@ -288,7 +288,7 @@ func TestDeferredFailures(t *testing.T) {
 		}
 		r.must("", text, gateway.Duplicate, gateway.ToldAccepted, "I2")
 	})
-	t.Run("mended in time, it is posted", func(t *testing.T) {
+	t.Run("after a fix, the message is posted", func(t *testing.T) {
 		r := failing(t, 3)
 		r.work()
 		r.fail = nil
@@ -305,7 +305,7 @@ func TestDeferredFailures(t *testing.T) {
 		r.work()
 		r.isStates("REF1", "dead", "dead", "dead")
 	})
-	t.Run("acceptance: message posts the sound one and tries the other again", func(t *testing.T) {
+	t.Run("acceptance: message posts the valid one and retries the other", func(t *testing.T) {
 		r := failing(t, 3)
 		r.policy(func(p *partners.Policy) { p.Acceptance = "message" })
 		r.work()
@@ -318,7 +318,7 @@ func TestDeferredFailures(t *testing.T) {
 			t.Errorf("posted %d, told %d times", r.posted(), r.events("document.created"))
 		}
 	})
-	t.Run("a payload that is not there any more is dead in the end", func(t *testing.T) {
+	t.Run("a message whose payload is missing becomes dead", func(t *testing.T) {
 		r := failing(t, 2)
 		r.exec(`delete from payload`)
 		r.work()
@@ -329,14 +329,14 @@ func TestDeferredFailures(t *testing.T) {
 			t.Errorf("%d jobs", r.jobs())
 		}
 	})
-	t.Run("one on which processes keep dying is failed without being run", func(t *testing.T) {
+	t.Run("a job that keeps crashing processes fails without being run", func(t *testing.T) {
 		r := failing(t, 1)
 		r.fail = nil
 		r.exec(`update job set lost = 20, lease_id = gen_random_uuid()`)
 		r.work()
 		r.isStates("REF1", "dead", "dead", "dead")
 	})
-	t.Run("a document that the database refuses is refused, and told", func(t *testing.T) {
+	t.Run("a document that the database rejects is rejected and reported", func(t *testing.T) {
 		r := newRig(t)
 		r.deferring()
 		r.policy(func(p *partners.Policy) { p.Acceptance = "message" })
@@ -347,9 +347,9 @@ func TestDeferredFailures(t *testing.T) {
 	})
 }
 
-func TestWhatDoesNotPass(t *testing.T) {
+func TestDeferredTransientErrors(t *testing.T) {
 	text := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
-	// raising makes the database fail with a SQLSTATE on the documents whose numbers match.
+	// raising makes the database raise a SQLSTATE for documents whose numbers match.
 	raising := func(t *testing.T, state, numbers string) *rig {
 		r := newRig(t)
 		r.policy(func(p *partners.Policy) { p.Attempts, p.Acceptance = 1, "message" })
@@ -361,7 +361,7 @@ func TestWhatDoesNotPass(t *testing.T) {
 		r.exec(`create trigger raising before insert on document for each row execute function raising()`)
 		return r
 	}
-	t.Run("what passes is put off longer each time, is told and counts no attempt", func(t *testing.T) {
+	t.Run("a transient error backs off, is reported and counts no attempt", func(t *testing.T) {
 		r := raising(t, "53200", ".")
 		r.deferring()
 		r.must("", text, gateway.First, gateway.ToldDeferred, "I1b")
@@ -374,7 +374,7 @@ func TestWhatDoesNotPass(t *testing.T) {
 		}
 		r.isStates("REF1", "received", "pending", "pending")
 	})
-	t.Run("what goes on while the database commits is counted, and dead in the end", func(t *testing.T) {
+	t.Run("an error that persists while the database commits counts as an attempt", func(t *testing.T) {
 		r := raising(t, "53200", ".")
 		r.deferring()
 		r.policy(func(p *partners.Policy) { p.Attempts = 2 })
@@ -391,7 +391,7 @@ func TestWhatDoesNotPass(t *testing.T) {
 			t.Errorf("%d dead letters, %d jobs", len(r.dead()), r.jobs())
 		}
 	})
-	t.Run("a full disk and a partner taken out are nobody's fault, for as long as they like", func(t *testing.T) {
+	t.Run("a full disk or a removed partner never counts as an attempt", func(t *testing.T) {
 		r := raising(t, "53100", ".")
 		r.deferring()
 		r.must("", text, gateway.First, gateway.ToldDeferred, "I1b")
@@ -426,7 +426,7 @@ func TestWhatDoesNotPass(t *testing.T) {
 func TestLeaseOfDeferredWork(t *testing.T) {
 	ctx := context.Background()
 	text := interchange("REF1", message{number: "R-1"})
-	t.Run("what one worker has, another does not take", func(t *testing.T) {
+	t.Run("a leased job is not given to a second worker", func(t *testing.T) {
 		r := newRig(t)
 		r.deferring()
 		r.must("", text, gateway.First, gateway.ToldDeferred, "I1b")
@@ -457,7 +457,7 @@ func TestLeaseOfDeferredWork(t *testing.T) {
 			t.Fatalf("posted %d, %v", r.posted(), err)
 		}
 	})
-	t.Run("one that is given back is due at once, and no run is counted", func(t *testing.T) {
+	t.Run("a returned job is due at once and counts no attempt", func(t *testing.T) {
 		r := newRig(t)
 		r.deferring()
 		r.must("", text, gateway.First, gateway.ToldDeferred, "I1b")
@@ -468,7 +468,7 @@ func TestLeaseOfDeferredWork(t *testing.T) {
 			t.Errorf("%d runs counted", n)
 		}
 	})
-	t.Run("a worker that is told to stop leaves all as it was", func(t *testing.T) {
+	t.Run("a cancelled worker changes nothing", func(t *testing.T) {
 		r := newRig(t)
 		r.deferring()
 		r.must("", text, gateway.First, gateway.ToldDeferred, "I1b")
@@ -519,7 +519,7 @@ func TestDiscardPending(t *testing.T) {
 	r.must("", interchange("REF1", message{number: "R-2"}), gateway.Correction, gateway.ToldDeferred, "I9")
 }
 
-func TestDecisionsWaitForWhatIsPending(t *testing.T) {
+func TestDecisionsWaitForDeferredJobs(t *testing.T) {
 	ctx := context.Background()
 	waiting := func(t *testing.T) *rig {
 		r := newRig(t)
@@ -544,7 +544,7 @@ func TestDecisionsWaitForWhatIsPending(t *testing.T) {
 			t.Errorf("posted %d", r.posted())
 		}
 	})
-	t.Run("one that waits in vain is refused, and says for what", func(t *testing.T) {
+	t.Run("a decision that times out is refused with the job's status", func(t *testing.T) {
 		r := waiting(t)
 		r.PendingWait = time.Millisecond
 		r.fail = func(n string) bool { return n == "R-1" }

@@ -8,7 +8,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-func TestDiscardBehindMoreThanAnAdviceNames(t *testing.T) {
+func TestDiscardAdviceLimit(t *testing.T) {
 	var many []message
 	for i := range 10_002 {
 		many = append(many, message{number: fmt.Sprintf("R-%d", i+1)})
@@ -23,14 +23,14 @@ func TestDiscardBehindMoreThanAnAdviceNames(t *testing.T) {
 		}
 		return r
 	}
-	t.Run("a message at the end is told by its reference, and nothing of those before it, which stand", func(t *testing.T) {
+	t.Run("the advice names the last message by its reference, and none of the posted ones", func(t *testing.T) {
 		r := discarded(t, func(n string) bool { return n == "R-10002" }, gateway.ToldDead)
 		r.isAdvised("APERAK rejected GIVENUP 10002")
 		if n := r.posted(); n != 10_001 {
 			t.Errorf("%d stand", n)
 		}
 	})
-	t.Run("of more than it names the others are counted", func(t *testing.T) {
+	t.Run("messages beyond the advice's limit are counted", func(t *testing.T) {
 		r := discarded(t, func(string) bool { return true }, gateway.ToldDead)
 		if n := r.count(`select regexp_count(body->>'content', 'ERC\+GIVENUP') from outbox where kind = 'acknowledgement'`); n != 10_000 {
 			t.Errorf("%d are named", n)

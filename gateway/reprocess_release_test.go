@@ -12,8 +12,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// payloads counts the payloads kept, in the partition held and elsewhere, and the
-// references that lead to none.
+// payloads counts stored payloads in the held and monthly partitions, and dangling references.
 type payloads struct{ Held, Released, Lost int }
 
 func (r *rig) payloads() (p payloads) {
@@ -59,7 +58,7 @@ func TestPayloadsAreReleased(t *testing.T) {
 			sweep(t, r, 0)
 			r.decide(c)
 			check(t, r, "decided", payloads{Released: 2})
-			want := [2]int{1, 1} // what was refused is kept by `quarantine`
+			want := [2]int{1, 1} // a rejected payload has the quarantine retention
 			if c == gateway.Replace {
 				want = [2]int{2, 0}
 			}
@@ -68,7 +67,7 @@ func TestPayloadsAreReleased(t *testing.T) {
 			}
 		})
 	}
-	t.Run("between the look-up of a changed copy and its comparison: the drift still says what it changes", func(t *testing.T) {
+	t.Run("a release between lookup and comparison does not spoil the diff", func(t *testing.T) {
 		r := newRig(t)
 		r.fail = func(string) bool { return true }
 		r.must("", one, gateway.First, gateway.ToldDead, "I1b")
@@ -165,7 +164,7 @@ func TestPayloadsAreReleased(t *testing.T) {
 			check(t, r, how, payloads{Released: 1})
 		}
 	})
-	t.Run("when what the guard held is decided", func(t *testing.T) {
+	t.Run("when a held document is decided", func(t *testing.T) {
 		r := newRig(t)
 		r.policy(alone)
 		r.must("", one, gateway.First, gateway.ToldAccepted, "I1b")
@@ -174,7 +173,7 @@ func TestPayloadsAreReleased(t *testing.T) {
 		r.decide(gateway.KeepOriginal)
 		check(t, r, "closed", payloads{Released: 2})
 	})
-	t.Run("nothing of a partner under legal hold, and then by the next round", func(t *testing.T) {
+	t.Run("not under legal hold, but in the first run after it", func(t *testing.T) {
 		r := newRig(t)
 		r.policy(alone)
 		r.set("acme", edi.Party{}, func(p *partners.Partner) { p.Retention.LegalHold = true })
@@ -187,7 +186,7 @@ func TestPayloadsAreReleased(t *testing.T) {
 		sweep(t, r, 2)
 		check(t, r, "free again", payloads{Released: 2})
 	})
-	t.Run("a key that is worked on keeps it until the next round", func(t *testing.T) {
+	t.Run("a locked key keeps it until the next run", func(t *testing.T) {
 		r := newRig(t)
 		r.fail = func(string) bool { return true }
 		r.must("", one, gateway.First, gateway.ToldDead, "I1b")

@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// dead gives the letters that the list of dead ones holds.
+// dead returns the dead letters.
 func (r *rig) dead() []gateway.Letter {
 	r.t.Helper()
 	keys, err := dedup.Inbox{Pool: r.Pool}.Dead(context.Background(), dedup.LetterFilter{Limit: 100})
@@ -45,7 +45,7 @@ func TestReplay(t *testing.T) {
 		}
 		return r, list[0]
 	}
-	t.Run("mended, it posts whatever attempts were left, and the stored answer is the new one", func(t *testing.T) {
+	t.Run("after a fix it posts regardless of attempts, and the stored response is updated", func(t *testing.T) {
 		r, l := failing(t, func(p *partners.Policy) { p.Attempts = 1 })
 		r.fail = nil
 		r.must("", text, gateway.Duplicate, gateway.ToldDead, "I5")
@@ -78,7 +78,7 @@ func TestReplay(t *testing.T) {
 		r.fail = nil
 		r.must("", text, gateway.Retry, gateway.ToldAccepted, "I4")
 	})
-	t.Run("what no longer fits is not replayed", func(t *testing.T) {
+	t.Run("a payload that no longer fits its key is not replayed", func(t *testing.T) {
 		r, l := failing(t, func(p *partners.Policy) { p.OnDead = "refuse" }, func(p *partners.Policy) { p.OnDead = "hold"; p.Acceptance = "message" })
 		r.policy(alone)
 		r.fail = nil
@@ -90,7 +90,7 @@ func TestReplay(t *testing.T) {
 			t.Errorf("posted %d, want 2", r.posted())
 		}
 	})
-	t.Run("refused ones are judged again under new settings, not under the same", func(t *testing.T) {
+	t.Run("rejected messages are validated again only under new settings", func(t *testing.T) {
 		r := newRig(t)
 		r.set("acme", noAddress, func(p *partners.Partner) { p.Types = []string{"DESADV"} })
 		r.must("", text, gateway.First, gateway.ToldUnsupported, "I1b")
@@ -105,7 +105,7 @@ func TestReplay(t *testing.T) {
 		}
 		r.must("", text, gateway.Duplicate, gateway.ToldAccepted, "I2")
 	})
-	t.Run("what is held by the guard then keeps its payload", func(t *testing.T) {
+	t.Run("a message that the replay holds keeps its payload", func(t *testing.T) {
 		r := newRig(t)
 		r.set("acme", noAddress, func(p *partners.Partner) { p.Types = []string{"DESADV"} })
 		r.must("", text, gateway.First, gateway.ToldUnsupported, "I1b")

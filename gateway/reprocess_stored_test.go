@@ -11,8 +11,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// large is an interchange of few messages and about 8 MiB: each invoice has a
-// thousand free texts.
+// large returns an interchange of about 8 MiB with few messages, each with a thousand free texts.
 func large(ref string, amounts ...string) string {
 	ms := make([]message, len(amounts))
 	for i := range ms {
@@ -24,7 +23,7 @@ func large(ref string, amounts ...string) string {
 	return strings.ReplaceAll(text, "UNT+15+", "UNT+1015+")
 }
 
-// deliverSpooled sends a payload as a transport does that spools it.
+// deliverSpooled sends a payload through a spool file.
 func (r *rig) deliverSpooled(text string) *gateway.Receipt {
 	r.t.Helper()
 	in, err := (&gateway.Spool{Dir: r.t.TempDir()}).Take(nil, strings.NewReader(text), int64(len(text)), int64(len(text)))
@@ -42,18 +41,17 @@ func (r *rig) deliverSpooled(text string) *gateway.Receipt {
 	return rec
 }
 
-// lives gives the bytes that are in use.
+// lives returns the size of the live heap in bytes.
 func lives() int64 {
 	runtime.GC()
-	runtime.GC() // what a pool held
+	runtime.GC() // a second collection empties sync.Pool
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc)
 }
 
-// TestStoredPayloadsAreNotHeldInMemory works on a stored payload as workers,
-// replays and decisions do, and looks at what is alive when it was read and judged,
-// and when it was posted.
+// TestStoredPayloadsAreNotHeldInMemory reprocesses a stored payload as jobs, replays and decisions do, and measures
+// the live heap after validation and after posting.
 func TestStoredPayloadsAreNotHeldInMemory(t *testing.T) {
 	amounts := make([]string, 24)
 	for i := range amounts {
@@ -95,7 +93,7 @@ func TestStoredPayloadsAreNotHeldInMemory(t *testing.T) {
 	}
 	r.fail = func(n string) bool { return n == "L-3" }
 	bounded("a worker", []string{"job prepared", "job before commit"}, func() error {
-		_ = r.take("acme").Do(t.Context()) // it fails on one: what it leaves is looked at
+		_ = r.take("acme").Do(t.Context()) // one message fails; the test inspects the result
 		return nil
 	})
 	if got := r.states("BIG")[0]; got != "dead" {
@@ -117,7 +115,7 @@ func TestStoredPayloadsAreNotHeldInMemory(t *testing.T) {
 		return err
 	})
 	r.exec(`delete from payload where seq = 3`)
-	t.Run("where a chunk of it is gone it is no longer kept", func(t *testing.T) {
+	t.Run("a payload with a missing chunk counts as purged", func(t *testing.T) {
 		third := large("BIG3", amounts[:12]...)
 		if rec := r.deliverSpooled(third); rec.Answer != gateway.ToldDeferred {
 			t.Fatalf("%s", rec.Answer.Told().Word)

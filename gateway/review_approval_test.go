@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// proposed is a replacement of an invoice that waits for a second person.
+// proposed sets up an invoice replacement that awaits approval.
 func proposed(t *testing.T) (*rig, uuid.UUID, string) {
 	t.Helper()
 	r := newRig(t)
@@ -30,7 +30,7 @@ func proposed(t *testing.T) (*rig, uuid.UUID, string) {
 	return r, id, changed
 }
 
-func TestFourEyes(t *testing.T) {
+func TestDualApproval(t *testing.T) {
 	ctx := context.Background()
 	t.Run("a proposal changes nothing but the alert", func(t *testing.T) {
 		r, _, changed := proposed(t)
@@ -42,7 +42,7 @@ func TestFourEyes(t *testing.T) {
 		}
 		r.must("", changed, gateway.Drift, gateway.ToldDrift, "I7")
 	})
-	t.Run("a dry run tells what the approval does, and leaves nothing", func(t *testing.T) {
+	t.Run("a dry run previews the approval and changes nothing", func(t *testing.T) {
 		r, id, _ := proposed(t)
 		yes := gateway.Approval{Alert: id, By: gateway.Person{Name: "second", Role: "approver"}, DryRun: true}
 		would, err := r.ApproveSeen(ctx, yes)
@@ -91,13 +91,13 @@ func TestFourEyes(t *testing.T) {
 		r.refusal(err, gateway.AlreadyDecided, before)
 		r.must("", changed, gateway.Duplicate, gateway.ToldAccepted, "I2")
 	})
-	t.Run("the proposer does not, whatever his role and token", func(t *testing.T) {
+	t.Run("the proposer cannot approve, whatever their role or token", func(t *testing.T) {
 		r, id, _ := proposed(t)
 		before := r.everything()
 		_, err := r.Approve(ctx, id, gateway.Person{Name: "Anna", Role: "admin"})
 		r.refusal(err, gateway.SamePerson, before)
 	})
-	t.Run("while it waits nobody decides otherwise; withdrawn it is free", func(t *testing.T) {
+	t.Run("a proposal blocks other decisions until it is withdrawn", func(t *testing.T) {
 		r, id, _ := proposed(t)
 		r.refused(gateway.Decision{Choice: gateway.KeepOriginal, By: bert}, gateway.AwaitsApproval)
 		if got, err := r.Withdraw(ctx, id, "not convinced", bert); err != nil || got.State != "open" {
@@ -108,7 +108,7 @@ func TestFourEyes(t *testing.T) {
 		r.refusal(err, gateway.NothingToTake, before)
 		r.decide(gateway.KeepOriginal)
 	})
-	t.Run("a third payload in review opens it again, and the proposal falls", func(t *testing.T) {
+	t.Run("a third payload reopens the alert and invalidates the proposal", func(t *testing.T) {
 		r, id, _ := proposed(t)
 		r.must("", interchange("REF1", message{number: "R-1", amount: "3.00"}), gateway.Drift, gateway.ToldDrift, "I13")
 		if got := r.alertState(id); got != "open" {
@@ -136,13 +136,13 @@ func TestFourEyes(t *testing.T) {
 			t.Errorf("refused as %s", no.Code)
 		}
 	})
-	t.Run("what posts no invoice needs one person", func(t *testing.T) {
+	t.Run("a decision that affects no invoice needs no approval", func(t *testing.T) {
 		r := newRig(t)
 		r.must("", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")
 		r.must("", interchange("REF1", message{number: "R-1", amount: "177.00"}), gateway.Drift, gateway.ToldDrift, "I13")
 		r.decide(gateway.RejectAndNotify)
 	})
-	t.Run("assigned it is in review, and given back it is open", func(t *testing.T) {
+	t.Run("an assigned alert is in review, and an unassigned one is open", func(t *testing.T) {
 		r := newRig(t)
 		r.must("", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")
 		r.must("", interchange("REF1", message{number: "R-1", amount: "177.00"}), gateway.Drift, gateway.ToldDrift, "I13")

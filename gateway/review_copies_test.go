@@ -9,7 +9,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// copied is what a copy is told after a decision.
+// copied is a resent payload with its expected response.
 type copied struct {
 	id, text string // transport id, payload
 	verdict  gateway.Verdict
@@ -17,21 +17,20 @@ type copied struct {
 	rule     string
 }
 
-// decidedCase is one row of the table of decisions, played through.
+// decidedCase is a scenario for one row of the decision table.
 type decidedCase struct {
 	first, drift string                             // payloads
-	policy       func(*partners.Policy)             // beside four_eyes: off
-	ids          [2]string                          // under which they come
-	told         gateway.Answer                     // the first
-	rules        [2]string                          // of their rows
-	copies       func(told gateway.Answer) []copied // told: what the drift was told
-	live         int                                // documents that stand then
-	held         bool                               // the drift is a held document: never told as a drift
+	policy       func(*partners.Policy)             // in addition to four_eyes: off
+	ids          [2]string                          // transport IDs of the payloads
+	told         gateway.Answer                     // response to the first payload
+	rules        [2]string                          // rules that apply to them
+	copies       func(told gateway.Answer) []copied // told is the response to the drift
+	live         int                                // live documents after the decision
+	held         bool                               // the alert is about a held document, so the response is positive
 }
 
-// TestCopiesAfterEachDecision plays every row of the table of decisions, under
-// on_drift reject and hold, and then sends a copy of each payload under the id it
-// had, under a new one and under none.
+// TestCopiesAfterEachDecision applies every row of the decision table, with on_drift reject and hold. It then resends
+// each payload under its original transport ID, a new one, and none.
 func TestCopiesAfterEachDecision(t *testing.T) {
 	one := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	changed := interchange("REF1", message{number: "R-1"}, message{number: "R-2", amount: "177.00"})
@@ -41,8 +40,7 @@ func TestCopiesAfterEachDecision(t *testing.T) {
 	other := interchange("REF2", message{number: "R-3"})
 	held := interchange("REF2", message{number: "R-1", amount: "5.00"}, message{number: "R-3"})
 
-	// again gives copies of both payloads that get stored answers by rows of the
-	// interchange table.
+	// again returns resends of both payloads that get stored responses from the interchange rules.
 	again := func(a, d string, toldA gateway.Answer, rowD string, verdictD gateway.Verdict, tellD func(gateway.Answer) gateway.Answer) func(gateway.Answer) []copied {
 		return func(told gateway.Answer) []copied {
 			var list []copied
@@ -161,7 +159,7 @@ func playDecided(t *testing.T, row gateway.DecisionRow, c decidedCase, onDrift s
 	}
 }
 
-// consistent holds the tables against the invariants that a decision may break.
+// consistent checks the invariants that a decision could break.
 func (r *rig) consistent() {
 	r.t.Helper()
 	for what, sql := range map[string]string{

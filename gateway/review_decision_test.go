@@ -18,7 +18,7 @@ var (
 	bert = gateway.Person{Name: "bert", Role: "admin"}
 )
 
-// alert gives the only undecided alert.
+// alert returns the only undecided alert.
 func (r *rig) alert() uuid.UUID {
 	r.t.Helper()
 	var id uuid.UUID
@@ -38,7 +38,7 @@ func (r *rig) alertState(id uuid.UUID) string {
 	return s
 }
 
-// decide takes a decision alone, where the partner's settings allow it.
+// decide applies a decision without a second person, if the partner's settings allow it.
 func (r *rig) decide(c gateway.Choice) *gateway.Ruling {
 	r.t.Helper()
 	got, err := r.Decide(context.Background(), gateway.Decision{Alert: r.alert(), Choice: c, Reason: "corrected", By: anna})
@@ -51,7 +51,7 @@ func (r *rig) decide(c gateway.Choice) *gateway.Ruling {
 	return got
 }
 
-// refused expects that a decision is not taken, and that nothing changed.
+// refused expects a decision to be refused and to change nothing.
 func (r *rig) refused(d gateway.Decision, code gateway.RefusalCode) *gateway.Refusal {
 	r.t.Helper()
 	if d.Alert == uuid.Nil {
@@ -80,7 +80,7 @@ func (r *rig) refusal(err error, code gateway.RefusalCode, before string) *gatew
 	return no
 }
 
-// everything is a digest of what a decision may change.
+// everything returns a digest of all state that a decision can change.
 func (r *rig) everything() string {
 	r.t.Helper()
 	var all []string
@@ -113,7 +113,7 @@ func TestDecisionsOnInterchangeDrifts(t *testing.T) {
 		r.must("", changed, gateway.Drift, r.told(), "I13")
 		return r
 	}
-	t.Run("keep_original: the payload is refused, both copies are told as before", func(t *testing.T) {
+	t.Run("keep_original: the payload is refused, and both responses stay the same", func(t *testing.T) {
 		r := drifted(t)
 		alert := r.alert()
 		before := r.must("", changed, gateway.Drift, gateway.ToldDrift, "I7")
@@ -137,7 +137,7 @@ func TestDecisionsOnInterchangeDrifts(t *testing.T) {
 		}
 		r.must("", interchange("REF1", message{number: "R-1", amount: "3.00"}), gateway.Drift, gateway.ToldDrift, "I13")
 	})
-	t.Run("keep_original after a held drift: the answer stays positive, a notice says otherwise", func(t *testing.T) {
+	t.Run("keep_original after a held drift: the response stays positive, and a notice is queued", func(t *testing.T) {
 		r := drifted(t, func(p *partners.Policy) { p.OnDrift = "hold" })
 		r.decide(gateway.KeepOriginal)
 		r.must("", changed, gateway.Duplicate, gateway.ToldDriftHeld, "I8")
@@ -154,7 +154,7 @@ func TestDecisionsOnInterchangeDrifts(t *testing.T) {
 			t.Errorf("%d notices, want 1", r.events("notice.refused"))
 		}
 	})
-	t.Run("replace: what stands byte for byte is kept, the rest is the next revision", func(t *testing.T) {
+	t.Run("replace: identical messages are kept, and the others become the next revision", func(t *testing.T) {
 		r := drifted(t)
 		got := r.decide(gateway.Replace)
 		if got.Posted != 1 || got.Replaced != 1 || got.Cancelled != 0 || got.Absorbed != 1 {
@@ -246,7 +246,7 @@ func TestDecisionsOnInterchangeDrifts(t *testing.T) {
 			t.Errorf("why: %s", no)
 		}
 	})
-	t.Run("after a purged key: already had it, or new; replace has nothing to replace", func(t *testing.T) {
+	t.Run("with a purged key, replace does not apply", func(t *testing.T) {
 		old := interchangeFrom("9520001000010:14", "251020:1015", "REF1", message{number: "R-1"})
 		r := newRig(t)
 		r.policy(alone)
@@ -277,7 +277,7 @@ func TestDecisionsOnInterchangeDrifts(t *testing.T) {
 			t.Errorf("posted %d, ruling %+v", r.posted(), got)
 		}
 	})
-	t.Run("no reason, a wrong one, or other without a note is no decision", func(t *testing.T) {
+	t.Run("a missing or unknown reason, or other without a note, is refused", func(t *testing.T) {
 		r := drifted(t)
 		r.refused(gateway.Decision{Choice: gateway.Replace, Reason: "because"}, gateway.NoReason)
 		r.refused(gateway.Decision{Choice: gateway.Replace, Reason: "other"}, gateway.NoReason)
@@ -289,7 +289,7 @@ func TestDecisionsOnInterchangeDrifts(t *testing.T) {
 		r.decide(gateway.Replace)
 		r.refused(gateway.Decision{Alert: id, Choice: gateway.KeepOriginal}, gateway.AlreadyDecided)
 	})
-	t.Run("of two payloads the one to post is named, the other still waits", func(t *testing.T) {
+	t.Run("with two payloads, the named one is posted and the other stays undecided", func(t *testing.T) {
 		r := drifted(t)
 		third := interchange("REF1", message{number: "R-1"}, message{number: "R-2", amount: "3.00"})
 		r.must("", third, gateway.Drift, gateway.ToldDrift, "I13")
@@ -310,7 +310,7 @@ func TestDecisionsOnInterchangeDrifts(t *testing.T) {
 	})
 }
 
-func TestDecisionOnWhatWasSeen(t *testing.T) {
+func TestRejectionCoversOnlySeenPayloads(t *testing.T) {
 	r := newRig(t)
 	r.policy(func(p *partners.Policy) { p.OnDrift = "hold" })
 	text := func(amount string) string { return interchange("REF1", message{number: "R-1", amount: amount}) }
@@ -324,10 +324,10 @@ func TestDecisionOnWhatWasSeen(t *testing.T) {
 		return r.Decide(context.Background(), keep)
 	}
 
-	t.Run("without a digest or a number nothing is refused of several", func(t *testing.T) {
+	t.Run("rejecting several payloads needs a digest or their number", func(t *testing.T) {
 		r.refused(keep, gateway.WhichPayload)
 	})
-	t.Run("one that came since it was looked at is not refused unseen", func(t *testing.T) {
+	t.Run("a payload that arrived after the operator looked is not rejected", func(t *testing.T) {
 		r.must("", text("4.00"), gateway.Drift, gateway.ToldDriftHeld, "I13")
 		if _, err := decide(2); err == nil {
 			t.Error("decided about a payload nobody has seen")
@@ -336,7 +336,7 @@ func TestDecisionOnWhatWasSeen(t *testing.T) {
 			t.Errorf("%d payloads are refused", n)
 		}
 	})
-	t.Run("as many as were seen are refused, each with its notice", func(t *testing.T) {
+	t.Run("all payloads that were seen are rejected, each with a notice", func(t *testing.T) {
 		got, err := decide(3)
 		if err != nil || got.Notices != 3 || got.State != "resolved" {
 			t.Errorf("%+v, %v", got, err)
@@ -344,7 +344,7 @@ func TestDecisionOnWhatWasSeen(t *testing.T) {
 	})
 }
 
-// told is what a drift of acme is told.
+// told returns the response that acme gets for a drift.
 func (r *rig) told() gateway.Answer {
 	if r.by["acme"].Policy.OnDrift == "hold" {
 		return gateway.ToldDriftHeld

@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// report says what an ERP did with the document of that number.
+// report records the ERP status of the document with that number.
 func (r *rig) report(number string, is documents.Reported) error {
 	r.t.Helper()
 	var id uuid.UUID
@@ -34,7 +34,7 @@ func (r *rig) reported(number string, is documents.Reported) {
 	}
 }
 
-func TestADecisionAsksTheBooks(t *testing.T) {
+func TestDecisionsRespectERPStatus(t *testing.T) {
 	ctx := context.Background()
 	one := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	changed := interchange("REF1", message{number: "R-1"}, message{number: "R-2", amount: "177.00"})
@@ -50,7 +50,7 @@ func TestADecisionAsksTheBooks(t *testing.T) {
 		for _, is := range []documents.Reported{documents.Posted, documents.Paid} {
 			t.Run("what is "+string(is)+" there is not "+name+" here, until it is reversed", func(t *testing.T) {
 				r := drifted(t, drift)
-				r.reported("R-1", documents.Paid) // stands byte for byte: kept
+				r.reported("R-1", documents.Paid) // identical, so it is kept
 				r.reported("R-2", is)
 				no := r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.InBooks)
 				if len(no.Why) != 1 || !strings.Contains(no.Error(), "document R-2 was reported as "+string(is)+" by erp") {
@@ -62,7 +62,7 @@ func TestADecisionAsksTheBooks(t *testing.T) {
 			})
 		}
 	}
-	t.Run("what was only taken is replaced, and what replaces nothing is free", func(t *testing.T) {
+	t.Run("a document that was only fetched can be replaced, and new documents are not affected", func(t *testing.T) {
 		r := drifted(t, changed)
 		r.reported("R-2", documents.Taken)
 		r.decide(gateway.Replace)
@@ -70,7 +70,7 @@ func TestADecisionAsksTheBooks(t *testing.T) {
 		r.reported("R-2", documents.Paid)
 		r.decide(gateway.KeepOriginal)
 	})
-	t.Run("the document that a held one would replace, which another key brought", func(t *testing.T) {
+	t.Run("a held document cannot replace a booked one from another key", func(t *testing.T) {
 		r := newRig(t)
 		r.policy(alone)
 		r.must("", one, gateway.First, gateway.ToldAccepted, "I1b")
@@ -86,7 +86,7 @@ func TestADecisionAsksTheBooks(t *testing.T) {
 		_, err := r.Approve(ctx, id, bert)
 		r.refusal(err, gateway.InBooks, before)
 	})
-	t.Run("a partner's own replacement is not asked", func(t *testing.T) {
+	t.Run("a replacement by the partner is not checked", func(t *testing.T) {
 		r := newRig(t)
 		r.must("", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")
 		r.reported("R-1", documents.Posted)
@@ -96,7 +96,7 @@ func TestADecisionAsksTheBooks(t *testing.T) {
 			t.Errorf("posted %d, want 1", r.posted())
 		}
 	})
-	t.Run("reported and decided at once: one of them is told", func(t *testing.T) {
+	t.Run("of a concurrent report and decision, one is refused", func(t *testing.T) {
 		for range 5 {
 			r := drifted(t, changed)
 			var decided, reported error

@@ -79,7 +79,7 @@ func TestDecisionsOnHeldDocuments(t *testing.T) {
 		}
 		standing(r, 2)
 	})
-	t.Run("replacing the interchange closes what it held and the new one lacks", func(t *testing.T) {
+	t.Run("replacing the interchange closes held messages that the new one omits", func(t *testing.T) {
 		r := held(t)
 		first := r.alert()
 		r.must("", interchange("REF2", message{number: "R-2", amount: "7.00"}), gateway.Drift, gateway.ToldDrift, "I13")

@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// TestTheProposerNeverApproves: who acts is a person, whatever proves him.
+// People are identified by name, whichever credential they use.
 func TestTheProposerNeverApproves(t *testing.T) {
 	for name, by := range map[string]gateway.Person{
 		"with another token":         {Name: "anna", Role: "approver"},
@@ -48,7 +48,7 @@ func TestAThirdPayloadInReview(t *testing.T) {
 		}
 		return r, id
 	}
-	t.Run("it opens the alert again, and what is decided is named", func(t *testing.T) {
+	t.Run("it reopens the alert, and a decision must name its payload", func(t *testing.T) {
 		r, id := reviewed(t)
 		r.must("", third, gateway.Drift, gateway.ToldDrift, "I13")
 		if got := r.alertState(id); got != "open" {
@@ -64,7 +64,7 @@ func TestAThirdPayloadInReview(t *testing.T) {
 		r.must("", one, gateway.Duplicate, gateway.ToldAccepted, "I2")
 		r.consistent()
 	})
-	t.Run("while it is being decided: it waits, and is before an operator then", func(t *testing.T) {
+	t.Run("during a decision it waits, and then needs its own", func(t *testing.T) {
 		for range 5 {
 			r, id := reviewed(t)
 			var decided error
@@ -95,7 +95,7 @@ func TestAThirdPayloadInReview(t *testing.T) {
 	})
 }
 
-func TestADecisionOnWhatIsPurged(t *testing.T) {
+func TestDecisionsAfterPurge(t *testing.T) {
 	ctx := context.Background()
 	one := interchange("REF1", message{number: "R-1"})
 	changed := interchange("REF1", message{number: "R-1", amount: "177.00"})
@@ -116,7 +116,7 @@ func TestADecisionOnWhatIsPurged(t *testing.T) {
 		r.must("", one, gateway.Duplicate, gateway.ToldAccepted, "I2")
 		r.consistent()
 	})
-	t.Run("its stored answer: a copy is answered afresh from the outcome", func(t *testing.T) {
+	t.Run("its stored response: a duplicate gets a new one from the outcome", func(t *testing.T) {
 		r := drifted(t)
 		r.decide(gateway.Replace)
 		r.exec(`delete from acknowledgement`)
@@ -126,7 +126,7 @@ func TestADecisionOnWhatIsPurged(t *testing.T) {
 		}
 		r.must("", changed, gateway.Duplicate, gateway.ToldAccepted, "I2")
 	})
-	t.Run("the payload that drifted: nothing of it can be posted, it can be refused", func(t *testing.T) {
+	t.Run("the payload that drifted: it can be rejected but not posted", func(t *testing.T) {
 		r := drifted(t)
 		r.exec(`delete from payload where purge_month = '9999-01-01'`)
 		for _, c := range []gateway.Choice{gateway.Replace, gateway.ProcessAsNew, gateway.CompleteWith} {

@@ -34,7 +34,7 @@ func TestHandOver(t *testing.T) {
 			}
 		}
 	})
-	t.Run("nothing is handed over of tests, of what is held, or where nobody asked for it", func(t *testing.T) {
+	t.Run("test documents and held documents are not handed over, nor any without a target", func(t *testing.T) {
 		r := newRig(t)
 		r.must("", interchange("REF0", message{number: "R-1", amount: "5.00"}), gateway.First, gateway.ToldAccepted, "I1b")
 		r.policy(func(p *partners.Policy) { p.HandOver = "folder" })
@@ -80,7 +80,7 @@ func TestResolveEffect(t *testing.T) {
 	if err := r.ResolveEffect(ctx, ref, false, "again", anna); !errors.Is(err, outbox.ErrNotStuck) {
 		t.Errorf("resolved twice: %v", err)
 	}
-	t.Run("of an acknowledgement the audit log says by which way it leaves again", func(t *testing.T) {
+	t.Run("the audit log names the channel of a repeated acknowledgement", func(t *testing.T) {
 		if _, err := r.Pool.Exec(ctx, `update effect set state = 3, target = 'acknowledgement-as2'`); err != nil {
 			t.Fatal(err)
 		}

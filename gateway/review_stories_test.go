@@ -11,9 +11,9 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// TestDecidedStories are the stories of outcomes.md in which an operator decides.
+// TestDecidedStories covers the scenarios of outcomes.md that need an operator.
 func TestDecidedStories(t *testing.T) {
-	t.Run("a: 39 of 40 posted; mended and regenerated it is a drift, and complete posts the one", func(t *testing.T) {
+	t.Run("a: 39 of 40 posted; the corrected and regenerated file is a drift, and complete posts the rest", func(t *testing.T) {
 		r := newRig(t)
 		r.policy(func(p *partners.Policy) { p.Acceptance = "message" })
 		r.must("", interchange("REF1", forty("R", 7)...), gateway.First, gateway.ToldPartly, "I1b")

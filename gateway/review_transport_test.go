@@ -20,7 +20,7 @@ func TestDecisionsOnTransportDrifts(t *testing.T) {
 		r.must("T", two, gateway.Drift, r.told(), "T6")
 		return r
 	}
-	t.Run("process: as if the id were unknown, and copies are told so under every id", func(t *testing.T) {
+	t.Run("process: the payload is treated as new, and duplicates get that result under any ID", func(t *testing.T) {
 		r := drifted(t)
 		if got := r.decide(gateway.ProcessPayload); got.Posted != 1 || got.State != "resolved" {
 			t.Errorf("ruling %+v", got)
@@ -39,10 +39,10 @@ func TestDecisionsOnTransportDrifts(t *testing.T) {
 			t.Error("a decided drift bars purging")
 		}
 	})
-	t.Run("a copy that was looked up before it was processed is told what came of it", func(t *testing.T) {
+	t.Run("a duplicate that was looked up before the decision gets its result", func(t *testing.T) {
 		r := drifted(t)
 		r.Hook = func(at string) {
-			if at == "begin" { // the copy took it for an open drift
+			if at == "begin" { // the duplicate saw an open drift
 				r.Hook = nil
 				if got := r.decide(gateway.ProcessPayload); got.Posted != 1 {
 					t.Errorf("ruling %+v", got)

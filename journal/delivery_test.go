@@ -13,8 +13,7 @@ import (
 	"github.com/edigw/edigw/pgtest"
 )
 
-// What strangers send is written whatever it holds, and does not take the rows
-// beside it along.
+// Untrusted text is stored whatever bytes it contains, and cannot fail the other rows of its batch.
 func TestQueueDeliveriesCleansTexts(t *testing.T) {
 	pool := pgtest.New(t)
 	bad := "a\x00b\xFF" + strings.Repeat("ü", 2_000)

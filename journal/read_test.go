@@ -27,7 +27,7 @@ func TestReaderLists(t *testing.T) {
 	}
 	for i, d := range rows {
 		d.ID, d.Month, d.Transport = uuid.Must(uuid.NewV7()), journal.Month(noon, time.Duration(i)*31*24*time.Hour), "http" // in several partitions
-		binary.BigEndian.PutUint64(d.ID[:], uint64(d.Received.UnixMilli())<<16|0x7000)                                      // an id tells its time
+		binary.BigEndian.PutUint64(d.ID[:], uint64(d.Received.UnixMilli())<<16|0x7000)                                      // the ID encodes the time
 	}
 	rows[5].ID, rows[5].Seq = rows[4].ID, 1 // two interchanges of one delivery
 	var b pgx.Batch
