@@ -97,12 +97,12 @@ func LastDeliveries(b *pgx.Batch, ds []*journal.Delivery) {
 // journalRows returns one journal row per interchange, under the partner that owns its key. The partner that made the
 // delivery always gets at least one row.
 func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
-	in := pl.in
+	in, outcome := pl.in, r.Outcome()
 	add := func(owner *partners.Partner) *journal.Delivery {
 		d := &journal.Delivery{
 			Partner: owner.ID, ID: in.id, Seq: int32(len(rows)), Month: month(in.now, owner, owner.Retention.Deliveries),
 			Received: in.now, Transport: in.Transport, TransportID: in.TransportID, SHA256: in.SHA256[:],
-			Verdict: string(r.Verdict), Outcome: r.Outcome(), Status: r.status(in.Delivery),
+			Verdict: string(r.Verdict), Outcome: outcome, Status: r.status(in.Delivery),
 			Bytes: in.receivedSize(), Took: in.took(), Remote: in.Remote, Filename: in.Filename,
 		}
 		if owner.ID == in.Partner.ID { // certificate labels and the whole payload are private to the sender
