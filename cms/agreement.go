@@ -94,7 +94,7 @@ func (one *recipient) agree(k Key) ([]byte, error) {
 func pointOf(c *Certificate, point []byte) (*ecdh.PublicKey, error) {
 	key, ok := c.PublicKey.(*ecdsa.PublicKey)
 	if !ok {
-		return nil, errors.New("our certificate has no key of a curve")
+		return nil, errors.New("the gateway certificate has no elliptic-curve key")
 	}
 	own, err := key.ECDH()
 	if err != nil {
@@ -103,7 +103,7 @@ func pointOf(c *Certificate, point []byte) (*ecdh.PublicKey, error) {
 	if len(point) > 0 && (point[0] == 2 || point[0] == 3) {
 		x, y := elliptic.UnmarshalCompressed(key.Curve, point)
 		if x == nil {
-			return nil, errors.New("no point of the curve")
+			return nil, errors.New("the point is not on the curve")
 		}
 		point = slices.Concat([]byte{4}, x.FillBytes(make([]byte, len(point)-1)), y.FillBytes(make([]byte, len(point)-1)))
 	}

@@ -11,11 +11,10 @@ import (
 	"fmt"
 )
 
-// Encryption is how content is encrypted, by the name that settings and
-// documentation give it.
+// Encryption is a content encryption algorithm, named as in the settings and documentation.
 type Encryption string
 
-// RFC 3370 §5.1, RFC 3565, RFC 5084.
+// The content encryption algorithms (RFC 3370 §5.1, RFC 3565, RFC 5084).
 const (
 	TripleDES Encryption = "3des" // des-ede3-cbc
 	AES128CBC Encryption = "aes128-cbc"
@@ -29,12 +28,11 @@ const (
 	AES256CCM Encryption = "aes256-ccm"
 )
 
-// Encryptions is every one there is.
+// Encryptions lists all content encryption algorithms.
 var Encryptions = []Encryption{TripleDES, AES128CBC, AES192CBC, AES256CBC, AES128GCM, AES192GCM, AES256GCM, AES128CCM, AES192CCM, AES256CCM}
 
-// Authenticates reports whether a change of the content on its way is seen. Without
-// that, what is told of decrypted content tells a stranger what was encrypted, unless a
-// signature inside was found right.
+// Authenticates reports whether the algorithm detects modified ciphertext. If it does not, errors about the decrypted
+// content can act as an oracle until an inner signature has been verified.
 func (e Encryption) Authenticates() bool {
 	for _, c := range ciphers {
 		if c.name == e {
@@ -77,10 +75,10 @@ var ciphers = []cipherOf{
 	{AES256CCM, []byte("\x60\x86\x48\x01\x65\x03\x04\x01\x2f"), 32, ccm},
 }
 
-// Scheme is how a signature was made.
+// Scheme is a signature scheme.
 type Scheme string
 
-// RFC 3370 §3.2, RFC 4056, RFC 5753 §2.1, RFC 8419.
+// The signature schemes (RFC 3370 §3.2, RFC 4056, RFC 5753 §2.1, RFC 8419).
 const (
 	RSAPKCS1 Scheme = "rsa-pkcs1"
 	RSAPSS   Scheme = "rsa-pss"
@@ -88,10 +86,10 @@ const (
 	Ed25519  Scheme = "ed25519"
 )
 
-// KeyEncryption is how the content's key reached a recipient.
+// KeyEncryption is the method that conveys the content key to a recipient.
 type KeyEncryption string
 
-// RFC 3370 §4.2.1, RFC 3560, RFC 5753 §3.1.
+// The key encryption methods (RFC 3370 §4.2.1, RFC 3560, RFC 5753 §3.1).
 const (
 	KeyRSAPKCS1 KeyEncryption = "rsa-pkcs1"
 	KeyRSAOAEP  KeyEncryption = "rsa-oaep"
@@ -159,7 +157,7 @@ func (r *reader) algorithmAs(t tag) (a algorithm, err error) {
 			return a, err
 		}
 		if len(a.parameters) > mostParameters {
-			return a, fmt.Errorf("%w: parameters of %d bytes for %s; %d are the most", ErrLimit, len(a.parameters), dotted(a.id), mostParameters)
+			return a, fmt.Errorf("%w: parameters of %d bytes for %s; the limit is %d", ErrLimit, len(a.parameters), dotted(a.id), mostParameters)
 		}
 	}
 	return a, r.leave()

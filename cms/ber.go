@@ -114,7 +114,7 @@ func (r *reader) header() (header, error) {
 	if first&0x1f == 0x1f { // X.690 §8.1.2.4
 		for n := 0; ; n++ {
 			if p >= end || n == 4 {
-				return header{}, r.malformed("its tag is broken")
+				return header{}, r.malformed("invalid tag")
 			}
 			p++
 			if r.text[p-1]&0x80 == 0 {
@@ -123,7 +123,7 @@ func (r *reader) header() (header, error) {
 		}
 	}
 	if p >= end {
-		return header{}, r.malformed("its length is missing")
+		return header{}, r.malformed("missing length")
 	}
 	length := r.text[p]
 	p++
@@ -139,23 +139,23 @@ func (r *reader) header() (header, error) {
 		// QUIRK: lengths with leading zeros occur; X.690 §8.1.3.5 allows them.
 		n := int(length & 0x7f)
 		if n > end-p {
-			return header{}, r.malformed("its length is broken off")
+			return header{}, r.malformed("truncated length")
 		}
 		var value uint64
 		for _, b := range r.text[p : p+n] {
 			if value > math.MaxInt32<<16 {
-				return header{}, r.malformed("its length is out of reach")
+				return header{}, r.malformed("length out of range")
 			}
 			value = value<<8 | uint64(b)
 		}
 		p += n
 		if value > uint64(end-p) {
-			return header{}, r.malformed("it says %d bytes, and %d are there", value, end-p)
+			return header{}, r.malformed("the length is %d bytes, but only %d remain", value, end-p)
 		}
 		h.length = int(value)
 	}
 	if h.length > end-p {
-		return header{}, r.malformed("it says %d bytes, and %d are there", h.length, end-p)
+		return header{}, r.malformed("the length is %d bytes, but only %d remain", h.length, end-p)
 	}
 	h.size = p - r.at
 	return h, nil
@@ -197,7 +197,7 @@ func (r *reader) enter(t tag) error {
 
 func (r *reader) into(h header) error {
 	if len(r.open) >= r.depth {
-		return fmt.Errorf("%w: byte %d: more than %d elements in each other", ErrLimit, r.at, r.depth)
+		return fmt.Errorf("%w: byte %d: more than %d levels of nesting", ErrLimit, r.at, r.depth)
 	}
 	f := frame{end: r.end(), indefinite: h.indefinite}
 	r.at += h.size
@@ -217,7 +217,7 @@ func (r *reader) leave() error {
 	case f.indefinite:
 		return r.malformed("the end of an element of indefinite length is missing")
 	case r.at != f.end:
-		return r.malformed("something stands behind what should be the last")
+		return r.malformed("unexpected data after the last element")
 	}
 	r.open = r.open[:len(r.open)-1]
 	return nil
@@ -244,7 +244,7 @@ func (r *reader) expect(t tag) (header, error) {
 		return header{}, err
 	}
 	if h.tag != t {
-		return header{}, r.malformed("%s where %s should stand", h.tag, t)
+		return header{}, r.malformed("found %s, expected %s", h.tag, t)
 	}
 	return h, nil
 }
@@ -310,7 +310,7 @@ func (r *reader) finish() error {
 		switch r.text[r.at] {
 		case 0, '\r', '\n', ' ', '\t':
 		default:
-			return r.malformed("%d bytes stand behind the end", len(r.text)-r.at)
+			return r.malformed("%d trailing bytes", len(r.text)-r.at)
 		}
 	}
 	return nil

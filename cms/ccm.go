@@ -21,7 +21,7 @@ func (c *ccmMode) NonceSize() int { return c.nonce }
 func (c *ccmMode) Overhead() int  { return c.tag }
 
 // errCCM is of a text that was not sealed so.
-var errCCM = errors.New("the tag is wrong")
+var errCCM = errors.New("authentication tag mismatch")
 
 // most is how long a text may be: its length stands in the 15 bytes that the nonce
 // leaves. SP 800-38C appendix A.1.
@@ -69,8 +69,7 @@ func (c *ccmMode) chain(state *[16]byte, text []byte) {
 	}
 }
 
-// Seal encrypts and authenticates, and appends both to dst. dst does not overlap
-// text.
+// Seal encrypts and authenticates text and appends the result to dst, which must not overlap text.
 func (c *ccmMode) Seal(dst, nonce, text, data []byte) []byte {
 	if uint64(len(text)) > c.most() {
 		panic("cms: a text too long for the nonce of CCM") // as crypto/cipher's GCM does
@@ -82,8 +81,8 @@ func (c *ccmMode) Seal(dst, nonce, text, data []byte) []byte {
 	return dst
 }
 
-// Open decrypts and checks, and appends the text to dst, which may be the memory of
-// sealed. What does not hold is wiped out.
+// Open authenticates and decrypts sealed and appends the plaintext to dst, which may reuse the memory of sealed. On
+// failure the output is zeroed.
 func (c *ccmMode) Open(dst, nonce, sealed, data []byte) ([]byte, error) {
 	n := len(sealed) - c.tag
 	if n < 0 || uint64(n) > c.most() {

@@ -8,23 +8,21 @@ import (
 	"time"
 )
 
-// Certificate is what a message says of a key and its owner, read by ourselves:
-// crypto/x509 refuses certificates that partners have in use, for a PrintableString
-// with an underscore or for a serial number below zero. Its signature is not
-// looked at.
+// Certificate is an X.509 certificate, parsed leniently. crypto/x509 rejects certificates that partners use, such as
+// those with an underscore in a PrintableString or a negative serial number. The certificate's signature is not
+// verified.
 //
-// PublicKey is an *rsa.PublicKey, an *ecdsa.PublicKey, an *ecdh.PublicKey or an
-// ed25519.PublicKey; nil, with the reason in KeyError, where the key is of
-// another kind or broken. Everything else is there all the same.
+// PublicKey is an *rsa.PublicKey, *ecdsa.PublicKey, *ecdh.PublicKey or ed25519.PublicKey. If the key is unsupported or
+// invalid, it is nil and KeyError gives the reason; the other fields are still set.
 type Certificate struct {
-	Raw          []byte // DER or BER, as it came
-	Issuer       []byte // Name, as it stands: RFC 5280 §4.1.2.4
+	Raw          []byte // DER or BER, as received
+	Issuer       []byte // encoded Name (RFC 5280 §4.1.2.4)
 	Subject      []byte
-	Serial       []byte    // content octets of the INTEGER, as they stand
-	SubjectKeyID []byte    // RFC 5280 §4.2.1.2; nil where it says none
-	SPKI         []byte    // SubjectPublicKeyInfo, as it stands
-	NotBefore    time.Time // zero where it cannot be read
-	NotAfter     time.Time // its last second; likewise
+	Serial       []byte    // content octets of the INTEGER
+	SubjectKeyID []byte    // RFC 5280 §4.2.1.2; nil if absent
+	SPKI         []byte    // encoded SubjectPublicKeyInfo
+	NotBefore    time.Time // zero if invalid
+	NotAfter     time.Time // inclusive; zero if invalid
 	PublicKey    crypto.PublicKey
 	KeyError     error
 
@@ -32,8 +30,7 @@ type Certificate struct {
 	extended [][]byte // ExtendedKeyUsage, §4.2.1.12
 }
 
-// ParseCertificate reads a certificate in DER or BER: RFC 5280 §4.1. The error
-// wraps ErrMalformed.
+// ParseCertificate parses a DER or BER certificate (RFC 5280 §4.1). The error wraps ErrMalformed.
 func ParseCertificate(text []byte) (*Certificate, error) {
 	r := newReader(text, partDepth)
 	start := r.at
@@ -56,7 +53,7 @@ func ParseCertificate(text []byte) (*Certificate, error) {
 	return c, nil
 }
 
-// CertificateOf gives the certificate that crypto/x509 has read.
+// CertificateOf converts a crypto/x509 certificate.
 func CertificateOf(c *x509.Certificate) (*Certificate, error) { return ParseCertificate(c.Raw) }
 
 // read reads the TBSCertificate.
@@ -189,8 +186,7 @@ func (c *Certificate) extension(id []byte, in *reader) {
 // mostUsages is how many extended key usages are read.
 const mostUsages = 64
 
-// String says which certificate it is, for people: its serial number in
-// hexadecimal, as openssl writes it, and its subject.
+// String returns the serial number, in hexadecimal as openssl prints it, and the subject.
 func (c *Certificate) String() string {
 	return "certificate " + hexSerial(c.Serial) + " of " + nameText(c.Subject)
 }

@@ -1,21 +1,18 @@
-// Package cms reads and makes what S/MIME puts into its bodies: SignedData,
-// EnvelopedData, AuthEnvelopedData and CompressedData of the Cryptographic Message
-// Syntax (RFC 5652, 5083, 5084, 3274), as AS2 uses them (RFC 4130, RFC 5402).
+// Package cms parses and creates the Cryptographic Message Syntax structures that AS2 uses: SignedData, EnvelopedData,
+// AuthEnvelopedData and CompressedData (RFC 5652, 5083, 5084 and 3274; RFC 4130 and 5402).
 //
-// Partners send BER of every kind: indefinite lengths, OCTET STRINGs in thousands
-// of pieces, padding behind the end. It is read where it lies, once, within
-// Limits: a digest runs over the pieces, and a message is decrypted in place, so
-// that it stands in memory about once.
+// It accepts the BER that partners send, including indefinite lengths, heavily fragmented OCTET STRINGs and trailing
+// padding. Parsing, hashing and decryption work in place within [Limits], so a message needs about its own size in
+// memory.
 //
-// A certificate here is a Certificate of this package and not of crypto/x509,
-// which refuses some that partners have used for years. No chains are built and no
-// dates are looked at: whose certificates count is for who calls to say.
+// The package has its own [Certificate] type, because crypto/x509 rejects some certificates in real use. It builds no
+// chains and checks no dates; the caller decides which certificates to trust.
 //
-// Whatever fails in decrypting is one error, ErrDecrypt, reached by one path: RFC
-// 3218, and Vaudenay's attack on the padding of CBC. No input causes a panic.
+// Every decryption failure returns [ErrDecrypt] through the same code path, to resist padding oracle attacks (RFC
+// 3218; Vaudenay's attack on CBC). No input causes a panic.
 //
-// It does not do DES, RC2, RC4 and Camellia, DSA, recipients who share a password
-// or a symmetric key, CRLs, countersignatures and time stamps.
+// DES, RC2, RC4, Camellia, DSA, password and symmetric-key recipients, CRLs, countersignatures and timestamps are not
+// supported.
 package cms
 
 import (
@@ -27,45 +24,43 @@ import (
 // Kind is the content type of a CMS message.
 type Kind string
 
-// The kinds that AS2 knows: RFC 5652 §4 to §6, RFC 5083, RFC 3274.
+// The content types used in AS2 (RFC 5652 §4 to §6, RFC 5083, RFC 3274).
 const (
 	Data              Kind = "data"
 	SignedData        Kind = "signed-data"
 	EnvelopedData     Kind = "enveloped-data"
-	AuthEnvelopedData Kind = "auth-enveloped-data" // by ParseEnveloped, as EnvelopedData
+	AuthEnvelopedData Kind = "auth-enveloped-data" // also parsed by ParseEnveloped
 	CompressedData    Kind = "compressed-data"
 )
 
-// What is wrong, as errors.Is finds it. The text around it says what and where.
+// Errors for use with errors.Is. The wrapping error gives the details and position.
 var (
-	// ErrMalformed is of what is not CMS, or broken off.
+	// ErrMalformed reports input that is not CMS or is truncated.
 	ErrMalformed = errors.New("not well-formed CMS")
-	// ErrLimit is of what is larger, deeper or more than Limits, or the caller, allow.
+	// ErrLimit reports input that exceeds Limits or a limit set by the caller.
 	ErrLimit = errors.New("over the limit")
-	// ErrUnsupported is of an algorithm or a structure that is not done here.
+	// ErrUnsupported reports an unsupported algorithm or structure.
 	ErrUnsupported = errors.New("not supported")
-	// ErrForbidden is of an algorithm or a key that the Policy does not allow.
+	// ErrForbidden reports an algorithm or key that the Policy does not allow.
 	ErrForbidden = errors.New("not allowed")
-	// ErrUnknownSigner is of a signature by a certificate that is not among the
-	// candidates: nobody knows who signed.
+	// ErrUnknownSigner reports a signature by a certificate that is not among the candidates.
 	ErrUnknownSigner = errors.New("signer unknown")
-	// ErrDigest is of content that is not what was signed.
-	ErrDigest = errors.New("the content is not what was signed")
-	// ErrSignature is of a signature that the signer's key did not make.
-	ErrSignature = errors.New("the signature is wrong")
-	// ErrDecrypt is all that is ever told of a failed decryption. What failed is
-	// for a log that nobody outside reads: Detail.
+	// ErrDigest reports content that differs from the signed content.
+	ErrDigest = errors.New("the content does not match the signed digest")
+	// ErrSignature reports a signature that does not verify with the signer's key.
+	ErrSignature = errors.New("invalid signature")
+	// ErrDecrypt is the only error reported for a failed decryption. Detail returns the cause, for internal logs only.
 	ErrDecrypt = errors.New("cannot be decrypted")
-	// ErrDecompress is of compressed content that is broken.
+	// ErrDecompress reports corrupt compressed content.
 	ErrDecompress = errors.New("cannot be decompressed")
 )
 
-// Limits bound what is read of a message. Zero fields are the defaults.
+// Limits bounds the parsing of a message. Zero fields use the defaults.
 type Limits struct {
-	Depth        int // of nested elements; 32
-	Certificates int // in a SignedData; 64
-	Signers      int // of a SignedData; 8
-	Recipients   int // of an EnvelopedData; 64
+	Depth        int // nesting depth; default 32
+	Certificates int // in a SignedData; default 64
+	Signers      int // in a SignedData; default 8
+	Recipients   int // in an EnvelopedData; default 64
 }
 
 func (l Limits) depth() int        { return cmp.Or(l.Depth, 32) }
@@ -73,8 +68,7 @@ func (l Limits) certificates() int { return cmp.Or(l.Certificates, 64) }
 func (l Limits) signers() int      { return cmp.Or(l.Signers, 8) }
 func (l Limits) recipients() int   { return cmp.Or(l.Recipients, 64) }
 
-// KindOf says what a message is by its content type, which decides whatever MIME
-// says; "" for what is none of the kinds here.
+// KindOf returns the content type of a message, which takes precedence over its MIME type, or "" if it is unknown.
 func KindOf(der []byte) Kind {
 	r := newReader(begun(der), 1)
 	if r.enter(tagSequence) != nil {

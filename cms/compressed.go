@@ -9,10 +9,9 @@ import (
 	"math"
 )
 
-// Compressed is a CompressedData that was read: RFC 3274, RFC 5402. It lies in the
-// bytes that it was read from.
+// Compressed is a parsed CompressedData (RFC 3274, RFC 5402). It refers to the input bytes.
 type Compressed struct {
-	Type Kind // of the content; "" is one that is not known here
+	Type Kind // inner content type; empty if unknown
 	Size int  // compressed, in bytes
 
 	content  Octets
@@ -49,7 +48,7 @@ func (c *Compressed) read(r *reader) error {
 	}
 	c.Type = kindOf(id)
 	if !r.more() {
-		return fmt.Errorf("%w: compressed content that stands outside", ErrUnsupported)
+		return fmt.Errorf("%w: detached compressed content", ErrUnsupported)
 	}
 	if err := r.enter(tagged(0)); err != nil {
 		return err
@@ -68,8 +67,8 @@ func (c *Compressed) read(r *reader) error {
 // kept, so that it stands in memory once.
 const twice = 1 << 20
 
-// Measure gives the size of the content, of most bytes at most, and keeps none of it. Its
-// errors are those of Decompress.
+// Measure returns the decompressed size, up to most bytes, without storing the content. It returns the errors of
+// Decompress.
 func (c *Compressed) Measure(most int64) (size int64, err error) {
 	if size, err = c.inflate(io.Discard, most); err == nil {
 		c.measured = size
@@ -77,10 +76,8 @@ func (c *Compressed) Measure(most int64) (size int64, err error) {
 	return size, err
 }
 
-// Decompress gives the content, of most bytes at most. The error wraps ErrLimit
-// where there are more, and ErrDecompress where the content is broken: a checksum
-// that does not hold, RFC 1950 §2.2, an end that is missing. What stands behind the
-// end is nothing.
+// Decompress returns the content. The error wraps ErrLimit if it is longer than most bytes, and ErrDecompress if it is
+// truncated or its checksum is wrong (RFC 1950 §2.2). Trailing data is ignored.
 func (c *Compressed) Decompress(most int64) ([]byte, error) {
 	// A guess that the compressed bytes pay for: most EDI shrinks to a fifth or less.
 	size := max(0, min(int64(c.Size)*4, most))
@@ -122,10 +119,10 @@ func (c *Compressed) inflate(w io.Writer, most int64) (int64, error) {
 }
 
 func (c *Compressed) tooLong(most int64) error {
-	return fmt.Errorf("%w: %d bytes become more than %d", ErrLimit, c.Size, most)
+	return fmt.Errorf("%w: %d bytes expand to more than %d", ErrLimit, c.Size, most)
 }
 
-// Compress makes a CompressedData in DER.
+// Compress creates a CompressedData in DER.
 func Compress(content []byte) ([]byte, error) {
 	var packed bytes.Buffer
 	w := zlib.NewWriter(&packed)

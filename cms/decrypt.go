@@ -11,12 +11,12 @@ import (
 	"strings"
 )
 
-// Decrypted is what came out of an Enveloped.
+// Decrypted is the result of decrypting an Enveloped.
 type Decrypted struct {
-	Content     []byte // in the memory of the message
+	Content     []byte // shares the memory of the message
 	Encryption  Encryption
 	Key         KeyEncryption
-	Certificate *Certificate // of ours, that it was encrypted to
+	Certificate *Certificate // the recipient certificate whose key was used
 }
 
 // decryptError is ErrDecrypt, with what failed for our own log. However it is
@@ -27,8 +27,8 @@ func (e *decryptError) Error() string    { return ErrDecrypt.Error() }
 func (e *decryptError) GoString() string { return ErrDecrypt.Error() }
 func (e *decryptError) Unwrap() error    { return ErrDecrypt }
 
-// Detail says why a decryption failed: for a log that nobody outside reads, since
-// a sender who learns it learns the content of others. "" of other errors.
+// Detail returns the cause of a decryption failure, or "" for other errors. Never show it to the sender, who could use
+// it as a decryption oracle.
 func Detail(err error) string {
 	if e, ok := errors.AsType[*decryptError](err); ok {
 		return e.detail
@@ -46,29 +46,26 @@ type pair struct {
 // mostPairs bounds how often a private key works for one message.
 const mostPairs = 4
 
-// Decrypt decrypts the content where it lies: afterwards the bytes that Enveloped
-// was read from are spoilt, whether it went well or not, and a second call fails.
-// The error is ErrDecrypt, whatever it was; Detail says more.
+// Decrypt decrypts the content in place. It overwrites the input bytes even if it fails, and a second call fails. The
+// error is always ErrDecrypt; see Detail.
 //
-// Of CBC what came out is there with the error as well, and is garbage: who goes on with
-// it as if nothing was wrong, and forgets what comes of that, answers after the same
-// time as for garbage that is padded well. RFC 3218 §2.3.
+// With CBC, a failure also returns the garbage output. Process it as usual and discard the result, so that the
+// response takes as long as for garbage with valid padding (RFC 3218 §2.3).
 //
-// Behind it is one path: a key that cannot be unwrapped is replaced by a random
-// one, and the whole content is decrypted with it, so that a wrong padding in the
-// key, a wrong key and a wrong padding or tag of the content take the same time. An
-// earlier end tells only what everybody sees in the message.
+// A key that cannot be unwrapped is replaced by a random one and the whole content is still decrypted, so bad key
+// padding, a wrong key and bad content padding or tag all take the same time. Decrypt returns early only for reasons
+// that are visible in the message.
 func (e *Enveloped) Decrypt(keys []Key) (*Decrypted, error) {
 	if e.spent {
-		return nil, &decryptError{"it was decrypted before"}
+		return nil, &decryptError{"the message was already decrypted"}
 	}
 	e.spent = true
 	if e.cipher.mode == cbc && (e.Size == 0 || e.Size%e.cipher.block() != 0) {
-		return nil, &decryptError{fmt.Sprintf("%d bytes are no multiple of the block", e.Size)}
+		return nil, &decryptError{fmt.Sprintf("the length %d is not a multiple of the block size", e.Size)}
 	}
 	pairs := e.pairs(keys)
 	if len(pairs) == 0 {
-		return nil, &decryptError{"no key of ours is meant: it is encrypted to " + strings.Join(e.Recipients(), "; ")}
+		return nil, &decryptError{"no gateway key matches: the message is encrypted to " + strings.Join(e.Recipients(), "; ")}
 	}
 	candidates, whys := make([][]byte, len(pairs)), make([]error, len(pairs))
 	for i, p := range pairs {
@@ -135,7 +132,7 @@ func (e *Enveloped) decrypt(keys [][]byte) (content []byte, chosen int, err erro
 	cipher.NewCBCDecrypter(blocks[chosen], e.iv).CryptBlocks(text, text)
 	padding, good := paddingOf(text, e.cipher.block())
 	if good != 1 {
-		return text, chosen, errors.New("the padding of the content is wrong: the wrong key, or changed content")
+		return text, chosen, errors.New("invalid content padding: the key is wrong or the content was modified")
 	}
 	return text[:len(text)-padding], chosen, nil
 }
@@ -204,7 +201,7 @@ func (e *Enveloped) decryptAuthenticated(keys [][]byte) (content []byte, chosen 
 			return content, i, nil
 		}
 	}
-	return nil, 0, errors.New("the tag of the content is wrong: the wrong key, or changed content")
+	return nil, 0, errors.New("authentication tag mismatch: the key is wrong or the content was modified")
 }
 
 // aead gives the mode with a key, for nonces and tags of these lengths in bytes.

@@ -69,7 +69,7 @@ func derOf(ber []byte) ([]byte, error) {
 		return nil, err
 	}
 	if r.at != len(ber) {
-		return nil, r.malformed("something stands behind the element")
+		return nil, r.malformed("unexpected data after the element")
 	}
 	return out, nil
 }

@@ -13,18 +13,18 @@ import (
 	"math/bits"
 )
 
-// Envelope is how something is to be encrypted: to whom and with what.
+// Envelope holds the recipients and algorithms for encryption.
 type Envelope struct {
-	Recipients []*Certificate // RSA, or EC of P-256, P-384 and P-521
-	Encryption Encryption     // "" is AES128CBC, which every product has; GCM and CCM make an AuthEnvelopedData
-	OAEP       crypto.Hash    // RSA keys: RSA-OAEP with this hash; 0 is PKCS #1 v1.5
-	KDF        crypto.Hash    // EC keys: of the key derivation, SHA1 to SHA512; 0 is SHA256
+	Recipients []*Certificate // RSA, or EC on P-256, P-384 or P-521
+	Encryption Encryption     // empty means AES128CBC, the most widely supported; GCM and CCM give an AuthEnvelopedData
+	OAEP       crypto.Hash    // for RSA keys, the hash of RSA-OAEP; 0 means PKCS #1 v1.5
+	KDF        crypto.Hash    // for EC keys, the key derivation hash, SHA1 to SHA512; 0 means SHA256
 
-	KeyIdentifier bool // names recipients by key identifier, not by issuer and serial number
+	KeyIdentifier bool // identify recipients by key identifier instead of issuer and serial number
 }
 
-// Encrypt makes an EnvelopedData or AuthEnvelopedData in DER. The content is copied
-// once. The error says what of Envelope does not fit.
+// Encrypt creates an EnvelopedData or AuthEnvelopedData in DER, copying the content once. It returns an error if the
+// Envelope is invalid.
 func (e Envelope) Encrypt(content []byte) (der []byte, err error) {
 	defer func() {
 		if err != nil {
@@ -89,7 +89,7 @@ func (e Envelope) recipient(to *Certificate, key []byte, c cipherOf) (info []byt
 		info, err := e.agreed(to, public, key, c)
 		return info, false, err
 	}
-	return nil, false, cmp.Or(to.KeyError, fmt.Errorf("%w: nobody encrypts to a key of kind %T", ErrUnsupported, to.PublicKey))
+	return nil, false, cmp.Or(to.KeyError, fmt.Errorf("%w: cannot encrypt to a key of type %T", ErrUnsupported, to.PublicKey))
 }
 
 // oaepIdentifier gives RSA-OAEP with a hash: RFC 4055 §4.1. What is the default is

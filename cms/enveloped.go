@@ -5,13 +5,12 @@ import (
 	"fmt"
 )
 
-// Enveloped is an EnvelopedData or AuthEnvelopedData that was read: RFC 5652 §6,
-// RFC 5083. It lies in the bytes that it was read from.
+// Enveloped is a parsed EnvelopedData or AuthEnvelopedData (RFC 5652 §6, RFC 5083). It refers to the input bytes.
 type Enveloped struct {
 	Kind       Kind // EnvelopedData or AuthEnvelopedData
-	Type       Kind // of the content; "" is one that is not known here
+	Type       Kind // inner content type; empty if unknown
 	Encryption Encryption
-	Size       int // of the encrypted content in bytes
+	Size       int // bytes of encrypted content
 
 	cipher     cipherOf
 	iv         []byte // or the nonce of GCM and CCM
@@ -38,8 +37,8 @@ type recipient struct {
 // mostKeyBytes is how long an encrypted key, or the sender's own, may be.
 const mostKeyBytes = mostRSA/8 + 64
 
-// ParseEnveloped reads an EnvelopedData or AuthEnvelopedData. The error wraps
-// ErrMalformed, ErrLimit or ErrUnsupported; it tells nothing of any key.
+// ParseEnveloped parses an EnvelopedData or AuthEnvelopedData. The error wraps ErrMalformed, ErrLimit or
+// ErrUnsupported, and reveals nothing about keys.
 func ParseEnveloped(der []byte, l Limits) (*Enveloped, error) {
 	e := &Enveloped{Kind: EnvelopedData}
 	name := "EnvelopedData"
@@ -89,7 +88,7 @@ func (e *Enveloped) read(r *reader, l Limits) error {
 			return err
 		}
 		if len(raw) > mostAttributeBytes {
-			return fmt.Errorf("%w: attributes of %d bytes; %d are the most", ErrLimit, len(raw), mostAttributeBytes)
+			return fmt.Errorf("%w: attributes of %d bytes; the limit is %d", ErrLimit, len(raw), mostAttributeBytes)
 		}
 		if e.attributes, err = derOf(asSet(raw)); err != nil {
 			return fmt.Errorf("attributes: %w", err)
@@ -135,7 +134,7 @@ func (e *Enveloped) encrypted(r *reader) error {
 		return err
 	}
 	if !r.more() {
-		return fmt.Errorf("%w: encrypted content that stands outside", ErrUnsupported)
+		return fmt.Errorf("%w: detached encrypted content", ErrUnsupported)
 	}
 	if e.content, err = r.octets(tagged(0)); err != nil {
 		return err
@@ -211,7 +210,7 @@ func (e *Enveloped) authenticated(r *reader) error {
 			return err
 		}
 		if len(n) != 1 {
-			return r.malformed("the length of the tag")
+			return r.malformed("invalid tag length")
 		}
 		size = int(n[0])
 	}

@@ -93,7 +93,7 @@ func (c *Certificate) keyIdentifier() []byte {
 // identifierText says for people what an identifier names.
 func identifierText(issuer, serial, keyID []byte) string {
 	if keyID != nil {
-		return fmt.Sprintf("the certificate of key identifier %X", keyID[:min(len(keyID), 64)])
+		return fmt.Sprintf("the certificate with key identifier %X", keyID[:min(len(keyID), 64)])
 	}
 	return "certificate " + hexSerial(serial) + " issued by " + nameText(issuer)
 }
@@ -101,7 +101,7 @@ func identifierText(issuer, serial, keyID []byte) string {
 // hexSerial writes a serial number as people compare it.
 func hexSerial(serial []byte) string {
 	if len(serial) > 64 {
-		return fmt.Sprintf("with a number of %d bytes", len(serial))
+		return fmt.Sprintf("with a serial number of %d bytes", len(serial))
 	}
 	return fmt.Sprintf("%X", serialNumber(serial))
 }

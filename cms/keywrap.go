@@ -13,7 +13,7 @@ import (
 )
 
 // errUnwrap is of an encrypted key whose check does not hold.
-var errUnwrap = errors.New("the content's key cannot be unwrapped")
+var errUnwrap = errors.New("the content key cannot be unwrapped")
 
 const initialValue = "\xa6\xa6\xa6\xa6\xa6\xa6\xa6\xa6" // RFC 3394 §2.2.3.1
 

@@ -5,8 +5,8 @@ import (
 	"iter"
 )
 
-// Octets is an OCTET STRING as it lies in a message: in one piece, or in pieces
-// that may be pieced again (X.690 §8.7). It is the message's memory, not a copy.
+// Octets is an OCTET STRING within a message, either primitive or split into nested fragments (X.690 §8.7). It refers
+// to the message's memory.
 type Octets struct {
 	raw   []byte // content of the element: the bytes, or their pieces as elements
 	parts bool
@@ -14,10 +14,10 @@ type Octets struct {
 	depth int
 }
 
-// Size is the number of bytes.
+// Size returns the number of bytes.
 func (o Octets) Size() int { return o.size }
 
-// Pieces goes through the bytes piece by piece, in order.
+// Pieces iterates over the fragments in order.
 func (o Octets) Pieces() iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		p := o.reader()
@@ -64,7 +64,7 @@ func (p *pieces) Read(into []byte) (int, error) {
 	return n, nil
 }
 
-// ReadByte makes zlib read no further than it needs.
+// ReadByte keeps zlib from reading ahead.
 func (p *pieces) ReadByte() (byte, error) {
 	if !p.fill() {
 		return 0, io.EOF
@@ -74,7 +74,7 @@ func (p *pieces) ReadByte() (byte, error) {
 	return b, nil
 }
 
-// Write writes the bytes to w: a Content.
+// Write writes the bytes to w. It can be used as a Content.
 func (o Octets) Write(w io.Writer) error {
 	for piece := range o.Pieces() {
 		if _, err := w.Write(piece); err != nil {
@@ -84,7 +84,7 @@ func (o Octets) Write(w io.Writer) error {
 	return nil
 }
 
-// Bytes gives the bytes in one piece: a copy only where they are not.
+// Bytes returns the bytes as one slice, copying them only if they are fragmented.
 func (o Octets) Bytes() []byte {
 	if !o.parts {
 		return o.raw

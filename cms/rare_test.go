@@ -245,7 +245,7 @@ func TestWhatCannotBeMade(t *testing.T) {
 		{"to nobody", Envelope{}, "encrypt: there is no recipient"},
 		{"an unknown cipher", Envelope{Recipients: to(r.Certificate), Encryption: "des"}, `encrypt: not supported: the content encryption "des"`},
 		{"to a key that cannot be read", Envelope{Recipients: to(r.Certificate, &unread)}, "encrypt: to certificate 0 of no name: a key of DSA"},
-		{"to a key that only signs", Envelope{Recipients: to(ed.Certificate)}, "nobody encrypts to a key of kind ed25519.PublicKey"},
+		{"to a key that only signs", Envelope{Recipients: to(ed.Certificate)}, "cannot encrypt to a key of type ed25519.PublicKey"},
 		{"to a curve that is not done", Envelope{Recipients: to(weak.Certificate)}, "not supported: ecdsa: unsupported curve by crypto/ecdh"},
 		{"to a key that is too short", Envelope{Recipients: to(&short)}, "512-bit keys are insecure"},
 		{"with a digest that OAEP does not have", Envelope{Recipients: to(r.Certificate), OAEP: crypto.RIPEMD160}, "RSA-OAEP with RIPEMD-160"},
@@ -262,7 +262,7 @@ func TestWhatCannotBeMade(t *testing.T) {
 		s    Signature
 		want string
 	}{
-		{"by nobody", Signature{}, "sign: neither key nor certificate may be missing"},
+		{"by nobody", Signature{}, "sign: a key and a certificate are required"},
 		{"with a digest that is not known", Signature{Key: r.Private.(crypto.Signer), Certificate: r.Certificate, Hash: crypto.RIPEMD160}, "RIPEMD-160"},
 		{"by ECDSA with a digest that it has no name for", Signature{Key: e.Private.(crypto.Signer), Certificate: e.Certificate, Hash: crypto.MD5}, "ECDSA with MD5"},
 	} {

@@ -59,7 +59,7 @@ func (r *reader) key(t tag) ([]byte, error) {
 		return nil, err
 	}
 	if o.Size() > mostKeyBytes {
-		return nil, fmt.Errorf("%w: an encrypted key of %d bytes; %d are the most", ErrLimit, o.Size(), mostKeyBytes)
+		return nil, fmt.Errorf("%w: an encrypted key of %d bytes; the limit is %d", ErrLimit, o.Size(), mostKeyBytes)
 	}
 	return o.Bytes(), nil
 }
@@ -138,7 +138,7 @@ func (r *reader) originator() (point []byte, err error) {
 		return nil, err
 	}
 	if len(bits) == 0 || bits[0] != 0 || len(bits) > mostKeyBytes {
-		return nil, r.malformed("the sender's key")
+		return nil, r.malformed("invalid originator key")
 	}
 	if err := r.leave(); err != nil {
 		return nil, err
@@ -160,7 +160,7 @@ func (r *reader) agreedIdentifier() (issuer, serial, keyID []byte, err error) {
 	return nil, nil, keyID, r.leaveRest() // a date, and what others add
 }
 
-// Recipients says to whom a message is encrypted, for people.
+// Recipients describes the recipients of the message, for logs.
 func (e *Enveloped) Recipients() []string {
 	var list []string
 	for _, one := range e.recipients {
@@ -171,7 +171,7 @@ func (e *Enveloped) Recipients() []string {
 
 func (one *recipient) String() string {
 	if one.serial == nil && one.keyID == nil {
-		return "one who shares a password or a symmetric key"
+		return "a password or symmetric-key recipient"
 	}
 	return identifierText(one.issuer, one.serial, one.keyID)
 }

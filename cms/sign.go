@@ -14,22 +14,21 @@ import (
 	"time"
 )
 
-// Signature is how something is to be signed: by whom and with what.
+// Signature holds the key and algorithms for signing.
 type Signature struct {
 	Key         crypto.Signer // RSA, ECDSA or Ed25519
-	Certificate *Certificate  // of Key
+	Certificate *Certificate  // the certificate of Key
 	Issuers     []*Certificate
-	Hash        crypto.Hash // 0 is SHA256; Ed25519 always takes SHA512 (RFC 8419 §2.3)
-	PSS         bool        // with an RSA key: RSASSA-PSS in place of PKCS #1 v1.5
-	Time        time.Time   // the signing time that is told, in seconds; zero tells none
+	Hash        crypto.Hash // 0 means SHA256; Ed25519 always uses SHA512 (RFC 8419 §2.3)
+	PSS         bool        // for RSA keys, use RSASSA-PSS instead of PKCS #1 v1.5
+	Time        time.Time   // signing time attribute, in whole seconds; zero omits it
 
-	KeyIdentifier  bool // names the signer by key identifier, not by issuer and serial number
-	NoCertificates bool // leaves the certificates out
-	NoAttributes   bool // signs the content itself: no signing time then
+	KeyIdentifier  bool // identify the signer by key identifier instead of issuer and serial number
+	NoCertificates bool // omit the certificates
+	NoAttributes   bool // sign the content directly, without attributes or signing time
 }
 
-// HashFunc is the hash that the content is digested with: the micalg of S/MIME, and
-// that of the MIC.
+// HashFunc returns the content digest algorithm, which is also the S/MIME micalg and the MIC algorithm.
 func (s Signature) HashFunc() crypto.Hash {
 	if s.Key != nil {
 		if _, edwards := s.Key.Public().(ed25519.PublicKey); edwards {
@@ -39,11 +38,11 @@ func (s Signature) HashFunc() crypto.Hash {
 	return cmp.Or(s.Hash, crypto.SHA256)
 }
 
-// Sign makes a detached SignedData in DER: RFC 5652 §5, the .p7s of S/MIME. The
-// error is content's, the key's, or says what of Signature does not fit.
+// Sign creates a detached SignedData in DER (RFC 5652 §5), the .p7s part of S/MIME. It returns an error if reading
+// the content or signing fails, or the Signature is invalid.
 func (s Signature) Sign(content Content) ([]byte, error) { return s.sign(content, nil) }
 
-// SignAttached makes a SignedData in DER that holds the content.
+// SignAttached creates a SignedData in DER that includes the content.
 func (s Signature) SignAttached(content []byte) ([]byte, error) {
 	if content == nil {
 		content = []byte{} // to hold nothing is not to be detached
@@ -59,7 +58,7 @@ func (s Signature) sign(content Content, attached []byte) (der []byte, err error
 		}
 	}()
 	if s.Key == nil || s.Certificate == nil {
-		return nil, errors.New("neither key nor certificate may be missing")
+		return nil, errors.New("a key and a certificate are required")
 	}
 	_, edwards := s.Key.Public().(ed25519.PublicKey)
 	hash := s.HashFunc()
@@ -162,7 +161,7 @@ func (s Signature) algorithm(hash crypto.Hash) ([]byte, crypto.SignerOpts, error
 	case ed25519.PublicKey:
 		return sequence(element(byte(tagOID), oidEd25519)), crypto.Hash(0), nil
 	}
-	return nil, nil, fmt.Errorf("%w: a key of kind %T", ErrUnsupported, s.Key.Public())
+	return nil, nil, fmt.Errorf("%w: a key of type %T", ErrUnsupported, s.Key.Public())
 }
 
 // hashIdentifier gives the OBJECT IDENTIFIER of a digest algorithm, nil for one

@@ -7,11 +7,10 @@ import (
 	"time"
 )
 
-// Content writes the bytes that are signed to w. Octets.Write is one, of what
-// stands in a message; InMemory makes one.
+// Content writes the signed bytes to w. Use Octets.Write for content within a message, or InMemory.
 type Content func(w io.Writer) error
 
-// InMemory gives the Content that is these pieces, one behind the other.
+// InMemory returns the Content that consists of the concatenated pieces.
 func InMemory(pieces ...[]byte) Content {
 	return func(w io.Writer) error {
 		for _, p := range pieces {
@@ -23,12 +22,11 @@ func InMemory(pieces ...[]byte) Content {
 	}
 }
 
-// Signed is a SignedData that was read: RFC 5652 §5. It lies in the bytes that it
-// was read from.
+// Signed is a parsed SignedData (RFC 5652 §5). It refers to the input bytes.
 type Signed struct {
-	Type         Kind           // of the content; "" is one that is not known here
-	Content      *Octets        // nil where it stands outside: detached
-	Certificates []*Certificate // that came with it; what cannot be read is left out
+	Type         Kind           // inner content type; empty if unknown
+	Content      *Octets        // nil if detached
+	Certificates []*Certificate // the included certificates, omitting any that cannot be parsed
 
 	typeID  []byte
 	signers []*signer
@@ -167,7 +165,7 @@ func readSigner(r *reader) (*signer, error) {
 			return nil, err
 		}
 		if len(s.attributes) > mostAttributeBytes {
-			return nil, fmt.Errorf("%w: signed attributes of %d bytes; %d are the most", ErrLimit, len(s.attributes), mostAttributeBytes)
+			return nil, fmt.Errorf("%w: signed attributes of %d bytes; the limit is %d", ErrLimit, len(s.attributes), mostAttributeBytes)
 		}
 		if err := s.readAttributes(); err != nil {
 			return nil, fmt.Errorf("signed attributes: %w", err)

@@ -21,12 +21,12 @@ func parseTime(t tag, text []byte) (time.Time, error) {
 	case t == tagUTCTime:
 		s = "20" + s
 	case t != tagGeneralizedTime:
-		return time.Time{}, fmt.Errorf("%w: %s where a time should stand", ErrMalformed, t)
+		return time.Time{}, fmt.Errorf("%w: found %s, expected a time", ErrMalformed, t)
 	}
 	for _, layout := range layouts {
 		if at, err := time.Parse(layout, s); err == nil {
 			return at.UTC(), nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%w: the time %q", ErrMalformed, text)
+	return time.Time{}, fmt.Errorf("%w: invalid time %q", ErrMalformed, text)
 }

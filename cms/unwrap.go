@@ -10,11 +10,10 @@ import (
 	"fmt"
 )
 
-// Key is a private key of ours with the certificate that senders encrypt to.
+// Key is a private decryption key with its certificate.
 type Key struct {
 	Certificate *Certificate
-	// Private is a crypto.Decrypter of RSA, or has the method ECDH of
-	// *ecdh.PrivateKey or of *ecdsa.PrivateKey.
+	// Private is an RSA crypto.Decrypter, or has the ECDH method of *ecdh.PrivateKey or *ecdsa.PrivateKey.
 	Private crypto.PrivateKey
 }
 
@@ -80,7 +79,7 @@ func (one *recipient) unwrap(k Key, how KeyEncryption, size int) (key []byte, wh
 		key, why = one.agree(k)
 	}
 	if why == nil && len(key) != size {
-		why = fmt.Errorf("the content's key has %d bytes in place of %d", len(key), size)
+		why = fmt.Errorf("the content key has %d bytes instead of %d", len(key), size)
 	}
 	if why != nil {
 		return instead, why

@@ -16,54 +16,50 @@ import (
 	"time"
 )
 
-// Policy is what a signature may be made of. The zero Policy allows SHA-256,
-// SHA-384, SHA-512, SHA-512/256 and SHA3-256, -384, -512, and RSA keys of 2048
-// bits or more.
+// Policy sets the accepted signature algorithms. The zero Policy allows SHA-256, SHA-384, SHA-512, SHA-512/256,
+// SHA3-256, SHA3-384 and SHA3-512, and RSA keys of 2048 bits or more.
 type Policy struct {
-	Old []crypto.Hash // digests that are allowed besides: MD5, SHA1, SHA224, SHA512_224, SHA3_224
-	RSA int           // fewest bits of an RSA key; 0 is 2048; under 1024 none is taken
+	Old []crypto.Hash // additional digests to allow: MD5, SHA1, SHA224, SHA512_224, SHA3_224
+	RSA int           // minimum RSA key size; 0 means 2048, and keys under 1024 bits are always rejected
 }
 
 // Match is how the signer's certificate was found.
 type Match string
 
 const (
-	// ByIdentifier: the signature names the candidate's issuer and serial number, or
-	// its key identifier.
+	// ByIdentifier means that the signature names the candidate by issuer and serial number or by key identifier.
 	ByIdentifier Match = "identifier"
-	// ByKey: the signature names another certificate, and the candidate's key made
-	// it: a certificate that was renewed, for one.
+	// ByKey means that the signature names a different certificate but verifies with the candidate's key, as after a
+	// renewal.
 	ByKey Match = "key"
 )
 
-// Verified is what is proved of a signature.
+// Verified describes a verified signature.
 type Verified struct {
-	Certificate *Certificate // the candidate
+	Certificate *Certificate // the matching candidate
 	Matched     Match
-	Shown       *Certificate // that the signature names and that came with it; nil where it was left out
+	Shown       *Certificate // the included certificate that the signature names, or nil
 	Scheme      Scheme
-	Hash        crypto.Hash // of the content: the algorithm of the MIC, RFC 4130 §7.4.3
-	Digest      []byte      // of the content by Hash
-	SignedHash  crypto.Hash // of what the signature is over: seldom another
-	SigningTime time.Time   // what the signer says; zero where nothing. It proves nothing
+	Hash        crypto.Hash // content digest algorithm, used for the MIC (RFC 4130 §7.4.3)
+	Digest      []byte      // content digest
+	SignedHash  crypto.Hash // digest algorithm of the signature itself, usually equal to Hash
+	SigningTime time.Time   // as claimed by the signer, or zero; not trustworthy
 }
 
-// Verify checks that one of the candidates signed the content: all of it, as it
-// is. content is nil where it stands in the message. Of several signers who are
-// candidates one suffices; the strongest digest is tried first.
+// Verify checks that one of the candidates signed exactly this content. Pass nil for content that is included in the
+// message. If several signers are candidates, one valid signature suffices, and the strongest digest is tried first.
 //
-// The error wraps ErrUnknownSigner where no candidate is meant, ErrForbidden where
-// the policy does not allow how it was signed, ErrUnsupported, ErrMalformed,
-// ErrDigest where the content is another, ErrSignature where the key did not sign;
-// or it is content's.
+// The error wraps ErrUnknownSigner if no candidate matches, ErrForbidden if the policy forbids the algorithm,
+// ErrDigest if the content differs, ErrSignature if the signature is invalid, ErrUnsupported or ErrMalformed. Errors
+// from content are also returned.
 func (s *Signed) Verify(content Content, candidates []*Certificate, p Policy) (*Verified, error) {
 	switch {
 	case content == nil && s.Content == nil:
-		return nil, fmt.Errorf("%w: its content stands outside, and is not there", ErrMalformed)
+		return nil, fmt.Errorf("%w: the detached content is missing", ErrMalformed)
 	case content == nil:
 		content = s.Content.Write
 	case s.Content != nil:
-		return nil, fmt.Errorf("%w: its content stands in it and outside", ErrMalformed)
+		return nil, fmt.Errorf("%w: the content is both included and detached", ErrMalformed)
 	}
 	attempts, err := s.attempts(candidates, p)
 	if len(attempts) == 0 {
@@ -111,7 +107,7 @@ func (s *Signed) attempts(candidates []*Certificate, p Policy) (list []attempt, 
 		a.find(candidates, s.Certificates)
 		refused := func() (err error) {
 			if len(a.candidates) == 0 {
-				return fmt.Errorf("%w: %s signed, and there is no candidate", ErrUnknownSigner, identifierText(one.issuer, one.serial, one.keyID))
+				return fmt.Errorf("%w: signed by %s, but no certificate is configured", ErrUnknownSigner, identifierText(one.issuer, one.serial, one.keyID))
 			}
 			if a.hash == 0 {
 				return fmt.Errorf("%w: the digest algorithm %s", ErrUnsupported, dotted(one.digest.id))
@@ -182,7 +178,7 @@ func (p Policy) allowsKey(c *Certificate) error {
 	}
 	key, ok := c.PublicKey.(*rsa.PublicKey)
 	if fewest := max(cmp.Or(p.RSA, 2048), 1024); ok && key.N.BitLen() < fewest {
-		return fmt.Errorf("%w: %s has an RSA key of %d bits; %d are the fewest", ErrForbidden, c, key.N.BitLen(), fewest)
+		return fmt.Errorf("%w: %s has an RSA key of %d bits; the minimum is %d", ErrForbidden, c, key.N.BitLen(), fewest)
 	}
 	return nil
 }
@@ -227,7 +223,7 @@ func digestsOf(content Content, attempts []attempt) (*digested, error) {
 		writers = append(writers, &capped{buffer: &whole, most: mostSignedWhole})
 	}
 	if err := content(io.MultiWriter(writers...)); err != nil {
-		return nil, fmt.Errorf("the content that is signed: %w", err)
+		return nil, fmt.Errorf("read the signed content: %w", err)
 	}
 	d := &digested{sums: map[crypto.Hash][]byte{}, start: start.Bytes(), whole: whole.Bytes()}
 	for h, state := range hashes {
@@ -290,7 +286,7 @@ func (s *Signed) check(a attempt, d *digested) (*Verified, error) {
 			// The signature first: then a digest that differs tells of content that was
 			// changed, and not of a forgery.
 			if a.attributes != nil && subtle.ConstantTimeCompare(a.messageDigest, v.Digest) != 1 {
-				return nil, fmt.Errorf("%w: by %s", ErrDigest, c)
+				return nil, fmt.Errorf("%w: signed by %s", ErrDigest, c)
 			}
 			v.Certificate = c
 			return v, nil
@@ -298,13 +294,13 @@ func (s *Signed) check(a attempt, d *digested) (*Verified, error) {
 	}
 	named := identifierText(a.issuer, a.serial, a.keyID)
 	if a.matched == ByKey && a.shown == nil {
-		return nil, fmt.Errorf("%w: %s signed, and no candidate has its key", ErrUnknownSigner, named)
+		return nil, fmt.Errorf("%w: signed by %s, whose key matches no configured certificate", ErrUnknownSigner, named)
 	}
 	if a.attributes == nil {
 		// Content and signature cannot be told apart: the one or the other was changed.
-		return nil, fmt.Errorf("%w, or the content is not what was signed: %s", ErrSignature, named)
+		return nil, fmt.Errorf("%w, or the content was modified: %s", ErrSignature, named)
 	}
-	return nil, fmt.Errorf("%w: %s did not sign this", ErrSignature, named)
+	return nil, fmt.Errorf("%w: it does not verify with %s", ErrSignature, named)
 }
 
 // likeAttributes reports whether content begins as a SET OF Attribute in DER does.

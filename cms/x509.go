@@ -12,9 +12,8 @@ import (
 	"strings"
 )
 
-// X509 gives the certificate as crypto/x509 would have it if it read it: what it says
-// of names, key, dates and usages, for who asks nothing else of it. It has no other
-// extensions, and verifies nothing.
+// X509 returns a crypto/x509 certificate with only the names, key, validity period and key usages set. It has no other
+// extensions and cannot be used to verify anything.
 func (c *Certificate) X509() *x509.Certificate {
 	x := &x509.Certificate{
 		Raw:                     c.Raw,

@@ -7,21 +7,21 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Aligned is a segment of both sides, written and named, with what changed in it. Its
-// texts are data: see Clean.
+// Aligned is a segment as it appears on both sides, with its name and changes. Its texts come from the partner; see
+// Clean.
 type Aligned struct {
-	Kind                 Kind // "" where both are equal
+	Kind                 Kind // empty if both sides are equal
 	Tag, Name, Qualifier string
-	Before, After        string // "" where that side lacks it, or values are withheld
-	Article              string // what the last line that was opened says of its item
+	Before, After        string // empty if that side lacks the segment or values are withheld
+	Article              string // description of the item of the current line
 	Changes              []Change
 }
 
-// AlignedEnvelope gives the segments of the envelope that differ.
+// AlignedEnvelope returns the envelope segments that differ.
 func (r *Result) AlignedEnvelope() iter.Seq[Aligned] { return bySegment(r.Envelope) }
 
-// AlignedMessage gives the lines of m that were moved, then all its segments; of a Result
-// WithoutValues only those that differ.
+// AlignedMessage returns the moved lines of m, then all its segments. After WithoutValues it returns only the segments
+// that differ.
 func (r *Result) AlignedMessage(m *MessageResult) iter.Seq[Aligned] {
 	if m.Rows == nil {
 		return bySegment(m.Changes)

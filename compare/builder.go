@@ -9,11 +9,11 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Limits bound what a Builder keeps of one interchange. Messages beyond them
-// are compared by digest only. Zero means the default.
+// Limits bounds the data that a Builder keeps for one interchange. Messages beyond the limits are compared by digest
+// only. Zero means the default.
 type Limits struct {
 	Segments int // default 200,000
-	Bytes    int // of values, and a guess for what holds them; default 64 MiB
+	Bytes    int // value bytes plus estimated overhead; default 64 MiB
 }
 
 const (
@@ -26,16 +26,16 @@ const (
 	headerWindow = 4096 // a UNB or ISA is shorter
 )
 
-// Builder turns one scanned interchange into a side of a comparison. Give
-// Visit to the syntax's Scan, then ask for the Interchange:
+// Builder builds one side of a comparison from a scanned interchange. Pass Visit to the syntax's Scan, then call
+// Interchange:
 //
 //	b := compare.Builder{Envelope: ic, Payload: p, Other: other}
 //	err := reader.Scan(p, ic, b.Visit)
 //	side := b.Interchange()
 type Builder struct {
 	Envelope *edi.Interchange
-	Payload  *edi.Payload     // for the header as sent; nil: what Envelope says of it
-	Other    *edi.Interchange // the other side, if it was scanned already: of messages with the same bytes nothing is kept
+	Payload  *edi.Payload     // source of the header as sent; if nil, Envelope is used
+	Other    *edi.Interchange // the other side, if already scanned; byte-identical messages are then not stored
 	Limits   Limits
 
 	messages []Message
@@ -45,8 +45,7 @@ type Builder struct {
 	full     bool
 }
 
-// Visit keeps message i. It returns no error ever; the result is what Scan asks
-// its visitor for.
+// Visit stores message i. It always returns nil.
 func (b *Builder) Visit(i int, body *edi.Body) error {
 	if b.messages == nil && b.Other != nil && sameWriting(b.Envelope, b.Other) {
 		b.same = make(map[[32]byte]bool, len(b.Other.Messages))
@@ -132,7 +131,7 @@ func flatten(s edi.Segment) (out Segment, cost int, ok bool) {
 
 func trimBlanks(s string) string { return strings.TrimRight(s, " ") }
 
-// Interchange is the side, once Scan is through.
+// Interchange returns the finished side. Call it after Scan.
 func (b *Builder) Interchange() *Interchange {
 	ic := b.Envelope
 	side := &Interchange{Envelope: ic, Messages: b.messages, Fault: fault(ic)}

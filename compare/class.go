@@ -1,6 +1,6 @@
 package compare
 
-// Class is what kind of difference a drift is.
+// Class is the kind of difference in a drift.
 type Class string
 
 // The classes of a drift. The zero Class means that there is no difference.
@@ -8,15 +8,15 @@ const (
 	Formatting        Class = "formatting"         // segments equal; separators, line breaks, character set or padding differ
 	Envelope          Class = "envelope"           // only envelope references, times or indicators differ
 	Business          Class = "business"           // segments of a document differ
-	DifferentDocument Class = "different_document" // another number, message type, sender or receiver
-	Unparseable       Class = "unparseable"        // one side cannot be read
-	OriginalPurged    Class = "original_purged"    // of the original only digests are left
+	DifferentDocument Class = "different_document" // a different number, message type, sender or receiver
+	Unparseable       Class = "unparseable"        // one side cannot be parsed
+	OriginalPurged    Class = "original_purged"    // only the digests of the original remain
 )
 
-// Severity is how soon a person should look.
+// Severity indicates how urgently a drift needs review.
 type Severity string
 
-// The severities, from an item for the record to one that may cost money today.
+// The severities, from informational to a possible wrong payment.
 const (
 	Info     Severity = "info"
 	Low      Severity = "low"
@@ -29,8 +29,8 @@ const (
 // make a difference critical. INVOIC holds credit notes too (BGM 1001 = 381).
 var invoices = map[string]bool{"INVOIC": true, "810": true}
 
-// Classify gives class and severity of b against the original a. A nil a is an
-// original whose payload is purged, a nil b one that could not be read.
+// Classify returns the class and severity of b compared with the original a. a is nil if its payload has been purged,
+// and b is nil if it could not be parsed.
 func Classify(a, b *Interchange) (Class, Severity) {
 	r := Diff(a, b, Names{})
 	return r.Class, r.Severity

@@ -79,7 +79,7 @@ func TestClasses(t *testing.T) {
 			told{compare.Formatting, compare.Info, "same segments: line breaks, padding or empty elements"}},
 		{"the character set", []string{"UNOC:3", "UNOD:3"},
 			told{compare.Formatting, compare.Info, "same segments: character set UNOC → UNOD"}},
-		{"UNA left out", []string{"UNA:+.? '\n", ""},
+		{"UNA removed", []string{"UNA:+.? '\n", ""},
 			told{compare.Formatting, compare.Info, "same segments: UNA left out"}},
 		{"no trailer", []string{"UNZ+1+REF000900'", ""},
 			told{compare.Unparseable, compare.Medium, "cannot be read: "}},
@@ -141,7 +141,7 @@ func TestPurgedAndUnreadable(t *testing.T) {
 		a, b *compare.Interchange
 		want told
 	}{
-		{"of the original only digests are left", nil, x, told{compare.OriginalPurged, compare.Medium, "the original is no longer kept, only its digests"}},
+		{"of the original only digests are left", nil, x, told{compare.OriginalPurged, compare.Medium, "the original has been purged; only its digests remain"}},
 		{"nothing came", x, nil, told{compare.Unparseable, compare.Medium, "cannot be read: no payload"}},
 		{"a fault with a terminal's escape sequence", x, compare.Unreadable("bad \x1b[2J byte"), told{compare.Unparseable, compare.Medium, `cannot be read: bad \x1b[2J byte`}},
 		{"the original could not be read either", compare.Unreadable(""), x, told{compare.Unparseable, compare.Medium, "the original cannot be read: no interchange was found"}},
@@ -225,8 +225,7 @@ func TestManyMessages(t *testing.T) {
 		limits := compare.Limits{Segments: 100}
 		x, _ := parseBeside(t, a, nil, limits)
 		y, _ := parseBeside(t, b, nil, limits)
-		want := told{compare.Business, compare.Critical, "2 of 40 messages: RG-3 total 3 000.00 → 3 001.00 EUR; " +
-			"RG-40 other content, compared by digest only (29 of 40 messages compared by digest only)"}
+		want := told{compare.Business, compare.Critical, "2 of 40 messages: RG-3 total 3 000.00 → 3 001.00 EUR; RG-40 different content, compared by digest only (29 of 40 messages compared by digest only)"}
 		if d := cmp.Diff(want, tell(compare.Diff(x, y, compare.Names{}))); d != "" {
 			t.Fatal(d)
 		}

@@ -12,9 +12,8 @@ const (
 	maxContent = 200
 )
 
-// Diff compares the original a with b. A nil a is an original whose payload is
-// purged, a nil b one that could not be read. It never fails: what cannot be
-// compared is said in the Result.
+// Diff compares the original a with b. a is nil if its payload has been purged, and b is nil if it could not be
+// parsed. Diff never fails; the Result reports anything that could not be compared.
 func Diff(a, b *Interchange, names Names) *Result {
 	r := &Result{}
 	if !r.comparable(a, b) {
@@ -64,7 +63,7 @@ func (r *Result) comparable(a, b *Interchange) bool {
 		r.Headline = "cannot be read: " + Clean(r.Fault)
 	case a == nil:
 		r.Class, r.Severity = OriginalPurged, Medium
-		r.Headline = "the original is no longer kept, only its digests"
+		r.Headline = "the original has been purged; only its digests remain"
 	case a.Fault != "":
 		r.Class, r.Severity, r.Fault = Unparseable, Medium, a.Fault
 		r.Headline = "the original cannot be read: " + Clean(a.Fault)
@@ -190,7 +189,7 @@ func (d *differ) digests(a, b *Message) {
 	d.start(Changed, b)
 	d.m.differsFrom(a)
 	d.m.Note = "compared by digest only"
-	d.m.Headline = "other content, compared by digest only"
+	d.m.Headline = "different content, compared by digest only"
 	d.invoice = d.invoice || invoices[a.Type.Type]
 	d.r.critical = d.r.critical || d.invoice // nothing speaks against it
 	d.r.Counts.MessagesChanged++

@@ -1,14 +1,10 @@
-// Package compare says what differs between two interchanges, segment by
-// segment and in words: for drift alerts, `edigw diff` and the console.
+// Package compare describes the differences between two interchanges, segment by segment, for drift alerts, `edigw
+// diff` and the console.
 //
-// It works on the values of ISO 9735 and X12.6 segments, never on bytes, so
-// that delimiters, line breaks and character sets show as formatting and not
-// as content. Segments are aligned by segment group and by line (number and
-// item), so that a line put in the middle is one added line. Which difference
-// is a drift is never decided here: digests decide that (docs/reference/
-// digests.md), this package only says how bad it is. docs/drift.md
-// tells the rules.
+// It compares the values of ISO 9735 and X12.6 segments, not bytes, so delimiters, line breaks and character sets
+// count as formatting. Segments are aligned by segment group and by line (number and item), so an inserted line
+// appears as one addition. Digests decide whether a difference is drift (docs/reference/digests.md); this package only
+// classifies it. docs/drift.md gives the rules.
 //
-// It imports edi only, knows no database, and takes the names of segments and
-// elements as funcs, so that EDIFACT and X12 both fit.
+// Segment and element names are supplied as functions, so the package works for both EDIFACT and X12.
 package compare

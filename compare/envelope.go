@@ -42,7 +42,7 @@ func writing(a, b *edi.Interchange) []string {
 	case y.Explicit && !x.Explicit:
 		notes = append(notes, "UNA added")
 	case x.Explicit && !y.Explicit:
-		notes = append(notes, "UNA left out")
+		notes = append(notes, "UNA removed")
 	}
 	return notes
 }

@@ -1,15 +1,15 @@
 package compare
 
-// Facet is what a difference touches, in the words of a business document.
+// Facet is the business aspect that a difference affects.
 type Facet string
 
-// The facets, in the order in which a headline tells them.
+// The facets, in the order used in headlines.
 const (
-	Total     Facet = "total"    // of the document: MOA 77, 388, 39; TDS01
+	Total     Facet = "total"    // document total: MOA 77, 388, 39; TDS01
 	Due       Facet = "due"      // MOA 9; TDS03
-	Account   Facet = "account"  // FII, BPR, an IBAN wherever it stands
-	Payee     Facet = "payee"    // NAD+PE, N1*PE; the seller where no payee is named
-	Document  Facet = "document" // what the document is: BGM 1001, BIG07
+	Account   Facet = "account"  // FII, BPR, or an IBAN in any segment
+	Payee     Facet = "payee"    // NAD+PE, N1*PE; the seller if there is no payee
+	Document  Facet = "document" // document type: BGM 1001, BIG07
 	Function  Facet = "function" // BGM 1225, BIG08: original, replace, cancel
 	Currency  Facet = "currency" // CUX, CUR
 	Price     Facet = "price"
@@ -18,12 +18,12 @@ const (
 	Allowance Facet = "allowance" // ALC group, SAC
 	Date      Facet = "date"
 	Line      Facet = "line"    // added, removed or moved as a whole
-	Package   Facet = "package" // CPS, HL: the same
+	Package   Facet = "package" // CPS, HL: added, removed or moved as a whole
 	Item      Facet = "item"
 	Party     Facet = "party"
 	Reference Facet = "reference"
 	Other     Facet = "other"
-	Amount    Facet = "amount"  // money that follows from the above: line amounts, tax amounts, sums
+	Amount    Facet = "amount"  // derived amounts: line amounts, tax amounts, sums
 	Count     Facet = "count"   // control totals, line numbers
 	Control   Facet = "control" // UNH, UNT, ST, SE and the envelope
 
@@ -37,7 +37,7 @@ var sensitive = map[Facet]bool{
 	Price: true, Quantity: true, Tax: true, Allowance: true, Amount: true,
 }
 
-// Sensitive reports whether it is about money, or about who gets it.
+// Sensitive reports whether the facet affects an amount or its recipient.
 func (f Facet) Sensitive() bool { return sensitive[f] }
 
 // place is where a segment stands, as far as its facet depends on it.

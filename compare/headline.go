@@ -22,7 +22,7 @@ func (r *Result) words(a, b *Interchange) string {
 	case Envelope:
 		line = "envelope only: " + r.envelopeWords()
 	case DifferentDocument:
-		line = "another document: " + about(a) + " → " + about(b)
+		line = "different document: " + about(a) + " → " + about(b)
 	case Business:
 		line = r.messageWords(max(len(a.Messages), len(b.Messages)))
 	}

@@ -4,13 +4,13 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Interchange is one side of a comparison: the envelope, and of each message
-// the segments as plain values. A Builder makes it.
+// Interchange is one side of a comparison: the envelope and the segment values of each message. Use a Builder to
+// create it.
 type Interchange struct {
 	Envelope *edi.Interchange
 	Messages []Message // in the order of Envelope.Messages
-	Fault    string    // why it could not be read, "" if it could
-	Withheld int       // messages compared by digest only, their segments being over the Limits
+	Fault    string    // why it could not be parsed, or empty
+	Withheld int       // messages beyond the Limits, compared by digest only
 
 	header *Segment // UNB or ISA as sent, nil if unknown
 }
@@ -18,18 +18,17 @@ type Interchange struct {
 // Message is one UNH…UNT or ST…SE.
 type Message struct {
 	Type      edi.MessageType
-	Reference string // group's and message's reference, as edi.Interchange.MessageReference
-	Number    string // of the document: BGM 1004, BIG02, BSN02; "" if there is none
+	Reference string // as returned by edi.Interchange.MessageReference
+	Number    string // document number (BGM 1004, BIG02, BSN02), or empty
 	SHA256    [32]byte
 	Location  edi.Location
-	Segments  []Segment // nil where Withheld or Same
-	Withheld  bool      // over the Limits: only the digest is compared
-	Same      bool      // the other side holds the same bytes: nothing to compare
+	Segments  []Segment // nil if Withheld or Same
+	Withheld  bool      // beyond the Limits; only the digest is compared
+	Same      bool      // byte-identical to the other side
 }
 
-// Segment is a tag with the values that are not empty, in the order of the
-// text. A value's trailing blanks are dropped: they are filling, not content
-// (ISO 9735-1 §10.1, X12.6 §3.5.1.4).
+// Segment is a tag with its non-empty values, in order. Trailing spaces are padding and are removed (ISO 9735-1
+// §10.1, X12.6 §3.5.1.4).
 type Segment struct {
 	Tag      string
 	Values   []Value
@@ -67,8 +66,7 @@ func (v *Value) before(w *Value) bool {
 	return v.Component < w.Component
 }
 
-// Unreadable is a side that could not be parsed. fault is a sentence for a
-// person; with it the class is unparseable.
+// Unreadable returns a side that could not be parsed, which gives the class Unparseable. fault is shown to the user.
 func Unreadable(fault string) *Interchange {
 	if fault == "" {
 		fault = "no interchange was found"

@@ -6,18 +6,17 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Result is all that differs between an original and what came later. Its JSON
-// names are part of the API.
+// Result holds the differences between an original and a later payload. Its JSON names are part of the API.
 type Result struct {
 	Class      Class           `json:"class"`
 	Severity   Severity        `json:"severity"`
 	Headline   string          `json:"words"`
 	Identical  bool            `json:"identical"`            // the bytes are equal
-	Fault      string          `json:"fault,omitempty"`      // why a side cannot be read
-	Partial    string          `json:"partial,omitempty"`    // what was compared by digest only
-	Formatting []string        `json:"formatting,omitempty"` // how the writing differs
+	Fault      string          `json:"fault,omitempty"`      // why a side cannot be parsed
+	Partial    string          `json:"partial,omitempty"`    // describes any part compared by digest only
+	Formatting []string        `json:"formatting,omitempty"` // formatting differences
 	Envelope   []Change        `json:"envelope,omitempty"`
-	Messages   []MessageResult `json:"messages,omitempty"` // those that differ
+	Messages   []MessageResult `json:"messages,omitempty"` // the messages that differ
 	Counts     Counts          `json:"counts"`
 
 	critical bool
@@ -25,11 +24,11 @@ type Result struct {
 	names    Names
 }
 
-// Words is one line for a list: what changed, the gravest first.
+// Words returns a one-line summary, with the most severe change first.
 func (r *Result) Words() string { return r.Headline }
 
-// WithoutValues gives r for those who may not see what stands in the payloads:
-// class, severity, words and counts, and of each change what it is and where.
+// WithoutValues returns r for users who may not view payloads: class, severity, summary, counts, and the kind and
+// location of each change.
 func (r *Result) WithoutValues() *Result {
 	out := *r
 	out.Envelope = places(r.Envelope)
@@ -62,7 +61,7 @@ func (s *SegmentText) place() *SegmentText {
 	return &SegmentText{Location: s.Location}
 }
 
-// Counts sums up a Result.
+// Counts summarises a Result.
 type Counts struct {
 	MessagesEqual   int           `json:"messages_equal"`
 	MessagesChanged int           `json:"messages_changed"`
@@ -72,11 +71,11 @@ type Counts struct {
 	SegmentsChanged int           `json:"segments_changed"`
 	SegmentsAdded   int           `json:"segments_added"`
 	SegmentsRemoved int           `json:"segments_removed"`
-	Facets          map[Facet]int `json:"facets,omitempty"`           // segments, or whole lines, that touch each
+	Facets          map[Facet]int `json:"facets,omitempty"`           // changed segments or whole lines per facet
 	ChangesLeftOut  int           `json:"changes_left_out,omitempty"` // counted and classified, not listed
 }
 
-// Kind is what happened to a segment, a line or a message.
+// Kind is the kind of change to a segment, line or message.
 type Kind string
 
 // The kinds of a change.
@@ -84,7 +83,7 @@ const (
 	Added   Kind = "added"
 	Removed Kind = "removed"
 	Changed Kind = "changed"
-	Moved   Kind = "moved" // a line with the same content at another place
+	Moved   Kind = "moved" // a line with the same content at a different position
 )
 
 // MessageResult is one message that differs.
@@ -92,22 +91,21 @@ type MessageResult struct {
 	Kind            Kind     `json:"kind"`
 	Type            string   `json:"type"`
 	Reference       string   `json:"reference"`
-	Number          string   `json:"number,omitempty"` // of the document
+	Number          string   `json:"number,omitempty"` // document number
 	BeforeType      string   `json:"before_type,omitempty"`
 	BeforeReference string   `json:"before_reference,omitempty"`
-	BeforeNumber    string   `json:"before_number,omitempty"` // these three only where they differ
+	BeforeNumber    string   `json:"before_number,omitempty"` // this and the next two fields are set only if they differ
 	Headline        string   `json:"words"`
 	Note            string   `json:"note,omitempty"`
 	Changes         []Change `json:"changes,omitempty"`
 
-	// Rows are all segments of both sides as aligned, equal ones included, for
-	// a view side by side.
+	// Rows holds all aligned segments, including equal ones, for a side-by-side view.
 	Rows []Row `json:"-"`
 }
 
-// Row is one line of a view side by side: a nil side has nothing there.
+// Row is one row of a side-by-side view. A side is nil if it lacks the segment.
 type Row struct {
-	Kind Kind // "" where both are equal
+	Kind Kind // empty if both sides are equal
 	A, B *Segment
 }
 
@@ -117,10 +115,10 @@ type Change struct {
 	Kind  Kind   `json:"kind"`
 	Facet Facet  `json:"facet"`
 	Tag   string `json:"tag"`
-	Name  string `json:"name,omitempty"` // of the segment
+	Name  string `json:"name,omitempty"` // segment name
 
-	Package string `json:"package,omitempty"` // number of the package or level it stands in
-	Line    string `json:"line,omitempty"`    // number of the line it stands in, b's where both have one
+	Package string `json:"package,omitempty"` // number of the enclosing package or level
+	Line    string `json:"line,omitempty"`    // number of the enclosing line, from the later payload if both have it
 	Item    string `json:"item,omitempty"`    // of an added, removed or moved line
 	Group   string `json:"group,omitempty"`   // segment group: NAD+PE
 
@@ -128,34 +126,33 @@ type Change struct {
 	Component   int    `json:"component,omitempty"`
 	Repetition  int    `json:"repetition,omitempty"`
 	ElementName string `json:"element_name,omitempty"`
-	Qualifier   string `json:"qualifier,omitempty"` // what the segment's qualifier means
+	Qualifier   string `json:"qualifier,omitempty"` // description of the segment's qualifier
 
 	Before     string `json:"before,omitempty"`
 	After      string `json:"after,omitempty"`
-	BeforeText string `json:"before_text,omitempty"` // of a code
+	BeforeText string `json:"before_text,omitempty"` // description of a code
 	AfterText  string `json:"after_text,omitempty"`
-	SameValue  bool   `json:"same_value,omitempty"` // 10.0 and 10.00: written differently, worth the same
+	SameValue  bool   `json:"same_value,omitempty"` // numerically equal, like 10.0 and 10.00
 
 	BeforeSegment *SegmentText  `json:"before_segment,omitempty"`
 	AfterSegment  *SegmentText  `json:"after_segment,omitempty"`
 	Segments      int           `json:"segments,omitempty"` // how many were added, removed or moved
-	Content       []SegmentText `json:"content,omitempty"`  // these, up to maxContent
+	Content       []SegmentText `json:"content,omitempty"`  // the first of those segments
 }
 
-// SegmentText is a segment as written with the default delimiters of its
-// syntax, and where it stands in its payload.
+// SegmentText is a segment written with its syntax's default delimiters, and its position in the payload.
 type SegmentText struct {
 	Text     string       `json:"text"`
 	Location edi.Location `json:"location"`
 }
 
-// Names put segments, elements and codes into words: edifact.SegmentName,
-// ElementName and CodeText, or x12's. A nil func gives none.
+// Names supplies descriptions of segments, elements and codes, such as edifact.SegmentName, ElementName and CodeText.
+// Any function may be nil.
 type Names struct {
 	Segment func(tag string) string
 	// Element names an element or component.
 	Element func(tag string, element, component int) string
-	// Code gives the text of a code in that place, "" if it is none.
+	// Code returns the description of a code at that position, or "".
 	Code func(tag string, element, component int, value string) string
 }
 

@@ -9,9 +9,8 @@ import (
 // maxText bounds a written segment: a view, not evidence.
 const maxText = 4096
 
-// Write gives s with the default delimiters of its syntax and without the
-// terminator, for people to read: MOA+77:1670.76, IT1*1*10*EA*9.588. Data is
-// not made safe for a terminal here, see Clean.
+// Write formats s for display, with its syntax's default delimiters and no terminator, as in MOA+77:1670.76 or
+// IT1*1*10*EA*9.588. It does not escape for terminals; see Clean.
 func (s *Segment) Write(syntax string) string {
 	element, component, repetition := byte('+'), byte(':'), byte('*')
 	if syntax == "x12" {
@@ -63,8 +62,8 @@ func release(b *strings.Builder, syntax, text string) {
 	}
 }
 
-// Clean makes data safe to show: what does not print, escape sequences of
-// terminals and marks that turn the direction of writing, is written as \u….
+// Clean makes partner text safe to display. Non-printable characters, terminal escape sequences and bidirectional
+// controls are written as \u escapes.
 func Clean(s string) string {
 	safe := true
 	for _, r := range s {

@@ -8,11 +8,11 @@ import (
 	"unicode/utf8"
 )
 
-// Layout is how Text shows changes.
+// Layout selects how Text displays changes.
 type Layout int
 
-// Unified has before above after; SideBySide has them in two columns, with
-// equal segments counted between.
+// Unified shows the old value above the new one. SideBySide shows two columns, with counts of equal segments in
+// between.
 const (
 	Unified Layout = iota
 	SideBySide
@@ -21,8 +21,8 @@ const (
 // columnWidth is the most characters of one column side by side.
 const columnWidth = 58
 
-// Text writes the result for a terminal, in colour if asked for. Data is made
-// safe to show. The only errors are those of w.
+// Text writes the result for a terminal, optionally in colour, with partner text escaped. It returns only errors from
+// w.
 func (r *Result) Text(w io.Writer, layout Layout, color bool) error {
 	p := printer{w: bufio.NewWriter(w), color: color}
 	if r.Class == "" {

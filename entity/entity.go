@@ -1,13 +1,10 @@
-// Package entity reads MIME entities (RFC 2045, RFC 2046) without changing a byte
-// of them, in two ways. Parse and Split read text in memory: signatures and
-// integrity checks of S/MIME are over what was sent, so header, body and parts are
-// slices of the text that came. Reader reads a multipart body part by part as it
-// comes, of which nothing is held: the parts of AS4 may be of any size.
+// Package entity parses MIME entities (RFC 2045, RFC 2046) without altering their bytes.
 //
-// It is tolerant where the field is: lines may end by LF alone, parameters may
-// stand without their quotation marks, a preamble may hold anything. What it
-// takes in is bounded. It writes no MIME, and knows nothing of what an entity
-// means: that is for the transports.
+// [Parse] and [Split] work in memory and return slices of the input, because S/MIME signatures and integrity checks
+// cover the bytes as sent. [Reader] streams a multipart body, for AS4 parts of any size.
+//
+// The package tolerates common deviations: LF line ends, unquoted parameters and arbitrary preambles. All input is
+// bounded. It does not write MIME or interpret entities; the transports do that.
 package entity
 
 import (
@@ -22,27 +19,27 @@ const (
 	maxFields = 200
 )
 
-// What is told of an entity that cannot be read, as errors.Is finds it.
+// Parsing errors, for use with errors.Is.
 var (
 	ErrHeader   = errors.New("the header of a part is too long")
 	ErrParts    = errors.New("a multipart body has too many parts")
-	ErrBoundary = errors.New("a multipart body without its boundary")
-	ErrEncoding = errors.New("a transfer encoding that cannot be undone")
+	ErrBoundary = errors.New("a multipart body has no boundary")
+	ErrEncoding = errors.New("invalid transfer encoding")
 )
 
-// Entity is a header and a body. Its slices share the memory they were read from.
+// Entity is a header and a body. Its slices refer to the input.
 type Entity struct {
-	Raw    []byte  // all of it, as it stands: what a signature is over
-	Fields []Field // of the header, in order
-	Body   []byte  // behind the blank line, still in its transfer encoding
+	Raw    []byte  // the whole entity, as covered by a signature
+	Fields []Field // header fields, in order
+	Body   []byte  // still in its transfer encoding
 }
 
-// Field is one field of a header, unfolded (RFC 5322 §2.2.3).
+// Field is an unfolded header field (RFC 5322 §2.2.3).
 type Field struct{ Name, Value string }
 
-// Parse reads a part of a multipart body, or what was encrypted or compressed: a
-// header, a blank line, a body. Without a blank line, all that looks like a header
-// is one. An entity that begins with its blank line has no header, RFC 2046 §5.1.
+// Parse parses a body part, or decrypted or decompressed content: a header, a blank line and a body. Without a blank
+// line, all lines that look like header fields are the header. An entity that starts with a blank line has no header
+// (RFC 2046 §5.1).
 func Parse(raw []byte) (*Entity, error) {
 	e := &Entity{Raw: raw}
 	var folded folds
@@ -77,11 +74,10 @@ func Parse(raw []byte) (*Entity, error) {
 	return e, nil
 }
 
-// HasHeader reports whether text begins with a header of MIME.
+// HasHeader reports whether text starts with a MIME header.
 //
-// QUIRK: some encrypt the interchange alone, without the entity around it. UNA:+.?
-// looks like a field, and so may more of EDI; a MIME header has a field Content-…
-// or MIME-Version in it.
+// Some senders encrypt the bare interchange, and UNA:+.? looks like a header field. A header is therefore recognised
+// by a Content-* or MIME-Version field.
 func HasHeader(text []byte) bool {
 	for rest := text[:min(len(text), maxHeader)]; len(rest) > 0; {
 		line, after := cutLine(rest)
@@ -122,10 +118,10 @@ func (f folds) into(e *Entity) {
 	last.Value = strings.TrimSpace(strings.Join(words, " "))
 }
 
-// Header is the header with its blank line, as it stands.
+// Header returns the raw header, including the blank line.
 func (e *Entity) Header() []byte { return e.Raw[:max(0, len(e.Raw)-len(e.Body))] }
 
-// Get gives the first field of a name; "" if there is none.
+// Get returns the value of the first field with the name, or "".
 func (e *Entity) Get(name string) string {
 	for _, f := range e.Fields {
 		if strings.EqualFold(f.Name, name) {
@@ -135,7 +131,7 @@ func (e *Entity) Get(name string) string {
 	return ""
 }
 
-// ContentType gives Content-Type; without one it is text/plain, RFC 2045 §5.2.
+// ContentType returns the Content-Type, which defaults to text/plain (RFC 2045 §5.2).
 func (e *Entity) ContentType() Value {
 	v := ParseValue(e.Get("Content-Type"))
 	if v.Word == "" {

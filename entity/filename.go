@@ -15,9 +15,8 @@ import (
 // longestLabel of a file name, in characters.
 const longestLabel = 200
 
-// Filename is the name that the sender gave: of Content-Disposition, else the name
-// of Content-Type (RFC 2183 §2.3). It is a label: without any path, printable, and
-// never to be used as one.
+// Filename returns the sender's file name, from Content-Disposition or else the name parameter of Content-Type (RFC
+// 2183 §2.3). The result is printable and has no path. It is for display only; never use it as a path.
 func Filename(disposition, contentType string) string {
 	name := ParseValue(disposition).Get("filename")
 	if name == "" {
@@ -26,15 +25,15 @@ func Filename(disposition, contentType string) string {
 	return Label(name)
 }
 
-// Filename is the entity's file name, "" if it has none.
+// Filename returns the entity's file name, or "".
 func (e *Entity) Filename() string {
 	return Filename(e.Get("Content-Disposition"), e.Get("Content-Type"))
 }
 
-// Label makes a file name harmless.
+// Label sanitises a file name for display.
 //
-// QUIRK: RFC 2047 §5 forbids encoded words in a quoted string, and mail libraries
-// put them there; some send bytes of another character set as they are.
+// It decodes encoded words, which mail libraries put in quoted strings despite RFC 2047 §5, and tolerates raw bytes
+// in other character sets.
 func Label(name string) string {
 	name = strings.Trim(name, ` "`)
 	if decoded, err := words.DecodeHeader(name); err == nil {

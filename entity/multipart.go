@@ -8,20 +8,17 @@ import (
 // maxParts of one multipart body.
 const maxParts = 200
 
-// Multipart is a body that was split.
+// Multipart is a multipart body split into parts.
 type Multipart struct {
 	Parts  []*Entity
-	Closed bool   // its last boundary stood there; without it the end may be missing
-	Rest   []byte // what stands behind that: RFC 2046's epilogue
+	Closed bool   // the closing boundary was present; otherwise the body may be truncated
+	Rest   []byte // the epilogue after the closing boundary
 }
 
-// Split cuts a multipart body at its boundary (RFC 2046 §5.1.1): each part is what
-// stands between the end of one boundary line and the line end before the next,
-// byte for byte. What stands before the first and behind the last is not looked at;
-// the latter is Rest.
+// Split splits a multipart body at its boundary (RFC 2046 §5.1.1). Each part is the exact bytes between one boundary
+// line and the line end before the next. The preamble is ignored, and the epilogue is returned in Rest.
 //
-// QUIRK: mendelson writes text into the preamble; others put blank lines behind the
-// last boundary; files that were kept somewhere come with LF alone.
+// It accepts text in the preamble (as mendelson writes), blank lines after the closing boundary, and LF line ends.
 func Split(body []byte, boundary string) (*Multipart, error) {
 	boundary = strings.TrimRight(boundary, " ") // RFC 2046 §5.1.1: no boundary ends in white space
 	if boundary == "" || len(boundary) > 998 {
@@ -93,8 +90,7 @@ func lineEndBefore(body []byte, line int) int {
 	return line
 }
 
-// Multipart splits the entity's body at its boundary; one that is not multipart has
-// none.
+// Multipart splits the entity's body at its boundary. It fails if the entity is not multipart.
 func (e *Entity) Multipart() (*Multipart, error) {
 	t := e.ContentType()
 	if !strings.HasPrefix(t.Word, "multipart/") {

@@ -20,21 +20,20 @@ const (
 	blanks = " \t\r\n"
 )
 
-// Misframed says what is wrong with the framing of a body.
+// Misframed reports invalid multipart framing.
 type Misframed struct{ Text string }
 
-// Error gives the text.
+// Error returns Text.
 func (m *Misframed) Error() string { return m.Text }
 
 func misframed(format string, args ...any) error { return &Misframed{fmt.Sprintf(format, args...)} }
 
-// Reader reads a multipart body part by part, without holding a part in memory:
-// RFC 2046 §5.1. Errors of the reader beneath are given as they are, its end before
-// the closing boundary is a *Misframed. Unlike Split it is strict: what two readers may
-// take for two things is refused.
+// Reader streams the parts of a multipart body (RFC 2046 §5.1). Errors from the underlying reader are returned
+// unchanged, and EOF before the closing boundary is a *Misframed. Unlike Split, it rejects input that two parsers
+// could read differently.
 //
-// mime/multipart would do but for three things: it takes 10 MB of header in each
-// part, it hides fields that stand twice, and it gives a boundary with blanks up.
+// mime/multipart is not used because it allows 10 MB of headers per part, hides duplicate fields and rejects
+// boundaries that contain spaces.
 type Reader struct {
 	r         *bufio.Reader
 	delimiter []byte // "\n--" and the boundary
@@ -42,19 +41,18 @@ type Reader struct {
 	closed    bool // the closing boundary was read
 }
 
-// NewReader reads a body from r. A boundary that can be none is a *Misframed.
+// NewReader returns a Reader for r. An invalid boundary gives a *Misframed.
 func NewReader(r io.Reader, boundary string) (*Reader, error) {
 	switch {
 	case boundary == "":
-		return nil, misframed("the Content-Type multipart/related names no boundary")
+		return nil, misframed("the Content-Type multipart/related has no boundary parameter")
 	case len(boundary) > maxBoundary || strings.ContainsAny(boundary, "\r\n") || strings.HasSuffix(boundary, " "):
-		return nil, misframed("the boundary is longer than %d characters, or holds a line end or a blank at its end (RFC 2046 §5.1.1)", maxBoundary)
+		return nil, misframed("the boundary is longer than %d characters, contains a line end or ends in a space (RFC 2046 §5.1.1)", maxBoundary)
 	}
 	return &Reader{r: bufio.NewReaderSize(r, readAhead), delimiter: []byte("\n--" + boundary)}, nil
 }
 
-// Part is one part: its header, and its content as an io.Reader, still in its transfer
-// encoding.
+// Part is one body part. Reading it returns the content in its transfer encoding.
 type Part struct {
 	of     *Reader
 	fields map[string]string // by lower-case name
@@ -63,16 +61,15 @@ type Part struct {
 	ended  bool              // behind them stands a boundary
 }
 
-// Get gives a field of the header, unfolded; "" if there is none.
+// Get returns an unfolded header field, or "".
 func (p *Part) Get(name string) string { return p.fields[strings.ToLower(name)] }
 
-// Decoded gives the content without its transfer encoding. Its errors are those of
-// Decoder.
+// Decoded returns a reader that removes the transfer encoding. It returns the errors of Decoder.
 func (p *Part) Decoded() (io.Reader, error) {
 	return Decoder(p.Get("Content-Transfer-Encoding"), p)
 }
 
-// Next gives the next part; io.EOF after the last one.
+// Next returns the next part, or io.EOF.
 func (m *Reader) Next() (*Part, error) {
 	if m.closed {
 		return nil, io.EOF
@@ -105,7 +102,7 @@ func (m *Reader) preamble() error {
 		begins := whole
 		whole = err != bufio.ErrBufferFull
 		if err == io.EOF && len(line) == 0 || read > maxPreamble {
-			return misframed("no part begins: the body has no line --%s in its first %d bytes", m.delimiter[3:], maxPreamble)
+			return misframed("no part found: the body has no line --%s in its first %d bytes", m.delimiter[3:], maxPreamble)
 		}
 		if err != nil && err != io.EOF && err != bufio.ErrBufferFull {
 			return err
@@ -151,7 +148,7 @@ func (p *Part) header() error {
 	for {
 		line, err := p.of.r.ReadSlice('\n')
 		if err == io.EOF {
-			return misframed("the body ends within the header of a part: it was cut")
+			return misframed("the body is truncated within the header of a part")
 		}
 		if size += len(line); err == bufio.ErrBufferFull || size > maxPartHeader {
 			return misframed("the header of a part is longer than %d bytes", maxPartHeader)
@@ -179,7 +176,7 @@ func (p *Part) header() error {
 		// QUIRK: a blank before the colon is obsolete syntax that is still sent.
 		name = strings.ToLower(strings.TrimRight(field, blanks))
 		if !ok || name == "" || strings.ContainsAny(name, blanks) {
-			return misframed("the header of a part has a line that is no field: %.40q", text)
+			return misframed("the header of a part has an invalid line: %.40q", text)
 		}
 		if _, twice := p.fields[name]; twice && strings.HasPrefix(name, "content-") {
 			return misframed("the header of a part has the field %s twice", name)
@@ -195,7 +192,7 @@ func (p *Part) unfold(name string, words []string) {
 	}
 }
 
-// Read gives the content up to the next boundary.
+// Read reads the content up to the next boundary.
 func (p *Part) Read(b []byte) (int, error) {
 	for p.ready == 0 {
 		if p.ended {
@@ -229,7 +226,7 @@ func (p *Part) scan() error {
 		case p.ready > 0 || p.ended:
 			return nil
 		case all:
-			return misframed("the body ends without the closing boundary %s--: it was cut", p.of.delimiter[1:])
+			return misframed("the body is truncated: the closing boundary %s-- is missing", p.of.delimiter[1:])
 		case !sure:
 			least = len(buf) + 1
 		}

@@ -11,13 +11,13 @@ import (
 	"strings"
 )
 
-// Decoded gives the body without its transfer encoding. It is never longer than
-// the body; where nothing was encoded it is the body itself.
+// Decoded returns the body without its transfer encoding. The result is never longer than the body, and is the body
+// itself if it was not encoded.
 func (e *Entity) Decoded() ([]byte, error) {
 	return Decode(e.Get("Content-Transfer-Encoding"), e.Body)
 }
 
-// Decode undoes a transfer encoding (RFC 2045 §6).
+// Decode removes a transfer encoding (RFC 2045 §6).
 func Decode(encoding string, body []byte) ([]byte, error) {
 	if codingOf(encoding) == identity {
 		return body, nil
@@ -36,9 +36,8 @@ func Decode(encoding string, body []byte) ([]byte, error) {
 	return text.Bytes(), nil
 }
 
-// Decoder reads what comes from a reader without its transfer encoding, in a few kilobytes
-// of memory whatever comes. What is not in its encoding is ErrEncoding; errors of the
-// reader are given as they are.
+// Decoder returns a reader that removes a transfer encoding, using a few kilobytes of memory. Invalid input gives
+// ErrEncoding, and errors from the underlying reader are returned unchanged.
 func Decoder(encoding string, from io.Reader) (io.Reader, error) {
 	switch codingOf(encoding) {
 	case identity:
@@ -48,7 +47,7 @@ func Decoder(encoding string, from io.Reader) (io.Reader, error) {
 	case quotedPrintable:
 		return &decoding{"quoted-printable", quotedprintable.NewReader(bufio.NewReaderSize(&softBreaks{from: bufio.NewReaderSize(from, codedLine)}, 2*codedLine))}, nil
 	}
-	return nil, fmt.Errorf("%w: %.40q is not known; binary, 8bit, 7bit, base64 and quoted-printable are", ErrEncoding, ParseValue(encoding).Word)
+	return nil, fmt.Errorf("%w: %.40q is not supported; use binary, 8bit, 7bit, base64 or quoted-printable", ErrEncoding, ParseValue(encoding).Word)
 }
 
 // coding is a transfer encoding.
@@ -88,7 +87,7 @@ type decoding struct {
 func (d *decoding) Read(b []byte) (int, error) {
 	n, err := d.from.Read(b)
 	if errors.Is(err, bufio.ErrBufferFull) {
-		err = fmt.Errorf("%w: %s: %d blanks or = stand one behind the other", ErrEncoding, d.name, codedLine)
+		err = fmt.Errorf("%w: %s: %d consecutive spaces or = signs", ErrEncoding, d.name, codedLine)
 	}
 	var corrupt base64.CorruptInputError
 	// quotedprintable's errors have no type; of base64 the bare one means that it was cut.
@@ -116,7 +115,7 @@ func (u *unpadded) Read(b []byte) (int, error) {
 			case c == '=':
 				u.ended = true
 			case u.ended:
-				return 0, fmt.Errorf("%w: base64: %q stands behind its padding", ErrEncoding, c)
+				return 0, fmt.Errorf("%w: base64: %q after the padding", ErrEncoding, c)
 			default:
 				kept = append(kept, c)
 			}
@@ -127,9 +126,10 @@ func (u *unpadded) Read(b []byte) (int, error) {
 	}
 }
 
-// IsTextual reports whether a transfer encoding means that line ends may be
-// changed on the way: 7bit, quoted-printable and base64 are lines, binary is not,
-// and what says nothing is binary here.
+// IsTextual reports whether a transfer encoding is line-based, so that line ends may be changed in transit: 7bit,
+// quoted-printable or base64. An absent encoding counts as binary.
+//
+// Deprecated: The gateway does not use this function. It is kept for compatibility.
 func IsTextual(encoding string) bool {
 	switch ParseValue(encoding).Word {
 	case "7bit", "8bit", "7-bit", "8-bit", "quoted-printable", "base64":
@@ -138,7 +138,7 @@ func IsTextual(encoding string) bool {
 	return false
 }
 
-// IsBase64 reports whether text can be nothing but lines of base64.
+// IsBase64 reports whether text can only be lines of base64.
 func IsBase64(text []byte) bool {
 	for _, c := range text {
 		switch {

@@ -12,26 +12,23 @@ import (
 // maxParameters bounds the parameters of one field.
 const maxParameters = 50
 
-// Value is a field that has a word and parameters: Content-Type,
-// Content-Disposition (RFC 2045 §5.1, RFC 2183 §2).
+// Value is a header value with parameters, such as Content-Type or Content-Disposition (RFC 2045 §5.1, RFC 2183 §2).
 type Value struct {
 	Word       string            // in lower case: multipart/signed, attachment
 	Parameters map[string]string // names in lower case
-	// Doubt says what in it two readers may read in two ways, "" for nothing: a parameter
-	// with two values, of which the first counts here, or one whose quotation marks are
-	// not closed or have text behind them.
+	// Doubt describes an ambiguity that two parsers could resolve differently, or is empty: a parameter with two
+	// values, or a quoted string that is unclosed or followed by text.
 	Doubt string
 }
 
-// Get gives a parameter; "" if there is none.
+// Get returns a parameter, or "".
 func (v Value) Get(name string) string { return v.Parameters[name] }
 
-// ParseValue reads whatever it is given: what cannot be understood is left out.
+// ParseValue parses s and skips anything that it cannot understand.
 //
-// QUIRK: mime.ParseMediaType refuses what partners send: values without quotation
-// marks that hold = or blanks (boundary=----=_Part_1, name=my file.edi), empty
-// parameters, the whole value in quotation marks, doubled ones around a value. All
-// of it is read here. Of a parameter that stands twice the first counts.
+// It accepts forms that partners send and mime.ParseMediaType rejects: unquoted values with = or spaces
+// (boundary=----=_Part_1, name=my file.edi), empty parameters, quotes around the whole value, and doubled quotes. If a
+// parameter is repeated, the first value applies.
 func ParseValue(s string) Value {
 	s = strings.TrimSpace(s)
 	// QUIRK: "multipart/report; boundary=\"x\"" as one quoted string.
@@ -63,7 +60,7 @@ func ParseValue(s string) Value {
 		if first, twice := v.Parameters[name]; !twice {
 			v.Parameters[name] = value
 		} else if first != value {
-			v.doubt("its parameter " + name + " stands twice, with two values")
+			v.doubt("its parameter " + name + " has two different values")
 		}
 	}
 	v.extend(extended)

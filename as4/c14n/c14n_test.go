@@ -116,7 +116,7 @@ func TestRefuses(t *testing.T) {
 	t.Run("a relative namespace", func(t *testing.T) {
 		for _, uri := range []string{"a", "../a", "/a", ":a", "1a:b", "a/b:c", "ä:b"} {
 			_, err := stream([]byte(`<p:a xmlns:p="`+uri+`"/>`), method(t, c14n.Exclusive, ""))
-			if want := "the namespace \"" + uri + "\" is relative, which canonical XML does not take"; err == nil || err.Error() != want {
+			if want := "the namespace \"" + uri + "\" is relative, which canonical XML does not allow"; err == nil || err.Error() != want {
 				t.Errorf("%s: %v", uri, err)
 			}
 		}

@@ -1,8 +1,6 @@
-// Package c14n writes Canonical XML: Exclusive XML Canonicalization 1.0 with and
-// without comments and with an InclusiveNamespaces PrefixList, and Canonical XML
-// 1.0. It works over a subtree of a tree and over a stream of items alike, and
-// writes into any io.Writer, so that a document is digested without being built.
+// Package c14n writes Canonical XML 1.0 and Exclusive XML Canonicalization 1.0, with or without comments, including
+// the InclusiveNamespaces PrefixList. It reads a subtree or a stream of items and writes to any io.Writer, so a
+// document can be hashed without being held in memory.
 //
-// It does not do node sets other than a whole element with all its content, and
-// not Canonical XML 1.1.
+// It supports only whole elements as node sets, and not Canonical XML 1.1.
 package c14n

@@ -14,7 +14,7 @@ const (
 	InclusiveWithComments = "http://www.w3.org/TR/2001/REC-xml-c14n-20010315#WithComments"
 )
 
-// Method is one way to canonicalise. The zero value is none; New gives one.
+// Method is a canonicalization method. The zero value is invalid; use New.
 type Method struct {
 	exclusive, comments bool
 	prefixes            []string // InclusiveNamespaces; "" is #default
@@ -24,10 +24,9 @@ type Method struct {
 // anybody is known to have signed. Those of the wild have a dozen.
 const maxPrefixes = 32
 
-// New gives the method with an identifier. prefixList is the PrefixList of
-// ec:InclusiveNamespaces, whose white space parts prefixes and whose #default is the
-// default namespace (Exclusive XML Canonicalization §4); it is an error for a method
-// that is not exclusive.
+// New returns the method with the given identifier. prefixList is the space-separated PrefixList of
+// ec:InclusiveNamespaces, in which #default is the default namespace (Exclusive XML Canonicalization §4). It must be
+// empty unless the method is exclusive.
 func New(identifier, prefixList string) (Method, error) {
 	m := Method{
 		exclusive: identifier == Exclusive || identifier == ExclusiveWithComments,

@@ -12,9 +12,8 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// Element writes e with all it holds, in the context of its ancestors: Canonical
-// XML §2.4, Exclusive XML Canonicalization §3. Errors are of w, or a namespace that is
-// relative (Canonical XML §1.3).
+// Element writes e and its content in the context of its ancestors (Canonical XML §2.4, Exclusive XML
+// Canonicalization §3). It fails if w does, or on a relative namespace URI (Canonical XML §1.3).
 func (m Method) Element(w io.Writer, e *etree.Element) error {
 	c := m.on(w)
 	c.context(e.Parent())
@@ -24,8 +23,7 @@ func (m Method) Element(w io.Writer, e *etree.Element) error {
 	return c.out.Flush()
 }
 
-// Stream writes the document that r reads, as it is read. Errors are of r, of w, or
-// as those of Element.
+// Stream writes the document that r reads. It returns errors from r, and those of Element.
 func (m Method) Stream(w io.Writer, r *infoset.Reader) error {
 	c := m.on(w)
 	c.outside = true
@@ -158,7 +156,7 @@ func (c *writer) start(item infoset.Item) error {
 		}
 		space := item.Attributes[i].Value
 		if space != "" && !absolute(space) {
-			return fmt.Errorf("the namespace %q is relative, which canonical XML does not take", space)
+			return fmt.Errorf("the namespace %q is relative, which canonical XML does not allow", space)
 		}
 		c.scope = append(c.scope, binding{prefix, space})
 	}

@@ -1,15 +1,12 @@
-// Package infoset reads XML 1.0 with namespaces as its information set
-// (W3C XML Information Set): items one after another from a stream, or a tree
-// of a bounded document. It is strict where a lenient reading would let two
-// programs see two documents: every constraint of XML 1.0 (fifth edition) for
-// documents without a DTD and of Namespaces in XML 1.0 is held, and every size
-// is bounded before it is believed.
+// Package infoset parses XML 1.0 with namespaces into its information set (W3C XML Information Set), either as a
+// stream of items or as a tree of bounded size. It enforces every well-formedness constraint of XML 1.0 (fifth
+// edition) and Namespaces in XML 1.0, so that two parsers cannot read a document differently, and it limits every
+// size.
 //
-// encoding/xml is not used: it loses prefixes, keeps line breaks in attribute
-// values, takes duplicate attributes, several roots and text after the root, and
-// bounds nothing. The tree is etree's; it is built here from our own items, and
-// looked into by expanded names (Child, Only, Attr, Text), never by prefixes.
+// encoding/xml is not used because it loses prefixes, keeps line breaks in attribute values, accepts duplicate
+// attributes, multiple roots and trailing text, and has no limits. Trees use the etree types. Query them by expanded
+// name with [Child], [Only], [Attr] and [Text], never by prefix.
 //
-// It does not read DTDs or XML 1.1, of encodings other than UTF-8 only those that
-// Limits lets stand, and resolves no entity but the five of XML 1.0 §4.6.
+// DTDs and XML 1.1 are not supported, and only the five predefined entities are resolved (XML 1.0 §4.6). Encodings
+// other than UTF-8 must be enabled in [Limits].
 package infoset

@@ -71,7 +71,7 @@ func (r *Reader) sniff() error {
 	}
 	for _, mark := range []string{"\xFF\xFE\x00\x00", "\x00\x00", "Lo\xA7\x94"} { // UTF-32, EBCDIC
 		if r.has(mark) {
-			return r.fault("the document is neither UTF-8 nor UTF-16, nor does it extend ASCII")
+			return r.fault("the document is not in UTF-8, UTF-16 or an ASCII-compatible encoding")
 		}
 	}
 	switch {
@@ -93,17 +93,17 @@ func (r *Reader) declared(name string) error {
 	case r.encoding != "" && (upper == "UTF-16" || upper == r.encoding):
 		return nil
 	case r.encoding != "":
-		return r.fault("the document is %s, and declares the encoding %q", r.encoding, name)
+		return r.fault("the document is %s, but declares the encoding %q", r.encoding, name)
 	case upper == "UTF-8", upper == "US-ASCII":
 		return nil
 	case strings.HasPrefix(upper, "UTF-16") && r.limits.Encodings:
-		return r.fault("the encoding %q is declared, and the document does not begin as it would", name)
+		return r.fault("the encoding %q is declared, but the first bytes do not match it", name)
 	case !r.limits.Encodings:
-		return r.fault("the encoding %q is not read, only UTF-8", name)
+		return r.fault("the encoding %q is not supported; use UTF-8", name)
 	}
 	decode := octets(name)
 	if decode == nil {
-		return r.fault("the encoding %q is not read, only UTF-8, UTF-16 and those of one byte a character", name)
+		return r.fault("the encoding %q is not supported; use UTF-8, UTF-16 or a single-byte encoding", name)
 	}
 	r.recode(upper, decode)
 	return nil
@@ -133,7 +133,7 @@ type recoder struct {
 // something in its place would give two texts one digest.
 type misencoded struct{ encoding string }
 
-// Error says what it is not.
+// Error names the expected encoding.
 func (m *misencoded) Error() string { return fmt.Sprintf("the text is not %s", m.encoding) }
 
 // Read implements io.Reader.

@@ -61,13 +61,13 @@ func TestEncodings(t *testing.T) {
 		}
 	})
 	for _, c := range []struct{ in, want string }{
-		{inUTF16("\ufeff"+`<?xml version="1.0" encoding="UTF-8"?><a/>`, true), `line 1, byte 40: the document is UTF-16BE, and declares the encoding "UTF-8"`},
+		{inUTF16("\ufeff"+`<?xml version="1.0" encoding="UTF-8"?><a/>`, true), "line 1, byte 40: the document is UTF-16BE, but declares the encoding \"UTF-8\""},
 		{"\xfe\xff\x00<\x00a\x00>\xd8\x3d\x00<", "line 1, byte 2: the text is not UTF-16BE"},
 		{"\xfe\xff\x00<\x00a\x00>\xd8", "line 1, byte 2: the text is not UTF-16BE"},
 		{`<?xml version="1.0" encoding="ISO-8859-7"?><a>` + "\xae</a>", "line 1, byte 46: the text is not ISO-8859-7"},
-		{`<?xml version="1.0" encoding="Shift_JIS"?><a/>`, `line 1, byte 42: the encoding "Shift_JIS" is not read, only UTF-8, UTF-16 and those of one byte a character`},
-		{`<?xml version="1.0" encoding="UTF-16"?><a/>`, `line 1, byte 39: the encoding "UTF-16" is declared, and the document does not begin as it would`},
-		{"\xff\xfe\x00\x00<\x00\x00\x00", "line 1, byte 0: the document is neither UTF-8 nor UTF-16, nor does it extend ASCII"},
+		{`<?xml version="1.0" encoding="Shift_JIS"?><a/>`, "line 1, byte 42: the encoding \"Shift_JIS\" is not supported; use UTF-8, UTF-16 and those of one byte a character"},
+		{`<?xml version="1.0" encoding="UTF-16"?><a/>`, "line 1, byte 39: the encoding \"UTF-16\" is declared, but the first bytes do not match it"},
+		{"\xff\xfe\x00\x00<\x00\x00\x00", "line 1, byte 0: the document is not in UTF-8, UTF-16 or an ASCII-compatible encoding"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
 			for _, r := range []io.Reader{strings.NewReader(c.in), iotest.OneByteReader(strings.NewReader(c.in))} {

@@ -5,34 +5,32 @@ import "fmt"
 // Kind is the kind of an Item.
 type Kind int
 
-// The kinds of items there are.
+// The kinds of items.
 const (
-	Start       Kind = iota + 1 // an element begins
-	End                         // an element ends
-	Characters                  // text; that of one element may come in several items
+	Start       Kind = iota + 1 // a start tag
+	End                         // an end tag
+	Characters                  // text; an element's text may span several items
 	Comment                     // a comment
 	Instruction                 // a processing instruction; its target is Local
 )
 
-// Item is one information item of a document. Its slices are good until the next
-// call of Next.
+// Item is one information item of a document. Its slices are valid until the next call of Next.
 type Item struct {
 	Kind       Kind
-	Prefix     string // of Start and End; "" if there is none
-	Local      string // of Start and End; the target of an Instruction
+	Prefix     string // for Start and End; may be empty
+	Local      string // for Start and End; the target of an Instruction
 	Attributes []Attribute
-	Text       []byte // of Characters, Comment and Instruction, with line ends as LF: XML 1.0 §2.11
+	Text       []byte // for Characters, Comment and Instruction, with LF line ends (XML 1.0 §2.11)
 }
 
-// Attribute is an attribute or a namespace declaration as it stands, its value
-// normalised: XML 1.0 §3.3.3.
+// Attribute is an attribute or namespace declaration, with its value normalised (XML 1.0 §3.3.3).
 type Attribute struct {
 	Prefix, Local, Value string
 	Space                string // the namespace of the attribute; "" for a declaration
 }
 
-// Declares gives the prefix that a namespace declaration binds, "" for the default;
-// false for an attribute.
+// Declares returns the prefix that a namespace declaration binds, which is empty for the default namespace. ok is
+// false for an ordinary attribute.
 func (a *Attribute) Declares() (prefix string, ok bool) {
 	switch {
 	case a.Prefix == "xmlns":
@@ -43,10 +41,10 @@ func (a *Attribute) Declares() (prefix string, ok bool) {
 	return "", false
 }
 
-// SyntaxError says what in a document cannot be read, and where.
+// SyntaxError describes a parse error and its position.
 type SyntaxError struct {
-	Offset int64 // bytes before it
-	Line   int   // from 1
+	Offset int64 // byte offset
+	Line   int   // counted from 1
 	What   string
 }
 

@@ -2,21 +2,19 @@ package infoset
 
 import "math"
 
-// Limits bound a document before it is believed. A zero value takes that of Header.
+// Limits bounds the size of a document. A zero field takes its value from Header.
 type Limits struct {
-	Bytes      int64 // of the whole text
-	Depth      int   // of open elements
-	Items      int64 // elements, attributes, comments, instructions and CDATA sections of the whole document
-	Attributes int   // of one element, namespace declarations among them
+	Bytes      int64 // size of the document
+	Depth      int   // nesting depth
+	Items      int64 // total elements, attributes, comments, instructions and CDATA sections
+	Attributes int   // per element, including namespace declarations
 	Names      int   // bytes of one name
 	Values     int   // bytes of all attribute values of one element
 	Notes      int   // bytes of one comment or processing instruction
 
-	// Instructions lets processing instructions stand. SOAP 1.2 part 1 §5 has none in a
-	// message.
+	// Instructions allows processing instructions, which SOAP forbids (SOAP 1.2 part 1 §5).
 	Instructions bool
-	// Encodings lets the text be UTF-16, or of a character set of one byte a character
-	// that its declaration names (XML 1.0 §4.3.3); else it is UTF-8.
+	// Encodings also allows UTF-16 and declared single-byte encodings (XML 1.0 §4.3.3).
 	Encodings bool
 }
 
@@ -24,16 +22,14 @@ type Limits struct {
 // them.
 const maxBindings = 256
 
-// Header is what a SOAP part may be: payloads travel beside it. 2 MB of the smallest
-// elements would be 30 times that as a tree; 50,000 items are about 12 MB. A namespace
-// is looked up along the open elements, which are few for that too.
+// Header holds the limits for a SOAP part, whose payloads travel separately. A tree can take 30 times the size of its
+// text, so the item limit of 50,000 keeps it to about 12 MB. The depth limit also bounds namespace lookups.
 var Header = Limits{
 	Bytes: 2 << 20, Depth: 32, Items: 50_000, Attributes: 64,
 	Names: 256, Values: 64 << 10, Notes: 16 << 10,
 }
 
-// Payload is what a signed XML part may be. It is read as a stream, of which only
-// the open elements are held.
+// Payload holds the limits for a signed XML part. It is streamed, so only the open elements are in memory.
 var Payload = Limits{
 	Bytes: math.MaxInt64, Depth: 512, Items: math.MaxInt64, Attributes: 1_024,
 	Names: 1_024, Values: 1 << 20, Notes: 1 << 20, Instructions: true, Encodings: true,

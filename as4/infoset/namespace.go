@@ -16,7 +16,7 @@ func (r *Reader) bind(prefix string) error {
 		}
 	}
 	if prefix == "xmlns" {
-		return r.fault("the prefix xmlns is not for elements")
+		return r.fault("the prefix xmlns is not allowed on elements")
 	}
 	if _, ok := r.resolve(prefix); !ok {
 		return r.fault("the prefix %s is not declared", prefix)
@@ -51,7 +51,7 @@ func (r *Reader) declare(prefix, space string) error {
 	case space == xmlnsNamespace:
 		return r.fault("the namespace of xmlns cannot be bound to a prefix")
 	case (prefix == "xml") != (space == XMLNamespace):
-		return r.fault("the prefix xml and its namespace belong to each other alone")
+		return r.fault("the prefix xml and its namespace can only be bound to each other")
 	case prefix != "" && space == "":
 		return r.fault("the prefix %s is declared without a namespace", prefix)
 	case len(r.bindings) >= maxBindings:

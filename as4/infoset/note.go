@@ -26,7 +26,7 @@ func (r *Reader) declaration(text string) error {
 		value, after, ok := pseudo(trimmed, key)
 		if !ok {
 			if i == 0 {
-				return r.fault("the XML declaration names no version")
+				return r.fault("the XML declaration has no version")
 			}
 			continue
 		}
@@ -36,7 +36,7 @@ func (r *Reader) declaration(text string) error {
 		rest = after
 		switch {
 		case key == "version" && value != "1.0":
-			return r.fault("XML version %q is not read, only 1.0", value)
+			return r.fault("XML version %q is not supported; use 1.0", value)
 		case key == "encoding":
 			encoding = value
 		case key == "standalone" && value != "yes" && value != "no":
@@ -44,7 +44,7 @@ func (r *Reader) declaration(text string) error {
 		}
 	}
 	if strings.Trim(rest, " \t\n") != "" {
-		return r.fault("the XML declaration holds %q", rest)
+		return r.fault("the XML declaration contains %q", rest)
 	}
 	if encoding == "" {
 		return nil
@@ -120,7 +120,7 @@ func (r *Reader) instruction() (Item, error) {
 		return Item{}, err
 	}
 	if strings.EqualFold(target, "xml") {
-		return Item{}, r.fault("an XML declaration stands at the start of a document, nowhere else")
+		return Item{}, r.fault("an XML declaration is allowed only at the start of a document")
 	}
 	if !r.space() && !r.has("?>") {
 		return Item{}, r.fault("white space is expected after the target of a processing instruction")

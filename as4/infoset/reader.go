@@ -7,8 +7,8 @@ import (
 	"io"
 )
 
-// Reader reads the items of one document, holding no more of it than a window, the
-// names of the open elements and the namespaces in scope.
+// Reader streams the items of one document. It holds only a buffer, the names of the open elements and the namespaces
+// in scope.
 type Reader struct {
 	in     io.Reader
 	limits Limits
@@ -41,13 +41,13 @@ type opened struct {
 	bindings      int // how many namespaces were in scope outside it
 }
 
-// NewReader reads a document from r. It reads ahead.
+// NewReader returns a Reader for r. It reads ahead.
 func NewReader(r io.Reader, limits Limits) *Reader {
 	return &Reader{in: r, limits: limits.orHeader(), seen: map[Name]struct{}{}, interned: map[string]string{}}
 }
 
-// Next gives the next item; io.EOF after the document. Other errors are
-// *SyntaxError, or those of the underlying reader, and stay.
+// Next returns the next item, or io.EOF after the document. Other errors are a *SyntaxError or come from the
+// underlying reader, and are permanent.
 func (r *Reader) Next() (Item, error) {
 	if !r.begun {
 		if err := r.begin(); err != nil {

@@ -104,18 +104,18 @@ func TestReaderRefuses(t *testing.T) {
 		{`<!DOCTYPE a [<!ENTITY x "y">]><a>&x;</a>`, "line 1, byte 0: a document type declaration is not allowed"},
 		{"<?xml version='1.0'?>\n<!doctype a><a/>", "line 2, byte 22: a markup declaration is not allowed"},
 		{`<a><!ENTITY x "y"></a>`, "line 1, byte 3: a markup declaration is not allowed"},
-		{`<a>&x;</a>`, "line 1, byte 4: the reference &x; is not allowed: only &lt; &gt; &amp; &apos; &quot; and characters by number"},
+		{`<a>&x;</a>`, "line 1, byte 4: the reference &x; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references"},
 		{`<a>&nbsp</a>`, "line 1, byte 4: a reference does not end with ;"},
-		{`<a>&#0;</a>`, "line 1, byte 4: the reference &#0; is not allowed: only &lt; &gt; &amp; &apos; &quot; and characters by number"},
-		{`<a>&#xD800;</a>`, "line 1, byte 4: the reference &#xD800; is not allowed: only &lt; &gt; &amp; &apos; &quot; and characters by number"},
-		{`<a>&#x-1;</a>`, "line 1, byte 4: the reference &#x-1; is not allowed: only &lt; &gt; &amp; &apos; &quot; and characters by number"},
-		{`<a>&#x110000;</a>`, "line 1, byte 4: the reference &#x110000; is not allowed: only &lt; &gt; &amp; &apos; &quot; and characters by number"},
-		{`<a>&#4294967361;</a>`, "line 1, byte 4: the reference &#4294967361; is not allowed: only &lt; &gt; &amp; &apos; &quot; and characters by number"},
-		{`&amp;<a/>`, "line 1, byte 0: text stands before the root element"},
-		{`x<a/>`, "line 1, byte 1: text stands before the root element"},
+		{`<a>&#0;</a>`, "line 1, byte 4: the reference &#0; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references"},
+		{`<a>&#xD800;</a>`, "line 1, byte 4: the reference &#xD800; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references"},
+		{`<a>&#x-1;</a>`, "line 1, byte 4: the reference &#x-1; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references"},
+		{`<a>&#x110000;</a>`, "line 1, byte 4: the reference &#x110000; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references"},
+		{`<a>&#4294967361;</a>`, "line 1, byte 4: the reference &#4294967361; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references"},
+		{`&amp;<a/>`, "line 1, byte 0: text precedes the root element"},
+		{`x<a/>`, "line 1, byte 1: text precedes the root element"},
 		{"<a/>\n\nx", "line 3, byte 7: text follows the root element"},
 		{`<a/><b/>`, "line 1, byte 4: a second root element follows the first"},
-		{`<a/></a>`, "line 1, byte 4: an end tag stands outside the root element"},
+		{`<a/></a>`, "line 1, byte 4: an end tag appears outside the root element"},
 		{`<a></b>`, "line 1, byte 6: b ends where a is open"},
 		{`<p:a xmlns:p="urn:p" xmlns:q="urn:p"></q:a>`, "line 1, byte 42: q:a ends where p:a is open"},
 		{`<a><b></a></b>`, "line 1, byte 9: a ends where b is open"},
@@ -138,11 +138,11 @@ func TestReaderRefuses(t *testing.T) {
 		{`<a><b xmlns:p="urn:p"/><p:c/></a>`, "line 1, byte 29: the prefix p is not declared"},
 		{`<a xmlns:p=""/>`, "line 1, byte 15: the prefix p is declared without a namespace"},
 		{`<a xmlns:xmlns="urn:p"/>`, "line 1, byte 24: the prefix xmlns cannot be declared"},
-		{`<xmlns:a/>`, "line 1, byte 10: the prefix xmlns is not for elements"},
+		{`<xmlns:a/>`, "line 1, byte 10: the prefix xmlns is not allowed on elements"},
 		{`<a xmlns:p="http://www.w3.org/2000/xmlns/"/>`, "line 1, byte 44: the namespace of xmlns cannot be bound to a prefix"},
-		{`<a xmlns:xml="urn:p"/>`, "line 1, byte 22: the prefix xml and its namespace belong to each other alone"},
-		{`<a xmlns="http://www.w3.org/XML/1998/namespace"/>`, "line 1, byte 49: the prefix xml and its namespace belong to each other alone"},
-		{`<a:b:c xmlns:a="urn:a"/>`, "line 1, byte 4: the name a:b goes on with a second colon"},
+		{`<a xmlns:xml="urn:p"/>`, "line 1, byte 22: the prefix xml and its namespace can only be bound to each other"},
+		{`<a xmlns="http://www.w3.org/XML/1998/namespace"/>`, "line 1, byte 49: the prefix xml and its namespace can only be bound to each other"},
+		{`<a:b:c xmlns:a="urn:a"/>`, "line 1, byte 4: the name a:b has a second colon"},
 		{`<:a/>`, "line 1, byte 1: a name is expected for an element, not ':'"},
 		{`<1/>`, "line 1, byte 1: a name is expected for an element, not '1'"},
 		{`<a -b=""/>`, "line 1, byte 3: a name is expected for an attribute, not '-'"},
@@ -162,16 +162,16 @@ func TestReaderRefuses(t *testing.T) {
 		{"<a>\xe4", "line 1, byte 3: the byte 0xe4 is not UTF-8"},
 		{"\xff\xfe<\x00a\x00/\x00>\x00", "line 1, byte 0: the document is not UTF-8"},
 		{"\x00<\x00a\x00/\x00>", "line 1, byte 0: the document is not UTF-8"},
-		{`<?xml version="1.0" encoding="ISO-8859-1"?><a/>`, `line 1, byte 43: the encoding "ISO-8859-1" is not read, only UTF-8`},
-		{"\x00\x00\x00<", "line 1, byte 0: the document is neither UTF-8 nor UTF-16, nor does it extend ASCII"},
-		{`<?xml version="1.1"?><a/>`, `line 1, byte 21: XML version "1.1" is not read, only 1.0`},
-		{`<?xml encoding="UTF-8"?><a/>`, "line 1, byte 24: the XML declaration names no version"},
+		{`<?xml version="1.0" encoding="ISO-8859-1"?><a/>`, "line 1, byte 43: the encoding \"ISO-8859-1\" is not supported; use UTF-8"},
+		{"\x00\x00\x00<", "line 1, byte 0: the document is not in UTF-8, UTF-16 or an ASCII-compatible encoding"},
+		{`<?xml version="1.1"?><a/>`, "line 1, byte 21: XML version \"1.1\" is not supported; use 1.0"},
+		{`<?xml encoding="UTF-8"?><a/>`, "line 1, byte 24: the XML declaration has no version"},
 		{`<?xml version="1.0"encoding="UTF-8"?><a/>`, "line 1, byte 37: white space is missing before encoding in the XML declaration"},
 		{`<?xml version="1.0" standalone="perhaps"?><a/>`, `line 1, byte 42: standalone is "perhaps" in the XML declaration, not yes or no`},
-		{`<?xml version="1.0" more="x"?><a/>`, `line 1, byte 30: the XML declaration holds " more=\"x\""`},
+		{`<?xml version="1.0" more="x"?><a/>`, "line 1, byte 30: the XML declaration contains \" more=\\\"x\\\"\""},
 		{` <?xml version="1.0"?><a/>`, "line 1, byte 1: a processing instruction is not allowed"},
 		{`<a><?p?></a>`, "line 1, byte 3: a processing instruction is not allowed"},
-		{`<![CDATA[x]]><a/>`, "line 1, byte 0: a CDATA section stands outside the root element"},
+		{`<![CDATA[x]]><a/>`, "line 1, byte 0: a CDATA section appears outside the root element"},
 	} {
 		t.Run(c.want+": "+c.in, func(t *testing.T) {
 			for _, in := range []io.Reader{strings.NewReader(c.in), iotest.OneByteReader(strings.NewReader(c.in))} {
@@ -187,7 +187,7 @@ func TestReaderRefuses(t *testing.T) {
 	}
 	t.Run("an XML declaration that is not at the start, where instructions may stand", func(t *testing.T) {
 		_, err := told(strings.NewReader(`<a><?XML version="1.0"?></a>`), infoset.Limits{Instructions: true})
-		if want := "line 1, byte 8: an XML declaration stands at the start of a document, nowhere else"; err == nil || err.Error() != want {
+		if want := "line 1, byte 8: an XML declaration is allowed only at the start of a document"; err == nil || err.Error() != want {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	})

@@ -130,7 +130,7 @@ func (r *Reader) value(quote byte) (string, error) {
 // endTag reads an end tag: XML 1.0 §3.1.
 func (r *Reader) endTag() (Item, error) {
 	if len(r.open) == 0 {
-		return Item{}, r.fault("an end tag stands outside the root element")
+		return Item{}, r.fault("an end tag appears outside the root element")
 	}
 	r.from += len("</")
 	prefix, local, err := r.qname("an end tag")
@@ -138,7 +138,7 @@ func (r *Reader) endTag() (Item, error) {
 		return Item{}, err
 	}
 	if o := r.open[len(r.open)-1]; o.prefix != prefix || o.local != local {
-		return Item{}, r.fault("%s ends where %s is open", opened{prefix: prefix, local: local}.name(), o.name())
+		return Item{}, r.fault("the end tag %s does not match the start tag %s", opened{prefix: prefix, local: local}.name(), o.name())
 	}
 	r.space()
 	if !r.take(">") {

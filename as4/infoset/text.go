@@ -53,7 +53,7 @@ func (r *Reader) beside(more ...byte) error {
 	if r.rootOpened {
 		return r.fault("text follows the root element")
 	}
-	return r.fault("text stands before the root element")
+	return r.fault("text precedes the root element")
 }
 
 // lineEnd reads CR or CRLF as LF: XML 1.0 §2.11.
@@ -106,7 +106,7 @@ func (r *Reader) reference(to []byte) ([]byte, error) {
 		name := r.window[r.from : r.from+n-1]
 		c, ok := referred(name)
 		if !ok {
-			return nil, r.fault("the reference &%s; is not allowed: only &lt; &gt; &amp; &apos; &quot; and characters by number", name)
+			return nil, r.fault("the reference &%s; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references", name)
 		}
 		r.from += n
 		return utf8.AppendRune(to, c), nil
@@ -148,7 +148,7 @@ func referred(name []byte) (rune, bool) {
 // cdata reads a CDATA section, or a chunk of it, as text: XML 1.0 §2.7.
 func (r *Reader) cdata() (Item, error) {
 	if len(r.open) == 0 {
-		return Item{}, r.fault("a CDATA section stands outside the root element")
+		return Item{}, r.fault("a CDATA section appears outside the root element")
 	}
 	if err := r.count(1); err != nil {
 		return Item{}, err

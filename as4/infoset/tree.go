@@ -22,16 +22,15 @@ func (n Name) String() string {
 	return "{" + n.Space + "}" + n.Local
 }
 
-// NameOf gives the expanded name of e.
+// NameOf returns the expanded name of e.
 func NameOf(e *etree.Element) Name { return Name{Namespace(e, e.Space), e.Tag} }
 
-// Is tells whether e has the expanded name.
+// Is reports whether e has the expanded name.
 func Is(e *etree.Element, name Name) bool {
 	return e.Tag == name.Local && Namespace(e, e.Space) == name.Space
 }
 
-// Namespace gives the namespace that prefix ("" is the default) is bound to at e;
-// "" if to none.
+// Namespace returns the namespace bound to prefix at e, or "". An empty prefix selects the default namespace.
 func Namespace(e *etree.Element, prefix string) string {
 	if prefix == "xml" {
 		return XMLNamespace
@@ -57,7 +56,7 @@ func declares(a *etree.Attr) (prefix string, ok bool) {
 	return "", false
 }
 
-// Children gives the child elements of e with the expanded name; none of nil.
+// Children returns the child elements of e with the expanded name. e may be nil.
 func Children(e *etree.Element, name Name) (found []*etree.Element) {
 	if e == nil {
 		return nil
@@ -70,8 +69,7 @@ func Children(e *etree.Element, name Name) (found []*etree.Element) {
 	return found
 }
 
-// Child gives the child element of e with the expanded name, nil if there is
-// none, and an error if there are several.
+// Child returns the child element of e with the expanded name, nil if there is none, or an error if there are several.
 func Child(e *etree.Element, name Name) (*etree.Element, error) {
 	switch found := Children(e, name); len(found) {
 	case 0:
@@ -79,22 +77,20 @@ func Child(e *etree.Element, name Name) (*etree.Element, error) {
 	case 1:
 		return found[0], nil
 	default:
-		return nil, fmt.Errorf("%s holds %d elements %s, one is allowed", e.FullTag(), len(found), name)
+		return nil, fmt.Errorf("%s contains %d %s elements; only one is allowed", e.FullTag(), len(found), name)
 	}
 }
 
-// Only gives the one child element of e with the expanded name; it is an error
-// if there is none or more than one.
+// Only returns the child element of e with the expanded name, or an error unless there is exactly one.
 func Only(e *etree.Element, name Name) (*etree.Element, error) {
 	c, err := Child(e, name)
 	if err == nil && c == nil {
-		err = fmt.Errorf("%s holds no element %s", e.FullTag(), name)
+		err = fmt.Errorf("%s contains no element %s", e.FullTag(), name)
 	}
 	return c, err
 }
 
-// Attr gives the value of the attribute of e with the expanded name; one without
-// a namespace has Space "".
+// Attr returns the value of the attribute with the expanded name. An attribute without a namespace has an empty Space.
 func Attr(e *etree.Element, name Name) (value string, ok bool) {
 	for i := range e.Attr {
 		a := &e.Attr[i]
@@ -112,9 +108,8 @@ func Attr(e *etree.Element, name Name) (value string, ok bool) {
 	return "", false
 }
 
-// Text gives the whole text of e; comments count for nothing, and an element in it
-// is an error. (etree's own Text ends at the first comment, so that who puts one in
-// is read differently from what was signed.)
+// Text returns all the text of e, ignoring comments. A child element is an error. etree's own Text stops at the first
+// comment, which would let an inserted comment change a signed value.
 func Text(e *etree.Element) (string, error) {
 	if len(e.Child) == 1 {
 		if c, ok := e.Child[0].(*etree.CharData); ok {
@@ -127,14 +122,13 @@ func Text(e *etree.Element) (string, error) {
 		case *etree.CharData:
 			b.WriteString(t.Data)
 		case *etree.Element:
-			return "", fmt.Errorf("%s holds an element %s where text is expected", e.FullTag(), t.FullTag())
+			return "", fmt.Errorf("%s contains the element %s where text is expected", e.FullTag(), t.FullTag())
 		}
 	}
 	return b.String(), nil
 }
 
-// Parse reads a document of bounded size into a tree. Every error is a
-// *SyntaxError.
+// Parse parses a document of bounded size into a tree. Every error is a *SyntaxError.
 func Parse(text []byte, limits Limits) (*etree.Document, error) {
 	r := NewReader(bytes.NewReader(text), limits)
 	doc := etree.NewDocument()

@@ -52,15 +52,15 @@ func TestTree(t *testing.T) {
 		if got, err := infoset.Text(root.ChildElements()[4]); err != nil || got != "" {
 			t.Errorf("without text: %q, %v", got, err)
 		}
-		if _, err := infoset.Text(root.ChildElements()[3]); err == nil || err.Error() != "c holds an element d where text is expected" {
+		if _, err := infoset.Text(root.ChildElements()[3]); err == nil || err.Error() != "c contains the element d where text is expected" {
 			t.Error(err)
 		}
 	})
 	t.Run("one element where one is expected", func(t *testing.T) {
-		if _, err := infoset.Only(root, infoset.Name{Space: "urn:p", Local: "b"}); err == nil || err.Error() != "p:a holds 2 elements {urn:p}b, one is allowed" {
+		if _, err := infoset.Only(root, infoset.Name{Space: "urn:p", Local: "b"}); err == nil || err.Error() != "p:a holds 2 elements {urn:p}belements; only one is allowed" {
 			t.Error(err)
 		}
-		if _, err := infoset.Only(root, infoset.Name{Local: "z"}); err == nil || err.Error() != "p:a holds no element z" {
+		if _, err := infoset.Only(root, infoset.Name{Local: "z"}); err == nil || err.Error() != "p:a contains no element z" {
 			t.Error(err)
 		}
 		if e, err := infoset.Child(root, infoset.Name{Local: "z"}); e != nil || err != nil {

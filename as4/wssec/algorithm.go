@@ -55,14 +55,13 @@ var signatures = map[string]struct {
 	rsaSHA1:      {"RSA", crypto.SHA1}, ecdsaSHA1: {"ECDSA", crypto.SHA1},
 }
 
-// MinRSA is the shortest RSA modulus that is taken if nothing else is said, in bits:
-// NIST SP 800-131A.
+// MinRSA is the default minimum RSA key size in bits (NIST SP 800-131A).
 const MinRSA = 2048
 
 // minEC is the same for elliptic curves: eDelivery AS4 2.0 begins with P-256.
 const minEC = 256
 
-var errSignature = errors.New("the signature value does not fit")
+var errSignature = errors.New("the signature value is invalid")
 
 // verifyValue verifies value over message with a certificate's key.
 func verifyValue(method string, certificate *x509.Certificate, minRSA int, message, value []byte) error {
@@ -73,11 +72,11 @@ func verifyValue(method string, certificate *x509.Certificate, minRSA int, messa
 		h.Write(message)
 		digest = h.Sum(nil)
 	}
-	mismatch := fmt.Errorf("the signature method %s does not go with the certificate's key, a %T", method, certificate.PublicKey)
+	mismatch := fmt.Errorf("the signature method %s does not match the certificate's key type %T", method, certificate.PublicKey)
 	switch key := certificate.PublicKey.(type) {
 	case *rsa.PublicKey:
 		if key.N.BitLen() < minRSA {
-			return fmt.Errorf("the RSA key has %d bits, at least %d are expected", key.N.BitLen(), minRSA)
+			return fmt.Errorf("the RSA key has %d bits; the minimum is %d", key.N.BitLen(), minRSA)
 		}
 		switch s.kind {
 		case "RSA":
@@ -90,12 +89,12 @@ func verifyValue(method string, certificate *x509.Certificate, minRSA int, messa
 			return mismatch
 		}
 		if bits := key.Curve.Params().BitSize; bits < minEC {
-			return fmt.Errorf("the ECDSA key has %d bits, at least %d are expected", bits, minEC)
+			return fmt.Errorf("the ECDSA key has %d bits; the minimum is %d", bits, minEC)
 		}
 		// RFC 4050 §3.3: r and s one after the other, each as long as the curve's order.
 		size := (key.Curve.Params().N.BitLen() + 7) / 8
 		if len(value) != 2*size {
-			return fmt.Errorf("the ECDSA signature has %d bytes, %d are expected: %w", len(value), 2*size, errSignature)
+			return fmt.Errorf("the ECDSA signature has %d bytes instead of %d: %w", len(value), 2*size, errSignature)
 		}
 		r, s := new(big.Int).SetBytes(value[:size]), new(big.Int).SetBytes(value[size:])
 		if !ecdsa.Verify(key, digest, r, s) {

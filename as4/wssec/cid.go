@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// CID gives the URL of a part: RFC 2392. All that is not plainly itself in a URL is
-// escaped, the plus sign too, which WSS4J takes for a space.
+// CID returns the cid: URL of a part (RFC 2392). It escapes every reserved character, including the plus sign, which
+// WSS4J reads as a space.
 func CID(contentID string) string {
 	const hex = "0123456789ABCDEF"
 	var b strings.Builder
@@ -22,8 +22,8 @@ func CID(contentID string) string {
 	return b.String()
 }
 
-// ContentID gives the Content-ID that a cid: URL names, without angle brackets;
-// false if it is no such URL. A plus sign is itself: RFC 3986 §2.1.
+// ContentID returns the Content-ID in a cid: URL, without angle brackets, or false if uri is not such a URL. A plus
+// sign is literal (RFC 3986 §2.1).
 func ContentID(uri string) (string, bool) {
 	if len(uri) < 4 || !strings.EqualFold(uri[:4], "cid:") {
 		return "", false

@@ -15,7 +15,7 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// How parts are encrypted: XML Encryption 1.1 §5.2.
+// Content encryption algorithms (XML Encryption 1.1 §5.2).
 const (
 	AES128GCM = XENC11 + "aes128-gcm"
 	AES192GCM = XENC11 + "aes192-gcm"
@@ -40,14 +40,13 @@ const (
 // maxKeys bounds the keys of one message: each costs an operation with a private key.
 const maxKeys = 8
 
-// Decryption is how the parts of one message are decrypted.
+// Decryption holds the keys and policy for decrypting one message.
 type Decryption struct {
-	Keys     []DecryptionKey // all that may still be encrypted to
-	Required bool            // every part has to be encrypted
+	Keys     []DecryptionKey // all keys that senders may still use
+	Required bool            // every part must be encrypted
 
-	// CBC has AES-CBC taken too, of messages that are signed: nothing else protects their
-	// integrity. Where it is not set, what is said to be of CBC is refused before a key of
-	// ours works for it, so that nobody has us decrypt so what was encrypted by GCM.
+	// CBC also accepts AES-CBC, but only in signed messages, since nothing else protects its integrity. If it is
+	// false, CBC is rejected before any private key is used, which prevents a downgrade attack on GCM ciphertext.
 	CBC bool
 }
 
@@ -59,19 +58,17 @@ type encrypted struct {
 	part     int // of the parts
 }
 
-// Encrypted tells whether the Security header names encrypted parts.
+// Encrypted reports whether the Security header lists encrypted parts.
 func (e *Envelope) Encrypted() bool {
 	return e.Security != nil && len(infoset.Children(e.Security, xenc("EncryptedData"))) > 0
 }
 
-// Decrypt gives the parts of a message as they were before encryption, in the order
-// given: those that no xenc:EncryptedData names unchanged, the others with the
-// MimeType of their EncryptedData and an Open that decrypts as it reads. The tag of
-// every part is verified before it returns: one pass over the ciphertext.
+// Decrypt returns the decrypted parts in the given order. A part without an xenc:EncryptedData is unchanged. The
+// others get the MimeType of their EncryptedData and an Open that decrypts while reading. Decrypt verifies every tag,
+// in one pass over the ciphertext, before it returns.
 //
-// Errors are *Fault: Undecryptable, always with the same Detail; NonCompliant for
-// an algorithm outside the list, a part that is not encrypted where it has to be,
-// or EncryptedData of anything but a part; Malformed. Others are of reading a part.
+// A rejection is a *Fault: Undecryptable, always with the same Detail; NonCompliant for an unlisted algorithm, a part
+// that should be encrypted, or encrypted data that is not a part; or Malformed. Other errors come from reading a part.
 func (e *Envelope) Decrypt(parts []Part, d Decryption) ([]Part, error) {
 	data, err := e.encryptedParts(parts, d)
 	if err != nil {
@@ -206,7 +203,7 @@ func (e *Envelope) encryptedParts(parts []Part, d Decryption) ([]encrypted, erro
 				return nil, err
 			}
 			if named[x.part] {
-				return nil, malformed("two xenc:EncryptedData name the part %q", parts[x.part].ContentID)
+				return nil, malformed("two xenc:EncryptedData elements refer to the part %q", parts[x.part].ContentID)
 			}
 			named[x.part] = true
 			data = append(data, x)
@@ -225,7 +222,7 @@ func (e *Envelope) encryptedParts(parts []Part, d Decryption) ([]encrypted, erro
 func (e *Envelope) nothingElseEncrypted(at *etree.Element) error {
 	for _, child := range at.ChildElements() {
 		if infoset.Is(child, xenc("EncryptedData")) && at != e.Security {
-			return nonCompliant("%s stands within %s: only parts may be encrypted", child.FullTag(), at.FullTag())
+			return nonCompliant("%s appears within %s: only parts may be encrypted", child.FullTag(), at.FullTag())
 		}
 		if err := e.nothingElseEncrypted(child); err != nil {
 			return err
@@ -251,7 +248,7 @@ func (e *Envelope) parseData(at *etree.Element, parts []Part, d Decryption) (x e
 		return x, nonCompliant("the encryption %q is not allowed; use %s", x.method, AES128GCM)
 	}
 	if c.cbc && len(infoset.Children(e.Security, ds("Signature"))) == 0 {
-		return x, nonCompliant("the encryption %q is allowed in messages that are signed alone; sign, or use %s", x.method, AES128GCM)
+		return x, nonCompliant("the encryption %q is allowed only in signed messages; sign the message, or use %s", x.method, AES128GCM)
 	}
 	uri, err := cipherReference(at)
 	if err != nil {
@@ -259,7 +256,7 @@ func (e *Envelope) parseData(at *etree.Element, parts []Part, d Decryption) (x e
 	}
 	id, named := ContentID(uri)
 	if x.part = slices.IndexFunc(parts, func(p Part) bool { return named && p.ContentID == id }); x.part < 0 {
-		return x, malformed("an xenc:EncryptedData names %q, which is no part of the message", uri)
+		return x, malformed("an xenc:EncryptedData refers to %q, which is not a part of the message", uri)
 	}
 	x.key, err = e.keyOf(at)
 	if err != nil {
@@ -324,7 +321,8 @@ func (e *Envelope) keyOf(data *etree.Element) (*etree.Element, error) {
 	uri, _ := infoset.Attr(reference, plain("URI"))
 	key := e.byReference(uri)
 	if !infoset.Is(reference, wsse("Reference")) || key == nil || !infoset.Is(key, xenc("EncryptedKey")) || key.Parent() != e.Security {
-		return nil, fmt.Errorf("the key of an xenc:EncryptedData is named by %s %q, which is no xenc:EncryptedKey of the Security header", reference.FullTag(), uri)
+		return nil, fmt.Errorf("the key of an xenc:EncryptedData is referenced by %s %q, which is not an "+
+			"xenc:EncryptedKey in the Security header", reference.FullTag(), uri)
 	}
 	return key, nil
 }
@@ -347,7 +345,7 @@ func (e *Envelope) keyListing(data *etree.Element) (*etree.Element, error) {
 				continue
 			}
 			if found != nil {
-				return nil, fmt.Errorf("two xenc:EncryptedKey list the xenc:EncryptedData %q", id)
+				return nil, fmt.Errorf("two xenc:EncryptedKey elements list the xenc:EncryptedData %q", id)
 			}
 			found = key
 		}

@@ -88,7 +88,7 @@ func bitString(text string) ([]byte, error) {
 		return nil, fmt.Errorf("is not hexadecimal: %w", err)
 	}
 	if b[0] != 0 {
-		return nil, errors.New("is no whole number of bytes")
+		return nil, errors.New("is not a whole number of bytes")
 	}
 	return b[1:], nil
 }
@@ -134,12 +134,12 @@ func parseHKDF(params *etree.Element) (derivation, error) {
 			return nil, err
 		}
 		if stated, err = strconv.Atoi(strings.Trim(text, " \t\r\n")); err != nil {
-			return nil, fmt.Errorf("KeyLength of HKDFParams is no number: %w", err)
+			return nil, fmt.Errorf("KeyLength of HKDFParams is not a number: %w", err)
 		}
 	}
 	return func(secret []byte, length int) ([]byte, error) {
 		if stated != 0 && stated != length {
-			return nil, fmt.Errorf("KeyLength of HKDFParams is %d, the key wrap takes %d bytes", stated, length)
+			return nil, fmt.Errorf("KeyLength of HKDFParams is %d, but the key wrap needs %d bytes", stated, length)
 		}
 		return hkdf.Key(h.New, secret, salt, string(info), length)
 	}, nil

@@ -18,26 +18,25 @@ import (
 	"github.com/beevik/etree"
 )
 
-// Encrypting is to whom the parts are encrypted.
+// Encrypting holds the recipient and algorithms for encrypting parts.
 type Encrypting struct {
 	Recipient *x509.Certificate // RSA; P-256, P-384, P-521 or X25519 for key agreement
 	Chain     []*x509.Certificate
 	Token     TokenForm
 
-	// Method protects the key: RSAOAEP (SHA-256, MGF1 with SHA-256), RSAOAEPMGF1P
-	// (SHA-256, MGF1 with SHA-1), ECDHES or X25519. "" takes what the recipient's key goes
-	// with.
+	// Method is the key transport or agreement method: RSAOAEP (SHA-256, MGF1 with SHA-256), RSAOAEPMGF1P (SHA-256,
+	// MGF1 with SHA-1), ECDHES or X25519. If it is empty, the recipient's key type decides.
 	Method string
 
-	ConcatKDF bool   // with key agreement: ConcatKDF as BDEW has it, in place of HKDF
-	Data      string // of the parts: AES128GCM, AES192GCM or AES256GCM; "" takes AES128GCM
+	ConcatKDF bool   // for key agreement, use ConcatKDF (as BDEW requires) instead of HKDF
+	Data      string // content encryption: AES128GCM (the default), AES192GCM or AES256GCM
 }
 
 // encrypt adds the key and the encrypted parts to wsse:Security, and gives the parts
 // as they travel.
 func (x *Encrypting) encrypt(security *etree.Element, parts []Part) ([]Part, error) {
 	if x.Recipient == nil {
-		return nil, errors.New("a recipient's certificate is needed")
+		return nil, errors.New("a recipient certificate is required")
 	}
 	data := x.Data
 	if data == "" {
@@ -45,7 +44,7 @@ func (x *Encrypting) encrypt(security *etree.Element, parts []Part) ([]Part, err
 	}
 	c, ok := ciphers[data]
 	if !ok || c.cbc {
-		return nil, fmt.Errorf("%q does not encrypt what we send; AES-GCM does", data)
+		return nil, fmt.Errorf("%q is not supported for sending; use AES-GCM", data)
 	}
 	key := make([]byte, c.key)
 	if _, err := rand.Read(key); err != nil {
@@ -144,7 +143,7 @@ func (x *Encrypting) encryptedKey(key []byte) (*etree.Element, error) {
 	case *ecdh.PublicKey:
 		ciphertext, err = x.agree(method, info, recipient, public, key)
 	default:
-		err = fmt.Errorf("nothing can be encrypted to a %T", public)
+		err = fmt.Errorf("cannot encrypt to a key of type %T", public)
 	}
 	if err != nil {
 		return nil, err
@@ -173,7 +172,7 @@ func (x *Encrypting) oaep(method *etree.Element, public *rsa.PublicKey, key []by
 	case RSAOAEPMGF1P:
 		options.MGFHash = digests[sha1URI]
 	default:
-		return nil, fmt.Errorf("%q does not go with an RSA key", uri)
+		return nil, fmt.Errorf("%q cannot be used with an RSA key", uri)
 	}
 	method.CreateAttr("Algorithm", uri)
 	method.CreateElement("ds:DigestMethod").CreateAttr("Algorithm", SHA256)
@@ -193,7 +192,7 @@ func (x *Encrypting) agree(method, info, recipient *etree.Element, theirs *ecdh.
 		uri = X25519
 	}
 	if x.Method != "" && x.Method != uri {
-		return nil, fmt.Errorf("%q does not go with a key on %v", x.Method, theirs.Curve())
+		return nil, fmt.Errorf("%q cannot be used with a key on %v", x.Method, theirs.Curve())
 	}
 	ours, err := theirs.Curve().GenerateKey(rand.Reader)
 	if err != nil {

@@ -19,7 +19,7 @@ func TestEncryptionAttacks(t *testing.T) {
 	key := cut(t, soap, "<xenc:EncryptedKey", "</xenc:EncryptedKey>")
 	data := cut(t, soap, "<xenc:EncryptedData", "</xenc:EncryptedData>")
 	value := cut(t, soap, "<xenc:CipherValue>", "</xenc:CipherValue>")
-	const same = "the message cannot be decrypted with any key of ours"
+	const same = "the message cannot be decrypted with any of the receiver's keys"
 	flip := func(at int) func([]wssec.Part) []wssec.Part {
 		return func(p []wssec.Part) []wssec.Part {
 			b := content(t, p[0])
@@ -64,18 +64,18 @@ func TestEncryptionAttacks(t *testing.T) {
 			}
 			return s
 		}, reason: wssec.NonCompliant, want: `the part "gzip@example" is not encrypted`}, sent, keys},
-		{attack{what: "one part is named twice", soap: swap(t, data, data+strings.ReplaceAll(data, "part-1", "part-9")), reason: wssec.Malformed, want: `two xenc:EncryptedData name the part "gzip@example"`}, sent, keys},
-		{attack{what: "a part that is none", soap: swap(t, `CipherReference URI="cid:gzip`, `CipherReference URI="cid:none`), reason: wssec.Malformed, want: `names "cid:none@example", which is no part of the message`}, sent, keys},
+		{attack{what: "one part is named twice", soap: swap(t, data, data+strings.ReplaceAll(data, "part-1", "part-9")), reason: wssec.Malformed, want: "two xenc:EncryptedData elements refer to the part \"gzip@example\""}, sent, keys},
+		{attack{what: "a part that is none", soap: swap(t, `CipherReference URI="cid:gzip`, `CipherReference URI="cid:none`), reason: wssec.Malformed, want: "names \"cid:none@example\", which is not a part of the message"}, sent, keys},
 		{attack{what: "something on the net", soap: swap(t, `CipherReference URI="cid:gzip@example"`, `CipherReference URI="http://example.org/"`), reason: wssec.Malformed, want: `names "http://example.org/", which is no part`}, sent, keys},
 		{attack{what: "the Body is encrypted", soap: swap(t, `wsu:Id="body">`, `wsu:Id="body"><xenc:EncryptedData xmlns:xenc="`+wssec.XENC+`"/>`), reason: wssec.NonCompliant, want: "xenc:EncryptedData stands within S12:Body: only parts may be encrypted"}, sent, keys},
 		{attack{what: "a part with its MIME header", soap: swap(t, "Attachment-Content-Only", "Attachment-Complete"), reason: wssec.NonCompliant, want: "Attachment-Complete\", only "}, sent, keys},
 		{attack{what: "another transform", soap: swap(t, "Attachment-Ciphertext-Transform", "Attachment-Content-Signature-Transform"), reason: wssec.Malformed, want: "the CipherReference has the transform"}, sent, keys},
-		{attack{what: "the key is in the data", soap: swap(t, `<xenc:CipherReference URI="cid:gzip@example">`+cut(t, data, "<xenc:Transforms>", "</xenc:Transforms>")+"</xenc:CipherReference>", value), reason: wssec.Malformed, want: "xenc:CipherData holds no element"}, sent, keys},
-		{attack{what: "the key is nowhere", soap: swap(t, `Reference URI="#key"`, `Reference URI="#nokey"`), reason: wssec.Malformed, want: `"#nokey", which is no xenc:EncryptedKey of the Security header`}, sent, keys},
+		{attack{what: "the key is in the data", soap: swap(t, `<xenc:CipherReference URI="cid:gzip@example">`+cut(t, data, "<xenc:Transforms>", "</xenc:Transforms>")+"</xenc:CipherReference>", value), reason: wssec.Malformed, want: "xenc:CipherData contains no element"}, sent, keys},
+		{attack{what: "the key is nowhere", soap: swap(t, `Reference URI="#key"`, `Reference URI="#nokey"`), reason: wssec.Malformed, want: "\"#nokey\", which is not an xenc:EncryptedKey in the Security header"}, sent, keys},
 		{attack{what: "the key is outside of the Security header", soap: func(s string) string {
 			declared := strings.Replace(key, "<xenc:EncryptedKey", `<xenc:EncryptedKey xmlns:wsse="`+wssec.WSSE+`"`, 1)
 			return swap(t, "</wsse:Security>", "</wsse:Security>"+declared)(swap(t, key, "")(s))
-		}, reason: wssec.Malformed, want: `"#key", which is no xenc:EncryptedKey of the Security header`}, sent, keys},
+		}, reason: wssec.Malformed, want: "\"#key\", which is not an xenc:EncryptedKey in the Security header"}, sent, keys},
 		{attack{what: "the key is twice", soap: swap(t, key, key+key), reason: wssec.Malformed, want: `the id "key" stands at`}, sent, keys},
 	} {
 		t.Run(c.what, func(t *testing.T) {

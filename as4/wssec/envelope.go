@@ -8,11 +8,10 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// Envelope is a SOAP envelope as it was read. Every element that counts stands
-// in it once; Read refuses an envelope that has two of one. Nothing in it is to be
-// believed before Verify.
+// Envelope is a parsed SOAP envelope. Each significant element occurs exactly once. Nothing in it can be trusted
+// before Verify.
 type Envelope struct {
-	SOAP      string         // namespace of the envelope: SOAP12, or SOAP11, which AS4 profile §2.1 does not have
+	SOAP      string         // envelope namespace: SOAP12, or SOAP11, which AS4 profile §2.1 does not allow
 	Root      *etree.Element // S12:Envelope
 	Header    *etree.Element // S12:Header; an empty element if there is none
 	Body      *etree.Element // S12:Body
@@ -23,13 +22,11 @@ type Envelope struct {
 	proved *proved // by Authenticate
 }
 
-// Read reads the SOAP part of a message: bounded by infoset.Header, no DTD, no
-// processing instruction (SOAP 1.2 part 1 §5), UTF-8. Every error is a *Fault of
-// reason Malformed.
+// Read parses the SOAP part of a message. It must be UTF-8, within the limits of infoset.Header, and without a DTD or
+// processing instructions (SOAP 1.2 part 1 §5). Every error is a *Fault with reason Malformed.
 //
-// It refuses what signature wrapping needs (McIntosh and Austel 2005): a second
-// Header, Body, eb:Messaging or wsse:Security anywhere in the document, and a value
-// that identifies two elements, whatever the attribute is called.
+// To prevent signature wrapping (McIntosh and Austel 2005), it rejects a second Header, Body, eb:Messaging or
+// wsse:Security anywhere in the document, and any ID that two elements share, whatever the attribute is called.
 func Read(text []byte) (*Envelope, error) {
 	doc, err := infoset.Parse(text, infoset.Header)
 	if err != nil {
@@ -38,7 +35,7 @@ func Read(text []byte) (*Envelope, error) {
 	e := &Envelope{Root: doc.Root(), ids: map[string]*etree.Element{}}
 	e.SOAP = infoset.NameOf(e.Root).Space
 	if e.Root.Tag != "Envelope" || e.SOAP != SOAP12 && e.SOAP != SOAP11 {
-		return nil, malformed("the root element is %s, %s is expected (SOAP 1.2)", infoset.NameOf(e.Root), infoset.Name{Space: SOAP12, Local: "Envelope"})
+		return nil, malformed("the root element is %s, expected %s (SOAP 1.2)", infoset.NameOf(e.Root), infoset.Name{Space: SOAP12, Local: "Envelope"})
 	}
 	if err := e.places(); err != nil {
 		return nil, err
@@ -56,7 +53,7 @@ func (e *Envelope) places() error {
 		case infoset.Is(child, e.soap("Body")) && e.Body == nil:
 			e.Body = child
 		default:
-			return malformed("the envelope holds %s where a Header and then a Body are expected, each once", infoset.NameOf(child))
+			return malformed("the envelope contains %s, expected one Header followed by one Body", infoset.NameOf(child))
 		}
 	}
 	if e.Body == nil {
@@ -87,13 +84,13 @@ func (e *Envelope) walk(at *etree.Element, copied bool) error {
 			continue
 		}
 		if other := e.ids[a.Value]; other != nil && other != at {
-			return malformed("the id %q stands at %s and at %s: an id names one element", a.Value, other.FullTag(), at.FullTag())
+			return malformed("the ID %q is used by both %s and %s: IDs must be unique", a.Value, other.FullTag(), at.FullTag())
 		}
 		e.ids[a.Value] = at
 	}
 	for _, child := range at.ChildElements() {
 		if !copied && e.misplaced(child) {
-			return malformed("%s stands within %s: it has one place in the envelope", infoset.NameOf(child), at.FullTag())
+			return malformed("%s is not allowed within %s", infoset.NameOf(child), at.FullTag())
 		}
 		// QUIRK: a receipt may hold a copy of what it is for, with all its elements.
 		if infoset.Is(child, infoset.Name{Space: EBMS3, Local: "Receipt"}) {

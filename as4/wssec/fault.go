@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// Reason is why a message is refused. The ebMS error code that goes with it is in
-// its comment: ebMS 3.0 core §6.7, AS4 profile §5.
+// Reason is the reason for rejecting a message. Each corresponds to an ebMS error code (ebMS 3.0 core §6.7, AS4
+// profile §5).
 type Reason int
 
-// The reasons there are.
+// The reasons for rejection.
 const (
-	Malformed       Reason = iota + 1 // EBMS:0009 InvalidHeader: no envelope that can be read
+	Malformed       Reason = iota + 1 // EBMS:0009 InvalidHeader: the envelope cannot be parsed
 	Unauthenticated                   // EBMS:0101 FailedAuthentication: signature, digest or signer
-	Undecryptable                     // EBMS:0102 FailedDecryption: always with the same words
+	Undecryptable                     // EBMS:0102 FailedDecryption: always with the same text
 	NonCompliant                      // EBMS:0103 PolicyNoncompliance: unsigned, not encrypted, not covered, algorithm not allowed
 )
 
@@ -32,13 +32,12 @@ func (r Reason) String() string {
 	return fmt.Sprintf("Reason(%d)", int(r))
 }
 
-// Fault is what is wrong with a message from outside. Every error of Read, Decrypt
-// and Verify that is not a *Fault is ours: a part that could not be read again, for
-// one.
+// Fault describes why an inbound message is rejected. Any other error from Read, Decrypt or Verify is internal, such
+// as a failure to reread a part.
 type Fault struct {
 	Reason Reason
-	Detail string // for the partner: what, where and what to do. Undecryptable always says the same
-	Err    error  // for the log alone; may be nil
+	Detail string // for the partner: cause, location and remedy; constant for Undecryptable
+	Err    error  // for the log only; may be nil
 }
 
 func (f *Fault) Error() string {
@@ -76,10 +75,10 @@ func clip(detail string) string {
 // ciphertext, so that nobody learns from it where it did (XML Encryption 1.1 §6.1,
 // the attacks of Bleichenbacher, Manger and Vaudenay). The cause is for the log.
 func undecryptable(format string, a ...any) error {
-	return &Fault{Reason: Undecryptable, Detail: "the message cannot be decrypted with any key of ours", Err: fmt.Errorf(format, a...)}
+	return &Fault{Reason: Undecryptable, Detail: "the message cannot be decrypted with any of the receiver's keys", Err: fmt.Errorf(format, a...)}
 }
 
-// ReasonOf gives why a message is refused, and 0 for errors of our own.
+// ReasonOf returns the reason of a *Fault, or 0 for an internal error.
 func ReasonOf(err error) Reason {
 	if f, ok := errors.AsType[*Fault](err); ok {
 		return f.Reason

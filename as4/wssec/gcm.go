@@ -85,7 +85,7 @@ func newGCMHash(aesBlock cipher.Block) (*gcmHash, error) {
 	return g, nil
 }
 
-// Write takes ciphertext. It never fails.
+// Write hashes ciphertext. It never fails.
 func (g *gcmHash) Write(p []byte) (int, error) {
 	written := len(p)
 	g.total += int64(written)
@@ -136,7 +136,7 @@ func gcmStream(aesBlock cipher.Block, nonce []byte) cipher.Stream {
 	return cipher.NewCTR(aesBlock, counter[:])
 }
 
-var errTag = errors.New("the GCM tag does not fit")
+var errTag = errors.New("GCM tag mismatch")
 
 // verifyGCM reads nonce, ciphertext and tag to their end, and gives the nonce and the
 // length of the ciphertext if the tag fits. errTag and errShort are the message's;
@@ -164,7 +164,7 @@ func verifyGCM(aesBlock cipher.Block, in io.Reader) (nonce [gcmNonce]byte, lengt
 	return nonce, n - gcmTag, nil
 }
 
-var errShort = errors.New("the ciphertext has no possible length")
+var errShort = errors.New("invalid ciphertext length")
 
 // short tells a message that ends too early from one that cannot be read.
 func short(err error) error {
@@ -235,7 +235,7 @@ func (s *sealing) Read(p []byte) (int, error) {
 	s.stream.XORKeyStream(p[:n], p[:n])
 	_, _ = s.hash.Write(p[:n]) // it never fails
 	if s.hash.total > gcmMax {
-		return 0, errors.New("the part is longer than AES-GCM encrypts")
+		return 0, errors.New("the part exceeds the size limit of AES-GCM")
 	}
 	if err == io.EOF {
 		tag := s.hash.sum(s.block, s.nonce)

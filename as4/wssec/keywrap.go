@@ -8,7 +8,7 @@ import (
 	"errors"
 )
 
-var errUnwrap = errors.New("the wrapped key does not fit")
+var errUnwrap = errors.New("the wrapped key is invalid")
 
 // unwrapKey opens a key that was wrapped with AES: RFC 3394 §2.2.2.
 func unwrapKey(kek cipher.Block, wrapped []byte) ([]byte, error) {

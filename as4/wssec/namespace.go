@@ -2,7 +2,7 @@ package wssec
 
 import "github.com/edigw/edigw/as4/infoset"
 
-// Namespaces that are read and written here.
+// XML namespaces used by this package.
 const (
 	SOAP11 = "http://schemas.xmlsoap.org/soap/envelope/"
 	SOAP12 = "http://www.w3.org/2003/05/soap-envelope"

@@ -2,26 +2,24 @@ package wssec
 
 import "io"
 
-// Part is one payload part of a message, beside its SOAP part.
+// Part is a payload part of a message.
 type Part struct {
-	ContentID string // without the angle brackets: RFC 2392
-	MimeType  string // of its Content-Type; after decryption of EncryptedData/@MimeType. Nobody signs either
+	ContentID string // without angle brackets (RFC 2392)
+	MimeType  string // from Content-Type, or EncryptedData/@MimeType after decryption; neither is signed
 
-	// SignedType is the type that the signed header gives the part: application/gzip for
-	// one that is compressed, else its property MimeType; "" if it gives none. Without it,
-	// who changes MimeType on the way chooses what a digest overlooks: line ends of text,
-	// comments of XML (SwA profile 1.1 §5.4.2 against the type of another).
+	// SignedType is the part's type according to the signed header: application/gzip if it is compressed, otherwise
+	// its MimeType property, if any. It stops an attacker from changing MimeType to select a canonicalisation that
+	// ignores line ends or XML comments (SwA profile 1.1 §5.4.2).
 	SignedType string
 
-	// Open reads its bytes without transfer encoding. It is called several times, at
-	// different moments, and has to give the same bytes each time. After decryption it
-	// gives the plaintext; nothing is opened before its tag was verified.
+	// Open returns the content without transfer encoding. It is called several times and must return the same bytes
+	// each time. After decryption it returns the plaintext, whose tag has already been verified.
 	Open func() (io.ReadCloser, error)
 
-	Encrypted bool // it arrived, or goes out, encrypted
+	Encrypted bool // the part is encrypted in transit
 
-	// Canonical tells, after Verify, that Open gives the canonical form that was digested,
-	// and no longer the bytes that came: nobody signed what those had beside it.
+	// Canonical is set by Verify if Open now returns the canonical form that was digested instead of the received
+	// bytes, since the difference is not signed.
 	Canonical bool
 
 	cbc bool // it was decrypted by AES-CBC

@@ -23,7 +23,7 @@ const maxTransforms = 4
 // Reference is one ds:Reference of a signature, or of a receipt's
 // NonRepudiationInformation.
 type Reference struct {
-	URI          string // as it stands: "#…" or "cid:…"
+	URI          string // verbatim: "#…" or "cid:…"
 	Transforms   []Transform
 	DigestMethod string // algorithm URI
 	DigestValue  []byte
@@ -32,15 +32,15 @@ type Reference struct {
 // Transform is one ds:Transform of a reference.
 type Transform struct {
 	Algorithm  string
-	PrefixList string // of ec:InclusiveNamespaces; "" if there is none
+	PrefixList string // from ec:InclusiveNamespaces, if present
 }
 
-// ParseReference reads a ds:Reference (XML Signature §4.4.3), such as that in a
-// receipt's ebbp:MessagePartNRInformation. It does not judge the algorithms.
+// ParseReference parses a ds:Reference (XML Signature §4.4.3), such as one in a receipt's
+// ebbp:MessagePartNRInformation. It does not validate the algorithms.
 func ParseReference(e *etree.Element) (Reference, error) {
 	var r Reference
 	if !infoset.Is(e, ds("Reference")) {
-		return r, fmt.Errorf("%s stands where ds:Reference is expected", e.FullTag())
+		return r, fmt.Errorf("found %s, expected ds:Reference", e.FullTag())
 	}
 	if err := holds(e, ds("Transforms"), ds("DigestMethod"), ds("DigestValue")); err != nil {
 		return r, err
@@ -105,11 +105,11 @@ func holds(e *etree.Element, names ...infoset.Name) error {
 		switch t := t.(type) {
 		case *etree.Element:
 			if name := infoset.NameOf(t); !slices.Contains(names, name) {
-				return fmt.Errorf("%s holds %s, which is not allowed there", e.FullTag(), name)
+				return fmt.Errorf("%s contains %s, which is not allowed there", e.FullTag(), name)
 			}
 		case *etree.CharData:
 			if strings.Trim(t.Data, " \t\r\n") != "" {
-				return fmt.Errorf("%s holds text, which is not allowed there", e.FullTag())
+				return fmt.Errorf("%s contains text, which is not allowed there", e.FullTag())
 			}
 		}
 	}
@@ -153,8 +153,7 @@ func fromBase64(name, text string) ([]byte, error) {
 	return b, nil
 }
 
-// Element gives the reference as a ds:Reference that declares its namespaces
-// itself, for a receipt.
+// Element returns a ds:Reference element with its own namespace declarations, for use in a receipt.
 func (r Reference) Element() *etree.Element {
 	e := r.element()
 	e.Attr = append([]etree.Attr{{Space: "xmlns", Key: "ds", Value: DSIG}}, e.Attr...)
@@ -198,8 +197,8 @@ func (r Reference) canonical() []byte {
 	return b
 }
 
-// Binding gives a digest over a set of references, whatever their order: the same
-// for two signatures that the same receipt answers.
+// Binding returns an order-independent digest of a set of references. Two signatures have the same binding if one
+// receipt answers both.
 func Binding(references []Reference) [sha256.Size]byte {
 	all := make([][]byte, len(references))
 	for i, r := range references {
@@ -210,14 +209,13 @@ func Binding(references []Reference) [sha256.Size]byte {
 	return sha256.Sum256(bytes.Join(all, nil))
 }
 
-// Compare says what a receipt's references lack, or name otherwise, of those that
-// were sent; nil if they are the same: each with its URI, digest method and digest.
-// Transforms are not compared, which some receivers leave out of a receipt.
+// Compare returns an error unless a receipt has exactly the references that were sent, with the same URIs, digest
+// methods and digests. Transforms are ignored, since some receivers omit them.
 func Compare(sent, received []Reference) error {
 	named := map[string]Reference{}
 	for _, r := range received {
 		if _, twice := named[r.URI]; twice {
-			return fmt.Errorf("the receipt names %q twice", r.URI)
+			return fmt.Errorf("the receipt lists %q twice", r.URI)
 		}
 		named[r.URI] = r
 	}
@@ -225,14 +223,14 @@ func Compare(sent, received []Reference) error {
 		r, ok := named[s.URI]
 		switch {
 		case !ok:
-			return fmt.Errorf("the receipt does not name %q", s.URI)
+			return fmt.Errorf("the receipt does not list %q", s.URI)
 		case r.DigestMethod != s.DigestMethod || !bytes.Equal(r.DigestValue, s.DigestValue):
-			return fmt.Errorf("the receipt names %q with another digest than was sent", s.URI)
+			return fmt.Errorf("the receipt lists %q with a different digest than was sent", s.URI)
 		}
 		delete(named, s.URI)
 	}
 	for uri := range named {
-		return fmt.Errorf("the receipt names %q, which was not sent", uri)
+		return fmt.Errorf("the receipt lists %q, which was not sent", uri)
 	}
 	return nil
 }

@@ -11,18 +11,18 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// Outgoing is a message that we are about to send.
+// Outgoing is a message to be sent.
 type Outgoing struct {
-	Messaging *etree.Element // eb:Messaging, declaring its namespaces; its wsu:Id is made if it has none
-	Body      *etree.Element // the one element in the Body, such as S12:Fault; nil leaves it empty
-	Parts     []Part         // already compressed; signed and encrypted as they are
+	Messaging *etree.Element // eb:Messaging with its namespace declarations; a missing wsu:Id is added
+	Body      *etree.Element // the only child of the Body, such as S12:Fault; nil leaves it empty
+	Parts     []Part         // already compressed
 }
 
-// Secured is a message as it goes out.
+// Secured is a message that is ready to send.
 type Secured struct {
-	SOAP       []byte      // the envelope: UTF-8 without declaration, the same bytes whenever it is sent
-	Parts      []Part      // as they travel: with Encrypting their Open gives nonce, ciphertext and tag
-	References []Reference // what a receipt has to name; none if nothing is signed
+	SOAP       []byte      // the envelope, in UTF-8 without an XML declaration; identical on every retry
+	Parts      []Part      // as transmitted: if encrypted, Open returns nonce, ciphertext and tag
+	References []Reference // the references that a receipt must list; empty if unsigned
 }
 
 // Ids of what we write. They are the same in every message, so that signing again
@@ -36,13 +36,11 @@ const (
 	partIDs     = "part-%d"   // xenc:EncryptedData, from 1
 )
 
-// Secure builds the envelope, signs eb:Messaging, the Body and every part, and
-// encrypts every part; nil for signing or encrypting leaves that out. Parts are read
-// twice when they are signed: here and when they are sent.
+// Secure builds the envelope, signs eb:Messaging, the Body and every part, and encrypts every part. A nil signing or
+// encrypting skips that step. Signed parts are read twice: here and when they are sent.
 //
-// The order in wsse:Security is that of processing: the key, the encrypted parts, the
-// signature (WSS 1.1 §5; WSS4J goes through it so). The envelope is written as
-// canonical XML.
+// wsse:Security lists its children in processing order, as WSS4J expects: key, encrypted parts, signature (WSS 1.1
+// §5). The envelope is written as canonical XML.
 func (o Outgoing) Secure(signing *Signing, encrypting *Encrypting) (*Secured, error) {
 	e, err := o.envelope(signing != nil || encrypting != nil)
 	if err != nil {
@@ -93,7 +91,7 @@ func (o Outgoing) envelope(secured bool) (*Envelope, error) {
 	ids := map[string]bool{"": true}
 	for _, p := range o.Parts {
 		if ids[p.ContentID] {
-			return nil, fmt.Errorf("each part needs a Content-ID of its own, not %q", p.ContentID)
+			return nil, fmt.Errorf("each part needs a unique Content-ID, not %q", p.ContentID)
 		}
 		ids[p.ContentID] = true
 	}
@@ -109,7 +107,7 @@ func (o Outgoing) envelope(secured bool) (*Envelope, error) {
 	e.Messaging = o.Messaging.Copy()
 	e.Header.AddChild(e.Messaging)
 	if !infoset.Is(e.Messaging, messaging) {
-		return nil, fmt.Errorf("%s is to be sent, %s is expected", infoset.NameOf(e.Messaging), messaging)
+		return nil, fmt.Errorf("cannot send %s: expected %s", infoset.NameOf(e.Messaging), messaging)
 	}
 	identify(e.Messaging, messagingID)
 	if _, ok := infoset.Attr(e.Messaging, e.soap("mustUnderstand")); !ok { // ebMS 3.0 core §5.2.1

@@ -79,11 +79,11 @@ func TestReferencesInReceipts(t *testing.T) {
 		other := append([]wssec.Reference{}, listed...)
 		other[1].DigestValue = []byte{9}
 		for want, received := range map[string][]wssec.Reference{
-			"":                                 append(append([]wssec.Reference{}, listed[1:]...), listed[0]),
-			`the receipt does not name "#a&b"`: listed[1:],
-			`the receipt names "#a&b" twice`:   append(append([]wssec.Reference{}, listed...), listed[0]),
-			`the receipt names "#messaging" with another digest than was sent`: other,
-			`the receipt names "#more", which was not sent`:                    append(append([]wssec.Reference{}, listed...), wssec.Reference{URI: "#more"}),
+			"":                                   append(append([]wssec.Reference{}, listed[1:]...), listed[0]),
+			"the receipt does not list \"#a&b\"": listed[1:],
+			"the receipt lists \"#a&b\" twice":   append(append([]wssec.Reference{}, listed...), listed[0]),
+			"the receipt lists \"#messaging\" with a different digest than was sent": other,
+			"the receipt lists \"#more\", which was not sent":                        append(append([]wssec.Reference{}, listed...), wssec.Reference{URI: "#more"}),
 		} {
 			if err := wssec.Compare(listed, received); (err == nil) != (want == "") || err != nil && err.Error() != want {
 				t.Errorf("got %v, want %s", err, want)
@@ -95,19 +95,19 @@ func TestReferencesInReceipts(t *testing.T) {
 func TestParseReferenceRefuses(t *testing.T) {
 	const method, value = `<DigestMethod Algorithm="a"/>`, `<DigestValue>AA==</DigestValue>`
 	for inner, want := range map[string]string{
-		`<x URI="" xmlns="urn:x"/>`:                                                                                   "x stands where ds:Reference is expected",
+		`<x URI="" xmlns="urn:x"/>`:                                                                                   "x , expected ds:Reference",
 		`<Reference>` + method + value + `</Reference>`:                                                               "ds:Reference has no URI",
-		`<Reference URI="">` + method + `</Reference>`:                                                                "Reference holds no element {http://www.w3.org/2000/09/xmldsig#}DigestValue",
-		`<Reference URI="">` + value + `</Reference>`:                                                                 "Reference holds no element {http://www.w3.org/2000/09/xmldsig#}DigestMethod",
+		`<Reference URI="">` + method + `</Reference>`:                                                                "Reference contains no element {http://www.w3.org/2000/09/xmldsig#}DigestValue",
+		`<Reference URI="">` + value + `</Reference>`:                                                                 "Reference contains no element {http://www.w3.org/2000/09/xmldsig#}DigestMethod",
 		`<Reference URI=""><DigestMethod/>` + value + `</Reference>`:                                                  "DigestMethod has no Algorithm",
-		`<Reference URI="">` + method + value + value + `</Reference>`:                                                "Reference holds 2 elements {http://www.w3.org/2000/09/xmldsig#}DigestValue, one is allowed",
+		`<Reference URI="">` + method + value + value + `</Reference>`:                                                "Reference holds 2 elements {http://www.w3.org/2000/09/xmldsig#}DigestValueelements; only one is allowed",
 		`<Reference URI="">` + method + `<DigestValue>*</DigestValue></Reference>`:                                    "DigestValue is not base64: illegal base64 data at input byte 0",
-		`<Reference URI="">` + method + `<DigestValue>A<x/></DigestValue></Reference>`:                                "DigestValue holds an element x where text is expected",
-		`<Reference URI="">text` + method + value + `</Reference>`:                                                    "Reference holds text, which is not allowed there",
+		`<Reference URI="">` + method + `<DigestValue>A<x/></DigestValue></Reference>`:                                "DigestValue contains the element x where text is expected",
+		`<Reference URI="">text` + method + value + `</Reference>`:                                                    "Reference contains text, which is not allowed there",
 		`<Reference URI=""><Manifest/>` + method + value + `</Reference>`:                                             "Reference holds {http://www.w3.org/2000/09/xmldsig#}Manifest, which is not allowed there",
-		`<Reference URI=""><Transforms/><Transforms/>` + method + value + `</Reference>`:                              "Reference holds 2 elements {http://www.w3.org/2000/09/xmldsig#}Transforms, one is allowed",
+		`<Reference URI=""><Transforms/><Transforms/>` + method + value + `</Reference>`:                              "Reference holds 2 elements {http://www.w3.org/2000/09/xmldsig#}Transformselements; only one is allowed",
 		`<Reference URI=""><Transforms><Transform/></Transforms>` + method + value + `</Reference>`:                   "Transform has no Algorithm",
-		`<Reference URI=""><Transforms>text<Transform Algorithm="a"/></Transforms>` + method + value + `</Reference>`: "Transforms holds text, which is not allowed there",
+		`<Reference URI=""><Transforms>text<Transform Algorithm="a"/></Transforms>` + method + value + `</Reference>`: "Transforms contains text, which is not allowed there",
 	} {
 		doc, err := infoset.Parse([]byte(strings.Replace(inner, "<Reference", `<Reference xmlns="`+wssec.DSIG+`"`, 1)), infoset.Header)
 		if err != nil {
@@ -130,7 +130,7 @@ func TestTokenForms(t *testing.T) {
 		x509v3  = `ValueType="http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-x509-token-profile-1.0#X509v3"`
 		thumb   = `ValueType="http://docs.oasis-open.org/wss/oasis-wss-soap-message-security-1.1#ThumbprintSHA1"`
 		base64s = `EncodingType="http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-soap-message-security-1.0#Base64Binary"`
-		unknown = "the certificate of the signature cannot be told: "
+		unknown = "the signing certificate cannot be identified: "
 	)
 	str := func(inner string) string {
 		return "<wsse:SecurityTokenReference>" + inner + "</wsse:SecurityTokenReference>"
@@ -144,19 +144,19 @@ func TestTokenForms(t *testing.T) {
 		{"certificate as an identifier", str(`<wsse:KeyIdentifier ` + x509v3 + `>` + b64(signer.certificate.Raw) + `</wsse:KeyIdentifier>`), ""},
 		{"X509Data with the certificate", `<ds:X509Data><ds:X509Certificate>` + b64(signer.certificate.Raw) + `</ds:X509Certificate></ds:X509Data>`, ""},
 		{"X509Data with the identifier", str(`<ds:X509Data><ds:X509SKI>` + b64(signer.certificate.SubjectKeyId) + `</ds:X509SKI></ds:X509Data>`), ""},
-		{"another identifier", str(`<wsse:KeyIdentifier ` + ski + `>AAAA</wsse:KeyIdentifier>`), "the message is signed by the certificate with subject key identifier 000000, which is not the partner's"},
-		{"an identifier of another kind", str(`<wsse:KeyIdentifier ValueType="urn:x">AAAA</wsse:KeyIdentifier>`), unknown + `the KeyIdentifier has the type "urn:x"; X509SubjectKeyIdentifier, X509v3 and ThumbprintSHA1 are read`},
+		{"another identifier", str(`<wsse:KeyIdentifier ` + ski + `>AAAA</wsse:KeyIdentifier>`), "the message is signed by the certificate with subject key identifier 000000, which is not registered for this partner"},
+		{"an identifier of another kind", str(`<wsse:KeyIdentifier ValueType="urn:x">AAAA</wsse:KeyIdentifier>`), unknown + "the KeyIdentifier has the type \"urn:x\"; use X509SubjectKeyIdentifier, X509v3 or ThumbprintSHA1"},
 		{"an identifier in another encoding", str(`<wsse:KeyIdentifier EncodingType="urn:hex" ` + ski + `>AAAA</wsse:KeyIdentifier>`), unknown + `the KeyIdentifier has the encoding "urn:hex", only http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-soap-message-security-1.0#Base64Binary is read`},
 		{"an identifier that is empty", str(`<wsse:KeyIdentifier ` + ski + `></wsse:KeyIdentifier>`), unknown + "wsse:KeyIdentifier is empty"},
 		{"a certificate that is none", str(`<wsse:KeyIdentifier ` + x509v3 + `>AAAA</wsse:KeyIdentifier>`), unknown + "x509: malformed certificate"},
-		{"two names", str(`<wsse:KeyIdentifier ` + ski + `>AAAA</wsse:KeyIdentifier><wsse:KeyIdentifier ` + ski + `>AAAA</wsse:KeyIdentifier>`), unknown + "wsse:SecurityTokenReference holds 2 elements, one is expected"},
-		{"no name", str(""), unknown + "wsse:SecurityTokenReference holds 0 elements, one is expected"},
-		{"nothing", "", unknown + "ds:KeyInfo holds 0 elements, one is expected"},
-		{"an embedded token", str(`<wsse:Embedded/>`), unknown + "the key is named by {" + wssec.WSSE + "}Embedded; use a BinarySecurityToken, a KeyIdentifier or X509Data"},
+		{"two names", str(`<wsse:KeyIdentifier ` + ski + `>AAAA</wsse:KeyIdentifier><wsse:KeyIdentifier ` + ski + `>AAAA</wsse:KeyIdentifier>`), unknown + "wsse:SecurityTokenReference holds 2 elements, expected one"},
+		{"no name", str(""), unknown + "wsse:SecurityTokenReference holds 0 elements, expected one"},
+		{"nothing", "", unknown + "ds:KeyInfo holds 0 elements, expected one"},
+		{"an embedded token", str(`<wsse:Embedded/>`), unknown + "the key is referenced by {" + wssec.WSSE + "}Embedded; use a BinarySecurityToken, a KeyIdentifier or X509Data"},
 		{"a serial number that is none", str(`<ds:X509Data><ds:X509IssuerSerial><ds:X509IssuerName>CN=a</ds:X509IssuerName><ds:X509SerialNumber>0x1</ds:X509SerialNumber></ds:X509IssuerSerial></ds:X509Data>`), unknown + `ds:X509SerialNumber "0x1" is not a number`},
-		{"a serial number without end", str(`<ds:X509Data><ds:X509IssuerSerial><ds:X509IssuerName>CN=a</ds:X509IssuerName><ds:X509SerialNumber>` + strings.Repeat("1", 200) + `</ds:X509SerialNumber></ds:X509IssuerSerial></ds:X509Data>`), unknown + "ds:X509SerialNumber is longer than a serial number"},
-		{"an issuer without a number", str(`<ds:X509Data><ds:X509IssuerSerial><ds:X509IssuerName>CN=a</ds:X509IssuerName></ds:X509IssuerSerial></ds:X509Data>`), unknown + "ds:X509IssuerSerial holds no element {" + wssec.DSIG + "}X509SerialNumber"},
-		{"X509Data with a list of revocations", str(`<ds:X509Data><ds:X509CRL/></ds:X509Data>`), unknown + "ds:X509Data holds {" + wssec.DSIG + "}X509CRL; X509IssuerSerial, X509SKI and X509Certificate are read"},
+		{"a serial number without end", str(`<ds:X509Data><ds:X509IssuerSerial><ds:X509IssuerName>CN=a</ds:X509IssuerName><ds:X509SerialNumber>` + strings.Repeat("1", 200) + `</ds:X509SerialNumber></ds:X509IssuerSerial></ds:X509Data>`), unknown + "ds:X509SerialNumber is too long"},
+		{"an issuer without a number", str(`<ds:X509Data><ds:X509IssuerSerial><ds:X509IssuerName>CN=a</ds:X509IssuerName></ds:X509IssuerSerial></ds:X509Data>`), unknown + "ds:X509IssuerSerial contains no element {" + wssec.DSIG + "}X509SerialNumber"},
+		{"X509Data with a list of revocations", str(`<ds:X509Data><ds:X509CRL/></ds:X509Data>`), unknown + "ds:X509Data holds {" + wssec.DSIG + "}X509CRL; use X509IssuerSerial, X509SKI or X509Certificate"},
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			soap := swap(t, info, "<ds:KeyInfo>"+c.info+"</ds:KeyInfo>")(string(sent.SOAP))
@@ -176,11 +176,11 @@ func TestTokenForms(t *testing.T) {
 		byPath := secure(t, nil, path, nil)
 		der := cut(t, string(byPath.SOAP), "X509PKIPathv1\" wsu:Id=\"signer\">", "<")
 		for _, c := range []struct{ what, soap, want string }{
-			{"of another type", swap(t, "#X509v3\" wsu:Id", "#X509v1\" wsu:Id")(string(sent.SOAP)), "X509v1\", X509v3 and X509PKIPathv1 are read"},
+			{"of another type", swap(t, "#X509v3\" wsu:Id", "#X509v1\" wsu:Id")(string(sent.SOAP)), "X509v1\"; use X509v3 or X509PKIPathv1"},
 			{"in another encoding", swap(t, "#Base64Binary", "#HexBinary")(string(sent.SOAP)), "HexBinary\", only "},
-			{"that is a path of nothing", swap(t, der, strings.Replace(der, der[strings.IndexByte(der, '>'):], ">MAA=<", 1))(string(byPath.SOAP)), "the PKIPath is no sequence of 1 to 10 certificates"},
-			{"that is a path of eleven", swap(t, der, strings.Replace(der, der[strings.IndexByte(der, '>'):], ">MBYFAAUABQAFAAUABQAFAAUABQAFAAUA<", 1))(string(byPath.SOAP)), "the PKIPath is no sequence of 1 to 10 certificates"},
-			{"that is a path and more", swap(t, der, strings.Replace(der, der[strings.IndexByte(der, '>'):], ">MAAA<", 1))(string(byPath.SOAP)), "the PKIPath is no sequence of 1 to 10 certificates"},
+			{"that is a path of nothing", swap(t, der, strings.Replace(der, der[strings.IndexByte(der, '>'):], ">MAA=<", 1))(string(byPath.SOAP)), "the PKIPath is not a sequence of 1 to 10 certificates"},
+			{"that is a path of eleven", swap(t, der, strings.Replace(der, der[strings.IndexByte(der, '>'):], ">MBYFAAUABQAFAAUABQAFAAUABQAFAAUA<", 1))(string(byPath.SOAP)), "the PKIPath is not a sequence of 1 to 10 certificates"},
+			{"that is a path and more", swap(t, der, strings.Replace(der, der[strings.IndexByte(der, '>'):], ">MAAA<", 1))(string(byPath.SOAP)), "the PKIPath is not a sequence of 1 to 10 certificates"},
 			{"that is a path of what is no certificate", swap(t, der, strings.Replace(der, der[strings.IndexByte(der, '>'):], ">MAIwAA==<", 1))(string(byPath.SOAP)), "x509: malformed"},
 		} {
 			if _, err := read(t, []byte(c.soap)).SignatureToken(); err == nil || !strings.Contains(err.Error(), c.want) {
@@ -223,33 +223,33 @@ func TestEncryptionShapes(t *testing.T) {
 		}, wssec.Malformed, `no xenc:EncryptedKey belongs to the xenc:EncryptedData "part-1"`},
 		{"two lists name the data", sent, func(s string) string {
 			return swap(t, key, key+strings.Replace(key, `Id="key"`, `Id="key2"`, 1))(swap(t, info, "")(s))
-		}, wssec.Malformed, `two xenc:EncryptedKey list the xenc:EncryptedData "part-1"`},
-		{"the key is named by its digest", sent, swap(t, `<wsse:Reference URI="#key">`, `<wsse:KeyIdentifier ValueType="http://docs.oasis-open.org/wss/oasis-wss-soap-message-security-1.1#EncryptedKeySHA1"/><wsse:Reference URI="#key">`), wssec.Malformed, "holds 2 elements, one is expected"},
-		{"the data has no method", sent, swap(t, cut(t, cut(t, string(sent.SOAP), "<xenc:EncryptedData", "</xenc:EncryptedData>"), "<xenc:EncryptionMethod", "</xenc:EncryptionMethod>"), ""), wssec.Malformed, "xenc:EncryptedData holds no element"},
+		}, wssec.Malformed, "two xenc:EncryptedKey elements list the xenc:EncryptedData \"part-1\""},
+		{"the key is referenced by its digest", sent, swap(t, `<wsse:Reference URI="#key">`, `<wsse:KeyIdentifier ValueType="http://docs.oasis-open.org/wss/oasis-wss-soap-message-security-1.1#EncryptedKeySHA1"/><wsse:Reference URI="#key">`), wssec.Malformed, "holds 2 elements, expected one"},
+		{"the data has no method", sent, swap(t, cut(t, cut(t, string(sent.SOAP), "<xenc:EncryptedData", "</xenc:EncryptedData>"), "<xenc:EncryptionMethod", "</xenc:EncryptionMethod>"), ""), wssec.Malformed, "xenc:EncryptedData contains no element"},
 		{"the data has something more", sent, swap(t, "</xenc:EncryptedData>", "<x/></xenc:EncryptedData>"), wssec.Malformed, "xenc:EncryptedData holds x, which is not allowed there"},
 		{"the key has something more", sent, swap(t, "</xenc:EncryptedKey>", "<x/></xenc:EncryptedKey>"), wssec.Malformed, "xenc:EncryptedKey holds x, which is not allowed there"},
-		{"the key has no value", sent, swap(t, cut(t, key, "<xenc:CipherValue>", "</xenc:CipherValue>"), ""), wssec.Malformed, "xenc:CipherData holds no element"},
-		{"the reference has no transforms", sent, swap(t, cut(t, string(sent.SOAP), "<xenc:Transforms>", "</xenc:Transforms>"), ""), wssec.Malformed, "xenc:CipherReference holds no element"},
+		{"the key has no value", sent, swap(t, cut(t, key, "<xenc:CipherValue>", "</xenc:CipherValue>"), ""), wssec.Malformed, "xenc:CipherData contains no element"},
+		{"the reference has no transforms", sent, swap(t, cut(t, string(sent.SOAP), "<xenc:Transforms>", "</xenc:Transforms>"), ""), wssec.Malformed, "xenc:CipherReference contains no element"},
 		{"an agreement that is none", sent, swap(t, wssec.ECDHES, "urn:x"), wssec.NonCompliant, `the key agreement "urn:x" is not allowed`},
 		{"a derivation with the parameters of another", sent, swap(t, "xmldsig-more#hkdf\"", "xmldsig-more#x\""), wssec.NonCompliant, "the key derivation"},
 		{"HKDF of another function", sent, swap(t, "#hmac-sha256", "#hmac-md5"), wssec.NonCompliant, "is not allowed in HKDF; use HMAC with SHA-256"},
 		{"HKDF with a salt that is none", sent, swap(t, "</dsig-more:Salt>", "*</dsig-more:Salt>"), wssec.NonCompliant, "dsig-more:Salt is not base64"},
-		{"HKDF with a length that is none", sent, swap(t, "<dsig-more:KeyLength>", "<dsig-more:KeyLength>x"), wssec.NonCompliant, "KeyLength of HKDFParams is no number"},
-		{"HKDF of another length", sent, swap(t, "<dsig-more:KeyLength>16", "<dsig-more:KeyLength>32"), wssec.Undecryptable, "KeyLength of HKDFParams is 32, the key wrap takes 16 bytes"},
+		{"HKDF with a length that is none", sent, swap(t, "<dsig-more:KeyLength>", "<dsig-more:KeyLength>x"), wssec.NonCompliant, "KeyLength of HKDFParams is not a number"},
+		{"HKDF of another length", sent, swap(t, "<dsig-more:KeyLength>16", "<dsig-more:KeyLength>32"), wssec.Undecryptable, "KeyLength of HKDFParams is 32, but the key wrap needs 16 bytes"},
 		{"HKDF with more parameters", sent, swap(t, "<dsig-more:PRF", "<x/><dsig-more:PRF"), wssec.NonCompliant, "dsig-more:HKDFParams holds x"},
-		{"HKDF with info", sent, swap(t, "<dsig-more:KeyLength>", "<dsig-more:Info>AAAA</dsig-more:Info><dsig-more:KeyLength>"), wssec.Undecryptable, "the wrapped key does not fit"},
+		{"HKDF with info", sent, swap(t, "<dsig-more:KeyLength>", "<dsig-more:Info>AAAA</dsig-more:Info><dsig-more:KeyLength>"), wssec.Undecryptable, "the wrapped key is invalid"},
 		{"ConcatKDF", concat, swap(t, "", ""), 0, ""},
-		{"ConcatKDF with other information", concat, swap(t, `PartyUInfo=""`, `PartyUInfo="0041"`), wssec.Undecryptable, "the wrapped key does not fit"},
-		{"ConcatKDF with what is no whole byte", concat, swap(t, `PartyUInfo=""`, `PartyUInfo="0341"`), wssec.NonCompliant, "PartyUInfo of ConcatKDFParams is no whole number of bytes"},
+		{"ConcatKDF with other information", concat, swap(t, `PartyUInfo=""`, `PartyUInfo="0041"`), wssec.Undecryptable, "the wrapped key is invalid"},
+		{"ConcatKDF with what is no whole byte", concat, swap(t, `PartyUInfo=""`, `PartyUInfo="0341"`), wssec.NonCompliant, "PartyUInfo of ConcatKDFParams is not a whole number of bytes"},
 		{"ConcatKDF with what is not hexadecimal", concat, swap(t, `PartyUInfo=""`, `PartyUInfo="x"`), wssec.NonCompliant, "PartyUInfo of ConcatKDFParams is not hexadecimal"},
 		{"ConcatKDF with SHA-1", concat, swap(t, wssec.SHA256, "http://www.w3.org/2000/09/xmldsig#sha1"), wssec.NonCompliant, "is not allowed in ConcatKDF"},
-		{"an originator on another curve of ours", sent, swap(t, originator, der(of(t, "another", "p384").certificate.RawSubjectPublicKeyInfo)), wssec.Undecryptable, "the originator's key is of another curve"},
-		{"an originator as DER", sent, swap(t, originator, der(of(t, "another", "p256").certificate.RawSubjectPublicKeyInfo)), wssec.Undecryptable, "the wrapped key does not fit"},
+		{"an originator on another curve of ours", sent, swap(t, originator, der(of(t, "another", "p384").certificate.RawSubjectPublicKeyInfo)), wssec.Undecryptable, "the originator's key is on a different curve"},
+		{"an originator as DER", sent, swap(t, originator, der(of(t, "another", "p256").certificate.RawSubjectPublicKeyInfo)), wssec.Undecryptable, "the wrapped key is invalid"},
 		{"an originator of X25519 for ECDH-ES", sent, swap(t, originator, der(of(t, "another", "x25519").certificate.RawSubjectPublicKeyInfo)), wssec.NonCompliant, "has an originator's key of another curve"},
-		{"an originator that signs", sent, swap(t, originator, der(of(t, "another", "ed25519").certificate.RawSubjectPublicKeyInfo)), wssec.NonCompliant, "agrees on no key"},
-		{"an originator on no curve of ours", sent, swap(t, "urn:oid:1.2.840.10045.3.1.7", "urn:oid:1.3.36.3.3.2.8.1.1.7"), wssec.NonCompliant, "is not supported; P-256, P-384 and P-521 are"},
+		{"an originator that signs", sent, swap(t, originator, der(of(t, "another", "ed25519").certificate.RawSubjectPublicKeyInfo)), wssec.NonCompliant, "does not support key agreement"},
+		{"an originator on no curve of ours", sent, swap(t, "urn:oid:1.2.840.10045.3.1.7", "urn:oid:1.3.36.3.3.2.8.1.1.7"), wssec.NonCompliant, "is not supported; use P-256, P-384 or P-521"},
 		{"an originator that is on no point", sent, swap(t, cut(t, originator, "<dsig11:PublicKey>", "</dsig11:PublicKey>"), "<dsig11:PublicKey>BAAA</dsig11:PublicKey>"), wssec.NonCompliant, "the originator's key cannot be used: "},
-		{"an originator by name", sent, swap(t, originator, "<xenc:OriginatorKeyInfo><ds:KeyName/></xenc:OriginatorKeyInfo>"), wssec.NonCompliant, "KeyName; DEREncodedKeyValue and ECKeyValue are read"},
+		{"an originator by name", sent, swap(t, originator, "<xenc:OriginatorKeyInfo><ds:KeyName/></xenc:OriginatorKeyInfo>"), wssec.NonCompliant, "KeyName; use DEREncodedKeyValue or ECKeyValue"},
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			plain, err := read(t, []byte(c.soap(string(c.of.SOAP)))).Decrypt(wire(t, c.of.Parts), wssec.Decryption{Keys: keys, Required: true})

@@ -21,10 +21,10 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// TokenForm is how what we make names a certificate.
+// TokenForm is the way an outbound message references a certificate.
 type TokenForm int
 
-// The forms there are: WSS X.509 token profile 1.1 §3.2.
+// The token forms (WSS X.509 token profile 1.1 §3.2).
 const (
 	BinarySecurityToken TokenForm = iota // the certificate, as X509v3
 	PKIPath                              // the certificate and its chain, as X509PKIPathv1
@@ -32,13 +32,13 @@ const (
 	IssuerSerial                         // its issuer's name and its serial number
 )
 
-// Signing is who signs what we send.
+// Signing holds the key and algorithm for signing an outbound message.
 type Signing struct {
 	Key         crypto.Signer // RSA, ECDSA on P-256, P-384 or P-521, or Ed25519
 	Certificate *x509.Certificate
 	Chain       []*x509.Certificate // issuers, nearest first; for PKIPath
 	Token       TokenForm
-	Method      string // algorithm URI; "" takes SHA-256 with RSA or ECDSA, or Ed25519, as the key is
+	Method      string // algorithm URI; if empty, SHA-256 with RSA or ECDSA, or Ed25519, depending on the key
 }
 
 // sign gives the ds:Signature over what stands in the envelope, and its references.
@@ -76,7 +76,7 @@ func (s *Signing) sign(e *Envelope, parts []Part) (*etree.Element, []Reference, 
 	return signature, references, nil
 }
 
-// Signs tells whether the key signs by a method, an algorithm URI.
+// Signs reports whether the key supports a signature method, given as an algorithm URI.
 func (s *Signing) Signs(method string) bool {
 	by := *s
 	by.Method = method
@@ -88,7 +88,7 @@ func (s *Signing) Signs(method string) bool {
 // asked for does not.
 func (s *Signing) method() (string, error) {
 	if s.Key == nil || s.Certificate == nil {
-		return "", errors.New("a key and its certificate are needed")
+		return "", errors.New("a key and its certificate are required")
 	}
 	fits := map[string]string{}
 	usual := ""
@@ -100,14 +100,14 @@ func (s *Signing) method() (string, error) {
 	case ed25519.PublicKey:
 		fits["Ed25519"], usual = "", EdDSAEd25519
 	default:
-		return "", fmt.Errorf("a %T signs no AS4 message", key)
+		return "", fmt.Errorf("a key of type %T cannot sign AS4 messages", key)
 	}
 	if s.Method == "" {
 		return usual, nil
 	}
 	known, ok := signatures[s.Method]
 	if _, goes := fits[known.kind]; !ok || !goes || known.hash == crypto.SHA1 {
-		return "", fmt.Errorf("the signature method %q does not go with a %T", s.Method, s.Key.Public())
+		return "", fmt.Errorf("the signature method %q cannot be used with a key of type %T", s.Method, s.Key.Public())
 	}
 	return s.Method, nil
 }
@@ -133,7 +133,7 @@ func (s *Signing) references(e *Envelope, parts []Part) ([]Reference, error) {
 			return nil, err
 		}
 		if formOf(parts[i].MimeType) == xmlForm && len(sums) == 1 {
-			return nil, fmt.Errorf("part %s has the type %s and is not XML: it cannot be signed as that", parts[i].ContentID, parts[i].MimeType)
+			return nil, fmt.Errorf("part %s has the type %s but is not XML, so it cannot be signed as XML", parts[i].ContentID, parts[i].MimeType)
 		}
 		references = append(references, Reference{
 			URI: CID(parts[i].ContentID), Transforms: []Transform{{Algorithm: attachmentContent}}, DigestMethod: SHA256, DigestValue: sums[0],
@@ -200,7 +200,7 @@ func (f TokenForm) reference(c *x509.Certificate, id string) (*etree.Element, er
 		serial.CreateElement("ds:X509IssuerName").SetText(issuer.String())
 		serial.CreateElement("ds:X509SerialNumber").SetText(c.SerialNumber.String())
 	default:
-		return nil, fmt.Errorf("%d is no form of a token", f)
+		return nil, fmt.Errorf("invalid token form %d", f)
 	}
 	return e, nil
 }

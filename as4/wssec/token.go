@@ -29,19 +29,19 @@ const (
 	typeEncryptedKey = security11 + "EncryptedKey"
 )
 
-// Token is how a message names a certificate. Exactly one of its forms is set.
+// Token is a reference to a certificate in a message. Exactly one form is set.
 type Token struct {
-	Certificate *x509.Certificate   // it is in the message: BinarySecurityToken or ds:X509Certificate
-	Chain       []*x509.Certificate // the others of a PKIPath, root first; not verified
+	Certificate *x509.Certificate   // included as a BinarySecurityToken or ds:X509Certificate
+	Chain       []*x509.Certificate // the rest of a PKIPath, root first; not verified
 
 	SubjectKeyID []byte // RFC 5280 §4.2.1.2
 	Thumbprint   []byte // SHA-1 of the certificate
 
-	Issuer string   // distinguished name as it stands in ds:X509IssuerName
+	Issuer string   // distinguished name from ds:X509IssuerName
 	Serial *big.Int // with Issuer
 }
 
-// String tells the token in words, for who has to find the certificate.
+// String describes the token, to help identify the certificate.
 func (t Token) String() string {
 	switch {
 	case t.Certificate != nil:
@@ -56,7 +56,7 @@ func (t Token) String() string {
 	return "no certificate"
 }
 
-// Names tells whether the token names the certificate.
+// Names reports whether the token refers to the certificate.
 func (t Token) Names(c *x509.Certificate) bool {
 	switch {
 	case t.Certificate != nil:
@@ -89,8 +89,7 @@ func subjectKeyID(c *x509.Certificate) []byte {
 	return sum[:]
 }
 
-// Pinned takes signatures of these certificates alone, whichever way the message
-// names them.
+// Pinned returns a Verification.Signer that accepts only these certificates, in any token form.
 func Pinned(certificates ...*x509.Certificate) func(Token) (*x509.Certificate, error) {
 	return func(t Token) (*x509.Certificate, error) {
 		for _, c := range certificates {
@@ -98,7 +97,7 @@ func Pinned(certificates ...*x509.Certificate) func(Token) (*x509.Certificate, e
 				return c, nil
 			}
 		}
-		return nil, fmt.Errorf("the message is signed by the %v, which is not the partner's", t)
+		return nil, fmt.Errorf("the message is signed by the %v, which is not registered for this partner", t)
 	}
 }
 
@@ -130,13 +129,13 @@ func (e *Envelope) tokenIn(info *etree.Element) (Token, error) {
 	case ds("X509Data"):
 		return x509Data(at)
 	}
-	return Token{}, fmt.Errorf("the key is named by %s; use a BinarySecurityToken, a KeyIdentifier or X509Data", infoset.NameOf(at))
+	return Token{}, fmt.Errorf("the key is referenced by %s; use a BinarySecurityToken, a KeyIdentifier or X509Data", infoset.NameOf(at))
 }
 
 func onlyChild(e *etree.Element) (*etree.Element, error) {
 	children := e.ChildElements()
 	if len(children) != 1 {
-		return nil, fmt.Errorf("%s holds %d elements, one is expected", e.FullTag(), len(children))
+		return nil, fmt.Errorf("%s contains %d elements, expected one", e.FullTag(), len(children))
 	}
 	return children[0], nil
 }
@@ -147,10 +146,10 @@ func (e *Envelope) direct(reference *etree.Element) (Token, error) {
 	id, ok := strings.CutPrefix(uri, "#")
 	at := e.ids[id]
 	if !ok || at == nil || !infoset.Is(at, wsse("BinarySecurityToken")) || at.Parent() != e.Security {
-		return Token{}, fmt.Errorf("wsse:Reference names %q, which is no BinarySecurityToken of the Security header", uri)
+		return Token{}, fmt.Errorf("wsse:Reference refers to %q, which is not a BinarySecurityToken in the Security header", uri)
 	}
 	if encoding, ok := infoset.Attr(at, plain("EncodingType")); ok && encoding != encodingBase64 {
-		return Token{}, fmt.Errorf("the BinarySecurityToken has the encoding %q, only %s is read", encoding, encodingBase64)
+		return Token{}, fmt.Errorf("the BinarySecurityToken has the encoding %q; only %s is supported", encoding, encodingBase64)
 	}
 	der, err := decoded(at)
 	if err != nil {
@@ -163,7 +162,7 @@ func (e *Envelope) direct(reference *etree.Element) (Token, error) {
 	case typePKIPath:
 		return pkiPath(der)
 	default:
-		return Token{}, fmt.Errorf("the BinarySecurityToken has the type %q, X509v3 and X509PKIPathv1 are read", valueType)
+		return Token{}, fmt.Errorf("the BinarySecurityToken has the type %q; use X509v3 or X509PKIPathv1", valueType)
 	}
 }
 
@@ -176,7 +175,7 @@ func pkiPath(der []byte) (Token, error) {
 	var raw []asn1.RawValue
 	rest, err := asn1.Unmarshal(der, &raw)
 	if err != nil || len(rest) > 0 || len(raw) == 0 || len(raw) > maxPath {
-		return Token{}, fmt.Errorf("the PKIPath is no sequence of 1 to %d certificates", maxPath)
+		return Token{}, fmt.Errorf("the PKIPath is not a sequence of 1 to %d certificates", maxPath)
 	}
 	var path []*x509.Certificate
 	for _, r := range raw {
@@ -192,7 +191,7 @@ func pkiPath(der []byte) (Token, error) {
 
 func keyIdentifier(at *etree.Element) (Token, error) {
 	if encoding, ok := infoset.Attr(at, plain("EncodingType")); ok && encoding != encodingBase64 {
-		return Token{}, fmt.Errorf("the KeyIdentifier has the encoding %q, only %s is read", encoding, encodingBase64)
+		return Token{}, fmt.Errorf("the KeyIdentifier has the encoding %q; only %s is supported", encoding, encodingBase64)
 	}
 	value, err := decoded(at)
 	if err != nil {
@@ -207,7 +206,7 @@ func keyIdentifier(at *etree.Element) (Token, error) {
 		c, err := x509.ParseCertificate(value)
 		return Token{Certificate: c}, err
 	default:
-		return Token{}, fmt.Errorf("the KeyIdentifier has the type %q; X509SubjectKeyIdentifier, X509v3 and ThumbprintSHA1 are read", valueType)
+		return Token{}, fmt.Errorf("the KeyIdentifier has the type %q; use X509SubjectKeyIdentifier, X509v3 or ThumbprintSHA1", valueType)
 	}
 }
 
@@ -231,7 +230,7 @@ func x509Data(data *etree.Element) (Token, error) {
 		c, err := x509.ParseCertificate(der)
 		return Token{Certificate: c}, err
 	}
-	return Token{}, fmt.Errorf("ds:X509Data holds %s; X509IssuerSerial, X509SKI and X509Certificate are read", infoset.NameOf(at))
+	return Token{}, fmt.Errorf("ds:X509Data contains %s; use X509IssuerSerial, X509SKI or X509Certificate", infoset.NameOf(at))
 }
 
 func issuerSerial(at *etree.Element) (Token, error) {
@@ -247,7 +246,7 @@ func issuerSerial(at *etree.Element) (Token, error) {
 		texts[i] = strings.Trim(texts[i], " \t\r\n")
 	}
 	if len(texts[1]) > 100 {
-		return Token{}, errors.New("ds:X509SerialNumber is longer than a serial number")
+		return Token{}, errors.New("ds:X509SerialNumber is too long")
 	}
 	serial, ok := new(big.Int).SetString(texts[1], 10)
 	if !ok {

@@ -16,7 +16,7 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// How the key of the parts is protected: XML Encryption 1.1 §5.5, §5.6, RFC 9231 §2.7.
+// Key transport and agreement methods (XML Encryption 1.1 §5.5 and §5.6, RFC 9231 §2.7).
 const (
 	RSAOAEP      = XENC11 + "rsa-oaep"
 	RSAOAEPMGF1P = XENC + "rsa-oaep-mgf1p" // MGF1 with SHA-1
@@ -34,9 +34,8 @@ var masks = map[string]crypto.Hash{
 	XENC11 + "mgf1sha384": crypto.SHA384, XENC11 + "mgf1sha512": crypto.SHA512,
 }
 
-// DecryptionKey is a private key of ours that partners encrypt to: *rsa.PrivateKey or
-// another crypto.Decrypter of an RSA key; *ecdsa.PrivateKey, *ecdh.PrivateKey or what
-// has its methods Curve and ECDH for key agreement.
+// DecryptionKey is a private key to which partners encrypt. For RSA it is a crypto.Decrypter. For key agreement it is
+// an *ecdsa.PrivateKey, an *ecdh.PrivateKey, or a type with the same Curve and ECDH methods.
 type DecryptionKey struct {
 	Certificate *x509.Certificate
 	Key         crypto.PrivateKey
@@ -77,15 +76,15 @@ func (e *Envelope) parseKey(at *etree.Element) (*wrapped, error) {
 	w := &wrapped{open: func(key DecryptionKey) ([]byte, error) {
 		decrypter, ok := key.Key.(crypto.Decrypter)
 		if !ok {
-			return nil, fmt.Errorf("a %T does not decrypt RSA-OAEP", key.Key)
+			return nil, fmt.Errorf("a key of type %T cannot decrypt RSA-OAEP", key.Key)
 		}
 		if _, ok := decrypter.Public().(*rsa.PublicKey); !ok {
-			return nil, fmt.Errorf("a %T is no RSA key", decrypter.Public())
+			return nil, fmt.Errorf("a key of type %T is not an RSA key", decrypter.Public())
 		}
 		return decrypter.Decrypt(nil, ciphertext, options)
 	}}
 	if w.token, err = e.token(at); err != nil {
-		return nil, malformed("the recipient of the key cannot be told: %v", err)
+		return nil, malformed("the recipient of the key cannot be identified: %v", err)
 	}
 	return w, nil
 }
@@ -164,7 +163,7 @@ func (e *Envelope) parseAgreement(at *etree.Element, ciphertext []byte, length i
 		return nil, nonCompliant("the originator's key cannot be used: %v", err)
 	}
 	if (uri == X25519) != (originator.Curve() == ecdh.X25519()) {
-		return nil, nonCompliant("the key agreement %q has an originator's key of another curve, %v", uri, originator.Curve())
+		return nil, nonCompliant("the key agreement %q does not match the curve of the originator's key, %v", uri, originator.Curve())
 	}
 	w := &wrapped{open: func(key DecryptionKey) ([]byte, error) {
 		secret, err := agree(key, originator)
@@ -187,7 +186,7 @@ func (e *Envelope) parseAgreement(at *etree.Element, ciphertext []byte, length i
 	}
 	if recipient != nil {
 		if w.token, err = e.tokenIn(recipient); err != nil {
-			return nil, malformed("the recipient of the key cannot be told: %v", err)
+			return nil, malformed("the recipient of the key cannot be identified: %v", err)
 		}
 	}
 	return w, nil
@@ -211,10 +210,10 @@ func agree(key DecryptionKey, originator *ecdh.PublicKey) ([]byte, error) {
 			return nil, err
 		}
 	default:
-		return nil, fmt.Errorf("a %T agrees on no key", key.Key)
+		return nil, fmt.Errorf("a key of type %T does not support key agreement", key.Key)
 	}
 	if ours.Curve() != originator.Curve() {
-		return nil, errors.New("the originator's key is of another curve")
+		return nil, errors.New("the originator's key is on a different curve")
 	}
 	return ours.ECDH(originator)
 }
@@ -257,7 +256,7 @@ func originatorKey(agreement *etree.Element) (*ecdh.PublicKey, error) {
 		case *ecdsa.PublicKey:
 			return key.ECDH()
 		}
-		return nil, fmt.Errorf("a %T agrees on no key", key)
+		return nil, fmt.Errorf("a key of type %T does not support key agreement", key)
 	case dsig11("ECKeyValue"):
 		curve, err := infoset.Only(at, dsig11("NamedCurve"))
 		if err != nil {
@@ -266,7 +265,7 @@ func originatorKey(agreement *etree.Element) (*ecdh.PublicKey, error) {
 		uri, _ := infoset.Attr(curve, plain("URI"))
 		c, ok := curves[uri]
 		if !ok {
-			return nil, fmt.Errorf("the curve %q is not supported; P-256, P-384 and P-521 are", uri)
+			return nil, fmt.Errorf("the curve %q is not supported; use P-256, P-384 or P-521", uri)
 		}
 		value, err := infoset.Only(at, dsig11("PublicKey"))
 		if err != nil {
@@ -278,7 +277,7 @@ func originatorKey(agreement *etree.Element) (*ecdh.PublicKey, error) {
 		}
 		return c.NewPublicKey(point)
 	}
-	return nil, fmt.Errorf("it is given as %s; DEREncodedKeyValue and ECKeyValue are read", infoset.NameOf(at))
+	return nil, fmt.Errorf("it is given as %s; use DEREncodedKeyValue or ECKeyValue", infoset.NameOf(at))
 }
 
 func dsig11(local string) infoset.Name { return infoset.Name{Space: DSIG11, Local: local} }
@@ -295,11 +294,11 @@ func (w *wrapped) key(keys []DecryptionKey, length int) ([]byte, error) {
 	}
 	keys = slices.Clone(keys)
 	slices.SortStableFunc(keys, func(a, b DecryptionKey) int { return named(a) - named(b) })
-	faults := []error{fmt.Errorf("the key is for the %v, of %d keys of ours", w.token, len(keys))}
+	faults := []error{fmt.Errorf("the key is encrypted to the %v; the gateway has %d keys", w.token, len(keys))}
 	for _, k := range keys {
 		key, err := w.open(k)
 		if err == nil && len(key) != length {
-			err = fmt.Errorf("the key has %d bytes, %d are expected", len(key), length)
+			err = fmt.Errorf("the key has %d bytes instead of %d", len(key), length)
 		}
 		if err == nil {
 			return key, nil

@@ -16,26 +16,26 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// Verification is what a signature has to be and to cover.
+// Verification is the policy for verifying a signature.
 type Verification struct {
-	// Signer gives the certificate to verify with, or says why the token is not the
-	// partner's; that error becomes a Fault Unauthenticated with its text as Detail.
-	// It is called before any cryptography is done. Pinned is the usual one.
+	// Signer returns the certificate with which to verify, or an error if the token is not trusted. The error text
+	// becomes the Detail of an Unauthenticated Fault. Signer is called before any cryptographic operation. Pinned is
+	// the usual implementation.
 	Signer func(Token) (*x509.Certificate, error)
 
 	SHA1         bool // the signature and its digests may use SHA-1
-	MinRSA       int  // shortest RSA modulus in bits; 0 is MinRSA
-	UnsignedBody bool // an empty Body need not be covered: BDEW, signals of old peers
+	MinRSA       int  // minimum RSA key size in bits; 0 means MinRSA
+	UnsignedBody bool // an empty Body need not be signed, as in BDEW and in signals from old peers
 }
 
-// Signature is a verified signature. What it holds is to be used in place of what
-// the envelope held before: each was the very element or part whose digest fits.
+// Signature is a verified signature. Use its elements and parts instead of the envelope's: they are exactly the ones
+// whose digests were verified.
 type Signature struct {
 	Certificate *x509.Certificate
 	Method      string      // algorithm URI
-	References  []Reference // in their order
+	References  []Reference // in document order
 	Messaging   *etree.Element
-	Body        *etree.Element // nil if it is not covered
+	Body        *etree.Element // nil if it is not signed
 	Parts       []Part         // every part, in the order given
 }
 
@@ -53,8 +53,8 @@ type signed struct {
 	token      Token
 }
 
-// SignatureToken gives how the signature names its certificate, for finding out
-// who says to have signed. Nothing is verified. Errors are *Fault.
+// SignatureToken returns the unverified certificate reference of the signature, to identify the claimed signer. Errors
+// are *Fault.
 func (e *Envelope) SignatureToken() (Token, error) {
 	signature, err := e.signature()
 	if err != nil {
@@ -66,7 +66,7 @@ func (e *Envelope) SignatureToken() (Token, error) {
 func (e *Envelope) signerToken(signature *etree.Element) (Token, error) {
 	t, err := e.token(signature)
 	if err != nil {
-		return t, unauthenticated("the certificate of the signature cannot be told: %v", err)
+		return t, unauthenticated("the signing certificate cannot be identified: %v", err)
 	}
 	return t, nil
 }
@@ -79,19 +79,17 @@ func (e *Envelope) signature() (*etree.Element, error) {
 	found := infoset.Children(e.Security, ds("Signature"))
 	switch len(found) {
 	case 0:
-		return nil, nonCompliant("the message is not signed: its wsse:Security header holds no ds:Signature")
+		return nil, nonCompliant("the message is not signed: its wsse:Security header contains no ds:Signature")
 	case 1:
 		return found[0], nil
 	}
-	return nil, nonCompliant("the wsse:Security header holds %d signatures, one is allowed", len(found))
+	return nil, nonCompliant("the wsse:Security header contains %d signatures; only one is allowed", len(found))
 }
 
-// Authenticate verifies who signed the envelope, and that it is this one: its
-// eb:Messaging and its Body are covered, and their digests fit, so that nobody puts the
-// signature of another message of the signer's, which all its receivers have, before a
-// header of his own. Parts are not looked at. It is for before they are taken in and
-// for before Decrypt, so that we work for the partner alone. Between it and Verify the
-// envelope may not be changed. Errors are as those of Verify.
+// Authenticate verifies the signer and the digests of eb:Messaging and the Body, so that a signature copied from
+// another message is rejected. It ignores parts. Call it before spooling or decrypting parts, so that no work is done
+// for an unauthenticated sender. The envelope must not change between Authenticate and Verify. It returns the errors
+// of Verify.
 func (e *Envelope) Authenticate(v Verification) error {
 	s, _, err := e.authenticate(v)
 	if err != nil {
@@ -153,7 +151,7 @@ func (e *Envelope) authenticate(v Verification) (_ *signed, certificate *x509.Ce
 		return nil, nil, unauthenticated("ds:SignedInfo has no canonical form: %v", err)
 	}
 	if err := verifyValue(s.method, certificate, cmp.Or(v.MinRSA, MinRSA), info.Bytes(), s.value); err != nil {
-		return nil, nil, unauthenticated("the signature is not one of the %v over this message: %v", Token{Certificate: certificate}, err)
+		return nil, nil, unauthenticated("the signature does not verify with the %v: %v", Token{Certificate: certificate}, err)
 	}
 	e.proved = &proved{s, certificate, v.SHA1, v.MinRSA}
 	return s, certificate, nil
@@ -168,14 +166,13 @@ type proved struct {
 	minRSA      int
 }
 
-// Verify verifies the one signature of the envelope over parts as Decrypt gave
-// them. It has to cover eb:Messaging, the Body and every part.
+// Verify verifies the envelope's single signature over the parts returned by Decrypt. It must cover eb:Messaging, the
+// Body and every part. The signature value is checked before the digests, so only the key holder can make the gateway
+// hash data.
 //
-// The value is verified before the digests: only who has the signer's key can make
-// us digest. Errors are *Fault: Unauthenticated for a signer, a digest or a signature
-// value that does not fit; Undecryptable for the digest of a part that was encrypted by
-// AES-CBC; NonCompliant for no signature, one that does not cover all,
-// or an algorithm outside the list. Others are of reading a part.
+// A rejection is a *Fault: Unauthenticated for a wrong signer, digest or signature value; Undecryptable for a wrong
+// digest of a part encrypted with AES-CBC; NonCompliant for a missing or incomplete signature or an unlisted
+// algorithm. Other errors come from reading a part.
 func (e *Envelope) Verify(parts []Part, v Verification) (*Signature, error) {
 	s, certificate, err := e.authenticate(v)
 	if err != nil {
@@ -303,10 +300,10 @@ func (e *Envelope) targets(references []Reference, parts []Part, result *Signatu
 		if id, ok := ContentID(r.URI); ok {
 			part := byID[id]
 			if part == nil {
-				return nil, unauthenticated("the signature covers %q, which is no part of the message", r.URI)
+				return nil, unauthenticated("the signature covers %q, which is not a part of the message", r.URI)
 			}
 			if len(r.Transforms) != 1 || r.Transforms[0] != (Transform{Algorithm: attachmentContent}) {
-				return nil, nonCompliant("the reference %q has other transforms than the one allowed, %s", r.URI, attachmentContent)
+				return nil, nonCompliant("the reference %q must have only the transform %s", r.URI, attachmentContent)
 			}
 			targets[i].part, key = part, part
 		} else {
@@ -333,10 +330,10 @@ func (e *Envelope) targets(references []Reference, parts []Part, result *Signatu
 // has to be covered.
 func (e *Envelope) element(r Reference, result *Signature) (t target, err error) {
 	if t.element = e.byReference(r.URI); t.element == nil {
-		return t, unauthenticated("the signature covers %q, which names no element of the message by its wsu:Id", r.URI)
+		return t, unauthenticated("the signature covers %q, which matches no wsu:Id in the message", r.URI)
 	}
 	if len(r.Transforms) != 1 {
-		return t, nonCompliant("the reference %q has %d transforms, one is expected: %s", r.URI, len(r.Transforms), c14n.Exclusive)
+		return t, nonCompliant("the reference %q has %d transforms, expected one: %s", r.URI, len(r.Transforms), c14n.Exclusive)
 	}
 	if t.method, err = r.Transforms[0].exclusive(); err != nil {
 		return t, err
@@ -410,10 +407,13 @@ func (t target) fits(r Reference) error {
 	if t.part != nil && t.part.cbc {
 		// As whatever else is wrong with ciphertext: it can be changed at will, and what
 		// comes out is nothing that anybody may learn of.
-		return undecryptable("the digest of %q, which was encrypted by AES-CBC, is not that of the signature: it was changed on the way; or it is XML, which behind AES-CBC has to be compressed, or canonical", r.URI)
+		return undecryptable("the digest of the AES-CBC-encrypted part %q does not match the signature: it was "+
+			"modified in transit, or it is XML, which with AES-CBC must be compressed or canonical", r.URI)
 	}
 	if t.part != nil && t.part.form() == xmlForm && len(sums) == 1 {
-		return unauthenticated("the digest of %q is not that of the signature: it is XML by its type, and cannot be made canonical: send XML 1.0 without a document type, in UTF-8, UTF-16 or a character set of one byte a character", r.URI)
+		return unauthenticated("the digest of %q does not match the signature: its type is XML, but it cannot be "+
+			"canonicalised; send XML 1.0 without a DTD, in UTF-8, UTF-16 or a single-byte encoding", r.URI)
 	}
-	return unauthenticated("the digest of %q is not that of the signature: it was changed after signing, or signed in another order than compress, sign, encrypt", r.URI)
+	return unauthenticated("the digest of %q does not match the signature: it was changed after signing, or the "+
+		"sender did not compress, sign and encrypt in that order", r.URI)
 }

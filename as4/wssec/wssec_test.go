@@ -216,8 +216,8 @@ func TestSignatureMethods(t *testing.T) {
 
 func TestWeakKeys(t *testing.T) {
 	for kind, want := range map[string]string{
-		"rsa1024": "the RSA key has 1024 bits, at least 2048 are expected",
-		"p224":    "the ECDSA key has 224 bits, at least 256 are expected",
+		"rsa1024": "the RSA key has 1024 bits; the minimum is 2048 are expected",
+		"p224":    "the ECDSA key has 224 bits; the minimum is 256 are expected",
 	} {
 		signer := of(t, "signer", kind)
 		e := read(t, secure(t, nil, signer.signing(), nil).SOAP)
@@ -333,17 +333,17 @@ func TestSecureRefuses(t *testing.T) {
 		encrypting *wssec.Encrypting
 		want       string
 	}{
-		{"a method of another key", nil, &wssec.Signing{Key: rsa.key.(crypto.Signer), Certificate: rsa.certificate, Method: wssec.ECDSASHA256}, nil, "sign: the signature method \"http://www.w3.org/2001/04/xmldsig-more#ecdsa-sha256\" does not go with a *rsa.PublicKey"},
-		{"SHA-1", nil, &wssec.Signing{Key: rsa.key.(crypto.Signer), Certificate: rsa.certificate, Method: "http://www.w3.org/2000/09/xmldsig#rsa-sha1"}, nil, "sign: the signature method \"http://www.w3.org/2000/09/xmldsig#rsa-sha1\" does not go with a *rsa.PublicKey"},
-		{"a method that is none", nil, &wssec.Signing{Key: ec.key.(crypto.Signer), Certificate: ec.certificate, Method: "x"}, nil, "sign: the signature method \"x\" does not go with a *ecdsa.PublicKey"},
-		{"no key", nil, &wssec.Signing{}, nil, "sign: a key and its certificate are needed"},
-		{"XML that is none", []wssec.Part{part("a", "text/xml", []byte("UNB"))}, rsa.signing(), nil, "sign: part a has the type text/xml and is not XML: it cannot be signed as that"},
-		{"two parts of one Content-ID", append(parts(), parts()[0]), nil, nil, "each part needs a Content-ID of its own, not \"gzip@example\""},
-		{"a part without Content-ID", []wssec.Part{part("", "text/plain", nil)}, nil, nil, "each part needs a Content-ID of its own, not \"\""},
-		{"no recipient", parts(), nil, &wssec.Encrypting{}, "encrypt: a recipient's certificate is needed"},
-		{"CBC", parts(), nil, &wssec.Encrypting{Recipient: rsa.certificate, Data: "http://www.w3.org/2001/04/xmlenc#aes128-cbc"}, "encrypt: \"http://www.w3.org/2001/04/xmlenc#aes128-cbc\" does not encrypt what we send; AES-GCM does"},
-		{"key transport to a key that agrees", parts(), nil, &wssec.Encrypting{Recipient: x.certificate, Method: wssec.RSAOAEP}, "encrypt: \"http://www.w3.org/2009/xmlenc11#rsa-oaep\" does not go with a key on X25519"},
-		{"agreement with an RSA key", parts(), nil, &wssec.Encrypting{Recipient: rsa.certificate, Method: wssec.X25519}, "encrypt: \"http://www.w3.org/2021/04/xmldsig-more#x25519\" does not go with an RSA key"},
+		{"a method of another key", nil, &wssec.Signing{Key: rsa.key.(crypto.Signer), Certificate: rsa.certificate, Method: wssec.ECDSASHA256}, nil, "sign: the signature method \"http://www.w3.org/2001/04/xmldsig-more#ecdsa-sha256\" cannot be used with a key of type *rsa.PublicKey"},
+		{"SHA-1", nil, &wssec.Signing{Key: rsa.key.(crypto.Signer), Certificate: rsa.certificate, Method: "http://www.w3.org/2000/09/xmldsig#rsa-sha1"}, nil, "sign: the signature method \"http://www.w3.org/2000/09/xmldsig#rsa-sha1\" cannot be used with a key of type *rsa.PublicKey"},
+		{"a method that is none", nil, &wssec.Signing{Key: ec.key.(crypto.Signer), Certificate: ec.certificate, Method: "x"}, nil, "sign: the signature method \"x\" cannot be used with a key of type *ecdsa.PublicKey"},
+		{"no key", nil, &wssec.Signing{}, nil, "sign: a key and its certificate are required"},
+		{"XML that is none", []wssec.Part{part("a", "text/xml", []byte("UNB"))}, rsa.signing(), nil, "sign: part a has the type text/xml but is not XML, so it cannot be signed as XML"},
+		{"two parts of one Content-ID", append(parts(), parts()[0]), nil, nil, "each part needs a unique Content-ID, not \"gzip@example\""},
+		{"a part without Content-ID", []wssec.Part{part("", "text/plain", nil)}, nil, nil, "each part needs a unique Content-ID, not \"\""},
+		{"no recipient", parts(), nil, &wssec.Encrypting{}, "encrypt: a recipient certificate is required"},
+		{"CBC", parts(), nil, &wssec.Encrypting{Recipient: rsa.certificate, Data: "http://www.w3.org/2001/04/xmlenc#aes128-cbc"}, "encrypt: \"http://www.w3.org/2001/04/xmlenc#aes128-cbc\" is not supported for sending; use AES-GCM"},
+		{"key transport to a key that agrees", parts(), nil, &wssec.Encrypting{Recipient: x.certificate, Method: wssec.RSAOAEP}, "encrypt: \"http://www.w3.org/2009/xmlenc11#rsa-oaep\" cannot be used with a key of type key on X25519"},
+		{"agreement with an RSA key", parts(), nil, &wssec.Encrypting{Recipient: rsa.certificate, Method: wssec.X25519}, "encrypt: \"http://www.w3.org/2021/04/xmldsig-more#x25519\" cannot be used with an RSA key"},
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			_, err := wssec.Outgoing{Messaging: messaging(t), Parts: c.parts}.Secure(c.signing, c.encrypting)

@@ -8,14 +8,13 @@ import (
 	"io"
 )
 
-// Agreement is an X25519 key (RFC 7748, RFC 8410): partners agree with it on the key
-// that they encrypt with, as eDelivery AS4 2.0 has it. It is a crypto.Signer only so
-// that it is kept as the others are; it signs nothing.
+// Agreement is an X25519 key agreement key (RFC 7748, RFC 8410), as used by eDelivery AS4 2.0. It implements
+// crypto.Signer only so that it can be stored like other keys; it cannot sign.
 type Agreement struct{ *ecdh.PrivateKey }
 
-// Sign always gives an error.
+// Sign always returns an error.
 func (Agreement) Sign(io.Reader, []byte, crypto.SignerOpts) ([]byte, error) {
-	return nil, errors.New("an X25519 key signs nothing")
+	return nil, errors.New("an X25519 key cannot sign")
 }
 
 // usable gives a private key that was read as one that is kept.
@@ -28,7 +27,7 @@ func usable(key any) (crypto.Signer, error) {
 	case crypto.Signer:
 		return k, nil
 	}
-	return nil, unfit("a key of kind %T does not sign", key)
+	return nil, unfit("a key of type %T cannot sign", key)
 }
 
 // kept gives what of a key is sealed: PKCS#8 (RFC 5208).

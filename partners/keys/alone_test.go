@@ -48,7 +48,7 @@ func TestTwoChangesAtOnce(t *testing.T) {
 				return err
 			}
 		}
-		if err := atOnce(t, s, next("anna"), next("bert")); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), `has a successor, "anna", made by anna`) {
+		if err := atOnce(t, s, next("anna"), next("bert")); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "already has a successor, \"anna\", made by anna") {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -13,20 +13,19 @@ import (
 	"time"
 )
 
-// Certificate is one that names a key of ours, with those of its issuers.
+// Certificate is a certificate of a gateway key, with its issuer chain.
 type Certificate struct {
-	Chain []*x509.Certificate // its own, then the issuers
-	From  time.Time           // first instant we show it
-	By    string              // who gave it to the key; "" where that was not written down
+	Chain []*x509.Certificate // the leaf, then its issuers
+	From  time.Time           // when it comes into use
+	By    string              // the user who added it, if recorded
 	Added time.Time
 }
 
-// Leaf is the key's own certificate.
+// Leaf returns the key's own certificate.
 func (c Certificate) Leaf() *x509.Certificate { return c.Chain[0] }
 
-// Window is the first instant at which the certificate is shown and the first at
-// which it is not, if none after it takes its place before: never outside its own
-// validity, whose end is inclusive (RFC 5280 §4.1.2.5).
+// Window returns the interval in which the certificate is used unless a later one replaces it. The end is exclusive,
+// and the interval lies within the validity period (RFC 5280 §4.1.2.5).
 func (c Certificate) Window() (from, until time.Time) {
 	from, until = c.From, c.Leaf().NotAfter.Add(time.Second)
 	if c.Leaf().NotBefore.After(from) {
@@ -35,8 +34,7 @@ func (c Certificate) Window() (from, until time.Time) {
 	return from, until
 }
 
-// Shown is the certificate that the key shows at an instant: of those that hold
-// the one whose use began last; nil where none holds.
+// Shown returns the certificate in use at the given time, which is the valid one that started last, or nil.
 func (k *Key) Shown(at time.Time) *Certificate {
 	for i := len(k.Certificates) - 1; i >= 0; i-- {
 		if from, until := k.Certificates[i].Window(); !at.Before(from) && at.Before(until) {
@@ -46,8 +44,8 @@ func (k *Key) Shown(at time.Time) *Certificate {
 	return nil
 }
 
-// Present is the certificate to tell of the key at an instant: the one it shows,
-// else the next that it will show, else the last that it showed.
+// Present returns the certificate to display for the key: the one in use, otherwise the next one, otherwise the last
+// one.
 func (k *Key) Present(at time.Time) *Certificate {
 	if c := k.Shown(at); c != nil {
 		return c
@@ -60,8 +58,7 @@ func (k *Key) Present(at time.Time) *Certificate {
 	return &k.Certificates[len(k.Certificates)-1]
 }
 
-// Next is the certificate that is shown after the one of an instant; nil where
-// none is staged.
+// Next returns the certificate scheduled after the one in use at the given time, or nil.
 func (k *Key) Next(at time.Time) *Certificate {
 	for i := range k.Certificates {
 		if from, until := k.Certificates[i].Window(); from.After(at) && from.Before(until) {
@@ -84,17 +81,15 @@ func (k *Key) has(leaf *x509.Certificate) int {
 	return slices.IndexFunc(k.Certificates, func(c Certificate) bool { return bytes.Equal(c.Leaf().Raw, leaf.Raw) })
 }
 
-// Recipient is how a message says whose key it is encrypted to: by issuer and
-// serial number, or by the subject key identifier (RFC 5652 §6.2.1, WSS X.509
-// Token Profile 1.1 §3.2). What is not said is nil.
+// Recipient identifies the key to which a message is encrypted, by issuer and serial number or by subject key
+// identifier (RFC 5652 §6.2.1, WSS X.509 Token Profile 1.1 §3.2). Absent fields are nil.
 type Recipient struct {
 	Issuer       []byte // Name, DER
 	Serial       *big.Int
 	SubjectKeyID []byte
 }
 
-// Named gives the certificate of the key's that a recipient names; nil where none
-// of those it ever had does.
+// Named returns the key's current or former certificate that matches the recipient, or nil.
 func (k *Key) Named(to Recipient) *x509.Certificate {
 	for _, c := range slices.Backward(k.Certificates) {
 		leaf := c.Leaf()

@@ -15,19 +15,19 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Certification is a certificate that was issued for a key.
+// Certification is a certificate issued for an existing key.
 type Certification struct {
 	Organisation string
 	Label        string
-	Chain        []*x509.Certificate // its own, then the issuers
-	UseFrom      time.Time           // first instant to show it; zero is now, or when it begins to hold
-	AnyUsage     bool                // what it is allowed is not looked at
+	Chain        []*x509.Certificate // the leaf, then its issuers
+	UseFrom      time.Time           // when to start using it; zero means now or the start of its validity
+	AnyUsage     bool                // skip the key usage check
 	By           string
 }
 
-// CertifyTx gives a key a certificate that was issued for it. Those it had are
-// kept: what was encrypted to one of them is opened, and what was signed under one
-// can be verified. One that the key had before is shown again from UseFrom on.
+// CertifyTx adds an issued certificate to a key. Earlier certificates are kept, so that messages encrypted to them can
+// still be decrypted and old signatures verified. Adding an earlier certificate again brings it back into use from
+// UseFrom.
 func (s *Store) CertifyTx(ctx context.Context, tx pgx.Tx, c Certification) (*Key, error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err
@@ -61,7 +61,7 @@ func (s *Store) CertifyTx(ctx context.Context, tx pgx.Tx, c Certification) (*Key
 	}
 	from, until := given.Window()
 	if !from.Before(until) {
-		return nil, unfit("the certificate has ended by %s, from when on it is to be used: it is valid until %s", told(from), told(leaf.NotAfter))
+		return nil, unfit("the certificate cannot be used from %s: it expires at %s", told(from), told(leaf.NotAfter))
 	}
 	if i := k.has(leaf); i >= 0 {
 		k.Certificates = slices.Delete(k.Certificates, i, i+1)
@@ -90,7 +90,7 @@ func (s *Store) CertifyTx(ctx context.Context, tx pgx.Tx, c Certification) (*Key
 // lasts refuses a certificate that has ended.
 func lasts(c *x509.Certificate, now time.Time) error {
 	if !now.Before(c.NotAfter.Add(time.Second)) {
-		return unfit("the certificate of %s ended %s; have a new one issued", c.Subject, told(c.NotAfter))
+		return unfit("the certificate of %s expired at %s; have a new one issued", c.Subject, told(c.NotAfter))
 	}
 	return nil
 }
@@ -99,7 +99,7 @@ func lasts(c *x509.Certificate, now time.Time) error {
 func fits(c *x509.Certificate, purposes []string, anyUsage bool) error {
 	for _, p := range purposes {
 		if err := partners.CheckUsage(c, useOf(p), p); err != nil && !anyUsage {
-			return unfit("the certificate of %s: %w; partners may refuse it. Have another one issued, or say --key-usage ignore", c.Subject, err)
+			return unfit("the certificate of %s: %w; partners may reject it. Have another one issued, or pass --key-usage ignore", c.Subject, err)
 		}
 	}
 	return nil

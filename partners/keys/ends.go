@@ -6,18 +6,16 @@ import (
 	"time"
 )
 
-// End is when an organisation's certificates for one purpose end.
+// End is the time at which an organisation's last certificate for a purpose expires.
 type End struct {
 	Organisation string
 	Purpose      string
-	Label        string // of the key that ends last
+	Label        string // the key whose certificate expires last
 	At           time.Time
 }
 
-// Ends says for each purpose that keys of list are for when the last of their
-// certificates ends that follow each other from now on without a gap: from then on
-// nobody signs, or partners have none to encrypt to. Where all have ended it is
-// when the last did, and now where none has begun.
+// Ends returns, for each purpose of the keys in list, the end of the unbroken chain of certificates that starts now.
+// If all have expired, it is the latest expiry. If none has started, it is now.
 func Ends(list []*Key, now time.Time) (ends []End) {
 	for _, k := range list {
 		for _, p := range k.Purposes {

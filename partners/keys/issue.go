@@ -84,7 +84,7 @@ func agreed(template, issuer *x509.Certificate, key Agreement, by ed25519.Privat
 		return nil, err
 	}
 	if len(its) != len(own) || bytes.Count(c.TBS.FullBytes, its) != 1 {
-		return nil, errors.New("the place of the key in its certificate was not found")
+		return nil, errors.New("the public key was not found in its certificate")
 	}
 	c.TBS = asn1.RawValue{FullBytes: bytes.Replace(c.TBS.FullBytes, its, own, 1)}
 	signature := ed25519.Sign(by, c.TBS.FullBytes)

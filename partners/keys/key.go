@@ -1,18 +1,13 @@
-// Package keys keeps the private keys of our organisations: those we sign with,
-// those that partners encrypt to, those we show as a TLS client. A key is sealed
-// with AES-256-GCM under a master key that comes from a file or the environment
-// and never stands in the database; it is opened in memory by who uses it, and
-// written nowhere.
+// Package keys stores the private keys of the gateway's organisations, for signing, decryption and TLS client
+// authentication. Each key is encrypted (sealed) with AES-256-GCM under a master key that comes from a file or the
+// environment and is never stored in the database. Keys are decrypted only in memory.
 //
-// Several keys may serve a purpose, so that a new one overlaps the one before it,
-// and a key may have had several certificates (RFC 5280). Ring is what a running
-// gateway asks: Ring.Signer gives the key that signs at an instant with the
-// certificate that it shows then; Ring.Opener finds the key that a message was
-// encrypted to by any certificate that ever named it. A key opens from the moment
-// it is made, and signs from the date that was said, so that partners can have its
-// certificate before they see it.
+// Several keys can share a purpose, so that they overlap during a rotation, and a key can have several certificates
+// over time. A running gateway uses a [Ring]: [Ring.Signer] returns the signing key and certificate for a given time,
+// and [Ring.Opener] finds a decryption key by any certificate that it has had. A key decrypts from its creation and
+// signs from a chosen date, so that partners can install its certificate first.
 //
-// It owns the tables private_key and private_key_certificate. It knows no HTTP.
+// The package owns the tables private_key and private_key_certificate.
 package keys
 
 import (
@@ -36,21 +31,21 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// What a key of ours is for.
+// The purposes of a gateway key.
 const (
-	AS2Sign    = "as2_sign"    // we sign what we send, and MDNs
-	AS2Decrypt = "as2_decrypt" // partners encrypt to it
+	AS2Sign    = "as2_sign"    // signs outbound AS2 messages and MDNs
+	AS2Decrypt = "as2_decrypt" // decrypts inbound AS2 messages
 	AS4Sign    = "as4_sign"
 	AS4Decrypt = "as4_decrypt"
-	TLSClient  = "tls_client" // we connect with it
+	TLSClient  = "tls_client" // authenticates outbound TLS connections
 
-	EvidenceSign = "evidence_sign" // we sign what we export as evidence
+	EvidenceSign = "evidence_sign" // signs evidence exports
 )
 
-// Purposes is every purpose there is.
+// Purposes lists every purpose.
 var Purposes = []string{AS2Sign, AS2Decrypt, AS4Sign, AS4Decrypt, TLSClient, EvidenceSign}
 
-// Algorithms are the kinds of keys that can be made.
+// Algorithms lists the key types that can be generated.
 var Algorithms = []string{"rsa-2048", "rsa-3072", "rsa-4096", "ec-p256", "ec-p384", "ec-p521", "ed25519", "x25519"}
 
 // useOf is what a purpose asks of a certificate.
@@ -68,7 +63,7 @@ func useOf(purpose string) partners.Use {
 // encrypted to.
 func signs(purpose string) bool { return useOf(purpose) != partners.EncryptedTo }
 
-// Key is a private key of ours as it is told: never the key itself.
+// Key describes a gateway key. It does not contain the private key.
 type Key struct {
 	Organisation string
 	ID           uuid.UUID
@@ -76,25 +71,24 @@ type Key struct {
 	Purposes     []string
 	Algorithm    string
 	SPKI         [32]byte      // SHA-256 of its SubjectPublicKeyInfo
-	Under        []byte        // id of the master key it is sealed under
-	Certificates []Certificate // every one that ever named it, in the order in which they are used
-	From         time.Time     // first instant it signs or connects; it opens from the start
-	Until        *time.Time    // first instant it is not used at all; nil where nothing was said
-	SuccessorOf  *uuid.UUID    // the key that it takes over from
+	Under        []byte        // ID of the master key that seals it
+	Certificates []Certificate // all its certificates, in order of use
+	From         time.Time     // when it starts signing or connecting; it decrypts from its creation
+	Until        *time.Time    // when all use ends; nil if not set
+	SuccessorOf  *uuid.UUID    // the key that it replaces
 	By           string
 	Created      time.Time
 	Retired      *time.Time
 }
 
-// Signs reports whether the key may sign or connect for purpose at an instant: it
-// has begun, it has not ended, and it has a certificate to show.
+// Signs reports whether the key can sign or connect for purpose at the given time: it is active and has a valid
+// certificate.
 func (k *Key) Signs(purpose string, at time.Time) bool {
 	return signs(purpose) && k.used(purpose, at) && !at.Before(k.From) && k.Shown(at) != nil
 }
 
-// Opens reports whether what is encrypted to the key for purpose is opened at an
-// instant. That its certificate has ended is no reason against it: the message may
-// have been on its way, and what was received is not thrown away.
+// Opens reports whether the key decrypts for purpose at the given time. An expired certificate does not prevent this,
+// since the message may have been in transit.
 func (k *Key) Opens(purpose string, at time.Time) bool {
 	return !signs(purpose) && k.used(purpose, at)
 }
@@ -103,7 +97,7 @@ func (k *Key) used(purpose string, at time.Time) bool {
 	return k.Retired == nil && slices.Contains(k.Purposes, purpose) && (k.Until == nil || at.Before(*k.Until))
 }
 
-// End is the first instant from which the key shows no certificate any more.
+// End returns the time after which the key has no valid certificate.
 func (k *Key) End() time.Time {
 	end := time.Time{}
 	for _, c := range k.Certificates {
@@ -117,10 +111,10 @@ func (k *Key) End() time.Time {
 	return end
 }
 
-// ErrUnfit is wrapped where a key cannot be as it is asked for.
-var ErrUnfit = errors.New("not as asked")
+// ErrUnfit is wrapped when a request about a key is invalid.
+var ErrUnfit = errors.New("invalid request")
 
-// ErrUnknown is wrapped where there is no such key.
+// ErrUnknown is wrapped when a key does not exist.
 var ErrUnknown = errors.New("unknown key")
 
 func unfit(format string, args ...any) error {
@@ -129,20 +123,20 @@ func unfit(format string, args ...any) error {
 
 func checkPurposes(purposes []string, key crypto.PublicKey) error {
 	if len(purposes) == 0 {
-		return unfit("a key is for at least one of %s", strings.Join(Purposes, ", "))
+		return unfit("a key needs at least one purpose: %s", strings.Join(Purposes, ", "))
 	}
 	for i, p := range purposes {
 		switch {
 		case !slices.Contains(Purposes, p):
-			return unfit("there is no purpose %q; there are %s", p, strings.Join(Purposes, ", "))
+			return unfit("unknown purpose %q; valid purposes are %s", p, strings.Join(Purposes, ", "))
 		case slices.Contains(purposes[:i], p):
-			return unfit("%s stands twice", p)
+			return unfit("%s is listed twice", p)
 		}
 		if _, ed := key.(ed25519.PublicKey); ed && (p == AS2Decrypt || p == AS4Decrypt) {
-			return unfit("nobody can encrypt to an Ed25519 key; take rsa or ec for %s", p)
+			return unfit("an Ed25519 key cannot be used for encryption; use rsa or ec for %s", p)
 		}
 		if _, agrees := key.(*ecdh.PublicKey); agrees && p != AS4Decrypt {
-			return unfit("an X25519 key is for %s alone, not for %s", AS4Decrypt, p)
+			return unfit("an X25519 key can only be used for %s, not for %s", AS4Decrypt, p)
 		}
 	}
 	return nil
@@ -170,7 +164,7 @@ func generate(algorithm string) (crypto.Signer, error) {
 		key, err := ecdh.X25519().GenerateKey(rand.Reader)
 		return Agreement{key}, err
 	}
-	return nil, unfit("there is no algorithm %q; there are %s", algorithm, strings.Join(Algorithms, ", "))
+	return nil, unfit("unknown algorithm %q; valid algorithms are %s", algorithm, strings.Join(Algorithms, ", "))
 }
 
 // algorithmOf names a key's algorithm; the error says what cannot be used.
@@ -178,20 +172,20 @@ func algorithmOf(key crypto.PublicKey) (string, error) {
 	switch k := key.(type) {
 	case *rsa.PublicKey:
 		if k.N.BitLen() < 2048 {
-			return "", unfit("an RSA key of %d bits is too short; 2048 are the least", k.N.BitLen())
+			return "", unfit("an RSA key of %d bits is too short; the minimum is 2048", k.N.BitLen())
 		}
 		return fmt.Sprintf("rsa-%d", k.N.BitLen()), nil
 	case *ecdsa.PublicKey:
 		if name := "ec-" + strings.ToLower(strings.ReplaceAll(k.Curve.Params().Name, "-", "")); name == "ec-p256" || name == "ec-p384" || name == "ec-p521" {
 			return name, nil
 		}
-		return "", unfit("the curve %s is not used; P-256, P-384 and P-521 are", k.Curve.Params().Name)
+		return "", unfit("the curve %s is not supported; use P-256, P-384 or P-521", k.Curve.Params().Name)
 	case ed25519.PublicKey:
 		return "ed25519", nil
 	case *ecdh.PublicKey:
 		return "x25519", nil // the others are *ecdsa.PublicKey
 	}
-	return "", unfit("a key that is neither RSA, EC, Ed25519 nor X25519 is not used")
+	return "", unfit("unsupported key type: expected RSA, EC, Ed25519 or X25519")
 }
 
 func spkiOf(key crypto.PublicKey) ([32]byte, error) {

@@ -133,8 +133,8 @@ func TestCreate(t *testing.T) {
 		})
 	}
 	for want, c := range map[string][]string{
-		"there is no algorithm":          {"x", "rsa-1024", keys.AS2Sign},
-		"there is no purpose":            {"x", "ec-p256", "as2"},
+		"unknown algorithm":              {"x", "rsa-1024", keys.AS2Sign},
+		"unknown purpose":                {"x", "ec-p256", "as2"},
 		"at least one of":                {"x", "ec-p256"},
 		"stands twice":                   {"x", "ec-p256", keys.AS2Sign, keys.AS2Sign},
 		"nobody can encrypt":             {"x", "ed25519", keys.AS2Decrypt},

@@ -13,8 +13,8 @@ import (
 	"strings"
 )
 
-// Master seals private keys at rest. The first key seals; the others only open
-// what was sealed before it took over.
+// Master encrypts private keys at rest. The current master key seals; former ones only open keys that were sealed
+// earlier.
 type Master struct {
 	keys []masterKey
 }
@@ -24,18 +24,16 @@ type masterKey struct {
 	aead cipher.AEAD
 }
 
-// ErrNoMaster is wrapped where a key cannot be sealed or opened for want of its
-// master key.
+// ErrNoMaster is wrapped when a key cannot be sealed or opened because its master key is not configured.
 var ErrNoMaster = errors.New("the master key is missing")
 
-// ParseMaster reads the master key, and those before it: 32 random bytes each, in
-// base64 or as 64 hex digits. An empty current one gives a Master that can
-// neither seal nor open.
+// ParseMaster parses the current and former master keys, each 32 bytes in base64 or hex. If current is empty, the
+// Master can neither seal nor open.
 func ParseMaster(current string, former ...string) (*Master, error) {
 	m := &Master{}
 	if strings.TrimSpace(current) == "" {
 		if len(former) > 0 {
-			return nil, errors.New("former master keys are given, and no present one")
+			return nil, errors.New("former master keys are set, but no current one")
 		}
 		return m, nil
 	}
@@ -48,7 +46,7 @@ func ParseMaster(current string, former ...string) (*Master, error) {
 			return nil, fmt.Errorf("the master key %w", err)
 		}
 		if slices.ContainsFunc(m.keys, func(o masterKey) bool { return o.id == k.id }) {
-			return nil, errors.New("one master key is given twice")
+			return nil, errors.New("the same master key is given twice")
 		}
 		m.keys = append(m.keys, k)
 	}
@@ -62,7 +60,7 @@ func parseMasterKey(text string) (masterKey, error) {
 		key, err = base64.StdEncoding.DecodeString(text)
 	}
 	if err != nil || len(key) != 32 {
-		return masterKey{}, errors.New("must be 32 bytes in base64 or as 64 hex digits: make one with `openssl rand -base64 32`")
+		return masterKey{}, errors.New("must be 32 bytes in base64 or as 64 hex digits: create one with `openssl rand -base64 32`")
 	}
 	block, err := aes.NewCipher(key)
 	if err != nil {
@@ -80,7 +78,8 @@ func parseMasterKey(text string) (masterKey, error) {
 // to: it opens under nothing else, so that rows cannot be swapped.
 func (m *Master) seal(plain, bound []byte) (sealed, under []byte, err error) {
 	if len(m.keys) == 0 {
-		return nil, nil, fmt.Errorf("%w: give --master-key, EDIGW_MASTER_KEY or EDIGW_MASTER_KEY_FILE; `openssl rand -base64 32` makes one", ErrNoMaster)
+		return nil, nil, fmt.Errorf("%w: set --master-key, EDIGW_MASTER_KEY or EDIGW_MASTER_KEY_FILE; create one "+
+			"with `openssl rand -base64 32`", ErrNoMaster)
 	}
 	k := m.keys[0]
 	nonce := make([]byte, k.aead.NonceSize())
@@ -94,15 +93,15 @@ func (m *Master) seal(plain, bound []byte) (sealed, under []byte, err error) {
 func (m *Master) open(sealed, under, bound []byte) ([]byte, error) {
 	i := slices.IndexFunc(m.keys, func(k masterKey) bool { return string(k.id[:]) == string(under) })
 	if i < 0 {
-		return nil, fmt.Errorf("%w: it is sealed under master key %x, and given are %s", ErrNoMaster, under, m.ids())
+		return nil, fmt.Errorf("%w: it is sealed under master key %x; configured master keys: %s", ErrNoMaster, under, m.ids())
 	}
 	k := m.keys[i]
 	if len(sealed) < k.aead.NonceSize() {
-		return nil, errors.New("the sealed key is cut short")
+		return nil, errors.New("the sealed key is truncated")
 	}
 	plain, err := k.aead.Open(nil, sealed[:k.aead.NonceSize()], sealed[k.aead.NonceSize():], bound)
 	if err != nil {
-		return nil, errors.New("the sealed key was changed, or is another row's")
+		return nil, errors.New("the sealed key was modified, or belongs to another row")
 	}
 	return plain, nil
 }

@@ -103,7 +103,7 @@ func TestImport(t *testing.T) {
 		password string
 		want     string
 	}{
-		"a wrong password":          {file("own.p12"), "offen", "the password does not open it"},
+		"a wrong password":          {file("own.p12"), "offen", "the password is wrong"},
 		"an encrypted PEM":          {file("locked.key", "own.pem"), "", "openssl pkcs8"},
 		"no key":                    {file("own.pem"), "", "no private key"},
 		"two keys":                  {file("own.key", "ca.key"), "", "more than one private key"},
@@ -129,7 +129,7 @@ func TestImport(t *testing.T) {
 		openssl(t, dir, "pkey", "-in", "agree.key", "-pubout", "-out", "agree.pub")
 		openssl(t, dir, "x509", "-new", "-force_pubkey", "agree.pub", "-subj", "/CN=agree", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-days", "20", "-out", "agree.pem")
 		openssl(t, dir, "pkcs12", "-export", "-inkey", "agree.key", "-in", "agree.pem", "-passout", "pass:geheim", "-out", "agree.p12")
-		if _, err := keep("agree", file("agree.key", "agree.pem"), ""); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "an X25519 key is for as4_decrypt alone, not for as2_sign") {
+		if _, err := keep("agree", file("agree.key", "agree.pem"), ""); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "an X25519 key can only be used for as4_decrypt alone, not for as2_sign") {
 			t.Errorf("to sign with: %v", err)
 		}
 		for label, c := range map[string]struct {
@@ -172,7 +172,7 @@ func TestImport(t *testing.T) {
 				t.Fatal(err)
 			}
 			if other, err := theirs.ECDH(public.(*ecdh.PublicKey)); err != nil || !bytes.Equal(one, other) {
-				t.Errorf("its certificate is of another key: %v", err)
+				t.Errorf("its certificate belongs to a different key: %v", err)
 			}
 			if _, err := k.Sign(rand.Reader, make([]byte, 32), crypto.SHA256); err == nil {
 				t.Error("it signs")
@@ -213,7 +213,7 @@ func TestImport(t *testing.T) {
 				return err
 			})
 		}
-		if err := certify(file("own.pem")); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "is of another key") {
+		if err := certify(file("own.pem")); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "belongs to a different key") {
 			t.Errorf("another's: %v", err)
 		}
 		if err := certify([]byte("hello")); !errors.Is(err, keys.ErrUnfit) {

@@ -12,10 +12,8 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 )
 
-// Read reads a private key with the certificates beside it, as people have them:
-// PEM (PKCS#8, PKCS#1 or SEC 1, RFC 7468) or PKCS#12 (RFC 7292), which a password
-// protects. The certificate of the key comes first, then its issuers in order;
-// others are left out.
+// Read parses a private key and its certificates from PEM (PKCS#8, PKCS#1 or SEC 1; RFC 7468) or password-protected
+// PKCS#12 (RFC 7292). It returns the key's certificate followed by its issuers, and omits unrelated certificates.
 func Read(text []byte, password string) (crypto.Signer, []*x509.Certificate, error) {
 	if bytes.Contains(text, []byte("-----BEGIN")) {
 		return readPEM(text)
@@ -23,7 +21,7 @@ func Read(text []byte, password string) (crypto.Signer, []*x509.Certificate, err
 	key, cert, issuers, err := pkcs12.DecodeChain(text, password)
 	switch {
 	case errors.Is(err, pkcs12.ErrIncorrectPassword):
-		return nil, nil, unfit("the password does not open it")
+		return nil, nil, unfit("the password is wrong")
 	case err != nil:
 		return nil, nil, unfit("it is neither PEM nor PKCS#12: %w", err)
 	}
@@ -51,10 +49,10 @@ func readPEM(text []byte) (crypto.Signer, []*x509.Certificate, error) {
 			}
 			certificates = append(certificates, c)
 		case block.Type == "ENCRYPTED PRIVATE KEY" || block.Headers["DEK-Info"] != "":
-			return nil, nil, unfit("the key is encrypted: open it with `openssl pkcs8 -in FILE`, or bring PKCS#12, which a password may protect")
+			return nil, nil, unfit("the key is encrypted: decrypt it with `openssl pkcs8 -in FILE`, or use a password-protected PKCS#12 file")
 		case strings.HasSuffix(block.Type, "PRIVATE KEY"):
 			if key != nil {
-				return nil, nil, unfit("it holds more than one private key")
+				return nil, nil, unfit("it contains more than one private key")
 			}
 			k, err := parse(block)
 			if err != nil {
@@ -67,7 +65,7 @@ func readPEM(text []byte) (crypto.Signer, []*x509.Certificate, error) {
 		return nil, nil, err
 	}
 	if key == nil {
-		return nil, nil, unfit("it holds no private key")
+		return nil, nil, unfit("it contains no private key")
 	}
 	own, err := spkiOf(key.Public())
 	if err != nil {
@@ -102,7 +100,7 @@ func parse(block *pem.Block) (crypto.Signer, error) {
 	return usable(key)
 }
 
-// ReadChain reads certificates in PEM in the order in which they stand.
+// ReadChain parses PEM certificates, in order.
 func ReadChain(text []byte) ([]*x509.Certificate, error) {
 	var list []*x509.Certificate
 	read := 0
@@ -124,7 +122,7 @@ func ReadChain(text []byte) ([]*x509.Certificate, error) {
 		return nil, err
 	}
 	if len(list) == 0 {
-		return nil, unfit("it holds no certificate in PEM")
+		return nil, unfit("it contains no PEM certificate")
 	}
 	return chain(list[0], list), nil
 }
@@ -140,7 +138,7 @@ func entire(text []byte, read int) error {
 		}
 	}
 	if begun > read {
-		return unfit("%d of the %d PEM blocks in it are cut short or damaged: get the file again", begun-read, begun)
+		return unfit("%d of its %d PEM blocks are truncated or damaged: get the file again", begun-read, begun)
 	}
 	return nil
 }
@@ -166,7 +164,7 @@ func chain(own *x509.Certificate, others []*x509.Certificate) []*x509.Certificat
 	return list
 }
 
-// String never shows more of a key than what it is.
+// String returns the key's label, organisation and algorithm.
 func (k *Key) String() string {
 	return fmt.Sprintf("key %q of %s (%s)", k.Label, k.Organisation, k.Algorithm)
 }

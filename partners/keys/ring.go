@@ -19,25 +19,22 @@ import (
 	"github.com/edigw/edigw/internal/periodic"
 )
 
-// Ring is what a running gateway signs and decrypts with: every key that is not
-// retired, opened, in memory. It is read without a lock and swapped whole; Watch
-// keeps it up to date while `edigw keys` changes keys. Before the first Load it
-// holds none.
+// Ring holds the decrypted, unretired keys of a running gateway in memory. It is read without locks and replaced
+// atomically, and is empty before the first Load. Watch keeps it up to date.
 //
-// A key that was opened once stays open while the process runs, even if it was
-// sealed anew meanwhile under a master key that this process does not have.
+// A key that has been opened stays usable until the process exits, even if it is resealed under a master key that this
+// process lacks.
 type Ring struct {
 	Store *Store
-	Every time.Duration // how often Watch looks; 0 is a second
-	Log   *slog.Logger  // nil is slog.Default
+	Every time.Duration // polling interval of Watch; 0 means a second
+	Log   *slog.Logger  // nil means slog.Default
 
 	loading sync.Mutex // of loads: an older one never replaces a newer
 	current atomic.Pointer[bunch]
 	failing atomic.Bool // what Watch saw last
 }
 
-// Stale tells that the keys could not be looked at the last time, so that what hangs here
-// may be out of date.
+// Stale reports whether the latest check for changes failed, so that the ring may be out of date.
 func (r *Ring) Stale() bool { return r.failing.Load() }
 
 // bunch is never changed once it is in use.
@@ -53,8 +50,7 @@ type hanging struct {
 	err     error         // why it cannot be opened with the master keys of this process
 }
 
-// Load reads all keys and swaps them in. What cannot be opened is no error: Closed
-// tells it.
+// Load reads all keys and replaces the ring. A key that cannot be opened is not an error; see Closed.
 func (r *Ring) Load(ctx context.Context) error {
 	r.loading.Lock()
 	defer r.loading.Unlock()
@@ -103,14 +99,13 @@ func (s *Store) stamp(ctx context.Context) (stamp string, err error) {
 			union all
 			select key_id::text || ':' || xmin::text from private_key_certificate) as v (version)`).Scan(&stamp)
 	if err != nil {
-		return "", fmt.Errorf("look whether keys have changed: %w", err)
+		return "", fmt.Errorf("check for key changes: %w", err)
 	}
 	return stamp, nil
 }
 
-// Watch loads again whenever a key has changed, until ctx ends. While the database
-// is away the last keys stay, and one line is logged when it goes and when it is
-// back.
+// Watch reloads the ring whenever a key changes, until ctx ends. While the database is unreachable it keeps the
+// current keys, and logs once at the start and at the end of the outage.
 func (r *Ring) Watch(ctx context.Context) {
 	periodic.RunDelayed(ctx, cmp.Or(r.Every, time.Second), func() {
 		err := r.Refresh(ctx)
@@ -127,8 +122,7 @@ func (r *Ring) Watch(ctx context.Context) {
 	})
 }
 
-// Refresh loads if anything changed, for who cannot wait for Watch to notice. It
-// gives up after ten seconds.
+// Refresh reloads the ring immediately if a key has changed. It times out after ten seconds.
 func (r *Ring) Refresh(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -158,21 +152,19 @@ func (r *Ring) hanging() []*hanging {
 	return nil
 }
 
-// Signing is a key with what it shows of itself. Key.ID names it in journals.
+// Signing is a signing key with its certificate chain. Key.ID identifies it in the journal.
 type Signing struct {
 	*Key
 	crypto.Signer
-	Chain []*x509.Certificate // its own certificate, whose Raw is the DER, then the issuers
+	Chain []*x509.Certificate // the leaf, then its issuers
 }
 
-// Signer gives the key that an organisation signs with, or connects with, for
-// purpose at an instant: of those that sign then, the one that began last. The
-// error wraps ErrUnknown where there is none, and ErrNoMaster where that one cannot
-// be opened: it is never another's turn for that reason, since partners may have
-// let the former certificate go.
+// Signer returns the organisation's key for signing or connecting at the given time: the active one that started last.
+// The error wraps ErrUnknown if there is none, and ErrNoMaster if it cannot be opened. There is no fallback to an
+// older key, since partners may have removed its certificate.
 func (r *Ring) Signer(organisation, purpose string, at time.Time) (*Signing, error) {
 	if !signs(purpose) {
-		return nil, fmt.Errorf("%s is no purpose of who signs or connects", purpose)
+		return nil, fmt.Errorf("%s is not a signing or TLS purpose", purpose)
 	}
 	var next *hanging
 	for _, h := range r.hanging() { // the one that begins last comes first
@@ -190,12 +182,11 @@ func (r *Ring) Signer(organisation, purpose string, at time.Time) (*Signing, err
 	if next != nil {
 		return nil, fmt.Errorf("%w: %s has no key for %s at %s: %q %s", ErrUnknown, organisation, purpose, told(at), next.Label, next.why(at))
 	}
-	return nil, fmt.Errorf("%w: %s has no key for %s; `edigw keys create` makes one", ErrUnknown, organisation, purpose)
+	return nil, fmt.Errorf("%w: %s has no key for %s; create one with `edigw keys create`", ErrUnknown, organisation, purpose)
 }
 
-// Signers gives every key that an organisation signs with for purpose at an instant, the
-// one that began last first, for who has to choose by what a partner can verify. Its
-// errors are Signer's, also where one of several cannot be opened.
+// Signers returns all active signing keys, most recently started first, for callers that choose by the partner's
+// capabilities. It returns the errors of Signer, also if only one of the keys cannot be opened.
 func (r *Ring) Signers(organisation, purpose string, at time.Time) (list []*Signing, err error) {
 	if _, err := r.Signer(organisation, purpose, at); err != nil {
 		return nil, err
@@ -215,27 +206,25 @@ func (r *Ring) Signers(organisation, purpose string, at time.Time) (list []*Sign
 // why says why a key does not sign.
 func (k *Key) why(at time.Time) string {
 	if at.Before(k.From) {
-		return "signs from " + told(k.From) + " on; `edigw keys sign-from` moves that"
+		return "signs from " + told(k.From) + "; change the date with `edigw keys sign-from`"
 	}
 	if c := k.Next(at); c != nil {
 		from, _ := c.Window()
-		return "has a certificate from " + told(from) + " on"
+		return "has no valid certificate before " + told(from)
 	}
-	return "has a certificate that ended " + told(k.Present(at).Leaf().NotAfter) + "; `edigw keys certify` gives it another, `edigw keys rotate` makes a successor"
+	return "has a certificate that expired at " + told(k.Present(at).Leaf().NotAfter) + "; add another with `edigw keys certify`, or create a successor with `edigw keys rotate`"
 }
 
-// Opening is a key that partners may have encrypted to. Its Signer is an
-// *rsa.PrivateKey, which is a crypto.Decrypter, or an *ecdsa.PrivateKey, which
-// agrees on a key.
+// Opening is a decryption key. Its Signer is an *rsa.PrivateKey, which is a crypto.Decrypter, or a key for key
+// agreement.
 type Opening struct {
 	*Key
 	crypto.Signer
-	Named *x509.Certificate // the certificate that the message named; nil of Decrypters
+	Named *x509.Certificate // the certificate that the message named; nil in the results of Decrypters
 }
 
-// Decrypters gives every key of an organisation that opens what is encrypted to it
-// for purpose at an instant, the newest first, for messages that do not say which
-// it is. Those that cannot be opened themselves are not among them.
+// Decrypters returns the organisation's usable decryption keys for purpose at the given time, newest first, for
+// messages that do not identify their recipient key.
 func (r *Ring) Decrypters(organisation, purpose string, at time.Time) []*Opening {
 	var list []*Opening
 	for _, h := range r.hanging() {
@@ -246,11 +235,9 @@ func (r *Ring) Decrypters(organisation, purpose string, at time.Time) []*Opening
 	return list
 }
 
-// Opener finds the key that a message is encrypted to, by any certificate that ever
-// named it. The error wraps ErrUnknown where it is none of the organisation's that
-// opens for purpose at that instant, which is the sender's fault, and ErrNoMaster
-// where it is one that cannot be opened here, which is ours: the message is worth
-// sending again.
+// Opener finds the key to which a message is encrypted, by any certificate that it has had. The error wraps ErrUnknown
+// if no active key matches, which is the sender's fault, and ErrNoMaster if the key cannot be opened here, in which
+// case the sender should retry.
 func (r *Ring) Opener(organisation, purpose string, to Recipient, at time.Time) (*Opening, error) {
 	for _, h := range r.hanging() {
 		if h.Organisation != organisation || signs(purpose) || !slices.Contains(h.Purposes, purpose) {
@@ -261,23 +248,23 @@ func (r *Ring) Opener(organisation, purpose string, to Recipient, at time.Time) 
 		case named == nil:
 			continue
 		case !h.Opens(purpose, at):
-			return nil, fmt.Errorf("%w: %s is not used since %s", ErrUnknown, h.Key, told(*h.Until))
+			return nil, fmt.Errorf("%w: %s has not been in use since %s", ErrUnknown, h.Key, told(*h.Until))
 		case h.private == nil:
 			return nil, h.err
 		}
 		return &Opening{h.Key, h.private, named}, nil
 	}
-	return nil, fmt.Errorf("%w: %s has no key for %s that the message names", ErrUnknown, organisation, purpose)
+	return nil, fmt.Errorf("%w: %s has no key for %s that matches the message's recipient", ErrUnknown, organisation, purpose)
 }
 
 // Closed is a key that cannot be opened.
 type Closed struct {
 	*Key
 	Err       error
-	StillOpen bool // it was opened before, and is used until the process ends
+	StillOpen bool // it was opened earlier and stays in use until the process exits
 }
 
-// Closed gives the keys that the master keys of this process do not open.
+// Closed returns the keys that this process's master keys cannot open.
 func (r *Ring) Closed() []Closed {
 	var list []Closed
 	for _, h := range r.hanging() {
@@ -288,8 +275,8 @@ func (r *Ring) Closed() []Closed {
 	return list
 }
 
-// Check says that some keys cannot be opened; nil where all can. It names none:
-// whoever asks for the gateway's health may be a stranger.
+// Check returns an error if any key cannot be opened. It does not name the keys, because health checks are
+// unauthenticated.
 func (r *Ring) Check(context.Context) error {
 	closed := r.Closed()
 	if len(closed) == 0 {
@@ -299,5 +286,5 @@ func (r *Ring) Check(context.Context) error {
 	if !slices.ContainsFunc(closed, func(c Closed) bool { return errors.Is(c.Err, ErrNoMaster) }) {
 		text = "they were changed in the database"
 	}
-	return fmt.Errorf("%d of %d private keys cannot be opened (%s): `edigw keys list` says which", len(closed), len(r.hanging()), text)
+	return fmt.Errorf("%d of %d private keys cannot be opened (%s): see `edigw keys list`", len(closed), len(r.hanging()), text)
 }

@@ -10,20 +10,19 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Rotation is how a key hands over to its successor.
+// Rotation describes the replacement of a key by a successor.
 type Rotation struct {
 	Organisation string
-	Label        string    // of the old key
+	Label        string    // label of the old key
 	Successor    string    // label of the new one
-	SignFrom     time.Time // first instant the successor signs, and the old one does not; has to be said where the old one signs
+	SignFrom     time.Time // when signing switches to the successor; required if the old key signs
 	Overlap      time.Duration
 	By           string
 }
 
-// RotateTx makes the successor of a key: of the same purposes and algorithm, with
-// a certificate of its own issue of the same name and length. It opens at once, and
-// signs from SignFrom on, when partners have its certificate; what is encrypted to
-// the old one is opened for Overlap after that.
+// RotateTx creates a successor with the same purposes and algorithm, and a self-signed certificate with the same name
+// and lifetime. It decrypts immediately and signs from SignFrom, by which partners must have its certificate. The old
+// key keeps decrypting for Overlap after that.
 func (s *Store) RotateTx(ctx context.Context, tx pgx.Tx, r Rotation) (*Key, error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err
@@ -41,16 +40,17 @@ func (s *Store) RotateTx(ctx context.Context, tx pgx.Tx, r Rotation) (*Key, erro
 	}
 	for _, o := range list {
 		if o.SuccessorOf != nil && *o.SuccessorOf == old.ID {
-			return nil, unfit("%q has a successor, %q, made by %s on %s: rotate that one, or retire it first if it is not the right one", r.Label, o.Label, o.By, told(o.Created))
+			return nil, unfit("%q already has a successor, %q, created by %s on %s: rotate that key, or retire it first", r.Label, o.Label, o.By, told(o.Created))
 		}
 	}
 	if !slices.Contains(Algorithms, old.Algorithm) { // imported
-		return nil, unfit("keys of %s are imported, not made; import the successor, and retire this one", old.Algorithm)
+		return nil, unfit("%s keys can only be imported; import the successor, and retire this key", old.Algorithm)
 	}
 	now := s.now()
 	for _, p := range old.Purposes {
 		if r.SignFrom.After(now) && old.Signs(p, now) && !old.Signs(p, r.SignFrom.Add(-time.Second)) {
-			return nil, unfit("nobody would sign for %s before %s: key %q does so until %s; take an earlier day, or certify it anew first",
+			return nil, unfit("no key would sign for %s before %s: key %q signs only until %s; choose an earlier date, "+
+				"or renew its certificate first",
 				p, told(r.SignFrom), r.Label, told(old.End()))
 		}
 	}
@@ -80,9 +80,8 @@ func endKey(ctx context.Context, tx pgx.Tx, k *Key, until time.Time) error {
 	return nil
 }
 
-// SignFromTx moves the day from which a key signs, sooner or later; a zero at is
-// now. What it takes over from is used as much longer or shorter. A day may be put
-// off even when it has passed, as long as another key signs until then.
+// SignFromTx changes the time from which a key signs; zero means now. The end of its predecessor moves by the same
+// amount. The time can be postponed even after it has passed, if another key can sign until then.
 func (s *Store) SignFromTx(ctx context.Context, tx pgx.Tx, organisation, label string, at time.Time) (*Key, error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err
@@ -96,10 +95,10 @@ func (s *Store) SignFromTx(ctx context.Context, tx pgx.Tx, organisation, label s
 		at = now
 	}
 	if !slices.ContainsFunc(k.Purposes, signs) {
-		return nil, unfit("%s does not sign: it opens what is encrypted to it, from the start", k)
+		return nil, unfit("%s does not sign: it only decrypts, from its creation", k)
 	}
 	if k.Shown(at) == nil {
-		return nil, unfit("its certificate does not hold at %s, from when on it is to sign", told(at))
+		return nil, unfit("its certificate is not valid at %s, when it would start signing", told(at))
 	}
 	list, _, err := query(ctx, tx, `where organisation_id = $1 and retired_at is null order by key_id for update`, organisation)
 	if err != nil {
@@ -122,7 +121,7 @@ func (s *Store) SignFromTx(ctx context.Context, tx pgx.Tx, organisation, label s
 		if at.After(now) && k.Signs(p, now) && !slices.ContainsFunc(list, func(o *Key) bool {
 			return o.ID != k.ID && o.Signs(p, now) && o.Signs(p, at.Add(-time.Second))
 		}) {
-			return nil, unfit("nobody else signs for %s until %s; make or import a key that does first", p, told(at))
+			return nil, unfit("no other key signs for %s until %s; create or import one first", p, told(at))
 		}
 	}
 	k.From = at
@@ -132,9 +131,8 @@ func (s *Store) SignFromTx(ctx context.Context, tx pgx.Tx, organisation, label s
 	return k, nil
 }
 
-// RetireTx ends a key for good; its certificates are kept, for evidence. It needs
-// no master key, so that one whose master key is lost can be ended. The end of the
-// key that it was to take over from is lifted, which has no successor any more.
+// RetireTx retires a key permanently and keeps its certificates as evidence. It needs no master key, so it also works
+// if that is lost. If the key was a successor, its predecessor's end date is removed.
 func (s *Store) RetireTx(ctx context.Context, tx pgx.Tx, organisation, label string) (*Key, error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err
@@ -156,10 +154,8 @@ func (s *Store) RetireTx(ctx context.Context, tx pgx.Tx, organisation, label str
 	return k, nil
 }
 
-// ResealTx seals every key under the present master key that is sealed under
-// another, and says how many there were. All of it happens, or nothing: then the
-// master key before is still needed. Retired keys whose master key is lost are left
-// as they are; lost says how many.
+// ResealTx re-encrypts all keys under the current master key, atomically, and returns how many it changed. Retired
+// keys whose master key is lost are left unchanged and counted in lost.
 func (s *Store) ResealTx(ctx context.Context, tx pgx.Tx) (n, lost int, err error) {
 	if err := alone(ctx, tx); err != nil {
 		return 0, 0, err

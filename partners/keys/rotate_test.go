@@ -48,7 +48,7 @@ func TestRotate(t *testing.T) {
 	signs := rotated.Add(14 * day)
 	t.Run("where a key signs, from when on its successor does has to be said", func(t *testing.T) {
 		_, err := rotate(t, s, keys.Rotation{Label: "old", Successor: "new"})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), `key "old" of north (ec-p256) signs for as2_sign: say from when on "new" does`) || !strings.Contains(err.Error(), "--sign-from now") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "key \"old\" of north (ec-p256) signs for as2_sign: choose when \"new\" does") || !strings.Contains(err.Error(), "--sign-from now") {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -57,13 +57,13 @@ func TestRotate(t *testing.T) {
 			_, err := s.CreateTx(t.Context(), tx, keys.New{Organisation: "north", Label: "beside", Purposes: []string{keys.AS2Sign}, Algorithm: "ec-p256", Valid: day})
 			return err
 		})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "say from when on") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "choose when") {
 			t.Errorf("got %v", err)
 		}
 	})
 	t.Run("no day is taken by which nobody signs any more", func(t *testing.T) {
 		_, err := rotate(t, s, keys.Rotation{Label: "old", Successor: "new", SignFrom: rotated.Add(364*day + time.Hour)})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "nobody would sign for as2_sign before") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "no key would sign for as2_sign before") {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -94,7 +94,7 @@ func TestRotate(t *testing.T) {
 	t.Run("the old key signs until the day, and opens for the overlap after it", func(t *testing.T) { hold(t, signs) })
 	t.Run("a key has one successor, whoever asks for another", func(t *testing.T) {
 		_, err := rotate(t, s, keys.Rotation{Label: "old", Successor: "other", SignFrom: signs})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), `"old" has a successor, "new", made by bert on`) || !strings.Contains(err.Error(), "rotate that one, or retire it") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "\"old\" already has a successor, \"new\", made by bert on") || !strings.Contains(err.Error(), "rotate that one, or retire it") {
 			t.Errorf("got %v", err)
 		}
 	})

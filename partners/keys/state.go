@@ -9,9 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// State says in words what becomes of a key at an instant: whether it signs, from
-// when or until when, whether it opens, and what certificate is to come. list is
-// all keys of its organisation.
+// State describes a key at the given time: when it signs, whether it decrypts, and any scheduled certificate. list
+// holds all keys of its organisation.
 func State(list []*Key, k *Key, at time.Time) string {
 	if k.Retired != nil {
 		return "retired " + date(*k.Retired)
@@ -47,7 +46,7 @@ func (k *Key) signing(list []*Key, at time.Time) string {
 			from, _ := next.Window()
 			return "signs from " + date(from)
 		}
-		return "certificate ended " + date(k.Present(at).Leaf().NotAfter)
+		return "certificate expired " + date(k.Present(at).Leaf().NotAfter)
 	}
 	signing, taken := 0, time.Time{}
 	for _, p := range k.Purposes {
@@ -63,7 +62,7 @@ func (k *Key) signing(list []*Key, at time.Time) string {
 		}
 	}
 	if signing == 0 {
-		return "signs no more"
+		return "no longer signs"
 	}
 	for _, o := range list { // until another takes over
 		if o.ID != k.ID && o.Organisation == k.Organisation && o.Retired == nil && o.From.After(at) && (taken.IsZero() || o.From.Before(taken)) &&
@@ -87,8 +86,7 @@ func later(a, b *Key) bool {
 
 func date(t time.Time) string { return t.UTC().Format(time.DateOnly) }
 
-// LeftTx gives the purposes of a key that its organisation has no other key for
-// now.
+// LeftTx returns the purposes of a key for which its organisation now has no other key.
 func (s *Store) LeftTx(ctx context.Context, tx pgx.Tx, k *Key) ([]string, error) {
 	list, _, err := query(ctx, tx, `where organisation_id = $1 and retired_at is null`, k.Organisation)
 	if err != nil {

@@ -25,7 +25,7 @@ import (
 type Store struct {
 	Pool   *pgxpool.Pool
 	Master *Master
-	Now    func() time.Time // nil is time.Now
+	Now    func() time.Time // nil means time.Now
 }
 
 func (s *Store) now() time.Time {
@@ -35,17 +35,17 @@ func (s *Store) now() time.Time {
 	return time.Now().UTC()
 }
 
-// New is a key to be made.
+// New holds the attributes of a key to create.
 type New struct {
 	Organisation string
-	Label        string // tells the organisation's keys apart
+	Label        string // unique within the organisation
 	Purposes     []string
 	Algorithm    string
-	CommonName   string        // of the certificate of its own issue; "" is the label
-	Valid        time.Duration // of that certificate
-	SignFrom     time.Time     // first instant it signs; zero is now, where no other key signs for its purposes
-	AnyUsage     bool          // what its certificate is allowed is not looked at
-	By           string        // who makes it
+	CommonName   string        // of the self-signed certificate; empty means the label
+	Valid        time.Duration // lifetime of that certificate
+	SignFrom     time.Time     // when it starts signing; zero means now, and is allowed only if no other key signs for its purposes
+	AnyUsage     bool          // skip the key usage check
+	By           string        // the user who creates it
 
 	successorOf *uuid.UUID
 }
@@ -55,14 +55,13 @@ type New struct {
 // nothing. It comes before any row is locked, so that nobody waits in a ring.
 func alone(ctx context.Context, tx pgx.Tx) error {
 	if _, err := tx.Exec(ctx, `lock table private_key in share row exclusive mode`); err != nil {
-		return fmt.Errorf("wait for another change of keys: %w", err)
+		return fmt.Errorf("lock the keys: %w", err)
 	}
 	return nil
 }
 
-// CreateTx makes a key with a certificate of its own issue; that of an X25519 key has an
-// issuer that issues nothing else. The error wraps
-// ErrUnfit or ErrNoMaster where it cannot be.
+// CreateTx generates a key with a self-signed certificate. An X25519 key cannot sign, so its certificate comes from a
+// single-use issuer. The error wraps ErrUnfit for an invalid request and ErrNoMaster if there is no master key.
 func (s *Store) CreateTx(ctx context.Context, tx pgx.Tx, n New) (*Key, error) {
 	key, err := generate(n.Algorithm)
 	if err != nil {
@@ -72,7 +71,7 @@ func (s *Store) CreateTx(ctx context.Context, tx pgx.Tx, n New) (*Key, error) {
 		return nil, err
 	}
 	if n.Valid < time.Hour {
-		return nil, unfit("a certificate has to be valid for an hour at least")
+		return nil, unfit("a certificate must be valid for at least an hour")
 	}
 	name := n.CommonName
 	if name == "" {
@@ -86,9 +85,8 @@ func (s *Store) CreateTx(ctx context.Context, tx pgx.Tx, n New) (*Key, error) {
 	return s.keep(ctx, tx, n, key, chain)
 }
 
-// ImportTx keeps a key that was made elsewhere, with its certificate and those of
-// its issuers behind it. One whose certificate has ended is taken only if it just
-// opens what partners still encrypt to it.
+// ImportTx stores an existing key with its certificate chain. A key with an expired certificate is accepted only for
+// decryption.
 func (s *Store) ImportTx(ctx context.Context, tx pgx.Tx, n New, key crypto.Signer, chain []*x509.Certificate) (*Key, error) {
 	if err := checkPurposes(n.Purposes, key.Public()); err != nil {
 		return nil, err
@@ -117,11 +115,11 @@ func belongs(key crypto.PublicKey, chain []*x509.Certificate) error {
 		return err
 	}
 	if !bytes.Equal(spki, chain[0].RawSubjectPublicKeyInfo) {
-		return unfit("the certificate of %s is of another key", chain[0].Subject)
+		return unfit("the certificate of %s belongs to a different key", chain[0].Subject)
 	}
 	for i := range chain[1:] {
 		if err := chain[i].CheckSignatureFrom(chain[i+1]); err != nil {
-			return unfit("certificate %d of the chain, of %s, has not issued the one before it: %w", i+2, chain[i+1].Subject, err)
+			return unfit("certificate %d of the chain, %s, did not issue the preceding one: %w", i+2, chain[i+1].Subject, err)
 		}
 	}
 	return nil
@@ -129,7 +127,7 @@ func belongs(key crypto.PublicKey, chain []*x509.Certificate) error {
 
 func (s *Store) keep(ctx context.Context, tx pgx.Tx, n New, key crypto.Signer, chain []*x509.Certificate) (*Key, error) {
 	if n.Label == "" || utf8.RuneCountInString(n.Label) > 60 || !utf8.ValidString(n.Label) || bytes.ContainsFunc([]byte(n.Label), func(r rune) bool { return !unicode.IsPrint(r) }) {
-		return nil, unfit("a label has 1 to 60 printable characters")
+		return nil, unfit("a label must have 1 to 60 printable characters")
 	}
 	algorithm, err := algorithmOf(key.Public())
 	if err != nil {
@@ -175,13 +173,13 @@ func (s *Store) keep(ctx context.Context, tx pgx.Tx, n New, key crypto.Signer, c
 	if pg := (*pgconn.PgError)(nil); errors.As(err, &pg) {
 		switch pg.ConstraintName {
 		case "private_key_label":
-			return nil, unfit("%s has a key %q already; take another label, or rotate that one", k.Organisation, k.Label)
+			return nil, unfit("%s already has a key %q; use another label, or rotate that key", k.Organisation, k.Label)
 		case "private_key_organisation_id_fkey":
 			return nil, unfit("there is no organisation %s: apply it first", k.Organisation)
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("keep key %q: %w", k.Label, err)
+		return nil, fmt.Errorf("store key %q: %w", k.Label, err)
 	}
 	return k, writeCertificates(ctx, tx, k)
 }
@@ -197,7 +195,8 @@ func (s *Store) beside(ctx context.Context, tx pgx.Tx, n New) ([]*Key, error) {
 	var own []*Key
 	for _, k := range all {
 		if len(s.Master.keys) > 0 && !s.Master.has(k.Under) {
-			return nil, fmt.Errorf("%w: key %q of %s is sealed under master key %x, and given are %s: give that one, or, if it is lost, retire the key first with `edigw keys retire`",
+			return nil, fmt.Errorf("%w: key %q of %s is sealed under master key %x; configured master keys: %s. "+
+				"Configure that master key or, if it is lost, retire the key first with `edigw keys retire`",
 				ErrNoMaster, k.Label, k.Organisation, k.Under, s.Master.ids())
 		}
 		if k.Organisation == n.Organisation {
@@ -214,7 +213,8 @@ func begins(k *Key, said time.Time, others []*Key, now time.Time) (time.Time, er
 	for _, o := range others {
 		for _, p := range k.Purposes {
 			if said.IsZero() && o.ID != k.ID && o.Signs(p, now) {
-				return from, unfit("%s signs for %s: say from when on %q does, a day by which partners have its certificate, like --sign-from %s, or --sign-from now",
+				return from, unfit("%s already signs for %s: choose when %q takes over, after partners have its "+
+					"certificate, with --sign-from %s or --sign-from now",
 					o, p, k.Label, now.AddDate(0, 1, 0).Format(time.DateOnly))
 			}
 		}
@@ -226,7 +226,7 @@ func begins(k *Key, said time.Time, others []*Key, now time.Time) (time.Time, er
 		from = said
 	}
 	if k.Shown(from) == nil {
-		return from, unfit("its certificate does not hold at %s, from when on it is to sign", from.UTC().Format(time.RFC3339))
+		return from, unfit("its certificate is not valid at %s, when it would start signing", from.UTC().Format(time.RFC3339))
 	}
 	return from, nil
 }
@@ -244,7 +244,7 @@ func raw(chain []*x509.Certificate) [][]byte {
 	return list
 }
 
-// List gives every key, retired ones too, by organisation and age.
+// List returns all keys, including retired ones, ordered by organisation and age.
 func (s *Store) List(ctx context.Context) ([]*Key, error) {
 	list, _, err := query(ctx, s.Pool, `order by organisation_id, created_at, key_id`)
 	return list, err
@@ -319,13 +319,12 @@ func (s *Store) unseal(k *Key, sealed []byte) (crypto.Signer, error) {
 		return nil, fmt.Errorf("key %q of %s: %w", k.Label, k.Organisation, err)
 	}
 	if spki, err := spkiOf(key.Public()); err != nil || spki != k.SPKI {
-		return nil, fmt.Errorf("key %q of %s: what is sealed is not the key that stands beside it", k.Label, k.Organisation)
+		return nil, fmt.Errorf("key %q of %s: the sealed key does not match its public key", k.Label, k.Organisation)
 	}
 	return key, nil
 }
 
-// Request gives a certificate signing request for a key, PEM (RFC 2986, RFC 7468
-// §7), for whoever issues its certificate.
+// Request returns a PEM certificate signing request for a key (RFC 2986, RFC 7468 §7).
 func (s *Store) Request(ctx context.Context, organisation, label string, subject pkix.Name) ([]byte, error) {
 	k, sealed, err := one(ctx, s.Pool, organisation, label, "")
 	if err != nil {
@@ -336,7 +335,8 @@ func (s *Store) Request(ctx context.Context, organisation, label string, subject
 		return nil, err
 	}
 	if _, agrees := key.(Agreement); agrees {
-		return nil, unfit("key %q is an X25519 key, which cannot sign a request: send partners the certificate that it has, or import a key with the one that was issued for it", label)
+		return nil, unfit("key %q is an X25519 key, which cannot sign a request: send partners its existing "+
+			"certificate, or import a key with an issued certificate", label)
 	}
 	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: subject}, key)
 	if err != nil {

@@ -14,9 +14,9 @@ import (
 // suppliedFor is how long the certificate of a key of SupplyTx is valid.
 const suppliedFor = 730 * 24 * time.Hour
 
-// SupplyTx makes the keys that a partner's transports need and its organisation lacks, and gives
-// them. A purpose that has a key, also one that begins later, gets no second one: other partners
-// rely on that. If it does not fit the partner's AS4 profile the error wraps ErrUnfit; others are those of CreateTx.
+// SupplyTx creates and returns the keys that a partner's transports need and its organisation lacks. A purpose that
+// already has a key, even a scheduled one, gets no second one, since other partners rely on it. If that key does not
+// fit the partner's AS4 profile, the error wraps ErrUnfit. Other errors are those of CreateTx.
 func (s *Store) SupplyTx(ctx context.Context, tx pgx.Tx, p *partners.Partner, by string) (made []*Key, err error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err
@@ -28,7 +28,8 @@ func (s *Store) SupplyTx(ctx context.Context, tx pgx.Tx, p *partners.Partner, by
 	now := s.now()
 	for _, n := range neededBy(p) {
 		if k := ofOtherProfile(have, n, now); k != nil {
-			return nil, unfit("no key was created: %s was made for another AS4 profile, and %s takes %s. Other partners may rely on that key: add one beside it with `edigw keys create`",
+			return nil, unfit("no key was created: %s was created for a different AS4 profile, and %s requires %s. "+
+				"Other partners may rely on that key: add another with `edigw keys create`",
 				k, p.AS4.Profile, n.Algorithm)
 		}
 		n.Purposes = slices.DeleteFunc(n.Purposes, func(purpose string) bool {
