@@ -64,8 +64,8 @@ func TestWhatCannotBeDecryptedGetsOneAnswer(t *testing.T) {
 		{"bad padding of the content", flip(seal(good, cms.AES128CBC, 0), 17), nil, "padding"}, // the last byte of the block before the last
 		{"bad padding of the content, 3DES", flip(seal(good, cms.TripleDES, 0), 9), nil, "padding"},
 		{"another key of the content", seal(good, cms.AES128CBC, 0), key([]byte("sixteen bytes ..")), ""}, // once in 256 times it is padded well
-		{"a key of the content that is too short", seal(good, cms.AES256CBC, 0), key([]byte("sixteen bytes ..")), "16 bytes in place of 32"},
-		{"no key of the content", seal(good, cms.AES256CBC, 0), key(nil), "0 bytes in place of 32"},
+		{"a key of the content that is too short", seal(good, cms.AES256CBC, 0), key([]byte("sixteen bytes ..")), "16 bytes instead of 32"},
+		{"no key of the content", seal(good, cms.AES256CBC, 0), key(nil), "0 bytes instead of 32"},
 		{"our key does not answer", seal(good, cms.AES128CBC, 0), broken, "does not answer"},
 		{"bad padding of OAEP", seal(good, cms.AES128CBC, crypto.SHA256), broken, "rsa-oaep"},
 		{"bad tag", flip(seal(good, cms.AES128GCM, 0), 1), nil, "tag"},

@@ -185,7 +185,7 @@ func TestCBC(t *testing.T) {
 		}
 	}
 	t.Run("the log has what the sender is not told", func(t *testing.T) {
-		if !strings.Contains(r.logged(), "which was encrypted by AES-CBC, is not that of the signature") {
+		if !strings.Contains(r.logged(), "does not match the signature") {
 			t.Error(r.logged())
 		}
 	})

@@ -184,7 +184,7 @@ func excused(says string) bool {
 // excusedHere reports whether we refused what is not well-formed, or algorithms that
 // openssl does not look at where the key says them.
 func excusedHere(err error) bool {
-	return errors.Is(err, cms.ErrMalformed) || errors.Is(err, cms.ErrUnsupported) || strings.Contains(cms.Detail(err), "no key of ours is meant")
+	return errors.Is(err, cms.ErrMalformed) || errors.Is(err, cms.ErrUnsupported) || strings.Contains(cms.Detail(err), "no gateway key matches")
 }
 
 // verifiedBy gives the content of a SignedData that somebody signed.

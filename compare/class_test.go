@@ -60,11 +60,11 @@ func TestClasses(t *testing.T) {
 		{"an amount written differently is not critical", []string{"MOA+77:1670.76", "MOA+77:1670.760"},
 			told{compare.Business, compare.High, "1 amount written differently"}},
 		{"another number", []string{"RG-900", "RG-901"},
-			told{compare.DifferentDocument, compare.High, "another document: INVOIC RG-900 from 9520001000010 to 9520002000019 → INVOIC RG-901 from 9520001000010 to 9520002000019"}},
+			told{compare.DifferentDocument, compare.High, "different document: INVOIC RG-900 from 9520001000010 to 9520002000019 → INVOIC RG-901 from 9520001000010 to 9520002000019"}},
 		{"another type", []string{"INVOIC:", "ORDERS:"},
-			told{compare.DifferentDocument, compare.High, "another document: INVOIC RG-900 from 9520001000010 to 9520002000019 → ORDERS RG-900 from 9520001000010 to 9520002000019"}},
+			told{compare.DifferentDocument, compare.High, "different document: INVOIC RG-900 from 9520001000010 to 9520002000019 → ORDERS RG-900 from 9520001000010 to 9520002000019"}},
 		{"another receiver", []string{"+9520002000019:14+26", "+9520002000026:14+26"},
-			told{compare.DifferentDocument, compare.High, "another document: INVOIC RG-900 from 9520001000010 to 9520002000019 → INVOIC RG-900 from 9520001000010 to 9520002000026"}},
+			told{compare.DifferentDocument, compare.High, "different document: INVOIC RG-900 from 9520001000010 to 9520002000019 → INVOIC RG-900 from 9520001000010 to 9520002000026"}},
 		{"a receiver's qualifier is envelope", []string{"9520002000019:14+26", "9520002000019:ZZ+26"},
 			told{compare.Envelope, compare.Low, "envelope only: recipient qualifier 14 → ZZ"}},
 		{"a new time", []string{"261129:1015", "261130:1345"},
@@ -250,9 +250,9 @@ func TestSharedCases(t *testing.T) {
 		{"40-padded-ids-a.edi", "40-padded-ids-b.edi",
 			told{compare.Formatting, compare.Info, "same segments: line breaks, padding or empty elements"}},
 		{"36-same-ref-other-sender-a.edi", "36-same-ref-other-sender-b.edi",
-			told{compare.DifferentDocument, compare.High, "another document: INVOIC RG-20 from 9520001000010 to 9520002000019 → INVOIC RG-21 from 9520001000027 to 9520002000019"}},
+			told{compare.DifferentDocument, compare.High, "different document: INVOIC RG-20 from 9520001000010 to 9520002000019 → INVOIC RG-21 from 9520001000027 to 9520002000019"}},
 		{"38-ref-reuse-after-year-a.edi", "38-ref-reuse-after-year-b.edi",
-			told{compare.DifferentDocument, compare.High, "another document: INVOIC RG-25-900 from 9520001000010 to 9520002000019 → INVOIC RG-26-900 from 9520001000010 to 9520002000019"}},
+			told{compare.DifferentDocument, compare.High, "different document: INVOIC RG-25-900 from 9520001000010 to 9520002000019 → INVOIC RG-26-900 from 9520001000010 to 9520002000019"}},
 	} {
 		t.Run(c.a, func(t *testing.T) {
 			got := tell(compare.Diff(parse(t, string(testkit.Case(t, c.a))), parse(t, string(testkit.Case(t, c.b))), compare.Names{}))

@@ -83,7 +83,7 @@ func TestWrapping(t *testing.T) {
 	for _, a := range []attack{
 		{what: "1 the signed header is moved aside, into a header of its own",
 			soap:   swap(t, genuine, forged(`wsu:Id="other"`)+`<x:aside xmlns:x="urn:x">`+genuine+`</x:aside>`),
-			reason: wssec.Malformed, want: "Messaging stands within x:aside: it has one place in the envelope"},
+			reason: wssec.Malformed, want: "Messaging is not allowed within x:aside"},
 		{what: "1a the signed Body is moved aside",
 			soap:   swap(t, body, `<S12:Body><x:order xmlns:x="urn:x">`+body+`</x:order></S12:Body>`),
 			reason: wssec.Malformed, want: "Body stands within x:order: it has one place"},
@@ -126,7 +126,7 @@ func TestWrapping(t *testing.T) {
 			reason: wssec.Unauthenticated, want: "Object, which is not allowed there"},
 		{what: "7 ids of several kinds at one element name it once, and the digest says what was added",
 			soap:   swap(t, `wsu:Id="messaging"`, `wsu:Id="messaging" id="messaging"`),
-			reason: wssec.Unauthenticated, want: `the digest of "#messaging" is not that of the signature`},
+			reason: wssec.Unauthenticated, want: `the digest of "#messaging" does not match the signature`},
 		{what: "7a ID and wsu:Id at two elements",
 			soap:   swap(t, "<S12:Body ", `<S12:Body ID="messaging" `),
 			reason: wssec.Malformed, want: "IDs must be unique"},
@@ -135,7 +135,7 @@ func TestWrapping(t *testing.T) {
 			reason: wssec.Malformed, want: "a document type declaration is not allowed"},
 		{what: "8a the prefix of the id stands for something else",
 			soap:   swap(t, genuine, forged(`xmlns:x="urn:x" x:Id="other"`)),
-			reason: wssec.Unauthenticated, want: `"#messaging", which names no element`},
+			reason: wssec.Unauthenticated, want: `"#messaging", which matches no wsu:Id`},
 		{what: "8b the header's prefix stands for something else",
 			soap:   swap(t, `xmlns:eb="`+wssec.EBMS3+`"`, `xmlns:eb="urn:x"`),
 			reason: wssec.Malformed, want: "the envelope has no eb:Messaging"},
@@ -153,7 +153,7 @@ func TestWrapping(t *testing.T) {
 			reason: wssec.Malformed, want: "{http://schemas.xmlsoap.org/soap/envelope/}Body where"},
 		{what: "a Header after the Body",
 			soap:   swap(t, body, body+`<S12:Header/>`),
-			reason: wssec.Malformed, want: "Header where a Header and then a Body are expected"},
+			reason: wssec.Malformed, want: "Header, expected one Header followed by one Body"},
 	} {
 		t.Run(a.what, func(t *testing.T) { run(t, a, sent, wssec.Verification{Signer: wssec.Pinned(signer.certificate)}) })
 	}
@@ -180,7 +180,7 @@ func TestForgery(t *testing.T) {
 	exclusive := `<ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#"></ds:Transform></ds:Transforms>`
 	for _, a := range []attack{
 		{what: "the header is changed", soap: swap(t, "1@example", "2@example"),
-			reason: wssec.Unauthenticated, want: `the digest of "#messaging" is not that of the signature: it was changed after signing`},
+			reason: wssec.Unauthenticated, want: `the digest of "#messaging" does not match the signature: it was changed after signing`},
 		{what: "something is put into the Body", soap: swap(t, `wsu:Id="body">`, `wsu:Id="body"><x/>`),
 			reason: wssec.Unauthenticated, want: `the digest of "#body" is not that`},
 		{what: "a part is changed", parts: func(p []wssec.Part) []wssec.Part { p[2] = part("text@example", "text/plain", []byte("UNA")); return p },
@@ -223,7 +223,7 @@ func TestForgery(t *testing.T) {
 		{what: "the value is cut", soap: swap(t, value, "<ds:SignatureValue>AAAA</ds:SignatureValue>"),
 			reason: wssec.Unauthenticated, want: "the ECDSA signature has 3 bytes, 64 are expected"},
 		{what: "the method is one of another key", soap: swap(t, wssec.ECDSASHA256, wssec.RSASHA256),
-			reason: wssec.Unauthenticated, want: "the signature method http://www.w3.org/2001/04/xmldsig-more#rsa-sha256 does not go with the certificate's key"},
+			reason: wssec.Unauthenticated, want: "the signature method http://www.w3.org/2001/04/xmldsig-more#rsa-sha256 does not match the certificate's key"},
 		{what: "the method takes the certificate for a shared secret", soap: swap(t, wssec.ECDSASHA256, "http://www.w3.org/2001/04/xmldsig-more#hmac-sha256"),
 			reason: wssec.NonCompliant, want: `the signature method "http://www.w3.org/2001/04/xmldsig-more#hmac-sha256" is not allowed; use RSA, RSA-PSS or ECDSA`},
 		{what: "the method has SHA-1", soap: swap(t, wssec.ECDSASHA256, "http://www.w3.org/2001/04/xmldsig-more#ecdsa-sha1"),
@@ -240,7 +240,7 @@ func TestForgery(t *testing.T) {
 			return strings.Replace(s, "<ds:Reference ", strings.Repeat(`<ds:Reference URI="#x"><ds:DigestMethod Algorithm="`+wssec.SHA256+`"/><ds:DigestValue>AA==</ds:DigestValue></ds:Reference>`, 300)+"<ds:Reference ", 1)
 		}, reason: wssec.NonCompliant, want: "the signature has more than 256 references"},
 		{what: "ten thousand prefixes", soap: swap(t, exclusive, strings.Replace(exclusive, "></ds:Transform>", `><ec:InclusiveNamespaces xmlns:ec="http://www.w3.org/2001/10/xml-exc-c14n#" PrefixList="`+strings.Repeat("a ", 10_000)+`"/></ds:Transform>`, 1)),
-			reason: wssec.Unauthenticated, want: "the signature is not one of"},
+			reason: wssec.Unauthenticated, want: "the signature does not verify"},
 		{what: "ten thousand prefixes for SignedInfo", soap: swap(t, `<ds:CanonicalizationMethod Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#">`, `<ds:CanonicalizationMethod Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#"><ec:InclusiveNamespaces xmlns:ec="http://www.w3.org/2001/10/xml-exc-c14n#" PrefixList="`+strings.Repeat("a ", 10_000)+`"/>`),
 			reason: wssec.NonCompliant, want: "the PrefixList has more than 32 prefixes"},
 		{what: "SignedInfo holds something more", soap: swap(t, "<ds:SignedInfo>", `<ds:SignedInfo><x/>`),
@@ -372,11 +372,11 @@ func TestSignedOtherwise(t *testing.T) {
 			return begin + "</ds:SignedInfo>" + end
 		}, reason: wssec.NonCompliant, want: `the part "gzip@example" is not covered`},
 		{what: "the whole document is covered", soap: swap(t, `URI="#messaging"`, `URI=""`),
-			reason: wssec.Unauthenticated, want: `the signature covers "", which names no element`},
+			reason: wssec.Unauthenticated, want: `the signature covers "", which matches no wsu:Id`},
 		{what: "something on the net is covered", soap: swap(t, `URI="#messaging"`, `URI="http://example.org/"`),
-			reason: wssec.Unauthenticated, want: `the signature covers "http://example.org/", which names no element`},
+			reason: wssec.Unauthenticated, want: `the signature covers "http://example.org/", which matches no wsu:Id`},
 		{what: "an XPointer", soap: swap(t, `URI="#messaging"`, `URI="#xpointer(id('messaging'))"`),
-			reason: wssec.Unauthenticated, want: "which names no element"},
+			reason: wssec.Unauthenticated, want: "which matches no wsu:Id"},
 		{what: "an element without transforms", soap: swap(t, exclusive, ""),
 			reason: wssec.NonCompliant, want: "the reference \"#messaging\" has 0 transforms, expected one"},
 		{what: "an element with comments", soap: swap(t, exclusive, strings.Replace(exclusive, "exc-c14n#", "exc-c14n#WithComments", 1)),
@@ -384,9 +384,9 @@ func TestSignedOtherwise(t *testing.T) {
 		{what: "SignedInfo in inclusive canonical XML", soap: swap(t, `<ds:CanonicalizationMethod Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#"`, `<ds:CanonicalizationMethod Algorithm="http://www.w3.org/TR/2001/REC-xml-c14n-20010315"`),
 			reason: wssec.NonCompliant, want: `the canonicalization "http://www.w3.org/TR/2001/REC-xml-c14n-20010315" is not allowed`},
 		{what: "a part with its MIME header", soap: swap(t, swa, strings.Replace(swa, "Content", "Complete", 1)),
-			reason: wssec.NonCompliant, want: "has other transforms than the one allowed"},
+			reason: wssec.NonCompliant, want: "must have only the transform"},
 		{what: "a part that is canonicalised as XML", soap: swap(t, swa, "http://www.w3.org/2001/10/xml-exc-c14n#"),
-			reason: wssec.NonCompliant, want: "has other transforms than the one allowed"},
+			reason: wssec.NonCompliant, want: "must have only the transform"},
 		{what: "a token transform", soap: swap(t, exclusive, `<ds:Transforms><ds:Transform Algorithm="http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-soap-message-security-1.0#STR-Transform"></ds:Transform></ds:Transforms>`),
 			reason: wssec.NonCompliant, want: "STR-Transform\" is not allowed"},
 	} {

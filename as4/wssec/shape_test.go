@@ -156,7 +156,7 @@ func TestTokenForms(t *testing.T) {
 		{"a serial number that is none", str(`<ds:X509Data><ds:X509IssuerSerial><ds:X509IssuerName>CN=a</ds:X509IssuerName><ds:X509SerialNumber>0x1</ds:X509SerialNumber></ds:X509IssuerSerial></ds:X509Data>`), unknown + `ds:X509SerialNumber "0x1" is not a number`},
 		{"a serial number without end", str(`<ds:X509Data><ds:X509IssuerSerial><ds:X509IssuerName>CN=a</ds:X509IssuerName><ds:X509SerialNumber>` + strings.Repeat("1", 200) + `</ds:X509SerialNumber></ds:X509IssuerSerial></ds:X509Data>`), unknown + "ds:X509SerialNumber is too long"},
 		{"an issuer without a number", str(`<ds:X509Data><ds:X509IssuerSerial><ds:X509IssuerName>CN=a</ds:X509IssuerName></ds:X509IssuerSerial></ds:X509Data>`), unknown + "ds:X509IssuerSerial contains no element {" + wssec.DSIG + "}X509SerialNumber"},
-		{"X509Data with a list of revocations", str(`<ds:X509Data><ds:X509CRL/></ds:X509Data>`), unknown + "ds:X509Data holds {" + wssec.DSIG + "}X509CRL; use X509IssuerSerial, X509SKI or X509Certificate"},
+		{"X509Data with a list of revocations", str(`<ds:X509Data><ds:X509CRL/></ds:X509Data>`), unknown + "ds:X509Data contains {" + wssec.DSIG + "}X509CRL; use X509IssuerSerial, X509SKI or X509Certificate"},
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			soap := swap(t, info, "<ds:KeyInfo>"+c.info+"</ds:KeyInfo>")(string(sent.SOAP))
@@ -245,7 +245,7 @@ func TestEncryptionShapes(t *testing.T) {
 		{"ConcatKDF with SHA-1", concat, swap(t, wssec.SHA256, "http://www.w3.org/2000/09/xmldsig#sha1"), wssec.NonCompliant, "is not allowed in ConcatKDF"},
 		{"an originator on another curve of ours", sent, swap(t, originator, der(of(t, "another", "p384").certificate.RawSubjectPublicKeyInfo)), wssec.Undecryptable, "the originator's key is on a different curve"},
 		{"an originator as DER", sent, swap(t, originator, der(of(t, "another", "p256").certificate.RawSubjectPublicKeyInfo)), wssec.Undecryptable, "the wrapped key is invalid"},
-		{"an originator of X25519 for ECDH-ES", sent, swap(t, originator, der(of(t, "another", "x25519").certificate.RawSubjectPublicKeyInfo)), wssec.NonCompliant, "has an originator's key of another curve"},
+		{"an originator of X25519 for ECDH-ES", sent, swap(t, originator, der(of(t, "another", "x25519").certificate.RawSubjectPublicKeyInfo)), wssec.NonCompliant, "does not match the curve of the originator's key"},
 		{"an originator that signs", sent, swap(t, originator, der(of(t, "another", "ed25519").certificate.RawSubjectPublicKeyInfo)), wssec.NonCompliant, "does not support key agreement"},
 		{"an originator on no curve of ours", sent, swap(t, "urn:oid:1.2.840.10045.3.1.7", "urn:oid:1.3.36.3.3.2.8.1.1.7"), wssec.NonCompliant, "is not supported; use P-256, P-384 or P-521"},
 		{"an originator that is on no point", sent, swap(t, cut(t, originator, "<dsig11:PublicKey>", "</dsig11:PublicKey>"), "<dsig11:PublicKey>BAAA</dsig11:PublicKey>"), wssec.NonCompliant, "the originator's key cannot be used: "},

@@ -108,7 +108,7 @@ func TestKeys(t *testing.T) {
 		}
 	})
 	t.Run("a certificate of another key is refused", func(t *testing.T) {
-		if r := do("certify", "north", "2027", cert); r.code != exitFailed || !strings.Contains(r.stderr, "is of another key") {
+		if r := do("certify", "north", "2027", cert); r.code != exitFailed || !strings.Contains(r.stderr, "belongs to a different key") {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
 	})

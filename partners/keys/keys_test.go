@@ -137,7 +137,7 @@ func TestCreate(t *testing.T) {
 		"unknown purpose":                {"x", "ec-p256", "as2"},
 		"at least one of":                {"x", "ec-p256"},
 		"stands twice":                   {"x", "ec-p256", keys.AS2Sign, keys.AS2Sign},
-		"nobody can encrypt":             {"x", "ed25519", keys.AS2Decrypt},
+		"cannot be used for encryption":             {"x", "ed25519", keys.AS2Decrypt},
 		"is for as4_decrypt alone":       {"x", "x25519", keys.AS4Decrypt, keys.AS4Sign},
 		"has a key \"rsa-2048\" already": {"rsa-2048", "ec-p256", keys.AS2Sign},
 		"1 to 60 printable":              {"a\nb", "ec-p256", keys.AS2Sign},
@@ -219,7 +219,7 @@ func TestSealing(t *testing.T) {
 		if _, err := s.Pool.Exec(t.Context(), `update private_key k set sealed = o.sealed from private_key o where k.label = 'a' and o.label = 'b'`); err != nil {
 			t.Fatal(err)
 		}
-		if err := open(s.Master); err == nil || !strings.Contains(err.Error(), "another row's") {
+		if err := open(s.Master); err == nil || !strings.Contains(err.Error(), "another row") {
 			t.Errorf("swapped: %v", err)
 		}
 		for _, change := range []string{`set_byte(sealed, length(sealed) - 1, get_byte(sealed, length(sealed) - 1) # 1)`, `substr(sealed, 1, 5)`, `''`} {

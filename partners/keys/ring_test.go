@@ -147,10 +147,10 @@ func TestCertify(t *testing.T) {
 	}{
 		"one that has ended":           {a.issue(t, made, start, start.Add(30*day), nil), time.Time{}, "ended"},
 		"a day before it holds":        {a.issue(t, made, start.Add(60*day), start.Add(90*day), nil), start.Add(50 * day), "is not valid before"},
-		"a day on which it has ended":  {a.issue(t, made, start, start.Add(90*day), nil), start.Add(91 * day), "has ended by"},
+		"a day on which it has ended":  {a.issue(t, made, start, start.Add(90*day), nil), start.Add(91 * day), "cannot be used from"},
 		"one that may not sign":        {a.issue(t, made, start, start.Add(90*day), func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageKeyEncipherment }), time.Time{}, "as2_sign needs digitalSignature or nonRepudiation"},
 		"one that may not encrypt":     {a.issue(t, made, start, start.Add(90*day), func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageDigitalSignature }), time.Time{}, "as2_decrypt needs keyEncipherment"},
-		"a chain of who did not issue": {append(slices.Clone(now), own), time.Time{}, "has not issued the one before it"},
+		"a chain of who did not issue": {append(slices.Clone(now), own), time.Time{}, "did not issue the preceding one"},
 	} {
 		t.Run("refused is "+name, func(t *testing.T) {
 			if err := certify(t, s, "2026", c.chain, c.from); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), c.want) {

@@ -94,7 +94,7 @@ func TestRotate(t *testing.T) {
 	t.Run("the old key signs until the day, and opens for the overlap after it", func(t *testing.T) { hold(t, signs) })
 	t.Run("a key has one successor, whoever asks for another", func(t *testing.T) {
 		_, err := rotate(t, s, keys.Rotation{Label: "old", Successor: "other", SignFrom: signs})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "\"old\" already has a successor, \"new\", made by bert on") || !strings.Contains(err.Error(), "rotate that one, or retire it") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "\"old\" already has a successor, \"new\", made by bert on") || !strings.Contains(err.Error(), "rotate that key, or retire it") {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -137,7 +137,7 @@ func TestRotate(t *testing.T) {
 			t.Fatal(err)
 		}
 		hold(t, signs.Add(9*day))
-		if err := move(signs.Add(360 * day)); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "does not hold at") && !strings.Contains(err.Error(), "nobody else signs") {
+		if err := move(signs.Add(360 * day)); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "is not valid at") && !strings.Contains(err.Error(), "no other key signs") {
 			t.Errorf("got %v", err)
 		}
 		hold(t, signs.Add(9*day))

@@ -39,11 +39,11 @@ func TestDriftEachDecision(t *testing.T) {
 		{"replace", despatch("2", driftFewer...), "1 document is posted. 1 earlier document is superseded.", 1},
 		{"process_as_new", despatch("3", "LS-3", "LS-31"), "1 document is posted. The drift is closed.", 1},
 		{"complete", despatch("4", "UNZ+1", second+"UNZ+2"), "1 document is posted. 1 message is already known", 1},
-		{"reject_and_notify", despatch("5", driftFewer...), "1 notice of refusal", 0},
-		{"keep_original", held("81"), "1 notice of refusal", 0},
+		{"reject_and_notify", despatch("5", driftFewer...), "1 rejection notice", 0},
+		{"keep_original", held("81"), "1 rejection notice", 0},
 		{"replace", held("82"), "1 document is posted. 1 earlier document is superseded.", 1},
 		{"process_as_new", held("83"), "1 document is posted.", 1},
-		{"reject_and_notify", held("84"), "1 notice of refusal", 0},
+		{"reject_and_notify", held("84"), "1 rejection notice", 0},
 		{"process", s.driftOfTransport("6"), "1 document is posted.", 1},
 		{"reject", s.driftOfTransport("7"), "No document is posted", 0},
 	} {
@@ -220,11 +220,11 @@ func TestDriftFromTheAlertMail(t *testing.T) {
 	}
 	b.click("[value=reject_and_notify]")
 	b.submit("#decide", "reason", "wrong_content")
-	b.sees("Nothing is set up to pass the refusal on")
+	b.sees("No subscription forwards the rejection")
 	s.api("PUT", "/subscriptions/purchasing", `{"types": ["notice.*"], "mail": {"server": "127.0.0.1:1", "tls": "none", "from": "a@b.example", "to": ["c@b.example"]}}`, nil)
 	b.submit("#confirm")
 	b.sees("Decided: Reject and notify", "RE-20931", "No drift is waiting")
-	if left := eval[string](b, `() => document.querySelector(".note.warn")?.textContent ?? ""`); !strings.HasPrefix(left, "The refusal goes to: purchasing.") {
+	if left := eval[string](b, `() => document.querySelector(".note.warn")?.textContent ?? ""`); !strings.HasPrefix(left, "The rejection notice goes to: purchasing.") {
 		t.Errorf("left to do: %q", left)
 	}
 	t.Logf("from the link to the decision: %v", time.Since(began))

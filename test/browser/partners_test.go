@@ -137,7 +137,7 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	for _, partner := range []string{"curves", "curves", "papierwerk"} { // only the first lacks any
 		s.api("POST", "/partners/"+partner+"/our-keys", "", nil)
 	}
-	if status, answer := s.request("POST", s.console+"/api/v1/partners/fjord/our-keys", s.admin, ""); status != 422 || !strings.Contains(answer, "another AS4 profile") {
+	if status, answer := s.request("POST", s.console+"/api/v1/partners/fjord/our-keys", s.admin, ""); status != 422 || !strings.Contains(answer, "different AS4 profile") {
 		t.Errorf("keys for a second profile: %d %s", status, answer)
 	}
 	if kinds, made := s.count(`select count(distinct algorithm) from private_key`), s.count(`select count(*) from audit_entry where action = 'key.created'`); kinds != 3 || made != 3 {

@@ -111,7 +111,7 @@ func TestLimitsOfTheProgram(t *testing.T) {
 		{"more segments than a message may have", delivery(within("REF2", "", "A'", 2_100_000)), 422, "more than 1000000 segments"},
 		{"an element of more than a message may have", delivery(within("REF3", "FTX+AAI+++", "x", 65<<20)), 422, "larger than 67108864 bytes"},
 		{"4 MB of elements", as4(endless(soap, "<a/>", 4<<20, "</S12:Envelope>")), 0, "EBMS:0009"},
-		{"elements in each other", as4(endless(soap, "<a>", 100<<10, "</S12:Envelope>")), 0, "EBMS:0009"},
+		{"levels of nesting", as4(endless(soap, "<a>", 100<<10, "</S12:Envelope>")), 0, "EBMS:0009"},
 		{"a DTD", as4(of(`<!DOCTYPE x [<!ENTITY a "b">]>` + soap + `&a;</S12:Envelope>`)), 0, "EBMS:0009"},
 	} {
 		run(t, c.name, func(t *testing.T) {

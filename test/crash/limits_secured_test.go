@@ -107,7 +107,7 @@ func (l limitsSite) insideAS4(t *testing.T, p partner) {
 			t.Fatalf("eb:Messaging has no id in\n%s", body)
 		}
 		body = strings.Replace(body, id[0], `<twin xmlns="urn:x" Id="`+id[1]+`"/>`+id[0], 1)
-		l.postAS4(t, contentType, strings.NewReader(body)).says(t, http.StatusBadRequest, "EBMS:0009", "an id names one element")
+		l.postAS4(t, contentType, strings.NewReader(body)).says(t, http.StatusBadRequest, "EBMS:0009", "IDs must be unique")
 	})
 	run(t, "AS4: parts", func(t *testing.T) {
 		contentType, body := l.composeAS4(t, p, payload, 1)
