@@ -131,7 +131,7 @@ func TestKeysInCertificates(t *testing.T) {
 		{"RSA with an even modulus", rsaInfo(oidRSA, even, []byte{3}), ErrMalformed, "even"},
 		{"RSA of 8193 bits", rsaInfo(oidRSA, append([]byte{1}, bytes.Repeat([]byte{0xff}, 1024)...), []byte{3}), ErrUnsupported, "8193 bits"},
 		{"RSA of many bits", rsaInfo(oidRSA, bytes.Repeat([]byte{0x7f}, 3000), []byte{3}), ErrUnsupported, "24000 bits"},
-		{"a key of very many bits", rsaInfo(oidRSA, bytes.Repeat([]byte{0x7f}, 1<<20), []byte{3}), ErrUnsupported, "8192 are the most"},
+		{"a key of very many bits", rsaInfo(oidRSA, bytes.Repeat([]byte{0x7f}, 1<<20), []byte{3}), ErrUnsupported, "the limit is 8192"},
 		{"RSA in a BIT STRING of no bytes", sequence(sequence(element(byte(tagOID), oidRSA)), element(byte(tagBitString))), ErrMalformed, "unused bits"},
 		{"DSA", sequence(sequence(element(byte(tagOID), []byte("\x2a\x86\x48\xce\x38\x04\x01"))), element(byte(tagBitString), []byte{0})), ErrUnsupported, "1.2.840.10040.4.1"},
 		{"an EC key whose point is on no curve", sequence(sequence(element(byte(tagOID), oidECPublicKey), element(byte(tagOID), []byte("\x2a\x86\x48\xce\x3d\x03\x01\x07"))),

@@ -80,7 +80,7 @@ func TestClasses(t *testing.T) {
 		{"the character set", []string{"UNOC:3", "UNOD:3"},
 			told{compare.Formatting, compare.Info, "same segments: character set UNOC → UNOD"}},
 		{"UNA removed", []string{"UNA:+.? '\n", ""},
-			told{compare.Formatting, compare.Info, "same segments: UNA left out"}},
+			told{compare.Formatting, compare.Info, "same segments: UNA removed"}},
 		{"no trailer", []string{"UNZ+1+REF000900'", ""},
 			told{compare.Unparseable, compare.Medium, "cannot be read: "}},
 		{"no interchange", []string{"UNB+UNOC:3", "XXX+UNOC:3"},

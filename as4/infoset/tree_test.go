@@ -57,7 +57,7 @@ func TestTree(t *testing.T) {
 		}
 	})
 	t.Run("one element where one is expected", func(t *testing.T) {
-		if _, err := infoset.Only(root, infoset.Name{Space: "urn:p", Local: "b"}); err == nil || err.Error() != "p:a holds 2 elements {urn:p}belements; only one is allowed" {
+		if _, err := infoset.Only(root, infoset.Name{Space: "urn:p", Local: "b"}); err == nil || err.Error() != "p:a contains 2 {urn:p}b elements; only one is allowed" {
 			t.Error(err)
 		}
 		if _, err := infoset.Only(root, infoset.Name{Local: "z"}); err == nil || err.Error() != "p:a contains no element z" {

@@ -86,10 +86,10 @@ func TestWrapping(t *testing.T) {
 			reason: wssec.Malformed, want: "Messaging is not allowed within x:aside"},
 		{what: "1a the signed Body is moved aside",
 			soap:   swap(t, body, `<S12:Body><x:order xmlns:x="urn:x">`+body+`</x:order></S12:Body>`),
-			reason: wssec.Malformed, want: "Body stands within x:order: it has one place"},
+			reason: wssec.Malformed, want: "Body is not allowed within x:order"},
 		{what: "2 two elements have the id that is signed",
 			soap:   swap(t, genuine, forged(`wsu:Id="messaging"`, `<eb:SignalMessage><eb:Receipt>`+genuine+`</eb:Receipt></eb:SignalMessage>`)),
-			reason: wssec.Malformed, want: "the id \"messaging\" stands at eb:Messaging and at eb:Messaging: IDs must be unique"},
+			reason: wssec.Malformed, want: "the ID \"messaging\" is used by both eb:Messaging and eb:Messaging: IDs must be unique"},
 		{what: "3 the id stands at another attribute of the forgery",
 			soap:   swap(t, genuine, forged(`wsu:Id="other" xml:id="messaging"`, `<eb:SignalMessage><eb:Receipt>`+genuine+`</eb:Receipt></eb:SignalMessage>`)),
 			reason: wssec.Malformed, want: "IDs must be unique"},
@@ -103,24 +103,24 @@ func TestWrapping(t *testing.T) {
 			soap: func(s string) string {
 				return swap(t, `wsu:Id="body">`, `wsu:Id="body">`+genuine)(swap(t, genuine, forged(`wsu:Id="other"`))(s))
 			},
-			reason: wssec.Malformed, want: "Messaging stands within S12:Body: it has one place"},
+			reason: wssec.Malformed, want: "Messaging is not allowed within S12:Body"},
 		{what: "5 there are two Security headers",
 			soap:   swap(t, security, security+`<wsse:Security xmlns:wsse="`+wssec.WSSE+`"/>`),
-			reason: wssec.Malformed, want: "S12:Header holds 2 elements"},
+			reason: wssec.Malformed, want: "S12:Header contains 2 "},
 		{what: "5a the second is in another place",
 			soap:   swap(t, `wsu:Id="body">`, `wsu:Id="body"><wsse:Security xmlns:wsse="`+wssec.WSSE+`"/>`),
-			reason: wssec.Malformed, want: "Security stands within S12:Body: it has one place"},
+			reason: wssec.Malformed, want: "Security is not allowed within S12:Body"},
 		{what: "5b one Security header has two signatures",
 			soap:   swap(t, "</wsse:Security>", cut(t, soap, "<ds:Signature ", "</ds:Signature>")+"</wsse:Security>"),
-			reason: wssec.NonCompliant, want: "holds 2 signatureselements; only one is allowed"},
+			reason: wssec.NonCompliant, want: "contains 2 signatures; only one is allowed"},
 		{what: "5c there are two headers to choose from",
 			soap:   swap(t, genuine, genuine+forged(`wsu:Id="other"`)),
-			reason: wssec.Malformed, want: "S12:Header holds 2 elements"},
+			reason: wssec.Malformed, want: "S12:Header contains 2 "},
 		{what: "6 the signed header is in an Object of the signature",
 			soap: func(s string) string {
 				return swap(t, "</ds:Signature>", "<ds:Object>"+genuine+"</ds:Object></ds:Signature>")(swap(t, genuine, forged(`wsu:Id="other"`))(s))
 			},
-			reason: wssec.Malformed, want: "Messaging stands within ds:Object: it has one place"},
+			reason: wssec.Malformed, want: "Messaging is not allowed within ds:Object"},
 		{what: "6a an Object that holds nothing",
 			soap:   swap(t, "</ds:Signature>", "<ds:Object></ds:Object></ds:Signature>"),
 			reason: wssec.Unauthenticated, want: "Object, which is not allowed there"},
@@ -147,10 +147,10 @@ func TestWrapping(t *testing.T) {
 			reason: wssec.Malformed, want: "a processing instruction is not allowed"},
 		{what: "two Bodies",
 			soap:   swap(t, body, body+`<S12:Body/>`),
-			reason: wssec.Malformed, want: "Body , expected one Header followed by one Body"},
+			reason: wssec.Malformed, want: "Body, expected one Header followed by one Body"},
 		{what: "a Body of another SOAP before the one that is signed",
 			soap:   swap(t, body, `<x:Body xmlns:x="`+wssec.SOAP11+`"/>`+body),
-			reason: wssec.Malformed, want: "{http://schemas.xmlsoap.org/soap/envelope/}Body where"},
+			reason: wssec.Malformed, want: "{http://schemas.xmlsoap.org/soap/envelope/}Body, expected"},
 		{what: "a Header after the Body",
 			soap:   swap(t, body, body+`<S12:Header/>`),
 			reason: wssec.Malformed, want: "Header, expected one Header followed by one Body"},
@@ -182,13 +182,13 @@ func TestForgery(t *testing.T) {
 		{what: "the header is changed", soap: swap(t, "1@example", "2@example"),
 			reason: wssec.Unauthenticated, want: `the digest of "#messaging" does not match the signature: it was changed after signing`},
 		{what: "something is put into the Body", soap: swap(t, `wsu:Id="body">`, `wsu:Id="body"><x/>`),
-			reason: wssec.Unauthenticated, want: `the digest of "#body" is not that`},
+			reason: wssec.Unauthenticated, want: `the digest of "#body" does not match`},
 		{what: "a part is changed", parts: func(p []wssec.Part) []wssec.Part { p[2] = part("text@example", "text/plain", []byte("UNA")); return p },
-			reason: wssec.Unauthenticated, want: `the digest of "cid:text@example" is not that`},
+			reason: wssec.Unauthenticated, want: `the digest of "cid:text@example" does not match`},
 		{what: "two parts are exchanged", parts: func(p []wssec.Part) []wssec.Part {
 			p[0].Open, p[2].Open = p[2].Open, p[0].Open
 			return p
-		}, reason: wssec.Unauthenticated, want: `the digest of "cid:gzip@example" is not that`},
+		}, reason: wssec.Unauthenticated, want: `the digest of "cid:gzip@example" does not match`},
 		{what: "a part is added", parts: func(p []wssec.Part) []wssec.Part { return append(p, part("more@example", "text/plain", nil)) },
 			reason: wssec.NonCompliant, want: `the part "more@example" is not covered by the signature`},
 		{what: "a part without Content-ID is added", parts: func(p []wssec.Part) []wssec.Part { return append(p, part("", "text/plain", nil)) },
@@ -208,12 +208,12 @@ func TestForgery(t *testing.T) {
 		{what: "the token is a certificate that cannot be read", soap: swap(t, base64.StdEncoding.EncodeToString(signer.certificate.Raw), "AAAA"),
 			reason: wssec.Unauthenticated, want: "the signing certificate cannot be identified: x509: "},
 		{what: "the token is nowhere", soap: swap(t, `URI="#signer"`, `URI="#nowhere"`),
-			reason: wssec.Unauthenticated, want: "wsse:Reference names \"#nowhere\", which is not a BinarySecurityToken in the Security header"},
+			reason: wssec.Unauthenticated, want: "wsse:Reference refers to \"#nowhere\", which is not a BinarySecurityToken in the Security header"},
 		{what: "the token is outside of the Security header", soap: func(s string) string {
 			token := cut(t, s, "<wsse:BinarySecurityToken", "</wsse:BinarySecurityToken>")
 			declared := strings.Replace(token, "<wsse:BinarySecurityToken", `<wsse:BinarySecurityToken xmlns:wsse="`+wssec.WSSE+`" xmlns:wsu="`+wssec.WSU+`"`, 1)
 			return swap(t, "</wsse:Security>", "</wsse:Security>"+declared)(swap(t, token, "")(s))
-		}, reason: wssec.Unauthenticated, want: "wsse:Reference names \"#signer\", which is not a BinarySecurityToken in the Security header"},
+		}, reason: wssec.Unauthenticated, want: "wsse:Reference refers to \"#signer\", which is not a BinarySecurityToken in the Security header"},
 		{what: "the token is a key itself", soap: swap(t, cut(t, soap, "<ds:KeyInfo>", "</ds:KeyInfo>"), "<ds:KeyInfo><ds:KeyValue/></ds:KeyInfo>"),
 			reason: wssec.Unauthenticated, want: "the key is referenced by {http://www.w3.org/2000/09/xmldsig#}KeyValue"},
 		{what: "the value is empty", soap: swap(t, value, "<ds:SignatureValue></ds:SignatureValue>"),
@@ -221,7 +221,7 @@ func TestForgery(t *testing.T) {
 		{what: "the value is zeros", soap: swap(t, value, "<ds:SignatureValue>"+base64.StdEncoding.EncodeToString(make([]byte, 64))+"</ds:SignatureValue>"),
 			reason: wssec.Unauthenticated, want: "the signature value is invalid"},
 		{what: "the value is cut", soap: swap(t, value, "<ds:SignatureValue>AAAA</ds:SignatureValue>"),
-			reason: wssec.Unauthenticated, want: "the ECDSA signature has 3 bytes, 64 are expected"},
+			reason: wssec.Unauthenticated, want: "the ECDSA signature has 3 bytes instead of 64"},
 		{what: "the method is one of another key", soap: swap(t, wssec.ECDSASHA256, wssec.RSASHA256),
 			reason: wssec.Unauthenticated, want: "the signature method http://www.w3.org/2001/04/xmldsig-more#rsa-sha256 does not match the certificate's key"},
 		{what: "the method takes the certificate for a shared secret", soap: swap(t, wssec.ECDSASHA256, "http://www.w3.org/2001/04/xmldsig-more#hmac-sha256"),
@@ -233,7 +233,7 @@ func TestForgery(t *testing.T) {
 		{what: "a digest is none", soap: swap(t, wssec.SHA256, "urn:none"),
 			reason: wssec.NonCompliant, want: "the digest method \"urn:none\""},
 		{what: "a transform selects by XPath", soap: swap(t, exclusive, `<ds:Transforms><ds:Transform Algorithm="http://www.w3.org/TR/1999/REC-xpath-19991116"><ds:XPath>true()</ds:XPath></ds:Transform></ds:Transforms>`),
-			reason: wssec.Unauthenticated, want: "ds:Transform holds {http://www.w3.org/2000/09/xmldsig#}XPath, which is not allowed there"},
+			reason: wssec.Unauthenticated, want: "ds:Transform contains {http://www.w3.org/2000/09/xmldsig#}XPath, which is not allowed there"},
 		{what: "ten thousand transforms", soap: swap(t, exclusive, `<ds:Transforms>`+strings.Repeat(`<ds:Transform Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#"/>`, 10_000)+`</ds:Transforms>`),
 			reason: wssec.Unauthenticated, want: "has more than 4 transforms"},
 		{what: "three hundred references", soap: func(s string) string {
@@ -243,8 +243,8 @@ func TestForgery(t *testing.T) {
 			reason: wssec.Unauthenticated, want: "the signature does not verify"},
 		{what: "ten thousand prefixes for SignedInfo", soap: swap(t, `<ds:CanonicalizationMethod Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#">`, `<ds:CanonicalizationMethod Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#"><ec:InclusiveNamespaces xmlns:ec="http://www.w3.org/2001/10/xml-exc-c14n#" PrefixList="`+strings.Repeat("a ", 10_000)+`"/>`),
 			reason: wssec.NonCompliant, want: "the PrefixList has more than 32 prefixes"},
-		{what: "SignedInfo holds something more", soap: swap(t, "<ds:SignedInfo>", `<ds:SignedInfo><x/>`),
-			reason: wssec.Unauthenticated, want: "ds:SignedInfo holds x, which is not allowed there"},
+		{what: "SignedInfo contains something more", soap: swap(t, "<ds:SignedInfo>", `<ds:SignedInfo><x/>`),
+			reason: wssec.Unauthenticated, want: "ds:SignedInfo contains x, which is not allowed there"},
 	} {
 		t.Run(a.what, func(t *testing.T) { run(t, a, sent, pinned) })
 	}

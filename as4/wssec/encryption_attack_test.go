@@ -65,9 +65,9 @@ func TestEncryptionAttacks(t *testing.T) {
 			return s
 		}, reason: wssec.NonCompliant, want: `the part "gzip@example" is not encrypted`}, sent, keys},
 		{attack{what: "one part is named twice", soap: swap(t, data, data+strings.ReplaceAll(data, "part-1", "part-9")), reason: wssec.Malformed, want: "two xenc:EncryptedData elements refer to the part \"gzip@example\""}, sent, keys},
-		{attack{what: "a part that is none", soap: swap(t, `CipherReference URI="cid:gzip`, `CipherReference URI="cid:none`), reason: wssec.Malformed, want: "names \"cid:none@example\", which is not a part of the message"}, sent, keys},
+		{attack{what: "a part that is none", soap: swap(t, `CipherReference URI="cid:gzip`, `CipherReference URI="cid:none`), reason: wssec.Malformed, want: "refers to \"cid:none@example\", which is not a part of the message"}, sent, keys},
 		{attack{what: "something on the net", soap: swap(t, `CipherReference URI="cid:gzip@example"`, `CipherReference URI="http://example.org/"`), reason: wssec.Malformed, want: `refers to "http://example.org/", which is not a part`}, sent, keys},
-		{attack{what: "the Body is encrypted", soap: swap(t, `wsu:Id="body">`, `wsu:Id="body"><xenc:EncryptedData xmlns:xenc="`+wssec.XENC+`"/>`), reason: wssec.NonCompliant, want: "xenc:EncryptedData stands within S12:Body: only parts may be encrypted"}, sent, keys},
+		{attack{what: "the Body is encrypted", soap: swap(t, `wsu:Id="body">`, `wsu:Id="body"><xenc:EncryptedData xmlns:xenc="`+wssec.XENC+`"/>`), reason: wssec.NonCompliant, want: "xenc:EncryptedData appears within S12:Body: only parts may be encrypted"}, sent, keys},
 		{attack{what: "a part with its MIME header", soap: swap(t, "Attachment-Content-Only", "Attachment-Complete"), reason: wssec.NonCompliant, want: "Attachment-Complete\", only "}, sent, keys},
 		{attack{what: "another transform", soap: swap(t, "Attachment-Ciphertext-Transform", "Attachment-Content-Signature-Transform"), reason: wssec.Malformed, want: "the CipherReference has the transform"}, sent, keys},
 		{attack{what: "the key is in the data", soap: swap(t, `<xenc:CipherReference URI="cid:gzip@example">`+cut(t, data, "<xenc:Transforms>", "</xenc:Transforms>")+"</xenc:CipherReference>", value), reason: wssec.Malformed, want: "xenc:CipherData contains no element"}, sent, keys},
@@ -76,7 +76,7 @@ func TestEncryptionAttacks(t *testing.T) {
 			declared := strings.Replace(key, "<xenc:EncryptedKey", `<xenc:EncryptedKey xmlns:wsse="`+wssec.WSSE+`"`, 1)
 			return swap(t, "</wsse:Security>", "</wsse:Security>"+declared)(swap(t, key, "")(s))
 		}, reason: wssec.Malformed, want: "\"#key\", which is not an xenc:EncryptedKey in the Security header"}, sent, keys},
-		{attack{what: "the key is twice", soap: swap(t, key, key+key), reason: wssec.Malformed, want: `the id "key" stands at`}, sent, keys},
+		{attack{what: "the key is twice", soap: swap(t, key, key+key), reason: wssec.Malformed, want: `the ID "key" is used by`}, sent, keys},
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			text, parts := string(c.sent.SOAP), wire(t, c.sent.Parts)

@@ -35,7 +35,7 @@ func TestTwoChangesAtOnce(t *testing.T) {
 	t.Run("of two keys for one purpose the second does not take over without a word", func(t *testing.T) {
 		s, _ := newStore(t)
 		err := atOnce(t, s, func(tx pgx.Tx) error { return made(s, tx, "anna") }, func(tx pgx.Tx) error { return made(s, tx, "bert") })
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), `key "anna" of north (ec-p256) signs for as2_sign`) {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), `key "anna" of north (ec-p256) already signs for as2_sign`) {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -48,7 +48,7 @@ func TestTwoChangesAtOnce(t *testing.T) {
 				return err
 			}
 		}
-		if err := atOnce(t, s, next("anna"), next("bert")); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "already has a successor, \"anna\", made by anna") {
+		if err := atOnce(t, s, next("anna"), next("bert")); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "already has a successor, \"anna\", created by anna") {
 			t.Errorf("got %v", err)
 		}
 	})

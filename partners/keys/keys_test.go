@@ -133,14 +133,14 @@ func TestCreate(t *testing.T) {
 		})
 	}
 	for want, c := range map[string][]string{
-		"unknown algorithm":              {"x", "rsa-1024", keys.AS2Sign},
-		"unknown purpose":                {"x", "ec-p256", "as2"},
-		"at least one of":                {"x", "ec-p256"},
-		"stands twice":                   {"x", "ec-p256", keys.AS2Sign, keys.AS2Sign},
-		"cannot be used for encryption":             {"x", "ed25519", keys.AS2Decrypt},
-		"is for as4_decrypt alone":       {"x", "x25519", keys.AS4Decrypt, keys.AS4Sign},
-		"has a key \"rsa-2048\" already": {"rsa-2048", "ec-p256", keys.AS2Sign},
-		"1 to 60 printable":              {"a\nb", "ec-p256", keys.AS2Sign},
+		"unknown algorithm":                {"x", "rsa-1024", keys.AS2Sign},
+		"unknown purpose":                  {"x", "ec-p256", "as2"},
+		"at least one purpose":             {"x", "ec-p256"},
+		"is listed twice":                  {"x", "ec-p256", keys.AS2Sign, keys.AS2Sign},
+		"cannot be used for encryption":    {"x", "ed25519", keys.AS2Decrypt},
+		"can only be used for as4_decrypt": {"x", "x25519", keys.AS4Decrypt, keys.AS4Sign},
+		"already has a key \"rsa-2048\"":   {"rsa-2048", "ec-p256", keys.AS2Sign},
+		"1 to 60 printable":                {"a\nb", "ec-p256", keys.AS2Sign},
 	} {
 		t.Run("what cannot be is told: "+want, func(t *testing.T) {
 			_, err := tryCreate(t, s, c[0], c[1], c[2:]...)

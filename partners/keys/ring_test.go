@@ -145,7 +145,7 @@ func TestCertify(t *testing.T) {
 		from  time.Time
 		want  string
 	}{
-		"one that has ended":           {a.issue(t, made, start, start.Add(30*day), nil), time.Time{}, "ended"},
+		"one that has ended":           {a.issue(t, made, start, start.Add(30*day), nil), time.Time{}, "expired at"},
 		"a day before it holds":        {a.issue(t, made, start.Add(60*day), start.Add(90*day), nil), start.Add(50 * day), "is not valid before"},
 		"a day on which it has ended":  {a.issue(t, made, start, start.Add(90*day), nil), start.Add(91 * day), "cannot be used from"},
 		"one that may not sign":        {a.issue(t, made, start, start.Add(90*day), func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageKeyEncipherment }), time.Time{}, "as2_sign needs digitalSignature or nonRepudiation"},

@@ -48,7 +48,7 @@ func TestRotate(t *testing.T) {
 	signs := rotated.Add(14 * day)
 	t.Run("where a key signs, from when on its successor does has to be said", func(t *testing.T) {
 		_, err := rotate(t, s, keys.Rotation{Label: "old", Successor: "new"})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "key \"old\" of north (ec-p256) signs for as2_sign: choose when \"new\" does") || !strings.Contains(err.Error(), "--sign-from now") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "key \"old\" of north (ec-p256) already signs for as2_sign: choose when \"new\" takes over") || !strings.Contains(err.Error(), "--sign-from now") {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -94,7 +94,7 @@ func TestRotate(t *testing.T) {
 	t.Run("the old key signs until the day, and opens for the overlap after it", func(t *testing.T) { hold(t, signs) })
 	t.Run("a key has one successor, whoever asks for another", func(t *testing.T) {
 		_, err := rotate(t, s, keys.Rotation{Label: "old", Successor: "other", SignFrom: signs})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "\"old\" already has a successor, \"new\", made by bert on") || !strings.Contains(err.Error(), "rotate that key, or retire it") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "\"old\" already has a successor, \"new\", created by bert on") || !strings.Contains(err.Error(), "rotate that key, or retire it") {
 			t.Errorf("got %v", err)
 		}
 	})
