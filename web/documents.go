@@ -211,7 +211,7 @@ func (c *call) documentSchema() error {
 	h.Set("Content-Length", strconv.Itoa(len(documents.Schema)))
 	c.w.WriteHeader(http.StatusOK)
 	if _, err := c.w.Write(documents.Schema); err != nil {
-		c.api.Log.DebugContext(c.ctx(), "the client went away during the answer", "err", err)
+		c.api.Log.DebugContext(c.ctx(), "the client disconnected during the response", "err", err)
 	}
 	return nil
 }

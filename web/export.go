@@ -42,14 +42,14 @@ type exportWriter interface {
 	close() error
 }
 
-var errFull = errors.New("the format takes no more documents")
+var errFull = errors.New("the format's document limit is reached")
 
 // exportFormat gives the one asked for. A parameter that would do nothing is refused.
 func (c *call) exportFormat() (f exportFormat, err error) {
 	name := cmp.Or(c.text["format"], "jsonl")
 	for _, p := range []string{"rows", "cells"} {
 		if c.text[p] != "" && name != "csv" {
-			return f, unfitParameter("parameter %q is for format=csv", p)
+			return f, unfitParameter("parameter %q requires format=csv", p)
 		}
 	}
 	switch name {
@@ -58,7 +58,7 @@ func (c *call) exportFormat() (f exportFormat, err error) {
 		return exportFormat{"text/csv; charset=utf-8", ".csv", lines, func(e *export) exportWriter { return newCSVExport(e, lines) }}, nil
 	case "ubl":
 		if class := c.text["class"]; class != "" && class != documents.ClassInvoice {
-			return f, unfitParameter("format=ubl is for invoices, not for class=%s", class)
+			return f, unfitParameter("format=ubl supports only invoices, not class=%s", class)
 		}
 		return exportFormat{"application/zip", ".zip", true, newUBLExport}, nil
 	}
@@ -100,11 +100,12 @@ func (c *call) exportDocuments() error {
 	}
 	mediaType, _, _ := strings.Cut(format.contentType, ";")
 	if taken := c.r.Header.Values("Accept"); len(taken) > 0 && !accepts(strings.Join(taken, ","), mediaType) {
-		return &problem{Status: http.StatusNotAcceptable, Type: "not-acceptable", Detail: "the answer is " + mediaType + ", which the request's Accept does not take; format= asks for another"}
+		return &problem{Status: http.StatusNotAcceptable, Type: "not-acceptable", Detail: "the response type is " + mediaType + ", which the Accept header does not allow; use format= to choose another"}
 	}
 	if !c.r.ProtoAtLeast(1, 1) {
 		// Whoever reads until the connection ends cannot know that it broke (RFC 9112 §8).
-		return &problem{Status: http.StatusHTTPVersionNotSupported, Type: "not-as-asked", Detail: "an answer over " + c.r.Proto + " cannot show that it broke off: ask over HTTP/1.1 or later; behind nginx, `proxy_http_version 1.1`"}
+		return &problem{Status: http.StatusHTTPVersionNotSupported, Type: "not-as-asked", Detail: "a response over " + c.r.Proto + " cannot signal that it is incomplete: " +
+			"use HTTP/1.1 or later (in nginx, `proxy_http_version 1.1`)"}
 	}
 	partners, err := c.partners()
 	if err != nil {
@@ -130,9 +131,9 @@ func (c *call) exportDocuments() error {
 	}
 	switch { // The status has left: only a broken connection tells that documents are missing.
 	case flow.err != nil || c.ctx().Err() != nil:
-		c.api.Log.InfoContext(c.ctx(), "who asked for an export does not take it any more", "by", c.who.Person, "documents", e.count, "bytes", flow.bytes, "err", err)
+		c.api.Log.InfoContext(c.ctx(), "the client stopped reading an export", "by", c.who.Person, "documents", e.count, "bytes", flow.bytes, "err", err)
 	default:
-		c.api.Log.ErrorContext(c.ctx(), "an export broke off", "request_id", requestID(c.r), "by", c.who.Person, "documents", e.count, "bytes", flow.bytes, "err", err)
+		c.api.Log.ErrorContext(c.ctx(), "export interrupted", "request_id", requestID(c.r), "by", c.who.Person, "documents", e.count, "bytes", flow.bytes, "err", err)
 	}
 	panic(http.ErrAbortHandler)
 }
@@ -146,13 +147,13 @@ func (c *call) behind(partners []string) ([]string, string, error) {
 	}
 	id, err := uuid.Parse(text)
 	if err != nil {
-		return nil, "", fmt.Errorf("parameter after was taken for an id: %w", err)
+		return nil, "", fmt.Errorf("parse parameter after as an ID: %w", err)
 	}
 	d, err := c.documentByID(id)
 	var unknown *problem
 	switch {
 	case errors.As(err, &unknown):
-		return nil, "", unfitParameter("parameter \"after\": there is no document %s where is looked; narrow by received_from instead", id)
+		return nil, "", unfitParameter("parameter \"after\": document %s is not within the filter; use received_from instead", id)
 	case err != nil:
 		return nil, "", err
 	}

@@ -214,7 +214,7 @@ func TestAnExportThatBreaksOffShowsIt(t *testing.T) {
 			if resp.StatusCode != http.StatusOK || broke == nil || resp.Trailer.Get("Edigw-Documents") != "" || body == "" {
 				t.Errorf("%d, %v, %v, %d bytes", resp.StatusCode, broke, resp.Trailer, len(body))
 			}
-			if !strings.Contains(r.log.String(), "an export broke off") || len(r.audited("documents.exported")) != 0 {
+			if !strings.Contains(r.log.String(), "export interrupted") || len(r.audited("documents.exported")) != 0 {
 				t.Error("the log does not say so, or the audit log says that it is whole")
 			}
 		})
@@ -273,7 +273,7 @@ func TestAnExportIsNotHeldUp(t *testing.T) {
 				t.Fatal(err)
 			}
 			<-ended
-			if !strings.Contains(r.log.String(), "does not take it any more") || strings.Contains(r.log.String(), "an export broke off") {
+			if !strings.Contains(r.log.String(), "does not take it any more") || strings.Contains(r.log.String(), "export interrupted") {
 				t.Errorf("%s", r.log.String())
 			}
 			if len(r.audited("documents.exported")) != 0 {

@@ -71,7 +71,7 @@ func (w *ublExport) write(d *documents.Stored) error {
 	line := ublLine{Partner: d.Partner, Document: d.ID.String(), Number: d.Number, Live: d.Live, Test: d.Test}
 	if w.e.count+w.e.leftOut >= w.most || w.manifest.Len() >= w.room {
 		w.e.next = w.before
-		line.LeftOut = "a zip takes no more: this invoice and all behind it come with after=" + w.before
+		line.LeftOut = "the zip file is full: export this and later invoices with after=" + w.before
 		if err := w.lines.Encode(line); err != nil {
 			return err
 		}
