@@ -126,3 +126,31 @@ func PartsDigest(parts [][32]byte, labels ...string) [32]byte {
 	}
 	return [32]byte(h.Sum(nil))
 }
+
+// SenderOf returns the sender ID in an interchange key, still escaped. It returns "" for any other key.
+func SenderOf(key string) string {
+	var fields []string
+	start := 0
+	for i := 0; i < len(key) && len(fields) < 4; i++ {
+		switch key[i] {
+		case '\\':
+			i++
+		case ':':
+			fields, start = append(fields, key[start:i]), i+1
+		}
+	}
+	if len(fields) < 4 {
+		return ""
+	}
+	at := 1
+	if fields[1] == "test" {
+		at++
+	}
+	switch fields[0] {
+	case "unb":
+		return fields[at]
+	case "isa":
+		return fields[at+1]
+	}
+	return ""
+}

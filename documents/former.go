@@ -1,25 +1,85 @@
 package documents
 
-import "slices"
+import (
+	"slices"
+	"strconv"
+)
 
-// Former is a document that a former gateway has processed, as its records know
-// it: all that makes the guard key.
+// Former is a document that a former gateway processed, reduced to the fields of the document key.
 type Former struct {
 	Class, TypeCode, Number, IssueDate string // IssueDate begins with the year
 	Test                               bool
-	Issuer                             Identifier
+	Issuer                             Identifier // zero: any issuer
 }
 
-// GuardKey is the key the document has when it comes from a partner.
+// GuardKey returns the key that the document has when a partner sends it. With a zero Issuer it is a key that no
+// received document has, and that stands for the number under every issuer.
 func (f Former) GuardKey() [32]byte {
 	return (&Document{Class: f.Class, TypeCode: f.TypeCode, Number: f.Number, IssueDate: f.IssueDate, Test: f.Test, Issuer: f.Issuer}).GuardKey()
 }
 
-// IssuerForms gives every form in which a document may name the partner with this
-// interchange address as its issuer: the address itself, where the message names
-// no issuer, and the same code in NAD or N1 under the schemes that the
-// qualifier's code list has there. Whoever knows no more of a document than who
-// sent it guards it under all of them.
+// importMarker takes the place of the issuer in a marker key.
+var importMarker = Identifier{Scheme: "imported"}
+
+// MarkerKey returns a key that records only that the number was imported, for whichever issuer. Probing it spares
+// a delivery from probing every spelling of its issuer.
+func (f Former) MarkerKey() [32]byte {
+	f.Issuer = importMarker
+	return f.GuardKey()
+}
+
+// ImportProbes returns the keys of which at least one is an imported key if ImportedAs can find anything. qualifier
+// and id are the interchange sender's address, under which earlier releases imported a row without an issuer.
+func (p *Profile) ImportProbes(qualifier, id string) [][32]byte {
+	return p.importKeys(importMarker, Identifier{Value: id, Scheme: "unb:" + qualifier})
+}
+
+// ImportedKeys lists the imported keys that relate to a document although they are not its key.
+type ImportedKeys struct {
+	AnyIssuer [32]byte   // the number was imported without an issuer
+	BySender  [][32]byte // the same as imported by earlier releases, if all of these exist
+	Probable  [][32]byte // it was imported under another identifier of the supplier, or is the document's original
+}
+
+// ImportedAs returns the keys under which the document may have been imported; see ImportProbes for the arguments.
+func (p *Profile) ImportedAs(qualifier, id string) ImportedKeys {
+	k := ImportedKeys{AnyIssuer: p.keyWith(Identifier{}, p.TypeCode, p.IssueDate)}
+	issuers := IssuerForms(qualifier, id)
+	for _, issuer := range issuers {
+		k.BySender = append(k.BySender, p.keyWith(issuer, p.TypeCode, p.IssueDate))
+	}
+	issuers = append(issuers, Identifier{}, p.Issuer, Identifier{Value: p.TaxID, Scheme: "VA"})
+	for _, scheme := range []string{"", "91", "92", "0088", "0060", "9", "ZZ", "ZZZ"} {
+		issuers = append(issuers, Identifier{Value: p.Issuer.Value, Scheme: scheme})
+	}
+	k.Probable = p.importKeys(issuers...)
+	return k
+}
+
+// importKeys returns the document's key under each issuer. For a document that refers back, it adds the keys that
+// its original could have: as a commercial invoice, and in the previous year.
+func (p *Profile) importKeys(issuers ...Identifier) [][32]byte {
+	types, dates := []string{p.TypeCode}, []string{p.IssueDate}
+	if p.TypeCode == typeCorrected {
+		types = append(types, "380")
+	}
+	if year, err := strconv.Atoi(yearOf(p.IssueDate)); err == nil && p.RefersBack() {
+		dates = append(dates, strconv.Itoa(year-1))
+	}
+	keys := make([][32]byte, 0, len(issuers)*len(types)*len(dates))
+	for _, issuer := range issuers {
+		for _, typeCode := range types {
+			for _, date := range dates {
+				keys = append(keys, p.keyWith(issuer, typeCode, date))
+			}
+		}
+	}
+	return keys
+}
+
+// IssuerForms returns the identifiers by which a document may name the partner with the given interchange address
+// as its issuer: the address itself, used when the message names no issuer, and the same code in NAD or N1 under each
+// scheme that corresponds to the qualifier.
 func IssuerForms(qualifier, id string) []Identifier {
 	schemes := []string{"unb:" + qualifier, "", "91", "92"} // NAD without 3055; assigned by the seller, by the buyer
 	if len(qualifier) == 2 {                                // I05 has two characters

@@ -1,6 +1,7 @@
 package documents
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"strings"
@@ -8,67 +9,60 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// guardVersion goes into the guard key; raised when a rule changes.
+// guardVersion is the first byte hashed into a document key. Keys are stored, so changing it orphans all of them.
 const guardVersion = 1
 
-// GuardKey says which document this is: issuing party, class, type, number and
-// year of the document date, as far as keyDay reads it, and whether it is a test. Two documents of a partner
-// with one guard key are the same document, whatever interchange brought them. One
-// without a number is the same where it says the same.
+// GuardKey returns the document key: a digest of the test flag, issuer, class, type code, number and year of the
+// issue date. Two documents of a partner with the same key are the same business document, whichever interchange
+// contained them. A document without a number is identified by its content.
 func (d *Document) GuardKey() [32]byte {
+	if d.Number == "" { // such as a CONTRL or a 997; its key never changed, since the content includes the date
+		return documentKey(d.Test, d.Issuer, d.Class, d.TypeCode, "", d.formerKeyDate(), d.content[:])
+	}
+	return documentKey(d.Test, d.Issuer, d.Class, d.TypeCode, d.Number, d.IssueDate, nil)
+}
+
+func documentKey(isTest bool, issuer Identifier, class, typeCode, number, date string, content []byte) [32]byte {
 	test := "live"
-	if d.Test {
+	if isTest {
 		test = "test"
 	}
-	date := d.IssueDate
-	if d.keyed != nil {
-		date = *d.keyed
-	}
-	year, _, _ := strings.Cut(date, "-")
-	b := make([]byte, 0, 160)
-	b = append(b, guardVersion)
-	for _, s := range []string{test, d.Issuer.Value, d.Issuer.Scheme, d.Class, d.TypeCode, d.Number, year} {
+	b := append(make([]byte, 0, 160), guardVersion)
+	for _, s := range [...]string{test, issuer.Value, issuer.Scheme, class, typeCode, number, yearOf(date)} {
 		b = binary.AppendUvarint(b, uint64(len(s)))
 		b = append(b, s...)
 	}
-	if d.Number == "" { // a CONTRL or 997, say: only what it says tells which it is
-		content := d.GuardContent()
-		b = append(b, content[:]...)
-	}
-	return sha256.Sum256(b)
+	return sha256.Sum256(append(b, content...))
 }
 
-// issuedOn takes a document's date: of those that say a day the first counts, in the key
-// the first that says one there.
-func (m *mapping) issuedOn(date Date) {
-	d, day, key := m.doc, date.Day(), date.keyDay()
-	before := d.IssueDate
+// formerKeyDate returns the date that earlier releases put into the key; see [Profile.FormerKey].
+func (d *Document) formerKeyDate() string {
 	if d.keyed != nil {
-		before = *d.keyed
+		return *d.keyed
 	}
-	if d.IssueDate == "" {
-		d.IssueDate = day
-	}
-	if before == "" {
-		before = key
-	}
-	d.keyed = nil
-	if keyed := before; keyed != d.IssueDate {
+	return d.IssueDate
+}
+
+// issuedOn sets the issue date, unless an earlier segment has. It does the same for the date of the former key.
+func (m *mapping) issuedOn(date Date) {
+	d := m.doc
+	former := cmp.Or(d.formerKeyDate(), date.keyDay())
+	d.IssueDate, d.keyed = cmp.Or(d.IssueDate, date.Day()), nil
+	if keyed := former; keyed != d.IssueDate { // the copy keeps the common case free of allocation
 		d.keyed = &keyed
 	}
 }
 
-// GuardContent is the digest of what the document says; see hashContent for what
-// it leaves out. The zero digest belongs to a Document no mapper made.
+// GuardContent returns the digest of the document's content. It ignores delimiters, character set, message
+// references and whether the message calls itself an original or a copy. It is zero unless a mapper built d.
 func (d *Document) GuardContent() [32]byte { return d.content }
 
-// ContentWithoutNumberAndDate is GuardContent without the document's number and
-// the dates of its header. Two documents that agree in it and not in their number
-// may be copies: the finding possible_copy.
+// ContentWithoutNumberAndDate is like GuardContent but also ignores the document number and the header dates. Two
+// documents with different numbers that agree in it are reported as possible_copy.
 func (d *Document) ContentWithoutNumberAndDate() [32]byte { return d.contentOnly }
 
-// issuer gives the party that numbers a document: the first that plays one of the roles
-// and has an identifier, else a VAT identifier, else the interchange's sender.
+// issuer returns the party that numbers the document: the first party in one of the roles that has an identifier,
+// else the first that has a VAT identifier, else the interchange sender.
 func (m *mapping) issuer(words ...string) Identifier {
 	parties := m.doc.Detail.Parties
 	for _, word := range words {
@@ -84,7 +78,7 @@ func (m *mapping) issuer(words ...string) Identifier {
 	return senderOf(m.ic)
 }
 
-// senderOf gives the interchange's sender as an issuer.
+// senderOf returns the interchange sender as an issuer.
 func senderOf(ic *edi.Interchange) Identifier {
 	if ic.Syntax == "x12" {
 		return Identifier{Value: ic.Sender.ID, Scheme: "isa:" + ic.Sender.Qualifier}
@@ -92,22 +86,21 @@ func senderOf(ic *edi.Interchange) Identifier {
 	return Identifier{Value: ic.Sender.ID, Scheme: "unb:" + ic.Sender.Qualifier}
 }
 
-// Revision is what a document means for an earlier one of its guard key.
+// Revision is the effect of a document on an earlier one with the same key.
 type Revision int
 
-// What the codes of 1225 mean.
+// The revisions, with their UNTDID 1225 message function codes.
 const (
-	RevisionOriginal Revision = iota // 9, none, and what we do not know
-	RevisionReplace                  // 5, 18: stands in the place of the earlier one
-	RevisionCancel                   // 1, 17: the earlier one is void
-	RevisionCopy                     // 7, 31: says that it is a copy
-	// RevisionPartial says that only a part is sent (2, 3, 4, 20, 21, 36). It is
-	// guarded like an original: replacing a whole document by a part would lose the
-	// rest silently.
+	RevisionOriginal Revision = iota // 9, no code, or an unknown code
+	RevisionReplace                  // 5, 18: supersedes the earlier document
+	RevisionCancel                   // 1, 17: voids the earlier document
+	RevisionCopy                     // 7, 31: repeats the earlier document
+	// RevisionPartial (2, 3, 4, 20, 21, 36) carries only part of a document. It is treated as an original,
+	// because replacing the whole document with a part would silently lose the rest.
 	RevisionPartial
 )
 
-// Revision reads the function the document was sent with.
+// Revision interprets the document's message function code.
 func (d *Document) Revision() Revision { return revisionOf(d.Function) }
 
 func revisionOf(function string) Revision {
@@ -124,21 +117,27 @@ func revisionOf(function string) Revision {
 	return RevisionOriginal
 }
 
-// neutral reports whether a function of 1225 says no more than original, or copy of
-// it: it makes no difference in content.
+// neutral reports whether a message function means original or copy, and so does not count as content.
 func neutral(function string) bool {
 	return function == "" || function == "9" || function == "7" || function == "31"
 }
 
-// String gives a word for logs and findings.
+// String returns the revision's name for logs and findings.
 func (r Revision) String() string {
 	return [...]string{"original", "replace", "cancel", "copy", "partial"}[r]
 }
 
-// Stamp orders the revisions of a document as a partner sent them: date and time
-// of the interchange, its control reference, the message's place in it. Stamps
-// compare as bytes, in Go as under collate "C". References of digits compare by
-// value, and a shorter one comes first, as counters do.
+// SameTime reports whether two stamps have the same interchange date and time. Only the control reference then
+// orders them, and references wrap around or are not counters at all.
+func SameTime(a, b string) bool {
+	a, _, _ = strings.Cut(a, "/")
+	b, _, _ = strings.Cut(b, "/")
+	return a == b
+}
+
+// Stamp returns a string that orders the revisions of a document as the partner sent them: by interchange date and
+// time, then control reference, then index i of the message. Stamps compare bytewise, in Go and under COLLATE "C".
+// Numeric references compare by value, and otherwise a shorter reference sorts first.
 func Stamp(ic *edi.Interchange, i int) string {
 	b := make([]byte, 0, 48)
 	b = appendPadded(b, ic.Date, 8, '0')

@@ -10,14 +10,14 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Plain reports whether Latest can answer: nothing is asked for but a number and a time.
+// Plain reports whether the filter uses only the number and the time of receipt, as Latest requires.
 func (f Filter) Plain() bool {
 	f.Number = ""
 	return !f.sifts()
 }
 
-// Latest gives up to most documents of the partners that meet a plain filter, newest
-// first. Unless before is zero, they are older than that one.
+// Latest returns at most most documents of the given partners that match a plain filter, newest first. A non-zero
+// before is a cursor: only older documents are returned.
 func (s Store) Latest(ctx context.Context, partners []string, f Filter, before uuid.UUID, most int) ([]Stored, error) {
 	var q columns.Search
 	order := latestOf(&q, partners, f.Number)
@@ -35,8 +35,8 @@ func (s Store) Latest(ctx context.Context, partners []string, f Filter, before u
 	return list, nil
 }
 
-// latestOf writes whose documents are asked for and of what number, if of any, and gives
-// their order, both so that one index serves: of several partners, one of migration 00040.
+// latestOf adds the partner and number conditions and returns the ORDER BY clause. Both are written so that exactly
+// one index fits; for several partners that is an expression index from migration 00040.
 func latestOf(q *columns.Search, partners []string, number string) (order string) {
 	if len(partners) == 1 {
 		q.Is(`d.partner_id`, partners[0])

@@ -105,6 +105,9 @@ func (g *Gateway) item(pl *plan, n int, r *result) error {
 		if p.reject != nil {
 			out.Detail = p.reject.Detail
 		}
+		if r.variant != nil && r.variant.ViaPurge && r.variant.State == dedup.Quarantined {
+			out.Detail = tooOldToVerify
+		}
 	}
 	if r.drift != nil {
 		out.Alert = r.drift.alert.ID.String()
@@ -252,20 +255,10 @@ func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 	for _, i := range r.posts {
 		add(int(i), p.elsewhere[int(i)]...)
 	}
-	for _, i := range r.further {
-		add(i, &edi.Error{Code: "document-known", Severity: edi.SeverityWarning,
-			Text:     fmt.Sprintf("A document %s with other content was posted before; this one stands beside it.", numberOf(p, i)),
-			Location: edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1}})
-	}
-	for _, i := range r.held {
-		add(i, &edi.Error{Code: "document-held", Severity: edi.SeverityWarning,
-			Text:     fmt.Sprintf("A document %s with other content was posted before; this one is held for review.", numberOf(p, i)),
-			Location: edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1}})
-	}
-	for _, i := range r.void {
-		add(i, &edi.Error{Code: "document-void", Severity: edi.SeverityWarning,
-			Text:     fmt.Sprintf("Document %s was replaced or cancelled; this says what it said before, is not newer, and changes nothing.", numberOf(p, i)),
-			Location: edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1}})
+	for i := range p.judged {
+		if e := r.keyFinding(i); e != nil {
+			add(i, e)
+		}
 	}
 	for n := range pl.in.copies {
 		c := &pl.in.copies[n]

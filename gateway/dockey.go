@@ -2,155 +2,178 @@ package gateway
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 )
 
-// post is a message that is to be posted.
-type post struct {
-	r *result
-	i int
-}
-
-func (p post) judged() *judgement { return &p.r.p.judged[p.i] }
-
-func (p post) identity() (identity, error) { return p.r.p.ids.at(p.i) }
-
-func (p post) ref() (dedup.GuardRef, error) {
-	id, err := p.identity()
-	return dedup.GuardRef{Partner: p.r.p.owner.ID, Key: id.guard}, err
-}
-
-func (p post) documentID() uuid.UUID { return documentID(p.r.p.base, p.i) }
-
-// supersession is a revision that replaces or cancels an earlier document.
-type supersession struct {
-	partner  string
-	old, new uuid.UUID
-	stamp    string // of new, or of a decision
-	sent     string // stamp of new's interchange
-	number   int    // revision
-	cancel   bool
-	test     bool
-}
-
-// guardPurge: a guard key never goes before the keys of the interchanges that
-// brought its document. Twice their window covers the repeats that move theirs;
-// an interchange that is absorbed moves it again.
-func guardPurge(now time.Time, window time.Duration) time.Time {
-	return purgeOn(now, 2*window)
-}
-
-// guard passes every message to be posted by the document guard: guard keys that
-// are not yet claimed are claimed, existing ones locked and read, then each
-// message is posted, absorbed or held (outcomes.md, the third guard). What is not
-// absorbed is judged by its SSCCs then, on every way to be posted.
+// guard runs the document key check, which keeps a business document from being posted twice when it arrives in
+// different interchanges. Each message that the plan would post is posted, absorbed or held for review; see
+// "Documents" in docs/reference/outcomes.md. The SSCCs of messages that are not absorbed are then checked.
 func (g *Gateway) guard(ctx context.Context, s *session, pl *plan) error {
-	if err := pl.orderGuards(); err != nil {
-		return err
-	}
-	if !pl.unitsAsked { // goes with the first of the guard's
+	if !pl.unitsAsked { // sent with the claims
 		queueUnits(s.batch, pl)
 	}
-	if err := pl.claimGuards(ctx, s); err != nil {
+	if err := pl.claimDocumentKeys(ctx, s); err != nil {
 		return err
 	}
-	pl.in.met = slices.Contains(pl.guarding.owned, false)
-	if err := pl.lockGuards(ctx, s); err != nil {
-		return err
-	}
-	if err := pl.passGuards(ctx, s); err != nil {
+	pl.in.met = !pl.documentKeysFree()
+	if err := g.matchDocuments(ctx, s, pl); err != nil {
 		return err
 	}
 	if err := pl.judgeUnits(); err != nil {
 		return err
 	}
 	for _, r := range pl.results {
-		r.dropped()
-		if err := r.insist(); err != nil {
+		r.removeDropped()
+		if err := r.reinstateRejections(); err != nil {
 			return err
 		}
-		if err := g.openHeld(pl, r); err != nil {
+		if err := g.openHeldAlerts(pl, r); err != nil {
 			return err
 		}
 	}
 	return g.adviseHeld(pl)
 }
 
-// drop takes post j away, once all were decided.
-func (r *result) drop(j int) {
-	if r.gone == nil {
-		r.gone = make([]bool, len(r.posts))
-	}
-	r.gone[j] = true
+// guardPurge returns the earliest purge date of a document key. The key must outlive the interchange keys that
+// refer to it. Duplicates extend those without touching the document key, hence twice the window.
+func guardPurge(now time.Time, window time.Duration) time.Time {
+	return purgeOn(now, 2*window)
 }
 
-func (r *result) dropped() {
-	if r.gone == nil {
-		return
-	}
-	kept := r.posts[:0]
-	for j, i := range r.posts {
-		if !r.gone[j] {
-			kept = append(kept, i)
-		}
-	}
-	r.posts, r.gone = kept, nil
-	slices.Sort(r.held)
-	slices.Sort(r.further)
-	slices.Sort(r.void)
+// post is a message that is to be posted.
+type post struct {
+	r *result
+	i int // index in the interchange
 }
 
-// pass decides one message of a known document; true if it is to be posted. What
-// the document says already is absorbed as long as that is in force: what was
-// replaced or cancelled backs no acknowledgement. docs/decisions/0012.
-func (pl *plan) pass(p post, gd *dedup.Guard) (bool, error) {
-	id, err := p.identity()
-	if err != nil {
-		return false, err
+func (p post) judged() *judgement { return &p.r.p.judged[p.i] }
+
+func (p post) identity() (identity, error) { return p.r.p.ids.at(p.i) }
+
+func (p post) profile() (documents.Profile, error) { return p.r.p.ids.profile(p.i) }
+
+func (p post) documentID() uuid.UUID { return documentID(p.r.p.base, p.i) }
+
+// stamp orders the revisions of a document.
+func (p post) stamp() string { return documents.Stamp(p.r.p.ic, p.i) }
+
+func (p post) revision() documents.Revision { return documents.Revision(p.judged().revision) }
+
+// revises reports whether the message replaces or cancels a document.
+func (p post) revises() bool {
+	return p.revision() == documents.RevisionReplace || p.revision() == documents.RevisionCancel
+}
+
+// partners yields the partners under which the message's document may have been posted: its owner, and those that
+// held one of the owner's identifiers before.
+func (p post) partners(yield func(string) bool) {
+	if yield(p.r.p.owner.ID) {
+		slices.Values(p.r.p.owner.Predecessors)(yield)
 	}
-	gd.KeepUntil(guardPurge(pl.in.now, p.r.p.owner.Retention.DedupWindow))
-	revision := p.revision()
-	i, absorbed := absorbs(gd, id.content, p.stamp(), revision)
+}
+
+// numbers returns the numbers under which the message's document may be stored.
+func (p post) numbers(profile *documents.Profile) []string {
+	d := &p.r.p.ic.Delimiters
+	return profile.Numbers(d.Component, d.Repetition)
+}
+
+func (x *message) importedAs() documents.ImportedKeys {
+	return x.ImportedAs(x.r.p.ic.Sender.Qualifier, x.r.p.ic.Sender.ID)
+}
+
+// supersession links a revision to the document that it replaces or cancels.
+type supersession struct {
+	partner  string // of old
+	old, new uuid.UUID
+	stamp    string // of new, or documents.StampOfDecision
+	sent     string // stamp of new's interchange
+	number   int    // revision number
+	cancel   bool
+	test     bool
+}
+
+// apply decides a message, given what it matches. It returns the key under which the message is posted, or nil if
+// the message is absorbed or held.
+func (pl *plan) apply(x *message, m match) *dedup.Guard {
+	p := x.post
+	if m.guard != nil {
+		m.guard.KeepUntil(guardPurge(pl.in.now, p.r.p.owner.Retention.DedupWindow))
+	}
+	switch {
+	case m.kind == matchNone:
+		p.post(m.own, x.content)
+		return m.own
+	case m.kind == matchAbsorbed && m.guard != nil:
+		p.setStatus(dedup.Absorbed) // not linked: the document belongs to another partner
+		return nil
+	case m.kind == matchAbsorbed:
+		p.absorb(nil, -1)
+		return nil
+	}
+	p.note(noteMatched)
+	switch {
+	case pl.ruling != nil:
+		return pl.applyDecision(x, m)
+	case m.kind == matchProbable && (p.revises() || p.holdsKnown(m)):
+		p.hold(m, noteProbableHeld)
+		return nil
+	case m.kind == matchProbable:
+		p.note(noteProbablePosted)
+		p.post(m.own, x.content)
+		return m.own
+	}
+	return pl.applyUnderKey(p, x.content, m)
+}
+
+// applyUnderKey decides a message that belongs to the key m.guard. Known content is absorbed only while its document
+// is in force: a document that was replaced or cancelled cannot back the acknowledgement of a newer message.
+func (pl *plan) applyUnderKey(p post, content [32]byte, m match) *dedup.Guard {
+	gd := m.guard
+	i, absorbed := absorbs(gd, content, p.stamp(), p.revision())
 	if absorbed {
 		p.absorb(gd, i)
-		return false, nil
+		return nil
 	}
 	known := i >= 0
 	newer := p.stamp() > gd.Newest()
-	standing, stands := gd.Standing()
+	live, isLive := gd.Standing()
 	switch {
-	case !newer && p.revises():
-		pl.stale = append(pl.stale, supersession{partner: gd.Partner, old: p.documentID(), new: gd.Latest(), number: len(gd.Documents) + 1})
-		gd.PostStale(id.content, p.documentID())
-		gd.Over(p.documentID(), dedup.End{Superseded: true, Cancellation: revision == documents.RevisionCancel})
-		return true, nil
-	case p.revises() && stands:
-		pl.replace(p, gd, standing, p.stamp())
-	case p.revises(), known && !stands:
+	case p.revises() && !newer && documents.SameTime(p.stamp(), gd.Newest()):
+		p.hold(m, noteUnordered)
+		return nil
+	case p.revises() && !newer:
+		pl.postOutdated(p, gd, content)
+		return gd
+	case p.revises() && isLive:
+		pl.replace(p, gd, live, p.stamp())
+	case p.revises(), known && !isLive:
 		pl.postAgain(p, gd)
-	case p.r.p.owner.Policy.OnKnownDocument[classes[p.judged().class]] != "note":
-		p.fate(dedup.Held)
-		p.r.held = append(p.r.held, p.i)
-		return false, nil
+	case p.holdsKnown(m):
+		p.hold(m, noteHeld)
+		return nil
 	default:
 		p.r.link(p.i, gd.Latest())
-		p.r.further = append(p.r.further, p.i)
+		p.note(noteAdditional)
 	}
-	p.post(gd, id.content)
-	return true, nil
+	p.post(gd, content)
+	return gd
 }
 
-// absorbs reports whether what a message says is said already by a document of the
-// guard, and by which: -1 where that is known by its number alone. What was replaced or
-// cancelled says no more than what is not newer, or a copy.
+// holdsKnown reports whether an original that matches a posted document is held. The partner's policy decides,
+// except that a message is always held if it may be a plain repeat of a document that can no longer be read again.
+func (p post) holdsKnown(m match) bool {
+	return p.r.p.owner.Policy.OnKnownDocument[classes[p.judged().class]] != "note" || m.with != nil && m.with.unverified
+}
+
+// absorbs reports whether a document of gd already has the content, and returns its index; the index is -1 if the
+// key was imported. A void document absorbs only a copy or a message that is not newer.
 func absorbs(gd *dedup.Guard, content [32]byte, stamp string, revision documents.Revision) (i int, absorbed bool) {
 	i, known := gd.Find(content)
 	if gd.Imported || known && gd.InForce(i) {
@@ -159,33 +182,41 @@ func absorbs(gd *dedup.Guard, content [32]byte, stamp string, revision documents
 	return i, known && (stamp <= gd.Newest() || revision == documents.RevisionCopy)
 }
 
-func (p post) fate(f dedup.Fate) {
+func (p post) setStatus(f dedup.Fate) {
 	p.r.variant.Messages[p.i].Fate = f
 	p.r.key.Touch(p.r.variant)
 }
 
-// revision is what the message means for an earlier document.
-func (p post) revision() documents.Revision { return documents.Revision(p.judged().revision) }
-
-func (p post) revises() bool {
-	return p.revision() == documents.RevisionReplace || p.revision() == documents.RevisionCancel
-}
-
-// absorb links the message to document i of the guard, which says the same, if it
-// has one: a number known from a former gateway has none. Where that document is
-// void a finding says so, but of a cancellation, which wants nothing else.
+// absorb marks the message as a duplicate of document i of gd, or of an imported number if i is negative.
 func (p post) absorb(gd *dedup.Guard, i int) {
-	p.fate(dedup.Absorbed)
+	p.setStatus(dedup.Absorbed)
 	if i < 0 {
+		if p.revises() {
+			p.note(noteImported)
+		}
 		return
 	}
 	p.r.link(p.i, gd.Documents[i])
 	if !gd.InForce(i) && p.revision() != documents.RevisionCancel {
-		p.r.void = append(p.r.void, p.i)
+		p.note(noteVoid)
 	}
 }
 
-// post adds the message to the guard.
+// hold keeps the message for review.
+func (p post) hold(m match, why keyNote) {
+	p.setStatus(dedup.Held)
+	p.note(why)
+	p.r.held = append(p.r.held, p.i)
+	// The review page finds an original with the message's own key by itself.
+	if m.with != nil && m.with.Key() != m.own.Key && m.with.Partner == m.own.Partner && len(p.r.originals) < maxListed {
+		if p.r.originals == nil {
+			p.r.originals = map[int]uuid.UUID{}
+		}
+		p.r.originals[p.i] = m.with.ID
+	}
+}
+
+// post adds the message's document to gd.
 func (p post) post(gd *dedup.Guard, content [32]byte) {
 	gd.Post(content, p.documentID(), p.stamp())
 	if p.revision() == documents.RevisionCancel {
@@ -193,23 +224,33 @@ func (p post) post(gd *dedup.Guard, content [32]byte) {
 	}
 }
 
-// replace ends the document old by the message's, which replaces or cancels it.
+// replace voids document old of gd in favour of the message's, which replaces or cancels it.
 func (pl *plan) replace(p post, gd *dedup.Guard, old uuid.UUID, stamp string) {
 	cancel := p.revision() == documents.RevisionCancel
-	pl.supersede = append(pl.supersede, supersession{gd.Partner, old, p.documentID(), stamp, p.stamp(), len(gd.Documents) + 1, cancel, p.r.p.ic.Test})
+	pl.supersede = append(pl.supersede, supersession{partner: gd.Partner, old: old, new: p.documentID(), stamp: stamp,
+		sent: p.stamp(), number: len(gd.Documents) + 1, cancel: cancel, test: p.r.p.ic.Test})
 	gd.Over(old, dedup.End{Superseded: !cancel, Cancelled: cancel, Stamp: p.stamp()})
 }
 
-// postAgain makes the message's document the next revision of one of which nothing
-// stands any more.
+// postAgain makes the message's document the next revision under a key that has no live document.
 func (pl *plan) postAgain(p post, gd *dedup.Guard) {
-	pl.again = append(pl.again, supersession{partner: gd.Partner, old: gd.Latest(), new: p.documentID(), number: len(gd.Documents) + 1,
-		cancel: p.revision() == documents.RevisionCancel})
+	cancel := p.revision() == documents.RevisionCancel
+	pl.again = append(pl.again, supersession{partner: gd.Partner, old: gd.Latest(), new: p.documentID(),
+		number: len(gd.Documents) + 1, cancel: cancel})
+	if cancel {
+		p.note(noteAlreadyVoid)
+	}
 }
 
-// stamp orders the revisions of a document.
-func (p post) stamp() string { return documents.Stamp(p.r.p.ic, p.i) }
+// postOutdated stores a revision that arrived after a newer one, as already superseded.
+func (pl *plan) postOutdated(p post, gd *dedup.Guard, content [32]byte) {
+	pl.stale = append(pl.stale, supersession{partner: gd.Partner, old: p.documentID(), new: gd.Latest(), number: len(gd.Documents) + 1})
+	gd.PostStale(content, p.documentID())
+	gd.Over(p.documentID(), dedup.End{Superseded: true, Cancellation: p.revision() == documents.RevisionCancel})
+	p.note(noteOutdated)
+}
 
+// link records the existing document that message i duplicates or accompanies.
 func (r *result) link(i int, doc uuid.UUID) {
 	if r.links == nil {
 		r.links = map[int]uuid.UUID{}
@@ -217,43 +258,25 @@ func (r *result) link(i int, doc uuid.UUID) {
 	r.links[i] = doc
 }
 
-// openHeld opens one alert for the interchange and class of its held messages.
-func (g *Gateway) openHeld(pl *plan, r *result) error {
-	byClass := map[string][]int{}
-	for _, i := range r.held {
-		class := classes[r.p.judged[i].class]
-		byClass[class] = append(byClass[class], i)
+// drop marks r.posts[j] for removal by removeDropped.
+func (r *result) drop(j int) {
+	if r.dropped == nil {
+		r.dropped = make([]bool, len(r.posts))
 	}
-	for class, held := range byClass {
-		severity := compare.High
-		if class == documents.ClassInvoice {
-			severity = compare.Critical
-		}
-		numbers, err := g.numbers(r.p, held[:min(len(held), dedup.NamedAtMost)])
-		if err != nil {
-			return err
-		}
-		a := &dedup.Alert{Partner: r.p.owner.ID, ID: g.NewID(), Kind: dedup.KindDocument, MessageID: r.key.ID, Epoch: r.key.Epoch, State: "open",
-			Class: string(compare.Business), Severity: string(severity), Documents: numbers, Test: r.p.ic.Test,
-			Headline: fmt.Sprintf("%s %s came again with other content", class, joinUpTo(numbers, len(held), 5)),
-			Digests:  [][]byte{slices.Clone(r.p.ic.PayloadSHA256[:])}}
-		a.SetHeld(class, nil)
-		pl.alerts = append(pl.alerts, a)
-	}
-	return nil
+	r.dropped[j] = true
 }
 
-// joinUpTo names n of all things, whose first names are in s.
-func joinUpTo(s []string, all, n int) string {
-	out := ""
-	for i, v := range s {
-		if i == n {
-			return fmt.Sprintf("%s and %d more", out, all-n)
-		}
-		if i > 0 {
-			out += ", "
-		}
-		out += v
+// removeDropped removes the absorbed and held messages from r.posts.
+func (r *result) removeDropped() {
+	if r.dropped == nil {
+		return
 	}
-	return out
+	kept := r.posts[:0]
+	for j, i := range r.posts {
+		if !r.dropped[j] {
+			kept = append(kept, i)
+		}
+	}
+	r.posts, r.dropped = kept, nil
+	slices.Sort(r.held)
 }

@@ -1,10 +1,8 @@
 package gateway
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/binary"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,173 +14,134 @@ import (
 	"github.com/edigw/edigw/documents"
 )
 
-// spot is a message to be posted, where its guard key stands among those of the
-// delivery. It is small: an interchange may hold 999,999.
-type spot struct {
-	prefix uint64 // of the guard key
+// This file is the fast path of the document key check. In the round trip that claims the interchange keys, it locks
+// each document number, claims each document key and looks for documents with the same number. Nearly always there
+// are none, and the check is complete. dockey_match.go handles the rest.
+
+// numbersPerBatch bounds the document numbers that are held in memory and sent in one statement.
+const numbersPerBatch = 5_000
+
+// postRef locates a message that is to be posted. It is small because an interchange may hold 999,999 messages.
+type postRef struct {
+	number uint64 // identity.number
 	result int32  // index into plan.results
 	post   int32  // index into result.posts
 }
 
-// spots gives the messages to be posted sorted by partner and guard key, those of
-// one document in the order of the payload.
-func (pl *plan) spots() ([]spot, error) {
-	n := 0
-	for _, r := range pl.results {
-		n += len(r.posts)
-	}
-	list := make([]spot, 0, n)
-	for i, r := range pl.results {
-		for j, message := range r.posts {
-			id, err := r.p.ids.at(int(message))
-			if err != nil {
-				return nil, err
-			}
-			list = append(list, spot{binary.BigEndian.Uint64(id.guard[:]), int32(i), int32(j)})
-		}
-	}
-	var failed error
-	slices.SortFunc(list, func(a, b spot) int {
-		if c := cmp.Or(strings.Compare(pl.partnerOf(a), pl.partnerOf(b)), cmp.Compare(a.prefix, b.prefix)); c != 0 {
-			return c
-		}
-		c, err := pl.compareKeys(a, b)
-		if err != nil {
-			failed = err
-		}
-		return cmp.Or(c, cmp.Compare(a.result, b.result), cmp.Compare(a.post, b.post))
-	})
-	return list, failed
+// numberGroup is the state of the messages of a plan that share a partner and a document number.
+type numberGroup struct {
+	first    int32 // index into keyCheck.posts
+	claimed  bool  // this transaction inserted the key of the group's only message
+	related  bool  // other documents may relate to it, so the slow path must decide
+	imported bool  // an imported key may relate to it
 }
 
-func (pl *plan) partnerOf(x spot) string { return pl.results[x.result].p.owner.ID }
+func (n numberGroup) free() bool { return n.claimed && !n.related && !n.imported }
 
-func (pl *plan) compareKeys(a, b spot) (int, error) {
-	if a == b {
-		return 0, nil
-	}
-	x, err := pl.identityOf(a)
-	if err != nil {
-		return 0, err
-	}
-	y, err := pl.identityOf(b)
-	return bytes.Compare(x.guard[:], y.guard[:]), err
+// keyCheck is the state of a plan's document key check.
+type keyCheck struct {
+	posts  []postRef // sorted by partner and number hash, then in payload order
+	groups []numberGroup
+	queued bool // the claims have been queued
 }
 
-func (pl *plan) identityOf(x spot) (identity, error) { return pl.post(x).identity() }
+// messages returns the messages of group i.
+func (c *keyCheck) messages(i int) []postRef {
+	end := len(c.posts)
+	if i+1 < len(c.groups) {
+		end = int(c.groups[i+1].first)
+	}
+	return c.posts[c.groups[i].first:end]
+}
 
-func (pl *plan) post(x spot) post {
+// eachBatch calls f with consecutive ranges of at most numbersPerBatch groups.
+func (c *keyCheck) eachBatch(f func(from, to int) error) error {
+	for from := 0; from < len(c.groups); from += numbersPerBatch {
+		if err := f(from, min(from+numbersPerBatch, len(c.groups))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (pl *plan) post(x postRef) post {
 	r := pl.results[x.result]
 	return post{r, int(r.posts[x.post])}
 }
 
-// sameDocument reports whether b, which follows a, has its guard key.
-func (pl *plan) sameDocument(a, b spot) (bool, error) {
-	if a.prefix != b.prefix || pl.partnerOf(a) != pl.partnerOf(b) {
-		return false, nil
-	}
-	c, err := pl.compareKeys(a, b)
-	return c == 0, err
-}
-
-// claimOf is the guard key of a message that may be the first of its document.
-func (pl *plan) claimOf(x spot) (*dedup.Guard, error) {
-	p := pl.post(x)
-	id, err := p.identity()
-	if err != nil {
-		return nil, err
-	}
-	return &dedup.Guard{GuardRef: dedup.GuardRef{Partner: p.r.p.owner.ID, Key: id.guard}, Contents: [][32]byte{id.content}, Documents: []uuid.UUID{p.documentID()},
-		MessageID: p.r.key.ID, Stamp: p.stamp(), PurgeOn: guardPurge(pl.in.now, p.r.p.owner.Retention.DedupWindow)}, nil
-}
-
-// guardsAtOnce bounds the guard keys held in memory at a time.
-const guardsAtOnce = 5_000
-
-// guarding is how the messages of a delivery pass the document guard.
-type guarding struct {
-	spots []spot
-	first []int32 // of each document: index into spots
-	owned []bool  // beside first: its key was claimed by this delivery
-	asked bool    // the claims were queued
-	few   bool    // they fit into one statement
-}
-
-// orderGuards sorts the messages to be posted by their documents, if that was not
-// done.
-func (pl *plan) orderGuards() (err error) {
-	if pl.guarding != nil {
+// groupByNumber initialises pl.keyCheck, unless that has been done. The groups are in lock order.
+func (pl *plan) groupByNumber() error {
+	if pl.keyCheck != nil {
 		return nil
 	}
-	gd := &guarding{}
-	if gd.spots, err = pl.spots(); err != nil {
-		return err
+	n := 0
+	for _, r := range pl.results {
+		n += len(r.posts)
 	}
-	for i := range gd.spots {
-		same := false
-		if i > 0 {
-			if same, err = pl.sameDocument(gd.spots[i-1], gd.spots[i]); err != nil {
+	c := &keyCheck{posts: make([]postRef, 0, n)}
+	for i, r := range pl.results {
+		for j, message := range r.posts {
+			id, err := r.p.ids.at(int(message))
+			if err != nil {
+				return err
+			}
+			c.posts = append(c.posts, postRef{id.number, int32(i), int32(j)})
+		}
+	}
+	byNumber := func(a, b postRef) int {
+		partners := strings.Compare(pl.results[a.result].p.owner.ID, pl.results[b.result].p.owner.ID)
+		return cmp.Or(partners, cmp.Compare(a.number, b.number))
+	}
+	slices.SortFunc(c.posts, func(a, b postRef) int {
+		return cmp.Or(byNumber(a, b), cmp.Compare(a.result, b.result), cmp.Compare(a.post, b.post))
+	})
+	for i := range c.posts {
+		if i == 0 || byNumber(c.posts[i-1], c.posts[i]) != 0 {
+			c.groups = append(c.groups, numberGroup{first: int32(i)})
+		}
+	}
+	pl.keyCheck = c
+	return nil
+}
+
+// queueDocumentKeys queues the fast path, and the SSCC lookup, for plans that share a transaction. A plan with more
+// numbers than fit in one batch is left to Gateway.guard.
+func queueDocumentKeys(b *pgx.Batch, plans ...*plan) error {
+	queueUnits(b, plans...)
+	var claims keyClaims
+	for _, pl := range plans {
+		if err := pl.groupByNumber(); err != nil {
+			return err
+		}
+		if c := pl.keyCheck; len(c.groups) <= numbersPerBatch {
+			c.queued = true
+			if err := claims.add(pl, 0, len(c.groups)); err != nil {
 				return err
 			}
 		}
-		if !same {
-			gd.first = append(gd.first, int32(i))
-		}
 	}
-	gd.owned = make([]bool, len(gd.first))
-	gd.few = len(gd.first) <= guardsAtOnce
-	pl.guarding = gd
+	claims.queue(b)
 	return nil
 }
 
-// of gives the messages of document i.
-func (gd *guarding) of(i int) []spot {
-	end := len(gd.spots)
-	if i+1 < len(gd.first) {
-		end = int(gd.first[i+1])
-	}
-	return gd.spots[gd.first[i]:end]
+// documentKeysFree reports, once the statements of queueDocumentKeys have run, whether every message is a new
+// document. Gateway.guard then sends no further statement.
+func (pl *plan) documentKeysFree() bool {
+	return !slices.ContainsFunc(pl.keyCheck.groups, func(n numberGroup) bool { return !n.free() })
 }
 
-// claims gives the guard keys of documents from up to to, sorted.
-func (pl *plan) guardClaims(from, to int) ([]*dedup.Guard, error) {
-	claims := make([]*dedup.Guard, 0, to-from)
-	for i := from; i < to; i++ {
-		c, err := pl.claimOf(pl.guarding.of(i)[0])
-		if err != nil {
-			return nil, err
-		}
-		claims = append(claims, c)
-	}
-	return claims, nil
-}
-
-// queueGuards claims guard keys in sorted statements. The first message of a
-// document in the delivery is the one it is claimed for.
-func (pl *plan) queueGuards(b *pgx.Batch, from, to int) error {
-	claims, err := pl.guardClaims(from, to)
-	if err != nil || len(claims) == 0 {
+// claimDocumentKeys runs the fast path, unless queueDocumentKeys has.
+func (pl *plan) claimDocumentKeys(ctx context.Context, s *session) error {
+	if err := pl.groupByNumber(); err != nil || pl.keyCheck.queued {
 		return err
 	}
-	byRef := make(map[dedup.GuardRef]int, len(claims))
-	for i, c := range claims {
-		byRef[c.GuardRef] = from + i
-	}
-	dedup.QueueGuards(b, claims, func(r dedup.GuardRef) { pl.guarding.owned[byRef[r]] = true })
-	return nil
-}
-
-// claimGuards claims the guard keys of the whole delivery that were not queued
-// with its keys.
-func (pl *plan) claimGuards(ctx context.Context, s *session) error {
-	if pl.guarding.asked {
-		return nil
-	}
-	pl.guarding.asked = true
-	return pl.eachGuards(func(from, to int) error {
-		if err := pl.queueGuards(s.batch, from, to); err != nil {
+	pl.keyCheck.queued = true
+	return pl.keyCheck.eachBatch(func(from, to int) error {
+		var claims keyClaims
+		if err := claims.add(pl, from, to); err != nil {
 			return err
 		}
+		claims.queue(s.batch)
 		if err := s.flush(ctx); err != nil {
 			return fmt.Errorf("claim document keys: %w", err)
 		}
@@ -190,144 +149,112 @@ func (pl *plan) claimGuards(ctx context.Context, s *session) error {
 	})
 }
 
-// knownGuards gives the guard keys of documents from up to to that others own.
-func (pl *plan) knownGuards(from, to int) (refs []dedup.GuardRef, err error) {
+// keyClaims collects the parameters of the fast path's statements.
+type keyClaims struct {
+	locks   []dedup.NumberLock
+	seen    map[dedup.NumberLock]bool
+	guards  []*dedup.Guard
+	byKey   map[dedup.GuardRef]*numberGroup
+	former  []*dedup.Guard // keys as earlier releases computed them, also in byKey
+	probes  []dedup.GuardRef
+	probeOf []*numberGroup // parallel to probes
+	numbers []documents.NumberRef
+	postOf  []claimedPost // parallel to numbers
+}
+
+type claimedPost struct {
+	post
+	group *numberGroup
+}
+
+// add adds groups from up to to of the plan.
+func (c *keyClaims) add(pl *plan, from, to int) error {
+	if c.seen == nil {
+		c.seen, c.byKey = map[dedup.NumberLock]bool{}, map[dedup.GuardRef]*numberGroup{}
+	}
 	for i := from; i < to; i++ {
-		if pl.guarding.owned[i] {
+		group, messages := &pl.keyCheck.groups[i], pl.keyCheck.messages(i)
+		p := pl.post(messages[0])
+		shared := len(messages) > 1
+		for partner := range p.partners {
+			lock := dedup.NumberLock{Partner: partner, Hash: messages[0].number}
+			shared = shared || c.seen[lock] // by another delivery of this transaction
+			c.seen[lock], c.locks = true, append(c.locks, lock)
+		}
+		if shared {
+			group.related, group.imported = true, true
 			continue
 		}
-		ref, err := pl.post(pl.guarding.of(i)[0]).ref()
-		if err != nil {
-			return nil, err
-		}
-		refs = append(refs, ref)
-	}
-	return refs, nil
-}
-
-// lockGuards locks the guard keys that others own, in the one order: all of them
-// before any is read.
-func (pl *plan) lockGuards(ctx context.Context, s *session) error {
-	return pl.eachGuards(func(from, to int) error {
-		refs, err := pl.knownGuards(from, to)
-		if err != nil || len(refs) == 0 {
+		if err := c.claim(pl, p, group); err != nil {
 			return err
 		}
-		dedup.QueueGuardLock(s.batch, refs)
-		if err := s.flush(ctx); err != nil {
-			return fmt.Errorf("lock document keys: %w", err)
-		}
-		return nil
-	})
-}
-
-// passGuards decides every message of a document that was known, or that came
-// before in this delivery.
-func (pl *plan) passGuards(ctx context.Context, s *session) error {
-	return pl.eachGuards(func(from, to int) error {
-		refs, err := pl.knownGuards(from, to)
-		if err != nil {
-			return err
-		}
-		guards := make(map[dedup.GuardRef]*dedup.Guard, len(refs))
-		if len(refs) > 0 {
-			dedup.QueueGuardRead(s.batch, refs, guards)
-			if err := s.flush(ctx); err != nil {
-				return fmt.Errorf("read document keys: %w", err)
-			}
-			if err := readEnds(ctx, s, guards); err != nil {
-				return err
-			}
-		}
-		var changed []*dedup.Guard
-		for i := from; i < to; i++ {
-			messages := pl.guarding.of(i)
-			if pl.guarding.owned[i] && len(messages) == 1 {
-				continue // claimed for this message: nearly all
-			}
-			gd, err := pl.passDocument(messages, pl.guarding.owned[i], guards)
-			if err != nil {
-				return err
-			}
-			if gd.Changed() {
-				changed = append(changed, gd)
-			}
-		}
-		dedup.QueueGuardChanges(s.batch, changed)
-		if !pl.guarding.few {
-			return s.flush(ctx)
-		}
-		return nil
-	})
-}
-
-// readEnds asks which documents of the guards stand no more. A decision that ends
-// one in the same moment, without its guard's lock, comes after this.
-func readEnds(ctx context.Context, s *session, guards map[dedup.GuardRef]*dedup.Guard) error {
-	queueEnds(s.batch, guards)
-	if err := s.flush(ctx); err != nil {
-		return fmt.Errorf("read which documents stand: %w", err)
 	}
 	return nil
 }
 
-func queueEnds(b *pgx.Batch, guards map[dedup.GuardRef]*dedup.Guard) {
-	of := map[uuid.UUID]*dedup.Guard{}
-	var partners []string
-	var ids []uuid.UUID
-	for _, gd := range guards {
-		for _, d := range gd.Documents {
-			of[d] = gd
-			partners, ids = append(partners, gd.Partner), append(ids, d)
-		}
-	}
-	documents.QueueEnded(b, partners, ids, func(d documents.Ended) {
-		gd := of[d.ID]
-		end := dedup.End{Superseded: d.Superseded, Cancelled: d.CancelledBy != nil, Cancellation: d.Cancellation, Stamp: d.Stamp}
-		end.Decided = end.Cancelled && !slices.Contains(gd.Documents, *d.CancelledBy)
-		gd.Over(d.ID, end)
-	})
-}
-
-// passDocument decides the messages of one document, in the order of the payload.
-func (pl *plan) passDocument(messages []spot, owned bool, guards map[dedup.GuardRef]*dedup.Guard) (gd *dedup.Guard, err error) {
-	if owned {
-		if gd, err = pl.claimOf(messages[0]); err == nil && pl.post(messages[0]).revision() == documents.RevisionCancel {
-			gd.Over(gd.Latest(), dedup.End{Cancellation: true})
-		}
-		messages = messages[1:]
-	} else {
-		var ref dedup.GuardRef
-		ref, err = pl.post(messages[0]).ref()
-		if gd = guards[ref]; gd == nil && err == nil { // purged between claim and lock
-			err = errStartAgain
-		}
-	}
+// claim adds the key and the lookups of a message that is alone with its number.
+func (c *keyClaims) claim(pl *plan, p post, group *numberGroup) error {
+	id, err := p.identity()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	for _, x := range messages {
-		pass := pl.pass
-		if pl.ruling != nil {
-			pass = pl.rulingPass
-		}
-		keep, err := pass(pl.post(x), gd)
-		if err != nil {
-			return nil, err
-		}
-		if !keep {
-			pl.results[x.result].drop(int(x.post))
-		}
+	gd := pl.newGuard(p, id.key)
+	gd.Contents, gd.Documents, gd.Stamp = [][32]byte{id.content}, []uuid.UUID{p.documentID()}, p.stamp()
+	c.guards, c.byKey[gd.GuardRef] = append(c.guards, gd), group
+	group.related = p.waived() // it must be absorbed or refused, never posted
+	profile, err := p.profile()
+	if err != nil || profile.Number == "" {
+		return err
 	}
-	return gd, nil
-}
-
-// eachGuards calls f with bounded ranges of documents, in order.
-func (pl *plan) eachGuards(f func(from, to int) error) error {
-	for from := 0; from < len(pl.guarding.first); from += guardsAtOnce {
-		if err := f(from, min(from+guardsAtOnce, len(pl.guarding.first))); err != nil {
-			return err
+	if key, differs := profile.FormerKey(); differs {
+		former := pl.newGuard(p, key)
+		c.former, c.byKey[former.GuardRef] = append(c.former, former), group
+	}
+	sender := p.r.p.ic.Sender
+	probes, numbers := profile.ImportProbes(sender.Qualifier, sender.ID), p.numbers(&profile)
+	for partner := range p.partners {
+		for _, key := range probes {
+			c.probes, c.probeOf = append(c.probes, dedup.GuardRef{Partner: partner, Key: key}), append(c.probeOf, group)
+		}
+		for _, number := range numbers {
+			c.numbers = append(c.numbers, documents.NumberRef{Partner: partner, Number: number})
+			c.postOf = append(c.postOf, claimedPost{p, group})
 		}
 	}
 	return nil
+}
+
+// queue queues the statements. The lookup follows the locks, so its snapshot includes the documents of every
+// transaction that held one of them.
+func (c *keyClaims) queue(b *pgx.Batch) {
+	if len(c.locks) == 0 {
+		return
+	}
+	dedup.QueueNumberLocks(b, c.locks, c.probes, func(i int) { c.probeOf[i].imported = true })
+	slices.SortFunc(c.guards, func(a, b *dedup.Guard) int { return a.Compare(b.GuardRef) })
+	dedup.QueueGuards(b, c.guards, func(r dedup.GuardRef) { c.byKey[r].claimed = true })
+	dedup.QueueKnownGuards(b, c.former, func(r dedup.GuardRef) { c.byKey[r].related = true })
+	documents.QueueNumbered(b, c.numbers, func(i int, d *documents.Numbered) {
+		if x := c.postOf[i]; !x.group.related {
+			profile, err := x.profile() // after an error the slow path reads it again, and reports it
+			x.group.related = err != nil || mayRelate(&profile, &d.Profile)
+		}
+	})
+}
+
+// mayRelate reports whether the slow path could find a relation between a message and a stored document. It is false
+// for the common harmless cases, which thus stay on the fast path: a number that is reused in another year, or by
+// another supplier on another day.
+func mayRelate(p, stored *documents.Profile) bool {
+	days, _ := p.DaysFrom(stored)
+	return sameKind(p, stored) && (days == 0 || p.MayBeReadAlike(stored) || p.Match(stored) != documents.MatchNone)
+}
+
+func sameKind(a, b *documents.Profile) bool { return a.Class == b.Class && a.Test == b.Test }
+
+// newGuard returns an empty document key of the message's partner.
+func (pl *plan) newGuard(p post, key [32]byte) *dedup.Guard {
+	owner := p.r.p.owner
+	return &dedup.Guard{GuardRef: dedup.GuardRef{Partner: owner.ID, Key: key}, MessageID: p.r.key.ID,
+		PurgeOn: guardPurge(pl.in.now, owner.Retention.DedupWindow)}
 }

@@ -1,97 +1,155 @@
 package gateway
 
 import (
-	"errors"
+	"bufio"
+	"encoding/binary"
 	"fmt"
-	"io"
 	"os"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/admission"
 )
 
-// identity is what the document guard asks of a message to be posted.
+// identity holds the digests by which the document key check knows a message. It is zero for a message that has no
+// document.
 type identity struct {
-	guard   [32]byte // documents.Document.GuardKey
+	key     [32]byte // documents.Document.GuardKey
 	content [32]byte // documents.Document.GuardContent
+	copy    [32]byte // documents.Document.ContentWithoutNumberAndDate
+	number  uint64   // documents.Document.NumberHash
 }
 
-const identitySize = 64 // bytes of an identity in a file
+// identitySize is the length of an encoded identity. In a file, the encoded profile follows it.
+const identitySize = 3*32 + 8
 
-// identities are those of an interchange's messages, in order: in memory, or for
-// a large one in a file without a name, since those of a million are 64 MB.
+// readAhead is how much of the file is read at once during a sequential pass.
+const readAhead = 64 << 10
+
+// identities holds the identity and profile of each message of an interchange, in order. They are in memory, or in
+// an unlinked file when the interchange is too large to keep its documents.
 type identities struct {
 	kept []identity
-	file *os.File
-	n    int    // written to file, or still in buf
-	buf  []byte // while it is filled: what is not written yet; then a piece that was read
-	from int    // the first identity in that piece
+	docs []*documents.Document // parallel to kept
+
+	file   *os.File
+	writer *bufio.Writer
+	ends   []int64 // file offset of the end of each record
+	buf    []byte  // the record being written, and later the range that was last read
+	from   int64   // file offset of buf while reading
 }
 
-// spooled keeps identities in a file in dir.
-func (x *identities) spooled(dir string) (err error) {
-	if x.file, err = unnamed(dir); err != nil {
-		return fmt.Errorf("make a file for document identities: %w", err)
+// spooled makes x store its records in a file in dir.
+func (x *identities) spooled(dir string) error {
+	file, err := admission.TempFile(dir)
+	if err != nil {
+		return fmt.Errorf("create temporary file for document identities: %w", err)
+	}
+	*x = identities{file: file, writer: bufio.NewWriterSize(file, readAhead)}
+	return nil
+}
+
+// add appends the next message. d is nil if the message has no document.
+func (x *identities) add(d *documents.Document) error {
+	var id identity
+	if d != nil {
+		id = identity{d.GuardKey(), d.GuardContent(), d.ContentWithoutNumberAndDate(), d.NumberHash()}
+	}
+	if x.file == nil {
+		x.kept, x.docs = append(x.kept, id), append(x.docs, d)
+		return nil
+	}
+	x.buf = append(append(append(x.buf[:0], id.key[:]...), id.content[:]...), id.copy[:]...)
+	x.buf = binary.BigEndian.AppendUint64(x.buf, id.number)
+	if d != nil {
+		profile := d.Profile()
+		x.buf = profile.Append(x.buf)
+	}
+	x.ends = append(x.ends, x.start(len(x.ends))+int64(len(x.buf)))
+	if _, err := x.writer.Write(x.buf); err != nil {
+		return fmt.Errorf("write document identities: %w", err)
 	}
 	return nil
 }
 
-// add appends that of the next message.
-func (x *identities) add(id identity) error {
-	if x.file == nil {
-		x.kept = append(x.kept, id)
-		return nil
-	}
-	x.n++
-	x.buf = append(append(x.buf, id.guard[:]...), id.content[:]...)
-	if len(x.buf) < 1024*identitySize {
-		return nil
-	}
-	return x.filled()
-}
-
-// filled ends the adding.
+// filled must be called after the last add.
 func (x *identities) filled() error {
-	if x.file == nil || len(x.buf) == 0 {
+	if x.writer == nil {
 		return nil
 	}
-	_, err := x.file.Write(x.buf)
-	x.buf, x.from = x.buf[:0], x.n
+	err := x.writer.Flush()
+	x.writer, x.buf = nil, x.buf[:0]
 	if err != nil {
 		return fmt.Errorf("write document identities: %w", err)
 	}
 	return nil
 }
 
-// at gives that of message i. In ascending order many are read at once.
+// at returns the identity of message i.
 func (x *identities) at(i int) (id identity, err error) {
 	if x.file == nil {
 		return x.kept[i], nil
 	}
-	if last := x.from + len(x.buf)/identitySize; i < x.from || i >= last {
-		size := identitySize
-		if i == last || i == 0 {
-			size = 1024 * identitySize
-		}
-		if cap(x.buf) < size {
-			x.buf = make([]byte, 0, size)
-		}
-		n, err := x.file.ReadAt(x.buf[:size], int64(i)*identitySize)
-		if n < identitySize {
-			return id, fmt.Errorf("read document identity %d: %w", i, err)
-		}
-		if err != nil && !errors.Is(err, io.EOF) {
-			return id, fmt.Errorf("read document identities: %w", err)
-		}
-		x.buf, x.from = x.buf[:n-n%identitySize], i
+	b, err := x.record(i)
+	if err != nil {
+		return id, err
 	}
-	b := x.buf[(i-x.from)*identitySize:]
-	copy(id.guard[:], b)
-	copy(id.content[:], b[len(id.guard):])
-	return id, nil
+	return identity{[32]byte(b), [32]byte(b[32:]), [32]byte(b[64:]), binary.BigEndian.Uint64(b[96:])}, nil
 }
 
-// close lets the file go.
+// profile returns the profile of message i, which must have a document.
+func (x *identities) profile(i int) (documents.Profile, error) {
+	if x.file == nil {
+		return x.docs[i].Profile(), nil
+	}
+	b, err := x.record(i)
+	if err != nil {
+		return documents.Profile{}, err
+	}
+	return documents.ParseProfile(b[identitySize:])
+}
+
+func (x *identities) start(i int) int64 {
+	if i == 0 {
+		return 0
+	}
+	return x.ends[i-1]
+}
+
+// record returns the encoded record of message i. It is valid until the next call.
+func (x *identities) record(i int) ([]byte, error) {
+	start, end := x.start(i), x.ends[i]
+	if buffered := x.from + int64(len(x.buf)); start < x.from || end > buffered {
+		size := end - start
+		if start >= x.from && start <= buffered { // sequential
+			size = max(size, min(readAhead, x.ends[len(x.ends)-1]-start))
+		}
+		if int64(cap(x.buf)) < size {
+			x.buf = make([]byte, size)
+		}
+		x.buf, x.from = x.buf[:size], start
+		if n, err := x.file.ReadAt(x.buf, start); n < len(x.buf) {
+			x.buf = x.buf[:0]
+			return nil, fmt.Errorf("read identity of message %d: %w", i+1, err)
+		}
+	}
+	return x.buf[start-x.from : end-x.from], nil
+}
+
+// close discards the records.
 func (x *identities) close() {
 	if x.file != nil {
-		_ = x.file.Close() // it has no name: it is gone, whatever closing says
-		x.file = nil
+		_ = x.file.Close() // the file is unlinked, so a failed close loses nothing
 	}
+	*x = identities{}
+}
+
+// copyOf returns the digest of message i's content without its number and dates, by which possible copies are found.
+// It is zero if the message has no document. Copy detection is advisory: an unreadable record also yields zero, and
+// fails the delivery when the document key check reads it.
+func (p *part) copyOf(i int) [32]byte {
+	if i >= len(p.judged) {
+		return [32]byte{}
+	}
+	id, _ := p.ids.at(i)
+	return id.copy
 }

@@ -13,14 +13,16 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// errInsists: the guard does not absorb what it was taken to absorb, and the policy
-// refuses it.
-var errInsists = fmt.Errorf("a document is no longer in force: %w", errStartAgain)
+// A partner's checks may reject a document that was posted before they were tightened. A repeat of it must still be
+// absorbed: a rejection would tell the partner that a posted invoice was not. The rejection is therefore waived when
+// an unlocked read suggests a repeat, and reinstated if the document key check then does not absorb the message.
 
-// mayYield notes that the policy alone refuses message i, and what is told of it where
-// the guard absorbs it: what was found, but for what is off.
+// errRejectionReinstated restarts a delivery after a waived rejection has been reinstated.
+var errRejectionReinstated = fmt.Errorf("a rejected document is not a duplicate after all: %w", errStartAgain)
+
+// mayYield records that only the partner's checks reject message i, and the findings to report if that is waived.
 func (p *part) mayYield(i int, found []*edi.Error) {
-	if p.errs[i] == nil { // the interchange is refused as a whole
+	if p.errs[i] == nil { // the interchange is rejected as a whole
 		return
 	}
 	if p.yields == nil {
@@ -31,58 +33,36 @@ func (p *part) mayYield(i int, found []*edi.Error) {
 	})
 }
 
-// yieldsAtOnce bounds the guard keys that are held at once to see what yields.
-const yieldsAtOnce = 10_000
+// waiversPerBatch bounds the document keys that are read at once.
+const waiversPerBatch = 10_000
 
-// yielding is a message that the policy alone refuses.
-type yielding struct {
-	p  *part
-	i  int
-	id identity
+// waiver is a message that only the partner's checks reject.
+type waiver struct {
+	p     *part
+	i     int
+	waive bool
 }
 
-func (y *yielding) guard() dedup.GuardRef {
-	return dedup.GuardRef{Partner: y.p.owner.ID, Key: y.id.guard}
-}
-
-// yield takes a policy's refusal back of messages that say what a document says
-// already: their document was posted before the policy refused it, and what is said
-// again is absorbed, whoever sends it and by whatever reference. The guard is asked
-// without a lock, once for all interchanges of a delivery, which holds its room
-// meanwhile; insist holds them to its answer.
+// yield waives the rejection of messages that seem to repeat a posted document. It reads without locks, once for all
+// the given interchanges.
 func (g *Gateway) yield(ctx context.Context, in *intake, parts ...*part) error {
-	var list []yielding
+	var list []waiver
 	for _, p := range parts {
-		if p.yielded {
-			continue
-		}
-		for i := range p.yields {
-			id, err := p.ids.at(i)
-			if err != nil {
-				return err
+		if !p.yielded {
+			for i := range p.yields {
+				list = append(list, waiver{p: p, i: i})
 			}
-			list = append(list, yielding{p, i, id})
 		}
 	}
-	var said []*yielding
-	for some := range slices.Chunk(list, yieldsAtOnce) {
-		guards, err := g.readGuards(ctx, in, some)
-		if err != nil {
+	for batch := range slices.Chunk(list, waiversPerBatch) {
+		if err := g.findRepeats(ctx, in, batch); err != nil {
 			return err
 		}
-		for k := range some {
-			y := &some[k]
-			gd := guards[y.guard()]
-			if gd == nil {
-				continue
-			}
-			if _, absorbed := absorbs(gd, y.id.content, documents.Stamp(y.p.ic, y.i), documents.Revision(y.p.judged[y.i].revision)); absorbed {
-				said = append(said, y)
-			}
-		}
 	}
-	for _, y := range said {
-		y.p.turn(y.i, dedup.Posted)
+	for _, w := range list {
+		if w.waive {
+			w.p.swapFindings(w.i, dedup.Posted)
+		}
 	}
 	for _, p := range parts {
 		p.yielded = true
@@ -90,66 +70,98 @@ func (g *Gateway) yield(ctx context.Context, in *intake, parts ...*part) error {
 	return nil
 }
 
-// readGuards reads the guard keys of messages that may be absorbed.
-func (g *Gateway) readGuards(ctx context.Context, in *intake, list []yielding) (map[dedup.GuardRef]*dedup.Guard, error) {
+// findRepeats sets waive for each message that its own key absorbs, and for each whose content may be known under
+// another key or digest because the reading rules have changed.
+func (g *Gateway) findRepeats(ctx context.Context, in *intake, list []waiver) (err error) {
+	ids, profiles := make([]identity, len(list)), make([]documents.Profile, len(list))
 	refs := make([]dedup.GuardRef, len(list))
-	for k := range list {
-		refs[k] = list[k].guard()
+	var numbers []documents.NumberRef
+	var probes []dedup.GuardRef
+	var numberOf, probeOf []int // indexes into list
+	for k, w := range list {
+		if ids[k], err = w.p.ids.at(w.i); err != nil {
+			return err
+		}
+		if profiles[k], err = w.p.ids.profile(w.i); err != nil {
+			return err
+		}
+		refs[k] = dedup.GuardRef{Partner: w.p.owner.ID, Key: ids[k].key}
+		if profiles[k].Number == "" {
+			continue
+		}
+		p := post{&result{p: w.p}, w.i}
+		for partner := range p.partners {
+			for _, number := range p.numbers(&profiles[k]) {
+				numbers, numberOf = append(numbers, documents.NumberRef{Partner: partner, Number: number}), append(numberOf, k)
+			}
+			for _, key := range profiles[k].ImportProbes(w.p.ic.Sender.Qualifier, w.p.ic.Sender.ID) {
+				probes, probeOf = append(probes, dedup.GuardRef{Partner: partner, Key: key}), append(probeOf, k)
+			}
+		}
 	}
-	slices.SortFunc(refs, dedup.GuardRef.Compare)
-	refs = slices.Compact(refs)
-	leave, err := g.turn(ctx, in, lookUp)
+	release, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	defer leave()
-	guards := make(map[dedup.GuardRef]*dedup.Guard, len(refs))
+	defer release()
+	guards := map[dedup.GuardRef]*dedup.Guard{}
 	var b pgx.Batch
-	dedup.QueueGuardRead(&b, refs, guards)
+	dedup.QueueGuardRead(&b, slices.Compact(slices.SortedFunc(slices.Values(refs), dedup.GuardRef.Compare)), guards)
+	dedup.QueueImported(&b, probes, func(i int) { list[probeOf[i]].waive = true })
+	documents.QueueNumbered(&b, numbers, func(i int, d *documents.Numbered) {
+		if p := &profiles[numberOf[i]]; sameKind(p, &d.Profile) && p.SameDayAndTotal(&d.Profile) {
+			list[numberOf[i]].waive = true
+		}
+	})
 	if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
-		return nil, fmt.Errorf("look for documents that say the same: %w", err)
-	}
-	if len(guards) == 0 {
-		return guards, nil
+		return fmt.Errorf("look up rejected documents: %w", err)
 	}
 	b = pgx.Batch{}
-	queueEnds(&b, guards)
-	if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
-		return nil, fmt.Errorf("look for documents that stand: %w", err)
+	if queueEnds(&b, guards); b.Len() > 0 {
+		if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
+			return fmt.Errorf("read document states: %w", err)
+		}
 	}
-	return guards, nil
+	for k := range list {
+		w := &list[k]
+		if gd := guards[refs[k]]; gd != nil && (gd.Imported || slices.Contains(gd.Contents, ids[k].content)) {
+			_, w.waive = absorbs(gd, ids[k].content, documents.Stamp(w.p.ic, w.i), documents.Revision(w.p.judged[w.i].revision))
+		}
+	}
+	return nil
 }
 
-// turn gives message i, which the policy alone refuses, another fate, and what is told
-// of it with it.
-func (p *part) turn(i int, fate dedup.Fate) {
-	p.judged[i].fate = fate
+// swapFindings sets the status of message i, and switches between its findings as rejected and as waived.
+func (p *part) swapFindings(i int, status dedup.Fate) {
+	p.judged[i].fate = status
 	p.errs[i], p.yields[i] = p.yields[i], p.errs[i]
 }
 
-// insist refuses after all what yielded, and the guard did not absorb: its document was
-// replaced or cancelled meanwhile, or a decision takes its place. The work then starts
-// again.
-func (r *result) insist() error {
+// waived reports whether the message is to be posted only because its rejection was waived.
+func (p post) waived() bool {
+	_, waived := p.r.p.yields[p.i]
+	return waived
+}
+
+// reinstateRejections rejects the waived messages that the document key check did not absorb. If there are any, the
+// delivery starts again.
+func (r *result) reinstateRejections() error {
 	if r.p == nil || len(r.p.yields) == 0 {
 		return nil
 	}
-	insisted := false
-	again := func(i int) {
-		if _, yielded := r.p.yields[i]; yielded {
-			r.p.turn(i, dedup.RefusedMsg)
+	var err error
+	reinstate := func(i int) {
+		if (post{r, i}).waived() {
+			r.p.swapFindings(i, dedup.RefusedMsg)
 			delete(r.p.yields, i)
-			insisted = true
+			err = errRejectionReinstated
 		}
 	}
 	for _, i := range r.posts {
-		again(int(i))
+		reinstate(int(i))
 	}
 	for _, i := range r.held {
-		again(i)
+		reinstate(i)
 	}
-	if insisted {
-		return errInsists
-	}
-	return nil
+	return err
 }

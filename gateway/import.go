@@ -155,10 +155,12 @@ func (c *importBatch) read(x rowReader, rows ImportRows) {
 			r.result = rowExpired
 			continue
 		}
-		for _, g := range r.entry.guards {
+		for n, g := range append(r.entry.guards, r.entry.marker) {
 			ref := dedup.GuardRef{Partner: rows.Rows[i].Partner, Key: g}
 			if c.byGuard[ref] == nil {
-				c.byGuard[ref] = r
+				if c.byGuard[ref] = r; n == len(r.entry.guards) { // a new marker does not make the row count as added
+					c.byGuard[ref] = &pendingRow{}
+				}
 				guards = append(guards, guard{&dedup.Guard{GuardRef: ref, Imported: true, PurgeOn: purge}, r.entry.at})
 			}
 		}

@@ -105,6 +105,7 @@ type importEntry struct {
 	key    dedup.Ref
 	digest *[32]byte
 	guards [][32]byte
+	marker [32]byte  // see documents.Former.MarkerKey
 	at     time.Time // when it was received
 	window time.Duration
 }
@@ -338,6 +339,9 @@ func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 		for _, id := range p.Identifiers {
 			issuers = append(issuers, documents.IssuerForms(id.Qualifier, id.ID)...)
 		}
+	}
+	if k.marker = f.MarkerKey(); row.Issuer == "" {
+		issuers = append(issuers, documents.Identifier{}) // any issuer; the other forms serve the previous release
 	}
 	for _, f.Issuer = range issuers {
 		k.guards = append(k.guards, f.GuardKey())

@@ -24,7 +24,7 @@ type plan struct {
 	results   []*result
 	payloads  []storedPayload
 	claims    []*dedup.Key   // new keys, sorted
-	guarding  *guarding      // nil until the messages to be posted are sorted
+	keyCheck  *keyCheck      // nil until the messages to be posted are grouped by number
 	created   []outbox.Event // of documents, not queued yet
 	advices   []outbox.Event // application advices on what the guard holds
 	supersede []supersession
@@ -42,23 +42,23 @@ type plan struct {
 
 // result is what becomes of one part.
 type result struct {
-	p       *part
-	row     *Row // nil: refused before its key
-	verdict Verdict
-	key     *dedup.Key
-	variant *dedup.Variant
-	answer  Answer
-	stored  bool // the answer is the variant's stored one
-	ack     dedup.Stored
-	drift   *driftChange
-	before  []dedup.Fate      // of the messages, before they were settled
-	posts   []int32           // messages to be posted, in order
-	gone    []bool            // beside posts: those the guard takes away
-	held    []int             // by the guard
-	links   map[int]uuid.UUID // documents of absorbed messages, and what a further document is beside
-	further []int             // posted beside a known document of other content
-	void    []int             // absorbed, though what they say was replaced or cancelled
-	item    Item
+	p         *part
+	row       *Row // nil: refused before its key
+	verdict   Verdict
+	key       *dedup.Key
+	variant   *dedup.Variant
+	answer    Answer
+	stored    bool // the answer is the variant's stored one
+	ack       dedup.Stored
+	drift     *driftChange
+	before    []dedup.Fate      // of the messages, before they were settled
+	posts     []int32           // messages to be posted, in order
+	dropped   []bool            // parallel to posts: absorbed or held by the document key check
+	held      []int             // by the guard
+	links     map[int]uuid.UUID // documents of absorbed messages, and what a further document is beside
+	keyNotes  []keyNote         // by message index; nil if no message matched a posted document
+	originals map[int]uuid.UUID // the document that a held message matched, if its key differs
+	item      Item
 
 	functional *FunctionalAcknowledgement // to be sent by another way than the response
 }

@@ -43,7 +43,7 @@ func (g *Gateway) compare(ctx context.Context, in *intake, p *part, k *dedup.Key
 		return nil
 	}
 	g.reached("original known")
-	leave, err := g.turn(ctx, in, lookUp)
+	leave, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
 		p.compared = nil
 		return err
@@ -62,7 +62,7 @@ func (g *Gateway) compare(ctx context.Context, in *intake, p *part, k *dedup.Key
 		p.compared = nil
 		return err
 	}
-	return g.atWork(ctx, in.Delivery, in.mayWait != nil, func() error {
+	return g.withCPU(ctx, in.Delivery, in.mayWait != nil, func() error {
 		p.compared, err = g.difference(before, original.SHA256, p)
 		return err
 	})
@@ -222,3 +222,7 @@ func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason st
 
 // whole gives the interchange's bytes.
 func (p *part) whole() ([]byte, error) { return p.payload.Slice(p.ic.Offset, p.ic.Length) }
+
+// tooOldToVerify is the detail in the response to an interchange that is quarantined by rule I1.
+const tooOldToVerify = "The interchange is dated before the deduplication window, so it is too old to verify whether it " +
+	"was already processed. It is held for review."

@@ -140,15 +140,6 @@ func (p *part) doc(i int) *documents.Document {
 	return nil
 }
 
-// copyOf is the content of message i without number and date; zero where its
-// document is not retained.
-func (p *part) copyOf(i int) [32]byte {
-	if d := p.doc(i); d != nil {
-		return d.ContentWithoutNumberAndDate()
-	}
-	return [32]byte{}
-}
-
 // split finds the interchanges of d with their keys and digests.
 func (g *Gateway) split(d *Delivery) (_ *intake, err error) {
 	in := &intake{Delivery: d, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
@@ -297,6 +288,11 @@ func (g *Gateway) keyOf(in *intake, p *part) {
 			fmt.Sprintf("%s may not deliver interchanges of sender %s. If this sender is yours, have it added to your identifiers.", in.Partner.ID, address(p.ic.Sender))}
 		return
 	}
+	g.assignOwner(in, p, owner)
+}
+
+// assignOwner gives p its key under the partner that owns its sender address.
+func (g *Gateway) assignOwner(in *intake, p *part, owner *partners.Partner) {
 	p.owner = owner
 	p.read = readingOf(owner)
 	p.key = dedup.Ref{Partner: owner.ID, ID: dedup.InterchangeKey(p.ic, shape(owner.Policy))}

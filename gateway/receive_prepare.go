@@ -113,8 +113,8 @@ func (g *Gateway) judge(in *intake, p *part) error {
 	p.judged, p.docs, p.errs, p.listed, p.tooMany, p.units, p.elsewhere = p.judged[:0], nil, nil, nil, false, nil, nil
 	p.yields, p.yielded = nil, false
 	p.base = g.NewID()
+	p.ids.close()
 	if !p.retained {
-		p.ids.close()
 		if err := p.ids.spooled(g.SpoolDir); err != nil {
 			return err
 		}
@@ -210,11 +210,7 @@ func (p *part) keep(j judgement, doc *documents.Document) error {
 	if p.retained {
 		p.docs = append(p.docs, doc)
 	}
-	var id identity
-	if doc != nil {
-		id = identity{doc.GuardKey(), doc.GuardContent()}
-	}
-	return p.ids.add(id)
+	return p.ids.add(doc)
 }
 
 // judgeMessage maps message i. A handler that panics has failed on this

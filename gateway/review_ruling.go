@@ -22,17 +22,6 @@ type ruling struct {
 	further int                              // posted beside known documents
 }
 
-// rulingPass decides one message of a known document under a decision; true if it
-// is to be posted.
-func (pl *plan) rulingPass(p post, gd *dedup.Guard) (bool, error) {
-	id, err := p.identity()
-	if err != nil {
-		return false, err
-	}
-	gd.KeepUntil(guardPurge(pl.in.now, p.r.p.owner.Retention.DedupWindow))
-	return pl.ruling.pass(pl, p, id.content, gd), nil
-}
-
 func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool {
 	u.touch(gd)
 	if u.row.Kind == dedup.KindDocument {
@@ -81,9 +70,7 @@ func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool 
 		u.why[p.i] = fmt.Sprintf("document %s is known with other content from %s, and would be posted twice: %s", numberOf(p.r.p, p.i), from, then)
 		return false
 	case !newer:
-		pl.stale = append(pl.stale, supersession{partner: gd.Partner, old: p.documentID(), new: gd.Latest(), number: len(gd.Documents) + 1})
-		gd.PostStale(content, p.documentID())
-		gd.Over(p.documentID(), dedup.End{Superseded: true, Cancellation: p.revision() == documents.RevisionCancel})
+		pl.postOutdated(p, gd, content)
 		return true
 	default:
 		stamp = p.stamp()

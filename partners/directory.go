@@ -85,6 +85,9 @@ func (d *Directory) Load(ctx context.Context) error {
 			v.byAS4[p.spec.AS4.pair()] = v.partners[id]
 		}
 	}
+	if err := d.Store.loadPredecessors(ctx, v.partners); err != nil {
+		return fmt.Errorf("load partners: %w", err)
+	}
 	if err := d.inForce(ctx, v); err != nil {
 		return fmt.Errorf("load partners: %w", err)
 	}

@@ -25,6 +25,7 @@ type Partner struct {
 	Organisation string    // the organisation that receives its plain HTTP deliveries
 	Identifiers  []Identifier
 	SpeaksFor    []string // partners whose interchanges it may deliver, as a VAN does
+	Predecessors []string // ids of partners that once had one of Identifiers; their documents count as duplicates
 	Types        []string // message types accepted: INVOIC, DESADV, …
 	Share        int      // percentage of a process's capacity that it may use, 1 to 100; 0 means DefaultShare
 	Rate         Rate     // delivery rate limit per process

@@ -63,7 +63,7 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte)
 		rest = append(rest, say("compared.unread"))
 	}
 	for _, m := range held {
-		d, err := c.standingFor(a, m.Document)
+		d, err := c.standingFor(a, m.Index, m.Document)
 		if err != nil {
 			return nil, of, "", err
 		}
@@ -87,8 +87,13 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte)
 
 // standingFor gives the document that held would replace, or the last where none stands;
 // once it is decided, the one that it met. nil if none is kept.
-func (c *call) standingFor(a *dedup.Alert, held *documents.Document) (*documents.Stored, error) {
+func (c *call) standingFor(a *dedup.Alert, index int, held *documents.Document) (*documents.Stored, error) {
 	list, err := c.documentsOf(a.Partner, held.Number) // the latest first
+	if id, matched := a.HeldOriginal(index); matched { // its key differs from that of held
+		if i := slices.IndexFunc(list, func(d documents.Stored) bool { return d.ID == id }); i >= 0 {
+			return &list[i], err
+		}
+	}
 	// The key as a stored document gives it.
 	key := (&documents.Document{Test: held.Test, Issuer: held.Issuer, Class: held.Class, TypeCode: held.TypeCode, Number: held.Number, IssueDate: held.IssueDate}).GuardKey()
 	list = slices.DeleteFunc(list, func(d documents.Stored) bool {

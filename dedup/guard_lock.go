@@ -1,0 +1,97 @@
+package dedup
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+)
+
+// NumberLock names a document number of a partner. Transactions that post documents with the same number take its
+// lock, so that each sees the other's document even if their keys differ.
+type NumberLock struct {
+	Partner string
+	Hash    uint64 // see documents.Document.NumberHash
+}
+
+// Compare gives the order in which locks are taken.
+func (l NumberLock) Compare(o NumberLock) int {
+	return cmp.Or(cmp.Compare(l.Partner, o.Partner), cmp.Compare(l.Hash, o.Hash))
+}
+
+// QueueNumberLocks takes the locks until the transaction ends. It also looks up probes, and calls imported with the
+// index of each that is an imported key; the two share a statement because every delivery needs both.
+//
+// A lock is a row that is inserted and deleted again: PostgreSQL makes a conflicting insert wait for the end of the
+// transaction, and then finds no conflict.
+func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, imported func(i int)) {
+	slices.SortFunc(locks, NumberLock.Compare)
+	var partner, hash columns.Column
+	for _, l := range slices.Compact(locks) {
+		partner.Text(l.Partner)
+		hash.Int8(int64(l.Hash))
+	}
+	columns.Queue(b, `insert into document_lock (partner_id, number_hash) select unnest($1::text[]), unnest($2::int8[])`,
+		&partner, &hash)
+	probePartner, probeKey := guardRefColumns(probes)
+	// The statistics always call the table empty, so a plain join would scan all its dead rows. The lateral subquery
+	// forces one index probe per lock.
+	columns.Queue(b, `
+		with released as (
+			delete from document_lock l
+			where array_position($3::text[], l.partner_id) is not null and l.ctid = any (array (
+				select held.ctid from unnest($3::text[], $4::int8[]) as n (partner_id, number_hash)
+				cross join lateral (
+					select l.ctid from document_lock l
+					where l.partner_id = n.partner_id collate "C" and l.number_hash = n.number_hash offset 0) held)))`+selectImported,
+		probePartner, probeKey, &partner, &hash,
+	).Query(places(imported))
+}
+
+// QueueImported calls imported with the index of each of refs that is an imported key.
+func QueueImported(b *pgx.Batch, refs []GuardRef, imported func(i int)) {
+	if len(refs) > 0 {
+		partner, key := guardRefColumns(refs)
+		columns.Queue(b, selectImported, partner, key).Query(places(imported))
+	}
+}
+
+const selectImported = `
+		select k.place from unnest($1::text[], $2::bytea[]) with ordinality as k (partner_id, document_key, place)
+		where exists (
+			select from document_key g
+			where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key and g.imported
+			offset 0)`
+
+func guardRefColumns(refs []GuardRef) (partner, key *columns.Column) {
+	partner, key = &columns.Column{}, &columns.Column{}
+	for i := range refs {
+		partner.Text(refs[i].Partner)
+		key.Bytes(refs[i].Key[:])
+	}
+	return partner, key
+}
+
+// places scans 1-based ordinals and passes them on as indexes.
+func places(each func(i int)) func(pgx.Rows) error {
+	return func(rows pgx.Rows) error {
+		var place int
+		_, err := pgx.ForEachRow(rows, []any{&place}, func() error {
+			each(place - 1)
+			return nil
+		})
+		return err
+	}
+}
+
+// QueueGuardRelease deletes document keys that this transaction has claimed with QueueGuards.
+func QueueGuardRelease(b *pgx.Batch, refs []GuardRef) {
+	if len(refs) > 0 {
+		partner, key := guardRefColumns(refs)
+		columns.Queue(b, `
+			delete from document_key g using unnest($1::text[], $2::bytea[]) as k (partner_id, document_key)
+			where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key`, partner, key)
+	}
+}

@@ -1,0 +1,65 @@
+package documents
+
+import (
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+)
+
+// Numbered is a stored document that was found by its number.
+type Numbered struct {
+	Profile
+	Partner       string
+	ID            uuid.UUID
+	MessageID     string // key of the interchange that contained it
+	MessageIndex  int    // in that interchange, from 0
+	MessageSHA256 [32]byte
+}
+
+// NumberRef names the documents of a partner that have one number.
+type NumberRef struct{ Partner, Number string }
+
+// QueueNumbered queues a lookup of every document, live or not, that has one of the numbers, ignoring line breaks in
+// the stored number. It calls found with the index into refs and the document, in no particular order.
+func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered)) {
+	if len(refs) == 0 {
+		return
+	}
+	var partner, number columns.Column
+	for _, r := range refs {
+		partner.Text(r.Partner)
+		number.Text(r.Number)
+	}
+	// OFFSET 0 keeps the lateral join a nested loop, whatever the statistics say.
+	columns.Queue(b, `
+		select k.place, d.document_id, d.test, d.class, d.type_code, d.number, coalesce(to_char(d.issue_date, 'YYYY-MM-DD'), ''),
+			d.function_code, coalesce(d.issuer_id, ''), coalesce(d.issuer_scheme, ''), coalesce(d.supplier_name, ''),
+			coalesce(jsonb_path_query_first(d.detail, '$.parties[*] ? (@.role == "supplier").tax_id') #>> '{}', ''),
+			coalesce(d.currency, ''), d.payable, d.tax_inclusive, d.tax_exclusive, d.message_id, d.message_index, d.message_sha256
+		from unnest($1::text[], $2::text[]) with ordinality as k (partner_id, number, place)
+		cross join lateral (
+			select * from document d where d.partner_id = k.partner_id collate "C" and d.number = k.number collate "C"
+			union all
+			select * from document w
+			where w.partner_id = k.partner_id collate "C" and w.number <> translate(w.number, E'\r\n', '')
+				and translate(w.number, E'\r\n', '') = k.number collate "C"
+			offset 0) d`, &partner, &number,
+	).Query(func(rows pgx.Rows) error {
+		defer rows.Close()
+		for rows.Next() {
+			var place int
+			var d Numbered
+			var digest []byte
+			if err := rows.Scan(&place, &d.ID, &d.Test, &d.Class, &d.TypeCode, &d.Number, &d.IssueDate, &d.Function,
+				&d.Issuer.Value, &d.Issuer.Scheme, &d.SupplierName, &d.TaxID, &d.Currency, &d.payable, &d.taxInclusive,
+				&d.taxExclusive, &d.MessageID, &d.MessageIndex, &digest); err != nil {
+				return err
+			}
+			d.Partner, d.formerDate = refs[place-1].Partner, d.IssueDate
+			copy(d.MessageSHA256[:], digest)
+			found(place-1, &d)
+		}
+		return rows.Err()
+	})
+}

@@ -1,0 +1,392 @@
+package gateway_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/partners"
+)
+
+// bill is an invoice. Empty fields have the value of the original in the tests below.
+type bill struct {
+	kind, function  string // 1001 and 1225
+	date            string // 2380:2379
+	supplier, total string // the rest of NAD+SU, or "-" for no such segment; MOA+77
+	sender, sent    string // UNB S002 and S004
+}
+
+const hubA, hubB = "9520001000010:14", "9520001000041:14"
+
+func (b bill) message(ref int, number string) string {
+	party := "NAD+SU+" + cmp.Or(b.supplier, "S1::92") + "'"
+	if b.supplier == "-" {
+		party = ""
+	}
+	text := fmt.Sprintf("UNH+%d+INVOIC:D:96A:UN'BGM+%s+%s+%s'DTM+137:%s'%sCUX+2:EUR:4'UNS+S'MOA+77:%s'", ref,
+		cmp.Or(b.kind, "380"), number, cmp.Or(b.function, "9"), cmp.Or(b.date, "20251230:102"), party, cmp.Or(b.total, "100.00"))
+	return fmt.Sprintf("%sUNT+%d+%d'", text, strings.Count(text, "'")+1, ref)
+}
+
+// billed returns an interchange of invoices that all have the given number, in the envelope of the first.
+func billed(ref, number string, bills ...bill) string {
+	text := fmt.Sprintf("UNB+UNOC:3+%s+9520002000019:14+%s+%s'", cmp.Or(bills[0].sender, hubA), cmp.Or(bills[0].sent, "261129:1015"), ref)
+	for i, b := range bills {
+		text += b.message(i+1, number)
+	}
+	return fmt.Sprintf("%sUNZ+%d+%s'", text, len(bills), ref)
+}
+
+// newHubRig returns a rig whose partner acme has two sender identifiers and needs no second approver.
+func newHubRig(t *testing.T) *rig {
+	r := newRig(t)
+	r.set("acme", noAddress, func(p *partners.Partner) {
+		p.Identifiers = append(p.Identifiers, partners.Identifier{ID: "9520001000041", Qualifier: "14"})
+		p.Policy.FourEyes = "off"
+	})
+	return r
+}
+
+// keyOutcome delivers an interchange, and returns the state of its last message followed by the codes of the document
+// key check's findings.
+func (r *rig) keyOutcome(partner, payload string) string {
+	r.t.Helper()
+	rec, err := r.deliver(partner, "", payload)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	var item gateway.InterchangeReceipt
+	if err := json.Unmarshal(rec.Items[len(rec.Items)-1].JSON, &item); err != nil || len(item.Documents) == 0 {
+		r.t.Fatalf("receipt %s: %v", rec.Rendered.Body, err)
+	}
+	outcome := item.Documents[len(item.Documents)-1].State
+	for _, f := range item.Findings {
+		if slices.Contains([]string{"document-held", "document-known", "document-void", "original-not-found", "correction-without-effect"}, f.Code) {
+			outcome += " " + f.Code
+		}
+	}
+	return outcome
+}
+
+func TestSecondDocumentWithTheSameNumber(t *testing.T) {
+	t.Parallel()
+	const later, earlier, january = "261129:1100", "261129:0900", "20260102:102"
+	const held, posted = "held document-held", "posted"
+	cases := []struct {
+		name          string
+		first, second bill
+		want          string
+		live          int
+	}{
+		{"identifier without its scheme", bill{}, bill{supplier: "S1"}, held, 1},
+		{"identifier in lower case", bill{}, bill{supplier: "s1::92"}, held, 1},
+		{"identifier with leading zeros", bill{supplier: "471::92"}, bill{supplier: "000471::92"}, held, 1},
+		{"identifier without its scheme, other total", bill{}, bill{supplier: "S1", total: "7"}, held, 1},
+		{"GLN instead of a vendor number", bill{}, bill{supplier: "9520001000010::9"}, held, 1},
+		{"no supplier segment", bill{}, bill{supplier: "-"}, held, 1},
+		{"new identifier, same name", bill{supplier: "S1::92++ACME"}, bill{supplier: "S9::92++Acme GmbH"}, held, 1},
+		{"same VAT identifier", bill{supplier: "S1::92'RFF+VA:DE1"}, bill{supplier: "S9::92'RFF+VA:DE 1"}, held, 1},
+		{"no supplier segment, new sender", bill{supplier: "-"}, bill{supplier: "-", sender: hubB}, held, 1},
+		{"day first", bill{}, bill{date: "30122025:4"}, held, 1},
+		{"unreadable date format", bill{}, bill{date: "30DEC25:999"}, held, 1},
+		{"other identifier and decimals", bill{}, bill{supplier: "X::91", total: "100"}, held, 1},
+
+		{"a year later", bill{}, bill{date: "20261230:102"}, posted, 2},
+		{"a year later, day first", bill{date: "301225:2"}, bill{date: "201226:2"}, posted, 2},
+		{"next January", bill{}, bill{date: january}, posted, 2},
+		{"credit note", bill{}, bill{kind: "381"}, posted, 2},
+		{"another supplier", bill{}, bill{supplier: "S2::92"}, posted, 2},
+		{"another supplier by name", bill{supplier: "S1::92++Alpha"}, bill{supplier: "9520001000058::9++Beta"}, posted, 2},
+		{"another supplier by VAT identifier", bill{supplier: "S1::92'RFF+VA:DE1"}, bill{supplier: "X::91'RFF+VA:DE2"}, posted, 2},
+		{"another sender and name", bill{supplier: "++Alpha"}, bill{supplier: "++Beta", sender: hubB}, posted, 2},
+		{"unrelated identifier, other total", bill{}, bill{supplier: "X::91", total: "7"}, posted, 2},
+
+		{"replacement in January", bill{}, bill{function: "5", date: january, total: "150", sent: later}, posted, 1},
+		{"cancellation in January", bill{}, bill{function: "1", date: january, sent: later}, posted, 0},
+		{"copy in January", bill{}, bill{function: "7", date: january, sent: later}, held, 1},
+		{"replacement of type 384", bill{}, bill{kind: "384", function: "5", total: "150", sent: later}, posted, 1},
+		{"type 384 as an original", bill{}, bill{kind: "384", total: "150", sent: later}, held, 1},
+		{"replacement half a year later", bill{}, bill{function: "5", date: "20260630:102", sent: later}, held, 1},
+		{"replacement under another identifier", bill{}, bill{function: "5", supplier: "S1", total: "150", sent: later}, held, 1},
+		{"original after its replacement", bill{function: "5", date: january, sent: later}, bill{}, held, 1},
+		{"replacement a year later", bill{}, bill{function: "5", date: "20261230:102", sent: later}, "posted original-not-found", 2},
+		{"cancellation of a credit note", bill{}, bill{kind: "381", function: "1", sent: later}, "posted original-not-found", 1},
+		{"copy from another supplier", bill{}, bill{function: "7", supplier: "S2::92"}, "posted original-not-found", 2},
+
+		{"cancellation in the same minute", bill{}, bill{function: "1"}, held, 1},
+		{"older replacement", bill{}, bill{function: "5", total: "150", sent: earlier}, "posted correction-without-effect", 1},
+		{"second cancellation", bill{function: "1"}, bill{function: "1", total: "7", sent: later}, "posted correction-without-effect", 0},
+
+		{"replacement by another sender's supplier 1", bill{supplier: "1::91++Alpha"},
+			bill{supplier: "1::91++Beta", function: "5", sender: hubB, sent: later}, held, 1},
+		{"replacement through another sender", bill{supplier: "1::91++Alpha"},
+			bill{supplier: "1::91++Alpha", function: "5", sender: hubB, sent: later}, posted, 1},
+	}
+	for _, mode := range []string{"in memory", "too large to retain"} {
+		t.Run(mode, func(t *testing.T) {
+			t.Parallel()
+			r := newHubRig(t)
+			if mode != "in memory" {
+				r.Retained, r.SpoolDir = 1, t.TempDir()
+			}
+			for i, c := range cases {
+				number := fmt.Sprint("N", i)
+				r.keyOutcome("acme", billed("Z"+number, number, c.first))
+				alerts := r.count(`select count(*) from drift_alert`)
+				// The second reference sorts before the first, as after a wrap-around.
+				if got := r.keyOutcome("acme", billed("A"+number, number, c.second)); got != c.want || r.live(number) != c.live {
+					t.Errorf("%s: %q with %d live, want %q with %d", c.name, got, r.live(number), c.want, c.live)
+				}
+				if opened := r.count(`select count(*) from drift_alert`) > alerts; opened != (c.want == held) {
+					t.Errorf("%s: alert opened: %v", c.name, opened)
+				}
+				if c.want == held {
+					continue
+				}
+				if got := r.keyOutcome("acme", billed("B"+number, number, c.second)); !strings.HasPrefix(got, "absorbed") {
+					t.Errorf("%s: its repeat is %q", c.name, got)
+				}
+			}
+			if n := r.count(`select count(*) from document where detail->'findings' @> '[{"code": "correction-without-effect"}]'`); n != 2 {
+				t.Errorf("%d stored documents say that they had no effect, want 2", n)
+			}
+			if n := r.count(`select count(*) from document_lock`); n != 0 {
+				t.Errorf("%d lock rows were committed", n)
+			}
+		})
+	}
+}
+
+func TestDecidingAProbableMatch(t *testing.T) {
+	t.Parallel()
+	r := newHubRig(t)
+	respelled, cancellation := bill{supplier: "S1"}, bill{function: "1"}
+	for i, c := range []struct {
+		second bill
+		choice gateway.Choice
+		live   int
+		repeat string
+	}{
+		{respelled, gateway.Replace, 1, "absorbed"},
+		{respelled, gateway.ProcessAsNew, 2, "absorbed"},
+		{bill{kind: "384", total: "7"}, gateway.Replace, 1, "absorbed"},
+		{bill{kind: "384", total: "7"}, gateway.ProcessAsNew, 2, "absorbed"},
+		{cancellation, gateway.Replace, 0, "absorbed"},
+		{respelled, gateway.KeepOriginal, 1, "held document-held"},
+		{respelled, gateway.RejectAndNotify, 1, "held document-held"},
+	} {
+		number := fmt.Sprint("N", i)
+		r.keyOutcome("acme", billed("Z"+number, number, bill{}))
+		r.keyOutcome("acme", billed("A"+number, number, c.second))
+		got := r.decide(c.choice)
+		if r.live(number) != c.live || (got.Replaced == 1) != (c.choice == gateway.Replace) {
+			t.Errorf("%s on %+v: %d live, want %d; %+v", c.choice, c.second, r.live(number), c.live, got)
+		}
+		if got := r.keyOutcome("acme", billed("B"+number, number, c.second)); got != c.repeat || r.live(number) != c.live {
+			t.Errorf("after %s on %+v, a repeat is %q with %d live", c.choice, c.second, got, r.live(number))
+		}
+	}
+}
+
+func TestIdentifierMovedToAnotherPartner(t *testing.T) {
+	t.Parallel()
+	r := newHubRig(t)
+	first := billed("R1", "N1", bill{})
+	stored := r.must("", first, gateway.First, gateway.ToldAccepted, "I1b")
+	r.set("acme", noAddress, func(p *partners.Partner) { p.Identifiers = p.Identifiers[1:] })
+
+	again := r.must("", first, gateway.Duplicate, gateway.ToldAccepted, "I2")
+	if string(again.Rendered.Body) != string(stored.Rendered.Body) {
+		t.Errorf("after its identifier was removed, a repeat got\n%s\nwant\n%s", again.Rendered.Body, stored.Rendered.Body)
+	}
+	for _, unknown := range []string{billed("R2", "N2", bill{}), billed("R1", "N2", bill{})} {
+		if rec, err := r.deliver("acme", "", unknown); err != nil || rec.Answer != gateway.ToldSenderNotAllowed {
+			t.Errorf("new content from the removed identifier: %+v, %v", rec, err)
+		}
+	}
+
+	r.set("acme2", edi.Party{ID: "9520001000010", Qualifier: "14"}, func(p *partners.Partner) {
+		p.Predecessors, p.Policy.FourEyes = []string{"acme"}, "off"
+	})
+	if got := r.keyOutcome("acme2", first); got != "absorbed" || r.live("N1") != 1 {
+		t.Errorf("the same bytes under the new partner: %q, %d live", got, r.live("N1"))
+	}
+	if got := r.keyOutcome("acme2", billed("R3", "N1", bill{function: "5", total: "7", sent: "261129:1100"})); got != "held document-held" {
+		t.Errorf("a replacement under the new partner: %q", got)
+	}
+	r.decide(gateway.Replace)
+	if n := r.count(`select count(*) from document where partner_id = 'acme2' and superseded_by is null`); n != 1 || r.live("N1") != 1 {
+		t.Errorf("after replace, %d live, %d of them the new partner's", r.live("N1"), n)
+	}
+}
+
+func TestCopyDetectionDoesNotDependOnSize(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.Retained, r.SpoolDir = 1, t.TempDir()
+	r.must("", billed("R1", "N1", bill{}), gateway.First, gateway.ToldAccepted, "I1b")
+	r.must("", billed("R1", "N2", bill{total: "7"}), gateway.Drift, gateway.ToldDrift, "I13")
+	rec := r.must("", billed("R2", "N3", bill{total: "7"}), gateway.First, gateway.ToldAccepted, "I1b")
+	if !strings.Contains(string(rec.Items[0].JSON), `"possible_copy"`) {
+		t.Errorf("no possible_copy in %s", rec.Items[0].JSON)
+	}
+}
+
+// TestEquivalentSpellingsLeaveOneLiveDocument sends spellings of one invoice in random order: one after another or
+// all at once, and in separate deliveries, in one payload or in one interchange.
+func TestEquivalentSpellingsLeaveOneLiveDocument(t *testing.T) {
+	t.Parallel()
+	suppliers := []string{"S1::92", "S1", "s1::92++Acme", "S-1::91++ACME GmbH", "9520001000010::9", "++Acme", "-"}
+	dates := []string{"20251230:102", "251230:101", "30122025:4", "301225:2", "202512301200:203", "12302025:5X"}
+	totals := []string{"100.00", "100", "100,0", "0100.00"}
+	r := newHubRig(t)
+	for seed := range uint64(40) {
+		random := rand.New(rand.NewPCG(seed, 20))
+		pick := func(from ...string) string { return from[random.IntN(len(from))] }
+		spelling := func() bill {
+			return bill{supplier: pick(suppliers...), date: pick(dates...), total: pick(totals...),
+				function: pick("9", "9", "7", "31"), sender: pick(hubA, hubB)}
+		}
+		number := fmt.Sprint("N", seed)
+		payloads := make([]string, 2+random.IntN(6))
+		for i := range payloads {
+			for j := range 1 + random.IntN(5)/4 {
+				bills := []bill{spelling(), spelling()}
+				payloads[i] += billed(fmt.Sprintf("R%d-%d-%d", seed, i, j), number, bills[:1+random.IntN(5)/4]...)
+			}
+		}
+		var wg sync.WaitGroup
+		for _, payload := range payloads {
+			wg.Go(func() {
+				if rec, err := r.deliver("acme", "", payload); err != nil || rec.Answer != gateway.ToldAccepted {
+					t.Errorf("seed %d: %+v, %v", seed, rec, err)
+				}
+			})
+			if seed%4 == 0 {
+				wg.Wait()
+			}
+		}
+		wg.Wait()
+		if n := r.live(number); n != 1 {
+			t.Errorf("seed %d: %d live documents from\n%s", seed, n, strings.Join(payloads, "\n"))
+		}
+	}
+}
+
+// TestSpellingWaitsForAnUncommittedOne holds the first transaction open, which no lookup can see into.
+func TestSpellingWaitsForAnUncommittedOne(t *testing.T) {
+	t.Parallel()
+	r := newHubRig(t)
+	var once sync.Once
+	second := make(chan string, 1)
+	r.Hook = func(point string) {
+		if point != "before commit" {
+			return
+		}
+		first := false
+		once.Do(func() { first = true })
+		if !first {
+			return
+		}
+		go func() { second <- r.keyOutcome("acme", billed("R2", "N1", bill{supplier: "S1"})) }()
+		const waiting = `select count(*) from pg_stat_activity
+			where datname = current_database() and wait_event = 'transactionid' and query like '%document_lock%'`
+		for len(second) == 0 && r.count(waiting) == 0 {
+			time.Sleep(2 * time.Millisecond)
+		}
+	}
+	r.keyOutcome("acme", billed("R1", "N1", bill{}))
+	if got := <-second; got != "held document-held" || r.live("N1") != 1 {
+		t.Errorf("the second spelling is %q, %d live", got, r.live("N1"))
+	}
+}
+
+// TestChangedReadingRules stands in for a future release by altering what was stored of a document.
+func TestChangedReadingRules(t *testing.T) {
+	t.Parallel()
+	r := newHubRig(t)
+	const otherDigest = `update document_key set contents = sha256(contents)`
+	r.keyOutcome("acme", billed("R1", "N1", bill{}))
+	r.exec(otherDigest)
+	if got := r.keyOutcome("acme", billed("R2", "N1", bill{})); got != "absorbed" {
+		t.Errorf("with the payload, a repeat is %q", got)
+	}
+	if got := r.keyOutcome("acme", billed("R3", "N1", bill{total: "7"})); got != "held document-held" {
+		t.Errorf("a changed invoice is %q", got)
+	}
+	r.exec(otherDigest)
+	r.exec(`delete from payload`)
+	if got := r.keyOutcome("acme", billed("R4", "N1", bill{})); got != "absorbed" {
+		t.Errorf("without the payload, the same message bytes are %q", got)
+	}
+	r.exec(otherDigest)
+	r.policy(func(p *partners.Policy) { p.OnKnownDocument["invoice"] = "note" })
+	other := strings.NewReplacer("UNH+1", "UNH+2", "+1'UNZ", "+2'UNZ").Replace(billed("R5", "N1", bill{}))
+	if got := r.keyOutcome("acme", other); got != "held document-held" || r.live("N1") != 1 {
+		t.Errorf("without the payload, other message bytes are %q, %d live", got, r.live("N1"))
+	}
+}
+
+func TestImportedNumbers(t *testing.T) {
+	t.Parallel()
+	r := newHubRig(t)
+	const later = "261129:1100"
+	cases := []struct {
+		name, issuer string
+		sent         bill
+		want         string
+	}{
+		{"any issuer", "", bill{}, "absorbed"},
+		{"any issuer, day first", "", bill{date: "301225:2"}, "absorbed"},
+		{"any issuer, cancelled", "", bill{function: "1"}, "absorbed correction-without-effect"},
+		{"any issuer, replaced in January", "", bill{function: "5", date: "20260102:102", sent: later}, "held document-held"},
+		{"any issuer, a year later", "", bill{date: "20261230:102"}, "posted"},
+		{"any issuer, credit note", "", bill{kind: "381"}, "posted"},
+		{"its issuer", "S1", bill{}, "absorbed"},
+		{"its issuer, corrected invoice", "S1", bill{kind: "384"}, "held document-held"},
+		{"another supplier", "S1", bill{supplier: "S2::92"}, "posted"},
+		{"its issuer without scheme", "S1", bill{supplier: "S1"}, "held document-held"},
+	}
+	var rows []gateway.ImportRow
+	for i, c := range cases {
+		row := gateway.ImportRow{Partner: "acme", Kind: "document", Class: "invoice", Type: "380", Number: fmt.Sprint("N", i), Date: "2025-12-30"}
+		if c.issuer != "" {
+			row.Issuer, row.IssuerScheme = c.issuer, "92"
+		}
+		rows = append(rows, row)
+	}
+	err := pgx.BeginFunc(t.Context(), r.Pool, func(tx pgx.Tx) error {
+		im, _, err := dedup.BeginImportTx(t.Context(), tx, dedup.Import{ID: r.NewID(), Started: r.now}, false)
+		if err != nil {
+			return err
+		}
+		im, faults, err := gateway.Importer{Partner: r.Partner, Now: r.Now}.ImportTx(t.Context(), tx, im.ID, gateway.ImportRows{First: 1, Rows: rows, Last: true})
+		if int(im.Counts.Added) != len(rows) {
+			t.Errorf("counts %+v, faults %+v", im.Counts, faults)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, c := range cases {
+		number := fmt.Sprint("N", i)
+		if got := r.keyOutcome("acme", billed("R"+number, number, c.sent)); got != c.want {
+			t.Errorf("%s: %q, want %q", c.name, got, c.want)
+		}
+	}
+	if got := r.decide(gateway.ProcessAsNew); got.Posted != 1 {
+		t.Errorf("process_as_new on a match with an imported number: %+v", got)
+	}
+}

@@ -1,0 +1,38 @@
+package partners
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// loadPredecessors fills in Partner.Predecessors from the revision history.
+func (s *Store) loadPredecessors(ctx context.Context, partners map[string]*Partner) error {
+	rows, err := s.Pool.Query(ctx, `
+		select distinct r.partner_id, a.address->>'qualifier', a.address->>'id'
+		from partner_revision r cross join lateral jsonb_path_query(r.spec, '$.identifiers[*] ? (exists (@.id))') as a (address)
+		order by 1`)
+	if err != nil {
+		return fmt.Errorf("read former identifiers: %w", err)
+	}
+	owners := map[Identifier]*Partner{}
+	for _, p := range partners {
+		for _, address := range p.Identifiers {
+			owners[address] = p
+		}
+	}
+	var former string
+	var address Identifier
+	_, err = pgx.ForEachRow(rows, []any{&former, &address.Qualifier, &address.ID}, func() error {
+		p := owners[address]
+		if p != nil && p.ID != former && (len(p.Predecessors) == 0 || p.Predecessors[len(p.Predecessors)-1] != former) {
+			p.Predecessors = append(p.Predecessors, former)
+		}
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("read former identifiers: %w", err)
+	}
+	return nil
+}

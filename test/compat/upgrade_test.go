@@ -1,0 +1,239 @@
+//go:build integration
+
+// Package compat_test checks that the current build stays compatible with the previous release.
+package compat_test
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/pgtest"
+)
+
+// input is a document that the previous release posts, and that the partner sends again after the upgrade.
+type input struct {
+	name   string
+	before string
+	after  []string // the same document in new envelopes
+	// optional: the previous release may reject it, because a line break falls into a tag or an amount.
+	optional bool
+}
+
+// site is a database with one partner, a VAN-like hub that owns every sender address in the inputs.
+type site struct {
+	t        *testing.T
+	url      string
+	pool     *pgxpool.Pool
+	previous *process
+}
+
+const partner = "hub"
+
+func token(string) string { return "upgrade-test-token-0123456789abcdefghijklmnop" }
+
+func newSite(t *testing.T) *site {
+	s := &site{t: t, url: pgtest.EmptyURL(t)}
+	s.pool = pgtest.Pool(t, s.url)
+	s.previous = serve(t, testkit.PreviousBinary(t), s.url, token)
+	var identifiers []string
+	for i := range 100 {
+		identifiers = append(identifiers, fmt.Sprintf("{qualifier: ZZ, id: W%02d}", i))
+	}
+	s.previous.run(`
+kind: Organisation
+id: buyer
+---
+kind: Partner
+id: hub
+organisation: buyer
+four_eyes: "off"
+identifiers: [`+strings.Join(identifiers, ", ")+`]
+tokens: [{label: test, env: TOKEN}]
+`, []string{"TOKEN=" + token(partner)}, "partners", "apply", "-f", "-")
+	return s
+}
+
+// upgrade stops the previous release and starts the current one, which migrates the database.
+func (s *site) upgrade() *process {
+	s.previous.stop()
+	return serve(s.t, testkit.Binary(s.t), s.url, token)
+}
+
+func (s *site) count(sql string) (n int) {
+	s.t.Helper()
+	if err := s.pool.QueryRow(s.t.Context(), sql).Scan(&n); err != nil {
+		s.t.Fatalf("%s: %v", sql, err)
+	}
+	return n
+}
+
+var (
+	edifactReference = regexp.MustCompile(`(?m)^((?:UNB\+.*|UNZ\+\d+|UNT\+\d+)\+)1'`)
+	x12Reference     = regexp.MustCompile(`\*000000001([*~])`)
+)
+
+// inNewEnvelope gives a single-message interchange the control reference n, and a new message reference so that the
+// bytes of the message change too.
+func inNewEnvelope(text string, n int) string {
+	if strings.HasPrefix(text, "ISA") {
+		text = x12Reference.ReplaceAllString(text, fmt.Sprintf("*%09d$1", n))
+		return regexp.MustCompile(`(?m)^(S[TE]\*\d+\*)0001`).ReplaceAllString(text, fmt.Sprintf("${1}%04d", n))
+	}
+	text = edifactReference.ReplaceAllString(text, fmt.Sprintf("${1}%d'", n))
+	return strings.Replace(text, "UNH+1+", fmt.Sprintf("UNH+%d+", n), 1)
+}
+
+// wrapped returns the interchange as one stream, broken into lines of the given width.
+func wrapped(text string, width int, lineEnd string) string {
+	var lines []string
+	for line := range slices.Chunk([]byte(strings.ReplaceAll(text, "\n", "")), width) {
+		lines = append(lines, string(line))
+	}
+	return strings.Join(lines, lineEnd)
+}
+
+// invoic returns an invoice. Each pair of changes replaces a part of it.
+func invoic(number string, changes ...string) string {
+	return strings.NewReplacer(changes...).Replace(`UNB+UNOC:3+W00:ZZ+BUYER:ZZ+261222:0900+1'
+UNH+1+INVOIC:D:96A:UN'
+BGM+380+` + number + `+9'
+DTM+137:20261221:102'
+NAD+SU+SUPPLIER-4711::92++Fernlow Supply'
+UNS+S'
+MOA+77:20.00'
+UNT+7+1'
+UNZ+1+1'
+`)
+}
+
+func inputs(t *testing.T) (list []input) {
+	reference := 1
+	next := func(text string) string { reference++; return inNewEnvelope(text, reference) }
+	add := func(name, text string) { list = append(list, input{name: name, before: next(text), after: []string{next(text)}}) }
+
+	files, err := filepath.Glob(testkit.Root(t, "documents/testdata/wild/[0-9]*"))
+	if err != nil || len(files) < 20 {
+		t.Fatalf("found %d inputs of changed mappings: %v", len(files), err)
+	}
+	var separator string
+	for _, file := range append(files, testkit.Root(t, "gateway/testdata/reading/19-separator-in-value.x12")) {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		separator = string(text)
+		add(filepath.Base(file), separator)
+	}
+	add("separator in an X12 supplier ID", strings.NewReplacer("26>118", "S1", "V10", "V>10").Replace(separator))
+	add("repetition separator in BIG02", strings.NewReplacer("26>118", "S2^7", "*U*00401*", "*^*00501*", "004010", "005010").Replace(separator))
+	add("component separator in BGM", invoic("S3:118"))
+	add("repetition separator in BGM", invoic("S4*1", "UNOC:3", "UNOC:4", "261222:", "20261222:"))
+	add("date with the day first", invoic("S5", "20261221:102", "21122026:4"))
+	add("date with a short year", invoic("S6", "20261221:102", "211226:2"))
+
+	// Between them, these widths put a line break at every position of the number, the date and the supplier.
+	for width := 46; width < 140; width++ {
+		text, lineEnd := invoic(fmt.Sprint("WRAP-", width)), []string{"\n", "\r\n"}[width%2]
+		list = append(list, input{name: fmt.Sprint("wrapped at ", width), optional: true, before: wrapped(next(text), width, lineEnd),
+			after: []string{next(text), wrapped(next(text), width, lineEnd), wrapped(next(text), 64, lineEnd)}})
+	}
+	return list
+}
+
+// TestDocumentsPostedBeforeAnUpgradeAreNotPostedAgain covers every input whose parsing or mapping has changed.
+func TestDocumentsPostedBeforeAnUpgradeAreNotPostedAgain(t *testing.T) {
+	t.Parallel()
+	for _, payloads := range []string{"kept", "purged"} {
+		t.Run("payloads "+payloads, func(t *testing.T) {
+			t.Parallel()
+			s := newSite(t)
+			var posted []input
+			receipts := map[string]string{}
+			for _, in := range inputs(t) {
+				r := s.previous.send(partner, in.name, in.before)
+				if r.state == "posted" {
+					posted, receipts[in.name] = append(posted, in), r.body
+				} else if !in.optional {
+					t.Errorf("%s: the previous release responded %d %s", in.name, r.status, r.body)
+				}
+			}
+			for _, column := range []string{"number", "issuer_id", "issuer_scheme", "type_code"} {
+				if s.count(`select count(*) from document where `+column+` like E'%\n%'`) == 0 {
+					t.Errorf("no input was stored with a line break in %s", column)
+				}
+			}
+			documents := s.count(`select count(*) from document`)
+			if payloads == "purged" {
+				s.count(`with purged as (delete from payload returning 1) select count(*) from purged`)
+			}
+
+			current := s.upgrade()
+			held := 0
+			for _, in := range posted {
+				if r := current.send(partner, in.name, in.before); r.status != http.StatusOK || r.body != receipts[in.name] {
+					t.Errorf("%s: a retry got %d\n%s\nwant the stored response\n%s", in.name, r.status, r.body, receipts[in.name])
+				}
+				for _, payload := range in.after {
+					r := current.send(partner, "", payload)
+					if r.state == "held" && payloads == "purged" {
+						held++
+					} else if r.state != "absorbed" {
+						t.Errorf("%s: in a new envelope, it got %d %s", in.name, r.status, r.body)
+					}
+				}
+			}
+			if n := s.count(`select count(*) from document`); n != documents {
+				t.Errorf("%d documents after the upgrade, %d before", n, documents)
+			}
+			if n := s.count(`select count(*) from drift_alert`); n != held {
+				t.Errorf("%d alerts for %d held documents", n, held)
+			}
+			t.Logf("%d documents; %d resends were held", documents, held)
+		})
+	}
+}
+
+// TestWorkContinuesAfterAnUpgrade uses an alert, an imported key and documents that the previous release stored.
+func TestWorkContinuesAfterAnUpgrade(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	reference := 1
+	expect := func(p *process, what, text, want string) {
+		t.Helper()
+		reference++
+		if r := p.send(partner, "", inNewEnvelope(text, reference)); r.state != want {
+			t.Errorf("%s: got %d %s, want state %s", what, r.status, r.body, want)
+		}
+	}
+	s.previous.run("partner,kind,class,type,number,date\nhub,document,invoice,380,IMPORTED,2026\n", nil, "import", "keys", "-")
+	expect(s.previous, "an invoice", invoic("HELD"), "posted")
+	expect(s.previous, "a changed invoice", invoic("HELD", "20.00", "30.00"), "held")
+	expect(s.previous, "a number that is cut", invoic("CUT:1"), "posted")
+	expect(s.previous, "a date without a year in the key", invoic("YEARLY", "20261221:102", "301225:2"), "posted")
+
+	current := s.upgrade()
+	var alert string
+	if err := s.pool.QueryRow(t.Context(), `select alert_id::text from drift_alert`).Scan(&alert); err != nil {
+		t.Fatal(err)
+	}
+	current.run("", nil, "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")
+	if n := s.count(`select count(*) from document where number = 'HELD' and superseded_by is null and tax_inclusive = 30`); n != 1 {
+		t.Errorf("%d live replacements after deciding a stored alert", n)
+	}
+	expect(current, "an imported number, with a vendor number as issuer", invoic("IMPORTED"), "absorbed")
+	expect(current, "the next number with the same prefix", invoic("CUT:2"), "posted")
+	expect(current, "a cancellation of the number that was cut", invoic("CUT:1", "+9'", "+1'", ":0900", ":1000"), "posted")
+	if n := s.count(`select count(*) from document where number = 'CUT' and cancelled_by is not null`); n != 1 {
+		t.Error("the cancellation did not find the invoice whose number was cut")
+	}
+	expect(current, "a number reused a year later", invoic("YEARLY", "20261221:102", "201226:2"), "posted")
+}
