@@ -14,28 +14,26 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// maxUnits bounds the SSCCs of an interchange that are looked for in other despatch
-// advices.
+// maxUnits bounds the SSCCs per interchange that are checked against other despatch advices.
 const maxUnits = 5_000
 
-// namedUnit is a logistic unit that a message names.
+// namedUnit is a logistic unit in a message.
 type namedUnit struct {
 	documents.Unit
 	message int32
-	number  string // of its despatch advice
+	number  string // of the despatch advice
 }
 
-// errElsewhere: a policy refuses messages whose SSCCs stand in other despatch advices,
-// and they were judged by that.
-var errElsewhere = fmt.Errorf("SSCCs stand in other despatch advices: %w", errStartAgain)
+// errElsewhere restarts a delivery after messages were rejected for duplicate SSCCs.
+var errElsewhere = fmt.Errorf("SSCCs are used in other despatch advices: %w", errStartAgain)
 
-// noteUnits keeps the SSCCs of message i that are to be looked for: none of a
-// cancellation, which ships nothing, nor where the partner wants to hear nothing of it.
+// noteUnits records the SSCCs of message i for the duplicate check, unless the check is off or the message is a
+// cancellation.
 func (p *part) noteUnits(i int, d *documents.Document) {
 	if d == nil || len(d.Units()) == 0 || d.Revision() == documents.RevisionCancel || checks.Of(p.owner.Policy.Checks, documents.CodeElsewhere) == checks.Off {
 		return
 	}
-	number := strings.Clone(d.Number) // both are pieces of a text that is let go
+	number := strings.Clone(d.Number) // do not pin the buffer that the values point into
 	for _, u := range d.Units() {
 		if u.Comparable() && len(p.units) < maxUnits {
 			u.SSCC = strings.Clone(u.SSCC)
@@ -44,9 +42,8 @@ func (p *part) noteUnits(i int, d *documents.Document) {
 	}
 }
 
-// queueUnits looks for the SSCCs of the despatch advices that the plans post in those
-// that were posted before: one statement for each partner, and none where no SSCC is
-// named. Two that come in the same moment may miss each other.
+// queueUnits looks for the SSCCs of the despatch advices to be posted in those already posted. It queues one statement
+// per partner, and none if there are no SSCCs. It takes no locks, so concurrent deliveries can miss each other.
 func queueUnits(b *pgx.Batch, plans ...*plan) {
 	type of struct {
 		partner string
@@ -112,7 +109,7 @@ func (p *part) foundElsewhere(u *namedUnit, number, day string) {
 	p.elsewhere[i] = append(p.elsewhere[i], documents.Elsewhere(u.Unit, number, day))
 }
 
-// writtenDay writes CCYYMMDD as people read it.
+// writtenDay formats CCYYMMDD as CCYY-MM-DD.
 func writtenDay(date string) string {
 	if len(date) != 8 {
 		return date
@@ -120,11 +117,10 @@ func writtenDay(date string) string {
 	return date[:4] + "-" + date[4:6] + "-" + date[6:]
 }
 
-// judgeUnits refuses the messages whose SSCCs stand elsewhere, where the partner's
-// policy says so; the delivery then starts again. It comes after the guard: what the
-// guard absorbs ships nothing, and is no other despatch than the one that it says again.
-// What a person decides to post is told of its SSCCs, and posted; a payload that is
-// processed after a transport drift is a delivery like others, and has no ruling.
+// judgeUnits rejects messages with duplicate SSCCs if the partner's checks say so, and then restarts the delivery. It
+// must follow the document key check, because an absorbed message merely repeats its own SSCCs. A message that an
+// operator decides to post gets the finding but is not rejected; a payload released after a transport drift is treated
+// as an ordinary delivery.
 func (pl *plan) judgeUnits() error {
 	refused := false
 	for _, r := range pl.results {

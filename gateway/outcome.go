@@ -9,10 +9,10 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Verdict is what a delivery is, judged against what is known of its keys.
+// Verdict classifies a delivery against the stored state of its keys.
 type Verdict string
 
-// The verdicts of the outcome table.
+// The verdicts.
 const (
 	First        Verdict = "first"
 	Duplicate    Verdict = "duplicate"
@@ -24,72 +24,70 @@ const (
 	Drift        Verdict = "drift"
 )
 
-// Effect is what a row does.
+// Effect is the action that a rule of the outcome table takes.
 type Effect int
 
-// The effects of rows. All but None, Join and Adopt need the prepared
-// interchange.
+// The effects. All except None, Join and Adopt need the parsed interchange.
 const (
-	None       Effect = iota // nothing: it was all done before
-	Process                  // every message is judged and posted
-	Redo                     // the dead and refused ones among D's messages again
-	Complete                 // what had its effect is absorbed, the rest is judged
-	Adopt                    // D's digest becomes the imported variant's
-	Absorb                   // D is kept as accepted, everything in it absorbed
-	Quarantine               // kept, alerted, not processed
-	Join                     // one more reception of a known drift
+	None       Effect = iota // a duplicate: do nothing
+	Process                  // validate and post every message
+	Redo                     // process the dead and rejected messages again
+	Complete                 // absorb the messages that have taken effect, and process the rest
+	Adopt                    // record the digest in the imported variant
+	Absorb                   // store the interchange as accepted, with every message absorbed
+	Quarantine               // store it unprocessed and open an alert
+	Join                     // count another reception of a known drift
 )
 
 // Prepared reports whether the effect needs the parsed interchange.
 func (e Effect) Prepared() bool { return e != None && e != Join && e != Adopt }
 
-// works reports whether the effect judges messages and posts them.
+// works reports whether the effect processes messages.
 func (e Effect) works() bool { return e == Process || e == Redo || e == Complete }
 
-// Reply is where the answer comes from.
+// Reply is the source of the response.
 type Reply int
 
-// The sources of an answer.
+// The sources of a response.
 const (
-	ByOutcome Reply = iota // made from what came of it
-	AsStored               // D's stored answer
-	Positive               // positive, made afresh
-	OnDrift                // the partner's on_drift
+	ByOutcome Reply = iota // built from the result of processing
+	AsStored               // the response stored for this payload
+	Positive               // a new positive response
+	OnDrift                // chosen by the partner's on_drift setting
 )
 
-// Arrival is an interchange as it stands before its key: everything the table
-// asks of it.
+// Arrival is the input to the outcome table: an incoming interchange and its owner's settings.
 type Arrival struct {
 	SHA256         [32]byte
 	Content        [32]byte
 	ContentVersion int16
-	Date           string        // CCYYMMDD, the interchange's own; "" unknown
-	Messages       []edi.Message // in order; nil before it is prepared
-	SameContentAs  string        // class of the difference to the current variant of equal content: formatting or envelope
+	Date           string        // the interchange date, CCYYMMDD; empty if unknown
+	Messages       []edi.Message // in order; nil until the interchange is parsed
+	SameContentAs  string        // drift class (formatting or envelope) if the current variant has the same content
 
 	Policy     *partners.Policy
-	Window     time.Duration // dedup_window of the key's owner
-	KnownSince time.Time     // what is dated before may have come and been purged under a shorter one
+	Window     time.Duration // the owner's dedup_window
+	KnownSince time.Time     // keys from before this time may have been purged under a shorter window
 	Connected  time.Time
 	Now        time.Time
 	Revision   dedup.Revision
 
-	// Replay: an operator's, which neither counts attempts nor is bound by them.
+	// Replay marks an operator's replay, which neither counts as an attempt nor is limited by the attempts left.
 	Replay bool
 
-	// Worker: the run of a worker on what is pending, and on nothing else.
+	// Worker marks deferred processing, which touches only pending messages.
 	Worker bool
 
-	// KnownTransport: the delivery's transport id carried these bytes before, so
-	// what is not known any more is no new interchange (row T3).
+	// KnownTransport is set if the delivery's transport ID has carried these bytes before. An unknown interchange is
+	// then a purged one, not a new one (rule T3).
 	KnownTransport bool
 }
 
-// Row is a row of the outcome table: the first that fits is taken.
+// Row is a rule of the outcome table. Name labels it in the journal; Found, Then and Answer are its documentation.
 type Row struct {
 	Name    string
 	Found   string
-	Verdict Verdict // of I4 the stronger one; see VerdictOf
+	Verdict Verdict // for I4, see VerdictOf
 	Effect  Effect
 	Then    string
 	Reply   Reply
@@ -98,88 +96,92 @@ type Row struct {
 	fits    func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool
 }
 
-// Interchanges is the table at interchange level: digest D arrives under key K.
-// k is nil where the key is unknown, v where D is.
+// Interchanges is the outcome table for an interchange with payload digest D that arrives under key K. The first rule
+// that matches applies. This is where drift is decided: I13 takes every unknown digest under a known key that no
+// earlier rule explains. In a rule's predicate, k is nil if the key is unknown and v is nil if D is.
 var Interchanges = []Row{
 	{Name: "T3", id: ruleCarriedBefore, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D unknown under K, but the transport id carried it before", Then: "none", Answer: "the transport id's stored answer",
+		Found: "D is unknown under K, but the transport ID has carried it", Then: "none", Answer: "stored for the transport ID",
 		fits: func(a *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return a.KnownTransport && v == nil }},
 	{Name: "I1", id: ruleOutsideWindow, Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
-		Found: "K unknown, or holding only quarantined and refused variants that came by this row; D unknown; the interchange's own date older than the partner's dedup_window and not before the day the partner was connected",
-		Then:  "quarantine, alert original_purged", Answer: "by on_drift",
+		Found: "D is unknown; K is unknown or has only variants that this rule quarantined; the interchange date is before `dedup_window` " +
+			"but not before the partner was created",
+		Then: "quarantine; alert `original_purged`", Answer: "per `on_drift`",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && (k == nil || onlyPurgeDrifts(k)) && a.old()
 		}},
 	{Name: "I1b", id: ruleFirst, Verdict: First, Effect: Process, Reply: ByOutcome,
-		Found: "K unknown", Then: "process", Answer: "by outcome",
+		Found: "K is unknown", Then: "process", Answer: "by result",
 		fits: func(a *Arrival, k *dedup.Key, _ *dedup.Variant) bool { return k == nil }},
 	{Name: "I2", id: ruleAcceptedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is accepted or superseded, in any epoch", Then: "none", Answer: "D's stored answer; if it only ever got 503, as I6",
+		Found: "D is accepted or superseded, in any epoch", Then: "none", Answer: "stored, as in I6",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && (v.State == dedup.Accepted || v.State == dedup.Superseded)
 		}},
 	{Name: "I3", id: rulePendingDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is received", Then: "none, no second job", Answer: "D's stored acknowledgement",
+		Found: "D is received", Then: "none", Answer: "stored",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil && v.State == dedup.Received }},
 	{Name: "I4", id: ruleRetry, Verdict: Retry, Effect: Redo, Reply: ByOutcome,
-		Found: "D is partly, rejected or dead in the current epoch, fits, and has dead messages with attempts left or refused ones judged under an older revision",
-		Then:  "all of these together; D becomes current", Answer: "by the new outcome, afresh",
+		Found: "D is partly, rejected or dead in the current epoch and fits; it has dead messages with attempts left, " +
+			"or messages rejected under older settings or rules",
+		Then: "reprocess those messages; D becomes current", Answer: "by result",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return unfinished(v) && v.Epoch == k.Epoch && fitsStanding(k, len(v.Messages), digestsOf(v)) && (deadLeft(a, v) || staleRefused(a, v))
 		}},
 	{Name: "I5", id: ruleAttemptsExhausted, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "as I4, but D has dead messages, all attempts used up, and no refused one judged under an older revision",
-		Then:  "none; the alert stands", Answer: "D's stored answer: under on_dead hold the positive one, under refuse the negative one of the last attempt",
+		Found: "as I4, but only dead messages without attempts remain",
+		Then:  "none; the alert stays open", Answer: "stored: positive with `on_dead: hold`, otherwise negative",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return unfinished(v) && v.Epoch == k.Epoch && fitsStanding(k, len(v.Messages), digestsOf(v)) && hasDead(v)
 		}},
 	{Name: "I6", id: ruleFailedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is partly, rejected or dead, else", Then: "none", Answer: "D's stored answer; if it only ever got 503: replaced",
+		Found: "D is partly, rejected or dead", Then: "none", Answer: "stored; `replaced` if D only ever got 503",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return unfinished(v) }},
 	{Name: "I7", id: ruleKnownDrift, Verdict: Drift, Effect: Join, Reply: AsStored,
-		Found: "D is quarantined", Then: "none; joins the alert", Answer: "D's stored answer",
+		Found: "D is quarantined", Then: "count it on the alert", Answer: "stored",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Quarantined
 		}},
 	{Name: "I8", id: ruleRefusedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is refused", Then: "none", Answer: "D's stored answer",
+		Found: "D is refused", Then: "none", Answer: "stored",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil && v.State == dedup.Refused }},
 	{Name: "I8b", id: ruleImported, Verdict: Duplicate, Effect: Adopt, Reply: Positive,
-		Found: "K holds an imported variant without digest", Then: "D's digest becomes that variant's", Answer: "positive, afresh",
+		Found: "K was imported without a digest", Then: "record D", Answer: "positive",
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Imported() != nil
 		}},
 	{Name: "I9", id: ruleCorrection, Verdict: Correction, Effect: Process, Reply: ByOutcome,
-		Found: "D unknown, nothing standing under K", Then: "process; D becomes current, history kept", Answer: "by outcome",
+		Found: "D is unknown; K has no effective message", Then: "process; D becomes current", Answer: "by result",
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && len(standing(k)) == 0
 		}},
 	{Name: "I10", id: ruleCompletion, Verdict: Completion, Effect: Complete, Reply: ByOutcome,
-		Found: "D unknown, current variant partly, nothing pending under K, D fits and has as many messages",
-		Then:  "posted, absorbed and held ones are absorbed, dead ones tried again, the others processed; D becomes current", Answer: "by outcome",
+		Found: "D is unknown, fits, and has as many messages as the current variant, which is partly; nothing is pending",
+		Then:  "absorb what was posted, absorbed or held; process the rest; D becomes current", Answer: "by result",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Current().State == dedup.Partly && !pending(k) &&
 				fitsStanding(k, len(a.Messages), a.digest) && len(a.Messages) == len(k.Current().Messages)
 		}},
 	{Name: "I11", id: ruleEquivalentContent, Verdict: Drift, Effect: Absorb, Reply: Positive,
-		Found: "D unknown, content digest equal to the current variant's, that one accepted, class named in the partner's absorb (default: none)",
-		Then:  "D kept as accepted, all absorbed; auto-resolved by that policy", Answer: "positive, afresh, bound to what was sent now",
+		Found: "D is unknown but has the content digest of the accepted current variant; the drift class is in `absorb` (default: none)",
+		Then:  "accept D, absorb its messages; the alert resolves itself", Answer: "positive",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Current().State == dedup.Accepted && sameContent(a, k.Current()) && slices.Contains(a.Policy.Absorb, a.SameContentAs)
 		}},
 	{Name: "I12", id: ruleReuse, Verdict: Reuse, Effect: Process, Reply: ByOutcome,
-		Found: "D unknown, content digest equal to none of K's, K's last delivery older than reuse_after (default: off), no drift open, nothing dead, pending or held",
-		Then:  "new epoch, process", Answer: "by outcome",
+		Found: "D and its content digest are unknown; K was last used before `reuse_after` (default: off); " +
+			"nothing is quarantined, dead, pending or held",
+		Then: "start a new epoch; process", Answer: "by result",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && a.Policy.ReuseAfter > 0 && a.Now.Sub(k.LastAt) > a.Policy.ReuseAfter &&
 				k.Hold() == 0 && !slices.ContainsFunc(k.Variants, func(w *dedup.Variant) bool { return sameContent(a, w) })
 		}},
 	{Name: "I13", id: ruleDrift, Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
-		Found: "D unknown, else", Then: "quarantine, alert", Answer: "by on_drift",
+		Found: "D is unknown", Then: "quarantine; alert", Answer: "per `on_drift`",
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool { return v == nil && k != nil }},
 }
 
-// Judge gives the row for a under k, which is nil for an unknown key.
+// Judge returns the rule that applies to a under key k, which is nil if the key is unknown.
 func Judge(a *Arrival, k *dedup.Key) *Row {
 	var v *dedup.Variant
 	if k != nil {
@@ -190,11 +192,11 @@ func Judge(a *Arrival, k *dedup.Key) *Row {
 			return &Interchanges[i]
 		}
 	}
-	panic("the outcome table has a hole") // unreachable: I13 takes what is left
+	panic("no outcome rule matches") // unreachable: I13 matches everything else
 }
 
-// VerdictOf is the row's verdict: I4 is a Retry with a dead message among those
-// taken up again, else a Re-evaluation.
+// VerdictOf returns the rule's verdict. For I4 that is Retry if a dead message is reprocessed, and otherwise
+// Reevaluation.
 func (r *Row) VerdictOf(a *Arrival, k *dedup.Key) Verdict {
 	if r.Effect != Redo {
 		return r.Verdict
@@ -243,7 +245,7 @@ func staleRefused(a *Arrival, v *dedup.Variant) bool {
 	})
 }
 
-// redo reports whether I4, or a worker, takes up message m again.
+// redo reports whether rule I4, or a worker, reprocesses message m.
 func redo(a *Arrival, m *dedup.MessageState) bool {
 	if a.Worker {
 		return m.Fate == dedup.Pending
@@ -271,9 +273,9 @@ func digestsOf(v *dedup.Variant) func(i int) [32]byte {
 	return func(i int) [32]byte { return v.Messages[i].SHA256 }
 }
 
-// standing gives the messages that stand under k: of the current epoch, in any
-// variant not superseded, posted, absorbed, held, pending, or dead and
-// acknowledged positively. An imported variant stands without saying with what.
+// standing returns the digests of the effective messages under k: those of the current epoch, in variants that are not
+// superseded, that are posted, absorbed, held, pending, or dead but acknowledged positively. A variant whose messages
+// are unknown, such as an imported one, contributes its own digest, which no message matches.
 func standing(k *dedup.Key) map[[32]byte]bool {
 	s := map[[32]byte]bool{}
 	for _, v := range k.Variants {
@@ -293,8 +295,7 @@ func standing(k *dedup.Key) map[[32]byte]bool {
 	return s
 }
 
-// fitsStanding reports whether every standing message stands among n digests
-// byte for byte.
+// fitsStanding reports whether the n given digests include every effective message under k.
 func fitsStanding(k *dedup.Key, n int, digest func(i int) [32]byte) bool {
 	s := standing(k)
 	for i := range n {

@@ -2,20 +2,19 @@ package gateway
 
 import "encoding/json"
 
-// Signal is what a channel that knows only yes and no is told: AS2 and AS4.
+// Signal is the result of a delivery for transports that distinguish only success and failure: AS2 and AS4.
 type Signal int
 
-// The signals of outcomes.md, "What the partner is told".
+// The signals.
 const (
 	SignalPositive Signal = iota
-	SignalTryAgain        // no acknowledgement: the sender comes again
+	SignalTryAgain        // no acknowledgement; the sender retries
 	SignalNegative
 )
 
-// Signal gives the answer over AS2 and AS4, and for a negative one whose code is told:
-// that of the first interchange that is negative. What a functional acknowledgement
-// says, the receipt need not say again: an MDN says "received intact", a 997 or CONTRL
-// says "sound".
+// Signal returns the result for AS2 and AS4. A negative result comes with the response of the first interchange that
+// failed. A rejection that a functional acknowledgement reports leaves the result positive: an MDN confirms intact
+// receipt, whereas a 997 or CONTRL confirms validity.
 func (r *Receipt) Signal() (Signal, Told) {
 	negative := Answer(0)
 	for _, it := range r.Items {
@@ -39,8 +38,8 @@ func (r *Receipt) Signal() (Signal, Told) {
 	return SignalPositive, ToldAccepted.Told()
 }
 
-// acknowledged reports whether an interchange's part of a receipt names a functional
-// acknowledgement that the sender of this delivery gets.
+// acknowledged reports whether the sender of this delivery gets a functional acknowledgement for the rejected or
+// partly accepted interchange whose receipt item is given.
 func (d *Delivery) acknowledged(a Answer, item json.RawMessage) bool {
 	if a != ToldPartly && a != ToldRejected {
 		return false

@@ -6,18 +6,16 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// Settle gives every message of v its fate from what prepare found of it:
-// outcomes.md, States. k holds v already. With again, only the messages that row
-// I4 takes up are touched. What was posted, absorbed or held under the key in
-// any epoch is absorbed, never posted again.
+// Settle assigns a status to each message of v, which must already be a variant of k. found holds the result of
+// validating each message. If again is set, only the messages that rule I4 reprocesses change. A message that was
+// posted, absorbed or held under the key in any epoch is absorbed.
 //
-// A sound message whose processing is deferred comes out Pending, and so does one
-// that our handler failed on while attempts are left for a worker. One that comes
-// out Posted is still to pass the document guard.
+// A valid message becomes Pending if its processing is deferred, as does one whose handler failed while a worker has
+// attempts left. A message that becomes Posted must still pass the document key check.
 func Settle(a *Arrival, k *dedup.Key, v *dedup.Variant, found []dedup.Fate, again bool) {
 	taken := make([]bool, len(v.Messages))
 	done := had(k, v)
-	here := seen{of: v.Messages} // posted by this variant now
+	here := seen{of: v.Messages} // messages that this call posts
 	var attempts map[[32]byte]uint8
 	for i := range v.Messages {
 		m := &v.Messages[i]
@@ -39,7 +37,7 @@ func Settle(a *Arrival, k *dedup.Key, v *dedup.Variant, found []dedup.Fate, agai
 			if (a.Worker || a.defers(i)) && int(m.Attempts) < a.Policy.Attempts {
 				m.Fate = dedup.Pending
 			}
-		case found[i] == dedup.Posted && !here.add(i): // the same bytes again, where references are unreliable
+		case found[i] == dedup.Posted && !here.add(i): // a repeat within the interchange; possible with unreliable references
 			m.Fate = dedup.Absorbed
 		default:
 			m.Fate = found[i]
@@ -51,14 +49,13 @@ func Settle(a *Arrival, k *dedup.Key, v *dedup.Variant, found []dedup.Fate, agai
 	}
 }
 
-// defers reports whether message i waits for a worker. What an operator does is
-// done at once.
+// defers reports whether message i is left to a worker. An operator's replay is never deferred.
 func (a *Arrival) defers(i int) bool {
 	return !a.Replay && !a.Worker && a.Policy.Processing.Defers(a.Messages[i].Type.Type)
 }
 
-// waitFor makes pending what is sound and deferred. Under acceptance: interchange
-// the others wait with it, since what a worker finds decides about them too.
+// waitFor marks valid, deferred messages as pending. With acceptance: interchange the others become pending too,
+// because the worker's result decides for all of them.
 func waitFor(a *Arrival, v *dedup.Variant, taken []bool) {
 	all := false
 	for i := range v.Messages {
@@ -73,15 +70,15 @@ func waitFor(a *Arrival, v *dedup.Variant, taken []bool) {
 	}
 }
 
-// seen finds messages whose bytes came before, at four to eight bytes a message:
-// an open hash table of indexes, the digests themselves being the hash.
+// seen is a set of message digests that takes four to eight bytes per message. It is an open-addressing table of
+// indexes; the digest serves as its own hash.
 type seen struct {
 	of    []dedup.MessageState
-	slots []int32 // index + 1, 0 free
+	slots []int32 // index + 1, or 0 if free
 	used  int
 }
 
-// add notes message i, or reports false if another one has its digest.
+// add inserts message i. It returns false if another message has the same digest.
 func (x *seen) add(i int) bool {
 	if x.used*4 >= len(x.slots)*3 {
 		old := x.slots
@@ -101,7 +98,7 @@ func (x *seen) add(i int) bool {
 	return true
 }
 
-// slot is where message i stands or would stand.
+// slot returns the position of message i's digest, or the free position for it.
 func (x *seen) slot(i int) int {
 	digest := &x.of[i].SHA256
 	at := int(binary.LittleEndian.Uint64(digest[:])) & (len(x.slots) - 1)
@@ -114,13 +111,12 @@ func (x *seen) slot(i int) int {
 	}
 }
 
-// had collects what had its effect under k: a map for the many messages of a
-// large interchange.
+// had returns the digests of the messages that have taken effect under k.
 func had(k *dedup.Key, v *dedup.Variant) map[[32]byte]bool {
 	done := map[[32]byte]bool{}
 	for _, w := range k.Variants {
 		if w == v && len(k.Variants) == 1 && w.State == 0 {
-			break // new key, new variant: nothing had an effect yet
+			break // the first variant of a new key
 		}
 		for i := range w.Messages {
 			if w.Messages[i].Fate.Effective() {
@@ -131,8 +127,8 @@ func had(k *dedup.Key, v *dedup.Variant) map[[32]byte]bool {
 	return done
 }
 
-// allOrNothing is acceptance: interchange. If one message is refused or dead,
-// nothing is posted: the sound ones become refused, or dead, with it.
+// allOrNothing implements acceptance: interchange. If one message is rejected or dead, the valid ones share its status
+// and nothing is posted.
 func allOrNothing(v *dedup.Variant, taken []bool) {
 	refused, dead := false, false
 	for i := range v.Messages {
@@ -160,9 +156,8 @@ func attempt(n uint8) uint8 {
 	return n + 1
 }
 
-// Tell gives the answer for what came of a variant: outcomes.md, What the
-// partner is told. unsupported: every refusal is of a type the partner may not
-// send.
+// Tell returns the response for a processed variant. unsupported says that every rejected message is of a type that
+// the partner may not send.
 func Tell(a *Arrival, v *dedup.Variant, unsupported bool) Answer {
 	switch v.State {
 	case dedup.Accepted, dedup.Superseded, dedup.Imported:
@@ -191,7 +186,7 @@ func Tell(a *Arrival, v *dedup.Variant, unsupported bool) Answer {
 	return ToldRejected
 }
 
-// tellDrift is the partner's on_drift.
+// tellDrift returns the response to a drift for the given on_drift setting.
 func tellDrift(onDrift string) Answer {
 	if onDrift == "hold" {
 		return ToldDriftHeld

@@ -4,31 +4,30 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// TransportArrival is a delivery as it stands before its transport id: what the
-// table asks at transport level.
+// TransportArrival is the input to the outcome table for transport IDs.
 type TransportArrival struct {
 	SHA256       [32]byte
-	First        bool // an interchange in it would be First
-	Interchanges int  // with a key
-	Effect       bool // under the id something was posted, absorbed, held, pending or acknowledged positively
+	First        bool // the payload contains an interchange with an unknown key
+	Interchanges int  // number of interchanges that have a key
+	Effect       bool // under this ID, a message was posted, absorbed, held, deferred or acknowledged positively
 	Unreliable   bool // transport_id: unreliable
 }
 
-// TransportThen is what a row at transport level leads to.
+// TransportThen is the action that a rule for transport IDs takes.
 type TransportThen int
 
-// The consequences of rows at transport level.
+// The actions.
 const (
-	ToInterchanges TransportThen = iota // the interchange level decides
-	SameTransport                       // the interchange level decides; rows I1 and I1b do not apply
-	Noted                               // the interchange level decides; the difference is noted
-	JoinTransport                       // joins the alert, stored answer
-	StoredAnswer                        // Duplicate, its stored answer
-	AdoptTransport                      // D's digest becomes the imported one's; what the interchange level does not know counts as imported too
-	TransportDrift                      // nothing of it is processed, no interchange key is made
+	ToInterchanges TransportThen = iota // apply the interchange rules
+	SameTransport                       // apply the interchange rules, except I1 and I1b
+	Noted                               // apply the interchange rules, and record the difference in a resolved alert
+	JoinTransport                       // count the reception on the open alert and return the stored response
+	StoredAnswer                        // return the stored response
+	AdoptTransport                      // record the digest; unknown interchanges count as imported
+	TransportDrift                      // quarantine the payload without creating interchange keys
 )
 
-// TransportRow is a row of the table at transport level.
+// TransportRow is a rule of the outcome table for transport IDs. Found and Text are its documentation.
 type TransportRow struct {
 	Name  string
 	Found string
@@ -38,49 +37,50 @@ type TransportRow struct {
 	fits  func(a *TransportArrival, k *dedup.Key, v *dedup.Variant) bool
 }
 
-// Transports is the table at transport level: id T arrives with digest D. T keeps
-// every digest it carried.
+// Transports is the outcome table for a payload with digest D that arrives under transport ID T. The first rule that
+// matches applies. T remembers every digest that it has carried.
 var Transports = []TransportRow{
-	{Name: "T1", Found: "T unknown", Then: ToInterchanges, Text: "interchange level",
+	{Name: "T1", Found: "T is unknown", Then: ToInterchanges, Text: "interchange rules",
 		id:   ruleNewTransportID,
 		fits: func(_ *TransportArrival, k *dedup.Key, _ *dedup.Variant) bool { return k == nil }},
-	{Name: "T2", Found: "T known, D is an open transport drift", Then: JoinTransport, Text: "joins the alert, stored answer",
+	{Name: "T2", Found: "D is an open transport drift", Then: JoinTransport, Text: "count it on the alert; stored response",
 		id: ruleKnownTransportDrift,
 		fits: func(_ *TransportArrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Quarantined
 		}},
-	{Name: "T2b", Found: "T known, D is a rejected transport drift", Then: StoredAnswer, Text: "Duplicate, its stored answer",
+	{Name: "T2b", Found: "D is a rejected transport drift", Then: StoredAnswer, Text: "duplicate; stored response",
 		id: ruleRejectedTransportDrift,
 		fits: func(_ *TransportArrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Refused
 		}},
-	{Name: "T3", Found: "T known, D was processed or refused under it", Then: SameTransport,
-		Text: "interchange level; its answers make up the answer. I1 and I1b never apply here: what that level does not know any more is a Duplicate with T's stored answer, or, if it only ever got 503, as I6; what was refused without a key is judged again under a new revision",
+	{Name: "T3", Found: "T has carried D", Then: SameTransport,
+		Text: "interchange rules except I1 and I1b: a purged interchange gets T's stored response, as in I6; " +
+			"a part rejected without a key is re-evaluated after settings or rules change",
 		id:   ruleKnownPayload,
 		fits: func(_ *TransportArrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil }},
-	{Name: "T3b", Found: "T holds an imported variant without digest", Then: AdoptTransport,
-		Text: "interchange level, where what is not known counts as imported with it (I8b); D's digest becomes that variant's",
+	{Name: "T3b", Found: "T was imported without a digest", Then: AdoptTransport,
+		Text: "record D; unknown interchanges count as imported (I8b)",
 		id:   ruleImportedTransportID,
 		fits: func(_ *TransportArrival, k *dedup.Key, v *dedup.Variant) bool { return v == nil && k.Imported() != nil }},
-	{Name: "T4", Found: "T known, other D, nothing was posted, absorbed, held, pending or acknowledged positively under T", Then: ToInterchanges,
-		Text: "interchange level (a correction)",
+	{Name: "T4", Found: "nothing under T was posted, absorbed, held, deferred or acknowledged positively", Then: ToInterchanges,
+		Text: "interchange rules (a correction)",
 		id:   ruleTransportCorrection,
 		fits: func(a *TransportArrival, _ *dedup.Key, _ *dedup.Variant) bool { return !a.Effect }},
-	{Name: "T5", Found: "T known, other D, none of its interchanges is First", Then: Noted,
-		Text: "interchange level; the difference is noted (kind transport, closed)",
+	{Name: "T5", Found: "D contains interchanges, all with known keys", Then: Noted,
+		Text: "interchange rules; a resolved transport alert records the difference",
 		id:   ruleNothingNew,
 		fits: func(a *TransportArrival, _ *dedup.Key, _ *dedup.Variant) bool { return !a.First && a.Interchanges > 0 }},
-	{Name: "T6", Found: "T known, other D, an interchange in it is First, or it holds none; with transport_id: unreliable", Then: Noted,
-		Text: "noted and processed",
+	{Name: "T6", Found: "the partner has `transport_id: unreliable`", Then: Noted,
+		Text: "as T5",
 		id:   ruleUnreliableTransportID,
 		fits: func(a *TransportArrival, _ *dedup.Key, _ *dedup.Variant) bool { return a.Unreliable }},
-	{Name: "T6", Found: "T known, other D, an interchange in it is First, or it holds none", Then: TransportDrift,
-		Text: "Drift of kind transport: nothing of it is processed, no interchange key is made",
+	{Name: "T6", Found: "otherwise", Then: TransportDrift,
+		Text: "transport drift: nothing is processed and no interchange key is created",
 		id:   ruleTransportDrift,
 		fits: func(_ *TransportArrival, _ *dedup.Key, _ *dedup.Variant) bool { return true }},
 }
 
-// JudgeTransport gives the row for a under k, which is nil for an unknown id.
+// JudgeTransport returns the rule that applies to a under transport key k, which is nil if the ID is unknown.
 func JudgeTransport(a *TransportArrival, k *dedup.Key) *TransportRow {
 	var v *dedup.Variant
 	if k != nil {
@@ -91,10 +91,10 @@ func JudgeTransport(a *TransportArrival, k *dedup.Key) *TransportRow {
 			return &Transports[i]
 		}
 	}
-	panic("the transport table has a hole") // unreachable: the last row takes what is left
+	panic("no transport rule matches") // unreachable: the last rule matches everything
 }
 
-// effective reports whether anything came of what t carried: outcomes.md, T4.
+// effective reports whether anything that transport key t carried has taken effect (rule T4).
 func effective(t *dedup.Key, keys map[dedup.Ref]*dedup.Key) bool {
 	for _, v := range t.Variants {
 		if v.State == dedup.Accepted && Answer(v.Answer).positive() {

@@ -12,72 +12,72 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// plan is what a delivery will do, decided from the keys as they were read. It
-// is made twice where keys were known: before the claim, and under the locks.
+// plan is everything that a delivery will write and respond, derived from its keys and the outcome tables. If any key
+// already exists, the plan is made twice: before the claim, and again under the locks.
 type plan struct {
 	in        *intake
 	transport *TransportRow
-	tkey      *dedup.Key     // the transport key's state
-	tvariant  *dedup.Variant // of the delivery's digest
-	drift     *driftChange   // of kind transport
-	noted     bool           // row T5, or T6 under transport_id: unreliable
+	tkey      *dedup.Key     // the transport key
+	tvariant  *dedup.Variant // its variant for this payload
+	drift     *driftChange   // transport drift
+	noted     bool           // rule T5, or T6 with transport_id: unreliable
 	results   []*result
 	payloads  []storedPayload
 	claims    []*dedup.Key   // new keys, sorted
 	keyCheck  *keyCheck      // nil until the messages to be posted are grouped by number
-	created   []outbox.Event // of documents, not queued yet
-	advices   []outbox.Event // application advices on what the guard holds
+	created   []outbox.Event // document.created events that are not queued yet
+	advices   []outbox.Event // application advices for held documents
 	supersede []supersession
-	stale     []supersession // revisions that came after a newer one
-	again     []supersession // posted where nothing stands any more: they end nothing
-	alerts    []*dedup.Alert // of kind document
-	closed    []dedup.Copy   // transport drifts whose interchange came under another id
-	kept      []storedPart   // of its stored receipt
-	fromStore bool           // the whole answer is the transport id's stored one
-	answered  bool           // the transport id has a new stored answer
-	ruling    *ruling        // of a decision that posts, nil otherwise
+	stale     []supersession // revisions that arrived after a newer one
+	again     []supersession // revisions under a key that has no live document
+	alerts    []*dedup.Alert // alerts on held documents
+	closed    []dedup.Copy   // transport drifts that close because their interchange arrived under another ID
+	kept      []storedPart   // the parts of the transport ID's stored receipt
+	fromStore bool           // the response is the one stored for the transport ID
+	answered  bool           // the transport ID gets a new stored response
+	ruling    *ruling        // set when an operator's decision posts documents
 
-	unitsAsked bool // the SSCCs of the messages to be posted were looked for elsewhere
+	unitsAsked bool // the SSCC lookup has been queued
 }
 
-// result is what becomes of one part.
+// result is the plan for one interchange.
 type result struct {
 	p         *part
-	row       *Row // nil: refused before its key
+	row       *Row // nil if it was rejected without a key
 	verdict   Verdict
 	key       *dedup.Key
 	variant   *dedup.Variant
 	answer    Answer
-	stored    bool // the answer is the variant's stored one
+	stored    bool // the response is the one stored for the variant
 	ack       dedup.Stored
 	drift     *driftChange
-	before    []dedup.Fate      // of the messages, before they were settled
-	posts     []int32           // messages to be posted, in order
+	before    []dedup.Fate      // message statuses before this plan
+	posts     []int32           // messages to post, in order
 	dropped   []bool            // parallel to posts: absorbed or held by the document key check
-	held      []int             // by the guard
-	links     map[int]uuid.UUID // documents of absorbed messages, and what a further document is beside
+	held      []int             // messages that the document key check holds, in order
+	links     map[int]uuid.UUID // the existing document that a message duplicates or accompanies
 	keyNotes  []keyNote         // by message index; nil if no message matched a posted document
 	originals map[int]uuid.UUID // the document that a held message matched, if its key differs
 	item      Item
 
-	functional *FunctionalAcknowledgement // to be sent by another way than the response
+	functional *FunctionalAcknowledgement // to be sent separately from the response
 }
 
-// driftChange is what happens to an alert.
+// driftChange is a change to a drift alert.
 type driftChange struct {
 	alert  *dedup.Alert
-	opened bool // new
-	joined bool // one more reception of a known digest
-	added  bool // a further digest
+	opened bool // a new alert
+	joined bool // another reception of a payload that the alert has
+	added  bool // another payload for an open alert
 
-	numbers []string // of documents that differ, where the alert holds none
+	numbers []string // of the documents that differ, for the notification
 }
 
-// errUnprepared: the verdict needs work that was not prepared.
-var errUnprepared = fmt.Errorf("the verdict needs work that was not prepared: %w", errStartAgain)
+// errUnprepared restarts a delivery whose keys changed so that an interchange now has to be parsed.
+var errUnprepared = fmt.Errorf("the interchange must be parsed first: %w", errStartAgain)
 
-// decide runs the table for every part, in payload order, each on what the ones
-// before it left. It touches in.keys, which are read anew before it runs again.
+// decide applies the outcome tables to the delivery and then to each interchange, in payload order, so that each sees
+// the effect of those before it. It modifies in.keys, which must be read again before another call.
 func (g *Gateway) decide(in *intake) (*plan, error) {
 	pl := &plan{in: in}
 	if in.key != (dedup.Ref{}) {
@@ -90,7 +90,7 @@ func (g *Gateway) decide(in *intake) (*plan, error) {
 			pl.tvariant = pl.tkey.Find(in.SHA256)
 			pl.kept = in.keptParts(pl.tvariant)
 		}
-		if in.decided != nil { // as if the id were unknown
+		if in.decided != nil { // an operator releases the payload: treat the ID as unknown
 			pl.transport, pl.kept = transportRule(ruleNewTransportID), nil
 		}
 		switch pl.transport.Then {
@@ -116,8 +116,8 @@ func (g *Gateway) decide(in *intake) (*plan, error) {
 	return pl, nil
 }
 
-// importUnknown: what came under an id that a former gateway processed was
-// processed by it, whatever number it had.
+// importUnknown marks the delivery's unknown interchanges as imported: a former gateway processed this transport ID,
+// and so everything in it.
 func (in *intake) importUnknown() {
 	for _, p := range in.parts {
 		if p.key == (dedup.Ref{}) || in.keys[p.key] != nil {
@@ -129,9 +129,8 @@ func (in *intake) importUnknown() {
 	}
 }
 
-// allCarried: of an id that carried another payload, every interchange it carried
-// must have been looked for; one that it carried meanwhile sends the delivery
-// back to its look-up.
+// allCarried checks that the lookup included every interchange that transport key t carried with other payloads. It
+// returns errStartAgain if t has gained one since.
 func (in *intake) allCarried(t *dedup.Key) error {
 	if t == nil || t.Find(in.SHA256) != nil {
 		return nil
@@ -161,7 +160,7 @@ func (in *intake) transportArrival(k *dedup.Key) *TransportArrival {
 	return a
 }
 
-// decidePart runs the interchange table for one part.
+// decidePart applies the interchange rules to one interchange.
 func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
 	in, r := pl.in, &result{p: p}
 	again, known := in.carriedBefore(pl, p)
@@ -189,8 +188,8 @@ func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
 	switch r.row.Effect {
 	case None:
 		r.stored = true
-		if r.variant == nil { // T3
-			if r.answer = pl.keptAnswer(Answer(pl.tvariant.Answer)); r.answer == ToldTryAgain { // as row I6: else it would come for ever
+		if r.variant == nil { // rule T3
+			if r.answer = pl.keptAnswer(Answer(pl.tvariant.Answer)); r.answer == ToldTryAgain { // as in I6; 503 would make the partner retry forever
 				r.stored, r.answer = false, ToldReplaced
 			}
 			break
@@ -198,7 +197,7 @@ func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
 		r.answer = Answer(r.variant.Answer)
 		if r.answer == ToldTryAgain { // it only ever got 503
 			r.stored = false
-			if r.row.is(ruleAttemptsExhausted) { // and no attempt is left to send it again for
+			if r.row.is(ruleAttemptsExhausted) { // a retry would be pointless
 				g.answerAfresh(pl, r, Tell(a, r.variant, false))
 			} else {
 				r.answer = ToldReplaced
@@ -235,8 +234,7 @@ func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
 	return r, nil
 }
 
-// decideWork judges the messages of a First, Correction, Completion, Reuse,
-// Retry or Re-evaluation.
+// decideWork plans the processing of an interchange's messages.
 func (g *Gateway) decideWork(pl *plan, r *result) {
 	k := r.key
 	if r.row.Effect != Redo {
@@ -253,8 +251,7 @@ func (g *Gateway) decideWork(pl *plan, r *result) {
 	g.answerAfresh(pl, r, Tell(&r.p.arrival, v, r.p.onlyUnsupported()))
 }
 
-// settle gives the messages of the variant their fates, and finds those to be
-// posted now.
+// settle assigns the message statuses and collects the messages to post.
 func (r *result) settle() {
 	k, v := r.key, r.variant
 	found := make([]dedup.Fate, len(r.p.judged))
@@ -275,8 +272,8 @@ func (r *result) settle() {
 	}
 }
 
-// empty is the state of an interchange without messages: accepted where it may have
-// none, as one that carries acknowledgements alone (TA1).
+// empty returns the state of an interchange without messages. It is accepted if its syntax allows that, as for one
+// that contains only a TA1.
 func (r *result) empty() dedup.State {
 	if r.p != nil && edi.Worst(r.p.ic.Errors) < edi.SeverityError {
 		return dedup.Accepted
@@ -284,11 +281,11 @@ func (r *result) empty() dedup.State {
 	return dedup.Rejected
 }
 
-// referenceTaken gives the sound messages whose reference belongs to another of the
-// interchange that had its effect before: in one epoch a reference has one content.
+// referenceTaken rejects and returns the valid messages whose reference belongs to another message that has already
+// taken effect. Within an epoch, a reference identifies one content.
 func (r *result) referenceTaken() []int {
 	p, v := r.p, r.variant
-	for _, i := range p.taken { // as it was decided before the keys were locked
+	for _, i := range p.taken { // undo the plan made before the keys were locked
 		p.errs[i] = slices.DeleteFunc(p.errs[i], func(e *edi.Error) bool { return e.Code == referenceTaken })
 	}
 	p.taken = p.taken[:0]
@@ -310,7 +307,7 @@ func (r *result) referenceTaken() []int {
 		p.taken = append(p.taken, i)
 		p.remember(i, append(p.errs[i], &edi.Error{Code: referenceTaken, Standard: byX12(p.ic, "26", "23"), Severity: edi.SeverityError,
 			Location: edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1, Tag: byX12(p.ic, "", "ST")},
-			Text:     fmt.Sprintf("The message reference belongs to message %d of the interchange, which was processed before.", first+1)}))
+			Text:     fmt.Sprintf("The message reference is already used by message %d of this interchange, which was processed earlier.", first+1)}))
 	}
 	return p.taken
 }
@@ -325,7 +322,7 @@ func fates(v *dedup.Variant) []dedup.Fate {
 	return f
 }
 
-// newVariant adds D to the key, making the key if it is new.
+// newVariant adds the interchange to its key as a new variant, creating the key if necessary.
 func (g *Gateway) newVariant(pl *plan, r *result) *dedup.Variant {
 	in, p := pl.in, r.p
 	v := &dedup.Variant{SHA256: p.ic.PayloadSHA256, Content: p.ic.ContentSHA256, ContentVersion: contentVersion(p),
@@ -350,8 +347,8 @@ func contentVersion(p *part) int16 {
 	return edi.ContentVersion
 }
 
-// answerAfresh gives the variant a new stored answer. 503 is no acknowledgement:
-// the one before it stays, and what was acknowledged positively goes on standing.
+// answerAfresh sets the response and stores it for the variant. A 503 is not an acknowledgement, so it never
+// overwrites an earlier response.
 func (g *Gateway) answerAfresh(pl *plan, r *result, a Answer) {
 	r.answer = a
 	if a != ToldTryAgain || r.variant.Answer == 0 {
@@ -364,9 +361,8 @@ func (g *Gateway) answerAfresh(pl *plan, r *result, a Answer) {
 	r.key.Touch(r.variant)
 }
 
-// decideUnkeyed answers a part that makes no key: text without an envelope, or a
-// sender the partner may not speak for. known: T carried it before and nothing
-// about it has changed since.
+// decideUnkeyed responds to a part that has no key: unreadable text, or an interchange from a sender that the partner
+// may not use. known says that the transport ID carried it before, under the same settings and rules.
 func (g *Gateway) decideUnkeyed(pl *plan, r *result, known bool) error {
 	r.verdict, r.answer = First, ToldUnreadable
 	switch {
@@ -381,8 +377,8 @@ func (g *Gateway) decideUnkeyed(pl *plan, r *result, known bool) error {
 	return nil
 }
 
-// keptAnswer is what the transport id's stored receipt says of the part that is
-// decided now; otherwise where it is not kept.
+// keptAnswer returns the response to the current part in the transport ID's stored receipt, or otherwise if that has
+// been purged.
 func (pl *plan) keptAnswer(otherwise Answer) Answer {
 	if n := len(pl.results); n < len(pl.kept) {
 		return pl.kept[n].Answer
@@ -390,9 +386,8 @@ func (pl *plan) keptAnswer(otherwise Answer) Answer {
 	return otherwise
 }
 
-// carriedBefore reports whether the transport id carried this part before with
-// these bytes (row T3), and whether it is to be judged again since it was refused
-// without a key under an older revision.
+// carriedBefore reports whether the transport ID has carried this payload (known, rule T3), and whether the part must
+// be evaluated again because it was rejected without a key under older settings or rules.
 func (in *intake) carriedBefore(pl *plan, p *part) (again, known bool) {
 	if pl.transport == nil || pl.transport.Then != SameTransport {
 		return false, false
@@ -406,7 +401,7 @@ func (in *intake) carriedBefore(pl *plan, p *part) (again, known bool) {
 	return len(pl.tvariant.Messages) > 0, true
 }
 
-// collect gathers the new keys, sorted, and says where the payload will stand.
+// collect gathers the new keys in lock order and decides where the payload is stored.
 func (pl *plan) collect() {
 	for _, k := range pl.in.keys {
 		if k.New() {
@@ -417,9 +412,8 @@ func (pl *plan) collect() {
 	pl.placePayload()
 }
 
-// adopt takes over the rows that were claimed on the first decision: those of
-// keys that are still new are written over, those not used after all are
-// deleted, so that no key is committed without its outcome.
+// adopt takes over the rows that the first plan claimed. It updates those that this plan also needs and deletes the
+// rest, so that no key is committed without an outcome.
 func (pl *plan) adopt(s *session, claimed *plan) error {
 	rows := map[dedup.Ref]bool{}
 	for _, k := range claimed.claims {

@@ -9,9 +9,8 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// alertNotices tells the operators what the delivery did to alerts: one notice for
-// each that it opened, joined or closed, in its transaction. What a policy resolved
-// needs nobody.
+// alertNotices returns a notification for each alert that the plan opens, joins or closes. Alerts that a policy
+// resolves at once get none.
 func (g *Gateway) alertNotices(pl *plan) []outbox.Event {
 	in := pl.in
 	var list []outbox.Event
@@ -29,7 +28,7 @@ func (g *Gateway) alertNotices(pl *plan) []outbox.Event {
 		default:
 			data["known_payload"] = d.joined
 		}
-		if !d.joined { // of a repeat nothing new is known
+		if !d.joined { // a repeat adds no information
 			data["kind"], data["class"], data["severity"], data["words"] = a.Kind, a.Class, a.Severity, a.Headline
 			if numbers := slices.Concat(a.Documents, d.numbers); len(numbers) > 0 {
 				data["documents"] = numbers
@@ -47,7 +46,7 @@ func (g *Gateway) alertNotices(pl *plan) []outbox.Event {
 	for _, r := range pl.results {
 		switch {
 		case r.drift == nil || r.drift == pl.drift:
-		case r.p == nil: // row T2
+		case r.p == nil: // rule T2
 			drift(r.drift, in.key.ID, hexOf(in.SHA256), in.Partner)
 		default:
 			drift(r.drift, r.key.ID, hexOf(r.p.ic.PayloadSHA256), r.p.owner)
@@ -63,7 +62,7 @@ func (g *Gateway) alertNotices(pl *plan) []outbox.Event {
 	return list
 }
 
-// ownerOf is the partner whose document an alert of kind document is about.
+// ownerOf returns the partner whose documents the alert holds.
 func (g *Gateway) ownerOf(pl *plan, a *dedup.Alert) *partners.Partner {
 	for _, r := range pl.results {
 		if r.p != nil && r.p.owner.ID == a.Partner {
@@ -73,8 +72,8 @@ func (g *Gateway) ownerOf(pl *plan, a *dedup.Alert) *partners.Partner {
 	return pl.in.Partner
 }
 
-// alertNotice is a notice for whoever looks after an alert: references, never
-// payloads. key is the alert's.
+// alertNotice builds a notification about an alert on the given key. data must contain references only, never payload
+// content.
 func (g *Gateway) alertNotice(typ string, now time.Time, owner *partners.Partner, a *dedup.Alert, key string, data map[string]any) outbox.Event {
 	data["alert_id"], data["message_id"] = a.ID, key
 	return outbox.Event{Partner: a.Partner, ID: g.NewID(), Month: month(now, owner, owner.Retention.Payloads), Kind: outbox.KindNotice, Type: typ,

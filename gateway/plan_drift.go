@@ -12,25 +12,23 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// comparison is what a part differs in from the current variant of its key.
+// comparison summarises how an interchange differs from the current variant of its key.
 type comparison struct {
 	with     [32]byte // digest of that variant
 	class    compare.Class
 	severity compare.Severity
 	words    string
-	numbers  []string // of the first documents that differ, fit to show
+	numbers  []string // of the first documents that differ, sanitised for display
 }
 
-// numbersTold of the documents that differ stand in the notice of an alert.
+// numbersTold bounds the document numbers in an alert notification.
 const numbersTold = 5
 
-// compareLimit bounds the payloads that are compared by segment while a partner
-// waits; larger ones are told apart by their digests, and by segment when an
-// operator looks.
+// compareLimit bounds the interchanges that are compared segment by segment while the partner waits. Larger ones are
+// classified by their digests, and compared in full when an operator opens the alert.
 const compareLimit = 8 << 20
 
-// compare says what the part would change, where the table may call it a drift:
-// its digest is unknown under a known key.
+// compare sets p.compared if the interchange may be a drift, that is, if its key is known and its digest is not.
 func (g *Gateway) compare(ctx context.Context, in *intake, p *part, k *dedup.Key) error {
 	original := p.differsFrom(k)
 	if original == nil {
@@ -52,7 +50,7 @@ func (g *Gateway) compare(ctx context.Context, in *intake, p *part, k *dedup.Key
 	leave()
 	switch {
 	case errors.Is(err, journal.ErrPurged) && original.Payload.Month.Equal(journal.Held) && !p.moved:
-		// It was released since the key was read: another look says where to.
+		// The payload left the held partition after the key was read; a new lookup finds it.
 		p.compared, p.moved = nil, true
 		return errStartAgain
 	case errors.Is(err, journal.ErrPurged):
@@ -68,8 +66,8 @@ func (g *Gateway) compare(ctx context.Context, in *intake, p *part, k *dedup.Key
 	})
 }
 
-// differsFrom gives the variant that the part is still to be compared with; nil where
-// its digest is known, or nothing is known of the original's.
+// differsFrom returns the variant that p still has to be compared with. It returns nil if p is a known variant, has
+// been compared, or if the original was imported without a digest.
 func (p *part) differsFrom(k *dedup.Key) *dedup.Variant {
 	if k == nil || k.Find(p.ic.PayloadSHA256) != nil || k.Current() == nil || k.Current().NoDigest ||
 		p.compared != nil && p.compared.with == k.Current().SHA256 {
@@ -78,7 +76,7 @@ func (p *part) differsFrom(k *dedup.Key) *dedup.Variant {
 	return k.Current()
 }
 
-// tooLarge judges by the digests alone.
+// tooLarge classifies the difference by the digests alone.
 func (c *comparison) tooLarge(p *part, original *dedup.Variant) {
 	c.class, c.severity, c.words = compare.Business, compare.High, "too large to compare while receiving"
 	if sameContent(&p.arrival, original) {
@@ -86,7 +84,7 @@ func (c *comparison) tooLarge(p *part, original *dedup.Variant) {
 	}
 }
 
-// difference says what p changes against the original's bytes.
+// difference compares p with the original's bytes.
 func (g *Gateway) difference(before []byte, sha [32]byte, p *part) (*comparison, error) {
 	a, err := g.side(edi.Bytes(before), p.read, nil)
 	if err != nil {
@@ -134,8 +132,7 @@ func (g *Gateway) side(p *edi.Payload, o Reading, other *compare.Interchange) (*
 	return b.Interchange(), nil
 }
 
-// sameContent gives the class of a difference that leaves the content digest
-// equal, for row I11.
+// sameContent returns the class of the difference from k's current variant, for rule I11.
 func (c *comparison) sameContent(k *dedup.Key) string {
 	if c == nil || k == nil || k.Current() == nil || c.with != k.Current().SHA256 {
 		return ""
@@ -151,9 +148,9 @@ func (g *Gateway) decideDrift(pl *plan, r *result) error {
 	switch {
 	case purged:
 		c = &comparison{class: compare.OriginalPurged, severity: compare.Medium,
-			words: "dated " + p.ic.Date + ", before the dedup window: it may have been processed when it was new"}
+			words: "dated " + p.ic.Date + ", before the deduplication window: too old to verify whether it was already processed"}
 	case c == nil || r.key.Current().SHA256 != c.with:
-		return errStartAgain // the key changed since it was prepared for
+		return errStartAgain // the key changed after the comparison
 	}
 	v := g.newVariant(pl, r)
 	v.State, v.ViaPurge = dedup.Quarantined, purged
@@ -163,8 +160,8 @@ func (g *Gateway) decideDrift(pl *plan, r *result) error {
 	return nil
 }
 
-// compareWithin compares p with an interchange of the same delivery that became
-// the key's current one just now.
+// compareWithin compares p with an earlier interchange of the same delivery that has just become the current variant
+// of the key.
 func (g *Gateway) compareWithin(in *intake, p *part, k *dedup.Key) error {
 	original := p.differsFrom(k)
 	if original == nil || !p.prepared {
@@ -189,8 +186,7 @@ func (g *Gateway) compareWithin(in *intake, p *part, k *dedup.Key) error {
 	return nil
 }
 
-// openDrift opens an alert, or adds a further digest to the one that waits for a
-// decision under this key.
+// openDrift opens an alert, or adds the payload to the key's undecided alert.
 func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason string) *driftChange {
 	p := r.p
 	a := &dedup.Alert{Partner: p.owner.ID, Kind: dedup.KindInterchange, MessageID: r.key.ID, Epoch: r.key.Epoch, State: state,
@@ -214,13 +210,13 @@ func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason st
 		}
 	}
 	a.ID = g.NewID()
-	known := *a // a later interchange of this delivery joins it
+	known := *a // for later interchanges of this delivery to join
 	known.SetClasses([]string{string(c.class)})
 	pl.in.alerts[r.key.Ref] = append(pl.in.alerts[r.key.Ref], &known)
 	return &driftChange{alert: a, opened: true, numbers: c.numbers}
 }
 
-// whole gives the interchange's bytes.
+// whole returns the bytes of the interchange.
 func (p *part) whole() ([]byte, error) { return p.payload.Slice(p.ic.Offset, p.ic.Length) }
 
 // tooOldToVerify is the detail in the response to an interchange that is quarantined by rule I1.

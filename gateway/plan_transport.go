@@ -9,15 +9,15 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// decideTransport notes the delivery under its transport id: a new id has its
-// own row before it is answered, and a known one keeps every digest it carried.
+// decideTransport records the delivery under its transport ID. A new ID gets a row before it is acknowledged, and a
+// known one keeps every digest that it has carried.
 func (g *Gateway) decideTransport(pl *plan) {
 	in := pl.in
 	if in.key.ID == "" {
 		return
 	}
 	answer := pl.overall()
-	if pl.tvariant != nil { // T3
+	if pl.tvariant != nil { // rule T3
 		if pl.fromStore = pl.allStored() && pl.sameAnswers(); pl.fromStore {
 			return
 		}
@@ -40,12 +40,12 @@ func (g *Gateway) decideTransport(pl *plan) {
 	for _, r := range pl.results {
 		if r.key != nil {
 			pl.tkey.Carry(dedup.Carried{Ref: r.key.Ref, SHA256: r.p.ic.PayloadSHA256})
-			if pl.tkey.PurgeOn.After(r.key.PurgeOn) { // never outlives what it carried
+			if pl.tkey.PurgeOn.After(r.key.PurgeOn) { // it must not outlive the interchanges it carried
 				pl.tkey.PurgeOn = r.key.PurgeOn
 			}
 		}
 	}
-	if in.decided != nil { // the next copy is answered afresh, from what its interchanges were told
+	if in.decided != nil { // the next retry builds its response from those of the interchanges
 		pl.tvariant.State, pl.tvariant.Answer, pl.tvariant.Ack = dedup.Accepted, int16(answer), dedup.Stored{}
 		return
 	}
@@ -53,13 +53,12 @@ func (g *Gateway) decideTransport(pl *plan) {
 	if pl.noted {
 		pl.drift = &driftChange{opened: true, alert: &dedup.Alert{Partner: in.Partner.ID, ID: g.NewID(), Kind: dedup.KindTransport, MessageID: in.key.ID,
 			State: "auto_resolved", Class: string(compare.DifferentDocument), Severity: string(compare.Info),
-			Headline: "the transport id came again with another payload", Reason: "row " + pl.transport.Name + ": decided at interchange level",
+			Headline: "transport ID reused with a different payload", Reason: "rule " + pl.transport.Name + ": decided by interchange key",
 			Original: pl.tkey.Variants[0].SHA256[:], Digests: [][]byte{slices.Clone(in.SHA256[:])}}}
 	}
 }
 
-// answerTransport gives the transport id a new stored answer. 503 is no
-// acknowledgement: the one before it stays.
+// answerTransport stores a new response for the transport ID. A 503 never overwrites an earlier one.
 func (pl *plan) answerTransport(g *Gateway, answer Answer) {
 	if answer == ToldTryAgain {
 		if pl.tvariant.Answer == 0 {
@@ -72,8 +71,8 @@ func (pl *plan) answerTransport(g *Gateway, answer Answer) {
 	pl.tvariant.Ack = dedup.Stored{ID: g.NewID(), Month: month(pl.in.now, pl.in.Partner, pl.in.Partner.Retention.Acknowledgements)}
 }
 
-// partRecords keep, for a transport id, which interchanges it carried, and which
-// of them were refused without a key and under which revision.
+// partRecords returns the records of a transport variant: one per part, with the configuration revision for each part
+// that was rejected without a key.
 func (in *intake) partRecords() []dedup.MessageState {
 	ms := make([]dedup.MessageState, len(in.parts))
 	for i, p := range in.parts {
@@ -85,7 +84,7 @@ func (in *intake) partRecords() []dedup.MessageState {
 	return ms
 }
 
-// decideStored answers rows T2 and T2b.
+// decideStored plans rules T2 and T2b.
 func (g *Gateway) decideStored(pl *plan) error {
 	r := &result{verdict: Duplicate, answer: Answer(pl.tvariant.Answer), stored: true}
 	if pl.transport.Then == JoinTransport {
@@ -98,13 +97,12 @@ func (g *Gateway) decideStored(pl *plan) error {
 	return nil
 }
 
-// decideTransportDrift quarantines a payload that came under an id used for
-// another: row T6.
+// decideTransportDrift quarantines a payload whose transport ID was used for a different one (rule T6).
 func (g *Gateway) decideTransportDrift(pl *plan) error {
 	in := pl.in
 	a := &dedup.Alert{Partner: in.Partner.ID, ID: g.NewID(), Kind: dedup.KindTransport, MessageID: in.key.ID, State: "open",
 		Class: string(compare.DifferentDocument), Severity: string(compare.High),
-		Headline: "the transport id was used before for another payload",
+		Headline: "transport ID already used for a different payload",
 		Original: pl.tkey.Variants[0].SHA256[:], Digests: [][]byte{slices.Clone(in.SHA256[:])}}
 	a.Test = len(in.parts) > 0 && !slices.ContainsFunc(in.parts, func(p *part) bool { return !p.ic.Test })
 	pl.drift = &driftChange{alert: a, opened: true}
@@ -123,9 +121,8 @@ func (g *Gateway) decideTransportDrift(pl *plan) error {
 	return nil
 }
 
-// sameAnswers reports whether the receipt stored for the transport id was made
-// of the answers that its interchanges have now. One of them may have been
-// answered anew under another id since.
+// sameAnswers reports whether the transport ID's stored receipt still matches the responses of its interchanges. One
+// of them may since have received a new response under another ID.
 func (pl *plan) sameAnswers() bool {
 	if len(pl.kept) != len(pl.results) {
 		return false
@@ -150,7 +147,7 @@ func (pl *plan) overall() Answer {
 	return Overall(items)
 }
 
-// rule names the rows that were taken, for the journal and the log.
+// rule returns the names of the rules that applied, for the journal and the log.
 func (pl *plan) rule(r *result) string {
 	name := ""
 	if pl.transport != nil {
@@ -165,10 +162,8 @@ func (pl *plan) rule(r *result) string {
 	return name
 }
 
-// closeTransportDrifts: an interchange of an open transport drift arrived under
-// another id and was processed there. The alert closes with this delivery as the
-// reason. What else that payload holds was never judged under its id, and is when
-// it comes again.
+// closeTransportDrifts returns the open transport drifts to close because this delivery processes one of their
+// interchanges under another ID. The rest of such a payload has never been evaluated, and is when it arrives again.
 func (pl *plan) closeTransportDrifts() (closed []dedup.Copy, err error) {
 	in := pl.in
 	var open []foundCopy
@@ -182,7 +177,7 @@ func (pl *plan) closeTransportDrifts() (closed []dedup.Copy, err error) {
 		}
 		open = append(open, c)
 		ref := dedup.Ref{Partner: in.Partner.ID, ID: c.MessageID}
-		if t := in.keys[ref]; t == nil || t.Partly() { // all of them at once: it may start again so often only
+		if t := in.keys[ref]; t == nil || t.Partly() { // request all keys at once: restarts are limited
 			in.wholly, again = true, true
 			in.alsoLock = dedup.SortRefs(append(in.alsoLock, ref))
 		}
@@ -197,12 +192,12 @@ func (pl *plan) closeTransportDrifts() (closed []dedup.Copy, err error) {
 			switch {
 			case v.AlertID != c.Alert || v.State != dedup.Quarantined:
 			case !slices.ContainsFunc(v.Messages, func(m dedup.MessageState) bool { return m.SHA256 == c.Content }):
-				left = true // another payload of the same alert
+				left = true // the alert has another undecided payload
 			default:
 				found = true
 				v.State, v.Ack = dedup.Accepted, dedup.Stored{}
 				for i := range v.Messages {
-					v.Messages[i] = dedup.MessageState{SHA256: v.Messages[i].SHA256, Fate: dedup.RefusedMsg} // of no revision: judged again
+					v.Messages[i] = dedup.MessageState{SHA256: v.Messages[i].SHA256, Fate: dedup.RefusedMsg} // revision zero forces re-evaluation
 				}
 				t.Touch(v)
 			}
@@ -214,15 +209,15 @@ func (pl *plan) closeTransportDrifts() (closed []dedup.Copy, err error) {
 	return closed, nil
 }
 
-// foundCopy is a drift with the same content, whose it is, and whether a document
-// of this delivery was found to be a possible copy.
+// foundCopy is a drift that contains the same content as this delivery. told is set once a possible_copy finding
+// refers to it.
 type foundCopy struct {
 	dedup.Copy
 	partner string
 	told    bool
 }
 
-// alertOf is the alert a delivery opened or joined, for its journal row.
+// alertOf returns the ID of the alert that a delivery opened or joined, or nil.
 func alertOf(d *driftChange) *uuid.UUID {
 	if d == nil {
 		return nil
