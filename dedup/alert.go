@@ -11,14 +11,14 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Kinds of drift.
+// The kinds of drift: which identifier was reused with different content.
 const (
 	KindTransport   = "transport"
 	KindInterchange = "interchange"
 	KindDocument    = "document"
 )
 
-// Alert is a drift put before an operator (design §8).
+// Alert is a drift that an operator reviews.
 type Alert struct {
 	Partner    string          `json:"partner"`
 	ID         uuid.UUID       `json:"alert_id"`
@@ -31,16 +31,16 @@ type Alert struct {
 	Headline   string          `json:"headline"`
 	Original   []byte          `json:"-"`
 	Digests    [][]byte        `json:"-"`
-	Documents  []string        `json:"documents,omitempty"` // kind document: the numbers held
-	Proposal   string          `json:"proposal,omitempty"`  // a setting the evidence speaks for
-	Reason     string          `json:"reason,omitempty"`    // why it was closed
+	Documents  []string        `json:"documents,omitempty"` // numbers of the held documents, for kind document
+	Proposal   string          `json:"proposal,omitempty"`  // a partner setting that would prevent this drift
+	Reason     string          `json:"reason,omitempty"`    // why the alert was closed
 	Receptions int             `json:"receptions"`
 	Opened     time.Time       `json:"opened_at"`
 	Updated    time.Time       `json:"updated_at"`
 	Test       bool            `json:"test,omitempty"`
 	Detail     json.RawMessage `json:"-"`
-	Assignee   string          `json:"assignee,omitempty"` // the person who looks at it
-	Proposed   *Proposed       `json:"proposed,omitempty"` // waits for a second person
+	Assignee   string          `json:"assignee,omitempty"` // the user who is reviewing it
+	Proposed   *Proposed       `json:"proposed,omitempty"` // a decision that awaits approval
 	Decided    *Decided        `json:"decided,omitempty"`  // the last decision applied
 }
 
@@ -100,19 +100,15 @@ func QueueAlert(b *pgx.Batch, a *Alert) {
 		a.Original, a.Digests, docs, a.Proposal, a.Reason, a.Test, detail)
 }
 
-// QueueAlertReception counts a further reception of a known drift. The key's row
-// must be locked. Exec on what it returns tells how many rows it changed: none if
-// the alert is not there, and the caller starts again.
+// QueueAlertReception counts another reception of a known drift. The key must be locked. The returned query affects no
+// row if the alert does not exist, in which case the caller must start again.
 func QueueAlertReception(b *pgx.Batch, partner string, alert uuid.UUID) *pgx.QueuedQuery {
 	return b.Queue(`update drift_alert set receptions = receptions + 1, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert)
 }
 
-// QueueAlertDigest adds a third digest to an alert that is not closed: it is
-// open again, with the severity, class and headline of the worse of the two: a
-// harmless payload does not cover up the one before it. Of digests, and of classes
-// beside them, the first 50 and the last 50 are kept, and their number: a
-// constant control reference adds one with every file. Exec tells what it tells
-// for QueueAlertReception.
+// QueueAlertDigest adds another payload to an undecided alert and reopens it. The alert keeps the severity, class and
+// headline of its most severe payload. Only the first and last 50 digests and classes are stored, with their total,
+// because a constant control reference adds one per file. The result is as for QueueAlertReception.
 func QueueAlertDigest(b *pgx.Batch, partner string, alert uuid.UUID, digest []byte, class, severity, headline, proposal string) *pgx.QueuedQuery {
 	const milder = `array_position(array['info','low','medium','high','critical'], $5) < array_position(array['info','low','medium','high','critical'], severity)`
 	return b.Queue(`
@@ -128,21 +124,20 @@ func QueueAlertDigest(b *pgx.Batch, partner string, alert uuid.UUID, digest []by
 		where partner_id = $1 and alert_id = $2`, partner, alert, digest, class, severity, headline, proposal)
 }
 
-// QueueAlertClose resolves an alert with a reason.
+// QueueAlertClose closes an alert with the given state and reason.
 func QueueAlertClose(b *pgx.Batch, partner string, alert uuid.UUID, state, reason string) {
 	b.Queue(`update drift_alert set state = $3, reason = $4, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert, state, reason)
 }
 
-// QueueCopy keeps the content without number and date of a drifted document, for
-// the finding possible_copy.
+// QueueCopy stores digests of a drift's contents, so that QueueCopies can find it.
 func QueueCopy(b *pgx.Batch, partner string, alert uuid.UUID, contents [][]byte) {
 	b.Queue(`
 		insert into drift_copy (partner_id, content, alert_id)
 		select $1, c, $2 from unnest($3::bytea[]) as c on conflict do nothing`, partner, alert, contents)
 }
 
-// ErrNoAlert: no such alert.
-var ErrNoAlert = errors.New("no such drift alert")
+// ErrNoAlert is returned for an unknown alert ID.
+var ErrNoAlert = errors.New("drift alert not found")
 
 // Alerts reads drift alerts.
 type Alerts struct {
@@ -174,8 +169,7 @@ func scanAlert(row pgx.CollectableRow) (*Alert, error) {
 	return &a, err
 }
 
-// QueueOpenDrifts reads, for keys under lock, the alerts that wait for a
-// decision. Those that are closed are not read: a key may have any number.
+// QueueOpenDrifts reads the undecided alerts of locked keys, oldest first.
 func QueueOpenDrifts(b *pgx.Batch, refs []Ref, open func(r Ref, a *Alert)) {
 	partners, ids := split(refs)
 	b.Queue(`
@@ -197,9 +191,8 @@ func QueueOpenDrifts(b *pgx.Batch, refs []Ref, open func(r Ref, a *Alert)) {
 	})
 }
 
-// Copy is a drift that holds the same content as a document that arrived under
-// another number, or the same interchange as one that arrived under another
-// transport id.
+// Copy is a drift that contains a document that has since arrived under another number, or an interchange that has
+// since arrived under another transport ID.
 type Copy struct {
 	Content   [32]byte
 	Alert     uuid.UUID
@@ -208,7 +201,7 @@ type Copy struct {
 	State     string
 }
 
-// QueueCopies finds drifts of the last 90 days whose content is among contents.
+// QueueCopies finds the drifts of the last 90 days that contain one of the digests.
 func QueueCopies(b *pgx.Batch, partner string, contents [][]byte, found func(Copy)) {
 	b.Queue(`
 		select c.content, c.alert_id, a.kind, a.message_id, a.state
@@ -227,9 +220,8 @@ func QueueCopies(b *pgx.Batch, partner string, contents [][]byte, found func(Cop
 	})
 }
 
-// QueueCopySeen notes on a drift that its content arrived again under another
-// number: the finding possible_copy, on its side. As for digests, the first 50 and
-// the last 50 are kept, and their number.
+// QueueCopySeen records on a drift that its content arrived again under the given key, which got the finding
+// possible_copy. Only the first and last 50 keys are stored, with their total.
 func QueueCopySeen(b *pgx.Batch, partner string, alert uuid.UUID, key string) {
 	b.Queue(`
 		update drift_alert set updated_at = now(), detail = detail || jsonb_build_object(
@@ -239,8 +231,7 @@ func QueueCopySeen(b *pgx.Batch, partner string, alert uuid.UUID, key string) {
 		where partner_id = $1 and alert_id = $2`, partner, alert, key)
 }
 
-// DigestsSeen is how many digests drifted. Digests holds the first 50 and the
-// last 50 of them.
+// DigestsSeen returns the number of payloads in the drift. Digests lists only the first and last 50.
 func (a *Alert) DigestsSeen() int {
 	var d struct {
 		Seen int `json:"digests_seen"`
@@ -251,7 +242,7 @@ func (a *Alert) DigestsSeen() int {
 	return d.Seen
 }
 
-// Classes gives the class of each digest in Digests, in order of arrival.
+// Classes returns the drift class of each entry of Digests.
 func (a *Alert) Classes() []string {
 	var d struct {
 		Classes []string `json:"classes"`
@@ -262,7 +253,7 @@ func (a *Alert) Classes() []string {
 	return d.Classes
 }
 
-// SetClasses notes the class of each digest.
+// SetClasses sets the drift class of each entry of Digests.
 func (a *Alert) SetClasses(classes []string) {
 	b, err := json.Marshal(struct {
 		Classes []string `json:"classes"`
@@ -272,7 +263,7 @@ func (a *Alert) SetClasses(classes []string) {
 	}
 }
 
-// Undecided reports whether the alert still waits for a decision.
+// Undecided reports whether the alert still needs a decision.
 func (a *Alert) Undecided() bool {
 	return a.State == "open" || a.State == "in_review" || a.State == "awaiting_approval"
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Undecided stands in a filter for the states open, in_review and awaiting_approval.
+// Undecided is a value of AlertFilter.State that matches open, in_review and awaiting_approval.
 const Undecided = "undecided"
 
-// AlertFilter narrows List; empty fields do not.
+// AlertFilter selects alerts for List. Empty fields match everything.
 type AlertFilter struct {
 	Partner, State, Kind, Class, Severity, MessageID, Assignee, NotProposedBy string
 
@@ -22,7 +22,7 @@ type AlertFilter struct {
 	Limit  int
 }
 
-// Get gives one alert by its id. partner may be empty.
+// Get returns an alert, or ErrNoAlert. partner may be empty.
 func (s Alerts) Get(ctx context.Context, partner string, alert uuid.UUID) (*Alert, error) {
 	list, err := s.List(ctx, AlertFilter{Partner: partner, ID: &alert, Limit: 1})
 	if err != nil {
@@ -34,7 +34,7 @@ func (s Alerts) Get(ctx context.Context, partner string, alert uuid.UUID) (*Aler
 	return list[0], nil
 }
 
-// List gives alerts, newest first.
+// List returns the matching alerts, newest first.
 func (s Alerts) List(ctx context.Context, f AlertFilter) ([]*Alert, error) {
 	sql, args := f.statement()
 	alerts, err := columns.Page(ctx, s.Pool, sql, args, scanAlert)
@@ -44,7 +44,7 @@ func (s Alerts) List(ctx context.Context, f AlertFilter) ([]*Alert, error) {
 	return alerts, nil
 }
 
-// statement names only what is asked for, so that a prepared plan has its index too.
+// statement includes only the conditions that are set, so that a generic plan can use the right index.
 func (f AlertFilter) statement() (string, []any) {
 	where, args := "true", []any{f.Limit}
 	and := func(asked bool, condition string, value any) {
@@ -62,7 +62,7 @@ func (f AlertFilter) statement() (string, []any) {
 	and(f.NotProposedBy != "", "lower(a.proposed_by) <> lower($%d)", f.NotProposedBy)
 	and(f.ID != nil, "a.alert_id = $%d", f.ID)
 	and(f.Before != uuid.Nil, "a.alert_id < $%d", f.Before)
-	if f.State == Undecided || f.Partner != "" && f.waiting() { // few among many, with indexes of their own
+	if f.State == Undecided || f.Partner != "" && f.waiting() { // rare, and covered by partial indexes
 		where += ` and a.state in ('open', 'in_review', 'awaiting_approval')`
 	}
 	condition, value := f.lead()
@@ -70,9 +70,9 @@ func (f AlertFilter) statement() (string, []any) {
 	matching := `select ` + alertColumns + ` from drift_alert a where ` + where
 	const newest = ` order by a.alert_id desc limit $1`
 	switch {
-	case f.Partner != "" && f.MessageID != "": // few; offset 0 keeps the order from choosing the index
+	case f.Partner != "" && f.MessageID != "": // few rows; OFFSET 0 keeps ORDER BY from choosing the index
 		return `select ` + alertColumns + ` from (` + matching + ` offset 0) a` + newest, args
-	case f.Partner != "" && !f.waiting(): // compared with a list, it stays a part of the order, which the primary key alone has
+	case f.Partner != "" && !f.waiting(): // with = ANY the partner stays in the sort key, which only the primary key provides
 		return matching + ` order by a.partner_id desc, a.alert_id desc limit $1`, args
 	}
 	return matching + newest, args
@@ -82,7 +82,7 @@ func (f AlertFilter) waiting() bool {
 	return slices.Contains([]string{Undecided, "open", "in_review", "awaiting_approval"}, f.State)
 }
 
-// lead gives the condition that chooses the index, written as that is (migration 00040).
+// lead returns the condition that selects the index, in the form of its expression in migration 00040.
 func (f AlertFilter) lead() (condition, value string) {
 	switch {
 	case f.Partner != "" && f.MessageID == "" && f.waiting():

@@ -1,8 +1,9 @@
-// Package dedup knows what has been received: natural keys, the variants seen
-// under each, their messages' states, the document guard and drift alerts. It
-// owns the tables inbox, variant, document_key, drift_alert and drift_copy.
+// Package dedup stores the state behind deduplication: transport and interchange keys, the payload variants seen under
+// each key, message statuses, document keys, drift alerts, deferred jobs, imported keys and legal holds.
 //
-// It keeps and finds; what a delivery means is decided by the outcome table in
-// package gateway. Writes are queued on a pgx.Batch so that a whole delivery
-// costs two round trips; nothing here begins or commits a transaction.
+// It only reads and writes that state. The outcome tables in package gateway decide what a delivery means. Functions
+// named Queue… add statements to a pgx.Batch, so that a new delivery takes two round trips. Nothing in this package
+// begins or commits a transaction.
+//
+// Locks are taken in this order, sorted within each step: inbox keys, document numbers, document keys.
 package dedup

@@ -9,32 +9,32 @@ import (
 	"github.com/google/uuid"
 )
 
-// Kind tells transport keys from interchange keys.
+// Kind distinguishes transport keys from interchange keys.
 type Kind int16
 
-// The two levels of keys.
+// The kinds of key.
 const (
 	Transport   Kind = 1
 	Interchange Kind = 2
 )
 
-// Ref names a key: the owner and the key string.
+// Ref identifies a key by its owning partner and its text.
 type Ref struct {
 	Partner, ID string
 }
 
-// Compare orders refs as the database does: both columns are collate "C".
+// Compare orders refs as the database does; both columns use COLLATE "C".
 func (r Ref) Compare(o Ref) int {
 	return cmp.Or(strings.Compare(r.Partner, o.Partner), strings.Compare(r.ID, o.ID))
 }
 
-// SortRefs sorts and removes repeats: the one lock order.
+// SortRefs sorts refs into lock order and removes duplicates, in place.
 func SortRefs(refs []Ref) []Ref {
 	slices.SortFunc(refs, Ref.Compare)
 	return slices.Compact(refs)
 }
 
-// Hold bits say what forbids purging a key.
+// The hold bits: reasons why a key must not be purged.
 const (
 	HoldDrift   int16 = 1
 	HoldMessage int16 = 2
@@ -42,7 +42,7 @@ const (
 	HoldDead    int16 = 8
 )
 
-// Stored points at bytes kept by the journal, and the month they are purged in.
+// Stored locates a payload or acknowledgement in the journal: its ID and the month of its partition.
 type Stored struct {
 	ID    uuid.UUID
 	Month time.Time
@@ -56,27 +56,26 @@ type Key struct {
 	FirstAt time.Time
 	LastAt  time.Time
 	PurgeOn time.Time
-	Carried []Carried // transport keys: the interchanges carried under it
-	// Variants in order of arrival; the first stands in the inbox row itself.
+	Carried []Carried // of a transport key: the interchanges it has carried
+	// Variants is in order of arrival. The first is stored in the inbox row itself.
 	Variants []*Variant
 	current  *Variant
 
 	fresh, dirty, own bool
-	quiet             bool // what changes is no delivery
-	partly, drift     bool // read with some of its variants only; a drift was open then
-	message           bool // a message was held when it was read
+	notDelivery       bool // the change is not a delivery
+	partly, drift     bool // only some variants were read; a drift was open at the time
+	message           bool // a message was held when the key was read
 }
 
-// Partly reports whether QueueReadFor read the key: other variants of it may be
-// quarantined or refused. A delivery may add one and leave those as they are; who
-// would end an open drift reads the key whole.
+// Partly reports whether the key was read by QueueReadFor, and so may lack quarantined and refused variants. A
+// delivery can add a variant to such a key, but closing a drift requires all of them.
 func (k *Key) Partly() bool { return k.partly }
 
-// HoldsMessage reports whether a message under the key is held, or was when the key
-// was read: its records may stand elsewhere.
+// HoldsMessage reports whether a message under the key is held, or was when the key was read. It works without the
+// message records.
 func (k *Key) HoldsMessage() bool { return k.message || k.Hold()&HoldMessage != 0 }
 
-// NewKey makes a key that has no row yet.
+// NewKey returns a key that has no row yet.
 func NewKey(r Ref, kind Kind, now, purgeOn time.Time) *Key {
 	return &Key{Ref: r, Kind: kind, FirstAt: now, LastAt: now, PurgeOn: purgeOn, fresh: true, own: true}
 }
@@ -84,42 +83,41 @@ func NewKey(r Ref, kind Kind, now, purgeOn time.Time) *Key {
 // New reports whether the key has no row yet.
 func (k *Key) New() bool { return k.fresh }
 
-// FromClaim reports whether the key was made by this delivery.
+// FromClaim reports whether the key was created by this delivery.
 func (k *Key) FromClaim() bool { return k.own }
 
-// Claimed marks a new key as inserted: what changes from now on is an update.
+// Claimed marks a new key as inserted. Later changes are updates.
 func (k *Key) Claimed() { k.fresh, k.dirty = false, len(k.Variants) > 1 }
 
-// Adopted marks a new key whose row was claimed by an earlier decision of the
-// same transaction: all of it is written over.
+// Adopted marks a new key whose row an earlier plan of the same transaction inserted. The row will be overwritten.
 func (k *Key) Adopted() { k.fresh, k.dirty = false, true }
 
-// Changed reports whether a key that has a row is to be written.
+// Changed reports whether the key's existing row has to be updated.
 func (k *Key) Changed() bool { return !k.fresh && k.dirty }
 
-// Variant is one digest seen under a key.
+// Variant is one payload, identified by its digest, that arrived under a key.
 type Variant struct {
 	SHA256         [32]byte
-	NoDigest       bool // imported without one
+	NoDigest       bool // imported without a digest
 	Content        [32]byte
 	ContentVersion int16
 	State          State
 	Epoch          int32
-	ViaPurge       bool  // quarantined by row I1
+	ViaPurge       bool  // quarantined by rule I1
 	Answer         int16 // gateway.Answer
 	Messages       []MessageState
 	DeliveryID     uuid.UUID
 	Payload        Stored
-	Offset, Length int64 // of the interchange in that payload
+	Offset, Length int64 // of the interchange within Payload
 	Ack            Stored
-	AlertID        uuid.UUID // zero: none
+	AlertID        uuid.UUID // zero if there is no alert
 
 	fresh, dirty bool
-	elsewhere    int  // message records in message_state; 0: all of them in the row
-	unwritten    bool // they changed since they were read, or are new
+	external     int  // number of records in message_state; 0 if they are in the row
+	unwritten    bool // the message records are new or changed
 }
 
-// Current is the variant that stands for the key now.
+// Current returns the key's current variant.
 func (k *Key) Current() *Variant {
 	if k.current != nil {
 		return k.current
@@ -137,7 +135,7 @@ func (k *Key) SetCurrent(v *Variant) {
 	}
 }
 
-// Find gives the variant with digest d in any epoch.
+// Find returns the variant with digest d, in any epoch, or nil.
 func (k *Key) Find(d [32]byte) *Variant {
 	for _, v := range k.Variants {
 		if !v.NoDigest && v.SHA256 == d {
@@ -147,8 +145,7 @@ func (k *Key) Find(d [32]byte) *Variant {
 	return nil
 }
 
-// Imported gives a variant known from a former gateway whose digest is not yet
-// known.
+// Imported returns the imported variant that has no digest yet, or nil.
 func (k *Key) Imported() *Variant {
 	for _, v := range k.Variants {
 		if v.NoDigest {
@@ -169,9 +166,8 @@ func (k *Key) Add(v *Variant) *Variant {
 // Touch marks v for writing.
 func (k *Key) Touch(v *Variant) { v.dirty, v.unwritten, k.dirty = true, true, true }
 
-// Delivered notes one more delivery: the windows of re-use and purge count from
-// it. It is written with what else changes; where nothing does, QueueLastDelivery
-// writes it.
+// Delivered records another delivery, from which reuse_after and the retention are counted. It is saved along with
+// other changes; if there are none, use QueueLastDelivery.
 func (k *Key) Delivered(at, purgeOn time.Time) {
 	k.LastAt = at
 	if purgeOn.After(k.PurgeOn) {
@@ -179,10 +175,10 @@ func (k *Key) Delivered(at, purgeOn time.Time) {
 	}
 }
 
-// Quietly says that what changes in the key is no delivery: its windows go on.
-func (k *Key) Quietly() { k.quiet = true }
+// Quietly marks the pending changes as not being a delivery, so that they do not extend the key's windows.
+func (k *Key) Quietly() { k.notDelivery = true }
 
-// NextEpoch begins a new epoch with v in it.
+// NextEpoch starts a new epoch with v as its current variant.
 func (k *Key) NextEpoch(v *Variant) {
 	k.Epoch++
 	v.Epoch = k.Epoch
@@ -190,13 +186,13 @@ func (k *Key) NextEpoch(v *Variant) {
 	k.dirty = true
 }
 
-// Carried is an interchange that came under a transport key.
+// Carried is an interchange that arrived under a transport key.
 type Carried struct {
 	Ref
 	SHA256 [32]byte
 }
 
-// Carry notes that an interchange came under this transport key.
+// Carry records that an interchange arrived under this transport key.
 func (k *Key) Carry(c Carried) {
 	if !slices.Contains(k.Carried, c) {
 		k.Carried = append(k.Carried, c)
@@ -204,7 +200,7 @@ func (k *Key) Carry(c Carried) {
 	}
 }
 
-// Hold derives what forbids purging the key.
+// Hold computes the key's hold bits.
 func (k *Key) Hold() int16 {
 	var h int16
 	if k.partly && k.drift {
@@ -228,8 +224,8 @@ func (k *Key) Hold() int16 {
 	return h
 }
 
-// Attempts is how often the handler of each message under the key has failed in
-// its current epoch, whatever became of the message since.
+// Attempts returns, by message digest, how often the handler has failed in the current epoch, regardless of the
+// message's present status.
 func (k *Key) Attempts() map[[32]byte]uint8 {
 	n := map[[32]byte]uint8{}
 	for _, v := range k.Variants {

@@ -15,15 +15,14 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Querier is what Load needs: a pool or a connection.
+// Querier is a pool, a connection or a transaction.
 type Querier interface {
 	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
 }
 
 var _ Querier = (*pgxpool.Pool)(nil)
 
-// rowColumns are rows of inbox, or of variant, column by column, so that one
-// statement writes any number of them.
+// rowColumns holds rows of inbox or variant as column arrays, so that one statement can write any number of them.
 type rowColumns struct {
 	partner, id            columns.Column
 	kind, epoch            columns.Column
@@ -81,9 +80,8 @@ func (k *Key) currentDigest() []byte {
 	return k.current.SHA256[:]
 }
 
-// carried packs the interchanges into one text: tabs between partner, key and
-// digest, line feeds between them; neither character can stand in a key (arrays
-// of arrays cannot be unnested).
+// carried encodes k.Carried as lines of partner, key and digest, separated by tabs. A key contains neither character.
+// An array would not do, because unnest flattens nested arrays.
 func (k *Key) carried() pgtype.Text {
 	if len(k.Carried) == 0 {
 		return pgtype.Text{}
@@ -98,10 +96,9 @@ func (k *Key) carried() pgtype.Text {
 	return pgtype.Text{String: s.String(), Valid: true}
 }
 
-// QueueClaim claims keys, which must be new, sorted by Ref and without repeats,
-// in one statement. Each key holds exactly its first variant. inserted is called
-// with every key that was free; the others exist, and their rows are to be
-// locked. A second claimer of the same key waits here for the first to end.
+// QueueClaim inserts new keys in one statement. They must be sorted and distinct, and only the first variant of each
+// is written. inserted is called for each key that did not exist; the caller must lock the others. A concurrent claim
+// of the same key blocks until the first transaction ends.
 func QueueClaim(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	var c rowColumns
 	for _, k := range keys {
@@ -131,9 +128,8 @@ func QueueClaim(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	})
 }
 
-// QueueLock locks the rows of refs, sorted, and calls found for each that is
-// there. What they say is to be read by a following statement: a read in this
-// one would show them as they were before the wait.
+// QueueLock locks the rows of sorted refs and calls found for each that exists. Read them in a later statement: this
+// one's snapshot predates the wait for the locks.
 func QueueLock(b *pgx.Batch, refs []Ref, found func(Ref)) {
 	partners, ids := split(refs)
 	b.Queue(`
@@ -177,7 +173,7 @@ func (r *variantRow) variant() (*Variant, error) {
 	return &v, v.fromRow(r.messages)
 }
 
-// scanKeys reads keys; partly: with some of their variants only.
+// scanKeys reads keys into the map. partly says that only some of their variants will follow.
 func scanKeys(rows pgx.Rows, keys map[Ref]*Key, partly bool) error {
 	defer rows.Close()
 	for rows.Next() {
@@ -205,7 +201,7 @@ func scanKeys(rows pgx.Rows, keys map[Ref]*Key, partly bool) error {
 				k.Carried = append(k.Carried, c)
 			}
 		}
-		if current != nil { // a further variant, read next
+		if current != nil { // not the first variant; the next statement reads it
 			k.current = &Variant{SHA256: [32]byte(current)}
 		}
 		keys[k.Ref] = &k
@@ -218,7 +214,7 @@ func scanVariants(rows pgx.Rows, keys map[Ref]*Key) error {
 	for rows.Next() {
 		var r Ref
 		var row variantRow
-		var firstAt time.Time // only sorts
+		var firstAt time.Time // selected only for sorting
 		if err := rows.Scan(append(append([]any{&r.Partner, &r.ID}, row.fields()...), &firstAt)...); err != nil {
 			return err
 		}
@@ -230,7 +226,7 @@ func scanVariants(rows pgx.Rows, keys map[Ref]*Key) error {
 		if err != nil {
 			return fmt.Errorf("variant of key %s of %s: %w", r.ID, r.Partner, err)
 		}
-		if n := len(k.Variants); n > 0 && k.Variants[n-1].SHA256 == v.SHA256 && k.partly { // asked for twice
+		if n := len(k.Variants); n > 0 && k.Variants[n-1].SHA256 == v.SHA256 && k.partly { // it matched two requested digests
 			continue
 		}
 		k.Variants = append(k.Variants, v)
@@ -241,9 +237,7 @@ func scanVariants(rows pgx.Rows, keys map[Ref]*Key) error {
 	return rows.Err()
 }
 
-// QueueChanges writes what changed in keys that exist: their own columns, the
-// first variant in them, changed further variants and new ones. The key's row
-// must be locked.
+// QueueChanges writes the changes to existing keys, including their new and changed variants. The keys must be locked.
 func QueueChanges(b *pgx.Batch, keys []*Key) {
 	var add rowColumns
 	for _, k := range keys {
@@ -261,7 +255,7 @@ func QueueChanges(b *pgx.Batch, keys []*Key) {
 			k.Partner, k.ID, k.Epoch, k.currentDigest(), k.Hold(), k.carried(), k.PurgeOn,
 			digest(f.SHA256, f.NoDigest), digest(f.Content, f.ContentVersion == 0), f.ContentVersion, int16(f.State), f.Epoch, flag(f.ViaPurge), f.Answer,
 			f.inRow(), f.DeliveryID, id(f.Payload.ID), month(f.Payload.Month), f.Offset, f.Length,
-			id(f.Ack.ID), month(f.Ack.Month), id(f.AlertID), k.quiet)
+			id(f.Ack.ID), month(f.Ack.Month), id(f.AlertID), k.notDelivery)
 		for _, v := range k.Variants[1:] {
 			switch {
 			case v.fresh:
@@ -298,8 +292,7 @@ func queueVariant(b *pgx.Batch, k *Key, v *Variant) {
 		id(v.Ack.ID), month(v.Ack.Month), id(v.AlertID))
 }
 
-// QueueDelete removes keys claimed in this transaction that turned out not to be
-// used: no key is ever committed without its outcome.
+// QueueDelete deletes keys that this transaction claimed but does not need. No key is committed without an outcome.
 func QueueDelete(b *pgx.Batch, refs []Ref) {
 	partners, ids := split(refs)
 	b.Queue(`
@@ -307,12 +300,9 @@ func QueueDelete(b *pgx.Batch, refs []Ref) {
 		where i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C"`, partners, ids)
 }
 
-// QueueLastDelivery moves the purge date of keys that were delivered again, by
-// as much as they are older, at most once a day: the window counts from the last
-// delivery. They are locked in the one order; a key that somebody else holds is
-// left out, and moves with its next repeat. A transport key keeps the date set at
-// its own delivery, the least of what it carried: it must not outlive those, and
-// they only move forward. One that carried nothing moves as others do.
+// QueueLastDelivery extends the retention of keys that received a duplicate, at most once a day. It skips keys that
+// another transaction has locked; their next duplicate extends them. A transport key that carried interchanges keeps
+// its purge date, because it must not outlive them.
 func QueueLastDelivery(b *pgx.Batch, refs []Ref) {
 	partners, ids := split(refs)
 	b.Queue(`
@@ -351,7 +341,7 @@ func digest(d [32]byte, none bool) []byte {
 	return d[:]
 }
 
-// id is u as the driver encodes it without reflection; null for the zero UUID.
+// id converts u to a type that the driver encodes without reflection. The zero UUID becomes NULL.
 func id(u uuid.UUID) pgtype.UUID { return pgtype.UUID{Bytes: u, Valid: u != uuid.Nil} }
 
 func month(t time.Time) pgtype.Date { return pgtype.Date{Time: t, Valid: !t.IsZero()} }

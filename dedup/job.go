@@ -12,23 +12,21 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Job is the work that a payload with pending messages waits for. Its row stands
-// from the transaction that made them pending to the one that leaves none.
+// Job is the deferred processing of a payload. Its row exists for as long as the payload has pending messages.
 type Job struct {
 	Ref
 	SHA256   [32]byte
-	Lease    uuid.UUID     // who has it; zero: nobody, or one who gave it back
-	DueAt    time.Time     // next try; of one that is being done, the end of its lease
-	DueIn    time.Duration // until DueAt, by the database's clock; negative: it is due
-	Failures int           // runs that failed
-	Passing  int           // runs in a row that failed on what passes: no attempts
-	Lost     int           // leases that ran out: whoever had it has died
-	Failure  string        // the last one, in words
+	Lease    uuid.UUID     // the current lease; zero if there is none
+	DueAt    time.Time     // the next attempt, or the end of the lease while it is running
+	DueIn    time.Duration // time until DueAt by the database clock; negative if overdue
+	Failures int           // failed runs
+	Passing  int           // consecutive transient failures, which do not count as attempts
+	Lost     int           // leases that expired because the worker died
+	Failure  string        // description of the last failure
 	Since    time.Time
 }
 
-// QueueJobs makes the jobs of payloads that have pending messages now, due at once.
-// The keys' rows are locked, or claimed.
+// QueueJobs creates jobs that are due immediately. Their keys must be locked or claimed.
 func QueueJobs(b *pgx.Batch, jobs []Job) {
 	n := len(jobs)
 	if n == 0 {
@@ -44,9 +42,8 @@ func QueueJobs(b *pgx.Batch, jobs []Job) {
 		from unnest($1::text[], $2::text[], $3::bytea[]) as j (partner_id, message_id, payload_sha256)`, partner, message, sha)
 }
 
-// QueueJobLock locks a job's row and reads it; found is not called where there is
-// none. The key's row is locked before it, and whoever takes jobs skips what is
-// locked: so nobody waits here but for a renewal.
+// QueueJobLock locks a job and calls found with it, if it exists. The key must be locked first. Take skips locked
+// rows, so this waits for a lease renewal at most.
 func QueueJobLock(b *pgx.Batch, r Ref, sha [32]byte, found func(*Job)) {
 	b.Queue(`
 		select `+jobColumns+` from job j
@@ -61,20 +58,19 @@ func QueueJobLock(b *pgx.Batch, r Ref, sha [32]byte, found func(*Job)) {
 	})
 }
 
-// QueueJobEnd ends a job, whose row is locked.
+// QueueJobEnd deletes a locked job.
 func QueueJobEnd(b *pgx.Batch, r Ref, sha [32]byte) {
 	b.Queue(`delete from job where partner_id = $1 and message_id = $2 and payload_sha256 = $3`, r.Partner, r.ID, sha[:])
 }
 
-// QueueJobFailed puts off a job, whose row is locked, after a run that failed and
-// was counted; passing is how many failed in a row on what should have passed.
+// QueueJobFailed counts a failed run of a locked job and reschedules it. passing is the new value of Job.Passing.
 func QueueJobFailed(b *pgx.Batch, r Ref, sha [32]byte, after time.Duration, failure string, passing int) {
 	b.Queue(`
 		update job set due_at = now() + $4, lease_id = null, failures = failures + 1, failure = left($5, 1000), passing = least($6::int, 32767)
 		where partner_id = $1 and message_id = $2 and payload_sha256 = $3`, r.Partner, r.ID, sha[:], after, failure, passing)
 }
 
-// jobColumns are those of job j that scanJob reads.
+// jobColumns are the columns of job j that scanJob reads.
 const jobColumns = `j.partner_id, j.message_id, j.payload_sha256, j.lease_id, j.due_at, j.due_at - now(), j.failures, j.passing, j.lost, j.failure, j.since`
 
 func scanJob(row pgx.CollectableRow) (*Job, error) {
@@ -89,13 +85,12 @@ func scanJob(row pgx.CollectableRow) (*Job, error) {
 	return &j, nil
 }
 
-// Jobs is the work on pending messages.
+// Jobs is the queue of deferred processing.
 type Jobs struct {
 	Pool *pgxpool.Pool
 }
 
-// Due gives the partners of whom a job may be taken, in order: one look into the
-// index for each partner that has jobs, however many it has.
+// Due returns the partners that have a job due, in order. It costs one index probe per partner with jobs.
 func (s Jobs) Due(ctx context.Context) ([]string, error) {
 	rows, err := s.Pool.Query(ctx, `
 		with recursive first (partner_id, due_at) as (
@@ -106,17 +101,16 @@ func (s Jobs) Due(ctx context.Context) ([]string, error) {
 				select j.partner_id, j.due_at from job j where j.partner_id > f.partner_id order by j.partner_id, j.due_at limit 1) as n)
 		select partner_id from first where due_at <= now()`)
 	if err != nil {
-		return nil, fmt.Errorf("look for jobs that are due: %w", err)
+		return nil, fmt.Errorf("find due jobs: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("look for jobs that are due: %w", err)
+		return nil, fmt.Errorf("find due jobs: %w", err)
 	}
 	return list, nil
 }
 
-// Take leases the partner's job that is due longest to lease, for term; nil where
-// none is due.
+// Take leases the partner's longest-due job for term. It returns nil if none is due.
 func (s Jobs) Take(ctx context.Context, partner string, lease uuid.UUID, term time.Duration) (*Job, error) {
 	rows, err := s.Pool.Query(ctx, `
 		with due as materialized ( -- once, whatever the plan: a subquery may be run again for each row
@@ -129,20 +123,20 @@ func (s Jobs) Take(ctx context.Context, partner string, lease uuid.UUID, term ti
 		where j.partner_id = $1 and j.message_id = due.message_id and j.payload_sha256 = due.payload_sha256
 		returning `+jobColumns, partner, lease, term)
 	if err != nil {
-		return nil, fmt.Errorf("take a job of %s: %w", partner, err)
+		return nil, fmt.Errorf("lease job of %s: %w", partner, err)
 	}
 	j, err := pgx.CollectExactlyOneRow(rows, scanJob)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("take a job of %s: %w", partner, err)
+		return nil, fmt.Errorf("lease job of %s: %w", partner, err)
 	}
 	return j, nil
 }
 
-// Renew makes the lease of j last for term from now, and reports whether it is
-// still j's. One whose row is locked is being ended, and needs no more time.
+// Renew extends j's lease to term from now, and reports whether the caller still holds it. A locked job is being
+// completed and needs no extension.
 func (s Jobs) Renew(ctx context.Context, j *Job, term time.Duration) (kept bool, err error) {
 	var b pgx.Batch
 	b.Queue(`
@@ -160,42 +154,40 @@ func (s Jobs) Renew(ctx context.Context, j *Job, term time.Duration) (kept bool,
 	return kept, nil
 }
 
-// PutOff gives back a job of which a run failed on what passes, to be taken after a
-// while. Where the lease is no longer j's nothing happens.
+// PutOff releases a job after a transient failure and reschedules it. It does nothing if the lease was lost.
 func (s Jobs) PutOff(ctx context.Context, j *Job, after time.Duration, failure string) error {
 	_, err := s.Pool.Exec(ctx, `
 		update job set due_at = now() + $5, lease_id = null, passing = least(passing + 1, 32767), failure = left($6, 1000)
 		where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and lease_id = $4`, j.Partner, j.ID, j.SHA256[:], j.Lease, after, failure)
 	if err != nil {
-		return fmt.Errorf("put off the job on %s: %w", j.ID, err)
+		return fmt.Errorf("reschedule job for %s: %w", j.ID, err)
 	}
 	return nil
 }
 
-// Return gives back a job that was not done, to be taken at once. It is no failed
-// run. Where the lease is no longer j's nothing happens.
+// Return releases an unfinished job, due immediately, without counting a failure. It does nothing if the lease was
+// lost.
 func (s Jobs) Return(ctx context.Context, j *Job) error {
 	_, err := s.Pool.Exec(ctx, `
 		update job set due_at = now(), lease_id = null
 		where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and lease_id = $4`, j.Partner, j.ID, j.SHA256[:], j.Lease)
 	if err != nil {
-		return fmt.Errorf("give back the job on %s: %w", j.ID, err)
+		return fmt.Errorf("release job for %s: %w", j.ID, err)
 	}
 	return nil
 }
 
-// Drop ends a job under whose payload nothing is pending, and reports whether it
-// was there, with j's lease.
+// Drop deletes a job whose payload has no pending message. It reports whether the job existed with j's lease.
 func (s Jobs) Drop(ctx context.Context, j *Job) (bool, error) {
 	tag, err := s.Pool.Exec(ctx, `delete from job where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and lease_id = $4`,
 		j.Partner, j.ID, j.SHA256[:], j.Lease)
 	if err != nil {
-		return false, fmt.Errorf("drop the job on %s: %w", j.ID, err)
+		return false, fmt.Errorf("delete job for %s: %w", j.ID, err)
 	}
 	return tag.RowsAffected() > 0, nil
 }
 
-// Of reads the jobs on payloads under keys of a partner.
+// Of returns the jobs under the given keys of a partner.
 func (s Jobs) Of(ctx context.Context, partner string, messageIDs []string) ([]*Job, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select `+jobColumns+` from job j
@@ -211,15 +203,15 @@ func (s Jobs) Of(ctx context.Context, partner string, messageIDs []string) ([]*J
 	return jobs, nil
 }
 
-// Waiting is how much work waits of one partner.
+// Waiting is the backlog of one partner.
 type Waiting struct {
 	Partner string
 	Jobs    int
-	Failed  int           // of them, that failed at least once
-	Oldest  time.Duration // since the oldest was received
+	Failed  int           // jobs that have failed at least once
+	Oldest  time.Duration // age of the oldest job
 }
 
-// Waiting counts the jobs there are, by partner.
+// Waiting returns the backlog of each partner that has one.
 func (s Jobs) Waiting(ctx context.Context) ([]Waiting, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select partner_id, count(*), count(*) filter (where failures > 0 or passing > 0), now() - min(since)

@@ -11,24 +11,23 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// MaxKey is the longest key kept as it is; longer ones are stored as sha256: of
-// themselves, never cut.
+// MaxKey is the maximum length of a key in bytes. A longer key is replaced by "sha256:" and its digest, never
+// truncated.
 const MaxKey = 200
 
-// Shape is how a partner's interchange keys are made (outcomes.md, settings).
+// Shape holds the partner settings that determine the form of its interchange keys.
 type Shape struct {
 	ControlReference   string // unique, unique_per_day, unreliable
-	IncludeApplication bool   // UNB 0026 joins the key
+	IncludeApplication bool   // the key includes UNB 0026
 }
 
-// InterchangeKey is the natural key of an interchange (design §4):
+// InterchangeKey returns the natural key of an interchange:
 //
 //	unb:[test:]<0004>:<0007>:<0010>:<0007>:<0020>
 //	isa:[test:]<ISA05>:<ISA06>:<ISA07>:<ISA08>:<ISA13>
 //
-// Separators inside values are escaped by \. With unique_per_day the date
-// (CCYYMMDD) stands at its end, with IncludeApplication 0026 before that; with
-// unreliable it is sha256: of the interchange's bytes.
+// A backslash escapes separators inside values. IncludeApplication appends 0026, and unique_per_day then appends the
+// date as CCYYMMDD. With unreliable, the key is the DigestKey of the interchange's bytes.
 func InterchangeKey(ic *edi.Interchange, s Shape) string {
 	if s.ControlReference == "unreliable" {
 		return DigestKey(ic.PayloadSHA256)
@@ -63,8 +62,7 @@ func InterchangeKey(ic *edi.Interchange, s Shape) string {
 	return bounded(k.String())
 }
 
-// TransportKey is as2:<AS2-To>:<Message-ID>, as4:<to party>:<MessageId> or
-// http:<organisation>:<Idempotency-Key>.
+// TransportKey returns as2:<AS2-To>:<Message-ID>, as4:<to party>:<MessageId> or http:<organisation>:<Idempotency-Key>.
 func TransportKey(transport, to, id string) string {
 	var k strings.Builder
 	k.WriteString(transport)
@@ -73,11 +71,11 @@ func TransportKey(transport, to, id string) string {
 	return bounded(k.String())
 }
 
-// DigestKey names a payload by its digest.
+// DigestKey returns the key that identifies a payload by its digest.
 func DigestKey(d [32]byte) string { return "sha256:" + hex.EncodeToString(d[:]) }
 
-// PayloadKey names a delivery that holds no interchange and came without an id.
-// It is no interchange's key, also where those are digests.
+// PayloadKey returns the key of a delivery that has neither a transport ID nor an interchange. It never equals a
+// DigestKey.
 func PayloadKey(d [32]byte) string { return "payload:" + DigestKey(d) }
 
 func field(k *strings.Builder, v string) {
@@ -104,9 +102,8 @@ func bounded(k string) string {
 	return DigestKey(sha256.Sum256([]byte(k)))
 }
 
-// PartsDigest is the transport digest of a delivery: of one part its SHA-256
-// itself, of several the digest of the framed part digests and labels (for AS4
-// Service, Action, From and To) in order.
+// PartsDigest returns the digest of a delivery. For a single part without labels that is the part's own SHA-256.
+// Otherwise it covers the length-prefixed part digests and labels (for AS4: Service, Action, From and To), in order.
 func PartsDigest(parts [][32]byte, labels ...string) [32]byte {
 	if len(parts) == 1 && len(labels) == 0 {
 		return parts[0]

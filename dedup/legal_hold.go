@@ -11,8 +11,7 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// LegalHold keeps a key, and all that hangs on it, from being purged until a person
-// releases it.
+// LegalHold exempts a key and all its dependent data from purging until a user releases it.
 type LegalHold struct {
 	Partner   string    `json:"partner"`
 	MessageID string    `json:"message_id"`
@@ -21,13 +20,12 @@ type LegalHold struct {
 	At        time.Time `json:"held_at"`
 }
 
-// ErrNoSuchKey: there is no message of that name to be held, nor anything left of one.
-var ErrNoSuchKey = errors.New("there is no such message")
+// ErrNoSuchKey is returned when neither a message nor any of its data exists.
+var ErrNoSuchKey = errors.New("message not found")
 
-// HoldTx holds a key. One that is held already goes on as it was: false. The error wraps
-// ErrNoSuchKey where there is none and left, which is asked then, knows of nothing that is
-// left of it. The key's lock keeps a purge from deleting it meanwhile; package purge keeps it
-// from what else hangs on it.
+// HoldTx places a legal hold on a key. It returns false, and changes nothing, if there already is one. If the key does
+// not exist, left is asked whether any of its data remains; if not, the error wraps ErrNoSuchKey. The key's lock
+// excludes a concurrent purge of the key, and package purge protects the dependent data.
 func HoldTx(ctx context.Context, tx pgx.Tx, h LegalHold, left func(context.Context, pgx.Tx) (bool, error)) (bool, error) {
 	there, err := LockKey(ctx, tx, Ref{h.Partner, h.MessageID})
 	if err == nil && !there {
@@ -48,7 +46,7 @@ func HoldTx(ctx context.Context, tx pgx.Tx, h LegalHold, left func(context.Conte
 	return tag.RowsAffected() == 1, nil
 }
 
-// ReleaseTx ends a hold; false where there is none.
+// ReleaseTx removes a legal hold. It returns false if there is none.
 func ReleaseTx(ctx context.Context, tx pgx.Tx, r Ref) (bool, error) {
 	tag, err := tx.Exec(ctx, `delete from legal_hold where partner_id = $1 and message_id = $2`, r.Partner, r.ID)
 	if err != nil {
@@ -57,7 +55,8 @@ func ReleaseTx(ctx context.Context, tx pgx.Tx, r Ref) (bool, error) {
 	return tag.RowsAffected() == 1, nil
 }
 
-// LegalHolds lists what is held, after one, in order; of one partner, or of all.
+// LegalHolds lists legal holds in key order, starting after the given key. An empty partner lists those of all
+// partners.
 func (s Inbox) LegalHolds(ctx context.Context, partner string, after Ref, limit int) ([]LegalHold, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select partner_id, message_id, reason, held_by, held_at from legal_hold
@@ -75,12 +74,12 @@ func (s Inbox) LegalHolds(ctx context.Context, partner string, after Ref, limit 
 	return list, nil
 }
 
-// HoldsMark changes whenever a hold comes: it is of all there are.
+// HoldsMark summarises all legal holds. It changes whenever one is added.
 type HoldsMark struct {
 	Rows, Of int64
 }
 
-// MarkHolds reads it.
+// MarkHolds returns the current HoldsMark.
 func MarkHolds(ctx context.Context, q months.Querier) (m HoldsMark, err error) {
 	if err := q.QueryRow(ctx, `
 		select count(*), coalesce(sum(hashtextextended(partner_id || e'\t' || message_id, extract(epoch from held_at)::bigint)::numeric) % 9223372036854775807, 0)::bigint
@@ -90,13 +89,14 @@ func MarkHolds(ctx context.Context, q months.Querier) (m HoldsMark, err error) {
 	return m, nil
 }
 
-// Errors of holds that there was no need of.
+// Errors for placing or releasing a legal hold unnecessarily.
 var (
-	ErrHeldAlready = errors.New("the message is held already")
-	ErrNotHeld     = errors.New("the message is not held")
+	ErrHeldAlready = errors.New("the message is already under legal hold")
+	ErrNotHeld     = errors.New("the message is not under legal hold")
 )
 
-// Release is ReleaseTx for who writes an audit line beside it. The error wraps ErrNotHeld.
+// Release returns ReleaseTx as a function to run in an audited transaction. If there is no hold, its error wraps
+// ErrNotHeld.
 func Release(r Ref) func(context.Context, pgx.Tx) error {
 	return func(ctx context.Context, tx pgx.Tx) error {
 		done, err := ReleaseTx(ctx, tx, r)

@@ -10,19 +10,19 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// messagesInRow is how many message records stand in the row of their variant.
-// Those of a variant with more stand in message_state, in pieces of as many.
+// messagesInRow is the most message records that a variant's row holds. A larger variant stores them in message_state,
+// in chunks of this size.
 const messagesInRow = 10_000
 
-// countRecord is the length of what the column messages holds instead: their
-// number, big-endian. No number of records has this length.
+// countRecord is the length of the messages column of such a variant, which then holds the big-endian count. It is not
+// a multiple of the record length.
 const countRecord = 4
 
-// inRow is the column messages of v.
+// inRow encodes the messages column of v.
 func (v *Variant) inRow() []byte {
 	n := len(v.Messages)
 	if v.Messages == nil {
-		n = v.elsewhere
+		n = v.external
 	}
 	if n <= messagesInRow {
 		return PackMessages(v.Messages)
@@ -30,23 +30,22 @@ func (v *Variant) inRow() []byte {
 	return binary.BigEndian.AppendUint32(nil, uint32(n))
 }
 
-// fromRow reads the column messages.
+// fromRow decodes the messages column.
 func (v *Variant) fromRow(b []byte) (err error) {
 	if len(b) == countRecord {
-		v.elsewhere = int(binary.BigEndian.Uint32(b))
+		v.external = int(binary.BigEndian.Uint32(b))
 		return nil
 	}
 	v.Messages, err = UnpackMessages(b)
 	return err
 }
 
-// QueueMessages reads the message records that do not stand in their variant's
-// row, of variants that were read without them, and reports whether there are
-// any. Until then Find and State are all that may be asked of such a variant.
+// QueueMessages reads the records in message_state for the variants that were read without them, and reports whether
+// there are any. Until it has run, the Messages of such a variant are not valid.
 func QueueMessages(b *pgx.Batch, keys map[Ref]*Key) (queued bool) {
 	for _, k := range keys {
 		for _, v := range k.Variants {
-			if v.elsewhere == 0 || v.Messages != nil {
+			if v.external == 0 || v.Messages != nil {
 				continue
 			}
 			queued = true
@@ -55,15 +54,15 @@ func QueueMessages(b *pgx.Batch, keys map[Ref]*Key) (queued bool) {
 				where partner_id = $1 and message_id = $2 and payload_sha256 = $3
 				order by seq`, k.Partner, k.ID, v.SHA256[:],
 			).Query(func(rows pgx.Rows) error {
-				ms := make([]MessageState, 0, v.elsewhere)
+				ms := make([]MessageState, 0, v.external)
 				var records []byte
 				_, err := pgx.ForEachRow(rows, []any{&records}, func() error {
 					piece, err := UnpackMessages(records)
 					ms = append(ms, piece...)
 					return err
 				})
-				if err == nil && len(ms) != v.elsewhere {
-					err = fmt.Errorf("key %s of %s: %d message records, want %d", k.ID, k.Partner, len(ms), v.elsewhere)
+				if err == nil && len(ms) != v.external {
+					err = fmt.Errorf("key %s of %s: %d message records, want %d", k.ID, k.Partner, len(ms), v.external)
 				}
 				v.Messages = ms
 				return err
@@ -73,9 +72,8 @@ func QueueMessages(b *pgx.Batch, keys map[Ref]*Key) (queued bool) {
 	return queued
 }
 
-// WriteMessages writes the message records that do not stand in their variant's
-// row, of new and touched variants, piece by piece. The keys' rows must be locked
-// in tx, or claimed.
+// WriteMessages writes the records in message_state for new and changed variants, one chunk at a time. The keys must
+// be locked or claimed in tx.
 func WriteMessages(ctx context.Context, tx Execer, keys map[Ref]*Key) error {
 	for _, k := range keys {
 		for _, v := range k.Variants {
@@ -93,13 +91,13 @@ func WriteMessages(ctx context.Context, tx Execer, keys map[Ref]*Key) error {
 				}
 				seq++
 			}
-			v.unwritten, v.elsewhere = false, len(v.Messages)
+			v.unwritten, v.external = false, len(v.Messages)
 		}
 	}
 	return nil
 }
 
-// Execer is what WriteMessages needs of a transaction.
+// Execer is the part of a transaction that WriteMessages uses.
 type Execer interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 }

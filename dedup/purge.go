@@ -14,33 +14,31 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// Due is a key as the purge sees it. Whether it may go is judged by who asks, by the
-// windows that are in force.
+// Due is a key whose purge date has passed. The caller decides, from the retention in force, whether to delete it.
 type Due struct {
 	Ref
 	Kind    Kind
 	LastAt  time.Time
 	PurgeOn time.Time
-	Hold    int16 // bits Hold…: what forbids purging it
-	Legal   bool  // a person holds it
-	Alert   bool  // an alert is open that no bit tells of
+	Hold    int16 // the hold bits
+	Legal   bool  // it is under legal hold
+	Alert   bool  // it has an undecided alert that no hold bit reflects
 	Carried []Last
-	Lost    bool // an interchange that it carried is not here any more
+	Lost    bool // an interchange that it carried has been purged
 }
 
-// Last is when an interchange was delivered last that a transport key carried.
+// Last is the time of the last delivery of an interchange that a transport key carried.
 type Last struct {
 	Partner string
 	At      time.Time
 }
 
-// dueDay is the day before which the days of keys have passed; the others take the day from
-// who judges. A repeat moves a key's day once in 24 hours (QueueLastDelivery): its last
-// delivery may have been a day later than the row says.
+// dueDay is the date before which keys are due, for queries that are not given one. It is yesterday, because
+// QueueLastDelivery extends a key only once in 24 hours.
 const dueDay = `((now() at time zone 'utc')::date - 1)`
 
-// What is asked of a key. Interchanges that a transport id carried stand in it as lines
-// of partner, key and digest.
+// dueColumns are the columns that Due.scan reads. The interchanges of a transport key are stored as lines of partner,
+// key and digest.
 const dueColumns = `
 	i.partner_id, i.message_id, i.kind, i.last_at, i.purge_on, i.hold,
 	exists (select from legal_hold h where h.partner_id = i.partner_id and h.message_id = i.message_id),
@@ -77,12 +75,10 @@ func collectDue(rows pgx.Rows, err error, what string) ([]Due, error) {
 	return nil, fmt.Errorf("%s: %w", what, err)
 }
 
-// TakeDue locks keys whose day has passed and on which nothing is held, past those that
-// somebody works on: it waits for nobody, so that the order of its locks matters to none.
-// What is told of them is read by a following statement: the one that locks sees a hold, or
-// an alert, that was committed since it began as not there. Today is the day that they are
-// judged by: one that is due by another would be given again and again. Those of partners in
-// except are passed over.
+// TakeDue locks and returns keys that are due on today and have no hold, except those of the given partners. It skips
+// locked rows, so its lock order does not matter. The keys are read in a second statement, which sees holds and alerts
+// committed during the first. today must be the date that the caller decides by, or the same keys are returned
+// forever.
 func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, `
 		select i.partner_id, i.message_id
@@ -93,14 +89,14 @@ func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, l
 	return locked(ctx, tx, rows, err)
 }
 
-// locked reads keys that were locked.
+// locked reads the keys that rows has locked.
 func locked(ctx context.Context, tx pgx.Tx, rows pgx.Rows, err error) ([]Due, error) {
 	if err != nil {
-		return nil, fmt.Errorf("lock keys that are due: %w", err)
+		return nil, fmt.Errorf("lock due keys: %w", err)
 	}
 	refs, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r Ref, err error) { return r, row.Scan(&r.Partner, &r.ID) })
 	if err != nil {
-		return nil, fmt.Errorf("lock keys that are due: %w", err)
+		return nil, fmt.Errorf("lock due keys: %w", err)
 	}
 	if len(refs) == 0 {
 		return nil, nil
@@ -114,21 +110,20 @@ func locked(ctx context.Context, tx pgx.Tx, rows pgx.Rows, err error) ([]Due, er
 	return collectDue(rows, err, "read keys that are due")
 }
 
-// PagesDue hands on every key whose day has passed, whatever is held on it, in pages of one
-// statement: of one moment, and a page in memory.
+// PagesDue calls each with pages of all due keys, with or without holds. All pages come from one snapshot.
 func PagesDue(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, `select `+dueColumns+` from inbox i where i.purge_on < $1::date - 1`, []any{today}, page, scanKey, each)
 }
 
-// PagesOf does so with all keys of a partner.
+// PagesOf is like PagesDue for all keys of a partner.
 func PagesOf(ctx context.Context, tx pgx.Tx, partner string, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, `select `+dueColumns+` from inbox i where i.partner_id = $1`, []any{partner}, page, scanKey, each)
 }
 
 func scanKey(row pgx.CollectableRow) (d Due, err error) { return d, d.scan(row) }
 
-// PageOf locks keys of a partner in order, those after one, past those that somebody
-// works on: their days are set anew.
+// PageOf locks and returns a partner's keys after the given one, in order, so that their purge dates can be
+// recomputed. It skips locked rows.
 func PageOf(ctx context.Context, tx pgx.Tx, partner, after string, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, `
 		select i.partner_id, i.message_id
@@ -139,7 +134,7 @@ func PageOf(ctx context.Context, tx pgx.Tx, partner, after string, limit int) ([
 	return locked(ctx, tx, rows, err)
 }
 
-// PurgeOn sets the days of keys, which must be locked.
+// PurgeOn sets the purge dates of locked keys.
 func PurgeOn(ctx context.Context, tx pgx.Tx, refs []Ref, days []time.Time) error {
 	if len(refs) == 0 {
 		return nil
@@ -150,23 +145,23 @@ func PurgeOn(ctx context.Context, tx pgx.Tx, refs []Ref, days []time.Time) error
 		from unnest($1::text[], $2::text[], $3::date[]) as k (partner_id, message_id, day)
 		where i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C" and i.purge_on <> k.day`, partners, ids, days)
 	if err != nil {
-		return fmt.Errorf("set the days of keys: %w", err)
+		return fmt.Errorf("set purge dates of keys: %w", err)
 	}
 	return nil
 }
 
-// hanging is what goes with a key. Alerts that are open keep their key.
-var hanging = []struct{ kind, table string }{
+// dependents are the tables whose rows are deleted with a key. An undecided alert prevents that.
+var dependents = []struct{ kind, table string }{
 	{"variants", "variant"},
 	{"message_states", "message_state"},
 	{"alerts", "drift_alert"},
 }
 
-// CountKeys says what would go with keys, by kind: they and what hangs on them.
+// CountKeys returns what DeleteKeys would delete, by partner and kind.
 func CountKeys(ctx context.Context, q months.Querier, refs []Ref) (map[string]map[string]months.Has, error) {
 	has := map[string]map[string]months.Has{}
 	partners, ids := split(refs)
-	for _, h := range append(slices.Clone(hanging), struct{ kind, table string }{"keys", "inbox"}) {
+	for _, h := range append(slices.Clone(dependents), struct{ kind, table string }{"keys", "inbox"}) {
 		rows, err := q.Query(ctx, `
 			select t.partner_id, count(*), sum(pg_column_size(t.*))::bigint
 			from `+h.table+` t join unnest($1::text[], $2::text[]) as k (partner_id, message_id)
@@ -179,12 +174,11 @@ func CountKeys(ctx context.Context, q months.Querier, refs []Ref) (map[string]ma
 	return has, nil
 }
 
-// DeleteKeys deletes keys, which must be locked, and what hangs on them, and says what
-// that was.
+// DeleteKeys deletes locked keys and their dependent rows, and returns the amounts by partner and kind.
 func DeleteKeys(ctx context.Context, tx pgx.Tx, refs []Ref) (map[string]map[string]months.Has, error) {
 	has := map[string]map[string]months.Has{}
 	partners, ids := split(refs)
-	for _, h := range append(slices.Clone(hanging), struct{ kind, table string }{"keys", "inbox"}) {
+	for _, h := range append(slices.Clone(dependents), struct{ kind, table string }{"keys", "inbox"}) {
 		rows, err := tx.Query(ctx, `
 			with gone as (
 				delete from `+h.table+` t using unnest($1::text[], $2::text[]) as k (partner_id, message_id)
@@ -198,7 +192,7 @@ func DeleteKeys(ctx context.Context, tx pgx.Tx, refs []Ref) (map[string]map[stri
 	return has, nil
 }
 
-// add adds up what rows say of each partner under a kind.
+// add adds the per-partner totals in rows to has, under kind.
 func add(has map[string]map[string]months.Has, kind string, rows pgx.Rows, err error) error {
 	if err != nil {
 		return fmt.Errorf("purge %s: %w", kind, err)
@@ -218,14 +212,14 @@ func add(has map[string]map[string]months.Has, kind string, rows pgx.Rows, err e
 	return nil
 }
 
-// DueGuard is a guard whose day has passed.
+// DueGuard is a document key whose purge date has passed.
 type DueGuard struct {
 	GuardRef
 	First time.Time
 	Bytes int64
-	Legal bool        // of its interchange
+	Legal bool        // its interchange is under legal hold
 	IDs   []uuid.UUID // of its documents
-	Key   *Due        // of the interchange that brought its document first; nil: gone
+	Key   *Due        // the interchange that first contained the document; nil if purged
 }
 
 const guardColumns = `
@@ -235,10 +229,10 @@ const guardColumns = `
 	exists (select from drift_alert a where a.partner_id = i.partner_id and a.message_id = i.message_id and a.state in ('open', 'in_review', 'awaiting_approval')),
 	i.message_id`
 
-// guardKey joins the interchange that brought a guard's document.
+// guardKey joins the interchange that first contained the document.
 const guardKey = `
 	left join inbox i on i.partner_id = g.partner_id and i.message_id = g.message_id
-		-- Of a reference that was used again since it is an earlier epoch that brought the document.
+-- If the control reference has been reused since, the document came from an earlier epoch.
 		and not (i.epoch > 0 and exists (
 			select from variant v where v.partner_id = i.partner_id and v.message_id = i.message_id and v.variant_epoch = i.epoch and v.first_at > g.first_at))`
 
@@ -260,18 +254,18 @@ func (g *DueGuard) scan(row interface{ Scan(...any) error }) error {
 	return nil
 }
 
-// Key32 is where the digest stands that names the guard.
+// Key32 returns the bytes of the document key, which alias g.
 func (g *DueGuard) Key32() []byte { return g.GuardRef.Key[:] }
 
-// TakeGuards locks guards whose day has passed, past those that somebody works on, and
-// reads them by a following statement.
+// TakeGuards locks and returns due document keys, skipping locked rows. Like TakeDue, it reads them in a second
+// statement.
 func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]DueGuard, error) {
 	rows, err := tx.Query(ctx, `
 		select g.partner_id, g.document_key from document_key g
 		where g.purge_on < $1::date
 		order by g.purge_on limit $2 for update of g skip locked`, today, limit)
 	if err != nil {
-		return nil, fmt.Errorf("take guards that are due: %w", err)
+		return nil, fmt.Errorf("lock due document keys: %w", err)
 	}
 	var partners []string
 	var keys [][]byte
@@ -281,7 +275,7 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 		partners, keys = append(partners, partner), append(keys, bytes.Clone(key))
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("take guards that are due: %w", err)
+		return nil, fmt.Errorf("lock due document keys: %w", err)
 	}
 	if len(keys) == 0 {
 		return nil, nil
@@ -291,32 +285,32 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 		from unnest($1::text[], $2::bytea[]) as k (partner_id, document_key)
 			join document_key g on g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key`+guardKey, partners, keys)
 	if err != nil {
-		return nil, fmt.Errorf("take guards that are due: %w", err)
+		return nil, fmt.Errorf("read due document keys: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (g DueGuard, err error) { return g, g.scan(row) })
 	if err != nil {
-		return nil, fmt.Errorf("take guards that are due: %w", err)
+		return nil, fmt.Errorf("read due document keys: %w", err)
 	}
 	return list, nil
 }
 
-// PagesOfGuards hands on every guard whose day has passed, in pages of one statement.
+// PagesOfGuards calls each with pages of all due document keys. All pages come from one snapshot.
 func PagesOfGuards(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]DueGuard) error) error {
 	return months.Pages(ctx, tx, `select `+guardColumns+` from document_key g`+guardKey+` where g.purge_on < $1::date`, []any{today}, page, func(row pgx.CollectableRow) (g DueGuard, err error) { return g, g.scan(row) }, each)
 }
 
-// DeleteGuards deletes guards, which must be locked.
+// DeleteGuards deletes locked document keys.
 func DeleteGuards(ctx context.Context, tx pgx.Tx, refs []GuardRef) error {
 	partners, keys := splitGuards(refs)
 	if _, err := tx.Exec(ctx, `
 		delete from document_key g using unnest($1::text[], $2::bytea[]) as k (partner_id, document_key)
 		where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key`, partners, keys); err != nil {
-		return fmt.Errorf("purge guards: %w", err)
+		return fmt.Errorf("purge document keys: %w", err)
 	}
 	return nil
 }
 
-// GuardsOn sets the days of guards, which must be locked.
+// GuardsOn sets the purge dates of locked document keys.
 func GuardsOn(ctx context.Context, tx pgx.Tx, refs []GuardRef, days []time.Time) error {
 	if len(refs) == 0 {
 		return nil
@@ -326,16 +320,15 @@ func GuardsOn(ctx context.Context, tx pgx.Tx, refs []GuardRef, days []time.Time)
 		update document_key g set purge_on = k.day
 		from unnest($1::text[], $2::bytea[], $3::date[]) as k (partner_id, document_key, day)
 		where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key`, partners, keys, days); err != nil {
-		return fmt.Errorf("set the days of guards: %w", err)
+		return fmt.Errorf("set purge dates of document keys: %w", err)
 	}
 	return nil
 }
 
-// copyKept is how long the content of a drift is compared with what comes.
+// copyKept is how long the content of a drift takes part in copy detection.
 const copyKept = `interval '90 days'`
 
-// ForgetCopies deletes what was remembered of the contents of drifts that nothing is
-// compared with any more, so many at a time.
+// ForgetCopies deletes up to limit expired rows of drift_copy.
 func ForgetCopies(ctx context.Context, q months.Querier, limit int) (map[string]map[string]months.Has, error) {
 	has := map[string]map[string]months.Has{}
 	rows, err := q.Query(ctx, `
@@ -347,7 +340,7 @@ func ForgetCopies(ctx context.Context, q months.Querier, limit int) (map[string]
 	return has, add(has, "drift_copies", rows, err)
 }
 
-// CountCopies says what ForgetCopies would delete.
+// CountCopies returns what ForgetCopies would delete without a limit.
 func CountCopies(ctx context.Context, q months.Querier) (map[string]map[string]months.Has, error) {
 	has := map[string]map[string]months.Has{}
 	rows, err := q.Query(ctx, `
@@ -355,7 +348,7 @@ func CountCopies(ctx context.Context, q months.Querier) (map[string]map[string]m
 	return has, add(has, "drift_copies", rows, err)
 }
 
-// LockKey locks a key's row; false where it is gone.
+// LockKey locks a key. It returns false if the key does not exist.
 func LockKey(ctx context.Context, tx pgx.Tx, r Ref) (bool, error) {
 	tag, err := tx.Exec(ctx, `select from inbox where partner_id = $1 and message_id = $2 for update`, r.Partner, r.ID)
 	if err != nil {
@@ -364,7 +357,7 @@ func LockKey(ctx context.Context, tx pgx.Tx, r Ref) (bool, error) {
 	return tag.RowsAffected() == 1, nil
 }
 
-// HeldFor says in words what the bits of a key's hold forbid.
+// HeldFor returns the names of the hold bits, joined by "+".
 func HeldFor(hold int16) string {
 	var words []string
 	for _, h := range []struct {
@@ -378,46 +371,46 @@ func HeldFor(hold int16) string {
 	return strings.Join(words, "+")
 }
 
-// HeldRows is how many keys of a partner are due and held for the same.
+// HeldRows counts a partner's due keys that have the same hold bits.
 type HeldRows struct {
 	Partner string
 	Hold    int16
 	Rows    int64
 }
 
-// HeldDue counts keys whose day has passed and on which something is held.
+// HeldDue counts the keys that are due but have a hold.
 func HeldDue(ctx context.Context, q months.Querier, today time.Time) ([]HeldRows, error) {
 	rows, err := q.Query(ctx, `
 		select partner_id, hold, count(*) from inbox
 		where hold <> 0 and purge_on < $1::date - 1 group by 1, 2`, today)
 	if err != nil {
-		return nil, fmt.Errorf("count keys that are held: %w", err)
+		return nil, fmt.Errorf("count keys with holds: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (h HeldRows, err error) {
 		return h, row.Scan(&h.Partner, &h.Hold, &h.Rows)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("count keys that are held: %w", err)
+		return nil, fmt.Errorf("count keys with holds: %w", err)
 	}
 	return list, nil
 }
 
-// OldestDue is the earliest day that has passed of a key on which nothing is held.
+// OldestDue returns the earliest purge date among due keys without a hold, or nil.
 func OldestDue(ctx context.Context, q months.Querier) (day *time.Time, err error) {
 	if err := q.QueryRow(ctx, `
 		select min(purge_on) from inbox where hold = 0 and purge_on < `+dueDay).Scan(&day); err != nil {
-		return nil, fmt.Errorf("look for the key that is due longest: %w", err)
+		return nil, fmt.Errorf("find oldest due key: %w", err)
 	}
 	return day, nil
 }
 
-// Kept is why a key keeps what hangs on it.
+// Kept is the reason why a key's dependent data must be kept.
 type Kept struct {
 	Hold  int16
-	Legal bool // a person holds it
+	Legal bool // it is under legal hold
 }
 
-// KeptOf gives which keys are held, by what stands under them or by a person.
+// KeptOf returns those of refs that have a hold bit or a legal hold.
 func KeptOf(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]Kept, error) {
 	partners, ids := split(refs)
 	rows, err := q.Query(ctx, `
@@ -428,7 +421,7 @@ func KeptOf(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]Kept, er
 			from unnest($1::text[], $2::text[]) as k (partner_id, message_id)) as kept
 		where hold <> 0 or legal`, partners, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read which keys are held: %w", err)
+		return nil, fmt.Errorf("read holds of keys: %w", err)
 	}
 	kept := map[Ref]Kept{}
 	var r Ref
@@ -437,12 +430,12 @@ func KeptOf(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]Kept, er
 		kept[r] = k
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read which keys are held: %w", err)
+		return nil, fmt.Errorf("read holds of keys: %w", err)
 	}
 	return kept, nil
 }
 
-// Known gives which of these are keys, or held by a person.
+// Known returns those of refs that exist as a key or as a legal hold.
 func Known(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]bool, error) {
 	partners, ids := split(refs)
 	rows, err := q.Query(ctx, `
@@ -451,7 +444,7 @@ func Known(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]bool, err
 		where exists (select from inbox i where i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C")
 			or exists (select from legal_hold h where h.partner_id = k.partner_id collate "C" and h.message_id = k.message_id collate "C")`, partners, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read which keys there are: %w", err)
+		return nil, fmt.Errorf("check whether keys exist: %w", err)
 	}
 	known := map[Ref]bool{}
 	var r Ref
@@ -459,34 +452,34 @@ func Known(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]bool, err
 		known[r] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read which keys there are: %w", err)
+		return nil, fmt.Errorf("check whether keys exist: %w", err)
 	}
 	return known, nil
 }
 
-// NamedAtMost bounds the documents that an alert names.
+// NamedAtMost is the most document numbers that an alert lists.
 const NamedAtMost = 1000
 
-// Reviewed are the documents of a partner that drifts which are not decided are about: what
-// came under another key is compared with them.
+// Reviewed is the set of a partner's document numbers in undecided alerts. Posted documents with these numbers are
+// needed for the comparison.
 type Reviewed struct {
 	Numbers map[string]bool
-	All     bool // there are more than an alert names
+	All     bool // an alert holds more documents than it lists
 }
 
-// Has reports whether a document is among them.
+// Has reports whether the number may be under review.
 func (r Reviewed) Has(number string) bool { return r.All || r.Numbers[number] }
 
-// None reports that there are none.
+// None reports whether the set is empty.
 func (r Reviewed) None() bool { return !r.All && len(r.Numbers) == 0 }
 
-// InReview reads them.
+// InReview returns the partner's document numbers that are under review.
 func InReview(ctx context.Context, q months.Querier, partner string) (r Reviewed, err error) {
 	rows, err := q.Query(ctx, `
 		select documents from drift_alert
 		where partner_id = $1 and kind = 'document' and state in ('open', 'in_review', 'awaiting_approval')`, partner)
 	if err != nil {
-		return r, fmt.Errorf("read which documents of %s are in review: %w", partner, err)
+		return r, fmt.Errorf("read documents of %s under review: %w", partner, err)
 	}
 	r.Numbers = map[string]bool{}
 	var numbers []string
@@ -497,12 +490,12 @@ func InReview(ctx context.Context, q months.Querier, partner string) (r Reviewed
 		}
 		return nil
 	}); err != nil {
-		return r, fmt.Errorf("read which documents of %s are in review: %w", partner, err)
+		return r, fmt.Errorf("read documents of %s under review: %w", partner, err)
 	}
 	return r, nil
 }
 
-// LegallyHeld gives the keys of a partner that a person holds.
+// LegallyHeld returns the partner's keys that are under legal hold.
 func LegallyHeld(ctx context.Context, q months.Querier, partner string) ([]string, error) {
 	rows, err := q.Query(ctx, `select message_id from legal_hold where partner_id = $1`, partner)
 	if err == nil {
@@ -514,15 +507,15 @@ func LegallyHeld(ctx context.Context, q months.Querier, partner string) ([]strin
 	return nil, fmt.Errorf("list legal holds of %s: %w", partner, err)
 }
 
-// PointedAt gives which of a partner's payloads keys say stand with what is held: they are
-// released with their keys.
+// PointedAt returns those of a partner's payloads that a key records as being in the held partition. They are released
+// with their keys.
 func PointedAt(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	rows, err := q.Query(ctx, `
 		select payload_id from inbox where partner_id = $1 and payload_id = any($2) and payload_month = '9999-01-01'
 		union
 		select payload_id from variant where partner_id = $1 and payload_id = any($2) and payload_month = '9999-01-01'`, partner, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read which payloads of %s are held: %w", partner, err)
+		return nil, fmt.Errorf("read held payloads of %s: %w", partner, err)
 	}
 	found := map[uuid.UUID]bool{}
 	var id uuid.UUID
@@ -530,7 +523,7 @@ func PointedAt(ctx context.Context, q months.Querier, partner string, ids []uuid
 		found[id] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read which payloads of %s are held: %w", partner, err)
+		return nil, fmt.Errorf("read held payloads of %s: %w", partner, err)
 	}
 	return found, nil
 }

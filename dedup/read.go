@@ -12,12 +12,12 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Inbox reads keys for people: the API, the console, the command line.
+// Inbox reads keys for the API, the console and the command line.
 type Inbox struct {
 	Pool *pgxpool.Pool
 }
 
-// Get gives a key with all its variants, nil if it is unknown.
+// Get returns a key with all its variants, or nil if it does not exist.
 func (s Inbox) Get(ctx context.Context, r Ref) (*Key, error) {
 	keys, err := Load(ctx, s.Pool, []Ref{r})
 	if err != nil {
@@ -26,7 +26,7 @@ func (s Inbox) Get(ctx context.Context, r Ref) (*Key, error) {
 	return keys[r], nil
 }
 
-// GetAll gives those of the keys that are known.
+// GetAll returns those of the keys that exist.
 func (s Inbox) GetAll(ctx context.Context, refs []Ref) (map[Ref]*Key, error) {
 	if len(refs) == 0 {
 		return nil, nil
@@ -35,13 +35,13 @@ func (s Inbox) GetAll(ctx context.Context, refs []Ref) (map[Ref]*Key, error) {
 	return s.found(ctx, keysOf(`unnest($1::text[], $2::text[])`), partners, ids)
 }
 
-// keysOf reads the keys that a source of partners and ids names.
+// keysOf returns a query for the keys named by a source of partners and IDs.
 func keysOf(source string) string {
 	return `select ` + keyColumns + ` from ` + source + ` as k (partner, id),
 		lateral (select * from inbox where partner_id = k.partner and message_id = k.id offset 0) as i`
 }
 
-// found is Load of the keys whose keyColumns a search gives, by plans that are kept.
+// found is like Load for the keys that a query of keyColumns selects. It uses generic plans.
 func (s Inbox) found(ctx context.Context, sql string, args ...any) (map[Ref]*Key, error) {
 	keys, b := map[Ref]*Key{}, columns.AsWritten()
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error { return scanKeys(rows, keys, false) })
@@ -62,11 +62,11 @@ func (s Inbox) found(ctx context.Context, sql string, args ...any) (map[Ref]*Key
 	return keys, readAll(ctx, s.Pool, b, keys)
 }
 
-// Completed gives those of the keys that there are, and for each up to most that go on with
-// further fields, as a Shape adds them.
+// Completed returns those of refs that exist and, for each ref, up to most keys that extend it with the further fields
+// that a Shape can add.
 func (s Inbox) Completed(ctx context.Context, refs []Ref, most int) ([]Ref, error) {
 	partners, ids := split(refs)
-	// Most are not there in any form, which one look says.
+	// Most refs do not exist in any form, which one probe shows.
 	known, err := columns.Page(ctx, s.Pool, `
 		select i.partner_id, i.message_id
 		from (select k.* from unnest($1::text[], $2::text[]) as k (partner, id),
@@ -82,8 +82,7 @@ func (s Inbox) Completed(ctx context.Context, refs []Ref, most int) ([]Ref, erro
 	return known, nil
 }
 
-// Several gives those of the keys that there are, each with the variants that stand and those
-// asked for, as LoadFor.
+// Several returns those of the keys that exist, with the variants that LoadFor would read.
 func (s Inbox) Several(ctx context.Context, refs []Ref, asked []Asked) (map[Ref]*Key, error) {
 	keys, err := LoadFor(ctx, s.Pool, refs, asked)
 	if err != nil {

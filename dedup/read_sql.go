@@ -7,13 +7,13 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// variantColumns are those of variant v that scanVariants reads.
+// variantColumns are the columns of variant v that scanVariants reads.
 const variantColumns = `v.partner_id, v.message_id,
 			v.payload_sha256, v.content_sha256, v.content_version, v.state, v.variant_epoch, v.via, v.answer, v.messages,
 			v.delivery_id, v.payload_id, v.payload_month, v.payload_offset, v.payload_length, v.ack_id, v.ack_month, v.alert_id`
 
-// QueueRead reads the keys that exist among refs, with all their variants, into
-// keys; QueueMessages, after it, the message records that do not stand with them.
+// QueueRead reads the existing keys among refs into keys, with all their variants. Follow it with QueueMessages for
+// the message records of large variants.
 func QueueRead(b *pgx.Batch, refs []Ref, keys map[Ref]*Key) {
 	partners, ids := split(refs)
 	queueKeys(b, partners, ids, keys, false)
@@ -25,25 +25,23 @@ func QueueRead(b *pgx.Batch, refs []Ref, keys map[Ref]*Key) {
 	).Query(func(rows pgx.Rows) error { return scanVariants(rows, keys) })
 }
 
-// Asked is a digest that is looked for under a key, of a payload or of its content.
+// Asked is a payload or content digest to look for under a key.
 type Asked struct {
 	Ref
 	SHA256 [32]byte
 }
 
-// QueueReadFor is QueueRead for a delivery: of the variants that are quarantined
-// or refused, of which a constant control reference makes one with every file, it
-// reads only those that the delivery may be: asked are, for each key, digests of
-// payloads and, where they are known, of contents. All others are read, the current
-// one among them: a drift becomes that by a decision only, which ends its being one.
-// Every row of the outcome table fits as it does after QueueRead:
-//   - whether a drift is open says the row of the key (Key.Hold);
-//   - where the first variant came by row I1 and none stands, none came by another
-//     row: it would have been row I9, and have been read.
+// QueueReadFor is like QueueRead, but reads a quarantined or refused variant only if asked has its payload or content
+// digest. A constant control reference creates such a variant for every file, and the cost of a delivery must not grow
+// with their number. The current variant is always read: a drift becomes current only by a decision, which accepts it.
 //
-// The work does not grow with the number of drifts. The branches of the second
-// statement are kept from being joined in another order: a plan that walks through
-// all variants of a key looks cheap to statistics made of other keys.
+// The outcome table gives the same result as after QueueRead:
+//   - the key's own row says whether a drift is open (Key.Hold);
+//   - if rule I1 quarantined the first variant and none is effective, then no variant came by another rule, because
+//     that would have been I9, whose variants are read.
+//
+// The second statement fixes its join order. With statistics from other keys, scanning all variants of a key looks
+// cheap to the planner.
 func QueueReadFor(b *pgx.Batch, refs []Ref, asked []Asked, keys map[Ref]*Key) {
 	partners, ids := split(refs)
 	var partner, id []string
@@ -74,14 +72,12 @@ func QueueReadFor(b *pgx.Batch, refs []Ref, asked []Asked, keys map[Ref]*Key) {
 	).Query(func(rows pgx.Rows) error { return scanVariants(rows, keys) })
 }
 
-// fewKeys are asked for one by one: the plan of a statement about one key is kept,
-// while one that joins a list is planned anew each time, which costs more than it
-// does.
+// fewKeys is the most keys that are read with one statement each. PostgreSQL caches the plan for a single key, but
+// replans a join with an array every time, which costs more than executing it.
 const fewKeys = 8
 
-// QueueKeys reads the keys that exist among refs, each with its first variant
-// alone, which stands in its row: all there is of a key nobody knows, and all that
-// the repeat of a first variant needs.
+// QueueKeys reads the existing keys among refs, each with only its first variant. That is enough to recognise a new
+// key, or a duplicate of the first variant.
 func QueueKeys(b *pgx.Batch, refs []Ref, keys map[Ref]*Key) {
 	if len(refs) > fewKeys {
 		partners, ids := split(refs)
@@ -97,7 +93,7 @@ func QueueKeys(b *pgx.Batch, refs []Ref, keys map[Ref]*Key) {
 	}
 }
 
-// keyColumns are those of key i that scanKeys reads.
+// keyColumns are the columns of key i that scanKeys reads.
 const keyColumns = `i.partner_id, i.message_id, i.kind, i.epoch, i.current_sha256, i.first_at, i.last_at, i.purge_on, i.hold & 1 <> 0, i.hold & 2 <> 0,
 			array_to_string(i.carried, e'\n'),
 			i.payload_sha256, i.content_sha256, i.content_version, i.state, i.variant_epoch, i.via, i.answer, i.messages,
@@ -111,8 +107,7 @@ func queueKeys(b *pgx.Batch, partners, ids []string, keys map[Ref]*Key, partly b
 	).Query(func(rows pgx.Rows) error { return scanKeys(rows, keys, partly) })
 }
 
-// Load reads keys without a lock: for look-ups and screens, never to decide
-// anything but row I2.
+// Load reads keys without locking them. The only outcome that may be decided from the result is rule I2.
 func Load(ctx context.Context, q Querier, refs []Ref) (map[Ref]*Key, error) {
 	keys := make(map[Ref]*Key, len(refs))
 	if len(refs) == 0 {
@@ -123,7 +118,7 @@ func Load(ctx context.Context, q Querier, refs []Ref) (map[Ref]*Key, error) {
 	return keys, readAll(ctx, q, &b, keys)
 }
 
-// LoadFor is Load that reads as QueueReadFor does.
+// LoadFor is like Load, but reads the variants that QueueReadFor does.
 func LoadFor(ctx context.Context, q Querier, refs []Ref, asked []Asked) (map[Ref]*Key, error) {
 	keys := make(map[Ref]*Key, len(refs))
 	if len(refs) == 0 {

@@ -5,27 +5,26 @@ import (
 	"fmt"
 )
 
-// State of a variant, as in docs/reference/outcomes.md.
+// State is the state of a variant; see docs/reference/outcomes.md.
 type State int16
 
-// The states of a variant. A transport key's variants are Accepted (processed
-// or refused under it), Quarantined (open transport drift) or Refused
-// (rejected transport drift).
+// The states of a variant. A variant of a transport key is Accepted (it was evaluated, whatever the result),
+// Quarantined (an open transport drift) or Refused (a rejected transport drift).
 const (
-	Received    State = iota + 1 // something pending
-	Accepted                     // all posted, absorbed or held
-	Partly                       // some of that, and something refused or dead
-	Rejected                     // nothing of that, nothing dead
-	Dead                         // nothing of that, something dead
-	Quarantined                  // drift, undecided
-	Refused                      // drift, decided against
-	Superseded                   // replaced by a decision
-	Imported                     // known from a former gateway, without digest
+	Received    State = iota + 1 // a message is pending
+	Accepted                     // every message was posted, absorbed or held
+	Partly                       // some were, and others are rejected or dead
+	Rejected                     // none was, and none is dead
+	Dead                         // none was, and a message is dead
+	Quarantined                  // an undecided drift
+	Refused                      // a drift that an operator rejected
+	Superseded                   // replaced by an operator's decision
+	Imported                     // imported from a former gateway without a digest
 )
 
 var stateNames = [...]string{"", "received", "accepted", "partly", "rejected", "dead", "quarantined", "refused", "superseded", "imported"}
 
-// String gives the word of the outcome table.
+// String returns the state's name in receipts and the API.
 func (s State) String() string {
 	if s > 0 && int(s) < len(stateNames) {
 		return stateNames[s]
@@ -33,26 +32,26 @@ func (s State) String() string {
 	return fmt.Sprintf("state %d", int16(s))
 }
 
-// Fate is where a message of a variant stands.
+// Fate is the status of a message in a variant.
 type Fate uint8
 
-// The fates of a message.
+// The message statuses.
 const (
-	Posted      Fate = iota + 1 // its document is in the tables
-	Absorbed                    // the same bytes or the same document were posted before
-	Held                        // drift of kind document, waiting for a decision
-	RefusedMsg                  // the sender's fault
-	DeadMsg                     // our handler failed on it
-	Pending                     // deferred
-	Discarded                   // refused by us; never judged again
-	HeldClosed                  // held, decided to stay so
-	WithOthers                  // sound, but refused with the interchange (acceptance: interchange)
-	DeadWithOne                 // sound, but not processed since another message is dead
+	Posted      Fate = iota + 1 // its document is stored
+	Absorbed                    // the same message or document was already posted
+	Held                        // its document awaits review
+	RefusedMsg                  // rejected as invalid
+	DeadMsg                     // the handler failed on it
+	Pending                     // its processing is deferred
+	Discarded                   // discarded by an operator; never evaluated again
+	HeldClosed                  // held, and an operator decided not to post it
+	WithOthers                  // valid, but rejected with its interchange (acceptance: interchange)
+	DeadWithOne                 // valid, but not processed because another message is dead
 )
 
 var fateNames = [...]string{"", "posted", "absorbed", "held", "refused", "dead", "pending", "discarded", "held", "refused", "dead"}
 
-// String gives the word of the outcome table.
+// String returns the status's name in receipts and the API.
 func (f Fate) String() string {
 	if int(f) < len(fateNames) && f > 0 {
 		return fateNames[f]
@@ -60,38 +59,37 @@ func (f Fate) String() string {
 	return fmt.Sprintf("fate %d", uint8(f))
 }
 
-// Effective reports posted, absorbed or held: the message has had its effect.
+// Effective reports whether the message was posted, absorbed or held.
 func (f Fate) Effective() bool {
 	return f == Posted || f == Absorbed || f == Held || f == HeldClosed
 }
 
-// IsRefused reports refused in the sense of the variant's state.
+// IsRefused reports whether the message counts as rejected in its variant's state.
 func (f Fate) IsRefused() bool { return f == RefusedMsg || f == Discarded || f == WithOthers }
 
-// IsDead reports dead in the sense of the variant's state.
+// IsDead reports whether the message counts as dead in its variant's state.
 func (f Fate) IsDead() bool { return f == DeadMsg || f == DeadWithOne }
 
-// Revision is what a message was judged under: the partner's configuration and
-// the gateway's own rules.
+// Revision identifies the partner configuration and the gateway rules under which a message was evaluated.
 type Revision struct {
 	Partner, Rules int32
 }
 
-// Before reports whether r is older than now: in either part.
+// Before reports whether either part of r is older than that of now.
 func (r Revision) Before(now Revision) bool { return r.Partner < now.Partner || r.Rules < now.Rules }
 
-// MessageState is one message of a variant, in the order of the interchange.
+// MessageState is the record of one message in a variant. Records are in interchange order.
 type MessageState struct {
 	SHA256   [32]byte
 	Fate     Fate
-	Attempts uint8 // runs of its handler that failed
+	Attempts uint8 // failed runs of its handler
 	Revision Revision
 }
 
 const messageRecord = 44
 
-// PackMessages writes the records of the column messages: 32 bytes digest, fate,
-// attempts, two spare, and the revision as two big-endian 32-bit numbers.
+// PackMessages encodes the messages column. Each record has the 32-byte digest, the status, the attempts, two spare
+// bytes, and the revision as two big-endian 32-bit integers.
 func PackMessages(ms []MessageState) []byte {
 	b := make([]byte, len(ms)*messageRecord)
 	for i := range ms {
@@ -104,7 +102,7 @@ func PackMessages(ms []MessageState) []byte {
 	return b
 }
 
-// UnpackMessages reads what PackMessages wrote.
+// UnpackMessages decodes the output of PackMessages.
 func UnpackMessages(b []byte) ([]MessageState, error) {
 	if len(b)%messageRecord != 0 {
 		return nil, fmt.Errorf("message records of %d bytes: not a multiple of %d", len(b), messageRecord)
@@ -120,9 +118,8 @@ func UnpackMessages(b []byte) ([]MessageState, error) {
 	return ms, nil
 }
 
-// StateOf derives a variant's state from its messages: outcomes.md, States. A
-// variant without messages is accepted if it is empty by right, so the caller
-// says what an empty one is.
+// StateOf derives a variant's state from its messages. It returns empty if there are none, because only the caller
+// knows whether that is valid.
 func StateOf(ms []MessageState, empty State) State {
 	var effect, refused, dead, pending int
 	for i := range ms {

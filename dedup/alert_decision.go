@@ -8,18 +8,18 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Proposed is a decision that waits for a second person.
+// Proposed is a decision that awaits approval by a second user.
 type Proposed struct {
 	Decision string          `json:"decision"`
-	Digest   []byte          `json:"-"` // of the payload it is about; nil for all of the alert
+	Digest   []byte          `json:"-"` // the payload it applies to; nil for all payloads of the alert
 	By       string          `json:"by"`
 	At       time.Time       `json:"at"`
 	Reason   string          `json:"reason"`
 	Note     string          `json:"note,omitempty"`
-	Facts    json.RawMessage `json:"-"` // what it was decided on, to be met again when it is approved
+	Facts    json.RawMessage `json:"-"` // the state it was based on, which must be unchanged at approval
 }
 
-// Decided is the decision last applied to an alert.
+// Decided is the last decision applied to an alert.
 type Decided struct {
 	Decision   string    `json:"decision"`
 	By         string    `json:"by"`
@@ -29,13 +29,13 @@ type Decided struct {
 	Note       string    `json:"note,omitempty"`
 }
 
-// QueueAssign gives an alert to a person, or with "" back to everybody. The
-// alert's key must be locked, as for all that follow.
+// QueueAssign assigns an alert to a user, or unassigns it if person is empty. The alert's key must be locked, as for
+// every change to an alert.
 func QueueAssign(b *pgx.Batch, partner string, alert uuid.UUID, person, state string) {
 	b.Queue(`update drift_alert set assignee = $3, state = $4, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert, person, state)
 }
 
-// QueueProposal keeps a decision until a second person approves it.
+// QueueProposal stores a decision for a second user to approve.
 func QueueProposal(b *pgx.Batch, partner string, alert uuid.UUID, p *Proposed) {
 	b.Queue(`
 		update drift_alert set state = 'awaiting_approval', updated_at = now(), proposed = $3, proposed_digest = $4, proposed_by = $5,
@@ -43,7 +43,7 @@ func QueueProposal(b *pgx.Batch, partner string, alert uuid.UUID, p *Proposed) {
 		where partner_id = $1 and alert_id = $2`, partner, alert, p.Decision, p.Digest, p.By, p.Reason, p.Note, p.Facts)
 }
 
-// QueueWithdrawal drops a proposal; state is where the alert stands then.
+// QueueWithdrawal removes a proposal and sets the alert's state.
 func QueueWithdrawal(b *pgx.Batch, partner string, alert uuid.UUID, state string) {
 	b.Queue(`
 		update drift_alert set state = $3, updated_at = now(), proposed = '', proposed_digest = null, proposed_by = '',
@@ -51,8 +51,7 @@ func QueueWithdrawal(b *pgx.Batch, partner string, alert uuid.UUID, state string
 		where partner_id = $1 and alert_id = $2`, partner, alert, state)
 }
 
-// QueueDecided writes a decision that is applied in this transaction; state is
-// where the alert stands then, why says how it came there.
+// QueueDecided records a decision that this transaction applies, with the alert's new state and the reason for it.
 func QueueDecided(b *pgx.Batch, partner string, alert uuid.UUID, state, why string, d *Decided) {
 	b.Queue(`
 		update drift_alert set state = $3, reason = $4, updated_at = now(), decision = $5, decided_by = $6, approved_by = $7,

@@ -11,21 +11,19 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// Placed is a key that keeps what is its own: something is held under it, or a person holds
-// it.
+// Placed is a key whose payloads and acknowledgements must be kept, because it has a hold bit or a legal hold.
 type Placed struct {
 	Ref
 	Hold     int16
-	Legal    bool // a person holds it
-	Gone     bool // a person holds what is left of it: the key has gone
+	Legal    bool // it is under legal hold
+	Gone     bool // the key itself has been purged; the legal hold covers what remains
 	Payloads []uuid.UUID
 	Acks     []uuid.UUID
 }
 
-// elsewhere are payloads of keys that hold something which do not stand with what is held:
-// those whose row says that they stand in a month, $1, and, of partners whose rows were
-// moved to other months, $2, any.
-const elsewhere = `
+// misplacedPayloads selects the payloads of keys with a hold that are not in the held partition: those recorded in
+// month $1, and all those of the partners in $2, whose rows were moved between partitions.
+const misplacedPayloads = `
 	select partner_id, message_id, payload_id from inbox
 	where hold <> 0 and payload_month <> '9999-01-01' and payload_month = $1
 	union all
@@ -40,30 +38,30 @@ const elsewhere = `
 	from variant v join inbox i on i.partner_id = v.partner_id and i.message_id = v.message_id
 	where v.payload_month <> '9999-01-01' and v.partner_id = any($2) and v.payload_month <> $1 and i.hold <> 0`
 
-// HeldIn gives keys that hold something, after one, with the payloads of theirs that may
-// stand in a month. moved are partners whose rows may stand in another month than their
-// keys say: of them it gives whatever does not stand with what is held.
+// HeldIn returns keys that have a hold, starting after the given one, with their payloads that may be in the partition
+// of month. For the partners in moved, whose rows may not be where their keys say, it returns every payload outside
+// the held partition.
 func HeldIn(ctx context.Context, q months.Querier, month time.Time, moved []string, after Ref, limit int) ([]Placed, error) {
 	rows, err := q.Query(ctx, `
 		select e.partner_id, e.message_id, i.hold,
 			exists (select from legal_hold h where h.partner_id = e.partner_id and h.message_id = e.message_id),
 			array_agg(distinct e.payload_id)
-		from (`+elsewhere+`) as e join inbox i on i.partner_id = e.partner_id and i.message_id = e.message_id
+		from (`+misplacedPayloads+`) as e join inbox i on i.partner_id = e.partner_id and i.message_id = e.message_id
 		where (e.partner_id, e.message_id) > ($3 collate "C", $4 collate "C")
 		group by e.partner_id, e.message_id, i.hold order by 1, 2 limit $5`, month, append([]string{}, moved...), after.Partner, after.ID, limit)
 	if err != nil {
-		return nil, fmt.Errorf("read keys that keep what is theirs: %w", err)
+		return nil, fmt.Errorf("read keys with holds: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p Placed, err error) {
 		return p, row.Scan(&p.Partner, &p.ID, &p.Hold, &p.Legal, &p.Payloads)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read keys that keep what is theirs: %w", err)
+		return nil, fmt.Errorf("read keys with holds: %w", err)
 	}
 	return list, nil
 }
 
-// HeldLegally gives keys that a person holds, after one, with all that is theirs.
+// HeldLegally returns keys under legal hold, starting after the given one, with their payloads and acknowledgements.
 func HeldLegally(ctx context.Context, q months.Querier, after Ref, limit int) ([]Placed, error) {
 	rows, err := q.Query(ctx, `
 		select k.partner_id, k.message_id,
@@ -74,24 +72,24 @@ func HeldLegally(ctx context.Context, q months.Querier, after Ref, limit int) ([
 				union select ack_id from variant v where v.partner_id = k.partner_id and v.message_id = k.message_id and ack_id is not null)
 		from legal_hold k where (k.partner_id, k.message_id) > ($1 collate "C", $2 collate "C") order by 1, 2 limit $3`, after.Partner, after.ID, limit)
 	if err != nil {
-		return nil, fmt.Errorf("read keys that a person holds: %w", err)
+		return nil, fmt.Errorf("read keys under legal hold: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p Placed, err error) {
 		p.Legal = true
 		return p, row.Scan(&p.Partner, &p.ID, &p.Gone, &p.Payloads, &p.Acks)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read keys that a person holds: %w", err)
+		return nil, fmt.Errorf("read keys under legal hold: %w", err)
 	}
 	return list, nil
 }
 
-// HeldElsewhere gives, by partner, the payloads that HeldIn gives: those of keys that came
-// to hold something since it was asked, where what it gave was moved.
+// HeldElsewhere returns, by partner, the payloads that HeldIn would return. After those have been moved, it finds the
+// ones whose keys gained a hold in the meantime.
 func HeldElsewhere(ctx context.Context, q months.Querier, month time.Time, moved []string) (map[string][]uuid.UUID, error) {
-	rows, err := q.Query(ctx, `select partner_id, payload_id from (`+elsewhere+`) as e`, month, append([]string{}, moved...))
+	rows, err := q.Query(ctx, `select partner_id, payload_id from (`+misplacedPayloads+`) as e`, month, append([]string{}, moved...))
 	if err != nil {
-		return nil, fmt.Errorf("read what keys hold: %w", err)
+		return nil, fmt.Errorf("read payloads of keys with holds: %w", err)
 	}
 	held := map[string][]uuid.UUID{}
 	var partner string
@@ -100,13 +98,13 @@ func HeldElsewhere(ctx context.Context, q months.Querier, month time.Time, moved
 		held[partner] = append(held[partner], id)
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read what keys hold: %w", err)
+		return nil, fmt.Errorf("read payloads of keys with holds: %w", err)
 	}
 	return held, nil
 }
 
-// LockPlaced locks keys, in their order, and gives those that it locked: all that there are,
-// or, where it does not wait, those on which nobody works.
+// LockPlaced locks the keys in order and returns those it locked. Unless wait is set, it skips keys that are already
+// locked.
 func LockPlaced(ctx context.Context, tx pgx.Tx, list []Placed, wait bool) (map[Ref]bool, error) {
 	how := "skip locked"
 	if wait {
@@ -123,7 +121,7 @@ func LockPlaced(ctx context.Context, tx pgx.Tx, list []Placed, wait bool) (map[R
 			join inbox i on i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C"
 		order by 1, 2 for update of i `+how, partners, ids)
 	if err != nil {
-		return nil, fmt.Errorf("lock keys that keep what is theirs: %w", err)
+		return nil, fmt.Errorf("lock keys with holds: %w", err)
 	}
 	got := map[Ref]bool{}
 	var r Ref
@@ -131,13 +129,13 @@ func LockPlaced(ctx context.Context, tx pgx.Tx, list []Placed, wait bool) (map[R
 		got[r] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("lock keys that keep what is theirs: %w", err)
+		return nil, fmt.Errorf("lock keys with holds: %w", err)
 	}
 	return got, nil
 }
 
-// Keeps notes that payloads and acknowledgements of a partner's keys, which must be locked,
-// stand with what is held.
+// Keeps records that the given payloads and acknowledgements of a partner's keys are now in the held partition. The
+// keys must be locked.
 func Keeps(ctx context.Context, tx pgx.Tx, partner string, keys []string, payloads, acks []uuid.UUID) error {
 	if len(keys) == 0 || len(payloads)+len(acks) == 0 {
 		return nil
@@ -147,16 +145,15 @@ func Keeps(ctx context.Context, tx pgx.Tx, partner string, keys []string, payloa
 			update `+table+` set payload_month = case when payload_id = any($3) then $5 else payload_month end,
 				ack_month = case when ack_id = any($4) then $5 else ack_month end
 			where partner_id = $1 and message_id = any($2) and (payload_id = any($3) and payload_month <> $5 or ack_id = any($4) and ack_month <> $5)`,
-			partner, keys, append([]uuid.UUID{}, payloads...), append([]uuid.UUID{}, acks...), months.Held); err != nil { // arrays are never null: nothing would equal any of it
-			return fmt.Errorf("keep what belongs to keys of %s: %w", partner, err)
+			partner, keys, append([]uuid.UUID{}, payloads...), append([]uuid.UUID{}, acks...), months.Held); err != nil { // a NULL array would match nothing
+			return fmt.Errorf("record held payloads of %s: %w", partner, err)
 		}
 	}
 	return nil
 }
 
-// HeldOf gives which of a partner's payloads keys need that hold something but do not stand
-// with what is held; and which of these and of acknowledgements belong to keys that a
-// person holds.
+// HeldOf returns those of a partner's payload and acknowledgement IDs that must be kept: payloads outside the held
+// partition whose key has a hold, and anything that belongs to a key under legal hold.
 func HeldOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	rows, err := q.Query(ctx, `
 		select payload_id from inbox where partner_id = $1 and hold <> 0 and payload_month <> '9999-01-01' and payload_id = any($2)
@@ -171,7 +168,7 @@ func HeldOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UU
 			select unnest(array[v.payload_id, v.ack_id]) from legal_hold k join variant v on v.partner_id = $1 and v.message_id = k.message_id where k.partner_id = $1) as legal
 		where id = any($2)`, partner, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read what keys of %s need: %w", partner, err)
+		return nil, fmt.Errorf("read held payloads of %s: %w", partner, err)
 	}
 	needed := map[uuid.UUID]bool{}
 	var id uuid.UUID
@@ -180,7 +177,7 @@ func HeldOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UU
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read what keys of %s need: %w", partner, err)
+		return nil, fmt.Errorf("read held payloads of %s: %w", partner, err)
 	}
 	return needed, nil
 }

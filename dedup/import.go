@@ -12,31 +12,29 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Import is a file of keys that a former gateway has processed, and how far it
-// was read: a row of key_import.
+// Import is a row of key_import: a file of keys from a former gateway, and the progress of importing it.
 type Import struct {
 	ID         uuid.UUID
 	FileSHA256 [32]byte
 	Name       string // of the file
-	Person     string // who imports
-	DryRun     bool   // nothing is written but this row
+	Person     string // who started the import
+	DryRun     bool   // only this row is written
 	Started    time.Time
-	Finished   time.Time // zero: not yet
-	Rows       int64     // of the file that are done, in its order
+	Finished   time.Time // zero while unfinished
+	Rows       int64     // rows of the file processed so far
 	Counts     ImportCounts
 }
 
-// ImportCounts says what became of the rows that are done. Each row is one of
-// these.
+// ImportCounts counts the processed rows by result.
 type ImportCounts struct {
 	Added   int64 `json:"added"`
-	Known   int64 `json:"known"`   // the key is there already
-	Differs int64 `json:"differs"` // it is there, with another digest than the row's
+	Known   int64 `json:"known"`   // the key already exists
+	Differs int64 `json:"differs"` // it exists with a different digest
 	Faulty  int64 `json:"faulty"`
-	Expired int64 `json:"expired"` // its window has passed
+	Expired int64 `json:"expired"` // older than the deduplication window
 }
 
-// Add counts what became of more rows.
+// Add adds o to c.
 func (c *ImportCounts) Add(o ImportCounts) {
 	c.Added += o.Added
 	c.Known += o.Known
@@ -45,13 +43,12 @@ func (c *ImportCounts) Add(o ImportCounts) {
 	c.Expired += o.Expired
 }
 
-// ErrNoImport is given for an import that is not there.
-var ErrNoImport = errors.New("there is no such import")
+// ErrNoImport is returned for an unknown import ID.
+var ErrNoImport = errors.New("import not found")
 
-// BeginImportTx notes a file that is to be imported, or gives the import that
-// knows it: begun or done before. With again a finished one is read from its
-// start: its counts begin anew, what it added is known then. A dry run is always
-// a new one. opened: rows are to come from the first one on.
+// BeginImportTx registers a file for import, or returns the existing import of the same file. If again is set, a
+// finished import is reset to its first row, with zero counts. A dry run is always a new import. opened reports
+// whether the import starts at the first row.
 func BeginImportTx(ctx context.Context, tx pgx.Tx, im Import, again bool) (_ Import, opened bool, err error) {
 	tag, err := tx.Exec(ctx, `
 		insert into key_import (import_id, file_sha256, name, person, dry_run, started_at)
@@ -73,24 +70,24 @@ func BeginImportTx(ctx context.Context, tx pgx.Tx, im Import, again bool) (_ Imp
 			added = 0, known = 0, differs = 0, faulty = 0, expired = 0
 		where import_id = $1`, old.ID, old.Name, old.Person, old.Started)
 	if err != nil {
-		return old, false, fmt.Errorf("begin import of %s again: %w", im.Name, err)
+		return old, false, fmt.Errorf("restart import of %s: %w", im.Name, err)
 	}
 	return old, true, nil
 }
 
-// LockImportTx locks an import: its rows are taken one chunk after the other.
+// LockImportTx locks and returns an import, which serialises its batches.
 func LockImportTx(ctx context.Context, tx pgx.Tx, id uuid.UUID) (Import, error) {
 	return scanImport(tx.QueryRow(ctx, selectImport+` where import_id = $1 for update`, id))
 }
 
-// ProgressTx writes how far an import is, which must be locked.
+// ProgressTx saves the progress of a locked import.
 func (im *Import) ProgressTx(ctx context.Context, tx pgx.Tx) error {
 	c := im.Counts
 	_, err := tx.Exec(ctx, `
 		update key_import set rows_done = $2, added = $3, known = $4, differs = $5, faulty = $6, expired = $7, finished_at = $8
 		where import_id = $1`, im.ID, im.Rows, c.Added, c.Known, c.Differs, c.Faulty, c.Expired, timeOrNil(im.Finished))
 	if err != nil {
-		return fmt.Errorf("note the progress of import %s: %w", im.ID, err)
+		return fmt.Errorf("save progress of import %s: %w", im.ID, err)
 	}
 	return nil
 }
@@ -124,16 +121,16 @@ func scanImport(row pgx.Row) (im Import, err error) {
 	return im, nil
 }
 
-// ImportFilter narrows Imports; empty fields do not.
+// ImportFilter selects imports. Empty fields match everything.
 type ImportFilter struct {
-	Person     string    // who began it
-	State      string    // "unfinished" or "finished"
-	FileSHA256 []byte    // of the file
-	Before     uuid.UUID // cursor: those that began before it
+	Person     string // who started it
+	State      string // "unfinished" or "finished"
+	FileSHA256 []byte
+	Before     uuid.UUID // cursor: imports started before this one
 	Limit      int
 }
 
-// Imports gives imports, the latest first.
+// Imports returns the matching imports, newest first.
 func (s Inbox) Imports(ctx context.Context, f ImportFilter) ([]Import, error) {
 	rows, err := s.Pool.Query(ctx, selectImport+`
 		where ($1 = '00000000-0000-0000-0000-000000000000'::uuid or import_id < $1)
@@ -149,14 +146,13 @@ func (s Inbox) Imports(ctx context.Context, f ImportFilter) ([]Import, error) {
 	return list, nil
 }
 
-// GetImport gives one import. The error is ErrNoImport if there is none.
+// GetImport returns an import, or ErrNoImport.
 func (s Inbox) GetImport(ctx context.Context, id uuid.UUID) (Import, error) {
 	return scanImport(s.Pool.QueryRow(ctx, selectImport+` where import_id = $1`, id))
 }
 
-// QueueImportedKeys claims keys of a former gateway as QueueClaim claims those of
-// a delivery: sorted by Ref and without repeats, each with exactly its first
-// variant. Their windows count from FirstAt and LastAt.
+// QueueImportedKeys is like QueueClaim for keys from a former gateway. It also stores FirstAt and LastAt, from which
+// their retention is counted.
 func QueueImportedKeys(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	var c rowColumns
 	var firstAt, lastAt columns.Column
@@ -185,8 +181,8 @@ func QueueImportedKeys(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	})
 }
 
-// QueueKnown tells which of keys are there, by their place, and whether one that
-// has digests has none that is the key's own first one.
+// QueueKnown calls found with the index of each key that exists. differs is set if both sides have digests and no
+// stored variant has the digest of the key's first variant.
 func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
 	var partner, id, sha columns.Column
 	for _, k := range keys {
@@ -213,9 +209,8 @@ func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
 	})
 }
 
-// QueueImportedGuards claims guard keys of documents that a former gateway has
-// processed, known by their number alone: sorted and without repeats. firstAt
-// stands beside guards.
+// QueueImportedGuards inserts document keys from a former gateway. They must be sorted and distinct, and firstAt is
+// parallel to them. inserted is called for each key that did not exist.
 func QueueImportedGuards(b *pgx.Batch, guards []*Guard, firstAt []time.Time, inserted func(GuardRef)) {
 	for from := 0; from < len(guards); from += guardBatch {
 		var partner, key, purgeOn, at columns.Column
@@ -234,7 +229,7 @@ func QueueImportedGuards(b *pgx.Batch, guards []*Guard, firstAt []time.Time, ins
 	}
 }
 
-// QueueKnownGuards tells which guard keys are there.
+// QueueKnownGuards calls found for each document key that exists.
 func QueueKnownGuards(b *pgx.Batch, guards []*Guard, found func(GuardRef)) {
 	for from := 0; from < len(guards); from += guardBatch {
 		var partner, key columns.Column

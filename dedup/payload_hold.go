@@ -9,19 +9,16 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// HeldPayload names a payload that is kept from being purged: it stands in the
-// month 9999-01-01, which is journal.Held.
+// HeldPayload identifies a payload in the held partition (journal.Held), which is never purged.
 type HeldPayload struct {
 	Partner string
 	ID      uuid.UUID
 }
 
-// Released gives payloads of keys that hold nothing any more, in the order of
-// partner and id, after the one named. Another key may still need one of them:
-// QueueHeldBy tells, under their locks.
+// Released returns payloads in the held partition whose key no longer has a hold, ordered by partner and ID and
+// starting after the given one. Another key may still need such a payload; check with QueueHeldBy under the locks.
 func (s Inbox) Released(ctx context.Context, after HeldPayload, limit int) ([]HeldPayload, error) {
-	// Each half ends after limit rows of its index: of a partner under legal hold
-	// everything stands in it.
+	// Each branch has its own limit, because all payloads of a partner under legal hold are in the index.
 	rows, err := s.Pool.Query(ctx, `
 		(select distinct partner_id, payload_id
 		from inbox i
@@ -47,9 +44,8 @@ func (s Inbox) Released(ctx context.Context, after HeldPayload, limit int) ([]He
 	return list, nil
 }
 
-// QueueHeldBy calls found for every variant whose payload is p: its key, the
-// delivery that brought it, its state, and whether anything under the key forbids purging. It
-// is read twice: to know the keys, and again under their locks.
+// QueueHeldBy calls found for each variant that is stored in payload p, with its key, delivery and state, and whether
+// the key has a hold. Call it once to learn the keys, and again after locking them.
 func QueueHeldBy(b *pgx.Batch, p HeldPayload, found func(r Ref, delivery uuid.UUID, state State, holds bool)) {
 	b.Queue(`
 		select partner_id, message_id, delivery_id, state,
@@ -75,8 +71,8 @@ func QueueHeldBy(b *pgx.Batch, p HeldPayload, found func(r Ref, delivery uuid.UU
 	})
 }
 
-// QueuePayloadMonth notes that a payload moved to the month of its purge.
-// The keys that QueueHeldBy finds must be locked.
+// QueuePayloadMonth records that a payload has moved to the partition of month to. The keys that QueueHeldBy finds
+// must be locked.
 func QueuePayloadMonth(b *pgx.Batch, p HeldPayload, to time.Time) {
 	b.Queue(`
 		update inbox set payload_month = $3

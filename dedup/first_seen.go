@@ -8,14 +8,14 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// FirstSeen gives, of a partner's keys that are known, when each came first.
+// FirstSeen returns the time of first receipt for those of a partner's keys that exist.
 func FirstSeen(ctx context.Context, q interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }, partner string, keys []string) (map[string]time.Time, error) {
 	rows, err := q.Query(ctx, `
 		select message_id, first_at from inbox where partner_id = $1 and message_id = any($2)`, partner, keys)
 	if err != nil {
-		return nil, fmt.Errorf("look when keys came first: %w", err)
+		return nil, fmt.Errorf("read first receipt of keys: %w", err)
 	}
 	seen := map[string]time.Time{}
 	var key string
@@ -24,14 +24,13 @@ func FirstSeen(ctx context.Context, q interface {
 		seen[key] = at.UTC()
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("look when keys came first: %w", err)
+		return nil, fmt.Errorf("read first receipt of keys: %w", err)
 	}
 	return seen, nil
 }
 
-// SeenSince gives which of a partner's interchange keys came at that time or later. Each
-// stands for those too that have more behind it: with unique_per_day a number has a key for
-// each day.
+// SeenSince returns those of a partner's interchange keys that were received at or after the given time. A key also
+// matches keys that extend it, since with unique_per_day a control reference has one key per day.
 func SeenSince(ctx context.Context, q interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }, partner string, keys []string, since time.Time) (map[string]bool, error) {
@@ -44,11 +43,11 @@ func SeenSince(ctx context.Context, q interface {
 				where partner_id = $1 and message_id > k.key || ':' collate "C" and message_id < k.key || ';' collate "C" and last_at >= $3)`,
 		partner, keys, since)
 	if err != nil {
-		return nil, fmt.Errorf("look which keys came: %w", err)
+		return nil, fmt.Errorf("find received keys: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("look which keys came: %w", err)
+		return nil, fmt.Errorf("find received keys: %w", err)
 	}
 	seen := map[string]bool{}
 	for _, k := range list {

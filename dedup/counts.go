@@ -9,15 +9,14 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// DriftStanding counts the alerts of one class and severity that nobody has decided.
+// DriftStanding counts the undecided alerts of one class and severity.
 type DriftStanding struct {
 	Class, Severity string
 	Count           int
-	Oldest          time.Duration // since the oldest was opened
+	Oldest          time.Duration // age of the oldest
 }
 
-// Undecided says how drift stands, of all partners. Test messages are left out: nobody
-// is to be woken for them.
+// Undecided counts the undecided alerts of all partners. It omits test interchanges, which should not page anyone.
 func (a Alerts) Undecided(ctx context.Context) ([]DriftStanding, error) {
 	rows, err := a.Pool.Query(ctx, `
 		select class, severity, count(*), extract(epoch from now() - min(opened_at))
@@ -40,30 +39,29 @@ func (a Alerts) Undecided(ctx context.Context) ([]DriftStanding, error) {
 	return list, nil
 }
 
-// Desk counts undecided alerts as one person meets them.
+// Desk counts undecided alerts from one user's point of view.
 type Desk struct {
 	Undecided int `json:"undecided"`
 	Critical  int `json:"critical"`
-	Assigned  int `json:"assigned"`   // to the person
-	ToApprove int `json:"to_approve"` // what others proposed
+	Assigned  int `json:"assigned"`   // assigned to the user
+	ToApprove int `json:"to_approve"` // proposed by other users
 }
 
-// DeskOf counts those of test messages too, as the list has them.
+// DeskOf returns the counts for a user. Like the alert list, it includes test interchanges.
 func (a Alerts) DeskOf(ctx context.Context, person string) (d Desk, err error) {
 	if err := a.Pool.QueryRow(ctx, `
 		select count(*), count(*) filter (where severity = 'critical'), count(*) filter (where assignee = $1),
 			count(*) filter (where state = 'awaiting_approval' and proposed_by <> $1)
 		from drift_alert
 		where state in ('open', 'in_review', 'awaiting_approval')`, person).Scan(&d.Undecided, &d.Critical, &d.Assigned, &d.ToApprove); err != nil {
-		return d, fmt.Errorf("count the drift that waits for %s: %w", person, err)
+		return d, fmt.Errorf("count drift alerts for %s: %w", person, err)
 	}
 	return d, nil
 }
 
-// DeadKeys counts the keys under which a message is dead, of all partners: those that
-// `edigw deadletters list` shows.
+// DeadKeys counts the keys of all partners that have a dead message, as listed by `edigw deadletters list`.
 func DeadKeys(ctx context.Context, pool *pgxpool.Pool) (count int, err error) {
-	// The condition is that of the partial index.
+	// The condition matches that of the partial index.
 	if err := pool.QueryRow(ctx, `select count(*) from inbox where (hold::int & 8) <> 0`).Scan(&count); err != nil {
 		return 0, fmt.Errorf("count dead letters: %w", err)
 	}

@@ -13,46 +13,45 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// GuardRef names a business document of a partner, whatever interchange brings
-// it: see documents.Document.GuardKey.
+// GuardRef is a document key: it identifies a partner's business document independently of the interchange. See
+// documents.Document.GuardKey.
 type GuardRef struct {
 	Partner string
 	Key     [32]byte
 }
 
-// Compare orders guard keys as the database does.
+// Compare orders document keys as the database does.
 func (g GuardRef) Compare(o GuardRef) int {
 	return cmp.Or(cmp.Compare(g.Partner, o.Partner), bytes.Compare(g.Key[:], o.Key[:]))
 }
 
-// Guard is a row of document_key: every content posted under the document's
-// identity, with the document that holds it.
+// Guard is a row of document_key: the documents posted under one key, with their content digests.
 type Guard struct {
 	GuardRef
 	Contents  [][32]byte
-	Documents []uuid.UUID // beside Contents
+	Documents []uuid.UUID // parallel to Contents
 	MessageID string
-	Stamp     string // interchange date and reference of the newest revision
-	Imported  bool   // known from a former gateway by number alone
+	Stamp     string // of the newest revision; see documents.Stamp
+	Imported  bool   // imported from a former gateway; it has no documents
 	PurgeOn   time.Time
 
-	// Ends says which of Documents stand no more, or never stood since they are
-	// cancellations. Whoever read the guard fills it from the documents.
+	// Ends has an entry for each of Documents that is not live: it is void, or is itself a cancellation. The caller
+	// fills it from the document table.
 	Ends map[uuid.UUID]End
 
 	dirty bool
 }
 
-// End is why a document of a guard does not stand.
+// End is the reason why a document is not live.
 type End struct {
 	Superseded, Cancelled bool
-	Decided               bool   // cancelled by a person, not by a document of the partner
-	Cancellation          bool   // it is one, of another document
-	Stamp                 string // of the interchange that cancelled it, where that is known
+	Decided               bool   // cancelled by an operator's decision, not by the partner
+	Cancellation          bool   // the document is itself a cancellation
+	Stamp                 string // of the interchange that cancelled it, if known
 }
 
-// Find gives the place of the document that holds this content: of several that do,
-// the one in force, else the last.
+// Find returns the index of the document with the given content. Of several, it prefers one that is in force, and
+// otherwise returns the last.
 func (g *Guard) Find(content [32]byte) (i int, ok bool) {
 	at := -1
 	for i, c := range g.Contents {
@@ -63,21 +62,19 @@ func (g *Guard) Find(content [32]byte) (i int, ok bool) {
 	return at, at >= 0
 }
 
-// Stands reports whether document i is neither replaced nor cancelled, and is not a
-// cancellation.
+// Stands reports whether document i is live: not replaced, not cancelled and not a cancellation.
 func (g *Guard) Stands(i int) bool {
 	_, ended := g.Ends[g.Documents[i]]
 	return !ended
 }
 
-// InForce reports whether what document i says holds: it stands, or cancelled what
-// stood, and nothing was posted since.
+// InForce reports whether document i is live, or is a cancellation after which nothing was posted.
 func (g *Guard) InForce(i int) bool {
 	end, ended := g.Ends[g.Documents[i]]
 	return !ended || end.Cancellation && !end.Superseded && i == len(g.Documents)-1
 }
 
-// Standing gives the document that was posted last of those that stand.
+// Standing returns the live document that was posted last.
 func (g *Guard) Standing() (uuid.UUID, bool) {
 	for i, d := range slices.Backward(g.Documents) {
 		if g.Stands(i) {
@@ -87,8 +84,7 @@ func (g *Guard) Standing() (uuid.UUID, bool) {
 	return uuid.Nil, false
 }
 
-// Newest is the stamp of whatever happened last to the document: its newest
-// revision, or its cancellation.
+// Newest returns the stamp of the newest revision or cancellation.
 func (g *Guard) Newest() string {
 	newest := g.Stamp
 	for _, end := range g.Ends {
@@ -97,7 +93,7 @@ func (g *Guard) Newest() string {
 	return newest
 }
 
-// Over notes why a document stands no more.
+// Over records why a document is not live.
 func (g *Guard) Over(document uuid.UUID, end End) {
 	if g.Ends == nil {
 		g.Ends = map[uuid.UUID]End{}
@@ -105,39 +101,38 @@ func (g *Guard) Over(document uuid.UUID, end End) {
 	g.Ends[document] = end
 }
 
-// Latest is the document posted last under this identity.
+// Latest returns the newest revision. The key must have a document.
 func (g *Guard) Latest() uuid.UUID { return g.Documents[len(g.Documents)-1] }
 
-// Post adds a further content or revision.
+// Post appends a document.
 func (g *Guard) Post(content [32]byte, document uuid.UUID, stamp string) {
 	g.Contents, g.Documents = append(g.Contents, content), append(g.Documents, document)
 	g.Stamp = max(g.Stamp, stamp)
 	g.dirty = true
 }
 
-// Changed reports whether a content or revision was added.
+// Changed reports whether the row has to be written.
 func (g *Guard) Changed() bool { return g.dirty }
 
-// PostStale adds a revision that came after a newer one, which stays the latest.
+// PostStale adds a revision that arrived after a newer one. Latest does not change.
 func (g *Guard) PostStale(content [32]byte, document uuid.UUID) {
 	last := len(g.Documents) - 1
 	g.Contents, g.Documents = slices.Insert(g.Contents, last, content), slices.Insert(g.Documents, last, document)
 	g.dirty = true
 }
 
-// KeepUntil moves the guard's purge date, never back.
+// KeepUntil postpones the purge date to day. It never brings it forward.
 func (g *Guard) KeepUntil(day time.Time) {
 	if day.After(g.PurgeOn) {
 		g.PurgeOn, g.dirty = day, true
 	}
 }
 
-// guardBatch bounds the parameters of one guard statement; the statements
-// follow each other in the one order.
+// guardBatch bounds the document keys in one statement. Consecutive statements preserve the lock order.
 const guardBatch = 20_000
 
-// QueueGuards claims guard keys, sorted and without repeats, each with its first
-// content. inserted is called with every key that was free.
+// QueueGuards inserts document keys, each with its first document. They must be sorted and distinct. inserted is
+// called for each key that did not exist.
 func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 	for part := range slices.Chunk(guards, guardBatch) {
 		var partner, key, contents, document, messageID, stamp, purgeOn columns.Column
@@ -172,8 +167,7 @@ func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 	}
 }
 
-// QueueGuardLock locks existing guard rows, sorted. QueueGuardRead, in a
-// following statement, says what they hold.
+// QueueGuardLock locks the existing rows among sorted refs. Read them with QueueGuardRead afterwards.
 func QueueGuardLock(b *pgx.Batch, refs []GuardRef) {
 	for part := range slices.Chunk(refs, guardBatch) {
 		partner, key := splitGuards(part)
@@ -186,7 +180,7 @@ func QueueGuardLock(b *pgx.Batch, refs []GuardRef) {
 	}
 }
 
-// QueueGuardRead reads guard rows into guards.
+// QueueGuardRead reads the existing rows among refs into guards.
 func QueueGuardRead(b *pgx.Batch, refs []GuardRef, guards map[GuardRef]*Guard) {
 	for part := range slices.Chunk(refs, guardBatch) {
 		partner, key := splitGuards(part)
@@ -214,13 +208,13 @@ func QueueGuardRead(b *pgx.Batch, refs []GuardRef, guards map[GuardRef]*Guard) {
 	}
 }
 
-// QueueGuardChanges writes contents added to existing guards.
+// QueueGuardChanges updates the rows of the keys that have changed.
 func QueueGuardChanges(b *pgx.Batch, guards []*Guard) {
 	for _, g := range guards {
 		if !g.dirty {
 			continue
 		}
-		contents := []byte{} // not null: an imported guard knows none
+		contents := []byte{} // the column is not null, and an imported key has no contents
 		for _, c := range g.Contents {
 			contents = append(contents, c[:]...)
 		}

@@ -9,15 +9,14 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// LetterFilter narrows Dead and Unfinished; empty fields do not.
+// LetterFilter selects keys for Dead and Unfinished. Empty fields match everything.
 type LetterFilter struct {
 	Partner, MessageID string
 	After              Ref // cursor: keys after this one
 	Limit              int
 }
 
-// Dead gives the keys under which a message is dead, with all their variants, in
-// the order of partner and key.
+// Dead returns the keys that have a dead message, with all their variants, ordered by partner and key.
 func (s Inbox) Dead(ctx context.Context, f LetterFilter) ([]*Key, error) {
 	var q columns.Search
 	list, err := s.keys(ctx, `select `+keyColumns+` from inbox i`+f.where(&q)+` and (hold & 8) <> 0`+f.order(&q), &q)
@@ -27,8 +26,8 @@ func (s Inbox) Dead(ctx context.Context, f LetterFilter) ([]*Key, error) {
 	return list, nil
 }
 
-// Unfinished gives the keys under which a payload is partly, rejected or dead,
-// with all their variants, in the order of partner and key.
+// Unfinished returns the keys that have a partly accepted, rejected or dead variant, with all their variants, ordered
+// by partner and key.
 func (s Inbox) Unfinished(ctx context.Context, f LetterFilter) ([]*Key, error) {
 	var q columns.Search
 	where, order := f.where(&q), f.order(&q)
@@ -45,7 +44,7 @@ func (s Inbox) Unfinished(ctx context.Context, f LetterFilter) ([]*Key, error) {
 func (f LetterFilter) where(q *columns.Search) string {
 	q.Is(`partner_id`, f.Partner)
 	q.Is(`message_id`, f.MessageID)
-	if f.Partner != "" && f.After.Partner <= f.Partner { // beside a pair, the index would be read from the partner's first
+	if f.Partner != "" && f.After.Partner <= f.Partner { // a row comparison would scan the index from the partner's first key
 		q.If(f.After.Partner == f.Partner, `message_id > ?`, f.After.ID)
 	} else {
 		q.If(true, `(partner_id, message_id) > (?, ?)`, f.After.Partner, f.After.ID)
@@ -57,14 +56,13 @@ func (f LetterFilter) order(q *columns.Search) string {
 	return q.Bind(` order by partner_id, message_id limit ?`, f.Limit)
 }
 
-// keys reads the keys that a search gives, in the order of partner and key.
+// keys loads the keys that a query selects, ordered by partner and key.
 func (s Inbox) keys(ctx context.Context, sql string, q *columns.Search) ([]*Key, error) {
 	keys, err := s.found(ctx, sql, q.Args...)
 	return slices.SortedFunc(maps.Values(keys), func(a, b *Key) int { return a.Compare(b.Ref) }), err
 }
 
-// Dead counts the dead messages of a variant, and how often the handler of the
-// worst of them has failed.
+// Dead returns the number of dead messages in v, and the highest number of failed attempts among them.
 func (v *Variant) Dead() (messages int, attempts uint8) {
 	for i := range v.Messages {
 		if v.Messages[i].Fate.IsDead() {
