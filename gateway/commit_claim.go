@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// The lock order is: new keys, known keys, document keys, each sorted. Every transaction follows it.
+// The lock order is: new keys, known keys, document numbers, document keys, each sorted. Every transaction follows it.
 
 // claimKeys inserts the new keys of a plan. It returns errStartAgain if another transaction inserted one first.
 func (pl *plan) claimKeys(ctx context.Context, tx *session) error {
@@ -31,30 +31,17 @@ func (pl *plan) claimKeys(ctx context.Context, tx *session) error {
 // claimed in one sorted statement. A plan with known keys claims its document keys later, after it has locked those.
 func queueClaims(tx *session, plans ...*plan) {
 	var keys []*dedup.Key
-	var documentKeys []*dedup.Guard
 	var unknown []*plan
 	// If two plans want the same key, the first gets it and the second sees a conflict.
-	keyOf, owned := map[dedup.Ref]*dedup.Key{}, map[dedup.GuardRef]*bool{}
+	keyOf := map[dedup.Ref]*dedup.Key{}
 	for _, pl := range plans {
 		for _, k := range pl.claims {
 			if keyOf[k.Ref] == nil {
 				keys, keyOf[k.Ref] = append(keys, k), k
 			}
 		}
-		if len(pl.in.knownRefs()) > 0 {
-			continue
-		}
-		unknown = append(unknown, pl)
-		if tx.Check(pl.orderGuards()); pl.guarding == nil || !pl.guarding.few {
-			continue
-		}
-		claims, err := pl.guardClaims(0, len(pl.guarding.first))
-		tx.Check(err)
-		pl.guarding.asked = true
-		for i, c := range claims {
-			if owned[c.GuardRef] == nil {
-				documentKeys, owned[c.GuardRef] = append(documentKeys, c), &pl.guarding.owned[i]
-			}
+		if len(pl.in.knownRefs()) == 0 {
+			unknown = append(unknown, pl)
 		}
 	}
 	if len(keys) > 0 {
@@ -62,11 +49,7 @@ func queueClaims(tx *session, plans ...*plan) {
 		dedup.QueueClaim(tx.Batch, keys, func(r dedup.Ref) { keyOf[r].Claimed() })
 	}
 	queueCopyLookup(tx, plans...)
-	queueUnits(tx.Batch, unknown...)
-	if len(documentKeys) > 0 {
-		slices.SortFunc(documentKeys, func(a, b *dedup.Guard) int { return a.Compare(b.GuardRef) })
-		dedup.QueueGuards(tx.Batch, documentKeys, func(r dedup.GuardRef) { *owned[r] = true })
-	}
+	tx.Check(queueDocumentKeys(tx.Batch, unknown...))
 }
 
 // lostClaim reports whether a new key of the plan was not inserted.
@@ -74,7 +57,7 @@ func (pl *plan) lostClaim() bool { return slices.ContainsFunc(pl.claims, (*dedup
 
 // conflicts reports whether the claims met existing rows. Such a plan needs more locks, so it cannot stay in a group.
 func (pl *plan) conflicts() bool {
-	return pl.lostClaim() || slices.Contains(pl.guarding.owned, false) || len(pl.in.copies) > 0
+	return pl.lostClaim() || !pl.documentKeysFree() || len(pl.in.copies) > 0
 }
 
 // maxCopies bounds the digests per interchange or payload that take part in copy detection.

@@ -135,7 +135,7 @@ func (pl *plan) documentRow(r *result, i int, d *documents.Document, rev revisio
 		d.KeepElsewhere(r.p.elsewhere[i])
 	}
 	row := documents.Row{
-		Document: d, State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
+		Document: r.withKeyFinding(i, d), State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
 		MessageSHA256: r.variant.Messages[i].SHA256, MessageReference: r.p.ic.MessageReference(i), MessageIndex: i,
 		Stamp: documents.Stamp(r.p.ic, i), Revision: max(1, rev.number),
 		Supersedes: rev.supersedes, SupersededBy: rev.supersededBy, CancelledBy: rev.cancelledBy,

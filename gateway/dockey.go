@@ -16,7 +16,7 @@ import (
 // "Documents" in docs/reference/outcomes.md. The SSCCs of messages that are not absorbed are then checked.
 func (g *Gateway) guard(ctx context.Context, s *session, pl *plan) error {
 	if !pl.unitsAsked { // sent with the claims
-		queueUnits(s.batch, pl)
+		queueUnits(s.Batch, pl)
 	}
 	if err := pl.claimDocumentKeys(ctx, s); err != nil {
 		return err

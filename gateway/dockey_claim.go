@@ -141,8 +141,8 @@ func (pl *plan) claimDocumentKeys(ctx context.Context, s *session) error {
 		if err := claims.add(pl, from, to); err != nil {
 			return err
 		}
-		claims.queue(s.batch)
-		if err := s.flush(ctx); err != nil {
+		claims.queue(s.Batch)
+		if err := s.Flush(ctx); err != nil {
 			return fmt.Errorf("claim document keys: %w", err)
 		}
 		return nil

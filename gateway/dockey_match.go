@@ -155,26 +155,26 @@ func (m *matcher) load(ctx context.Context, s *session) error {
 		return err
 	}
 	// The claims are withdrawn, because a message may turn out to belong to another key. The number locks stay.
-	dedup.QueueGuardRelease(s.batch, claimed)
+	dedup.QueueGuardRelease(s.Batch, claimed)
 	probed := slices.Collect(maps.Keys(probes))
-	dedup.QueueImported(s.batch, probed, func(i int) { m.imported[probed[i]] = true })
-	documents.QueueNumbered(s.batch, numbers, func(i int, d *documents.Numbered) {
+	dedup.QueueImported(s.Batch, probed, func(i int) { m.imported[probed[i]] = true })
+	documents.QueueNumbered(s.Batch, numbers, func(i int, d *documents.Numbered) {
 		m.candidates[groupOf[i]] = append(m.candidates[groupOf[i]], &candidate{Numbered: *d, stored: true})
 		keys[dedup.GuardRef{Partner: d.Partner, Key: d.Key()}] = true
 		keys[dedup.GuardRef{Partner: d.Partner, Key: d.UndatedKey()}] = true // see documents.Profile.FormerKey
 	})
-	if err := s.flush(ctx); err != nil {
+	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("look up documents by number: %w", err)
 	}
 	refs := slices.SortedFunc(maps.Keys(keys), dedup.GuardRef.Compare)
-	dedup.QueueGuardLock(s.batch, refs)
-	dedup.QueueGuardRead(s.batch, refs, m.guards)
-	if err := s.flush(ctx); err != nil {
+	dedup.QueueGuardLock(s.Batch, refs)
+	dedup.QueueGuardRead(s.Batch, refs, m.guards)
+	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("lock document keys: %w", err)
 	}
 	// A decision can void a document without locking its key. It is then ordered after this transaction.
-	queueEnds(s.batch, m.guards)
-	if err := s.flush(ctx); err != nil {
+	queueEnds(s.Batch, m.guards)
+	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("read document states: %w", err)
 	}
 	m.linkCandidates()
@@ -376,12 +376,12 @@ func (m *matcher) save(ctx context.Context, s *session) error {
 	byKey := func(a, b *dedup.Guard) int { return a.Compare(b.GuardRef) }
 	slices.SortFunc(added, byKey)
 	inserted := 0
-	dedup.QueueGuards(s.batch, added, func(dedup.GuardRef) { inserted++ })
-	dedup.QueueGuardChanges(s.batch, slices.SortedFunc(maps.Values(m.guards), byKey))
+	dedup.QueueGuards(s.Batch, added, func(dedup.GuardRef) { inserted++ })
+	dedup.QueueGuardChanges(s.Batch, slices.SortedFunc(maps.Values(m.guards), byKey))
 	if len(added) == 0 && len(m.pl.keyCheck.groups) <= numbersPerBatch {
 		return nil
 	}
-	if err := s.flush(ctx); err != nil {
+	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("write document keys: %w", err)
 	}
 	if inserted < len(added) { // an import takes no number lock

@@ -78,7 +78,7 @@ func (o *originalReader) refresh(ctx context.Context, m *matcher) error {
 		return err
 	}
 	refs := dedup.SortRefs(slices.Collect(maps.Keys(wanted)))
-	keys, err := dedup.Load(ctx, o.s.conn, refs)
+	keys, err := dedup.Load(ctx, o.s.Conn, refs)
 	if err != nil {
 		return err
 	}
@@ -153,7 +153,7 @@ func (o *originalReader) interchange(ctx context.Context, partner string, v *ded
 	if spool == nil {
 		spool = &Spool{Dir: o.g.SpoolDir}
 	}
-	stored := journal.PayloadReader(ctx, o.s.conn, partner, v.Payload.ID, v.Payload.Month, v.Offset, v.Length)
+	stored := journal.PayloadReader(ctx, o.s.Conn, partner, v.Payload.ID, v.Payload.Month, v.Offset, v.Length)
 	var err error
 	if in.spooled, err = spool.Take(nil, stored, v.Length, v.Length); err == nil {
 		err = in.parse(o.g.Formats, owner)

@@ -119,7 +119,7 @@ func TestPoliciesYield(t *testing.T) {
 		r := stands(t)
 		r.must("", as("5", at("261129:1300", "REF3", message{number: "R-2"})), gateway.First, gateway.ToldAccepted, "I1b")
 		rec := r.must("", regenerated, gateway.First, gateway.ToldAccepted, "I1b")
-		is(t, rec, noted, "warning document-void in 2: Document R-2 was replaced or cancelled; this says what it said before, is not newer, and changes nothing.")
+		is(t, rec, noted, "warning document-void in 2: Document R-2 has been replaced or cancelled. This message repeats an earlier version and has no effect.")
 	})
 
 	for name, text := range map[string]string{

@@ -69,20 +69,33 @@ func (w *world) post(r *wanted, i int) {
 	m, d := &r.variant.messages[i], r.sent.messages[i]
 	row := &modelDocument{document: d.document(), says: d.says(), message: m.sha, key: r.key.id, epoch: r.variant.epoch, cancels: d.function == "1"}
 	stamp := r.sent.stamp(i)
-	g := w.guards[d.document()]
+	holdsKnown := d.class() == "invoice" && w.onInvoice == "hold" || d.class() == "despatch" && w.onDespatch == "hold"
+	revision := d.function == "5" || d.function == "1"
+	g := w.guards[d.key()]
 	if g == nil {
-		w.guards[d.document()] = &modelGuard{rows: []*modelDocument{row}, latest: row, stamp: stamp}
+		other := d
+		other.bare = !d.bare
+		if w.guards[other.key()] != nil && (holdsKnown || revision) { // a probable match
+			m.fate = held
+			r.held = append(r.held, i)
+			return
+		}
+		w.guards[d.key()] = &modelGuard{rows: []*modelDocument{row}, latest: row, stamp: stamp}
 		w.created(r, i)
 		return
 	}
 	known, holds := g.saying(d.says())
-	newer, revision, old := stamp > g.newest(), d.function == "5" || d.function == "1", g.standing()
+	newer, old := stamp > g.newest(), g.standing()
 	switch {
 	case holds, known && !newer, known && d.function == "7":
 		m.fate = absorbed
 		if !holds && !row.cancels {
 			r.void++
 		}
+		return
+	case revision && !newer && stamp[:14] == g.newest()[:14]: // the same minute: their order is unknown
+		m.fate = held
+		r.held = append(r.held, i)
 		return
 	case revision && !newer: // it came after a newer one
 		row.superseded = true
@@ -96,7 +109,7 @@ func (w *world) post(r *wanted, i int) {
 		}
 		row.cancelled = row.cancels
 	case known && old == nil: // void since, and sent anew
-	case d.class() == "invoice" && w.onInvoice == "hold" || d.class() == "despatch" && w.onDespatch == "hold":
+	case holdsKnown:
 		m.fate = held
 		r.held = append(r.held, i)
 		return

@@ -13,6 +13,7 @@ type draft struct {
 	function string // 1225: 9 original, 7 copy, 5 replaces, 1 cancels
 	ref      string // 0062
 	bad      bool   // UNT counts wrong
+	bare     bool   // the supplier's GLN lacks its scheme, which gives the document another key
 }
 
 // sending is one interchange that the model sends.
@@ -33,12 +34,16 @@ const (
 
 func (d draft) segments() []string {
 	var s []string
+	supplier := "NAD+SU+9520001000010::9"
+	if d.bare {
+		supplier = "NAD+SU+9520001000010"
+	}
 	if d.kind == "DESADV" {
 		s = []string{"UNH+" + d.ref + "+DESADV:D:96A:UN:EAN005", "BGM+351+" + d.number + "+" + d.function, "DTM+137:20261126:102",
-			"NAD+SU+9520001000010::9", "NAD+BY+9520002000019::9", "CPS+1", "LIN+1++9520000001018:EN", "QTY+12:" + d.amount + ":PCE"}
+			supplier, "NAD+BY+9520002000019::9", "CPS+1", "LIN+1++9520000001018:EN", "QTY+12:" + d.amount + ":PCE"}
 	} else {
 		s = []string{"UNH+" + d.ref + "+INVOIC:D:96A:UN:EAN008", "BGM+380+" + d.number + "+" + d.function, "DTM+137:20261127:102",
-			"NAD+SU+9520001000010::9", "NAD+BY+9520002000019::9", "CUX+2:EUR:4", "LIN+1++9520000001018:EN", "QTY+47:10",
+			supplier, "NAD+BY+9520002000019::9", "CUX+2:EUR:4", "LIN+1++9520000001018:EN", "QTY+47:10",
 			"MOA+203:" + d.amount, "PRI+AAA:10.00", "UNS+S", "MOA+77:" + d.amount, "MOA+79:" + d.amount, "CNT+2:1"}
 	}
 	count := len(s) + 1
@@ -113,6 +118,9 @@ func (s *sending) digests() [][32]byte {
 // says.
 func (d draft) document() string { return d.class() + " " + d.number }
 
+// key names the document key of the message.
+func (d draft) key() string { return fmt.Sprint(d.document(), " ", d.bare) }
+
 func (d draft) class() string {
 	if d.kind == "DESADV" {
 		return "despatch"
@@ -127,7 +135,7 @@ func (d draft) saysUnnumbered() string {
 	if f == "9" || f == "7" {
 		f = ""
 	}
-	return d.kind + "/" + d.amount + "/" + f
+	return fmt.Sprint(d.kind, "/", d.amount, "/", f, "/", d.bare)
 }
 
 // String is the short form in which a trace shows a message.
@@ -135,6 +143,9 @@ func (d draft) String() string {
 	s := d.number + "=" + d.amount
 	if d.function != "9" {
 		s += "/" + d.function
+	}
+	if d.bare {
+		s += "~bare"
 	}
 	if d.bad {
 		s += "!bad"

@@ -272,10 +272,10 @@ func (t *modelID) open(a *modelAlert) bool {
 func overall(items []*wanted) gateway.Answer {
 	for _, status := range []int{503, 422, 403, 202, 201} {
 		for _, r := range items {
-			if r.answer.Told().HTTP == status {
+			if r.answer.Told().HTTP == status && r.answer != gateway.ToldAccepted {
 				return r.answer
 			}
 		}
 	}
-	return 0
+	return gateway.ToldAccepted // only if every interchange is
 }

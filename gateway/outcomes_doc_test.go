@@ -14,24 +14,23 @@ import (
 
 var update = flag.Bool("update", false, "write generated documentation")
 
-// outcomesDoc is the prose of the table that Receive executes.
+// outcomesDoc renders the tables that Receive executes as the reference page.
 func outcomesDoc() string {
 	var b strings.Builder
 	b.WriteString(outcomesHead)
-	b.WriteString("\n## An interchange: digest D arrives under key K\n\nThe first row that fits is taken. Only row I2 may be answered from an unlocked read.\n\n| row | found | verdict | effect | answer |\n|---|---|---|---|---|\n")
 	for _, r := range gateway.Interchanges {
 		verdict := string(r.Verdict)
 		if r.Effect == gateway.Redo {
-			verdict = "retry (a dead message among them), else re-evaluation"
+			verdict = "retry if a message is dead, else re-evaluation"
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", r.Name, r.Found, verdict, r.Then, r.Answer)
 	}
-	b.WriteString("\n## A delivery: transport id T arrives with digest D\n\nT keeps every digest it carried. A delivery that has neither a transport id nor an interchange is keyed by the digest of its payload.\n\n| row | found | then |\n|---|---|---|\n")
+	b.WriteString(transportsHead)
 	for _, r := range gateway.Transports {
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", r.Name, r.Found, r.Text)
 	}
 	b.WriteString(documentsHead)
-	b.WriteString("\n## What the partner is told\n\nA repeat over plain HTTP answers 200 where the stored answer is 201, else the stored status, with the identical body.\n\n| outcome | HTTP | problem | AS2 disposition | AS4 | CONTRL action |\n|---|---|---|---|---|---|\n")
+	b.WriteString(responsesHead)
 	for _, a := range gateway.Answers {
 		as2, as4, action := "processed", "receipt", "none"
 		if a.AS2 != "" {
@@ -49,78 +48,133 @@ func outcomesDoc() string {
 	}
 	b.WriteString(decisionsHead)
 	for _, r := range gateway.Decisions {
-		takes := "always"
-		if r.Posts {
-			takes = "if every message posts or is absorbed"
-		}
-		fmt.Fprintf(&b, "| %s | `%s` | %s | %s | %s | %s |\n", r.Kind, r.Choice, r.D, r.Current, r.Copies, takes)
+		fmt.Fprintf(&b, "| %s | `%s` | %s | %s | %s |\n", r.Kind, r.Choice, r.D, r.Current, r.Copies)
 	}
-	b.WriteString("\nEvery decision has a reason:\n\n| reason | |\n|---|---|\n")
+	b.WriteString("\nEvery decision needs a reason:\n\n| Reason | Meaning |\n|---|---|\n")
 	for _, r := range gateway.DecisionReasons {
 		fmt.Fprintf(&b, "| `%s` | %s |\n", r.Code, r.Text)
 	}
 	return b.String()
 }
 
-const documentsHead = `
+// markdown turns the acute accents in a raw string into backquotes.
+func markdown(s string) string { return strings.ReplaceAll(s, "´", "`") }
+
+var outcomesHead = markdown(`# Outcomes
+
+This page lists the effect of every delivery and the response to it. It is generated from the tables in package
+´gateway´; after changing them, run ´go test ./gateway -run TestOutcomesDoc -update´.
+
+- A **key** is a partner and a transport ID or interchange identifier. Reusing a control reference starts a new **epoch**.
+- A **variant** is one payload under a key, identified by its [digest](digests.md). It is received (something is
+  pending), accepted, partly (accepted), rejected, dead, quarantined (undecided drift), refused (rejected drift),
+  superseded or imported.
+- A **message** (UNH to UNT, or ST to SE) is posted, absorbed (a duplicate), held (for review), refused (invalid), dead
+  (its handler failed) or pending.
+- A message is **effective** if it is posted, absorbed, held, pending, or dead but acknowledged positively, in a variant
+  of the current epoch that is not superseded. A payload **fits** if it contains every effective message byte for byte.
+
+A message that was posted, absorbed or held under a key, in any epoch, is never posted again. With
+´acceptance: interchange´ (the default), one refused or dead message prevents all others from being posted. With
+´acceptance: message´, the valid ones are posted.
+
+## Interchanges
+
+An interchange with digest D arrives under key K. The first matching rule applies. Only I2 is decided without a lock.
+I2 also applies after the sender's identifier has been removed from the partner.
+
+| Rule | Condition | Verdict | Effect | Response |
+|---|---|---|---|---|
+`)
+
+var transportsHead = markdown(`
+## Transport IDs
+
+A payload with digest D arrives under transport ID T. The first matching rule applies. A delivery with neither a
+transport ID nor an interchange uses its digest as T.
+
+| Rule | Condition | Effect |
+|---|---|---|
+`)
+
+var documentsHead = markdown(`
 ## Documents
 
-Every message that is to be posted passes the document guard. The first row that fits
-is taken. A document is *in force* if it is neither replaced nor cancelled; a
-cancellation is until something is posted after it. A message is *newer* if the stamp
-of its interchange is greater than that of the newest revision and of the cancellation;
-where an operator's decision cancelled, than that of the payload it put in the place.
+Before a message is posted, it is compared with the partner's documents. The **document key** consists of issuer,
+class, type, number, year of the issue date and test flag. It is kept for twice the ´dedup_window´.
 
-| the document | the message | then |
+A document is **live** unless it was replaced or cancelled. A **correction** is a replacement (function 5 or 18) or a
+cancellation (1 or 17). A message is **newer** than a document if its interchange date, time and control reference, in
+that order, are greater than those of the last revision or cancellation. The first matching row applies.
+
+| Earlier document | Message | Result |
 |---|---|---|
-| unknown | any | posted |
-| says the same and is in force, or is known by its number alone from a former gateway | any | absorbed, linked, no event |
-| said the same and is void: replaced or cancelled | not newer, or a copy (7, 31) | absorbed, linked, finding ` + "`document-void`" + ` unless it is a cancellation |
-| known | replaces (5, 18) or cancels (1, 17), not newer | posted as a superseded revision |
-| known | replaces or cancels, newer | the next revision; ends the document that stands, if one does |
-| said the same, and nothing stands any more | original, newer | posted as the next revision, linked |
-| known otherwise | original | ` + "`known_document`" + `: held, or posted as a further document, linked, noted |
+| same content and live, or the last cancellation | any | absorbed, without an event |
+| imported number | any | absorbed; a correction gets ´correction-without-effect´ |
+| same content, no longer live | not newer, or a copy (7, 31) | absorbed; ´document-void´ unless it is a cancellation |
+| same key | correction with the same date and time, not newer | held |
+| same key | correction, not newer | posted as a superseded revision; ´correction-without-effect´ |
+| same key | newer correction | posted as the next revision, ending the live document; cancelling nothing gets ´correction-without-effect´ |
+| same content, nothing live | newer original | posted as the next revision |
+| same key, or probable match | original | per ´known_document´: held (´document-held´) or posted (´document-known´) |
+| probable match | correction | held |
+| none | any | posted; a correction or copy gets ´original-not-found´ |
 
-What is absorbed is so whatever the partner's [` + "`checks`" + `](documents.md#findings) refuse by
-now: its document was posted before they did, and the findings are told as notes and
-warnings. What the guard would post or hold is refused.
+A duplicate is absorbed even if the partner's [´checks´](documents.md#findings) would now reject it. CONTRL and 997
+cannot report a held document. A partner that [accepts application advices](../partners/acknowledgements.md#application-advices)
+gets an APERAK or 824 when documents are held, and another after the decision.
 
-What is held is told by no CONTRL or 997: a partner who [takes them](../partners/acknowledgements.md#application-advices)
-gets one APERAK or 824 that names all that the interchange has held, and another when it is decided.
+### Same number, different key
 
-An example: REF1 brings R-1 and R-2; another REF1 with R-1 alone drifts, and replace
-cancels R-2. R-2 under REF9 is posted again if REF9 is newer than the second REF1, and
-absorbed with a finding if it is a late copy.
-`
+Stored documents with the same class and number are compared too, including those of a partner that previously had one
+of this partner's identifiers.
 
-const decisionsHead = `
+| Case | Treated as |
+|---|---|
+| identical content, unless only the envelope names the issuer and the sender differs | same key |
+| a correction, copy or type 384 from the same issuer, dated in the same year or within 92 days | same key |
+| the same within 270 days, or under another identifier or partner | probable match |
+| an original from the same supplier in the same year, or within 92 days of its correction | probable match |
+| same date and total, unless the supplier is different; a missing value counts as equal | probable match |
+| a correction from another sender or supplier name, if the supplier assigned its own identifier | probable match |
+| imported without an issuer | imported number |
+| imported under another spelling of the issuer, or in the year before a correction | probable match |
+| another year, supplier or type, such as a credit note | no match |
+
+Suppliers are the same if their VAT identifiers, names or identifiers agree, ignoring case, punctuation, leading zeros
+and the identifier's scheme. Otherwise they are different if their VAT identifiers, their names, or their identifiers in
+one scheme differ. Type 384 matches every type except credit notes. Concurrent deliveries of one number are serialised.
+A document that has been purged is recognised only by its exact key.
+
+### Changed parsing or mapping
+
+An upgrade or a partner setting can change how a payload is read. If a message has the number of a stored document and
+could be the same, the stored payload is read again with the current rules before they are compared, so a resend remains
+a duplicate. At most 16 documents are reread per message. If the payload has been purged, a possible resend is held,
+whatever ´known_document´ says.
+`)
+
+var responsesHead = markdown(`
+## Responses
+
+A duplicate over plain HTTP gets the stored status and body, with 200 in place of 201.
+
+| Outcome | HTTP | Problem | AS2 disposition | AS4 | CONTRL action |
+|---|---|---|---|---|---|
+`)
+
+var decisionsHead = markdown(`
 ## Decisions
 
-What an operator decides about a drift. Each is one transaction under the key's
-lock, checked against what stands then, and is applied once; while something under
-the key is being processed it is refused. A notice is an APERAK or 824 to a partner who
-[takes them](../partners/acknowledgements.md#application-advices), and an event for your people. D is the payload that drifted. One that
-posts, replaces or cancels an invoice needs a second person, unless the partner's
-` + "`four_eyes`" + ` is ` + "`off`" + `. After row I1 there is no original: keep_original, process_as_new
-and reject_and_notify apply.
+An operator's decision on a drift is applied once, in one transaction under the key's lock. It is refused while a
+message under the key is pending. A decision that posts messages under an interchange or document alert is refused
+unless each can be posted or absorbed. One that posts, replaces or cancels an invoice needs a second user's approval,
+unless the partner has ´four_eyes: off´. After rule I1 only ´keep_original´, ´process_as_new´ and ´reject_and_notify´
+apply. A *notice* is an event, and an APERAK or 824 if the partner accepts them.
 
-| drift | decision | D | the current variant | later copies | taken |
-|---|---|---|---|---|---|
-`
-
-const outcomesHead = `# Outcomes: what every delivery does, and what it is told
-
-Generated from the tables in package gateway that the program executes: change
-those, then run ` + "`go test ./gateway -run TestOutcomesDoc -update`" + `.
-
-- **Message** (UNH…UNT), known inside its interchange by the SHA-256 of its bytes: posted, absorbed (the same bytes or the same document were posted before, and what was is in force), held (the document is known with other content), refused (the sender's fault), dead (our handler failed on it), pending.
-- **Variant**: one digest under one interchange key: received, accepted, partly, rejected, dead; beside them quarantined (drift, undecided), refused (drift, decided against), superseded and imported.
-- **Key**: partner and message id. Neither state nor time of receipt enters it. Re-use of a number begins a new epoch.
-- **Standing** under a key is every message of the current epoch, in a variant not superseded, that is posted, absorbed, held, pending, or dead and acknowledged positively. D **fits** if every standing message stands in D byte for byte.
-
-What was posted, absorbed or held under a key in any epoch is absorbed, never posted again.
-With ` + "`acceptance: interchange`" + ` (the default) one refused or dead message means that nothing is posted; with ` + "`acceptance: message`" + ` the sound ones are.
-`
+| Drift | Decision | Drifted payload or held message | Current variant | Response to duplicates |
+|---|---|---|---|---|
+`)
 
 func TestOutcomesDoc(t *testing.T) {
 	const path = "../docs/reference/outcomes.md"
@@ -135,6 +189,6 @@ func TestOutcomesDoc(t *testing.T) {
 		t.Fatal(err)
 	}
 	if d := cmp.Diff(want, string(got)); d != "" {
-		t.Errorf("docs/reference/outcomes.md is not what the tables say; run with -update (-tables +document):\n%s", d)
+		t.Errorf("docs/reference/outcomes.md is out of date; run with -update (-tables +document):\n%s", d)
 	}
 }

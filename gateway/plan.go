@@ -432,7 +432,7 @@ func (pl *plan) adopt(s *session, claimed *plan) error {
 		unused = append(unused, r)
 	}
 	if len(unused) > 0 {
-		dedup.QueueDelete(s.batch, dedup.SortRefs(unused))
+		dedup.QueueDelete(s.Batch, dedup.SortRefs(unused))
 	}
 	return nil
 }

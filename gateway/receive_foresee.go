@@ -23,6 +23,9 @@ func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
 	wait := g.wait()
 	in.mayWait, in.foreseen = &wait, true
 	return restartOnConflict(func() (*Receipt, error) {
+		if err := g.recallAccepted(ctx, in); err != nil {
+			return nil, err
+		}
 		if err := g.lookUp(ctx, in); err != nil {
 			return nil, err
 		}

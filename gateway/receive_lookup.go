@@ -21,6 +21,9 @@ func (g *Gateway) lookUpAndAnswerDuplicate(ctx context.Context, in *intake) (*Re
 		return nil, err
 	}
 	defer release()
+	if err := g.recallAccepted(ctx, in); err != nil {
+		return nil, err
+	}
 	if err := g.lookUp(ctx, in); err != nil {
 		return nil, err
 	}

@@ -44,30 +44,30 @@ type DecisionRow struct {
 // Decisions lists the valid combinations of choice and kind of drift. It is published in docs/reference/outcomes.md.
 var Decisions = []DecisionRow{
 	{Choice: KeepOriginal, Kind: dedup.KindInterchange, WithoutOriginal: true,
-		D: "refused; where the drift was answered positively a notice says so", Current: "as it is", Copies: "of D its stored answer (I8), of the other as before"},
+		D: "refused; notice if it was acknowledged positively", Current: "unchanged", Copies: "stored (I8)"},
 	{Choice: Replace, Kind: dedup.KindInterchange, Posts: true,
-		D:       "accepted and current; what stands byte for byte is kept, the rest posted as the next revision, documents that D lacks cancelled",
-		Current: "superseded, with every other accepted or partly variant", Copies: "each its own stored answer (I2)"},
+		D:       "accepted and current; identical messages are kept, changed ones become revisions, missing ones are cancelled",
+		Current: "superseded, like every accepted or partly variant", Copies: "stored (I2)"},
 	{Choice: ProcessAsNew, Kind: dedup.KindInterchange, Posts: true, WithoutOriginal: true,
-		D: "accepted in a new epoch; what stands byte for byte is absorbed", Current: "stays in its epoch", Copies: "each its own stored answer"},
+		D: "accepted in a new epoch; identical messages are absorbed", Current: "stays in its epoch", Copies: "stored (I2)"},
 	{Choice: CompleteWith, Kind: dedup.KindInterchange, Posts: true,
-		D: "accepted and current; messages whose document is known with the same content absorbed, the rest posted", Current: "superseded", Copies: "each its own stored answer (I2)"},
+		D: "accepted and current; known documents are absorbed, the rest posted", Current: "superseded", Copies: "stored (I2)"},
 	{Choice: RejectAndNotify, Kind: dedup.KindInterchange, Notifies: true, WithoutOriginal: true,
-		D: "refused; a notice says so", Current: "as it is", Copies: "as keep_original"},
+		D: "refused; notice", Current: "unchanged", Copies: "stored (I8)"},
 
 	{Choice: ProcessPayload, Kind: dedup.KindTransport,
-		D: "decided at interchange level as if the transport id were unknown", Current: "as it is", Copies: "of D the answers of its interchanges (T3)"},
+		D: "processed as if T were unknown", Current: "unchanged", Copies: "those of its interchanges (T3)"},
 	{Choice: RejectPayload, Kind: dedup.KindTransport,
-		D: "rejected; where the drift was answered positively a notice says so", Current: "as it is", Copies: "of D its stored answer (T2b)"},
+		D: "rejected; notice if it was acknowledged positively", Current: "unchanged", Copies: "stored (T2b)"},
 
 	{Choice: Replace, Kind: dedup.KindDocument, Posts: true,
-		D: "the held message is posted as the next revision, the older document superseded", Current: "as it is", Copies: "its new stored answer"},
+		D: "posted as the next revision; supersedes or cancels the matched document", Current: "unchanged", Copies: "updated"},
 	{Choice: ProcessAsNew, Kind: dedup.KindDocument, Posts: true,
-		D: "the held message is posted as a further document", Current: "as it is", Copies: "its new stored answer"},
+		D: "posted as an additional document", Current: "unchanged", Copies: "updated"},
 	{Choice: KeepOriginal, Kind: dedup.KindDocument, Notifies: true,
-		D: "the held message stays held and closed, is never judged again and no longer bars purging; a notice says so", Current: "stays accepted", Copies: "its stored answer"},
+		D: "never posted, and may be purged; notice", Current: "unchanged", Copies: "stored"},
 	{Choice: RejectAndNotify, Kind: dedup.KindDocument, Notifies: true,
-		D: "as keep_original", Current: "stays accepted", Copies: "its stored answer"},
+		D: "as `keep_original`", Current: "unchanged", Copies: "stored"},
 }
 
 // decisionRow looks up a choice for a kind of drift in Decisions.

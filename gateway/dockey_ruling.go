@@ -1,0 +1,191 @@
+package gateway
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+)
+
+// ruling holds what an operator's decision changes about the document key check.
+type ruling struct {
+	row     *DecisionRow
+	leave   map[uuid.UUID]*documents.Brought // documents of the superseded payloads; they do not count as duplicates
+	over    map[uuid.UUID]bool               // those of them that a posted message supersedes
+	why     map[int]string                   // by message index: why it cannot be posted
+	touched []string                         // the state of the document keys involved, compared again at approval
+	further int                              // documents posted in addition to one with the same number
+}
+
+// applyDecision decides a message that an operator's decision posts and that matches a posted document. Like apply,
+// it returns the key under which the message is posted, or nil.
+func (pl *plan) applyDecision(x *message, m match) *dedup.Guard {
+	u, p := pl.ruling, x.post
+	ofHeld := u.row.Kind == dedup.KindDocument
+	foreign := m.guard == nil || m.guard.Partner != m.own.Partner
+	sameContent := false
+	if m.guard != nil {
+		_, sameContent = m.guard.Find(x.content)
+	}
+	switch {
+	case foreign && !ofHeld:
+		u.why[p.i] = fmt.Sprintf("document %s may already have been posted, by a former gateway or under another partner: "+
+			"ask the partner to send it under a new control reference, and review it then", x.Number)
+		return nil
+	case ofHeld && u.row.Choice != Replace && m.guard != m.own && (!sameContent || m.kind != matchKey):
+		// The operator has declared it a separate document, so it gets its own key.
+		if m.guard != nil {
+			u.touch(m.guard)
+		}
+		u.further++
+	case foreign && m.guard != nil:
+		u.touch(m.guard)
+		if old, live := m.guard.Standing(); live {
+			pl.replace(p, m.guard, old, documents.StampOfDecision)
+		}
+	case foreign: // an imported number has no document to replace
+	case u.pass(pl, p, x.content, m.guard):
+		return m.guard
+	default:
+		return nil
+	}
+	p.post(m.own, x.content)
+	return m.own
+}
+
+// pass decides a message that belongs to key gd, and reports whether it is posted.
+func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool {
+	u.touch(gd)
+	if u.row.Kind == dedup.KindDocument {
+		return u.passHeld(pl, p, content, gd)
+	}
+	known := -1                // index of a void document with this content
+	var left, gone []uuid.UUID // documents that stay live, and those that the message supersedes
+	voided := false            // the partner replaced or cancelled a document
+	for i, d := range gd.Documents {
+		end := gd.Ends[d]
+		switch same := gd.Contents[i] == content; {
+		case u.leave[d] != nil:
+			if !u.leave[d].Over {
+				gone = append(gone, d)
+			}
+			continue
+		case same && gd.InForce(i):
+			p.absorb(gd, i)
+			return false
+		case gd.Stands(i):
+			left = append(left, d)
+		case same:
+			known = i
+		}
+		voided = voided || end.Superseded || end.Cancellation || end.Cancelled && !end.Decided
+	}
+	if gd.Imported {
+		p.absorb(gd, -1)
+		return false
+	}
+	newer := p.stamp() > gd.Stamp
+	stamp := documents.StampOfDecision
+	switch {
+	case len(left) == 0 && (len(gone) > 0 || newer || !voided):
+	case known >= 0 && !newer, known >= 0 && p.revision() == documents.RevisionCopy:
+		p.absorb(gd, known) // the partner replaced or cancelled it after this payload was sent
+		return false
+	case len(left) == 0 && !p.revises():
+		u.why[p.i] = fmt.Sprintf("message %d: the partner cancelled %s later, after sending this payload", p.i+1, numberOf(p.r.p, p.i))
+		return false
+	case !p.revises():
+		from, then := "interchange "+gd.MessageID, "ask the partner to send it as a replacement, or under a new number"
+		if u.row.Choice != Replace && gd.MessageID == p.r.key.ID {
+			from, then = "the original", "if the new one is correct, replace the original"
+		}
+		u.why[p.i] = fmt.Sprintf("document %s was already posted with different content from %s, and would be posted twice: %s", numberOf(p.r.p, p.i), from, then)
+		return false
+	case !newer:
+		pl.postOutdated(p, gd, content)
+		return true
+	default:
+		stamp = p.stamp()
+		gone = append(gone, left[len(left)-1])
+	}
+	if len(gone) == 0 {
+		pl.postAgain(p, gd)
+	}
+	for _, d := range gone {
+		u.over[d] = true
+		pl.replace(p, gd, d, stamp)
+	}
+	p.post(gd, content)
+	return true
+}
+
+// ends reports whether the decision supersedes a despatch advice of that number.
+func (u *ruling) ends(number string) bool {
+	if u == nil {
+		return false
+	}
+	for _, d := range u.leave {
+		if d.Class == documents.ClassDespatch && d.Number == number {
+			return true
+		}
+	}
+	return false
+}
+
+// touch records the state of gd. The text is stored with a proposal, so its format must not change.
+func (u *ruling) touch(gd *dedup.Guard) {
+	words := fmt.Sprintf("%x %x %v", gd.Key, gd.Contents, gd.Imported)
+	for i, d := range gd.Documents {
+		if !gd.Stands(i) {
+			words += " " + d.String()
+		}
+	}
+	u.touched = append(u.touched, words)
+}
+
+// passHeld is pass for a held message that the operator has released.
+func (u *ruling) passHeld(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool {
+	if i, ok := gd.Find(content); gd.Imported || len(gd.Documents) == 0 || ok && gd.InForce(i) {
+		p.absorb(gd, i)
+		return false
+	}
+	old, stands := gd.Standing()
+	switch {
+	case u.row.Choice != Replace:
+		p.r.link(p.i, gd.Latest())
+		u.further++
+	case stands:
+		pl.replace(p, gd, old, documents.StampOfDecision)
+		u.over[old] = true
+	default:
+		pl.postAgain(p, gd)
+	}
+	p.post(gd, content)
+	return true
+}
+
+// inTheWay returns the reasons why messages cannot be posted, in message order.
+func (u *ruling) inTheWay() []string {
+	var why []string
+	for _, i := range slices.Sorted(maps.Keys(u.why)) {
+		why = append(why, u.why[i])
+	}
+	return why
+}
+
+// lacking returns the live documents that the replacing payload omits, ordered by ID.
+func (u *ruling) lacking() []*documents.Brought {
+	var list []*documents.Brought
+	for id, d := range u.leave {
+		if !d.Over && !u.over[id] {
+			list = append(list, d)
+		}
+	}
+	slices.SortFunc(list, func(a, b *documents.Brought) int { return cmp.Compare(a.ID.String(), b.ID.String()) })
+	return list
+}
