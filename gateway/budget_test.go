@@ -24,6 +24,7 @@ import (
 // that came in; the numbers stay.
 const (
 	budgetRows         = 30
+	budgetLockWrites   = 2 // one row of document_lock, inserted and deleted; not part of budgetRows
 	budgetIndexEntries = 60
 	budgetRoundTrips   = 2        // of the transaction; the look-up before it is one more
 	budgetWAL          = 16 << 10 // bytes, of pages that are in the log already
@@ -47,7 +48,10 @@ func TestWriteBudget(t *testing.T) {
 		c := m.least(send(100), send(101), send(102), send(103), send(104))
 		t.Logf("%d rows, %d index entries, %d round trips in the transaction and %d before it, %d bytes of WAL\n%s",
 			c.rows, c.entries, c.transaction, c.roundTrips-c.transaction, c.wal, c.tables)
-		if c.rows > budgetRows || c.entries > budgetIndexEntries {
+		if c.lockWrites != budgetLockWrites {
+			t.Errorf("%d writes to document_lock, want %d", c.lockWrites, budgetLockWrites)
+		}
+		if c.rows -= c.lockWrites; c.rows > budgetRows || c.entries > budgetIndexEntries {
 			t.Errorf("%d rows and %d index entries, at most %d and %d are allowed:\n%s", c.rows, c.entries, budgetRows, budgetIndexEntries, c.tables)
 		}
 		if c.rows < 27 { // inbox twice, document, lines, document_key, payload, acknowledgement, delivery, outbox
@@ -82,6 +86,7 @@ type meter struct {
 // cost is what one delivery did.
 type cost struct {
 	rows, entries           int
+	lockWrites              int // of rows
 	roundTrips, transaction int
 	wal                     int64
 	tables                  string
@@ -131,6 +136,9 @@ func (m *meter) count(f func()) cost {
 		w.rows -= before[name].rows
 		w.entries -= before[name].entries
 		c.rows += w.rows
+		if name == "document_lock" {
+			c.lockWrites = w.rows
+		}
 		c.entries += w.entries
 		if w.rows > 0 {
 			c.tables += fmt.Sprintf("  %-28s %3d rows %3d index entries\n", name, w.rows, w.entries)

@@ -102,7 +102,7 @@ func TestReviewNamesFurtherInterchanges(t *testing.T) {
 	r.twoEyes()
 	first := billed("A", "RE-1", "119.00")
 	path := r.drift("m1", first, strings.ReplaceAll(first, "'", "'\n")+billed("B", "RE-2", "9.00"))
-	r.shows(r.open(path), "also covers: INVOIC RE-2<", "the transport id was used before", "!same in both")
+	r.shows(r.open(path), "also covers: INVOIC RE-2<", "transport ID already used", "!same in both")
 	r.shows(r.open(path+"?interchange=2"), "B is only in the new payload", "MOA+77:9.00", "!MOA+77:119.00")
 	r.decide(path, "process")
 
