@@ -118,7 +118,9 @@ UNZ+1+1'
 func inputs(t *testing.T) (list []input) {
 	reference := 1
 	next := func(text string) string { reference++; return inNewEnvelope(text, reference) }
-	add := func(name, text string) { list = append(list, input{name: name, before: next(text), after: []string{next(text)}}) }
+	add := func(name, text string) {
+		list = append(list, input{name: name, before: next(text), after: []string{next(text)}})
+	}
 
 	files, err := filepath.Glob(testkit.Root(t, "documents/testdata/wild/[0-9]*"))
 	if err != nil || len(files) < 20 {
