@@ -37,12 +37,12 @@ func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, impor
 		&partner, &hash)
 	probePartner, probeKey := guardRefColumns(probes)
 	// The statistics always call the table empty, so a plain join would scan all its dead rows. The lateral subquery
-	// forces one index probe per lock.
+	// forces one index probe per lock. The subselects hide the array lengths, so that the generic plan is kept.
 	columns.Queue(b, `
 		with released as (
 			delete from document_lock l
-			where array_position($3::text[], l.partner_id) is not null and l.ctid = any (array (
-				select held.ctid from unnest($3::text[], $4::int8[]) as n (partner_id, number_hash)
+			where array_position((select $3::text[]), l.partner_id) is not null and l.ctid = any (array (
+				select held.ctid from unnest((select $3::text[]), (select $4::int8[])) as n (partner_id, number_hash)
 				cross join lateral (
 					select l.ctid from document_lock l
 					where l.partner_id = n.partner_id collate "C" and l.number_hash = n.number_hash offset 0) held)))`+selectImported,
@@ -59,7 +59,7 @@ func QueueImported(b *pgx.Batch, refs []GuardRef, imported func(i int)) {
 }
 
 const selectImported = `
-		select k.place from unnest($1::text[], $2::bytea[]) with ordinality as k (partner_id, document_key, place)
+		select k.place from unnest((select $1::text[]), (select $2::bytea[])) with ordinality as k (partner_id, document_key, place)
 		where exists (
 			select from document_key g
 			where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key and g.imported

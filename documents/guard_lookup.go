@@ -31,13 +31,14 @@ func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered
 		partner.Text(r.Partner)
 		number.Text(r.Number)
 	}
-	// OFFSET 0 keeps the lateral join a nested loop, whatever the statistics say.
+	// OFFSET 0 keeps the lateral join a nested loop, whatever the statistics say. The subselects hide the array lengths
+	// from the planner, which would otherwise prefer to plan every execution, at several times the cost of running it.
 	columns.Queue(b, `
 		select k.place, d.document_id, d.test, d.class, d.type_code, d.number, coalesce(to_char(d.issue_date, 'YYYY-MM-DD'), ''),
 			d.function_code, coalesce(d.issuer_id, ''), coalesce(d.issuer_scheme, ''), coalesce(d.supplier_name, ''),
 			coalesce(jsonb_path_query_first(d.detail, '$.parties[*] ? (@.role == "supplier").tax_id') #>> '{}', ''),
 			coalesce(d.currency, ''), d.payable, d.tax_inclusive, d.tax_exclusive, d.message_id, d.message_index, d.message_sha256
-		from unnest($1::text[], $2::text[]) with ordinality as k (partner_id, number, place)
+		from unnest((select $1::text[]), (select $2::text[])) with ordinality as k (partner_id, number, place)
 		cross join lateral (
 			select * from document d where d.partner_id = k.partner_id collate "C" and d.number = k.number collate "C"
 			union all

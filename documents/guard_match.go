@@ -276,7 +276,7 @@ const (
 
 // compareNames ignores case, punctuation and trailing words such as a legal form: "ACME" equals "Acme GmbH".
 func compareNames(a, b string) nameRelation {
-	x, y := words(a), words(b)
+	x, y := nameWords(a), nameWords(b)
 	n := min(len(x), len(y))
 	switch {
 	case n == 0:
@@ -287,14 +287,14 @@ func compareNames(a, b string) nameRelation {
 	return namesDiffer
 }
 
-func words(s string) []string {
+func nameWords(s string) []string {
 	return strings.FieldsFunc(strings.ToLower(withoutLineBreaks(s)), func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r)
 	})
 }
 
 // fold keeps only the letters and digits of s, in lower case.
-func fold(s string) string { return strings.Join(words(s), "") }
+func fold(s string) string { return strings.Join(nameWords(s), "") }
 
 func yearOf(date string) string {
 	year, _, _ := strings.Cut(date, "-")

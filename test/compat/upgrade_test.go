@@ -57,7 +57,7 @@ id: hub
 organisation: buyer
 four_eyes: "off"
 identifiers: [`+strings.Join(identifiers, ", ")+`]
-tokens: [{label: test, env: TOKEN}]
+http: {tokens: [{label: test, env: TOKEN}]}
 `, []string{"TOKEN=" + token(partner)}, "partners", "apply", "-f", "-")
 	return s
 }
