@@ -63,7 +63,7 @@ func (g *Gateway) numberAdvice(ctx context.Context, p *part) error {
 	if p.advice != "" || !p.advises() {
 		return nil
 	}
-	n, err := g.nextNumber(ctx, p.owner.ID)
+	n, err := g.nextControlNumber(ctx, p.owner.ID)
 	p.advice = n
 	return err
 }
@@ -111,7 +111,7 @@ func (g *Gateway) adviseHeld(pl *plan) error {
 		}
 	}
 	if !numbered {
-		return errStartAgain
+		return errRestart
 	}
 	for _, r := range due {
 		e, err := g.adviseOn(r.p, pl.in.now, r.held, edi.Advice{Acceptance: edi.AcceptanceReceived, Reason: edi.AdviceHeld, Text: adviseHeld})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -36,18 +37,18 @@ func (g *Gateway) receiptDue(in *intake, r *Receipt) *outbox.Event {
 
 // sendElsewhere has the receipt brought to where the sender wants it. A retry says that
 // he has none yet, whatever his server answered: the one that fits it is sent again.
-func (g *Gateway) sendElsewhere(ctx context.Context, s *session, pl *plan, r *Receipt) error {
+func (g *Gateway) sendElsewhere(ctx context.Context, s *pgtx.Tx, pl *plan, r *Receipt) error {
 	e := g.receiptDue(pl.in, r)
 	if e == nil {
 		return nil
 	}
 	if pl.answered {
-		return outbox.QueueEvents(s.batch, []outbox.Event{*e})
+		return outbox.QueueEvents(s.Batch, []outbox.Event{*e})
 	}
-	if err := s.flush(ctx); err != nil {
+	if err := s.Flush(ctx); err != nil {
 		return err
 	}
-	return outbox.SendReceiptAgain(ctx, s.conn, *e)
+	return outbox.SendReceiptAgain(ctx, s.Conn, *e)
 }
 
 // repeatElsewhere is sendElsewhere for a plain repeat, which leaves no other row.

@@ -17,17 +17,17 @@ type Notices = pgtx.Notices
 func IsMomentary(err error) bool { return pgtx.IsMomentary(err) }
 
 var (
-	// errStartAgain means that something read without a lock has changed. The transaction is rolled back, and
+	// errRestart means that something read without a lock has changed. The transaction is rolled back, and
 	// restartOnConflict repeats the work from the lookup.
-	errStartAgain = errors.New("the keys were changed concurrently")
+	errRestart = errors.New("the keys were changed concurrently")
 	// errTooManyRestarts means that the work restarted maxAttempts times.
 	errTooManyRestarts = errors.New("too many concurrent changes to the same keys; try again")
 )
 
-// restartOnConflict calls attempt until it returns something other than errStartAgain.
+// restartOnConflict calls attempt until it returns something other than errRestart.
 func restartOnConflict[T any](attempt func() (*T, error)) (*T, error) {
 	for range maxAttempts {
-		if result, err := attempt(); !errors.Is(err, errStartAgain) {
+		if result, err := attempt(); !errors.Is(err, errRestart) {
 			return result, err
 		}
 	}
@@ -35,12 +35,12 @@ func restartOnConflict[T any](attempt func() (*T, error)) (*T, error) {
 }
 
 // begin starts a transaction that is not counted against a partner's share of connections.
-func (g *Gateway) begin(ctx context.Context) (*session, error) {
-	return wrapTx(pgtx.Begin(ctx, g.Pool, g.Notices, g.Hook))
+func (g *Gateway) begin(ctx context.Context) (*pgtx.Tx, error) {
+	return pgtx.Begin(ctx, g.Pool, g.Notices, g.Hook)
 }
 
 // beginFor starts a transaction within the connection share of the delivery's partner.
-func (g *Gateway) beginFor(ctx context.Context, in *intake) (*session, error) {
+func (g *Gateway) beginFor(ctx context.Context, in *intake) (*pgtx.Tx, error) {
 	release, err := g.acquire(ctx, in, transactionConn)
 	if err != nil {
 		return nil, err
@@ -54,9 +54,9 @@ func (g *Gateway) beginFor(ctx context.Context, in *intake) (*session, error) {
 	return tx, nil
 }
 
-// commit stores one delivery in its own transaction: claim new keys, lock known keys, classify, check document keys,
+// commitAlone stores one delivery in its own transaction: claim new keys, lock known keys, classify, check document keys,
 // write. With pgtx.ErrUnknownCommit it also returns the receipt that may have been committed.
-func (g *Gateway) commit(ctx context.Context, in *intake) (*Receipt, error) {
+func (g *Gateway) commitAlone(ctx context.Context, in *intake) (*Receipt, error) {
 	pl, err := g.decide(in) // from the unlocked lookup, because a claim inserts the complete row of a new key
 	if err != nil {
 		return nil, err
@@ -91,7 +91,7 @@ func (g *Gateway) commit(ctx context.Context, in *intake) (*Receipt, error) {
 }
 
 // replan classifies a delivery again, from the keys as read under their locks, and takes over the earlier plan's claims.
-func (g *Gateway) replan(tx *session, claimed *plan) (*plan, error) {
+func (g *Gateway) replan(tx *pgtx.Tx, claimed *plan) (*plan, error) {
 	pl, err := g.decide(claimed.in)
 	if err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (g *Gateway) replan(tx *session, claimed *plan) (*plan, error) {
 }
 
 // completePlan runs the checks that follow the claim, renders the receipt and returns the rows to write.
-func (g *Gateway) completePlan(ctx context.Context, tx *session, pl *plan) (rows *rowSet, err error) {
+func (g *Gateway) completePlan(ctx context.Context, tx *pgtx.Tx, pl *plan) (rows *rowSet, err error) {
 	if pl.closed, err = pl.closeTransportDrifts(); err != nil {
 		return nil, err
 	}

@@ -12,8 +12,8 @@ import (
 
 // The lock order is: new keys, known keys, document numbers, document keys, each sorted. Every transaction follows it.
 
-// claimKeys inserts the new keys of a plan. It returns errStartAgain if another transaction inserted one first.
-func (pl *plan) claimKeys(ctx context.Context, tx *session) error {
+// claimKeys inserts the new keys of a plan. It returns errRestart if another transaction inserted one first.
+func (pl *plan) claimKeys(ctx context.Context, tx *pgtx.Tx) error {
 	queueClaims(tx, pl)
 	err := tx.Flush(ctx)
 	switch {
@@ -22,14 +22,14 @@ func (pl *plan) claimKeys(ctx context.Context, tx *session) error {
 	case err != nil:
 		return fmt.Errorf("claim keys: %w", err)
 	case pl.lostClaim():
-		return errStartAgain
+		return errRestart
 	}
 	return nil
 }
 
 // queueClaims queues the first round trip of a transaction, for one plan or a group. Keys and document keys are each
 // claimed in one sorted statement. A plan with known keys claims its document keys later, after it has locked those.
-func queueClaims(tx *session, plans ...*plan) {
+func queueClaims(tx *pgtx.Tx, plans ...*plan) {
 	var keys []*dedup.Key
 	var unknown []*plan
 	// If two plans want the same key, the first gets it and the second sees a conflict.
@@ -65,7 +65,7 @@ const maxCopies = 1000
 
 // queueCopyLookup looks for drift alerts that hold an interchange or a document that the plans process, and stores the
 // matches in intake.copies. It queues one statement per partner.
-func queueCopyLookup(tx *session, plans ...*plan) {
+func queueCopyLookup(tx *pgtx.Tx, plans ...*plan) {
 	wanted := map[string]map[[32]byte][]*intake{}
 	for _, pl := range plans {
 		pl.in.copies = nil
@@ -102,8 +102,8 @@ func queueCopyLookup(tx *session, plans ...*plan) {
 	}
 }
 
-// lockRows locks the rows of sorted keys. It returns ErrBusy on a lock timeout, and errStartAgain if a key was purged.
-func lockRows(ctx context.Context, tx *session, refs []dedup.Ref) error {
+// lockRows locks the rows of sorted keys. It returns ErrBusy on a lock timeout, and errRestart if a key was purged.
+func lockRows(ctx context.Context, tx *pgtx.Tx, refs []dedup.Ref) error {
 	locked := 0
 	dedup.QueueLock(tx.Batch, refs, func(dedup.Ref) { locked++ })
 	switch err := tx.Flush(ctx); {
@@ -112,14 +112,14 @@ func lockRows(ctx context.Context, tx *session, refs []dedup.Ref) error {
 	case err != nil:
 		return fmt.Errorf("lock keys: %w", err)
 	case locked < len(refs):
-		return errStartAgain
+		return errRestart
 	}
 	return nil
 }
 
 // lockAndRead locks sorted keys, then reads them with their variants, open alerts and stored acknowledgements. The
 // read is a separate statement, because the locking statement sees the snapshot from before its wait.
-func (in *intake) lockAndRead(ctx context.Context, tx *session, refs ...dedup.Ref) error {
+func (in *intake) lockAndRead(ctx context.Context, tx *pgtx.Tx, refs ...dedup.Ref) error {
 	if err := lockRows(ctx, tx, refs); err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (in *intake) lockAndRead(ctx context.Context, tx *session, refs ...dedup.Re
 	}
 	// The transport key may have gained an interchange since the lookup, and that key is not locked.
 	if slices.ContainsFunc(in.missingCarried(), func(r dedup.Ref) bool { return !slices.Contains(in.purged, r) }) {
-		return errStartAgain
+		return errRestart
 	}
 	dedup.QueueMessages(tx.Batch, in.keys)
 	journal.QueueReadAcknowledgements(tx.Batch, in.ackRefs(), in.acks)

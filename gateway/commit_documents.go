@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -62,7 +63,7 @@ func (g *Gateway) eachDocument(r *result, visit func(i int, d *documents.Documen
 
 // writeDocuments writes the posted documents and ends the ones that they replace or cancel. A full chunk is sent at once
 // with its document.created events. The events of the last chunk are returned for the caller to queue.
-func (g *Gateway) writeDocuments(ctx context.Context, tx *session, plans []*plan) (events []outbox.Event) {
+func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan) (events []outbox.Event) {
 	posted := 0
 	tx.Check(g.eachDocumentChunk(plans, func(chunk []postedDocument, full bool) error {
 		for _, d := range chunk {
@@ -96,7 +97,7 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *session, plans []*plan
 }
 
 // queueDocuments queues one statement per table and partner.
-func queueDocuments(tx *session, chunk []postedDocument) {
+func queueDocuments(tx *pgtx.Tx, chunk []postedDocument) {
 	rows := map[string][]documents.Row{}
 	for _, d := range chunk {
 		rows[d.r.p.owner.ID] = append(rows[d.r.p.owner.ID], d.Row)

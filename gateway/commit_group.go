@@ -38,7 +38,7 @@ type member struct {
 // commitInGroupOrAlone commits a prepared delivery, together with others if it is eligible.
 func (g *Gateway) commitInGroupOrAlone(ctx context.Context, in *intake) (*Receipt, error) {
 	if !in.groupable() {
-		return g.commit(ctx, in)
+		return g.commitAlone(ctx, in)
 	}
 	if until, ok := g.committers.excluded.Load(in.Partner.ID); !ok || time.Now().After(until.(time.Time)) {
 		m := &member{in: in, err: errAlone}
@@ -48,11 +48,11 @@ func (g *Gateway) commitInGroupOrAlone(ctx context.Context, in *intake) (*Receip
 		if !errors.Is(m.err, errAlone) {
 			return m.receipt, m.err
 		}
-		in.undecide()
+		in.discardPlan()
 	}
-	r, err := g.commit(ctx, in)
+	r, err := g.commitAlone(ctx, in)
 	// Without this, a partner that resends known documents would roll back every group of the other partners.
-	if in.met || len(in.copies) > 0 || errors.Is(err, ErrBusy) || errors.Is(err, errStartAgain) ||
+	if in.metKnownDocument || len(in.copies) > 0 || errors.Is(err, ErrBusy) || errors.Is(err, errRestart) ||
 		pgtx.SQLState(err) != "" && !pgtx.IsInfrastructure(err) {
 		g.committers.excluded.Store(in.Partner.ID, time.Now().Add(excludeFor))
 	}
@@ -75,8 +75,8 @@ func (in *intake) groupable() bool {
 	return messages > 0 && messages <= groupMessages
 }
 
-// undecide discards the keys and alerts that planning added to a delivery with no known keys.
-func (in *intake) undecide() {
+// discardPlan discards the keys and alerts that planning added to a delivery with no known keys.
+func (in *intake) discardPlan() {
 	clear(in.keys)
 	clear(in.alerts)
 }
@@ -114,7 +114,7 @@ func (pl *plan) onlyFirstDeliveries() bool {
 	})
 }
 
-// commitPlans is the transaction of a group. It takes the same steps as commit, without locking known keys.
+// commitPlans is the transaction of a group. It takes the same steps as commitAlone, without locking known keys.
 func (g *Gateway) commitPlans(plans []*plan) ([]*rowSet, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), g.timeout(plans[0].in.Delivery))
 	defer cancel()

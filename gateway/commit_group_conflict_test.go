@@ -2,11 +2,13 @@ package gateway_test
 
 import (
 	"fmt"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/pgtest"
 )
 
 // TestGroupConflicts has one partner send deliveries that roll a group back, together with twenty new messages of
@@ -125,7 +127,7 @@ func TestGroupConflicts(t *testing.T) {
 		})
 	})
 	t.Run("a key that another process holds", func(t *testing.T) {
-		pool := poolOf20(t)
+		pool := pgtest.Pool(t, withParameters(t, pgtest.URL(t), "pool_max_conns=20&lock_timeout=60s")) // the members queue for one lock
 		r, other := newRigOn(t, pool), newRigOn(t, pool)
 		held := interchange("HELD", message{number: "HELD"})
 		gate := stopAt(t, other, "claim", 1)
@@ -141,4 +143,14 @@ func TestGroupConflicts(t *testing.T) {
 		all(t, together(t, r, of), accepted)
 		first.wg.Wait()
 	})
+}
+
+func withParameters(t *testing.T, database, parameters string) string {
+	t.Helper()
+	u, err := url.Parse(database)
+	if err != nil {
+		t.Fatal(err)
+	}
+	u.RawQuery += "&" + parameters
+	return u.String()
 }

@@ -14,14 +14,14 @@ import (
 const maxLoggedFailures = 100
 
 // isolateOnFailure takes the result of a transaction that wrote pl. If the database rejected some of the documents, it
-// marks their messages as failed and returns errStartAgain, so that the next attempt stores the outcome without them.
-func (g *Gateway) isolateOnFailure(ctx context.Context, tx *session, pl *plan, err error) error {
-	if err == nil || errors.Is(err, errStartAgain) || errors.Is(err, pgtx.ErrUnknownCommit) || pgtx.IsMomentary(err) {
+// marks their messages as failed and returns errRestart, so that the next attempt stores the outcome without them.
+func (g *Gateway) isolateOnFailure(ctx context.Context, tx *pgtx.Tx, pl *plan, err error) error {
+	if err == nil || errors.Is(err, errRestart) || errors.Is(err, pgtx.ErrUnknownCommit) || pgtx.IsMomentary(err) {
 		return err
 	}
 	tx.End() // the search needs its locks and its connection
 	if n := g.isolateFailure(ctx, pl, err); n > 0 {
-		return fmt.Errorf("%d documents could not be stored: %w", n, errStartAgain)
+		return fmt.Errorf("%d documents could not be stored: %w", n, errRestart)
 	}
 	return err
 }

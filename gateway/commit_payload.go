@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -120,7 +121,7 @@ func blocksPurge(v *dedup.Variant) bool {
 }
 
 // writePayloads stores payloads and evidence as received. Small ones share one statement; files are streamed.
-func writePayloads(ctx context.Context, tx *session, plans []*plan) {
+func writePayloads(ctx context.Context, tx *pgtx.Tx, plans []*plan) {
 	var chunks []journal.Chunk
 	var evidence []*journal.Evidence
 	for _, pl := range plans {

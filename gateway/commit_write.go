@@ -2,12 +2,12 @@ package gateway
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 )
@@ -15,13 +15,11 @@ import (
 // write is the only writer of documents, for deliveries, groups, deferred jobs, replays and operator decisions. It
 // combines the row sets into one statement per table where it can. Most statements stay queued and travel with COMMIT;
 // errors surface at the next Flush or Commit.
-func (g *Gateway) write(ctx context.Context, tx *session, sets ...*rowSet) {
+func (g *Gateway) write(ctx context.Context, tx *pgtx.Tx, sets ...*rowSet) {
 	var all rowSet
-	var plans []*plan
-	var results []*result
+	plans, results := make([]*plan, 0, len(sets)), make([]*result, 0, len(sets))
 	for _, s := range sets {
-		keys := slices.SortedFunc(maps.Values(s.in.keys), func(a, b *dedup.Key) int { return a.Compare(b.Ref) })
-		dedup.QueueChanges(tx.Batch, slices.DeleteFunc(keys, func(k *dedup.Key) bool { return !k.Changed() }))
+		dedup.QueueChanges(tx.Batch, s.changedKeys())
 		tx.Check(dedup.WriteMessages(ctx, tx.Conn, s.in.keys))
 		plans, results = append(plans, s.plan), append(results, s.results...)
 		all.jobs, all.acks = append(all.jobs, s.jobs...), append(all.acks, s.acks...)
@@ -50,9 +48,20 @@ func (g *Gateway) write(ctx context.Context, tx *session, sets ...*rowSet) {
 	journal.QueueDeliveries(tx.Batch, all.deliveries)
 }
 
+// changedKeys returns the existing keys that the plan changed, sorted.
+func (pl *plan) changedKeys() (keys []*dedup.Key) {
+	for _, k := range pl.in.keys {
+		if k.Changed() {
+			keys = append(keys, k)
+		}
+	}
+	slices.SortFunc(keys, func(a, b *dedup.Key) int { return a.Compare(b.Ref) })
+	return keys
+}
+
 // writeAlerts queues the plan's changes to alerts. If the plan joins an alert that no longer exists, the transaction
-// fails with errStartAgain.
-func (pl *plan) writeAlerts(ctx context.Context, tx *session) {
+// fails with errRestart.
+func (pl *plan) writeAlerts(ctx context.Context, tx *pgtx.Tx) {
 	joins, joined := 0, 0
 	count := func(tag pgconn.CommandTag) error { joined += int(tag.RowsAffected()); return nil }
 	queue := func(d *driftChange, copies [][]byte) {
@@ -90,7 +99,7 @@ func (pl *plan) writeAlerts(ctx context.Context, tx *session) {
 		}
 	}
 	if joins > 0 && tx.Flush(ctx) == nil && joined < joins {
-		tx.Check(errStartAgain)
+		tx.Check(errRestart)
 	}
 }
 

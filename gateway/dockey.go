@@ -9,19 +9,20 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/pgtx"
 )
 
 // guard runs the document key check, which keeps a business document from being posted twice when it arrives in
 // different interchanges. Each message that the plan would post is posted, absorbed or held for review; see
 // "Documents" in docs/reference/outcomes.md. The SSCCs of messages that are not absorbed are then checked.
-func (g *Gateway) guard(ctx context.Context, s *session, pl *plan) error {
+func (g *Gateway) guard(ctx context.Context, s *pgtx.Tx, pl *plan) error {
 	if !pl.unitsAsked { // sent with the claims
 		queueUnits(s.Batch, pl)
 	}
 	if err := pl.claimDocumentKeys(ctx, s); err != nil {
 		return err
 	}
-	pl.in.met = !pl.documentKeysFree()
+	pl.in.metKnownDocument = !pl.documentKeysFree()
 	if err := g.matchDocuments(ctx, s, pl); err != nil {
 		return err
 	}

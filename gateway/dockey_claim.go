@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/pgtx"
 )
 
 // This file is the fast path of the document key check. In the round trip that claims the interchange keys, it locks
@@ -131,7 +132,7 @@ func (pl *plan) documentKeysFree() bool {
 }
 
 // claimDocumentKeys runs the fast path, unless queueDocumentKeys has.
-func (pl *plan) claimDocumentKeys(ctx context.Context, s *session) error {
+func (pl *plan) claimDocumentKeys(ctx context.Context, s *pgtx.Tx) error {
 	if err := pl.groupByNumber(); err != nil || pl.keyCheck.queued {
 		return err
 	}

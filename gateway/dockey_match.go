@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/pgtx"
 )
 
 // This file is the slow path of the document key check. It loads everything that is known under a document number,
@@ -56,7 +57,7 @@ type matcher struct {
 }
 
 // matchDocuments decides every message that the fast path did not find to be new.
-func (g *Gateway) matchDocuments(ctx context.Context, s *session, pl *plan) error {
+func (g *Gateway) matchDocuments(ctx context.Context, s *pgtx.Tx, pl *plan) error {
 	originals := originalReader{g: g, s: s}
 	defer originals.close()
 	return pl.keyCheck.eachBatch(func(from, to int) error {
@@ -116,7 +117,7 @@ func (m *matcher) eachMessage(f func(*message) error) (err error) {
 }
 
 // load reads the documents that have the groups' numbers, then locks and reads their keys and those of the messages.
-func (m *matcher) load(ctx context.Context, s *session) error {
+func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	type groupNumber struct {
 		documents.NumberRef
 		group int
@@ -366,7 +367,7 @@ func (x *message) similarity(c *candidate) documents.Match {
 }
 
 // save inserts the new keys and queues the changes to the others.
-func (m *matcher) save(ctx context.Context, s *session) error {
+func (m *matcher) save(ctx context.Context, s *pgtx.Tx) error {
 	added := slices.DeleteFunc(m.added, func(gd *dedup.Guard) bool {
 		if len(gd.Documents) <= 1 { // the insert writes all there is to write
 			delete(m.guards, gd.GuardRef)
@@ -385,7 +386,7 @@ func (m *matcher) save(ctx context.Context, s *session) error {
 		return fmt.Errorf("write document keys: %w", err)
 	}
 	if inserted < len(added) { // an import takes no number lock
-		return errStartAgain
+		return errRestart
 	}
 	return nil
 }

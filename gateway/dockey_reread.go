@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -29,7 +30,7 @@ const (
 // originalReader reads stored interchanges on the connection of a transaction.
 type originalReader struct {
 	g    *Gateway
-	s    *session
+	s    *pgtx.Tx
 	open []*original // most recently opened last
 }
 

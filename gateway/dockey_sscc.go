@@ -25,7 +25,7 @@ type namedUnit struct {
 }
 
 // errElsewhere restarts a delivery after messages were rejected for duplicate SSCCs.
-var errElsewhere = fmt.Errorf("SSCCs are used in other despatch advices: %w", errStartAgain)
+var errElsewhere = fmt.Errorf("SSCCs are used in other despatch advices: %w", errRestart)
 
 // noteUnits records the SSCCs of message i for the duplicate check, unless the check is off or the message is a
 // cancellation.

@@ -18,7 +18,7 @@ import (
 // an unlocked read suggests a repeat, and reinstated if the document key check then does not absorb the message.
 
 // errRejectionReinstated restarts a delivery after a waived rejection has been reinstated.
-var errRejectionReinstated = fmt.Errorf("a rejected document is not a duplicate after all: %w", errStartAgain)
+var errRejectionReinstated = fmt.Errorf("a rejected document is not a duplicate after all: %w", errRestart)
 
 // mayYield records that only the partner's checks reject message i, and the findings to report if that is waived.
 func (p *part) mayYield(i int, found []*edi.Error) {

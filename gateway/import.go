@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -64,7 +65,7 @@ func (i Importer) ImportTx(ctx context.Context, tx pgx.Tx, id uuid.UUID, rows Im
 	}
 	c := importBatch{id: id, now: i.Now().UTC(), rows: make([]pendingRow, len(rows.Rows))}
 	c.read(rowReader{i.Partner, i.IsOurs, c.now}, rows)
-	if err := c.write(ctx, tx, im.DryRun); isBusy(err) { // a delivery holds one of the keys
+	if err := c.write(ctx, tx, im.DryRun); pgtx.IsLockTimeout(err) { // a delivery holds one of the keys
 		return im, nil, ErrBusy
 	} else if err != nil {
 		return im, nil, fmt.Errorf("import rows starting at %d: %w", rows.First, err)

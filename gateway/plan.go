@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -25,7 +26,6 @@ type plan struct {
 	payloads  []storedPayload
 	claims    []*dedup.Key   // new keys, sorted
 	keyCheck  *keyCheck      // nil until the messages to be posted are grouped by number
-	created   []outbox.Event // document.created events that are not queued yet
 	advices   []outbox.Event // application advices for held documents
 	supersede []supersession
 	stale     []supersession // revisions that arrived after a newer one
@@ -74,7 +74,7 @@ type driftChange struct {
 }
 
 // errUnprepared restarts a delivery whose keys changed so that an interchange now has to be parsed.
-var errUnprepared = fmt.Errorf("the interchange must be parsed first: %w", errStartAgain)
+var errUnprepared = fmt.Errorf("the interchange must be parsed first: %w", errRestart)
 
 // decide applies the outcome tables to the delivery and then to each interchange, in payload order, so that each sees
 // the effect of those before it. It modifies in.keys, which must be read again before another call.
@@ -130,14 +130,14 @@ func (in *intake) importUnknown() {
 }
 
 // allCarried checks that the lookup included every interchange that transport key t carried with other payloads. It
-// returns errStartAgain if t has gained one since.
+// returns errRestart if t has gained one since.
 func (in *intake) allCarried(t *dedup.Key) error {
 	if t == nil || t.Find(in.SHA256) != nil {
 		return nil
 	}
 	for _, c := range t.Carried {
 		if !in.looked[c.Ref] {
-			return errStartAgain
+			return errRestart
 		}
 	}
 	return nil
@@ -414,14 +414,14 @@ func (pl *plan) collect() {
 
 // adopt takes over the rows that the first plan claimed. It updates those that this plan also needs and deletes the
 // rest, so that no key is committed without an outcome.
-func (pl *plan) adopt(s *session, claimed *plan) error {
+func (pl *plan) adopt(s *pgtx.Tx, claimed *plan) error {
 	rows := map[dedup.Ref]bool{}
 	for _, k := range claimed.claims {
 		rows[k.Ref] = true
 	}
 	for _, k := range pl.claims {
 		if !rows[k.Ref] {
-			return errStartAgain
+			return errRestart
 		}
 		delete(rows, k.Ref)
 		k.Adopted()

@@ -40,7 +40,7 @@ func (g *Gateway) compare(ctx context.Context, in *intake, p *part, k *dedup.Key
 		c.tooLarge(p, original)
 		return nil
 	}
-	g.reached("original known")
+	g.faultPoint("original known")
 	leave, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
 		p.compared = nil
@@ -52,7 +52,7 @@ func (g *Gateway) compare(ctx context.Context, in *intake, p *part, k *dedup.Key
 	case errors.Is(err, journal.ErrPurged) && original.Payload.Month.Equal(journal.Held) && !p.moved:
 		// The payload left the held partition after the key was read; a new lookup finds it.
 		p.compared, p.moved = nil, true
-		return errStartAgain
+		return errRestart
 	case errors.Is(err, journal.ErrPurged):
 		c.class, c.severity = compare.OriginalPurged, compare.Medium
 		return nil
@@ -150,7 +150,7 @@ func (g *Gateway) decideDrift(pl *plan, r *result) error {
 		c = &comparison{class: compare.OriginalPurged, severity: compare.Medium,
 			words: "dated " + p.ic.Date + ", before the deduplication window: too old to verify whether it was already processed"}
 	case c == nil || r.key.Current().SHA256 != c.with:
-		return errStartAgain // the key changed after the comparison
+		return errRestart // the key changed after the comparison
 	}
 	v := g.newVariant(pl, r)
 	v.State, v.ViaPurge = dedup.Quarantined, purged

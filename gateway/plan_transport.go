@@ -183,7 +183,7 @@ func (pl *plan) closeTransportDrifts() (closed []dedup.Copy, err error) {
 		}
 	}
 	if again {
-		return nil, errStartAgain
+		return nil, errRestart
 	}
 	for _, c := range open {
 		t := in.keys[dedup.Ref{Partner: in.Partner.ID, ID: c.MessageID}]

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/edigw/edigw/internal/pgtx"
 )
 
 // unreadyFor is how long a write failure keeps this process unready. It must expire, because a load balancer sends an
@@ -20,7 +22,7 @@ type writeFailure struct {
 // recordWriteResult updates readiness from the result of a write and returns err unchanged. SQLSTATE classes 53
 // (insufficient resources), 58 (system error) and XX (internal error) mark the gateway unready.
 func (g *Gateway) recordWriteResult(err error) error {
-	switch state := sqlState(err); {
+	switch state := pgtx.SQLState(err); {
 	case err == nil:
 		g.lastFailure.Store(nil)
 	case strings.HasPrefix(state, "53"), strings.HasPrefix(state, "58"), strings.HasPrefix(state, "XX"):

@@ -62,7 +62,7 @@ func (g *Gateway) answerDuplicateFromCache(ctx context.Context, in *intake) (*Re
 		return nil, nil
 	}
 	var e *cacheEntry
-	if e, in.era = g.recent.get(key); e == nil || in.now.After(e.expires) ||
+	if e, in.cacheGeneration = g.recent.get(key); e == nil || in.now.After(e.expires) ||
 		slices.ContainsFunc(in.parts, func(p *part) bool { return p.key.ID == "" || len(p.earlier(in.now)) > 0 }) {
 		return nil, nil
 	}
@@ -99,7 +99,7 @@ func (g *Gateway) cacheResponse(in *intake) {
 		e.bytes += int64(len(a.Receipt) + len(a.Answer) + len(a.Functional) + len(a.Binding) + a.Fields.Size())
 	}
 	if e.bytes <= maxCacheEntry && !slices.ContainsFunc(in.ackRefs(), func(r journal.AckRef) bool { return e.acks[r.ID] == nil }) {
-		g.recent.put(key, e, g.Recent, in.era)
+		g.recent.put(key, e, g.Recent, in.cacheGeneration)
 	}
 }
 

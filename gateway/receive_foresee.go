@@ -32,6 +32,6 @@ func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
 		if err := g.prepare(ctx, in); err != nil {
 			return nil, err
 		}
-		return g.commit(ctx, in)
+		return g.commitAlone(ctx, in)
 	})
 }

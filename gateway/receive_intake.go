@@ -41,18 +41,18 @@ type intake struct {
 	mayWait *time.Duration   // for others in this process: what is left; nil: an operator's act, which takes no turn
 	room    *admission.Lease // of memory; nil: it took none
 
-	keys   map[dedup.Ref]*dedup.Key // as read: without a lock at look-up, under it when deciding
-	alerts map[dedup.Ref][]*dedup.Alert
-	acks   map[uuid.UUID]*journal.Acknowledgement
-	copies []foundCopy // drifts with the same content
-	met    bool        // a document of it was known under its guard key
+	keys             map[dedup.Ref]*dedup.Key // as read: without a lock at look-up, under it when deciding
+	alerts           map[dedup.Ref][]*dedup.Alert
+	acks             map[uuid.UUID]*journal.Acknowledgement
+	copies           []foundCopy // drifts with the same content
+	metKnownDocument bool        // a document of it was known under its guard key
 
 	foreseen bool // nothing is to be written: Foresee
 
-	wholly  bool         // keys are read with every drift under them, by decisions and by who may close some
-	decided *dedup.Alert // a transport drift that a decision processes
-	stored  dedup.Stored // where its payload stands
-	era     int          // of the memory, when it was asked
+	wholly          bool         // keys are read with every drift under them, by decisions and by who may close some
+	decided         *dedup.Alert // a transport drift that a decision processes
+	stored          dedup.Stored // where its payload stands
+	cacheGeneration int          // of the memory, when it was asked
 }
 
 // part is one interchange of a delivery, or a stretch of text that is none.

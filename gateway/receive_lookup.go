@@ -49,18 +49,10 @@ func (g *Gateway) lookUp(ctx context.Context, in *intake) error {
 	if err := g.readKeys(ctx, in, refs, in.mayWait != nil && len(earlier)+len(in.alsoLock) == 0); err != nil {
 		return wrap("look up keys", err)
 	}
-	if len(in.keys) > 0 && (len(earlier) > 0 || !in.matchesFirstVariants()) {
-		if err := g.query(ctx, func(b *pgx.Batch) { in.queueRead(b, refs) }); err != nil {
-			return wrap("look up keys", err)
+	if in.purged, in.looked = nil, nil; len(in.keys) > 0 {
+		if err := g.lookUpKnown(ctx, in, refs, len(earlier) > 0); err != nil {
+			return err
 		}
-	}
-	in.useEarlierKeys()
-	if err := g.lookUpCarried(ctx, in); err != nil {
-		return err
-	}
-	in.looked = map[dedup.Ref]bool{}
-	for _, r := range append(refs, in.alsoLock...) {
-		in.looked[r] = true
 	}
 	// A payload rejected without a key is stored on every attempt, so it counts against the daily quarantine quota.
 	if in.key.ID != "" || !slices.ContainsFunc(in.parts, func(p *part) bool { return p.key.ID == "" }) {
@@ -68,6 +60,22 @@ func (g *Gateway) lookUp(ctx context.Context, in *intake) error {
 	}
 	kept, err := journal.RefusedToday(ctx, g.Pool, in.Partner.ID, quarantineRows)
 	in.overQuarantine = kept.Rows >= quarantineRows || kept.Bytes+in.Payload.Size() > quarantineBytes
+	return err
+}
+
+// lookUpKnown completes a lookup that found some of refs.
+func (g *Gateway) lookUpKnown(ctx context.Context, in *intake, refs []dedup.Ref, hasEarlierKeys bool) error {
+	if hasEarlierKeys || !in.matchesFirstVariants() {
+		if err := g.query(ctx, func(b *pgx.Batch) { in.queueRead(b, refs) }); err != nil {
+			return wrap("look up keys", err)
+		}
+	}
+	in.useEarlierKeys()
+	err := g.lookUpCarried(ctx, in)
+	in.looked = map[dedup.Ref]bool{}
+	for _, r := range append(refs, in.alsoLock...) {
+		in.looked[r] = true
+	}
 	return err
 }
 
@@ -88,7 +96,7 @@ func (g *Gateway) lookUpCarried(ctx context.Context, in *intake) error {
 	} else if refs = in.missingCarried(); len(refs) > 0 { // purged, or committed between the reads
 		asked = slices.DeleteFunc(in.digestsByKey(), func(a dedup.Asked) bool { return !slices.Contains(refs, a.Ref) })
 	}
-	if in.purged = nil; len(refs) == 0 {
+	if len(refs) == 0 {
 		return nil
 	}
 	keys, err := dedup.LoadFor(ctx, g.Pool, refs, asked)

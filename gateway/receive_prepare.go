@@ -32,7 +32,7 @@ func (g *Gateway) prepare(ctx context.Context, in *intake) error {
 		if p.number != "" {
 			continue
 		}
-		n, err := g.nextNumber(ctx, p.owner.ID)
+		n, err := g.nextControlNumber(ctx, p.owner.ID)
 		if err != nil {
 			return err
 		}
@@ -69,7 +69,7 @@ func (g *Gateway) draft(ctx context.Context, in *intake) error {
 	if !in.Signs || in.foreseen || len(in.keys) > 0 {
 		return nil
 	}
-	defer in.undecide()
+	defer in.discardPlan()
 	return g.withCPU(ctx, in.Delivery, in.mayWait != nil, func() error {
 		pl, err := g.decide(in)
 		if err != nil {

@@ -48,15 +48,13 @@ func (g *Gateway) refuse(ctx context.Context, d *Delivery) error {
 	if err != nil {
 		return err
 	}
-	defer s.end()
+	defer s.End()
 	var kept journal.Refused
-	journal.QueueRefusedToday(s.batch, d.Partner.ID, quarantineRows, func(r journal.Refused) { kept = r })
-	if err := s.flush(ctx); err != nil {
+	journal.QueueRefusedToday(s.Batch, d.Partner.ID, quarantineRows, func(r journal.Refused) { kept = r })
+	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("wait for the quarantine of %s: %w", d.Partner.ID, err)
 	}
-	if err := s.point(ctx, "refuse"); err != nil {
-		return err
-	}
+	s.Point(ctx, "refuse")
 	if kept.Rows >= quarantineRows {
 		g.quarantine.fill(d.Partner.ID, kept.Day)
 		return d.beyondQuarantine()
@@ -65,17 +63,17 @@ func (g *Gateway) refuse(ctx context.Context, d *Delivery) error {
 	if d.Payload != nil {
 		if body, ok := d.Payload.InMemory(); ok && kept.Bytes+row.Bytes <= quarantineBytes {
 			row.Payload, row.PayloadIn = &in.payloadID, &row.Month
-			journal.QueuePayload(s.batch, d.Partner.ID, in.payloadID, row.Month, body)
-			if err := journal.QueueEvidence(s.batch, []*journal.Evidence{{Partner: d.Partner.ID, Payload: in.payloadID, Month: row.Month, Exhibits: d.Evidence}}); err != nil {
+			journal.QueuePayload(s.Batch, d.Partner.ID, in.payloadID, row.Month, body)
+			if err := journal.QueueEvidence(s.Batch, []*journal.Evidence{{Partner: d.Partner.ID, Payload: in.payloadID, Month: row.Month, Exhibits: d.Evidence}}); err != nil {
 				return err
 			}
 		}
 	}
-	journal.QueueDeliveries(s.batch, []*journal.Delivery{row})
-	if err := outbox.QueueEvents(s.batch, elsewhere); err != nil {
+	journal.QueueDeliveries(s.Batch, []*journal.Delivery{row})
+	if err := outbox.QueueEvents(s.Batch, elsewhere); err != nil {
 		return err
 	}
-	if err := s.commit(ctx); err != nil {
+	if err := s.Commit(ctx); err != nil {
 		return fmt.Errorf("journal a refused delivery: %w", err)
 	}
 	return d.Fault

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
@@ -23,9 +24,9 @@ type reprocessTask interface {
 	// prepare reads and maps the payload, with no lock or connection held.
 	prepare(ctx context.Context) error
 	// lock locks the key and checks that the task still applies.
-	lock(ctx context.Context, tx *session) error
+	lock(ctx context.Context, tx *pgtx.Tx) error
 	// apply changes the key and queues the writes. It does not commit.
-	apply(ctx context.Context, tx *session) error
+	apply(ctx context.Context, tx *pgtx.Tx) error
 }
 
 // reprocessing is the state that all reprocessing tasks share.
@@ -85,7 +86,7 @@ func (x *reprocessing) attempt(parent context.Context, task reprocessTask) error
 }
 
 // transact locks the key, selects the payload again under the lock, calls apply and commits.
-func (x *reprocessing) transact(ctx context.Context, task reprocessTask, apply func(context.Context, *session) error) error {
+func (x *reprocessing) transact(ctx context.Context, task reprocessTask, apply func(context.Context, *pgtx.Tx) error) error {
 	tx, err := x.g.begin(ctx)
 	if err != nil {
 		return err
@@ -99,7 +100,7 @@ func (x *reprocessing) transact(ctx context.Context, task reprocessTask, apply f
 		return err
 	}
 	if x.v.SHA256 != x.in.SHA256 { // another payload than the one that was prepared
-		return errStartAgain
+		return errRestart
 	}
 	if err := apply(ctx, tx); err != nil {
 		return err
@@ -111,15 +112,15 @@ func (x *reprocessing) transact(ctx context.Context, task reprocessTask, apply f
 }
 
 // lock locks and reads the task's key.
-func (x *reprocessing) lock(ctx context.Context, tx *session) error { return x.lockAll(ctx, tx, x.ref) }
+func (x *reprocessing) lock(ctx context.Context, tx *pgtx.Tx) error { return x.lockAll(ctx, tx, x.ref) }
 
 // lockAll locks and reads sorted keys that include the task's own.
-func (x *reprocessing) lockAll(ctx context.Context, tx *session, refs ...dedup.Ref) error {
+func (x *reprocessing) lockAll(ctx context.Context, tx *pgtx.Tx, refs ...dedup.Ref) error {
 	if err := x.in.lockAndRead(ctx, tx, refs...); err != nil {
 		return err
 	}
 	if x.key = x.in.keys[x.ref]; x.key == nil {
-		return errStartAgain
+		return errRestart
 	}
 	x.key.Quietly() // this is not a delivery, so the deduplication window does not move
 	return nil
@@ -192,7 +193,7 @@ func (x *reprocessing) waitForDeferred(ctx context.Context, attempt func() error
 }
 
 // audit writes an audit log entry in the transaction.
-func (g *Gateway) audit(ctx context.Context, tx *session, a Act) {
+func (g *Gateway) audit(ctx context.Context, tx *pgtx.Tx, a Act) {
 	if g.Audit == nil {
 		tx.Check(errors.New("operator actions need an audit log: Gateway.Audit is not set"))
 	} else if tx.Flush(ctx) == nil {

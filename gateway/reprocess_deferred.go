@@ -157,7 +157,7 @@ func (x *deferredJob) prepare(ctx context.Context) error {
 }
 
 // lock locks the key and then the job, in the same order as Discard, and checks the lease.
-func (x *deferredJob) lock(ctx context.Context, tx *session) error {
+func (x *deferredJob) lock(ctx context.Context, tx *pgtx.Tx) error {
 	if tx.Hook != nil {
 		tx.Hook = x.faultPoint
 	}
@@ -172,10 +172,10 @@ func (x *deferredJob) lock(ctx context.Context, tx *session) error {
 	return lease.ErrLost
 }
 
-func (x *deferredJob) faultPoint(name string) { x.g.reached("job " + name) }
+func (x *deferredJob) faultPoint(name string) { x.g.faultPoint("job " + name) }
 
-// reached marks a fault injection point outside a transaction.
-func (g *Gateway) reached(point string) {
+// faultPoint marks a fault injection point outside a transaction.
+func (g *Gateway) faultPoint(point string) {
 	if g.Hook != nil {
 		g.Hook(point)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
@@ -21,7 +22,7 @@ import (
 var deferredRow = Row{Name: "deferred", Verdict: First, Effect: Redo}
 
 // apply assigns a status to each pending message and posts the valid ones.
-func (x *deferredJob) apply(ctx context.Context, tx *session) error {
+func (x *deferredJob) apply(ctx context.Context, tx *pgtx.Tx) error {
 	if err := x.checkMessageCount(NoLongerFits); err != nil {
 		return err
 	}
@@ -77,7 +78,7 @@ func (x *deferredJob) acknowledge(r *result) (_ []*journal.Acknowledgement, err 
 
 // finish ends or reschedules the job, and queues its event and journal row. failure describes what went wrong, if
 // anything did.
-func (x *deferredJob) finish(tx *session, failure string) {
+func (x *deferredJob) finish(tx *pgtx.Tx, failure string) {
 	if x.done() {
 		dedup.QueueJobEnd(tx.Batch, x.ref, x.job.SHA256)
 	} else {
@@ -109,7 +110,7 @@ func (x *deferredJob) isTest() bool {
 
 // notifyRejected queues a notice about messages that were acknowledged positively and that this attempt rejected. It
 // adds an application advice, unless a functional acknowledgement with the same news is being sent.
-func (x *deferredJob) notifyRejected(tx *session, r *result) (err error) {
+func (x *deferredJob) notifyRejected(tx *pgtx.Tx, r *result) (err error) {
 	var rejected []int
 	for i := range r.before {
 		if r.before[i] == dedup.Pending && x.v.Messages[i].Fate.IsRefused() {
@@ -132,7 +133,7 @@ func (x *deferredJob) recordFailure(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
 	x.in = cmp.Or(x.in, x.newIntake(x.job.SHA256))
-	return x.transact(ctx, x, func(ctx context.Context, tx *session) error {
+	return x.transact(ctx, x, func(ctx context.Context, tx *pgtx.Tx) error {
 		waiting, status := messagesWith(x.v, dedup.Pending), dedup.Pending
 		for _, i := range waiting {
 			m := &x.v.Messages[i]

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -51,7 +52,7 @@ func (x *discardTask) prepare(ctx context.Context) (err error) {
 	return x.load(ctx, false)
 }
 
-func (x *discardTask) apply(ctx context.Context, tx *session) error {
+func (x *discardTask) apply(ctx context.Context, tx *pgtx.Tx) error {
 	discarded := unprocessed(x.v)
 	switch {
 	case pending(x.key) && x.v.State != dedup.Received:
@@ -59,7 +60,7 @@ func (x *discardTask) apply(ctx context.Context, tx *session) error {
 	case len(discarded) == 0 || x.v.State == dedup.Superseded:
 		return refusal(NothingToDo, "the payload has no dead or pending messages")
 	case !slices.Equal(x.named, x.toName()): // a worker or a replay got the lock first
-		return errStartAgain
+		return errRestart
 	case x.v.State == dedup.Received:
 		dedup.QueueJobLock(tx.Batch, x.ref, x.v.SHA256, func(*dedup.Job) {})
 		dedup.QueueJobEnd(tx.Batch, x.ref, x.v.SHA256)
@@ -82,7 +83,7 @@ func (x *discardTask) apply(ctx context.Context, tx *session) error {
 
 // notify queues the notice and, if the partner gets one, the application advice. The advice identifies messages by
 // position only, since they were never mapped.
-func (x *discardTask) notify(tx *session) (err error) {
+func (x *discardTask) notify(tx *pgtx.Tx) (err error) {
 	data := map[string]any{"message_id": x.ref.ID, "payload_sha256": hexOf(x.v.SHA256), "messages": x.result.Discarded,
 		"reason": x.reason, "told_positively": true}
 	if x.note != "" {

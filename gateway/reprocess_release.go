@@ -41,7 +41,7 @@ func (g *Gateway) Release(ctx context.Context) (moved int, err error) {
 				continue
 			}
 			switch released, err := g.releasePayload(ctx, p); {
-			case errors.Is(err, ErrBusy) || errors.Is(err, errStartAgain): // the next run finds it again
+			case errors.Is(err, ErrBusy) || errors.Is(err, errRestart): // the next run finds it again
 			case err != nil:
 				return moved, fmt.Errorf("release a payload of %s: %w", p.Partner, err)
 			case released:

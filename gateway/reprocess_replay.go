@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -95,7 +96,7 @@ func (x *letterTask) summarize() {
 }
 
 // audit records the result in the audit log, with the given further details.
-func (x *letterTask) audit(ctx context.Context, tx *session, action string, detail map[string]any) {
+func (x *letterTask) audit(ctx context.Context, tx *pgtx.Tx, action string, detail map[string]any) {
 	detail["payload_sha256"], detail["state"], detail["at"] = x.result.SHA256, x.result.State, x.in.now.UTC().Format(time.RFC3339)
 	detail["posted"], detail["dead"] = x.result.Posted, x.result.Dead
 	x.g.audit(ctx, tx, Act{By: x.by, Action: action, Subject: x.ref.ID, Partner: x.ref.Partner, Detail: detail})
@@ -105,7 +106,7 @@ type replayTask struct{ letterTask }
 
 func (x *replayTask) prepare(ctx context.Context) error { return x.load(ctx, true) }
 
-func (x *replayTask) apply(ctx context.Context, tx *session) error {
+func (x *replayTask) apply(ctx context.Context, tx *pgtx.Tx) error {
 	arrival := &x.in.parts[0].arrival
 	arrival.Replay = true
 	if pending(x.key) {

@@ -77,7 +77,7 @@ func (g *Gateway) prepareStored(ctx context.Context, in *intake, v *dedup.Varian
 	if err := g.matchAnswers(ctx, in, p); err != nil {
 		return err
 	}
-	if p.number, err = g.nextNumber(ctx, owner.ID); err != nil {
+	if p.number, err = g.nextControlNumber(ctx, owner.ID); err != nil {
 		return err
 	}
 	return g.numberAdvice(ctx, p)

@@ -178,7 +178,7 @@ func (x *decisionTask) prepare(ctx context.Context) error {
 }
 
 // lock locks the key, checks the alert, and reads the documents that were posted under the key.
-func (x *decisionTask) lock(ctx context.Context, tx *session) error {
+func (x *decisionTask) lock(ctx context.Context, tx *pgtx.Tx) error {
 	switch err := x.lockAlert(ctx, tx, x.ref); {
 	case err != nil:
 		return err
@@ -192,7 +192,7 @@ func (x *decisionTask) lock(ctx context.Context, tx *session) error {
 }
 
 // lockAlert locks sorted keys, including the alert's, and checks that the alert still allows the decision.
-func (x *decisionTask) lockAlert(ctx context.Context, tx *session, refs ...dedup.Ref) error {
+func (x *decisionTask) lockAlert(ctx context.Context, tx *pgtx.Tx, refs ...dedup.Ref) error {
 	x.decisionAttempt = decisionAttempt{}
 	if err := x.lockAll(ctx, tx, refs...); err != nil {
 		return err
@@ -214,7 +214,7 @@ func (x *decisionTask) lockAlert(ctx context.Context, tx *session, refs ...dedup
 	return nil
 }
 
-func (x *decisionTask) apply(ctx context.Context, tx *session) (err error) {
+func (x *decisionTask) apply(ctx context.Context, tx *pgtx.Tx) (err error) {
 	x.facts = factsOf(x.key, x.alert, x.documents)
 	if x.row.Kind == dedup.KindDocument {
 		err = x.resolveHeld()
@@ -236,7 +236,7 @@ func (x *decisionTask) apply(ctx context.Context, tx *session) (err error) {
 }
 
 // checkDocuments checks the document keys of a decision that posts, and derives the payload's new state and response.
-func (x *decisionTask) checkDocuments(ctx context.Context, tx *session) error {
+func (x *decisionTask) checkDocuments(ctx context.Context, tx *pgtx.Tx) error {
 	if err := x.g.guard(ctx, tx, x.pl); err != nil {
 		return err
 	}

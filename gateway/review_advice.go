@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -50,7 +51,7 @@ func (x transportDecisionTask) payloadEnvelopes(ctx context.Context, v *dedup.Va
 }
 
 // advices returns the APERAK or 824 messages that report the decision to the partner.
-func (x *decisionTask) advices(tx *session) (events []outbox.Event) {
+func (x *decisionTask) advices(tx *pgtx.Tx) (events []outbox.Event) {
 	add := func(e *outbox.Event, err error) {
 		events = appendEvent(events, e)
 		tx.Check(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -18,7 +19,7 @@ const awaitingApproval = "awaiting_approval" // state of an alert with a proposa
 
 // Assign assigns an undecided drift alert to a person, which puts it in review. An empty name unassigns it.
 func (g *Gateway) Assign(ctx context.Context, alert uuid.UUID, to string, by Person) (*Ruling, error) {
-	return g.updateAlert(ctx, alert, by, "drift.assigned", func(tx *session, a *dedup.Alert) (map[string]any, error) {
+	return g.updateAlert(ctx, alert, by, "drift.assigned", func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
 		if a.Assignee = to; a.State != awaitingApproval {
 			a.State = undecidedState(a)
 		}
@@ -35,7 +36,7 @@ func (g *Gateway) Withdraw(ctx context.Context, alert uuid.UUID, note string, by
 
 // WithdrawSeen is like Withdraw, but refuses unless the proposal was made at the given time. nil accepts any proposal.
 func (g *Gateway) WithdrawSeen(ctx context.Context, alert uuid.UUID, proposed *time.Time, note string, by Person) (*Ruling, error) {
-	return g.updateAlert(ctx, alert, by, "drift.withdrawn", func(tx *session, a *dedup.Alert) (map[string]any, error) {
+	return g.updateAlert(ctx, alert, by, "drift.withdrawn", func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
 		switch {
 		case a.Proposed == nil:
 			return nil, nothingProposed()
@@ -51,7 +52,7 @@ func (g *Gateway) WithdrawSeen(ctx context.Context, alert uuid.UUID, proposed *t
 // propose stores a decision for a second person to approve. The transaction that found this necessary was rolled back;
 // the approval runs it again and compares the facts.
 func (x *decisionTask) propose(ctx context.Context) (*Ruling, error) {
-	return x.g.updateAlert(ctx, x.alert.ID, x.d.By, "drift.proposed", func(tx *session, a *dedup.Alert) (map[string]any, error) {
+	return x.g.updateAlert(ctx, x.alert.ID, x.d.By, "drift.proposed", func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
 		facts, err := json.Marshal(proposalFacts{*x.facts, x.d.By.Makers})
 		if err := cmp.Or(checkDecidable(a), err); err != nil {
 			return nil, err
@@ -67,7 +68,7 @@ func (x *decisionTask) propose(ctx context.Context) (*Ruling, error) {
 // updateAlert changes an undecided alert under the lock of its key. change queues the update, sets the alert's new
 // state, and returns the details for the audit log.
 func (g *Gateway) updateAlert(ctx context.Context, alert uuid.UUID, by Person, action string,
-	change func(*session, *dedup.Alert) (map[string]any, error)) (*Ruling, error) {
+	change func(*pgtx.Tx, *dedup.Alert) (map[string]any, error)) (*Ruling, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), defaultTimeout)
 	defer cancel()
 	a, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, "", alert)
@@ -83,7 +84,7 @@ func (g *Gateway) updateAlert(ctx context.Context, alert uuid.UUID, by Person, a
 	}
 	defer tx.End()
 	in, ref := &intake{Delivery: &Delivery{}, now: g.Now()}, dedup.Ref{Partner: a.Partner, ID: a.MessageID}
-	if err = in.lockAndRead(ctx, tx, ref); errors.Is(err, errStartAgain) {
+	if err = in.lockAndRead(ctx, tx, ref); errors.Is(err, errRestart) {
 		err = keyPurged(ref)
 	} else if err == nil {
 		a, err = in.openAlert(ref, alert)

@@ -8,12 +8,13 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/pgtx"
 )
 
 // checkERPStatus refuses a decision that replaces or cancels a document which the ERP system has reported as posted or
 // paid. The decision is allowed once the document is reversed there and reported as refused. A replacement sent by the
 // partner is not checked; the ERP system learns of it from the event.
-func (x *decisionTask) checkERPStatus(ctx context.Context, tx *session) error {
+func (x *decisionTask) checkERPStatus(ctx context.Context, tx *pgtx.Tx) error {
 	var ids []uuid.UUID
 	for _, s := range x.pl.supersede {
 		ids = append(ids, s.old)

@@ -45,8 +45,8 @@ func (x *decisionTask) checkBasis() error {
 // dryRunKey is a context key. Its value is true while preparing acknowledgements that will never be sent.
 type dryRunKey struct{}
 
-// nextNumber leases an interchange control reference for an outgoing acknowledgement. A dry run gets a placeholder.
-func (g *Gateway) nextNumber(ctx context.Context, partner string) (string, error) {
+// nextControlNumber leases an interchange control reference for an outgoing acknowledgement. A dry run gets a placeholder.
+func (g *Gateway) nextControlNumber(ctx context.Context, partner string) (string, error) {
 	if ctx.Value(dryRunKey{}) == true {
 		return "999999999", nil
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/pgtx"
 )
 
 // transportDecisionTask applies a decision on a payload that reused a transport ID. To process the payload, it takes
@@ -49,7 +50,7 @@ func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant
 	return in, nil
 }
 
-func (x transportDecisionTask) lock(ctx context.Context, tx *session) (err error) {
+func (x transportDecisionTask) lock(ctx context.Context, tx *pgtx.Tx) (err error) {
 	if x.row.Choice == RejectPayload {
 		return x.lockAlert(ctx, tx, x.ref)
 	}
@@ -62,7 +63,7 @@ func (x transportDecisionTask) lock(ctx context.Context, tx *session) (err error
 	return x.lockAlert(ctx, tx, x.in.knownRefs()...)
 }
 
-func (x transportDecisionTask) apply(ctx context.Context, tx *session) (err error) {
+func (x transportDecisionTask) apply(ctx context.Context, tx *pgtx.Tx) (err error) {
 	x.facts, x.othersOpen = factsOf(x.key, x.alert, nil), len(x.undecided(x.key)) > 1
 	rows := &rowSet{plan: x.pl}
 	if x.row.Choice == RejectPayload { // later duplicates get the stored response (rule T2b)
@@ -79,7 +80,7 @@ func (x transportDecisionTask) apply(ctx context.Context, tx *session) (err erro
 }
 
 // process plans the payload under the locks, and adds the verdict of each interchange to the facts.
-func (x transportDecisionTask) process(ctx context.Context, tx *session) (rows *rowSet, err error) {
+func (x transportDecisionTask) process(ctx context.Context, tx *pgtx.Tx) (rows *rowSet, err error) {
 	if x.pl, err = x.g.replan(tx, x.pl); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -15,7 +16,7 @@ import (
 const maxListedDocuments = 100
 
 // cancelOmitted cancels the documents that a replacement omits, and returns their events.
-func (x *decisionTask) cancelOmitted(tx *session) (events []outbox.Event) {
+func (x *decisionTask) cancelOmitted(tx *pgtx.Tx) (events []outbox.Event) {
 	var ids []uuid.UUID
 	for _, d := range x.omitted() {
 		if ids = append(ids, d.ID); !x.alert.Test {
@@ -31,7 +32,7 @@ func (x *decisionTask) cancelOmitted(tx *session) (events []outbox.Event) {
 
 // closeAlert records the decision on the alert, queues events followed by the decision's own events and notices, and
 // writes the audit log entry.
-func (x *decisionTask) closeAlert(ctx context.Context, tx *session, events []outbox.Event) {
+func (x *decisionTask) closeAlert(ctx context.Context, tx *pgtx.Tx, events []outbox.Event) {
 	advices := x.advices(tx)
 	notices := x.partnerNotices(advices)
 	x.summarize(len(notices), len(advices))
