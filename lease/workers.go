@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/edigw/edigw/internal/periodic"
 )
 
 // Workers runs the jobs of a Source until it is stopped.
@@ -188,21 +190,16 @@ func (w *Workers) do(p Piece) {
 // renew makes the lease last until ctx ends. Where that fails the work goes on:
 // whether the lease was kept is asked again when it ends.
 func (w *Workers) renew(ctx context.Context, p Piece, cancel context.CancelCauseFunc) {
-	t := time.NewTicker(w.Term / 3)
-	defer t.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-t.C:
-		}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	periodic.RunDelayed(ctx, w.Term/3, func() {
 		kept, err := p.Renew(ctx, w.Term)
 		switch {
 		case err != nil && ctx.Err() == nil:
 			w.Log.Warn("renewing a lease failed", "work", w.Source.Name, "piece", p, "err", err)
 		case err == nil && !kept:
 			cancel(ErrLost)
-			return
+			stop()
 		}
-	}
+	})
 }

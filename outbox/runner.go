@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"maps"
@@ -11,6 +12,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/lease"
 )
 
@@ -32,8 +34,7 @@ type Runner struct {
 
 	mu      sync.Mutex
 	running map[string]*runningSubscription
-	ended   chan struct{}
-	cancel  context.CancelFunc
+	jobs    *periodic.Group
 }
 
 type runningSubscription struct {
@@ -44,28 +45,15 @@ type runningSubscription struct {
 
 // Start starts delivering events in the background.
 func (r *Runner) Start() {
-	ctx, cancel := context.WithCancel(context.Background())
-	r.cancel, r.ended, r.running = cancel, make(chan struct{}), map[string]*runningSubscription{}
-	look := r.Look
-	if look == 0 {
-		look = 2 * time.Second
-	}
-	go func() {
-		defer close(r.ended)
-		t := time.NewTicker(look)
-		defer t.Stop()
-		looked := false
-		for {
-			if looked = looked || r.lookWhetherRestored(ctx); looked {
+	r.jobs, r.running = periodic.NewGroup(context.Background()), map[string]*runningSubscription{}
+	r.jobs.Go(func(ctx context.Context) {
+		checked := false
+		periodic.Run(ctx, cmp.Or(r.Look, 2*time.Second), func() {
+			if checked = checked || r.lookWhetherRestored(ctx); checked {
 				r.follow(ctx)
 			}
-			select {
-			case <-ctx.Done():
-				return
-			case <-t.C:
-			}
-		}
-	}()
+		})
+	})
 }
 
 // lookWhetherRestored reports whether it is known that what leaves is this database's to
@@ -86,11 +74,10 @@ func (r *Runner) lookWhetherRestored(ctx context.Context) bool {
 
 // Stop stops taking new work and waits for deliveries in progress until ctx is done.
 func (r *Runner) Stop(ctx context.Context) {
-	if r.cancel == nil {
+	if r.jobs == nil {
 		return
 	}
-	r.cancel()
-	<-r.ended
+	r.jobs.Stop()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var all sync.WaitGroup

@@ -9,10 +9,12 @@ package receiptlog
 import (
 	"context"
 	"crypto/rand"
+	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -24,6 +26,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/periodic"
 )
 
 // Entry is one positive acknowledgement.
@@ -113,22 +117,14 @@ func (l *Log) Repeat(e *Entry) bool {
 	return had
 }
 
-// name tells answers apart that need a line each.
+// nameSeed differs between processes, so names must never be stored.
+var nameSeed = maphash.MakeSeed()
+
+// name identifies the entry in the in-memory set of recently logged responses.
 func (e *Entry) name() (name [24]byte) {
 	copy(name[:16], e.SHA256[:])
-	h := fnv(e.Partner + "\t" + e.MessageID)
-	for i := range 8 {
-		name[16+i] = byte(h >> (8 * i))
-	}
+	binary.LittleEndian.PutUint64(name[16:], maphash.Comparable(nameSeed, [2]string{e.Partner, e.MessageID}))
 	return name
-}
-
-func fnv(s string) uint64 {
-	h := uint64(14695981039346656037)
-	for i := range len(s) {
-		h = (h ^ uint64(s[i])) * 1099511628211
-	}
-	return h
 }
 
 // Append writes an entry. A failure is counted and logged, not returned.
@@ -217,14 +213,8 @@ func (l *Log) end() error {
 
 // Run syncs the log every second and deletes old files, until ctx ends.
 func (l *Log) Run(ctx context.Context) {
-	t := time.NewTicker(every)
-	defer t.Stop()
-	for trimmed := time.Now(); ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-t.C:
-		}
+	trimmed := time.Now()
+	periodic.RunDelayed(ctx, every, func() {
 		err := l.sync()
 		if time.Since(trimmed) > trimEvery || l.grown() {
 			trimmed = time.Now()
@@ -233,7 +223,7 @@ func (l *Log) Run(ctx context.Context) {
 		if err != nil {
 			l.Log.Error("receipt log maintenance failed", "err", err)
 		}
-	}
+	})
 }
 
 func (l *Log) sync() error {
