@@ -21,7 +21,7 @@ LONG_TEST := go test -tags integration -count=1 -timeout 0 -v
 
 ##@ Run
 
-demo: setup build ## Start a gateway with two partners, send sample messages and show the responses
+demo: setup build ## Start a gateway with five partners, send sample messages and show the responses
 	bin/edigw demo $(ARGS)
 
 run: setup build ## Start the gateway (ARGS='--data-dir ...')

@@ -8,19 +8,15 @@ import (
 	"runtime/debug"
 	"syscall"
 
+	"github.com/edigw/edigw/internal/admission"
 	"github.com/edigw/edigw/internal/cli"
 )
 
 // version is set at link time with -X main.version=VERSION.
 var version string
 
-// Garbage collector defaults, used unless GOMEMLIMIT or GOGC is set.
-const (
-	// memoryLimit is a soft limit in bytes: a burst is collected more often, not rejected.
-	memoryLimit = 192 << 20
-	// gcPercent trades memory below the limit for CPU. At Go's default of 100, collection takes an eighth of the CPU.
-	gcPercent = 300
-)
+// gcPercent trades memory below the limit for CPU. At Go's default of 100, collection takes an eighth of the CPU.
+const gcPercent = 300
 
 func main() {
 	tuneGC()
@@ -32,9 +28,11 @@ func main() {
 	os.Exit(code)
 }
 
+// tuneGC applies the defaults for GOMEMLIMIT and GOGC. The memory limit is soft: a burst is collected more often, not
+// rejected.
 func tuneGC() {
 	if _, set := os.LookupEnv("GOMEMLIMIT"); !set {
-		debug.SetMemoryLimit(memoryLimit)
+		debug.SetMemoryLimit(admission.DefaultMemory)
 	}
 	if _, set := os.LookupEnv("GOGC"); !set {
 		debug.SetGCPercent(gcPercent)

@@ -269,7 +269,8 @@ func (d *doors) rows(t *testing.T) map[string]string {
 	}
 	digests := map[string]string{}
 	for _, name := range tables {
-		if name == "node" { // a gateway's mark, every five seconds
+		// Background jobs write these: the restore marker every five seconds, traffic baselines every minute.
+		if name == "node" || strings.HasPrefix(name, "habit") {
 			continue
 		}
 		digests[name] = d.one(`select count(*) || ' ' || coalesce(md5(string_agg(r, '' order by r)), '')
@@ -279,6 +280,7 @@ func (d *doors) rows(t *testing.T) map[string]string {
 }
 
 func TestWhoMayDoWhat(t *testing.T) {
+	t.Parallel()
 	d := newDoors(t)
 	api := d.at.URL + web.Prefix
 	for _, role := range accounts.Roles { // so that each was used within this minute
@@ -380,6 +382,7 @@ func basicAuth(user, password string) string {
 }
 
 func TestTheIngressIsForPartners(t *testing.T) {
+	t.Parallel()
 	d := newDoors(t)
 	invoice := read(t, "testdata/invoice.edi")
 	before := d.rows(t)
@@ -428,6 +431,7 @@ func TestTheIngressIsForPartners(t *testing.T) {
 
 // A partner whose door is closed is told what a stranger is.
 func TestAPausedPartnerIsAStranger(t *testing.T) {
+	t.Parallel()
 	d := newDoors(t)
 	paused := strings.Replace(read(t, "testdata/partners.yaml"), "name: ACME\n", "name: ACME\nstate: paused\n", 1)
 	if r := edigw(t, paused, []string{"EDIGW_DATA_DIR=" + d.dir}, "partners", "apply", "-f", "-"); r.code != 0 {

@@ -7,20 +7,20 @@ import (
 )
 
 type acknowledgementsCommand struct {
-	List   acknowledgementsList   `cmd:"" help:"What was sent, how far it is, and what the partner said of it."`
-	Resend acknowledgementsResend `cmd:"" help:"Send one again, or an MDN, as it was and however it stands."`
+	List   acknowledgementsList   `cmd:"" help:"List outbound acknowledgements with their delivery state and the partner's response."`
+	Resend acknowledgementsResend `cmd:"" help:"Resend an acknowledgement or MDN unchanged, whatever its state."`
 }
 
 type acknowledgementsList struct {
-	Partner    string `placeholder:"ID" help:"Only to this partner."`
-	MessageID  string `name:"message-id" placeholder:"KEY" help:"Only of the interchange with this key."`
-	Reference  string `placeholder:"REFERENCE" help:"Only with this control reference of ours."`
-	AnswerID   string `name:"answer-message-id" placeholder:"KEY" help:"Only those that the interchange with this key answers."`
-	Acceptance string `placeholder:"WORD" help:"Only those of which the partner's latest answer says so: rejected, accepted, received and so on."`
+	Partner    string `placeholder:"ID" help:"Filter by partner."`
+	MessageID  string `name:"message-id" placeholder:"KEY" help:"Filter by the key of the acknowledged interchange."`
+	Reference  string `placeholder:"REFERENCE" help:"Filter by the acknowledgement's control reference."`
+	AnswerID   string `name:"answer-message-id" placeholder:"KEY" help:"Filter by the key of the interchange that carried the partner's response."`
+	Acceptance string `placeholder:"WORD" help:"Filter by the partner's latest response: rejected, partly accepted, accepted with errors, accepted, received or unknown."`
 	listing
 }
 
-// sentAcknowledgement is one as the API lists it.
+// sentAcknowledgement is an item of GET /acknowledgements.
 type sentAcknowledgement struct {
 	Partner    string    `json:"partner"`
 	Event      string    `json:"event_id"`
@@ -37,7 +37,9 @@ type sentAcknowledgement struct {
 }
 
 func (c *acknowledgementsList) Run(a *app) error {
-	return list(a, c.listing, "/acknowledgements", c.filters("partner", c.Partner, "message_id", c.MessageID, "reference", c.Reference, "acceptance", c.Acceptance, "answer_message_id", c.AnswerID),
+	return list(a, c.listing, "/acknowledgements",
+		c.filters("partner", c.Partner, "message_id", c.MessageID, "reference", c.Reference, "acceptance", c.Acceptance,
+			"answer_message_id", c.AnswerID),
 		sentTitles, sentAcknowledgement.row)
 }
 
@@ -48,13 +50,14 @@ func (s sentAcknowledgement) row() []string {
 	if s.Acceptance != "" {
 		answer += " " + s.Acceptance
 	}
-	return []string{clock(s.Created), s.Partner, s.Type, s.Reference, s.By, s.State, strconv.Itoa(s.Attempts), answer, s.Event, s.Failure}
+	return []string{formatTime(s.Created), s.Partner, s.Type, s.Reference, s.By, s.State, strconv.Itoa(s.Attempts), answer,
+		s.Event, s.Failure}
 }
 
 type acknowledgementsResend struct {
-	Partner string `arg:"" help:"The partner's id."`
-	ID      string `arg:"" help:"The acknowledgement's id, as a list shows it."`
-	Note    string `required:"" placeholder:"TEXT" help:"Why; it stands in the audit log."`
+	Partner string `arg:"" help:"Partner ID."`
+	ID      string `arg:"" help:"Acknowledgement ID, as shown by \"acknowledgements list\"."`
+	Note    string `required:"" placeholder:"TEXT" help:"Reason, recorded in the audit log."`
 	connection
 }
 

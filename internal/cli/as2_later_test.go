@@ -11,6 +11,7 @@ import (
 // TestAS2Later is two companies on one gateway: north sends, south acknowledges and wants
 // its MDN by itself.
 func TestAS2Later(t *testing.T) {
+	t.Parallel()
 	g, must, direct := serveSecured(t)
 	write := g.write
 	must("partners", "apply", "-f", write("organisations.yaml", "kind: Organisation\nid: north\nas2: {names: [NORTH-AS2]}\n---\nkind: Organisation\nid: south\nas2: {names: [SOUTH-AS2]}\n"))
@@ -73,7 +74,7 @@ as2: {names: [NORTH-AS2], signature_scheme: rsa-pss, send: {url: %[2]q, mdn_to: 
 		}
 	}
 	t.Run("the sheet says where we want the MDN, and how we sign", func(t *testing.T) {
-		if sheet := must("partners", "sheet", "north-company").out; !strings.Contains(sheet, "signed with sha256, an RSA key by RSASSA-PSS; ") || !strings.Contains(sheet, "signed MDN, which we want at "+at) {
+		if sheet := must("partners", "sheet", "north-company").out; !strings.Contains(sheet, "signed with sha256, using RSASSA-PSS for an RSA key; ") || !strings.Contains(sheet, "signed MDN, to be returned to "+at) {
 			t.Error(sheet)
 		}
 	})

@@ -16,6 +16,7 @@ import (
 // TestAS2RefusedIsReadByOpenSSL has openssl verify what was refused here: a message that
 // is signed rightly, by a certificate that is not the partner's.
 func TestAS2RefusedIsReadByOpenSSL(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	write := g.write
 	ownCertificate(t, g.dir, "north")

@@ -16,24 +16,24 @@ import (
 	"github.com/edigw/edigw/targets"
 )
 
-// as2Command works on the database itself, as keys does: it signs with our keys.
+// as2Command connects to the database directly, because it signs with the private keys.
 type as2Command struct {
-	Send as2Send `cmd:"" help:"Send a file to a partner over AS2, and judge his MDN."`
+	Send as2Send `cmd:"" help:"Send a file to a partner over AS2 and verify the MDN."`
 }
 
 type as2Send struct {
-	Partner      string        `arg:"" help:"The partner's id; its settings as2.send say where to and how."`
-	File         string        `arg:"" help:"What is sent, or - for standard input."`
-	MessageID    string        `name:"message-id" placeholder:"ID" help:"The message's id; give the one of the first try when you send again. One is made if left out."`
-	Type         string        `placeholder:"TYPE" help:"Media type of the content; if left out, by what it begins with."`
-	Timeout      time.Duration `default:"5m" placeholder:"TIME" help:"How long the partner may take to answer."`
-	AllowTargets []string      `setting:"" placeholder:"HOST,…" help:"Hosts, addresses and networks inside your own network that may be sent to, like as2.south.example,10.1.0.0/16."`
-	Output       string        `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Partner      string        `arg:"" help:"Partner ID. The partner's as2.send settings supply the URL and security options."`
+	File         string        `arg:"" help:"File to send, or - for standard input."`
+	MessageID    string        `name:"message-id" placeholder:"ID" help:"AS2 Message-ID. Reuse the original ID when you resend (default: a new ID)."`
+	Type         string        `placeholder:"TYPE" help:"Media type (default: detected from the content)."`
+	Timeout      time.Duration `default:"5m" placeholder:"TIME" help:"How long to wait for the partner's response."`
+	AllowTargets []string      `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may be contacted, such as as2.south.example,10.1.0.0/16."`
+	Output       string        `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	keyFlags
 }
 
-// sentTold is what came of it.
-type sentTold struct {
+// as2Result is the result of "as2 send".
+type as2Result struct {
 	Partner     string   `json:"partner"`
 	MessageID   string   `json:"message_id"`
 	URL         string   `json:"url"`
@@ -48,10 +48,9 @@ type sentTold struct {
 	Again       bool     `json:"may_be_sent_again"` // under the same id
 }
 
-// Run sends once. It ends with 1 where the partner did not accept the message, or
-// nothing is known.
+// Run sends the message once. It fails if the partner rejects it or the outcome is unknown.
 func (c *as2Send) Run(a *app) error {
-	text, err := a.whole(c.File)
+	text, err := a.readAll(c.File)
 	if err != nil {
 		return err
 	}
@@ -62,22 +61,23 @@ func (c *as2Send) Run(a *app) error {
 	if c.MessageID == "" {
 		c.MessageID = uuid.Must(uuid.NewV7()).String() + "@edigw"
 	}
-	told := &sentTold{Partner: c.Partner, MessageID: strings.Trim(c.MessageID, "<>")}
+	told := &as2Result{Partner: c.Partner, MessageID: strings.Trim(c.MessageID, "<>")}
 	err = c.with(a, func(store *keys.Store) error {
 		p, ring, err := partnerOf(a, store, c.Partner)
 		if err != nil {
 			return err
 		}
 		told.URL = p.AS2.Send.URL
-		if err := signedByHand(a, store, "as2.sent", p.ID, told.URL, told.MessageID); err != nil {
+		if err := auditManualSend(a, store, "as2.sent", p.ID, told.URL, told.MessageID); err != nil {
 			return err
 		}
 		s := &as2.Sender{Keys: server.Keyring{Ring: ring, Now: time.Now}.AS2Keys, Client: guard.Client(c.Timeout)}
-		sent, err := s.Send(a.ctx, p, as2.Outgoing{MessageID: told.MessageID, Type: c.mediaType(text), Filename: c.filename(), Subject: c.filename(), Content: text})
+		sent, err := s.Send(a.ctx, p, as2.Outgoing{MessageID: told.MessageID, Type: c.mediaType(text),
+			Filename: c.filename(), Subject: c.filename(), Content: text})
 		if errors.Is(err, as2.ErrNotConfigured) {
 			return err
 		}
-		told.of(sent, err)
+		told.record(sent, err)
 		return nil
 	})
 	if err != nil {
@@ -99,7 +99,7 @@ func (c *as2Send) filename() string {
 	return filepath.Base(c.File)
 }
 
-// mediaType is that of RFC 1767.
+// mediaType returns the RFC 1767 media type of text.
 func (c *as2Send) mediaType(text []byte) string {
 	switch head := strings.TrimSpace(string(text[:min(len(text), 100)])); {
 	case c.Type != "":
@@ -112,7 +112,7 @@ func (c *as2Send) mediaType(text []byte) string {
 	return "application/octet-stream"
 }
 
-func (t *sentTold) of(sent *as2.Sent, err error) {
+func (t *as2Result) record(sent *as2.Sent, err error) {
 	t.Accepted = err == nil
 	if err != nil {
 		t.Failure = err.Error()
@@ -127,11 +127,14 @@ func (t *sentTold) of(sent *as2.Sent, err error) {
 	}
 }
 
-func (t *sentTold) show(a *app, output string) error {
+func (t *as2Result) show(a *app, output string) error {
 	if output == "json" {
 		return a.json(t)
 	}
-	rows := [][2]string{{"message id", t.MessageID}, {"sent to", t.URL}, {"check", t.MIC}, {"MDN", t.Disposition}, {"its check", t.TheirMIC}, {"signed by", t.SignedBy}}
+	rows := [][2]string{
+		{"message id", t.MessageID}, {"sent to", t.URL}, {"MIC", t.MIC},
+		{"MDN", t.Disposition}, {"MDN MIC", t.TheirMIC}, {"signed by", t.SignedBy},
+	}
 	if t.Status != 0 {
 		rows = append(rows, [2]string{"status", fmt.Sprint(t.Status)})
 	}

@@ -16,6 +16,7 @@ const as2Invoice = "UNB+UNOC:3+5412345000013:14+4012345000009:14+261129:1015+AS2
 
 // TestAS2 is two companies on one gateway: north sends, south receives.
 func TestAS2(t *testing.T) {
+	t.Parallel()
 	got := make(chan string, 10)
 	mdns := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
@@ -33,7 +34,7 @@ func TestAS2(t *testing.T) {
 	t.Run("doctor says what is missing", func(t *testing.T) {
 		must("partners", "apply", "-f", write("early.yaml", "kind: Partner\nid: south-company\norganisation: north\nas2: {names: [X]}\n"))
 		text := doctor()
-		for _, want := range []string{"partner south-company has to sign, and has no certificate for as2_sign", "organisation north has no key for as2_sign", "organisation north has no key for as2_decrypt"} {
+		for _, want := range []string{"partner south-company must sign but has no valid as2_sign certificate", "organisation north has no valid as2_sign key", "organisation north has no valid as2_decrypt key"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%q is not in\n%s", want, text)
 			}
@@ -65,7 +66,7 @@ as2: {names: [NORTH-AS2], encryption: required, mdn_hosts: ["%s"], send: {url: "
 	must("partners", "apply", "-f", write("partners.yaml", configured("")))
 	file := write("invoice.edi", fmt.Sprintf(as2Invoice, 1, 1, 1))
 
-	if text := doctor(); !strings.Contains(text, "names, keys and certificates are there") {
+	if text := doctor(); !strings.Contains(text, "names, keys and certificates are configured") {
 		t.Errorf("doctor says\n%s", text)
 	}
 	t.Run("what is sent is received once, and the MDN is right each time", func(t *testing.T) {
@@ -105,7 +106,7 @@ as2: {names: [NORTH-AS2], encryption: required, mdn_hosts: ["%s"], send: {url: "
 	t.Run("what the partner would see is told before he is there", func(t *testing.T) {
 		fifth := write("fifth.edi", fmt.Sprintf(as2Invoice, 5, 5, 5))
 		text := must("partners", "test", "north-company", fifth).out
-		for _, want := range []string{"over AS2 it would be answered processed", "encrypted with AES to our certificate", `signed by our key "as2"`, "its check is that of what was sent", "nothing of it was done"} {
+		for _, want := range []string{"the AS2 response would be processed", "encrypted with AES to certificate", `signed with key "as2"`, "the MIC matches", "dry run: nothing was stored"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%q is not in\n%s", want, text)
 			}
@@ -113,12 +114,12 @@ as2: {names: [NORTH-AS2], encryption: required, mdn_hosts: ["%s"], send: {url: "
 	})
 	t.Run("the partner's sheet says where to send to, and under which names", func(t *testing.T) {
 		sheet := must("partners", "sheet", "north-company").out
-		for _, want := range []string{"| Send to | `POST " + g.at.Ingress + "/as2` |", "| Your names (AS2-From) | `NORTH-AS2` |", "| Our names (AS2-To) | `South \"Port\"` |",
-			"| Signature | required, by one of your certificates for as2_sign below. SHA-256, SHA-384, SHA-512; still taken: SHA1. RSA (PKCS #1 v1.5 or PSS) with a key of 2048 bits or more, or ECDSA",
-			"| Encryption | required, to our certificate \"as2\" below. AES-128, AES-192, AES-256 in CBC or GCM; still taken: 3DES.",
-			"| MDN | ask for one, signed: it is signed by our certificate \"as2\" below", "| Received-content-MIC | of signed messages by the algorithm of your signature; of compressed ones that are not signed over what you compressed, with its MIME header (RFC 5402 §4.2) |",
-			"| Asynchronous MDN | may go to 127.0.0.1:", "| We send to you | `POST " + g.at.Ingress + "/as2` as AS2-From `South \"Port\"` to AS2-To `NORTH-AS2`: signed with sha256; encrypted with aes128-cbc, the key by rsa-pkcs1; signed MDN |",
-			"under the same Message-ID: after 5, 10, 20, 40 minutes and so on, for up to 30 days", "\"as2\" for as2_sign, as2_decrypt", "-----BEGIN CERTIFICATE-----", "No functional acknowledgements are sent."} {
+		for _, want := range []string{"| Endpoint | `POST " + g.at.Ingress + "/as2` |", "| Your AS2 IDs (AS2-From) | `NORTH-AS2` |", "| Our AS2 IDs (AS2-To) | `South \"Port\"` |",
+			"| Signature | required, with one of your as2_sign certificates below. SHA-256, SHA-384, SHA-512; legacy algorithms accepted: SHA1. RSA (PKCS #1 v1.5 or PSS) with at least 2048 bits, or ECDSA",
+			"| Encryption | required, for our certificate \"as2\" below. AES-128, AES-192, AES-256 in CBC or GCM; legacy algorithms accepted: 3DES.",
+			"| MDN | request a signed MDN. It is signed with our certificate \"as2\" below", "| Received-content-MIC | for signed messages, uses the digest algorithm of your signature; for compressed unsigned messages, covers the uncompressed content with its MIME headers (RFC 5402 §4.2) |",
+			"| Asynchronous MDN | allowed hosts: 127.0.0.1:", "| Messages from us | `POST " + g.at.Ingress + "/as2` with AS2-From `South \"Port\"` and AS2-To `NORTH-AS2`: signed with sha256; encrypted with aes128-cbc, key transport rsa-pkcs1; signed MDN |",
+			"with the same Message-ID after 5, 10, 20, 40 minutes and so on, for up to 30 days", "\"as2\" for as2_sign, as2_decrypt", "-----BEGIN CERTIFICATE-----", "No functional acknowledgements are sent."} {
 			if !strings.Contains(sheet, want) {
 				t.Errorf("%q is not in\n%s", want, sheet)
 			}

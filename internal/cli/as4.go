@@ -23,44 +23,43 @@ import (
 )
 
 type as4Command struct {
-	Send as4Send `cmd:"" help:"Send files as an AS4 message, and hold the receipt against what was sent. Needs no server: with --partner it works on the database."`
+	Send as4Send `cmd:"" help:"Send files as one AS4 message and verify the receipt."`
 }
 
-// as4Send sends as an access point does: to a partner as we do, or with what the flags
-// name as somebody else would, to try a connection.
+// as4Send sends either to a configured partner, or with explicit flags in order to test a connection.
 type as4Send struct {
-	Files []string `arg:"" optional:"" help:"The payloads, in order; - for standard input. None with --ping."`
+	Files []string `arg:"" optional:"" help:"Payload files, in order, or - for standard input. Omit with --ping."`
 
-	Partner      string   `placeholder:"ID" help:"Send to this partner as its settings say, with our keys; the flags from --from to --signer are for a message without it."`
-	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"With --partner: hosts, addresses and networks inside your own network that may be sent to, like as4.south.example,10.1.0.0/16."`
+	Partner      string   `placeholder:"ID" help:"Send to this partner with its configured settings and the gateway's keys."`
+	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"With --partner: private hosts, addresses and networks that may be contacted, such as as4.south.example,10.1.0.0/16."`
 
-	URL         string `placeholder:"URL" help:"Where to send to, like https://edi.example/as4; with --partner as4.url if left out."`
-	From        string `placeholder:"ID" help:"eb:PartyId of who sends."`
-	FromType    string `placeholder:"TYPE" help:"Its type."`
-	FromRole    string `placeholder:"ROLE" help:"eb:Role of who sends; that of an initiator if left out."`
-	To          string `placeholder:"ID" help:"eb:PartyId of who receives."`
-	ToType      string `placeholder:"TYPE" help:"Its type."`
-	ToRole      string `placeholder:"ROLE" help:"eb:Role of who receives; that of a responder if left out."`
-	Service     string `placeholder:"SERVICE" help:"eb:Service; needed without --ping; with --partner that of as4.reply if left out."`
-	ServiceType string `placeholder:"TYPE" help:"Its type."`
-	Action      string `placeholder:"ACTION" help:"eb:Action, likewise."`
+	URL         string `placeholder:"URL" help:"Endpoint URL, such as https://edi.example/as4 (default with --partner: as4.url)."`
+	From        string `placeholder:"ID" help:"eb:PartyId of the sender."`
+	FromType    string `placeholder:"TYPE" help:"Type of the sender's eb:PartyId."`
+	FromRole    string `placeholder:"ROLE" help:"eb:Role of the sender (default: initiator)."`
+	To          string `placeholder:"ID" help:"eb:PartyId of the receiver."`
+	ToType      string `placeholder:"TYPE" help:"Type of the receiver's eb:PartyId."`
+	ToRole      string `placeholder:"ROLE" help:"eb:Role of the receiver (default: responder)."`
+	Service     string `placeholder:"SERVICE" help:"eb:Service. Required unless --ping is set (default with --partner: as4.reply)."`
+	ServiceType string `placeholder:"TYPE" help:"Type of eb:Service."`
+	Action      string `placeholder:"ACTION" help:"eb:Action. Required with --service."`
 	Agreement   string `placeholder:"AGREEMENT" help:"eb:AgreementRef."`
-	Ping        bool   `help:"Send to the test service: it is answered, and never delivered."`
+	Ping        bool   `help:"Send to the test service, which returns a receipt and delivers nothing."`
 
-	MessageID    string `name:"message-id" placeholder:"ID" help:"eb:MessageId; made if left out. The same again is a retry."`
-	Conversation string `placeholder:"ID" help:"eb:ConversationId; empty if left out."`
-	MimeType     string `placeholder:"TYPE" default:"application/edifact" help:"The payloads' media type."`
+	MessageID    string `name:"message-id" placeholder:"ID" help:"eb:MessageId. Reusing an ID marks the message as a retry (default: a new ID)."`
+	Conversation string `placeholder:"ID" help:"eb:ConversationId (default: empty, or the message ID with --partner)."`
+	MimeType     string `placeholder:"TYPE" default:"application/edifact" help:"Media type of the payloads."`
 	Compress     bool   `default:"true" negatable:"" help:"Compress the payloads."`
 
-	Key       string `placeholder:"FILE" help:"Sign with this key: PEM or PKCS#12 with its certificate."`
-	KeyPass   string `name:"key-password-file" placeholder:"FILE" help:"File with the password of PKCS#12."`
-	Token     string `name:"token-reference" placeholder:"WORD" help:"How the certificate is named: bst, which it is if left out, pkipath, ski or issuer-serial."`
-	EncryptTo string `placeholder:"FILE" help:"Encrypt to this certificate."`
-	Signer    string `placeholder:"FILE" help:"Certificate that the receipt has to be signed by; without it its signature is not looked at."`
+	Key       string `placeholder:"FILE" help:"Signing key and its certificate, in PEM or PKCS#12. Without it, the message is unsigned."`
+	KeyPass   string `name:"key-password-file" placeholder:"FILE" help:"File that contains the PKCS#12 password."`
+	Token     string `name:"token-reference" placeholder:"WORD" help:"How the signature refers to its certificate: bst (default), pkipath, ski or issuer-serial."`
+	EncryptTo string `placeholder:"FILE" help:"Encrypt for this certificate. Without it, the message is not encrypted."`
+	Signer    string `placeholder:"FILE" help:"Certificate that must have signed the receipt. Without it, the receipt's signature is not verified."`
 
-	Patience time.Duration `default:"2m" placeholder:"TIME" help:"How long the answer may take once the message is sent."`
-	Retries  int           `default:"3" help:"How often to send again where no answer says what became of it."`
-	Output   string        `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Patience time.Duration `default:"2m" placeholder:"TIME" help:"How long to wait for the response after sending."`
+	Retries  int           `default:"3" help:"Number of retries when the outcome is unknown."`
+	Output   string        `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	keyFlags
 }
 
@@ -68,22 +67,22 @@ type as4Send struct {
 type as4Prepared struct {
 	url      string
 	composed *as4.Composed
-	signers  []*x509.Certificate // that may have signed the receipt
+	signers  []*x509.Certificate // accepted signers of the receipt
 	sender   as4.Sender
 }
 
-// as4Told is what came of a message.
-type as4Told struct {
+// as4Result is the result of "as4 send".
+type as4Result struct {
 	MessageID  string   `json:"message_id"`
 	Outcome    string   `json:"outcome"` // received, refused, unknown
 	Status     int      `json:"status,omitempty"`
-	References int      `json:"references"`       // that the receipt names
+	References int      `json:"references"`       // number of signed parts that the receipt lists
 	Signer     string   `json:"signer,omitempty"` // SHA-256 of the certificate that signed the receipt
 	Errors     []string `json:"errors,omitempty"`
 	Attempts   int      `json:"attempts"`
 }
 
-// Run sends, and again under the same MessageId while there is no answer.
+// Run sends the message and retries with the same MessageId while the outcome is unknown.
 func (c *as4Send) Run(a *app) error {
 	prepare := c.byFlags
 	if c.Partner != "" {
@@ -93,16 +92,17 @@ func (c *as4Send) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	told := as4Told{MessageID: m.composed.MessageID}
+	told := as4Result{MessageID: m.composed.MessageID}
 	var answered *as4.Answered
 	for {
 		told.Attempts++
 		answered, err = m.sender.Send(a.ctx, m.url, m.composed, m.signers)
 		refused := (*as4.Refused)(nil)
-		if err == nil || errors.As(err, &refused) && !refused.Again || errors.Is(err, as4.ErrInvalidReceipt) || told.Attempts > c.Retries || a.ctx.Err() != nil {
+		if err == nil || errors.As(err, &refused) && !refused.Again || errors.Is(err, as4.ErrInvalidReceipt) ||
+			told.Attempts > c.Retries || a.ctx.Err() != nil {
 			break
 		}
-		a.progress("no receipt: %v; sending %s again", err, m.composed.MessageID)
+		a.progress("no receipt: %v; resending %s", err, m.composed.MessageID)
 		select {
 		case <-a.ctx.Done():
 		case <-time.After(time.Duration(told.Attempts) * time.Second):
@@ -126,7 +126,7 @@ func (c *as4Send) Run(a *app) error {
 	default:
 		told.Outcome, told.Errors = "unknown", []string{err.Error()}
 	}
-	if err := c.tell(a, told); err != nil {
+	if err := c.print(a, told); err != nil {
 		return err
 	}
 	if told.Outcome != "received" {
@@ -135,7 +135,7 @@ func (c *as4Send) Run(a *app) error {
 	return nil
 }
 
-func (c *as4Send) tell(a *app, told as4Told) error {
+func (c *as4Send) print(a *app, told as4Result) error {
 	if c.Output == "json" {
 		return a.json(told)
 	}
@@ -144,14 +144,14 @@ func (c *as4Send) tell(a *app, told as4Told) error {
 		return err
 	}
 	if told.Outcome == "received" {
-		by := "its signature was not looked at: name the certificate with --signer"
+		by := "signature not verified (pass the certificate with --signer)"
 		if c.Partner != "" {
-			by = "its signature was not looked at: the partner has no certificate for as4_sign"
+			by = "signature not verified (the partner has no as4_sign certificate)"
 		}
 		if told.Signer != "" {
 			by = "signed by " + told.Signer
 		}
-		return say("%s was received: a receipt that names %d references, %s", display.Printable(told.MessageID), told.References, by)
+		return say("%s was received: receipt with %d references, %s", display.Printable(told.MessageID), told.References, by)
 	}
 	for _, e := range told.Errors {
 		if err := say("%s: %s: %s", display.Printable(told.MessageID), told.Outcome, display.Printable(e)); err != nil {
@@ -161,17 +161,17 @@ func (c *as4Send) tell(a *app, told as4Told) error {
 	return nil
 }
 
-// ids checks what both ways of sending need, and gives the message its id.
-func (c *as4Send) ids() error {
+// checkFlags validates the flags that both modes share and assigns a message ID.
+func (c *as4Send) checkFlags() error {
 	switch {
 	case c.Ping && (c.Service != "" || c.Action != ""):
-		return usage.Errorf("--ping has a service and an action of its own; leave --service and --action out")
+		return usage.Errorf("--ping uses the test service and action; omit --service and --action")
 	case (c.Service == "") != (c.Action == ""):
-		return usage.Errorf("--service and --action belong together")
+		return usage.Errorf("--service and --action must be used together")
 	case c.ServiceType != "" && c.Service == "":
-		return usage.Errorf("--service-type is that of --service; name both")
+		return usage.Errorf("--service-type requires --service")
 	case !c.Ping && len(c.Files) == 0:
-		return usage.Errorf("name the files to send, or --ping")
+		return usage.Errorf("specify the files to send, or --ping")
 	}
 	if c.MessageID == "" {
 		c.MessageID = uuid.NewString() + "@edigw"
@@ -179,13 +179,13 @@ func (c *as4Send) ids() error {
 	return nil
 }
 
-// payloads opens what the files hold.
+// payloads returns one payload per file.
 func (c *as4Send) payloads(a *app, compress bool) ([]as4.Payload, error) {
 	var payloads []as4.Payload
 	for _, file := range c.Files {
 		p := as4.Payload{MimeType: c.MimeType, Compress: compress, Open: func() (io.ReadCloser, error) { return os.Open(file) }}
 		if file == "-" {
-			text, err := a.whole(file)
+			text, err := a.readAll(file)
 			if err != nil {
 				return nil, err
 			}
@@ -197,27 +197,28 @@ func (c *as4Send) payloads(a *app, compress bool) ([]as4.Payload, error) {
 	return payloads, nil
 }
 
-// byFlags reads what the flags name and builds the message.
+// byFlags builds the message from explicit flags.
 func (c *as4Send) byFlags(a *app) (*as4Prepared, error) {
 	switch {
 	case c.URL == "" || c.From == "" || c.To == "":
-		return nil, usage.Errorf("--url, --from and --to are needed; or --partner, whose settings have them")
+		return nil, usage.Errorf("--url, --from and --to are required unless --partner is set")
 	case !c.Ping && c.Service == "":
-		return nil, usage.Errorf("--service and --action are needed, or --ping")
+		return nil, usage.Errorf("--service and --action are required unless --ping is set")
 	case c.Key == "" && (c.KeyPass != "" || c.Token != ""):
-		return nil, usage.Errorf("--key-password-file and --token-reference are of --key; name that too")
+		return nil, usage.Errorf("--key-password-file and --token-reference require --key")
 	case c.Token != "" && !slices.Contains(partners.AS4Tokens, c.Token):
-		return nil, usage.Errorf("--token-reference is %s, not %q", strings.Join(partners.AS4Tokens, ", "), c.Token)
+		return nil, usage.Errorf("--token-reference must be one of %s, not %q", strings.Join(partners.AS4Tokens, ", "), c.Token)
 	}
-	if err := c.ids(); err != nil {
+	if err := c.checkFlags(); err != nil {
 		return nil, err
 	}
 	u := &as4.UserMessage{
 		MessageInfo: as4.MessageInfo{Timestamp: time.Now(), MessageID: c.MessageID},
 		From:        as4.Party{ID: c.From, Type: c.FromType, Role: cmp.Or(c.FromRole, as4.InitiatorRole)},
 		To:          as4.Party{ID: c.To, Type: c.ToType, Role: cmp.Or(c.ToRole, as4.ResponderRole)},
-		Collaboration: as4.CollaborationInfo{Agreement: as4.Agreement{Value: c.Agreement}, Service: c.Service, ServiceType: c.ServiceType,
-			Action: c.Action, ConversationID: c.Conversation},
+		Collaboration: as4.CollaborationInfo{Agreement: as4.Agreement{Value: c.Agreement}, Service: c.Service,
+			ServiceType: c.ServiceType,
+			Action:      c.Action, ConversationID: c.Conversation},
 	}
 	if c.Ping {
 		u.Collaboration.Service, u.Collaboration.Action = as4.TestService, as4.TestAction
@@ -247,13 +248,13 @@ func (c *as4Send) byFlags(a *app) (*as4Prepared, error) {
 		signers = append(signers, by)
 	}
 	composed, err := as4.Compose(u, payloads, signing, encrypting)
-	return &as4Prepared{c.URL, composed, signers, as4.Sender{HTTP: c.patient(http.DefaultTransport.(*http.Transport))}}, err
+	return &as4Prepared{c.URL, composed, signers, as4.Sender{HTTP: c.httpClient(http.DefaultTransport.(*http.Transport))}}, err
 }
 
-// patient is a client that waits for an answer as long as it is told to.
-func (c *as4Send) patient(by *http.Transport) *http.Client {
+// httpClient returns an HTTP client that waits up to --patience for a response.
+func (c *as4Send) httpClient(by *http.Transport) *http.Client {
 	transport := by.Clone()
-	transport.ResponseHeaderTimeout = c.Patience // behind the last byte
+	transport.ResponseHeaderTimeout = c.Patience // counted from the last byte sent
 	return &http.Client{Transport: transport}
 }
 
@@ -278,7 +279,7 @@ func (c *as4Send) signing() (*wssec.Signing, error) {
 		return nil, fmt.Errorf("%s: %w", c.Key, err)
 	}
 	if len(chain) == 0 {
-		return nil, fmt.Errorf("%s: the certificate of the key is not in the same file; put it there: cat key.pem certificate.pem", c.Key)
+		return nil, fmt.Errorf("%s: the file contains no certificate for the key; combine them with `cat key.pem certificate.pem`", c.Key)
 	}
 	return &wssec.Signing{Key: key, Certificate: chain[0], Chain: chain[1:], Token: as4.TokenForm(cmp.Or(c.Token, "bst"))}, nil
 }

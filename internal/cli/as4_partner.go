@@ -17,13 +17,13 @@ import (
 	"github.com/edigw/edigw/targets"
 )
 
-// toPartner makes the message that the gateway would send to a partner: with our keys,
-// out of the database. What is not as agreed with the partner is not sent.
+// toPartner builds the message that the gateway would send to the partner, with keys from the database. It fails if
+// the agreed security policy cannot be met.
 func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
-	if flag := c.ofNoPartner(); flag != "" {
-		return nil, usage.Errorf("%s is for a message without --partner, whose settings have it", flag)
+	if flag := c.conflictingFlag(); flag != "" {
+		return nil, usage.Errorf("%s cannot be used with --partner, whose settings supply the value", flag)
 	}
-	if err := c.ids(); err != nil {
+	if err := c.checkFlags(); err != nil {
 		return nil, err
 	}
 	guard, err := targets.NewGuard(c.AllowTargets)
@@ -48,7 +48,8 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 		if err != nil {
 			return err
 		}
-		composed, signers, err := as4.Pusher{Signers: server.Keyring{Ring: ring, Now: time.Now}.AS4Signers, Now: time.Now}.Compose(a.ctx, p,
+		composed, signers, err := as4.Pusher{Signers: server.Keyring{Ring: ring, Now: time.Now}.AS4Signers,
+			Now: time.Now}.Compose(a.ctx, p,
 			as4.Outgoing{MessageID: c.MessageID, At: time.Now(), Conversation: c.Conversation, Service: service, Payloads: payloads})
 		if err != nil {
 			return err
@@ -56,17 +57,20 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 		if err := guard.Private(p.AS4.URL); err != nil {
 			return err
 		}
-		m = &as4Prepared{p.AS4.URL, composed, signers, as4.Sender{HTTP: c.patient(guard.Client(0).Transport.(*http.Transport)), SHA1: p.AS4.SHA1 == partners.AS4Accept}}
-		return signedByHand(a, store, "as4.sent", p.ID, m.url, c.MessageID)
+		m = &as4Prepared{p.AS4.URL, composed, signers,
+			as4.Sender{HTTP: c.httpClient(guard.Client(0).Transport.(*http.Transport)), SHA1: p.AS4.SHA1 == partners.AS4Accept}}
+		return auditManualSend(a, store, "as4.sent", p.ID, m.url, c.MessageID)
 	})
 	return m, err
 }
 
-// ofNoPartner gives the first flag of a message without --partner that was given.
-func (c *as4Send) ofNoPartner() string {
+// conflictingFlag returns the first flag that is set and conflicts with --partner.
+func (c *as4Send) conflictingFlag() string {
 	for _, f := range []struct{ flag, value string }{
-		{"--from", c.From}, {"--from-type", c.FromType}, {"--from-role", c.FromRole}, {"--to", c.To}, {"--to-type", c.ToType}, {"--to-role", c.ToRole},
-		{"--agreement", c.Agreement}, {"--key", c.Key}, {"--key-password-file", c.KeyPass}, {"--token-reference", c.Token}, {"--encrypt-to", c.EncryptTo}, {"--signer", c.Signer},
+		{"--from", c.From}, {"--from-type", c.FromType}, {"--from-role", c.FromRole}, {"--to", c.To},
+		{"--to-type", c.ToType}, {"--to-role", c.ToRole},
+		{"--agreement", c.Agreement}, {"--key", c.Key}, {"--key-password-file", c.KeyPass}, {"--token-reference", c.Token},
+		{"--encrypt-to", c.EncryptTo}, {"--signer", c.Signer},
 	} {
 		if f.value != "" {
 			return f.flag
@@ -78,7 +82,7 @@ func (c *as4Send) ofNoPartner() string {
 	return ""
 }
 
-// partnerOf gives a partner as it is configured, and our keys.
+// partnerOf loads a partner and the private keys.
 func partnerOf(a *app, store *keys.Store, id string) (*partners.Partner, *keys.Ring, error) {
 	directory := &partners.Directory{Store: &partners.Store{Pool: store.Pool}}
 	if err := directory.Load(a.ctx); err != nil {
@@ -86,20 +90,21 @@ func partnerOf(a *app, store *keys.Store, id string) (*partners.Partner, *keys.R
 	}
 	p := directory.Partner(id)
 	if p == nil {
-		return nil, nil, fmt.Errorf("there is no partner %s", id)
+		return nil, nil, fmt.Errorf("unknown partner %s", id)
 	}
 	ring := &keys.Ring{Store: store}
 	return p, ring, ring.Load(a.ctx)
 }
 
-// signedByHand writes into the audit log, before it leaves, that a person had something
-// signed with our keys and sent.
-func signedByHand(a *app, store *keys.Store, action, partner, address, messageID string) error {
+// auditManualSend records in the audit log, before sending, that a user signed a message with the gateway's keys.
+func auditManualSend(a *app, store *keys.Store, action, partner, address, messageID string) error {
 	detail, err := json.Marshal(map[string]string{"message_id": messageID, "address": address})
 	if err != nil {
 		return err
 	}
 	return pgx.BeginFunc(a.ctx, store.Pool, func(tx pgx.Tx) error {
-		return (&accounts.Store{Pool: store.Pool}).Audit(a.ctx, tx, accounts.Entry{Who: keyboard(), Role: accounts.Admin, Action: action, Subject: partner, Partner: partner, Detail: detail})
+		return (&accounts.Store{Pool: store.Pool}).Audit(a.ctx, tx,
+			accounts.Entry{Who: currentUser(), Role: accounts.Admin, Action: action, Subject: partner, Partner: partner,
+				Detail: detail})
 	})
 }

@@ -9,6 +9,7 @@ import (
 // TestAS4ToAPartner is two companies on one gateway, with the keys of eDelivery 2.0: north
 // sends with what the gateway has of it, south receives.
 func TestAS4ToAPartner(t *testing.T) {
+	t.Parallel()
 	g, must, direct := serveSecured(t)
 	write := g.write
 	must("partners", "apply", "-f", write("organisations.yaml", "kind: Organisation\nid: north\n---\nkind: Organisation\nid: south\n"))
@@ -46,7 +47,7 @@ as4:
 	}
 	invoice := write("invoice.edi", fmt.Sprintf(as2Invoice, 1, 1, 1))
 	t.Run("a ping says whether all is as agreed, and delivers nothing", func(t *testing.T) {
-		if r := send("--ping", "--message-id", "p-1@north"); r.code != 0 || !strings.Contains(r.out, "p-1@north was received: a receipt that names 2 references, signed by ") {
+		if r := send("--ping", "--message-id", "p-1@north"); r.code != 0 || !strings.Contains(r.out, "p-1@north was received: receipt with 2 references, signed by ") {
 			t.Errorf("%d %s %s", r.code, r.out, r.stderr)
 		}
 		if r := must("messages", "list", "--partner", "north-company", "-o", "json"); strings.Contains(r.out, `"first"`) {
@@ -55,7 +56,7 @@ as4:
 	})
 	t.Run("what is sent is signed and encrypted with the keys that were made, and received once", func(t *testing.T) {
 		for range 2 {
-			if r := send("--message-id", "m-1@north", invoice); r.code != 0 || !strings.Contains(r.out, "a receipt that names 3 references") {
+			if r := send("--message-id", "m-1@north", invoice); r.code != 0 || !strings.Contains(r.out, "receipt with 3 references") {
 				t.Fatalf("%d %s %s\n%s", r.code, r.out, r.stderr, g.log)
 			}
 		}
@@ -81,7 +82,7 @@ as4:
 	})
 	t.Run("what the partner's settings have is not said twice", func(t *testing.T) {
 		for _, flag := range []string{"--from", "--from-type", "--from-role", "--to", "--to-type", "--to-role", "--agreement", "--key", "--key-password-file", "--token-reference", "--encrypt-to", "--signer"} {
-			if r := send(flag, "x", "--ping"); r.code != exitUsage || !strings.Contains(r.stderr, flag+" is for a message without --partner") {
+			if r := send(flag, "x", "--ping"); r.code != exitUsage || !strings.Contains(r.stderr, flag+" cannot be used with --partner") {
 				t.Errorf("%s: %d %s", flag, r.code, r.stderr)
 			}
 		}
@@ -92,7 +93,7 @@ as4:
 		}
 	})
 	t.Run("what is missing is named", func(t *testing.T) {
-		if r := g.do(direct("as4", "send", "--partner", "nobody", "--ping")...); r.code != exitFailed || !strings.Contains(r.stderr, "there is no partner nobody") {
+		if r := g.do(direct("as4", "send", "--partner", "nobody", "--ping")...); r.code != exitFailed || !strings.Contains(r.stderr, "unknown partner nobody") {
 			t.Errorf("%d %s", r.code, r.stderr)
 		}
 		apply("")

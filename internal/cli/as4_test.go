@@ -27,6 +27,7 @@ func as4Partner(t *testing.T, g *gatewayUnderTest, dir, certificate, further str
 }
 
 func TestAS4(t *testing.T) {
+	t.Parallel()
 	master := "EDIGW_MASTER_KEY=" + strings.Repeat("ab", 32)
 	g := serveGateway(t, "--master-key", strings.Repeat("ab", 32))
 	dir := t.TempDir()
@@ -37,11 +38,11 @@ func TestAS4(t *testing.T) {
 	}
 	t.Run("the doctor says what is missing, and that nobody is proved", func(t *testing.T) {
 		as4Partner(t, g, dir, "", "")
-		if text := doctor(); !strings.Contains(text, "north has no key for as4_sign") || !strings.Contains(text, "north has no key for as4_decrypt that holds now; what partner ap encrypts is told to come again") || !strings.Contains(text, "partner ap has none that holds now") {
+		if text := doctor(); !strings.Contains(text, "north has no valid as4_sign key") || !strings.Contains(text, "north has no valid as4_decrypt key; partner ap is asked to retry encrypted messages") || !strings.Contains(text, "partner ap has no valid as4_sign certificate") {
 			t.Error(text)
 		}
 		as4Partner(t, g, dir, cert, "  unsigned: accept\n")
-		if text := doctor(); !strings.Contains(text, "whoever knows the names of partner ap") {
+		if text := doctor(); !strings.Contains(text, "can impersonate partner ap") {
 			t.Error(text)
 		}
 	})
@@ -77,30 +78,30 @@ func TestAS4(t *testing.T) {
 	}
 	t.Run("the doctor says that no key of ours is one that the partner takes", func(t *testing.T) {
 		as4Partner(t, g, dir, cert, "  signatures: [ed25519]\n")
-		if text := doctor(); !strings.Contains(text, "no key of north for as4_sign signs by an algorithm agreed with partner ap (ed25519)") {
+		if text := doctor(); !strings.Contains(text, "north has no as4_sign key for an algorithm agreed with partner ap (ed25519)") {
 			t.Error(text)
 		}
 		as4Partner(t, g, dir, cert, "")
 	})
 	t.Run("the doctor says that all is there", func(t *testing.T) {
-		if text := doctor(); !strings.Contains(text, "1 partners, with the keys and certificates that they need") {
+		if text := doctor(); !strings.Contains(text, "keys and certificates are configured for 1 partners") {
 			t.Error(text)
 		}
 	})
 	t.Run("the sheet tells the partner what to send", func(t *testing.T) {
 		sheet := g.must(nil, "partners", "sheet", "ap").out
-		for _, want := range []string{"## AS4 (edelivery-1.15)", "/as4` |", "| eb:From | `their-ap`, type `urn:t`", "| eb:Service | `urn:s`, without a type, action `A` |", "| Encrypted | always, to our certificate \"", "| Receipt | in the response, with non-repudiation information, signed by our certificate \"", "| Errors | an eb:Error, status 200 |",
-			"| To try | service `http://docs.oasis-open.org/ebxml-msg/ebms/v3.0/ns/core/200704/service`", "503 (with EBMS:0202)", "for as4_sign, as4_decrypt"} {
+		for _, want := range []string{"## AS4 (edelivery-1.15)", "/as4` |", "| eb:From | `their-ap`, type `urn:t`", "| eb:Service | `urn:s`, without a type, action `A` |", "| Encryption | required, for our certificate \"", "| Receipt | in the response, with non-repudiation information, signed with our certificate \"", "| Errors | an eb:Error, status 200 |",
+			"| Connection test | service `http://docs.oasis-open.org/ebxml-msg/ebms/v3.0/ns/core/200704/service`", "503 with EBMS:0202", "for as4_sign, as4_decrypt"} {
 			if !strings.Contains(sheet, want) {
 				t.Errorf("%q is not in\n%s", want, sheet)
 			}
 		}
 	})
-	send := func(stdin string, args ...string) (ran, as4Told) {
+	send := func(stdin string, args ...string) (ran, as4Result) {
 		t.Helper()
 		r := edigw(t, stdin, nil, append([]string{"as4", "send", "--url", g.at.Ingress + "/as4", "--from", "their-ap", "--from-type", "urn:t", "--to", "our-ap", "--to-type", "urn:t",
 			"--key", both, "--encrypt-to", ours, "--signer", ours, "-o", "json"}, args...)...)
-		var told as4Told
+		var told as4Result
 		if r.out != "" {
 			if err := json.Unmarshal([]byte(r.out), &told); err != nil {
 				t.Fatalf("%v: %s", err, r.out)

@@ -6,20 +6,20 @@ import (
 )
 
 type auditCommand struct {
-	List auditList `cmd:"" help:"Who did what to what, the latest first."`
+	List auditList `cmd:"" help:"List audit log entries, newest first."`
 }
 
 type auditList struct {
-	Person  string    `placeholder:"NAME" help:"Only what this person did."`
-	Action  string    `placeholder:"WORD" help:"Only this act, like drift.decided."`
-	Subject string    `placeholder:"ID" help:"Only what was done to this: an id or a name."`
-	Partner string    `placeholder:"ID" help:"Only what touched this partner's data."`
-	After   time.Time `placeholder:"TIME" help:"Done then or later, like 2026-11-28T09:14:00Z."`
-	Before  time.Time `placeholder:"TIME" help:"Done earlier than that."`
+	Person  string    `placeholder:"NAME" help:"Filter by user."`
+	Action  string    `placeholder:"WORD" help:"Filter by action, such as drift.decided, payload.read or partners.applied."`
+	Subject string    `placeholder:"ID" help:"Filter by subject: a name, or the ID of an alert, document or token."`
+	Partner string    `placeholder:"ID" help:"Filter by partner."`
+	After   time.Time `placeholder:"TIME" help:"Entries at or after this time, such as 2026-11-28T09:14:00Z."`
+	Before  time.Time `placeholder:"TIME" help:"Entries before this time."`
 	listing
 }
 
-// auditEntry is a line of the audit log as the API lists it.
+// auditEntry is an item of GET /audit.
 type auditEntry struct {
 	At      time.Time       `json:"at"`
 	Person  string          `json:"person"`
@@ -31,12 +31,14 @@ type auditEntry struct {
 }
 
 func (c *auditList) Run(a *app) error {
-	q := c.filters("person", c.Person, "action", c.Action, "subject", c.Subject, "partner", c.Partner, "after", instant(c.After), "before", instant(c.Before))
-	return list(a, c.listing, "/audit", q, []string{"AT", "PERSON", "ROLE", "ACTION", "SUBJECT", "PARTNER", "DETAIL"}, func(e auditEntry) []string {
-		detail := string(e.Detail)
-		if detail == "{}" {
-			detail = ""
-		}
-		return []string{clock(e.At), e.Person, e.Role, e.Action, e.Subject, e.Partner, shorten(detail, 100)}
-	})
+	q := c.filters("person", c.Person, "action", c.Action, "subject", c.Subject, "partner", c.Partner,
+		"after", formatRFC3339(c.After), "before", formatRFC3339(c.Before))
+	return list(a, c.listing, "/audit", q, []string{"AT", "PERSON", "ROLE", "ACTION", "SUBJECT", "PARTNER", "DETAIL"},
+		func(e auditEntry) []string {
+			detail := string(e.Detail)
+			if detail == "{}" {
+				detail = ""
+			}
+			return []string{formatTime(e.At), e.Person, e.Role, e.Action, e.Subject, e.Partner, shorten(detail, 100)}
+		})
 }

@@ -23,39 +23,39 @@ import (
 
 // backupCommand copies the embedded PostgreSQL while it runs.
 type backupCommand struct {
-	Dir string `arg:"" help:"Folder to make; it must not be there yet, or be empty."`
+	Dir string `arg:"" help:"Backup directory. It must be empty or not exist."`
 	server.DatabaseConfig
 }
 
-// backupNote is what a backup says of itself; it is written last, so that a backup
-// without it is not whole.
+// backupNote is the backup's metadata. It is written last, so a backup without it is incomplete.
 type backupNote struct {
-	BegunAt time.Time `json:"begun_at"` // all that was acknowledged before is in it
-	EndedAt time.Time `json:"ended_at"` // nothing that was acknowledged after is; it is verified by then
+	BegunAt time.Time `json:"begun_at"` // everything acknowledged before this time is included
+	EndedAt time.Time `json:"ended_at"` // nothing acknowledged after this time is included
 	Schema  int64     `json:"schema"`
 	Program string    `json:"program"`
 	Bytes   int64     `json:"bytes"`
 }
 
-// holds says what is in the backup. It goes by the time before the first file was copied:
-// the copy's end is nobody's to know, since it is verified after that.
-func (n backupNote) holds() string {
-	at := clock(n.BegunAt)
-	return "All that was acknowledged before " + at + " is in it; of what was acknowledged since, some or all is missing: ask for what was sent since " + at + "."
+// recoveryPoint describes the backup's recovery point. It uses the start time, because the end time also includes verification
+// and so is later than the last copied write.
+func (n backupNote) recoveryPoint() string {
+	at := formatTime(n.BegunAt)
+	return "The backup contains everything acknowledged before " + at + ". Later messages may be missing; ask partners to resend what they sent since " + at + "."
 }
 
 const backupNoteName = "backup.json"
 
-var errOwnServer = usage.Errorf("edigw backup and restore are for the PostgreSQL in --data-dir; of a server of your own use pg_dump, or pg_basebackup with its WAL: docs/operations/backup.md shows how")
+var errExternalServer = usage.Errorf("backup and restore work only with the embedded PostgreSQL in --data-dir; for " +
+	"an external server, use pg_dump or pg_basebackup (see docs/operations/backup.md)")
 
-// Run backs up.
+// Run creates and verifies the backup.
 func (c *backupCommand) Run(a *app) (err error) {
 	if c.DatabaseURL != "" {
-		return errOwnServer
+		return errExternalServer
 	}
 	home := server.EmbeddedDir(a.grammar.DataDir)
 	if _, err := embeddedpg.URL(home); err != nil {
-		return fmt.Errorf("%w; name the data folder of the gateway with --data-dir", err)
+		return fmt.Errorf("%w; set --data-dir to the gateway's data directory", err)
 	}
 	db, err := server.OpenDatabase(a.ctx, a.grammar.DataDir, c.DatabaseConfig, a.logger("text", "warn"))
 	if err != nil {
@@ -69,7 +69,7 @@ func (c *backupCommand) Run(a *app) (err error) {
 	if note.BegunAt, err = databaseTime(a.ctx, db); err != nil {
 		return err
 	}
-	if err := roomFor(c.Dir, filepath.Join(home, "data")); err != nil {
+	if err := checkFreeSpace(c.Dir, filepath.Join(home, "data")); err != nil {
 		return err
 	}
 	if err := embeddedpg.Backup(a.ctx, home, c.Dir); err != nil {
@@ -84,8 +84,9 @@ func (c *backupCommand) Run(a *app) (err error) {
 	if err := server.WritePrivateJSON(filepath.Join(c.Dir, backupNoteName), note); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(a.stdout, "Backed up to %s, and verified: schema %d, %d MB. All that was acknowledged before %s is in it.\n",
-		c.Dir, note.Schema, note.Bytes>>20, clock(note.BegunAt))
+	_, err = fmt.Fprintf(a.stdout, "Backed up to %s and verified (schema %d, %d MB). The backup contains "+
+		"everything acknowledged before %s.\n",
+		c.Dir, note.Schema, note.Bytes>>20, formatTime(note.BegunAt))
 	return err
 }
 
@@ -94,20 +95,20 @@ func databaseTime(ctx context.Context, db *server.Database) (now time.Time, err 
 	return now.UTC(), err
 }
 
-// restoreCommand puts a backup in the place of the embedded PostgreSQL.
+// restoreCommand replaces the embedded PostgreSQL with a backup.
 type restoreCommand struct {
-	Dir string `arg:"" help:"Folder that 'edigw backup' has made."`
+	Dir string `arg:"" help:"Directory created by \"edigw backup\"."`
 	server.DatabaseConfig
 }
 
-// Run restores.
+// Run restores the backup and holds outbound delivery.
 func (c *restoreCommand) Run(a *app) error {
 	if c.DatabaseURL != "" {
-		return errOwnServer
+		return errExternalServer
 	}
 	text, err := os.ReadFile(filepath.Join(c.Dir, backupNoteName))
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s holds no whole backup; nothing was changed: %w", c.Dir, err)
+		return fmt.Errorf("%s does not contain a complete backup; nothing was changed: %w", c.Dir, err)
 	}
 	if err != nil {
 		return err
@@ -120,24 +121,25 @@ func (c *restoreCommand) Run(a *app) error {
 	if err := os.MkdirAll(a.grammar.DataDir, 0o755); err != nil {
 		return err
 	}
-	if err := roomFor(home, filepath.Join(c.Dir, "data")); err != nil {
+	if err := checkFreeSpace(home, filepath.Join(c.Dir, "data")); err != nil {
 		return err
 	}
-	aside, err := embeddedpg.Restore(a.ctx, c.Dir, home, a.logger("text", "warn"), func(url string) error { return a.readyRestored(url, note) })
+	aside, err := embeddedpg.Restore(a.ctx, c.Dir, home, a.logger("text", "warn"),
+		func(url string) error { return a.prepareRestored(url, note) })
 	if err != nil {
 		return err
 	}
-	told := fmt.Sprintf("Restored from %s. %s\n", c.Dir, note.holds())
+	told := fmt.Sprintf("Restored from %s. %s\n", c.Dir, note.recoveryPoint())
 	if aside != "" {
-		told += "What was there is in " + aside + ": remove it when nothing of it is needed any more.\n"
+		told += "The previous database was moved to " + aside + ". Delete it when you no longer need it.\n"
 	}
-	_, err = fmt.Fprint(a.stdout, told+"Nothing leaves until `edigw outgoing confirm`. Start the gateway; `edigw recover report` then says what is missing.\n")
+	_, err = fmt.Fprint(a.stdout, told+"Outbound delivery is held until you run `edigw outgoing confirm`. Start "+
+		"the gateway, then run `edigw recover report` to list missing messages.\n")
 	return err
 }
 
-// readyRestored looks at what was restored while it still stands beside, and holds what
-// would leave it.
-func (a *app) readyRestored(url string, note backupNote) error {
+// prepareRestored migrates the restored copy and holds its outbound delivery, before it replaces the live database.
+func (a *app) prepareRestored(url string, note backupNote) error {
 	log := a.logger("text", "warn")
 	pool, err := server.Connect(a.ctx, url, 4, nil, nil)
 	if err != nil {
@@ -149,7 +151,8 @@ func (a *app) readyRestored(url string, note backupNote) error {
 		return err
 	}
 	if have > want {
-		return fmt.Errorf("the backup has schema version %d, this program knows %d: restore it with the program that made it (%s) or a later one", have, want, note.Program)
+		return fmt.Errorf("the backup has schema version %d, but this program supports up to %d: restore it with edigw %s or later",
+			have, want, note.Program)
 	}
 	if err := migrations.Up(a.ctx, pool, log); err != nil {
 		return err
@@ -161,13 +164,14 @@ func (a *app) readyRestored(url string, note backupNote) error {
 		if err := node.RestoredTx(a.ctx, tx, note.BegunAt); err != nil {
 			return err
 		}
-		return outbox.HoldTx(a.ctx, tx, "", "the database was restored from a backup. "+note.holds()+
-			" What is missing is in edigw recover report, and what was sent may be sent again; confirm when this is the one that others are to hear of")
+		return outbox.HoldTx(a.ctx, tx, "", "the database was restored from a backup. "+note.recoveryPoint()+
+			" Run edigw recover report to list missing messages. Outbound messages may be sent a second time; confirm "+
+			"once this is the only active copy of the database")
 	})
 }
 
-// roomFor refuses where a copy of the files in from does not fit beside to.
-func roomFor(to, from string) error {
+// checkFreeSpace fails if the volume of to has too little space for a copy of from.
+func checkFreeSpace(to, from string) error {
 	size, err := bytesIn(from)
 	if err != nil {
 		return err
@@ -176,7 +180,7 @@ func roomFor(to, from string) error {
 	if err != nil {
 		return err
 	}
-	for { // the nearest folder that is there
+	for { // find the nearest existing directory
 		if _, err := os.Stat(dir); err == nil || dir == filepath.Dir(dir) {
 			break
 		}
@@ -186,13 +190,13 @@ func roomFor(to, from string) error {
 	if err != nil {
 		return err
 	}
-	if need := uint64(size) + uint64(size)/10 + 64<<20; free < need { // and the log of what is written meanwhile
-		return fmt.Errorf("%s has %d MB free, and %d MB are needed; nothing was changed: make room, or name another disk", dir, free>>20, need>>20)
+	if need := uint64(size) + uint64(size)/10 + 64<<20; free < need { // allow for WAL written during the copy
+		return fmt.Errorf("%s has %d MB free, but %d MB are needed; nothing was changed: free some space or use another volume", dir, free>>20, need>>20)
 	}
 	return nil
 }
 
-// bytesIn adds up the files of a folder. Those that go meanwhile are not counted.
+// bytesIn returns the total size of the files in dir, ignoring files that are deleted meanwhile.
 func bytesIn(dir string) (total int64, err error) {
 	err = filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {

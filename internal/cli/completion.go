@@ -9,18 +9,16 @@ import (
 )
 
 type completionCommand struct {
-	Bash  completionScript `cmd:"" help:"For bash: source <(edigw completion bash)."`
-	Zsh   completionScript `cmd:"" help:"For zsh: source <(edigw completion zsh)."`
-	Fish  completionScript `cmd:"" help:"For fish: edigw completion fish | source."`
-	Words completionWords  `cmd:"" help:"Write what may stand in the place of the last word; the scripts ask for it."`
+	Bash  completionScript `cmd:"" help:"Print the bash script. Load it with: source <(edigw completion bash)"`
+	Zsh   completionScript `cmd:"" help:"Print the zsh script. Load it with: source <(edigw completion zsh)"`
+	Fish  completionScript `cmd:"" help:"Print the fish script. Load it with: edigw completion fish | source"`
+	Words completionWords  `cmd:"" help:"Print the completions of the last word, one per line. Used by the scripts."`
 }
 
-// scripts ask the program itself, so that they fit whichever version there is.
-// Where it has nothing to say a file is completed.
+// scripts call the program for candidates, so they work with any version. Without candidates they complete file names.
 var scripts = map[string]string{
-	//
-	// QUIRK: bash cuts --output=json into three words, and completes the last alone:
-	// they are put together again, and of the answer what stands before = is left out.
+	// bash splits --output=json into three words and completes only the last. The script rejoins them and strips the
+	// part before = from the candidates.
 	"bash": `_edigw() {
 	local IFS=$'\n' i n=0 before= word words=()
 	for ((i = 1; i <= COMP_CWORD; i++)); do
@@ -62,7 +60,7 @@ func (c *completionScript) Run(a *app) error {
 }
 
 type completionWords struct {
-	Typed []string `arg:"" optional:"" passthrough:"" help:"The words behind edigw, the last one as far as it is typed."`
+	Typed []string `arg:"" optional:"" passthrough:"" help:"The words after edigw, including the incomplete last one."`
 }
 
 func (c *completionWords) Run(a *app) error {
@@ -78,14 +76,13 @@ func (c *completionWords) Run(a *app) error {
 	return nil
 }
 
-// candidates are the commands, flags or values that may stand where the last
-// word is being typed; none where only the user can know.
+// candidates returns the commands, flags or enumerated values that complete the last word.
 func candidates(model *kong.Application, typed []string) []string {
 	if len(typed) == 0 {
 		typed = []string{""}
 	}
 	node, before, last := model.Node, typed[:len(typed)-1], typed[len(typed)-1]
-	var waiting *kong.Flag // for its value
+	var waiting *kong.Flag // flag that expects a value
 	for _, word := range before {
 		switch {
 		case waiting != nil:

@@ -14,18 +14,17 @@ import (
 )
 
 type configCommand struct {
-	Print configPrint `cmd:"" help:"Show every setting with its value and where it comes from; secrets are not shown."`
-	Check configCheck `cmd:"" help:"Say what is wrong with the settings. Needs no server and no database."`
+	Print configPrint `cmd:"" help:"Show every setting with its value and source. Secrets are hidden."`
+	Check configCheck `cmd:"" help:"Validate the settings without a server or database."`
 }
 
-// configPrint takes the flags of serve, so that it can be asked with the same
-// command line.
+// configPrint accepts the flags of serve, so that it can explain the same command line.
 type configPrint struct {
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	serveCommand
 }
 
-// setting is one as it holds.
+// setting is an effective setting.
 type setting struct {
 	Key    string `json:"key"`
 	Value  string `json:"value"`
@@ -34,7 +33,7 @@ type setting struct {
 	fault  error
 }
 
-// Run shows what the settings come to, whatever is wrong with them.
+// Run prints the effective settings, even if some are invalid.
 func (c *configPrint) Run(a *app) error {
 	list := a.origins()
 	if c.Output == "json" {
@@ -49,10 +48,10 @@ func (c *configPrint) Run(a *app) error {
 	return a.table([]string{"SETTING", "VALUE", "FROM"}, rows)
 }
 
-// hidden stands in the place of a secret.
+// hidden replaces the value of a secret.
 const hidden = "(not shown)"
 
-// origins gives every setting there is, by its key in the file.
+// origins returns every setting, sorted by its key in the configuration file.
 func (a *app) origins() []setting {
 	given := map[string]*kong.Flag{} // on the command line
 	for _, p := range a.parsed.Path {
@@ -69,12 +68,12 @@ func (a *app) origins() []setting {
 			s.Value = a.grammar.DataDir
 		}
 		if g := given[f.Name]; g != nil {
-			s.Value, s.Origin = written(g.Target), "flag"
+			s.Value, s.Origin = flagText(g.Target), "flag"
 		} else if value, origin, err := a.known.find(f); err != nil {
 			s.fault = err
 		} else if origin != "" {
 			s.Value, s.Origin = value, origin
-			s.fault = parses(f, value)
+			s.fault = validateValue(f, value)
 		}
 		if s.Secret && s.Value != "" {
 			s.Value = hidden
@@ -84,46 +83,45 @@ func (a *app) origins() []setting {
 	return list
 }
 
-// settingsTold is origins for the API.
-func (a *app) settingsTold() (list []web.Setting) {
+// effectiveSettings returns the effective settings for the API.
+func (a *app) effectiveSettings() (list []web.Setting) {
 	for _, s := range a.origins() {
 		list = append(list, web.Setting{Key: s.Key, Value: s.Value, Origin: s.Origin, Secret: s.Secret})
 	}
 	return list
 }
 
-// written is a flag's value as it is given.
-func written(v reflect.Value) string {
+// flagText formats a flag's value as it would be typed.
+func flagText(v reflect.Value) string {
 	if list, ok := v.Interface().([]string); ok {
 		return strings.Join(list, ",")
 	}
 	return fmt.Sprint(v.Interface())
 }
 
-// parses reports what is wrong with a value, which is not always a flag of the
-// command that is running.
-func parses(f *kong.Flag, value string) error {
+// validateValue validates a value for f, which may belong to another command.
+func validateValue(f *kong.Flag, value string) error {
 	if allowed := f.EnumSlice(); f.Enum != "" && !slices.Contains(allowed, value) {
 		return fmt.Errorf("must be one of %s, not %q", strings.Join(allowed, ", "), value)
 	}
 	target := reflect.New(f.Target.Type()).Elem()
-	if err := f.Mapper.Decode(&kong.DecodeContext{Value: f.Value, Scan: kong.ScanFromTokens(kong.Token{Type: kong.FlagValueToken, Value: value})}, target); err != nil {
-		return fmt.Errorf("%q cannot be read: %w", value, err)
+	if err := f.Mapper.Decode(&kong.DecodeContext{Value: f.Value,
+		Scan: kong.ScanFromTokens(kong.Token{Type: kong.FlagValueToken, Value: value})}, target); err != nil {
+		return fmt.Errorf("invalid value %q: %w", value, err)
 	}
 	return nil
 }
 
 type configCheck struct {
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	serveCommand
 }
 
-// Run looks at what can be seen without a database; `doctor` looks at the rest.
-// What is wrong is a finding.
+// Run performs the checks that need no database; doctor performs the rest. A failed check is a finding.
 func (c *configCheck) Run(a *app) error {
 	d := &doctor{app: a}
 	if a.known.keys != nil {
-		d.well("file", "%s", a.known.file)
+		d.pass("file", "%s", a.known.file)
 	}
 	for _, s := range a.origins() {
 		if s.fault != nil {
@@ -131,34 +129,34 @@ func (c *configCheck) Run(a *app) error {
 			if where == "default" {
 				where = "environment"
 			}
-			d.ill(s.Key, "correct it there", "%s: %v", where, s.fault)
+			d.fail(s.Key, "correct the value", "%s: %v", where, s.fault)
 		}
 	}
 	a.strayVariables(d)
 	if _, err := a.tables(); err != nil {
-		d.ill("tables", "see docs/reference/structure.md", "%v", err)
+		d.fail("tables", "see docs/reference/structure.md", "%v", err)
 	}
 	d.tls(c.ListenConfig)
-	d.inTheClear(c.ListenConfig)
+	d.unencrypted(c.ListenConfig)
 	d.secrets()
 	d.masterKey()
 	if c.Listen == c.OpsListen && !strings.HasSuffix(c.Listen, ":0") {
-		d.ill("ops_listen", "give each its own address", "%s is that of listen, too", c.OpsListen)
+		d.fail("ops_listen", "use a different address for each listener", "%s is also the value of listen", c.OpsListen)
 	}
-	if len(d.list) == 0 || !slices.ContainsFunc(d.list, func(s symptom) bool { return !s.Well }) {
-		d.well("settings", "nothing is wrong with them")
+	if len(d.list) == 0 || !slices.ContainsFunc(d.list, func(s checkResult) bool { return !s.Well }) {
+		d.pass("settings", "no problems found")
 	}
-	if err := (&doctorCommand{Output: c.Output}).tell(a, d.list); err != nil {
+	if err := (&doctorCommand{Output: c.Output}).print(a, d.list); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(d.list, func(s symptom) bool { return !s.Well }) {
+	if slices.ContainsFunc(d.list, func(s checkResult) bool { return !s.Well }) {
 		return findings()
 	}
 	return nil
 }
 
-// strayVariables finds variables that look like settings and are none: a letter
-// too few, and the default holds without a word.
+// strayVariables reports EDIGW_ variables that match no setting. A typo would otherwise silently leave the default in
+// effect.
 func (a *app) strayVariables(d *doctor) {
 	if a.environ == nil {
 		return
@@ -173,12 +171,13 @@ func (a *app) strayVariables(d *doctor) {
 	for _, line := range a.environ() {
 		name, _, _ := strings.Cut(line, "=")
 		if strings.HasPrefix(name, "EDIGW_") && !names[name] {
-			d.ill(name, "`edigw config print` shows every setting; its variable is EDIGW_ and the key in capitals", "is set, and is no setting")
+			d.fail(name, "run `edigw config print` to list the settings; a variable is EDIGW_ plus the key in upper case",
+				"is set but is not a known setting")
 		}
 	}
 }
 
-// masterKey reads the master keys without telling them.
+// masterKey validates the master keys without printing them.
 func (d *doctor) masterKey() {
 	values := map[string]string{}
 	for _, f := range settingsOf(d.parsed.Model) {
@@ -191,6 +190,6 @@ func (d *doctor) masterKey() {
 		former = strings.Split(values["former-master-keys"], ",")
 	}
 	if _, err := keys.ParseMaster(values["master-key"], former...); err != nil {
-		d.ill("master_key", "see docs/operations/keys.md", "%v", err)
+		d.fail("master_key", "see docs/operations/keys.md", "%v", err)
 	}
 }

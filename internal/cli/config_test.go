@@ -17,6 +17,7 @@ import (
 )
 
 func TestConfigPrint(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file, secret := filepath.Join(dir, "edigw.yaml"), filepath.Join(dir, "url")
 	testkit.WriteFile(t, file, []byte("listen: 0.0.0.0:8443\nlog_format: json\nlog_level: warn\ntrusted_proxies: [10.0.0.1, 10.0.0.2]\n"))
@@ -72,17 +73,18 @@ func TestConfigPrint(t *testing.T) {
 }
 
 func TestConfigCheck(t *testing.T) {
+	t.Parallel()
 	check := func(environ []string, args ...string) ran {
 		t.Helper()
 		var out, stderr bytes.Buffer
 		a := &app{ctx: t.Context(), stdout: &out, stderr: &stderr, env: lookup(environ), environ: func() []string { return environ }}
-		code := a.end(append([]string{"config", "check"}, args...))
+		code := a.execute(append([]string{"config", "check"}, args...))
 		return ran{out: out.String(), stderr: stderr.String(), code: code}
 	}
 	dir := t.TempDir()
 	cert, key := testkit.SelfSigned(t, dir, "gw")
 	t.Run("settings with which nothing is wrong", func(t *testing.T) {
-		if r := check([]string{"EDIGW_DATA_DIR=" + dir, "PATH=/bin"}); r.code != 0 || !strings.Contains(r.out, "nothing is wrong with them") {
+		if r := check([]string{"EDIGW_DATA_DIR=" + dir, "PATH=/bin"}); r.code != 0 || !strings.Contains(r.out, "no problems found") {
 			t.Errorf("exit %d %s%s", r.code, r.out, r.stderr)
 		}
 	})
@@ -90,15 +92,15 @@ func TestConfigCheck(t *testing.T) {
 		environ []string
 		args    []string
 	}{
-		"EDIGW_LISTN        is set, and is no setting":  {[]string{"EDIGW_LISTN=x"}, nil},
-		"invalid address or network":                    {[]string{"EDIGW_TRUSTED_PROXIES=10.0.0"}, nil},
-		"ingress TLS        ":                           {nil, []string{"--tls-cert", cert, "--tls-key", cert}},
-		"renew it":                                      {nil, []string{"--tls-cert", cert, "--tls-key", key}},
-		"master_key         the master key must be":     {[]string{"EDIGW_MASTER_KEY=short"}, nil},
-		"token              environment: both":          {[]string{"EDIGW_TOKEN=a", "EDIGW_TOKEN_FILE=b"}, nil},
-		"ops_listen         127.0.0.1:1 is that of":     {nil, []string{"--listen", "127.0.0.1:1", "--ops-listen", "127.0.0.1:1"}},
-		"FAIL  tables":                                  {[]string{"EDIGW_TABLES=" + dir + "/none"}, nil},
-		"partner_token      environment: EDIGW_PARTNER": {[]string{"EDIGW_PARTNER_TOKEN_FILE=" + dir + "/none"}, nil},
+		"EDIGW_LISTN        is set but is not a known setting": {[]string{"EDIGW_LISTN=x"}, nil},
+		"invalid address or network":                           {[]string{"EDIGW_TRUSTED_PROXIES=10.0.0"}, nil},
+		"ingress TLS        ":                                  {nil, []string{"--tls-cert", cert, "--tls-key", cert}},
+		"renew it":                                             {nil, []string{"--tls-cert", cert, "--tls-key", key}},
+		"master_key         the master key must be":            {[]string{"EDIGW_MASTER_KEY=short"}, nil},
+		"token              environment: both":                 {[]string{"EDIGW_TOKEN=a", "EDIGW_TOKEN_FILE=b"}, nil},
+		"ops_listen         127.0.0.1:1 is also the value of":  {nil, []string{"--listen", "127.0.0.1:1", "--ops-listen", "127.0.0.1:1"}},
+		"FAIL  tables":                                         {[]string{"EDIGW_TABLES=" + dir + "/none"}, nil},
+		"partner_token      environment: EDIGW_PARTNER":        {[]string{"EDIGW_PARTNER_TOKEN_FILE=" + dir + "/none"}, nil},
 	} {
 		t.Run("what is wrong is a finding: "+want, func(t *testing.T) {
 			r := check(append(c.environ, "EDIGW_DATA_DIR="+dir), c.args...)
@@ -113,7 +115,7 @@ func TestConfigCheck(t *testing.T) {
 				t.Fatal(err)
 			}
 			r := check([]string{"EDIGW_DATA_DIR=" + dir}, "--tls-cert", cert, "--tls-key", key)
-			if told := strings.Contains(r.out, fmt.Sprintf("%s has mode %04o: everybody", key, mode)); told != known {
+			if told := strings.Contains(r.out, fmt.Sprintf("%s has mode %04o: every user", key, mode)); told != known {
 				t.Errorf("%o: %s%s", mode, r.out, r.stderr)
 			}
 		}
@@ -133,6 +135,7 @@ func TestConfigCheck(t *testing.T) {
 }
 
 func TestCompletion(t *testing.T) {
+	t.Parallel()
 	for typed, want := range map[string]string{
 		"part":                             "partners",
 		"partners e":                       "export",
@@ -207,15 +210,16 @@ func TestCompletion(t *testing.T) {
 
 // TestExitCodes holds the table of the reference against commands that end so.
 func TestExitCodes(t *testing.T) {
+	t.Parallel()
 	text := read(t, "../../docs/reference/cli.md")
 	for code, c := range map[string]struct {
 		want int
 		args []string
 	}{
-		"| 0 | done |":                         {exitOK, []string{"version"}},
-		"| 1 | failed |":                       {exitFailed, []string{"partners", "list", "--data-dir", t.TempDir()}},
-		"| 2 | the command was used wrongly |": {exitUsage, []string{"partners", "lst"}},
-		"| 3 | done, with findings":            {exitFindings, []string{"diff", "testdata/invoice.edi", "testdata/changed.edi"}},
+		"| 0 | Success |":               {exitOK, []string{"version"}},
+		"| 1 | Failure |":               {exitFailed, []string{"partners", "list", "--data-dir", t.TempDir()}},
+		"| 2 | Usage error |":           {exitUsage, []string{"partners", "lst"}},
+		"| 3 | Completed with findings": {exitFindings, []string{"diff", "testdata/invoice.edi", "testdata/changed.edi"}},
 	} {
 		t.Run(code, func(t *testing.T) {
 			if !strings.Contains(text, code) {
@@ -226,7 +230,7 @@ func TestExitCodes(t *testing.T) {
 			}
 		})
 	}
-	t.Run("| 5 | partly done |", func(t *testing.T) {
+	t.Run("| 5 | Partial success |", func(t *testing.T) {
 		g := serveGateway(t)
 		g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 		dir := t.TempDir()
@@ -237,7 +241,7 @@ func TestExitCodes(t *testing.T) {
 			}
 			testkit.WriteFile(t, filepath.Join(dir, name), bytes.ReplaceAll(b, []byte("REF000709"), []byte("R"+name[:5])))
 		}
-		if r := g.do("ingest", dir, "--partner", "acme"); r.code != exitPartly || !strings.Contains(text, "| 5 | partly done |") {
+		if r := g.do("ingest", dir, "--partner", "acme"); r.code != exitPartly || !strings.Contains(text, "| 5 | Partial success |") {
 			t.Errorf("exit %d %s%s", r.code, r.out, r.stderr)
 		}
 	})

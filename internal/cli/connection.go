@@ -6,11 +6,10 @@ import (
 	"github.com/edigw/edigw/internal/client"
 )
 
-// connection says how to reach the gateway's API. Both empty: as the gateway on
-// this machine wrote it down.
+// connection holds the flags that select a gateway. If both are empty, the local gateway is used.
 type connection struct {
-	API   string `name:"api" setting:"" placeholder:"URL" help:"Address of the gateway's operations listener, like http://127.0.0.1:8081."`
-	Token string `setting:"" secret:"" placeholder:"TOKEN" help:"API token."`
+	API   string `name:"api" setting:"" placeholder:"URL" help:"URL of the gateway's operations listener, such as http://127.0.0.1:8081 (default: the local gateway)."`
+	Token string `setting:"" secret:"" placeholder:"TOKEN" help:"API token (default: the local gateway's token)."`
 }
 
 // client returns an API client for the given flags.
@@ -20,7 +19,7 @@ func (a *app) endpoint(c connection) client.Endpoint {
 	return client.Endpoint{URL: c.API, Token: c.Token, DataDir: a.grammar.DataDir}
 }
 
-// filters gives those that are not empty.
+// filters builds a query from name-value pairs, omitting empty values.
 func filters(pairs ...string) url.Values {
 	q := url.Values{}
 	for i := 0; i+1 < len(pairs); i += 2 {

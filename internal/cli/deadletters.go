@@ -13,18 +13,18 @@ import (
 )
 
 type deadlettersCommand struct {
-	List    deadlettersList    `cmd:"" help:"Payloads of which a message is dead."`
-	Replay  deadlettersReplay  `cmd:"" help:"Run dead messages again; under new settings also refused ones."`
-	Discard deadlettersDiscard `cmd:"" help:"Give dead messages up; a partner who was told positively gets a notice."`
+	List    deadlettersList    `cmd:"" help:"List payloads with a message that failed in processing."`
+	Replay  deadlettersReplay  `cmd:"" help:"Process dead letters again."`
+	Discard deadlettersDiscard `cmd:"" help:"Discard dead letters. Partners who received a positive response are notified."`
 }
 
 type deadlettersList struct {
-	Partner   string `placeholder:"ID" help:"Only this partner's."`
-	MessageID string `name:"message-id" placeholder:"KEY" help:"Only under this key."`
+	Partner   string `placeholder:"ID" help:"Filter by partner."`
+	MessageID string `name:"message-id" placeholder:"KEY" help:"Filter by message ID."`
 	listing
 }
 
-// deadLetter is one as the API lists it.
+// deadLetter is an item of GET /deadletters.
 type deadLetter struct {
 	Partner   string    `json:"partner"`
 	MessageID string    `json:"message_id"`
@@ -39,29 +39,30 @@ type deadLetter struct {
 
 func (c *deadlettersList) Run(a *app) error {
 	return list(a, c.listing, "/deadletters", c.filters("partner", c.Partner, "message_id", c.MessageID),
-		[]string{"LAST", "PARTNER", "STATE", "TOLD", "DEAD", "MESSAGES", "ATTEMPTS", "MESSAGE ID"}, func(d deadLetter) []string {
-			return []string{clock(d.Last), d.Partner, d.State, d.Told, strconv.Itoa(d.Dead), strconv.Itoa(d.Messages), strconv.Itoa(d.Attempts), d.MessageID}
+		[]string{"LAST", "PARTNER", "STATE", "RESPONSE", "DEAD", "MESSAGES", "ATTEMPTS", "MESSAGE ID"}, func(d deadLetter) []string {
+			return []string{formatTime(d.Last), d.Partner, d.State, d.Told, strconv.Itoa(d.Dead), strconv.Itoa(d.Messages),
+				strconv.Itoa(d.Attempts), d.MessageID}
 		})
 }
 
-// letterChoice says which letters: one, or all that a list holds.
-type letterChoice struct {
-	Partner string `arg:"" optional:"" help:"The partner."`
-	Key     string `arg:"" optional:"" help:"The message id; left out, every one of the partner's."`
-	All     bool   `help:"Every one, of every partner."`
-	Digest  string `placeholder:"DIGEST" help:"Which payload under the key; the current one if left out."`
-	DryRun  bool   `help:"Tell what would come of it and change nothing."`
-	ruled
+// messageSelection selects one message, all of a partner's messages, or all messages.
+type messageSelection struct {
+	Partner string `arg:"" optional:"" help:"Partner ID."`
+	Key     string `arg:"" optional:"" help:"Message ID (default: all of the partner's)."`
+	All     bool   `help:"Select the messages of all partners."`
+	Digest  string `placeholder:"DIGEST" help:"SHA-256 of the payload, if the message ID has several (default: the current one)."`
+	DryRun  bool   `help:"Show the result without changing anything."`
+	actionFlags
 }
 
 type deadlettersReplay struct {
-	letterChoice
+	messageSelection
 }
 
 type deadlettersDiscard struct {
-	letterChoice
-	Reason string `required:"" placeholder:"CODE" help:"A reason, as for a decision on a drift."`
-	Note   string `placeholder:"TEXT" help:"What else is to be known; needed with the reason other."`
+	messageSelection
+	Reason string `required:"" placeholder:"CODE" help:"Reason code, as for \"drift decide\"."`
+	Note   string `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
 }
 
 func (c *deadlettersReplay) Run(a *app) error {
@@ -72,8 +73,8 @@ func (c *deadlettersDiscard) Run(a *app) error {
 	return c.each(a, "/deadletters", "/deadletters/discard", map[string]any{"reason": c.Reason, "note": c.Note})
 }
 
-// letterResult is what came of one letter.
-type letterResult struct {
+// reprocessResult is the outcome for one message.
+type reprocessResult struct {
 	Partner   string `json:"partner,omitempty"`
 	MessageID string `json:"message_id,omitempty"`
 	SHA256    string `json:"payload_sha256,omitempty"`
@@ -92,31 +93,30 @@ type letterResult struct {
 	} `json:"refused_because,omitempty"`
 }
 
-// each does one letter after the other, those that list gives where none is named,
-// and tells how far it is. One that is refused does not keep the others; what
-// breaks off does not hide what was done before. Both end in exit code 5, unless
-// nothing was done at all.
-func (c *letterChoice) each(a *app, list, act string, body map[string]any) error {
+// each posts the selected messages to act one at a time and reports progress. Without a key, it selects everything
+// that list returns. A refused message does not stop the run, and results are printed even if a request fails. In both
+// cases the exit code is 5, or 1 if nothing succeeded.
+func (c *messageSelection) each(a *app, list, act string, body map[string]any) error {
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
-	letters, err := c.letters(a, api, list)
+	letters, err := c.selected(a, api, list)
 	if err != nil {
 		return err
 	}
 	body["dry_run"] = c.DryRun
 	progress := a.progressOf(len(letters))
-	results := []letterResult{}
+	results := []reprocessResult{}
 	done := 0
 	var broke error
 	for _, l := range letters {
 		body["letters"] = []map[string]any{{"partner": l.Partner, "message_id": l.MessageID, "payload_sha256": l.SHA256}}
 		var did struct {
-			Items []letterResult `json:"items"`
+			Items []reprocessResult `json:"items"`
 		}
 		if _, err := api.Call(a.ctx, http.MethodPost, act, nil, body, &did); err != nil {
-			broke = fmt.Errorf("%s of %s: %w", display.Printable(l.MessageID), display.Printable(l.Partner), err)
+			broke = fmt.Errorf("%s of partner %s: %w", display.Printable(l.MessageID), display.Printable(l.Partner), err)
 			break
 		}
 		for _, r := range did.Items {
@@ -133,7 +133,7 @@ func (c *letterChoice) each(a *app, list, act string, body map[string]any) error
 	}
 	switch {
 	case broke != nil && done > 0:
-		return &exit{code: exitPartly, err: fmt.Errorf("%d of %d were done: %w", done, len(letters), broke)}
+		return &exit{code: exitPartly, err: fmt.Errorf("stopped after %d of %d: %w", done, len(letters), broke)}
 	case broke != nil:
 		return broke
 	case done == len(letters):
@@ -144,13 +144,13 @@ func (c *letterChoice) each(a *app, list, act string, body map[string]any) error
 	return &exit{code: exitFailed}
 }
 
-// letters names the letters to take.
-func (c *letterChoice) letters(a *app, api *client.Client, list string) (letters []deadLetter, err error) {
+// selected returns the selected messages.
+func (c *messageSelection) selected(a *app, api *client.Client, list string) (letters []deadLetter, err error) {
 	switch {
 	case c.Key != "":
 		return []deadLetter{{Partner: c.Partner, MessageID: c.Key, SHA256: c.Digest}}, nil
 	case c.Partner == "" && !c.All:
-		return nil, usage.Errorf("name a partner and a message id, a partner alone for all of his, or --all")
+		return nil, usage.Errorf("specify a partner and a message ID, a partner alone for all of its messages, or --all")
 	}
 	q := url.Values{"limit": {"500"}}
 	if c.Partner != "" {
@@ -172,7 +172,7 @@ func (c *letterChoice) letters(a *app, api *client.Client, list string) (letters
 	}
 }
 
-func (c *letterChoice) show(a *app, results []letterResult) error {
+func (c *messageSelection) show(a *app, results []reprocessResult) error {
 	if c.Output == "json" {
 		return a.json(map[string]any{"items": results})
 	}
@@ -185,7 +185,8 @@ func (c *letterChoice) show(a *app, results []letterResult) error {
 			}
 			continue
 		}
-		rows[i] = []string{r.Partner, r.State, strconv.Itoa(r.Posted), strconv.Itoa(r.Held), strconv.Itoa(r.Refused), strconv.Itoa(r.Dead), strconv.Itoa(r.Discarded), strconv.Itoa(r.Notices), r.MessageID}
+		rows[i] = []string{r.Partner, r.State, strconv.Itoa(r.Posted), strconv.Itoa(r.Held), strconv.Itoa(r.Refused),
+			strconv.Itoa(r.Dead), strconv.Itoa(r.Discarded), strconv.Itoa(r.Notices), r.MessageID}
 	}
 	return a.table([]string{"PARTNER", "STATE", "POSTED", "HELD", "REFUSED", "DEAD", "DISCARDED", "NOTICES", "MESSAGE ID"}, rows)
 }

@@ -7,35 +7,35 @@ import (
 )
 
 type driftAssign struct {
-	Alert  string `arg:"" help:"The alert's id, as a list shows it."`
-	Person string `arg:"" optional:"" help:"Who looks at it; left out, back to everybody."`
-	ruled
+	Alert  string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
+	Person string `arg:"" optional:"" help:"Reviewer. Omit to unassign the alert."`
+	actionFlags
 }
 
 type driftDecide struct {
-	Alert    string `arg:"" help:"The alert's id, as a list shows it."`
-	Decision string `required:"" placeholder:"WORD" help:"keep_original, replace, process_as_new, complete, reject_and_notify; of kind transport process or reject."`
+	Alert    string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
+	Decision string `required:"" placeholder:"WORD" help:"keep_original, replace, process_as_new, complete or reject_and_notify; for transport drift, process or reject."`
 	Reason   string `required:"" placeholder:"CODE" help:"sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault or other."`
-	Note     string `placeholder:"TEXT" help:"What else is to be known; needed with the reason other."`
-	Digest   string `placeholder:"DIGEST" help:"Which payload, where the alert holds several."`
-	Payloads int    `placeholder:"N" help:"Instead, for a decision that posts nothing: all N that are undecided."`
-	ruled
+	Note     string `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
+	Digest   string `placeholder:"DIGEST" help:"SHA-256 of the payload, if the alert has several."`
+	Payloads int    `placeholder:"N" help:"Apply a decision that posts nothing to all N undecided payloads. Fails if their number is no longer N."`
+	actionFlags
 }
 
 type driftApprove struct {
-	Alert string `arg:"" help:"The alert's id, as a list shows it."`
-	ruled
+	Alert string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
+	actionFlags
 }
 
 type driftWithdraw struct {
-	Alert string `arg:"" help:"The alert's id, as a list shows it."`
-	Note  string `placeholder:"TEXT" help:"Why."`
-	ruled
+	Alert string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
+	Note  string `placeholder:"TEXT" help:"Reason for withdrawing."`
+	actionFlags
 }
 
-// ruled are the commands that change a drift.
-type ruled struct {
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+// actionFlags holds the flags of the commands that change an alert or a dead letter.
+type actionFlags struct {
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -57,8 +57,8 @@ func (c *driftWithdraw) Run(a *app) error {
 	return c.send(a, c.Alert, "withdraw", map[string]any{"note": c.Note})
 }
 
-// send asks for it and shows what came of it.
-func (c *ruled) send(a *app, alert, verb string, body map[string]any) error {
+// send performs the action and prints its result.
+func (c *actionFlags) send(a *app, alert, verb string, body map[string]any) error {
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err

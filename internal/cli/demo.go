@@ -25,20 +25,21 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
+// demoFiles holds the sample partners and interchanges.
+//
 //go:embed demo
 var demoFiles embed.FS
 
-// demoCommand shows in a minute what the gateway is for.
+// demoCommand runs a temporary gateway and shows how it responds to sample deliveries.
 type demoCommand struct {
-	Once     bool   `help:"End after the interchanges; exit 0 only if every answer was right."`
-	Color    string `enum:"auto,always,never" default:"auto" help:"auto, always or never; NO_COLOR turns auto off."`
-	LogLevel string `enum:"debug,info,warn,error" default:"error" help:"debug, info, warn or error: of the gateway's log on standard error."`
+	Once     bool   `help:"Exit after the samples, with status 0 only if every response was correct."`
+	Color    string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. NO_COLOR disables auto."`
+	LogLevel string `enum:"debug,info,warn,error" default:"error" help:"Log level of the gateway: debug, info, warn or error."`
 	server.ListenConfig
 }
 
-// demoPartner is the partner who sends the invoice, demoOther the one who sends
-// the despatch advice, and demoX12 sends both in X12; they stand in
-// demo/partners.yaml. demoAS2 and demoAS4 do so over AS2 and AS4: demo/secured.yaml.
+// The demo's partners. The first three use HTTP and are defined in demo/partners.yaml; the AS2 and AS4 partners are
+// defined in demo/secured.yaml.
 const (
 	demoPartner = "muster-kaffee"
 	demoOther   = "papierwerk"
@@ -47,8 +48,7 @@ const (
 	demoAS4     = "papierhof"
 )
 
-// Run starts a gateway in a folder of its own, which goes with it, and sends to
-// it over its own HTTP ingress.
+// Run starts a gateway and sends it the samples. Unless --data-dir is set, its data is deleted on exit.
 func (c *demoCommand) Run(a *app) (err error) {
 	if a.grammar.dataDirDefault {
 		dir, err := demoDir()
@@ -82,12 +82,12 @@ func (c *demoCommand) Run(a *app) (err error) {
 		return err
 	}
 	if c.Once {
-		if d.wrong > 0 {
-			return fmt.Errorf("%s of the demonstration was not what it has to be", display.Plural(d.wrong, "answer"))
+		if d.failures > 0 {
+			return fmt.Errorf("the demo failed: %s did not pass", display.Plural(d.failures, "check"))
 		}
 		return nil
 	}
-	d.farewell()
+	d.printNextSteps()
 	select {
 	case <-a.ctx.Done():
 		return nil
@@ -96,7 +96,7 @@ func (c *demoCommand) Run(a *app) (err error) {
 	}
 }
 
-// demoDir makes a folder that PostgreSQL's own user can pass through.
+// demoDir creates a temporary directory that the postgres user can traverse.
 func demoDir() (string, error) {
 	dir, err := os.MkdirTemp("", "edigw-demo-")
 	if err != nil {
@@ -105,8 +105,7 @@ func demoDir() (string, error) {
 	return dir, os.Chmod(dir, 0o711)
 }
 
-// freeAddress is the address itself, or one that the system chooses where that
-// is taken.
+// freeAddress returns address, or the same host with port 0 if the address is in use.
 func freeAddress(address string) string {
 	ln, err := net.Listen("tcp", address)
 	if err == nil {
@@ -117,24 +116,23 @@ func freeAddress(address string) string {
 	}
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
-		return address // listening on it will say what is wrong
+		return address // the server reports the invalid address
 	}
 	return net.JoinHostPort(host, "0")
 }
 
-// demo is a demonstration on its way.
+// demo is the state of one run.
 type demo struct {
 	*app
 	*server.Server
-	color  bool
-	run    string            // makes references and numbers of this run its own
-	tokens map[string]string // by partner
-	wrong  int
+	color    bool
+	run      string            // makes this run's references and document numbers unique
+	tokens   map[string]string // by partner
+	failures int
 	secured
 }
 
-// prepare applies the partners as `partners apply` does, and has a token
-// issued to each.
+// prepare creates the partners and their tokens.
 func (d *demo) prepare() error {
 	by := accounts.Identity{Person: "edigw demo", Role: accounts.Admin}
 	text, err := demoFiles.ReadFile("demo/partners.yaml")
@@ -146,14 +144,15 @@ func (d *demo) prepare() error {
 	}
 	d.tokens = map[string]string{}
 	for _, partner := range []string{demoPartner, demoOther, demoX12} {
-		if d.tokens[partner], err = d.Admin.IssueToken(d.ctx, by, partner, "demo "+d.run, time.Now().UTC().Add(24*time.Hour)); err != nil {
+		if d.tokens[partner], err = d.Admin.IssueToken(d.ctx, by, partner,
+			"demo "+d.run, time.Now().UTC().Add(24*time.Hour)); err != nil {
 			return err
 		}
 	}
 	return d.prepareSecured(by)
 }
 
-// file gives an interchange with references and numbers of this run.
+// file returns a sample with this run's reference and document number.
 func (d *demo) file(name, reference string) ([]byte, error) {
 	text, err := demoFiles.ReadFile("demo/" + name)
 	if err != nil {
@@ -163,38 +162,38 @@ func (d *demo) file(name, reference string) ([]byte, error) {
 	return bytes.ReplaceAll(text, []byte("@NUMBER@"), []byte(d.run)), nil
 }
 
-// show sends the interchanges and holds each answer against what it has to
-// be.
+// show sends the samples and checks each response.
 func (d *demo) show() error {
 	invoice, err := d.file("invoice.edi", d.run)
 	if err != nil {
 		return err
 	}
-	d.heading("1  %s sends invoice RE-%s over 2536.60 EUR", demoPartner, d.run)
+	d.heading("1  %s sends invoice RE-%s for 2536.60 EUR", demoPartner, d.run)
 	first, err := d.send(demoPartner, invoice)
 	if err != nil {
 		return err
 	}
-	d.check(first.status == http.StatusCreated && first.verdict == "first", "201 first: taken, and in the tables")
+	d.check(first.status == http.StatusCreated && first.verdict == "first", "201 first: accepted and stored")
 	if err := d.documents(demoPartner, "invoice", d.run); err != nil {
 		return err
 	}
 
-	d.heading("2  The acknowledgement was lost, say: %s sends the same bytes again", demoPartner)
+	d.heading("2  Suppose the acknowledgement was lost: %s sends the same bytes again", demoPartner)
 	again, err := d.send(demoPartner, invoice)
 	if err != nil {
 		return err
 	}
 	d.check(again.status == http.StatusOK && again.verdict == "duplicate" && bytes.Equal(again.body, first.body),
-		"200 duplicate: no second effect, and the first answer byte for byte (%d bytes)", len(again.body))
+		"200 duplicate: not processed again, and the original response is returned byte for byte (%d bytes)", len(again.body))
 
-	d.heading("3  The same reference again, with a line of 130 instead of 120 packs")
+	d.heading("3  The same control reference arrives with a quantity of 130 instead of 120")
 	other, err := d.send(demoPartner, demoChange(invoice))
 	if err != nil {
 		return err
 	}
-	d.check(other.status == http.StatusUnprocessableEntity && other.verdict == "drift" && strings.HasSuffix(other.problem.Type, "/payload-drift"),
-		"422 payload-drift: not processed silently, kept for an operator")
+	d.check(other.status == http.StatusUnprocessableEntity && other.verdict == "drift" &&
+		strings.HasSuffix(other.problem.Type, "/payload-drift"),
+		"422 payload-drift: held for an operator to review")
 	if err := d.drift(); err != nil {
 		return err
 	}
@@ -208,7 +207,8 @@ func (d *demo) show() error {
 	if err != nil {
 		return err
 	}
-	d.check(advice.status == http.StatusCreated && advice.verdict == "first", "201 first: the same reference from another sender is another interchange")
+	d.check(advice.status == http.StatusCreated && advice.verdict == "first",
+		"201 first: the same control reference from another sender is a different interchange")
 	if err := d.documents(demoOther, "despatch", d.run); err != nil {
 		return err
 	}
@@ -220,27 +220,26 @@ func (d *demo) show() error {
 	return nil
 }
 
-// demoChange makes the quantity of the first line 130 and every amount that
-// follows from it what it then is.
+// demoChange raises the first quantity to 130 and adjusts the dependent amounts.
 func demoChange(invoice []byte) []byte {
 	return []byte(strings.NewReplacer(
 		"QTY+47:120:PCE", "QTY+47:130:PCE",
 		"MOA+203:1488.00", "MOA+203:1612.00",
-		":2131.60'", ":2255.60'", // sum of lines, basis of the tax
+		":2131.60'", ":2255.60'", // line total and taxable amount
 		":405.00'", ":428.56'", // tax
 		":2536.60'", ":2684.16'",
 	).Replace(string(invoice)))
 }
 
-// demoAnswer is what the partner was answered.
-type demoAnswer struct {
+// demoResponse is the gateway's response to a sample.
+type demoResponse struct {
 	status  int
 	verdict string
 	body    []byte
 	problem client.Problem
 }
 
-func (d *demo) send(partner string, text []byte) (answer demoAnswer, err error) {
+func (d *demo) send(partner string, text []byte) (answer demoResponse, err error) {
 	ctx, cancel := context.WithTimeout(d.ctx, 30*time.Second)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.Access.Ingress+"/in/"+partner, bytes.NewReader(text))
@@ -264,14 +263,14 @@ func (d *demo) send(partner string, text []byte) (answer demoAnswer, err error) 
 	d.line("   POST /in/%s  %d bytes  →  %s  Edigw-Verdict: %s", partner, len(text), resp.Status, answer.verdict)
 	if resp.StatusCode >= 400 {
 		if err := json.Unmarshal(answer.body, &answer.problem); err != nil {
-			return answer, fmt.Errorf("the answer is no problem+json: %w", err)
+			return answer, fmt.Errorf("the response is not problem+json: %w", err)
 		}
 		d.line("   %s", answer.problem.Title)
 	}
 	return answer, nil
 }
 
-// documents shows what the ERP would read of a class, under numbers that end in this.
+// documents prints the partner's stored documents of a class whose number ends in number.
 func (d *demo) documents(partner, class, number string) error {
 	c, err := d.client(connection{})
 	if err != nil {
@@ -293,13 +292,13 @@ func (d *demo) documents(partner, class, number string) error {
 		if doc.Amount != "" {
 			amount = ", " + doc.Amount + " " + doc.Currency
 		}
-		d.line("   in the tables: %s %s of %s, %s%s", doc.Class, doc.Number, doc.IssueDate, display.Plural(doc.Lines, "line"), amount)
+		d.line("   stored: %s %s dated %s, %s%s", doc.Class, doc.Number, doc.IssueDate, display.Plural(doc.Lines, "line"), amount)
 	}
-	d.check(found == 1, "its effect is there once")
+	d.check(found == 1, "the document is stored exactly once")
 	return nil
 }
 
-// drift shows what an operator sees.
+// drift prints the alert as an operator sees it.
 func (d *demo) drift() error {
 	c, err := d.client(connection{})
 	if err != nil {
@@ -308,7 +307,8 @@ func (d *demo) drift() error {
 	var page struct {
 		Items []driftAlert `json:"items"`
 	}
-	if _, err := c.Call(d.ctx, http.MethodGet, "/drift", filters("partner", demoPartner, "state", "open", "limit", "1"), nil, &page); err != nil {
+	if _, err := c.Call(d.ctx, http.MethodGet,
+		"/drift", filters("partner", demoPartner, "state", "open", "limit", "1"), nil, &page); err != nil {
 		return err
 	}
 	if len(page.Items) == 0 {
@@ -334,7 +334,8 @@ func (d *demo) drift() error {
 		}
 		return r
 	}, alert.Headline)
-	d.check(alert.Severity == "critical" && strings.Contains(words, "total2536.60→2684.16EUR"), "the difference in words: the total changed")
+	d.check(alert.Severity == "critical" && strings.Contains(words, "total2536.60→2684.16EUR"),
+		"the alert summarises the change to the total")
 	return nil
 }
 
@@ -342,12 +343,12 @@ func (d *demo) heading(format string, args ...any) { d.line("\n"+format, args...
 
 func (d *demo) line(format string, args ...any) { fmt.Fprintf(d.stdout, format+"\n", args...) }
 
-// check says whether an answer was right.
+// check prints the result of one check.
 func (d *demo) check(right bool, format string, args ...any) {
 	mark, code := "✓", "32"
 	if !right {
-		d.wrong++
-		mark, code = "✗ NOT SO:", "31"
+		d.failures++
+		mark, code = "✗ FAILED:", "31"
 	}
 	if d.color {
 		mark = "\x1b[" + code + "m" + mark + "\x1b[0m"
@@ -355,8 +356,8 @@ func (d *demo) check(right bool, format string, args ...any) {
 	d.line("   "+mark+" "+format, args...)
 }
 
-// farewell says how to go on by hand.
-func (d *demo) farewell() {
+// printNextSteps prints the addresses and commands for trying the gateway manually.
+func (d *demo) printNextSteps() {
 	sample := filepath.Join(d.grammar.DataDir, "invoice.edi")
 	reference := d.run + "A"
 	text, err := d.file("invoice.edi", reference)
@@ -365,19 +366,19 @@ func (d *demo) farewell() {
 		err = os.WriteFile(sample, text, 0o600)
 	}
 	if err != nil {
-		d.progress("the sample for a try by hand was not written: %v", err)
+		d.progress("writing the sample file failed: %v", err)
 		return
 	}
 	ingress := d.Access.Ingress + "/in/" + demoPartner
-	d.line("\nThe gateway keeps running; Ctrl-C ends it.")
+	d.line("\nThe gateway is still running. Press Ctrl-C to stop it.")
 	d.line("  ingress     %s", ingress)
 	d.line("  operations  %s", d.Access.URL)
 	d.line("  console     %s", cmp.Or(d.SetupLink(d.ctx), d.ConsoleURL()))
-	d.line("\nTry by hand in another terminal (curl twice, then with a changed byte):")
+	d.line("\nTry it from another terminal (run curl twice, then change a byte and run it again):")
 	d.line("  export EDIGW_DATA_DIR=%s INGRESS=%s TOKEN=%s", quoted(d.grammar.DataDir), ingress, d.tokens[demoPartner])
 	d.line("  curl -i -H \"Authorization: Bearer $TOKEN\" --data-binary @%s $INGRESS", quoted(sample))
 	d.line("  edigw drift list")
 }
 
-// quoted is a path as a shell takes it.
+// quoted quotes a path for the shell.
 func quoted(path string) string { return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'" }

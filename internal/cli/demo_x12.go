@@ -8,13 +8,12 @@ import (
 	"strings"
 )
 
-// x12 shows the same in the other syntax: an 810 and an 856, and what their
-// sender's system is told, TA1 and 997.
+// x12 sends an 810 and an 856 and shows the TA1 and 997 responses.
 func (d *demo) x12() error {
 	reference := d.run[len(d.run)-8:] // ISA13 is nine digits
 	for i, sent := range []struct{ heading, file, class string }{
-		{"5  " + demoX12 + " sends an invoice in X12, an 810, and asks for a TA1 by ISA14", "invoice.x12", "invoice"},
-		{"6  And a despatch advice, an 856 in 005010, which asks for none", "despatch.x12", "despatch"},
+		{"5  " + demoX12 + " sends an X12 810 invoice and requests a TA1 (ISA14)", "invoice.x12", "invoice"},
+		{"6  The same partner sends an 856 ship notice (005010) without requesting a TA1", "despatch.x12", "despatch"},
 	} {
 		text, err := d.file(sent.file, reference+strconv.Itoa(i))
 		if err != nil {
@@ -30,10 +29,11 @@ func (d *demo) x12() error {
 			return err
 		}
 		for _, s := range segments {
-			d.line("   told: %s", s)
+			d.line("   response: %s", s)
 		}
 		told := strings.Join(segments, "\n")
-		d.check(answer.status == http.StatusCreated && strings.Contains(told, "TA1*") == (i == 0) && strings.Contains(told, "AK9*A*1*1*1"),
+		d.check(answer.status == http.StatusCreated && strings.Contains(told, "TA1*") == (i == 0) &&
+			strings.Contains(told, "AK9*A*1*1*1"),
 			"201 first: the group and its transaction set are accepted")
 		if err := d.documents(demoX12, sent.class, d.run); err != nil {
 			return err
@@ -42,8 +42,7 @@ func (d *demo) x12() error {
 	return nil
 }
 
-// acknowledgement gives the segments of the functional acknowledgement in a
-// receipt.
+// acknowledgement returns the segments of the functional acknowledgement in a receipt.
 func acknowledgement(body []byte) ([]string, error) {
 	var receipt struct {
 		Interchanges []struct {
@@ -51,7 +50,7 @@ func acknowledgement(body []byte) ([]string, error) {
 		}
 	}
 	if err := json.Unmarshal(body, &receipt); err != nil {
-		return nil, fmt.Errorf("the answer is no receipt: %w", err)
+		return nil, fmt.Errorf("the response is not a receipt: %w", err)
 	}
 	var segments []string
 	for _, ic := range receipt.Interchanges {

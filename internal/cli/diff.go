@@ -12,17 +12,17 @@ import (
 )
 
 type diffCommand struct {
-	A          string `arg:"" help:"The original, or - for standard input."`
-	B          string `arg:"" help:"What came later, or - for standard input."`
-	Output     string `short:"o" enum:"table,json" default:"table" help:"table or json."`
-	SideBySide bool   `short:"y" help:"Show both in two columns."`
-	Color      string `enum:"auto,always,never" default:"auto" help:"auto, always or never; NO_COLOR turns auto off."`
+	A          string `arg:"" help:"Original file, or - for standard input."`
+	B          string `arg:"" help:"Later file, or - for standard input."`
+	Output     string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
+	SideBySide bool   `short:"y" help:"Show the files in two columns."`
+	Color      string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. NO_COLOR disables auto."`
 }
 
-// Run compares; a difference is a finding.
+// Run compares the files. Any difference is a finding.
 func (c *diffCommand) Run(a *app) (err error) {
 	if c.A == "-" && c.B == "-" {
-		return usage.Errorf("only one of the two can be standard input")
+		return usage.Errorf("only one of the two files can be standard input")
 	}
 	before, closeA, err := a.source(c.A)
 	if err != nil {
@@ -87,7 +87,7 @@ func (c *diffCommand) table(a *app, pairs []inspect.Pair) error {
 	return nil
 }
 
-// color reports whether to write in colour: when told to, or to a terminal.
+// color resolves the --color flag.
 func (a *app) color(when string) bool {
 	if when != "auto" {
 		return when == "always"

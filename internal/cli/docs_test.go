@@ -1,117 +1,163 @@
 package cli
 
 import (
+	stdcmp "cmp"
+	"flag"
+	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/alecthomas/kong"
+	"github.com/google/go-cmp/cmp"
 )
 
-// shown are the flags that the reference explains once for all commands.
-var shown = map[string]string{
-	"config": "## Settings", "data-dir": "## Settings", "tables": "## Settings", "help": "## Settings",
-	"database-url": "### The database", "database-connections": "### The database",
-	"master-key": "### The master key", "former-master-keys": "### The master key",
-	"api": "### The gateway to ask", "token": "### The gateway to ask",
-	"output": "### What to show", "limit": "### What to show", "cursor": "### What to show", "all": "### What to show",
+var updateReference = flag.Bool("update-reference", false, "regenerate docs/reference/cli.md")
+
+const (
+	referencePath = "../../docs/reference/cli.md"
+	// referenceMarker separates the page's introduction from its generated part.
+	referenceMarker = "<!-- The rest of this page is generated: go test ./internal/cli -run TestReference -update-reference -->\n"
+)
+
+// sharedFlags maps the flags that the reference lists only once to their section.
+var sharedFlags = map[string]string{
+	"help": "Global flags", "version": "Global flags", "config": "Global flags", "data-dir": "Global flags", "tables": "Global flags",
+	"api": "API flags", "token": "API flags",
+	"database-url": "Database flags", "database-connections": "Database flags",
+	"master-key": "Master key flags", "former-master-keys": "Master key flags",
 }
 
-func TestTheReferenceNamesEveryCommandAndFlag(t *testing.T) {
-	text := read(t, "../../docs/reference/cli.md")
-	sections := map[string]string{}
-	for part := range strings.SplitSeq("\n"+text, "\n## ") {
-		for i, sub := range strings.Split(part, "\n### ") {
-			title, body, _ := strings.Cut(sub, "\n")
-			marks := "### "
-			if i == 0 {
-				marks = "## "
-			}
-			sections[marks+title] = body
+var (
+	docPath  = regexp.MustCompile(`docs/([a-z0-9/-]+\.md)`)
+	flagWord = regexp.MustCompile(`(^|[ (\n])(--[a-z0-9-]+)`)
+)
+
+func TestReferenceIsUpToDate(t *testing.T) {
+	t.Parallel()
+	page := read(t, referencePath)
+	introduction, _, found := strings.Cut(page, referenceMarker)
+	if !found {
+		t.Fatalf("the page lacks the line %s", referenceMarker)
+	}
+	want := introduction + referenceMarker + generateReference(leaves(t))
+	if *updateReference {
+		if err := os.WriteFile(referencePath, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if diff := cmp.Diff(want, page); diff != "" {
+		t.Errorf("the reference is out of date; rerun with -update-reference (-want +got):\n%s", diff)
+	}
+	for _, path := range docPath.FindAllString(commandDetails, -1) {
+		if _, err := os.Stat("../../" + path); err != nil {
+			t.Errorf("help.md refers to a missing page: %v", err)
 		}
 	}
-	a := &app{env: lookup(nil), stdout: os.Stdout, stderr: os.Stderr, grammar: &grammar{}}
-	parser, err := a.parser(&settings{env: a.env})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var commands []string
-	for _, leaf := range parser.Model.Leaves(false) {
-		title := "## edigw " + leaf.Path()
-		commands = append(commands, title)
-		t.Run(leaf.Path(), func(t *testing.T) {
-			own, ok := sections[title]
-			if !ok {
-				t.Fatalf("there is no section %q", title)
+}
+
+func generateReference(commands []*kong.Node) string {
+	var body strings.Builder
+	var sections []string
+	shared := map[string][]string{}
+	var parent *kong.Node
+	for _, command := range commands {
+		if p := command.Parent; p != parent && p.Detail != "" {
+			fmt.Fprintf(&body, "\n## edigw %s\n\n%s\n", p.Path(), markdown(p.Detail))
+		}
+		parent = command.Parent
+		synopsis := "edigw " + command.Path()
+		var rows, links []string
+		for _, arg := range command.Positional {
+			name := strings.ToUpper(arg.Name)
+			if arg.IsCumulative() {
+				name += "..."
 			}
-			for _, group := range leaf.AllFlags(false) {
-				for _, f := range group {
-					section, in := own, title
-					if at, ok := shown[f.Name]; ok {
-						section, in = sections[at], at
-					} else if strings.HasPrefix(leaf.Path(), "config ") { // they take those of serve
-						section, in = sections["## edigw serve"], "## edigw serve"
-					}
-					line := lineOf(section, "`--"+f.Name)
-					if line == "" {
-						t.Errorf("--%s does not stand in %q", f.Name, in)
-						continue
-					}
-					checkFlag(t, f, line, in != "## edigw doctor")
+			rows = append(rows, fmt.Sprintf("| `%s` | | %s |", name, markdown(arg.Help)))
+			if !arg.Required {
+				name = "[" + name + "]"
+			}
+			synopsis += " " + name
+		}
+		for _, f := range slices.Concat(command.AllFlags(true)...) {
+			section, row := sharedFlags[f.Name], flagRow(f)
+			if section == "" {
+				if parent.Name != "config" || f.Name == "output" { // the others are those of serve
+					rows = append(rows, row)
 				}
-			}
-		})
-	}
-	for title := range sections {
-		if strings.HasPrefix(title, "## edigw ") && !slices.Contains(commands, title) {
-			t.Errorf("section %q is of no command", title)
-		}
-	}
-}
-
-// checkFlag holds a flag's line against the grammar.
-func checkFlag(t *testing.T, f *kong.Flag, line string, table bool) {
-	t.Helper()
-	if !table {
-		return
-	}
-	for tag, word := range map[string]string{"setting": "setting", "secret": "secret"} {
-		cells := strings.Split(strings.ReplaceAll(line, `\|`, ""), "|")
-		if len(cells) < 4 {
-			t.Errorf("--%s stands in no table: %s", f.Name, line)
-			return
-		}
-		if says := strings.Contains(cells[2], word); says != f.Tag.Has(tag) {
-			t.Errorf("--%s is a %s: %v, the reference says %v", f.Name, word, f.Tag.Has(tag), says)
-		}
-	}
-	if f.Short != 0 && !strings.Contains(line, "-"+string(f.Short)) {
-		t.Errorf("--%s: the reference leaves out -%c", f.Name, f.Short)
-	}
-}
-
-// lineOf gives the line in which a flag is named, whole and not as the beginning
-// of another; one of a table before one of the text.
-func lineOf(section, flag string) string {
-	inText := ""
-	for line := range strings.Lines(section) {
-		for rest := line; ; {
-			i := strings.Index(rest, flag)
-			if i < 0 {
-				break
-			}
-			rest = rest[i+len(flag):]
-			if rest == "" || !strings.ContainsRune("` ,", rune(rest[0])) {
 				continue
 			}
-			if strings.HasPrefix(line, "|") {
-				return line
+			if shared[section] == nil {
+				sections = append(sections, section)
 			}
-			if inText == "" {
-				inText = line
+			if !slices.Contains(shared[section], row) {
+				shared[section] = append(shared[section], row)
+			}
+			anchor := strings.ToLower(strings.ReplaceAll(section, " ", "-"))
+			if link := "[" + section + "](#" + anchor + ")"; section != "Global flags" && !slices.Contains(links, link) {
+				links = append(links, link)
 			}
 		}
+		fmt.Fprintf(&body, "\n## edigw %s\n\n%s\n\n```\n%s [flags]\n```\n", command.Path(), markdown(command.Help), synopsis)
+		if command.Detail != "" {
+			fmt.Fprintf(&body, "\n%s\n", markdown(command.Detail))
+		}
+		body.WriteString(flagTable(rows))
+		if links != nil {
+			fmt.Fprintf(&body, "\nShared flags: %s.\n", strings.Join(links, ", "))
+		}
 	}
-	return inText
+	var page strings.Builder
+	for _, section := range sections {
+		fmt.Fprintf(&page, "\n## %s\n%s", section, flagTable(shared[section]))
+	}
+	return page.String() + body.String()
+}
+
+func flagTable(rows []string) string {
+	if rows == nil {
+		return ""
+	}
+	return "\n| Option | Notes | Description |\n|---|---|---|\n" + strings.Join(rows, "\n") + "\n"
+}
+
+func flagRow(f *kong.Flag) string {
+	name, help := "--"+f.Name, f.Help
+	if f.Tag.Negatable != "" {
+		name = "--[no-]" + f.Name
+	}
+	if f.Short != 0 {
+		name = "-" + string(f.Short) + ", " + name
+	}
+	switch values := f.EnumSlice(); {
+	case f.IsBool():
+	case f.Enum != "" && len(values) <= 4:
+		name += " " + strings.Join(values, `\|`)
+	case f.Target.CanInt() && f.Target.Type().Name() != "Duration":
+		name += " " + stdcmp.Or(f.PlaceHolder, "N")
+	default:
+		name += " " + stdcmp.Or(f.PlaceHolder, strings.ToUpper(f.Name[strings.LastIndex(f.Name, "-")+1:]))
+	}
+	if f.Name == "data-dir" { // the default depends on the user who runs the test
+		help, _, _ = strings.Cut(help, " (default")
+		help += "."
+	}
+	var notes []string
+	for _, tag := range []string{"required", "setting", "secret"} {
+		if f.Tag.Has(tag) {
+			notes = append(notes, tag)
+		}
+	}
+	if f.Default != "" {
+		notes = append(notes, "default `"+f.Default+"`")
+	}
+	return fmt.Sprintf("| `%s` | %s | %s |", name, strings.Join(notes, ", "), markdown(help))
+}
+
+// markdown formats the flags in a help text as code and turns page paths into links.
+func markdown(text string) string {
+	text = flagWord.ReplaceAllString(text, "$1`$2`")
+	text = docPath.ReplaceAllString(text, "[$0](../$1)")
+	return strings.NewReplacer(" <(", " &lt;(", ".*", `.\*`, " *.", ` \*.`).Replace(text)
 }

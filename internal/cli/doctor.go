@@ -24,44 +24,42 @@ import (
 )
 
 type doctorCommand struct {
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	server.ListenConfig
 	server.DatabaseConfig
 	server.MasterKeyConfig
 }
 
-// symptom is one line of the doctor: what was looked at, where, whether it is
-// well, and what to do if not.
-type symptom struct {
+// checkResult is the result of one check.
+type checkResult struct {
 	What string `json:"what"`
 	Well bool   `json:"well"`
-	Text string `json:"text"` // where and what
+	Text string `json:"text"`
 	Do   string `json:"do,omitempty"`
 }
 
-// doctor collects symptoms.
+// doctor collects check results.
 type doctor struct {
 	*app
-	list []symptom
+	list []checkResult
 }
 
-func (d *doctor) well(what, format string, args ...any) {
-	d.list = append(d.list, symptom{What: what, Well: true, Text: fmt.Sprintf(format, args...)})
+func (d *doctor) pass(what, format string, args ...any) {
+	d.list = append(d.list, checkResult{What: what, Well: true, Text: fmt.Sprintf(format, args...)})
 }
 
-func (d *doctor) ill(what, do, format string, args ...any) {
-	d.list = append(d.list, symptom{What: what, Text: fmt.Sprintf(format, args...), Do: do})
+func (d *doctor) fail(what, do, format string, args ...any) {
+	d.list = append(d.list, checkResult{What: what, Text: fmt.Sprintf(format, args...), Do: do})
 }
 
-// Run looks at everything and changes nothing; whatever is not well is a
-// finding.
+// Run performs all checks without changing anything. A failed check is a finding.
 func (c *doctorCommand) Run(a *app) error {
 	d := &doctor{app: a}
-	d.well("program", "%s", a.programVersion())
+	d.pass("program", "%s", a.programVersion())
 	d.dataDir()
 	d.listeners(c.ListenConfig)
 	d.tls(c.ListenConfig)
-	d.inTheClear(c.ListenConfig)
+	d.unencrypted(c.ListenConfig)
 	d.secrets()
 	d.database(c.DatabaseConfig, c.MasterKeyConfig)
 	ill := 0
@@ -70,7 +68,7 @@ func (c *doctorCommand) Run(a *app) error {
 			ill++
 		}
 	}
-	if err := c.tell(a, d.list); err != nil {
+	if err := c.print(a, d.list); err != nil {
 		return err
 	}
 	if ill > 0 {
@@ -79,10 +77,10 @@ func (c *doctorCommand) Run(a *app) error {
 	return nil
 }
 
-func (c *doctorCommand) tell(a *app, list []symptom) error {
+func (c *doctorCommand) print(a *app, list []checkResult) error {
 	if c.Output == "json" {
 		return a.json(struct {
-			Checks []symptom `json:"checks"`
+			Checks []checkResult `json:"checks"`
 		}{list})
 	}
 	for _, s := range list {
@@ -101,28 +99,29 @@ func (c *doctorCommand) tell(a *app, list []symptom) error {
 	return nil
 }
 
-// scarce is the free space below which receipt is in danger, in bytes.
-const scarce = 2 << 30
+// minFreeSpace is the free disk space below which the check fails, in bytes.
+const minFreeSpace = 2 << 30
 
 func (d *doctor) dataDir() {
 	dir := d.grammar.DataDir
 	st, err := os.Stat(dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		d.well("data folder", "%s is not there yet; `edigw serve` makes it", dir)
+		d.pass("data folder", "%s does not exist yet; `edigw serve` creates it", dir)
 	case err != nil:
-		d.ill("data folder", "let the gateway's user read and enter it", "%v", err)
+		d.fail("data folder", "give the gateway's user read and execute permission", "%v", err)
 		return
 	case !st.IsDir():
-		d.ill("data folder", "name another one with --data-dir", "%s is no folder", dir)
+		d.fail("data folder", "choose another with --data-dir", "%s is not a directory", dir)
 		return
 	default:
-		d.well("data folder", "%s", dir)
+		d.pass("data folder", "%s", dir)
 		if st, err := os.Stat(client.LocalAccessFile(dir)); err == nil && st.Mode().Perm()&0o077 != 0 {
-			d.ill("data folder", "chmod 600 "+client.LocalAccessFile(dir), "%s can be read by others: it holds an administrator's token", client.LocalAccessFile(dir))
+			d.fail("data folder", "chmod 600 "+client.LocalAccessFile(dir),
+				"%s contains an administrator token and is readable by other users", client.LocalAccessFile(dir))
 		}
 	}
-	for dir != filepath.Dir(dir) { // the nearest folder that is there
+	for dir != filepath.Dir(dir) { // find the nearest existing directory
 		if _, err := os.Stat(dir); err == nil {
 			break
 		}
@@ -130,35 +129,37 @@ func (d *doctor) dataDir() {
 	}
 	switch free, err := server.FreeSpace(dir); {
 	case err != nil:
-		d.ill("disk", "look at the volume", "free space of %s: %v", dir, err)
-	case free < scarce:
-		d.ill("disk", "free some, or move --data-dir to a larger volume", "%s has %s left, less than %s", dir, sizeText(free), sizeText(scarce))
+		d.fail("disk", "check the volume", "free space of %s: %v", dir, err)
+	case free < minFreeSpace:
+		d.fail("disk", "free some space, or move --data-dir to a larger volume",
+			"%s has %s free, less than %s", dir, sizeText(free), sizeText(minFreeSpace))
 	default:
-		d.well("disk", "%s has %s left", dir, sizeText(free))
+		d.pass("disk", "%s has %s free", dir, sizeText(free))
 	}
 }
 
 func (d *doctor) listeners(f server.ListenConfig) {
 	running := d.running()
-	for _, l := range []struct{ what, address, flag string }{{"ingress port", f.Listen, "--listen"}, {"operations port", f.OpsListen, "--ops-listen"}} {
+	for _, l := range []struct{ what, address, flag string }{{"ingress port", f.Listen, "--listen"},
+		{"operations port", f.OpsListen, "--ops-listen"}} {
 		ln, err := net.Listen("tcp", l.address)
 		switch {
 		case err == nil:
 			err = ln.Close()
 			if err != nil {
-				d.ill(l.what, "try again", "%s: %v", l.address, err)
+				d.fail(l.what, "try again", "%s: %v", l.address, err)
 				continue
 			}
-			d.well(l.what, "%s is free", l.address)
+			d.pass(l.what, "%s is free", l.address)
 		case running:
-			d.well(l.what, "%s is in use; a gateway of this data folder is running", l.address)
+			d.pass(l.what, "%s is in use; the gateway for this data directory is running", l.address)
 		default:
-			d.ill(l.what, "stop what listens there, or choose another with "+l.flag, "%v", err)
+			d.fail(l.what, "stop the process that uses the port, or choose another with "+l.flag, "%v", err)
 		}
 	}
 }
 
-// running reports whether the gateway of this data folder answers.
+// running reports whether the gateway for this data directory responds.
 func (d *doctor) running() bool {
 	at, err := client.ReadLocalAccess(d.grammar.DataDir)
 	if err != nil {
@@ -185,61 +186,64 @@ func (d *doctor) database(f server.DatabaseConfig, m server.MasterKeyConfig) {
 	if f.DatabaseURL == "" {
 		bin, err := embeddedpg.Bin()
 		if err != nil {
-			d.ill("PostgreSQL", "", "%v", err)
+			d.fail("PostgreSQL", "", "%v", err)
 			return
 		}
-		d.well("PostgreSQL", "binaries in %s", bin)
-		if _, err := os.Stat(filepath.Join(server.EmbeddedDir(d.grammar.DataDir), "data", "PG_VERSION")); errors.Is(err, fs.ErrNotExist) {
-			d.well("database", "none in %s yet; `edigw serve` makes it", server.EmbeddedDir(d.grammar.DataDir))
+		d.pass("PostgreSQL", "binaries in %s", bin)
+		if _, err := os.Stat(filepath.Join(server.EmbeddedDir(d.grammar.DataDir), "data", "PG_VERSION")); errors.Is(err,
+			fs.ErrNotExist) {
+			d.pass("database", "no database in %s yet; `edigw serve` creates it", server.EmbeddedDir(d.grammar.DataDir))
 			return
 		}
 	}
 	db, err := server.OpenDatabase(d.ctx, d.grammar.DataDir, f, d.logger("text", "warn"))
 	if err != nil {
-		d.ill("database", "", "%v", err)
+		d.fail("database", "", "%v", err)
 		return
 	}
-	d.inside(db, m)
+	d.databaseState(db, m)
 	if err := db.Close(d.ctx); err != nil {
-		d.ill("database", "look at its log", "stop: %v", err)
+		d.fail("database", "check the PostgreSQL log", "stop: %v", err)
 	}
 }
 
-// inside looks at what the database says of itself.
-func (d *doctor) inside(db *server.Database, m server.MasterKeyConfig) {
+// databaseState runs the checks that need a database connection.
+func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 	ctx, cancel := context.WithTimeout(d.ctx, 30*time.Second)
 	defer cancel()
 	settings := map[string]string{}
 	for _, name := range []string{"server_version", "fsync", "full_page_writes", "synchronous_commit", "max_connections"} {
 		var v string
 		if err := db.Pool.QueryRow(ctx, `select current_setting($1)`, name).Scan(&v); err != nil {
-			d.ill("database", "try again", "read the setting %s: %v", name, err)
+			d.fail("database", "try again", "read the setting %s: %v", name, err)
 			return
 		}
 		settings[name] = v
 	}
-	d.well("database", "PostgreSQL %s answers", settings["server_version"])
-	told := fmt.Sprintf("fsync %s, full_page_writes %s, synchronous_commit %s (set by each session)", settings["fsync"], settings["full_page_writes"], settings["synchronous_commit"])
+	d.pass("database", "connected to PostgreSQL %s", settings["server_version"])
+	told := fmt.Sprintf("fsync %s, full_page_writes %s, synchronous_commit %s (set by each session)", settings["fsync"],
+		settings["full_page_writes"], settings["synchronous_commit"])
 	if err := server.CheckDurability(ctx, db.Pool); err != nil {
-		d.ill("durability", "set them on in postgresql.conf, then: select pg_reload_conf()", "%s", told)
+		d.fail("durability", "enable them in postgresql.conf, then run: select pg_reload_conf()", "%s", told)
 	} else {
-		d.well("durability", "%s", told)
+		d.pass("durability", "%s", told)
 	}
 	d.clock(ctx, db.Pool)
 	have, want, err := migrations.Version(ctx, db.Pool)
 	switch {
 	case err != nil:
-		d.ill("schema", "try again", "%v", err)
+		d.fail("schema", "try again", "%v", err)
 		return
 	case have < want:
-		d.ill("schema", "run `edigw migrate`; `edigw serve` does it at its start", "version %d, this program needs %d", have, want)
+		d.fail("schema", "run `edigw migrate`, or start `edigw serve`, which migrates automatically",
+			"version %d, this program needs %d", have, want)
 		return
 	case have > want:
-		d.well("schema", "version %d, made by a newer program; this one knows %d", have, want)
+		d.pass("schema", "version %d, from a newer release; this program knows version %d", have, want)
 	default:
-		d.well("schema", "version %d", have)
+		d.pass("schema", "version %d", have)
 	}
-	if d.outgoing(ctx, db.Pool) { // else no process would help
+	if d.outgoing(ctx, db.Pool) { // while delivery is held, waiting work is expected
 		d.handOver(ctx, db.Pool)
 		d.subscriptions(ctx, db.Pool)
 	}
@@ -250,75 +254,80 @@ func (d *doctor) inside(db *server.Database, m server.MasterKeyConfig) {
 	missing, err := journal.MissingPartitions(ctx, db.Pool, server.PartitionedTables...)
 	switch {
 	case err != nil:
-		d.ill("partitions", "try again", "%v", err)
+		d.fail("partitions", "try again", "%v", err)
 	case len(missing) > 0:
-		d.ill("partitions", "run `edigw migrate`; a running gateway does it daily", "%d of the coming %d months are not made: %s …", len(missing), journal.Ahead, missing[0])
+		d.fail("partitions", "run `edigw migrate`; a running gateway creates them daily",
+			"%d partitions are missing for the next %d months: %s …", len(missing), journal.Ahead, missing[0])
 	default:
-		d.well("partitions", "of the coming %d months are made", journal.Ahead)
+		d.pass("partitions", "exist for the next %d months", journal.Ahead)
 	}
 }
 
-// handOver looks for documents that nobody hands over: no process may have the folder.
+// handOver checks for documents waiting for folder export, which happens if no process has --hand-over-dir.
 func (d *doctor) handOver(ctx context.Context, pool *pgxpool.Pool) {
 	since, err := outbox.Effects{Pool: pool}.NotBegun(ctx, targets.FolderName)
 	switch {
 	case err != nil:
-		d.ill("hand-over", "try again", "%v", err)
-	case since > handOverSoon:
-		d.ill("hand-over", "start a gateway with --hand-over-dir", "documents have waited for %s, and no process hands them over", since.Round(time.Second))
+		d.fail("hand-over", "try again", "%v", err)
+	case since > maxExportDelay:
+		d.fail("hand-over", "start a gateway with --hand-over-dir",
+			"documents have been waiting for %s, and no process exports them", since.Round(time.Second))
 	default:
-		d.well("hand-over", "no document waits")
+		d.pass("hand-over", "no documents are waiting")
 	}
 }
 
-// subscriptions looks for those that are not told: no process may send, or a target
-// may be shut.
+// subscriptions checks for undelivered events.
 func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 	h, err := outbox.Subscriptions{Pool: pool}.Health(ctx)
 	switch {
 	case err != nil:
-		d.ill("subscriptions", "try again", "%v", err)
+		d.fail("subscriptions", "try again", "%v", err)
 	case h.Shut > 0:
-		d.ill("subscriptions", "`edigw subscriptions list` says why", "the target of %d cannot be opened", h.Shut)
+		d.fail("subscriptions", "run `edigw subscriptions list` for the reason",
+			"subscriptions whose target cannot be opened: %d", h.Shut)
 	case h.SetAside > 0:
-		d.ill("subscriptions", "`edigw subscriptions aside NAME`, then resend or dismiss them", "%d events were refused and wait for a person", h.SetAside)
+		d.fail("subscriptions", "list them with `edigw subscriptions aside NAME`, then resend or dismiss them",
+			"%d events were rejected and need attention", h.SetAside)
 	case h.Failing > 0:
-		d.ill("subscriptions", "`edigw subscriptions show NAME` says what fails", "%d of %d partners' events are not taken, the oldest since %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))
-	case h.Oldest > eventsSoon:
+		d.fail("subscriptions", "run `edigw subscriptions show NAME` for the error",
+			"%d of %d partner event streams are failing, the oldest for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))
+	case h.Oldest > maxEventDelay:
 		do := "start a gateway with --event-workers above 0"
 		holder, err := outbox.Subscriptions{Pool: pool}.Holder(ctx)
 		switch {
 		case err != nil:
-			do += "; a transaction that lasts holds events back too: " + err.Error()
+			do += "; a long transaction can also delay events: " + err.Error()
 		case holder != "":
-			do += "; a transaction that lasts holds events back too, now " + holder
+			do += "; a long transaction can also delay events, currently " + holder
 		}
-		d.ill("subscriptions", do, "events have waited for %s", h.Oldest.Round(time.Second))
+		d.fail("subscriptions", do, "events have been waiting for %s", h.Oldest.Round(time.Second))
 	default:
-		d.well("subscriptions", "no event waits")
+		d.pass("subscriptions", "no events are waiting")
 	}
 }
 
-// eventsSoon is how long an event waits where a process sends and its target answers.
-const eventsSoon = 5 * time.Minute
+// maxEventDelay is the longest normal delay of an event.
+const maxEventDelay = 5 * time.Minute
 
-// handOverSoon is how long a document waits where a process hands documents over.
-const handOverSoon = time.Minute
+// maxExportDelay is the longest normal delay of a folder export.
+const maxExportDelay = time.Minute
 
-// tolerance is how far two clocks may differ before times of the log mislead.
-const tolerance = 30 * time.Second
+// maxClockSkew is the clock skew above which log timestamps become misleading.
+const maxClockSkew = 30 * time.Second
 
 func (d *doctor) clock(ctx context.Context, pool *pgxpool.Pool) {
 	var at time.Time
 	if err := pool.QueryRow(ctx, `select clock_timestamp()`).Scan(&at); err != nil {
-		d.ill("clock", "try again", "%v", err)
+		d.fail("clock", "try again", "%v", err)
 		return
 	}
-	if off := time.Since(at).Abs(); off > tolerance {
-		d.ill("clock", "set both by NTP; dates are always the database's", "this machine and the database differ by %s", off.Round(time.Second))
+	if off := time.Since(at).Abs(); off > maxClockSkew {
+		d.fail("clock", "synchronise both with NTP; stored times always come from the database",
+			"this machine and the database differ by %s", off.Round(time.Second))
 		return
 	}
-	d.well("clock", "agrees with the database's")
+	d.pass("clock", "matches the database clock")
 }
 
 func sizeText(n uint64) string {

@@ -17,77 +17,78 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// endsSoon is how long before its end a certificate wants a successor: partners
-// take weeks for theirs.
-const endsSoon = 30 * 24 * time.Hour
+// expiryWarning is how long before expiry a certificate is reported. Partners can take weeks to replace one.
+const expiryWarning = 30 * 24 * time.Hour
 
-// tls looks at the certificates of our own listeners, and at what is said of
-// proxies.
+// tls checks the listeners' certificates and the proxy settings.
 func (d *doctor) tls(f server.ListenConfig) {
 	if rule, err := f.Proxies(); err != nil {
-		d.ill("proxies", "see docs/operations/tls.md", "%v", err)
+		d.fail("proxies", "see docs/operations/tls.md", "%v", err)
 	} else if len(rule.Trusted) > 0 {
-		header := "no header with client certificates"
+		header := "no client certificate header"
 		if rule.Header != "" {
 			header = "client certificates from " + rule.Header
 		}
-		d.well("proxies", "%s are believed; %s", strings.Join(f.TrustedProxies, ", "), header)
+		d.pass("proxies", "trusting %s; %s", strings.Join(f.TrustedProxies, ", "), header)
 	}
-	for _, l := range []struct{ what, cert, key string }{{"ingress TLS", f.TLSCert, f.TLSKey}, {"operations TLS", f.OpsTLSCert, f.OpsTLSKey}} {
+	for _, l := range []struct{ what, cert, key string }{{"ingress TLS", f.TLSCert, f.TLSKey},
+		{"operations TLS", f.OpsTLSCert, f.OpsTLSKey}} {
 		if l.cert == "" && l.key == "" {
 			continue
 		}
 		pair, err := tls.LoadX509KeyPair(l.cert, l.key)
 		if err != nil {
-			d.ill(l.what, "give a certificate and its key, both PEM", "%s, %s: %v", l.cert, l.key, err)
+			d.fail(l.what, "provide a certificate and its key in PEM format", "%s, %s: %v", l.cert, l.key, err)
 			continue
 		}
-		d.lasts(l.what, l.cert, pair.Leaf, time.Now())
-		// Not of a group, which is how Debian keeps /etc/ssl/private.
+		d.certificateValidity(l.what, l.cert, pair.Leaf, time.Now())
+		// Group access is allowed, because Debian uses it for /etc/ssl/private.
 		if st, err := os.Stat(l.key); err == nil && runtime.GOOS != "windows" && st.Mode().Perm()&0o007 != 0 {
-			d.ill(l.what, "chmod 640 "+l.key, "%s has mode %04o: everybody on this machine can have the private key", l.key, st.Mode().Perm())
+			d.fail(l.what, "chmod 640 "+l.key, "%s has mode %04o: every user on this machine can read the private key", l.key,
+				st.Mode().Perm())
 		}
 	}
 }
 
-func (d *doctor) lasts(what, where string, c *x509.Certificate, now time.Time) {
+func (d *doctor) certificateValidity(what, where string, c *x509.Certificate, now time.Time) {
 	left := c.NotAfter.Sub(now)
 	told := fmt.Sprintf("%s is valid until %s", where, c.NotAfter.UTC().Format(time.DateOnly))
 	switch {
 	case now.Before(c.NotBefore):
-		d.ill(what, "wait, or take another", "%s is not valid before %s", where, c.NotBefore.UTC().Format(time.RFC3339))
+		d.fail(what, "wait, or use another certificate", "%s is not valid before %s", where, c.NotBefore.UTC().Format(time.RFC3339))
 	case left < 0:
-		d.ill(what, "replace it: partners refuse to connect", "%s ended on %s", where, c.NotAfter.UTC().Format(time.DateOnly))
-	case left < endsSoon:
-		d.ill(what, "renew it; the files are read again when they change", "%s", told)
+		d.fail(what, "replace it; partners will refuse to connect", "%s expired on %s", where, c.NotAfter.UTC().Format(time.DateOnly))
+	case left < expiryWarning:
+		d.fail(what, "renew it; the files are reloaded when they change", "%s", told)
 	default:
-		d.well(what, "%s", told)
+		d.pass(what, "%s", told)
 	}
 }
 
-// partnersCertificates looks for purposes for which a partner will soon have no
-// certificate, or has none any more.
+// partnersCertificates checks for partner certificates that have expired or will expire soon without a successor.
 func (d *doctor) partnersCertificates(ctx context.Context, pool *pgxpool.Pool) {
 	list, err := (&partners.Store{Pool: pool}).List(ctx)
 	if err != nil {
-		d.ill("certificates", "try again", "%v", err)
+		d.fail("certificates", "try again", "%v", err)
 		return
 	}
 	now, ill := time.Now(), 0
 	for _, p := range list {
 		for _, e := range p.Ends(now) {
 			switch {
-			case !p.Active || e.At.After(now.Add(endsSoon)):
+			case !p.Active || e.At.After(now.Add(expiryWarning)):
 				continue
 			case e.At.After(now):
-				d.ill("certificates", "ask the partner for its next one and add it beside", "partner %s has none for %s after %s", p.ID, e.Purpose, e.At.UTC().Format(time.RFC3339))
+				d.fail("certificates", "ask the partner for its next certificate and add it to the current one",
+					"partner %s has no %s certificate valid after %s", p.ID, e.Purpose, e.At.UTC().Format(time.RFC3339))
 			default:
-				d.ill("certificates", "ask the partner for its next one, or take the purpose out", "partner %s has none for %s that holds now; %q was the last", p.ID, e.Purpose, e.Label)
+				d.fail("certificates", "ask the partner for a new certificate, or remove the purpose",
+					"partner %s has no valid %s certificate; the last one was %q", p.ID, e.Purpose, e.Label)
 			}
 			ill++
 		}
 	}
 	if n := slices.IndexFunc(list, func(p *partners.Partner) bool { return len(p.Certificates) > 0 }); ill == 0 && n >= 0 {
-		d.well("certificates", "of partners hold for %s at least", endsSoon)
+		d.pass("certificates", "partner certificates are valid for at least %d days", expiryWarning/(24*time.Hour))
 	}
 }

@@ -14,13 +14,13 @@ import (
 )
 
 type documentsCommand struct {
-	List documentsList `cmd:"" help:"Invoices and despatch advices, the latest first."`
-	Show documentsShow `cmd:"" help:"One document with its lines and packages."`
+	List documentsList `cmd:"" help:"Search invoices and despatch advices, newest first."`
+	Show documentsShow `cmd:"" help:"Show a document with its lines and packages."`
 
-	Export documentsExport `cmd:"" help:"All documents that a search finds, as JSON Lines, CSV or UBL."`
-	Schema documentsSchema `cmd:"" help:"The JSON Schema of a document."`
+	Export documentsExport `cmd:"" help:"Export the documents that match a search as JSON Lines, CSV or UBL."`
+	Schema documentsSchema `cmd:"" help:"Print the JSON Schema of a document."`
 
-	Report documentsReport `cmd:"" help:"Say what was done with a document where it is read: taken, posted, paid or refused."`
+	Report documentsReport `cmd:"" help:"Record a document's ERP status."`
 }
 
 type documentsList struct {
@@ -28,7 +28,7 @@ type documentsList struct {
 	listing
 }
 
-// document is a document as the API lists it.
+// document is an item of GET /documents.
 type document struct {
 	ID        string `json:"document_id"`
 	Partner   string `json:"partner"`
@@ -73,8 +73,8 @@ func (c *documentsList) Run(a *app) error {
 }
 
 type documentsShow struct {
-	Document string `arg:"" help:"The document's id, as a list shows it."`
-	Output   string `short:"o" enum:"yaml,json" default:"yaml" help:"yaml or json."`
+	Document string `arg:"" help:"Document ID, as shown by \"documents list\"."`
+	Output   string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml or json."`
 	connection
 }
 
@@ -84,17 +84,17 @@ func (c *documentsShow) Run(a *app) error {
 
 type documentsSchema struct{}
 
-// Run writes that of this program's version: there is nothing to ask for.
+// Run prints the schema built into this program, without contacting a gateway.
 func (documentsSchema) Run(a *app) error {
 	_, err := a.stdout.Write(documents.Schema)
 	return err
 }
 
 type documentsReport struct {
-	Document string `arg:"" help:"The document's id, as a list shows it."`
-	Is       string `arg:"" enum:"taken,posted,paid,refused" help:"taken, posted, paid or refused; refused also takes back what was posted."`
-	Note     string `placeholder:"TEXT" help:"What else is to be known."`
-	Output   string `short:"o" enum:"yaml,json" default:"yaml" help:"yaml or json."`
+	Document string `arg:"" help:"Document ID, as shown by \"documents list\"."`
+	Is       string `arg:"" enum:"taken,posted,paid,refused" help:"taken, posted, paid or refused. refused also reverses an earlier posted."`
+	Note     string `placeholder:"TEXT" help:"Optional comment."`
+	Output   string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml or json."`
 	connection
 }
 
@@ -103,15 +103,17 @@ func (c *documentsReport) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	body, err := api.Call(a.ctx, http.MethodPost, "/documents/"+url.PathEscape(c.Document)+"/report", nil, map[string]any{"is": c.Is, "note": c.Note}, &json.RawMessage{})
+	body, err := api.Call(a.ctx, http.MethodPost,
+		"/documents/"+url.PathEscape(c.Document)+"/report", nil, map[string]any{"is": c.Is, "note": c.Note},
+		&json.RawMessage{})
 	if err != nil {
 		return err
 	}
-	return a.inFull(body, c.Output)
+	return a.printResource(body, c.Output)
 }
 
-// show gives one thing of the API in full, as YAML for a person: it has more
-// fields than a table has columns.
+// show prints one API resource in full. The default format is YAML, because a resource has too many fields for a
+// table.
 func (a *app) show(at connection, path, output string) error {
 	api, err := a.client(at)
 	if err != nil {
@@ -121,11 +123,11 @@ func (a *app) show(at connection, path, output string) error {
 	if err != nil {
 		return err
 	}
-	return a.inFull(body, output)
+	return a.printResource(body, output)
 }
 
-// inFull writes what the API answered.
-func (a *app) inFull(body []byte, output string) error {
+// printResource prints an API response as JSON or YAML.
+func (a *app) printResource(body []byte, output string) error {
 	if output == "json" {
 		return a.rawJSON(body)
 	}

@@ -14,14 +14,14 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 )
 
-// documentsExport writes all documents that a search finds, any number of them.
+// documentsExport streams all documents that match a search.
 type documentsExport struct {
 	documentSearch
-	Format string `enum:"jsonl,csv,ubl" default:"jsonl" help:"jsonl, a document a line; csv; or ubl, a zip of UBL 2.1 files of the invoices."`
-	Rows   string `placeholder:"WORD" help:"Of csv: a row for each of the documents, which is the default, or of their lines."`
-	Cells  string `placeholder:"WORD" help:"Of csv: guarded, the default, with an apostrophe before what a spreadsheet takes for a formula; or as-sent."`
-	File   string `short:"o" placeholder:"FILE" help:"The file to write; what it held before is replaced when all is there. Standard output if left out, or -."`
-	After  string `placeholder:"ID" help:"Go on behind this document, which an export that was not all names."`
+	Format string `enum:"jsonl,csv,ubl" default:"jsonl" help:"jsonl (one document per line), csv, or ubl (a zip of UBL 2.1 invoices)."`
+	Rows   string `placeholder:"WORD" help:"CSV row type: documents (default) or lines."`
+	Cells  string `placeholder:"WORD" help:"CSV escaping: guarded (default) prefixes an apostrophe to values that a spreadsheet would treat as formulas; as-sent does not."`
+	File   string `short:"o" placeholder:"FILE" help:"Output file, replaced only when the export is complete (default: standard output). Write a name such as json as ./json."`
+	After  string `placeholder:"ID" help:"Continue a truncated export after this document."`
 
 	IncludeTests bool `help:"Also export test documents, which are labelled as tests."`
 	connection
@@ -43,18 +43,20 @@ func (c *documentsExport) Run(a *app) (err error) {
 		defer func() { err = errors.Join(err, stream.Close()) }()
 	}
 	if stream == nil && to.path == "" && c.Format == "ubl" && terminal(a.stdout) {
-		return usage.Errorf("a zip is nothing for a terminal: add -o FILE")
+		return usage.Errorf("refusing to write a zip file to a terminal: use -o FILE")
 	}
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
-	resp, err := api.Do(a.ctx, http.MethodGet, "/documents/export", filters(append(asked, "format", c.Format, "rows", c.Rows, "cells", c.Cells, "after", c.After)...), "", nil)
+	resp, err := api.Do(a.ctx, http.MethodGet,
+		"/documents/export",
+		filters(append(asked, "format", c.Format, "rows", c.Rows, "cells", c.Cells, "after", c.After)...), "", nil)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, resp.Body.Close()) }()
-	p := &exportProgress{a: a, terminal: terminal(a.stderr), lines: c.Format == "jsonl", begun: time.Now(), told: time.Now()}
+	p := &exportProgress{a: a, terminal: terminal(a.stderr), lines: c.Format == "jsonl", begun: time.Now(), printedAt: time.Now()}
 	switch {
 	case stream != nil:
 		return c.pass(a, stream, c.File+": ", resp, p)
@@ -64,47 +66,47 @@ func (c *documentsExport) Run(a *app) (err error) {
 	return c.replace(a, to, resp, p)
 }
 
-// open looks where the documents go: to standard output, into a stream that is there, or
-// to a place that a file takes, where stream is nil and to has a path.
-func (c *documentsExport) open(a *app) (to place, stream *os.File, err error) {
+// open resolves the output. It returns a stream for a pipe or device, a place for a regular file, and neither for
+// standard output.
+func (c *documentsExport) open(a *app) (to outputPath, stream *os.File, err error) {
 	if c.File == "" || c.File == "-" || isFile(a.stdout, c.File) {
-		return place{}, nil, nil
+		return outputPath{}, nil, nil
 	}
-	if to, err = placeOf(c.File); err != nil || to.file() {
+	if to, err = resolveOutput(c.File); err != nil || to.isRegular() {
 		return to, nil, err
 	}
 	stream, err = to.openStream(a.ctx)
 	return to, stream, err
 }
 
-// pass writes what comes as it comes.
+// pass copies the export to w as it arrives.
 func (c *documentsExport) pass(a *app, w io.Writer, name string, resp *http.Response, p *exportProgress) error {
 	_, err := io.Copy(io.MultiWriter(w, p), resp.Body)
 	p.end()
-	var told exported
+	var told exportSummary
 	if err == nil {
 		told, err = p.tally(resp.Trailer)
 	}
 	if err != nil {
-		return fmt.Errorf("the export broke off, and what was written is not all of it: %w", err)
+		return fmt.Errorf("the export was interrupted and the output is incomplete: %w", err)
 	}
 	return c.done(a, name, told)
 }
 
-// replace writes a file beside its place, and moves it there when all has come.
-func (c *documentsExport) replace(a *app, to place, resp *http.Response, p *exportProgress) error {
+// replace writes the export to a temporary file and renames it when it is complete.
+func (c *documentsExport) replace(a *app, to outputPath, resp *http.Response, p *exportProgress) error {
 	f, err := to.replace()
 	if err != nil {
 		return err
 	}
 	defer func() {
-		if err := f.drop(); err != nil {
+		if err := f.discard(); err != nil {
 			a.progress("%v", err)
 		}
 	}()
 	size, err := io.Copy(io.MultiWriter(f, p), resp.Body)
 	p.end()
-	var said, told exported
+	var said, told exportSummary
 	if err == nil {
 		said, err = c.check(f.File, size)
 	}
@@ -112,10 +114,10 @@ func (c *documentsExport) replace(a *app, to place, resp *http.Response, p *expo
 		told, err = p.tally(resp.Trailer)
 	}
 	if err == nil {
-		err = f.take()
+		err = f.commit()
 	}
 	if err != nil {
-		return fmt.Errorf("the export broke off, and %s is as it was: %w", c.File, err)
+		return fmt.Errorf("the export was interrupted and %s is unchanged: %w", c.File, err)
 	}
 	if told.count < 0 {
 		told = said
@@ -123,41 +125,42 @@ func (c *documentsExport) replace(a *app, to place, resp *http.Response, p *expo
 	return c.done(a, c.File+": ", told)
 }
 
-// check looks whether the file has its end, for proxies that hide that an answer broke,
-// and gives what a zip says of itself.
-func (c *documentsExport) check(f *os.File, size int64) (exported, error) {
+// check detects a truncated file, because a proxy can hide an interrupted response. For a zip it also returns the
+// summary inside.
+func (c *documentsExport) check(f *os.File, size int64) (exportSummary, error) {
 	if c.Format == "ubl" {
 		return summaryOf(f, size)
 	}
 	if size == 0 {
-		return untold, nil
+		return unknownSummary, nil
 	}
 	var last [1]byte
 	if _, err := f.ReadAt(last[:], size-1); err != nil {
-		return untold, err
+		return unknownSummary, err
 	}
 	if last[0] != '\n' {
-		return untold, errors.New("its last line has no end")
+		return unknownSummary, errors.New("the last line is incomplete")
 	}
-	return untold, nil
+	return unknownSummary, nil
 }
 
-// done says how much there is, and where there is more behind which document.
-func (c *documentsExport) done(a *app, file string, told exported) error {
+// done reports the number of documents and how to continue a truncated export.
+func (c *documentsExport) done(a *app, file string, told exportSummary) error {
 	switch {
-	case told.count < 0 && c.Format == "ubl": // of a stream, which cannot be looked into
-		a.progress("%show many documents that is was not told; export.json in it says so, and whether there are more", file)
+	case told.count < 0 && c.Format == "ubl": // a stream cannot be read back
+		a.progress("%sdocument count unknown; see export.json in the archive for the count and whether more remain", file)
 		return &exit{exitPartly, nil}
 	case told.count < 0:
-		a.progress("%sall of it; how many documents that is was not told", file)
+		a.progress("%sexport complete; document count unknown", file)
 		return nil
 	case told.left == 0:
 		a.progress("%s%s", file, display.Plural(told.count, "document"))
 	default:
-		a.progress("%s%s; %d more cannot be UBL, manifest.jsonl in it says why", file, display.Plural(told.count, "document"), told.left)
+		a.progress("%s%s; %d more could not be converted to UBL, see manifest.jsonl in the archive", file,
+			display.Plural(told.count, "document"), told.left)
 	}
 	if told.next != "" {
-		a.progress("%sit takes no more: the rest comes with the same command and --after %s", file, display.Printable(told.next))
+		a.progress("%sthe archive is full; to continue, repeat the command with --after %s", file, display.Printable(told.next))
 	}
 	if told.left > 0 || told.next != "" {
 		return &exit{exitPartly, nil}
@@ -165,19 +168,19 @@ func (c *documentsExport) done(a *app, file string, told exported) error {
 	return nil
 }
 
-// exportProgress tells on standard error how much has come: on a terminal one line that
-// changes, else a line every ten seconds.
+// exportProgress reports progress on standard error: one updating line on a terminal, otherwise a line every ten
+// seconds.
 type exportProgress struct {
-	a        *app
-	terminal bool
-	lines    bool // each is a document
-	bytes    int64
-	count    int // lines
-	begun    time.Time
-	told     time.Time
+	a         *app
+	terminal  bool
+	lines     bool // each line is one document
+	bytes     int64
+	count     int // lines
+	begun     time.Time
+	printedAt time.Time
 }
 
-// Write counts what was written elsewhere.
+// Write counts b and discards it.
 func (p *exportProgress) Write(b []byte) (int, error) {
 	p.bytes += int64(len(b))
 	p.count += bytes.Count(b, []byte("\n"))
@@ -185,11 +188,11 @@ func (p *exportProgress) Write(b []byte) (int, error) {
 	if p.terminal {
 		every = 200 * time.Millisecond
 	}
-	if time.Since(p.told) < every {
+	if time.Since(p.printedAt) < every {
 		return len(b), nil
 	}
-	p.told = time.Now()
-	line := fmt.Sprintf("%.1f MB, %.1f MB a second", float64(p.bytes)/1e6, float64(p.bytes)/1e6/time.Since(p.begun).Seconds())
+	p.printedAt = time.Now()
+	line := fmt.Sprintf("%.1f MB, %.1f MB/s", float64(p.bytes)/1e6, float64(p.bytes)/1e6/time.Since(p.begun).Seconds())
 	if p.lines {
 		line = display.Plural(p.count, "document") + ", " + line
 	}
@@ -201,27 +204,28 @@ func (p *exportProgress) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// end clears the line that changed.
+// end clears the progress line.
 func (p *exportProgress) end() {
 	if p.terminal {
 		fmt.Fprint(p.a.stderr, "\r\x1b[K")
 	}
 }
 
-// tally gives what the gateway says behind all, untold where a proxy kept that back. Lines
-// are counted here too.
-func (p *exportProgress) tally(trailer http.Header) (told exported, err error) {
+// tally returns the summary from the response trailers, or untold if a proxy dropped them. For JSON Lines it checks
+// the count against the lines received.
+func (p *exportProgress) tally(trailer http.Header) (told exportSummary, err error) {
 	for name, into := range map[string]*int{"Edigw-Documents": &told.count, "Edigw-Left-Out": &told.left} {
 		text := trailer.Get(name)
 		if text == "" {
-			return untold, nil
+			return unknownSummary, nil
 		}
 		if *into, err = strconv.Atoi(text); err != nil {
-			return untold, fmt.Errorf("the gateway says that it sent %q documents", text)
+			return unknownSummary, fmt.Errorf("the gateway reported an invalid document count %q", text)
 		}
 	}
 	if p.lines && told.count != p.count {
-		return untold, fmt.Errorf("the gateway sent %s, but %s came", display.Plural(told.count, "document"), display.Plural(p.count, "line"))
+		return unknownSummary, fmt.Errorf("the gateway sent %s, but %s arrived", display.Plural(told.count, "document"),
+			display.Plural(p.count, "line"))
 	}
 	told.next = trailer.Get("Edigw-Next")
 	return told, nil

@@ -19,6 +19,7 @@ import (
 )
 
 func TestDocumentsAreSearchedAndExported(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme")
@@ -48,7 +49,7 @@ func TestDocumentsAreSearchedAndExported(t *testing.T) {
 				t.Errorf("%s: %d documents, want %d", args, len(list.Items), want)
 			}
 		}
-		if r := g.do("documents", "list", "--received-from", "yesterday"); r.code != exitUsage || !strings.Contains(r.stderr, "--received-from must be a day like 2026-11-28") {
+		if r := g.do("documents", "list", "--received-from", "yesterday"); r.code != exitUsage || !strings.Contains(r.stderr, "--received-from must be a date such as 2026-11-28") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
@@ -93,7 +94,7 @@ func TestDocumentsAreSearchedAndExported(t *testing.T) {
 			t.Fatal(err)
 		}
 		g.one(t, `update document set currency = null returning 'done'`)
-		if r := g.do("documents", "export", "--format", "ubl", "-o", file); r.code != exitPartly || !strings.Contains(r.stderr, "0 documents; 1 more cannot be UBL, manifest.jsonl in it says why") {
+		if r := g.do("documents", "export", "--format", "ubl", "-o", file); r.code != exitPartly || !strings.Contains(r.stderr, "0 documents; 1 more could not be converted to UBL") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
@@ -121,6 +122,7 @@ func (g *gatewayUnderTest) one(t *testing.T, sql string) (value string) {
 }
 
 func TestAnExportThatBreaksOffLeavesTheFileAsItWas(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		format string
 		answer func(w http.ResponseWriter)
@@ -132,12 +134,12 @@ func TestAnExportThatBreaksOffLeavesTheFileAsItWas(t *testing.T) {
 				t.Error(err)
 			}
 			panic(http.ErrAbortHandler)
-		}, "the export broke off, and "},
-		"a proxy that ends it in a line":    {"csv", func(w http.ResponseWriter) { fmt.Fprint(w, "a,b\r\nc,") }, "its last line has no end"},
+		}, "the export was interrupted and "},
+		"a proxy that ends it in a line":    {"csv", func(w http.ResponseWriter) { fmt.Fprint(w, "a,b\r\nc,") }, "the last line is incomplete"},
 		"a proxy that ends it in a zip":     {"ubl", func(w http.ResponseWriter) { fmt.Fprint(w, "PK\x03\x04") }, "not a valid zip file"},
 		"a refusal":                         {"csv", func(w http.ResponseWriter) { w.WriteHeader(422); fmt.Fprint(w, `{"title":"No","status":422}`) }, "edigw: No"},
-		"fewer lines than the gateway sent": {"jsonl", counted("{}\n", "2"), "the gateway sent 2 documents, but 1 line came"},
-		"a count that is none":              {"csv", counted("a\r\n", "many"), `the gateway says that it sent "many" documents`},
+		"fewer lines than the gateway sent": {"jsonl", counted("{}\n", "2"), "the gateway sent 2 documents, but 1 line arrived"},
+		"a count that is none":              {"csv", counted("a\r\n", "many"), `invalid document count "many"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { c.answer(w) }))
@@ -168,13 +170,14 @@ func TestAnExportThatBreaksOffLeavesTheFileAsItWas(t *testing.T) {
 		}))
 		defer server.Close()
 		r := edigw(t, "", []string{"EDIGW_API=" + server.URL, "EDIGW_TOKEN=t"}, "documents", "export")
-		if r.code != exitFailed || r.out != "{}\n" || !strings.Contains(r.stderr, "what was written is not all of it") {
+		if r.code != exitFailed || r.out != "{}\n" || !strings.Contains(r.stderr, "the output is incomplete") {
 			t.Errorf("exit %d: %q %s", r.code, r.out, r.stderr)
 		}
 	})
 }
 
 func TestAZipThatIsFullIsToldWithWhatGoesOn(t *testing.T) {
+	t.Parallel()
 	const next = "01a22d9b-c3ad-7b87-a21a-781afc700000"
 	asked, kept := make(chan string, 1), false
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -208,7 +211,7 @@ func TestAZipThatIsFullIsToldWithWhatGoesOn(t *testing.T) {
 		return r
 	}
 	file := filepath.Join(t.TempDir(), "x.zip")
-	goesOn := file + ": 2 documents\n" + file + ": it takes no more: the rest comes with the same command and --after " + next + "\n"
+	goesOn := file + ": 2 documents\n" + file + ": the archive is full; to continue, repeat the command with --after " + next + "\n"
 	t.Run("by the gateway", func(t *testing.T) {
 		if r := export(t, file); r.code != exitPartly || r.stderr != goesOn {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
@@ -221,7 +224,7 @@ func TestAZipThatIsFullIsToldWithWhatGoesOn(t *testing.T) {
 		}
 	})
 	t.Run("in a stream it is not known then, and not taken for all", func(t *testing.T) {
-		if r := export(t, "-"); r.code != exitPartly || r.stderr != "how many documents that is was not told; export.json in it says so, and whether there are more\n" {
+		if r := export(t, "-"); r.code != exitPartly || r.stderr != "document count unknown; see export.json in the archive for the count and whether more remain\n" {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
@@ -238,6 +241,7 @@ func counted(text, count string) func(http.ResponseWriter) {
 }
 
 func TestExportProgress(t *testing.T) {
+	t.Parallel()
 	var stderr bytes.Buffer
 	p := &exportProgress{a: &app{stderr: &stderr}, lines: true}
 	for _, text := range []string{"{}\n{}", "\n"} {

@@ -6,45 +6,45 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 )
 
-// documentSearch is what documents are searched by. What no index serves needs one of
-// the others, or --received-from.
+// documentSearch holds the document filters. A filter without an index must be combined with an indexed one or with
+// --received-from.
 type documentSearch struct {
-	Partner        string `placeholder:"ID" help:"Only this partner's."`
-	Number         string `placeholder:"NUMBER" help:"Only of this number."`
-	NumberPrefix   string `placeholder:"TEXT" help:"Only of numbers that begin so."`
-	MessageID      string `name:"message-id" placeholder:"KEY" help:"Only what this interchange brought."`
-	OrderReference string `placeholder:"NUMBER" help:"Only of this order, which the document names as a whole."`
-	SSCC           string `name:"sscc" placeholder:"NUMBER" help:"Only despatch advices that name this logistic unit."`
-	Class          string `placeholder:"WORD" help:"invoice, despatch or generic."`
-	Live           bool   `help:"Only documents that count: neither replaced, cancelled, held nor test."`
-	ReceivedFrom   string `placeholder:"TIME" help:"Only received on this day or at this time (2026-11-28, 2026-11-28T09:14:00Z), or later."`
-	ReceivedTo     string `placeholder:"TIME" help:"Only received on this day, or before this time."`
-	IssueFrom      string `placeholder:"DAY" help:"Only issued on this day or later."`
-	IssueTo        string `placeholder:"DAY" help:"Only issued on this day or before."`
-	TypeCode       string `placeholder:"CODE" help:"Only of this type of UNTDID 1001, like 380 or 381."`
-	Supplier       string `placeholder:"TEXT" help:"Only of the supplier with this id, or this in his name."`
-	Buyer          string `placeholder:"TEXT" help:"Only to the buyer with this id, or this in his name."`
-	LineOrder      string `placeholder:"NUMBER" help:"Only with a line of this order."`
-	Item           string `placeholder:"ID" help:"Only with a line of this GTIN, or this number of the supplier's or buyer's."`
-	Currency       string `placeholder:"CODE" help:"Only in this currency."`
-	AmountFrom     string `placeholder:"NUMBER" help:"Only of which this much or more is due."`
-	AmountTo       string `placeholder:"NUMBER" help:"Only of which this much or less is due."`
-	State          string `placeholder:"WORD" help:"live or held."`
-	Report         string `placeholder:"WORD" help:"Only reported last as taken, posted, paid or refused, or none."`
-	Finding        string `placeholder:"CODE" help:"Only with a finding of this code."`
+	Partner        string `placeholder:"ID" help:"Filter by partner."`
+	Number         string `placeholder:"NUMBER" help:"Filter by document number."`
+	NumberPrefix   string `placeholder:"TEXT" help:"Filter by the start of the document number."`
+	MessageID      string `name:"message-id" placeholder:"KEY" help:"Filter by the key of the interchange that carried the document."`
+	OrderReference string `placeholder:"NUMBER" help:"Filter by the order number in the document header."`
+	SSCC           string `name:"sscc" placeholder:"NUMBER" help:"Filter despatch advices by logistic unit (SSCC)."`
+	Class          string `placeholder:"WORD" help:"Filter by class: invoice, despatch or generic."`
+	Live           bool   `help:"Exclude replaced, cancelled, held and test documents."`
+	ReceivedFrom   string `placeholder:"TIME" help:"Received on or after this UTC date or time, such as 2026-11-28 or 2026-11-28T09:14:00Z."`
+	ReceivedTo     string `placeholder:"TIME" help:"Received on or before this UTC date, or before this time."`
+	IssueFrom      string `placeholder:"DAY" help:"Issued on or after this date."`
+	IssueTo        string `placeholder:"DAY" help:"Issued on or before this date."`
+	TypeCode       string `placeholder:"CODE" help:"Filter by UNTDID 1001 type code, such as 380 or 381."`
+	Supplier       string `placeholder:"TEXT" help:"Filter by supplier ID or part of the supplier's name."`
+	Buyer          string `placeholder:"TEXT" help:"Filter by buyer ID or part of the buyer's name."`
+	LineOrder      string `placeholder:"NUMBER" help:"Filter by the order number on any line."`
+	Item           string `placeholder:"ID" help:"Filter by the GTIN, supplier's item number or buyer's item number on any line."`
+	Currency       string `placeholder:"CODE" help:"Filter by currency."`
+	AmountFrom     string `placeholder:"NUMBER" help:"Minimum amount due."`
+	AmountTo       string `placeholder:"NUMBER" help:"Maximum amount due."`
+	State          string `placeholder:"WORD" help:"Filter by state: live or held."`
+	Report         string `placeholder:"WORD" help:"Filter by the latest ERP status: taken, posted, paid, refused or none."`
+	Finding        string `placeholder:"CODE" help:"Filter by finding code."`
 }
 
-// conditions are those asked for, as names and values of the API.
+// conditions returns the filters as name-value pairs for the API.
 func (s documentSearch) conditions() (pairs []string, err error) {
 	live := ""
 	if s.Live {
 		live = "true"
 	}
-	from, err := moment("--received-from", s.ReceivedFrom, 0)
+	from, err := parseDateOrTime("--received-from", s.ReceivedFrom, 0)
 	if err != nil {
 		return nil, err
 	}
-	to, err := moment("--received-to", s.ReceivedTo, 1)
+	to, err := parseDateOrTime("--received-to", s.ReceivedTo, 1)
 	if err != nil {
 		return nil, err
 	}
@@ -55,9 +55,8 @@ func (s documentSearch) conditions() (pairs []string, err error) {
 		"state", s.State, "report", s.Report, "finding", s.Finding}, nil
 }
 
-// moment is a time as the API takes it. A day is its beginning in UTC, or that of so many
-// days behind it.
-func moment(flag, text string, days int) (string, error) {
+// parseDateOrTime converts a date or time to RFC 3339. A date becomes midnight UTC, plus the given number of days.
+func parseDateOrTime(flag, text string, days int) (string, error) {
 	if text == "" {
 		return "", nil
 	}
@@ -65,7 +64,7 @@ func moment(flag, text string, days int) (string, error) {
 		return t.AddDate(0, 0, days).Format(time.RFC3339), nil
 	}
 	if _, err := time.Parse(time.RFC3339, text); err != nil {
-		return "", usage.Errorf("%s must be a day like 2026-11-28 or a time like 2026-11-28T09:14:00Z, not %q", flag, text)
+		return "", usage.Errorf("%s must be a date such as 2026-11-28 or a time such as 2026-11-28T09:14:00Z, not %q", flag, text)
 	}
 	return text, nil
 }

@@ -14,26 +14,26 @@ import (
 )
 
 type driftCommand struct {
-	List driftList `cmd:"" help:"Known ids that came with other content, the latest first."`
-	Show driftShow `cmd:"" help:"One drift, with the comparison by segment."`
+	List driftList `cmd:"" help:"List drift alerts, newest first."`
+	Show driftShow `cmd:"" help:"Show an alert with a segment-by-segment comparison."`
 
-	Assign   driftAssign   `cmd:"" help:"Take a drift in review, or give it to somebody."`
-	Decide   driftDecide   `cmd:"" help:"Decide what becomes of a drift; what moves an invoice waits for a second person."`
-	Approve  driftApprove  `cmd:"" help:"Apply a decision that another person proposed."`
-	Withdraw driftWithdraw `cmd:"" help:"Drop a decision that waits for approval."`
+	Assign   driftAssign   `cmd:"" help:"Assign an alert for review."`
+	Decide   driftDecide   `cmd:"" help:"Decide an alert."`
+	Approve  driftApprove  `cmd:"" help:"Approve and apply a decision that another user proposed."`
+	Withdraw driftWithdraw `cmd:"" help:"Withdraw a decision that is awaiting approval."`
 }
 
 type driftList struct {
-	Partner   string `placeholder:"ID" help:"Only this partner's."`
-	MessageID string `name:"message-id" placeholder:"KEY" help:"Only under this key."`
-	State     string `placeholder:"WORD" help:"open, in_review, awaiting_approval, resolved or auto_resolved; undecided for the first three."`
-	Kind      string `placeholder:"WORD" help:"transport, interchange or document."`
-	Class     string `placeholder:"WORD" help:"formatting, envelope, business, different_document, unparseable or original_purged."`
-	Severity  string `placeholder:"WORD" help:"info, low, medium, high or critical."`
+	Partner   string `placeholder:"ID" help:"Filter by partner."`
+	MessageID string `name:"message-id" placeholder:"KEY" help:"Filter by message ID."`
+	State     string `placeholder:"WORD" help:"Filter by state: open, in_review, awaiting_approval, resolved or auto_resolved. undecided matches the first three."`
+	Kind      string `placeholder:"WORD" help:"Filter by kind: transport, interchange or document."`
+	Class     string `placeholder:"WORD" help:"Filter by class: formatting, envelope, business, different_document, unparseable or original_purged."`
+	Severity  string `placeholder:"WORD" help:"Filter by severity: info, low, medium, high or critical."`
 	listing
 }
 
-// driftAlert is a drift as the API lists it.
+// driftAlert is an item of GET /drift.
 type driftAlert struct {
 	Partner    string    `json:"partner"`
 	ID         string    `json:"alert_id"`
@@ -54,7 +54,7 @@ type driftAlert struct {
 	Decided    *decision `json:"decided"`
 }
 
-// decision is one that waits, or the last that was applied.
+// decision is a pending decision, or the last one applied.
 type decision struct {
 	Decision   string `json:"decision"`
 	By         string `json:"by"`
@@ -81,20 +81,22 @@ func (d *decision) text() string {
 var driftTitles = []string{"OPENED", "ALERT", "PARTNER", "SEVERITY", "CLASS", "STATE", "COPIES", "WHAT CHANGED", "MESSAGE ID"}
 
 func driftRow(d driftAlert) []string {
-	return []string{clock(d.Opened), d.ID, d.Partner, d.Severity, d.Class, d.State, strconv.Itoa(d.Receptions), d.Headline, d.MessageID}
+	return []string{formatTime(d.Opened), d.ID, d.Partner, d.Severity, d.Class, d.State, strconv.Itoa(d.Receptions),
+		d.Headline, d.MessageID}
 }
 
 func (c *driftList) Run(a *app) error {
-	q := c.filters("partner", c.Partner, "message_id", c.MessageID, "state", c.State, "kind", c.Kind, "class", c.Class, "severity", c.Severity)
+	q := c.filters("partner", c.Partner, "message_id", c.MessageID, "state", c.State, "kind", c.Kind, "class", c.Class,
+		"severity", c.Severity)
 	return list(a, c.listing, "/drift", q, driftTitles, driftRow)
 }
 
 type driftShow struct {
-	Alert       string `arg:"" help:"The alert's id, as a list shows it."`
-	Digest      string `placeholder:"DIGEST" help:"Which of its digests to compare; the one at issue if it is left out."`
-	Interchange string `placeholder:"N" help:"Which of the interchanges that differ to compare; the first if it is left out."`
-	Output      string `short:"o" enum:"table,json" default:"table" help:"table or json."`
-	Color       string `enum:"auto,always,never" default:"auto" help:"auto, always or never; NO_COLOR turns auto off."`
+	Alert       string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
+	Digest      string `placeholder:"DIGEST" help:"SHA-256 of the payload to compare (default: the one with a pending decision, else the latest undecided, else the latest)."`
+	Interchange string `placeholder:"N" help:"Interchange to compare, if several differ (default: the first)."`
+	Output      string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
+	Color       string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. NO_COLOR disables auto."`
 	connection
 }
 
@@ -104,7 +106,8 @@ func (c *driftShow) Run(a *app) error {
 		return err
 	}
 	var d driftDetail
-	body, err := api.Call(a.ctx, http.MethodGet, "/drift/"+url.PathEscape(c.Alert), filters("digest", c.Digest, "interchange", c.Interchange), nil, &d)
+	body, err := api.Call(a.ctx, http.MethodGet,
+		"/drift/"+url.PathEscape(c.Alert), filters("digest", c.Digest, "interchange", c.Interchange), nil, &d)
 	if err != nil {
 		return err
 	}
@@ -114,7 +117,7 @@ func (c *driftShow) Run(a *app) error {
 	return d.table(a, a.color(c.Color))
 }
 
-// driftDetail is one drift as the API tells it.
+// driftDetail is the response of GET /drift/{id}.
 type driftDetail struct {
 	driftAlert
 	Compared   string          `json:"compared_sha256"`
@@ -133,10 +136,11 @@ func (d *driftDetail) table(a *app, color bool) error {
 	}
 	several := ""
 	if in := d.Interchanges; in.Differing > 1 {
-		several = fmt.Sprintf("%d of %d that differ; --interchange shows another", in.Compared, in.Differing)
+		several = fmt.Sprintf("%d of %d that differ; select another with --interchange", in.Compared, in.Differing)
 	}
-	for _, line := range []struct{ title, text string }{{"assigned to", d.Assignee}, {"setting to consider", d.Proposal},
-		{"waits for approval", d.Proposed.text()}, {"decided", d.Decided.text()}, {"closed", d.Reason}, {"interchange", several}, {"note", d.Note}} {
+	for _, line := range []struct{ title, text string }{{"assigned to", d.Assignee}, {"suggested setting", d.Proposal},
+		{"awaiting approval", d.Proposed.text()}, {"decided", d.Decided.text()}, {"closed", d.Reason}, {"interchange",
+			several}, {"note", d.Note}} {
 		if line.text == "" {
 			continue
 		}
@@ -157,15 +161,14 @@ func (d *driftDetail) table(a *app, color bool) error {
 	return a.section("Receptions", deliveryTitles, rows)
 }
 
-// comparison writes what changed as `edigw diff` does, nothing where it was not
-// compared.
+// comparison prints the differences as "edigw diff" does, or nothing if the payloads were not compared.
 func (d *driftDetail) comparison(w io.Writer, color bool) error {
 	if len(d.Comparison) == 0 {
 		return nil
 	}
 	var r compare.Result
 	if err := json.Unmarshal(d.Comparison, &r); err != nil {
-		return fmt.Errorf("the comparison is not what this version expects: %w", err)
+		return fmt.Errorf("cannot decode the comparison: %w", err)
 	}
 	return r.Text(w, compare.Unified, color)
 }

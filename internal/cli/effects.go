@@ -7,18 +7,18 @@ import (
 )
 
 type effectsCommand struct {
-	List    effectsList    `cmd:"" help:"What events cause outside the database, and where it stands."`
-	Resolve effectsResolve `cmd:"" help:"Say what became of an effect that was given up or that nobody knows of."`
+	List    effectsList    `cmd:"" help:"List outbound delivery tasks, newest first."`
+	Resolve effectsResolve `cmd:"" help:"Record the outcome of a task that was abandoned or whose result is unknown."`
 }
 
 type effectsList struct {
-	Partner string `placeholder:"ID" help:"Only this partner's."`
-	Target  string `placeholder:"NAME" help:"Only at this target, like folder."`
-	State   string `placeholder:"WORD" help:"pending, started, done, given_up, unknown, or stuck for the last two."`
+	Partner string `placeholder:"ID" help:"Filter by partner."`
+	Target  string `placeholder:"NAME" help:"Filter by target, such as folder."`
+	State   string `placeholder:"WORD" help:"Filter by state: pending, started, done, given_up or unknown. stuck matches the last two."`
 	listing
 }
 
-// effect is one as the API lists it.
+// effect is an item of GET /effects.
 type effect struct {
 	Partner  string     `json:"partner"`
 	Event    string     `json:"event_id"`
@@ -32,25 +32,26 @@ type effect struct {
 
 func (c *effectsList) Run(a *app) error {
 	return list(a, c.listing, "/effects", c.filters("partner", c.Partner, "target", c.Target, "state", c.State),
-		[]string{"CAUSED", "PARTNER", "TARGET", "STATE", "FAILED", "NEXT TRY", "EVENT", "FAILURE"}, func(e effect) []string {
-			return []string{clock(e.Created), e.Partner, e.Target, e.State, strconv.Itoa(e.Attempts), clockOrNone(e.Next), e.Event, e.Failure}
+		[]string{"CREATED", "PARTNER", "TARGET", "STATE", "FAILED", "NEXT TRY", "EVENT", "FAILURE"}, func(e effect) []string {
+			return []string{formatTime(e.Created), e.Partner, e.Target, e.State, strconv.Itoa(e.Attempts),
+				formatOptionalTime(e.Next), e.Event, e.Failure}
 		})
 }
 
-// clockOrNone writes a time that may not be there.
-func clockOrNone(t *time.Time) string {
+// formatOptionalTime formats an optional time.
+func formatOptionalTime(t *time.Time) string {
 	if t == nil {
 		return ""
 	}
-	return clock(*t)
+	return formatTime(*t)
 }
 
 type effectsResolve struct {
-	Partner string `arg:"" help:"The partner's id."`
-	Event   string `arg:"" help:"The event's id, as a list shows it."`
-	Target  string `default:"folder" placeholder:"NAME" help:"The target."`
-	As      string `required:"" placeholder:"WORD" help:"done: it has happened; repeat: it has not, and is to be tried again from the start."`
-	Note    string `required:"" help:"How you found out; it stands in the audit log."`
+	Partner string `arg:"" help:"Partner ID."`
+	Event   string `arg:"" help:"Event ID, as shown by \"effects list\"."`
+	Target  string `default:"folder" placeholder:"NAME" help:"Target name."`
+	As      string `required:"" placeholder:"WORD" help:"done if the delivery happened, or repeat to try it again."`
+	Note    string `required:"" help:"How you verified the outcome, recorded in the audit log."`
 	connection
 }
 

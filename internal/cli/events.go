@@ -11,11 +11,11 @@ import (
 )
 
 type eventsCommand struct {
-	List eventsList `cmd:"" help:"What happened, in the order in which subscribers are told."`
-	Show eventsShow `cmd:"" help:"One event, and every attempt to deliver it."`
+	List eventsList `cmd:"" help:"List events in delivery order, oldest first."`
+	Show eventsShow `cmd:"" help:"Show an event and its delivery attempts in the last 30 days."`
 }
 
-// cloudEvent is an event as the API gives it.
+// cloudEvent is an item of GET /events.
 type cloudEvent struct {
 	ID      string          `json:"id"`
 	Type    string          `json:"type"`
@@ -26,11 +26,11 @@ type cloudEvent struct {
 }
 
 type eventsList struct {
-	After   string `placeholder:"CURSOR" help:"Those after it: what an earlier list said at its end."`
-	Partner string `placeholder:"ID" help:"Only this partner's."`
-	Type    string `placeholder:"TYPE,…" help:"Only of these types, like document.created or drift.*; notices like alert.* have to be named."`
-	Limit   int    `default:"50" help:"How many events are looked at, 1 to 500."`
-	Output  string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	After   string `placeholder:"CURSOR" help:"Continue from the cursor that an earlier list printed."`
+	Partner string `placeholder:"ID" help:"Filter by partner."`
+	Type    string `placeholder:"TYPE,…" help:"Filter by type, such as document.created or drift.*. Notifications such as alert.* appear only if listed."`
+	Limit   int    `default:"50" help:"Number of events to scan, from 1 to 500."`
+	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -44,7 +44,9 @@ func (c *eventsList) Run(a *app) error {
 		Next  string       `json:"next"`
 		More  bool         `json:"more"`
 	}
-	text, err := api.Call(a.ctx, http.MethodGet, "/events", filters("after", c.After, "partner", c.Partner, "type", c.Type, "limit", strconv.Itoa(c.Limit)), nil, &page)
+	text, err := api.Call(a.ctx, http.MethodGet,
+		"/events", filters("after", c.After, "partner", c.Partner, "type", c.Type, "limit", strconv.Itoa(c.Limit)), nil,
+		&page)
 	if err != nil {
 		return err
 	}
@@ -53,23 +55,23 @@ func (c *eventsList) Run(a *app) error {
 	}
 	var rows [][]string
 	for _, e := range page.Items {
-		rows = append(rows, []string{clock(e.Time), e.Partner, strings.TrimPrefix(e.Type, "io.edigw."), e.ID, e.Subject})
+		rows = append(rows, []string{formatTime(e.Time), e.Partner, strings.TrimPrefix(e.Type, "io.edigw."), e.ID, e.Subject})
 	}
 	if err := a.table([]string{"TIME", "PARTNER", "TYPE", "EVENT", "SUBJECT"}, rows); err != nil {
 		return err
 	}
 	if page.More {
-		a.progress("there are more: add --after %s", page.Next)
+		a.progress("more results: add --after %s", page.Next)
 	} else {
-		a.progress("what comes next: --after %s", page.Next)
+		a.progress("to poll for new events: --after %s", page.Next)
 	}
 	return nil
 }
 
 type eventsShow struct {
-	Partner string `arg:"" help:"The partner's id."`
-	Event   string `arg:"" help:"The event's id."`
-	Output  string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Partner string `arg:"" help:"Partner ID."`
+	Event   string `arg:"" help:"Event ID."`
+	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -103,7 +105,8 @@ func (c *eventsShow) Run(a *app) error {
 	}
 	var rows [][]string
 	for _, t := range shown.Attempts {
-		rows = append(rows, []string{clock(t.At), t.Subscription, strconv.Itoa(t.Status), fmt.Sprintf("%d ms", t.TookMS), t.Failure})
+		rows = append(rows, []string{formatTime(t.At), t.Subscription, strconv.Itoa(t.Status),
+			fmt.Sprintf("%d ms", t.TookMS), t.Failure})
 	}
-	return a.table([]string{"AT", "SUBSCRIPTION", "ANSWER", "TOOK", "FAILURE"}, rows)
+	return a.table([]string{"AT", "SUBSCRIPTION", "STATUS", "DURATION", "FAILURE"}, rows)
 }

@@ -15,23 +15,23 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 )
 
-// evidenceCommand exports all that is kept of one message.
+// evidenceCommand exports everything stored about one message.
 type evidenceCommand struct {
-	named
-	File string `short:"o" required:"" placeholder:"FILE" help:"The zip to write; it must not be there yet."`
+	messageRef
+	File string `short:"o" required:"" placeholder:"FILE" help:"Zip file to create. It must not exist."`
 	connection
 }
 
-// Run writes the zip beside its place, checks every digest in it, and moves it there:
-// FILE is whole or not there.
+// Run downloads the zip to a temporary file, verifies every digest and then renames it, so FILE is either complete or
+// absent.
 func (c *evidenceCommand) Run(a *app) (err error) {
 	if _, err := os.Lstat(c.File); err == nil {
-		return c.there()
+		return c.errExists()
 	}
 	if c.File == "-" {
-		return usage.Errorf("evidence is checked before it appears, so it goes into a file, not to standard output")
+		return usage.Errorf("evidence must be written to a file, because it is verified before it is released")
 	}
-	if _, err := placeOf(c.File); err != nil {
+	if _, err := resolveOutput(c.File); err != nil {
 		return err
 	}
 	api, err := a.client(c.connection)
@@ -57,41 +57,41 @@ func (c *evidenceCommand) Run(a *app) (err error) {
 		err = f.Sync()
 	}
 	if err != nil {
-		return errors.Join(fmt.Errorf("the evidence broke off: %w; ask for it again", err), f.Close())
+		return errors.Join(fmt.Errorf("the download was interrupted: %w; try again", err), f.Close())
 	}
 	found, err := checkEvidence(f, size)
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
-	if err := c.appear(f.Name()); err != nil {
+	if err := c.publish(f.Name()); err != nil {
 		return err
 	}
 	for _, g := range found.Gaps {
-		a.progress("not in it: %s", display.Printable(g))
+		a.progress("not included: %s", display.Printable(g))
 	}
-	a.progress("%s: %s, every digest is right", c.File, display.Plural(len(found.Files), "file"))
+	a.progress("%s: %s, all digests verified", c.File, display.Plural(len(found.Files), "file"))
 	_, err = fmt.Fprintf(a.stdout, "%x  manifest.json\n", found.sum)
 	return err
 }
 
-func (c *evidenceCommand) there() error {
-	return usage.Errorf("%s is there already: evidence is not written over", c.File)
+func (c *evidenceCommand) errExists() error {
+	return usage.Errorf("%s already exists; evidence is never overwritten", c.File)
 }
 
-// appear gives the zip its name, unless something has got that name meanwhile.
-func (c *evidenceCommand) appear(written string) error {
+// publish gives the zip its final name without overwriting a file created in the meantime.
+func (c *evidenceCommand) publish(written string) error {
 	err := os.Link(written, c.File)
 	if err == nil {
 		return os.Remove(written)
 	}
 	if _, err := os.Lstat(c.File); err == nil {
-		return c.there()
+		return c.errExists()
 	}
-	return os.Rename(written, c.File) // a file system without links
+	return os.Rename(written, c.File) // the file system has no hard links
 }
 
-// evidenceFound is what a zip says of itself.
-type evidenceFound struct {
+// evidenceManifest is the archive's manifest.
+type evidenceManifest struct {
 	Files []struct {
 		Name   string `json:"name"`
 		SHA256 string `json:"sha256"`
@@ -100,21 +100,21 @@ type evidenceFound struct {
 	sum  [32]byte // of the manifest
 }
 
-// checkEvidence holds every file against the manifest.
-func checkEvidence(r io.ReaderAt, size int64) (found evidenceFound, err error) {
+// checkEvidence verifies every file against the manifest.
+func checkEvidence(r io.ReaderAt, size int64) (found evidenceManifest, err error) {
 	z, err := zip.NewReader(r, size)
 	if err != nil {
-		return found, fmt.Errorf("the evidence broke off: %w; ask for it again", err)
+		return found, fmt.Errorf("the download was interrupted: %w; try again", err)
 	}
 	read := func(name string, to io.Writer) error {
 		f, err := z.Open(name)
 		if err != nil {
-			return fmt.Errorf("the evidence has no %s: %w", name, err)
+			return fmt.Errorf("the archive has no %s: %w", name, err)
 		}
 		_, err = io.Copy(to, f)
 		return errors.Join(err, f.Close())
 	}
-	var text limited
+	var text limitedBuffer
 	if err := read("manifest.json", &text); err != nil {
 		return found, err
 	}
@@ -128,19 +128,19 @@ func checkEvidence(r io.ReaderAt, size int64) (found evidenceFound, err error) {
 			return found, err
 		}
 		if got := fmt.Sprintf("%x", digest.Sum(nil)); got != f.SHA256 {
-			return found, fmt.Errorf("%s has the digest %s, the manifest says %s: it was changed on the way", f.Name, got, f.SHA256)
+			return found, fmt.Errorf("%s has digest %s, but the manifest lists %s: it was modified in transit", f.Name, got, f.SHA256)
 		}
 	}
 	return found, nil
 }
 
-// limited keeps what is written to it, up to 64 MiB: a manifest names each document.
-type limited struct{ b []byte }
+// limitedBuffer buffers up to 64 MiB. A manifest can be large, because it lists every document.
+type limitedBuffer struct{ b []byte }
 
-// Write appends, until there is too much.
-func (l *limited) Write(b []byte) (int, error) {
+// Write appends b, or fails if the limit is exceeded.
+func (l *limitedBuffer) Write(b []byte) (int, error) {
 	if len(l.b)+len(b) > 64<<20 {
-		return 0, errors.New("it is larger than 64 MiB")
+		return 0, errors.New("the manifest is larger than 64 MiB")
 	}
 	l.b = append(l.b, b...)
 	return len(b), nil

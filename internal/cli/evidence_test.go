@@ -21,7 +21,7 @@ func TestEvidence(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "evidence.zip")
 	t.Run("it is written whole, and its digests are right", func(t *testing.T) {
 		r := g.must(nil, "evidence", "acme", key, "-o", file)
-		if !strings.HasSuffix(r.out, "  manifest.json\n") || !strings.Contains(r.stderr, "every digest is right") {
+		if !strings.HasSuffix(r.out, "  manifest.json\n") || !strings.Contains(r.stderr, "all digests verified") {
 			t.Errorf("%s%s", r.out, r.stderr)
 		}
 		z, err := zip.OpenReader(file)
@@ -34,7 +34,7 @@ func TestEvidence(t *testing.T) {
 	})
 	t.Run("without a key it says that it is not signed, and how it would be", func(t *testing.T) {
 		dir := unzip(t, file)
-		if readme := read(t, filepath.Join(dir, "README.txt")); !strings.Contains(readme, "The manifest is not signed: north has no key for it; `edigw keys create north evidence --for evidence_sign` makes one.") {
+		if readme := read(t, filepath.Join(dir, "README.txt")); !strings.Contains(readme, "The manifest is not signed: north has no evidence key; create one with `edigw keys create north evidence --for evidence_sign`.") {
 			t.Errorf("%s", readme)
 		}
 	})
@@ -74,7 +74,7 @@ func TestEvidence(t *testing.T) {
 		})
 	}
 	t.Run("it is not written over", func(t *testing.T) {
-		if r := g.do("evidence", "acme", key, "-o", file); r.code != exitUsage || !strings.Contains(r.stderr, "is there already") {
+		if r := g.do("evidence", "acme", key, "-o", file); r.code != exitUsage || !strings.Contains(r.stderr, "already exists") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
@@ -86,13 +86,13 @@ func TestEvidence(t *testing.T) {
 			}
 		}
 		c := evidenceCommand{File: "e.zip"}
-		if err := c.appear("new"); err == nil || !strings.Contains(err.Error(), "is there already") || read(t, "e.zip") != "of another" {
+		if err := c.publish("new"); err == nil || !strings.Contains(err.Error(), "already exists") || read(t, "e.zip") != "of another" {
 			t.Errorf("%v, %q", err, read(t, "e.zip"))
 		}
 	})
 	t.Run("a word for standard output or a format is no file", func(t *testing.T) {
 		t.Chdir(t.TempDir())
-		for name, want := range map[string]string{"-": "not to standard output", "json": "is the name of a format"} {
+		for name, want := range map[string]string{"-": "must be written to a file", "json": "is an output format"} {
 			if r := edigw(t, "", []string{"EDIGW_API=http://127.0.0.1:1", "EDIGW_TOKEN=t"}, "evidence", "acme", key, "-o", name); r.code != exitUsage || !strings.Contains(r.stderr, want) {
 				t.Errorf("exit %d: %s", r.code, r.stderr)
 			}
@@ -111,7 +111,7 @@ func TestEvidence(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := checkEvidence(bytes.NewReader(whole[:len(whole)/2]), int64(len(whole)/2)); err == nil || !strings.Contains(err.Error(), "broke off") {
+		if _, err := checkEvidence(bytes.NewReader(whole[:len(whole)/2]), int64(len(whole)/2)); err == nil || !strings.Contains(err.Error(), "interrupted") {
 			t.Errorf("cut: %v", err)
 		}
 		var changed bytes.Buffer
@@ -136,7 +136,7 @@ func TestEvidence(t *testing.T) {
 		if err := w.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := checkEvidence(bytes.NewReader(changed.Bytes()), int64(changed.Len())); err == nil || !strings.Contains(err.Error(), "audit.json has the digest") {
+		if _, err := checkEvidence(bytes.NewReader(changed.Bytes()), int64(changed.Len())); err == nil || !strings.Contains(err.Error(), "audit.json has digest") {
 			t.Errorf("changed: %v", err)
 		}
 	})

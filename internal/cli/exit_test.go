@@ -35,6 +35,7 @@ func flagOf(leaf *kong.Node, name string) *kong.Flag {
 }
 
 func TestWhatIsShownIsShownToProgramsToo(t *testing.T) {
+	t.Parallel()
 	shown := 0
 	for _, leaf := range leaves(t) {
 		if leaf.Name != "list" && leaf.Name != "show" || leaf.Path() == "keys show" { // which writes PEM
@@ -52,6 +53,7 @@ func TestWhatIsShownIsShownToProgramsToo(t *testing.T) {
 }
 
 func TestEveryCommandHelps(t *testing.T) {
+	t.Parallel()
 	for _, leaf := range leaves(t) {
 		r := edigw(t, "", nil, append(strings.Fields(leaf.FullPath())[1:], "--help")...)
 		if r.code != exitOK || !strings.Contains(r.out, "Usage: edigw") || leaf.Help == "" || r.stderr != "" {
@@ -69,6 +71,7 @@ func TestEveryCommandHelps(t *testing.T) {
 
 // TestExitCodesOfAGateway asks a gateway that answers every question alike.
 func TestExitCodesOfAGateway(t *testing.T) {
+	t.Parallel()
 	const refused = `{"type":"https://edigw.dev/problems/x","title":"No","status":400,"detail":"so"}`
 	for _, c := range []struct {
 		name   string
@@ -80,19 +83,19 @@ func TestExitCodesOfAGateway(t *testing.T) {
 	}{
 		{"a list", 200, `{"items":[]}`, []string{"partners", "list"}, exitOK, ""},
 		{"a list for programs", 200, `{"items":[]}`, []string{"drift", "list", "-o", "json"}, exitOK, ""},
-		{"the next page", 200, `{"items":[],"next":"abc"}`, []string{"messages", "list"}, exitOK, "there are more: add --cursor abc"},
+		{"the next page", 200, `{"items":[],"next":"abc"}`, []string{"messages", "list"}, exitOK, "more results: add --cursor abc"},
 		{"what the gateway refuses", 400, refused, []string{"partners", "list"}, exitFailed, "edigw: No: so"},
 		{"nobody who may", 401, refused, []string{"tokens", "list"}, exitFailed, "edigw: No: so"},
 		{"a gateway that has too much to do", 503, refused, []string{"users", "list"}, exitFailed, "edigw: No: so"},
-		{"something that is no gateway", 200, `<html>`, []string{"partners", "list"}, exitFailed, "is not what this version expects"},
-		{"an error of something that is no gateway", 404, `<html>`, []string{"partners", "list"}, exitFailed, "is the address right?"},
+		{"something that is no gateway", 200, `<html>`, []string{"partners", "list"}, exitFailed, "cannot decode the response"},
+		{"an error of something that is no gateway", 404, `<html>`, []string{"partners", "list"}, exitFailed, "check the address"},
 		{"what was revoked", 204, "", []string{"tokens", "revoke", "x"}, exitOK, "token x is revoked"},
 		{"a flag that is not there", 200, "", []string{"partners", "list", "--nane", "x"}, exitUsage, "unknown flag --nane"},
 		{"an argument too few", 200, "", []string{"partners", "show"}, exitUsage, `expected "<partner>"`},
 		{"a word that is none of those allowed", 200, "", []string{"partners", "list", "-o", "xml"}, exitUsage, "--output must be one of"},
-		{"a command that is not there", 200, "", []string{"partner", "list"}, exitUsage, `there is no command "partner"; there are: `},
+		{"a command that is not there", 200, "", []string{"partner", "list"}, exitUsage, `unknown command "partner"`},
 		{"a number that is none", 200, "", []string{"messages", "list", "--limit", "many"}, exitUsage, "--limit"},
-		{"dead letters of nobody", 200, "", []string{"deadletters", "replay"}, exitUsage, "name a partner"},
+		{"dead letters of nobody", 200, "", []string{"deadletters", "replay"}, exitUsage, "specify a partner"},
 		{"a letter that is refused", 200, `{"items":[{"refused_because":{"partner":"acme","message_id":"k","code":"key-not-kept","why":["it is gone"]}}]}`,
 			[]string{"deadletters", "replay", "acme", "k"}, exitFailed, "it is gone"},
 	} {
@@ -117,7 +120,7 @@ func TestExitCodesOfAGateway(t *testing.T) {
 		server := httptest.NewServer(http.NotFoundHandler())
 		server.Close()
 		r := edigw(t, "", []string{"EDIGW_API=" + server.URL, "EDIGW_TOKEN=t"}, "partners", "list")
-		if r.code != exitFailed || !strings.Contains(r.stderr, "is the gateway running there?") {
+		if r.code != exitFailed || !strings.Contains(r.stderr, "check that the gateway is running") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})

@@ -11,20 +11,19 @@ import (
 	"github.com/edigw/edigw/internal/server"
 )
 
-func (d *doctor) inTheClear(f server.ListenConfig) {
+func (d *doctor) unencrypted(f server.ListenConfig) {
 	for _, c := range f.Unencrypted() {
-		d.ill("plain HTTP", c.Remedy, "%s %s: what is sent there, tokens too, can be read on the way", c.Flag, c.Address)
+		d.fail("plain HTTP", c.Remedy, "%s %s: traffic, including tokens, is not encrypted", c.Flag, c.Address)
 	}
 }
 
-// exposedSecrets says which files that secrets are read from may be read or
-// changed by others than their owner.
+// exposedSecrets describes each file that holds a secret and is accessible to users other than its owner.
 //
-// QUIRK: Docker and Kubernetes mount secrets with modes of their own, 0444 and
-// 0644 if nothing else is said, so it is told and not refused.
+// This is a warning rather than an error, because Docker and Kubernetes mount secrets with mode 0444 and 0644 by
+// default.
 func (a *app) exposedSecrets() (told []string) {
 	if runtime.GOOS == "windows" || a.known == nil || a.parsed == nil {
-		return nil // modes say nothing there
+		return nil // Windows has no permission bits
 	}
 	seen := map[string]bool{}
 	known := settingsOf(a.parsed.Model)
@@ -35,7 +34,7 @@ func (a *app) exposedSecrets() (told []string) {
 		}
 		_, origin, err := a.known.find(f)
 		if err != nil {
-			continue // it is told where the setting is read
+			continue // reported when the setting is read
 		}
 		file := origin
 		if _, name, ok := strings.Cut(origin, "_FILE, "); ok {
@@ -56,6 +55,6 @@ func (a *app) exposedSecrets() (told []string) {
 func (d *doctor) secrets() {
 	for _, e := range d.exposedSecrets() {
 		what, do, _ := strings.Cut(e, ": ")
-		d.ill("secrets", do, "%s", what)
+		d.fail("secrets", do, "%s", what)
 	}
 }

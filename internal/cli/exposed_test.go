@@ -13,6 +13,7 @@ import (
 )
 
 func TestWhatGoesInTheClearIsTold(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		flags server.ListenConfig
 		want  string
@@ -40,20 +41,21 @@ func TestWhatGoesInTheClearIsTold(t *testing.T) {
 	t.Run("by doctor and config check, as a finding", func(t *testing.T) {
 		for _, args := range [][]string{{"config", "check"}, {"doctor", "--database-url", "postgres:///?host=" + t.TempDir()}} {
 			r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + t.TempDir()}, append(args, "--listen", "0.0.0.0:0", "--ops-listen", "127.0.0.1:0")...)
-			if r.code != exitFindings || !strings.Contains(r.out, "FAIL  plain HTTP         --listen 0.0.0.0:0: what is sent there, tokens too, can be read on the way") || !strings.Contains(r.out, "--tls-cert") || strings.Contains(r.out, "--ops-listen 127") {
+			if r.code != exitFindings || !strings.Contains(r.out, "FAIL  plain HTTP         --listen 0.0.0.0:0: traffic, including tokens, is not encrypted") || !strings.Contains(r.out, "--tls-cert") || strings.Contains(r.out, "--ops-listen 127") {
 				t.Errorf("%v: exit %d %s%s", args, r.code, r.out, r.stderr)
 			}
 		}
 	})
 	t.Run("in the log at the start", func(t *testing.T) {
 		g := serveGateway(t, "--ops-listen", "0.0.0.0:0")
-		if want := `level=WARN msg="what is sent there can be read on the way" flag=--ops-listen address=0.0.0.0:0`; !strings.Contains(g.log.String(), want) || strings.Contains(g.log.String(), "flag=--listen") {
+		if want := `level=WARN msg="listener is not encrypted" flag=--ops-listen address=0.0.0.0:0`; !strings.Contains(g.log.String(), want) || strings.Contains(g.log.String(), "flag=--listen") {
 			t.Errorf("%s", g.log)
 		}
 	})
 }
 
 func TestSecretsThatOthersMayReadAreTold(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file, config := filepath.Join(dir, "token"), filepath.Join(dir, "edigw.yaml")
 	testkit.WriteFile(t, file, []byte("edigw_t_x\n"))

@@ -13,12 +13,12 @@ import (
 )
 
 type partnersHabits struct {
-	Partner string `arg:"" help:"The partner's id."`
-	Output  string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Partner string `arg:"" help:"Partner ID."`
+	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-// Run says what a partner usually does: first what is to be looked at.
+// Run prints the partner's traffic baseline, followed by warnings and advice.
 func (c *partnersHabits) Run(a *app) error {
 	api, err := a.client(c.connection)
 	if err != nil {
@@ -32,7 +32,7 @@ func (c *partnersHabits) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(body)
 	}
-	if err := a.table([]string{"WHAT", "SEEN"}, habitRows(&r)); err != nil {
+	if err := a.table([]string{"MEASURE", "OBSERVED"}, habitRows(&r)); err != nil {
 		return err
 	}
 	if len(r.Series) > 0 {
@@ -43,7 +43,7 @@ func (c *partnersHabits) Run(a *app) error {
 		if _, err := fmt.Fprintln(a.stdout); err != nil {
 			return err
 		}
-		if err := a.table([]string{"SERIES", "COUNTS", "LAST", "NUMBERS", "MAY BE LATE"}, rows); err != nil {
+		if err := a.table([]string{"SERIES", "SEQUENTIAL", "LAST", "NUMBERS", "ALLOWED DELAY"}, rows); err != nil {
 			return err
 		}
 	}
@@ -53,7 +53,8 @@ func (c *partnersHabits) Run(a *app) error {
 		}
 	}
 	for _, x := range r.Advice {
-		if _, err := fmt.Fprintf(a.stdout, "\nadvice: %s: %s in place of %s, since %s\n", display.Printable(x.Setting), display.Printable(x.Suggest), display.Printable(x.Now), display.Printable(x.Because)); err != nil {
+		if _, err := fmt.Fprintf(a.stdout, "\nadvice: %s: use %s instead of %s: %s\n", display.Printable(x.Setting),
+			display.Printable(x.Suggest), display.Printable(x.Now), display.Printable(x.Because)); err != nil {
 			return err
 		}
 	}
@@ -65,28 +66,29 @@ func habitRows(r *habits.Report) [][]string {
 		if x.Count == 0 {
 			return "none"
 		}
-		return fmt.Sprintf("%d, the longest after %s, %s", x.Count, time.Duration(x.Longest)*time.Second, clockOrNone(x.At))
+		return fmt.Sprintf("%d, longest delay %s, %s", x.Count, time.Duration(x.Longest)*time.Second, formatOptionalTime(x.At))
 	}
 	again := "none"
 	if r.Reused.Soon+r.Reused.Later > 0 {
 		again = fmt.Sprintf("%d within a week, %d later", r.Reused.Soon, r.Reused.Later)
 		if r.Reused.Later > 0 {
-			again += fmt.Sprintf(", the soonest of these after %s", time.Duration(r.Reused.Shortest)*time.Second)
+			again += fmt.Sprintf(", the earliest of those after %s", time.Duration(r.Reused.Shortest)*time.Second)
 		}
 	}
 	rows := [][]string{
 		{"evidence", r.Rests},
-		{"repeats of transport ids", repeats(r.Transport)},
-		{"repeats of interchanges", repeats(r.Interchange)},
-		{"references used again", again},
+		{"repeated transport IDs", repeats(r.Transport)},
+		{"repeated interchanges", repeats(r.Interchange)},
+		{"reused references", again},
 		{"silence", r.Silence.Setting},
 	}
 	for _, x := range []struct {
 		what string
 		at   *time.Time
-	}{{"last heard", r.Silence.Heard}, {"expected", r.Silence.ExpectedAt}, {"silent from", r.Silence.ExpectedBy}, {"silent since", r.Silence.SilentSince}} {
+	}{{"last delivery", r.Silence.Heard}, {"expected", r.Silence.ExpectedAt}, {"overdue after",
+		r.Silence.ExpectedBy}, {"silent since", r.Silence.SilentSince}} {
 		if x.at != nil {
-			rows = append(rows, []string{x.what, clock(*x.at)})
+			rows = append(rows, []string{x.what, formatTime(*x.at)})
 		}
 	}
 	return rows
@@ -100,13 +102,13 @@ func yes(is bool) string {
 }
 
 type gapsCommand struct {
-	List    gapsList    `cmd:"" help:"Control references that did not come."`
-	Dismiss gapsDismiss `cmd:"" help:"Close a gap by hand, with a reason."`
+	List    gapsList    `cmd:"" help:"List missing control references, newest first."`
+	Dismiss gapsDismiss `cmd:"" help:"Close a gap manually."`
 }
 
 type gapsList struct {
-	Partner string `placeholder:"ID" help:"Only this partner's."`
-	State   string `default:"open" enum:"open,closed,any" placeholder:"WORD" help:"open, closed or any."`
+	Partner string `placeholder:"ID" help:"Filter by partner."`
+	State   string `default:"open" enum:"open,closed,any" placeholder:"WORD" help:"Filter by state: open, closed or any."`
 	listing
 }
 
@@ -121,14 +123,14 @@ func (c *gapsList) Run(a *app) error {
 			if g.Closed != nil {
 				missing = strings.Join(g.References, " ")
 			}
-			return []string{clock(g.Since), g.Partner, g.Before, shorten(missing, 60), g.After, g.Cause, g.Series, g.ID.String()}
+			return []string{formatTime(g.Since), g.Partner, g.Before, shorten(missing, 60), g.After, g.Cause, g.Series, g.ID.String()}
 		})
 }
 
 type gapsDismiss struct {
-	Partner string `arg:"" help:"The partner's id."`
-	Gap     string `arg:"" help:"The gap's id, as a list shows it."`
-	Reason  string `required:"" placeholder:"TEXT" help:"What became of the numbers; it stands in the gap and in the audit log."`
+	Partner string `arg:"" help:"Partner ID."`
+	Gap     string `arg:"" help:"Gap ID, as shown by \"gaps list\"."`
+	Reason  string `required:"" placeholder:"TEXT" help:"Explanation of the missing numbers, recorded with the gap and in the audit log."`
 	connection
 }
 
@@ -137,6 +139,8 @@ func (c *gapsDismiss) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	_, err = api.Call(a.ctx, http.MethodPost, "/gaps/"+url.PathEscape(c.Partner)+"/"+url.PathEscape(c.Gap)+"/dismiss", nil, map[string]string{"reason": c.Reason}, nil)
+	_, err = api.Call(a.ctx, http.MethodPost,
+		"/gaps/"+url.PathEscape(c.Partner)+"/"+url.PathEscape(c.Gap)+"/dismiss", nil, map[string]string{"reason": c.Reason},
+		nil)
 	return err
 }

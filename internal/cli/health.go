@@ -9,26 +9,25 @@ import (
 	"github.com/edigw/edigw/internal/client"
 )
 
-// healthCommand asks the gateway of this machine for its health: for a container's health
-// check and a probe, where there is no curl.
+// healthCommand probes the local gateway. It serves as the health check of containers that have no curl.
 type healthCommand struct {
-	Live bool `help:"Only whether the process answers (/livez), and not whether deliveries can be taken (/readyz)."`
+	Live bool `help:"Check only that the process responds (/livez), not that it can accept deliveries (/readyz)."`
 }
 
-// healthPatience is longer than /readyz takes for all its checks.
-const healthPatience = 8 * time.Second
+// healthTimeout exceeds the time that /readyz allows for its checks.
+const healthTimeout = 8 * time.Second
 
-// Run shows what the gateway says and fails where it is not well.
+// Run prints the gateway's response and fails unless the status is 200.
 func (c healthCommand) Run(a *app) error {
 	at, err := client.ReadLocalAccess(a.grammar.DataDir)
 	if err != nil {
-		return fmt.Errorf("no gateway found on this machine: %w; start one with `edigw serve`, or name its data folder with --data-dir", err)
+		return fmt.Errorf("no gateway found on this machine: %w; start one with `edigw serve`, or set --data-dir to its data directory", err)
 	}
 	path := "/readyz"
 	if c.Live {
 		path = "/livez"
 	}
-	ctx, cancel := context.WithTimeout(a.ctx, healthPatience)
+	ctx, cancel := context.WithTimeout(a.ctx, healthTimeout)
 	defer cancel()
 	said, err := client.Health(ctx, at, path)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 )
 
 func TestHealth(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	t.Run("a gateway that runs says that it answers", func(t *testing.T) {
 		if r := g.do("health", "--live"); r.code != 0 || r.out != "ok\n" {

@@ -67,7 +67,7 @@ func (c *importKeys) Run(a *app) (err error) {
 	im := s.at
 	switch {
 	case im.Finished != nil:
-		a.progress("this file was imported on %s; use --again to process it again", clock(*im.Finished))
+		a.progress("this file was imported on %s; use --again to process it again", formatTime(*im.Finished))
 	case im.Rows > 0:
 		a.progress("resuming after row %d of %d", im.Rows, total)
 	}
@@ -129,6 +129,6 @@ func (c *importList) Run(a *app) error {
 			state += ", dry run"
 		}
 		n := func(v int64) string { return strconv.FormatInt(v, 10) }
-		return []string{clock(im.Started), im.Name, im.Person, state, n(im.Rows), n(im.Added), n(im.Known), n(im.Differs), n(im.Expired), n(im.Faulty), im.ID}
+		return []string{formatTime(im.Started), im.Name, im.Person, state, n(im.Rows), n(im.Added), n(im.Known), n(im.Differs), n(im.Expired), n(im.Faulty), im.ID}
 	})
 }

@@ -22,6 +22,7 @@ func (e *endless) Read(b []byte) (n int, err error) {
 }
 
 func TestImportRowsAreBounded(t *testing.T) {
+	t.Parallel()
 	for name, begin := range map[string]string{
 		"in a row": "partner,kind,id\nacme,interchange,\"a\nb\"\nacme,interchange,1\nacme,interchange,\"", "in the first value": "partner,kind\na,b\n\nc,d\n\"",
 	} {

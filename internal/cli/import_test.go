@@ -63,6 +63,7 @@ func (g *gatewayUnderTest) sendAs(text string) (verdict, row string) {
 }
 
 func TestImportKeys(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	is := func(t *testing.T, text, verdict, row string) {
@@ -231,9 +232,10 @@ func decode(t *testing.T, text string, v any) {
 }
 
 func TestImportWithoutAGateway(t *testing.T) {
+	t.Parallel()
 	file := importFile(t, "partner;kind;message_id", "acme;interchange;x")
 	r := edigw(t, "", nil, "import", "keys", file, "--api", "http://127.0.0.1:1", "--token", "x")
-	if r.code != exitFailed || !strings.Contains(r.stderr, "is the gateway running there?") || strings.Contains(r.stderr, "retrying") {
+	if r.code != exitFailed || !strings.Contains(r.stderr, "check that the gateway is running") || strings.Contains(r.stderr, "retrying") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 }

@@ -16,27 +16,27 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 )
 
-// ingestCommand sends files as a partner does, over plain HTTP.
+// ingestCommand submits files to the HTTP ingress on behalf of a partner.
 type ingestCommand struct {
-	Source       string `arg:"" help:"A file, a folder with files, or - for standard input."`
-	Partner      string `required:"" placeholder:"ID" help:"The partner who sends."`
-	MessageID    string `name:"message-id" placeholder:"ID" help:"Idempotency-Key of one file; without it the interchange's own reference is its key."`
-	Ingress      string `setting:"" placeholder:"URL" help:"Address of the gateway's ingress, like http://127.0.0.1:8080; the one on this machine if left out."`
-	PartnerToken string `setting:"" secret:"" placeholder:"TOKEN" help:"The partner's token; with a token of the API one is made for this run."`
-	Jobs         int    `default:"4" help:"Files of a folder sent at a time."`
-	Retries      int    `default:"5" help:"How often to come back where the gateway says to."`
-	Output       string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Source       string `arg:"" help:"File, directory, or - for standard input. Hidden files are skipped."`
+	Partner      string `required:"" placeholder:"ID" help:"Sending partner."`
+	MessageID    string `name:"message-id" placeholder:"ID" help:"Idempotency-Key for a single file (default: the interchange's own reference)."`
+	Ingress      string `setting:"" placeholder:"URL" help:"URL of the gateway's ingress, such as http://127.0.0.1:8080 (default: the local gateway)."`
+	PartnerToken string `setting:"" secret:"" placeholder:"TOKEN" help:"The partner's token. Without it, a temporary token is issued through the API, which requires the admin role."`
+	Jobs         int    `default:"4" help:"Number of concurrent uploads."`
+	Retries      int    `default:"5" help:"Number of retries after a connection error, 409 or 503."`
+	Output       string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-// Run sends. Some files refused and some taken is partly done.
+// Run submits the files. If only some are accepted, the exit code is 5.
 func (c *ingestCommand) Run(a *app) (err error) {
 	files, err := filesOf(c.Source)
 	if err != nil {
 		return err
 	}
 	if c.MessageID != "" && len(files) > 1 {
-		return usage.Errorf("--message-id names one message; %s holds %d files", c.Source, len(files))
+		return usage.Errorf("--message-id requires a single file, but %s contains %d", c.Source, len(files))
 	}
 	to, err := client.OpenIngress(a.ctx, client.IngressOptions{
 		Partner: c.Partner, URL: c.Ingress, Token: c.PartnerToken, API: a.endpoint(c.connection),
@@ -52,7 +52,7 @@ func (c *ingestCommand) Run(a *app) (err error) {
 			refused++
 		}
 	}
-	if err := c.tell(a, results, refused); err != nil {
+	if err := c.print(a, results, refused); err != nil {
 		return err
 	}
 	switch {
@@ -64,8 +64,7 @@ func (c *ingestCommand) Run(a *app) (err error) {
 	return &exit{exitFailed, nil}
 }
 
-// filesOf lists what is to be sent, in the order of names. Hidden files are
-// other programs' business.
+// filesOf lists the files to send in lexical order, skipping hidden ones.
 func filesOf(source string) ([]string, error) {
 	if source == "-" {
 		return []string{source}, nil
@@ -88,12 +87,12 @@ func filesOf(source string) ([]string, error) {
 		return nil, err
 	}
 	if len(files) == 0 {
-		return nil, usage.Errorf("there is no file in %s", source)
+		return nil, usage.Errorf("no files found in %s", source)
 	}
 	return files, nil
 }
 
-// sendAll sends several files at a time and gives what came of them in order.
+// sendAll submits files concurrently and returns the results in the order of files.
 func (c *ingestCommand) sendAll(a *app, to *client.Ingress, files []string) []client.Result {
 	results := make([]client.Result, len(files))
 	next := make(chan int)
@@ -116,7 +115,7 @@ func (c *ingestCommand) sendAll(a *app, to *client.Ingress, files []string) []cl
 	return results
 }
 
-// send sends one file, and comes back as often as the gateway asks for it.
+// send submits one file, with retries.
 func (c *ingestCommand) send(a *app, to *client.Ingress, name string) client.Result {
 	s := client.Result{File: name}
 	p, closeSource, err := a.source(name)
@@ -143,7 +142,7 @@ func (c *ingestCommand) send(a *app, to *client.Ingress, name string) client.Res
 	return s
 }
 
-func (c *ingestCommand) tell(a *app, results []client.Result, refused int) error {
+func (c *ingestCommand) print(a *app, results []client.Result, refused int) error {
 	if c.Output == "json" {
 		return a.json(struct {
 			Files   []client.Result `json:"files"`
@@ -155,8 +154,13 @@ func (c *ingestCommand) tell(a *app, results []client.Result, refused int) error
 	for i, s := range results {
 		rows[i] = []string{s.File, strconv.Itoa(s.Status), s.Verdict, s.Outcome, s.Error}
 	}
-	if err := a.table([]string{"FILE", "STATUS", "VERDICT", "OUTCOME", "WHY"}, rows); err != nil {
+	if err := a.table([]string{"FILE", "STATUS", "VERDICT", "OUTCOME", "ERROR"}, rows); err != nil {
 		return err
+	}
+	for _, s := range results {
+		for _, warning := range s.Warnings() {
+			a.progress("%s", display.Printable(s.File+": warning: "+warning))
+		}
 	}
 	if len(results) > 1 {
 		counts := map[string]int{}
@@ -170,7 +174,8 @@ func (c *ingestCommand) tell(a *app, results []client.Result, refused int) error
 			words = append(words, fmt.Sprintf("%d %s", n, w))
 		}
 		slices.Sort(words)
-		a.progress("%s: %d taken, %d refused (%s)", display.Plural(len(results), "file"), len(results)-refused, refused, strings.Join(words, ", "))
+		a.progress("%s: %d accepted, %d failed (%s)", display.Plural(len(results), "file"), len(results)-refused, refused,
+			strings.Join(words, ", "))
 	}
 	return nil
 }

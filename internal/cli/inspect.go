@@ -13,14 +13,14 @@ import (
 
 type inspectCommand struct {
 	File     string `arg:"" help:"File to read, or - for standard input."`
-	Segments bool   `xor:"detail" help:"List every segment of every message."`
-	Tree     bool   `xor:"detail" help:"Show every segment below the one that opens its group, with every value and what it is."`
-	Guide    string `help:"Place and judge segments by this guide's tables, in place of the association code that messages name."`
-	Profile  string `default:"automatic" help:"Read documents by this profile, in place of the one that messages name."`
-	Output   string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Segments bool   `xor:"detail" help:"List every segment with its number, name and group."`
+	Tree     bool   `xor:"detail" help:"Show segments nested by group and level (CPS, HL), with the name and meaning of each value."`
+	Guide    string `help:"Validate against this implementation guide instead of the one named in each message."`
+	Profile  string `default:"automatic" help:"Map documents with this profile instead of the one named in each message."`
+	Output   string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 }
 
-// Run reads the file once, to its end whatever is wrong with it.
+// Run reads the whole file, continuing after errors.
 func (c *inspectCommand) Run(a *app) (err error) {
 	p, closeSource, err := a.source(c.File)
 	if err != nil {
@@ -48,11 +48,12 @@ func (c *inspectCommand) Run(a *app) (err error) {
 	return nil
 }
 
-// profile gives a profile of documents by its name.
+// profile returns the named document profile.
 func profile(name string) (*roles.Set, error) {
 	by, ok := roles.New(name, roles.Settings{})
 	if !ok {
-		return nil, usage.Errorf("--profile %s: there is no such profile; there are %s and %s", name, roles.Automatic, strings.Join(roles.Names(), ", "))
+		return nil, usage.Errorf("--profile %s: unknown profile; choose from %s, %s", name, roles.Automatic,
+			strings.Join(roles.Names(), ", "))
 	}
 	return by, nil
 }

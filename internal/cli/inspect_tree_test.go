@@ -8,6 +8,7 @@ import (
 
 // TestTreeOfDeepLevels holds the bound on levels that name each other in a row.
 func TestTreeOfDeepLevels(t *testing.T) {
+	t.Parallel()
 	var b strings.Builder
 	for i := 1; i <= 5000; i++ {
 		fmt.Fprintf(&b, "HL*%d*%d*I~", i, i-1)

@@ -20,24 +20,24 @@ import (
 	"github.com/edigw/edigw/partners/keys"
 )
 
-// keysCommand works on the database itself: a private key goes over no network,
-// and who may is who has the master key.
+// keysCommand connects to the database directly, so private keys never pass through the API. Access is controlled by
+// the master key.
 type keysCommand struct {
-	Create keysCreate `cmd:"" help:"Make a private key of ours, with a certificate of its own issue."`
-	Import keysImport `cmd:"" help:"Take a private key and its certificate from PEM or PKCS#12."`
-	Rotate keysRotate `cmd:"" help:"Make a key's successor, which signs from a day on; what is encrypted to the old one is opened for a while."`
+	Create keysCreate `cmd:"" help:"Create a private key with a self-signed certificate."`
+	Import keysImport `cmd:"" help:"Import a private key and its certificate from PEM or PKCS#12."`
+	Rotate keysRotate `cmd:"" help:"Create a successor for a key."`
 
-	SignFrom keysSignFrom `cmd:"" help:"Move the day from which a key signs."`
+	SignFrom keysSignFrom `cmd:"" help:"Change the date from which a key signs."`
 
-	Retire  keysRetire  `cmd:"" help:"End a key for good. Needs no master key."`
-	Request keysRequest `cmd:"" help:"Write a certificate signing request for a key."`
-	Certify keysCertify `cmd:"" help:"Give a key the certificate that was issued for it."`
-	Show    keysShow    `cmd:"" help:"Write a key's certificate with its issuers, PEM, for partners."`
-	List    keysList    `cmd:"" help:"All keys, retired ones too; never the keys themselves."`
-	Reseal  keysReseal  `cmd:"" help:"Seal all keys under the present master key."`
+	Retire  keysRetire  `cmd:"" help:"Retire a key permanently."`
+	Request keysRequest `cmd:"" help:"Print a certificate signing request for a key."`
+	Certify keysCertify `cmd:"" help:"Add an issued certificate to a key."`
+	Show    keysShow    `cmd:"" help:"Print a key's certificate chain in PEM format."`
+	List    keysList    `cmd:"" help:"List all keys, including retired ones."`
+	Reseal  keysReseal  `cmd:"" help:"Re-encrypt all keys with the current master key."`
 }
 
-// keyFlags say where keys are kept, and what they are sealed under.
+// keyFlags select the database and the master key.
 type keyFlags struct {
 	server.MasterKeyConfig
 	server.DatabaseConfig
@@ -45,11 +45,11 @@ type keyFlags struct {
 
 // keyRef names a key.
 type keyRef struct {
-	Organisation string `arg:"" help:"The organisation's id."`
-	Label        string `arg:"" help:"The key's label."`
+	Organisation string `arg:"" help:"Organisation ID."`
+	Label        string `arg:"" help:"Key label."`
 }
 
-// with opens the store for do.
+// with opens the key store and calls do.
 func (f keyFlags) with(a *app, do func(s *keys.Store) error) (err error) {
 	master, err := f.Master()
 	if err != nil {
@@ -69,10 +69,11 @@ func (f keyFlags) with(a *app, do func(s *keys.Store) error) (err error) {
 	return do(&keys.Store{Pool: db.Pool, Master: master})
 }
 
-// act changes keys and writes the audit line, in one transaction.
-func (f keyFlags) act(a *app, action, organisation, label string, do func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (detail any, err error)) error {
+// act runs do and writes the audit entry in one transaction.
+func (f keyFlags) act(a *app, action, organisation, label string,
+	do func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (detail any, err error)) error {
 	return f.with(a, func(s *keys.Store) error {
-		by := keyboard()
+		by := currentUser()
 		return pgx.BeginFunc(a.ctx, s.Pool, func(tx pgx.Tx) error {
 			detail, err := do(a.ctx, s, tx, by)
 			if err != nil {
@@ -82,44 +83,46 @@ func (f keyFlags) act(a *app, action, organisation, label string, do func(ctx co
 			if err != nil {
 				return err
 			}
-			return (&accounts.Store{Pool: s.Pool}).Audit(a.ctx, tx, accounts.Entry{Who: by, Role: accounts.Admin, Action: action, Subject: organisation + " " + label, Detail: text})
+			return (&accounts.Store{Pool: s.Pool}).Audit(a.ctx, tx,
+				accounts.Entry{Who: by, Role: accounts.Admin, Action: action, Subject: organisation + " " + label, Detail: text})
 		})
 	})
 }
 
-// keyboard is the user at the keyboard.
-func keyboard() string {
+// currentUser returns the name of the operating system user.
+func currentUser() string {
 	if u, err := user.Current(); err == nil && u.Username != "" {
 		return u.Username
 	}
 	return "local"
 }
 
-// made shows a key that was made.
-func made(a *app, output string, k *keys.Key) error {
+// printKey prints a key that was created or changed.
+func printKey(a *app, output string, k *keys.Key) error {
 	if output == "json" {
 		return a.json(server.DescribeKey(k))
 	}
 	now := time.Now()
-	_, err := fmt.Fprintf(a.stdout, "%s for %s\n  fingerprint  %s\n  valid until  %s\n", k, strings.Join(k.Purposes, ", "), partners.Fingerprint(k.Present(now).Leaf()), clock(k.End()))
+	_, err := fmt.Fprintf(a.stdout, "%s for %s\n  fingerprint  %s\n  valid until  %s\n", k, strings.Join(k.Purposes, ", "),
+		partners.Fingerprint(k.Present(now).Leaf()), formatTime(k.End()))
 	if err == nil && k.From.After(now) {
-		_, err = fmt.Fprintf(a.stdout, "  signs from   %s\n", clock(k.From))
+		_, err = fmt.Fprintf(a.stdout, "  signs from   %s\n", formatTime(k.From))
 	}
 	if next := k.Next(now); err == nil && next != nil && next != k.Present(now) {
 		from, _ := next.Window()
-		_, err = fmt.Fprintf(a.stdout, "  then         %s from %s\n", partners.Fingerprint(next.Leaf()), clock(from))
+		_, err = fmt.Fprintf(a.stdout, "  then         %s from %s\n", partners.Fingerprint(next.Leaf()), formatTime(from))
 	}
 	return err
 }
 
-// signFlags say from when a key signs.
+// signFlags set when a key starts signing.
 type signFlags struct {
-	SignFrom string `placeholder:"DATE" help:"From when it signs: a day (in UTC), an instant like 2027-01-15T08:00:00Z, or now. Has to be said where another key signs."`
+	SignFrom string `placeholder:"DATE" help:"When the key starts signing: a UTC date, a time such as 2027-01-15T08:00:00Z, or now. Required if another key already signs for the same purpose."`
 }
 
 func (f signFlags) at() (time.Time, error) { return dateOf("--sign-from", f.SignFrom) }
 
-// dateOf reads a day, from its start in UTC, an instant, or now; zero is nothing.
+// dateOf parses a date (as midnight UTC), a time or "now". Empty text gives the zero time.
 func dateOf(flag, text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
@@ -132,22 +135,21 @@ func dateOf(flag, text string) (time.Time, error) {
 			return t.UTC(), nil
 		}
 	}
-	return time.Time{}, usage.Errorf("%s must be a day like 2027-01-15, an instant like 2027-01-15T08:00:00Z, or now, not %q", flag, text)
+	return time.Time{}, usage.Errorf("%s must be a date such as 2027-01-15, a time such as 2027-01-15T08:00:00Z, or now, not %q", flag, text)
 }
 
 type keysCreate struct {
 	keyRef
-	For       []string `required:"" placeholder:"PURPOSE" help:"What it is for, with commas between: as2_sign, as2_decrypt, as4_sign, as4_decrypt, tls_client, evidence_sign."`
+	For       []string `required:"" placeholder:"PURPOSE" help:"Comma-separated purposes: as2_sign, as2_decrypt, as4_sign, as4_decrypt, tls_client, evidence_sign."`
 	Algorithm string   `enum:"rsa-2048,rsa-3072,rsa-4096,ec-p256,ec-p384,ec-p521,ed25519,x25519" default:"rsa-3072" help:"rsa-2048, rsa-3072, rsa-4096, ec-p256, ec-p384, ec-p521, ed25519, or x25519 for as4_decrypt."`
-	Name      string   `placeholder:"NAME" help:"Common name of the certificate; the label if left out."`
-	Days      int      `default:"730" help:"Days that the certificate is valid."`
-	Output    string   `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Name      string   `placeholder:"NAME" help:"Common name of the certificate (default: the label)."`
+	Days      int      `default:"730" help:"Validity of the certificate, in days."`
+	Output    string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	signFlags
 	keyFlags
 }
 
-// daysOf reads a number of days. A duration ends after 292 years, and would go on
-// behind that as another one.
+// daysOf converts days to a duration. The upper bound prevents overflow, which occurs at 292 years.
 func daysOf(flag string, days int) (time.Duration, error) {
 	const most = 200 * 365
 	if days < 0 || days > most {
@@ -166,28 +168,30 @@ func (c *keysCreate) Run(a *app) error {
 		return err
 	}
 	var k *keys.Key
-	err = c.act(a, "key.created", c.Organisation, c.Label, func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (_ any, err error) {
-		k, err = s.CreateTx(ctx, tx, keys.New{Organisation: c.Organisation, Label: c.Label, Purposes: c.For, Algorithm: c.Algorithm, CommonName: c.Name,
-			Valid: valid, SignFrom: from, By: by})
-		if err != nil {
-			return nil, err
-		}
-		return server.DescribeKey(k), nil
-	})
+	err = c.act(a, "key.created", c.Organisation, c.Label,
+		func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (_ any, err error) {
+			k, err = s.CreateTx(ctx, tx, keys.New{Organisation: c.Organisation, Label: c.Label, Purposes: c.For,
+				Algorithm: c.Algorithm, CommonName: c.Name,
+				Valid: valid, SignFrom: from, By: by})
+			if err != nil {
+				return nil, err
+			}
+			return server.DescribeKey(k), nil
+		})
 	if err != nil {
 		return err
 	}
-	return made(a, c.Output, k)
+	return printKey(a, c.Output, k)
 }
 
 type keysImport struct {
 	keyRef
-	File         string   `arg:"" help:"PKCS#12, or PEM with the key and its certificates; - for standard input."`
-	For          []string `required:"" placeholder:"PURPOSE" help:"What it is for, as for create."`
-	Chain        string   `placeholder:"FILE" help:"The certificate and its issuers, PEM, where they are not in the same file."`
-	PasswordFile string   `placeholder:"FILE" help:"File with the password of PKCS#12."`
-	KeyUsage     string   `enum:"enforce,ignore" default:"enforce" help:"enforce, or ignore what the certificate is allowed."`
-	Output       string   `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	File         string   `arg:"" help:"PKCS#12 file, PEM file with the key and its certificates, or - for standard input."`
+	For          []string `required:"" placeholder:"PURPOSE" help:"Comma-separated purposes, as for \"keys create\"."`
+	Chain        string   `placeholder:"FILE" help:"PEM file with the certificate chain, if it is not in the key file."`
+	PasswordFile string   `placeholder:"FILE" help:"File that contains the PKCS#12 password."`
+	KeyUsage     string   `enum:"enforce,ignore" default:"enforce" help:"Whether to enforce or ignore the certificate's key usage extension."`
+	Output       string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	signFlags
 	keyFlags
 }
@@ -197,7 +201,7 @@ func (c *keysImport) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	text, err := a.whole(c.File)
+	text, err := a.readAll(c.File)
 	if err != nil {
 		return err
 	}
@@ -219,17 +223,19 @@ func (c *keysImport) Run(a *app) error {
 		}
 	}
 	var k *keys.Key
-	err = c.act(a, "key.imported", c.Organisation, c.Label, func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (_ any, err error) {
-		k, err = s.ImportTx(ctx, tx, keys.New{Organisation: c.Organisation, Label: c.Label, Purposes: c.For, SignFrom: from, AnyUsage: c.KeyUsage == "ignore", By: by}, key, chain)
-		if err != nil {
-			return nil, err
-		}
-		return server.DescribeKey(k), nil
-	})
+	err = c.act(a, "key.imported", c.Organisation, c.Label,
+		func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (_ any, err error) {
+			k, err = s.ImportTx(ctx, tx, keys.New{Organisation: c.Organisation, Label: c.Label, Purposes: c.For, SignFrom: from,
+				AnyUsage: c.KeyUsage == "ignore", By: by}, key, chain)
+			if err != nil {
+				return nil, err
+			}
+			return server.DescribeKey(k), nil
+		})
 	if err != nil {
 		return err
 	}
-	return made(a, c.Output, k)
+	return printKey(a, c.Output, k)
 }
 
 func readChain(file string) ([]*x509.Certificate, error) {
@@ -253,10 +259,10 @@ func (c *keysReseal) Run(a *app) error {
 		return map[string]any{"keys": n, "lost": lost}, err
 	})
 	if err == nil && lost > 0 {
-		a.progress("%d retired keys stay as they are: their master key is lost", lost)
+		a.progress("%d retired keys were skipped because their master key is lost", lost)
 	}
 	if err == nil {
-		a.progress("%d keys are sealed anew; former master keys are not needed any more", n)
+		a.progress("%d keys re-encrypted; the former master keys are no longer needed", n)
 	}
 	return err
 }

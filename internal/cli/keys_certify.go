@@ -16,7 +16,7 @@ import (
 
 type keysRequest struct {
 	keyRef
-	Name string `required:"" placeholder:"NAME" help:"Common name that the certificate is to have."`
+	Name string `required:"" placeholder:"NAME" help:"Common name to request."`
 	keyFlags
 }
 
@@ -33,10 +33,10 @@ func (c *keysRequest) Run(a *app) error {
 
 type keysCertify struct {
 	keyRef
-	File     string `arg:"" help:"The certificate and its issuers, PEM."`
-	UseFrom  string `placeholder:"DATE" help:"From when it is shown: a day (in UTC), an instant, or now; at once, or when it begins to hold, if left out."`
-	KeyUsage string `enum:"enforce,ignore" default:"enforce" help:"enforce, or ignore what the certificate is allowed."`
-	Output   string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	File     string `arg:"" help:"PEM file with the certificate chain."`
+	UseFrom  string `placeholder:"DATE" help:"When to start presenting the certificate: a UTC date, a time, or now (default: as soon as it is valid)."`
+	KeyUsage string `enum:"enforce,ignore" default:"enforce" help:"Whether to enforce or ignore the certificate's key usage extension."`
+	Output   string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	keyFlags
 }
 
@@ -50,17 +50,19 @@ func (c *keysCertify) Run(a *app) error {
 		return err
 	}
 	var k *keys.Key
-	err = c.act(a, "key.certified", c.Organisation, c.Label, func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (_ any, err error) {
-		k, err = s.CertifyTx(ctx, tx, keys.Certification{Organisation: c.Organisation, Label: c.Label, Chain: chain, UseFrom: from, AnyUsage: c.KeyUsage == "ignore", By: by})
-		if err != nil {
-			return nil, err
-		}
-		return server.DescribeKey(k), nil
-	})
+	err = c.act(a, "key.certified", c.Organisation, c.Label,
+		func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (_ any, err error) {
+			k, err = s.CertifyTx(ctx, tx, keys.Certification{Organisation: c.Organisation, Label: c.Label, Chain: chain,
+				UseFrom: from, AnyUsage: c.KeyUsage == "ignore", By: by})
+			if err != nil {
+				return nil, err
+			}
+			return server.DescribeKey(k), nil
+		})
 	if err != nil {
 		return err
 	}
-	return made(a, c.Output, k)
+	return printKey(a, c.Output, k)
 }
 
 type keysShow struct {
@@ -68,8 +70,8 @@ type keysShow struct {
 	keyFlags
 }
 
-// Run writes the certificate that the key shows, or will; of one that is to take
-// its place, that one: partners need it before.
+// Run prints the key's next certificate if one is staged, because partners need it in advance, and otherwise the
+// current one.
 
 func (c *keysShow) Run(a *app) error {
 	return c.with(a, func(s *keys.Store) error {
@@ -95,6 +97,6 @@ func (c *keysShow) Run(a *app) error {
 			_, err := a.stdout.Write(b.Bytes())
 			return err
 		}
-		return fmt.Errorf("%w: %s has no key %q that is not retired", keys.ErrUnknown, c.Organisation, c.Label)
+		return fmt.Errorf("%w: %s has no active key %q", keys.ErrUnknown, c.Organisation, c.Label)
 	})
 }

@@ -10,7 +10,7 @@ import (
 )
 
 type keysList struct {
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	keyFlags
 }
 
@@ -20,7 +20,7 @@ func (c *keysList) Run(a *app) error {
 		if err != nil {
 			return err
 		}
-		ring := &keys.Ring{Store: s, Log: slog.New(slog.DiscardHandler)} // what is closed is told below
+		ring := &keys.Ring{Store: s, Log: slog.New(slog.DiscardHandler)} // failures are reported below
 		if err := ring.Load(a.ctx); err != nil {
 			return err
 		}
@@ -40,7 +40,8 @@ func (c *keysList) Run(a *app) error {
 				}
 			}
 			items = append(items, t)
-			rows = append(rows, []string{t.Organisation, t.Label, strings.Join(t.Purposes, " "), t.Algorithm, t.State, shorten(t.Fingerprint, 24)})
+			rows = append(rows, []string{t.Organisation, t.Label, strings.Join(t.Purposes, " "), t.Algorithm, t.State,
+				shorten(t.Fingerprint, 24)})
 		}
 		if c.Output == "json" {
 			return a.json(struct {

@@ -14,8 +14,8 @@ import (
 type keysRotate struct {
 	keyRef
 	To      string `required:"" placeholder:"LABEL" help:"Label of the successor."`
-	Overlap int    `default:"30" placeholder:"DAYS" help:"Days after that for which what is encrypted to the old key is still opened."`
-	Output  string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Overlap int    `default:"30" placeholder:"DAYS" help:"Days after --sign-from during which the old key still decrypts."`
+	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	signFlags
 	keyFlags
 }
@@ -30,24 +30,27 @@ func (c *keysRotate) Run(a *app) error {
 		return err
 	}
 	var k *keys.Key
-	err = c.act(a, "key.rotated", c.Organisation, c.Label, func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (_ any, err error) {
-		k, err = s.RotateTx(ctx, tx, keys.Rotation{Organisation: c.Organisation, Label: c.Label, Successor: c.To, SignFrom: from, Overlap: overlap, By: by})
-		if err != nil {
-			return nil, err
-		}
-		return server.DescribeKey(k), nil
-	})
+	err = c.act(a, "key.rotated", c.Organisation, c.Label,
+		func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (_ any, err error) {
+			k, err = s.RotateTx(ctx, tx, keys.Rotation{Organisation: c.Organisation, Label: c.Label, Successor: c.To,
+				SignFrom: from, Overlap: overlap, By: by})
+			if err != nil {
+				return nil, err
+			}
+			return server.DescribeKey(k), nil
+		})
 	if err != nil {
 		return err
 	}
-	a.progress("send partners the new certificate: edigw keys show %s %s", display.Printable(c.Organisation), display.Printable(c.To))
-	return made(a, c.Output, k)
+	a.progress("send the new certificate to your partners: edigw keys show %s %s", display.Printable(c.Organisation),
+		display.Printable(c.To))
+	return printKey(a, c.Output, k)
 }
 
 type keysSignFrom struct {
 	keyRef
-	Date   string `arg:"" help:"A day (in UTC), an instant like 2027-01-15T08:00:00Z, or now."`
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Date   string `arg:"" help:"A UTC date, a time such as 2027-01-15T08:00:00Z, or now."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	keyFlags
 }
 
@@ -57,16 +60,17 @@ func (c *keysSignFrom) Run(a *app) error {
 		return err
 	}
 	var k *keys.Key
-	err = c.act(a, "key.sign_from", c.Organisation, c.Label, func(ctx context.Context, s *keys.Store, tx pgx.Tx, _ string) (_ any, err error) {
-		if k, err = s.SignFromTx(ctx, tx, c.Organisation, c.Label, from); err != nil {
-			return nil, err
-		}
-		return server.DescribeKey(k), nil
-	})
+	err = c.act(a, "key.sign_from", c.Organisation, c.Label,
+		func(ctx context.Context, s *keys.Store, tx pgx.Tx, _ string) (_ any, err error) {
+			if k, err = s.SignFromTx(ctx, tx, c.Organisation, c.Label, from); err != nil {
+				return nil, err
+			}
+			return server.DescribeKey(k), nil
+		})
 	if err != nil {
 		return err
 	}
-	return made(a, c.Output, k)
+	return printKey(a, c.Output, k)
 }
 
 type keysRetire struct {
@@ -76,19 +80,20 @@ type keysRetire struct {
 
 func (c *keysRetire) Run(a *app) error {
 	var left []string
-	err := c.act(a, "key.retired", c.Organisation, c.Label, func(ctx context.Context, s *keys.Store, tx pgx.Tx, _ string) (any, error) {
-		k, err := s.RetireTx(ctx, tx, c.Organisation, c.Label)
-		if err != nil {
-			return nil, err
-		}
-		left, err = s.LeftTx(ctx, tx, k)
-		return server.DescribeKey(k), err
-	})
+	err := c.act(a, "key.retired", c.Organisation, c.Label,
+		func(ctx context.Context, s *keys.Store, tx pgx.Tx, _ string) (any, error) {
+			k, err := s.RetireTx(ctx, tx, c.Organisation, c.Label)
+			if err != nil {
+				return nil, err
+			}
+			left, err = s.LeftTx(ctx, tx, k)
+			return server.DescribeKey(k), err
+		})
 	if err == nil {
 		a.progress("key %s of %s is retired", display.Printable(c.Label), display.Printable(c.Organisation))
 	}
 	if err == nil && len(left) > 0 {
-		a.progress("%s has no key now for %s", display.Printable(c.Organisation), strings.Join(left, ", "))
+		a.progress("%s now has no key for %s", display.Printable(c.Organisation), strings.Join(left, ", "))
 	}
 	return err
 }

@@ -14,6 +14,7 @@ import (
 )
 
 func TestKeys(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	dir := t.TempDir()
@@ -124,7 +125,7 @@ func TestKeys(t *testing.T) {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
 		r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_MASTER_KEY_FILE=" + file, "EDIGW_FORMER_MASTER_KEYS_FILE=" + former}, "keys", "reseal")
-		if r.code != 0 || r.stderr != "4 keys are sealed anew; former master keys are not needed any more\n" {
+		if r.code != 0 || r.stderr != "4 keys re-encrypted; the former master keys are no longer needed\n" {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
 		must("request", "north", "2027", "--name", "x")

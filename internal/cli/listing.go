@@ -10,13 +10,12 @@ import (
 	"github.com/edigw/edigw/internal/client"
 )
 
-// listing is what a list of the API takes that may be long: a page, unless all are
-// asked for.
+// listing holds the flags of a long list, which shows one page by default.
 type listing struct {
-	Limit  int    `default:"50" help:"Items of a page, 1 to 500."`
-	Cursor string `placeholder:"CURSOR" help:"Where the page before ended: its \"next\"."`
-	All    bool   `help:"Every item, page after page; --limit is then the size of those pages."`
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Limit  int    `default:"50" help:"Page size, from 1 to 500."`
+	Cursor string `placeholder:"CURSOR" help:"Continue from the cursor that the previous page returned."`
+	All    bool   `help:"Fetch all pages. As JSON, the result is one list without a cursor."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -29,16 +28,16 @@ func (l listing) filters(pairs ...string) url.Values {
 	return q
 }
 
-// wholeListing is what a list takes of which one wants to see all: partners, people.
-type wholeListing struct {
-	Limit  int    `placeholder:"N" help:"One page of so many items, 1 to 500; all, page after page, if left out."`
-	Cursor string `placeholder:"CURSOR" help:"Where the page before ended: its \"next\"."`
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+// fullListing holds the flags of a short list, which shows all items by default.
+type fullListing struct {
+	Limit  int    `placeholder:"N" help:"Show one page of this size, from 1 to 500 (default: all items)."`
+	Cursor string `placeholder:"CURSOR" help:"Continue from the cursor that the previous page returned."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-// listing asks for all in the largest pages that there are.
-func (l wholeListing) listing() listing {
+// listing converts the flags. Without --limit it fetches all pages at the maximum size.
+func (l fullListing) listing() listing {
 	out := listing{Limit: l.Limit, Cursor: l.Cursor, All: l.Limit == 0, Output: l.Output, connection: l.connection}
 	if out.All {
 		out.Limit = largestPage
@@ -48,9 +47,8 @@ func (l wholeListing) listing() listing {
 
 const largestPage = 500
 
-// list asks for a page, or for all of them, and shows them: as the API gave them, or
-// as rows. All of them as JSON are one answer without "next"; where a page fails it
-// stays unfinished, which no reader takes for the whole.
+// list fetches one page or all pages and prints them as JSON or as a table. If a later page fails, the JSON is left
+// unterminated, so that it cannot be mistaken for a complete result.
 func list[T any](a *app, l listing, path string, query url.Values, titles []string, row func(T) []string) error {
 	c, err := a.client(l.connection)
 	if err != nil {
@@ -77,7 +75,7 @@ func list[T any](a *app, l listing, path string, query url.Values, titles []stri
 		return err
 	}
 	if next != "" {
-		a.progress("there are more: add --cursor %s, or --all", next)
+		a.progress("more results: add --cursor %s, or --all", next)
 	}
 	return nil
 }
@@ -107,9 +105,10 @@ func listJSON(a *app, c *client.Client, l listing, path string, query url.Values
 	return err
 }
 
-// eachPage gives the items of a page and its text, and goes on with the following
-// ones where all are asked for; else it gives where they go on, "" at the end.
-func eachPage(a *app, c *client.Client, l listing, path string, query url.Values, do func(items []json.RawMessage, body []byte) error) (next string, err error) {
+// eachPage calls do for the first page, or for every page with --all. It returns the next cursor, which is empty after
+// the last page.
+func eachPage(a *app, c *client.Client, l listing, path string, query url.Values,
+	do func(items []json.RawMessage, body []byte) error) (next string, err error) {
 	if query == nil {
 		query = l.filters()
 	}

@@ -49,6 +49,7 @@ func pagesOf(t *testing.T, n, broken int, item func(i int) string) (url string, 
 }
 
 func TestPagesAreFollowed(t *testing.T) {
+	t.Parallel()
 	partner := func(i int) string { return fmt.Sprintf(`{"id":"p%04d","state":"active"}`, i) }
 	delivery := func(i int) string { return fmt.Sprintf(`{"partner":"acme","message_id":"k%d"}`, i) }
 	ask := func(url string, args ...string) ran {

@@ -17,28 +17,28 @@ import (
 )
 
 type messagesCommand struct {
-	List messagesList `cmd:"" help:"The journal, the latest first: one line for each interchange of each delivery."`
-	Show messagesShow `cmd:"" help:"One message: its variants, receptions, alerts, documents and acknowledgements."`
-	Raw  messagesRaw  `cmd:"" help:"Write a payload as it came to standard output; the audit log notes it."`
+	List messagesList `cmd:"" help:"List the journal, newest first, with one line per interchange and delivery."`
+	Show messagesShow `cmd:"" help:"Show a message with its variants, deliveries, alerts, documents and acknowledgements."`
+	Raw  messagesRaw  `cmd:"" help:"Write a payload to standard output exactly as it was received."`
 
-	ReEvaluate messagesReEvaluate `cmd:"" name:"re-evaluate" help:"Judge refused messages again, under the settings that hold now."`
+	ReEvaluate messagesReEvaluate `cmd:"" name:"re-evaluate" help:"Validate rejected messages again with the current settings."`
 }
 
 type messagesList struct {
-	Partner   string    `placeholder:"ID" help:"Only this partner's."`
-	MessageID string    `name:"message-id" placeholder:"KEY" help:"Only under this key, of an interchange or a transport."`
-	Transport string    `placeholder:"NAME" help:"http, as2 or as4."`
-	Verdict   string    `placeholder:"WORD" help:"first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, or refused: what failed verification."`
-	Outcome   string    `placeholder:"WORD" help:"accepted, partly, rejected, quarantined, received or dead."`
-	Document  string    `placeholder:"NUMBER" help:"Only what brought a document of this number."`
-	SHA256    string    `name:"sha256" placeholder:"DIGEST" help:"Only payloads of this SHA-256, 64 hex digits."`
-	Ack       string    `name:"acknowledgement" placeholder:"WORD" help:"delivered, pending or failed: how far its acknowledgements are."`
-	After     time.Time `placeholder:"TIME" help:"Received then or later, like 2026-11-28T09:14:00Z."`
-	Before    time.Time `placeholder:"TIME" help:"Received earlier than that."`
+	Partner   string    `placeholder:"ID" help:"Filter by partner."`
+	MessageID string    `name:"message-id" placeholder:"KEY" help:"Filter by interchange key or transport message ID."`
+	Transport string    `placeholder:"NAME" help:"Filter by transport: http, as2, as4, or worker for deferred processing."`
+	Verdict   string    `placeholder:"WORD" help:"Filter by verdict: first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, or refused (failed verification)."`
+	Outcome   string    `placeholder:"WORD" help:"Filter by the response to the partner: accepted, partly, rejected, quarantined, received or dead."`
+	Document  string    `placeholder:"NUMBER" help:"Filter by document number."`
+	SHA256    string    `name:"sha256" placeholder:"DIGEST" help:"Filter by payload SHA-256 (64 hex digits)."`
+	Ack       string    `name:"acknowledgement" placeholder:"WORD" help:"Filter by acknowledgement state: delivered, pending or failed."`
+	After     time.Time `placeholder:"TIME" help:"Received at or after this time, such as 2026-11-28T09:14:00Z."`
+	Before    time.Time `placeholder:"TIME" help:"Received before this time."`
 	listing
 }
 
-// delivery is an item of the journal as the API gives it.
+// delivery is an item of GET /messages.
 type delivery struct {
 	Partner     string    `json:"partner"`
 	ID          string    `json:"delivery_id"`
@@ -60,7 +60,7 @@ type delivery struct {
 
 func (d delivery) key() string {
 	switch {
-	case d.Verdict == "refused": // it took no key
+	case d.Verdict == "refused": // a refused delivery has no key
 		return strings.TrimSpace(d.TransportID + " delivery " + d.ID)
 	case d.MessageID != "":
 		return d.MessageID
@@ -75,41 +75,42 @@ var deliveryTitles = []string{"RECEIVED", "PARTNER", "VIA", "VERDICT", "OUTCOME"
 func deliveryRow(d delivery) []string {
 	outcome := d.Outcome
 	if d.NextTry != nil {
-		outcome += ", next try " + clock(*d.NextTry)
+		outcome += ", next try " + formatTime(*d.NextTry)
 	}
-	return []string{clock(d.Received), d.Partner, d.Transport, d.Verdict, outcome, d.Rule, strconv.Itoa(d.Status), strconv.FormatInt(d.Bytes, 10), d.key()}
+	return []string{formatTime(d.Received), d.Partner, d.Transport, d.Verdict, outcome, d.Rule, strconv.Itoa(d.Status),
+		strconv.FormatInt(d.Bytes, 10), d.key()}
 }
 
 func (c *messagesList) Run(a *app) error {
 	q := c.filters("partner", c.Partner, "message_id", c.MessageID, "transport", c.Transport, "verdict", c.Verdict,
-		"outcome", c.Outcome, "document", c.Document, "sha256", c.SHA256, "acknowledgement", c.Ack, "after", instant(c.After), "before", instant(c.Before))
+		"outcome", c.Outcome, "document", c.Document, "sha256", c.SHA256, "acknowledgement", c.Ack, "after", formatRFC3339(c.After), "before", formatRFC3339(c.Before))
 	return list(a, c.listing, "/messages", q, deliveryTitles, deliveryRow)
 }
 
-func instant(t time.Time) string {
+func formatRFC3339(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
 	return t.Format(time.RFC3339Nano)
 }
 
-// named is a message named on the command line.
-type named struct {
-	Partner   string `arg:"" help:"The partner's id."`
-	MessageID string `arg:"" name:"message-id" help:"The key, as a list shows it."`
+// messageRef holds the arguments that identify a message.
+type messageRef struct {
+	Partner   string `arg:"" help:"Partner ID."`
+	MessageID string `arg:"" name:"message-id" help:"Message ID, as shown by \"messages list\"."`
 }
 
-func (n named) path() string {
+func (n messageRef) path() string {
 	return "/messages/" + url.PathEscape(n.Partner) + "/" + url.PathEscape(n.MessageID)
 }
 
 type messagesShow struct {
-	named
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	messageRef
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-// message is what the API tells of one key.
+// message is the response of GET /messages/{partner}/{id}.
 type message struct {
 	Partner   string    `json:"partner"`
 	MessageID string    `json:"message_id"`
@@ -134,7 +135,7 @@ type message struct {
 		} `json:"messages"`
 		Omitted         int `json:"messages_omitted"`
 		Acknowledgement *struct {
-			Answer json.RawMessage `json:"answer"` // of an interchange its part of the receipt, of a transport key a list
+			Answer json.RawMessage `json:"answer"` // the receipt item of an interchange, or a list for a transport key
 		} `json:"acknowledgement"`
 		Pending *struct {
 			Since    time.Time `json:"since"`
@@ -172,13 +173,15 @@ func (c *messagesShow) Run(a *app) error {
 func (m *message) table(a *app) error {
 	kept := "until " + m.PurgeOn
 	if len(m.KeptBy) > 0 {
-		kept += ", and as long as there is: " + strings.ReplaceAll(strings.Join(m.KeptBy, ", "), "_", " ")
+		kept += ", and for as long as it has: " + strings.ReplaceAll(strings.Join(m.KeptBy, ", "), "_", " ")
 	}
-	if _, err := fmt.Fprintf(a.stdout, "%s key %s\n  partner %s, first on %s, kept %s\n", m.Kind, display.Printable(m.MessageID), display.Printable(m.Partner), clock(m.FirstAt), kept); err != nil {
+	if _, err := fmt.Fprintf(a.stdout, "%s key %s\n  partner %s, first on %s, kept %s\n", m.Kind,
+		display.Printable(m.MessageID), display.Printable(m.Partner), formatTime(m.FirstAt), kept); err != nil {
 		return err
 	}
 	for _, r := range m.Carried {
-		if _, err := fmt.Fprintf(a.stdout, "  carried %s %s\n", display.Printable(r.Partner), display.Printable(r.MessageID)); err != nil {
+		if _, err := fmt.Fprintf(a.stdout, "  carried %s %s\n", display.Printable(r.Partner),
+			display.Printable(r.MessageID)); err != nil {
 			return err
 		}
 	}
@@ -188,23 +191,25 @@ func (m *message) table(a *app) error {
 		if v.Current {
 			current = "current"
 		}
-		rows = append(rows, []string{shorten(v.SHA256, 20), v.State, v.Answer, strconv.FormatInt(v.Bytes, 10), strconv.Itoa(len(v.Messages) + v.Omitted), current, v.Alert})
+		rows = append(rows, []string{shorten(v.SHA256, 20), v.State, v.Answer, strconv.FormatInt(v.Bytes, 10),
+			strconv.Itoa(len(v.Messages) + v.Omitted), current, v.Alert})
 	}
-	if err := a.section("Variants", []string{"PAYLOAD SHA256", "STATE", "TOLD", "BYTES", "MESSAGES", "", "ALERT"}, rows); err != nil {
+	if err := a.section("Variants", []string{"PAYLOAD SHA256", "STATE", "RESPONSE", "BYTES", "MESSAGES", "", "ALERT"},
+		rows); err != nil {
 		return err
 	}
 	rows = nil
 	for _, v := range m.Variants {
 		if p := v.Pending; p != nil {
-			next := clock(p.NextTry)
+			next := formatTime(p.NextTry)
 			if p.Running {
-				next = "running, at most until " + next
+				next = "running, lease ends " + next
 			}
 			failed := strconv.Itoa(p.Failures)
 			if p.Passing > 0 {
-				failed += ", and " + strconv.Itoa(p.Passing) + " uncounted"
+				failed += ", and " + strconv.Itoa(p.Passing) + " transient"
 			}
-			rows = append(rows, []string{shorten(v.SHA256, 20), clock(p.Since), next, failed, p.Failure})
+			rows = append(rows, []string{shorten(v.SHA256, 20), formatTime(p.Since), next, failed, p.Failure})
 		}
 	}
 	if err := a.section("Pending", []string{"PAYLOAD SHA256", "SINCE", "NEXT TRY", "FAILED", "FAILURE"}, rows); err != nil {
@@ -235,11 +240,11 @@ func (m *message) table(a *app) error {
 	if err := a.section("Documents", documentTitles, rows); err != nil {
 		return err
 	}
-	return m.said(a)
+	return m.printFindings(a)
 }
 
-// said shows what was found in it, what we sent of it, and what it says of what we sent.
-func (m *message) said(a *app) error {
+// printFindings prints the message's findings, the acknowledgements sent for it, and the acknowledgements that it responds to.
+func (m *message) printFindings(a *app) error {
 	var rows [][]string
 	for _, v := range m.Variants {
 		if v.Acknowledgement == nil || m.Kind != "interchange" || len(v.Acknowledgement.Answer) == 0 {
@@ -253,19 +258,19 @@ func (m *message) said(a *app) error {
 			} `json:"findings"`
 		}
 		if err := json.Unmarshal(v.Acknowledgement.Answer, &told); err != nil {
-			return fmt.Errorf("what was found in %s: %w", m.MessageID, err)
+			return fmt.Errorf("decode the findings of %s: %w", m.MessageID, err)
 		}
 		for _, f := range told.Findings {
 			rows = append(rows, []string{shorten(v.SHA256, 20), f.Severity, f.Code, shorten(f.Message, 120)})
 		}
 	}
-	if err := a.section("Findings", []string{"PAYLOAD SHA256", "SEVERITY", "CODE", "WHAT"}, rows); err != nil {
+	if err := a.section("Findings", []string{"PAYLOAD SHA256", "SEVERITY", "CODE", "MESSAGE"}, rows); err != nil {
 		return err
 	}
 	for _, part := range []struct {
 		title string
 		list  []sentAcknowledgement
-	}{{"Acknowledgements sent", m.Sent}, {"It answers", m.Answers}} {
+	}{{"Acknowledgements sent", m.Sent}, {"Responds to", m.Answers}} {
 		rows = nil
 		for _, s := range part.list {
 			rows = append(rows, s.row())
@@ -277,7 +282,7 @@ func (m *message) said(a *app) error {
 	return nil
 }
 
-// section writes a titled table, nothing where it has no rows.
+// section prints a titled table, or nothing if it has no rows.
 func (a *app) section(title string, titles []string, rows [][]string) error {
 	if len(rows) == 0 {
 		return nil
@@ -289,11 +294,11 @@ func (a *app) section(title string, titles []string, rows [][]string) error {
 }
 
 type messagesRaw struct {
-	Partner   string `arg:"" help:"The partner's id."`
-	MessageID string `arg:"" name:"message-id" help:"The key, as a list shows it, or the id of a delivery that failed verification."`
+	Partner   string `arg:"" help:"Partner ID."`
+	MessageID string `arg:"" name:"message-id" help:"Message ID, or the ID of a delivery that failed verification."`
 
-	SHA256 string `name:"sha256" placeholder:"DIGEST" help:"Which variant; the current one if it is left out."`
-	Header bool   `name:"header" help:"Of a delivery that failed verification: with the request's header before the body, for openssl and others."`
+	SHA256 string `name:"sha256" placeholder:"DIGEST" help:"SHA-256 of the variant (default: the current one)."`
+	Header bool   `name:"header" help:"For a delivery that failed verification, print the request headers before the body, so that openssl can read it as MIME."`
 	connection
 }
 
@@ -302,8 +307,8 @@ func (c *messagesRaw) Run(a *app) (err error) {
 	if err != nil {
 		return err
 	}
-	path, asked := named{c.Partner, c.MessageID}.path(), filters("sha256", c.SHA256)
-	if id, err := uuid.Parse(c.MessageID); err == nil { // no key is like one
+	path, asked := messageRef{c.Partner, c.MessageID}.path(), filters("sha256", c.SHA256)
+	if id, err := uuid.Parse(c.MessageID); err == nil { // a message ID is never a bare UUID
 		path = "/deliveries/" + url.PathEscape(c.Partner) + "/" + id.String()
 	}
 	if c.Header {
@@ -319,7 +324,7 @@ func (c *messagesRaw) Run(a *app) (err error) {
 		}
 	}()
 	if _, err := io.Copy(a.stdout, resp.Body); err != nil {
-		return fmt.Errorf("the payload broke off: %w; ask for it again", err)
+		return fmt.Errorf("the download was interrupted: %w; try again", err)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 )
 
 func TestAMessageShowsFindingsAndAnswers(t *testing.T) {
+	t.Parallel()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, err := w.Write([]byte(`{"partner":"acme","message_id":"k","kind":"interchange","variants":[{"payload_sha256":"ab","state":"accepted","acknowledgement":{"answer":
 			{"findings":[{"severity":"note","code":"answer-unmatched","message":"997 answers group 7"}]}}}],
@@ -19,7 +20,7 @@ func TestAMessageShowsFindingsAndAnswers(t *testing.T) {
 	}))
 	defer s.Close()
 	r := edigw(t, "", []string{"EDIGW_API=" + s.URL, "EDIGW_TOKEN=t"}, "messages", "show", "acme", "k")
-	for _, want := range []string{"Findings", "answer-unmatched", "997 answers group 7", "Acknowledgements sent", "824 rejected", "It answers", "CONTRL"} {
+	for _, want := range []string{"Findings", "answer-unmatched", "997 answers group 7", "Acknowledgements sent", "824 rejected", "Responds to", "CONTRL"} {
 		if !strings.Contains(r.out, want) {
 			t.Errorf("%q is not shown:\n%s%s", want, r.out, r.stderr)
 		}

@@ -9,18 +9,17 @@ import (
 )
 
 type migrateCommand struct {
-	Schema   migrateSchema   `cmd:"" default:"withargs" help:"Bring the database's schema up to date (default)."`
-	Postgres migratePostgres `cmd:"" help:"Move the embedded PostgreSQL to a newer major version."`
+	Schema   migrateSchema   `cmd:"" default:"withargs" help:"Apply pending schema migrations (the default subcommand)."`
+	Postgres migratePostgres `cmd:"" help:"Upgrade the embedded PostgreSQL to a newer major version."`
 }
 
 type migrateSchema struct {
-	Status bool   `help:"Only say which migrations the database has."`
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Status bool   `help:"Only list the migrations. Exit with status 3 if any is pending."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	server.DatabaseConfig
 }
 
-// Run migrates, or tells the status; a migration that is missing is a finding
-// of --status.
+// Run applies migrations and lists them. With --status, a pending migration is a finding.
 func (c *migrateSchema) Run(a *app) (err error) {
 	log := a.logger("text", "info")
 	db, err := server.OpenDatabase(a.ctx, a.grammar.DataDir, c.DatabaseConfig, a.logger("text", "warn"))
@@ -47,7 +46,7 @@ func (c *migrateSchema) Run(a *app) (err error) {
 	for _, m := range list {
 		at := ""
 		if m.Applied {
-			at = clock(m.AppliedAt)
+			at = formatTime(m.AppliedAt)
 		} else {
 			missing++
 		}

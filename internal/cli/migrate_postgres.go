@@ -13,22 +13,22 @@ import (
 )
 
 type migratePostgres struct {
-	Bin      string `placeholder:"DIR" help:"Folder with the programs of the newer PostgreSQL, such as /usr/lib/postgresql/17/bin. Without it the newest on this machine that this release is tested with."`
-	Check    bool   `help:"Only say whether it would go; nothing is changed."`
-	LogLevel string `enum:"debug,info,warn,error" default:"error" help:"debug, info, warn or error: what is told of the servers that are started on the way."`
+	Bin      string `placeholder:"DIR" help:"Directory with the newer PostgreSQL's programs, such as /usr/lib/postgresql/17/bin (default: the newest supported version installed)."`
+	Check    bool   `help:"Only check versions, disk space, settings and pg_upgrade --check."`
+	LogLevel string `enum:"debug,info,warn,error" default:"error" help:"Log level for the servers started during the upgrade: debug, info, warn or error."`
 }
 
-// Run moves, and says on standard output what was done.
+// Run upgrades the cluster and prints each step.
 func (c *migratePostgres) Run(a *app) error {
 	dir := server.EmbeddedDir(a.grammar.DataDir)
 	leaves := false
 	moved, err := embeddedpg.Move(a.ctx, embeddedpg.MoveOptions{
 		DataDir: dir, Bin: c.Bin, Newest: server.NewestPostgreSQL, CheckOnly: c.Check,
 		Log:  a.logger("text", c.LogLevel),
-		Say:  func(line string) { _, _ = fmt.Fprintln(a.stdout, line) }, // the move does not depend on who reads
+		Say:  func(line string) { _, _ = fmt.Fprintln(a.stdout, line) }, // a closed pipe must not abort the upgrade
 		Hook: faults.Hook(a.env),
 		Carried: func(ctx context.Context, url string, former int64) (err error) {
-			leaves, err = carried(ctx, url, former)
+			leaves, err = keepOutboundEnabled(ctx, url, former)
 			return err
 		},
 	})
@@ -37,26 +37,30 @@ func (c *migratePostgres) Run(a *app) error {
 	}
 	switch {
 	case c.Check:
-		_, err = fmt.Fprintf(a.stdout, "PostgreSQL %d can go to %d: run it without --check while the gateway does not run.\n", moved.From, moved.To)
+		_, err = fmt.Fprintf(a.stdout,
+			"PostgreSQL %d can be upgraded to %d. Stop the gateway and repeat the command without --check.\n", moved.From,
+			moved.To)
 	case moved.Finished:
-		_, err = fmt.Fprintf(a.stdout, "An earlier move had been cut off when it had done all: the cluster is of PostgreSQL %d. The former, of %d, is kept in %s.\n", moved.To, moved.From, moved.Kept)
+		_, err = fmt.Fprintf(a.stdout, "An interrupted upgrade had already finished: the cluster runs PostgreSQL "+
+			"%d. The old version %d cluster is kept in %s.\n", moved.To, moved.From, moved.Kept)
 	default:
-		_, err = fmt.Fprintf(a.stdout, "Moved from PostgreSQL %d to %d. The former cluster is kept in %s: remove it when the gateway has run for a while.\n", moved.From, moved.To, moved.Kept)
+		_, err = fmt.Fprintf(a.stdout, "Upgraded from PostgreSQL %d to %d. The old cluster is kept in %s; delete it "+
+			"once the gateway has run for a while.\n", moved.From, moved.To, moved.Kept)
 		if err == nil && !leaves {
-			_, err = fmt.Fprintln(a.stdout, "What leaves is held, as it was before: `edigw outgoing show`.")
+			_, err = fmt.Fprintln(a.stdout, "Outbound delivery is still held; see `edigw outgoing show`.")
 		}
 	}
 	return err
 }
 
-// carried lets go on leaving what left before.
-func carried(ctx context.Context, url string, former int64) (leaves bool, err error) {
+// keepOutboundEnabled keeps outbound delivery enabled after the upgrade, which would otherwise look like a restore.
+func keepOutboundEnabled(ctx context.Context, url string, former int64) (leaves bool, err error) {
 	pool, err := server.Connect(ctx, url, 4, nil, nil)
 	if err != nil {
 		return false, err
 	}
 	defer pool.Close()
-	// A database of a release that did not hold anything yet has no such row.
+	// Older schemas have no outgoing table.
 	var there bool
 	if err := pool.QueryRow(ctx, `select to_regclass('outgoing') is not null`).Scan(&there); err != nil || !there {
 		return err == nil, err

@@ -51,6 +51,7 @@ func read(t *testing.T, path string) string {
 }
 
 func TestInspect(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name  string
 		stdin string
@@ -88,6 +89,7 @@ func TestInspect(t *testing.T) {
 }
 
 func TestInspectTellsEveryInterchangeAndMessage(t *testing.T) {
+	t.Parallel()
 	two := read(t, "testdata/invoice.edi") + "\r\n" + strings.ReplaceAll(read(t, "testdata/wrong-count.edi"), "UNT+18+", "UNT+17+")
 	got := edigw(t, two, nil, "inspect", "-", "-o", "json")
 	var answer struct {
@@ -115,6 +117,7 @@ func TestInspectTellsEveryInterchangeAndMessage(t *testing.T) {
 }
 
 func TestDiff(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name string
 		args []string
@@ -158,27 +161,28 @@ func golden(t *testing.T, name, got string) {
 }
 
 func TestUsage(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name   string
 		args   []string
 		env    []string
 		stderr string
 	}{
-		{"an unknown command", []string{"inspct", "x"}, nil, `edigw: there is no command "inspct"; there are: serve, demo, inspect, `},
+		{"an unknown command", []string{"inspct", "x"}, nil, `edigw: unknown command "inspct"; did you mean "inspect"?`},
 		{"an unknown flag", []string{"inspect", "--fast", "x"}, nil, "edigw: unknown flag --fast; see edigw --help"},
 		{"a value that is none", []string{"inspect", "-o", "xml", "x"}, nil, `edigw: --output must be one of "table","json" but got "xml"; see edigw --help`},
-		{"a folder to inspect", []string{"inspect", "testdata"}, nil, "edigw: testdata is a folder; name a file in it, or - for standard input"},
-		{"twice standard input", []string{"diff", "-", "-"}, nil, "edigw: only one of the two can be standard input"},
-		{"an API without a token", []string{"messages", "list", "--api", "http://127.0.0.1:1"}, nil, "edigw: --api is given without a token: add --token, EDIGW_TOKEN or EDIGW_TOKEN_FILE; `edigw tokens create` makes one"},
-		{"an API that is no address", []string{"messages", "list", "--api", "localhost", "--token", "x"}, nil, `edigw: --api must be an address like http://127.0.0.1:8081, not "localhost"`},
-		{"a secret twice", []string{"messages", "list"}, []string{"EDIGW_API=http://127.0.0.1:1", "EDIGW_TOKEN=a", "EDIGW_TOKEN_FILE=b"}, "edigw: --token: both EDIGW_TOKEN and EDIGW_TOKEN_FILE are set; leave one out; see edigw --help"},
-		{"a settings file that is not there", []string{"version", "--config", "nowhere.yaml"}, nil, "edigw: read the settings: open nowhere.yaml: no such file or directory; name another file with --config"},
+		{"a folder to inspect", []string{"inspect", "testdata"}, nil, "edigw: testdata is a directory; specify a file, or - for standard input"},
+		{"twice standard input", []string{"diff", "-", "-"}, nil, "edigw: only one of the two files can be standard input"},
+		{"an API without a token", []string{"messages", "list", "--api", "http://127.0.0.1:1"}, nil, "edigw: --api requires a token"},
+		{"an API that is no address", []string{"messages", "list", "--api", "localhost", "--token", "x"}, nil, `edigw: --api must be a URL such as http://127.0.0.1:8081, not "localhost"`},
+		{"a secret twice", []string{"messages", "list"}, []string{"EDIGW_API=http://127.0.0.1:1", "EDIGW_TOKEN=a", "EDIGW_TOKEN_FILE=b"}, "edigw: --token: both EDIGW_TOKEN and EDIGW_TOKEN_FILE are set; unset one; see edigw --help"},
+		{"a settings file that is not there", []string{"version", "--config", "nowhere.yaml"}, nil, "edigw: read the configuration file: open nowhere.yaml: no such file or directory; specify another with --config"},
 		{"a setting from the environment that is none", []string{"serve"}, []string{"EDIGW_LOG_LEVEL=loud"}, `edigw: --log-level must be one of "debug","info","warn","error" but got "loud"; see edigw --help`},
-		{"a token that ends before it begins", []string{"tokens", "create", "--role", "viewer", "--expires=-1h"}, nil, "edigw: --expires must be a while like 2160h, not -1h0m0s"},
-		{"a partner's, too", []string{"partners", "token", "acme", "--label", "x", "--expires=-1h", "--api", "http://127.0.0.1:1", "--token", "x"}, nil, "edigw: --expires must be a while like 2160h, not -1h0m0s"},
+		{"a token that ends before it begins", []string{"tokens", "create", "--role", "viewer", "--expires=-1h"}, nil, "edigw: --expires must be a positive duration such as 2160h, not -1h0m0s"},
+		{"a partner's, too", []string{"partners", "token", "acme", "--label", "x", "--expires=-1h", "--api", "http://127.0.0.1:1", "--token", "x"}, nil, "edigw: --expires must be a positive duration such as 2160h, not -1h0m0s"},
 		{"more days than a duration holds", []string{"keys", "create", "north", "2026", "--for", "as2_sign", "--days", "250000"}, nil, "edigw: --days must be a number of days from 0 to 73000, not 250000"},
 		{"of an overlap", []string{"keys", "rotate", "north", "2026", "--to", "2027", "--overlap", "250000"}, nil, "edigw: --overlap must be a number of days from 0 to 73000, not 250000"},
-		{"an ingest of several files under one id", []string{"ingest", "testdata", "--partner", "x", "--message-id", "m"}, nil, "edigw: --message-id names one message; testdata holds "},
+		{"an ingest of several files under one id", []string{"ingest", "testdata", "--partner", "x", "--message-id", "m"}, nil, "edigw: --message-id requires a single file, but testdata contains "},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := edigw(t, "", c.env, c.args...)
@@ -190,6 +194,7 @@ func TestUsage(t *testing.T) {
 }
 
 func TestFailures(t *testing.T) {
+	t.Parallel()
 	empty := t.TempDir()
 	for _, c := range []struct {
 		name   string
@@ -197,9 +202,9 @@ func TestFailures(t *testing.T) {
 		stderr string
 	}{
 		{"a file that is not there", []string{"inspect", "nowhere.edi"}, "edigw: open nowhere.edi: no such file or directory\n"},
-		{"no gateway on this machine", []string{"messages", "list", "--data-dir", empty}, "start one with `edigw serve`, name its data folder with --data-dir, or give --api and --token\n"},
-		{"no gateway to send to", []string{"ingest", "testdata/invoice.edi", "--partner", "x", "--data-dir", empty}, "or give --ingress and --partner-token\n"},
-		{"a gateway that does not answer", []string{"messages", "list", "--api", "http://127.0.0.1:1", "--token", "x"}, "is the gateway running there? `edigw doctor` tells more\n"},
+		{"no gateway on this machine", []string{"messages", "list", "--data-dir", empty}, "start one with `edigw serve`, set --data-dir to its data directory, or pass --api and --token\n"},
+		{"no gateway to send to", []string{"ingest", "testdata/invoice.edi", "--partner", "x", "--data-dir", empty}, "or pass --ingress and --partner-token\n"},
+		{"a gateway that does not answer", []string{"messages", "list", "--api", "http://127.0.0.1:1", "--token", "x"}, "check that the gateway is running, or run `edigw doctor`\n"},
 		{"partners that are wrong", []string{"partners", "apply", "-f", "testdata/wrong.yaml", "--data-dir", empty}, "edigw: nothing was changed:\ntestdata/wrong.yaml:4:1: nane: "},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -213,6 +218,7 @@ func TestFailures(t *testing.T) {
 
 // TestSettings shows where a setting comes from by the address that is tried.
 func TestSettings(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	write := func(name, text string) string {
 		path := filepath.Join(dir, name)
@@ -249,10 +255,10 @@ func TestSettings(t *testing.T) {
 			env  []string
 			args []string
 		}{
-			"EDIGW_DATABASE_URL_FILE: " + hollow + " is empty: write the value into it": {[]string{"EDIGW_DATABASE_URL_FILE=" + hollow}, nil},
-			"EDIGW_DATABASE_URL is set, and empty: give it a value, or unset it":        {[]string{"EDIGW_DATABASE_URL="}, nil},
-			blank + ": database_url is empty: give it a value":                          {nil, []string{"--config", blank}},
-			"--database-url is empty: give it a value":                                  {nil, []string{"--database-url", " "}},
+			"EDIGW_DATABASE_URL_FILE: " + hollow + " is empty: write the value to the file": {[]string{"EDIGW_DATABASE_URL_FILE=" + hollow}, nil},
+			"EDIGW_DATABASE_URL is set but empty: give it a value, or unset it":             {[]string{"EDIGW_DATABASE_URL="}, nil},
+			blank + ": database_url is empty: give it a value":                              {nil, []string{"--config", blank}},
+			"--database-url is empty: give it a value":                                      {nil, []string{"--database-url", " "}},
 		} {
 			got := edigw(t, "", append(c.env, "EDIGW_DATA_DIR="+filepath.Join(dir, "data")), append([]string{"migrate"}, c.args...)...)
 			if got.code != exitUsage || !strings.Contains(got.stderr, want) {
@@ -270,11 +276,11 @@ func TestSettings(t *testing.T) {
 		digits := strings.Repeat("0123456789", 6) + "0123"
 		for text, want := range map[string]string{
 			"master_key: " + digits + "\ndata_dir: 0755\n": "",
-			"listen:\n":                       "edigw.yaml:1: listen has no value; leave the line out",
+			"listen:\n":                       "edigw.yaml:1: listen has no value; remove the line",
 			"workers: 3\ndata_dir: ~\n":       "edigw.yaml:2: data_dir has no value",
-			"listen:\n  port: 8080\n":         "edigw.yaml:1: listen must be a value, or a list of them, and has keys of its own",
+			"listen:\n  port: 8080\n":         "edigw.yaml:1: listen must be a single value or a list",
 			"workers: 3\nworkers: 4\n":        "workers",
-			"workers: 3\n---\nlisten: x\n":    "holds 2 YAML documents; write all settings into one",
+			"workers: 3\n---\nlisten: x\n":    "contains 2 YAML documents",
 			"workers: 99999999999999999999\n": "99999999999999999999",
 		} {
 			got := edigw(t, "", nil, "config", "print", "--config", write("edigw.yaml", text))
@@ -289,7 +295,7 @@ func TestSettings(t *testing.T) {
 	})
 	t.Run("a key that is no setting is an error with those that are", func(t *testing.T) {
 		got := edigw(t, "", nil, "version", "--config", write("bad.yaml", "lisetn: x\n"))
-		if got.code != exitUsage || !strings.Contains(got.stderr, `there is no setting "lisetn"; there are: acknowledgement_dir, allow_targets, api, `) {
+		if got.code != exitUsage || !strings.Contains(got.stderr, `unknown setting "lisetn"; valid settings: acknowledgement_dir, allow_targets, api, `) {
 			t.Errorf("exit %d, stderr %q", got.code, got.stderr)
 		}
 	})
@@ -302,6 +308,7 @@ func TestSettings(t *testing.T) {
 }
 
 func TestVersion(t *testing.T) {
+	t.Parallel()
 	if got := edigw(t, "", nil, "version"); got.code != 0 || !strings.HasPrefix(got.out, "edigw ") || strings.Count(got.out, "\n") != 1 {
 		t.Errorf("%+v", got)
 	}

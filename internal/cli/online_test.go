@@ -110,6 +110,7 @@ func (g *gatewayUnderTest) get(path string) (int, string) {
 const key = "unb:9520001000010:14:9520002000019:14:REF000709"
 
 func TestTheCommandLineAgainstAGateway(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	changed, err := os.ReadFile("testdata/changed.edi")
 	if err != nil {
@@ -127,7 +128,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if !strings.Contains(r.out, "partner acme: created (revision 1)\n") {
 			t.Errorf("%s", r.out)
 		}
-		if r := g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml"); r.out != "" || r.stderr != "nothing changed: it is all so already\n" {
+		if r := g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml"); r.out != "" || r.stderr != "no changes\n" {
 			t.Errorf("%q %q", r.out, r.stderr)
 		}
 	})
@@ -153,7 +154,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 			}
 		}
 		r := g.do("ingest", dir, "--partner", "acme", "--jobs", "1")
-		if r.code != exitPartly || !strings.Contains(r.out, "201     first") || !strings.Contains(r.out, "422     first") || !strings.Contains(r.stderr, "2 files: 1 taken, 1 refused (2 first)") {
+		if r.code != exitPartly || !strings.Contains(r.out, "201     first") || !strings.Contains(r.out, "422     first") || !strings.Contains(r.stderr, "2 files: 1 accepted, 1 failed (2 first)") {
 			t.Errorf("exit %d\n%s%s", r.code, r.out, r.stderr)
 		}
 	})
@@ -205,7 +206,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if r := g.must(nil, "messages", "list", "--verdict", "drift"); !strings.Contains(r.out, "I13") || strings.Count(r.out, "\n") != 2 {
 			t.Errorf("%s", r.out)
 		}
-		if r := g.must(nil, "messages", "list", "--limit", "1"); !strings.Contains(r.stderr, "there are more: add --cursor ") {
+		if r := g.must(nil, "messages", "list", "--limit", "1"); !strings.Contains(r.stderr, "more results: add --cursor ") {
 			t.Errorf("%q", r.stderr)
 		}
 		r := g.must(nil, "messages", "show", "acme", key)
@@ -279,7 +280,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if r := g.must(nil, "users", "add", "otto", "--role", "approver"); r.out != "otto: approver, 0 tokens\n" {
 			t.Errorf("%s", r.out)
 		}
-		if r := g.do("users", "add", "Otto", "--role", "admin"); r.code != exitFailed || !strings.Contains(r.stderr, "a user named otto exists already") {
+		if r := g.do("users", "add", "Otto", "--role", "admin"); r.code != exitFailed || !strings.Contains(r.stderr, "a user named otto already exists") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 		approver, operator := token("approver"), token("operator")
@@ -287,7 +288,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 			t.Errorf("%s", r.out)
 		}
 		for _, as := range [][]string{approver, operator} {
-			if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "needs the role operator") {
+			if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "requires the role operator") {
 				t.Errorf("a token allows more than its person may: exit %d: %s", r.code, r.stderr)
 			}
 		}
@@ -370,7 +371,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 	})
 	t.Run("doctor finds that nothing is flushed, and what to do", func(t *testing.T) {
 		r := edigw(t, "", []string{"EDIGW_DATABASE_URL=" + g.url, "EDIGW_DATA_DIR=" + g.dir}, "doctor", "--listen", strings.TrimPrefix(g.at.Ingress, "http://"), "--ops-listen", "127.0.0.1:0")
-		for _, want := range []string{"FAIL  durability         fsync off, full_page_writes off", "→ set them on in postgresql.conf", "ok    schema", "ok    partitions", "is in use; a gateway of this data folder is running"} {
+		for _, want := range []string{"FAIL  durability         fsync off, full_page_writes off", "→ enable them in postgresql.conf", "ok    schema", "ok    partitions", "is in use; the gateway for this data directory is running"} {
 			if !strings.Contains(r.out, want) {
 				t.Errorf("%q is missing in\n%s", want, r.out)
 			}
@@ -392,7 +393,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 
 func waitFor(t *testing.T, done func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); !done(); time.Sleep(50 * time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("it does not happen")
 		}
@@ -400,6 +401,7 @@ func waitFor(t *testing.T, done func() bool) {
 }
 
 func TestAStopWaitsForWhatIsBeingReceived(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	token := strings.TrimSpace(g.must(nil, "partners", "token", "acme", "--label", "t").out)
@@ -448,6 +450,7 @@ func TestAStopWaitsForWhatIsBeingReceived(t *testing.T) {
 }
 
 func TestASecondStartKeepsTheLocalToken(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	first := g.at.Token
 	g.stop()
@@ -476,6 +479,7 @@ func TestASecondStartKeepsTheLocalToken(t *testing.T) {
 }
 
 func TestServeFailsWithWhatToDo(t *testing.T) {
+	t.Parallel()
 	url := pgtest.URL(t)
 	for _, c := range []struct {
 		name string
@@ -483,8 +487,8 @@ func TestServeFailsWithWhatToDo(t *testing.T) {
 		want string
 	}{
 		{"an address that is no address", []string{"--database-url", url, "--listen", "nonsense"}, "--listen nonsense: "},
-		{"a database that does not answer", []string{"--database-url", "postgres://x@127.0.0.1:1/x"}, "check --database-url, or that the server runs"},
-		{"a certificate without its key", []string{"--database-url", url, "--listen", "127.0.0.1:0", "--tls-cert", "x"}, "a certificate and its key are given together"},
+		{"a database that does not answer", []string{"--database-url", "postgres://x@127.0.0.1:1/x"}, "check --database-url and that the server is running"},
+		{"a certificate without its key", []string{"--database-url", url, "--listen", "127.0.0.1:0", "--tls-cert", "x"}, "a certificate and its key must be set together"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var log bytes.Buffer
@@ -504,7 +508,7 @@ func TestDemo(t *testing.T) {
 	if r.code != 0 || r.stderr != "" {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
-	for _, want := range []string{"→  201 Created  Edigw-Verdict: first", "→  200 OK  Edigw-Verdict: duplicate", "→  422 Unprocessable Entity  Edigw-Verdict: drift", "+    17  QTY+47:130:PCE", "in the tables: despatch LS-", "told: TA1*", "told: AK5*A", "in the tables: invoice INV-", "in the tables: despatch SH-",
+	for _, want := range []string{"→  201 Created  Edigw-Verdict: first", "→  200 OK  Edigw-Verdict: duplicate", "→  422 Unprocessable Entity  Edigw-Verdict: drift", "+    17  QTY+47:130:PCE", "stored: despatch LS-", "response: TA1*", "response: AK5*A", "stored: invoice INV-", "stored: despatch SH-",
 		"MDN: automatic-action/MDN-sent-automatically; processed", "✓ the same MDN byte for byte", "✓ the same receipt byte for byte"} {
 		if !strings.Contains(r.out, want) {
 			t.Errorf("%q is missing in\n%s", want, r.out)
@@ -520,6 +524,7 @@ func TestDemo(t *testing.T) {
 }
 
 func TestTheCommandLineOverTLS(t *testing.T) {
+	t.Parallel()
 	certificate, key := testkit.SelfSigned(t, t.TempDir(), "ops")
 	ingress, ingressKey := testkit.SelfSigned(t, t.TempDir(), "ingress")
 	g := serveGateway(t, "--ops-tls-cert", certificate, "--ops-tls-key", key, "--tls-cert", ingress, "--tls-key", ingressKey)
@@ -536,7 +541,7 @@ func TestTheCommandLineOverTLS(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := edigw(t, "", nil, "partners", "list", "--data-dir", other)
-		if r.code != exitFailed || !strings.Contains(r.stderr, "the certificate shown is not the one in ") {
+		if r.code != exitFailed || !strings.Contains(r.stderr, "certificate does not match ") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})

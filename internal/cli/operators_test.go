@@ -66,12 +66,13 @@ func (o *operated) drift(state string) string {
 func keyUnder(reference string) string { return strings.Replace(key, "REF000709", reference, 1) }
 
 func TestADriftDecidedAtTheCommandLine(t *testing.T) {
+	t.Parallel()
 	o := newOperated(t)
 	o.send("201", "REF1", "RG-1", "119.01")
 	o.send("422     drift", "REF1", "RG-1", "129.01")
 	alert := o.drift("open")
 
-	o.expect("vera", exitFailed, "needs the role operator", "drift", "assign", alert, "anna")
+	o.expect("vera", exitFailed, "requires the role operator", "drift", "assign", alert, "anna")
 	o.expect("anna as operator", exitFailed, `there is no user "nobody"`, "drift", "assign", alert, "nobody")
 	o.expect("anna as operator", exitOK, "in_review", "drift", "assign", alert, "Anna")
 	if r := o.must(nil, "drift", "show", alert); !strings.Contains(r.out, "anna") {
@@ -86,13 +87,13 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.expect("bert", exitOK, "open", "drift", "withdraw", alert, "--note", "not yet")
 	o.expect("bert", exitFailed, "no decision has been proposed", "drift", "approve", alert)
 	o.expect("anna as operator", exitOK, "awaiting_approval", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")
-	o.expect("anna as operator", exitFailed, "needs the role approver", "drift", "approve", alert)
+	o.expect("anna as operator", exitFailed, "requires the role approver", "drift", "approve", alert)
 	o.expect("anna", exitFailed, "a different person must approve", "drift", "approve", alert)
 	o.must(nil, "users", "role", "anna", "admin")
 	o.tokens["anna as admin"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "ANNA", "--role", "admin", "--label", "third").out)
 	o.expect("anna as admin", exitFailed, "a different person must approve", "drift", "approve", alert)
 	o.expect("bert", exitOK, "resolved: 1 posted, 1 superseded, 0 cancelled, 0 absorbed, 0 notices", "drift", "approve", alert)
-	o.expect("bert", exitFailed, "anna has decided replace already", "drift", "approve", alert)
+	o.expect("bert", exitFailed, "anna has already decided replace", "drift", "approve", alert)
 
 	o.send("200     duplicate", "REF1", "RG-1", "129.01")
 	o.send("200     duplicate", "REF1", "RG-1", "119.01")
@@ -102,6 +103,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 }
 
 func TestDeadLettersAtTheCommandLine(t *testing.T) {
+	t.Parallel()
 	o := newOperated(t)
 	db := connected(t, o.url)
 	fails := func(on bool) {
@@ -122,8 +124,8 @@ func TestDeadLettersAtTheCommandLine(t *testing.T) {
 	if r := o.must(nil, "deadletters", "list"); strings.Count(r.out, ":DEAD") != 4 {
 		t.Fatalf("%s", r.out)
 	}
-	o.expect("vera", exitFailed, "needs the role operator", "deadletters", "replay", "acme")
-	o.expect("anna", exitUsage, "name a partner", "deadletters", "replay")
+	o.expect("vera", exitFailed, "requires the role operator", "deadletters", "replay", "acme")
+	o.expect("anna", exitUsage, "specify a partner", "deadletters", "replay")
 	o.expect("anna", exitOK, "dead", "deadletters", "replay", "acme", keyUnder("DEAD0")) // in vain
 	fails(false)
 	o.expect("anna", exitOK, "accepted", "deadletters", "replay", "--all", "--dry-run")
@@ -144,6 +146,7 @@ func TestDeadLettersAtTheCommandLine(t *testing.T) {
 }
 
 func TestMessagesReEvaluatedAtTheCommandLine(t *testing.T) {
+	t.Parallel()
 	o := newOperated(t)
 	apply := func(types string) {
 		t.Helper()
@@ -159,7 +162,7 @@ func TestMessagesReEvaluatedAtTheCommandLine(t *testing.T) {
 	o.expect("anna", exitOK, "", "messages", "re-evaluate", "acme") // nothing was judged under older settings
 	o.expect("anna", exitFailed, "validated under the current settings", "messages", "re-evaluate", "acme", keyUnder("REF0"))
 	apply("INVOIC")
-	o.expect("vera", exitFailed, "needs the role operator", "messages", "re-evaluate", "acme")
+	o.expect("vera", exitFailed, "requires the role operator", "messages", "re-evaluate", "acme")
 	o.expect("anna", exitOK, "accepted", "messages", "re-evaluate", "--all", "--dry-run")
 	if r := o.must(nil, "documents", "list"); strings.Contains(r.out, "RG-") {
 		t.Errorf("a dry run posted something:\n%s", r.out)
@@ -175,6 +178,7 @@ func TestMessagesReEvaluatedAtTheCommandLine(t *testing.T) {
 
 // TestWhatIsPartlyDone: where one letter is refused the others are done.
 func TestWhatIsPartlyDone(t *testing.T) {
+	t.Parallel()
 	o := newOperated(t)
 	db := connected(t, o.url)
 	if _, err := db.Exec(t.Context(), `create or replace function fails() returns trigger language plpgsql as $$ begin raise exception 'no' using errcode = 'P0001'; end $$;
@@ -197,6 +201,7 @@ func TestWhatIsPartlyDone(t *testing.T) {
 }
 
 func TestWhatIsInTheBooksAtTheCommandLine(t *testing.T) {
+	t.Parallel()
 	o := newOperated(t)
 	o.must(nil, "users", "add", "erp", "--role", "consumer")
 	o.tokens["erp"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "erp", "--role", "consumer").out)
@@ -208,13 +213,13 @@ func TestWhatIsInTheBooksAtTheCommandLine(t *testing.T) {
 	}
 	o.must(&page, "documents", "list", "--live", "-o", "json")
 	id := page.Items[0].ID
-	o.expect("vera", exitFailed, "needs the role consumer", "documents", "report", id, "taken")
+	o.expect("vera", exitFailed, "requires the role consumer", "documents", "report", id, "taken")
 	o.expect("erp", exitOK, "is: taken", "documents", "report", id, "taken")
 	o.expect("erp", exitOK, "is: posted", "documents", "report", id, "posted", "--note", "2026/4711")
 	o.expect("erp", exitFailed, "is posted already", "documents", "report", id, "taken")
 	o.send("422     drift", "REF1", "RG-1", "129.01")
 	alert := o.drift("open")
-	o.expect("erp", exitFailed, "needs the role operator", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")
+	o.expect("erp", exitFailed, "requires the role operator", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")
 	o.expect("anna", exitFailed, "document RG-1 was reported as posted by erp", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")
 	o.expect("erp", exitOK, "is: refused", "documents", "report", id, "refused")
 	o.expect("anna", exitOK, "awaiting_approval", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")

@@ -15,29 +15,29 @@ import (
 )
 
 type outgoingCommand struct {
-	Show    outgoingShow    `cmd:"" help:"Whether anything may leave, and what would."`
-	Hold    outgoingHold    `cmd:"" help:"Let nothing leave; what is on its way still arrives."`
-	Confirm outgoingConfirm `cmd:"" help:"Let leave what is held, after a restore or by hand."`
+	Show    outgoingShow    `cmd:"" help:"Show whether outbound delivery is held and what is queued."`
+	Hold    outgoingHold    `cmd:"" help:"Hold all outbound delivery."`
+	Confirm outgoingConfirm `cmd:"" help:"Resume outbound delivery."`
 }
 
-// outgoing is how what leaves stands, as the API tells it.
-type outgoing struct {
+// outboundState is the response of GET /outgoing.
+type outboundState struct {
 	outbox.Hold
 	Waiting []outbox.Waiting `json:"waiting"`
 }
 
-// tell writes it; would is what stands before what waits.
-func (o *outgoing) tell(a *app, would string) error {
-	text := "What leaves is not held.\n"
+// print prints the state, and the queue under the heading would.
+func (o *outboundState) print(a *app, would string) error {
+	text := "Outbound delivery is enabled.\n"
 	if o.Held {
-		text = "Nothing leaves"
+		text = "Outbound delivery is held"
 		if o.Since != nil {
-			text += ", since " + clock(*o.Since)
+			text += " since " + formatTime(*o.Since)
 		}
-		text += ", by " + cmp.Or(o.By, "the gateway") + ": " + display.Printable(o.Reason) + ".\n"
+		text += " by " + cmp.Or(o.By, "the gateway") + ": " + display.Printable(o.Reason) + ".\n"
 	}
 	if len(o.Waiting) == 0 {
-		would = "Nothing waits.\n"
+		would = "Nothing is queued.\n"
 	}
 	if _, err := fmt.Fprint(a.stdout, text, would); err != nil || len(o.Waiting) == 0 {
 		return err
@@ -49,7 +49,7 @@ func (o *outgoing) tell(a *app, would string) error {
 			to = "target " + w.Target
 		}
 		if w.Paused {
-			state = "paused, and stays so"
+			state = "remains paused"
 		}
 		if w.More {
 			count += " or more"
@@ -60,7 +60,7 @@ func (o *outgoing) tell(a *app, would string) error {
 }
 
 type outgoingShow struct {
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -69,7 +69,7 @@ func (c *outgoingShow) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	var o outgoing
+	var o outboundState
 	text, err := api.Call(a.ctx, http.MethodGet, "/outgoing", nil, nil, &o)
 	if err != nil {
 		return err
@@ -77,11 +77,11 @@ func (c *outgoingShow) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	return o.tell(a, "What waits to leave:\n")
+	return o.print(a, "Queued:\n")
 }
 
 type outgoingHold struct {
-	Reason string `required:"" placeholder:"TEXT" help:"Why; it is shown, and stands in the audit log."`
+	Reason string `required:"" placeholder:"TEXT" help:"Reason, shown in the status and recorded in the audit log."`
 	connection
 }
 
@@ -90,15 +90,15 @@ func (c *outgoingHold) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	var o outgoing
+	var o outboundState
 	if _, err := api.Call(a.ctx, http.MethodPost, "/outgoing/hold", nil, map[string]string{"reason": c.Reason}, &o); err != nil {
 		return err
 	}
-	return o.tell(a, "What waits to leave:\n")
+	return o.print(a, "Queued:\n")
 }
 
 type outgoingConfirm struct {
-	Note string `required:"" placeholder:"TEXT" help:"How you know that it may leave from here; it stands in the audit log."`
+	Note string `required:"" placeholder:"TEXT" help:"Why it is safe to send from this database, recorded in the audit log."`
 	connection
 }
 
@@ -107,23 +107,24 @@ func (c *outgoingConfirm) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	var o outgoing
+	var o outboundState
 	if _, err := api.Call(a.ctx, http.MethodPost, "/outgoing/confirm", nil, map[string]string{"note": c.Note}, &o); err != nil {
 		return err
 	}
-	return o.tell(a, "This leaves now:\n")
+	return o.print(a, "Now being delivered:\n")
 }
 
-// outgoing looks whether anything may leave, and reports it.
+// outgoing checks that outbound delivery is not held, and returns the result.
 func (d *doctor) outgoing(ctx context.Context, pool *pgxpool.Pool) (may bool) {
 	h, err := outbox.Outgoing{Pool: pool}.Standing(ctx)
 	switch {
 	case err != nil:
-		d.ill("outgoing", "try again", "%v", err)
+		d.fail("outgoing", "try again", "%v", err)
 	case h.Held:
-		d.ill("outgoing", "`edigw outgoing show` says what would leave; `edigw outgoing confirm` lets it", "nothing leaves: %s", h.Reason)
+		d.fail("outgoing", "review the queue with `edigw outgoing show`, then run `edigw outgoing confirm`",
+			"outbound delivery is held: %s", h.Reason)
 	default:
-		d.well("outgoing", "what leaves is not held")
+		d.pass("outgoing", "outbound delivery is enabled")
 		return true
 	}
 	return false

@@ -8,15 +8,16 @@ import (
 )
 
 func TestHoldOutgoing(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t, "--hold-outgoing")
 	t.Run("a start with --hold-outgoing says everywhere that nothing leaves, and takes deliveries", func(t *testing.T) {
-		if _, text := g.get("/readyz"); !strings.Contains(text, "[!] outgoing: nothing leaves") {
+		if _, text := g.get("/readyz"); !strings.Contains(text, "[!] outgoing: outbound delivery is held") {
 			t.Error(text)
 		}
 		if _, text := g.get("/metrics"); !strings.Contains(text, "\nedigw_outgoing_held 1\n") {
 			t.Error("the metric does not say so")
 		}
-		if !strings.Contains(g.log.String(), "nothing leaves") {
+		if !strings.Contains(g.log.String(), "outbound delivery") {
 			t.Errorf("the log does not say so: %s", g.log)
 		}
 		if r := g.do("doctor", "--database-url", g.url); !strings.Contains(r.out, "FAIL  outgoing") || strings.Contains(r.out, "subscriptions") {
@@ -27,7 +28,7 @@ func TestHoldOutgoing(t *testing.T) {
 		}
 	})
 	t.Run("a person confirms, and it leaves", func(t *testing.T) {
-		if r := g.must(nil, "outgoing", "confirm", "--note", "it is the only one"); !strings.HasPrefix(r.out, "What leaves is not held.") {
+		if r := g.must(nil, "outgoing", "confirm", "--note", "it is the only one"); !strings.HasPrefix(r.out, "Outbound delivery is enabled.") {
 			t.Error(r.out)
 		}
 		if _, text := g.get("/readyz?verbose"); !strings.Contains(text, "[+] outgoing") {
@@ -45,6 +46,7 @@ func TestHoldOutgoing(t *testing.T) {
 }
 
 func TestADatabaseReplacedBeneathAGatewayIsHeld(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	pool := pgtest.Pool(t, g.url)
 	if _, err := pool.Exec(t.Context(), `update outgoing set reason = ''`); err != nil { // written anew, as a restore does

@@ -20,14 +20,13 @@ func (a *app) json(v any) error {
 	return err
 }
 
-// rawJSON writes what the API answered.
+// rawJSON prints an API response unchanged.
 func (a *app) rawJSON(body []byte) error {
 	_, err := a.stdout.Write(append(bytes.TrimRight(body, "\n"), '\n'))
 	return err
 }
 
-// table writes rows in columns under their titles. Values come from partners:
-// what a terminal would obey is taken out.
+// table prints rows in aligned columns. Values come from partners, so control characters are replaced.
 func (a *app) table(titles []string, rows [][]string) error {
 	w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
 	line := func(cells []string) error {
@@ -49,22 +48,22 @@ func (a *app) table(titles []string, rows [][]string) error {
 	return w.Flush()
 }
 
-// progress tells a person how far it is, on standard error.
+// progress prints a status line on standard error.
 func (a *app) progress(format string, args ...any) {
 	fmt.Fprintf(a.stderr, format+"\n", args...)
 }
 
-// clock shows a time of the API: UTC, to the second.
-func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05Z") }
+// formatTime formats a time in UTC, to the second.
+func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05Z") }
 
-func day(t *time.Time) string {
+func formatDate(t *time.Time) string {
 	if t == nil {
 		return "never"
 	}
 	return t.UTC().Format(time.DateOnly)
 }
 
-// shorten keeps the two ends of a long id.
+// shorten abbreviates s to n characters, keeping both ends.
 func shorten(s string, n int) string {
 	r := []rune(s)
 	if len(r) <= n {

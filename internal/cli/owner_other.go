@@ -7,5 +7,5 @@ import (
 	"os"
 )
 
-// keepOwner gives the mode that was there; owners are not told apart by numbers here.
+// keepOwner returns the old file's mode. This platform has no numeric owners.
 func keepOwner(_ *os.File, was fs.FileInfo) fs.FileMode { return was.Mode().Perm() }

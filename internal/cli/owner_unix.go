@@ -8,9 +8,8 @@ import (
 	"syscall"
 )
 
-// keepOwner gives a file the owner and the group of the one whose place it takes, as far
-// as this user may, and gives the mode that it may have then: where the group is another
-// one, it gets nothing that was not meant for it.
+// keepOwner gives f the owner and group of the file it replaces, as far as permitted, and returns the mode to use. If
+// the group cannot be kept, the group permissions are dropped.
 func keepOwner(f *os.File, was fs.FileInfo) fs.FileMode {
 	mode := was.Mode().Perm()
 	st, ok := was.Sys().(*syscall.Stat_t)

@@ -22,36 +22,35 @@ import (
 )
 
 type partnersCommand struct {
-	Apply  partnersApply  `cmd:"" help:"Bring partners and organisations to what YAML files say."`
-	Diff   partnersDiff   `cmd:"" help:"Say what it would change to apply YAML files."`
-	Export partnersExport `cmd:"" help:"Write partners and organisations as YAML that changes nothing when it is applied."`
-	Set    partnersSet    `cmd:"" help:"Change single settings of a partner."`
+	Apply  partnersApply  `cmd:"" help:"Create or update partners and organisations from YAML files."`
+	Diff   partnersDiff   `cmd:"" help:"Show what applying YAML files would change."`
+	Export partnersExport `cmd:"" help:"Export partners and organisations as YAML."`
+	Set    partnersSet    `cmd:"" help:"Change individual settings of a partner."`
 
-	History partnersHistory `cmd:"" help:"What a partner's configuration was: who changed what, and when."`
-	Restore partnersRestore `cmd:"" help:"Make a partner's configuration what it was under a revision."`
+	History partnersHistory `cmd:"" help:"List the revisions of a partner's configuration."`
+	Restore partnersRestore `cmd:"" help:"Restore an earlier revision of a partner's configuration."`
 
-	Sheet partnersSheet `cmd:"" help:"Write the page that a partner needs to connect: address, ids, certificates, answers, limits."`
-	Test  partnersTest  `cmd:"" help:"Say what would happen with a file, or a certificate, of a partner."`
+	Sheet partnersSheet `cmd:"" help:"Print the connection details to send to a partner."`
+	Test  partnersTest  `cmd:"" help:"Test a partner's file or certificate without storing anything."`
 
-	Habits partnersHabits `cmd:"" help:"What a partner usually does, and which settings that speaks for or against."`
+	Habits partnersHabits `cmd:"" help:"Show a partner's traffic baseline and suggest settings."`
 
-	List  partnersList  `cmd:"" help:"Partners, by id."`
-	Show  partnersShow  `cmd:"" help:"One partner with all its settings and its tokens."`
-	Token partnersToken `cmd:"" help:"Make a token that a partner shows on plain HTTP; its text is shown this once."`
+	List  partnersList  `cmd:"" help:"List partners."`
+	Show  partnersShow  `cmd:"" help:"Show a partner's settings and tokens."`
+	Token partnersToken `cmd:"" help:"Issue a token for the HTTP ingress. It is shown only once."`
 
-	Revoke partnersRevoke `cmd:"" help:"End a partner's token for good; a file that still declares it is refused afterwards."`
+	Revoke partnersRevoke `cmd:"" help:"Revoke a partner's token."`
 }
 
 type partnersApply struct {
-	File      []string `short:"f" required:"" placeholder:"FILE" help:"A YAML file, a folder of them, or - for standard input; may be given several times."`
-	Overwrite bool     `help:"Undo what others have changed since the file was exported."`
-	Output    string   `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	File      []string `short:"f" required:"" placeholder:"FILE" help:"YAML file, directory of YAML files, or - for standard input. Repeatable."`
+	Overwrite bool     `help:"Overwrite changes that others made after the file was exported."`
+	Output    string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-// Run reads the files here, where env: and file: references mean something, and
-// sends what they come to. What was judged is what is applied: where somebody
-// changes the configuration in between, nothing is.
+// Run resolves env: and file: references locally and sends the result. The update is conditional on the configuration
+// that was compared, so a concurrent change makes it fail.
 func (c *partnersApply) Run(a *app) error {
 	api, specs, err := a.partnersOf(c.connection, c.File)
 	if err != nil {
@@ -61,24 +60,26 @@ func (c *partnersApply) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	if err := a.undone(api, specs, found.Changes, c.Overwrite); err != nil {
+	if err := a.checkLostUpdates(api, specs, found.Changes, c.Overwrite); err != nil {
 		return err
 	}
 	answer, err := a.sendPartners(api, specs, http.MethodPut, "/partners", found.tag)
 	if err != nil {
 		return err
 	}
-	if err := answer.tell(a, c.Output, "nothing changed: it is all so already"); err != nil || c.Output == "json" {
+	if err := answer.print(a, c.Output, "no changes"); err != nil || c.Output == "json" {
 		return err
 	}
-	if slices.ContainsFunc(specs, func(s partners.Spec) bool { return s.Partner != nil && s.Partner.HandOver == targets.FolderName }) {
-		a.progress("hand_over: folder needs a gateway that runs with --hand-over-dir; `edigw doctor` says when documents wait for one")
+	if slices.ContainsFunc(specs, func(s partners.Spec) bool {
+		return s.Partner != nil &&
+			s.Partner.HandOver == targets.FolderName
+	}) {
+		a.progress("hand_over: folder requires a gateway started with --hand-over-dir; `edigw doctor` reports waiting documents")
 	}
 	return nil
 }
 
-// readPartners reads files, folders (their *.yaml and *.yml) and standard input.
-// Every fault of all of them is told at once.
+// readPartners reads files, directories (*.yaml and *.yml) and standard input, and reports all errors together.
 func (a *app) readPartners(names []string) ([]partners.Spec, error) {
 	files, err := yamlFiles(names)
 	if err != nil {
@@ -122,14 +123,13 @@ func yamlFiles(names []string) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		// The walk follows no link, of which the folder itself may be one.
+		// WalkDir does not follow symbolic links, and the directory itself may be one.
 		folder, err := filepath.EvalSymlinks(name)
 		if err != nil {
 			return nil, err
 		}
 		err = filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
-			// QUIRK: Kubernetes mounts the files of a ConfigMap as links into a hidden
-			// folder beside them, in which each would be found a second time.
+			// Kubernetes mounts a ConfigMap as links into a hidden directory, where each file would be found again.
 			if err == nil && d.IsDir() && path != folder && strings.HasPrefix(d.Name(), ".") {
 				return fs.SkipDir
 			}
@@ -145,10 +145,9 @@ func yamlFiles(names []string) ([]string, error) {
 	return files, nil
 }
 
-// faultsInFiles tells what the gateway refused under the files' own names: it
-// saw one text that was made of all of them.
+// faultsInFiles maps errors in the combined YAML that was sent back to the original files.
 func faultsInFiles(p *client.Problem, specs []partners.Spec) error {
-	var starts []int // line of the sent text in which each spec begins
+	var starts []int // first line of each spec in the combined text
 	line := 1
 	for _, s := range specs {
 		text, err := partners.Write([]partners.Spec{s})
@@ -156,7 +155,7 @@ func faultsInFiles(p *client.Problem, specs []partners.Spec) error {
 			return p
 		}
 		starts = append(starts, line)
-		line += bytes.Count(text, []byte("\n")) + 1 // and the marker between documents
+		line += bytes.Count(text, []byte("\n")) + 1 // plus the document separator
 	}
 	var faults partners.Faults
 	for _, f := range p.Errors {
@@ -173,11 +172,11 @@ func faultsInFiles(p *client.Problem, specs []partners.Spec) error {
 }
 
 type partnersList struct {
-	Organisation string `placeholder:"ID" help:"Only those of this organisation of ours."`
-	State        string `placeholder:"WORD" help:"active or paused."`
-	Identifier   string `placeholder:"ID" help:"Only whose this is, with its qualifier (14:9520001000010) or without."`
-	Type         string `placeholder:"TYPE" help:"Only those that may send this message type."`
-	wholeListing
+	Organisation string `placeholder:"ID" help:"Filter by organisation."`
+	State        string `placeholder:"WORD" help:"Filter by state: active or paused."`
+	Identifier   string `placeholder:"ID" help:"Filter by interchange ID, with its qualifier (14:9520001000010) or without."`
+	Type         string `placeholder:"TYPE" help:"Filter by permitted message type."`
+	fullListing
 }
 
 func (c *partnersList) Run(a *app) error {
@@ -193,18 +192,20 @@ func (c *partnersList) Run(a *app) error {
 	}
 	titles := []string{"PARTNER", "NAME", "STATE", "ORGANISATION", "REVISION", "CONNECTED", "IDENTIFIERS", "TYPES"}
 	l := c.listing()
-	return list(a, l, "/partners", l.filters("organisation", c.Organisation, "state", c.State, "identifier", c.Identifier, "type", c.Type), titles, func(p partner) []string {
+	return list(a, l, "/partners", l.filters("organisation", c.Organisation, "state", c.State, "identifier", c.Identifier,
+		"type", c.Type), titles, func(p partner) []string {
 		var ids []string
 		for _, id := range p.Identifiers {
 			ids = append(ids, id.String())
 		}
-		return []string{p.ID, p.Name, p.State, p.Organisation, strconv.Itoa(p.Revision), p.Connected, strings.Join(ids, " "), strings.Join(p.Types, " ")}
+		return []string{p.ID, p.Name, p.State, p.Organisation, strconv.Itoa(p.Revision), p.Connected, strings.Join(ids, " "),
+			strings.Join(p.Types, " ")}
 	})
 }
 
 type partnersShow struct {
-	Partner string `arg:"" help:"The partner's id."`
-	Output  string `short:"o" enum:"yaml,json" default:"yaml" help:"yaml or json."`
+	Partner string `arg:"" help:"Partner ID."`
+	Output  string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml or json."`
 	connection
 }
 
@@ -213,10 +214,10 @@ func (c *partnersShow) Run(a *app) error {
 }
 
 type partnersToken struct {
-	Partner string        `arg:"" help:"The partner's id."`
-	Label   string        `required:"" help:"Tells the partner's tokens apart."`
-	Expires time.Duration `placeholder:"DURATION" help:"For how long it holds, like 2160h; for ever if left out."`
-	Output  string        `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Partner string        `arg:"" help:"Partner ID."`
+	Label   string        `required:"" help:"Name that distinguishes the partner's tokens."`
+	Expires time.Duration `placeholder:"DURATION" help:"Lifetime, such as 2160h (default: no expiry)."`
+	Output  string        `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -241,8 +242,8 @@ func (c *partnersToken) Run(a *app) error {
 }
 
 type partnersRevoke struct {
-	Partner string `arg:"" help:"The partner's id."`
-	Label   string `arg:"" help:"The token's label, as partners show tells it."`
+	Partner string `arg:"" help:"Partner ID."`
+	Label   string `arg:"" help:"Token label, as shown by \"partners show\"."`
 	connection
 }
 

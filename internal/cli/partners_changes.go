@@ -18,30 +18,29 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// configured is what the API says of a change of the configuration.
-type configured struct {
+// configChange is the API's response to a configuration change.
+type configChange struct {
 	Changes partners.Changes `json:"changes"`
 	partners.Left
 	body []byte
-	tag  string // entity tag of the configuration that it was judged on; "" of an older gateway
+	tag  string // ETag of the configuration that was compared; empty for an older gateway
 }
 
-// partnersOf reads YAML files, and gives who is to be sent what they say.
+// partnersOf reads YAML files and returns them with an API client.
 func (a *app) partnersOf(to connection, files []string) (*client.Client, []partners.Spec, error) {
 	specs, err := a.readPartners(files)
 	if err != nil {
 		return nil, nil, err
 	}
 	if len(specs) == 0 {
-		return nil, nil, usage.Errorf("there is no partner in %s", strings.Join(files, ", "))
+		return nil, nil, usage.Errorf("no partners found in %s", strings.Join(files, ", "))
 	}
 	api, err := a.client(to)
 	return api, specs, err
 }
 
-// sendPartners sends specs, on the configuration of an entity tag if that is not
-// empty.
-func (a *app) sendPartners(c *client.Client, specs []partners.Spec, method, path, tag string) (answer configured, err error) {
+// sendPartners sends specs. A non-empty tag is sent as If-Match.
+func (a *app) sendPartners(c *client.Client, specs []partners.Spec, method, path, tag string) (answer configChange, err error) {
 	text, err := partners.Write(specs)
 	if err != nil {
 		return answer, err
@@ -52,7 +51,7 @@ func (a *app) sendPartners(c *client.Client, specs []partners.Spec, method, path
 	}
 	resp, err := c.Do(a.ctx, method, path, nil, "application/yaml", bytes.NewReader(text), headers...)
 	if p := (*client.Problem)(nil); errors.As(err, &p) && p.HasType("changed-meanwhile") {
-		return answer, changedMeanwhile(p)
+		return answer, conflictError(p)
 	} else if errors.As(err, &p) && len(p.Errors) > 0 {
 		return answer, faultsInFiles(p, specs)
 	}
@@ -62,25 +61,25 @@ func (a *app) sendPartners(c *client.Client, specs []partners.Spec, method, path
 	answer.tag = resp.Header.Get("ETag")
 	answer.body, err = io.ReadAll(resp.Body)
 	if err := errors.Join(err, resp.Body.Close()); err != nil {
-		return answer, fmt.Errorf("read the answer: %w", err)
+		return answer, fmt.Errorf("read the response: %w", err)
 	}
 	if err := json.Unmarshal(answer.body, &answer); err != nil {
-		return answer, fmt.Errorf("the answer to %s is not what this version expects: %w; are client and gateway of the same version?", path, err)
+		return answer, fmt.Errorf("cannot decode the response from %s: %w; check that the client and the gateway are the same version", path, err)
 	}
 	return answer, nil
 }
 
-// changedMeanwhile tells what came between.
-func changedMeanwhile(p *client.Problem) error {
-	text := "nothing was changed: somebody else changed the configuration meanwhile; look at it, and apply again"
+// conflictError describes a concurrent change.
+func conflictError(p *client.Problem) error {
+	text := "nothing was changed: another user changed the configuration in the meantime; review it and apply again"
 	for _, f := range p.Errors {
 		text += "\n  " + display.Printable(f.Key+": "+f.Detail)
 	}
 	return errors.New(text)
 }
 
-// tell shows what changed, or says on standard error that nothing did.
-func (c configured) tell(a *app, output, nothing string) error {
+// print prints the changes, or the text nothing on standard error if there are none.
+func (c configChange) print(a *app, output, nothing string) error {
 	if output == "json" {
 		return a.rawJSON(c.body)
 	}
@@ -101,8 +100,8 @@ func (c configured) tell(a *app, output, nothing string) error {
 }
 
 type partnersDiff struct {
-	File   []string `short:"f" required:"" placeholder:"FILE" help:"A YAML file, a folder of them, or - for standard input; may be given several times."`
-	Output string   `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	File   []string `short:"f" required:"" placeholder:"FILE" help:"YAML file, directory of YAML files, or - for standard input. Repeatable."`
+	Output string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -115,7 +114,7 @@ func (c *partnersDiff) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	if err := answer.tell(a, c.Output, "no difference"); err != nil {
+	if err := answer.print(a, c.Output, "no difference"); err != nil {
 		return err
 	}
 	if len(answer.Changes) > 0 {
@@ -125,7 +124,7 @@ func (c *partnersDiff) Run(a *app) error {
 }
 
 type partnersExport struct {
-	Partner string `arg:"" optional:"" help:"The partner's id; all partners and organisations if left out."`
+	Partner string `arg:"" optional:"" help:"Partner ID (default: all partners and organisations)."`
 	connection
 }
 
@@ -143,20 +142,19 @@ func (c *partnersExport) Run(a *app) error {
 }
 
 type partnersSet struct {
-	Partner  string   `arg:"" help:"The partner's id."`
-	Settings []string `arg:"" placeholder:"KEY=VALUE" help:"Keys of the YAML with dots, like retention.payloads=60d or types=[INVOIC]; KEY= is the default again."`
-	Output   string   `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Partner  string   `arg:"" help:"Partner ID."`
+	Settings []string `arg:"" placeholder:"KEY=VALUE" help:"YAML keys joined by dots, such as retention.payloads=60d or types=[INVOIC]. KEY= restores the default."`
+	Output   string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-// Run changes what the partner is now: where somebody else changes it between
-// reading and writing, it is refused and says so.
+// Run patches the current revision. It fails if the partner changes between the read and the write.
 func (c *partnersSet) Run(a *app) error {
 	patch := map[string]any{}
 	for _, s := range c.Settings {
 		key, value, ok := strings.Cut(s, "=")
 		if !ok || key == "" {
-			return usage.Errorf("%q is no setting; write it like on_drift=hold", s)
+			return usage.Errorf("invalid setting %q; use KEY=VALUE, such as on_drift=hold", s)
 		}
 		if err := put(patch, strings.Split(key, "."), value); err != nil {
 			return usage.Errorf("%s: %w", key, err)
@@ -177,22 +175,23 @@ func (c *partnersSet) Run(a *app) error {
 	if _, err := api.Call(a.ctx, http.MethodGet, path, nil, nil, &now); err != nil {
 		return err
 	}
-	var answer configured
-	answer.body, err = api.CallBody(a.ctx, http.MethodPatch, path, nil, "application/merge-patch+json", bytes.NewReader(text), &answer,
+	var answer configChange
+	answer.body, err = api.CallBody(a.ctx, http.MethodPatch, path, nil,
+		"application/merge-patch+json", bytes.NewReader(text), &answer,
 		"If-Match", strconv.Quote(strconv.Itoa(int(now.Revision))))
 	if err != nil {
 		return err
 	}
-	return answer.tell(a, c.Output, "nothing changed: it is so already")
+	return answer.print(a, c.Output, "no changes")
 }
 
-// put sets one value of a merge patch. A list is written as in YAML's brackets.
+// put sets one value in a JSON merge patch. Lists use YAML flow syntax.
 func put(into map[string]any, path []string, value string) error {
 	for _, key := range path[:len(path)-1] {
 		below, ok := into[key].(map[string]any)
 		if !ok {
 			if _, taken := into[key]; taken {
-				return fmt.Errorf("%s is given both as a whole and in part", key)
+				return fmt.Errorf("%s is set both as a whole and in part", key)
 			}
 			below = map[string]any{}
 			into[key] = below
@@ -201,7 +200,7 @@ func put(into map[string]any, path []string, value string) error {
 	}
 	last := path[len(path)-1]
 	if _, taken := into[last]; taken {
-		return errors.New("is given twice")
+		return errors.New("is set twice")
 	}
 	switch inner, isList := strings.CutPrefix(value, "["); {
 	case value == "":
@@ -209,7 +208,7 @@ func put(into map[string]any, path []string, value string) error {
 	case isList:
 		inner, closed := strings.CutSuffix(inner, "]")
 		if !closed {
-			return errors.New("a list ends with ]")
+			return errors.New("a list must end with ]")
 		}
 		list := []string{}
 		for word := range strings.SplitSeq(inner, ",") {
@@ -225,16 +224,16 @@ func put(into map[string]any, path []string, value string) error {
 }
 
 type partnersHistory struct {
-	ID           string `arg:"" help:"The partner's id."`
-	Organisation bool   `help:"It is an organisation's id."`
-	Revision     int    `placeholder:"N" help:"Show the partner's configuration under this revision."`
-	wholeListing
+	ID           string `arg:"" help:"Partner ID, or organisation ID with --organisation."`
+	Organisation bool   `help:"Show an organisation's history."`
+	Revision     int    `placeholder:"N" help:"Show the partner's full configuration at this revision."`
+	fullListing
 }
 
 func (c *partnersHistory) Run(a *app) error {
 	if c.Revision != 0 {
 		if c.Organisation {
-			return usage.Errorf("--revision is of partners; leave --organisation out")
+			return usage.Errorf("--revision cannot be used with --organisation")
 		}
 		output := "yaml"
 		if c.Output == "json" {
@@ -253,7 +252,7 @@ func (c *partnersHistory) Run(a *app) error {
 		Applied time.Time              `json:"applied_at"`
 		Fields  []partners.FieldChange `json:"fields"`
 	}
-	titles := []string{"REVISION", "APPLIED", "BY", "WHY", "WHAT"}
+	titles := []string{"REVISION", "APPLIED", "BY", "CAUSE", "CHANGES"}
 	return list(a, c.listing(), path+url.PathEscape(c.ID)+"/revisions", nil, titles, func(r revision) []string {
 		var what []string
 		for _, f := range r.Fields {
@@ -261,15 +260,15 @@ func (c *partnersHistory) Run(a *app) error {
 				what = append(what, f.String())
 			}
 		}
-		return []string{strconv.Itoa(int(r.Number)), clock(r.Applied), r.By, r.Cause, shorten(strings.Join(what, "; "), 120)}
+		return []string{strconv.Itoa(int(r.Number)), formatTime(r.Applied), r.By, r.Cause, shorten(strings.Join(what, "; "), 120)}
 	})
 }
 
 type partnersRestore struct {
-	Partner         string `arg:"" help:"The partner's id."`
-	Revision        int    `arg:"" help:"The revision, as history shows it."`
-	WithCredentials bool   `help:"Make its tokens and certificates what they were, too; without it they stay as they are now."`
-	Output          string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Partner         string `arg:"" help:"Partner ID."`
+	Revision        int    `arg:"" help:"Revision number, as shown by \"partners history\"."`
+	WithCredentials bool   `help:"Also restore tokens and certificates. Revoked tokens stay revoked."`
+	Output          string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -278,7 +277,7 @@ func (c *partnersRestore) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	var answer configured
+	var answer configChange
 	var choice url.Values
 	if c.WithCredentials {
 		choice = filters("credentials", "true")
@@ -287,15 +286,15 @@ func (c *partnersRestore) Run(a *app) error {
 	if answer.body, err = api.Call(a.ctx, http.MethodPost, path, choice, nil, &answer); err != nil {
 		return err
 	}
-	why := "it is not the partner's now, which --with-credentials would change"
+	why := "use --with-credentials to restore it"
 	if c.WithCredentials {
-		why = "it was revoked since, or is another's"
+		why = "it has been revoked or belongs to another partner"
 	}
 	for _, label := range answer.Tokens {
-		a.progress("token %s stays away: %s", display.Printable(label), why)
+		a.progress("token %s was not restored: %s", display.Printable(label), why)
 	}
 	for _, label := range answer.Certificates {
-		a.progress("certificate %s stays away: %s", display.Printable(label), why)
+		a.progress("certificate %s was not restored: %s", display.Printable(label), why)
 	}
-	return answer.tell(a, c.Output, "nothing changed: it is so already")
+	return answer.print(a, c.Output, "no changes")
 }

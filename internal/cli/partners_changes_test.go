@@ -11,6 +11,7 @@ import (
 )
 
 func TestPartnersFromTheCommandLine(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	dir := t.TempDir()
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
@@ -45,18 +46,18 @@ func TestPartnersFromTheCommandLine(t *testing.T) {
 		if !strings.Contains(r.out, "  on_drift: hold → reject\n") {
 			t.Errorf("%s", r.out)
 		}
-		if r := g.must(nil, "partners", "set", "acme", "on_drift=reject"); r.stderr != "nothing changed: it is so already\n" {
+		if r := g.must(nil, "partners", "set", "acme", "on_drift=reject"); r.stderr != "no changes\n" {
 			t.Errorf("%s", r.stderr)
 		}
 	})
 	for args, want := range map[string]string{
 		"acme attemps=3":                              "attemps: unknown key; did you mean attempts?",
-		"acme attempts":                               `"attempts" is no setting; write it like on_drift=hold`,
-		"acme types=[INVOIC":                          "types: a list ends with ]",
-		"acme retention=x retention.payloads=3d":      "retention.payloads: retention is given both as a whole and in part",
-		"acme attempts=3 attempts=4":                  "attempts: is given twice",
+		"acme attempts":                               `invalid setting "attempts"`,
+		"acme types=[INVOIC":                          "types: a list must end with ]",
+		"acme retention=x retention.payloads=3d":      "retention.payloads: retention is set both as a whole and in part",
+		"acme attempts=3 attempts=4":                  "attempts: is set twice",
 		"nobody attempts=3":                           "Not found",
-		"acme processing=deferred processing.INVOIC=": "is given both as a whole and in part",
+		"acme processing=deferred processing.INVOIC=": "is set both as a whole and in part",
 	} {
 		t.Run("a fault says what: "+args, func(t *testing.T) {
 			r := g.do(append([]string{"partners", "set"}, strings.Fields(args)...)...)
@@ -96,6 +97,7 @@ func TestPartnersFromTheCommandLine(t *testing.T) {
 }
 
 func TestPartnersTest(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	dir := t.TempDir()
 	cert, _ := testkit.Certificate(t, dir, "acme")
@@ -104,7 +106,7 @@ func TestPartnersTest(t *testing.T) {
 	t.Run("a file is judged, and nothing of it is done", func(t *testing.T) {
 		for range 2 {
 			r := g.must(nil, "partners", "test", "acme", "testdata/invoice.edi")
-			if !strings.HasPrefix(r.out, "the file would be answered 201: accepted, first (I1b)\n") || !strings.HasSuffix(r.out, "nothing of it was done\n") {
+			if !strings.HasPrefix(r.out, "the response would be 201: accepted, first (I1b)\n") || !strings.HasSuffix(r.out, "nothing was stored\n") {
 				t.Errorf("%s", r.out)
 			}
 		}
@@ -113,16 +115,16 @@ func TestPartnersTest(t *testing.T) {
 		}
 	})
 	t.Run("one that would be refused ends in 3", func(t *testing.T) {
-		if r := g.do("partners", "test", "acme", "testdata/wrong-count.edi"); r.code != exitFindings || !strings.HasPrefix(r.out, "the file would be answered 422: rejected") {
+		if r := g.do("partners", "test", "acme", "testdata/wrong-count.edi"); r.code != exitFindings || !strings.HasPrefix(r.out, "the response would be 422: rejected") {
 			t.Errorf("exit %d: %s%s", r.code, r.out, r.stderr)
 		}
 	})
 	t.Run("a certificate is looked up", func(t *testing.T) {
 		r := g.must(nil, "partners", "test", "acme", "--certificate", cert)
-		if !strings.Contains(r.out, `tls_client   taken: it is "first"`) || !strings.Contains(r.out, "as2_sign     not taken: ") {
+		if !strings.Contains(r.out, `tls_client   accepted as "first"`) || !strings.Contains(r.out, "as2_sign     not accepted: ") {
 			t.Errorf("%s", r.out)
 		}
-		if r := g.do("partners", "test", "acme", "--certificate", other); r.code != exitFindings || strings.Contains(r.out, " taken: it is \"") {
+		if r := g.do("partners", "test", "acme", "--certificate", other); r.code != exitFindings || strings.Contains(r.out, " accepted as \"") {
 			t.Errorf("exit %d: %s", r.code, r.out)
 		}
 	})

@@ -11,6 +11,7 @@ import (
 )
 
 func TestPartnersFromFolders(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	mount := filepath.Join(dir, "mount")
 	data := filepath.Join(mount, "..2026_11_30_09_00")

@@ -14,13 +14,13 @@ import (
 )
 
 type partnersSheet struct {
-	Partner string `arg:"" help:"The partner's id."`
-	Output  string `short:"o" enum:"markdown,json" default:"markdown" help:"markdown or json."`
+	Partner string `arg:"" help:"Partner ID."`
+	Output  string `short:"o" enum:"markdown,json" default:"markdown" help:"Output format: markdown or json."`
 	connection
 }
 
-// sheetTold is what the API says of it.
-type sheetTold struct {
+// connectionSheet is the response of GET /partners/{id}/sheet.
+type connectionSheet struct {
 	Partner      string `json:"partner"`
 	Name         string `json:"name"`
 	Organisation struct {
@@ -73,7 +73,7 @@ func (c *partnersSheet) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	var s sheetTold
+	var s connectionSheet
 	body, err := api.Call(a.ctx, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/sheet", nil, nil, &s)
 	if err != nil {
 		return err
@@ -85,9 +85,9 @@ func (c *partnersSheet) Run(a *app) error {
 	return err
 }
 
-// plain tells whether the partner may send over plain HTTP: one who uses AS2 or AS4 needs
-// a token or a certificate for it.
-func (s *sheetTold) plain() bool {
+// usesHTTP reports whether to describe the HTTP ingress. An AS2 or AS4 partner can use it only with a token or a client
+// certificate.
+func (s *connectionSheet) usesHTTP() bool {
 	for _, c := range s.Certificates {
 		if slices.Contains(c.Purposes, partners.TLSClient) {
 			return true
@@ -98,8 +98,8 @@ func (s *sheetTold) plain() bool {
 
 func lowerFirst(s string) string { return strings.ToLower(s[:1]) + s[1:] }
 
-// markdown is the page that is sent to the partner.
-func (s *sheetTold) markdown() string {
+// markdown renders the connection details for the partner.
+func (s *connectionSheet) markdown() string {
 	var b strings.Builder
 	line := func(format string, args ...any) {
 		for i, arg := range args {
@@ -115,92 +115,104 @@ func (s *sheetTold) markdown() string {
 			words = append(words, "`"+id.String()+"`")
 		}
 		if words == nil {
-			return "none is fixed"
+			return "not restricted"
 		}
 		return strings.Join(words, ", ")
 	}
 	line("# Sending EDI to %s\n", s.Organisation.Name)
 	line("For %s (`%s`).\n", s.Name, s.Partner)
 	line("| | |\n|---|---|")
-	if s.plain() {
-		line("| Send to | `POST %s` |", s.URL)
+	if s.usesHTTP() {
+		line("| Endpoint | `POST %s` |", s.URL)
 	}
-	line("| Your addresses (UNB 0004, ISA06) | %s |", addresses(s.Identifiers))
-	line("| Our addresses (UNB 0010, ISA08) | %s |", addresses(s.Organisation.Identifiers))
+	line("| Your interchange IDs (UNB 0004, ISA06) | %s |", addresses(s.Identifiers))
+	line("| Our interchange IDs (UNB 0010, ISA08) | %s |", addresses(s.Organisation.Identifiers))
 	line("| Message types | %s |", strings.Join(s.Types, ", "))
 	if len(s.SpeaksFor) > 0 {
-		line("| You may also send for | %s |", strings.Join(s.SpeaksFor, ", "))
+		line("| You may also send on behalf of | %s |", strings.Join(s.SpeaksFor, ", "))
 	}
-	line("| At most | %d bytes a request |", s.Limits.Bytes)
+	line("| Maximum request size | %d bytes |", s.Limits.Bytes)
 	if s.AS2 != nil {
 		s.as2(line)
 	}
 	if s.AS4 != nil {
 		s.as4(line)
 	}
-	line("\n## Proving who you are\n")
+	line("\n## Authentication\n")
 	switch {
-	case s.plain() && s.AS2 == nil && s.AS4 == nil:
+	case s.usesHTTP() && s.AS2 == nil && s.AS4 == nil:
 		line("%s\n", credentials[s.Credentials])
-	case s.plain():
-		line("Over AS2 and AS4 by the signatures of your messages, else %s\n", lowerFirst(credentials[s.Credentials]))
+	case s.usesHTTP():
+		line("AS2 and AS4 messages are authenticated by their signature. For plain HTTP, %s\n", lowerFirst(credentials[s.Credentials]))
 	default:
-		line("By the signatures of your messages.\n")
+		line("Messages are authenticated by their signature.\n")
 	}
 	for _, t := range s.Tokens {
-		until := "for ever"
+		until := "no expiry"
 		if t.Expires != nil {
-			until = "until " + clock(*t.Expires)
+			until = "valid until " + formatTime(*t.Expires)
 		}
 		line("- token \"%s\", %s", t.Label, until)
 	}
 	for _, c := range s.Certificates {
-		line("- certificate \"%s\" for %s, used from %s to %s (the %s is pinned)  \n  SHA-256 `%s`", c.Label, strings.Join(c.Purposes, ", "), clock(c.From), clock(c.Until), c.Pin, c.Fingerprint)
+		line("- certificate \"%s\" for %s, used from %s to %s (the %s is pinned)  \n  SHA-256 `%s`", c.Label,
+			strings.Join(c.Purposes, ", "), formatTime(c.From), formatTime(c.Until), c.Pin, c.Fingerprint)
 	}
 	if len(s.Tokens)+len(s.Certificates) == 0 {
-		line("None is agreed yet.")
+		line("No credentials are configured yet.")
 	}
 	if s.Server != nil {
-		line("\n## Our server's certificate\n\n%s, valid until %s  \nSHA-256 `%s`", s.Server.Subject, clock(s.Server.Until), s.Server.Fingerprint)
+		line("\n## Our TLS server certificate\n\n%s, valid until %s  \nSHA-256 `%s`", s.Server.Subject,
+			formatTime(s.Server.Until), s.Server.Fingerprint)
 	}
 	if len(s.Ours) > 0 {
 		line("\n## Our certificates")
 		for _, k := range s.Ours {
-			line("\n\"%s\" for %s, used from %s until %s  \nSHA-256 `%s`\n", k.Label, strings.Join(k.Purposes, ", "), clock(k.From), clock(k.Until), k.Fingerprint)
+			line("\n\"%s\" for %s, used from %s until %s  \nSHA-256 `%s`\n", k.Label, strings.Join(k.Purposes, ", "),
+				formatTime(k.From), formatTime(k.Until), k.Fingerprint)
 			fmt.Fprintf(&b, "```\n%s```\n", k.PEM)
 		}
 	}
-	line("\n## What you are told\n")
-	if s.plain() {
-		line("201 or 200: we have it. 202: we have it, and process it later. 409, 503, or no answer: send the same bytes again under the same id, for up to %d days. Any other answer says what to change.\n", s.Limits.RetryDays)
+	line("\n## Responses and acknowledgements\n")
+	if s.usesHTTP() {
+		line("Status 200 or 201 means that the message is accepted, and 202 that it is stored for later processing. "+
+			"After 409, 503 or no response, resend the same bytes with the same ID, for up to %d days. Any other "+
+			"response explains what to correct.\n", s.Limits.RetryDays)
 	}
-	line("However often a message is sent, it has its effect once; a repeat gets the first answer. A reference that is used again for other content within %d days is refused or held.\n", s.Limits.KnownDays)
+	line("Each message is processed once, however often it is sent, and a duplicate receives the original "+
+		"response. A control reference that is reused with different content within %d days is rejected or "+
+		"held for review.\n", s.Limits.KnownDays)
 	switch {
-	case s.Told.By == "none", s.Told.By == "response" && !s.plain(): // an MDN or a receipt has no place for one
+	case s.Told.By == "none", s.Told.By == "response" && !s.usesHTTP(): // an MDN or AS4 receipt cannot carry one
 		line("No functional acknowledgements are sent.")
 	case s.Told.By == "response":
-		line("The functional acknowledgement comes in the answer: CONTRL for EDIFACT (action %d for an accepted interchange), for X12 %s, and a TA1 %s.", s.Told.Receipt, functional[s.Told.Functional], ta1[s.Told.TA1])
+		line("The functional acknowledgement is returned in the response. EDIFACT: CONTRL (action %d for an "+
+			"accepted interchange). X12: %s. TA1: %s.", s.Told.Receipt, functional[s.Told.Functional], ta1[s.Told.TA1])
 	default:
-		line("Functional acknowledgements are delivered by %s: CONTRL for EDIFACT (action %d for an accepted interchange), for X12 %s, and a TA1 %s.", s.Told.By, s.Told.Receipt, functional[s.Told.Functional], ta1[s.Told.TA1])
+		line("Functional acknowledgements are delivered by %s. EDIFACT: CONTRL (action %d for an accepted interchange). X12: %s. TA1: %s.",
+			s.Told.By, s.Told.Receipt, functional[s.Told.Functional], ta1[s.Told.TA1])
 	}
 	if s.Told.Acceptance == "message" {
-		line("\nOf an interchange with faulty messages the sound ones are taken.")
+		line("\nIf an interchange contains invalid messages, its valid messages are still accepted.")
 	} else {
-		line("\nAn interchange with a faulty message is refused whole.")
+		line("\nIf an interchange contains an invalid message, the whole interchange is rejected.")
 	}
 	if len(s.Told.Refusing) > 0 {
-		line("\nFaulty is also a message with one of these findings: %s.", strings.Join(s.Told.Refusing, ", "))
+		line("\nThese findings also make a message invalid: %s.", strings.Join(s.Told.Refusing, ", "))
 	}
 	return b.String()
 }
 
 var (
 	credentials = map[string]string{
-		partners.AnyCredential:    "By a token (`Authorization: Bearer …`, or as the password of Basic), or by your client certificate.",
-		partners.TokenAlone:       "By a token: `Authorization: Bearer …`, or as the password of Basic.",
-		partners.CertificateAlone: "By your client certificate.",
-		partners.BothCredentials:  "By a token (`Authorization: Bearer …`) and your client certificate, both.",
+		partners.AnyCredential: "Use a token (`Authorization: Bearer …`, or as the Basic authentication " +
+			"password) or your client certificate.",
+		partners.TokenAlone:       "Use a token (`Authorization: Bearer …`, or as the Basic authentication password).",
+		partners.CertificateAlone: "Use your client certificate.",
+		partners.BothCredentials:  "Use both a token (`Authorization: Bearer …`) and your client certificate.",
 	}
-	functional = map[string]string{"by_version": "997 or 999 by the version of the group", "997": "997", "999": "999"}
-	ta1        = map[string]string{"requested": "where ISA14 asks for it or the interchange is refused", "always": "always", "never": "never"}
+	functional = map[string]string{"by_version": "997 or 999, depending on the version of the functional group",
+		"997": "997", "999": "999"}
+	ta1 = map[string]string{"requested": "when ISA14 requests it or the interchange is rejected",
+		"always": "always", "never": "never"}
 )

@@ -10,24 +10,23 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// ours says where our certificate for a purpose is on the sheet, or that there is none.
-func (s *sheetTold) ours(purpose string) string {
+// ourCertificate refers to the gateway's certificate for a purpose, or says that it is missing.
+func (s *connectionSheet) ourCertificate(purpose string) string {
 	for _, k := range s.Ours {
 		if slices.Contains(k.Purposes, purpose) {
 			return "our certificate \"" + k.Label + "\" below"
 		}
 	}
-	return "our certificate for " + purpose + ", which is not made yet: ask us"
+	return "our " + purpose + " certificate (not created yet; please contact us)"
 }
 
-// quotedNames shows AS2 names, which may hold blanks and what parts the cells of a table.
+// quotedNames formats AS2 IDs for a Markdown table. They may contain spaces and vertical bars.
 func quotedNames(list []string) string {
 	return "`" + strings.ReplaceAll(strings.Join(list, "`, `"), "|", `\|`) + "`"
 }
 
-// as2 tells what is agreed for AS2: what docs/reference/cms.md has, in the words of
-// products.
-func (s *sheetTold) as2(line func(format string, args ...any)) {
+// as2 writes the AS2 section.
+func (s *connectionSheet) as2(line func(format string, args ...any)) {
 	v := s.AS2
 	still := func(algorithms ...string) string {
 		var taken []string
@@ -39,71 +38,78 @@ func (s *sheetTold) as2(line func(format string, args ...any)) {
 		if taken == nil {
 			return ""
 		}
-		return "; still taken: " + strings.Join(taken, ", ")
+		return "; legacy algorithms accepted: " + strings.Join(taken, ", ")
 	}
-	ended := ". The certificate has to be within its time: send us the next one before"
+	ended := ". The certificate must be valid, so send us its successor before it expires"
 	if v.Expired {
-		ended = ". A certificate that has ended is still taken"
+		ended = ". Expired certificates are accepted"
 	}
-	line("\n## Over AS2\n\n| | |\n|---|---|")
-	line("| Send to | `POST %s` |", v.URL)
-	line("| Your names (AS2-From) | %s |", quotedNames(v.From))
-	line("| Our names (AS2-To) | %s |", quotedNames(v.To))
-	line("| Signature | %s, by one of your certificates for as2_sign below. SHA-256, SHA-384, SHA-512%s. RSA (PKCS #1 v1.5 or PSS) with a key of %d bits or more, or ECDSA%s |", v.Signature, still("sha1", "sha224", "md5"), v.RSABits, ended)
+	line("\n## AS2\n\n| | |\n|---|---|")
+	line("| Endpoint | `POST %s` |", v.URL)
+	line("| Your AS2 IDs (AS2-From) | %s |", quotedNames(v.From))
+	line("| Our AS2 IDs (AS2-To) | %s |", quotedNames(v.To))
+	line("| Signature | %s, with one of your as2_sign certificates below. SHA-256, SHA-384, SHA-512%s. RSA (PKCS "+
+		"#1 v1.5 or PSS) with at least %d bits, or ECDSA%s |", v.Signature, still("sha1", "sha224", "md5"), v.RSABits, ended)
 	needed, modes := v.Encryption, "CBC or GCM"+still("3des")
 	if v.Encryption == "authenticated" {
-		needed, modes = "required", "GCM, and not CBC"
+		needed, modes = "required", "GCM mode only"
 	}
-	line("| Encryption | %s, to %s. AES-128, AES-192, AES-256 in %s. The key by RSA PKCS #1 v1.5 or RSA-OAEP |", needed, s.ours(keys.AS2Decrypt), modes)
-	line("| Compression | as you like: zlib, before or after signing |")
-	line("| Content | `application/EDIFACT`, `application/EDI-X12` or any other type; no Content-Transfer-Encoding means binary; the file name goes with it in Content-Disposition |")
-	digest := "the first algorithm of yours that we know, SHA-256 if you name none"
+	line("| Encryption | %s, for %s. AES-128, AES-192, AES-256 in %s. Key transport: RSA PKCS #1 v1.5 or RSA-OAEP |",
+		needed, s.ourCertificate(keys.AS2Decrypt), modes)
+	line("| Compression | optional: zlib, before or after signing |")
+	line("| Content | `application/EDIFACT`, `application/EDI-X12` or any other type. Content-Transfer-Encoding " +
+		"defaults to binary. Put the file name in Content-Disposition |")
+	digest := "the first requested algorithm that we support (default SHA-256)"
 	if v.MDNDigest != partners.AS2Requested {
 		digest = strings.ToUpper(v.MDNDigest)
 	}
 	if v.PSS {
-		digest += ", by RSASSA-PSS where the key is RSA"
+		digest += ", using RSASSA-PSS for an RSA key"
 	}
-	line("| MDN | ask for one, signed: it is signed by %s with %s |", s.ours(keys.AS2Sign), digest)
-	check := "by the algorithm of your signature"
+	line("| MDN | request a signed MDN. It is signed with %s, using %s |", s.ourCertificate(keys.AS2Sign), digest)
+	check := "the digest algorithm of your signature"
 	if v.MIC != "signature" {
-		check = "by the first algorithm of signed-receipt-micalg that we know"
+		check = "the first algorithm in signed-receipt-micalg that we support"
 	}
-	line("| Received-content-MIC | of signed messages %s; of compressed ones that are not signed over %s |", check, compressedMICs[v.CompressedMIC])
+	line("| Received-content-MIC | for signed messages, uses %s; for compressed unsigned messages, covers %s |", check,
+		compressedMICs[v.CompressedMIC])
 	if len(v.MDNHosts) > 0 {
-		line("| Asynchronous MDN | may go to %s |", strings.Join(v.MDNHosts, ", "))
+		line("| Asynchronous MDN | allowed hosts: %s |", strings.Join(v.MDNHosts, ", "))
 	} else {
-		line("| Asynchronous MDN | not agreed: tell us the host it goes to. Until then the MDN is in the response |")
+		line("| Asynchronous MDN | not configured; tell us the host if you need it. Until then, the MDN is returned in the response |")
 	}
 	if w := v.Sends; w != nil {
-		line("| We send to you | `POST %s` as AS2-From `%s` to AS2-To `%s`: %s |", w.URL, w.From, w.To, securedAS2(w, v.PSS))
+		line("| Messages from us | `POST %s` with AS2-From `%s` and AS2-To `%s`: %s |", w.URL, w.From, w.To, securedAS2(w, v.PSS))
 	}
-	line("\nWait for two minutes at least for the response. Where the connection breaks, nothing comes, or the status is 408 or 500 and more, send the same content again under the same Message-ID: after 5, 10, 20, 40 minutes and so on, for up to %d days. It is processed once, and answered as the first time. An MDN is final: after `processed/error` send what was changed under a new Message-ID.", s.Limits.RetryDays)
+	line("\nWait at least two minutes for the response. If the connection fails, there is no response, or the "+
+		"status is 408 or 5xx, resend the same content with the same Message-ID after 5, 10, 20, 40 minutes "+
+		"and so on, for up to %d days. The message is processed once and receives the original response. An "+
+		"MDN is final: after `processed/error`, send the corrected message with a new Message-ID.", s.Limits.RetryDays)
 }
 
-// compressedMICs say over what the check of a message is that is compressed and not signed.
+// compressedMICs describe what the MIC of a compressed, unsigned message covers.
 var compressedMICs = map[string]string{
-	partners.AS2MICOfEntity:     "what you compressed, with its MIME header (RFC 5402 §4.2)",
-	partners.AS2MICOfBody:       "what you compressed, without its MIME header",
+	partners.AS2MICOfEntity:     "the uncompressed content with its MIME headers (RFC 5402 §4.2)",
+	partners.AS2MICOfBody:       "the uncompressed content without its MIME headers",
 	partners.AS2MICOfCompressed: "the compressed part",
 }
 
-// securedAS2 says how what we send is protected, and acknowledged.
+// securedAS2 describes the security and MDN options of outbound messages.
 func securedAS2(w *web.SheetAS2Send, pss bool) string {
 	words := []string{"not signed", "not encrypted", "no MDN"}
 	if w.Signature != "none" {
 		words[0] = "signed with " + w.Signature
 		if pss {
-			words[0] += ", an RSA key by RSASSA-PSS"
+			words[0] += ", using RSASSA-PSS for an RSA key"
 		}
 	}
 	if w.Encryption != "none" {
-		words[1] = "encrypted with " + w.Encryption + ", the key by " + w.KeyEncryption
+		words[1] = "encrypted with " + w.Encryption + ", key transport " + w.KeyEncryption
 	}
 	if w.MDN != "none" {
 		words[2] = w.MDN + " MDN"
 		if w.MDNTo != "" {
-			words[2] += ", which we want at " + w.MDNTo
+			words[2] += ", to be returned to " + w.MDNTo
 		}
 	}
 	if w.Compression {
@@ -112,16 +118,15 @@ func securedAS2(w *web.SheetAS2Send, pss bool) string {
 	return strings.Join(words, "; ")
 }
 
-// as4Tokens say how a signature of ours names its certificate: WSS X.509 token profile
-// §3.2, by partners.AS4Tokens.
+// as4Tokens describe how a signature refers to its certificate (WSS X.509 Token Profile §3.2). The keys are those of
+// partners.AS4Tokens.
 var as4Tokens = map[string]string{
 	"bst": "a BinarySecurityToken (X509v3)", "pkipath": "a BinarySecurityToken (X509PKIPathv1)",
 	"ski": "its SubjectKeyIdentifier", "issuer-serial": "its issuer and serial number",
 }
 
-// as4 tells what is agreed for AS4: what docs/reference/as4-security.md has, of the
-// profile.
-func (s *sheetTold) as4(line func(format string, args ...any)) {
+// as4 writes the AS4 section.
+func (s *connectionSheet) as4(line func(format string, args ...any)) {
 	v := s.AS4
 	typed := func(value, kind string) string {
 		if kind == "" {
@@ -145,7 +150,7 @@ func (s *sheetTold) as4(line func(format string, args ...any)) {
 	}
 	line("\n## AS4 (%s)\n", v.Profile)
 	line("| | |\n|---|---|")
-	line("| Push to | `POST %s` |", v.URL)
+	line("| Endpoint | `POST %s` |", v.URL)
 	line("| eb:From | %s |", party(v.From))
 	line("| eb:To | %s |", party(v.To))
 	if v.Agreement != "" {
@@ -159,36 +164,45 @@ func (s *sheetTold) as4(line func(format string, args ...any)) {
 	if len(v.Services) == 0 {
 		line("| eb:Service | any |")
 	}
-	if v.MPC != "" { // else the default one
+	if v.MPC != "" { // otherwise the default MPC applies
 		line("| MPC | `%s` |", v.MPC)
 	}
-	line("| Payloads | one or more, each a MIME part of its own with its property MimeType; gzip (`application/gzip` and CompressionType) as you like |")
+	line("| Payloads | one or more, each in its own MIME part with a MimeType property; gzip (`application/gzip` " +
+		"and CompressionType) is optional |")
 	old := ""
 	if v.SHA1 {
-		old = "; SHA-1 is still taken"
+		old = "; SHA-1 is also accepted"
 	}
-	line("| Signed | by one of your certificates for as4_sign below, over eb:Messaging, Body and every part: %s. RSA keys of %d bits or more, EC keys of 256%s |", strings.Join(v.Signatures, ", "), v.RSABits, old)
-	encrypted, by := "as you like", "RSA-OAEP (SHA-256, MGF1 with SHA-256) to an RSA certificate, X25519 or ECDH-ES with HKDF and AES key wrap to another"
+	line("| Signature | with one of your as4_sign certificates below, covering eb:Messaging, the Body and every "+
+		"attachment: %s. RSA keys of at least %d bits, EC keys of at least 256%s |", strings.Join(v.Signatures, ", "), v.RSABits, old)
+	encrypted, by := "optional", "RSA-OAEP (SHA-256, MGF1 with SHA-256) for an RSA certificate, otherwise "+
+		"X25519 or ECDH-ES with HKDF and AES key wrap"
 	if v.Encrypted {
-		encrypted = "always"
+		encrypted = "required"
 	}
 	if v.CBC {
-		by += "; CBC is still taken"
+		by += "; CBC is also accepted"
 	}
-	line("| Encrypted | %s, to %s: AES-128-GCM or longer, its key by %s |", encrypted, s.ours(keys.AS4Decrypt), by)
-	line("| Receipt | in the response, with non-repudiation information, signed by %s, which it names by %s |", s.ours(keys.AS4Sign), as4Tokens[v.Token])
+	line("| Encryption | %s, for %s: AES-GCM with at least 128 bits. Key transport: %s |", encrypted,
+		s.ourCertificate(keys.AS4Decrypt), by)
+	line("| Receipt | in the response, with non-repudiation information, signed with %s, which is referenced by %s |",
+		s.ourCertificate(keys.AS4Sign), as4Tokens[v.Token])
 	if v.Errors == partners.AS4AsFault {
 		line("| Errors | an eb:Error with a SOAP Fault, status 400 |")
 	} else {
 		line("| Errors | an eb:Error, status 200 |")
 	}
-	line("| To try | service `%s`, action `%s`: answered with a receipt, and never delivered |", as4.TestService, as4.TestAction)
+	line("| Connection test | service `%s`, action `%s`: returns a receipt and delivers nothing |", as4.TestService, as4.TestAction)
 	if w := v.Sends; w != nil {
 		how := "uncompressed"
 		if w.Compression {
 			how = "with gzip"
 		}
-		line("| We push to you | `POST %s`, eb:From and eb:To the other way round, as %s, signed and encrypted, %s |", w.URL, serviced(w.Reply), how)
+		line("| Messages from us | `POST %s`, with eb:From and eb:To reversed, service %s, signed and encrypted, %s |",
+			w.URL, serviced(w.Reply), how)
 	}
-	line("\nWait for two minutes at least for the response. Where the connection breaks, nothing comes, or the status is 503 (with EBMS:0202) or another of 500 and more, send the message again under the same eb:MessageId, for up to %d days: it is processed once, and has its receipt each time. Any other eb:Error is final: what was changed goes under a new eb:MessageId.", s.Limits.RetryDays)
+	line("\nWait at least two minutes for the response. If the connection fails, there is no response, or the "+
+		"status is 5xx (such as 503 with EBMS:0202), resend the message with the same eb:MessageId, for up "+
+		"to %d days. It is processed once, and each copy gets a receipt. Any other eb:Error is final: send "+
+		"the corrected message with a new eb:MessageId.", s.Limits.RetryDays)
 }

@@ -11,6 +11,7 @@ import (
 )
 
 func TestPartnersSheet(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	certFile, keyFile := testkit.SelfSigned(t, dir, "edi.north.example")
 	g := serveGateway(t, "--tls-cert", certFile, "--tls-key", keyFile, "--public-url", "https://edi.north.example/", "--max-body", "1000000")
@@ -34,23 +35,23 @@ func TestPartnersSheet(t *testing.T) {
 	}
 	sheet := g.must(nil, "partners", "sheet", "acme").out
 	for what, want := range map[string]string{
-		"the address":                    "| Send to | `POST https://edi.north.example/in/acme` |",
-		"its ids":                        "| Your addresses (UNB 0004, ISA06) | `14:9520001000010` |",
-		"our ids":                        "| Our addresses (UNB 0010, ISA08) | `14:9520002000019` |",
+		"the address":                    "| Endpoint | `POST https://edi.north.example/in/acme` |",
+		"its ids":                        "| Your interchange IDs (UNB 0004, ISA06) | `14:9520001000010` |",
+		"our ids":                        "| Our interchange IDs (UNB 0010, ISA08) | `14:9520002000019` |",
 		"the types":                      "| Message types | 810, 856, DESADV, INVOIC |",
-		"the limit":                      "| At most | 1000000 bytes a request |",
+		"the limit":                      "| Maximum request size | 1000000 bytes |",
 		"its certificate's fingerprint":  fingerprint(cert),
 		"what is pinned":                 "(the key is pinned)",
 		"the server's fingerprint":       fingerprint(certFile),
 		"our certificate":                "\"2026\" for as2_sign",
 		"our certificate itself":         "-----BEGIN CERTIFICATE-----",
-		"its token, by its label":        "- token \"warehouse\", for ever",
+		"its token, by its label":        "- token \"warehouse\", no expiry",
 		"how long to send again":         "for up to 30 days",
-		"how it is answered in X12":      "997 or 999 by the version of the group",
-		"what a faulty message means":    "An interchange with a faulty message is refused whole.",
+		"how it is answered in X12":      "997 or 999, depending on the version of the functional group",
+		"what a faulty message means":    "the whole interchange is rejected.",
 		"who it is for, and who we are":  "# Sending EDI to North\n\nFor ACME (`acme`).",
 		"the action of CONTRL":           "action 7",
-		"what the partner proves itself": "By a token (`Authorization: Bearer …`, or as the password of Basic), or by your client certificate.",
+		"what the partner proves itself": "Use a token (`Authorization: Bearer …`, or as the Basic authentication password) or your client certificate.",
 	} {
 		t.Run("it says "+what, func(t *testing.T) {
 			if !strings.Contains(sheet, want) {
@@ -66,7 +67,7 @@ func TestPartnersSheet(t *testing.T) {
 		}
 	})
 	t.Run("as JSON it is the API's", func(t *testing.T) {
-		var told sheetTold
+		var told connectionSheet
 		if err := json.Unmarshal([]byte(g.must(nil, "partners", "sheet", "acme", "-o", "json").out), &told); err != nil || told.Limits.KnownDays != 400 || len(told.Ours) != 1 {
 			t.Errorf("%v %+v", err, told)
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// revisionTold is one revision as the API tells it.
-type revisionTold struct {
+// revision is an item of a revision list.
+type revision struct {
 	Number  int32                  `json:"revision"`
 	Cause   string                 `json:"cause"`
 	By      string                 `json:"applied_by"`
@@ -24,17 +24,16 @@ type revisionTold struct {
 	Fields  []partners.FieldChange `json:"fields"`
 }
 
-// undone looks at files that were exported, edited, and are to be applied: where
-// others have changed the same settings since, the old values in the file would undo
-// that without anybody's having meant it. It refuses, and says who changed what; a
-// value that both have changed is told, and the file's is taken. overwrite tells all
-// of it and refuses nothing.
-func (a *app) undone(c *client.Client, specs []partners.Spec, changes partners.Changes, overwrite bool) error {
+// checkLostUpdates detects lost updates. If an exported file is applied after others have changed the partner, its old values
+// would silently revert their changes. undone fails in that case and names who changed what, unless overwrite is set.
+// A value that both sides changed is reported, and the file wins.
+func (a *app) checkLostUpdates(c *client.Client, specs []partners.Spec, changes partners.Changes, overwrite bool) error {
 	var undone, told []string
 	for _, ch := range changes {
 		i := slices.IndexFunc(specs, func(s partners.Spec) bool {
 			return s.Revision > 0 && s.Revision < ch.Revision-1 &&
-				(ch.Kind == "Partner" && s.Partner != nil && s.Partner.ID == ch.ID || ch.Kind == "Organisation" && s.Organisation != nil && s.Organisation.ID == ch.ID)
+				(ch.Kind == "Partner" && s.Partner != nil && s.Partner.ID == ch.ID || ch.Kind == "Organisation" &&
+					s.Organisation != nil && s.Organisation.ID == ch.ID)
 		})
 		if i < 0 {
 			continue
@@ -44,12 +43,13 @@ func (a *app) undone(c *client.Client, specs []partners.Spec, changes partners.C
 			return err
 		}
 		for _, f := range ch.Fields {
-			first, last := touched(since, f.Key)
+			first, last := changesTo(since, f.Key)
 			if last == nil {
 				continue
 			}
-			line := fmt.Sprintf("%s %s: %s (revision %d by %s, %s, changed it; the file is of revision %d)", strings.ToLower(ch.Kind), ch.ID, f, last.Number, orSomebody(last.By), clock(last.Applied), specs[i].Revision)
-			if undoes(first.Before, f.Before, f.After) {
+			line := fmt.Sprintf("%s %s: %s (changed in revision %d by %s at %s; the file is based on revision %d)",
+				strings.ToLower(ch.Kind), ch.ID, f, last.Number, authorName(last.By), formatTime(last.Applied), specs[i].Revision)
+			if reverts(first.Before, f.Before, f.After) {
 				undone = append(undone, line)
 			} else {
 				told = append(told, line)
@@ -57,8 +57,8 @@ func (a *app) undone(c *client.Client, specs []partners.Spec, changes partners.C
 		}
 	}
 	if len(undone) > 0 && !overwrite {
-		return errors.New("nothing was changed: it would undo what was changed since the file was exported\n  " + display.PrintableLines(strings.Join(undone, "\n  ")) +
-			"\nexport it again and make the change on that, or say --overwrite")
+		return errors.New("nothing was changed: the file would revert changes made after it was exported\n  " + display.PrintableLines(strings.Join(undone, "\n  ")) +
+			"\nexport it again and repeat your edit, or use --overwrite")
 	}
 	for _, line := range append(undone, told...) {
 		a.progress("overwritten: %s", display.Printable(line))
@@ -66,21 +66,21 @@ func (a *app) undone(c *client.Client, specs []partners.Spec, changes partners.C
 	return nil
 }
 
-// revisionsSince gives the revisions after the one that a spec is an export of, the
-// latest first; none where that is another gateway's of the same number, or not kept
-// any more.
-func (a *app) revisionsSince(c *client.Client, kind, id string, of partners.Spec) ([]revisionTold, error) {
+// revisionsSince returns the revisions after the one that a spec was exported from, newest first. It returns none if
+// that revision is from another gateway or has been purged.
+func (a *app) revisionsSince(c *client.Client, kind, id string, of partners.Spec) ([]revision, error) {
 	path := "/partners/"
 	if kind == "Organisation" {
 		path = "/organisations/"
 	}
-	var since []revisionTold
+	var since []revision
 	for cursor := ""; ; {
 		var page struct {
-			Items []revisionTold `json:"items"`
-			Next  string         `json:"next"`
+			Items []revision `json:"items"`
+			Next  string     `json:"next"`
 		}
-		if _, err := c.Call(a.ctx, http.MethodGet, path+url.PathEscape(id)+"/revisions", filters("cursor", cursor), nil, &page); err != nil {
+		if _, err := c.Call(a.ctx, http.MethodGet, path+url.PathEscape(id)+"/revisions", filters("cursor", cursor), nil,
+			&page); err != nil {
 			return nil, err
 		}
 		for _, r := range page.Items {
@@ -98,9 +98,9 @@ func (a *app) revisionsSince(c *client.Client, kind, id string, of partners.Spec
 	}
 }
 
-// touched gives the first change of a key in revisions, the latest of which come
-// first, and the last revision that changed it; nil if none did.
-func touched(since []revisionTold, key string) (first partners.FieldChange, last *revisionTold) {
+// changesTo returns the earliest change to key and the latest revision that changed it, or a nil revision if there is
+// none. since is ordered newest first.
+func changesTo(since []revision, key string) (first partners.FieldChange, last *revision) {
 	for i, r := range since {
 		for _, f := range r.Fields {
 			if f.Key != key {
@@ -114,10 +114,9 @@ func touched(since []revisionTold, key string) (first partners.FieldChange, last
 	return first, last
 }
 
-// undoes reports whether after takes back what changed between base and now: it is
-// what stood there before, or, of a list, it lacks what was added or has what was
-// taken out.
-func undoes(base, now, after string) bool {
+// reverts reports whether after reverts the change from base to now. For a list, that means dropping an added item or
+// restoring a removed one.
+func reverts(base, now, after string) bool {
 	if after == base {
 		return true
 	}
@@ -133,7 +132,7 @@ func undoes(base, now, after string) bool {
 	return slices.ContainsFunc(was, func(item string) bool { return !slices.Contains(is, item) && slices.Contains(will, item) })
 }
 
-// items are those of a list in JSON, of nothing none; nil if text is no list.
+// items returns the items of a JSON list. Empty text is an empty list, and any other value gives nil.
 func items(text string) []string {
 	list := []json.RawMessage{}
 	if text != "" && json.Unmarshal([]byte(text), &list) != nil {
@@ -146,9 +145,9 @@ func items(text string) []string {
 	return words
 }
 
-func orSomebody(by string) string {
+func authorName(by string) string {
 	if by == "" {
-		return "somebody"
+		return "an unknown user"
 	}
 	return by
 }

@@ -10,6 +10,7 @@ import (
 )
 
 func TestAnApplyUndoesNobodysWork(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	dir := t.TempDir()
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
@@ -17,8 +18,8 @@ func TestAnApplyUndoesNobodysWork(t *testing.T) {
 	text := g.must(nil, "partners", "export", "acme").out
 	g.must(nil, "partners", "set", "acme", "on_drift=hold", "attempts=4", "types=[INVOIC, 810, DESADV, 856, ORDERS]")
 	for _, c := range []struct{ before, after, want string }{
-		{"acceptance: interchange", "acceptance: message", "partner acme: attempts: 4 → 5 (revision 2 by local, "},
-		{"attempts: 5", "attempts: 7", "partner acme: on_drift: hold → reject (revision 2 by local, "},
+		{"acceptance: interchange", "acceptance: message", "partner acme: attempts: 4 → 5 (changed in revision 2 by local at "},
+		{"attempts: 5", "attempts: 7", "partner acme: on_drift: hold → reject (changed in revision 2 by local at "},
 	} {
 		edited := strings.Replace(text, c.before, c.after, 1)
 		if edited == text {
@@ -26,7 +27,7 @@ func TestAnApplyUndoesNobodysWork(t *testing.T) {
 		}
 		testkit.WriteFile(t, file, []byte(edited))
 		r := g.do("partners", "apply", "-f", file)
-		if r.code != exitFailed || !strings.Contains(r.stderr, "nothing was changed: it would undo what was changed since the file was exported\n") || !strings.Contains(r.stderr, c.want) ||
+		if r.code != exitFailed || !strings.Contains(r.stderr, "nothing was changed: the file would revert changes made after it was exported\n") || !strings.Contains(r.stderr, c.want) ||
 			!strings.Contains(r.stderr, `types: ["810","856","DESADV","INVOIC","ORDERS"] → ["810","856","DESADV","INVOIC"]`) {
 			t.Errorf("exit %d: %s%s", r.code, r.out, r.stderr)
 		}
@@ -56,7 +57,7 @@ func TestAnApplyUndoesNobodysWork(t *testing.T) {
 			t.Fatal(text)
 		}
 		testkit.WriteFile(t, file, []byte(edited))
-		if r := g.do("partners", "apply", "-f", file); r.code != exitFailed || !strings.Contains(r.stderr, "it would undo what was changed since the file was exported") || !strings.Contains(r.stderr, "on_drift: hold → reject") {
+		if r := g.do("partners", "apply", "-f", file); r.code != exitFailed || !strings.Contains(r.stderr, "the file would revert changes made after it was exported") || !strings.Contains(r.stderr, "on_drift: hold → reject") {
 			t.Errorf("exit %d: %s%s", r.code, r.out, r.stderr)
 		}
 		g.must(nil, "partners", "set", "acme", "attempts=9", "on_drift=reject")
@@ -71,6 +72,7 @@ func TestAnApplyUndoesNobodysWork(t *testing.T) {
 }
 
 func TestUndoes(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		base, now, after string
 		want             bool
@@ -84,7 +86,7 @@ func TestUndoes(t *testing.T) {
 		"of objects":                        {`[{"id":"a"}]`, `[{"id":"a"},{"id":"b"}]`, `[{"id":"a"},{"id":"b"},{"id":"c"}]`, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := undoes(c.base, c.now, c.after); got != c.want {
+			if got := reverts(c.base, c.now, c.after); got != c.want {
 				t.Errorf("got %v", got)
 			}
 		})

@@ -22,16 +22,16 @@ import (
 )
 
 type partnersTest struct {
-	Partner     string `arg:"" help:"The partner's id."`
-	File        string `arg:"" optional:"" help:"A file that it would send, or - for standard input."`
-	Certificate string `placeholder:"FILE" help:"A certificate that it would show, sign with or be encrypted to: PEM or DER."`
-	MessageID   string `name:"message-id" placeholder:"ID" help:"The Idempotency-Key that the file would be sent under."`
-	Output      string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Partner     string `arg:"" help:"Partner ID."`
+	File        string `arg:"" optional:"" help:"File to test, or - for standard input."`
+	Certificate string `placeholder:"FILE" help:"TLS, signing or encryption certificate to test, in PEM or DER."`
+	MessageID   string `name:"message-id" placeholder:"ID" help:"Idempotency-Key to test the file with."`
+	Output      string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-// trial is what the API says would happen.
-type trialAnswer struct {
+// testResult is the response of POST /partners/{id}/test.
+type testResult struct {
 	State       string `json:"state"`
 	Certificate *struct {
 		Subject     string    `json:"subject"`
@@ -57,12 +57,11 @@ type trialAnswer struct {
 	} `json:"delivery"`
 }
 
-// Run ends in 3 where the file would be answered negatively, or the certificate
-// be taken for nothing.
+// Run reports a finding if the file would be rejected or the certificate is not accepted for any purpose.
 func (c *partnersTest) Run(a *app) error {
 	send := map[string]any{}
 	if c.File != "" {
-		text, err := a.whole(c.File)
+		text, err := a.readAll(c.File)
 		if err != nil {
 			return err
 		}
@@ -83,13 +82,13 @@ func (c *partnersTest) Run(a *app) error {
 		send["certificate"] = partners.EncodeCertificate(cert)
 	}
 	if len(send) == 0 {
-		return usage.Errorf("name a file, or --certificate")
+		return usage.Errorf("specify a file or --certificate")
 	}
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err
 	}
-	var answer trialAnswer
+	var answer testResult
 	body, err := api.Call(a.ctx, http.MethodPost, "/partners/"+url.PathEscape(c.Partner)+"/test", nil, send, &answer)
 	if err != nil {
 		return err
@@ -97,23 +96,23 @@ func (c *partnersTest) Run(a *app) error {
 	if c.Output == "json" {
 		err = a.rawJSON(body)
 	} else {
-		err = answer.tell(a)
+		err = answer.print(a)
 	}
-	if err == nil && !answer.good() {
+	if err == nil && !answer.passed() {
 		err = findings()
 	}
 	return err
 }
 
-// whole reads a file, or standard input, into memory.
-func (a *app) whole(name string) ([]byte, error) {
+// readAll reads a file, or standard input, into memory.
+func (a *app) readAll(name string) ([]byte, error) {
 	if name == "-" {
 		return io.ReadAll(a.stdin)
 	}
 	return os.ReadFile(name)
 }
 
-func (t *trialAnswer) good() bool {
+func (t *testResult) passed() bool {
 	taken := t.Certificate == nil
 	if t.Certificate != nil {
 		for _, p := range t.Certificate.Purposes {
@@ -123,20 +122,21 @@ func (t *trialAnswer) good() bool {
 	return taken && (t.Delivery == nil || t.Delivery.Status < 300)
 }
 
-func (t *trialAnswer) tell(a *app) error {
+func (t *testResult) print(a *app) error {
 	var b bytes.Buffer
 	if c := t.Certificate; c != nil {
-		fmt.Fprintf(&b, "certificate %s\n  fingerprint  %s\n  valid        %s to %s\n", display.Printable(c.Subject), c.Fingerprint, clock(c.From), clock(c.Until))
+		fmt.Fprintf(&b, "certificate %s\n  fingerprint  %s\n  valid        %s to %s\n", display.Printable(c.Subject),
+			c.Fingerprint, formatTime(c.From), formatTime(c.Until))
 		for _, p := range c.Purposes {
 			if p.Taken {
-				fmt.Fprintf(&b, "  %-12s taken: it is %q\n", p.Purpose, display.Printable(p.Label))
+				fmt.Fprintf(&b, "  %-12s accepted as %q\n", p.Purpose, display.Printable(p.Label))
 			} else {
-				fmt.Fprintf(&b, "  %-12s not taken: %s\n", p.Purpose, display.Printable(p.Detail))
+				fmt.Fprintf(&b, "  %-12s not accepted: %s\n", p.Purpose, display.Printable(p.Detail))
 			}
 		}
 	}
 	if d := t.Delivery; d != nil {
-		fmt.Fprintf(&b, "the file would be answered %d: %s", d.Status, d.Outcome)
+		fmt.Fprintf(&b, "the response would be %d: %s", d.Status, d.Outcome)
 		if d.Verdict != "" {
 			fmt.Fprintf(&b, ", %s (%s)", d.Verdict, strings.Join(d.Rules, ", "))
 		}
@@ -154,21 +154,21 @@ func (t *trialAnswer) tell(a *app) error {
 			}
 		}
 		if v := d.AS2; v != nil {
-			tellAS2(&b, v)
+			printAS2Test(&b, v)
 		}
-		fmt.Fprintln(&b, "nothing of it was done")
+		fmt.Fprintln(&b, "dry run: nothing was stored")
 	}
 	_, err := a.stdout.Write(b.Bytes())
 	return err
 }
 
-// tellAS2 says what the partner would see over AS2.
-func tellAS2(b *bytes.Buffer, v *web.TriedAS2) {
+// printAS2Test prints the MDN that the partner would receive.
+func printAS2Test(b *bytes.Buffer, v *web.TriedAS2) {
 	if v.Failure != "" {
-		fmt.Fprintf(b, "over AS2 it could not be tried: %s\n", display.Printable(v.Failure))
+		fmt.Fprintf(b, "the AS2 test could not run: %s\n", display.Printable(v.Failure))
 		return
 	}
-	fmt.Fprintf(b, "over AS2 it would be answered %s\n", display.Printable(cmp.Or(v.Disposition, "503")))
+	fmt.Fprintf(b, "the AS2 response would be %s\n", display.Printable(cmp.Or(v.Disposition, "503")))
 	for _, s := range slices.Concat(v.Steps, v.Errors) {
 		fmt.Fprintf(b, "  %s\n", display.Printable(s))
 	}

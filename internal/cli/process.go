@@ -16,7 +16,7 @@ func Main(ctx context.Context, version string) int {
 		stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr,
 		env: os.LookupEnv, environ: os.Environ,
 	}
-	return a.end(os.Args[1:])
+	return a.execute(os.Args[1:])
 }
 
 // notifyHangup delivers SIGHUP on the returned channel instead of letting it end the process.

@@ -7,23 +7,24 @@ import (
 	"time"
 )
 
-// progress tells on standard error how far a long run is: on a terminal one line
-// that changes, else a line every ten seconds. A run of one thing says nothing.
+// progress reports on standard error: one updating line on a terminal, otherwise a line every ten seconds. It prints
+// nothing for a single item.
 type progress struct {
-	mu       sync.Mutex
-	w        io.Writer
-	terminal bool
-	total    int
-	finished int
-	failed   int
-	skipped  int    // of the finished ones, by an earlier run
-	word     string // for those that failed
-	begun    time.Time
-	told     time.Time
+	mu        sync.Mutex
+	w         io.Writer
+	terminal  bool
+	total     int
+	finished  int
+	failed    int
+	skipped   int    // finished by an earlier run
+	word      string // label for failed items
+	begun     time.Time
+	printedAt time.Time
 }
 
 func (a *app) progressOf(total int) *progress {
-	return &progress{w: a.stderr, terminal: terminal(a.stderr), total: total, word: "refused", begun: time.Now(), told: time.Now()}
+	return &progress{w: a.stderr, terminal: terminal(a.stderr), total: total, word: "failed", begun: time.Now(),
+		printedAt: time.Now()}
 }
 
 func (p *progress) done(ok bool) {
@@ -34,7 +35,7 @@ func (p *progress) done(ok bool) {
 	}
 }
 
-// advance notes that more are finished, and how many of them failed.
+// advance adds finished items, of which failed did not succeed.
 func (p *progress) advance(finished, failed int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -44,17 +45,17 @@ func (p *progress) advance(finished, failed int) {
 	if p.terminal {
 		every = 200 * time.Millisecond
 	}
-	if p.total > 1 && time.Since(p.told) >= every {
-		p.tell()
+	if p.total > 1 && time.Since(p.printedAt) >= every {
+		p.print()
 	}
 }
 
-func (p *progress) tell() {
-	p.told = time.Now()
+func (p *progress) print() {
+	p.printedAt = time.Now()
 	passed := time.Since(p.begun)
 	rate := float64(p.finished-p.skipped) / passed.Seconds()
 	left := time.Duration(float64(p.total-p.finished) / rate * float64(time.Second)).Round(time.Second)
-	line := fmt.Sprintf("%d of %d, %d %s, %.1f a second, %s left", p.finished, p.total, p.failed, p.word, rate, left)
+	line := fmt.Sprintf("%d of %d, %d %s, %.1f/s, %s remaining", p.finished, p.total, p.failed, p.word, rate, left)
 	if p.terminal {
 		fmt.Fprintf(p.w, "\r\x1b[K%s", line)
 		return
@@ -62,7 +63,7 @@ func (p *progress) tell() {
 	fmt.Fprintln(p.w, line)
 }
 
-// end clears the line that changed.
+// end clears the progress line.
 func (p *progress) end() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -71,8 +72,7 @@ func (p *progress) end() {
 	}
 }
 
-// skip leaves out what an earlier run has finished: it counts, but not for the
-// rate.
+// skip counts items that an earlier run finished, without affecting the rate.
 func (p *progress) skip(finished int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -18,29 +18,28 @@ import (
 	"github.com/edigw/edigw/targets"
 )
 
-// subscriptionsReceive is a receiver to try a webhook with before there is one: it does
-// what each has to, but keeps nothing.
+// subscriptionsReceive is a test receiver for webhooks. It verifies and prints events but does not store them.
 type subscriptionsReceive struct {
-	Secret string `arg:"" placeholder:"FILE" help:"File with the webhook's secret."`
-	Listen string `default:"127.0.0.1:9000" placeholder:"ADDRESS" help:"Where it listens."`
-	Answer int    `default:"204" placeholder:"STATUS" help:"What it answers to events whose signature is right: 503 to see them come again, 422 to see one set aside."`
-	Output string `short:"o" enum:"table,json" default:"table" help:"A line an event, or the events as they come."`
+	Secret string `arg:"" placeholder:"FILE" help:"File that contains the webhook secret."`
+	Listen string `default:"127.0.0.1:9000" placeholder:"ADDRESS" help:"Listen address."`
+	Answer int    `default:"204" placeholder:"STATUS" help:"HTTP status for correctly signed events. Use 503 to cause a retry, or 422 to have the event set aside."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table (one line per event) or json (the full event)."`
 }
 
-// maxEvent bounds an event that is received, in bytes.
+// maxEvent is the size limit of an event, in bytes.
 const maxEvent = 1 << 20
 
 func (c *subscriptionsReceive) Run(a *app) error {
 	secret, err := os.ReadFile(c.Secret)
 	if err != nil {
-		return fmt.Errorf("%w; `edigw subscriptions secret > %s` makes one", err, c.Secret)
+		return fmt.Errorf("%w; create one with `edigw subscriptions secret > %s`", err, c.Secret)
 	}
 	if c.Answer < 200 || c.Answer > 599 {
 		return usage.Errorf("--answer must be a status from 200 to 599, not %d", c.Answer)
 	}
 	ln, err := net.Listen("tcp", c.Listen)
 	if err != nil {
-		return fmt.Errorf("%w; --listen names another address", err)
+		return fmt.Errorf("%w; choose another address with --listen", err)
 	}
 	log := a.logger("text", "info")
 	s := &http.Server{Handler: c.handler(a, string(secret)), ReadTimeout: 10 * time.Second}
@@ -61,7 +60,7 @@ func (c *subscriptionsReceive) Run(a *app) error {
 	}
 }
 
-// handler shows each event whose signature is right, and answers.
+// handler prints each correctly signed event.
 func (c *subscriptionsReceive) handler(a *app, secret string) http.Handler {
 	var showing sync.Mutex
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -73,7 +72,7 @@ func (c *subscriptionsReceive) handler(a *app, secret string) http.Handler {
 		showing.Lock()
 		defer showing.Unlock()
 		if err := targets.Signed(r.Header, body, secret, time.Now()); err != nil {
-			a.progress("refused: %v", err)
+			a.progress("rejected: %v", err)
 			http.Error(w, err.Error(), http.StatusUnauthorized)
 			return
 		}
@@ -94,7 +93,7 @@ func (c *subscriptionsReceive) show(a *app, body []byte) error {
 		Time    string `json:"time"`
 	}
 	if err := json.Unmarshal(body, &e); err != nil {
-		return fmt.Errorf("what came is no event: %w", err)
+		return fmt.Errorf("the request body is not an event: %w", err)
 	}
 	if c.Output == "json" {
 		var line bytes.Buffer
@@ -103,6 +102,7 @@ func (c *subscriptionsReceive) show(a *app, body []byte) error {
 		}
 		return a.rawJSON(line.Bytes())
 	}
-	_, err := fmt.Fprintf(a.stdout, "%s  %s  %s  %s\n", display.Printable(e.Time), display.Printable(e.Type), display.Printable(e.Subject), display.Printable(e.ID))
+	_, err := fmt.Fprintf(a.stdout, "%s  %s  %s  %s\n", display.Printable(e.Time), display.Printable(e.Type),
+		display.Printable(e.Subject), display.Printable(e.ID))
 	return err
 }

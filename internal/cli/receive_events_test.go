@@ -17,6 +17,7 @@ import (
 )
 
 func TestReceiverOfWebhooks(t *testing.T) {
+	t.Parallel()
 	secret := targets.NewWebhookSecret()
 	send := func(t *testing.T, c subscriptionsReceive, signedBy string) (log []outbox.Attempt, shown, said string) {
 		t.Helper()

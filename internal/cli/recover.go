@@ -14,16 +14,16 @@ import (
 )
 
 type recoverCommand struct {
-	Report recoverReport `cmd:"" help:"What was acknowledged and does not stand in a database that went back."`
+	Report recoverReport `cmd:"" help:"List acknowledged messages that are missing after a restore."`
 }
 
 type recoverReport struct {
-	Since  string `placeholder:"TIME" help:"What was acknowledged from then on, like 2026-11-28T09:14:00Z; since the point to which the database went back if left out."`
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Since  string `placeholder:"TIME" help:"Check messages acknowledged since this time, such as 2026-11-28T09:14:00Z (default: the restore point)."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-// Run reports. Something that is missing is a finding.
+// Run prints the report. A missing message is a finding.
 func (c *recoverReport) Run(a *app) error {
 	api, err := a.client(c.connection)
 	if err != nil {
@@ -32,7 +32,7 @@ func (c *recoverReport) Run(a *app) error {
 	query := url.Values{}
 	if c.Since != "" {
 		if _, err := time.Parse(time.RFC3339, c.Since); err != nil {
-			return usage.Errorf("--since must be a time like 2026-11-28T09:14:00Z, not %q", c.Since)
+			return usage.Errorf("--since must be a time such as 2026-11-28T09:14:00Z, not %q", c.Since)
 		}
 		query.Set("since", c.Since)
 	}
@@ -44,7 +44,7 @@ func (c *recoverReport) Run(a *app) error {
 	if c.Output == "json" {
 		err = a.rawJSON(text)
 	} else {
-		err = tellRecovery(a, &r)
+		err = printRecovery(a, &r)
 	}
 	if err == nil && (r.Missing > 0 || len(r.Holes) > 0) {
 		err = findings()
@@ -52,32 +52,37 @@ func (c *recoverReport) Run(a *app) error {
 	return err
 }
 
-func tellRecovery(a *app, r *node.Report) error {
+func printRecovery(a *app, r *node.Report) error {
 	var b strings.Builder
 	for _, t := range r.Returns {
-		fmt.Fprintf(&b, "%s: the database was found to have gone back to %s; it had stood at %s.\n", clock(t.FoundAt), timeOr(t.BackTo, "before the first mark"), timeOr(t.SeenAt, "a time that is not known"))
+		fmt.Fprintf(&b, "%s: detected a restore to %s; the database was last seen at %s.\n", formatTime(t.FoundAt),
+			timeOr(t.BackTo, "a point before the first marker"), timeOr(t.SeenAt, "an unknown time"))
 	}
 	switch {
 	case len(r.Returns) == 0 && r.Since == nil:
-		b.WriteString("The database did not go back, as far as its gateways saw; --since looks all the same.\n")
+		b.WriteString("No restore was detected. Use --since to check anyway.\n")
 	case r.LogOff:
-		b.WriteString("Nothing is noted outside the database (--receipt-log-days 0): what is missing is not known.\n")
+		b.WriteString("The receipt log is disabled (--receipt-log-days 0), so missing messages cannot be identified.\n")
 	default:
-		fmt.Fprintf(&b, "Acknowledged by the gateways of this data folder from %s to %s: %s, of which %d not in the database.\n",
-			clock(*r.Since), clock(*r.Until), display.Plural(r.Looked, "message"), r.Missing)
+		fmt.Fprintf(&b, "Acknowledged by the gateways of this data directory from %s to %s: %s, %d missing from the database.\n",
+			formatTime(*r.Since), formatTime(*r.Until), display.Plural(r.Looked, "message"), r.Missing)
 		if r.Expired > 0 {
-			fmt.Fprintf(&b, "Besides, taken for purged since the dedup_window has passed, and not to be asked for: %s.\n", display.Plural(r.Expired, "message"))
+			fmt.Fprintf(&b, "Ignored because the dedup_window has passed and they were probably purged: %s.\n",
+				display.Plural(r.Expired, "message"))
 		}
 		if r.LogBegins == nil || r.LogBegins.After(*r.Since) {
-			fmt.Fprintf(&b, "What was acknowledged before %s is not noted.\n", timeOr(r.LogBegins, "now"))
+			fmt.Fprintf(&b, "The receipt log has no entries before %s.\n", timeOr(r.LogBegins, "now"))
 		}
 	}
 	for _, h := range r.Holes {
-		fmt.Fprintf(&b, "Not noted, or not whole, from %s to %s: %s. More may be missing: ask all partners for what they sent in that time.\n",
-			clock(h.From), clock(h.Until), display.Plural(h.Answers, "answer"))
+		fmt.Fprintf(&b, "The receipt log is incomplete from %s to %s (%s). More may be missing: ask all partners to "+
+			"resend what they sent in that period.\n",
+			formatTime(h.From), formatTime(h.Until), display.Plural(h.Answers, "response"))
 	}
 	if r.Since != nil && len(r.Others) > 0 {
-		fmt.Fprintf(&b, "Other gateways have marked this database; each has notes of its own, ask them as well: %d.\n", len(r.Others))
+		fmt.Fprintf(&b,
+			"Other gateways using this database: %d. Each has its own receipt log, so run this command there too.\n",
+			len(r.Others))
 	}
 	if _, err := fmt.Fprint(a.stdout, b.String()); err != nil || len(r.Partners) == 0 {
 		return err
@@ -87,7 +92,7 @@ func tellRecovery(a *app, r *node.Report) error {
 		for _, m := range p.Messages {
 			note := ""
 			if m.Replaced {
-				note = "other content stands under an id of it"
+				note = "one of its IDs now has different content"
 			}
 			var ids []string
 			for _, i := range m.Interchanges {
@@ -96,7 +101,7 @@ func tellRecovery(a *app, r *node.Report) error {
 			if n := len(ids) + m.More - 3; n > 0 {
 				ids = append(ids[:min(len(ids), 3)], strconv.Itoa(n)+" more")
 			}
-			rows = append(rows, []string{p.Partner, clock(m.At), m.MessageID, strings.Join(ids, " "), m.Outcome, note})
+			rows = append(rows, []string{p.Partner, formatTime(m.At), m.MessageID, strings.Join(ids, " "), m.Outcome, note})
 		}
 		if p.More > 0 {
 			rows = append(rows, []string{p.Partner, "", strconv.Itoa(p.More) + " more", "", "", ""})
@@ -117,10 +122,10 @@ func timeOr(t *time.Time, none string) string {
 	if t == nil {
 		return none
 	}
-	return clock(*t)
+	return formatTime(*t)
 }
 
-// indented sets a text off from what is said about it.
+// indented indents a quoted text.
 func indented(text string) string {
 	return "  " + strings.ReplaceAll(display.PrintableLines(strings.TrimSuffix(text, "\n")), "\n", "\n  ") + "\n"
 }

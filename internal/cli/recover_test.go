@@ -13,6 +13,7 @@ import (
 )
 
 func TestRecoverReport(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme")
@@ -25,7 +26,7 @@ func TestRecoverReport(t *testing.T) {
 		}
 	})
 	t.Run("a database that did not go back is not looked at", func(t *testing.T) {
-		if told := g.must(nil, "recover", "report"); !strings.Contains(told.out, "did not go back") {
+		if told := g.must(nil, "recover", "report"); !strings.Contains(told.out, "No restore was detected") {
 			t.Error(told.out)
 		}
 	})
@@ -37,7 +38,7 @@ func TestRecoverReport(t *testing.T) {
 	}
 	t.Run("what was acknowledged and does not stand is listed, with what to send to the partner", func(t *testing.T) {
 		told := g.do("recover", "report", "--since", "2020-01-01T00:00:00Z")
-		if told.code != exitFindings || !strings.Contains(told.out, "1 message, of which 1 not in the database") || !strings.Contains(told.out, "To acme:\n\n  We had to restore") || !strings.Contains(told.out, key) {
+		if told.code != exitFindings || !strings.Contains(told.out, "1 message, 1 missing from the database") || !strings.Contains(told.out, "To acme:\n\n  We had to restore") || !strings.Contains(told.out, key) {
 			t.Errorf("exit %d\n%s%s", told.code, told.out, told.stderr)
 		}
 	})
@@ -65,8 +66,9 @@ func TestRecoverReport(t *testing.T) {
 }
 
 func TestReceiptLogOff(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t, "--receipt-log-days", "0")
-	if told := g.must(nil, "recover", "report", "--since", "2020-01-01T00:00:00Z"); !strings.Contains(told.out, "Nothing is noted") {
+	if told := g.must(nil, "recover", "report", "--since", "2020-01-01T00:00:00Z"); !strings.Contains(told.out, "The receipt log is disabled") {
 		t.Error(told.out)
 	}
 	if _, text := g.get("/metrics"); !strings.Contains(text, "\nedigw_receipt_log_lost_total 0\n") {
@@ -75,6 +77,7 @@ func TestReceiptLogOff(t *testing.T) {
 }
 
 func TestRecoverReportKnowsEveryInterchangeOfADelivery(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	one, err := os.ReadFile("testdata/invoice.edi")

@@ -1,10 +1,9 @@
 package cli
 
-// messagesReEvaluate has refused messages judged again after a change of the
-// partner's settings or of the program. Without a key it takes those that were
-// judged under older ones.
+// messagesReEvaluate validates rejected messages again after a change of settings or an upgrade. Without a key it
+// selects those rejected under older settings.
 type messagesReEvaluate struct {
-	letterChoice
+	messageSelection
 }
 
 func (c *messagesReEvaluate) Run(a *app) error {

@@ -13,44 +13,43 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 )
 
-// place is where a command was told to write.
-type place struct {
-	path string      // links are resolved, where there is a file
-	was  fs.FileInfo // what is there; nil: nothing
+// outputPath is an output path.
+type outputPath struct {
+	path     string      // with symbolic links resolved, for a regular file
+	existing fs.FileInfo // nil if the path does not exist
 }
 
-// file reports whether what is written there may take the place of what is there.
-func (p place) file() bool { return p.was == nil || p.was.Mode().IsRegular() }
+// isRegular reports whether the path may be replaced by a regular file.
+func (p outputPath) isRegular() bool { return p.existing == nil || p.existing.Mode().IsRegular() }
 
-// formatNames are what -o takes in most commands.
+// formatNames are the values that -o takes in most commands.
 var formatNames = []string{"table", "json", "yaml", "markdown", "jsonl", "csv", "ubl"}
 
-// placeOf looks what stands at a path before anything is written: a name that is given to
-// a new file takes it from a device, a pipe or a link as well as from a file.
-func placeOf(path string) (p place, err error) {
+// resolveOutput examines a path before anything is written, because a rename would replace a device, pipe or symbolic link
+// just as it replaces a file.
+func resolveOutput(path string) (p outputPath, err error) {
 	if slices.Contains(formatNames, path) {
-		return p, usage.Errorf("%s is the name of a format, and a file to write is asked for here: ./%s for a file of that name", path, path)
+		return p, usage.Errorf("%s is an output format, but this option takes a file name; write ./%s for a file of that name", path, path)
 	}
 	p.path = path
-	p.was, err = os.Stat(path)
+	p.existing, err = os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		if _, err := os.Lstat(path); err == nil {
-			return p, usage.Errorf("%s is a link to what is not there", path)
+			return p, usage.Errorf("%s is a broken symbolic link", path)
 		}
-		return place{path: path}, nil
+		return outputPath{path: path}, nil
 	case err != nil:
 		return p, err
-	case p.was.IsDir():
-		return p, usage.Errorf("%s is a folder: name a file in it", path)
-	case p.file():
+	case p.existing.IsDir():
+		return p, usage.Errorf("%s is a directory; specify a file", path)
+	case p.isRegular():
 		p.path, err = filepath.EvalSymlinks(path)
 	}
 	return p, err
 }
 
-// isFile reports whether w is the file of that name, whatever the name is: the shell
-// opened it, and may have it written behind what it holds.
+// isFile reports whether w is already the file at path. The shell may have opened it for appending.
 func isFile(w io.Writer, path string) bool {
 	f, ok := w.(*os.File)
 	if !ok {
@@ -64,9 +63,8 @@ func isFile(w io.Writer, path string) bool {
 	return err == nil && os.SameFile(ours, there)
 }
 
-// openStream opens what is no file to write into it as it is. A pipe that nobody reads
-// waits for its reader until the context ends.
-func (p place) openStream(ctx context.Context) (*os.File, error) {
+// openStream opens a pipe or device for writing. It waits for a pipe's reader until ctx is cancelled.
+func (p outputPath) openStream(ctx context.Context) (*os.File, error) {
 	type opened struct {
 		f   *os.File
 		err error
@@ -84,17 +82,17 @@ func (p place) openStream(ctx context.Context) (*os.File, error) {
 	}
 }
 
-// replacement is a file that is written beside its place, and takes it when all is there.
+// replacement is a temporary file that atomically replaces its target when it is complete.
 type replacement struct {
 	*os.File
-	place place
+	target outputPath
 }
 
-// replace begins one. Who may not write the file that is there may not replace it either.
-func (p place) replace() (*replacement, error) {
-	mode := fs.FileMode(0o666) // less what the umask takes
-	if p.was != nil {
-		mode = 0o600 // until it has the owner and the mode of what was there
+// replace creates the temporary file. It fails if the user may not write the existing file.
+func (p outputPath) replace() (*replacement, error) {
+	mode := fs.FileMode(0o666) // reduced by the umask
+	if p.existing != nil {
+		mode = 0o600 // until it gets the old file's owner and mode
 		old, err := os.OpenFile(p.path, os.O_WRONLY, 0)
 		if err != nil {
 			return nil, err
@@ -111,11 +109,11 @@ func (p place) replace() (*replacement, error) {
 	return &replacement{f, p}, nil
 }
 
-// take gives it its place.
-func (r *replacement) take() error {
+// commit syncs the file and renames it to its target.
+func (r *replacement) commit() error {
 	var err error
-	if r.place.was != nil {
-		err = r.Chmod(keepOwner(r.File, r.place.was))
+	if r.target.existing != nil {
+		err = r.Chmod(keepOwner(r.File, r.target.existing))
 	}
 	if err == nil {
 		err = r.Sync()
@@ -123,11 +121,11 @@ func (r *replacement) take() error {
 	if err = errors.Join(err, r.Close()); err != nil {
 		return err
 	}
-	return os.Rename(r.Name(), r.place.path)
+	return os.Rename(r.Name(), r.target.path)
 }
 
-// drop removes it, unless it has its place.
-func (r *replacement) drop() error {
+// discard removes the temporary file, unless it has been renamed.
+func (r *replacement) discard() error {
 	err := r.Close()
 	if errors.Is(err, fs.ErrClosed) {
 		err = nil

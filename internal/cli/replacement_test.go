@@ -73,7 +73,7 @@ func TestAnExportReplacesFilesAlone(t *testing.T) {
 		must(err)
 		count = "2"
 		defer func() { count = "1"; must(f.Close()) }()
-		if r := export("-o", "pipe"); r.code != exitFailed || !strings.Contains(r.stderr, "what was written is not all of it: the gateway sent 2 documents, but 1 line came") {
+		if r := export("-o", "pipe"); r.code != exitFailed || !strings.Contains(r.stderr, "the output is incomplete: the gateway sent 2 documents, but 1 line arrived") {
 			t.Errorf("exit %d: %q %q", r.code, r.out, r.stderr)
 		}
 	})
@@ -88,14 +88,14 @@ func TestAnExportReplacesFilesAlone(t *testing.T) {
 		}
 		alone("latest")
 		must(os.Remove(file))
-		if r := export("-o", "latest"); r.code != exitUsage || !strings.Contains(r.stderr, "is a link to what is not there") {
+		if r := export("-o", "latest"); r.code != exitUsage || !strings.Contains(r.stderr, "is a broken symbolic link") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
 	t.Run("a folder is refused", func(t *testing.T) {
 		t.Chdir(t.TempDir())
 		must(os.Mkdir("folder", 0o700))
-		if r := export("-o", "folder"); r.code != exitUsage || !strings.Contains(r.stderr, "is a folder: name a file in it") {
+		if r := export("-o", "folder"); r.code != exitUsage || !strings.Contains(r.stderr, "is a directory") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
@@ -127,7 +127,7 @@ func TestAnExportReplacesFilesAlone(t *testing.T) {
 	t.Run("the name of a format is none of a file, unless it has a folder before it", func(t *testing.T) {
 		t.Chdir(t.TempDir())
 		for _, name := range []string{"json", "csv", "table"} {
-			if r := export("-o", name); r.code != exitUsage || !strings.Contains(r.stderr, name+" is the name of a format") {
+			if r := export("-o", name); r.code != exitUsage || !strings.Contains(r.stderr, name+" is an output format") {
 				t.Errorf("exit %d: %s", r.code, r.stderr)
 			}
 		}
@@ -152,11 +152,12 @@ func TestAnExportReplacesFilesAlone(t *testing.T) {
 }
 
 func TestAPipeThatNobodyReadsEndsWithTheCommand(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "pipe")
 	if err := syscall.Mkfifo(path, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p, err := placeOf(path)
+	p, err := resolveOutput(path)
 	if err != nil {
 		t.Fatal(err)
 	}

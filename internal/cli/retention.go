@@ -14,57 +14,60 @@ import (
 )
 
 type retentionCommand struct {
-	Status       retentionStatus       `cmd:"" help:"How the purge stands, and what its last run did."`
-	Runs         retentionRuns         `cmd:"" help:"Runs of the purge, the latest first."`
-	Preview      retentionPreview      `cmd:"" help:"What a purge would remove now, and what would stay and why."`
-	Purge        retentionPurge        `cmd:"" help:"Purge now what its retention has passed."`
-	Pause        retentionPause        `cmd:"" help:"Stop the purge, and let none begin."`
-	Resume       retentionResume       `cmd:"" help:"End a pause."`
-	Hold         retentionHold         `cmd:"" help:"Keep a message from being purged, with all that is its own."`
-	Release      retentionRelease      `cmd:"" help:"End the hold of a message."`
-	Holds        retentionHolds        `cmd:"" help:"Messages that a person keeps from being purged."`
-	Show         retentionShow         `cmd:"" help:"How long what is kept of a partner is kept; with --with, what would go under other windows."`
-	ConfirmClock retentionConfirmClock `cmd:"" help:"Say that the database's clock is right, which had jumped."`
+	Status       retentionStatus       `cmd:"" help:"Show the purge status and the result of the last run."`
+	Runs         retentionRuns         `cmd:"" help:"List purge runs, newest first."`
+	Preview      retentionPreview      `cmd:"" help:"Show what a purge would delete and what it would keep."`
+	Purge        retentionPurge        `cmd:"" help:"Purge expired data now."`
+	Pause        retentionPause        `cmd:"" help:"Pause purging."`
+	Resume       retentionResume       `cmd:"" help:"Resume purging."`
+	Hold         retentionHold         `cmd:"" help:"Place a legal hold on a message."`
+	Release      retentionRelease      `cmd:"" help:"Release a legal hold."`
+	Holds        retentionHolds        `cmd:"" help:"List legal holds."`
+	Show         retentionShow         `cmd:"" help:"Show a partner's retention periods."`
+	ConfirmClock retentionConfirmClock `cmd:"" help:"Confirm that the database clock is correct after a jump."`
 }
 
-// purgeStanding is how the purge stands, as the API tells it.
-type purgeStanding struct {
+// purgeStatus is the response of GET /retention/status.
+type purgeStatus struct {
 	purge.State
 	Refuses bool          `json:"refuses"`
 	Success *time.Time    `json:"last_success_at"`
 	Last    *purge.Report `json:"last_run"`
 }
 
-func (s *purgeStanding) tell(a *app) error {
-	text := "No run is at work.\n"
+func (s *purgeStatus) print(a *app) error {
+	text := "No purge is running.\n"
 	switch {
 	case s.Run != nil:
-		text = fmt.Sprintf("Run %s is at work on %s.\n", s.Run, display.Printable(s.Node))
+		text = fmt.Sprintf("Run %s is in progress on %s.\n", s.Run, display.Printable(s.Node))
 	case s.JumpedFrom != nil && s.JumpedTo != nil:
-		text = fmt.Sprintf("Nothing is purged: the database's clock jumped from %s to %s. Where it is right: `edigw retention confirm-clock`.\n", clock(*s.JumpedFrom), clock(*s.JumpedTo))
+		text = fmt.Sprintf("Purging is blocked: the database clock jumped from %s to %s. If the clock is correct, "+
+			"run `edigw retention confirm-clock`.\n", formatTime(*s.JumpedFrom), formatTime(*s.JumpedTo))
 	case s.Refuses && s.Last != nil:
-		text = "Nothing is purged: " + display.Printable(s.Last.Reason) + ".\n"
+		text = "Purging is blocked: " + display.Printable(s.Last.Reason) + ".\n"
 	}
 	if s.PausedAt != nil {
-		text += fmt.Sprintf("It is paused, since %s, by %s: %s.\n", clock(*s.PausedAt), display.Printable(s.PausedBy), display.Printable(s.PausedFor))
+		text += fmt.Sprintf("Paused since %s by %s: %s.\n", formatTime(*s.PausedAt), display.Printable(s.PausedBy),
+			display.Printable(s.PausedFor))
 	}
 	if s.OldestDue != nil {
-		text += "Due longest: a key whose day was " + day(s.OldestDue) + ".\n"
+		text += "The oldest expired key was due on " + formatDate(s.OldestDue) + ".\n"
 	}
 	if s.Success == nil {
-		text += "No run has done all that was due yet.\n"
+		text += "No run has completed yet.\n"
 	} else {
-		text += "The last run that did all that was due ended " + clock(*s.Success) + ".\n"
+		text += "The last complete run ended " + formatTime(*s.Success) + ".\n"
 	}
 	if _, err := fmt.Fprint(a.stdout, text); err != nil || s.Last == nil {
 		return err
 	}
-	return tellRun(a, s.Last)
+	return printRun(a, s.Last)
 }
 
-// tellRun writes a report.
-func tellRun(a *app, r *purge.Report) error {
-	text := fmt.Sprintf("\nRun %s of %s by %s: %s", r.ID, clock(r.Started), display.Printable(cmp.Or(r.By, "the gateway")), r.State)
+// printRun prints the report of a run.
+func printRun(a *app, r *purge.Report) error {
+	text := fmt.Sprintf("\nRun %s, started %s by %s: %s", r.ID, formatTime(r.Started),
+		display.Printable(cmp.Or(r.By, "the gateway")), r.State)
 	if r.Ended != nil {
 		text += " after " + r.Ended.Sub(r.Started).Round(time.Second).String()
 	}
@@ -72,16 +75,16 @@ func tellRun(a *app, r *purge.Report) error {
 		text += ": " + display.Printable(r.Reason)
 	}
 	if r.Resumes != nil {
-		text += fmt.Sprintf("; it went on with run %s, which ended without a word", r.Resumes)
+		text += fmt.Sprintf("; it resumed the interrupted run %s", r.Resumes)
 	}
 	if _, err := fmt.Fprintln(a.stdout, text+"."); err != nil {
 		return err
 	}
-	return tellSteps(a, r.Steps)
+	return printSteps(a, r.Steps)
 }
 
-// tellSteps writes what went and what stayed; partners only where they are named.
-func tellSteps(a *app, steps []purge.Step) error {
+// printSteps prints the deleted and retained rows, with a partner column if any step has a partner.
+func printSteps(a *app, steps []purge.Step) error {
 	if len(steps) == 0 {
 		_, err := fmt.Fprintln(a.stdout, "Nothing was due.")
 		return err
@@ -90,7 +93,7 @@ func tellSteps(a *app, steps []purge.Step) error {
 	for _, s := range steps {
 		named = named || s.Partner != ""
 	}
-	titles := []string{"KIND", "ROWS", "BYTES", "STAYS BECAUSE"}
+	titles := []string{"KIND", "ROWS", "BYTES", "KEPT BECAUSE"}
 	if named {
 		titles = append([]string{"PARTNER"}, titles...)
 	}
@@ -106,7 +109,7 @@ func tellSteps(a *app, steps []purge.Step) error {
 }
 
 type retentionStatus struct {
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -115,7 +118,7 @@ func (c *retentionStatus) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	var s purgeStanding
+	var s purgeStatus
 	text, err := api.Call(a.ctx, http.MethodGet, "/retention/status", nil, nil, &s)
 	if err != nil {
 		return err
@@ -123,17 +126,18 @@ func (c *retentionStatus) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	return s.tell(a)
+	return s.print(a)
 }
 
 type retentionRuns struct {
-	RunID string `arg:"" optional:"" name:"run" help:"One run, with what it did of each partner."`
+	RunID string `arg:"" optional:"" name:"run" help:"Run ID. Shows that run by partner, kind and reason."`
 	listing
 }
 
 func (c *retentionRuns) Run(a *app) error {
 	if c.RunID == "" {
-		return list(a, c.listing, "/retention/runs", c.filters(), []string{"RUN", "STARTED", "STATE", "BY", "WENT", "BYTES", "STAYED", "REASON"}, func(r purge.Report) []string {
+		titles := []string{"RUN", "STARTED", "STATE", "BY", "DELETED", "BYTES", "KEPT", "REASON"}
+		return list(a, c.listing, "/retention/runs", c.filters(), titles, func(r purge.Report) []string {
 			var rows, bytes, stayed int64
 			for _, s := range r.Steps {
 				if s.Reason == "" {
@@ -142,7 +146,8 @@ func (c *retentionRuns) Run(a *app) error {
 					stayed += s.Rows
 				}
 			}
-			return []string{r.ID.String(), clock(r.Started), r.State, cmp.Or(r.By, "the gateway"), strconv.FormatInt(rows, 10), strconv.FormatInt(bytes, 10), strconv.FormatInt(stayed, 10), shorten(r.Reason, 80)}
+			return []string{r.ID.String(), formatTime(r.Started), r.State, cmp.Or(r.By, "the gateway"),
+				strconv.FormatInt(rows, 10), strconv.FormatInt(bytes, 10), strconv.FormatInt(stayed, 10), shorten(r.Reason, 80)}
 		})
 	}
 	api, err := a.client(c.connection)
@@ -157,12 +162,12 @@ func (c *retentionRuns) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	return tellRun(a, &r)
+	return printRun(a, &r)
 }
 
 type retentionPreview struct {
-	File   []string `short:"f" placeholder:"FILE" help:"What it would remove if this YAML were applied: a file, a folder of them, or - for standard input; may be given several times."`
-	Output string   `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	File   []string `short:"f" placeholder:"FILE" help:"Preview the effect of this partner YAML: a file, a directory, or - for standard input. Repeatable."`
+	Output string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -174,7 +179,7 @@ func (c *retentionPreview) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	// It is answered when all that is due has been counted.
+	// The response starts only after all expired rows have been counted.
 	api.SetResponseTimeout(purge.PreviewEnds + 30*time.Second)
 	var f purge.Foreseen
 	text, err := api.Call(a.ctx, http.MethodGet, "/retention/preview", nil, nil, &f)
@@ -184,19 +189,19 @@ func (c *retentionPreview) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	if _, err := fmt.Fprintf(a.stdout, "A purge at %s would do this:\n", clock(f.At)); err != nil {
+	if _, err := fmt.Fprintf(a.stdout, "Preview of a purge at %s:\n", formatTime(f.At)); err != nil {
 		return err
 	}
-	return tellSteps(a, f.Steps)
+	return printSteps(a, f.Steps)
 }
 
 type retentionPurge struct {
-	NoWait bool   `help:"Begin it and do not wait for its end; edigw retention status tells how it stands."`
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	NoWait bool   `help:"Start the purge and return. Follow it with \"retention status\"."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
-// purgePoll is how often a command that waits for a run asks for it.
+// purgePoll is the initial interval for polling a run.
 const purgePoll = 200 * time.Millisecond
 
 func (c *retentionPurge) Run(a *app) error {
@@ -213,7 +218,8 @@ func (c *retentionPurge) Run(a *app) error {
 	for told := time.Now(); r.State == purge.Running && !c.NoWait; {
 		select {
 		case <-a.ctx.Done():
-			return fmt.Errorf("no longer waited for: run %s goes on; `edigw retention pause` stops it: %w", r.ID, context.Cause(a.ctx))
+			return fmt.Errorf("stopped waiting; run %s continues until it finishes or you run `edigw retention pause`: %w",
+				r.ID, context.Cause(a.ctx))
 		case <-time.After(poll):
 		}
 		poll = min(2*poll, 5*time.Second)
@@ -230,13 +236,13 @@ func (c *retentionPurge) Run(a *app) error {
 					rows += s.Rows
 				}
 			}
-			a.progress("%d rows are gone", rows)
+			a.progress("%d rows deleted", rows)
 		}
 	}
 	if c.Output == "json" {
 		err = a.rawJSON(text)
 	} else {
-		err = tellRun(a, &r)
+		err = printRun(a, &r)
 	}
 	switch {
 	case err != nil:
@@ -250,7 +256,7 @@ func (c *retentionPurge) Run(a *app) error {
 }
 
 type retentionPause struct {
-	Reason string `required:"" placeholder:"TEXT" help:"Why; it is shown, and stands in the audit log."`
+	Reason string `required:"" placeholder:"TEXT" help:"Reason, shown in the status and recorded in the audit log."`
 	connection
 }
 
@@ -265,7 +271,7 @@ func (c *retentionResume) Run(a *app) error {
 }
 
 type retentionConfirmClock struct {
-	Note string `required:"" placeholder:"TEXT" help:"How you know that it is right; it stands in the audit log."`
+	Note string `required:"" placeholder:"TEXT" help:"How you verified the clock, recorded in the audit log."`
 	connection
 }
 
@@ -278,9 +284,9 @@ func changePurge(a *app, at connection, path string, send any) error {
 	if err != nil {
 		return err
 	}
-	var s purgeStanding
+	var s purgeStatus
 	if _, err := api.Call(a.ctx, http.MethodPost, path, nil, send, &s); err != nil {
 		return err
 	}
-	return s.tell(a)
+	return s.print(a)
 }

@@ -11,8 +11,7 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// previewFiles tells of each partner that YAML files would give other windows what a purge
-// would do as it is, and what it would do then.
+// previewFiles compares the current and the proposed purge for each partner whose retention the files would change.
 func previewFiles(a *app, c *retentionPreview) error {
 	api, specs, err := a.partnersOf(c.connection, c.File)
 	if err != nil {
@@ -36,10 +35,10 @@ func previewFiles(a *app, c *retentionPreview) error {
 		}
 	}
 	if err := json.Unmarshal(answer.body, &p); err != nil {
-		return fmt.Errorf("the answer is not what this version expects: %w; are client and gateway of the same version?", err)
+		return fmt.Errorf("cannot decode the response: %w; check that the client and the gateway are the same version", err)
 	}
 	if len(p.Partners) == 0 {
-		_, err := fmt.Fprintln(a.stdout, "No partner that there is would have other windows.")
+		_, err := fmt.Fprintln(a.stdout, "The files do not change the retention of any existing partner.")
 		return err
 	}
 	for i, ch := range p.Partners {
@@ -50,7 +49,7 @@ func previewFiles(a *app, c *retentionPreview) error {
 		}
 		heading := "partner " + ch.Partner
 		if ch.Class != "" {
-			heading += ", of class " + ch.Class
+			heading += ", class " + ch.Class
 		}
 		if _, err := fmt.Fprintln(a.stdout, heading); err != nil {
 			return err
@@ -60,23 +59,23 @@ func previewFiles(a *app, c *retentionPreview) error {
 				return err
 			}
 		}
-		if err := tellBoth(a, p.At, ch.Now, ch.Then); err != nil {
+		if err := printPreviews(a, p.At, ch.Now, ch.Then); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// tellBoth tells what a purge would do by the windows in force, and by others.
-func tellBoth(a *app, at time.Time, now, then []purge.Step) error {
-	if _, err := fmt.Fprintf(a.stdout, "A purge at %s would do this by the windows in force:\n", clock(at)); err != nil {
+// printPreviews prints a purge preview for the current and the proposed retention.
+func printPreviews(a *app, at time.Time, now, then []purge.Step) error {
+	if _, err := fmt.Fprintf(a.stdout, "Preview of a purge at %s with the current retention:\n", formatTime(at)); err != nil {
 		return err
 	}
-	if err := tellSteps(a, now); err != nil {
+	if err := printSteps(a, now); err != nil {
 		return err
 	}
-	if _, err := fmt.Fprint(a.stdout, "\nand this by the windows asked for, when their grace has passed:\n"); err != nil {
+	if _, err := fmt.Fprint(a.stdout, "\nWith the proposed retention, after its grace period:\n"); err != nil {
 		return err
 	}
-	return tellSteps(a, then)
+	return printSteps(a, then)
 }

@@ -15,9 +15,9 @@ import (
 )
 
 type retentionHold struct {
-	Partner   string `arg:"" help:"Whose message it is."`
-	MessageID string `arg:"" name:"message-id" help:"Its key, as edigw messages list shows it."`
-	Reason    string `required:"" placeholder:"TEXT" help:"Why; it is shown, and stands in the audit log."`
+	Partner   string `arg:"" help:"Partner ID."`
+	MessageID string `arg:"" name:"message-id" help:"Message ID, as shown by \"messages list\"."`
+	Reason    string `required:"" placeholder:"TEXT" help:"Reason, shown with the hold and recorded in the audit log."`
 	connection
 }
 
@@ -26,9 +26,9 @@ func (c *retentionHold) Run(a *app) error {
 }
 
 type retentionRelease struct {
-	Partner   string `arg:"" help:"Whose message it is."`
-	MessageID string `arg:"" name:"message-id" help:"Its key."`
-	Reason    string `required:"" placeholder:"TEXT" help:"Why; it stands in the audit log."`
+	Partner   string `arg:"" help:"Partner ID."`
+	MessageID string `arg:"" name:"message-id" help:"Message ID."`
+	Reason    string `required:"" placeholder:"TEXT" help:"Reason, recorded in the audit log."`
 	connection
 }
 
@@ -42,10 +42,11 @@ func changeHold(a *app, at connection, path, partner, messageID, reason string) 
 		return err
 	}
 	var p legalHolds
-	if _, err := api.Call(a.ctx, http.MethodPost, path, nil, map[string]string{"partner": partner, "message_id": messageID, "reason": reason}, &p); err != nil {
+	if _, err := api.Call(a.ctx, http.MethodPost, path, nil,
+		map[string]string{"partner": partner, "message_id": messageID, "reason": reason}, &p); err != nil {
 		return err
 	}
-	return p.tell(a)
+	return p.print(a)
 }
 
 type legalHolds struct {
@@ -53,17 +54,18 @@ type legalHolds struct {
 	Next  string            `json:"next"`
 }
 
-func (p *legalHolds) tell(a *app) error {
+func (p *legalHolds) print(a *app) error {
 	var rows [][]string
 	for _, h := range p.Items {
-		rows = append(rows, []string{h.Partner, display.Printable(h.MessageID), clock(h.At), display.Printable(h.By), display.Printable(h.Reason)})
+		rows = append(rows, []string{h.Partner, display.Printable(h.MessageID), formatTime(h.At), display.Printable(h.By),
+			display.Printable(h.Reason)})
 	}
 	return a.table([]string{"PARTNER", "MESSAGE", "SINCE", "BY", "REASON"}, rows)
 }
 
 type retentionHolds struct {
-	Partner string `placeholder:"ID" help:"Of this partner."`
-	Output  string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Partner string `placeholder:"ID" help:"Filter by partner."`
+	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -97,13 +99,13 @@ func (c *retentionHolds) Run(a *app) error {
 		}
 		return a.rawJSON(text)
 	}
-	return all.tell(a)
+	return all.print(a)
 }
 
 type retentionShow struct {
-	Partner string `arg:"" help:"Whose."`
-	With    string `placeholder:"JSON" help:"Count what a purge would remove under other windows, a merge patch of what stands under retention; nothing is changed."`
-	Output  string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Partner string `arg:"" help:"Partner ID."`
+	With    string `placeholder:"JSON" help:"Preview a purge with other retention periods, given as a JSON merge patch of the retention settings."`
+	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
@@ -115,7 +117,7 @@ func (c *retentionShow) Run(a *app) error {
 	path := "/partners/" + url.PathEscape(c.Partner) + "/retention"
 	if c.With != "" {
 		if !json.Valid([]byte(c.With)) {
-			return usage.Errorf("--with must be a JSON object of windows, like '{\"payloads\": \"60d\"}'")
+			return usage.Errorf("--with must be a JSON object of retention periods, such as '{\"payloads\": \"60d\"}'")
 		}
 		var p struct {
 			At        time.Time
@@ -129,7 +131,7 @@ func (c *retentionShow) Run(a *app) error {
 			}
 			return err
 		}
-		return tellBoth(a, p.At, p.Now, p.Then)
+		return printPreviews(a, p.At, p.Now, p.Then)
 	}
 	var r struct {
 		Class   string
@@ -154,17 +156,18 @@ func (c *retentionShow) Run(a *app) error {
 		{"dedup_window", r.Set.DedupWindow, r.InForce.DedupWindow}, {"retry_window", r.Set.RetryWindow, r.InForce.RetryWindow},
 		{"payloads", r.Set.Payloads, r.InForce.Payloads}, {"acknowledgements", r.Set.Acknowledgements, r.InForce.Acknowledgements},
 		{"quarantine", r.Set.Quarantine, r.InForce.Quarantine}, {"deliveries", r.Set.Deliveries, r.InForce.Deliveries},
-		{"documents.invoice", r.Set.Documents.Invoice, r.InForce.Documents.Invoice}, {"documents.despatch", r.Set.Documents.Despatch, r.InForce.Documents.Despatch},
+		{"documents.invoice", r.Set.Documents.Invoice, r.InForce.Documents.Invoice},
+		{"documents.despatch", r.Set.Documents.Despatch, r.InForce.Documents.Despatch},
 		{"documents.other", r.Set.Documents.Other, r.InForce.Documents.Other},
 	} {
 		in := w.is.String()
 		if w.name != "grace" && w.is != w.set && r.From != nil {
-			in += " until " + clock(*r.From)
+			in += " until " + formatTime(*r.From)
 		}
 		rows = append(rows, []string{w.name, w.set.String(), r.Origin[w.name], in})
 	}
 	if r.Set.LegalHold {
-		if _, err := fmt.Fprintln(a.stdout, "Nothing of this partner is purged: it is under legal hold."); err != nil {
+		if _, err := fmt.Fprintln(a.stdout, "This partner is under legal hold, so none of its data is purged."); err != nil {
 			return err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 )
 
 func TestLegalHoldsOnTheCommandLine(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme")
@@ -100,7 +101,7 @@ func TestLegalHoldsOnTheCommandLine(t *testing.T) {
 	if len(all.Partners) == 0 || all.Partners[0].Partner != "acme" || goes(all.Partners[0].Then) != 1 {
 		t.Errorf("a default: %+v", all)
 	}
-	if r := g.must(nil, "retention", "preview", "-f", whole); !strings.Contains(r.out, "partner acme\n  retention.dedup_window: 400d → 450d\n") || !strings.Contains(r.out, "when their grace has passed") {
+	if r := g.must(nil, "retention", "preview", "-f", whole); !strings.Contains(r.out, "partner acme\n  retention.dedup_window: 400d → 450d\n") || !strings.Contains(r.out, "after its grace period") {
 		t.Errorf("%s", r.out)
 	}
 	if r := g.must(nil, "retention", "show", "acme"); strings.Contains(r.out, "450d") {
@@ -114,7 +115,7 @@ func TestLegalHoldsOnTheCommandLine(t *testing.T) {
 	if r := g.must(nil, "retention", "show", "acme"); !strings.Contains(r.out, "900d") || !strings.Contains(r.out, "class long") {
 		t.Errorf("%s", r.out)
 	}
-	if r := g.must(nil, "retention", "preview", "-f", whole); !strings.Contains(r.out, "No partner that there is would have other windows") {
+	if r := g.must(nil, "retention", "preview", "-f", whole); !strings.Contains(r.out, "do not change the retention of any") {
 		t.Errorf("%s", r.out)
 	}
 }

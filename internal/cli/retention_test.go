@@ -9,6 +9,7 @@ import (
 )
 
 func TestRetentionOnTheCommandLine(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme")
@@ -21,7 +22,7 @@ func TestRetentionOnTheCommandLine(t *testing.T) {
 	if err := pool.QueryRow(t.Context(), `select count(*) from inbox`).Scan(&keys); err != nil || keys == 0 {
 		t.Fatalf("%d keys, %v", keys, err)
 	}
-	if r := g.must(nil, "retention", "status"); !strings.Contains(r.out, "No run is at work") || !strings.Contains(r.out, "Due longest") {
+	if r := g.must(nil, "retention", "status"); !strings.Contains(r.out, "No purge is running") || !strings.Contains(r.out, "oldest expired key") {
 		t.Errorf("%s", r.out)
 	}
 	if _, text := g.get("/metrics"); !strings.Contains(text, "\nedigw_purge_last_success_timestamp_seconds 0\n") || strings.Contains(text, "\nedigw_purge_oldest_due_seconds 0\n") {
@@ -38,7 +39,7 @@ func TestRetentionOnTheCommandLine(t *testing.T) {
 	if foreseen != int64(keys) {
 		t.Errorf("%d of %d keys are foreseen: %+v", foreseen, keys, f.Steps)
 	}
-	if r := g.must(nil, "retention", "preview"); !strings.Contains(r.out, "PARTNER") || !strings.Contains(r.out, "STAYS BECAUSE") {
+	if r := g.must(nil, "retention", "preview"); !strings.Contains(r.out, "PARTNER") || !strings.Contains(r.out, "KEPT BECAUSE") {
 		t.Errorf("%s", r.out)
 	}
 	if r := g.must(nil, "retention", "pause", "--reason", "month end"); !strings.Contains(r.out, "month end") {
@@ -91,6 +92,7 @@ func TestRetentionOnTheCommandLine(t *testing.T) {
 }
 
 func TestInvalidPurgeSettingsAreUsageErrors(t *testing.T) {
+	t.Parallel()
 	for _, args := range [][]string{{"--purge-hours", "9-5"}, {"--purge-every", "1s"}} {
 		if r := edigw(t, "", nil, append([]string{"serve", "--data-dir", t.TempDir(), "--database-url", pgtest.URL(t), "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0"}, args...)...); r.code != exitUsage {
 			t.Errorf("%v: exit %d: %s", args, r.code, r.stderr)

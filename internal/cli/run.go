@@ -13,74 +13,76 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 )
 
-// grammar is the whole command line.
+// grammar defines the command line for kong.
 type grammar struct {
-	Config  string `placeholder:"FILE" help:"Settings as YAML; keys are the flags' names with _ for -."`
-	DataDir string `setting:"" placeholder:"DIR" help:"Where the gateway keeps the embedded PostgreSQL and the address and token for its own command line (default: ${data_dir})."`
+	Config      string           `placeholder:"FILE" help:"YAML configuration file. Its keys are the flag names with _ instead of -."`
+	DataDir     string           `setting:"" placeholder:"DIR" help:"Directory for the embedded PostgreSQL, the receipt log and the local API token (default: ${data_dir})."`
+	Tables      string           `setting:"" placeholder:"PATH" help:"File or directory of *.txt files with additional message structure tables, for serve, inspect and validate."`
+	ShowVersion kong.VersionFlag `name:"version" help:"Print the version and exit."`
 
-	Tables string `setting:"" placeholder:"PATH" help:"A file, or a folder of *.txt, with tables of messages beside the built-in ones, for serve, inspect and validate."`
+	dataDirDefault bool // DataDir was not set
 
-	dataDirDefault bool // nothing was said
+	Serve    serveCommand  `cmd:"" default:"withargs" group:"Server" help:"Run the gateway (the default command)."`
+	Demo     demoCommand   `cmd:"" group:"Server" help:"Run a temporary gateway with samples from five partners."`
+	Doctor   doctorCommand `cmd:"" group:"Server" help:"Check the environment and suggest fixes."`
+	Health   healthCommand `cmd:"" group:"Server" help:"Check the health of the local gateway."`
+	Settings configCommand `cmd:"" name:"config" group:"Server" help:"Print or check the configuration."`
 
-	Serve serveCommand `cmd:"" default:"withargs" help:"Run the gateway (default)."`
-	Demo  demoCommand  `cmd:"" help:"Run the gateway with two partners, send four interchanges and show each answer."`
+	Inspect  inspectCommand  `cmd:"" group:"Files and sending" help:"Show the contents and errors of an EDI file."`
+	Validate validateCommand `cmd:"" group:"Files and sending" help:"Validate EDI files."`
+	Diff     diffCommand     `cmd:"" group:"Files and sending" help:"Compare two EDI files segment by segment."`
+	Ingest   ingestCommand   `cmd:"" group:"Files and sending" help:"Submit files to the gateway over HTTP."`
+	Watch    watchCommand    `cmd:"" group:"Files and sending" help:"Submit files as they appear in a directory."`
+	As2      as2Command      `cmd:"" name:"as2" group:"Files and sending" help:"Send AS2 messages."`
+	AS4      as4Command      `cmd:"" name:"as4" group:"Files and sending" help:"Send AS4 messages."`
 
-	Inspect  inspectCommand  `cmd:"" help:"Read an interchange and say what is in it and what is wrong with it. Needs no server."`
-	Validate validateCommand `cmd:"" help:"Say what is wrong with files, as a partner's checks want it. Needs no server."`
-	Diff     diffCommand     `cmd:"" help:"Compare two interchanges segment by segment. Needs no server."`
+	Partners partnersCommand `cmd:"" group:"Partners and access" help:"Manage trading partners."`
+	Keys     keysCommand     `cmd:"" group:"Partners and access" help:"Manage private keys and their certificates."`
+	Import   importCommand   `cmd:"" group:"Partners and access" help:"Import deduplication keys from a previous gateway."`
+	Users    usersCommand    `cmd:"" group:"Partners and access" help:"Manage users and roles."`
+	Tokens   tokensCommand   `cmd:"" group:"Partners and access" help:"Manage API tokens."`
+	Audit    auditCommand    `cmd:"" group:"Partners and access" help:"Read the audit log."`
 
-	Ingest   ingestCommand   `cmd:"" help:"Send files to the gateway over its HTTP ingress."`
-	Watch    watchCommand    `cmd:"" help:"Send the files that are dropped into a folder."`
-	AS4      as4Command      `cmd:"" name:"as4" help:"Send AS4 messages."`
-	Import   importCommand   `cmd:"" help:"Take over what a former gateway has processed."`
-	Partners partnersCommand `cmd:"" help:"Who may send."`
-	As2      as2Command      `cmd:"" name:"as2" help:"Send over AS2. Works on the database, with the master key."`
-	Keys     keysCommand     `cmd:"" help:"Our own private keys. Works on the database, with the master key."`
-	Messages messagesCommand `cmd:"" help:"What came in, and its outcome."`
-	Evidence evidenceCommand `cmd:"" help:"All that is kept of one message, as a zip that openssl can verify."`
-	Drift    driftCommand    `cmd:"" help:"Known ids that came with other content."`
+	Messages    messagesCommand    `cmd:"" group:"Received messages" help:"Search and re-evaluate received messages."`
+	Documents   documentsCommand   `cmd:"" group:"Received messages" help:"Search and export invoices and despatch advices."`
+	Drift       driftCommand       `cmd:"" group:"Received messages" help:"Review known IDs that arrived with different content."`
+	Deadletters deadlettersCommand `cmd:"" group:"Received messages" help:"Replay or discard messages that failed in processing."`
+	Gaps        gapsCommand        `cmd:"" group:"Received messages" help:"Review missing control references."`
+	Evidence    evidenceCommand    `cmd:"" group:"Received messages" help:"Export the verifiable record of a message as a zip file."`
 
-	Deadletters      deadlettersCommand      `cmd:"" help:"Messages that our processing failed on."`
-	Documents        documentsCommand        `cmd:"" help:"Invoices and despatch advices."`
-	Acknowledgements acknowledgementsCommand `cmd:"" help:"CONTRL, TA1, 997 and 999 that leave by another way than the response, APERAK and 824."`
-	Gaps             gapsCommand             `cmd:"" help:"Control references that did not come: lost files."`
-	Effects          effectsCommand          `cmd:"" help:"What events cause outside the database."`
-	Outgoing         outgoingCommand         `cmd:"" help:"Whether anything may leave: it is held after a restore."`
-	Recover          recoverCommand          `cmd:"" help:"After a restore: what was acknowledged and is missing."`
-	Retention        retentionCommand        `cmd:"" help:"What is purged when its retention has passed."`
-	Events           eventsCommand           `cmd:"" help:"What happened, for programs that ask."`
-	Subscriptions    subscriptionsCommand    `cmd:"" help:"Who is told of events: webhooks, Kafka, mail."`
-	Audit            auditCommand            `cmd:"" help:"Who did what."`
-	Users            usersCommand            `cmd:"" help:"People who may act, and their roles."`
-	Tokens           tokensCommand           `cmd:"" help:"Tokens for the API."`
+	Acknowledgements acknowledgementsCommand `cmd:"" group:"Outbound delivery" help:"List and resend CONTRL, TA1, 997, 999, APERAK and 824."`
+	Events           eventsCommand           `cmd:"" group:"Outbound delivery" help:"Read the event feed."`
+	Subscriptions    subscriptionsCommand    `cmd:"" group:"Outbound delivery" help:"Manage webhook, Kafka and email subscriptions."`
+	Effects          effectsCommand          `cmd:"" group:"Outbound delivery" help:"Inspect and resolve outbound delivery tasks."`
+	Outgoing         outgoingCommand         `cmd:"" group:"Outbound delivery" help:"Hold or resume all outbound delivery."`
 
-	Settings   configCommand     `cmd:"" name:"config" help:"The settings, and where each comes from."`
-	Completion completionCommand `cmd:"" help:"Write what makes a shell complete edigw's commands."`
+	Migrate   migrateCommand   `cmd:"" group:"Database" help:"Upgrade the schema or the embedded PostgreSQL."`
+	Retention retentionCommand `cmd:"" group:"Database" help:"Manage retention, purges and legal holds."`
+	Backup    backupCommand    `cmd:"" group:"Database" help:"Back up the embedded PostgreSQL."`
+	Restore   restoreCommand   `cmd:"" group:"Database" help:"Restore the embedded PostgreSQL from a backup."`
+	Recover   recoverCommand   `cmd:"" group:"Database" help:"Find acknowledged messages that a restore lost."`
 
-	Migrate migrateCommand `cmd:"" help:"Bring the database up to date: its schema, or the PostgreSQL that the gateway runs itself."`
-	Backup  backupCommand  `cmd:"" help:"Copy the embedded PostgreSQL while it runs."`
-	Restore restoreCommand `cmd:"" help:"Put a backup in the place of the embedded PostgreSQL; what is there is moved aside."`
-	Doctor  doctorCommand  `cmd:"" help:"Look at everything the gateway needs, and say what to do."`
-	Health  healthCommand  `cmd:"" help:"Ask the gateway of this machine whether it is well; exit 1 if not."`
-	Version versionCommand `cmd:"" help:"Say which version this is."`
+	Completion completionCommand `cmd:"" group:"Other" help:"Print a shell completion script."`
+	Help       helpCommand       `cmd:"" group:"Other" help:"Show help for a command."`
+	Version    versionCommand    `cmd:"" group:"Other" help:"Print the version."`
 }
 
-// app is what a command works with.
+// app is the environment that a command runs in.
 type app struct {
 	ctx            context.Context
 	stdin          io.Reader
 	stdout, stderr io.Writer
 	env            func(string) (string, bool)
-	hangup         func() <-chan os.Signal // has SIGHUP told instead of ending the process; nil where nobody sends it
+	hangup         func() <-chan os.Signal // subscribes to SIGHUP; may be nil
 	grammar        *grammar
 	version        string // set by the linker; may be empty
 
-	environ func() []string // names and values of the whole environment; nil where it is not known
-	parsed  *kong.Context   // the command line, for who tells where a value comes from
+	environ func() []string // may be nil
+	parsed  *kong.Context   // the parsed command line
 	known   *settings       // environment and file
 }
 
-// The exit codes of design §9.
+// Exit codes.
 const (
 	exitOK       = 0
 	exitFailed   = 1
@@ -89,7 +91,7 @@ const (
 	exitPartly   = 5
 )
 
-// exit is an error with the exit code it ends in. An empty err has been told.
+// exit is an error with an exit code. A nil err means that the problem has already been printed.
 type exit struct {
 	code int
 	err  error
@@ -104,17 +106,17 @@ func (e *exit) Error() string {
 
 func (e *exit) Unwrap() error { return e.err }
 
-// findings ends a command that did its work and found something.
+// findings returns the error for a command that completed and found problems.
 func findings() error { return &exit{exitFindings, nil} }
 
-// Run runs one command and gives its exit code. It touches nothing of the
-// process but what it is given, so that tests run whole commands.
+// Run runs one command and returns its exit code. It uses only the streams and environment passed to it, so tests can
+// run commands in-process.
 func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer, env func(string) (string, bool)) int {
-	return (&app{ctx: ctx, stdin: stdin, stdout: stdout, stderr: stderr, env: env}).end(args)
+	return (&app{ctx: ctx, stdin: stdin, stdout: stdout, stderr: stderr, env: env}).execute(args)
 }
 
-// end runs one command, tells its error and gives its exit code.
-func (a *app) end(args []string) int {
+// execute runs one command, prints its error and returns its exit code.
+func (a *app) execute(args []string) int {
 	a.grammar = &grammar{}
 	err := a.run(args)
 	if err == nil {
@@ -133,13 +135,13 @@ func (a *app) end(args []string) int {
 	return code
 }
 
-// ended is what kong's exit becomes: after --help there is nothing more to do.
-type ended int
+// kongExit is the panic value that replaces kong's call to os.Exit, for example after --help.
+type kongExit int
 
 func (a *app) run(args []string) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			code, ok := r.(ended)
+			code, ok := r.(kongExit)
 			if !ok {
 				panic(r)
 			}
@@ -154,16 +156,19 @@ func (a *app) run(args []string) (err error) {
 	}
 	parser, err := a.parser(settings)
 	if err != nil {
-		return fmt.Errorf("the command line is built wrong: %w", err)
+		return fmt.Errorf("invalid command-line grammar: %w", err)
 	}
-	if err := knownCommand(parser.Model, args); err != nil {
-		return err
+	// kong would report an unknown command as a surplus argument of the default command.
+	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
+		if _, err := findCommand(parser.Model.Node, args[:1]); err != nil {
+			return err
+		}
 	}
 	parsed, err := parser.Parse(args)
 	if err != nil {
 		return &exit{exitUsage, fmt.Errorf("%w; see edigw --help", err)}
 	}
-	if err := hollowFlag(parsed); err != nil {
+	if err := checkEmptySecrets(parsed); err != nil {
 		return err
 	}
 	if a.grammar.DataDir == "" {
@@ -173,33 +178,19 @@ func (a *app) run(args []string) (err error) {
 	return parsed.Run(a)
 }
 
-// knownCommand refuses a word that is no command: to the parser it would be an
-// argument too many of serve, which needs no name.
-func knownCommand(model *kong.Application, args []string) error {
-	if len(args) == 0 || strings.HasPrefix(args[0], "-") {
-		return nil
-	}
-	var names []string
-	for _, c := range model.Children {
-		if c.Name == args[0] {
-			return nil
-		}
-		names = append(names, c.Name)
-	}
-	return usage.Errorf("there is no command %q; there are: %s", args[0], strings.Join(names, ", "))
-}
-
 func (a *app) parser(settings *settings) (*kong.Kong, error) {
 	return kong.New(a.grammar,
 		kong.Name("edigw"),
-		kong.Description("An EDI interchange gateway: every message has its effect once, and a repeat gets the first answer.\n\n"+
-			"Settings are taken from flags, then from the environment, then from the file.\n\n"+
-			"Exit codes: 0 done, 1 failed, 2 wrong usage, 3 done with findings, 5 partly done."),
+		kong.Description("edigw is an EDI gateway that processes each message exactly once."),
 		kong.Writers(a.stdout, a.stderr),
-		kong.Exit(func(code int) { panic(ended(code)) }),
-		kong.Vars{"data_dir": a.defaultDataDir()},
+		kong.Exit(func(code int) { panic(kongExit(code)) }),
+		kong.Vars{"data_dir": a.defaultDataDir(), "version": a.versionLine()},
 		kong.Resolvers(settings),
 		kong.ValueFormatter(helpOf),
+		kong.Help(printHelp),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, Summary: true, WrapUpperBound: 100}),
+		kong.PostBuild(func(k *kong.Kong) error {
+			return attachDetails(k.Model)
+		}),
 	)
 }

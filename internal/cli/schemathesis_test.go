@@ -22,6 +22,7 @@ var apiFuzz = flag.Int("api-fuzz", 5, "requests that TestTheDocumentAgainstSchem
 // it: every request that it allows is taken, every other one refused, every answer
 // as described, with all checks that schemathesis has.
 func TestTheDocumentAgainstSchemathesis(t *testing.T) {
+	t.Parallel()
 	program := testkit.Tool(t, "schemathesis", "schemathesis/bin/schemathesis")
 	d := newDoors(t)
 	t.Run("openapi-spec-validator finds it sound", func(t *testing.T) {

@@ -54,7 +54,7 @@ func (a *app) startServer(c server.Config, log *slog.Logger) (_ *server.Server, 
 	if c.Tables, err = a.tables(); err != nil {
 		return nil, err
 	}
-	c.DataDir, c.Version, c.Settings, c.LookupEnv, c.Log = a.grammar.DataDir, a.programVersion(), a.settingsTold, a.env, log
+	c.DataDir, c.Version, c.Settings, c.LookupEnv, c.Log = a.grammar.DataDir, a.programVersion(), a.effectiveSettings, a.env, log
 	for _, problem := range a.exposedSecrets() {
 		log.Warn("a secret is readable by other users", "what", problem)
 	}

@@ -20,21 +20,20 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// defaultConfig is read where it exists and no other file is named.
+// defaultConfig is read if it exists and no other file is specified.
 const defaultConfig = "/etc/edigw/edigw.yaml"
 
-// settings are the flags that may stand in the environment and in a file: those
-// tagged `setting`. A flag of the command line wins over both, the environment
-// over the file. A flag tagged `secret` may stand in a file of its own, which
-// EDIGW_…_FILE names.
+// settings resolves the flags tagged `setting` from the environment and the configuration file. The command line
+// overrides the environment, which overrides the file. A flag tagged `secret` can also be read from the file named by
+// EDIGW_<NAME>_FILE.
 type settings struct {
 	env  func(string) (string, bool)
 	file string
-	keys map[string]any // of the file
+	keys map[string]any // from the file
 }
 
-// settings reads the file that --config or EDIGW_CONFIG names. It must be known
-// before kong resolves anything, so the arguments are looked through by hand.
+// settings reads the file named by --config or EDIGW_CONFIG. kong needs it before parsing, so the arguments are
+// scanned manually.
 func (a *app) settings(args []string) (*settings, error) {
 	s := &settings{env: a.env}
 	named := false
@@ -57,25 +56,24 @@ func (a *app) settings(args []string) (*settings, error) {
 		return s, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the settings: %w; name another file with --config", err)
+		return nil, fmt.Errorf("read the configuration file: %w; specify another with --config", err)
 	}
 	switch documents := partners.Documents(text); len(documents) {
 	case 0:
 		return s, nil
 	case 1:
 		text = documents[0]
-	default: // of which the others would be passed over without a word
-		return nil, fmt.Errorf("%s: holds %d YAML documents; write all settings into one", s.file, len(documents))
+	default: // the others would be silently ignored
+		return nil, fmt.Errorf("%s: contains %d YAML documents; put all settings in one", s.file, len(documents))
 	}
 	if err := yaml.Unmarshal(text, &s.keys); err != nil {
-		return nil, fmt.Errorf("%s: must be YAML with one setting a line, like `listen: 127.0.0.1:8080`: %w", s.file, err)
+		return nil, fmt.Errorf("%s: expected YAML with one setting per line, such as `listen: 127.0.0.1:8080`: %w", s.file, err)
 	}
 	return s, s.asWritten(text)
 }
 
-// asWritten puts numbers as they stand in the file in the place of what YAML makes
-// of them: a master key of digits is no number, nor a mode of 0600. What has no
-// value, or keys of its own, is refused.
+// asWritten replaces parsed numbers and booleans with their source text, because a master key of digits or a mode such
+// as 0600 must not be converted. It rejects null values and mappings.
 func (s *settings) asWritten(text []byte) error {
 	file, err := parser.ParseBytes(text, 0)
 	if err != nil {
@@ -93,9 +91,9 @@ func (s *settings) asWritten(text []byte) error {
 			key := e.Key.GetToken()
 			switch n := e.Value.(type) {
 			case *ast.NullNode:
-				return fmt.Errorf("%s:%d: %s has no value; leave the line out for the default", s.file, key.Position.Line, key.Value)
+				return fmt.Errorf("%s:%d: %s has no value; remove the line to use the default", s.file, key.Position.Line, key.Value)
 			case *ast.MappingNode, *ast.MappingValueNode:
-				return fmt.Errorf("%s:%d: %s must be a value, or a list of them, and has keys of its own", s.file, key.Position.Line, key.Value)
+				return fmt.Errorf("%s:%d: %s must be a single value or a list, not a mapping", s.file, key.Position.Line, key.Value)
 			case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
 				s.keys[key.Value] = n.GetToken().Value
 			}
@@ -104,19 +102,19 @@ func (s *settings) asWritten(text []byte) error {
 	return nil
 }
 
-// Validate refuses keys of the file that name no setting.
+// Validate rejects unknown keys in the file.
 func (s *settings) Validate(model *kong.Application) error {
 	known := settingsOf(model)
 	for _, key := range slices.Sorted(maps.Keys(s.keys)) {
 		if known[key] == nil {
-			return fmt.Errorf("%s: there is no setting %q; there are: %s", s.file, key, strings.Join(slices.Sorted(maps.Keys(known)), ", "))
+			return fmt.Errorf("%s: unknown setting %q; valid settings: %s", s.file, key,
+				strings.Join(slices.Sorted(maps.Keys(known)), ", "))
 		}
 	}
 	return nil
 }
 
-// settingsOf gives the flags of all commands that are settings, by their key in
-// the file.
+// settingsOf returns the settings of all commands, by their key in the file.
 func settingsOf(model *kong.Application) map[string]*kong.Flag {
 	known := map[string]*kong.Flag{}
 	var walk func(n *kong.Node)
@@ -134,7 +132,7 @@ func settingsOf(model *kong.Application) map[string]*kong.Flag {
 	return known
 }
 
-// Resolve gives a flag its value from the environment, else from the file.
+// Resolve implements kong.Resolver.
 func (s *settings) Resolve(_ *kong.Context, _ *kong.Path, f *kong.Flag) (any, error) {
 	if !f.Tag.Has("setting") {
 		return nil, nil
@@ -146,61 +144,59 @@ func (s *settings) Resolve(_ *kong.Context, _ *kong.Path, f *kong.Flag) (any, er
 	return v, nil
 }
 
-// find gives what the environment, else the file, says of a setting, and where
-// that stands; origin is "" where neither says anything.
+// find returns a setting's value from the environment or the file, and its source. origin is empty if it is not set.
 func (s *settings) find(f *kong.Flag) (value, origin string, err error) {
 	name := environmentOf(f)
 	v, given := s.env(name)
 	if f.Tag.Has("secret") {
 		if file, ok := s.env(name + "_FILE"); ok {
 			if given {
-				return "", "", fmt.Errorf("both %s and %s_FILE are set; leave one out", name, name)
+				return "", "", fmt.Errorf("both %s and %s_FILE are set; unset one", name, name)
 			}
 			text, err := os.ReadFile(file)
 			if err != nil {
 				return "", "", fmt.Errorf("%s_FILE: %w", name, err)
 			}
-			if value, origin = strings.TrimRight(string(text), "\r\n"), "$"+name+"_FILE, "+file; hollow(f, value) {
-				return "", "", fmt.Errorf("%s_FILE: %s is empty: write the value into it, or leave the variable out", name, file)
+			if value, origin = strings.TrimRight(string(text), "\r\n"), "$"+name+"_FILE, "+file; isEmptySecret(f, value) {
+				return "", "", fmt.Errorf("%s_FILE: %s is empty: write the value to the file, or unset the variable", name, file)
 			}
 			return value, origin, nil
 		}
 	}
 	if given {
-		if hollow(f, v) {
-			return "", "", fmt.Errorf("%s is set, and empty: give it a value, or unset it", name)
+		if isEmptySecret(f, v) {
+			return "", "", fmt.Errorf("%s is set but empty: give it a value, or unset it", name)
 		}
 		return v, "$" + name, nil
 	}
 	if v, ok := s.keys[keyOf(f)]; ok {
-		if list, ok := v.([]any); ok { // as flags take one
+		if list, ok := v.([]any); ok { // flags take comma-separated lists
 			words := make([]string, len(list))
 			for i, w := range list {
 				words[i] = fmt.Sprint(w)
 			}
 			return strings.Join(words, ","), s.file, nil
 		}
-		if value = fmt.Sprint(v); hollow(f, value) {
-			return "", "", fmt.Errorf("%s: %s is empty: give it a value, or leave the line out", s.file, keyOf(f))
+		if value = fmt.Sprint(v); isEmptySecret(f, value) {
+			return "", "", fmt.Errorf("%s: %s is empty: give it a value, or remove the line", s.file, keyOf(f))
 		}
 		return value, s.file, nil
 	}
 	return "", "", nil
 }
 
-// hollow reports whether a secret is there and says nothing: its file was half
-// written, or the variable it was to be made of is not set. Taken for one that is
-// not given, a gateway without the URL of its database would begin an empty one of
-// its own, to which every message is new. Of lists an empty one is well.
-func hollow(f *kong.Flag, value string) bool {
+// isEmptySecret reports whether a secret is set but empty, for example because its file was only partly written. That must
+// not count as unset: without --database-url, the gateway would create an empty embedded database and treat every
+// message as new. An empty list is allowed.
+func isEmptySecret(f *kong.Flag, value string) bool {
 	return f.Tag.Has("secret") && !f.IsSlice() && strings.TrimSpace(value) == ""
 }
 
-// hollowFlag refuses a secret that is empty on the command line.
-func hollowFlag(parsed *kong.Context) error {
+// checkEmptySecrets rejects a secret that is empty on the command line.
+func checkEmptySecrets(parsed *kong.Context) error {
 	for _, p := range parsed.Path {
-		if p.Flag != nil && !p.Resolved && p.Flag.Target.Kind() == reflect.String && hollow(p.Flag, p.Flag.Target.String()) {
-			return usage.Errorf("--%s is empty: give it a value, or leave it out", p.Flag.Name)
+		if p.Flag != nil && !p.Resolved && p.Flag.Target.Kind() == reflect.String && isEmptySecret(p.Flag, p.Flag.Target.String()) {
+			return usage.Errorf("--%s is empty: give it a value, or omit it", p.Flag.Name)
 		}
 	}
 	return nil
@@ -210,7 +206,7 @@ func keyOf(f *kong.Flag) string { return strings.ReplaceAll(f.Name, "-", "_") }
 
 func environmentOf(f *kong.Flag) string { return "EDIGW_" + strings.ToUpper(keyOf(f)) }
 
-// helpOf adds to a setting's help where else it may be given.
+// helpOf appends a setting's environment variables to its help.
 func helpOf(v *kong.Value) string {
 	help := kong.DefaultHelpValueFormatter(v)
 	if v.Flag == nil || !v.Tag.Has("setting") {
@@ -223,7 +219,7 @@ func helpOf(v *kong.Value) string {
 	return help + " (" + name + ")"
 }
 
-// defaultDataDir is where the gateway keeps its data if nothing is said.
+// defaultDataDir returns the default for --data-dir.
 func (a *app) defaultDataDir() string {
 	if os.Geteuid() == 0 {
 		return "/var/lib/edigw"

@@ -10,11 +10,10 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 )
 
-// maxSource bounds what is read of a pipe, in bytes; files are read in place.
+// maxSource is the size limit for a pipe, in bytes. Regular files are read in place.
 const maxSource = 16 << 30
 
-// source opens a file, or standard input where its name is -. close gives what
-// it holds back.
+// source opens a file, or standard input if name is "-". The caller must call close.
 func (a *app) source(name string) (p *edi.Payload, close func() error, err error) {
 	if name == "-" {
 		spool := &gateway.Spool{Cap: maxSource}
@@ -33,8 +32,8 @@ func (a *app) source(name string) (p *edi.Payload, close func() error, err error
 	case err != nil:
 		return nil, nil, errors.Join(err, f.Close())
 	case st.IsDir():
-		return nil, nil, errors.Join(usage.Errorf("%s is a folder; name a file in it, or - for standard input", name), f.Close())
-	case !st.Mode().IsRegular(): // a pipe has no size and is read once
+		return nil, nil, errors.Join(usage.Errorf("%s is a directory; specify a file, or - for standard input", name), f.Close())
+	case !st.Mode().IsRegular(): // a pipe has no size and can be read only once
 		spool := &gateway.Spool{Cap: maxSource}
 		in, err := spool.Take(nil, f, -1, maxSource)
 		if err := errors.Join(err, f.Close()); err != nil {

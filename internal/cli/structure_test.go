@@ -13,6 +13,7 @@ import (
 // TestAPartnersSettingsDecideWhatBecomesOfStructure sends the same departures as a
 // partner under each setting.
 func TestAPartnersSettingsDecideWhatBecomesOfStructure(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file := func(name, text string) string {
 		path := filepath.Join(dir, name)
@@ -67,6 +68,7 @@ func TestAPartnersSettingsDecideWhatBecomesOfStructure(t *testing.T) {
 // TestWhatALateGroupInterruptsGoesOn draws a reference that stands behind the package
 // it should stand before.
 func TestWhatALateGroupInterruptsGoesOn(t *testing.T) {
+	t.Parallel()
 	text := strings.Replace(despatchNote, "CPS+1'", "CPS+1'RFF+ON:1'RFF+ON:2'", 1)
 	got := edigw(t, text, nil, "inspect", "-", "--tree")
 	var drawn []string
@@ -91,6 +93,7 @@ func TestWhatALateGroupInterruptsGoesOn(t *testing.T) {
 // TestInspectFollowsAGuide reads a message by the groups of a guide that it does not
 // name.
 func TestInspectFollowsAGuide(t *testing.T) {
+	t.Parallel()
 	guide := filepath.Join(t.TempDir(), "guide.txt")
 	const tables = "syntax edifact\ndirectory D 96A ACME\nmessage DESADV\n  BGM M 1\n  group head M 1\n    DTM M 1\n    CPS M 1\n    group line M 9\n" +
 		"      LIN M 1\n      QTY M 1\n      PCI M 1\n    end\n  end\nend\n"

@@ -20,21 +20,21 @@ import (
 )
 
 type subscriptionsCommand struct {
-	List    subscriptionsList     `cmd:"" help:"Who is told of events, and how far each has come."`
-	Show    subscriptionsShow     `cmd:"" help:"One, with how far each partner's events have come."`
-	Apply   subscriptionsApply    `cmd:"" help:"Make or change subscriptions as YAML says."`
-	Export  subscriptionsExport   `cmd:"" help:"All subscriptions as YAML that changes nothing when it is applied."`
-	Pause   subscriptionsPause    `cmd:"" help:"Stop sending, to one or to it of one partner; what is on its way still arrives."`
-	Resume  subscriptionsResume   `cmd:"" help:"Go on where it stands, at once."`
-	Aside   subscriptionsSetAside `cmd:"" name:"aside" help:"Events that the target refused."`
-	Resend  subscriptionsResend   `cmd:"" help:"Send one event again, or all that were set aside."`
-	Dismiss subscriptionsDismiss  `cmd:"" help:"Give up an event that was set aside."`
-	Delete  subscriptionsDelete   `cmd:"" help:"End a subscription; its delivery log stays."`
-	Secret  subscriptionsSecret   `cmd:"" help:"Make a new secret for a webhook. Needs no server."`
-	Receive subscriptionsReceive  `cmd:"" help:"Receive a webhook and show what comes, to try it. Needs no server."`
+	List    subscriptionsList     `cmd:"" help:"List subscriptions and their progress."`
+	Show    subscriptionsShow     `cmd:"" help:"Show a subscription's progress for each partner."`
+	Apply   subscriptionsApply    `cmd:"" help:"Create or update subscriptions from YAML."`
+	Export  subscriptionsExport   `cmd:"" help:"Export all subscriptions as YAML."`
+	Pause   subscriptionsPause    `cmd:"" help:"Pause a subscription."`
+	Resume  subscriptionsResume   `cmd:"" help:"Resume a subscription."`
+	Aside   subscriptionsSetAside `cmd:"" name:"aside" help:"List events that the target rejected."`
+	Resend  subscriptionsResend   `cmd:"" help:"Resend one event, or all rejected events."`
+	Dismiss subscriptionsDismiss  `cmd:"" help:"Discard a rejected event."`
+	Delete  subscriptionsDelete   `cmd:"" help:"Delete a subscription."`
+	Secret  subscriptionsSecret   `cmd:"" help:"Generate a webhook secret."`
+	Receive subscriptionsReceive  `cmd:"" help:"Run a test receiver that prints webhook events."`
 }
 
-// subscriber is a subscription as the API tells of it.
+// subscriber is an item of GET /subscriptions.
 type subscriber struct {
 	outbox.Spec
 	State   string           `json:"state"`
@@ -43,7 +43,7 @@ type subscriber struct {
 	Streams []*outbox.Stream `json:"streams"`
 }
 
-// at says where it is sent.
+// at returns the destination.
 func (s *subscriber) at() string {
 	switch {
 	case s.Webhook != nil:
@@ -57,31 +57,33 @@ func (s *subscriber) at() string {
 }
 
 type subscriptionsList struct {
-	State   string `placeholder:"WORD" help:"active, paused, held or failing."`
-	Partner string `placeholder:"ID" help:"Only those that are told of this partner's events."`
-	Type    string `placeholder:"TYPE" help:"Only those that are told of a type like document.created, or of one of document.*."`
-	wholeListing
+	State   string `placeholder:"WORD" help:"Filter by state: active, paused, held or failing."`
+	Partner string `placeholder:"ID" help:"Only subscriptions that receive this partner's events."`
+	Type    string `placeholder:"TYPE" help:"Only subscriptions that receive this event type, such as document.created or document.*."`
+	fullListing
 }
 
 func (c *subscriptionsList) Run(a *app) error {
-	titles := []string{"NAME", "STATE", "SENT", "FAILING", "SET ASIDE", "TYPES", "TO", "WHY"}
+	titles := []string{"NAME", "STATE", "SENT", "FAILING", "SET ASIDE", "TYPES", "TO", "REASON"}
 	l := c.listing()
-	return list(a, l, "/subscriptions", l.filters("state", c.State, "partner", c.Partner, "type", c.Type), titles, func(s subscriber) []string {
-		sent, failing, aside := int64(0), 0, 0
-		for _, t := range s.Streams {
-			sent += t.Sent
-			aside += t.SetAside
-			if t.Attempts > 0 {
-				failing++
+	return list(a, l, "/subscriptions", l.filters("state", c.State, "partner", c.Partner, "type", c.Type), titles,
+		func(s subscriber) []string {
+			sent, failing, aside := int64(0), 0, 0
+			for _, t := range s.Streams {
+				sent += t.Sent
+				aside += t.SetAside
+				if t.Attempts > 0 {
+					failing++
+				}
 			}
-		}
-		return []string{s.Name, s.State, strconv.FormatInt(sent, 10), strconv.Itoa(failing), strconv.Itoa(aside), strings.Join(s.Types, ","), s.at(), s.Reason + s.Failure}
-	})
+			return []string{s.Name, s.State, strconv.FormatInt(sent, 10), strconv.Itoa(failing), strconv.Itoa(aside),
+				strings.Join(s.Types, ","), s.at(), s.Reason + s.Failure}
+		})
 }
 
-// subscriptionNamed are the commands on one subscription.
+// subscriptionNamed holds the arguments of the commands that act on one subscription.
 type subscriptionNamed struct {
-	Name string `arg:"" help:"The subscription."`
+	Name string `arg:"" help:"Subscription name."`
 	connection
 }
 
@@ -91,7 +93,7 @@ func (n *subscriptionNamed) path(more string) string {
 
 type subscriptionsShow struct {
 	subscriptionNamed
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 }
 
 func (c *subscriptionsShow) Run(a *app) error {
@@ -107,12 +109,13 @@ func (c *subscriptionsShow) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	return a.tellSubscriber(&s)
+	return a.printSubscription(&s)
 }
 
-// tellSubscriber writes how a subscription stands.
-func (a *app) tellSubscriber(s *subscriber) error {
-	if _, err := fmt.Fprintf(a.stdout, "%s: %s, %s to %s\n", s.Name, s.State, strings.Join(s.Types, ", "), display.Printable(s.at())); err != nil {
+// printSubscription prints a subscription's state.
+func (a *app) printSubscription(s *subscriber) error {
+	if _, err := fmt.Fprintf(a.stdout, "%s: %s, %s to %s\n", s.Name, s.State, strings.Join(s.Types, ", "),
+		display.Printable(s.at())); err != nil {
 		return err
 	}
 	if why := s.Reason + s.Failure; why != "" {
@@ -132,12 +135,13 @@ func (a *app) tellSubscriber(s *subscriber) error {
 		case t.Attempts > 0:
 			state = "failing"
 		}
-		rows = append(rows, []string{t.Partner, state, strconv.FormatInt(t.Sent, 10), strconv.Itoa(t.SetAside), clockOrNone(t.OldestUnsent), clockOrNone(t.Next), t.Failure})
+		rows = append(rows, []string{t.Partner, state, strconv.FormatInt(t.Sent, 10), strconv.Itoa(t.SetAside),
+			formatOptionalTime(t.OldestUnsent), formatOptionalTime(t.Next), t.Failure})
 	}
 	return a.table([]string{"PARTNER", "STATE", "SENT", "SET ASIDE", "OLDEST UNSENT", "NEXT TRY", "FAILURE"}, rows)
 }
 
-// do asks for it and says how the subscription stands then.
+// do performs an action and prints the resulting state.
 func (n *subscriptionNamed) do(a *app, more string, body map[string]any) error {
 	api, err := a.client(n.connection)
 	if err != nil {
@@ -147,11 +151,11 @@ func (n *subscriptionNamed) do(a *app, more string, body map[string]any) error {
 	if _, err := api.Call(a.ctx, http.MethodPost, n.path(more), nil, body, &s); err != nil {
 		return err
 	}
-	return a.tellSubscriber(&s)
+	return a.printSubscription(&s)
 }
 
 type subscriptionsApply struct {
-	File string `short:"f" required:"" placeholder:"FILE" help:"YAML, one document for each subscription; - is the standard input."`
+	File string `short:"f" required:"" placeholder:"FILE" help:"YAML file with one document per subscription, or - for standard input."`
 	connection
 }
 
@@ -170,7 +174,8 @@ func (c *subscriptionsApply) Run(a *app) error {
 			if err = fmt.Errorf("subscription %s: %w", spec.Name, err); i == 0 {
 				return err
 			}
-			return &exit{exitPartly, fmt.Errorf("%w; of %d in the file those before it are applied, it and those behind it are not", err, len(specs))}
+			return &exit{exitPartly, fmt.Errorf("%w; of the %d subscriptions in the file, only those before it were applied",
+				err, len(specs))}
 		}
 		if _, err := fmt.Fprintf(a.stdout, "%s: %s, to %s\n", s.Name, s.State, display.Printable(s.at())); err != nil {
 			return err
@@ -179,7 +184,7 @@ func (c *subscriptionsApply) Run(a *app) error {
 	return nil
 }
 
-// readSubscriptions reads and checks all before anything is changed.
+// readSubscriptions reads and validates the whole file before anything is changed.
 func (a *app) readSubscriptions(file string) (specs []outbox.Spec, err error) {
 	var text []byte
 	if file == "-" {
@@ -200,13 +205,13 @@ func (a *app) readSubscriptions(file string) (specs []outbox.Spec, err error) {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
 		if seen[spec.Name] {
-			return nil, fmt.Errorf("%s: subscription %s stands twice", file, spec.Name)
+			return nil, fmt.Errorf("%s: subscription %s is defined twice", file, spec.Name)
 		}
 		seen[spec.Name] = true
 		specs = append(specs, spec)
 	}
 	if len(specs) == 0 {
-		return nil, fmt.Errorf("%s: there is no subscription in it", file)
+		return nil, fmt.Errorf("%s: no subscriptions found", file)
 	}
 	return specs, nil
 }
@@ -219,7 +224,7 @@ func (c *subscriptionsExport) Run(a *app) error {
 		return err
 	}
 	var all []json.RawMessage
-	if _, err := eachPage(a, api, wholeListing{}.listing(), "/subscriptions", nil, func(items []json.RawMessage, _ []byte) error {
+	if _, err := eachPage(a, api, fullListing{}.listing(), "/subscriptions", nil, func(items []json.RawMessage, _ []byte) error {
 		all = append(all, items...)
 		return nil
 	}); err != nil {
@@ -246,8 +251,8 @@ func (c *subscriptionsExport) Run(a *app) error {
 
 type subscriptionsPause struct {
 	subscriptionNamed
-	Partner string `placeholder:"ID" help:"Only this partner's events."`
-	Reason  string `placeholder:"TEXT" help:"Why; it is shown, and stands in the audit log."`
+	Partner string `placeholder:"ID" help:"Pause only this partner's events."`
+	Reason  string `placeholder:"TEXT" help:"Reason, shown with the subscription and recorded in the audit log."`
 }
 
 func (c *subscriptionsPause) Run(a *app) error {
@@ -256,7 +261,7 @@ func (c *subscriptionsPause) Run(a *app) error {
 
 type subscriptionsResume struct {
 	subscriptionNamed
-	Partner string `placeholder:"ID" help:"Only this partner's events."`
+	Partner string `placeholder:"ID" help:"Resume only this partner's events."`
 }
 
 func (c *subscriptionsResume) Run(a *app) error {
@@ -265,8 +270,8 @@ func (c *subscriptionsResume) Run(a *app) error {
 
 type subscriptionsResend struct {
 	subscriptionNamed
-	Partner string `arg:"" optional:"" help:"The partner; alone: all of his that were set aside."`
-	Event   string `arg:"" optional:"" help:"One event's id, whether it was sent before or not."`
+	Partner string `arg:"" optional:"" help:"Partner ID (default: all partners)."`
+	Event   string `arg:"" optional:"" help:"Event ID, whether or not it was delivered before (default: all events that were set aside)."`
 }
 
 func (c *subscriptionsResend) Run(a *app) error {
@@ -279,9 +284,9 @@ func (c *subscriptionsResend) Run(a *app) error {
 
 type subscriptionsDismiss struct {
 	subscriptionNamed
-	Partner string `arg:"" help:"The partner."`
-	Event   string `arg:"" help:"The event's id, as set-aside shows it."`
-	Reason  string `required:"" placeholder:"TEXT" help:"Why it need not be sent; it stands in the audit log."`
+	Partner string `arg:"" help:"Partner ID."`
+	Event   string `arg:"" help:"Event ID, as shown by \"subscriptions aside\"."`
+	Reason  string `required:"" placeholder:"TEXT" help:"Reason, recorded in the audit log."`
 }
 
 func (c *subscriptionsDismiss) Run(a *app) error {
@@ -300,12 +305,12 @@ func (c *subscriptionsDelete) Run(a *app) error {
 }
 
 type subscriptionsSetAside struct {
-	Name    string `arg:"" help:"The subscription."`
-	Partner string `placeholder:"ID" help:"Only this partner's."`
+	Name    string `arg:"" help:"Subscription name."`
+	Partner string `placeholder:"ID" help:"Filter by partner."`
 	listing
 }
 
-// asideEvent is an event beside its stream, as the API lists it.
+// asideEvent is an event that was set aside or is queued for resending.
 type asideEvent struct {
 	Partner  string    `json:"partner"`
 	Event    string    `json:"event_id"`
@@ -318,7 +323,7 @@ type asideEvent struct {
 func (c *subscriptionsSetAside) Run(a *app) error {
 	return list(a, c.listing, "/subscriptions/"+url.PathEscape(c.Name)+"/set-aside", c.filters("partner", c.Partner),
 		[]string{"SINCE", "PARTNER", "STATE", "ATTEMPTS", "EVENT", "FAILURE"}, func(e asideEvent) []string {
-			return []string{clock(e.Since), e.Partner, e.State, strconv.Itoa(e.Attempts), e.Event, e.Failure}
+			return []string{formatTime(e.Since), e.Partner, e.State, strconv.Itoa(e.Attempts), e.Event, e.Failure}
 		})
 }
 

@@ -11,6 +11,7 @@ import (
 )
 
 func TestSubscriptionsAreReadWhole(t *testing.T) {
+	t.Parallel()
 	const erp, shop = "name: erp\nwebhook: {url: \"https://erp.example/\", secrets: [erp]}\n", "name: shop\nwebhook: {url: \"https://shop.example/\", secrets: [shop]}\n"
 	for name, text := range map[string]string{
 		"one after the other":          erp + "---\n" + shop,

@@ -11,11 +11,10 @@ import (
 	"github.com/edigw/edigw/structure"
 )
 
-// builtInTables are read once: they are the same in every command.
+// builtInTables parses the built-in structure tables once.
 var builtInTables = sync.OnceValues(structure.BuiltIn)
 
-// tables gives what messages are judged by: the built-in tables, and on top of
-// them what --tables names.
+// tables returns the built-in structure tables, extended by those in --tables.
 func (a *app) tables() (*structure.Tables, error) {
 	t, err := builtInTables()
 	if err != nil || a.grammar.Tables == "" {
@@ -27,12 +26,12 @@ func (a *app) tables() (*structure.Tables, error) {
 		return nil, fmt.Errorf("--tables: %w", err)
 	}
 	if st.IsDir() {
-		// The pattern is constant, so that Glob cannot fail; it sorts by name.
+		// Glob sorts by name.
 		if files, err = filepath.Glob(filepath.Join(filepath.Clean(a.grammar.Tables), "*.txt")); err != nil {
 			return nil, fmt.Errorf("--tables: %w", err)
 		}
 		if len(files) == 0 {
-			return nil, usage.Errorf("--tables: there is no file *.txt in %s", a.grammar.Tables)
+			return nil, usage.Errorf("--tables: no *.txt files found in %s", a.grammar.Tables)
 		}
 	}
 	for _, name := range files {

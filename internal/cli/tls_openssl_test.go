@@ -71,6 +71,7 @@ func (s *sender) send(partner string, args ...string) string {
 }
 
 func TestPartnersByCertificate(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	certFile, keyFile := testkit.SelfSigned(t, dir, "gw")
 	g := serveGateway(t, "--tls-cert", certFile, "--tls-key", keyFile)
@@ -152,6 +153,7 @@ func TestPartnersByCertificate(t *testing.T) {
 }
 
 func TestBehindAProxy(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	cert, _ := ownCertificate(t, dir, "acme")
 	text, err := os.ReadFile(cert)
@@ -198,13 +200,14 @@ func TestBehindAProxy(t *testing.T) {
 }
 
 func TestHangup(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	certFile, keyFile := testkit.SelfSigned(t, dir, "first")
 	ctx, cancel := context.WithCancel(context.Background())
 	hangup, log, code := make(chan os.Signal), &testkit.LogBuffer{}, make(chan int, 1)
 	a := &app{ctx: ctx, hangup: func() <-chan os.Signal { return hangup }, stdout: io.Discard, stderr: log, env: lookup(nil)}
 	go func() {
-		code <- a.end([]string{"serve", "--data-dir", dir, "--database-url", pgtest.URL(t), "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--tls-cert", certFile, "--tls-key", keyFile})
+		code <- a.execute([]string{"serve", "--data-dir", dir, "--database-url", pgtest.URL(t), "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--tls-cert", certFile, "--tls-key", keyFile})
 	}()
 	defer func() {
 		cancel()
@@ -222,7 +225,7 @@ func TestHangup(t *testing.T) {
 	}
 	hangup <- syscall.SIGHUP
 	hangup <- syscall.SIGHUP // the one before has been done
-	if !strings.Contains(log.String(), "certificate read again") {
+	if !strings.Contains(log.String(), "TLS certificate reloaded") {
 		t.Errorf("the log says %s", log)
 	}
 	at, err := client.ReadLocalAccess(dir)
@@ -239,6 +242,7 @@ func TestHangup(t *testing.T) {
 }
 
 func TestDoctorLooksAtCertificates(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	certFile, keyFile := testkit.SelfSigned(t, dir, "gw") // for an hour
 	g := serveGateway(t)
@@ -246,8 +250,8 @@ func TestDoctorLooksAtCertificates(t *testing.T) {
 	withCertificates(t, g, dir, "label: a, file: "+month+", purposes: [tls_client]")
 	r := g.do("doctor", "--database-url", g.url, "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--tls-cert", certFile, "--tls-key", keyFile,
 		"--ops-tls-cert", certFile, "--ops-tls-key", certFile, "--trusted-proxies", "10.0.0.1", "--client-cert-header", "Client-Cert")
-	for _, want := range []string{"FAIL  ingress TLS", "FAIL  operations TLS", "ok    proxies            10.0.0.1 are believed; client certificates from Client-Cert",
-		"FAIL  certificates       partner acme has none for tls_client after "} {
+	for _, want := range []string{"FAIL  ingress TLS", "FAIL  operations TLS", "ok    proxies            trusting 10.0.0.1; client certificates from Client-Cert",
+		"FAIL  certificates       partner acme has no tls_client certificate valid after "} {
 		if !strings.Contains(r.out, want) {
 			t.Errorf("it does not say %q:\n%s", want, r.out)
 		}
@@ -255,4 +259,17 @@ func TestDoctorLooksAtCertificates(t *testing.T) {
 	if r.code != exitFindings {
 		t.Errorf("exit %d", r.code)
 	}
+}
+
+// refusals are what the journal holds of partner's refused deliveries, the latest
+// first: the outcome and who sent it.
+//
+// They are journalled after the answer, so that it waits until there are so many.
+func refusals(t *testing.T, g *gatewayUnderTest, partner string, many int) (told []string) {
+	t.Helper()
+	waitFor(t, func() bool {
+		told = refusedSoFar(t, g, partner)
+		return len(told) >= many
+	})
+	return told
 }

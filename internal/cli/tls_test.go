@@ -10,19 +10,6 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 )
 
-// refusals are what the journal holds of partner's refused deliveries, the latest
-// first: the outcome and who sent it.
-//
-// They are journalled after the answer, so that it waits until there are so many.
-func refusals(t *testing.T, g *gatewayUnderTest, partner string, many int) (told []string) {
-	t.Helper()
-	waitFor(t, func() bool {
-		told = refusedSoFar(t, g, partner)
-		return len(told) >= many
-	})
-	return told
-}
-
 func refusedSoFar(t *testing.T, g *gatewayUnderTest, partner string) []string {
 	t.Helper()
 	var list struct {
@@ -60,11 +47,12 @@ func withCertificates(t *testing.T, g *gatewayUnderTest, dir string, certificate
 }
 
 func TestProxyFlags(t *testing.T) {
+	t.Parallel()
 	for says, args := range map[string][]string{
-		"is no address and no network": {"--trusted-proxies", "proxy.example"},
-		"trusts everybody":             {"--trusted-proxies", "0.0.0.0/0"},
-		"name them":                    {"--client-cert-header", "Client-Cert"},
-		"is no name of a header":       {"--trusted-proxies", "10.0.0.1", "--client-cert-header", "Client Cert"},
+		"invalid address or network": {"--trusted-proxies", "proxy.example"},
+		"would trust every client":   {"--trusted-proxies", "0.0.0.0/0"},
+		"requires --trusted-proxies": {"--client-cert-header", "Client-Cert"},
+		"is not a valid header name": {"--trusted-proxies", "10.0.0.1", "--client-cert-header", "Client Cert"},
 	} {
 		r := edigw(t, "", nil, append([]string{"serve", "--data-dir", t.TempDir()}, args...)...)
 		if r.code != exitUsage || !strings.Contains(r.stderr, says) {

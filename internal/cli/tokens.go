@@ -17,19 +17,18 @@ import (
 )
 
 type tokensCommand struct {
-	Create tokensCreate `cmd:"" help:"Make a token for a person; its text is shown this once."`
-	List   tokensList   `cmd:"" help:"Tokens, the latest first, revoked ones too."`
-	Revoke tokensRevoke `cmd:"" help:"End a token for good."`
+	Create tokensCreate `cmd:"" help:"Create an API token for a user. It is shown only once."`
+	List   tokensList   `cmd:"" help:"List tokens, newest first, including revoked ones."`
+	Revoke tokensRevoke `cmd:"" help:"Revoke a token."`
 }
 
-// tokensCreate goes through the API like every verb, but for the first token:
-// where there is no gateway to ask, it uses the database itself.
+// tokensCreate normally uses the API. If no gateway is available, it creates the first token in the database.
 type tokensCreate struct {
-	Role    string        `required:"" enum:"viewer,consumer,operator,approver,admin" help:"viewer, consumer, operator, approver or admin."`
-	Person  string        `placeholder:"NAME" help:"Who acts with it, one of edigw users list; the user at the keyboard if left out. Two tokens of one person are not two people."`
-	Label   string        `default:"command line" help:"Tells the person's tokens apart."`
-	Expires time.Duration `placeholder:"DURATION" help:"For how long it holds, like 2160h; for ever if left out."`
-	Output  string        `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Role    string        `required:"" enum:"viewer,consumer,operator,approver,admin" help:"viewer, consumer, operator, approver or admin. It cannot exceed the user's role."`
+	Person  string        `placeholder:"NAME" help:"User who owns the token (default: the operating system user)."`
+	Label   string        `default:"command line" help:"Name that distinguishes the user's tokens."`
+	Expires time.Duration `placeholder:"DURATION" help:"Lifetime, such as 2160h (default: no expiry)."`
+	Output  string        `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 	server.DatabaseConfig
 }
@@ -74,20 +73,19 @@ func (c *tokensCreate) Run(a *app) error {
 	return err
 }
 
-// expiry is when a token ends that holds for a while; zero is never. A while that is
-// over before it begins is nobody's wish, least of all for ever.
+// expiry returns the expiry time for a lifetime. Zero means no expiry; a negative lifetime is an error.
 func expiry(holds time.Duration) (time.Time, error) {
 	switch {
 	case holds < 0:
-		return time.Time{}, usage.Errorf("--expires must be a while like 2160h, not %s", holds)
+		return time.Time{}, usage.Errorf("--expires must be a positive duration such as 2160h, not %s", holds)
 	case holds == 0:
 		return time.Time{}, nil
 	}
 	return time.Now().UTC().Add(holds), nil
 }
 
-// direct reports whether to make the token in the database: no address of an
-// API is given or written down, or a database is named and no API.
+// direct reports whether to create the token in the database: --api is not set, and either --database-url is set or
+// there is no local gateway.
 func (c *tokensCreate) direct(a *app) (bool, error) {
 	if c.API != "" {
 		return false, nil
@@ -133,10 +131,10 @@ func (c *tokensCreate) first(a *app, expires time.Time) (err error) {
 }
 
 type tokensList struct {
-	Person string `placeholder:"NAME" help:"Only this person's."`
-	Role   string `placeholder:"ROLE" help:"Only those with this role."`
-	State  string `placeholder:"WORD" help:"valid, expired or revoked."`
-	wholeListing
+	Person string `placeholder:"NAME" help:"Filter by user."`
+	Role   string `placeholder:"ROLE" help:"Filter by role."`
+	State  string `placeholder:"WORD" help:"Filter by state: valid, expired or revoked. A revoked token never counts as expired."`
+	fullListing
 }
 
 func (c *tokensList) Run(a *app) error {
@@ -155,14 +153,14 @@ func (c *tokensList) Run(a *app) error {
 	return list(a, l, "/tokens", l.filters("person", c.Person, "role", c.Role, "state", c.State), titles, func(t token) []string {
 		revoked := ""
 		if t.Revoked != nil {
-			revoked = clock(*t.Revoked)
+			revoked = formatTime(*t.Revoked)
 		}
-		return []string{t.ID, t.Person, t.Role, t.Label, clock(t.Created), day(t.LastUsed), day(t.Expires), revoked}
+		return []string{t.ID, t.Person, t.Role, t.Label, formatTime(t.Created), formatDate(t.LastUsed), formatDate(t.Expires), revoked}
 	})
 }
 
 type tokensRevoke struct {
-	Token string `arg:"" help:"The token's id, as a list shows it."`
+	Token string `arg:"" help:"Token ID, as shown by \"tokens list\"."`
 	connection
 }
 

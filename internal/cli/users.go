@@ -11,16 +11,16 @@ import (
 )
 
 type usersCommand struct {
-	Add      usersAdd      `cmd:"" help:"Add a person; tokens are made for people that are there."`
-	List     usersList     `cmd:"" help:"People, by name, disabled ones too."`
-	Role     usersRole     `cmd:"" help:"Give a person another role; his tokens allow no more than it."`
-	Link     usersLink     `cmd:"" help:"Make a link by which a person chooses a password for the console."`
-	Payloads usersPayloads `cmd:"" help:"Grant or withhold the right to see payloads."`
-	Disable  usersDisable  `cmd:"" help:"End what a person may do, at once; his tokens are revoked."`
-	Enable   usersEnable   `cmd:"" help:"Let a disabled person act again, with new tokens."`
+	Add      usersAdd      `cmd:"" help:"Add a user."`
+	List     usersList     `cmd:"" help:"List users, including disabled ones."`
+	Role     usersRole     `cmd:"" help:"Change a user's role."`
+	Link     usersLink     `cmd:"" help:"Create a link for setting a console password."`
+	Payloads usersPayloads `cmd:"" help:"Grant or withhold access to payloads."`
+	Disable  usersDisable  `cmd:"" help:"Disable a user and revoke their tokens."`
+	Enable   usersEnable   `cmd:"" help:"Enable a disabled user. Revoked tokens stay revoked."`
 }
 
-// person is one as the API tells of him.
+// person is an item of GET /users.
 type person struct {
 	Person   string     `json:"person"`
 	Role     string     `json:"role"`
@@ -31,9 +31,9 @@ type person struct {
 }
 
 type usersList struct {
-	Role  string `placeholder:"ROLE" help:"Only those with this role."`
-	State string `placeholder:"WORD" help:"active or disabled."`
-	wholeListing
+	Role  string `placeholder:"ROLE" help:"Filter by role."`
+	State string `placeholder:"WORD" help:"Filter by state: active or disabled."`
+	fullListing
 }
 
 func (c *usersList) Run(a *app) error {
@@ -42,39 +42,39 @@ func (c *usersList) Run(a *app) error {
 	return list(a, l, "/users", l.filters("role", c.Role, "state", c.State), titles, func(u person) []string {
 		disabled := ""
 		if u.Disabled != nil {
-			disabled = clock(*u.Disabled)
+			disabled = formatTime(*u.Disabled)
 		}
-		return []string{u.Person, u.Role, strconv.Itoa(u.Tokens), clock(u.Created), disabled}
+		return []string{u.Person, u.Role, strconv.Itoa(u.Tokens), formatTime(u.Created), disabled}
 	})
 }
 
-// changed are the commands that change a person.
-type changed struct {
-	Person string `arg:"" help:"The person's name."`
-	Output string `short:"o" enum:"table,json" default:"table" help:"table or json."`
+// userRef holds the arguments of the commands that change a user.
+type userRef struct {
+	Person string `arg:"" help:"User name."`
+	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
 
 type usersAdd struct {
-	changed
+	userRef
 	Role string `required:"" enum:"viewer,consumer,operator,approver,admin" help:"viewer, consumer, operator, approver or admin."`
 }
 
 type usersRole struct {
-	changed
+	userRef
 	Role string `arg:"" enum:"viewer,consumer,operator,approver,admin" help:"viewer, consumer, operator, approver or admin."`
 }
 
 type usersPayloads struct {
-	changed
-	Right string `arg:"" enum:"by_role,granted,withheld" help:"by_role, granted or withheld."`
+	userRef
+	Right string `arg:"" enum:"by_role,granted,withheld" help:"granted, withheld, or by_role (operator and above have access)."`
 }
 
-type usersLink struct{ changed }
+type usersLink struct{ userRef }
 
-type usersDisable struct{ changed }
+type usersDisable struct{ userRef }
 
-type usersEnable struct{ changed }
+type usersEnable struct{ userRef }
 
 func (c *usersAdd) Run(a *app) error {
 	return c.send(a, "/users", map[string]any{"person": c.Person, "role": c.Role})
@@ -104,7 +104,7 @@ func (c *usersLink) Run(a *app) error {
 	if c.Output == "json" {
 		return a.rawJSON(text)
 	}
-	a.progress("It holds for one use, until %s.", clock(link.Expires))
+	a.progress("The link can be used once and expires at %s.", formatTime(link.Expires))
 	_, err = fmt.Fprintln(a.stdout, link.URL)
 	return err
 }
@@ -113,10 +113,10 @@ func (c *usersDisable) Run(a *app) error { return c.send(a, c.path("disable"), n
 
 func (c *usersEnable) Run(a *app) error { return c.send(a, c.path("enable"), nil) }
 
-func (c *changed) path(verb string) string { return "/users/" + url.PathEscape(c.Person) + "/" + verb }
+func (c *userRef) path(verb string) string { return "/users/" + url.PathEscape(c.Person) + "/" + verb }
 
-// send asks for it and says how the person stands then.
-func (c *changed) send(a *app, path string, body any) error {
+// send performs an action and prints the resulting user.
+func (c *userRef) send(a *app, path string, body any) error {
 	api, err := a.client(c.connection)
 	if err != nil {
 		return err

@@ -15,21 +15,21 @@ import (
 
 type validateCommand struct {
 	Files     []string `arg:"" help:"Files to read, or - for standard input."`
-	Structure string   `enum:"off,note,refuse" default:"refuse" help:"What becomes of messages that depart from their directory: off, note or refuse."`
-	Guide     string   `help:"Judge messages by this guide's tables, in place of the association code that they name."`
-	Profile   string   `default:"automatic" help:"Read documents by this profile, in place of the one that messages name."`
-	Refuse    []string `placeholder:"CODE" help:"Findings in documents that are errors here, as a partner's checks may have them: codes, or all."`
-	Quiet     bool     `short:"q" help:"Only the files in which a finding is an error, and only their errors."`
-	Output    string   `short:"o" enum:"table,json" default:"table" help:"table or json."`
+	Structure string   `enum:"off,note,refuse" default:"refuse" help:"Handling of structure violations, like a partner's reading.structure: off, note or refuse."`
+	Guide     string   `help:"Validate against this implementation guide instead of the one named in each message."`
+	Profile   string   `default:"automatic" help:"Map documents with this profile instead of the one named in each message."`
+	Refuse    []string `placeholder:"CODE" help:"Document findings to treat as errors, like a partner's checks: comma-separated codes, or all."`
+	Quiet     bool     `short:"q" help:"Show only errors and the files that contain them."`
+	Output    string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 }
 
-// Run reads every file to its end, whatever is wrong with those before it.
+// Run validates every file, continuing after findings.
 func (c *validateCommand) Run(a *app) error {
 	tables, err := a.tables()
 	if err != nil {
 		return err
 	}
-	policy, err := refusing(c.Refuse)
+	policy, err := errorPolicy(c.Refuse)
 	if err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (c *validateCommand) Run(a *app) error {
 			Files []*inspect.Validation `json:"files"`
 		}{list})
 	} else {
-		_, err = fmt.Fprintf(a.stdout, "%s, %d refused: %s (%s)\n", display.Plural(len(c.Files), "file"), refused,
+		_, err = fmt.Fprintf(a.stdout, "%s, %d rejected: %s (%s)\n", display.Plural(len(c.Files), "file"), refused,
 			display.Plural(findingsCount, "finding"), display.Plural(errors, "error"))
 	}
 	if err == nil && refused > 0 {
@@ -80,7 +80,7 @@ func (c *validateCommand) Run(a *app) error {
 	return err
 }
 
-// file reads one file.
+// file validates one file.
 func (c *validateCommand) file(a *app, name string, o inspect.Options) (_ *inspect.Validation, err error) {
 	p, closeSource, err := a.source(name)
 	if err != nil {
@@ -94,8 +94,8 @@ func (c *validateCommand) file(a *app, name string, o inspect.Options) (_ *inspe
 	return inspect.Validate(name, p, o)
 }
 
-// refusing is a policy by which findings refuse.
-func refusing(list []string) (map[string]string, error) {
+// errorPolicy returns a check policy that turns the listed findings into errors.
+func errorPolicy(list []string) (map[string]string, error) {
 	policy := map[string]string{}
 	for _, code := range list {
 		c, known := codes.Find(code)
@@ -105,11 +105,11 @@ func refusing(list []string) (map[string]string, error) {
 		case known && c.Settable():
 			policy[code] = codes.Refuse
 		case known:
-			return nil, usage.Errorf("--refuse %s: what it finds is told as it is, whatever is set", code)
+			return nil, usage.Errorf("--refuse %s: the severity of this finding is not configurable", code)
 		case near != "":
-			return nil, usage.Errorf("--refuse %s: there is no such finding; did you mean %s?", code, near)
+			return nil, usage.Errorf("--refuse %s: unknown finding; did you mean %s?", code, near)
 		default:
-			return nil, usage.Errorf("--refuse %s: there is no such finding; see docs/reference/documents.md", code)
+			return nil, usage.Errorf("--refuse %s: unknown finding; see docs/reference/documents.md", code)
 		}
 	}
 	return policy, nil
@@ -119,9 +119,9 @@ func (c *validateCommand) table(w io.Writer, f *inspect.Validation) error {
 	if c.Quiet && !f.Refused {
 		return nil
 	}
-	state := "sound"
+	state := "valid"
 	if f.Refused {
-		state = "refused"
+		state = "rejected"
 	}
 	if _, err := fmt.Fprintf(w, "%s: %s, %s\n", display.Printable(f.File), state, display.Plural(f.Messages, "message")); err != nil {
 		return err

@@ -18,6 +18,7 @@ const despatchNote = "UNB+UNOC:3+A+B+261128:0914+1'UNH+1+DESADV:D:96A:UN'BGM+351
 	"CPS+1'LIN+1++4000000000013:EN'QTY+12:1:PCE'UNT+7+1'UNZ+1+1'"
 
 func TestValidate(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file := func(name, text string) string {
 		path := filepath.Join(dir, name)
@@ -38,25 +39,25 @@ func TestValidate(t *testing.T) {
 		code  int
 		want  string // with FILE for the folder
 	}{
-		{"a sound file", "", []string{sound}, 0, "DIR/sound.edi: sound, 1 message\n1 file, 0 refused: 0 findings (0 errors)\n"},
-		{"a segment out of its place", "", []string{sound, late}, 3, "DIR/sound.edi: sound, 1 message\nDIR/late.edi: refused, 1 message\n" +
+		{"a sound file", "", []string{sound}, 0, "DIR/sound.edi: valid, 1 message\n1 file, 0 rejected: 0 findings (0 errors)\n"},
+		{"a segment out of its place", "", []string{sound, late}, 3, "DIR/sound.edi: valid, 1 message\nDIR/late.edi: rejected, 1 message\n" +
 			"✗ error   segment 5 RFF, byte 93: RFF comes too late: in message DESADV it stands before CPS (segment-out-of-order)\n" +
-			"2 files, 1 refused: 1 finding (1 error)\n"},
-		{"only warned of", "", []string{late, "--structure", "note"}, 0, "DIR/late.edi: sound, 1 message\n" +
+			"2 files, 1 rejected: 1 finding (1 error)\n"},
+		{"only warned of", "", []string{late, "--structure", "note"}, 0, "DIR/late.edi: valid, 1 message\n" +
 			"⚠ warning segment 5 RFF, byte 93: RFF comes too late: in message DESADV it stands before CPS (segment-out-of-order)\n" +
-			"1 file, 0 refused: 1 finding (0 errors)\n"},
-		{"not looked at", "", []string{late, "--structure", "off"}, 0, "DIR/late.edi: sound, 1 message\n1 file, 0 refused: 0 findings (0 errors)\n"},
-		{"errors alone", "", []string{"-q", sound, late}, 3, "DIR/late.edi: refused, 1 message\n" +
+			"1 file, 0 rejected: 1 finding (0 errors)\n"},
+		{"not looked at", "", []string{late, "--structure", "off"}, 0, "DIR/late.edi: valid, 1 message\n1 file, 0 rejected: 0 findings (0 errors)\n"},
+		{"errors alone", "", []string{"-q", sound, late}, 3, "DIR/late.edi: rejected, 1 message\n" +
 			"✗ error   segment 5 RFF, byte 93: RFF comes too late: in message DESADV it stands before CPS (segment-out-of-order)\n" +
-			"2 files, 1 refused: 1 finding (1 error)\n"},
-		{"a directory that no table describes", strings.Replace(despatchNote, "D:96A", "D:07A", 1), []string{"-"}, 0, "-: sound, 1 message\n" +
+			"2 files, 1 rejected: 1 finding (1 error)\n"},
+		{"a directory that no table describes", strings.Replace(despatchNote, "D:96A", "D:07A", 1), []string{"-"}, 0, "-: valid, 1 message\n" +
 			"· note    segment 1 UNH, byte 29: there is no table for DESADV D 07A; what stands in it was not judged (structure-unknown)\n" +
-			"1 file, 0 refused: 1 finding (0 errors)\n"},
+			"1 file, 0 rejected: 1 finding (0 errors)\n"},
 		{"a guide of one's own", strings.Replace(despatchNote, "CPS+1'LIN+1++4000000000013:EN'QTY+12:1:PCE'UNT+7", "UNT+4", 1),
-			[]string{"--tables", guide, "--guide", "ACME", "-q", "-"}, 3, "-: refused, 1 message\n" +
+			[]string{"--tables", guide, "--guide", "ACME", "-q", "-"}, 3, "-: rejected, 1 message\n" +
 				"✗ error   segment 2 BGM, element 4, byte 51: element 4 (4343) of BGM is missing (element-missing)\n" +
 				"✗ error   segment 3 DTM, byte 66: DTM is no segment of message DESADV in directory D 96A ACME (segment-foreign)\n" +
-				"1 file, 1 refused: 2 findings (2 errors)\n"},
+				"1 file, 1 rejected: 2 findings (2 errors)\n"},
 		{"a table that is wrong", "", []string{"--tables", wrong, sound}, 1, "edigw: --tables: DIR/wrong.txt:4: \"0\" is no maximum: a number from 1, or *\n"},
 		{"no such table", "", []string{"--tables", filepath.Join(dir, "none"), sound}, 1, "edigw: --tables: stat DIR/none: no such file or directory\n"},
 		{"no such file", "", []string{filepath.Join(dir, "none.edi")}, 1, "edigw: validate DIR/none.edi: open DIR/none.edi: no such file or directory\n"},
@@ -88,6 +89,7 @@ func TestValidate(t *testing.T) {
 // TestWarningsHideNoError has one error behind more warnings than are listed: of one
 // message, and of all.
 func TestWarningsHideNoError(t *testing.T) {
+	t.Parallel()
 	const warned = "UNH+N+DESADV:D:96A:UN'BGM+351+LS-1+9'DTM+137:20261128:102'CPS+1'LIN+1++4000000000013:EN'QTY+12:1:PCE'LATEUNT+C+N'"
 	text := func(messages, late int, last string) string {
 		var b strings.Builder

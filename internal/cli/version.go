@@ -8,13 +8,17 @@ import (
 
 type versionCommand struct{}
 
-// Run prints version, commit and Go release on one line.
+// Run prints the version, the Go release and the platform.
 func (versionCommand) Run(a *app) error {
-	_, err := fmt.Fprintf(a.stdout, "edigw %s %s %s/%s\n", a.programVersion(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	_, err := fmt.Fprintln(a.stdout, a.versionLine())
 	return err
 }
 
-// programVersion is what the linker said, else what Go noted of the source.
+func (a *app) versionLine() string {
+	return fmt.Sprintf("edigw %s %s %s/%s", a.programVersion(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+}
+
+// programVersion returns the version set by the linker, or else the one in the build information.
 func (a *app) programVersion() string {
 	if a.version != "" {
 		return a.version

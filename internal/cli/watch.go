@@ -11,44 +11,44 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 )
 
-// watchCommand sends what is dropped into a folder, as SFTP servers do it.
+// watchCommand submits the files that appear in a directory.
 type watchCommand struct {
-	Dir          string        `arg:"" help:"The folder: of the partner that --partner names, else one with a folder of each partner's id in it."`
-	Partner      string        `placeholder:"ID" help:"The partner whose files all of them are."`
-	Once         bool          `help:"Send what is there, and end: for cron."`
-	Settle       time.Duration `setting:"" default:"2s" help:"How long size and time of a file have to stay as they are until it is taken."`
-	Ready        bool          `help:"Take a file only when NAME.ready stands beside it."`
-	Poll         time.Duration `setting:"" default:"1s" help:"How often the folder is looked at."`
-	Ingress      string        `setting:"" placeholder:"URL" help:"Address of the gateway's ingress, like http://127.0.0.1:8080; the one on this machine if left out."`
-	PartnerToken string        `setting:"" secret:"" placeholder:"TOKEN" help:"The partner's token, with --partner; with a token of the API one is made for each partner who sends."`
-	Jobs         int           `default:"4" help:"Files of one partner sent at a time."`
+	Dir          string        `arg:"" help:"Directory with one subdirectory per partner ID, or a single partner's directory with --partner."`
+	Partner      string        `placeholder:"ID" help:"Treat all files as coming from this partner."`
+	Once         bool          `help:"Send the files that are present and exit, for use with cron."`
+	Settle       time.Duration `setting:"" default:"2s" help:"How long a file's size and modification time must stay unchanged before it is sent."`
+	Ready        bool          `help:"Send a file only when NAME.ready exists next to it."`
+	Poll         time.Duration `setting:"" default:"1s" help:"Interval between directory scans."`
+	Ingress      string        `setting:"" placeholder:"URL" help:"URL of the gateway's ingress, such as http://127.0.0.1:8080 (default: the local gateway)."`
+	PartnerToken string        `setting:"" secret:"" placeholder:"TOKEN" help:"The partner's token, with --partner. Without it, temporary tokens are issued through the API, which requires the admin role."`
+	Jobs         int           `default:"4" help:"Number of concurrent uploads per partner."`
 
-	MetricsListen string `setting:"" placeholder:"ADDR" help:"Address at which to show what it measures to Prometheus, at /metrics, like 127.0.0.1:8084; nowhere if left out."`
-	MetricsFile   string `setting:"" placeholder:"FILE" help:"File to write it to, for node_exporter's textfile collector, like /var/lib/node_exporter/edigw.prom."`
+	MetricsListen string `setting:"" placeholder:"ADDR" help:"Serve Prometheus metrics at /metrics on this address, such as 127.0.0.1:8084, without authentication or TLS."`
+	MetricsFile   string `setting:"" placeholder:"FILE" help:"Write metrics to this file every 15 seconds and on exit, for node_exporter's textfile collector."`
 
-	Retries int `default:"5" help:"With --once: how often to come back where the gateway says to. Else there is no end to it."`
+	Retries int `default:"5" help:"Number of retries per file with --once. Otherwise there is no limit."`
 	logFlags
 	connection
 }
 
-// Run watches until the context ends.
+// Run watches until the context is cancelled.
 func (c *watchCommand) Run(a *app) (err error) {
 	switch {
 	case c.PartnerToken != "" && c.Partner == "":
-		return usage.Errorf("--partner-token is one partner's: say which with --partner")
+		return usage.Errorf("--partner-token requires --partner")
 	case c.MetricsListen != "" && c.Once:
-		return usage.Errorf("--metrics-listen is for a watch that stays; with --once there is --metrics-file")
+		return usage.Errorf("--metrics-listen cannot be used with --once; use --metrics-file")
 	case c.Settle < 0 || c.Poll <= 0:
-		return usage.Errorf("--settle and --poll are times like 2s")
+		return usage.Errorf("--settle and --poll must be positive durations such as 2s")
 	}
 	st, err := os.Stat(c.Dir)
 	if err != nil {
 		return err
 	}
 	if !st.IsDir() {
-		return usage.Errorf("%s is no folder; `edigw ingest` sends a file", c.Dir)
+		return usage.Errorf("%s is not a directory; use `edigw ingest` to send a file", c.Dir)
 	}
-	metrics, err := metricsPlace(c.MetricsFile)
+	metrics, err := metricsPath(c.MetricsFile)
 	if err != nil {
 		return err
 	}
@@ -68,18 +68,18 @@ func (c *watchCommand) Run(a *app) (err error) {
 	return &exit{exitFailed, err}
 }
 
-// metricsPlace gives the path of the file that is written again and again. What is none
-// is refused: each writing would put a file in its place.
-func metricsPlace(file string) (string, error) {
+// metricsPath resolves --metrics-file. It rejects pipes and devices, which each write would replace with a regular
+// file.
+func metricsPath(file string) (string, error) {
 	if file == "" {
 		return "", nil
 	}
-	p, err := placeOf(file)
+	p, err := resolveOutput(file)
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("--metrics-file: %w", err)
-	case file == "-" || !p.file():
-		return "", usage.Errorf("--metrics-file: %s is no file", file)
+	case file == "-" || !p.isRegular():
+		return "", usage.Errorf("--metrics-file: %s is not a regular file", file)
 	}
 	return p.path, nil
 }

@@ -31,6 +31,7 @@ func watched(text string) (list []string) {
 }
 
 func TestWatchMeasuresIntoAFile(t *testing.T) {
+	t.Parallel()
 	a, dir := newAnswering(t), t.TempDir()
 	file := filepath.Join(t.TempDir(), "edigw.prom")
 	drop(t, dir, "1.edi", "good 1", "2.edi", "good 2", "3.edi", "bad 3", "4.edi", "busy 4")
@@ -86,6 +87,7 @@ func TestWatchMeasuresIntoAFile(t *testing.T) {
 }
 
 func TestWatchMeasuresForPrometheus(t *testing.T) {
+	t.Parallel()
 	a, dir, log := newAnswering(t), t.TempDir(), &testkit.LogBuffer{}
 	drop(t, dir, "1.edi", "good 1", "2.edi.part", "half")
 	end := startWatchInto(t, log, dir, "--partner", "acme", "--partner-token", "edigw_p_x", "--ingress", a.at, "--settle", "10ms", "--poll", "10ms", "--metrics-listen", "127.0.0.1:0")

@@ -38,6 +38,7 @@ func hanging(t *testing.T) (at string, hung <-chan struct{}, release func()) {
 }
 
 func TestWatchKeepsPartnersApart(t *testing.T) {
+	t.Parallel()
 	at, hung, release := hanging(t)
 	drops := t.TempDir()
 	for _, partner := range []string{"acme", "h1", "h2"} {
@@ -82,7 +83,7 @@ func TestWatchKeepsPartnersApart(t *testing.T) {
 	}
 	release()
 	waitFor(t, func() bool { return archived("h1", "1.edi") && archived("h1", "2.edi") && archived("h1", "3.edi") })
-	if code, log := end(); code != 0 || !strings.Contains(log, "is a link") {
+	if code, log := end(); code != 0 || !strings.Contains(log, "is a symbolic link") {
 		t.Errorf("exit %d\n%s", code, log)
 	}
 	if list := tree(t, filepath.Join(drops, "h2")); len(list) != 2 {

@@ -134,6 +134,7 @@ func tree(t *testing.T, dir string) (list []string) {
 }
 
 func TestWatch(t *testing.T) {
+	t.Parallel()
 	t.Run("what is accepted is archived with its receipt, what is refused stands in error with the reason", func(t *testing.T) {
 		a, dir := newAnswering(t), t.TempDir()
 		drop(t, dir, "1.edi", "good 1", "2.edi", "bad 2", "3.edi", "busy 3", "4.edi.filepart", "x", "5.tmp", "x", ".6.edi", "x")
@@ -179,7 +180,7 @@ func TestWatch(t *testing.T) {
 		if list := tree(t, dir); len(list) != 2 || !strings.HasSuffix(list[1], "/1/1.edi") {
 			t.Errorf("%v", list)
 		}
-		if r := watchOnce(t, a, dir); r.code != 0 || !strings.Contains(r.stderr, "taken over from a watcher that died") {
+		if r := watchOnce(t, a, dir); r.code != 0 || !strings.Contains(r.stderr, "adopted a file from a crashed watcher") {
 			t.Errorf("exit %d\n%s", r.code, r.stderr)
 		}
 		if diff := cmp.Diff([]string{"archive/DAY/1.edi", "archive/DAY/1.edi.receipt.json"}, tree(t, dir)); diff != "" {
@@ -268,6 +269,7 @@ func TestWatch(t *testing.T) {
 }
 
 func TestWatchAgainstAGateway(t *testing.T) {
+	t.Parallel()
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	dir := t.TempDir()
@@ -279,7 +281,7 @@ func TestWatchAgainstAGateway(t *testing.T) {
 	drop(t, filepath.Join(dir, "acme"), "1.edi", read(t, "testdata/invoice.edi"), "2.edi", read(t, "testdata/changed.edi"))
 	drop(t, filepath.Join(dir, "nobody"), "3.edi", "x")
 	r := g.do("watch", dir, "--once", "--settle", "10ms", "--jobs", "1")
-	if r.code != exitPartly || !strings.Contains(r.stderr, "files are left where they are") {
+	if r.code != exitPartly || !strings.Contains(r.stderr, "scanning a partner directory failed") {
 		t.Errorf("exit %d\n%s", r.code, r.stderr)
 	}
 	if r := g.do("watch", dir, "--once", "--settle", "10ms"); r.code != exitFailed {
@@ -295,7 +297,7 @@ func TestWatchAgainstAGateway(t *testing.T) {
 	if diff := cmp.Diff(want, slices.Compact(got)); diff != "" {
 		t.Error(diff)
 	}
-	if reason := read(t, filepath.Join(dir, "acme", "error", "2.edi.reason.txt")); !strings.Contains(reason, "before it as") && !strings.Contains(reason, "as alert ") {
+	if reason := read(t, filepath.Join(dir, "acme", "error", "2.edi.reason.txt")); strings.Count(reason, "Support reference") != 1 {
 		t.Errorf("%s", reason)
 	}
 	var p struct {
@@ -309,6 +311,7 @@ func TestWatchAgainstAGateway(t *testing.T) {
 }
 
 func TestWatchLinks(t *testing.T) {
+	t.Parallel()
 	// links gives a folder of two partners, one of which lays a link in its own.
 	links := func(t *testing.T, name, to string) (a *answering, drops string) {
 		a, drops = newAnswering(t), t.TempDir()
@@ -342,7 +345,7 @@ func TestWatchLinks(t *testing.T) {
 		t.Run("a link "+strings.ReplaceAll(l.name, day, "archive/DAY")+" to "+l.to+" moves no file to where it leads", func(t *testing.T) {
 			a, drops := links(t, l.name, l.to)
 			r := watchOnce(t, a, filepath.Join(drops, "acme"))
-			if r.code != exitFailed || !strings.Contains(r.stderr, "is a link") {
+			if r.code != exitFailed || !strings.Contains(r.stderr, "is a symbolic link") {
 				t.Errorf("exit %d\n%s", r.code, r.stderr)
 			}
 			if list := tree(t, filepath.Join(drops, "h1")); len(list) > 0 {
@@ -385,6 +388,7 @@ func TestWatchLinks(t *testing.T) {
 }
 
 func TestWatchLongNames(t *testing.T) {
+	t.Parallel()
 	t.Run("a name of any length that can be is archived, refused and told of", func(t *testing.T) {
 		a, dir := newAnswering(t), t.TempDir()
 		var lengths []int

@@ -96,6 +96,7 @@ func (p *x12Partner) posted(t *testing.T) (list []string) {
 }
 
 func TestX12OverHTTP(t *testing.T) {
+	t.Parallel()
 	p := newX12Partner(t)
 	invoice, despatch, faulty := read(t, "../../docs/examples/invoice.x12"), read(t, "../../docs/examples/despatch.x12"), read(t, "../../docs/examples/invoice-faulty.x12")
 	changed := strings.Replace(invoice, "IT1*1*120", "IT1*1*130", 1)
@@ -150,6 +151,7 @@ func TestX12OverHTTP(t *testing.T) {
 }
 
 func TestX12SettingsOverHTTP(t *testing.T) {
+	t.Parallel()
 	invoice, faulty := read(t, "../../docs/examples/invoice.x12"), read(t, "../../docs/examples/invoice-faulty.x12")
 	t.Run("acceptance: message posts the sound set, and AK9 says P", func(t *testing.T) {
 		p := newX12Partner(t)

@@ -20,7 +20,7 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 )
 
-// Client asks the API.
+// Client calls the gateway's REST API. Methods return a [*Problem] for an error response.
 type Client struct {
 	url, token string
 	http       *http.Client
@@ -61,9 +61,8 @@ func New(e Endpoint) (*Client, error) {
 	return &Client{url: strings.TrimRight(at.URL, "/"), token: at.Token, http: h}, nil
 }
 
-// NewHTTP trusts what the system trusts; where a certificate file is named,
-// that very certificate and no other, whatever name it is for: the gateway's own
-// machine is reached as 127.0.0.1.
+// NewHTTP returns an HTTP client that trusts the system's roots. If certificate names a PEM file, it trusts only that
+// certificate and ignores the host name, because the local gateway is reached as 127.0.0.1.
 func NewHTTP(certificate string) (*http.Client, error) {
 	t := http.DefaultTransport.(*http.Transport).Clone()
 	if certificate != "" {
@@ -73,34 +72,34 @@ func NewHTTP(certificate string) (*http.Client, error) {
 		}
 		block, _ := pem.Decode(text)
 		if block == nil {
-			return nil, fmt.Errorf("%s holds no PEM certificate", certificate)
+			return nil, fmt.Errorf("%s contains no PEM certificate", certificate)
 		}
 		t.TLSClientConfig = &tls.Config{
 			MinVersion:         tls.VersionTLS12,
-			InsecureSkipVerify: true, // the certificate itself is compared below
+			InsecureSkipVerify: true, // VerifyConnection pins the certificate instead
 			VerifyConnection: func(c tls.ConnectionState) error {
 				if len(c.PeerCertificates) == 0 || !bytes.Equal(c.PeerCertificates[0].Raw, block.Bytes) {
-					return fmt.Errorf("the certificate shown is not the one in %s", certificate)
+					return fmt.Errorf("the server's certificate does not match %s", certificate)
 				}
 				return nil
 			},
 		}
 	}
-	// A question is answered soon or not at all; a body may take its time.
+	// Only the headers have a timeout, because a body can be large.
 	t.ResponseHeaderTimeout = time.Minute
 	return &http.Client{Transport: t}, nil
 }
 
-// SetResponseTimeout makes the client wait so long for an answer to begin.
+// SetResponseTimeout sets how long to wait for response headers. The default is one minute.
 func (c *Client) SetResponseTimeout(d time.Duration) {
 	if t, ok := c.http.Transport.(*http.Transport); ok {
 		t.ResponseHeaderTimeout = d
 	}
 }
 
-// Do asks and gives the answer's body, which the caller closes. headers are names
-// and values.
-func (c *Client) Do(ctx context.Context, method, path string, query url.Values, contentType string, body io.Reader, headers ...string) (*http.Response, error) {
+// Do sends a request to a path below /api/v1. headers are name-value pairs. The caller must close the response body.
+func (c *Client) Do(ctx context.Context, method, path string, query url.Values, contentType string, body io.Reader,
+	headers ...string) (*http.Response, error) {
 	at := c.url + "/api/v1" + path
 	if len(query) > 0 {
 		at += "?" + query.Encode()
@@ -118,7 +117,7 @@ func (c *Client) Do(ctx context.Context, method, path string, query url.Values, 
 	}
 	resp, err := c.http.Do(r)
 	if err != nil {
-		return nil, fmt.Errorf("%w; is the gateway running there? `edigw doctor` tells more", err)
+		return nil, fmt.Errorf("%w; check that the gateway is running, or run `edigw doctor`", err)
 	}
 	if resp.StatusCode < 400 {
 		return resp, nil
@@ -126,8 +125,7 @@ func (c *Client) Do(ctx context.Context, method, path string, query url.Values, 
 	return nil, readProblem(resp)
 }
 
-// Call gets path and reads the JSON answer into v, if v is not nil; it gives the
-// bytes too.
+// Call sends send as JSON and decodes the response into v. Either may be nil. It also returns the response body.
 func (c *Client) Call(ctx context.Context, method, path string, query url.Values, send, v any) ([]byte, error) {
 	var body io.Reader
 	contentType := ""
@@ -141,7 +139,9 @@ func (c *Client) Call(ctx context.Context, method, path string, query url.Values
 	return c.CallBody(ctx, method, path, query, contentType, body, v)
 }
 
-func (c *Client) CallBody(ctx context.Context, method, path string, query url.Values, contentType string, body io.Reader, v any, headers ...string) (_ []byte, err error) {
+// CallBody is like [Client.Call], but sends a body of any content type.
+func (c *Client) CallBody(ctx context.Context, method, path string, query url.Values, contentType string, body io.Reader,
+	v any, headers ...string) (_ []byte, err error) {
 	resp, err := c.Do(ctx, method, path, query, contentType, body, headers...)
 	if err != nil {
 		return nil, err
@@ -153,18 +153,20 @@ func (c *Client) CallBody(ctx context.Context, method, path string, query url.Va
 	}()
 	text, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return nil, fmt.Errorf("read the answer: %w", err)
+		return nil, fmt.Errorf("read the response: %w", err)
 	}
 	if v != nil {
 		if err := json.Unmarshal(text, v); err != nil {
-			return nil, fmt.Errorf("the answer to %s is not what this version expects: %w; are client and gateway of the same version?", path, err)
+			return nil, fmt.Errorf("cannot decode the response from %s: %w; check that the client and the gateway are the same version", path, err)
 		}
 	}
 	return text, nil
 }
 
-// IssuePartnerToken has a token made that a partner shows on plain HTTP.
-func (c *Client) IssuePartnerToken(ctx context.Context, partner, label string, expires time.Time) (body []byte, token string, err error) {
+// IssuePartnerToken issues a token for the HTTP ingress. A zero expires means no expiry.
+func (c *Client) IssuePartnerToken(
+	ctx context.Context, partner, label string, expires time.Time,
+) (body []byte, token string, err error) {
 	send := map[string]any{"label": label}
 	if !expires.IsZero() {
 		send["expires_at"] = expires

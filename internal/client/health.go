@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/internal/display"
 )
 
-// Health gives what a gateway says at path; it is an error where that is not 200.
+// Health returns the response of a health endpoint such as /readyz. Any status other than 200 is an error.
 func Health(ctx context.Context, at LocalAccess, path string) (string, error) {
 	c, err := NewHTTP(at.Certificate)
 	if err != nil {

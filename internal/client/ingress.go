@@ -15,18 +15,20 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
 )
 
-// Result is what came of one file.
+// Result is the outcome of submitting one file.
 type Result struct {
 	File    string          `json:"file"`
 	Status  int             `json:"status,omitempty"`
 	Verdict string          `json:"verdict,omitempty"`
 	Outcome string          `json:"outcome,omitempty"`
 	Error   string          `json:"error,omitempty"`
-	Answer  json.RawMessage `json:"answer,omitempty"` // the receipt, or the problem
+	Answer  json.RawMessage `json:"answer,omitempty"` // the receipt or problem details
 }
 
+// Accepted reports whether the response had a 2xx status.
 func (s Result) Accepted() bool { return s.Status >= 200 && s.Status < 300 }
 
 // Ingress submits files to the gateway's HTTP ingress on behalf of one partner. It is safe for concurrent use.
@@ -97,7 +99,8 @@ func (in *Ingress) Close() error {
 // Idempotency-Key. wait is the delay before a retry, or negative if a retry would not help.
 func (in *Ingress) Post(ctx context.Context, p *edi.Payload, messageID string, s *Result) (wait time.Duration, err error) {
 	const never = -1
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, strings.TrimRight(in.url, "/")+"/in/"+url.PathEscape(in.partner), p.Reader(0, p.Size()))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost,
+		strings.TrimRight(in.url, "/")+"/in/"+url.PathEscape(in.partner), p.Reader(0, p.Size()))
 	if err != nil {
 		return never, err
 	}
@@ -115,11 +118,11 @@ func (in *Ingress) Post(ctx context.Context, p *edi.Payload, messageID string, s
 		if ctx.Err() != nil {
 			return never, err
 		}
-		return time.Second, err // the same bytes again are safe: that is what the gateway is for
+		return time.Second, err // resending is safe, because the gateway deduplicates
 	}
 	text, err := io.ReadAll(resp.Body)
 	if err := errors.Join(err, resp.Body.Close()); err != nil {
-		return time.Second, fmt.Errorf("read the answer: %w", err)
+		return time.Second, fmt.Errorf("read the response: %w", err)
 	}
 	s.Status, s.Verdict, s.Answer = resp.StatusCode, resp.Header.Get("Edigw-Verdict"), nil
 	var answer struct {
@@ -128,7 +131,8 @@ func (in *Ingress) Post(ctx context.Context, p *edi.Payload, messageID string, s
 		Detail  string `json:"detail"`
 	}
 	if json.Unmarshal(text, &answer) != nil {
-		return never, fmt.Errorf("%s answered %s, which is no answer of edigw: is the address right?", resp.Request.URL.Host, resp.Status)
+		return never, fmt.Errorf("%s returned %s, which is not an edigw response; check the address", resp.Request.URL.Host,
+			resp.Status)
 	}
 	s.Answer, s.Outcome = text, answer.Outcome
 	if s.Accepted() {
@@ -140,4 +144,30 @@ func (in *Ingress) Post(ctx context.Context, p *edi.Payload, messageID string, s
 		return never, err
 	}
 	return time.Duration(min(max(seconds, 1), 60)) * time.Second, err
+}
+
+// Warnings returns the warnings in the gateway's receipt, one line each.
+func (s Result) Warnings() (lines []string) {
+	var receipt struct {
+		Interchanges []gateway.InterchangeReceipt `json:"interchanges"`
+	}
+	if json.Unmarshal(s.Answer, &receipt) != nil {
+		return nil // no response was received
+	}
+	for _, ic := range receipt.Interchanges {
+		for _, f := range ic.Findings {
+			if f.Severity != edi.SeverityWarning.String() {
+				continue
+			}
+			line := fmt.Sprintf("%s (%s)", f.Message, f.Code)
+			if f.Location != nil && f.Location.Segment > 0 {
+				line = strings.TrimSpace(fmt.Sprintf("segment %d %s", f.Location.Segment, f.Location.Tag)) + ": " + line
+			}
+			if f.MessageReference != "" {
+				line = "message " + f.MessageReference + ": " + line
+			}
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }

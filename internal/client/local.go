@@ -9,18 +9,20 @@ import (
 	"path/filepath"
 )
 
-// LocalAccess is what a running gateway leaves for the command line on its own
-// machine, readable by its own user alone.
+// LocalAccess is the content of api.json, which a running gateway writes for the local command line. Only the
+// gateway's user can read it.
 type LocalAccess struct {
 	URL                string `json:"url"`
 	Token              string `json:"token"`
-	Ingress            string `json:"ingress"`                       // where partners send to
-	Certificate        string `json:"certificate,omitempty"`         // file of the one that the operations listener shows, where it speaks TLS
-	IngressCertificate string `json:"ingress_certificate,omitempty"` // that of the ingress
+	Ingress            string `json:"ingress"`                       // URL of the partner-facing listener
+	Certificate        string `json:"certificate,omitempty"`         // certificate file of the operations listener, if it uses TLS
+	IngressCertificate string `json:"ingress_certificate,omitempty"` // the same for the ingress
 }
 
+// LocalAccessFile returns the path of api.json.
 func LocalAccessFile(dataDir string) string { return filepath.Join(dataDir, "api.json") }
 
+// ReadLocalAccess reads api.json from a data directory.
 func ReadLocalAccess(dataDir string) (LocalAccess, error) {
 	var at LocalAccess
 	text, err := os.ReadFile(LocalAccessFile(dataDir))
@@ -28,7 +30,7 @@ func ReadLocalAccess(dataDir string) (LocalAccess, error) {
 		return at, err
 	}
 	if err := json.Unmarshal(text, &at); err != nil {
-		return at, fmt.Errorf("%s: %w; start the gateway anew, it writes the file", LocalAccessFile(dataDir), err)
+		return at, fmt.Errorf("%s: %w; restart the gateway to rewrite the file", LocalAccessFile(dataDir), err)
 	}
 	return at, nil
 }

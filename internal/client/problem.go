@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/display"
 )
 
-// Problem is what the API and the ingress say of an error (RFC 9457).
+// Problem is an error response in the problem details format (RFC 9457).
 type Problem struct {
 	Type   string `json:"type"`
 	Title  string `json:"title"`
@@ -36,18 +36,18 @@ func (p *Problem) Error() string {
 	return display.PrintableLines(text)
 }
 
-// HasType reports whether the problem is of that type.
+// HasType reports whether the last element of the problem's type URI is kind.
 func (p *Problem) HasType(kind string) bool { return p != nil && strings.HasSuffix(p.Type, "/"+kind) }
 
-// readProblem reads the error of an answer and closes it.
+// readProblem converts an error response to an error and closes its body.
 func readProblem(resp *http.Response) error {
 	text, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
 	if err := errors.Join(err, resp.Body.Close()); err != nil {
-		return fmt.Errorf("read the answer %s: %w", resp.Status, err)
+		return fmt.Errorf("read the %s response: %w", resp.Status, err)
 	}
 	p := &Problem{}
 	if json.Unmarshal(text, p) != nil || p.Title == "" {
-		return fmt.Errorf("%s answered %s, which is no answer of edigw: is the address right?", resp.Request.URL.Host, resp.Status)
+		return fmt.Errorf("%s returned %s, which is not an edigw response; check the address", resp.Request.URL.Host, resp.Status)
 	}
 	return p
 }

@@ -9,25 +9,25 @@ import (
 	"time"
 )
 
-// stallTimeout is how long an upload, or the answer to it, may stand without a byte
-// moving. It is no limit of the whole: a large file on a slow line takes its time.
+// stallTimeout is how long a request may make no progress. It does not limit the total time, because a large file on a
+// slow link takes long.
 const stallTimeout = 2 * time.Minute
 
-// stallTransport breaks off a request of which no byte has moved for some time. A peer
-// that is gone without a word, or takes no more, would hold it for ever.
+// stallTransport cancels requests that make no progress. Otherwise a peer that disappears or stops reading would block
+// them for ever.
 type stallTransport struct {
 	inner   http.RoundTripper
 	timeout time.Duration
 }
 
-// stallError is why it was broken off.
+// stallError is the error of a stalled request.
 type stallError struct{ timeout time.Duration }
 
 func (e *stallError) Error() string {
-	return fmt.Sprintf("broken off: for %s no byte has moved", e.timeout)
+	return fmt.Sprintf("request cancelled: no data transferred for %s", e.timeout)
 }
 
-// RoundTrip sends. What it reads of the one body, and is read of the other, counts.
+// RoundTrip implements http.RoundTripper. Reads of either body count as progress.
 func (t stallTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	ctx, cancel := context.WithCancelCause(r.Context())
 	clock := time.AfterFunc(t.timeout, func() { cancel(&stallError{t.timeout}) })
@@ -46,13 +46,13 @@ func (t stallTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, nil
 }
 
-// activity resets the clock of one request.
+// activity resets the stall timer of one request.
 type activity struct {
 	ctx        context.Context
 	touch, end func()
 }
 
-// cause says that the request was broken off here, where err comes of that.
+// cause returns the stallError if the request stalled, and otherwise err.
 func (m activity) cause(err error) error {
 	if stalled := (*stallError)(nil); errors.As(context.Cause(m.ctx), &stalled) {
 		return stalled
@@ -66,7 +66,7 @@ func (m activity) requestBody(body io.ReadCloser) io.ReadCloser {
 
 func (m activity) responseBody(body io.ReadCloser) io.ReadCloser { return &watchedBody{body, m, m.end} }
 
-// watchedBody tells what is read.
+// watchedBody reports each read as activity.
 type watchedBody struct {
 	io.ReadCloser
 	activity activity
@@ -78,7 +78,7 @@ func (b *watchedBody) Read(p []byte) (int, error) {
 	if n > 0 {
 		b.activity.touch()
 	}
-	if err != nil && err != io.EOF { // io.Reader's contract: EOF itself, not wrapped
+	if err != nil && err != io.EOF { // io.EOF must be returned unwrapped
 		err = b.activity.cause(err)
 	}
 	return n, err

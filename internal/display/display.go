@@ -7,6 +7,7 @@ import (
 	"strings"
 )
 
+// PrintableLines is like [Printable], but keeps line feeds.
 func PrintableLines(s string) string {
 	lines := strings.Split(s, "\n")
 	for i := range lines {
@@ -15,6 +16,7 @@ func PrintableLines(s string) string {
 	return strings.Join(lines, "\n")
 }
 
+// Plural returns n followed by noun, with an s appended unless n is 1.
 func Plural(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
@@ -22,12 +24,14 @@ func Plural(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
+// IndentedJSON returns v as indented JSON with a final newline.
 func IndentedJSON(v any) ([]byte, error) {
 	text, err := json.MarshalIndent(v, "", "  ")
 	return append(text, '\n'), err
 }
 
-// Printable makes text from a file safe for a terminal.
+// Printable replaces control and bidirectional formatting characters, so that partner text is safe to print on a
+// terminal.
 func Printable(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < 0x20 || r >= 0x7f && r < 0xa0 || r == 0x2028 || r == 0x2029 || r >= 0x202a && r <= 0x202e || r >= 0x2066 && r <= 0x2069 {

@@ -6,11 +6,10 @@ import (
 	"github.com/edigw/edigw/internal/client"
 )
 
-// tokenRefreshAge is after how long a token that was made is made anew: it holds for a
-// day.
+// tokenRefreshAge is the age at which a temporary token is replaced. It expires after a day.
 const tokenRefreshAge = 12 * time.Hour
 
-// connect finds the ingress and a token of the partner.
+// connect opens the ingress for the folder's partner, unless it is open and its token is fresh.
 func (f *folder) connect(w *watcher) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -25,21 +24,21 @@ func (f *folder) connect(w *watcher) error {
 	}
 	if f.ingress != nil {
 		if err := f.ingress.Close(); err != nil {
-			w.log.Warn("a token that was made for this run was not revoked; it ends by itself within a day", "partner", f.partner, "err", err)
+			w.log.Warn("revoking a temporary token failed; it expires within a day", "partner", f.partner, "err", err)
 		}
 	}
 	f.ingress, f.connectedAt = ingress, time.Now()
 	return nil
 }
 
-// currentIngress is where to send and with what, as connect found it.
+// currentIngress returns the ingress that connect opened.
 func (f *folder) currentIngress() *client.Ingress {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.ingress
 }
 
-// expireToken has connect find a token anew.
+// expireToken makes the next connect obtain a new token.
 func (f *folder) expireToken() {
 	f.mu.Lock()
 	defer f.mu.Unlock()

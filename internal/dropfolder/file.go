@@ -18,26 +18,26 @@ import (
 	"github.com/edigw/edigw/lease"
 )
 
-// claimedFile is a file that was taken.
+// claimedFile is a file that this run has claimed.
 type claimedFile struct {
 	folder *folder
-	name   string    // under which it was dropped
-	path   string    // where it is now, below the folder
-	mtime  time.Time // its own time, when it was taken
-	due    time.Time // when it is to be tried again
+	name   string    // original name
+	path   string    // current path, relative to the folder
+	mtime  time.Time // modification time when it was claimed
+	due    time.Time // time of the next attempt
 	tries  int
 }
 
-// outcome is what becomes of a file.
+// outcome is the result of one attempt to send a file.
 type outcome int
 
 const (
-	outcomeArchived outcome = iota // it was accepted, now or before
-	outcomeRejected                // the sender has to change something
-	outcomeRetry                   // it is to be tried again
+	outcomeArchived outcome = iota // accepted, now or earlier
+	outcomeRejected                // the sender must correct it
+	outcomeRetry                   // will be retried
 )
 
-// String is the fate's word in metrics.
+// String returns the metric label value.
 func (f outcome) String() string {
 	switch f {
 	case outcomeArchived:
@@ -48,15 +48,16 @@ func (f outcome) String() string {
 	return "kept"
 }
 
-// fullPath is where it is now.
+// fullPath returns the file's current path.
 func (d *claimedFile) fullPath() string { return filepath.Join(d.folder.path, d.path) }
 
-// process sends a file and puts it where its answer says. Whatever breaks off
-// leaves it where it is, and it is sent again under the same id.
+// process sends the file and moves it according to the response. After a failure the file stays claimed and is resent
+// with the same ID.
 func (d *claimedFile) process(w *watcher) outcome {
 	begun := time.Now()
 	fate, s, err := d.attempt(w)
-	log := w.log.With("partner", d.folder.partner, "file", d.name, "status", s.Status, "verdict", s.Verdict, "outcome", s.Outcome, "took", time.Since(begun))
+	log := w.log.With("partner", d.folder.partner, "file", d.name, "status", s.Status, "verdict", s.Verdict,
+		"outcome", s.Outcome, "took", time.Since(begun))
 	switch fate {
 	case outcomeArchived:
 		log.Info("sent", "to", d.fullPath())
@@ -87,8 +88,8 @@ func (d *claimedFile) attempt(w *watcher) (fate outcome, s client.Result, err er
 		return outcomeRetry, s, errors.Join(err, f.Close())
 	}
 	w.hook("watch hashed")
-	// The id is the content's: the same file again is a repeat, under any name, and
-	// after any crash; a file of the same name with other content is another one.
+	// The ID is derived from the content, so the same file is a duplicate under any name and after any crash, while
+	// new content under an old name is a new message.
 	messageID := "file-" + hex.EncodeToString(digest.Sum(nil))
 	p := edi.File(f, before.Size())
 	wait, err := d.folder.currentIngress().Post(w.sendCtx, p, messageID, &s)
@@ -99,9 +100,10 @@ func (d *claimedFile) attempt(w *watcher) (fate outcome, s client.Result, err er
 		d.due = time.Now().Add(max(wait, d.retryDelay()))
 	}
 	w.hook("watch answered")
-	if after, e := d.folder.root.Lstat(d.path); e == nil && (after.Size() != before.Size() || !after.ModTime().Equal(before.ModTime())) {
+	if after, e := d.folder.root.Lstat(d.path); e == nil &&
+		(after.Size() != before.Size() || !after.ModTime().Equal(before.ModTime())) {
 		d.due = time.Now().Add(max(d.folder.settle, minRetryDelay))
-		return outcomeRetry, s, errors.New("it was written to while it was sent: what it holds now is sent again")
+		return outcomeRetry, s, errors.New("the file changed while it was being sent; its new content will be sent")
 	}
 	switch {
 	case s.Accepted():
@@ -122,8 +124,8 @@ func (d *claimedFile) attempt(w *watcher) (fate outcome, s client.Result, err er
 	return outcomeRejected, s, nil
 }
 
-// permanentlyRejected reports whether an answer is about this file: not about who
-// sends, where to, or when.
+// permanentlyRejected reports whether the response rejects the file itself, as opposed to the credentials, address or
+// timing.
 func permanentlyRejected(s client.Result) bool {
 	switch s.Status {
 	case http.StatusBadRequest, http.StatusForbidden, http.StatusRequestEntityTooLarge, http.StatusUnsupportedMediaType, http.StatusUnprocessableEntity:
@@ -137,20 +139,18 @@ func (d *claimedFile) retryDelay() time.Duration {
 	return lease.Backoff(d.tries+1, minRetryDelay, maxRetryDelay)
 }
 
-// archive puts the receipt, then the file, into the folder of the day. What has the
-// name already keeps it.
+// archive moves the file and its receipt to today's archive directory, without overwriting anything.
 func (d *claimedFile) archive(w *watcher, s client.Result) error {
 	return d.moveTo(w, archiveDir(time.Now()), ".receipt.json", append(s.Answer, '\n'))
 }
 
-// reject puts the reason in words, then the file, into the folder error.
+// reject moves the file to the error directory with an explanation.
 func (d *claimedFile) reject(w *watcher, s client.Result) error {
 	return d.moveTo(w, rejectedDir, ".reason.txt", []byte(rejectionReport(d.name, s)))
 }
 
-// moveTo writes text into NAME and its ending, and moves the file beside it. The
-// text is made first, and reserves the name: one that a run which died has made
-// with the same bytes, and without its file, is this one.
+// moveTo writes text to NAME plus ending in dir and moves the file next to it. Writing the text first reserves the
+// name. An identical text without a file was left by a crashed run and is reused.
 func (d *claimedFile) moveTo(w *watcher, dir, ending string, text []byte) error {
 	f := d.folder
 	if err := f.mkdirs(dir, 0o755); err != nil {
@@ -183,15 +183,14 @@ func (d *claimedFile) moveTo(w *watcher, dir, ending string, text []byte) error 
 	}
 }
 
-// maxNameBytes is how long a name may be in the file systems that matter, in bytes.
+// maxNameBytes is the file name limit of common file systems.
 const maxNameBytes = 255
 
-// destinationName is the name a file gets beside its receipt or reason: its own, or NAME-2
-// and so on before its extension. One that would be too long with the ending is cut,
-// and has a digest of the whole name in it.
+// destinationName returns name, with -2, -3 and so on before the extension if n > 1. If the result plus ending would
+// be too long, the stem is truncated and a digest of the full name is appended.
 func destinationName(name string, n int, ending string) string {
 	ext := filepath.Ext(name)
-	if len(ext) > maxNameBytes/8 { // a full stop in a long sentence
+	if len(ext) > maxNameBytes/8 { // too long to be an extension
 		ext = ""
 	}
 	stem := strings.TrimSuffix(name, ext)

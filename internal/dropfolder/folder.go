@@ -16,66 +16,64 @@ import (
 	"github.com/edigw/edigw/internal/client"
 )
 
-// folder is a partner's folder. What is taken is moved into a folder of this
-// run's own below .edigw, which is locked as long as the run lives: a move is
-// atomic, also over NFS, so that of two watchers one takes a file; and what a
-// watcher that died has left is known by its lock, which died with it.
+// folder is one partner's directory. A file is claimed by moving it into this run's directory below .edigw. A rename
+// is atomic, also over NFS, so only one watcher gets each file. The run holds a lock on its directory, so a missing
+// lock identifies the files of a crashed watcher.
 //
-//	NAME                                dropped
+//	NAME                                uploaded
 //	.edigw/processing/RUN/.lock
-//	.edigw/processing/RUN/7/NAME        taken
-//	archive/2026/11/30/NAME             sent, NAME.receipt.json beside it
-//	error/NAME                          refused, NAME.reason.txt beside it
+//	.edigw/processing/RUN/7/NAME        claimed
+//	archive/2026/11/30/NAME             accepted, with NAME.receipt.json
+//	error/NAME                          rejected, with NAME.reason.txt
 //
-// The partner may write there, and so put a link where one of these is looked for.
-// Everything goes through root, out of which no link leads; paths are below it.
+// The partner can write here and so could create symbolic links. All access goes through root, which no link can
+// escape, and paths are relative to it.
 type folder struct {
 	path, partner, id string
 	root              *os.Root
 	ready             bool
 	settle            time.Duration
 
-	seen      map[string]observed  // dropped files, as they were when first seen so
-	retryAt   map[string]time.Time // files that could not be taken, until when they are left
-	adopted   time.Time            // when files of others were last looked for
-	notBefore time.Time            // it could not be looked into, or the partner not send
+	seen      map[string]observed  // unclaimed files
+	retryAt   map[string]time.Time // files that could not be claimed, and when to try again
+	adopted   time.Time            // last search for files of crashed watchers
+	notBefore time.Time            // set after a failed scan
 
-	claimed map[*claimedFile]time.Time // taken and not done with, since when they were seen
-	waiting []*claimedFile             // taken, and to be sent at their time
-	sending int                        // files on their way, each of which comes out of done
+	claimed map[*claimedFile]time.Time // unfinished files, and when they were first seen
+	waiting []*claimedFile             // claimed files awaiting their next attempt
+	sending int                        // uploads in progress; each reports to done
 	done    chan sendResult
 
-	lock *os.File // of our folder of taken files; nil: there is none yet
+	lock *os.File // on the claim directory; nil until it exists
 	next int
 
 	mu          sync.Mutex
 	ingress     *client.Ingress
-	connectedAt time.Time // of the token
+	connectedAt time.Time // when the token was obtained
 }
 
-// observed is a file as it was seen.
+// observed is a file's size and modification time, and since when they are unchanged.
 type observed struct {
 	size  int64
 	mtime time.Time
 	since time.Time
 }
 
-// partialSuffixes are the ends of names under which programs write what is not whole.
+// partialSuffixes mark files that are still being written.
 var partialSuffixes = []string{".tmp", ".part", ".partial", ".filepart", readySuffix}
 
-// readySuffix is the end of the name of a mark that says that a file is whole.
+// readySuffix marks the companion file that declares a file complete.
 const readySuffix = ".ready"
 
-// isCandidate reports whether a name may be that of a whole file.
+// isCandidate reports whether name could be a complete upload.
 func isCandidate(name string) bool {
 	return !strings.HasPrefix(name, ".") && !slices.ContainsFunc(partialSuffixes, func(end string) bool {
 		return strings.HasSuffix(strings.ToLower(name), end)
 	})
 }
 
-// settledFiles gives the names of files that may be taken: beside which NAME.ready stands,
-// or that were as they are for the time of settling. That is counted here, and not
-// from the file's own time: the clock of a file server is another.
+// settledFiles returns the files that have a NAME.ready marker or have been unchanged for the settle time. That time
+// is measured locally, because a file server's clock may differ.
 func (f *folder) settledFiles(now time.Time) (names []string, err error) {
 	entries, err := f.list(".")
 	if err != nil {
@@ -104,7 +102,7 @@ func (f *folder) settledFiles(now time.Time) (names []string, err error) {
 			continue
 		}
 		st, err := f.root.Lstat(e.Name())
-		if errors.Is(err, fs.ErrNotExist) { // taken by another
+		if errors.Is(err, fs.ErrNotExist) { // claimed by another watcher
 			continue
 		}
 		if err != nil {
@@ -122,14 +120,14 @@ func (f *folder) settledFiles(now time.Time) (names []string, err error) {
 	return names, nil
 }
 
-// processingDir is where the folders of taken files are.
+// processingDir contains the claim directory of each run.
 const processingDir = ".edigw/processing"
 
 func (f *folder) claimDir() string { return filepath.Join(processingDir, f.id) }
 
-// openClaimDir makes our folder of taken files. It gets its name when it is locked, so
-// that nobody takes it for one that was left. Who clears up behind watchers that died
-// while they made theirs may take it for one of those: then it is made again.
+// openClaimDir creates this run's claim directory. It gets its final name only after it is locked, so that it never
+// looks abandoned. Another watcher may remove the temporary directory during cleanup, in which case it is created
+// again.
 func (f *folder) openClaimDir() (err error) {
 	for range 5 {
 		if err = f.createClaimDir(); !errors.Is(err, fs.ErrNotExist) {
@@ -155,7 +153,8 @@ func (f *folder) createClaimDir() error {
 		return err
 	}
 	if err := flock(lock); err != nil {
-		return errors.Join(fmt.Errorf("lock %s: %w; the folder has to be on a file system with locks", lock.Name(), err), lock.Close())
+		return errors.Join(fmt.Errorf("lock %s: %w; the directory must be on a file system that supports locks", lock.Name(),
+			err), lock.Close())
 	}
 	if err := f.root.Rename(hidden, f.claimDir()); err != nil {
 		return errors.Join(err, lock.Close())
@@ -164,12 +163,10 @@ func (f *folder) createClaimDir() error {
 	return nil
 }
 
-// creationGrace is longer than it takes to make a folder of taken files, and than file
-// servers' clocks differ.
+// creationGrace exceeds both the time to create a claim directory and the clock skew of a file server.
 const creationGrace = time.Hour
 
-// beingCreated reports whether a folder may be one that its watcher is making: nothing is
-// in it yet.
+// beingCreated reports whether another watcher may still be creating this claim directory.
 func beingCreated(e fs.DirEntry) bool {
 	if !strings.HasPrefix(e.Name(), ".") {
 		return false
@@ -178,19 +175,18 @@ func beingCreated(e fs.DirEntry) bool {
 	return err == nil && time.Since(info.ModTime()) < creationGrace
 }
 
-// flock takes the lock of a watcher's folder, if nobody has it.
+// flock locks a claim directory without blocking.
 func flock(f *os.File) error { return syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) }
 
-// nextSlot names a folder that is not there yet, for one taken file: names may come
-// twice.
+// nextSlot returns an unused directory name for one claimed file. Each file needs its own, because names can repeat.
 func (f *folder) nextSlot() (string, error) {
 	f.next++
 	return filepath.Join(f.claimDir(), strconv.Itoa(f.next)), f.openClaimDir()
 }
 
-// claim moves a file to where it is this run's alone; nil if another has it. A mark
-// that says it is ready goes first, and goes back if we die before the file has
-// followed: one that stayed would say so of the next file of the name.
+// claim moves a file into the claim directory, or returns nil if another watcher was faster. The ready marker moves
+// first, because a leftover marker would apply to the next file of that name. After a crash between the two moves,
+// recoverSlot puts it back.
 func (f *folder) claim(name string) (*claimedFile, error) {
 	dir, err := f.nextSlot()
 	if err == nil {
@@ -202,7 +198,7 @@ func (f *folder) claim(name string) (*claimedFile, error) {
 	d := &claimedFile{folder: f, name: name, path: filepath.Join(dir, name), mtime: f.seen[name].mtime}
 	mark := name + readySuffix
 	marked, err := f.move(mark, filepath.Join(dir, mark))
-	if errors.Is(err, syscall.ENAMETOOLONG) { // no mark can stand beside a name so long
+	if errors.Is(err, syscall.ENAMETOOLONG) { // a name this long cannot have a marker
 		marked, err = false, nil
 	}
 	if err == nil && f.ready && !marked {
@@ -218,23 +214,21 @@ func (f *folder) claim(name string) (*claimedFile, error) {
 	delete(f.seen, name)
 	switch {
 	case taken && err != nil:
-		return nil, fmt.Errorf("%w; %s is taken, and sent by the next watcher", err, name)
+		return nil, fmt.Errorf("%w; %s is claimed and will be sent by the next watcher", err, name)
 	case taken:
 		return d, nil
 	}
 	return nil, errors.Join(err, f.root.Remove(dir))
 }
 
-// enqueue has a file be sent that was taken, and was first seen at a time.
+// enqueue schedules a claimed file that was first seen at since.
 func (f *folder) enqueue(d *claimedFile, since time.Time) {
 	f.claimed[d] = since
 	f.waiting = append(f.waiting, d)
 }
 
-// move renames a file; false if it is not there.
-//
-// QUIRK: over NFS the answer to a rename may be lost, and the second try finds it
-// done.
+// move renames a file and reports whether it existed. Over NFS the reply to a rename can be lost, and the
+// retransmission then fails although the file has moved.
 func (f *folder) move(from, to string) (bool, error) {
 	err := f.root.Rename(from, to)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -244,13 +238,13 @@ func (f *folder) move(from, to string) (bool, error) {
 	return err == nil, err
 }
 
-// hasForeignClaims reports whether there are taken files of others.
+// hasForeignClaims reports whether other runs have claim directories.
 func (f *folder) hasForeignClaims() bool {
 	entries, err := f.list(processingDir)
 	return err == nil && slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != f.id && !beingCreated(e) })
 }
 
-// adopt takes over what watchers that died have left.
+// adopt takes over the files of crashed watchers.
 func (f *folder) adopt() (found []*claimedFile, err error) {
 	entries, err := f.list(processingDir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -259,26 +253,25 @@ func (f *folder) adopt() (found []*claimedFile, err error) {
 	if err != nil {
 		return nil, err
 	}
-	var troubles []error // of one watcher's files, which do not keep the others'
+	var troubles []error // one run's errors do not block the others
 	for _, e := range entries {
 		if e.Name() == f.id || !e.IsDir() || beingCreated(e) {
 			continue
 		}
 		of, err := f.adoptFrom(filepath.Join(processingDir, e.Name()))
 		found = append(found, of...)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) { // another adopts it
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // another watcher is adopting it
 			troubles = append(troubles, fmt.Errorf("take over %s: %w", e.Name(), err))
 		}
 	}
 	return found, errors.Join(troubles...)
 }
 
-// adoptFrom takes over the files of one watcher, if it has died: nobody holds its
-// lock then, which we hold until its folder is gone.
+// adoptFrom takes over one run's files if its lock is free, and holds the lock until the directory is removed.
 func (f *folder) adoptFrom(dir string) (found []*claimedFile, err error) {
 	lock, err := f.root.OpenFile(filepath.Join(dir, ".lock"), os.O_RDWR, 0)
 	if errors.Is(err, fs.ErrNotExist) {
-		_ = f.root.Remove(dir) // empty, if its end was interrupted; else somebody is making it
+		_ = f.root.Remove(dir) // succeeds only if an interrupted cleanup left it empty
 		return nil, nil
 	}
 	if err != nil {
@@ -286,7 +279,7 @@ func (f *folder) adoptFrom(dir string) (found []*claimedFile, err error) {
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
 	if flock(lock) != nil {
-		return nil, nil // it lives
+		return nil, nil // that watcher is still running
 	}
 	places, err := f.list(dir)
 	if err != nil {
@@ -300,7 +293,7 @@ func (f *folder) adoptFrom(dir string) (found []*claimedFile, err error) {
 		if err != nil {
 			return found, err
 		}
-		if len(files) == 0 { // it died before it moved the file there, or after it moved it on
+		if len(files) == 0 { // it crashed before moving the file in, or after moving it out
 			if err := f.root.Remove(filepath.Join(dir, p.Name())); err != nil {
 				return found, err
 			}
@@ -324,8 +317,7 @@ func (f *folder) adoptFrom(dir string) (found []*claimedFile, err error) {
 	return found, errors.Join(f.root.Remove(filepath.Join(dir, ".lock")), f.root.Remove(dir))
 }
 
-// recoverSlot finds the file among what a watcher has left in a place: it may have died
-// between moving the mark and the file.
+// recoverSlot returns the file in a crashed watcher's slot. If only the ready marker was moved, it is put back.
 func (f *folder) recoverSlot(dir string, files []os.DirEntry) (d *claimedFile, err error) {
 	var mark string
 	for _, file := range files {
@@ -344,7 +336,7 @@ func (f *folder) recoverSlot(dir string, files []os.DirEntry) (d *claimedFile, e
 	return nil, errors.Join(f.root.Rename(filepath.Join(dir, mark), mark), f.root.Remove(dir))
 }
 
-// close gives our folder back, if nothing is in it, and the token.
+// close revokes the temporary token and removes the claim directory if it is empty.
 func (f *folder) close() (err error) {
 	if f.ingress != nil {
 		err = f.ingress.Close()
@@ -352,7 +344,7 @@ func (f *folder) close() (err error) {
 	if f.lock == nil {
 		return errors.Join(err, f.root.Close())
 	}
-	if left, e := f.list(f.claimDir()); e == nil && len(left) == 1 { // the lock
+	if left, e := f.list(f.claimDir()); e == nil && len(left) == 1 { // only the lock file
 		err = errors.Join(err, f.root.Remove(filepath.Join(f.claimDir(), ".lock")), f.root.Remove(f.claimDir()))
 	}
 	return errors.Join(err, f.lock.Close(), f.root.Close())

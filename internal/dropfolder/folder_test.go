@@ -16,6 +16,7 @@ import (
 )
 
 func TestGrowingFileIsNotClaimedUntilItSettles(t *testing.T) {
+	t.Parallel()
 	f, err := openFolder(t.TempDir(), "acme")
 	if err != nil {
 		t.Fatal(err)
@@ -40,6 +41,7 @@ func TestGrowingFileIsNotClaimedUntilItSettles(t *testing.T) {
 }
 
 func TestSymlinkCreatedAfterClaimCannotEscape(t *testing.T) {
+	t.Parallel()
 	drops := t.TempDir()
 	own, neighbour := filepath.Join(drops, "acme"), filepath.Join(drops, "h1")
 	if err := errors.Join(os.Mkdir(own, 0o755), os.Mkdir(neighbour, 0o755), os.Symlink("../h1", filepath.Join(own, "error"))); err != nil {
@@ -63,6 +65,7 @@ func TestSymlinkCreatedAfterClaimCannotEscape(t *testing.T) {
 }
 
 func TestDestinationName(t *testing.T) {
+	t.Parallel()
 	long := strings.Repeat("ü", 125) + ".edi"
 	for _, c := range []struct {
 		name string

@@ -9,15 +9,14 @@ import (
 	"time"
 )
 
-// sendResult is a file that was sent, and what became of it.
+// sendResult is the outcome of an upload.
 type sendResult struct {
 	file    *claimedFile
 	outcome outcome
 }
 
-// follow looks into a partner's folder, takes and sends, until the folder is gone or
-// the watch ends. Each folder is followed on its own: a gateway that hangs on the
-// files of one partner, or a folder that hangs, holds no other.
+// follow scans a folder and sends its files until the folder disappears or the watch ends. Each folder has its own
+// goroutine, so that a slow one does not delay the others.
 func (w *watcher) follow(f *folder) {
 	defer w.release(f)
 	var next time.Time
@@ -31,8 +30,7 @@ func (w *watcher) follow(f *folder) {
 	}
 }
 
-// drain takes what lies still in a folder, and sends it until it is done or tried
-// often enough.
+// drain claims the settled files and sends each until it is done or out of retries.
 func (w *watcher) drain(f *folder) {
 	defer w.release(f)
 	w.scan(f, time.Now())
@@ -62,8 +60,8 @@ func (w *watcher) drain(f *folder) {
 	}
 }
 
-// release waits for what is on its way, and gives back what is empty, and the token.
-// What is still waiting stays where it is: the next watcher takes it over.
+// release waits for uploads in progress and closes the folder. Files that are still waiting stay claimed, and the next
+// watcher adopts them.
 func (w *watcher) release(f *folder) {
 	for f.sending > 0 {
 		w.record(f, <-f.done)
@@ -79,12 +77,15 @@ func (w *watcher) release(f *folder) {
 	delete(w.folders, f.path)
 }
 
-// jobs is how many files of one partner are sent at a time.
+// jobs returns the number of concurrent uploads per partner.
 func (w *watcher) jobs() int { return max(1, w.options.Jobs) }
 
-// sendDue sends what is due, the oldest first, as far as there are hands.
+// sendDue starts the uploads that are due, oldest first, up to the concurrency limit.
 func (w *watcher) sendDue(f *folder, now time.Time) {
-	slices.SortStableFunc(f.waiting, func(a, b *claimedFile) int { return cmp.Or(a.mtime.Compare(b.mtime), cmp.Compare(a.path, b.path)) })
+	slices.SortStableFunc(f.waiting, func(a,
+		b *claimedFile) int {
+		return cmp.Or(a.mtime.Compare(b.mtime), cmp.Compare(a.path, b.path))
+	})
 	f.waiting = slices.DeleteFunc(f.waiting, func(d *claimedFile) bool {
 		if f.sending == w.jobs() || d.due.After(now) {
 			return false
@@ -95,7 +96,7 @@ func (w *watcher) sendDue(f *folder, now time.Time) {
 	})
 }
 
-// wait waits for a file that was sent, and so long at most.
+// wait waits up to d for an upload to finish.
 func (w *watcher) wait(f *folder, d time.Duration) {
 	select {
 	case s := <-f.done:
@@ -105,7 +106,7 @@ func (w *watcher) wait(f *folder, d time.Duration) {
 	}
 }
 
-// record counts what became of a file; one that is kept is tried again later.
+// record counts an upload's outcome and schedules a retry if needed.
 func (w *watcher) record(f *folder, s sendResult) {
 	f.sending--
 	w.metrics.files.WithLabelValues(f.partner, s.outcome.String()).Inc()
@@ -124,7 +125,7 @@ func (w *watcher) record(f *folder, s sendResult) {
 	}
 }
 
-// scan takes what may be taken of a folder.
+// scan claims the files that are ready, and backs off after an error.
 func (w *watcher) scan(f *folder, now time.Time) {
 	if now.Before(f.notBefore) {
 		return
@@ -134,12 +135,12 @@ func (w *watcher) scan(f *folder, now time.Time) {
 	if err != nil {
 		f.notBefore = now.Add(recoveryInterval)
 		w.countFailure(f.partner)
-		w.log.Error("files are left where they are", "dir", f.path, "partner", f.partner, "err", err, "again_in", recoveryInterval)
+		w.log.Error("scanning a partner directory failed", "dir", f.path, "partner", f.partner, "err", err,
+			"again_in", recoveryInterval)
 	}
 }
 
-// exists reports whether the folder that was opened is still the one of its name: one
-// that was moved away or made anew is followed no longer.
+// exists reports whether the path still refers to the directory that was opened.
 func (f *folder) exists() bool {
 	named, err := os.Stat(f.path)
 	if err != nil {

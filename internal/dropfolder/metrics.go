@@ -15,9 +15,8 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 )
 
-// metrics are what a watch measures. It is a client and may run where no gateway
-// does, so it shows them itself: on a listener, or in a file for node_exporter's textfile
-// collector, which a run that ends at once has nothing else for.
+// metrics are the watcher's Prometheus metrics. The watcher may run on a host without a gateway, so it exposes them
+// itself, on a listener or in a file for node_exporter.
 type metrics struct {
 	registry *prometheus.Registry
 	file     string
@@ -35,18 +34,22 @@ func newMetrics(file string) *metrics {
 	}
 	m := &metrics{
 		registry: prometheus.NewRegistry(), file: file,
-		files:    prometheus.NewCounterVec(prometheus.CounterOpts(opts("files_total", "Files sent, by what became of them: archived, refused, or kept to be sent again.")), []string{"partner", "outcome"}),
-		failures: prometheus.NewCounterVec(prometheus.CounterOpts(opts("troubled_total", "Times that a file or folder could not be looked at.")), []string{"partner"}),
-		waiting:  prometheus.NewGaugeVec(prometheus.GaugeOpts(opts("waiting", "Files that lie in the folder or are on their way.")), []string{"partner"}),
-		oldest:   prometheus.NewGaugeVec(prometheus.GaugeOpts(opts("oldest_timestamp_seconds", "When this run first saw the file that has waited longest, Unix time; 0 if none waits.")), []string{"partner"}),
-		lastScan: prometheus.NewGaugeVec(prometheus.GaugeOpts(opts("last_look_timestamp_seconds", "When the folder was last looked into without an error, Unix time.")), []string{"partner"}),
+		files: prometheus.NewCounterVec(prometheus.CounterOpts(opts("files_total",
+			"Upload attempts by outcome: archived, refused, or kept for a retry.")), []string{"partner", "outcome"}),
+		failures: prometheus.NewCounterVec(prometheus.CounterOpts(opts("troubled_total",
+			"Failed attempts to read a file or directory.")), []string{"partner"}),
+		waiting: prometheus.NewGaugeVec(prometheus.GaugeOpts(opts("waiting", "Files that are waiting or being uploaded.")),
+			[]string{"partner"}),
+		oldest: prometheus.NewGaugeVec(prometheus.GaugeOpts(opts("oldest_timestamp_seconds",
+			"Unix time at which this run first saw the longest-waiting file, or 0 if there is none.")), []string{"partner"}),
+		lastScan: prometheus.NewGaugeVec(prometheus.GaugeOpts(opts("last_look_timestamp_seconds",
+			"Unix time of the last successful scan of the directory.")), []string{"partner"}),
 	}
 	m.registry.MustRegister(m.files, m.failures, m.waiting, m.oldest, m.lastScan)
 	return m
 }
 
-// add has the series of a partner be there from the start, so that what is counted
-// later is seen to grow.
+// add creates a partner's counters at zero, so that their first increase is visible.
 func (m *metrics) add(partner string) {
 	for _, fate := range []outcome{outcomeArchived, outcomeRejected, outcomeRetry} {
 		m.files.WithLabelValues(partner, fate.String())
@@ -54,7 +57,7 @@ func (m *metrics) add(partner string) {
 	m.failures.WithLabelValues(partner)
 }
 
-// scanned notes what a folder holds after it was looked into.
+// scanned records the result of a scan.
 func (m *metrics) scanned(f *folder, now time.Time, err error) {
 	if err == nil {
 		m.lastScan.WithLabelValues(f.partner).Set(float64(now.Unix()))
@@ -62,7 +65,7 @@ func (m *metrics) scanned(f *folder, now time.Time, err error) {
 	m.updateBacklog(f)
 }
 
-// updateBacklog notes what waits in a folder: what lies there, and what was taken.
+// updateBacklog records a folder's unclaimed and claimed files.
 func (m *metrics) updateBacklog(f *folder) {
 	var oldest time.Time
 	note := func(since time.Time) {
@@ -84,14 +87,14 @@ func (m *metrics) updateBacklog(f *folder) {
 	m.oldest.WithLabelValues(f.partner).Set(at)
 }
 
-// remove forgets what a folder holds that is followed no more; what was counted stays.
+// remove deletes a partner's gauges and keeps its counters.
 func (m *metrics) remove(partner string) {
 	for _, g := range []*prometheus.GaugeVec{m.waiting, m.oldest, m.lastScan} {
 		g.DeleteLabelValues(partner)
 	}
 }
 
-// write replaces the file, where there is one.
+// write replaces the metrics file, if one is configured.
 func (m *metrics) write() error {
 	if m.file == "" {
 		return nil
@@ -111,7 +114,7 @@ func (w *watcher) exportMetrics(ctx context.Context) {
 	})
 }
 
-// serve shows the metrics at /metrics of an address, until stop.
+// serve exposes /metrics on address until stop is called.
 func (m *metrics) serve(address string) (at string, stop func() error, err error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
@@ -119,7 +122,8 @@ func (m *metrics) serve(address string) (at string, stop func() error, err error
 	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{}))
-	s := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, MaxHeaderBytes: 16 << 10}
+	s := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second,
+		WriteTimeout: 30 * time.Second, MaxHeaderBytes: 16 << 10}
 	ended := make(chan error, 1)
 	go func() { ended <- s.Serve(l) }()
 	return l.Addr().String(), func() error {

@@ -9,7 +9,7 @@ import (
 	"github.com/edigw/edigw/internal/display"
 )
 
-// rejectionReport says what was wrong with a file, where, and what to do.
+// rejectionReport explains a rejection for the partner.
 func rejectionReport(name string, s client.Result) string {
 	var p struct {
 		Type   string `json:"type"`
@@ -57,10 +57,10 @@ func rejectionReport(name string, s client.Result) string {
 		fmt.Fprintf(&b, ", byte %d\n", e.Location.Offset)
 	}
 	if p.Omitted > 0 {
-		fmt.Fprintf(&b, "\n%d more are not listed.\n", p.Omitted)
+		fmt.Fprintf(&b, "\n%d more errors are not listed.\n", p.Omitted)
 	}
-	if p.Alert != "" {
-		fmt.Fprintf(&b, "\nThe receiver's operators have it before them as alert %s.\n", p.Alert)
+	if p.Alert != "" && !strings.Contains(p.Detail, p.Alert) {
+		fmt.Fprintf(&b, "\nThe receiver's operators have been alerted. Support reference: %s.\n", p.Alert)
 	}
 	fmt.Fprintf(&b, "\nStatus %d, %s\n", s.Status, p.Type)
 	return display.PrintableLines(b.String())

@@ -12,17 +12,16 @@ import (
 	"time"
 )
 
-// archiveDir is the folder of the day.
+// archiveDir returns the archive directory for a day.
 func archiveDir(now time.Time) string {
 	return filepath.Join("archive", now.UTC().Format("2006/01/02"))
 }
 
-// rejectedDir is the folder of what was refused.
+// rejectedDir holds rejected files.
 const rejectedDir = "error"
 
-// checkNoSymlinks reports a link on one of the paths by which a file goes. One that leads
-// out of the folder, root refuses; one that leads elsewhere in it would have what was
-// sent lie where the partner drops, and be sent again.
+// checkNoSymlinks fails if a directory that files are moved to is a symbolic link. root already blocks links that
+// escape, but a link back to the upload directory would cause files to be sent again.
 func (f *folder) checkNoSymlinks(now time.Time) error {
 	for _, path := range []string{processingDir, archiveDir(now), rejectedDir} {
 		if err := f.checkDir(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -32,7 +31,7 @@ func (f *folder) checkNoSymlinks(now time.Time) error {
 	return nil
 }
 
-// checkDir reports why a path is not one of folders all the way.
+// checkDir fails unless every element of path is a real directory.
 func (f *folder) checkDir(path string) error {
 	at := ""
 	for part := range strings.SplitSeq(path, "/") {
@@ -42,15 +41,16 @@ func (f *folder) checkDir(path string) error {
 		case err != nil:
 			return err
 		case st.Mode()&fs.ModeSymlink != 0:
-			return fmt.Errorf("%s is a link, which would lead the files of %s elsewhere; remove it, and a folder is made in its place", filepath.Join(f.path, at), f.partner)
+			return fmt.Errorf("%s is a symbolic link, which would redirect the files of %s; remove it so that a directory can be created",
+				filepath.Join(f.path, at), f.partner)
 		case !st.IsDir():
-			return fmt.Errorf("%s is no folder; move it away, and one is made in its place", filepath.Join(f.path, at))
+			return fmt.Errorf("%s is not a directory; move it away so that one can be created", filepath.Join(f.path, at))
 		}
 	}
 	return nil
 }
 
-// mkdirs makes the folders of a path that are not there.
+// mkdirs creates path and any missing parents.
 func (f *folder) mkdirs(path string, perm os.FileMode) error {
 	err := f.checkDir(path)
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -62,7 +62,7 @@ func (f *folder) mkdirs(path string, perm os.FileMode) error {
 	return f.checkDir(path)
 }
 
-// list gives what is in a folder, by name.
+// list returns a directory's entries, sorted by name.
 func (f *folder) list(path string) (entries []fs.DirEntry, err error) {
 	dir, err := f.root.Open(path)
 	if err != nil {
@@ -74,14 +74,14 @@ func (f *folder) list(path string) (entries []fs.DirEntry, err error) {
 	return entries, err
 }
 
-// openFile opens a taken file: a link would have us send another.
+// openFile opens a claimed file. It rejects symbolic links, which could expose another file.
 func (f *folder) openFile(path string) (*os.File, fs.FileInfo, error) {
 	there, err := f.root.Lstat(path)
 	if err != nil {
 		return nil, nil, err
 	}
 	if !there.Mode().IsRegular() {
-		return nil, nil, fmt.Errorf("%s is no file", filepath.Join(f.path, path))
+		return nil, nil, fmt.Errorf("%s is not a regular file", filepath.Join(f.path, path))
 	}
 	file, err := f.root.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
@@ -89,7 +89,7 @@ func (f *folder) openFile(path string) (*os.File, fs.FileInfo, error) {
 	}
 	st, err := file.Stat()
 	if err == nil && !os.SameFile(there, st) {
-		err = fmt.Errorf("%s was exchanged while it was opened", filepath.Join(f.path, path))
+		err = fmt.Errorf("%s was replaced while it was being opened", filepath.Join(f.path, path))
 	}
 	if err != nil {
 		return nil, nil, errors.Join(err, file.Close())
@@ -97,8 +97,8 @@ func (f *folder) openFile(path string) (*os.File, fs.FileInfo, error) {
 	return file, st, nil
 }
 
-// writeNew writes a file, flushed; false if there is one with other bytes, or what is
-// no file.
+// writeNew creates and syncs a file. It returns false if the path exists and is not a regular file with the same
+// content.
 func (f *folder) writeNew(path string, text []byte) (made bool, err error) {
 	file, err := f.root.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if errors.Is(err, fs.ErrExist) {
@@ -106,7 +106,7 @@ func (f *folder) writeNew(path string, text []byte) (made bool, err error) {
 			return false, err
 		}
 		have, err := f.root.ReadFile(path)
-		if err == nil && len(have) < len(text) && strings.HasPrefix(string(text), string(have)) { // cut short by a crash
+		if err == nil && len(have) < len(text) && strings.HasPrefix(string(text), string(have)) { // truncated by a crash
 			return true, f.root.WriteFile(path, text, 0o644)
 		}
 		return err == nil && string(have) == string(text), err

@@ -21,20 +21,19 @@ import (
 	"github.com/edigw/edigw/internal/periodic"
 )
 
-// What a file waits for, and how long at most until it is tried again.
+// Bounds of the retry delay.
 const (
 	minRetryDelay = time.Second
 	maxRetryDelay = time.Minute
 )
 
-// metricsInterval is how often they are written to their file.
+// metricsInterval is how often the metrics file is written.
 const metricsInterval = 15 * time.Second
 
-// recoveryInterval is how often files are looked for that a watcher which died had
-// taken.
+// recoveryInterval is how often the watcher looks for files of crashed watchers and retries failed scans.
 const recoveryInterval = 30 * time.Second
 
-// partnerDirPattern is what a folder may be called that is a partner's.
+// partnerDirPattern matches directory names that can be partner IDs.
 var partnerDirPattern = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,39}$`)
 
 // Options configure [Watch].
@@ -95,7 +94,7 @@ func Watch(ctx context.Context, o Options) (_ Summary, err error) {
 	return Summary{w.archived, w.rejected + w.pending + w.failures}, errors.Join(w.closeErr, err, w.metrics.write())
 }
 
-// watcher is one run.
+// watcher is the state of one run.
 type watcher struct {
 	options Options
 	ctx     context.Context // ends the watch
@@ -105,37 +104,37 @@ type watcher struct {
 	hook    func(point string) // fault injection
 	metrics *metrics
 
-	retryOpenAt map[string]time.Time // folders that could not be opened, until when they are left
+	retryOpenAt map[string]time.Time // directories that could not be opened, and when to try again
 
 	mu       sync.Mutex
-	folders  map[string]*folder // those that are followed, by path
+	folders  map[string]*folder // followed folders, by path
 	archived int
 	rejected int
 	pending  int
-	failures int   // files and folders that could not be looked at, each time
-	closeErr error // of folders that were left
+	failures int   // failed attempts to read a file or directory
+	closeErr error // from closing folders
 }
 
-// locked changes what is counted.
+// locked runs change while holding the mutex.
 func (w *watcher) locked(change func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	change()
 }
 
-// countFailure counts a file or folder of a partner's that could not be looked at.
+// countFailure counts a failed attempt to read a partner's file or directory.
 func (w *watcher) countFailure(partner string) {
 	w.locked(func() { w.failures++ })
 	w.metrics.failures.WithLabelValues(partner).Inc()
 }
 
-// run follows every partner's folder until the context ends, and those that come.
+// run follows all partner directories, including new ones, until the context is cancelled.
 func (w *watcher) run() {
 	var followed sync.WaitGroup
 	for w.ctx.Err() == nil {
 		found, err := w.discover(time.Now())
 		if err != nil {
-			w.log.Error("the folder cannot be read", "err", err)
+			w.log.Error("reading the watched directory failed", "err", err)
 		}
 		for _, f := range found {
 			followed.Go(func() { w.follow(f) })
@@ -146,7 +145,7 @@ func (w *watcher) run() {
 	w.log.Info("stopped", "archived", w.archived, "refused", w.rejected, "waiting", w.pending)
 }
 
-// once takes what lies still in every folder, and sends it.
+// once drains every partner directory.
 func (w *watcher) once() error {
 	found, err := w.discover(time.Now())
 	if err != nil {
@@ -168,7 +167,7 @@ func (w *watcher) sleep(d time.Duration) {
 	}
 }
 
-// discover opens the partners' folders that are not followed yet.
+// discover opens the partner directories that are not followed yet.
 func (w *watcher) discover(now time.Time) (found []*folder, err error) {
 	if w.options.Ingress.Partner != "" {
 		f, err := w.track(w.options.Dir, w.options.Ingress.Partner)
@@ -190,7 +189,7 @@ func (w *watcher) discover(now time.Time) (found []*folder, err error) {
 		if err != nil {
 			w.retryOpenAt[path] = now.Add(recoveryInterval)
 			w.countFailure(e.Name())
-			w.log.Error("a folder cannot be opened", "partner", e.Name(), "err", err, "again_in", recoveryInterval)
+			w.log.Error("opening a partner directory failed", "partner", e.Name(), "err", err, "again_in", recoveryInterval)
 			continue
 		}
 		if f != nil {
@@ -200,7 +199,7 @@ func (w *watcher) discover(now time.Time) (found []*folder, err error) {
 	return found, nil
 }
 
-// track opens a partner's folder; nil if it is followed already.
+// track opens a partner directory, or returns nil if it is already followed.
 func (w *watcher) track(path, partner string) (*folder, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -217,17 +216,18 @@ func (w *watcher) track(path, partner string) (*folder, error) {
 	return f, nil
 }
 
-// openFolder opens a partner's folder, which nothing goes out of.
+// openFolder opens a partner directory as a root that no path can escape.
 func openFolder(path, partner string) (*folder, error) {
 	root, err := os.OpenRoot(path)
 	if err != nil {
 		return nil, err
 	}
-	return &folder{path: path, partner: partner, root: root, seen: map[string]observed{}, claimed: map[*claimedFile]time.Time{}, retryAt: map[string]time.Time{}, done: make(chan sendResult)}, nil
+	return &folder{path: path, partner: partner, root: root, seen: map[string]observed{},
+		claimed: map[*claimedFile]time.Time{}, retryAt: map[string]time.Time{}, done: make(chan sendResult)}, nil
 }
 
-// claimFiles takes what may be taken of a folder. A folder whose partner may not
-// send keeps its files.
+// claimFiles claims the settled files and adopts those of crashed watchers. If the partner cannot send, its files stay
+// in place.
 func (w *watcher) claimFiles(f *folder, now time.Time) error {
 	names, err := f.settledFiles(now)
 	if err != nil {
@@ -247,14 +247,15 @@ func (w *watcher) claimFiles(f *folder, now time.Time) error {
 		f.adopted = now
 		found, err := f.adopt()
 		for _, d := range found {
-			w.log.Info("a file is taken over from a watcher that died", "partner", f.partner, "file", d.name)
+			w.log.Info("adopted a file from a crashed watcher", "partner", f.partner, "file", d.name)
 		}
 		for _, d := range found {
 			f.enqueue(d, now)
 		}
 		if err != nil {
 			w.countFailure(f.partner)
-			w.log.Error("files of a watcher that died stay where they are", "dir", f.path, "partner", f.partner, "err", err, "again_in", recoveryInterval)
+			w.log.Error("adopting the files of a crashed watcher failed", "dir", f.path, "partner", f.partner, "err", err,
+				"again_in", recoveryInterval)
 		}
 	}
 	for _, name := range names {
@@ -264,13 +265,13 @@ func (w *watcher) claimFiles(f *folder, now time.Time) error {
 		}
 		d, err := f.claim(name)
 		if err != nil {
-			f.seen[name] = was // it waits
-			// One file's fault is that file's: those behind it are taken.
+			f.seen[name] = was // still waiting
+			// Continue with the other files.
 			f.retryAt[name] = now.Add(recoveryInterval)
 			w.countFailure(f.partner)
-			w.log.Error("a file is left where it is", "partner", f.partner, "file", name, "err", err, "again_in", recoveryInterval)
+			w.log.Error("claiming a file failed", "partner", f.partner, "file", name, "err", err, "again_in", recoveryInterval)
 		}
-		if d != nil { // else another watcher was faster
+		if d != nil { // otherwise another watcher was faster
 			w.hook("watch taken")
 			f.enqueue(d, was.since)
 		}

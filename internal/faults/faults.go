@@ -18,7 +18,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// fault is what to do at one point, so many times, after it was passed so often.
+// fault is the action for one point. It skips the first pass arrivals and then runs left times.
 type fault struct {
 	pass, left atomic.Int64
 	act        func()
@@ -111,7 +111,7 @@ func actionOf(text string) (func(), error) {
 	switch name {
 	case "kill":
 		return func() {
-			_ = syscall.Kill(os.Getpid(), syscall.SIGKILL) // it does not return
+			_ = syscall.Kill(os.Getpid(), syscall.SIGKILL) // does not return
 			select {}
 		}, nil
 	case "exit":
@@ -131,8 +131,7 @@ func (f faults) reached(point string) {
 	}
 }
 
-// failing makes every handler panic on the document of that number, or on those
-// that begin with what stands before a star.
+// failing makes every handler panic on the document with that number. A trailing * matches a prefix.
 func failing(handlers []documents.Handler, number string) []documents.Handler {
 	begins, many := strings.CutSuffix(number, "*")
 	failing := make([]documents.Handler, len(handlers))
@@ -149,7 +148,7 @@ func failing(handlers []documents.Handler, number string) []documents.Handler {
 	return failing
 }
 
-// handler fails on the way of a request and its response.
+// handler injects faults into the request and the response.
 func (f faults) handler(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if f["request body"] != nil {
@@ -202,7 +201,7 @@ func (w *faultyWriter) Write(p []byte) (int, error) {
 	return half + rest, err
 }
 
-// send hands what was written to the network.
+// send flushes the response to the network.
 func (w *faultyWriter) send() {
 	if err := http.NewResponseController(w.ResponseWriter).Flush(); err != nil {
 		panic(err)

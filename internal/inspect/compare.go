@@ -10,15 +10,15 @@ import (
 	"github.com/edigw/edigw/internal/formats"
 )
 
-// Pair is an interchange of each of two payloads, and what differs.
+// Pair is the comparison of two corresponding interchanges.
 type Pair struct {
-	Before string          `json:"before,omitempty"` // message id; absent where there is none
+	Before string          `json:"before,omitempty"` // message ID; empty if there is none
 	After  string          `json:"after,omitempty"`
 	Result *compare.Result `json:"result"`
 }
 
-// Compare pairs the interchanges of a and b in their order. An
-// interchange that only one side has is said to be unreadable on the other.
+// Compare compares the interchanges of a and b in order. If one payload has fewer, the missing ones count as
+// unreadable.
 func Compare(a, b *edi.Payload) ([]Pair, error) {
 	as, err := readSides(a, nil)
 	if err != nil {
@@ -30,7 +30,7 @@ func Compare(a, b *edi.Payload) ([]Pair, error) {
 	}
 	var pairs []Pair
 	for i := range max(len(as), len(bs), 1) {
-		x, y := compare.Unreadable("there is no such interchange in the first file"), compare.Unreadable("there is no such interchange in the second file")
+		x, y := compare.Unreadable("the first file has no interchange at this position"), compare.Unreadable("the second file has no interchange at this position")
 		if i < len(as) {
 			x = as[i]
 		}
@@ -42,8 +42,7 @@ func Compare(a, b *edi.Payload) ([]Pair, error) {
 	return pairs, nil
 }
 
-// readSides reads every interchange of p. others are those it will be compared
-// with, in order: of messages they share nothing is kept.
+// readSides parses every interchange of p. Messages that are identical in others are not kept in memory.
 func readSides(p *edi.Payload, others []*compare.Interchange) (sides []*compare.Interchange, err error) {
 	decoded, err := gateway.Decode(p, formats.All(nil), gateway.Reading{})
 	if fault := edi.AsError(err); fault != nil {
@@ -83,8 +82,7 @@ func sideKey(s *compare.Interchange) string {
 	return dedup.InterchangeKey(s.Envelope, dedup.Shape{ControlReference: "unique"})
 }
 
-// CompareFirst compares the first interchange of two payloads, for drift. A nil
-// original is one that is no longer kept.
+// CompareFirst compares the first interchange of two payloads. A nil original means that it has been purged.
 func CompareFirst(original, later []byte) *compare.Result {
 	side := func(text []byte, others []*compare.Interchange) *compare.Interchange {
 		sides, err := readSides(edi.Bytes(text), others)

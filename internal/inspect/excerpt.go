@@ -12,21 +12,19 @@ import (
 )
 
 const (
-	excerptRadius = 4096 // bytes looked at before and behind a place
+	excerptRadius = 4096 // bytes read before and after a location
 	excerptWidth  = 96   // characters shown
 )
 
-// Excerpt is the raw text of the segment that a finding is about, with the place
-// in it.
+// Excerpt is the source text of the segment that a finding refers to, with the position of the fault.
 type Excerpt struct {
-	Text   string `json:"text"`            // one line; a control character as its picture, CR as ␍
+	Text   string `json:"text"`            // one line, with control characters shown as symbols such as ␍
 	Column int    `json:"column"`          // from 1, in characters
-	Length int    `json:"length"`          // characters the finding is about, 1 at least
-	About  string `json:"about,omitempty"` // the element or segment in words
+	Length int    `json:"length"`          // in characters, at least 1
+	About  string `json:"about,omitempty"` // name of the element or segment
 }
 
-// excerptAt reads the segment around a place of ic; nil where the place lies
-// behind the end of p.
+// excerptAt returns the excerpt for a location in ic, or nil if the location is past the end of p.
 func excerptAt(p *edi.Payload, ic *edi.Interchange, l edi.Location) (*Excerpt, error) {
 	low := max(0, l.Offset-excerptRadius)
 	raw := make([]byte, min(p.Size(), l.Offset+excerptRadius)-low)
@@ -34,7 +32,7 @@ func excerptAt(p *edi.Payload, ic *edi.Interchange, l edi.Location) (*Excerpt, e
 		return nil, nil
 	}
 	if _, err := p.ReadAt(raw, low); err != nil && err != io.EOF {
-		return nil, fmt.Errorf("read the place of a finding: %w", err)
+		return nil, fmt.Errorf("read the source of a finding: %w", err)
 	}
 	at := int(l.Offset - low)
 	from, to := segmentAround(raw, at, ic.Delimiters)
@@ -51,8 +49,7 @@ func excerptAt(p *edi.Payload, ic *edi.Interchange, l edi.Location) (*Excerpt, e
 	return e, nil
 }
 
-// segmentAround finds the bounds of the segment that raw[at] stands in, its
-// terminator included.
+// segmentAround returns the bounds of the segment that contains raw[at], including its terminator.
 func segmentAround(raw []byte, at int, d edi.Delimiters) (from, to int) {
 	for from = at; from > 0; from-- {
 		if raw[from-1] == d.Terminator && !isEscaped(raw[:from-1], d.Release) {
@@ -67,8 +64,7 @@ func segmentAround(raw []byte, at int, d edi.Delimiters) (from, to int) {
 	return from, len(raw)
 }
 
-// isEscaped reports whether what follows b is released: an odd run of release
-// characters ends it.
+// isEscaped reports whether b ends in an odd number of release characters, which escapes the next byte.
 func isEscaped(b []byte, release byte) bool {
 	n := 0
 	for release != 0 && n < len(b) && b[len(b)-1-n] == release {
@@ -77,7 +73,7 @@ func isEscaped(b []byte, release byte) bool {
 	return n%2 == 1
 }
 
-// valueEnd is where the value that begins at raw[at] ends.
+// valueEnd returns the end of the value that starts at raw[at].
 func valueEnd(raw []byte, at int, d edi.Delimiters) int {
 	for i := at; i < len(raw); i++ {
 		switch c := raw[i]; {
@@ -89,8 +85,7 @@ func valueEnd(raw []byte, at int, d edi.Delimiters) int {
 	return len(raw)
 }
 
-// write sets text and column for b, in which byte at is meant. Length comes as
-// bytes and becomes characters.
+// write sets Text and Column for the fault at b[at], and converts Length from bytes to characters.
 func (e *Excerpt) write(b []byte, at int) {
 	end := min(at+e.Length, len(b))
 	before, meant, behind := visibleRunes(b[:at]), visibleRunes(b[at:end]), visibleRunes(b[end:])
@@ -111,16 +106,16 @@ func (e *Excerpt) write(b []byte, at int) {
 	e.Text = string(before) + string(meant) + string(behind)
 }
 
-// visibleRunes turns bytes into characters that take one column each.
+// visibleRunes decodes b into characters that are each one column wide.
 func visibleRunes(b []byte) []rune {
 	var out []rune
 	whole := utf8.Valid(b)
-	latin, _ := edi.NamedCharset("WINDOWS-1252") // it is one that is known
+	latin, _ := edi.NamedCharset("WINDOWS-1252") // always available
 	for len(b) > 0 {
 		r, n := rune(b[0]), 1
 		switch {
 		case r < 0x20:
-			r += 0x2400 // U+2400…, pictures of control characters
+			r += 0x2400 // Unicode Control Pictures block
 		case r == 0x7f:
 			r = 0x2421
 		case r >= 0x80 && whole:
@@ -134,7 +129,7 @@ func visibleRunes(b []byte) []rune {
 	return out
 }
 
-// lines are the segment and a caret below what is meant, each with its line end.
+// lines returns the segment and a line of carets under the fault.
 func (e *Excerpt) lines() string {
 	if e == nil {
 		return ""

@@ -10,6 +10,7 @@ import (
 )
 
 func TestExcerpt(t *testing.T) {
+	t.Parallel()
 	edifact := edi.Delimiters{Component: ':', Element: '+', Release: '?', Terminator: '\''}
 	for _, c := range []struct {
 		name, text string

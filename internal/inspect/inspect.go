@@ -18,11 +18,10 @@ import (
 	"github.com/edigw/edigw/structure"
 )
 
-// maxFindings bounds the findings that are listed, errors first; the others are counted.
+// maxFindings limits the findings that are listed. Errors take priority, and the rest are only counted.
 const maxFindings = 1000
 
-// reporter is where what was read goes, as it is read: an interchange of a
-// million messages does not have to fit into memory.
+// reporter receives results as they are parsed, so that a large interchange need not fit in memory.
 type reporter interface {
 	interchange(ic *edi.Interchange, key string) error
 	message(m Message) error
@@ -31,13 +30,13 @@ type reporter interface {
 	findings(list []Finding, errors, omitted int) error
 }
 
-// Finding is what is wrong, with the text it is about where that can be shown.
+// Finding is a validation finding with an optional source excerpt.
 type Finding struct {
 	gateway.Finding
 	Excerpt *Excerpt `json:"excerpt,omitempty"`
 }
 
-// Message is a message in the answer of inspect.
+// Message describes one message in the output of [Inspect].
 type Message struct {
 	Type           string `json:"type"`
 	Version        string `json:"version"`
@@ -90,18 +89,18 @@ type inspector struct {
 	handlers   map[string]documents.Handler
 	count      int
 	found      []Finding
-	excerpts   bool              // show the text that findings are about
-	detail     *structure.Tables // tell the segments of messages, placed by these tables; nil: do not
-	tree       bool              // and as a tree
-	answers    bool              // tell what it says of what was sent
-	policy     map[string]string // what findings in documents do, by their codes
-	roles      *roles.Set        // what qualifiers of documents stand for
+	excerpts   bool              // attach excerpts to findings
+	detail     *structure.Tables // if not nil, list segments and group them with these tables
+	tree       bool              // nest the segments
+	answers    bool              // report the content of inbound acknowledgements
+	policy     map[string]string // action for document findings, by code
+	roles      *roles.Set        // meaning of document qualifiers
 	errors     int
-	keptErrors int // errors among those found
+	keptErrors int // errors in found
 	omitted    int
-	reported   int // messages of the interchange at hand that were told
+	reported   int // messages of the current interchange reported so far
 
-	body func(ic *edi.Interchange, i int, b *edi.Body) // sees each whole message; may be nil
+	body func(ic *edi.Interchange, i int, b *edi.Body) // called for each complete message; may be nil
 }
 
 func newInspector(p *edi.Payload, o gateway.Reading, to reporter) *inspector {
@@ -128,11 +127,11 @@ func (in *inspector) decodeAndRead(formats []gateway.Format) (err error) {
 	return in.read(formats)
 }
 
-// read reads all there is.
+// read parses the whole payload.
 func (in *inspector) read(formats []gateway.Format) error {
 	err := gateway.Walk(in.p, formats, in.reading, in.interchange)
 	if errors.Is(err, gateway.ErrTooMany) {
-		in.errors++ // told first: it says why the rest was not read
+		in.errors++ // listed first, because it explains why parsing stopped
 		in.found = slices.Insert(in.found, 0, Finding{Finding: gateway.FindingOf(gateway.TooMany())})
 		return nil
 	}
@@ -140,13 +139,12 @@ func (in *inspector) read(formats []gateway.Format) error {
 		return err
 	}
 	if in.count == 0 && len(in.found) == 0 {
-		return in.addFindings(nil, &edi.Error{Code: "empty", Severity: edi.SeverityError, Text: "there is no interchange in it"})
+		return in.addFindings(nil, &edi.Error{Code: "empty", Severity: edi.SeverityError, Text: "the file contains no interchange"})
 	}
 	return nil
 }
 
-// addFindings keeps findings, errors before others. ic tells how the text they are about is
-// written; nil shows none of it.
+// addFindings keeps findings, preferring errors. ic supplies the delimiters for excerpts and may be nil.
 func (in *inspector) addFindings(ic *edi.Interchange, list ...*edi.Error) error {
 	for _, e := range list {
 		isError := e.Severity >= edi.SeverityError
@@ -168,7 +166,7 @@ func (in *inspector) addFindings(ic *edi.Interchange, list ...*edi.Error) error 
 				return err
 			}
 		}
-		in.found, _ = edi.Keep(in.found, f, maxFindings, Finding.Refuses) // what is dropped was counted
+		in.found, _ = edi.Keep(in.found, f, maxFindings, Finding.Refuses) // dropped findings were counted above
 	}
 	return nil
 }
@@ -186,7 +184,7 @@ func (in *inspector) interchange(f *gateway.Format, ic *edi.Interchange, fault *
 	if err != nil {
 		return err
 	}
-	for in.reported < len(ic.Messages) { // those without their trailer
+	for in.reported < len(ic.Messages) { // messages without a trailer
 		if err := in.report(ic, in.reported, nil); err != nil {
 			return err
 		}
@@ -208,7 +206,7 @@ func (in *inspector) interchange(f *gateway.Format, ic *edi.Interchange, fault *
 	return in.reporter.end(ic)
 }
 
-// message tells one message, and what its mapping finds.
+// message maps and reports one message.
 func (in *inspector) message(ic *edi.Interchange, i int, b *edi.Body) error {
 	for in.reported < i {
 		if err := in.report(ic, in.reported, nil); err != nil {
@@ -229,8 +227,8 @@ func (in *inspector) message(ic *edi.Interchange, i int, b *edi.Body) error {
 	return in.report(ic, i, b)
 }
 
-// answer tells what an acknowledgement says, and what is wrong with it; that its own
-// message has errors was told with those.
+// answer reports an inbound acknowledgement and its findings. Syntax errors in the message itself are already
+// reported.
 func (in *inspector) answer(ic *edi.Interchange, a edi.Answer) error {
 	for _, e := range a.Findings {
 		if e.Code == edi.AnswerRefused {
@@ -243,7 +241,7 @@ func (in *inspector) answer(ic *edi.Interchange, a edi.Answer) error {
 	return in.reporter.answer(a)
 }
 
-// report tells message i; b is its text, nil where it has no trailer.
+// report reports message i. b is nil if the message has no trailer.
 func (in *inspector) report(ic *edi.Interchange, i int, b *edi.Body) error {
 	in.reported = i + 1
 	if err := in.addFindings(ic, ic.MessageErrors[i]...); err != nil {
@@ -266,7 +264,7 @@ func (in *inspector) report(ic *edi.Interchange, i int, b *edi.Body) error {
 	return in.reporter.message(told)
 }
 
-// versionOf joins what says which directory a message follows: D.96A.EAN008.
+// versionOf formats a message's directory version, such as D.96A.EAN008.
 func versionOf(t *edi.MessageType) string {
 	v := ""
 	for _, part := range []string{t.Version, t.Release, t.AssociationCode} {
@@ -278,8 +276,7 @@ func versionOf(t *edi.MessageType) string {
 	return v
 }
 
-// documentNumber is BGM 1004: alone in its element in D.96A, the first
-// component of C106 in D.01B. In X12 it is BIG02 and BSN02.
+// documentNumber returns BGM 1004 (a simple element in D.96A, the first component of C106 in D.01B), BIG02 or BSN02.
 func documentNumber(b *edi.Body) string {
 	for _, s := range b.Segments[:min(b.Len(), 8)] {
 		switch s.Tag() {
@@ -290,7 +287,7 @@ func documentNumber(b *edi.Body) string {
 	return ""
 }
 
-// Party is an end of an interchange in the answer.
+// Party is the sender or recipient of an interchange in JSON output.
 type Party struct {
 	ID        string `json:"id"`
 	Qualifier string `json:"qualifier"`
@@ -298,7 +295,7 @@ type Party struct {
 
 func digestText(d [32]byte) string { return hex.EncodeToString(d[:]) }
 
-// compact gives v as JSON on one line.
+// compact returns v as one line of JSON.
 func compact(v any) (string, error) {
 	b, err := json.Marshal(v)
 	return string(b), err

@@ -8,7 +8,7 @@ import (
 	"github.com/edigw/edigw/x12"
 )
 
-// namesOf gives what puts segments, elements and codes of a syntax into words.
+// namesOf returns the segment, element and code dictionaries of a syntax.
 func namesOf(syntax string) compare.Names {
 	if syntax == "x12" {
 		return compare.Names{Segment: x12.SegmentName, Element: x12.ElementName, Code: x12.CodeText}
@@ -16,7 +16,7 @@ func namesOf(syntax string) compare.Names {
 	return compare.Names{Segment: edifact.SegmentName, Element: edifact.ElementName, Code: edifact.CodeText}
 }
 
-// syntaxOf is the syntax of what is known of two sides, the later one first.
+// syntaxOf returns the syntax of the last side that could be parsed.
 func syntaxOf(sides ...*compare.Interchange) string {
 	for i := len(sides) - 1; i >= 0; i-- {
 		if s := sides[i]; s != nil && s.Envelope != nil {
@@ -26,7 +26,7 @@ func syntaxOf(sides ...*compare.Interchange) string {
 	return ""
 }
 
-// segmentTitle is the tag with its name, the tag alone where there are no words.
+// segmentTitle returns a tag followed by its name, if that is known.
 func segmentTitle(n compare.Names, tag string) string {
 	if name := n.Segment(tag); name != tag {
 		return display.Printable(tag) + " " + name
@@ -34,7 +34,7 @@ func segmentTitle(n compare.Names, tag string) string {
 	return display.Printable(tag)
 }
 
-// locationTitle names what a location points at: the element, else the segment.
+// locationTitle names the element at a location, or else the segment.
 func locationTitle(syntax string, l edi.Location) string {
 	n := namesOf(syntax)
 	if l.Tag == "" {

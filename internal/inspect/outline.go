@@ -15,31 +15,33 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// What an outline holds at most.
+// Limits of one outline page.
 const (
 	outlineRows     = 300
-	outlineRowBytes = 2048 // a longer segment is shown as text, in pieces
+	outlineRowBytes = 2048 // a longer segment is split into rows of plain text
 	outlineFindings = 100
 )
 
-// outliner is the inspection that keeps one stretch of a payload, for the API.
+// outliner is the reporter that collects one page of a payload.
 type outliner struct {
 	text     []byte
 	from     int64
 	tables   *structure.Tables
 	guide    string
-	known    map[int64]web.OutlineSegment // of messages, by offset
+	known    map[int64]web.OutlineSegment // message segments, by offset
 	envelope []*edi.Interchange
 }
 
-// Outliner gives web.API.Outline.
+// Outliner returns the implementation of web.API.Outline.
 func Outliner(tables *structure.Tables) func(*partners.Partner, []byte, int64) (*web.Outline, error) {
 	return func(p *partners.Partner, text []byte, from int64) (*web.Outline, error) {
 		o := &outliner{text: text, from: from, tables: tables, known: map[int64]web.OutlineSegment{}}
 		if p == nil {
 			return &web.Outline{Segments: o.rows(nil)}, nil
 		}
-		in := newInspector(edi.Bytes(text), gateway.Reading{Tolerance: p.Policy.Reading, UnreliableMessageReferences: p.Policy.MessageReference == "unreliable", Undigested: true}, o)
+		in := newInspector(edi.Bytes(text),
+			gateway.Reading{Tolerance: p.Policy.Reading,
+				UnreliableMessageReferences: p.Policy.MessageReference == "unreliable", Undigested: true}, o)
 		in.policy, in.roles, in.body, o.guide = p.Policy.Checks, p.Policy.Roles, o.body, in.reading.Guide
 		if err := in.read(formats.All(tables)); err != nil {
 			return nil, err
@@ -71,7 +73,7 @@ func (*outliner) answer(edi.Answer) error            { return nil }
 func (*outliner) end(*edi.Interchange) error         { return nil }
 func (*outliner) findings([]Finding, int, int) error { return nil }
 
-// body keeps those segments of a message that lie in the stretch, each with its depth.
+// body records the segments of a message that are on the page, with their depth.
 func (o *outliner) body(ic *edi.Interchange, i int, b *edi.Body) {
 	if m := ic.Messages[i]; m.Offset+m.Length <= o.from || len(o.known) >= outlineRows {
 		return
@@ -108,13 +110,14 @@ func outlined(s *segment) web.OutlineSegment {
 	return row
 }
 
-// rows cuts the stretch so that each of its bytes is in one row, and puts findings, which are in
-// the order of their places, beside them.
+// rows splits the page so that every byte is in exactly one row, and attaches the findings, which must be sorted by
+// offset.
 func (o *outliner) rows(placed []gateway.Finding) []web.OutlineSegment {
 	rows, size := []web.OutlineSegment{}, int64(len(o.text))
 	for at := o.from; at < min(size, o.from+web.OutlineBytes) && len(rows) < outlineRows; {
 		ic := &edi.Interchange{Delimiters: edi.Delimiters{Terminator: '\n'}}
-		if i := slices.IndexFunc(o.envelope, func(ic *edi.Interchange) bool { return ic.Offset <= at && at < ic.Offset+ic.Length }); i >= 0 {
+		if i := slices.IndexFunc(o.envelope,
+			func(ic *edi.Interchange) bool { return ic.Offset <= at && at < ic.Offset+ic.Length }); i >= 0 {
 			ic = o.envelope[i]
 		}
 		row, ok := o.known[at]
@@ -143,7 +146,7 @@ func (o *outliner) rows(placed []gateway.Finding) []web.OutlineSegment {
 	return rows
 }
 
-// between reads what stands outside whole messages: a segment of the envelope, or any text.
+// between returns a row for bytes outside complete messages: an envelope segment or other text.
 func (o *outliner) between(ic *edi.Interchange, at int64) (row web.OutlineSegment) {
 	rest := o.text[at:]
 	_, n := segmentAround(rest[:min(len(rest), outlineRowBytes)], 0, ic.Delimiters)
@@ -157,7 +160,7 @@ func (o *outliner) between(ic *edi.Interchange, at int64) (row web.OutlineSegmen
 	}
 	switch {
 	case ic.Syntax == "":
-	case at == ic.Offset && bytes.HasPrefix(rest, []byte("UNA")): // ISO 9735-1 annex A: characters, not values
+	case at == ic.Offset && bytes.HasPrefix(rest, []byte("UNA")): // ISO 9735-1 annex A: UNA holds delimiters, not values
 		row.Tag, row.Name = "UNA", namesOf(ic.Syntax).Segment("UNA")
 	case rest[n-1] == ic.Delimiters.Terminator:
 		lexer := edi.NewLexer(ic.Delimiters, func(b []byte) string { return string(visibleRunes(b)) })

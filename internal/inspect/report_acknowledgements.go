@@ -8,7 +8,7 @@ import (
 	"github.com/edigw/edigw/internal/display"
 )
 
-// answer tells a person what an acknowledgement says of what.
+// answer prints the content of an inbound acknowledgement.
 func (t *tableReporter) answer(a edi.Answer) error {
 	var b strings.Builder
 	b.WriteString("  " + a.Kind)
@@ -17,7 +17,7 @@ func (t *tableReporter) answer(a edi.Answer) error {
 	}
 	if len(a.Judgements) > 0 {
 		ic := a.Judgements[0].Interchange
-		fmt.Fprintf(&b, " answers what %s sent to %s", partyText(ic.Sender), partyText(ic.Recipient))
+		fmt.Fprintf(&b, " responds to data that %s sent to %s", partyText(ic.Sender), partyText(ic.Recipient))
 		if ic.Date != "" {
 			fmt.Fprintf(&b, " on %s", timestampText(&edi.Interchange{Date: ic.Date, Time: ic.Time}))
 		}
@@ -35,8 +35,7 @@ func (t *tableReporter) answer(a edi.Answer) error {
 	return err
 }
 
-// writeResult writes a judgement with up to limit of its errors, and gives the number
-// of those.
+// writeResult prints one acceptance result with up to limit of its errors, and returns the number printed.
 func writeResult(b *strings.Builder, j *edi.Judgement, limit int) (n int) {
 	fmt.Fprintf(b, "    %s: %s", display.Printable(j.Subject()), j.Acceptance)
 	if j.Action != "" {
@@ -60,8 +59,7 @@ func writeResult(b *strings.Builder, j *edi.Judgement, limit int) (n int) {
 	return n
 }
 
-// errorText gives "segment 7 IT1, element 4: invalid character (723 6), which was
-// "1,50" — in their words".
+// errorText formats a reported error, such as `segment 7 IT1, element 4: invalid character (723 6), value "1,50"`.
 func errorText(o *edi.Objection) string {
 	var b strings.Builder
 	if where := o.Where(); where != "" {
@@ -76,7 +74,7 @@ func errorText(o *edi.Objection) string {
 		fmt.Fprintf(&b, " of %s", o.Agency)
 	}
 	if o.Value != "" {
-		fmt.Fprintf(&b, ", which was %q", o.Value)
+		fmt.Fprintf(&b, ", value %q", o.Value)
 	}
 	if o.NewValue != "" {
 		fmt.Fprintf(&b, ", read as %q", o.NewValue)

@@ -7,12 +7,12 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// jsonReporter writes the answer of inspect as one JSON object, part by part.
+// jsonReporter streams the report as one JSON object.
 type jsonReporter struct {
 	w        io.Writer
-	begun    bool // the object
-	messages int  // of the interchange at hand
-	answers  int  // likewise
+	begun    bool // the opening brace is written
+	messages int  // in the current interchange
+	answers  int  // in the current interchange
 	count    int  // of interchanges
 }
 
@@ -76,7 +76,7 @@ func (j *jsonReporter) message(m Message) error {
 	return err
 }
 
-// answer begins a list behind the messages with the first one.
+// answer appends to the answers list, which it opens after the messages list.
 func (j *jsonReporter) answer(a edi.Answer) error {
 	v, err := compact(a)
 	if err != nil {
@@ -91,7 +91,7 @@ func (j *jsonReporter) answer(a edi.Answer) error {
 	return err
 }
 
-// line is what stands before the end of the list at hand.
+// line returns the whitespace before the end of the current list.
 func (j *jsonReporter) line() string {
 	if j.messages+j.answers > 0 {
 		return "\n      "
@@ -99,7 +99,7 @@ func (j *jsonReporter) line() string {
 	return ""
 }
 
-// end writes what is known only when all of the interchange was read.
+// end writes the fields that are known only after the whole interchange is parsed.
 func (j *jsonReporter) end(ic *edi.Interchange) error {
 	_, err := fmt.Fprintf(j.w, "%s],\n      \"content_sha256\": %q\n    }", j.line(), digestText(ic.ContentSHA256))
 	return err

@@ -10,15 +10,15 @@ import (
 	"github.com/edigw/edigw/internal/display"
 )
 
-// maxListed is how many messages of an interchange the table lists.
+// maxListed is the number of messages per interchange that the text report lists.
 const maxListed = 40
 
-// tableReporter writes the answer of inspect for a person.
+// tableReporter writes the report as text.
 type tableReporter struct {
 	w                io.Writer
 	listed           int
 	unlisted         int
-	unlistedSegments int // segments of those not told
+	unlistedSegments int
 }
 
 func (t *tableReporter) interchange(ic *edi.Interchange, key string) error {
@@ -32,7 +32,8 @@ func (t *tableReporter) interchange(ic *edi.Interchange, key string) error {
 		syntax = ic.SyntaxID + ":" + ic.SyntaxVersion
 	}
 	_, err := fmt.Fprintf(t.w, "Interchange %s  %s  %s → %s  %s%s\n  message id      %s\n  payload sha256  %s\n",
-		display.Printable(ic.ControlReference), display.Printable(syntax), partyText(ic.Sender), partyText(ic.Recipient), timestampText(ic), test,
+		display.Printable(ic.ControlReference), display.Printable(syntax), partyText(ic.Sender), partyText(ic.Recipient),
+		timestampText(ic), test,
 		display.Printable(key), digestText(ic.PayloadSHA256))
 	return err
 }
@@ -57,7 +58,8 @@ func (t *tableReporter) message(m Message) error {
 
 func (t *tableReporter) end(ic *edi.Interchange) error {
 	if t.unlisted > 0 {
-		if _, err := fmt.Fprintf(t.w, "  … and %d more messages with %d segments; -o json lists all\n", t.unlisted, t.unlistedSegments); err != nil {
+		if _, err := fmt.Fprintf(t.w, "  … and %d more messages with %d segments; -o json lists all\n", t.unlisted,
+			t.unlistedSegments); err != nil {
 			return err
 		}
 	}
@@ -82,7 +84,8 @@ func (t *tableReporter) list(list []Finding, omitted int) error {
 		if l := f.Location; l != nil {
 			where = locationText(*l) + ": "
 		}
-		if _, err := fmt.Fprintf(t.w, "%s %-7s %s%s (%s)\n", cmp.Or(mark, "·"), f.Severity, where, display.Printable(f.Message), f.Code); err != nil {
+		if _, err := fmt.Fprintf(t.w, "%s %-7s %s%s (%s)\n", cmp.Or(mark, "·"), f.Severity, where,
+			display.Printable(f.Message), f.Code); err != nil {
 			return err
 		}
 		if _, err := io.WriteString(t.w, f.Excerpt.lines()); err != nil {
@@ -97,7 +100,7 @@ func (t *tableReporter) list(list []Finding, omitted int) error {
 	return nil
 }
 
-// locationText gives "segment 31 MOA, element 1.2, byte 1187".
+// locationText formats a location, such as "segment 31 MOA, element 1.2, byte 1187".
 func locationText(l edi.Location) string {
 	var b strings.Builder
 	if l.Segment > 0 {
@@ -124,7 +127,7 @@ func partyText(p edi.Party) string {
 	return display.Printable(p.ID + ":" + p.Qualifier)
 }
 
-// timestampText gives the interchange's own date and time, or what it says of them.
+// timestampText formats the interchange's date and time, leaving malformed values as they are.
 func timestampText(ic *edi.Interchange) string {
 	d, c := ic.Date, ic.Time
 	if len(d) == 8 {

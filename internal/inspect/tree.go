@@ -10,37 +10,36 @@ import (
 	"github.com/edigw/edigw/structure"
 )
 
-// segment is a segment of a message in the answer of inspect.
+// segment describes one segment in the output of Inspect.
 type segment struct {
 	Number   int        `json:"number"` // in the message, UNH or ST is 1
 	Tag      string     `json:"tag"`
 	Name     string     `json:"name,omitempty"`
 	Offset   int64      `json:"offset"`
-	Group    string     `json:"group,omitempty"` // segment group or loop, 25 or N1, within those around it: 2/3
+	Group    string     `json:"group,omitempty"` // path of segment groups or loops, such as 25, N1 or 2/3
 	Values   []value    `json:"values"`
-	Children []*segment `json:"children,omitempty"` // with --tree: what belongs to the group that it opens
+	Children []*segment `json:"children,omitempty"` // in a tree, the rest of the group that it opens
 
 	raw    string
-	places []string // groups from the outermost
+	places []string // enclosing groups, outermost first
 	opens  bool
-	level  int // of CPS and HL, how many are above it
+	level  int // nesting depth of a CPS or HL level
 }
 
-// maxLevels bounds how deep levels nest: those further down stand beside each
-// other.
+// maxLevels limits the nesting of CPS and HL levels. Deeper levels become siblings.
 const maxLevels = 100
 
-// value is a value that is not empty.
+// value is a non-empty data value.
 type value struct {
 	Element    int    `json:"element"`
-	Repetition int    `json:"repetition,omitempty"` // from the second on
-	Component  int    `json:"component,omitempty"`  // where the element has several
+	Repetition int    `json:"repetition,omitempty"` // omitted for the first
+	Component  int    `json:"component,omitempty"`  // only in a composite element
 	Name       string `json:"name,omitempty"`
 	Value      string `json:"value"`
 	Meaning    string `json:"meaning,omitempty"` // of a code
 }
 
-// segmentsOf reads all segments of a message with names; places may be nil.
+// segmentsOf returns a message's segments with their names. places may be nil.
 func segmentsOf(syntax string, b *edi.Body, places []structure.Place) []*segment {
 	n := namesOf(syntax)
 	list := make([]*segment, 0, b.Len())
@@ -76,11 +75,11 @@ func segmentsOf(syntax string, b *edi.Body, places []structure.Place) []*segment
 	return list
 }
 
-// treeOf puts segments below the one that opens their group, and levels (CPS 7166,
-// HL02) below the level that they name.
+// treeOf nests segments under the segment that opens their group, and levels under their parent level (CPS 7166,
+// HL02).
 func treeOf(list []*segment) []*segment {
 	root := &segment{}
-	opened := map[string]*segment{} // for each group, with those around it, the segment that opened it last
+	opened := map[string]*segment{} // the latest opening segment of each group path
 	levels := map[string]*segment{}
 	for _, s := range list {
 		around := len(s.places)
@@ -101,7 +100,7 @@ func treeOf(list []*segment) []*segment {
 		}
 		parent.Children = append(parent.Children, s)
 		if s.opens {
-			for group := range opened { // those in the one before
+			for group := range opened { // close the groups nested in the previous occurrence
 				if strings.HasPrefix(group, s.Group+"/") {
 					delete(opened, group)
 				}
@@ -112,7 +111,7 @@ func treeOf(list []*segment) []*segment {
 	return root.Children
 }
 
-// value is the first component of an element.
+// value returns the first component of an element.
 func (s *segment) value(element int) string {
 	for _, v := range s.Values {
 		if v.Element == element && v.Component <= 1 && v.Repetition <= 1 {
@@ -122,7 +121,7 @@ func (s *segment) value(element int) string {
 	return ""
 }
 
-// writeSegments is a line for each segment: its number, what it is, its text.
+// writeSegments prints each segment's number, name and text.
 func writeSegments(w io.Writer, list []*segment) error {
 	for _, s := range list {
 		name := s.Name
@@ -136,11 +135,10 @@ func writeSegments(w io.Writer, list []*segment) error {
 	return nil
 }
 
-// maxIndent bounds how far a tree is drawn to the right.
+// maxIndent limits the indentation of a tree.
 const maxIndent = 24
 
-// writeTree draws segments with those of their groups below them, and a line for
-// each value.
+// writeTree prints nested segments, with one line per value.
 func writeTree(w io.Writer, list []*segment, depth int) error {
 	margin := strings.Repeat("  ", min(depth, maxIndent)+1)
 	for _, s := range list {
@@ -148,7 +146,8 @@ func writeTree(w io.Writer, list []*segment, depth int) error {
 		if s.opens {
 			group = " [" + s.Group + "]"
 		}
-		if _, err := fmt.Fprintf(w, "%s%d %s\n", margin, s.Number, strings.TrimRight(display.Printable(s.Tag)+" "+s.Name+group, " ")); err != nil {
+		if _, err := fmt.Fprintf(w, "%s%d %s\n", margin, s.Number,
+			strings.TrimRight(display.Printable(s.Tag)+" "+s.Name+group, " ")); err != nil {
 			return err
 		}
 		for _, v := range s.Values {

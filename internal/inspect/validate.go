@@ -8,22 +8,23 @@ import (
 	"github.com/edigw/edigw/internal/formats"
 )
 
-// Validation is what is said of one file.
+// Validation is the result of validating one file.
 type Validation struct {
 	File     string    `json:"file"`
-	Refused  bool      `json:"refused"` // a finding is an error
+	Refused  bool      `json:"refused"` // at least one finding is an error
 	Messages int       `json:"messages"`
 	Errors   int       `json:"errors"`
 	Findings []Finding `json:"findings"`
 	Omitted  int       `json:"findings_omitted,omitempty"`
 }
 
+// DropWarnings removes all findings that are not errors.
 func (f *Validation) DropWarnings() {
 	f.Findings = slices.DeleteFunc(f.Findings, func(e Finding) bool { return !e.Refuses() })
 	f.Omitted = f.Errors - len(f.Findings)
 }
 
-// messageCounter counts what an inspector reads.
+// messageCounter is the reporter that only counts messages.
 type messageCounter Validation
 
 func (v *messageCounter) interchange(*edi.Interchange, string) error { return nil }

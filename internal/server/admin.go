@@ -19,8 +19,8 @@ import (
 	"github.com/edigw/edigw/partners/keys"
 )
 
-// Admin is what changes partners: each act and its audit line in one
-// transaction, and the directory of this process loaded anew behind it.
+// Admin makes administrative changes. Each change commits together with its audit entry, and then this process reloads
+// its partner directory.
 type Admin struct {
 	pool      *pgxpool.Pool
 	partners  *partners.Store
@@ -31,13 +31,13 @@ type Admin struct {
 	ring      *keys.Ring
 }
 
-// reloadTimeout bounds how long an answer waits for the directory of this process.
+// reloadTimeout bounds how long a response waits for the partner directory to reload.
 const reloadTimeout = 10 * time.Second
 
-// audited does something and writes its audit line; detail is asked for after do. What
-// was committed is told as done, whatever becomes of the client or the directory:
-// that one notices by itself within a second.
-func (s *Admin) audited(ctx context.Context, by accounts.Identity, e accounts.Entry, do func(tx pgx.Tx) (detail any, err error)) error {
+// audited runs do and writes an audit entry with the detail that it returns. A committed change is reported as
+// successful even if the reload fails, because the directory polls for changes every second.
+func (s *Admin) audited(ctx context.Context, by accounts.Identity, e accounts.Entry,
+	do func(tx pgx.Tx) (detail any, err error)) error {
 	err := pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		detail, err := do(tx)
 		if err != nil {
@@ -55,13 +55,16 @@ func (s *Admin) audited(ctx context.Context, by accounts.Identity, e accounts.En
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reloadTimeout)
 	defer cancel()
 	if err := s.directory.Reload(ctx); err != nil {
-		s.log.WarnContext(ctx, "partners were changed, and this process goes by what they were until the database answers", "action", e.Action, "err", err)
+		s.log.WarnContext(ctx, "the change was saved, but reloading partners failed; using the previous configuration for now",
+			"action", e.Action, "err", err)
 	}
 	return nil
 }
 
-// Apply reads YAML as a server must: without its own environment and files.
-func (s *Admin) Apply(ctx context.Context, by accounts.Identity, text []byte, on *int64, managedBy string) (changes partners.Changes, err error) {
+// Apply creates or updates the partners in a YAML text. It does not resolve env: or file: references, which would
+// expose the server's environment. If on is not nil, the configuration must still be at that revision.
+func (s *Admin) Apply(ctx context.Context, by accounts.Identity, text []byte, on *int64,
+	managedBy string) (changes partners.Changes, err error) {
 	specs, err := partners.Reader{}.Read("", text)
 	if err != nil {
 		return nil, err
@@ -85,28 +88,35 @@ func (s *Admin) Apply(ctx context.Context, by accounts.Identity, text []byte, on
 	return changes, err
 }
 
-func (s *Admin) patchPartner(ctx context.Context, by accounts.Identity, partner string, revision int32, patch []byte) (changes partners.Changes, err error) {
-	err = s.audited(ctx, by, accounts.Entry{Action: "partner.changed", Subject: "configuration", Partner: partner}, func(tx pgx.Tx) (any, error) {
-		changes, err = s.partners.As(by.Person).PatchTx(ctx, tx, partner, revision, patch)
-		return map[string]any{"changes": changes}, err
-	})
+func (s *Admin) patchPartner(ctx context.Context, by accounts.Identity, partner string, revision int32,
+	patch []byte) (changes partners.Changes, err error) {
+	err = s.audited(ctx, by, accounts.Entry{Action: "partner.changed", Subject: "configuration", Partner: partner},
+		func(tx pgx.Tx) (any, error) {
+			changes, err = s.partners.As(by.Person).PatchTx(ctx, tx, partner, revision, patch)
+			return map[string]any{"changes": changes}, err
+		})
 	return changes, err
 }
 
-func (s *Admin) restorePartner(ctx context.Context, by accounts.Identity, partner string, revision int32, withCredentials bool, on *int64) (changes partners.Changes, left partners.Left, err error) {
-	err = s.audited(ctx, by, accounts.Entry{Action: "partner.restored", Subject: "configuration", Partner: partner}, func(tx pgx.Tx) (any, error) {
-		if on != nil {
-			if err := s.partners.StillAt(ctx, tx, *on); err != nil {
-				return nil, err
+func (s *Admin) restorePartner(ctx context.Context, by accounts.Identity, partner string, revision int32,
+	withCredentials bool, on *int64) (changes partners.Changes, left partners.Left, err error) {
+	err = s.audited(ctx, by, accounts.Entry{Action: "partner.restored", Subject: "configuration", Partner: partner},
+		func(tx pgx.Tx) (any, error) {
+			if on != nil {
+				if err := s.partners.StillAt(ctx, tx, *on); err != nil {
+					return nil, err
+				}
 			}
-		}
-		changes, left, err = s.partners.As(by.Person).RestoreTx(ctx, tx, partner, revision, withCredentials)
-		return map[string]any{"changes": changes, "revision": revision, "with_credentials": withCredentials, "tokens_left_out": left.Tokens, "certificates_left_out": left.Certificates}, err
-	})
+			changes, left, err = s.partners.As(by.Person).RestoreTx(ctx, tx, partner, revision, withCredentials)
+			return map[string]any{"changes": changes, "revision": revision, "with_credentials": withCredentials,
+				"tokens_left_out": left.Tokens, "certificates_left_out": left.Certificates}, err
+		})
 	return changes, left, err
 }
 
-func (s *Admin) IssueToken(ctx context.Context, by accounts.Identity, partner, label string, expires time.Time) (plain string, err error) {
+// IssueToken issues a partner token and returns its text.
+func (s *Admin) IssueToken(ctx context.Context, by accounts.Identity, partner, label string,
+	expires time.Time) (plain string, err error) {
 	e := accounts.Entry{Action: "partner_token.issued", Subject: label, Partner: partner}
 	err = s.audited(ctx, by, e, func(tx pgx.Tx) (any, error) {
 		plain, err = s.partners.IssueTokenTx(ctx, tx, partner, label, expires)
@@ -122,7 +132,7 @@ func (s *Admin) revokeToken(ctx context.Context, by accounts.Identity, partner, 
 	})
 }
 
-// supplyKeys makes those that are missing for a partner; where none is, that is no act.
+// supplyKeys creates the gateway's keys that a partner needs and that do not exist yet.
 func (s *Admin) supplyKeys(ctx context.Context, by accounts.Identity, p *partners.Partner) error {
 	err := pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		made, err := s.ring.Store.SupplyTx(ctx, tx, p, by.Person)
@@ -134,7 +144,9 @@ func (s *Admin) supplyKeys(ctx context.Context, by accounts.Identity, p *partner
 			if err != nil {
 				return err
 			}
-			if err := s.accounts.Audit(ctx, tx, accounts.Entry{Who: by.Person, Role: by.Role, Action: "key.created", Subject: k.Organisation + " " + k.Label, Detail: detail}); err != nil {
+			if err := s.accounts.Audit(ctx, tx,
+				accounts.Entry{Who: by.Person, Role: by.Role, Action: "key.created", Subject: k.Organisation + " " + k.Label,
+					Detail: detail}); err != nil {
 				return err
 			}
 		}
@@ -142,14 +154,14 @@ func (s *Admin) supplyKeys(ctx context.Context, by accounts.Identity, p *partner
 	})
 	switch {
 	case errors.Is(err, keys.ErrNoMaster):
-		return fmt.Errorf("%w: no key was created, because the gateway has to be started with its master key first (%w)", accounts.ErrUnfit, err)
+		return fmt.Errorf("%w: cannot create a key until the gateway is restarted with a master key (%w)", accounts.ErrUnfit, err)
 	case errors.Is(err, keys.ErrUnfit):
 		return fmt.Errorf("%w: %w", accounts.ErrUnfit, err)
 	}
 	return err
 }
 
-// report notes what was done with a document; the same again is no act.
+// report records a document's ERP status. Repeating the same status is not audited.
 func (s *Admin) report(ctx context.Context, by accounts.Identity, partner string, document uuid.UUID, r documents.Report) error {
 	return pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		changed, err := documents.ReportTx(ctx, tx, partner, document, r)
@@ -160,21 +172,23 @@ func (s *Admin) report(ctx context.Context, by accounts.Identity, partner string
 		if err != nil {
 			return err
 		}
-		return s.accounts.Audit(ctx, tx, accounts.Entry{Who: by.Person, Role: by.Role, Action: "document.reported", Subject: document.String(), Partner: partner, Detail: detail})
+		return s.accounts.Audit(ctx, tx, accounts.Entry{Who: by.Person, Role: by.Role, Action: "document.reported",
+			Subject: document.String(), Partner: partner, Detail: detail})
 	})
 }
 
-// record writes an audit line on its own.
+// record writes an audit entry in its own transaction.
 func (s *Admin) record(ctx context.Context, e accounts.Entry) error {
 	return pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error { return s.accounts.Audit(ctx, tx, e) })
 }
 
-// recordAct writes the audit line of a decision in its transaction.
+// recordAct writes the audit entry of an operator decision in the decision's transaction.
 func (s *Admin) recordAct(ctx context.Context, tx gateway.Execer, a gateway.Act) error {
 	detail, err := json.Marshal(a.Detail)
 	if err != nil {
 		return err
 	}
-	return s.accounts.Audit(ctx, tx, accounts.Entry{Who: a.By.Name, Role: accounts.Role(a.By.Role), Action: a.Action, Subject: a.Subject,
+	return s.accounts.Audit(ctx, tx, accounts.Entry{Who: a.By.Name, Role: accounts.Role(a.By.Role), Action: a.Action,
+		Subject: a.Subject,
 		Partner: a.Partner, Detail: detail})
 }

@@ -13,17 +13,19 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// signEvidence signs a manifest with the organisation's key for it.
+// signEvidence signs a manifest with the organisation's evidence key.
 func (s *Admin) signEvidence(ctx context.Context, organisation string, manifest []byte) (*web.Signature, error) {
 	if err := s.ring.Refresh(ctx); err != nil {
 		return nil, err
 	}
 	key, err := s.ring.Signer(organisation, keys.EvidenceSign, s.clock.Now())
 	if errors.Is(err, keys.ErrUnknown) {
-		return nil, fmt.Errorf("%w: %s has no key for it; `edigw keys create %s evidence --for %s` makes one", web.ErrUnsigned, organisation, organisation, keys.EvidenceSign)
+		return nil, fmt.Errorf("%w: %s has no evidence key; create one with `edigw keys create %s evidence --for %s`",
+			web.ErrUnsigned, organisation, organisation, keys.EvidenceSign)
 	}
 	if errors.Is(err, keys.ErrNoMaster) {
-		return nil, fmt.Errorf("%w: the gateway cannot open the key of %s; start it with --master-key", web.ErrUnsigned, organisation)
+		return nil, fmt.Errorf("%w: the gateway cannot decrypt the key of %s; start it with --master-key", web.ErrUnsigned,
+			organisation)
 	}
 	if err != nil {
 		return nil, err

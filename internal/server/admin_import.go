@@ -13,9 +13,10 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// beginImport notes a file of keys; one that goes on where it stopped is no act of
-// its own.
-func (s *Admin) beginImport(ctx context.Context, by accounts.Identity, im dedup.Import, again bool) (begun dedup.Import, opened bool, err error) {
+// beginImport starts or resumes the import of a key file. Resuming is not audited.
+func (s *Admin) beginImport(
+	ctx context.Context, by accounts.Identity, im dedup.Import, again bool,
+) (begun dedup.Import, opened bool, err error) {
 	im.ID, im.Person, im.Started = s.clock.NewID(), by.Person, s.clock.Now()
 	err = pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		if begun, opened, err = dedup.BeginImportTx(ctx, tx, im, again); err != nil || !opened {
@@ -27,7 +28,8 @@ func (s *Admin) beginImport(ctx context.Context, by accounts.Identity, im dedup.
 }
 
 // importRows imports the next rows of a file.
-func (s *Admin) importRows(ctx context.Context, by accounts.Identity, id uuid.UUID, rows gateway.ImportRows) (im dedup.Import, faults []gateway.ImportFault, err error) {
+func (s *Admin) importRows(ctx context.Context, by accounts.Identity, id uuid.UUID,
+	rows gateway.ImportRows) (im dedup.Import, faults []gateway.ImportFault, err error) {
 	importer := gateway.Importer{Partner: s.directory.Partner, IsOurs: s.directory.IsOurs, Now: s.clock.Now}
 	err = pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		if im, faults, err = importer.ImportTx(ctx, tx, id, rows); err != nil || im.Finished.IsZero() {
@@ -49,5 +51,6 @@ func (s *Admin) auditImport(ctx context.Context, tx pgx.Tx, by accounts.Identity
 	if err != nil {
 		return err
 	}
-	return s.accounts.Audit(ctx, tx, accounts.Entry{Who: by.Person, Role: by.Role, Action: action, Subject: im.ID.String(), Detail: detail})
+	return s.accounts.Audit(ctx, tx, accounts.Entry{Who: by.Person, Role: by.Role, Action: action, Subject: im.ID.String(),
+		Detail: detail})
 }

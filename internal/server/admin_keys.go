@@ -8,7 +8,7 @@ import (
 	"github.com/edigw/edigw/partners/keys"
 )
 
-// KeyInfo is a key as it is shown.
+// KeyInfo is the public description of a private key, for the command line and the audit log.
 type KeyInfo struct {
 	Organisation string            `json:"organisation"`
 	Label        string            `json:"label"`
@@ -16,20 +16,20 @@ type KeyInfo struct {
 	Purposes     []string          `json:"purposes"`
 	Algorithm    string            `json:"algorithm"`
 	State        string            `json:"state,omitempty"`
-	Fingerprint  string            `json:"sha256_fingerprint"` // of the certificate that it shows
+	Fingerprint  string            `json:"sha256_fingerprint"` // of the current certificate
 	SPKI         string            `json:"spki_sha256"`
 	Issuer       string            `json:"issuer"`
-	From         time.Time         `json:"use_from"` // it signs
+	From         time.Time         `json:"use_from"` // start of signing
 	Until        time.Time         `json:"use_until"`
 	By           string            `json:"created_by"`
 	Created      time.Time         `json:"created_at"`
 	Retired      *time.Time        `json:"retired_at,omitempty"`
 	Master       string            `json:"sealed_under"`
-	Opens        *bool             `json:"opens,omitempty"` // with the master keys that are given
+	Opens        *bool             `json:"opens,omitempty"` // whether the configured master keys decrypt it
 	Certificates []CertificateInfo `json:"certificates"`
 }
 
-// CertificateInfo is one that names the key, or did.
+// CertificateInfo describes a current or earlier certificate of a key.
 type CertificateInfo struct {
 	Fingerprint string    `json:"sha256_fingerprint"`
 	Subject     string    `json:"subject"`
@@ -40,6 +40,7 @@ type CertificateInfo struct {
 	Shown       bool      `json:"shown"`
 }
 
+// DescribeKey returns the description of k. It leaves State and Opens unset.
 func DescribeKey(k *keys.Key) KeyInfo {
 	now := time.Now()
 	shown, leaf := k.Shown(now), k.Present(now).Leaf()
@@ -49,8 +50,9 @@ func DescribeKey(k *keys.Key) KeyInfo {
 	for i := range k.Certificates {
 		c := &k.Certificates[i]
 		from, _ := c.Window()
-		t.Certificates = append(t.Certificates, CertificateInfo{partners.Fingerprint(c.Leaf()), c.Leaf().Subject.String(), c.Leaf().Issuer.String(),
-			c.Leaf().SerialNumber.Text(16), from.UTC(), c.Leaf().NotAfter.UTC(), c == shown})
+		t.Certificates = append(t.Certificates,
+			CertificateInfo{partners.Fingerprint(c.Leaf()), c.Leaf().Subject.String(), c.Leaf().Issuer.String(),
+				c.Leaf().SerialNumber.Text(16), from.UTC(), c.Leaf().NotAfter.UTC(), c == shown})
 	}
 	return t
 }

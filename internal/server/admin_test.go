@@ -15,6 +15,7 @@ import (
 )
 
 func TestActs(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	away, err := pgxpool.New(t.Context(), "postgres://")
 	if err != nil {

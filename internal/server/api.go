@@ -23,11 +23,12 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// httpDryRun is what the API asks of the gateway for `partners test`: the delivery
-// that plain HTTP would make.
-func httpDryRun(g *gateway.Gateway, now func() time.Time) func(context.Context, *partners.Partner, string, []byte) (*gateway.Receipt, error) {
+// httpDryRun implements "partners test": it processes an HTTP delivery without storing anything.
+func httpDryRun(g *gateway.Gateway, now func() time.Time) func(context.Context, *partners.Partner, string,
+	[]byte) (*gateway.Receipt, error) {
 	return func(ctx context.Context, p *partners.Partner, messageID string, payload []byte) (*gateway.Receipt, error) {
-		d := &gateway.Delivery{Transport: httpin.Transport, Partner: p, Payload: edi.Bytes(payload), SHA256: sha256.Sum256(payload), Received: now(),
+		d := &gateway.Delivery{Transport: httpin.Transport, Partner: p, Payload: edi.Bytes(payload),
+			SHA256: sha256.Sum256(payload), Received: now(),
 			Render: httpin.Render, WithAcknowledgement: p.Policy.Acknowledge == "response"}
 		if messageID != "" {
 			d.TransportID = dedup.TransportKey(httpin.Transport, p.Organisation, messageID)

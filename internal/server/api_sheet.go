@@ -13,7 +13,8 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// publicEndpoint is what partners see of this gateway; the listeners come later.
+// publicEndpoint describes the gateway for the partners' connection details. It uses functions because the listeners
+// start later.
 func (s *Server) publicEndpoint(store *keys.Store) web.Front {
 	c := &s.config
 	return web.Front{
@@ -29,7 +30,7 @@ func (s *Server) publicEndpoint(store *keys.Store) web.Front {
 			}
 			pair, err := s.ingress.pair.get(nil)
 			if err != nil {
-				return nil // it always gives the last good one
+				return nil // unreachable: get falls back to the last valid certificate
 			}
 			return pair.Leaf
 		},
@@ -63,7 +64,8 @@ func (s *Server) publicEndpoint(store *keys.Store) web.Front {
 					if k.Until != nil && k.Until.Before(until) {
 						until = *k.Until
 					}
-					ours = append(ours, web.SheetKey{Label: k.Label, Purposes: k.Purposes, Fingerprint: partners.Fingerprint(c.Leaf()), From: from.UTC(), Until: until.UTC(), PEM: b.String()})
+					ours = append(ours, web.SheetKey{Label: k.Label, Purposes: k.Purposes,
+						Fingerprint: partners.Fingerprint(c.Leaf()), From: from.UTC(), Until: until.UTC(), PEM: b.String()})
 				}
 			}
 			return ours, nil

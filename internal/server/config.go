@@ -9,12 +9,13 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// MasterKeyConfig say what private keys are sealed under.
+// MasterKeyConfig holds the keys that encrypt private keys at rest.
 type MasterKeyConfig struct {
-	MasterKey        string   `setting:"" secret:"" placeholder:"KEY" help:"32 random bytes in base64 or hex, under which private keys are sealed; best from a file."`
-	FormerMasterKeys []string `setting:"" secret:"" placeholder:"KEY" help:"Master keys from before, with commas between, until edigw keys reseal has run."`
+	MasterKey        string   `setting:"" secret:"" placeholder:"KEY" help:"Key that encrypts private keys at rest: 32 random bytes in base64 or hex, such as from \"openssl rand -base64 32\". Prefer a file."`
+	FormerMasterKeys []string `setting:"" secret:"" placeholder:"KEY" help:"Comma-separated previous master keys, needed until \"edigw keys reseal\" has run."`
 }
 
+// Master parses the master keys.
 func (f MasterKeyConfig) Master() (*keys.Master, error) {
 	m, err := keys.ParseMaster(f.MasterKey, f.FormerMasterKeys...)
 	if err != nil {
@@ -23,14 +24,14 @@ func (f MasterKeyConfig) Master() (*keys.Master, error) {
 	return m, nil
 }
 
-// IntakeConfig bound what is taken in.
+// IntakeConfig limits payload size and disk use.
 type IntakeConfig struct {
-	MaxBody  int64  `setting:"" default:"2147483648" placeholder:"BYTES" help:"Bytes of a payload at most, decompressed (2 GiB)."`
-	SpoolDir string `setting:"" placeholder:"DIR" help:"Folder for payloads over 1 MiB while they are received; the system's for temporary files if left out."`
-	SpoolCap int64  `setting:"" default:"8589934592" placeholder:"BYTES" help:"Bytes of all payloads in the spool at most (8 GiB)."`
+	MaxBody  int64  `setting:"" default:"2147483648" placeholder:"BYTES" help:"Maximum payload size after decompression."`
+	SpoolDir string `setting:"" placeholder:"DIR" help:"Directory for payloads over 1 MiB while they are received (default: the system's temporary directory)."`
+	SpoolCap int64  `setting:"" default:"8589934592" placeholder:"BYTES" help:"Maximum total size of the payloads in the spool."`
 
-	DiskLow        int64  `setting:"" default:"0" placeholder:"BYTES" help:"Bytes left on the volume of the database, or of the spool, below which deliveries are refused; 0 is a twentieth of the volume, or 1 GiB if that is less."`
-	DatabaseVolume string `setting:"" placeholder:"DIR" help:"A folder on the volume of a PostgreSQL that runs elsewhere on this machine, for --disk-low."`
+	DiskLow        int64  `setting:"" default:"0" placeholder:"BYTES" help:"Free space below which deliveries are refused: all of them for the database volume, large ones for the spool volume. 0 means 5% of the volume, up to 1 GiB."`
+	DatabaseVolume string `setting:"" placeholder:"DIR" help:"A directory on the volume of an external PostgreSQL on this machine, for --disk-low."`
 }
 
 // Config holds the settings of a [Server]. The struct tags define the flags of "edigw serve" and their defaults.

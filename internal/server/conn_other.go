@@ -4,5 +4,5 @@ package server
 
 import "net"
 
-// mayBeClosed cannot be told on this system: the first statement finds out.
+// mayBeClosed cannot detect a closed connection on this platform, so the next statement does.
 func mayBeClosed(net.Conn) bool { return false }

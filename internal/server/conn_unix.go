@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// mayBeClosed reports whether there is something to read on a connection that is idle:
-// a server says nothing unasked but that it ends. It reads nothing away and does not wait.
+// mayBeClosed reports whether an idle connection is readable, which means that the server is closing it. It neither
+// blocks nor consumes data.
 func mayBeClosed(conn net.Conn) bool {
 	if secured, ok := conn.(*tls.Conn); ok {
 		conn = secured.NetConn()

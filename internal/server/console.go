@@ -12,26 +12,27 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// parseConsoleURL reads --console-url. The console stands at the root of its host.
+// parseConsoleURL validates --console-url. The console must be at the root of its host.
 func parseConsoleURL(text string) (string, error) {
 	if text == "" {
 		return "", nil
 	}
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || strings.TrimSuffix(text, "/") != u.Scheme+"://"+u.Host {
-		return "", usage.Errorf("--console-url: %q is no address without a path; write it like https://edigw.example", text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" ||
+		strings.TrimSuffix(text, "/") != u.Scheme+"://"+u.Host {
+		return "", usage.Errorf("--console-url: expected a URL without a path, such as https://edigw.example, not %q", text)
 	}
 	return u.Scheme + "://" + u.Host, nil
 }
 
-// ConsoleURL is where people reach the console, once the gateway listens.
+// ConsoleURL returns the external URL of the console.
 func (s *Server) ConsoleURL() string { return cmp.Or(s.console, reachable(s.operations.url())) }
 
-// SetupLink gives the link of the first administrator at the first start, and "" after it.
+// SetupLink returns a link for creating the first administrator, or "" if that has been done.
 func (s *Server) SetupLink(ctx context.Context) string {
 	l, err := s.Admin.accounts.SetupLink(ctx, localUser)
 	if err != nil {
-		s.log.Warn("there is no set-up link; `edigw users link` lets a person into the console", "err", err)
+		s.log.Warn("creating the setup link failed; use `edigw users link` to give a user console access", "err", err)
 	}
 	if l.Secret == "" {
 		return ""
@@ -39,10 +40,10 @@ func (s *Server) SetupLink(ctx context.Context) string {
 	return web.LinkURL(s.ConsoleURL(), l)
 }
 
-// clientAddress tells where a request came from, by the word of trusted proxies.
+// clientAddress returns a function that determines a request's client address, honouring trusted proxies.
 func clientAddress(proxies proxy.Rule) func(*http.Request) string {
 	return func(r *http.Request) string {
-		client, _ := proxies.Of(r) // the error is about certificates; the address is told all the same
+		client, _ := proxies.Of(r) // the error concerns certificates; the address is still valid
 		return client.Address
 	}
 }

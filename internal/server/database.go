@@ -25,48 +25,50 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// DatabaseConfig say which database is used.
+// DatabaseConfig selects the database.
 type DatabaseConfig struct {
-	DatabaseURL         string `name:"database-url" setting:"" secret:"" placeholder:"URL" help:"PostgreSQL 15 to 18, like postgres://edigw@db.example/edigw. Without it the gateway runs the PostgreSQL that is installed here, in --data-dir."`
-	DatabaseConnections int32  `setting:"" default:"20" help:"Connections to the database at most, beside one that watches whether it stands."`
+	DatabaseURL         string `name:"database-url" setting:"" secret:"" placeholder:"URL" help:"URL of PostgreSQL 15 to 18, such as postgres://edigw@db.example/edigw. Without it, the gateway runs the locally installed PostgreSQL in --data-dir."`
+	DatabaseConnections int32  `setting:"" default:"20" help:"Maximum number of pooled database connections. One more monitors the database."`
 }
 
-// The major versions of PostgreSQL that the gateway is tested on.
+// The range of supported PostgreSQL major versions.
 const oldestPostgreSQL, NewestPostgreSQL = embeddedpg.Oldest, 18
 
-// poolCloseTimeout is how long a stop waits for connections that are in use.
+// poolCloseTimeout is how long Close waits for connections that are in use.
 const poolCloseTimeout = 2 * time.Second
 
-// PartitionedTables are the tables partitioned by the month of purge.
+// PartitionedTables lists the tables that are partitioned by purge month.
 var PartitionedTables = []string{"payload", "evidence", "acknowledgement", "delivery", "outbox"}
 
-// Database is the one in use: a server of ours, or one that was there.
+// Database is a connection pool for an embedded or external PostgreSQL server.
 type Database struct {
 	Pool     *pgxpool.Pool
-	notices  *gateway.Notices          // of pool's connections
-	mark     atomic.Pointer[node.Mark] // of this gateway; nil before it is set, and in other commands
-	Embedded *embeddedpg.Server        // nil: it runs elsewhere, or in another process
-	Joined   error                     // of a server that another process runs in the data folder: whose it is
+	notices  *gateway.Notices          // of the pool's connections
+	mark     atomic.Pointer[node.Mark] // restore marker; nil unless a Server is running
+	Embedded *embeddedpg.Server        // nil unless this process started the server
+	Joined   error                     // names the process that runs the embedded server, if it is another one
 }
 
-// node is which gateway this is.
+// node returns this gateway's ID.
 func (db *Database) node() uuid.UUID { return db.mark.Load().ID() }
 
-// ownDatabase is openDatabase for who stays: a gateway does not join a server that ends
-// with another process.
+// OpenExclusiveDatabase is like [OpenDatabase], but fails if another process runs the embedded server. A gateway must
+// not depend on a server that stops with that process.
 func OpenExclusiveDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
 	db, err := OpenDatabase(ctx, dataDir, f, log)
 	if err != nil || db.Joined == nil {
 		return db, err
 	}
-	return nil, errors.Join(fmt.Errorf("the PostgreSQL in %s is %w; it would end with that one. Several gateways work on a PostgreSQL of its own, with --database-url",
+	return nil, errors.Join(fmt.Errorf("the embedded PostgreSQL in %s is %w and would stop with it; to run "+
+		"several gateways, use an external server with --database-url",
 		EmbeddedDir(dataDir), db.Joined), db.Close(ctx))
 }
 
+// EmbeddedDir returns the directory of the embedded PostgreSQL.
 func EmbeddedDir(dataDir string) string { return filepath.Join(dataDir, "postgres") }
 
-// openDatabase connects, and starts PostgreSQL first where no URL is given. A
-// server that another gateway runs in the same folder is joined.
+// OpenDatabase connects to the configured server. Without a URL it starts the embedded server in dataDir, or connects
+// to it if another process already runs it.
 func OpenDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
 	db, url := &Database{notices: &gateway.Notices{}}, f.DatabaseURL
 	if url == "" {
@@ -95,12 +97,13 @@ func OpenDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *sl
 	return db, nil
 }
 
-// Connect opens a pool whose sessions are set up as the gateway needs them, and
-// tries it. check looks at each before it is used; nil: nothing does.
-func Connect(ctx context.Context, url string, connections int32, onNotice pgconn.NoticeHandler, check func(context.Context, *pgx.Conn) error) (*pgxpool.Pool, error) {
+// Connect opens and tests a pool with the session settings that the gateway needs. If check is not nil, it is called
+// for each new connection.
+func Connect(ctx context.Context, url string, connections int32, onNotice pgconn.NoticeHandler,
+	check func(context.Context, *pgx.Conn) error) (*pgxpool.Pool, error) {
 	config, err := pgxpool.ParseConfig(url)
 	if err != nil {
-		return nil, usage.Errorf("--database-url: %w; write it like postgres://user@host:5432/edigw", err)
+		return nil, usage.Errorf("--database-url: %w; expected a URL such as postgres://user@host:5432/edigw", err)
 	}
 	config.MaxConns = max(connections, 4)
 	config.MinConns = 2
@@ -108,20 +111,18 @@ func Connect(ctx context.Context, url string, connections int32, onNotice pgconn
 	p := config.ConnConfig.RuntimeParams
 	p["application_name"] = "edigw"
 	p["timezone"] = "UTC"
-	// No acknowledgement leaves before its row is durable, whatever the server's
-	// default is.
+	// A message must be durable before it is acknowledged, whatever the server's default is.
 	p["synchronous_commit"] = "on"
-	// A statement's plan is kept, and must not be one for the few rows that a table
-	// held when it was made: a look-up of two keys that reads all of the inbox.
+	// Plans are cached. One made while the inbox was nearly empty would scan the whole table for every key lookup.
 	p["enable_seqscan"] = "off"
-	// Where a table of one row is read whole all the same, that makes the plan look dear
-	// enough to be compiled, at each execution, for longer than it runs.
+	// With enable_seqscan off, an unavoidable scan of a one-row table looks expensive enough for JIT compilation,
+	// which takes longer than the query.
 	p["jit"] = "off"
 	p["lock_timeout"] = "2s"
 	p["statement_timeout"] = "60s"
 	p["idle_in_transaction_session_timeout"] = "120s"
-	// The pool asks only those that were idle for a second: after a quick restart or a
-	// failover each of the others would cost somebody a 503.
+	// By default the pool pings only connections that were idle for a second. After a quick restart or failover, each
+	// of the others would cause a 503.
 	config.ShouldPing = func(_ context.Context, p pgxpool.ShouldPingParams) bool {
 		return p.IdleDuration > time.Second || mayBeClosed(p.Conn.PgConn().Conn())
 	}
@@ -150,10 +151,10 @@ func checkServer(ctx context.Context, pool *pgxpool.Pool) error {
 	defer cancel()
 	major, err := serverVersion(ctx, pool)
 	if err != nil {
-		return fmt.Errorf("connect to the database: %w; check --database-url, or that the server runs", err)
+		return fmt.Errorf("connect to the database: %w; check --database-url and that the server is running", err)
 	}
 	if major < oldestPostgreSQL || major > NewestPostgreSQL {
-		return fmt.Errorf("the database server is PostgreSQL %d; edigw is tested on %d to %d: use one of these", major, oldestPostgreSQL, NewestPostgreSQL)
+		return fmt.Errorf("PostgreSQL %d is not supported; use a version from %d to %d", major, oldestPostgreSQL, NewestPostgreSQL)
 	}
 	return nil
 }
@@ -163,8 +164,7 @@ func serverVersion(ctx context.Context, pool *pgxpool.Pool) (major int, err erro
 	return major, err
 }
 
-// Migrate brings the schema up to date and makes the partitions of the coming
-// months.
+// Migrate applies pending migrations and creates the partitions for the coming months.
 func (db *Database) Migrate(ctx context.Context, log *slog.Logger) error {
 	if err := migrations.Up(ctx, db.Pool, log); err != nil {
 		return err
@@ -172,7 +172,7 @@ func (db *Database) Migrate(ctx context.Context, log *slog.Logger) error {
 	return journal.EnsurePartitions(ctx, db.Pool, PartitionedTables...)
 }
 
-// CheckSchema says what to do if the schema is not there yet.
+// CheckSchema returns an error if migrations are pending.
 func (db *Database) CheckSchema(ctx context.Context) error {
 	have, want, err := migrations.Version(ctx, db.Pool)
 	if err != nil {
@@ -184,9 +184,8 @@ func (db *Database) CheckSchema(ctx context.Context) error {
 	return nil
 }
 
-// Close ends the pool, and the server if it is ours. It is given some seconds
-// even if ctx has ended: a stop is what ends it. Who still works on a connection
-// then, or waits on a server that hangs, loses it when the process ends.
+// Close closes the pool and stops the embedded server if this process started it. It allows a few seconds even if ctx
+// is cancelled. Connections still in use after that are dropped when the process exits.
 func (db *Database) Close(ctx context.Context) error {
 	if db.Pool != nil {
 		closed := make(chan struct{})
@@ -207,11 +206,11 @@ func (db *Database) Close(ctx context.Context) error {
 	return db.Embedded.Stop(ctx)
 }
 
-// CheckDurability says which settings of the server would lose acknowledged messages.
-// synchronous_commit is set by each of our sessions, so that its default does
-// not matter.
+// CheckDurability returns an error if a server setting could lose acknowledged messages. It ignores
+// synchronous_commit, which each session sets.
 func CheckDurability(ctx context.Context, pool *pgxpool.Pool) error {
-	rows, err := pool.Query(ctx, `select name from pg_settings where name in ('fsync', 'full_page_writes') and setting = 'off' order by name`)
+	rows, err := pool.Query(ctx,
+		`select name from pg_settings where name in ('fsync', 'full_page_writes') and setting = 'off' order by name`)
 	if err != nil {
 		return err
 	}
@@ -220,12 +219,13 @@ func CheckDurability(ctx context.Context, pool *pgxpool.Pool) error {
 		return err
 	}
 	if len(off) > 0 {
-		return fmt.Errorf("%s off: a power cut would lose acknowledged messages; set it on in postgresql.conf and reload", strings.Join(off, " and "))
+		return fmt.Errorf("%s off: a power failure could lose acknowledged messages; enable it in postgresql.conf and reload",
+			strings.Join(off, " and "))
 	}
 	return nil
 }
 
-// databaseChecks are what /readyz asks.
+// databaseChecks returns the database's readiness checks.
 func databaseChecks(db *Database) []web.Check {
 	return []web.Check{
 		{Name: "database", Run: db.Pool.Ping},

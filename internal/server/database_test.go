@@ -61,6 +61,7 @@ func TestLongWindowsHaveTheirMonths(t *testing.T) {
 }
 
 func TestADurableServerIsReady(t *testing.T) {
+	t.Parallel()
 	server, _ := pgtest.Server(t)
 	pool := connected(t, server.URL())
 	for _, c := range databaseChecks(&Database{Pool: pool}) {
@@ -79,6 +80,7 @@ func TestADurableServerIsReady(t *testing.T) {
 }
 
 func TestADatabaseWithoutSchemaIsNotReady(t *testing.T) {
+	t.Parallel()
 	pool := connected(t, pgtest.EmptyURL(t))
 	for _, c := range databaseChecks(&Database{Pool: pool}) {
 		if err := c.Run(t.Context()); c.Name == "schema" && (err == nil || !strings.Contains(err.Error(), "run `edigw migrate`")) {

@@ -4,13 +4,13 @@ package server
 
 import "syscall"
 
-// FreeSpace gives the bytes that this user may still write below dir.
+// FreeSpace returns the bytes available to this user on the volume of dir.
 func FreeSpace(dir string) (uint64, error) {
 	free, _, err := diskSpace(dir)
 	return free, err
 }
 
-// diskSpace gives the bytes that this user may still write below dir, and those of its volume.
+// diskSpace returns the available and total bytes of the volume of dir.
 func diskSpace(dir string) (free, total uint64, err error) {
 	var st syscall.Statfs_t
 	if err := syscall.Statfs(dir, &st); err != nil {

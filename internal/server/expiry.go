@@ -17,8 +17,7 @@ import (
 	"github.com/edigw/edigw/partners/keys"
 )
 
-// expiryMonitor tells, as events, of the certificates of partners and of our keys that end
-// and that none follows.
+// expiryMonitor publishes events for partner certificates and gateway keys that expire without a successor.
 type expiryMonitor struct {
 	pool     *pgxpool.Pool
 	partners func() []*partners.Partner
@@ -28,19 +27,19 @@ type expiryMonitor struct {
 	log      *slog.Logger
 }
 
-// expiryCheckInterval is how often it is looked; the days before an end are counted in days.
+// expiryCheckInterval can be long, because expiry warnings have a resolution of days.
 const expiryCheckInterval = time.Hour
 
-// run looks at once, then again and again.
+// run publishes expiry events until ctx is cancelled.
 func (w expiryMonitor) run(ctx context.Context) {
 	periodic.Run(ctx, expiryCheckInterval, func() {
 		if _, err := w.publish(ctx); err != nil && ctx.Err() == nil {
-			w.log.Error("it is not told which certificates end", "err", err)
+			w.log.Error("publishing certificate expiry events failed", "err", err)
 		}
 	})
 }
 
-// publish tells what is due now, and gives how much.
+// publish writes the events that are due and returns their number.
 func (w expiryMonitor) publish(ctx context.Context) (int, error) {
 	now := w.now()
 	list := partnerExpiries(w.partners(), now)
@@ -51,7 +50,7 @@ func (w expiryMonitor) publish(ctx context.Context) (int, error) {
 	return outbox.TellExpiring(ctx, w.pool, append(list, keyExpiries(all, now)...), now, w.newID)
 }
 
-// expiries gives the API the ends that expiryWatch looks at.
+// expiries returns a function that lists upcoming expiries for the API.
 func expiries(all func() []*partners.Partner, store *keys.Store) func(context.Context, time.Time) ([]outbox.Expiry, error) {
 	return func(ctx context.Context, now time.Time) ([]outbox.Expiry, error) {
 		ours, err := store.List(ctx)
@@ -59,7 +58,7 @@ func expiries(all func() []*partners.Partner, store *keys.Store) func(context.Co
 	}
 }
 
-// partnerExpiries gives the ends of active partners' certificates.
+// partnerExpiries lists the certificate expiries of active partners.
 func partnerExpiries(list []*partners.Partner, now time.Time) (ends []outbox.Expiry) {
 	for _, p := range list {
 		if !p.Active {
@@ -77,10 +76,10 @@ func partnerExpiries(list []*partners.Partner, now time.Time) (ends []outbox.Exp
 	return ends
 }
 
-// keyEventRetention is how long an event of a key of ours is kept.
+// keyEventRetention is the retention of events about the gateway's keys.
 const keyEventRetention = 90 * 24 * time.Hour
 
-// keyExpiries gives the ends of our keys' certificates.
+// keyExpiries lists the certificate expiries of the gateway's keys.
 func keyExpiries(list []*keys.Key, now time.Time) (ends []outbox.Expiry) {
 	list = slices.DeleteFunc(slices.Clone(list), func(k *keys.Key) bool { return k.Retired != nil })
 	for _, end := range keys.Ends(list, now) {
@@ -89,14 +88,15 @@ func keyExpiries(list []*keys.Key, now time.Time) (ends []outbox.Expiry) {
 				continue
 			}
 			last := k.Present(end.At.Add(-time.Second)).Leaf()
-			ends = addExpiry(ends, outbox.Expiry{Whose: k.Organisation, Ours: true, Label: k.Label, Fingerprint: sha256.Sum256(last.Raw), At: end.At,
+			ends = addExpiry(ends, outbox.Expiry{Whose: k.Organisation, Ours: true, Label: k.Label,
+				Fingerprint: sha256.Sum256(last.Raw), At: end.At,
 				Month: journal.Month(now, keyEventRetention)}, end.Purpose)
 		}
 	}
 	return ends
 }
 
-// addExpiry adds the end for a purpose: what ends for several at once is one end.
+// addExpiry adds an expiry, merging the purposes of a certificate that serves several.
 func addExpiry(ends []outbox.Expiry, e outbox.Expiry, purpose string) []outbox.Expiry {
 	for i := range ends {
 		if ends[i].Whose == e.Whose && ends[i].Ours == e.Ours && ends[i].Fingerprint == e.Fingerprint && ends[i].At.Equal(e.At) {
@@ -108,8 +108,7 @@ func addExpiry(ends []outbox.Expiry, e outbox.Expiry, purpose string) []outbox.E
 	return append(ends, e)
 }
 
-// eventOwners gives whose events there may be: partners', and our organisations', whose
-// keys end.
+// eventOwners returns the IDs that events can belong to: partners, and organisations for key expiry.
 func eventOwners(list []*partners.Partner) (ids []string) {
 	for _, p := range list {
 		ids = append(ids, p.ID, p.Organisation)

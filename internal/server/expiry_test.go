@@ -14,6 +14,7 @@ import (
 )
 
 func TestWhatIsToldToEnd(t *testing.T) {
+	t.Parallel()
 	now := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
 	until := func(days int) time.Time { return now.AddDate(0, 0, days) }
 	leaf := func(raw string, from, to time.Time) *x509.Certificate {
@@ -67,6 +68,7 @@ func TestWhatIsToldToEnd(t *testing.T) {
 }
 
 func TestEventsOfKeysGoToSubscriptions(t *testing.T) {
+	t.Parallel()
 	got := eventOwners([]*partners.Partner{{ID: "bolt", Organisation: "north"}, {ID: "acme", Organisation: "north"}})
 	if diff := cmp.Diff([]string{"acme", "bolt", "north"}, got); diff != "" {
 		t.Error(diff)

@@ -10,14 +10,13 @@ import (
 	"github.com/edigw/edigw/partners/keys"
 )
 
-// Keyring is what transports ask for our private keys.
+// Keyring provides the gateway's private keys in the forms that the transports use.
 type Keyring struct {
 	*keys.Ring
 	Now func() time.Time
 }
 
-// withRefresh looks once more where a key is missing: it may have been made a moment ago, and
-// nobody who was just told so is to be told that we have none.
+// withRefresh reloads the keys and retries if one is missing, because another process may have just created it.
 func withRefresh[T any](ctx context.Context, k Keyring, look func() (T, error)) (T, error) {
 	found, err := look()
 	if !errors.Is(err, keys.ErrUnknown) {
@@ -29,8 +28,7 @@ func withRefresh[T any](ctx context.Context, k Keyring, look func() (T, error)) 
 	return look()
 }
 
-// AS4Signers give what an organisation signs AS4 messages with, the one that began last
-// first; none where it has no key.
+// AS4Signers returns an organisation's AS4 signing keys, newest first. Having none is not an error.
 func (k Keyring) AS4Signers(ctx context.Context, organisation string) (usable []*wssec.Signing, err error) {
 	list, err := withRefresh(ctx, k, func() ([]*keys.Signing, error) { return k.Signers(organisation, keys.AS4Sign, k.Now()) })
 	if errors.Is(err, keys.ErrUnknown) {
@@ -42,8 +40,7 @@ func (k Keyring) AS4Signers(ctx context.Context, organisation string) (usable []
 	return usable, err
 }
 
-// as4Decrypters gives what AS4 messages may be encrypted to, under every certificate
-// that named it; none where there is no key.
+// as4Decrypters returns an organisation's AS4 decryption keys, once for each of their certificates.
 func (k Keyring) as4Decrypters(ctx context.Context, organisation string) (usable []wssec.DecryptionKey, err error) {
 	list, err := k.decrypters(ctx, organisation, keys.AS4Decrypt)
 	for _, o := range list {
@@ -54,9 +51,8 @@ func (k Keyring) as4Decrypters(ctx context.Context, organisation string) (usable
 	return usable, err
 }
 
-// AS2Keys gives an organisation's keys for a purpose of AS2: the one that signs, or all
-// that messages may be encrypted to, under every certificate that named them; none where
-// it has none.
+// AS2Keys returns an organisation's current signing key, or all its decryption keys once for each of their
+// certificates. Having none is not an error.
 func (k Keyring) AS2Keys(ctx context.Context, organisation string, purpose as2.Purpose) (list []as2.Key, err error) {
 	if purpose == as2.ForSigning {
 		s, err := withRefresh(ctx, k, func() (*keys.Signing, error) { return k.Signer(organisation, string(purpose), k.Now()) })
@@ -77,8 +73,7 @@ func (k Keyring) AS2Keys(ctx context.Context, organisation string, purpose as2.P
 	return list, err
 }
 
-// decrypters gives every key that messages to an organisation may be encrypted to; none
-// where it has none.
+// decrypters returns an organisation's decryption keys for a purpose.
 func (k Keyring) decrypters(ctx context.Context, organisation, purpose string) ([]*keys.Opening, error) {
 	list, err := withRefresh(ctx, k, func() ([]*keys.Opening, error) {
 		if list := k.Decrypters(organisation, purpose, k.Now()); len(list) > 0 {
@@ -92,8 +87,8 @@ func (k Keyring) decrypters(ctx context.Context, organisation, purpose string) (
 	return list, k.sealedKeyError(organisation, purpose)
 }
 
-// sealedKeyError is the error of a key that cannot be opened here: a message to it is worth
-// sending again, and not refused as encrypted to nobody.
+// sealedKeyError returns an error if a matching key exists but this process cannot decrypt it. The sender should then
+// retry instead of being told that the recipient is unknown.
 func (k Keyring) sealedKeyError(organisation, purpose string) error {
 	for _, c := range k.Closed() {
 		if !c.StillOpen && c.Organisation == organisation && c.Opens(purpose, k.Now()) {

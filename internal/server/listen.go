@@ -19,32 +19,31 @@ import (
 	"github.com/edigw/edigw/proxy"
 )
 
-// What a connection may cost before a handler has looked at it. There is no
-// timeout over a whole request or answer: a large body may take its time, and
-// who reads one sets deadlines as it comes.
+// Limits on a connection before a handler runs. There is no overall timeout, because large bodies take time; handlers
+// set deadlines as they read.
 const (
 	readHeaderTimeout = 10 * time.Second
-	maxHeaderBytes    = 64 << 10 // a proxy may write its client's chain into one: four of RSA 4096, percent-encoded, are 40 KB
+	maxHeaderBytes    = 64 << 10 // a proxy may forward a certificate chain: four RSA 4096 certificates take 40 KB
 	idleTimeout       = 2 * time.Minute
 )
 
-// ListenConfig say where the gateway listens, and with which certificates.
+// ListenConfig holds the listen addresses and TLS settings.
 type ListenConfig struct {
-	Listen           string   `setting:"" default:"127.0.0.1:8080" placeholder:"ADDRESS" help:"Where partners send to."`
-	TLSCert          string   `setting:"" placeholder:"FILE" help:"Certificate of --listen, PEM, with those of its issuers behind it; read again when it changes."`
-	TLSKey           string   `setting:"" placeholder:"FILE" help:"Its private key, PEM."`
-	TLSSuites        string   `setting:"" name:"tls-suites" enum:"modern,compatible" default:"modern" help:"Of TLS 1.2 at --listen: modern, or compatible for partners that can only encrypt by CBC (Windows Server 2012). TLS 1.3 has its own."`
-	TrustedProxies   []string `setting:"" placeholder:"NETWORK" help:"Addresses and networks of proxies in front of --listen, like 10.0.0.0/24, with commas between; X-Forwarded-For is believed from these alone."`
-	ClientCertHeader string   `setting:"" placeholder:"NAME" help:"Header that those proxies write their client's certificate into, like X-Forwarded-Client-Cert; from anybody else it is refused as forged."`
-	OpsListen        string   `setting:"" default:"127.0.0.1:8081" placeholder:"ADDRESS" help:"Where operators and programs ask."`
-	OpsTLSCert       string   `setting:"" name:"ops-tls-cert" placeholder:"FILE" help:"Certificate of --ops-listen."`
-	OpsTLSKey        string   `setting:"" name:"ops-tls-key" placeholder:"FILE" help:"Its private key."`
+	Listen           string   `setting:"" default:"127.0.0.1:8080" placeholder:"ADDRESS" help:"Listen address for partners: /in/{partner}, /as2 and /as4."`
+	TLSCert          string   `setting:"" placeholder:"FILE" help:"PEM certificate chain for --listen. It is reloaded when the file changes."`
+	TLSKey           string   `setting:"" placeholder:"FILE" help:"PEM private key for --tls-cert."`
+	TLSSuites        string   `setting:"" name:"tls-suites" enum:"modern,compatible" default:"modern" help:"TLS 1.2 cipher suites for --listen: modern (ECDHE with GCM or ChaCha20), or compatible, which adds CBC for Windows Server 2012."`
+	TrustedProxies   []string `setting:"" placeholder:"NETWORK" help:"Comma-separated addresses and networks of the proxies whose X-Forwarded-For header is trusted, such as 10.0.0.0/24."`
+	ClientCertHeader string   `setting:"" placeholder:"NAME" help:"Header in which trusted proxies forward the client certificate, such as X-Forwarded-Client-Cert. Other clients that send it are rejected."`
+	OpsListen        string   `setting:"" default:"127.0.0.1:8081" placeholder:"ADDRESS" help:"Listen address for the console, API, metrics and health checks."`
+	OpsTLSCert       string   `setting:"" name:"ops-tls-cert" placeholder:"FILE" help:"PEM certificate chain for --ops-listen."`
+	OpsTLSKey        string   `setting:"" name:"ops-tls-key" placeholder:"FILE" help:"PEM private key for --ops-tls-cert."`
 }
 
-// fieldName is a token: RFC 9110 §5.6.2.
+// fieldName matches an HTTP field name (RFC 9110 §5.6.2).
 var fieldName = regexp.MustCompile("^[!#$%&'*+.^_`|~0-9A-Za-z-]+$")
 
-// Proxies is the rule by which proxies are believed.
+// Proxies returns the rule for trusting proxies.
 func (f ListenConfig) Proxies() (proxy.Rule, error) {
 	trusted, err := proxy.ParseTrusted(f.TrustedProxies)
 	if err != nil {
@@ -53,15 +52,15 @@ func (f ListenConfig) Proxies() (proxy.Rule, error) {
 	switch {
 	case f.ClientCertHeader == "":
 	case len(trusted) == 0:
-		return proxy.Rule{}, usage.Errorf("--client-cert-header %s is believed from --trusted-proxies alone: name them", f.ClientCertHeader)
+		return proxy.Rule{}, usage.Errorf("--client-cert-header %s requires --trusted-proxies", f.ClientCertHeader)
 	case !fieldName.MatchString(f.ClientCertHeader):
-		return proxy.Rule{}, usage.Errorf("--client-cert-header: %q is no name of a header; write one like X-Forwarded-Client-Cert", f.ClientCertHeader)
+		return proxy.Rule{}, usage.Errorf("--client-cert-header: %q is not a valid header name; use one such as X-Forwarded-Client-Cert", f.ClientCertHeader)
 	}
 	return proxy.Rule{Trusted: trusted, Header: f.ClientCertHeader}, nil
 }
 
-// listen binds both addresses, then serves them. Partners are asked for a client
-// certificate; who pins one, verifies it.
+// listen binds both addresses and starts serving. The ingress requests a client certificate, which handlers verify
+// against the partner's pins.
 func (s *Server) listen(f ListenConfig, ingress, operations http.Handler) (err error) {
 	if s.ingress, err = listen("--listen", f.Listen, ingress, f.TLSCert, f.TLSKey, s.log); err != nil {
 		return err
@@ -76,7 +75,7 @@ func (s *Server) listen(f ListenConfig, ingress, operations http.Handler) (err e
 		}
 	}
 	for _, told := range f.Unencrypted() {
-		s.log.Warn("what is sent there can be read on the way", "flag", told.Flag, "address", told.Address, "do", told.Remedy)
+		s.log.Warn("listener is not encrypted", "flag", told.Flag, "address", told.Address, "do", told.Remedy)
 	}
 	s.ingress.serve(s.failed)
 	s.operations.serve(s.failed)
@@ -85,22 +84,21 @@ func (s *Server) listen(f ListenConfig, ingress, operations http.Handler) (err e
 	return nil
 }
 
-// What is spoken of TLS 1.2: forward secret and authenticated (RFC 9325 §4.2).
+// modernSuites are the TLS 1.2 suites with forward secrecy and authenticated encryption (RFC 9325 §4.2).
 var modernSuites = []uint16{
 	tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
 	tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,
 	tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256,
 }
 
-// QUIRK: Schannel of Windows Server 2012 R2 has no suite with RSA certificates,
-// ECDHE and GCM. These are forward secret at least.
+// compatibleSuites serve Schannel on Windows Server 2012 R2, which cannot combine RSA certificates, ECDHE and GCM.
+// They still provide forward secrecy.
 var compatibleSuites = []uint16{
 	tls.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA, tls.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA,
 	tls.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA, tls.TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA,
 }
 
-// reloadCertificates looks at the files of both certificates now, and not when somebody
-// connects. Connections that are there go on with what they have.
+// reloadCertificates checks the certificate files immediately. Existing connections are not affected.
 func (s *Server) reloadCertificates() {
 	for _, l := range []*listener{s.ingress, s.operations} {
 		if l != nil && l.pair != nil {
@@ -109,18 +107,17 @@ func (s *Server) reloadCertificates() {
 	}
 }
 
-// listener is one address.
+// listener is an HTTP server on one address.
 type listener struct {
-	flag   string // that names it, for errors
+	flag   string // for error messages
 	socket net.Listener
 	server *http.Server
 	pair   *reloadingCertificate // nil without TLS
-	secure bool                  // it speaks TLS; server.TLSConfig does not tell, net/http sets it as well
-	ended  chan struct{}         // closed when serve is over; nil before it
+	secure bool                  // whether it uses TLS; net/http sets server.TLSConfig in either case
+	ended  chan struct{}         // closed when serving ends; nil before it starts
 }
 
-// listen binds an address, so that nobody else can take it, and reads its
-// certificate. Without certFile and keyFile it speaks no TLS.
+// listen loads the certificate and binds the address. Without certFile and keyFile, it uses plain HTTP.
 func listen(flag, address string, h http.Handler, certFile, keyFile string, to *slog.Logger) (*listener, error) {
 	l := &listener{flag: flag, server: &http.Server{
 		Handler:           h,
@@ -130,7 +127,7 @@ func listen(flag, address string, h http.Handler, certFile, keyFile string, to *
 		ErrorLog:          log.New(&serverLog{to}, "", 0),
 	}}
 	if (certFile == "") != (keyFile == "") {
-		return nil, fmt.Errorf("%s %s: a certificate and its key are given together, or neither", flag, address)
+		return nil, fmt.Errorf("%s %s: a certificate and its key must be set together", flag, address)
 	}
 	if certFile != "" {
 		c, err := loadCertificate(certFile, keyFile, to)
@@ -147,7 +144,7 @@ func listen(flag, address string, h http.Handler, certFile, keyFile string, to *
 	return l, nil
 }
 
-// url is the address as bound.
+// url returns the URL of the bound address.
 func (l *listener) url() string {
 	if l.secure {
 		return "https://" + l.socket.Addr().String()
@@ -155,7 +152,7 @@ func (l *listener) url() string {
 	return "http://" + l.socket.Addr().String()
 }
 
-// serve begins to serve; failed hears of it if that ends by itself.
+// serve starts serving and sends an error to failed if the server stops unexpectedly.
 func (l *listener) serve(failed chan<- error) {
 	l.ended = make(chan struct{})
 	go func() {
@@ -170,8 +167,8 @@ func (l *listener) serve(failed chan<- error) {
 	}()
 }
 
-// stop takes nothing new, and waits for what is running until ctx ends. What is
-// cut off then was not answered, and is sent again by whoever sent it.
+// stop stops accepting connections and waits for active requests until ctx is done. Interrupted requests get no
+// response, so their senders retry.
 func (l *listener) stop(ctx context.Context) error {
 	if l == nil {
 		return nil
@@ -181,14 +178,13 @@ func (l *listener) stop(ctx context.Context) error {
 	}
 	err := l.server.Shutdown(ctx)
 	if err != nil {
-		err = errors.Join(fmt.Errorf("%s: requests that were still running were cut off: %w", l.flag, err), l.server.Close())
+		err = errors.Join(fmt.Errorf("%s: requests in progress were interrupted: %w", l.flag, err), l.server.Close())
 	}
 	<-l.ended
 	return err
 }
 
-// serverLog takes what net/http has to say. Broken handshakes are anybody's
-// doing and of no interest; the rest, panics above all, is.
+// serverLog adapts net/http's error log. Anyone can cause a failed handshake, so those are logged at debug level.
 type serverLog struct{ log *slog.Logger }
 
 func (s *serverLog) Write(line []byte) (int, error) {
@@ -200,24 +196,25 @@ func (s *serverLog) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// Exposure is a listener whose traffic can be read on its way.
+// Exposure describes an unencrypted listener and how to fix it.
 type Exposure struct{ Flag, Address, Remedy string }
 
-// Unencrypted gives the listeners that speak plain HTTP to more than this machine
-// with no proxy in front that could end TLS: tokens and invoices go there as they
-// are.
+// Unencrypted returns the listeners that use plain HTTP on a non-loopback address with no trusted proxy to terminate
+// TLS.
 func (f ListenConfig) Unencrypted() (list []Exposure) {
 	for _, l := range []struct{ flag, address, cert, certFlag string }{
-		{"--listen", f.Listen, f.TLSCert, "--tls-cert and --tls-key"}, {"--ops-listen", f.OpsListen, f.OpsTLSCert, "--ops-tls-cert and --ops-tls-key"},
+		{"--listen", f.Listen, f.TLSCert, "--tls-cert and --tls-key"},
+		{"--ops-listen", f.OpsListen, f.OpsTLSCert, "--ops-tls-cert and --ops-tls-key"},
 	} {
 		if l.cert == "" && len(f.TrustedProxies) == 0 && !isLoopback(l.address) {
-			list = append(list, Exposure{l.flag, l.address, "give " + l.certFlag + ", listen on 127.0.0.1, or name the proxy in front with --trusted-proxies"})
+			list = append(list, Exposure{l.flag, l.address,
+				"set " + l.certFlag + ", listen on 127.0.0.1, or list the TLS proxy in --trusted-proxies"})
 		}
 	}
 	return list
 }
 
-// isLoopback reports whether an address to listen on is of this machine alone.
+// isLoopback reports whether a listen address is reachable only from this machine.
 func isLoopback(address string) bool {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {

@@ -11,12 +11,12 @@ import (
 	"time"
 )
 
-// certificateCheckInterval is how often the files of a certificate are looked at, at
-// most: when somebody connects.
+// certificateCheckInterval is the minimum interval between checks of the certificate files. Handshakes trigger the
+// checks.
 const certificateCheckInterval = time.Second
 
-// reloadingCertificate is that of a server, read again when its files change. While they
-// cannot be read, or do not belong together, the last good one stays.
+// reloadingCertificate is a TLS certificate that is reloaded when its files change. While they are unreadable or do
+// not match, the last valid certificate stays in use.
 type reloadingCertificate struct {
 	certFile, keyFile string
 	log               *slog.Logger
@@ -24,14 +24,14 @@ type reloadingCertificate struct {
 	stat              func(name string) (fs.FileInfo, error)
 
 	current   atomic.Pointer[tls.Certificate]
-	checkedAt atomic.Int64 // when the files were looked at, Unix nanoseconds
+	checkedAt atomic.Int64 // Unix nanoseconds
 
-	mu     sync.Mutex // of who looks at the files
-	stamp  string     // of the files that current is from
-	failed string     // stamp of those that could not be taken, told once
+	mu     sync.Mutex // held while checking the files
+	stamp  string     // identifies the files that current was loaded from
+	failed string     // stamp of files that failed to load, so that the error is logged once
 }
 
-// loadCertificate reads a certificate and its key for the first time.
+// loadCertificate loads a certificate and its key.
 func loadCertificate(certFile, keyFile string, log *slog.Logger) (*reloadingCertificate, error) {
 	c := &reloadingCertificate{certFile: certFile, keyFile: keyFile, log: log, now: time.Now, stat: os.Stat}
 	c.checkedAt.Store(c.now().UnixNano())
@@ -41,12 +41,12 @@ func loadCertificate(certFile, keyFile string, log *slog.Logger) (*reloadingCert
 	return c, nil
 }
 
-// get is tls.Config.GetCertificate. One handshake looks at the files; the others go
-// on with what there is, however long a file system takes.
+// get implements tls.Config.GetCertificate. Only one handshake checks the files, so a slow file system does not block
+// the others.
 func (c *reloadingCertificate) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	if c.due() && c.mu.TryLock() {
 		defer c.mu.Unlock()
-		if c.due() { // the one before may have looked
+		if c.due() { // another handshake may just have checked
 			c.checkedAt.Store(c.now().UnixNano())
 			c.reloadIfChanged()
 		}
@@ -58,7 +58,7 @@ func (c *reloadingCertificate) due() bool {
 	return c.now().UnixNano()-c.checkedAt.Load() >= int64(certificateCheckInterval)
 }
 
-// reload looks whether the files have changed.
+// reload checks the files immediately.
 func (c *reloadingCertificate) reload() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -66,7 +66,7 @@ func (c *reloadingCertificate) reload() {
 	c.reloadIfChanged()
 }
 
-// stale looks, and tells whether the files have changed and cannot be used.
+// stale reports whether the files have changed and cannot be loaded.
 func (c *reloadingCertificate) stale() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -80,23 +80,21 @@ func (c *reloadingCertificate) stale() bool {
 func (c *reloadingCertificate) reloadIfChanged() {
 	stamp := c.fileStamp()
 	if stamp == c.stamp {
-		c.failed = "" // the one before was put back
+		c.failed = "" // the previous files were restored
 		return
 	}
-	// Tools write the two files one after the other: what does not fit now may in
-	// a second, under the same stamp or the next.
+	// The two files are written one after the other, so a mismatch is retried even if the stamp stays the same.
 	if err := c.load(); err != nil {
 		if stamp != c.failed {
 			c.failed = stamp
-			c.log.Error("the changed certificate cannot be used; the one before stays", "error", err)
+			c.log.Error("reloading the TLS certificate failed; keeping the previous one", "error", err)
 		}
 		return
 	}
-	c.log.Info("certificate read again", "file", c.certFile, "valid_until", c.current.Load().Leaf.NotAfter)
+	c.log.Info("TLS certificate reloaded", "file", c.certFile, "valid_until", c.current.Load().Leaf.NotAfter)
 }
 
-// load reads both files. The stamp is taken first, so that a change meanwhile is
-// seen as one.
+// load reads both files. It takes the stamp first, so that a concurrent change is detected later.
 func (c *reloadingCertificate) load() error {
 	stamp := c.fileStamp()
 	pair, err := tls.LoadX509KeyPair(c.certFile, c.keyFile)
@@ -108,8 +106,7 @@ func (c *reloadingCertificate) load() error {
 	return nil
 }
 
-// fileStamp tells one state of the files from another. A file that is not there
-// is a state, too.
+// fileStamp returns a value that changes when either file is modified, created or deleted.
 func (c *reloadingCertificate) fileStamp() string {
 	stamp := ""
 	for _, name := range []string{c.certFile, c.keyFile} {

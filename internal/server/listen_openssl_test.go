@@ -14,6 +14,7 @@ import (
 )
 
 func TestOpenSSLHandshakes(t *testing.T) {
+	t.Parallel()
 	ec := func(t *testing.T) (string, string) { return testkit.SelfSigned(t, t.TempDir(), "gw") }
 	rsa := func(t *testing.T) (string, string) {
 		return testkit.Certificate(t, t.TempDir(), "gw")

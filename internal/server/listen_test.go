@@ -202,6 +202,7 @@ func TestListenTLS(t *testing.T) {
 }
 
 func TestListenBoth(t *testing.T) {
+	t.Parallel()
 	peers := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, err := fmt.Fprint(w, len(r.TLS.PeerCertificates)); err != nil {
 			t.Error(err)
@@ -312,7 +313,7 @@ func TestListenStops(t *testing.T) {
 			failed <- err
 		}()
 		<-begun
-		if err := s.stop(within(t, 50*time.Millisecond)); err == nil || !strings.Contains(err.Error(), "cut off") {
+		if err := s.stop(within(t, 50*time.Millisecond)); err == nil || !strings.Contains(err.Error(), "interrupted") {
 			t.Errorf("got %v", err)
 		}
 		close(release)

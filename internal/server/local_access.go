@@ -21,19 +21,17 @@ import (
 	"github.com/edigw/edigw/internal/periodic"
 )
 
-// localUser acts with the token that the gateway leaves on its own machine.
+// localUser owns the token in api.json.
 const localUser = accounts.Local
 
-// localTokenHolds is how long that token holds after the gateway is gone; while it
-// runs it prolongs it each localTokenEvery.
+// The local token expires after localTokenLifetime unless a running gateway renews it.
 const (
 	localTokenLifetime      = 7 * 24 * time.Hour
 	localTokenRenewInterval = 12 * time.Hour
 )
 
-// writeLocalAccess writes address and an administrator's token where the command line
-// of this machine finds them. A data folder has one: that of an earlier start is
-// kept, and where its file is gone it is revoked.
+// writeLocalAccess writes the addresses and an administrator token to api.json for the local command line. It reuses
+// the token from an earlier start, or revokes and replaces it if the file is gone.
 func (s *Server) writeLocalAccess(ctx context.Context) error {
 	dir := s.config.DataDir
 	known := ""
@@ -45,10 +43,11 @@ func (s *Server) writeLocalAccess(ctx context.Context) error {
 		return err
 	}
 	plain, id, err := s.Admin.accounts.StandingToken(ctx, accounts.Identity{Person: "edigw serve", Role: accounts.Admin},
-		accounts.NewToken{Person: localUser, Role: accounts.Admin, Label: label, Expires: s.Admin.clock.Now().Add(localTokenLifetime)}, known)
+		accounts.NewToken{Person: localUser, Role: accounts.Admin, Label: label,
+			Expires: s.Admin.clock.Now().Add(localTokenLifetime)}, known)
 	switch {
-	case errors.Is(err, accounts.ErrUnfit): // somebody has disabled him, or left him a lesser role
-		s.log.Info("the command line of this machine has no token of its own", "because", err)
+	case errors.Is(err, accounts.ErrUnfit): // the local user is disabled or has a lower role
+		s.log.Info("no local command-line token was issued", "because", err)
 	case err != nil:
 		return err
 	default:
@@ -56,14 +55,13 @@ func (s *Server) writeLocalAccess(ctx context.Context) error {
 	}
 	s.Access.URL, s.Access.Ingress = reachable(s.Access.URL), reachable(s.Access.Ingress)
 	if err := WritePrivateJSON(client.LocalAccessFile(dir), s.Access); err != nil {
-		return fmt.Errorf("leave the address for the command line: %w", err)
+		return fmt.Errorf("write the local access file: %w", err)
 	}
 	return nil
 }
 
-// localLabel tells the token of a data folder from those of others: by the machine
-// and a number that the folder keeps. The machine alone would not do, of which many
-// are called localhost, nor the number alone, which a copied folder has as well.
+// localLabel returns the token label of a data directory, made of the host name and a random ID stored in the
+// directory. Host names are often localhost, and a copied directory has the same ID, so both are needed.
 func localLabel(dir string) (string, error) {
 	host, err := os.Hostname()
 	if err != nil {
@@ -80,7 +78,7 @@ func localLabel(dir string) (string, error) {
 		err = WritePrivateJSON(file, number)
 	}
 	if err != nil {
-		return "", fmt.Errorf("%s: %w; remove it, and the next start makes another", file, err)
+		return "", fmt.Errorf("%s: %w; remove it, and the next start will create a new one", file, err)
 	}
 	if runes := []rune(display.Printable(host)); len(runes) > 24 {
 		host = string(runes[:24])
@@ -93,9 +91,9 @@ func readDataDirID(file string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text := strings.Trim(string(b), "\" \r\n") // it is JSON, as what stands beside it
+	text := strings.Trim(string(b), "\" \r\n") // the file is a JSON string
 	if raw, err := hex.DecodeString(text); err != nil || len(raw) != 8 {
-		return "", errors.New("holds no number of 16 hex digits")
+		return "", errors.New("expected an ID of 16 hex digits")
 	}
 	return text, nil
 }
@@ -119,13 +117,12 @@ func (s *Server) renewLocalToken(ctx context.Context) error {
 		return err
 	}
 	if at.Token != s.Access.Token {
-		return fmt.Errorf("%s has another token", client.LocalAccessFile(s.config.DataDir))
+		return fmt.Errorf("%s contains a different token", client.LocalAccessFile(s.config.DataDir))
 	}
 	return s.Admin.accounts.ProlongToken(ctx, s.tokenID, s.Admin.clock.Now().Add(localTokenLifetime))
 }
 
-// reachable turns an address that means every interface into one that a client
-// on this machine can use. The wildcard of IPv6 takes IPv4 as well.
+// reachable replaces a wildcard address with 127.0.0.1. The IPv6 wildcard also accepts IPv4.
 func reachable(bound string) string {
 	u, err := url.Parse(bound)
 	if err != nil {
@@ -137,7 +134,7 @@ func reachable(bound string) string {
 	return u.String()
 }
 
-// WritePrivateJSON replaces a file that only its owner may read, all at once.
+// WritePrivateJSON atomically writes v to a file that only its owner can read.
 func WritePrivateJSON(path string, v any) error {
 	text, err := display.IndentedJSON(v)
 	if err != nil {
@@ -151,7 +148,7 @@ func WritePrivateJSON(path string, v any) error {
 		return err
 	}
 	if _, err = f.Write(text); err == nil {
-		err = f.Sync() // else the name may outlive a power cut, and what stands in it not
+		err = f.Sync() // otherwise a power failure could leave an empty file
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
 		err = os.Rename(f.Name(), path)

@@ -18,6 +18,7 @@ import (
 )
 
 func TestADataFolderHasOneToken(t *testing.T) {
+	t.Parallel()
 	people := &accounts.Store{Pool: pgtest.New(t)}
 	var clock gateway.Clock
 	if err := clock.Measure(t.Context(), people.Pool); err != nil {
@@ -108,7 +109,7 @@ func TestADataFolderHasOneToken(t *testing.T) {
 		file := filepath.Join(dir, "folder")
 		for _, text := range []string{"", "xyz", "00"} {
 			testkit.WriteFile(t, file, []byte(text))
-			if _, err := localLabel(dir); err == nil || !strings.Contains(err.Error(), file+": holds no number") || !strings.Contains(err.Error(), "remove it") {
+			if _, err := localLabel(dir); err == nil || !strings.Contains(err.Error(), file+": expected an ID") || !strings.Contains(err.Error(), "remove it") {
 				t.Errorf("%q: %v", text, err)
 			}
 		}
@@ -116,6 +117,7 @@ func TestADataFolderHasOneToken(t *testing.T) {
 }
 
 func TestALocalAddressIsReachable(t *testing.T) {
+	t.Parallel()
 	for bound, want := range map[string]string{
 		"http://[::]:8081": "http://127.0.0.1:8081", "https://0.0.0.0:8081": "https://127.0.0.1:8081",
 		"http://192.0.2.1:8081": "http://192.0.2.1:8081", "http://[2001:db8::1]:8081": "http://[2001:db8::1]:8081",

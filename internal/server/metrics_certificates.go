@@ -11,16 +11,15 @@ import (
 	"github.com/edigw/edigw/partners/keys"
 )
 
-// certificateCollector tells when partners' certificates end: for each purpose when
-// the last one does that follows without a gap, so that a successor beside the old
-// one counts.
+// certificateCollector exports when each partner runs out of certificates for a purpose. A successor that follows
+// without a gap extends that time.
 type certificateCollector struct {
 	partners func() []*partners.Partner
 	now      func() time.Time
 }
 
 var certificateExpiry = prometheus.NewDesc("edigw_certificate_expiry_timestamp_seconds",
-	"From when on the partner has no certificate for the purpose, Unix time.", []string{"partner", "purpose"}, nil)
+	"Unix time after which the partner has no valid certificate for the purpose.", []string{"partner", "purpose"}, nil)
 
 // Describe implements prometheus.Collector.
 func (c certificateCollector) Describe(to chan<- *prometheus.Desc) { to <- certificateExpiry }
@@ -38,9 +37,8 @@ func (c certificateCollector) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// keyCollector tells when the certificates of our own keys end, as certificateCollector
-// does of partners': from then on MDNs and receipts are signed by nobody, and partners
-// have none to encrypt to.
+// keyCollector exports the same for the gateway's keys. After that time, MDNs and receipts cannot be signed and
+// partners cannot encrypt.
 type keyCollector struct {
 	keys func(context.Context) ([]*keys.Key, error)
 	now  func() time.Time
@@ -48,13 +46,13 @@ type keyCollector struct {
 }
 
 var keyExpiry = prometheus.NewDesc("edigw_key_expiry_timestamp_seconds",
-	"From when on the organisation has no key with a certificate for the purpose, Unix time.", []string{"organisation", "purpose"}, nil)
+	"Unix time after which the organisation has no key with a valid certificate for the purpose.", []string{"organisation",
+		"purpose"}, nil)
 
 // Describe implements prometheus.Collector.
 func (c keyCollector) Describe(to chan<- *prometheus.Desc) { to <- keyExpiry }
 
-// Collect implements prometheus.Collector. Where the database does not answer the series
-// are missing.
+// Collect implements prometheus.Collector. It omits the series if the query fails.
 func (c keyCollector) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
 	defer cancel()

@@ -15,6 +15,7 @@ import (
 )
 
 func TestCertificateExpiryIsMeasured(t *testing.T) {
+	t.Parallel()
 	now := time.Date(2026, 11, 30, 0, 0, 0, 0, time.UTC)
 	lasts := func(label string, from, until int) *partners.Certificate {
 		return &partners.Certificate{Label: label, Purposes: []string{partners.TLSClient}, X509: &x509.Certificate{NotBefore: now.AddDate(0, 0, from), NotAfter: now.AddDate(0, 0, until).Add(-time.Second)}}
@@ -36,6 +37,7 @@ func TestCertificateExpiryIsMeasured(t *testing.T) {
 }
 
 func TestKeyExpiryIsMeasured(t *testing.T) {
+	t.Parallel()
 	now := time.Date(2026, 11, 30, 0, 0, 0, 0, time.UTC)
 	key := func(label string, days int) *keys.Key {
 		return &keys.Key{Organisation: "north", Label: label, Purposes: []string{keys.AS2Sign}, From: now.AddDate(0, 0, -10),

@@ -9,10 +9,10 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// readyCollector asks what /readyz asks: a balancer's view of this process, kept.
+// readyCollector exports the results of the /readyz checks.
 type readyCollector struct{ checks []web.Check }
 
-var ready = prometheus.NewDesc("edigw_ready", "1 while the check of /readyz finds nothing that keeps deliveries from being taken, else 0.", []string{"check"}, nil)
+var ready = prometheus.NewDesc("edigw_ready", "1 if the readiness check passes, otherwise 0.", []string{"check"}, nil)
 
 // Describe implements prometheus.Collector.
 func (c readyCollector) Describe(to chan<- *prometheus.Desc) { to <- ready }
@@ -26,11 +26,11 @@ func (c readyCollector) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// staleCollector tells of what was changed and could not be read again: what was read
-// before is gone on with.
+// staleCollector exports whether a reload has failed, leaving an outdated version in use.
 type staleCollector struct{ s *Server }
 
-var stale = prometheus.NewDesc("edigw_stale", "1 while what was changed cannot be read again, and this process goes on with what it has, else 0.", []string{"of"}, nil)
+var stale = prometheus.NewDesc("edigw_stale",
+	"1 if reloading failed and this process is using an outdated version, otherwise 0.", []string{"of"}, nil)
 
 // Describe implements prometheus.Collector.
 func (c staleCollector) Describe(to chan<- *prometheus.Desc) { to <- stale }
@@ -51,14 +51,15 @@ func (c staleCollector) Collect(to chan<- prometheus.Metric) {
 	tell("tls_certificates", certificates)
 }
 
-// quarantineCollector tells whose cap of deliveries that could not be opened is reached
-// today.
+// quarantineCollector exports which partners have reached their daily quota of stored failed deliveries.
 type quarantineCollector struct {
 	partners func() []*partners.Partner
 	full     func(partner string) bool
 }
 
-var quarantineFull = prometheus.NewDesc("edigw_partner_quarantine_full", "1 while this process keeps no more deliveries in the partner's name that cannot be opened, until the day ends, else 0.", []string{"partner"}, nil)
+var quarantineFull = prometheus.NewDesc("edigw_partner_quarantine_full",
+	"1 if this process has reached the partner's daily quota for storing deliveries that fail verification, otherwise 0.",
+	[]string{"partner"}, nil)
 
 // Describe implements prometheus.Collector.
 func (c quarantineCollector) Describe(to chan<- *prometheus.Desc) { to <- quarantineFull }

@@ -36,6 +36,7 @@ func gathered(t *testing.T, c prometheus.Collector) map[string]float64 {
 }
 
 func TestReadinessIsMeasured(t *testing.T) {
+	t.Parallel()
 	says := func(err error) func(context.Context) error { return func(context.Context) error { return err } }
 	got := gathered(t, readyCollector{[]web.Check{
 		{Name: "database", Run: says(nil)},
@@ -48,6 +49,7 @@ func TestReadinessIsMeasured(t *testing.T) {
 }
 
 func TestWhatCannotBeReadAgainIsMeasured(t *testing.T) {
+	t.Parallel()
 	certFile, keyFile := testkit.SelfSigned(t, t.TempDir(), "first")
 	c, err := loadCertificate(certFile, keyFile, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -80,6 +82,7 @@ func TestWhatCannotBeReadAgainIsMeasured(t *testing.T) {
 }
 
 func TestAFullQuarantineIsMeasured(t *testing.T) {
+	t.Parallel()
 	got := gathered(t, quarantineCollector{
 		partners: func() []*partners.Partner { return []*partners.Partner{{ID: "acme"}, {ID: "bolt"}} },
 		full:     func(partner string) bool { return partner == "acme" },

@@ -5,16 +5,19 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// poolCollector tells how the database's connections are used.
+// poolCollector exports the connection pool's statistics.
 type poolCollector struct {
 	pool *pgxpool.Pool
 }
 
 var (
-	poolConnections = prometheus.NewDesc("edigw_database_connections", "Connections to the database by state.", []string{"state"}, nil)
-	poolLimit       = prometheus.NewDesc("edigw_database_connections_max", "Connections to the database at most.", nil, nil)
-	poolWaits       = prometheus.NewDesc("edigw_database_waits_total", "Times that a connection had to be waited for.", nil, nil)
-	poolWaited      = prometheus.NewDesc("edigw_database_wait_seconds_total", "Time spent waiting for a connection.", nil, nil)
+	poolConnections = prometheus.NewDesc("edigw_database_connections", "Connections to the database by state.",
+		[]string{"state"}, nil)
+	poolLimit = prometheus.NewDesc("edigw_database_connections_max", "Maximum number of database connections.", nil, nil)
+	poolWaits = prometheus.NewDesc("edigw_database_waits_total",
+		"Number of times a request waited for a database connection.", nil, nil)
+	poolWaited = prometheus.NewDesc("edigw_database_wait_seconds_total",
+		"Total time spent waiting for a database connection.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.

@@ -8,11 +8,12 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// registerPurge makes the metrics of the purge: how it stands in the database, and what this
-// process removed.
+// registerPurge registers the purge's state and this process's deletion counters.
 func registerPurge(registry prometheus.Registerer, p *purge.Purger, fail func(error)) error {
-	rows := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "edigw_purge_rows_total", Help: "Rows that purges of this process removed."}, []string{"kind"})
-	bytes := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "edigw_purge_bytes_total", Help: "Bytes of those rows' columns, as they were stored."}, []string{"kind"})
+	rows := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "edigw_purge_rows_total",
+		Help: "Rows deleted by purges in this process."}, []string{"kind"})
+	bytes := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "edigw_purge_bytes_total",
+		Help: "Stored size of the rows deleted by purges in this process."}, []string{"kind"})
 	for _, kind := range purge.Kinds {
 		rows.WithLabelValues(kind)
 		bytes.WithLabelValues(kind)
@@ -29,20 +30,23 @@ func registerPurge(registry prometheus.Registerer, p *purge.Purger, fail func(er
 	return nil
 }
 
-// purgeCollector tells how the purge stands, of all processes.
+// purgeCollector exports the purge state that all processes share.
 type purgeCollector struct {
 	purger *purge.Purger
 	fail   func(error)
 }
 
 var (
-	purgeRunning = prometheus.NewDesc("edigw_purge_running", "1 while a process purges, else 0.", nil, nil)
-	purgePaused  = prometheus.NewDesc("edigw_purge_paused", "1 while a person has the purge paused, else 0.", nil, nil)
-	purgeRefused = prometheus.NewDesc("edigw_purge_refused", "1 while the purge refuses to run until a person has looked, else 0.", nil, nil)
-	purgeFailed  = prometheus.NewDesc("edigw_purge_failed", "1 where the last run of the purge failed, else 0.", nil, nil)
-	purgeSuccess = prometheus.NewDesc("edigw_purge_last_success_timestamp_seconds", "When the last run ended that did all that was due, Unix time; 0 before the first.", nil, nil)
-	purgeTook    = prometheus.NewDesc("edigw_purge_last_run_seconds", "How long the run lasted that ended last.", nil, nil)
-	purgeLate    = prometheus.NewDesc("edigw_purge_oldest_due_seconds", "Since the day has passed of the key that is due longest; 0 if none is.", nil, nil)
+	purgeRunning = prometheus.NewDesc("edigw_purge_running", "1 if any process is purging, otherwise 0.", nil, nil)
+	purgePaused  = prometheus.NewDesc("edigw_purge_paused", "1 if an operator has paused purging, otherwise 0.", nil, nil)
+	purgeRefused = prometheus.NewDesc("edigw_purge_refused",
+		"1 if purging is blocked until an operator intervenes, otherwise 0.", nil, nil)
+	purgeFailed  = prometheus.NewDesc("edigw_purge_failed", "1 if the last purge failed, otherwise 0.", nil, nil)
+	purgeSuccess = prometheus.NewDesc("edigw_purge_last_success_timestamp_seconds",
+		"Unix time at which the last complete purge ended, or 0 if there has been none.", nil, nil)
+	purgeTook = prometheus.NewDesc("edigw_purge_last_run_seconds", "Duration of the last finished purge.", nil, nil)
+	purgeLate = prometheus.NewDesc("edigw_purge_oldest_due_seconds",
+		"Time since the oldest expired key became due for purging, or 0 if there is none.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
@@ -52,8 +56,7 @@ func (c purgeCollector) Describe(to chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector. Where the database does not answer the series
-// are missing.
+// Collect implements prometheus.Collector. It omits the series if the query fails.
 func (c purgeCollector) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
 	defer cancel()

@@ -9,8 +9,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// trafficCollector tells who is silent and whose numbers are missing, in the words of all
-// processes.
+// trafficCollector exports silent partners and control reference gaps.
 type trafficCollector struct {
 	store    habits.Store
 	partners func() []*partners.Partner
@@ -18,9 +17,12 @@ type trafficCollector struct {
 }
 
 var (
-	partnerSilent     = prometheus.NewDesc("edigw_partner_silent", "1 while the partner is silent for longer than is usual.", []string{"partner"}, nil)
-	partnerExpectedBy = prometheus.NewDesc("edigw_partner_expected_by_timestamp_seconds", "By when the partner is to be heard so as not to be silent, Unix time.", []string{"partner"}, nil)
-	sequenceGaps      = prometheus.NewDesc("edigw_sequence_gaps", "Gaps in the partner's control references that are open.", []string{"partner"}, nil)
+	partnerSilent = prometheus.NewDesc("edigw_partner_silent",
+		"1 if the partner has been silent for longer than usual, otherwise 0.", []string{"partner"}, nil)
+	partnerExpectedBy = prometheus.NewDesc("edigw_partner_expected_by_timestamp_seconds",
+		"Unix time after which the partner counts as silent unless it sends something.", []string{"partner"}, nil)
+	sequenceGaps = prometheus.NewDesc("edigw_sequence_gaps", "Open gaps in the partner's control references.",
+		[]string{"partner"}, nil)
 )
 
 // Describe implements prometheus.Collector.
@@ -30,8 +32,8 @@ func (c trafficCollector) Describe(to chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector. Where the database does not answer the series are
-// missing. Who is not known yet is not silent, so that an alarm has something to compare.
+// Collect implements prometheus.Collector. It omits the series if the query fails. A partner without a baseline is
+// exported as not silent, so that alert rules have a series.
 func (c trafficCollector) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
 	defer cancel()

@@ -12,6 +12,7 @@ import (
 )
 
 func TestHabitMetrics(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	for _, sql := range []string{
 		`insert into habit (partner_id, delivery_id, seq, evidence, expected_by, silent_since) values

@@ -14,30 +14,41 @@ import (
 	"github.com/edigw/edigw/targets"
 )
 
-// workCollector tells what waits to be done after COMMIT, in all processes.
+// workCollector exports the queues that all processes share.
 type workCollector struct {
 	pool *pgxpool.Pool
 	fail func(error)
 }
 
 var (
-	deferredWaiting = prometheus.NewDesc("edigw_deferred_waiting", "Payloads with pending messages, of all processes.", nil, nil)
-	deferredFailed  = prometheus.NewDesc("edigw_deferred_failed", "Payloads with pending messages of which a run has failed, of all processes.", nil, nil)
-	deferredOldest  = prometheus.NewDesc("edigw_deferred_oldest_seconds", "Since the oldest payload with pending messages was received; 0 if there is none.", nil, nil)
-	effectsWaiting  = prometheus.NewDesc("edigw_effects_waiting", "Effects outside the database that are still to happen, of all processes.", []string{"target"}, nil)
-	effectsStuck    = prometheus.NewDesc("edigw_effects_stuck", "Effects outside the database that wait for an operator.", []string{"target"}, nil)
-	effectsOldest   = prometheus.NewDesc("edigw_effects_oldest_seconds", "Since the oldest effect that is still to happen was caused; 0 if there is none.", []string{"target"}, nil)
+	deferredWaiting = prometheus.NewDesc("edigw_deferred_waiting",
+		"Payloads awaiting deferred processing, across all processes.", nil, nil)
+	deferredFailed = prometheus.NewDesc("edigw_deferred_failed",
+		"Payloads awaiting deferred processing after a failed attempt, across all processes.", nil, nil)
+	deferredOldest = prometheus.NewDesc("edigw_deferred_oldest_seconds",
+		"Age of the oldest payload awaiting deferred processing, or 0 if there is none.", nil, nil)
+	effectsWaiting = prometheus.NewDesc("edigw_effects_waiting", "Pending outbound delivery tasks, across all processes.",
+		[]string{"target"}, nil)
+	effectsStuck = prometheus.NewDesc("edigw_effects_stuck", "Outbound delivery tasks that need an operator.",
+		[]string{"target"}, nil)
+	effectsOldest = prometheus.NewDesc("edigw_effects_oldest_seconds",
+		"Age of the oldest pending outbound delivery task, or 0 if there is none.", []string{"target"}, nil)
 
-	driftOpen   = prometheus.NewDesc("edigw_drift_open", "Drift that nobody has decided, of all processes.", []string{"class", "severity"}, nil)
-	driftOldest = prometheus.NewDesc("edigw_drift_oldest_seconds", "Since the oldest drift was opened that nobody has decided; 0 if there is none.", nil, nil)
-	deadLetters = prometheus.NewDesc("edigw_dead_letters", "Keys under which a message is dead, of all processes.", nil, nil)
+	driftOpen = prometheus.NewDesc("edigw_drift_open", "Undecided drift alerts, across all processes.",
+		[]string{"class", "severity"}, nil)
+	driftOldest = prometheus.NewDesc("edigw_drift_oldest_seconds",
+		"Age of the oldest undecided drift alert, or 0 if there is none.", nil, nil)
+	deadLetters = prometheus.NewDesc("edigw_dead_letters", "Message IDs with a dead letter, across all processes.", nil, nil)
 
-	acknowledgementsWaiting = prometheus.NewDesc("edigw_acknowledgements_waiting", "Functional acknowledgements that are still on their way, of all processes.", []string{"by"}, nil)
-	acknowledgementsStuck   = prometheus.NewDesc("edigw_acknowledgements_stuck", "Functional acknowledgements that were given up, or of which nobody knows whether they arrived.", []string{"by"}, nil)
-	acknowledgementsOldest  = prometheus.NewDesc("edigw_acknowledgements_oldest_seconds", "Since the oldest functional acknowledgement was written that is still on its way; 0 if there is none.", []string{"by"}, nil)
+	acknowledgementsWaiting = prometheus.NewDesc("edigw_acknowledgements_waiting",
+		"Functional acknowledgements awaiting delivery, across all processes.", []string{"by"}, nil)
+	acknowledgementsStuck = prometheus.NewDesc("edigw_acknowledgements_stuck",
+		"Functional acknowledgements that were abandoned or whose delivery status is unknown.", []string{"by"}, nil)
+	acknowledgementsOldest = prometheus.NewDesc("edigw_acknowledgements_oldest_seconds",
+		"Age of the oldest functional acknowledgement awaiting delivery, or 0 if there is none.", []string{"by"}, nil)
 )
 
-// collectTimeout bounds what a scrape asks of the database.
+// collectTimeout bounds a collector's database queries.
 const collectTimeout = 3 * time.Second
 
 // Describe implements prometheus.Collector.
@@ -48,8 +59,7 @@ func (c workCollector) Describe(to chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector. Where the database does not answer the
-// series are missing, the others not.
+// Collect implements prometheus.Collector. It omits only the series whose query fails.
 func (c workCollector) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
 	defer cancel()
@@ -99,14 +109,13 @@ func (c workCollector) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// taskStats is how the effects of one target stand.
+// taskStats summarises the outbound tasks of one target.
 type taskStats struct {
 	waiting, stuck int
-	oldest         time.Duration // of those that wait
+	oldest         time.Duration // of the waiting tasks
 }
 
-// taskStatsByTarget gives how effects stand at each target there is: where nothing is open
-// too, so that an alarm ends.
+// taskStatsByTarget summarises open tasks by target. Idle targets are included, so that alerts resolve.
 func taskStatsByTarget(open []outbox.Standing) map[string]taskStats {
 	by := map[string]taskStats{targets.FolderName: {}, as2.MDNTarget: {}}
 	for _, target := range outbox.AcknowledgementTargets {

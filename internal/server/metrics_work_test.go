@@ -10,6 +10,7 @@ import (
 )
 
 func TestEffectsByTarget(t *testing.T) {
+	t.Parallel()
 	none := taskStats{}
 	t.Run("where nothing is open every target says so", func(t *testing.T) {
 		want := map[string]taskStats{"folder": none, "acknowledgement-webhook": none, "acknowledgement-folder": none, "acknowledgement-as2": none, "acknowledgement-as4": none, "as2-mdn": none}

@@ -58,7 +58,8 @@ func (s *Server) prepareAcknowledgements(secrets targets.Secrets) error {
 
 	if s.config.AcknowledgementDir == "" {
 		if waiting := acknowledgedBy(directory.Partners(), "folder"); len(waiting) > 0 {
-			s.log.Warn("--acknowledgement-dir is not set; another process must write these partners' acknowledgements", "partners", waiting)
+			s.log.Warn("--acknowledgement-dir is not set; another process must write these partners' acknowledgements",
+				"partners", waiting)
 		}
 		return nil
 	}
@@ -102,7 +103,7 @@ func acknowledgedBy(list []*partners.Partner, by string) (ids []string) {
 	return ids
 }
 
-// acknowledgementText is what a file of an acknowledgement holds: the interchange.
+// acknowledgementText returns the interchange to write to an acknowledgement file.
 func acknowledgementText(_ context.Context, s *outbox.Step) ([]byte, error) {
 	var body outbox.AcknowledgementBody
 	if err := json.Unmarshal(s.Body, &body); err != nil {
@@ -111,16 +112,18 @@ func acknowledgementText(_ context.Context, s *outbox.Step) ([]byte, error) {
 	return body.Bytes(), nil
 }
 
-// acknowledgementFailed tells that one did not reach the partner.
+// acknowledgementFailed returns the event for an acknowledgement that could not be delivered.
 func acknowledgementFailed(s *outbox.Step, id uuid.UUID) *outbox.Event {
 	var body outbox.AcknowledgementBody
-	if json.Unmarshal(s.Body, &body) != nil { // it is told without
+	if json.Unmarshal(s.Body, &body) != nil { // publish the event without details
 		body = outbox.AcknowledgementBody{}
 	}
 	month := s.Month
 	if month.IsZero() {
 		month = journal.Held
 	}
-	return &outbox.Event{Partner: s.Partner, ID: id, Month: month, Kind: outbox.KindEvent, Type: outbox.AcknowledgementFailed, Subject: s.Subject,
-		Data: map[string]any{"acknowledgement_id": s.Event, "type": body.Type, "reference": body.Reference, "message_id": body.MessageID, "attempts": s.Attempts + 1}}
+	return &outbox.Event{Partner: s.Partner, ID: id, Month: month, Kind: outbox.KindEvent,
+		Type: outbox.AcknowledgementFailed, Subject: s.Subject,
+		Data: map[string]any{"acknowledgement_id": s.Event, "type": body.Type, "reference": body.Reference,
+			"message_id": body.MessageID, "attempts": s.Attempts + 1}}
 }

@@ -16,21 +16,20 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// OutboundConfig say what a start does to what leaves.
+// OutboundConfig controls outbound delivery at startup.
 type OutboundConfig struct {
-	HoldOutgoing bool `setting:"" help:"Let nothing leave from this start on until a person confirms it: for a backup of the files of a cluster, which cannot be told from its original."`
+	HoldOutgoing bool `setting:"" help:"Hold outbound delivery in all processes until \"edigw outgoing confirm\". Use it for one start after restoring a file-level backup, which cannot be detected."`
 }
 
-// restoreCheckInterval is how often a running process asks whether the database was replaced beneath
-// it; the statements that take ask it each time.
+// restoreCheckInterval is how often a running process checks for a restore. The statements that claim outbound work
+// also check each time.
 const restoreCheckInterval = time.Minute
 
-// prepareOutgoing finds out, before anything may leave, whether this is the database that
-// others are to hear of.
+// prepareOutgoing checks for a restore before any outbound worker starts.
 func (s *Server) prepareOutgoing(ctx context.Context) error {
 	o := outboundControl(s.database.Pool)
 	if s.config.HoldOutgoing {
-		if err := o.Hold(ctx, "it was started with --hold-outgoing"); err != nil {
+		if err := o.Hold(ctx, "the gateway was started with --hold-outgoing"); err != nil {
 			return err
 		}
 	}
@@ -42,27 +41,29 @@ func (s *Server) prepareOutgoing(ctx context.Context) error {
 		return err
 	}
 	if !sees {
-		s.log.Warn("a database that is brought into another cluster with its files is not noticed; a restored dump is", "because", "this role may not execute pg_control_system()")
+		s.log.Warn("a file-level restore into another cluster cannot be detected, only a restored dump", "because",
+			"the database role may not execute pg_control_system()")
 	}
 	logIfHeld(ctx, s.log, o)
 	return nil
 }
 
-// outboundControl lets control numbers skip ahead where the database is found to be restored.
+// outboundControl returns the outbound hold. After a restore, it advances control numbers past any that may have been
+// used.
 func outboundControl(pool *pgxpool.Pool) outbox.Outgoing {
 	return outbox.Outgoing{Pool: pool, Restored: func(ctx context.Context, tx pgx.Tx) error { return journal.SkipTx(ctx, tx, nil) }}
 }
 
-// logIfHeld logs that nothing leaves, where it is so.
+// logIfHeld logs an error if outbound delivery is held.
 func logIfHeld(ctx context.Context, log *slog.Logger, o outbox.Outgoing) {
 	h, err := o.Standing(ctx)
 	switch {
 	case err != nil:
 		if ctx.Err() == nil {
-			log.Error("whether anything may leave is not known", "err", err)
+			log.Error("checking the outbound hold failed", "err", err)
 		}
 	case h.Held:
-		log.Error("nothing leaves: no event, no acknowledgement, no document that is handed over", "because", h.Reason, "since", h.Since,
+		log.Error("outbound delivery of events, acknowledgements and documents is held", "because", h.Reason, "since", h.Since,
 			"do", "edigw outgoing show, then edigw outgoing confirm")
 	}
 }
@@ -82,30 +83,30 @@ func (s *Server) watchForRestore(ctx context.Context) {
 	})
 }
 
-// outboundCheck is a line of /readyz: deliveries are taken all the same.
+// outboundCheck reports the hold in /readyz without making the gateway unready.
 func outboundCheck(pool *pgxpool.Pool) web.Check {
 	return web.Check{Name: "outgoing", Only: true, Run: func(ctx context.Context) error {
 		h, err := outbox.Outgoing{Pool: pool}.Standing(ctx)
 		if err == nil && h.Held {
-			err = errors.New("nothing leaves: " + h.Reason + " (`edigw outgoing show`)")
+			err = errors.New("outbound delivery is held: " + h.Reason + " (`edigw outgoing show`)")
 		}
 		return err
 	}}
 }
 
-// outgoingCollector tells whether anything may leave.
+// outgoingCollector exports the outbound hold.
 type outgoingCollector struct {
 	outgoing outbox.Outgoing
 	fail     func(error)
 }
 
-var outgoingHeld = prometheus.NewDesc("edigw_outgoing_held", "1 while nothing leaves, in any process, until a person confirms it; else 0.", nil, nil)
+var outgoingHeld = prometheus.NewDesc("edigw_outgoing_held",
+	"1 if outbound delivery is held in all processes until an administrator confirms it, otherwise 0.", nil, nil)
 
 // Describe implements prometheus.Collector.
 func (c outgoingCollector) Describe(to chan<- *prometheus.Desc) { to <- outgoingHeld }
 
-// Collect implements prometheus.Collector. Where the database does not answer the series
-// is missing.
+// Collect implements prometheus.Collector. It omits the series if the query fails.
 func (c outgoingCollector) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
 	defer cancel()

@@ -7,12 +7,13 @@ import (
 )
 
 func TestHoldSkipsControlNumbersOnce(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	if _, err := pool.Exec(t.Context(), `insert into control_number (partner_id, scope, next) values ('acme', 'interchange', 7); update outgoing set held_since = null`); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if err := outboundControl(pool).Hold(t.Context(), "it was started with --hold-outgoing"); err != nil {
+		if err := outboundControl(pool).Hold(t.Context(), "the gateway was started with --hold-outgoing"); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -14,14 +14,14 @@ import (
 	"github.com/edigw/edigw/targets"
 )
 
-// SubscriptionConfig say how this process tells others of events.
+// SubscriptionConfig controls event delivery.
 type SubscriptionConfig struct {
-	EventWorkers int      `setting:"" default:"4" placeholder:"N" help:"Partners whose events are sent at once, for each subscription; 0 leaves them to other processes."`
-	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Folder with a file for each secret that a subscription names."`
-	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Hosts, addresses and networks inside your own network that events and acknowledgements may be sent to, like erp.north.example,10.1.0.0/16."`
+	EventWorkers int      `setting:"" default:"4" placeholder:"N" help:"Number of partners whose events are sent concurrently, per subscription. 0 leaves event delivery to other processes."`
+	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory with one file for each secret that a subscription names."`
+	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may receive events and acknowledgements, such as erp.north.example,10.1.0.0/16."`
 }
 
-// guard keeps what this process sends from leading into the own network.
+// guard returns the egress policy, which blocks private addresses that are not listed.
 func (c SubscriptionConfig) guard() (*targets.Guard, error) {
 	guard, err := targets.NewGuard(c.AllowTargets)
 	if err != nil {
@@ -54,7 +54,7 @@ func (s *Server) prepareSubscriptions() error {
 	return nil
 }
 
-// sinkOpener makes the sink of a subscription.
+// sinkOpener creates the sink for a subscription.
 type sinkOpener struct {
 	secrets targets.Secrets
 	guard   *targets.Guard
@@ -69,7 +69,8 @@ func (o *sinkOpener) sink(spec outbox.Spec) (outbox.Sink, error) {
 		if err != nil {
 			return outbox.Sink{}, err
 		}
-		w := &targets.Webhook{URL: spec.Webhook.URL, Names: spec.Webhook.Secrets, Timeout: timeout, CA: spec.Webhook.CA, Secret: o.secrets.Secret, Guard: o.guard, Now: o.now}
+		w := &targets.Webhook{URL: spec.Webhook.URL, Names: spec.Webhook.Secrets, Timeout: timeout, CA: spec.Webhook.CA,
+			Secret: o.secrets.Secret, Guard: o.guard, Now: o.now}
 		return w.Open()
 	case spec.Kafka != nil:
 		k := &targets.Kafka{Spec: *spec.Kafka, Secret: o.secrets.Secret, Guard: o.guard}
@@ -82,26 +83,29 @@ func (o *sinkOpener) sink(spec outbox.Spec) (outbox.Sink, error) {
 		m := &targets.Mail{Spec: *spec.Mail, Every: every, Console: o.console(), Secret: o.secrets.Secret, Guard: o.guard, Now: o.now}
 		return m.Open()
 	}
-	return outbox.Sink{}, fmt.Errorf("subscription %s says nothing of where to", spec.Name)
+	return outbox.Sink{}, fmt.Errorf("subscription %s has no destination", spec.Name)
 }
 
-// change does something about subscriptions and writes its audit line.
+// change runs do and writes its audit entry.
 func (s *Admin) change(ctx context.Context, by accounts.Identity, e accounts.Entry, detail any, do outbox.Change) error {
 	return s.audited(ctx, by, e, func(tx pgx.Tx) (any, error) { return detail, do(ctx, tx) })
 }
 
-// subscriptionCollector tells how subscriptions stand, of all processes.
+// subscriptionCollector exports the subscription state that all processes share.
 type subscriptionCollector struct {
 	subscriptions outbox.Subscriptions
 	fail          func(error)
 }
 
 var (
-	eventStreamsFailing = prometheus.NewDesc("edigw_event_streams_failing", "Partners' events that a subscription's target does not take, of all processes.", nil, nil)
-	eventsSetAside      = prometheus.NewDesc("edigw_events_set_aside", "Events that a subscription's target refused and that wait for a person.", nil, nil)
-	eventsOldest        = prometheus.NewDesc("edigw_events_oldest_seconds", "Since the oldest event was written that a subscription has not come past; 0 if there is none.", nil, nil)
+	eventStreamsFailing = prometheus.NewDesc("edigw_event_streams_failing",
+		"Partner event streams whose delivery to a subscription is failing, across all processes.", nil, nil)
+	eventsSetAside = prometheus.NewDesc("edigw_events_set_aside",
+		"Events that a target rejected and that need an operator.", nil, nil)
+	eventsOldest = prometheus.NewDesc("edigw_events_oldest_seconds",
+		"Age of the oldest event that a subscription has not yet delivered, or 0 if there is none.", nil, nil)
 	subscriptionsShut   = prometheus.NewDesc("edigw_subscriptions_shut", "Subscriptions whose target cannot be opened.", nil, nil)
-	subscriptionsPaused = prometheus.NewDesc("edigw_subscriptions_paused", "Subscriptions that are paused.", nil, nil)
+	subscriptionsPaused = prometheus.NewDesc("edigw_subscriptions_paused", "Paused subscriptions.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
@@ -111,8 +115,7 @@ func (c subscriptionCollector) Describe(to chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector. Where the database does not answer the
-// series are missing.
+// Collect implements prometheus.Collector. It omits the series if the query fails.
 func (c subscriptionCollector) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
 	defer cancel()

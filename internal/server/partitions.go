@@ -16,25 +16,23 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// partitionPlanner makes the partitions that lie beyond those made for everybody, for partners
-// whose windows reach there. A month that is missing stops nothing: its rows stand in the
-// default partition, and are purged one by one.
+// partitionPlanner creates the extra monthly partitions that partners with long retention need. If one is missing, its
+// rows go to the default partition and are purged individually.
 type partitionPlanner struct {
 	pool    *pgxpool.Pool
 	now     func() time.Time
 	log     *slog.Logger
-	changed chan []*partners.Partner // holds the latest settings that keep has not seen
+	changed chan []*partners.Partner // the latest settings that run has not yet seen
 }
 
 func newPartitionPlanner(pool *pgxpool.Pool, now func() time.Time, log *slog.Logger) *partitionPlanner {
 	return &partitionPlanner{pool, now, log, make(chan []*partners.Partner, 1)}
 }
 
-// partitionTimeout is how long new settings, a revoked token among them, wait for their months.
+// partitionTimeout bounds how long new settings, which may revoke a token, wait for their partitions.
 const partitionTimeout = 2 * time.Second
 
-// prepare makes the months of what is received now, before the settings are used. It is
-// called by one at a time.
+// prepare creates the partitions for new deliveries before the settings take effect. Calls must not overlap.
 func (f *partitionPlanner) prepare(ctx context.Context, list []*partners.Partner) {
 	ctx, cancel := context.WithTimeout(ctx, partitionTimeout)
 	defer cancel()
@@ -46,8 +44,8 @@ func (f *partitionPlanner) prepare(ctx context.Context, list []*partners.Partner
 	f.changed <- list
 }
 
-// run makes the months into which a longer window moves what came earlier, and those that
-// are needed as time goes by, until ctx ends.
+// run creates the partitions that existing rows move to when retention grows, and those needed as time passes, until
+// ctx is cancelled.
 func (f *partitionPlanner) run(ctx context.Context) {
 	var list []*partners.Partner
 	for {
@@ -61,7 +59,7 @@ func (f *partitionPlanner) run(ctx context.Context) {
 	}
 }
 
-// create makes the months of what came since a time, and of what comes within a month.
+// create creates the partitions for rows received between since and one month from now.
 func (f *partitionPlanner) create(ctx context.Context, list []*partners.Partner, since func(*partners.Partner) time.Time) {
 	now := f.now()
 	beyond := journal.Month(now, 0).AddDate(0, journal.Ahead, 0)
@@ -84,7 +82,8 @@ func (f *partitionPlanner) create(ctx context.Context, list []*partners.Partner,
 	}
 	for table, months := range needed {
 		if err := journal.EnsureMonths(ctx, f.pool, table, months); err != nil && !errors.Is(ctx.Err(), context.Canceled) {
-			f.log.Warn("months of a long retention were not made; rows that come before they are will be purged one by one", "table", table, "err", err)
+			f.log.Warn("creating partitions for long retention failed; affected rows will be purged individually",
+				"table", table, "err", err)
 		}
 	}
 }

@@ -15,26 +15,26 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// PurgeConfig say when this process purges by itself.
+// PurgeConfig schedules automatic purges.
 type PurgeConfig struct {
-	PurgeEvery time.Duration `setting:"" default:"24h" placeholder:"TIME" help:"How often what its retention has passed is purged by one of the processes; 0 leaves it to others, and to edigw retention purge."`
-	PurgeHours string        `setting:"" placeholder:"HH:MM-HH:MM" help:"Hours of the day, in UTC, in which purges that begin by themselves run, like 22:00-05:00; any if left out."`
+	PurgeEvery time.Duration `setting:"" default:"24h" placeholder:"TIME" help:"Interval between automatic purges, at least 1m. 0 disables them in this process."`
+	PurgeHours string        `setting:"" placeholder:"HH:MM-HH:MM" help:"Daily UTC window for automatic purges, such as 22:00-05:00. An unfinished purge continues in the next window (default: any time)."`
 }
 
 const (
 	minPurgeInterval = time.Minute
-	// purgeStartDelay is how long a process that has started leaves the purge alone.
+	// purgeStartDelay is the time after startup during which no automatic purge begins.
 	purgeStartDelay = 10 * time.Minute
-	// purgeCheckInterval is how often the database's clock is looked at, and whether a run is due.
+	// purgeCheckInterval is how often the scheduler checks the database clock and whether a purge is due.
 	purgeCheckInterval = time.Minute
 )
 
 var (
-	errShuttingDown = errors.New("the process stops")
-	errPurgeHours   = errors.New("the hours of --purge-hours have passed; the next run goes on")
+	errShuttingDown = errors.New("the process is shutting down")
+	errPurgeHours   = errors.New("the --purge-hours window has ended; the next run will continue")
 )
 
-// dailyWindow are a stretch of each day; the zero value is all of it.
+// dailyWindow is a period of each day, in UTC. The zero value is the whole day.
 type dailyWindow struct{ from, to time.Duration }
 
 func parseDailyWindow(text string) (h dailyWindow, err error) {
@@ -43,16 +43,17 @@ func parseDailyWindow(text string) (h dailyWindow, err error) {
 	}
 	var fh, fm, th, tm int
 	var rest string
-	n, _ := fmt.Sscanf(text, "%d:%d-%d:%d%s", &fh, &fm, &th, &tm, &rest) // what it did not read it counts
+	n, _ := fmt.Sscanf(text, "%d:%d-%d:%d%s", &fh, &fm, &th, &tm, &rest) // n is checked below
 	h.from = time.Duration(fh)*time.Hour + time.Duration(fm)*time.Minute
 	h.to = time.Duration(th)*time.Hour + time.Duration(tm)*time.Minute
-	if n != 4 || len(text) != len("22:00-05:00") || fh < 0 || fh > 23 || th < 0 || th > 23 || fm < 0 || fm > 59 || tm < 0 || tm > 59 || h.from == h.to {
-		return h, usage.Errorf("--purge-hours must be two times of the day like 22:00-05:00, not %q", text)
+	if n != 4 || len(text) != len("22:00-05:00") || fh < 0 || fh > 23 || th < 0 || th > 23 || fm < 0 || fm > 59 ||
+		tm < 0 || tm > 59 || h.from == h.to {
+		return h, usage.Errorf("--purge-hours must be two times of day such as 22:00-05:00, not %q", text)
 	}
 	return h, nil
 }
 
-// remaining is how much of the hours is left at a time; 0 is outside of them.
+// remaining returns the time from t to the end of the window, or 0 if t is outside it.
 func (h dailyWindow) remaining(t time.Time) time.Duration {
 	if h == (dailyWindow{}) {
 		return 24 * time.Hour
@@ -71,8 +72,7 @@ func (h dailyWindow) remaining(t time.Time) time.Duration {
 	return to - at
 }
 
-// purgeScheduler runs purges in this process: those that are due, and those that a person asks
-// for. Which process has the run is the database's to say.
+// purgeScheduler runs scheduled and manual purges. A database lease ensures that only one process purges at a time.
 type purgeScheduler struct {
 	*purge.Purger
 	every time.Duration
@@ -81,12 +81,12 @@ type purgeScheduler struct {
 
 	ctx     context.Context
 	abort   context.CancelCauseFunc
-	mu      sync.Mutex // of ended: nothing begins when it is waited for
+	mu      sync.Mutex // guards stopped, so that no run starts while stop waits
 	stopped bool
 	running sync.WaitGroup
 }
 
-// preparePurge makes the purge; it is started last.
+// preparePurge creates the purge scheduler without starting it.
 func (s *Server) preparePurge() error {
 	c := &s.config
 	if c.PurgeEvery != 0 && c.PurgeEvery < minPurgeInterval {
@@ -113,12 +113,12 @@ func (s *Server) preparePurge() error {
 	return nil
 }
 
-// run looks at the clock, and purges when it is time, until ctx ends.
+// run checks the clock and starts due purges until ctx is cancelled.
 func (p *purgeScheduler) run(ctx context.Context) {
 	rested := time.Now().Add(purgeStartDelay)
 	periodic.Run(ctx, purgeCheckInterval, func() {
 		if err := p.Look(ctx); err != nil && ctx.Err() == nil {
-			p.log.Error("whether the database's clock jumped is not known", "err", err)
+			p.log.Error("checking the database clock failed", "err", err)
 		}
 		if p.every > 0 && time.Now().After(rested) {
 			p.runIfDue(ctx)
@@ -126,12 +126,12 @@ func (p *purgeScheduler) run(ctx context.Context) {
 	})
 }
 
-// runIfDue runs a purge where none ran as long as one is to, in the hours that it has.
+// runIfDue runs a purge if the interval has passed and the daily window is open.
 func (p *purgeScheduler) runIfDue(ctx context.Context) {
 	at, err := p.Standing(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
-			p.log.Error("whether a purge is due is not known", "err", err)
+			p.log.Error("checking whether a purge is due failed", "err", err)
 		}
 		return
 	}
@@ -153,11 +153,11 @@ func (p *purgeScheduler) runIfDue(ctx context.Context) {
 		within, cancel = context.WithTimeoutCause(p.ctx, left, errPurgeHours)
 		defer cancel()
 	}
-	// Run has logged and reported what became of it; another node may have been faster.
+	// Run logs and records its result. Another process may have taken the lease.
 	_, _ = p.Run(within, "")
 }
 
-// startManual begins a run for a person and leaves it to itself; it gives the report as it begins.
+// startManual starts a purge in the background and returns its initial report.
 func (p *purgeScheduler) startManual(ctx context.Context, by string) (*purge.Report, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -169,11 +169,11 @@ func (p *purgeScheduler) startManual(ctx context.Context, by string) (*purge.Rep
 		return nil, err
 	}
 	told := *r
-	p.running.Go(func() { _ = p.Finish(p.ctx, r) }) // it has logged and reported what became of it
+	p.running.Go(func() { _ = p.Finish(p.ctx, r) }) // Finish logs and records its result
 	return &told, nil
 }
 
-// stop ends a run between two of its transactions, and waits for that.
+// stop interrupts a running purge between transactions and waits for it.
 func (p *purgeScheduler) stop() {
 	if p == nil {
 		return
@@ -185,8 +185,7 @@ func (p *purgeScheduler) stop() {
 	p.running.Wait()
 }
 
-// requestPurge lets a person begin a run. What refuses it stands in the answer, and the audit log
-// has who asked.
+// requestPurge audits a user's request and starts a purge.
 func (s *Server) requestPurge(ctx context.Context, by accounts.Identity) (*purge.Report, error) {
 	e := accounts.Entry{Action: "retention.purge_asked", Subject: "retention", Who: by.Person, Role: by.Role, Detail: []byte("{}")}
 	if err := s.Admin.record(ctx, e); err != nil {

@@ -6,6 +6,7 @@ import (
 )
 
 func TestPurgeHours(t *testing.T) {
+	t.Parallel()
 	at := func(clock string) time.Time {
 		v, err := time.Parse("15:04", clock)
 		if err != nil {

@@ -13,14 +13,13 @@ import (
 	"github.com/edigw/edigw/receiptlog"
 )
 
-// ReceiptLogConfig bound what is noted outside the database of what was acknowledged.
+// ReceiptLogConfig limits the receipt log, which records acknowledged messages outside the database.
 type ReceiptLogConfig struct {
-	ReceiptLogDays int   `setting:"" default:"14" placeholder:"N" help:"Days that the ids of acknowledged messages are noted in the data folder, for 'edigw recover report'; 0 notes none."`
-	ReceiptLogCap  int64 `setting:"" default:"1073741824" placeholder:"BYTES" help:"Bytes of those notes at most, the oldest go (1 GiB)."`
+	ReceiptLogDays int   `setting:"" default:"14" placeholder:"N" help:"Days to keep the IDs of acknowledged messages in the data directory, for \"edigw recover report\". 0 disables the receipt log."`
+	ReceiptLogCap  int64 `setting:"" default:"1073741824" placeholder:"BYTES" help:"Maximum size of the receipt log. The oldest entries are deleted first."`
 }
 
-// openReceiptLog gives Receive with a note of each positive answer, which is written when
-// the answer is committed and before it leaves.
+// openReceiptLog returns a receive function that logs each positive response after it commits and before it is sent.
 func (s *Server) openReceiptLog() (receiveFunc, error) {
 	f, g := &s.config, s.gateway
 	if f.ReceiptLogDays < 0 || f.ReceiptLogDays > 0 && f.ReceiptLogCap < 1 {
@@ -47,11 +46,12 @@ func (s *Server) openReceiptLog() (receiveFunc, error) {
 		}
 	}
 	return receive, s.registry.Register(prometheus.NewCounterFunc(prometheus.CounterOpts{
-		Name: "edigw_receipt_log_lost_total", Help: "Acknowledged messages that could not be noted outside the database."}, lost))
+		Name: "edigw_receipt_log_lost_total", Help: "Acknowledged messages that could not be written to the receipt log."}, lost))
 }
 
 func receiptEntry(g *gateway.Gateway, r *gateway.Receipt, database uuid.UUID) *receiptlog.Entry {
-	e := &receiptlog.Entry{At: g.Now(), Database: database, Delivery: r.Delivery, Partner: r.Partner, MessageID: r.MessageID, SHA256: r.SHA256,
+	e := &receiptlog.Entry{At: g.Now(), Database: database, Delivery: r.Delivery, Partner: r.Partner,
+		MessageID: r.MessageID, SHA256: r.SHA256,
 		Verdict: string(r.Verdict), Outcome: r.Outcome()}
 	for _, t := range r.Taken {
 		e.Interchanges = append(e.Interchanges, receiptlog.Interchange{Partner: t.Partner, MessageID: t.ID, SHA256: t.SHA256})

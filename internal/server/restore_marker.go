@@ -7,13 +7,12 @@ import (
 	"github.com/edigw/edigw/node"
 )
 
-// marksDir is where a gateway marks what it saw of its database: outside of it, so that a
-// backup that is put in its place does not bring the mark along.
+// marksDir returns the directory of the restore markers. It is outside the database, so that restoring a backup does
+// not restore the markers.
 func marksDir(dataDir string) string { return filepath.Join(dataDir, "marks") }
 
-// openMarker looks whether the database went back since a gateway of this data folder
-// last saw it. From here on each connection looks before it is used, and nothing is
-// answered from memory while none stands.
+// openMarker checks whether the database was restored since a gateway with this data directory last saw it. From then
+// on, every new connection repeats the check, and the response cache is disabled while the database is unreachable.
 func (s *Server) openMarker(ctx context.Context) error {
 	c, g := &s.config, s.gateway
 	mark, err := node.Open(ctx, node.Options{

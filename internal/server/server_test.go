@@ -46,6 +46,7 @@ func testConfig(t *testing.T) Config {
 }
 
 func TestServerDeduplicatesADelivery(t *testing.T) {
+	t.Parallel()
 	s := startServer(t)
 	config, err := os.ReadFile("../cli/testdata/partners.yaml")
 	if err != nil {
@@ -88,6 +89,7 @@ func TestStopLeavesNoGoroutines(t *testing.T) {
 }
 
 func TestInvalidSettingIsAUsageError(t *testing.T) {
+	t.Parallel()
 	config := testConfig(t)
 	config.Workers = -1 // detected after the database and the journal have started
 	_, err := Start(t.Context(), config)

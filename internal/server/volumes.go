@@ -16,28 +16,25 @@ import (
 )
 
 const (
-	// volumeCheckInterval is how often volumes are looked at: a fast disk writes a few hundred
-	// megabytes meanwhile, which is less than the mark leaves.
+	// volumeCheckInterval is short enough that a fast disk cannot fill the remaining space between two checks.
 	volumeCheckInterval = time.Second
-	// Where --disk-low says nothing: a part of the volume, and no more than so much.
+	// The default threshold is a fraction of the volume, up to a maximum.
 	defaultLowDivisor, defaultLowMax = 20, 1 << 30
-	// resumeDivisor of the mark has to be free beyond it before deliveries are taken again, so
-	// that a volume at the mark does not take one and refuse the next.
+	// resumeDivisor adds hysteresis: deliveries resume when free space exceeds the threshold by this fraction.
 	resumeDivisor = 4
 )
 
-// volume is one that a gateway fills: while it has little left, deliveries are refused
-// before the database is stopped by it.
+// volume monitors free disk space, so that deliveries are refused before a full disk stops the database.
 type volume struct {
-	name string // what stands on it
+	name string // "spool" or "database"
 	dir  string
-	low  uint64 // the mark in bytes; 0: by its size
+	low  uint64 // threshold in bytes; 0 derives it from the volume's size
 
-	full        atomic.Pointer[gateway.NoRoom] // while it has too little
+	full        atomic.Pointer[gateway.NoRoom] // set while space is low
 	free, total atomic.Uint64
 }
 
-// NoRoom gives a *gateway.NoRoom while the volume has too little left.
+// NoRoom returns a *gateway.NoRoom while space is low. A nil volume always has room.
 func (v *volume) NoRoom() error {
 	if v == nil {
 		return nil
@@ -51,7 +48,7 @@ func (v *volume) NoRoom() error {
 // Check is NoRoom for /readyz.
 func (v *volume) Check(context.Context) error { return v.NoRoom() }
 
-// measure sees how much is left.
+// measure updates the free space and the low-space state.
 func (v *volume) measure(log *slog.Logger) error {
 	free, total, err := diskSpace(v.dir)
 	if err != nil {
@@ -66,16 +63,17 @@ func (v *volume) measure(log *slog.Logger) error {
 	case free < low, was != nil && free < resume:
 		v.full.Store(&gateway.NoRoom{Volume: v.name, Free: free, Until: resume})
 		if was == nil {
-			log.Error("a volume has little left: deliveries are refused until there is room", "volume", v.name, "dir", v.dir, "free", free, "below", low, "until", resume)
+			log.Error("disk space is low; refusing deliveries", "volume", v.name, "dir", v.dir, "free", free, "below", low,
+				"until", resume)
 		}
 	case was != nil:
 		v.full.Store(nil)
-		log.Warn("a volume has room again: deliveries are taken", "volume", v.name, "dir", v.dir, "free", free)
+		log.Warn("disk space has recovered; accepting deliveries", "volume", v.name, "dir", v.dir, "free", free)
 	}
 	return nil
 }
 
-// watch looks until the context ends. A volume that cannot be looked at keeps nothing out.
+// watch measures until ctx is cancelled. A volume that cannot be measured does not block deliveries.
 func (v *volume) watch(ctx context.Context, log *slog.Logger) {
 	told := false
 	periodic.Run(ctx, volumeCheckInterval, func() {
@@ -83,14 +81,14 @@ func (v *volume) watch(ctx context.Context, log *slog.Logger) {
 		if err != nil {
 			v.full.Store(nil)
 			if !told {
-				log.Warn("a volume cannot be looked at, and may run full", "volume", v.name, "dir", v.dir, "err", err)
+				log.Warn("measuring disk space failed; the volume may fill up unnoticed", "volume", v.name, "dir", v.dir, "err", err)
 			}
 		}
 		told = err != nil
 	})
 }
 
-// volumes are those of the spool and of the database; the latter is nil where it is elsewhere.
+// volumes returns the monitors for the spool and the database. The latter is nil for a remote database.
 func (c *IntakeConfig) volumes(embedded string, log *slog.Logger) (spool, database *volume, err error) {
 	if c.DiskLow < 0 {
 		return nil, nil, errors.New("--disk-low must be 0 or more bytes")
@@ -99,19 +97,20 @@ func (c *IntakeConfig) volumes(embedded string, log *slog.Logger) (spool, databa
 	if dir := cmp.Or(c.DatabaseVolume, embedded); dir != "" {
 		database = &volume{name: "database", dir: dir, low: uint64(c.DiskLow)}
 		if err := database.measure(log); err != nil && c.DatabaseVolume != "" {
-			return nil, nil, errors.Join(errors.New("--database-volume must be a folder on the volume of the database"), err)
+			return nil, nil, errors.Join(errors.New("--database-volume must be a directory on the database's volume"), err)
 		}
 	}
 	return spool, database, nil
 }
 
 var (
-	volumeFree  = prometheus.NewDesc("edigw_volume_free_bytes", "Bytes that may still be written on the volume.", []string{"volume"}, nil)
-	volumeTotal = prometheus.NewDesc("edigw_volume_total_bytes", "Bytes of the volume.", []string{"volume"}, nil)
-	volumeLow   = prometheus.NewDesc("edigw_volume_low", "1 while deliveries are refused since the volume has little left, else 0.", []string{"volume"}, nil)
+	volumeFree  = prometheus.NewDesc("edigw_volume_free_bytes", "Bytes available on the volume.", []string{"volume"}, nil)
+	volumeTotal = prometheus.NewDesc("edigw_volume_total_bytes", "Size of the volume in bytes.", []string{"volume"}, nil)
+	volumeLow   = prometheus.NewDesc("edigw_volume_low",
+		"1 if deliveries are being refused because the volume is low on space, otherwise 0.", []string{"volume"}, nil)
 )
 
-// volumeCollector tells of volumes.
+// volumeCollector exports disk space.
 type volumeCollector []*volume
 
 // Describe implements prometheus.Collector.
@@ -124,14 +123,15 @@ func (volumeCollector) Describe(to chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (c volumeCollector) Collect(to chan<- prometheus.Metric) {
 	for _, v := range c {
-		if v == nil || v.total.Load() == 0 { // or it was never seen
+		if v == nil || v.total.Load() == 0 { // not measured yet
 			continue
 		}
 		low := 0.
 		if v.NoRoom() != nil {
 			low = 1
 		}
-		for d, n := range map[*prometheus.Desc]float64{volumeFree: float64(v.free.Load()), volumeTotal: float64(v.total.Load()), volumeLow: low} {
+		for d, n := range map[*prometheus.Desc]float64{volumeFree: float64(v.free.Load()),
+			volumeTotal: float64(v.total.Load()), volumeLow: low} {
 			to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, n, v.name)
 		}
 	}

@@ -17,18 +17,17 @@ import (
 	"github.com/edigw/edigw/targets"
 )
 
-// WorkerConfig say what this process does after COMMIT.
+// WorkerConfig controls the work that follows a delivery's commit.
 type WorkerConfig struct {
-	Workers            int           `setting:"" default:"2" placeholder:"N" help:"Deferred messages processed at once; 0 leaves them to other processes."`
-	WorkLease          time.Duration `setting:"" default:"30s" placeholder:"TIME" help:"How long a message or document that a process has taken is left alone after that process was last heard of."`
-	AcknowledgementDir string        `setting:"" placeholder:"DIR" help:"Folder into which functional acknowledgements are put, of partners with acknowledge_by: folder."`
-	HandOverDir        string        `setting:"" placeholder:"DIR" help:"Folder into which posted documents are put as JSON, of partners with hand_over: folder."`
+	Workers            int           `setting:"" default:"2" placeholder:"N" help:"Number of deferred messages to process concurrently. 0 leaves them to other processes."`
+	WorkLease          time.Duration `setting:"" default:"30s" placeholder:"TIME" help:"How long a task stays reserved for a process that has stopped responding."`
+	AcknowledgementDir string        `setting:"" placeholder:"DIR" help:"Directory for the functional acknowledgements of partners with acknowledge_by: folder."`
+	HandOverDir        string        `setting:"" placeholder:"DIR" help:"Directory to which posted documents are exported as JSON, for partners with hand_over: folder."`
 }
 
 const minLease = time.Second
 
-// prepareWork makes the workers, and the gateway's way to wake them. They are
-// started last.
+// prepareWork creates the workers for deferred processing and folder export. startWork starts them.
 func (s *Server) prepareWork() error {
 	c, g := &s.config, s.gateway
 	if c.Workers < 0 || c.WorkLease != 0 && c.WorkLease < minLease {
@@ -47,14 +46,14 @@ func (s *Server) prepareWork() error {
 	}
 	folder := &targets.Folder{Dir: c.HandOverDir, Content: exportContent(documents.Store{Pool: s.database.Pool}), Hook: s.hook}
 	if err := folder.Open(); err != nil {
-		return fmt.Errorf("the folder for documents that are handed over: %w", err)
+		return fmt.Errorf("--hand-over-dir: %w", err)
 	}
 	relay := &outbox.Relay{Pool: s.database.Pool, Target: folder.Target(), NewID: g.NewID, Log: s.log, Hook: s.hook}
 	s.workers = append(s.workers, &lease.Workers{Source: relay.Source(), Count: 1, Term: c.WorkLease, Log: s.log})
 	return nil
 }
 
-// folderExportPartners names the partners whose documents are handed over to a folder.
+// folderExportPartners returns the partners whose documents are exported to a folder.
 func folderExportPartners(list []*partners.Partner) (ids []string) {
 	for _, p := range list {
 		if p.Policy.HandOver == targets.FolderName {
@@ -64,15 +63,15 @@ func folderExportPartners(list []*partners.Partner) (ids []string) {
 	return ids
 }
 
-// document is a document as it is handed over.
+// exportedDocument is the content of an exported file.
 type exportedDocument struct {
-	Event    uuid.UUID         `json:"event_id"` // the same each time it is handed over
+	Event    uuid.UUID         `json:"event_id"` // stays the same if the export is repeated
 	Type     string            `json:"type"`
 	Time     time.Time         `json:"time"`
 	Document *documents.Stored `json:"document"`
 }
 
-// exportContent gives what a file of a posted document holds.
+// exportContent returns a function that renders the file for a posted document.
 func exportContent(store documents.Store) func(context.Context, *outbox.Step) ([]byte, error) {
 	return func(ctx context.Context, s *outbox.Step) ([]byte, error) {
 		var of struct {
@@ -89,7 +88,7 @@ func exportContent(store documents.Store) func(context.Context, *outbox.Step) ([
 	}
 }
 
-// startWork starts what prepareWork made.
+// startWork starts all workers.
 func (s *Server) startWork() {
 	for _, w := range s.workers {
 		w.Start()
@@ -99,7 +98,7 @@ func (s *Server) startWork() {
 	}
 }
 
-// stopWork takes nothing more, and waits for what is being done as long as ctx.
+// stopWork stops claiming tasks and waits for running ones until ctx is done.
 func (s *Server) stopWork(ctx context.Context) {
 	for _, w := range s.workers {
 		w.Stop(ctx)

@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// LogBuffer is a log that may be written while it is read.
+// LogBuffer is a buffer that is safe for concurrent use.
 type LogBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer

@@ -92,7 +92,7 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.submit("#partner", "identifiers", "14:9520001000027")
 	b.sees("Certificate ends in 12 days", "lacks a key")
 	b.submit("#our-keys")
-	b.sees("has to be started with its master key")
+	b.sees("restarted with a master key")
 	b.look("partner-no-key")
 	s.start("EDIGW_MASTER_KEY=MDEyMzQ1Njc4OWFiY2RlZmdoaWprbG1ub3BxcnN0dXY=")
 	b.open("/partners/papierwerk")

@@ -60,7 +60,7 @@ func TestDiskLow(t *testing.T) {
 		site := newSite(t, 1)
 		p := site.partner(t)
 		gateway := start(t, site.url, "EDIGW_DISK_LOW=4611686018427387904") // the database's volume is not known to it
-		eventually(t, "the spool is found low", func() bool { return strings.Contains(gateway.said(), "a volume has little left") })
+		eventually(t, "the spool is found low", func() bool { return strings.Contains(gateway.said(), "disk space is low") })
 		p.mustSend(t, gateway, p.long("REF1", "RG-1", 1500<<10), "").tryAgain(t)
 		p.nothing(t, site.pool)
 		if got := gateway.ready(t); got != http.StatusOK {

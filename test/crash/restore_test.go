@@ -68,7 +68,7 @@ func (d *drill) embedded(t *testing.T) {
 	data := filepath.Join(d.dir, "postgres", "data")
 	command(t, "rm", "-r", filepath.Join(data, "base")) // a disk that lost it
 	d.refuses(t, kept, parent)
-	if told := d.edigw(t, 0, "restore", kept); !strings.Contains(told, "What was there is in "+filepath.Join(d.dir, "postgres.before-")) {
+	if told := d.edigw(t, 0, "restore", kept); !strings.Contains(told, "The previous database was moved to "+filepath.Join(d.dir, "postgres.before-")) {
 		t.Error(told)
 	}
 	gateway = d.start(t)
@@ -86,7 +86,7 @@ func (d *drill) refuses(t *testing.T, kept, parent string) {
 		name, want string
 		spoil      func(t *testing.T, dir string)
 	}{
-		{"one that was cut off", "holds no whole backup", func(t *testing.T, dir string) { command(t, "rm", filepath.Join(dir, "backup.json")) }},
+		{"one that was cut off", "does not contain a complete backup", func(t *testing.T, dir string) { command(t, "rm", filepath.Join(dir, "backup.json")) }},
 		{"one with a file that is missing", "pg_verifybackup", func(t *testing.T, dir string) {
 			command(t, "rm", filepath.Join(dir, "data", "global", "pg_filenode.map"))
 		}},
@@ -102,7 +102,7 @@ func (d *drill) refuses(t *testing.T, kept, parent string) {
 		{"one of another PostgreSQL", "was created by PostgreSQL 9", func(t *testing.T, dir string) {
 			replace(t, filepath.Join(dir, "data", "PG_VERSION"), []byte("9\n"))
 		}},
-		{"a folder that has nothing", "holds no whole backup", func(t *testing.T, dir string) { command(t, "rm", "-r", dir) }},
+		{"a folder that has nothing", "does not contain a complete backup", func(t *testing.T, dir string) { command(t, "rm", "-r", dir) }},
 	} {
 		t.Run("a restore is refused of "+c.name, func(t *testing.T) {
 			spoilt := filepath.Join(parent, "spoilt") // on the same disk

@@ -1,0 +1,99 @@
+package cli
+
+import (
+	_ "embed"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/edigw/edigw/internal/usage"
+	"github.com/edigw/edigw/partners"
+)
+
+// commandDetails holds the long description of each command under the heading "## COMMAND". It appears in the
+// command's help and in docs/reference/cli.md.
+//
+//go:embed help.md
+var commandDetails string
+
+// attachDetails adds the long descriptions to the model.
+func attachDetails(model *kong.Application) error {
+	for _, section := range strings.Split("\n"+commandDetails, "\n## ")[1:] {
+		path, text, _ := strings.Cut(section, "\n")
+		node, err := findCommand(model.Node, strings.Fields(path))
+		if err != nil {
+			return err
+		}
+		node.Detail = strings.TrimSpace(text)
+	}
+	return nil
+}
+
+// findCommand follows a path of command names from node.
+func findCommand(node *kong.Node, path []string) (*kong.Node, error) {
+	for _, name := range path {
+		var names []string
+		for _, child := range node.Children {
+			names = append(names, child.Name)
+		}
+		i := slices.Index(names, name)
+		if i >= 0 {
+			node = node.Children[i]
+			continue
+		}
+		unknown := strings.TrimSpace(node.Path() + " " + name)
+		if near := partners.Nearest(name, names); near != "" {
+			return nil, usage.Errorf("unknown command %q; did you mean %q?", unknown, strings.TrimSpace(node.Path()+" "+near))
+		}
+		return nil, usage.Errorf("unknown command %q; see %s --help", unknown, node.FullPath())
+	}
+	return node, nil
+}
+
+type helpCommand struct {
+	Command []string `arg:"" optional:"" help:"Command to describe, such as \"partners apply\"."`
+}
+
+// Run prints the same text as the command's --help flag.
+func (c *helpCommand) Run(a *app) error {
+	if _, err := findCommand(a.parsed.Model.Node, c.Command); err != nil {
+		return err
+	}
+	return a.run(append(slices.Clone(c.Command), "--help"))
+}
+
+// printHelp is a kong.HelpPrinter that replaces the top-level help with a grouped overview.
+func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
+	if ctx.Selected() != nil && slices.ContainsFunc(ctx.Args, func(arg string) bool { return arg == topLevel(ctx.Selected()).Name }) {
+		return kong.DefaultHelpPrinter(options, ctx)
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "Usage: edigw [COMMAND] [flags]\n\n%s\n", ctx.Model.Help)
+	group := ""
+	for _, command := range ctx.Model.Children {
+		if command.Group.Title != group {
+			group = command.Group.Title
+			fmt.Fprintf(&b, "\n%s:\n", group)
+		}
+		fmt.Fprintf(&b, "  %-18s%s\n", command.Name, command.Help)
+	}
+	b.WriteString(`
+Global flags: --config FILE, --data-dir DIR, --tables PATH, --version, --help.
+Flags override environment variables, which override the configuration file.
+Exit codes: 0 success, 1 failure, 2 usage error, 3 findings, 5 partial success.
+Run "edigw help COMMAND" for the subcommands and flags of a command.
+`)
+	_, err := io.WriteString(ctx.Stdout, b.String())
+	return err
+}
+
+// topLevel returns the first command on the path to node.
+func topLevel(node *kong.Node) *kong.Node {
+	for node.Parent.Parent != nil {
+		node = node.Parent
+	}
+	return node
+}
