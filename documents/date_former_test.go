@@ -84,8 +84,8 @@ func TestDatesOfTheFirstVersion(t *testing.T) {
 	})
 }
 
-// TestKeysKeepTheirYears: a document that was posted before its format of dates was read
-// is found when it comes again.
+// The key has the year of the issue date. The key that earlier releases stored must stay computable, so that a
+// document that they posted is recognised.
 func TestKeysKeepTheirYears(t *testing.T) {
 	for _, c := range []struct{ name, dates, issued, key string }{
 		{"a format that was always read", "DTM+137:202611271430:203", "2026-11-27", "2026-"},
@@ -114,8 +114,19 @@ func TestKeysKeepTheirYears(t *testing.T) {
 				if d.IssueDate != c.issued {
 					t.Errorf("issued %q, want %q", d.IssueDate, c.issued)
 				}
-				if key := (Former{Class: d.Class, TypeCode: d.TypeCode, Number: d.Number, IssueDate: c.key, Issuer: d.Issuer}).GuardKey(); key != d.GuardKey() {
-					t.Errorf("its key is not of the year of %q", c.key)
+				keyOf := func(date string) [32]byte {
+					return Former{Class: d.Class, TypeCode: d.TypeCode, Number: d.Number, IssueDate: date, Issuer: d.Issuer}.GuardKey()
+				}
+				if d.GuardKey() != keyOf(c.issued) {
+					t.Errorf("its key does not have the year of %q", c.issued)
+				}
+				profile := d.Profile()
+				former, differs := profile.FormerKey()
+				if !differs {
+					former = d.GuardKey()
+				}
+				if former != keyOf(c.key) {
+					t.Errorf("its former key does not have the year of %q", c.key)
 				}
 			})
 		}

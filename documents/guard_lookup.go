@@ -33,6 +33,8 @@ func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered
 	}
 	// OFFSET 0 keeps the lateral join a nested loop, whatever the statistics say. The subselects hide the array lengths
 	// from the planner, which would otherwise prefer to plan every execution, at several times the cost of running it.
+	// BETWEEN with ORDER BY selects the index on the number: while the table is empty, any index that starts with the
+	// partner looks as good for an equality, and that plan would be kept as the table grows.
 	columns.Queue(b, `
 		select k.place, d.document_id, d.test, d.class, d.type_code, d.number, coalesce(to_char(d.issue_date, 'YYYY-MM-DD'), ''),
 			d.function_code, coalesce(d.issuer_id, ''), coalesce(d.issuer_scheme, ''), coalesce(d.supplier_name, ''),
@@ -40,7 +42,9 @@ func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered
 			coalesce(d.currency, ''), d.payable, d.tax_inclusive, d.tax_exclusive, d.message_id, d.message_index, d.message_sha256
 		from unnest((select $1::text[]), (select $2::text[])) with ordinality as k (partner_id, number, place)
 		cross join lateral (
-			select * from document d where d.partner_id = k.partner_id collate "C" and d.number = k.number collate "C"
+			(select * from document d
+			where d.partner_id = k.partner_id collate "C" and d.number between (k.number collate "C") and (k.number collate "C")
+			order by d.number)
 			union all
 			select * from document w
 			where w.partner_id = k.partner_id collate "C" and w.number <> translate(w.number, E'\r\n', '')

@@ -48,7 +48,7 @@ func serve(t *testing.T, binary, database string, token func(partner string) str
 			if json.Unmarshal(line, &entry) == nil && entry.Msg == "ready" {
 				ready <- entry.Ingress
 			}
-			if entry.Level != "INFO" {
+			if entry.Level != "INFO" && entry.Level != "WARN" {
 				log.Write(line)
 			}
 			if err != nil {

@@ -144,7 +144,10 @@ func inputs(t *testing.T) (list []input) {
 
 	// Between them, these widths put a line break at every position of the number, the date and the supplier.
 	for width := 46; width < 140; width++ {
-		text, lineEnd := invoic(fmt.Sprint("WRAP-", width)), []string{"\n", "\r\n"}[width%2]
+		// A long note takes the later breaks, and leaves the trailers on a line of their own.
+		text := invoic(fmt.Sprint("WRAP-", width), "UNT+7", "FTX+AAI+++#'\nUNT+8")
+		text = strings.Replace(text, "#", strings.Repeat("x", 4*width-len(text)%width), 1)
+		lineEnd := []string{"\n", "\r\n"}[width%2]
 		list = append(list, input{name: fmt.Sprint("wrapped at ", width), optional: true, before: wrapped(next(text), width, lineEnd),
 			after: []string{next(text), wrapped(next(text), width, lineEnd), wrapped(next(text), 64, lineEnd)}})
 	}
@@ -173,16 +176,24 @@ func TestDocumentsPostedBeforeAnUpgradeAreNotPostedAgain(t *testing.T) {
 					t.Errorf("no input was stored with a line break in %s", column)
 				}
 			}
+			broken := inNewEnvelope(invoic("BROKEN", "UNT+7", "UNT+70"), 9999)
+			rejection := s.previous.send(partner, "broken", broken)
 			documents := s.count(`select count(*) from document`)
 			if payloads == "purged" {
 				s.count(`with purged as (delete from payload returning 1) select count(*) from purged`)
 			}
 
 			current := s.upgrade()
+			if r := current.send(partner, "broken", broken); r != rejection || r.status != http.StatusUnprocessableEntity {
+				t.Errorf("the retry of a rejected interchange got\n%+v\nwant the stored response\n%+v", r, rejection)
+			}
 			held := 0
 			for _, in := range posted {
 				if r := current.send(partner, in.name, in.before); r.status != http.StatusOK || r.body != receipts[in.name] {
 					t.Errorf("%s: a retry got %d\n%s\nwant the stored response\n%s", in.name, r.status, r.body, receipts[in.name])
+				}
+				if r := current.send(partner, "", in.before); r.status != http.StatusOK || r.state != "posted" {
+					t.Errorf("%s: a retry without its Idempotency-Key got %d %s", in.name, r.status, r.body)
 				}
 				for _, payload := range in.after {
 					r := current.send(partner, "", payload)
