@@ -50,7 +50,7 @@ func (m *mapping) checkCurrency() {
 		worth = d.Lines[i].NetAmount.Valid() || d.Lines[i].Price.Valid()
 	}
 	if worth {
-		m.warnAt("currency-missing", m.head, "the invoice names no currency")
+		m.warnAt("currency-missing", m.head, "the invoice has no currency (CUX)")
 	}
 }
 
@@ -62,15 +62,15 @@ func (m *mapping) lineName(i int) string {
 	return "at position " + strconv.Itoa(i+1)
 }
 
-// Finding is what was found of a document, as it is kept with it.
+// Finding is a note or warning that is stored with a document.
 type Finding struct {
 	Severity string       `json:"severity"`          // note, warning
-	Code     string       `json:"code"`              // of package checks
-	Message  string       `json:"message"`           // one sentence: what is wrong, with the values
-	Location edi.Location `json:"location,omitzero"` // in the payload that brought it
+	Code     string       `json:"code"`              // one of checks.All
+	Message  string       `json:"message"`           // one sentence, with the offending values
+	Location edi.Location `json:"location,omitzero"` // position in the payload
 }
 
-// Findings are those of errs that are kept with a document.
+// Findings converts errs to the form that is stored with a document.
 func Findings(errs []*edi.Error) []Finding {
 	if len(errs) == 0 {
 		return nil
@@ -82,9 +82,8 @@ func Findings(errs []*edi.Error) []Finding {
 	return list
 }
 
-// Judge applies a policy, by code, to what was found of a document: it gives the
-// document, nil where a finding refuses it, and the findings that are told. The zero
-// policy leaves both as they are.
+// Judge applies a partner's policy, keyed by finding code, to the findings of a document. It returns the document, or
+// nil if a finding rejects it, and the findings to report. An empty policy changes nothing.
 func Judge(policy map[string]string, syntax string, d *Document, errs []*edi.Error) (*Document, []*edi.Error) {
 	if len(policy) == 0 || len(errs) == 0 {
 		return d, errs
@@ -107,7 +106,7 @@ func Judge(policy map[string]string, syntax string, d *Document, errs []*edi.Err
 	return d, told
 }
 
-// Refuse makes an error of a finding, with the code by which CONTRL or 997 tells it.
+// Refuse returns a copy of a finding with severity error and the code that CONTRL or a 997 reports for it.
 func Refuse(syntax string, e *edi.Error) *edi.Error {
 	x := *e
 	x.Severity = edi.SeverityError

@@ -96,7 +96,7 @@ func (c *coverage) add(kind roles.Kind, qualifier string, line int, empty string
 
 func (c *coverage) line(i int, l *Line) {
 	noQuantity := ""
-	if !l.Quantity.Valid() {
+	if !l.Quantity.Valid() && l.SubOf == "" { // a sub-line often only describes the contents of its line
 		if noQuantity = "quantity"; l.Ordered.Valid() && c.m.ic.Syntax != "x12" {
 			c.add(roles.Quantities, "21", i, noQuantity)
 		}
@@ -115,14 +115,18 @@ func (c *coverage) line(i int, l *Line) {
 	noAmount := ""
 	// The net amount follows from the price of an 810, and from the goods total with the allowances and charges.
 	derivable := c.m.ic.Syntax == "x12" && l.Price.Valid() || len(l.Detail.AllowanceCharges) > 0 && amountWithRole(l.Detail.Amounts, "goods").Valid()
-	if !l.NetAmount.Valid() && !derivable {
+	if !l.NetAmount.Valid() && !derivable && l.SubOf == "" {
 		noAmount = "net_amount"
 	}
 	c.amounts(roles.Amounts, l.Detail.Amounts, i, noAmount)
 	c.groups(l.Detail.AllowanceCharges, l.Detail.Taxes, i)
 	if !l.pricing().price.Valid() {
 		for _, p := range l.Detail.Prices {
-			if p.Price.Valid() {
+			switch {
+			case p.Role == "information" && l.SubOf != "":
+			case p.Role == "information" && l.NetAmount.Valid(): // such as a retail price beside the amount billed
+				c.add(roles.Prices, p.Qualifier, i, "")
+			case p.Price.Valid():
 				c.add(roles.Prices, p.Qualifier, i, "price")
 			}
 		}

@@ -22,10 +22,10 @@ func (m *mapping) checkInvoiceDates() {
 		return
 	}
 	if due < issued {
-		m.warnAt("due-before-issue", m.inMessage(dueSpots), "due on %s, before the day of the document, %s", d.DueDate, d.IssueDate)
+		m.warnAt("due-before-issue", m.inMessage(dueSpots), "the due date %s is before the document date %s", d.DueDate, d.IssueDate)
 		return
 	}
-	m.warnAt("date-implausible", m.inMessage(dueSpots), "due on %s, the document is of %s", d.DueDate, d.IssueDate)
+	m.warnAt("date-implausible", m.inMessage(dueSpots), "the due date %s is more than two years after the document date %s", d.DueDate, d.IssueDate)
 }
 
 // checkDespatchDates looks at the dates of a despatch advice, and at goods that were
@@ -35,7 +35,7 @@ func (m *mapping) checkDespatchDates() {
 	d := m.doc
 	left, arrives := d.Detail.Despatch.DespatchDate, d.Detail.Despatch.EstimatedDelivery
 	if left != "" && arrives != "" && arrives < left {
-		m.warnAt("delivery-before-despatch", m.dayAt(arrives), "the goods leave on %s and arrive on %s", left, arrives)
+		m.warnAt("delivery-before-despatch", m.dayAt(arrives), "the despatch date %s is after the delivery date %s", left, arrives)
 	}
 	if left == "" {
 		left = d.IssueDate
@@ -45,7 +45,7 @@ func (m *mapping) checkDespatchDates() {
 	}
 	for i := range d.Lines {
 		if best := d.Lines[i].firstExpiry(); best != "" && best < left {
-			m.noteAt("best-before-passed", m.inLine(i, expirySpots), "line %s: best before %s, despatched on %s", m.lineName(i), best, left)
+			m.noteAt("best-before-passed", m.inLine(i, expirySpots), "line %s: the best-before or expiry date %s is before the despatch date %s", m.lineName(i), best, left)
 		}
 	}
 }
@@ -118,7 +118,7 @@ func (m *mapping) checkDates() {
 // checkFarOff warns of a date that is years off the document's.
 func (m *mapping) checkFarOff(x *Date, issued int, known bool) {
 	if day, ok := dayNumber(x.Day()); known && ok && (day > issued+farOff || day < issued-farOff) {
-		m.warnAt("date-implausible", m.dateAt(x), "%s is %s, the document is of %s", wordsOf(x.Role), x.Day(), m.doc.IssueDate)
+		m.warnAt("date-implausible", m.dateAt(x), "the %s date %s is more than two years from the document date %s", wordsOf(x.Role), x.Day(), m.doc.IssueDate)
 	}
 }
 

@@ -226,7 +226,7 @@ func (m *mapping) checkQuantities() {
 		switch q := m.doc.Lines[i].Quantity; {
 		case !q.Valid() || q.Sign() > 0:
 		case q.Sign() == 0:
-			m.warnAt("zero-quantity", m.inLine(i, quantitySpots), "line %s: nothing was despatched", m.lineName(i))
+			m.warnAt("zero-quantity", m.inLine(i, quantitySpots), "line %s: the despatched quantity is zero", m.lineName(i))
 		default:
 			m.warnAt("negative-quantity", m.inLine(i, quantitySpots), "line %s: the despatched quantity is negative", m.lineName(i))
 		}

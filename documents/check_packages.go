@@ -40,7 +40,7 @@ func (m *mapping) checkPackages() {
 	for i := range d.Lines {
 		l := &d.Lines[i]
 		if l.Package == 0 && l.SubOf == "" && !ofItem[i+1] && (l.Quantity.Sign() != 0 || !l.Quantity.Valid()) {
-			m.noteAt("line-unpacked", m.inLine(i, nil), "line %s stands in no package", m.lineName(i))
+			m.noteAt("line-unpacked", m.inLine(i, nil), "line %s is not in any package", m.lineName(i))
 		}
 	}
 	var inLoaded []bool // it stands in one that holds lines itself, or is one
@@ -53,7 +53,7 @@ func (m *mapping) checkPackages() {
 			inLoaded = inherit(d.Packages, direct)
 		}
 		if !inLoaded[i+1] { // what is made of a further PAC or SSCC holds what its CPS holds
-			m.noteAt("package-empty", m.packageAt(i), "nothing stands in package %s", shorten(p.HierarchyID))
+			m.noteAt("package-empty", m.packageAt(i), "package %s is empty", shorten(p.HierarchyID))
 		}
 	}
 }

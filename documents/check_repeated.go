@@ -37,9 +37,9 @@ func (m *mapping) checkRepeatedLines() {
 	}
 	more := ""
 	if others > 0 {
-		more = fmt.Sprintf("; %d further lines repeat one before them", others)
+		more = fmt.Sprintf("; %d more lines repeat an earlier line", others)
 	}
-	m.noteAt("line-repeated", m.inLine(repeats, nil), "line %s says the same as line %s%s", m.lineName(repeats), m.lineName(first), more)
+	m.noteAt("line-repeated", m.inLine(repeats, nil), "line %s is identical to line %s%s", m.lineName(repeats), m.lineName(first), more)
 }
 
 // lineSet finds lines that are equal: an open hash table of positions, kept between

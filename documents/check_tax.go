@@ -23,7 +23,7 @@ func (m *mapping) checkTaxes() {
 	if vat.Valid() {
 		sums = append(sums, vat)
 	}
-	m.compare(comparison{sums: sums, within: m.tolerance(due.said)}, m.doc.Totals.Tax, "tax-total", m.places.totals[totalTax], "the taxes add up to %s, the document says %s")
+	m.compare(comparison{sums: sums, within: m.tolerance(due.said)}, m.doc.Totals.Tax, "tax-total", m.places.totals[totalTax], "the taxes add up to %s, but the tax total is %s")
 }
 
 // taxes are what the taxes of a document come to, and those of its lines, which may be
@@ -76,7 +76,7 @@ func (m *mapping) checkTax(i int) {
 	x := &m.doc.Detail.Invoice.Taxes[i]
 	at := m.places.taxes[i]
 	if untaxed(x.Category) && x.Amount.Sign() != 0 {
-		m.warn("tax-amount", at, "category %s is without tax, the document says %s", shorten(x.Category), x.Amount)
+		m.warn("tax-amount", at, "tax category %s carries no tax, but the tax amount is %s", shorten(x.Category), x.Amount)
 		return
 	}
 	if !x.Basis.Valid() || !x.Amount.Valid() || !x.Rate.Valid() {
@@ -88,9 +88,9 @@ func (m *mapping) checkTax(i int) {
 	case near(due, x.Amount, within):
 	case m.ic.Syntax == "x12" && near(x.Basis.times(x.Rate), x.Amount, within): // QUIRK: TXI03 as a fraction, 0.07 for 7 %
 	case near(due, x.Amount.negated(), within):
-		m.warn("sign-mismatch", at, "%s %% of %s is %s, the document says %s", x.Rate, x.Basis, rounded(due, perOne), x.Amount)
+		m.warn("sign-mismatch", at, "%s %% of %s is %s, but the tax amount is %s", x.Rate, x.Basis, rounded(due, perOne), x.Amount)
 	default:
-		m.warn("tax-amount", at, "%s %% of %s is %s, the document says %s", x.Rate, x.Basis, rounded(due, perOne), x.Amount)
+		m.warn("tax-amount", at, "%s %% of %s is %s, but the tax amount is %s", x.Rate, x.Basis, rounded(due, perOne), x.Amount)
 	}
 }
 
@@ -142,7 +142,7 @@ func (m *mapping) checkTaxBases() {
 	}
 	for j := range taxes {
 		if x := &taxes[j]; x.Basis.Valid() && sums[j].Valid() {
-			m.compare(comparison{sums: []Number{sums[j]}, within: m.tolerance(len(m.doc.Lines))}, x.Basis, "tax-basis", m.places.taxes[j], "lines, allowances and charges of its rate come to %s, the taxable amount says %s")
+			m.compare(comparison{sums: []Number{sums[j]}, within: m.tolerance(len(m.doc.Lines))}, x.Basis, "tax-basis", m.places.taxes[j], "lines, allowances and charges at this rate add up to %s, but the taxable amount is %s")
 		}
 	}
 }

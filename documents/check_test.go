@@ -560,7 +560,7 @@ func TestReferenceOfFindings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const head = "| code | severity | 0085 | 647 | meaning |\n|---|---|---|---|---|\n"
+	const head = "| Code | Severity | 0085 | 647 | Meaning |\n|---|---|---|---|---|\n"
 	var b strings.Builder
 	for _, c := range checks.All {
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", c.Code, c.Severity, c.EDIFACT, c.Advice, c.Meaning)

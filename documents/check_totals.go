@@ -211,7 +211,7 @@ func (m *mapping) exclusive(w *worth) comparison {
 	}
 	others := []Number{a.settled, a.flat, m.undiscounted()}
 	if a.recap.Valid() {
-		others = append(others, a.recap)
+		others = append(others, a.recap, a.all.plus(a.recap))
 	}
 	for _, other := range others {
 		if !near(other, a.all, Number{}) {
@@ -273,11 +273,11 @@ func (m *mapping) checkAdjustments() {
 		}
 	}
 	within := m.tolerance(len(list))
-	m.compare(comparison{sums: []Number{own[0], all[0]}, within: within}, t.Allowances, "allowance-total", m.places.totals[totalAllowances], "the allowances add up to %s, the document says %s")
-	m.compare(comparison{sums: []Number{own[1], all[1]}, within: within}, t.Charges, "charge-total", m.places.totals[totalCharges], "the charges add up to %s, the document says %s")
+	m.compare(comparison{sums: []Number{own[0], all[0]}, within: within}, t.Allowances, "allowance-total", m.places.totals[totalAllowances], "the allowances add up to %s, but the allowance total is %s")
+	m.compare(comparison{sums: []Number{own[1], all[1]}, within: within}, t.Charges, "charge-total", m.places.totals[totalCharges], "the charges add up to %s, but the charge total is %s")
 	if net := amountWithRole(m.doc.Detail.Amounts, "allowances_and_charges"); net.Valid() && !t.Allowances.Valid() && !t.Charges.Valid() {
 		m.compareAt(comparison{sums: []Number{own[1].minus(own[0]), all[1].minus(all[0])}, within: within}, net,
-			"charge-total", m.inMessage(netSpots), "allowances and charges come to %s, the document says %s")
+			"charge-total", m.inMessage(netSpots), "allowances and charges add up to %s, but their total is %s")
 	}
 }
 
@@ -291,9 +291,9 @@ func (m *mapping) checkSign() {
 	switch {
 	case total.Sign() >= 0:
 	case credits(m.doc.TypeCode):
-		m.warn("negative-total", at, "a credit note with a negative total: whether it credits or debits is not clear")
+		m.warn("negative-total", at, "the credit note has a negative total, so it is unclear whether it is a credit or a debit")
 	case strings.HasPrefix(m.doc.TypeCode, "x12:"):
-		m.warn("negative-total", at, "a negative total in a document of type %s: whether it credits or debits is not clear", shorten(m.doc.TypeCode))
+		m.warn("negative-total", at, "the document of type %s has a negative total, so it is unclear whether it is a credit or a debit", shorten(m.doc.TypeCode))
 	default:
 		m.note("negative-total", at, "the total is negative")
 	}

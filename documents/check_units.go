@@ -12,13 +12,13 @@ func (m *mapping) checkUnits() {
 	for i := range units {
 		u := &units[i]
 		if !validSSCC(u.SSCC) {
-			m.warn("sscc-check-digit", u.At, "%s is no valid SSCC: %s", shorten(u.SSCC), ssccFault(u.SSCC))
+			m.warn("sscc-check-digit", u.At, "%s is not a valid SSCC: %s", shorten(u.SSCC), ssccFault(u.SSCC))
 		}
 		if seen == nil || u.SSCC == noSSCC {
 			continue
 		}
 		if first, ok := seen[u.SSCC]; ok {
-			m.warn("sscc-repeated", u.At, "SSCC %s stands in segment %d already", shorten(u.SSCC), units[first].At.Segment)
+			m.warn("sscc-repeated", u.At, "SSCC %s already occurs in segment %d", shorten(u.SSCC), units[first].At.Segment)
 			continue
 		}
 		seen[u.SSCC] = i
@@ -28,9 +28,9 @@ func (m *mapping) checkUnits() {
 func ssccFault(s string) string {
 	switch {
 	case !isDigits(s):
-		return "it is not all digits"
+		return "it contains characters other than digits"
 	case len(s) != 18:
-		return "it has not 18 digits"
+		return "it does not have 18 digits"
 	case s == noSSCC:
 		return "it is all zeros"
 	}

@@ -112,7 +112,7 @@ func TestManyFindings(t *testing.T) {
 		if got := timesFound(errs, "line-repeated"); got != 1 || len(d.Lines) != many/2+3 {
 			t.Errorf("found %d times in %d lines: %v", got, len(d.Lines), codes(errs))
 		}
-		if i := slices.IndexFunc(errs, func(e *edi.Error) bool { return e.Code == "line-repeated" }); i < 0 || !strings.HasPrefix(errs[i].Text, "line 7 says the same as line 1244") {
+		if i := slices.IndexFunc(errs, func(e *edi.Error) bool { return e.Code == "line-repeated" }); i < 0 || !strings.HasPrefix(errs[i].Text, "line 7 is identical to line 1244") {
 			t.Errorf("got %v", errs)
 		}
 	})

@@ -5,19 +5,18 @@ import (
 	"time"
 )
 
-// Date is a date, time or period as a partner sent it. Times are the sender's
-// local times: no zone is added or converted.
+// Date is a date, time or period as a partner sent it. Times are in the sender's local time and are not converted.
 type Date struct {
-	Role      string `json:"role,omitempty"`      // ours: issue, delivery, due, …; "" where the qualifier has none
+	Role      string `json:"role,omitempty"`      // issue, delivery, due and so on; empty if the qualifier has no role
 	Qualifier string `json:"qualifier,omitempty"` // 2005 as sent
-	Value     string `json:"value,omitempty"`     // ISO 8601: 2026-11-27, 2026-11-27T14:30:00, 2026-11, 2026-W48, 14:30; P30D of a span of time
-	End       string `json:"end,omitempty"`       // of a period
-	Zone      string `json:"zone,omitempty"`      // of the sender, where it says one: +0100, CET; value is not converted
+	Value     string `json:"value,omitempty"`     // ISO 8601: 2026-11-27, 2026-11-27T14:30:00, 2026-11, 2026-W48, 14:30 or P30D
+	End       string `json:"end,omitempty"`       // the end of a period
+	Zone      string `json:"zone,omitempty"`      // the sender's time zone, if stated, such as +0100 or CET
 	Raw       string `json:"raw,omitempty"`       // 2380 as sent
 	Format    string `json:"format,omitempty"`    // 2379 as sent
 }
 
-// Day gives CCYY-MM-DD, "" if the value is not that exact.
+// Day returns the date as CCYY-MM-DD, or "" if the value is less precise than a day.
 func (d Date) Day() string {
 	if len(d.Value) >= 10 && d.Value[4] == '-' && d.Value[5] != 'W' {
 		return d.Value[:10]

@@ -6,15 +6,15 @@ import (
 	"github.com/google/uuid"
 )
 
-// The classes of document.
+// The document classes.
 const (
 	ClassInvoice  = "invoice"  // invoices, credit notes, debit notes
 	ClassDespatch = "despatch" // despatch advices
-	ClassGeneric  = "generic"  // kept without a mapping
+	ClassGeneric  = "generic"  // stored without a mapping
 )
 
-// Document is one business document: what has a column, and Detail for the rest.
-// A mapper fills all but ID, which the caller makes (UUIDv7) before Queue.
+// Document is one business document. Its fields are database columns, except for Detail, which holds the rest. A
+// mapper fills everything but ID, which the caller sets to a UUIDv7 before calling Queue.
 type Document struct {
 	ID             uuid.UUID  `json:"document_id"`
 	Class          string     `json:"class"`
@@ -24,7 +24,7 @@ type Document struct {
 	Function       string     `json:"function_code,omitempty"` // 1225 as sent; see Revision
 	Test           bool       `json:"test"`
 	MessageType    string     `json:"message_type"`    // INVOIC D.96A EAN008
-	Issuer         Identifier `json:"issuer,omitzero"` // the party that numbers it
+	Issuer         Identifier `json:"issuer,omitzero"` // the party that assigned the number
 	Supplier       Name       `json:"supplier,omitzero"`
 	Buyer          Name       `json:"buyer,omitzero"`
 	OrderReference string     `json:"order_reference,omitempty"` // BT-13
@@ -37,7 +37,7 @@ type Document struct {
 	Lines          []Line     `json:"lines,omitempty"`
 	Packages       []Package  `json:"packages,omitempty"`
 
-	// Segments is the message itself, of a document kept without a mapping.
+	// Segments holds the whole message of a generic document.
 	Segments json.RawMessage `json:"segments,omitempty"`
 
 	keyed       *string  // the date in GuardKey, nil: IssueDate
@@ -58,7 +58,7 @@ func (d *Document) addLine() *Line {
 	return &d.Lines[n]
 }
 
-// Totals are the amounts of BG-22, as the document says them.
+// Totals holds the amounts of BG-22 as the document states them.
 type Totals struct {
 	Lines        Number `json:"lines,omitzero"`         // BT-106
 	Allowances   Number `json:"allowances,omitzero"`    // BT-107
@@ -71,42 +71,42 @@ type Totals struct {
 	Payable      Number `json:"payable,omitzero"`       // BT-115
 }
 
-// Detail is what of a document has no column; it is stored as jsonb.
+// Detail holds the parts of a document that have no column. It is stored as jsonb.
 type Detail struct {
 	Parties       []Party           `json:"parties,omitempty"`
 	References    []Reference       `json:"references,omitempty"`
 	Dates         []Date            `json:"dates,omitempty"`
 	Texts         []Text            `json:"texts,omitempty"`
-	Amounts       []Amount          `json:"amounts,omitempty"` // totals without a column, raw qualifiers
+	Amounts       []Amount          `json:"amounts,omitempty"` // document-level amounts that no total took
 	Measures      []Measure         `json:"measures,omitempty"`
 	Locations     []NamedLocation   `json:"locations,omitempty"`      // LOC: ports and other places
-	DeliveryTerms []DeliveryTerms   `json:"delivery_terms,omitempty"` // TOD or FOB: who bears cost and risk of the transport
-	Transport     []Transport       `json:"transport,omitempty"`      // of an invoice; that of a despatch advice stands in despatch
-	Equipment     []Equipment       `json:"equipment,omitempty"`      // EQD or TD3: containers and the like
+	DeliveryTerms []DeliveryTerms   `json:"delivery_terms,omitempty"` // TOD or FOB: who bears the cost and risk of transport
+	Transport     []Transport       `json:"transport,omitempty"`      // the transport of an invoice; a despatch advice has it in despatch
+	Equipment     []Equipment       `json:"equipment,omitempty"`      // EQD or TD3: containers, trailers and similar equipment
 	Counts        []Quantity        `json:"counts,omitempty"`         // control totals: CNT
 	Invoice       *Invoice          `json:"invoice,omitempty"`
 	Despatch      *Despatch         `json:"despatch,omitempty"`
-	Findings      []Finding         `json:"findings,omitempty"` // of reading and of comparing, as the receipt tells them
-	Other         []json.RawMessage `json:"other,omitempty"`    // segments that found no place, see appendSegment
+	Findings      []Finding         `json:"findings,omitempty"` // the notes and warnings that the receipt reported
+	Other         []json.RawMessage `json:"other,omitempty"`    // segments without a field; see appendSegment
 }
 
-// Identifier is a value with the scheme it is unique in.
+// Identifier is a value with its identification scheme.
 type Identifier struct {
 	Value    string `json:"value,omitempty"`
 	Scheme   string `json:"scheme,omitempty"`   // ISO 6523 where known (0088 GLN, 0060 DUNS), else the code as sent
 	Raw      string `json:"raw,omitempty"`      // the scheme as sent, where it differs
-	Function string `json:"function,omitempty"` // 4347 of an item that takes the place of this one, or whose place this one takes
+	Function string `json:"function,omitempty"` // UNTDID 4347 of a related, substituting or substituted item
 }
 
-// Name is a party in short.
+// Name is the short form of a party.
 type Name struct {
 	ID   string `json:"id,omitempty"`
 	Name string `json:"name,omitempty"`
 }
 
-// Party is NAD with what stands beneath it (BG-4, BG-7, BG-10, BG-13).
+// Party is a NAD group or N1 loop (BG-4, BG-7, BG-10, BG-13).
 type Party struct {
-	Role       string      `json:"role,omitempty"`      // ours: supplier, buyer, …; "" where the qualifier has none
+	Role       string      `json:"role,omitempty"`      // supplier, buyer and so on; empty if the qualifier has no role
 	Qualifier  string      `json:"qualifier,omitempty"` // 3035 as sent
 	ID         Identifier  `json:"id,omitzero"`
 	Name       string      `json:"name,omitempty"`
@@ -133,7 +133,7 @@ type Contact struct {
 	Other    []Identifier `json:"other,omitempty"` // scheme: 3155
 }
 
-// Account is FII: where to pay (BG-17).
+// Account is a bank account from FII (BG-17).
 type Account struct {
 	Qualifier   string     `json:"qualifier,omitempty"` // 3035
 	Account     string     `json:"account,omitempty"`   // IBAN or other
@@ -142,7 +142,7 @@ type Account struct {
 	Name        string     `json:"name,omitempty"`
 	Currency    string     `json:"currency,omitempty"`
 	Country     string     `json:"country,omitempty"`
-	Branch      Identifier `json:"branch,omitzero"` // 3434, of the institution
+	Branch      Identifier `json:"branch,omitzero"` // UNTDID 3434, the branch of the bank
 }
 
 // Reference is RFF.
@@ -152,14 +152,14 @@ type Reference struct {
 	Number    string       `json:"number,omitempty"`
 	Line      string       `json:"line,omitempty"`    // 1156, line in the referenced document
 	Version   string       `json:"version,omitempty"` // 4000 or 1056, of the referenced document
-	Text      string       `json:"text,omitempty"`    // REF03, in words
+	Text      string       `json:"text,omitempty"`    // the description in REF03
 	Also      []Identifier `json:"also,omitempty"`    // REF04; scheme: 128
 	Dates     []Date       `json:"dates,omitempty"`
 }
 
-// Text is FTX, or a description of an item: IMD.
+// Text is free text (FTX) or an item description (IMD).
 type Text struct {
-	Role     string `json:"role,omitempty"`    // ours: note, payment_terms, …; "" where the subject has none
+	Role     string `json:"role,omitempty"`    // note, payment_terms and so on; empty if the subject has no role
 	Subject  string `json:"subject,omitempty"` // 4451, or 7077 and 7081
 	Code     string `json:"code,omitempty"`
 	Text     string `json:"text,omitempty"`
@@ -180,9 +180,9 @@ type Measure struct {
 	Dimension string `json:"dimension,omitempty"` // 6313
 	Value     Number `json:"value,omitzero"`
 	Unit      string `json:"unit,omitempty"`
-	Min       Number `json:"min,omitzero"`       // 6162, where it is a range
+	Min       Number `json:"min,omitzero"`       // UNTDID 6162, the lower bound of a range
 	Max       Number `json:"max,omitzero"`       // 6152
-	Accuracy  string `json:"accuracy,omitempty"` // 6321: 3 about
+	Accuracy  string `json:"accuracy,omitempty"` // UNTDID 6321: 3 approximate
 	Text      string `json:"text,omitempty"`     // 6154
 }
 
@@ -194,17 +194,17 @@ type Quantity struct {
 	Unit      string `json:"unit,omitempty"`
 }
 
-// Invoice is what only invoices have.
+// Invoice holds the details that only invoices have.
 type Invoice struct {
 	RawType          string            `json:"raw_type,omitempty"`     // BIG07 as sent
 	TaxCurrency      string            `json:"tax_currency,omitempty"` // BT-6
 	Currencies       []Currency        `json:"currencies,omitempty"`
-	TaxPoint         string            `json:"tax_point,omitempty"`     // BT-8, UNTDID 2005: which date tells when tax is due
+	TaxPoint         string            `json:"tax_point,omitempty"`     // BT-8, UNTDID 2005: the date that determines when tax is due
 	PaymentMeans     []string          `json:"payment_means,omitempty"` // BT-81, UNTDID 4461
 	Terms            []PaymentTerm     `json:"terms,omitempty"`         // BT-20
 	AllowanceCharges []AllowanceCharge `json:"allowance_charges,omitempty"`
 	Taxes            []Tax             `json:"taxes,omitempty"`         // BG-23, by category and rate
-	DefaultTaxes     []Tax             `json:"default_taxes,omitempty"` // TAX in the header: of lines that say nothing
+	DefaultTaxes     []Tax             `json:"default_taxes,omitempty"` // TAX in the header, the default for lines without a tax
 	Supporting       []Supporting      `json:"supporting,omitempty"`    // BG-24
 
 	// ForeignTotals are the totals that were sent only in a currency other than the invoice currency. The role of
@@ -216,11 +216,11 @@ type Invoice struct {
 type Currency struct {
 	Usage    string `json:"usage,omitempty"`    // 6347: 2 reference, 3 target, 6 tax
 	Function string `json:"function,omitempty"` // 6343: 4 invoicing
-	Raw      string `json:"raw,omitempty"`      // CUR01, whose currency it is
+	Raw      string `json:"raw,omitempty"`      // CUR01, the party whose currency it is
 	Code     string `json:"code,omitempty"`
 	Rate     Number `json:"rate,omitzero"`
-	Base     Number `json:"base,omitzero"`    // 6348: units of the currency that the rate is for
-	Market   string `json:"market,omitempty"` // 6341: where the rate is from
+	Base     Number `json:"base,omitzero"`    // UNTDID 6348, the number of currency units that the rate applies to
+	Market   string `json:"market,omitempty"` // UNTDID 6341, the source of the rate
 }
 
 // PaymentTerm is PAT or PYT with its dates, percentages and amounts.
@@ -231,15 +231,15 @@ type PaymentTerm struct {
 	Period   string   `json:"period,omitempty"` // 2151: D day
 	Count    string   `json:"count,omitempty"`  // 2152
 	Relation string   `json:"relation,omitempty"`
-	Event    string   `json:"event,omitempty"` // 2475: what the period counts from
+	Event    string   `json:"event,omitempty"` // 2475: the event that starts the period
 	Percent  Number   `json:"percent,omitzero"`
-	Of       string   `json:"of,omitempty"`  // 5245, what the percentage is: 12 discount, 15 penalty
-	Day      string   `json:"day,omitempty"` // ITD13, of the month
+	Of       string   `json:"of,omitempty"`  // UNTDID 5245, the kind of percentage: 12 discount, 15 penalty
+	Day      string   `json:"day,omitempty"` // ITD13, the day of the month
 	Dates    []Date   `json:"dates,omitempty"`
 	Amounts  []Amount `json:"amounts,omitempty"`
 }
 
-// AllowanceCharge is ALC with what stands beneath it (BG-20, BG-21, BG-27, BG-28).
+// AllowanceCharge is an ALC group, SAC or ITA (BG-20, BG-21, BG-27, BG-28).
 type AllowanceCharge struct {
 	Charge      bool     `json:"charge"`
 	Code        string   `json:"code,omitempty"`     // UNTDID 5189 or 7161
@@ -251,14 +251,14 @@ type AllowanceCharge struct {
 	Basis       Number   `json:"basis,omitzero"`
 	Amount      Number   `json:"amount,omitzero"`
 	Quantity    Number   `json:"quantity,omitzero"`
-	Unit        string   `json:"unit,omitempty"` // of the quantity
+	Unit        string   `json:"unit,omitempty"` // the unit of the quantity
 	Rate        Number   `json:"rate,omitzero"`
-	RateBasis   Number   `json:"rate_basis,omitzero"` // 5284: how many units the rate is for
-	RateUnit    string   `json:"rate_unit,omitempty"` // unit of what the rate is for
+	RateBasis   Number   `json:"rate_basis,omitzero"` // UNTDID 5284, the number of units that the rate applies to
+	RateUnit    string   `json:"rate_unit,omitempty"` // the unit that the rate applies to
 	Reference   string   `json:"reference,omitempty"` // SAC13
 	TaxCategory string   `json:"tax_category,omitempty"`
 	TaxRate     Number   `json:"tax_rate,omitzero"`
-	Amounts     []Amount `json:"amounts,omitempty"` // others
+	Amounts     []Amount `json:"amounts,omitempty"` // further amounts
 }
 
 // Tax is TAX with its amounts.
@@ -267,19 +267,19 @@ type Tax struct {
 	Type         string     `json:"type,omitempty"`     // 5153: VAT, GST
 	Category     string     `json:"category,omitempty"` // UNTDID 5305
 	Rate         Number     `json:"rate,omitzero"`      // per cent
-	RawRate      string     `json:"raw_rate,omitempty"` // where it is no number
+	RawRate      string     `json:"raw_rate,omitempty"` // the rate as sent, if it is not a number
 	Basis        Number     `json:"basis,omitzero"`     // BT-116
 	Amount       Number     `json:"amount,omitzero"`    // BT-117
 	Amounts      []Amount   `json:"amounts,omitempty"`
 	Account      string     `json:"account,omitempty"`     // 5289
 	PartyID      string     `json:"party_id,omitempty"`    // 3446, or TXI09: tax number of the party
-	Jurisdiction Identifier `json:"jurisdiction,omitzero"` // TXI04 and TXI05: whose tax it is
+	Jurisdiction Identifier `json:"jurisdiction,omitzero"` // TXI04 and TXI05, the tax jurisdiction
 
-	Exemption     string `json:"exemption,omitempty"`      // BT-120, why no tax is due
+	Exemption     string `json:"exemption,omitempty"`      // BT-120, the reason for the exemption
 	ExemptionCode string `json:"exemption_code,omitempty"` // BT-121
 }
 
-// Despatch is what only despatch advices have.
+// Despatch holds the details that only despatch advices have.
 type Despatch struct {
 	DespatchDate      string      `json:"despatch_date,omitempty"` // CCYY-MM-DD, DTM+11
 	EstimatedDelivery string      `json:"estimated_delivery,omitempty"`

@@ -2,11 +2,10 @@ package documents
 
 import "encoding/json"
 
-// Line is one item of an invoice or despatch advice (BG-25): what has a column,
-// and Detail for the rest.
+// Line is one item of an invoice or despatch advice (BG-25). Its fields are database columns, except for Detail.
 type Line struct {
 	No             string      `json:"line_no,omitempty"` // 1082 as sent: may be missing or repeated
-	SubOf          string      `json:"sub_of,omitempty"`  // the line number this one details
+	SubOf          string      `json:"sub_of,omitempty"`  // the number of the parent line
 	Package        int         `json:"package,omitempty"` // position in Document.Packages, from 1
 	GTIN           string      `json:"gtin,omitempty"`    // BT-157
 	SupplierItem   string      `json:"supplier_item,omitempty"`
@@ -28,11 +27,10 @@ type Line struct {
 	Detail         *LineDetail `json:"detail,omitempty"`
 }
 
-// LineDetail is what of a line has no column; it is stored as jsonb, and is nil
-// for most lines.
+// LineDetail holds the parts of a line that have no column. It is stored as jsonb and is nil for most lines.
 type LineDetail struct {
 	Action           string            `json:"action,omitempty"`        // 1229
-	Level            string            `json:"level,omitempty"`         // 1222, of the configuration
+	Level            string            `json:"level,omitempty"`         // UNTDID 1222, the configuration level
 	Configuration    string            `json:"configuration,omitempty"` // 7083: A added, D deleted, I included
 	Items            []Identifier      `json:"items,omitempty"`         // scheme: 7143
 	Descriptions     []Text            `json:"descriptions,omitempty"`
@@ -41,21 +39,21 @@ type LineDetail struct {
 	Prices           []Price           `json:"prices,omitempty"`
 	Amounts          []Amount          `json:"amounts,omitempty"`
 	AllowanceCharges []AllowanceCharge `json:"allowance_charges,omitempty"`
-	Taxes            []Tax             `json:"taxes,omitempty"` // beside that of the columns
+	Taxes            []Tax             `json:"taxes,omitempty"` // further taxes, and taxes with details
 	Dates            []Date            `json:"dates,omitempty"`
 	References       []Reference       `json:"references,omitempty"`
 	Texts            []Text            `json:"texts,omitempty"`
 	Parties          []Party           `json:"parties,omitempty"`
 	Terms            []PaymentTerm     `json:"terms,omitempty"`
 	Measures         []Measure         `json:"measures,omitempty"`
-	Locations        []NamedLocation   `json:"locations,omitempty"` // LOC: places the line is for
-	Batches          []Batch           `json:"batches,omitempty"`   // where there are several
+	Locations        []NamedLocation   `json:"locations,omitempty"` // LOC: the locations of the line
+	Batches          []Batch           `json:"batches,omitempty"`   // batches that have more than a number and a date
 	Serials          []string          `json:"serials,omitempty"`
 	Expiry           string            `json:"expiry,omitempty"`
 	Identifiers      []Identifier      `json:"identifiers,omitempty"` // GIN; scheme: 7405
 	Variances        []Variance        `json:"variances,omitempty"`
 	Origin           string            `json:"origin,omitempty"`   // 3239
-	RawUnit          string            `json:"raw_unit,omitempty"` // of the line's quantity as sent, where it differs
+	RawUnit          string            `json:"raw_unit,omitempty"` // the unit of the quantity as sent, if it was converted
 	Other            []json.RawMessage `json:"other,omitempty"`
 
 	// NetAmountCurrency is the ISO 4217 currency of the line's net amount if it is not the invoice currency.
@@ -64,7 +62,7 @@ type LineDetail struct {
 	PriceCurrency string `json:"price_currency,omitempty"`
 }
 
-// Price is PRI, beside the price of the columns.
+// Price is a further price of a line (PRI or CTP).
 type Price struct {
 	Role          string `json:"role,omitempty"`      // net, gross, information
 	Qualifier     string `json:"qualifier,omitempty"` // 5125: AAA net, AAB gross
@@ -85,7 +83,7 @@ type Batch struct {
 	Serials    []string `json:"serials,omitempty"`
 }
 
-// Variance is QVR: despatched is not ordered.
+// Variance is a difference between the ordered and despatched quantities (QVR).
 type Variance struct {
 	Quantity    Number `json:"quantity,omitzero"`
 	Qualifier   string `json:"qualifier,omitempty"` // 6063

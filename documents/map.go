@@ -69,7 +69,7 @@ func (m *mapping) role(k roles.Kind, qualifier string) string {
 func (m *mapping) read(b *edi.Body, visit func(s *segment, at int)) {
 	m.places.body = b
 	if at := m.doc.read(m.ic, b, visit); at >= 0 {
-		m.report(edi.SeverityError, "invalid-characters", "21", b.Segments[at].Location(0, 0), "the text is not valid in its character set")
+		m.report(edi.SeverityError, "invalid-characters", "21", b.Segments[at].Location(0, 0), "the text is not valid in the declared character set")
 	}
 }
 
@@ -208,16 +208,16 @@ func (m *mapping) date(s *segment) (Date, bool) {
 	d.Qualifier, d.Role = qualifier, m.role(roles.Dates, qualifier)
 	switch fault {
 	case dateEmpty:
-		m.warn("date-empty", s.Location(1, 2), "DTM %s holds no date", shorten(qualifier))
+		m.warn("date-empty", s.Location(1, 2), "DTM %s has no date", shorten(qualifier))
 		return d, false
 	case dateFormat:
-		m.note("date-format", s.Location(1, 3), "format %s is kept as sent, not read", shorten(d.Format))
+		m.note("date-format", s.Location(1, 3), "date format %s is not supported; the value is stored as sent", shorten(d.Format))
 	case dateMismatch:
-		m.warn("date-format", s.Location(1, 2), "%s is not in format %s; read by its length", shorten(d.Raw), d.Format)
+		m.warn("date-format", s.Location(1, 2), "%s does not match date format %s and was interpreted by its length", shorten(d.Raw), d.Format)
 	case dateUnlike:
-		m.note("date-format", s.Location(1, 2), "%q is not in format %s; kept as sent, not read", shorten(d.Raw), d.Format)
+		m.note("date-format", s.Location(1, 2), "%q does not match date format %s and is stored as sent", shorten(d.Raw), d.Format)
 	case dateImpossible:
-		m.report(edi.SeverityError, "invalid-date", "12", s.Location(1, 2), fmt.Sprintf("%q is no date in format %s", shorten(d.Raw), d.Format))
+		m.report(edi.SeverityError, "invalid-date", "12", s.Location(1, 2), fmt.Sprintf("%q is not a valid date in format %s", shorten(d.Raw), d.Format))
 		return d, false
 	}
 	return d, true
@@ -229,18 +229,18 @@ func (m *mapping) bgm(s *segment) {
 	d := m.doc
 	d.TypeCode = s.get(1, 1)
 	if d.TypeCode == "" {
-		m.warn("type-missing", s.Location(1, 1), "BGM says no document type")
+		m.warn("type-missing", s.Location(1, 1), "BGM has no document type")
 	}
 	d.Number = trimBlanks(s.get(2, 1))
 	switch n := utf8.RuneCountInString(d.Number); {
 	case n == 0:
-		m.report(edi.SeverityError, "document-number-missing", "13", s.Location(2, 1), "BGM holds no document number")
+		m.report(edi.SeverityError, "document-number-missing", "13", s.Location(2, 1), "BGM has no document number")
 	case n > 35:
-		m.report(edi.SeverityError, "document-number-too-long", "39", s.Location(2, 1), fmt.Sprintf("the document number has %d characters, 35 are allowed", n))
+		m.report(edi.SeverityError, "document-number-too-long", "39", s.Location(2, 1), fmt.Sprintf("the document number has %d characters; the limit is 35", n))
 	}
 	d.Function = s.get(3, 1)
 	if d.Revision() == RevisionPartial {
-		m.warn("partial-function", s.Location(3, 1), "function %s sends a part of a document; it is kept as a document of its own", d.Function)
+		m.warn("partial-function", s.Location(3, 1), "function %s indicates a partial document; it is stored as a separate document", d.Function)
 	}
 }
 
@@ -249,7 +249,7 @@ func (m *mapping) bgm(s *segment) {
 func (m *mapping) missingBGM() {
 	at := m.at
 	at.Tag = ""
-	m.report(edi.SeverityError, "bgm-missing", "13", at, "the message has no BGM, and so no document number")
+	m.report(edi.SeverityError, "bgm-missing", "13", at, "the message has no BGM segment and therefore no document number")
 }
 
 // trimBlanks cuts padding on the right: it is not part of an identifier.

@@ -66,7 +66,7 @@ func (m *desadv) segment(s *segment, at int) {
 	case "UNH", "UNT":
 	case "BGM":
 		if m.begun {
-			m.report(edi.SeverityWarning, "bgm-repeated", "35", s.Location(0, 0), "BGM stands more than once; the first counts")
+			m.report(edi.SeverityWarning, "bgm-repeated", "35", s.Location(0, 0), "BGM occurs more than once; the first is used")
 			return
 		}
 		m.begun = true
@@ -425,7 +425,7 @@ func (m *desadv) cnt(s *segment) {
 func (m *desadv) finish() {
 	d := m.doc
 	if d.IssueDate == "" {
-		m.warn("issue-date-missing", m.at, "the message says no document date")
+		m.warn("issue-date-missing", m.at, "the message has no document date")
 	}
 	m.settle()
 	m.nestByLabel()
@@ -435,7 +435,7 @@ func (m *desadv) finish() {
 	d.Supplier = m.short("supplier", "ship_from", "consignor")
 	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
 	if m.lines >= 0 && m.lines != len(d.Lines) {
-		m.warn("line-count", m.count, "CNT says %d lines, there are %d", m.lines, len(d.Lines))
+		m.warn("line-count", m.count, "CNT states %d lines, but the message has %d", m.lines, len(d.Lines))
 	}
 	m.check()
 }

@@ -30,7 +30,7 @@ type fact struct {
 var invoiceFacts = []fact{
 	{"BT-1", "number", "BGM 1004", "BIG02", []string{"B BGM+380+F-1+9"}, []string{"B BIG*20261127*F-1"}, "F-1"},
 	{"BT-2", "issue_date", "DTM+3, else DTM+137", "BIG01", []string{"H DTM+3:20261126:102"}, []string{"B BIG*20261126*F-1"}, "2026-11-26"},
-	{"BT-3", "type_code", "BGM 1001", "BIG07, see [types](documents.md#which-document-is-which)", []string{"B BGM+381+F-1+9"}, []string{"B BIG*20261127*F-1*****CR"}, "381"},
+	{"BT-3", "type_code", "BGM 1001", "BIG07, see [types](documents.md#x12-codes)", []string{"B BGM+381+F-1+9"}, []string{"B BIG*20261127*F-1*****CR"}, "381"},
 	{"BT-3", "type_code", "380, 381, 383, 384, 385, 386, 389, 326 as sent", "385: CI, CD", []string{"B BGM+385+F-1+9"}, []string{"B BIG*20261127*F-1*****CI"}, "385"},
 	{"", "function_code", "BGM 1225", "BIG08", []string{"B BGM+380+F-1+5"}, []string{"B BIG*20261127*F-1******05"}, "5"},
 	{"BT-5", "currency", "CUX with usage 2 or function 4", "CUR02", []string{"T CUX+2:USD:4"}, []string{"H CUR*SE*USD"}, "USD"},
@@ -46,13 +46,13 @@ var invoiceFacts = []fact{
 	{"BT-11", "detail.references.role", "RFF+AEP", "", []string{"H RFF+AEP:P-1"}, nil, "project"},
 	{"BT-12", "detail.references.role", "RFF+CT", "REF+CT", []string{"H RFF+CT:V-1"}, []string{"H REF*CT*V-1"}, "contract"},
 	{"BT-13", "order_reference", "RFF+ON", "BIG04, REF+PO", []string{"H RFF+ON:B-1"}, []string{"B BIG*20261127*F-1**B-1"}, "B-1"},
-	{"BT-13", "detail.references.dates.value", "DTM+171 or 4 behind the RFF", "BIG03", []string{"H RFF+ON:B-1", "H DTM+171:20261101:102"}, []string{"B BIG*20261127*F-1*20261101*B-1"}, "2026-11-01"},
+	{"BT-13", "detail.references.dates.value", "DTM+171 or 4 after RFF", "BIG03", []string{"H RFF+ON:B-1", "H DTM+171:20261101:102"}, []string{"B BIG*20261127*F-1*20261101*B-1"}, "2026-11-01"},
 	{"BT-14", "detail.references.role", "RFF+VN", "REF+VN", []string{"H RFF+VN:A-1"}, []string{"H REF*VN*A-1"}, "supplier_order"},
 	{"BT-15", "detail.references.role", "RFF+ALO", "", []string{"H RFF+ALO:W-1"}, nil, "receiving_advice"},
 	{"BT-16", "detail.references.role", "RFF+AAK", "REF+SI", []string{"H RFF+AAK:L-1"}, []string{"H REF*SI*L-1"}, "despatch_advice"},
 	{"", "detail.references.role", "RFF+DQ", "REF+PK", []string{"H RFF+DQ:L-1"}, []string{"H REF*PK*L-1"}, "delivery_note"},
 	{"BT-17", "detail.references.role", "RFF+GC (en16931)", "", []string{"U 14B", "H RFF+GC:LOS-1"}, nil, "tender"},
-	{"BT-18", "detail.references.number", "GIR+14 behind RFF+ATS (en16931)", "", []string{"U 14B", "H RFF+ATS", "H GIR+14+ZAEHLER-1"}, nil, "ZAEHLER-1"},
+	{"BT-18", "detail.references.number", "GIR+14 after RFF+ATS (en16931)", "", []string{"U 14B", "H RFF+ATS", "H GIR+14+ZAEHLER-1"}, nil, "ZAEHLER-1"},
 	{"BT-19", "detail.references.role", "RFF+AOU (en16931)", "", []string{"U 14B", "H RFF+AOU:4711"}, nil, "buyer_accounting"},
 	{"BT-20", "detail.invoice.terms.text", "PAT 4276", "ITD12", []string{"T PAT+1+:::thirty days net"}, []string{"H ITD*05***********thirty days net"}, "thirty days net"},
 	{"BT-20", "detail.texts.role", "FTX+AAB", "", []string{"H FTX+AAB+++thirty days net"}, nil, "payment_terms"},
@@ -60,7 +60,7 @@ var invoiceFacts = []fact{
 	{"BT-21", "detail.texts.subject", "FTX 4451", "NTE01", []string{"H FTX+INV+++by post"}, []string{"H NTE*INV*by post"}, "INV"},
 	{"BT-23, BT-24", "detail.texts.role", "FTX+DOC (en16931)", "", []string{"U 14B", "H FTX+DOC++P1+urn?:cen.eu?:en16931?:2017"}, nil, "specification"},
 	{"BT-25", "detail.references.role", "RFF+IV, OI", "REF+IV, OI", []string{"H RFF+OI:F-0"}, []string{"H REF*IV*F-0"}, "invoice"},
-	{"BT-26", "detail.references.dates.value", "DTM+171 or 384 behind the RFF", "", []string{"H RFF+OI:F-0", "H DTM+384:20261001:102"}, nil, "2026-10-01"},
+	{"BT-26", "detail.references.dates.value", "DTM+171 or 384 after RFF", "", []string{"H RFF+OI:F-0", "H DTM+384:20261001:102"}, nil, "2026-10-01"},
 	{"", "detail.references.line", "RFF 1156", "", []string{"H RFF+ON:B-1:10"}, nil, "10"},
 	{"", "detail.references.version", "RFF 4000 or 1056", "", []string{"H RFF+CT:V-1::3"}, nil, "3"},
 	{"", "detail.references.text", "", "REF03", nil, []string{"H REF*CT*V-1*frame of 2026"}, "frame of 2026"},
@@ -69,9 +69,9 @@ var invoiceFacts = []fact{
 	{"BT-28", "detail.parties.more_names", "NAD 3036, the second", "N2", []string{"N NAD+PE+++Factorbank:Nord"}, []string{"H N1*RE*Factorbank", "H N2*Nord"}, "Nord"},
 	{"BT-29, BT-46", "detail.parties.id.value", "NAD 3039", "N104", []string{"N NAD+PE+9520003000048::9"}, []string{"H N1*RE**UL*9520003000048"}, "9520003000048"},
 	{"BT-29-1", "detail.parties.id.scheme", "NAD 3055, 1131", "N103", []string{"N NAD+PE+123456789::16"}, []string{"H N1*RE**1*123456789"}, "0060"},
-	{"BT-29", "detail.parties.references.role", "RFF+YC1, API, IA beneath NAD (eancom)", "REF+IA, VR (retail-x12)", []string{"N RFF+YC1:77"}, []string{"U 004010VICS", "N REF*IA*77"}, "additional_id"},
+	{"BT-29", "detail.parties.references.role", "RFF+YC1, API, IA under NAD (eancom)", "REF+IA, VR (retail-x12)", []string{"N RFF+YC1:77"}, []string{"U 004010VICS", "N REF*IA*77"}, "additional_id"},
 	{"BT-30, BT-47", "detail.parties.references.role", "RFF+XA; GN (en16931)", "", []string{"N RFF+XA:HRB 7"}, nil, "company_registration"},
-	{"BT-31, BT-48", "detail.parties.tax_id", "RFF+VA beneath NAD", "REF+VX, GT, TJ in the loop", []string{"N RFF+VA:DE111111111"}, []string{"N REF*VX*DE111111111"}, "DE111111111"},
+	{"BT-31, BT-48", "detail.parties.tax_id", "RFF+VA under NAD", "REF+VX, GT, TJ in the loop", []string{"N RFF+VA:DE111111111"}, []string{"N REF*VX*DE111111111"}, "DE111111111"},
 	{"BT-32", "detail.parties.references.role", "RFF+FC, AHP", "", []string{"N RFF+FC:22/815"}, nil, "tax_registration"},
 	{"BT-33", "detail.texts.role", "FTX+REG", "", []string{"H FTX+REG+++Amtsgericht Kiel HRB 7"}, nil, "legal_information"},
 	{"BT-35, BT-50", "detail.parties.street", "NAD 3042", "N3", []string{"N NAD+PE+++F+Kai 1"}, []string{"N N3*Kai 1"}, "Kai 1"},
@@ -96,9 +96,9 @@ var invoiceFacts = []fact{
 	{"", "detail.dates.value", "2380, the time", "DTM03", []string{"H DTM+35:202611261430:203"}, []string{"H DTM*035*20261126*1430"}, "2026-11-26T14:30"},
 	{"", "detail.dates.zone", "2380, the zone", "DTM04", []string{"H DTM+35:202611261430CET:303"}, []string{"H DTM*035*20261126*1430*CET"}, "CET"},
 	{"BT-81", "detail.invoice.payment_means", "PAI 4461", "", []string{"T PAI+::58"}, nil, "58"},
-	{"BT-81", "detail.invoice.payment_means", "", "ITD14, behind `x12:`", nil, []string{"H ITD*01*3****20261227********B"}, "x12:B"},
+	{"BT-81", "detail.invoice.payment_means", "", "ITD14, prefixed `x12:`", nil, []string{"H ITD*01*3****20261227********B"}, "x12:B"},
 	{"BT-83", "detail.references.role", "RFF+PQ", "", []string{"H RFF+PQ:Z-1"}, nil, "payment"},
-	{"BT-84", "detail.parties.accounts.account", "FII 3194 beneath NAD", "", []string{"N FII+RB+DE02120300000000202051"}, nil, "DE02120300000000202051"},
+	{"BT-84", "detail.parties.accounts.account", "FII 3194 under NAD", "", []string{"N FII+RB+DE02120300000000202051"}, nil, "DE02120300000000202051"},
 	{"BT-85", "detail.parties.accounts.holder", "FII 3192", "", []string{"N FII+RB+DE02:Brennholm"}, nil, "Brennholm"},
 	{"BT-86", "detail.parties.accounts.institution.value", "FII 3433", "", []string{"N FII+RB+DE02+BYLADEM1001:25:5"}, nil, "BYLADEM1001"},
 	{"", "detail.parties.accounts.branch.value", "FII 3434", "", []string{"N FII+RB+DE02+:::21050000:154:131"}, nil, "21050000"},
@@ -107,56 +107,56 @@ var invoiceFacts = []fact{
 	{"", "detail.invoice.terms.code", "PAT 4277", "ITD01", []string{"T PAT+1+08"}, []string{"H ITD*08*3*2"}, "08"},
 	{"", "detail.invoice.terms.count", "PAT or PYT 2152", "ITD05, ITD07", []string{"T PYT+1++5+3+D+30"}, []string{"H ITD*01*3*****30"}, "30"},
 	{"", "detail.invoice.terms.period", "PAT or PYT 2151", "D", []string{"T PAT+1++5:3:D:30"}, []string{"H ITD*01*3*****30"}, "D"},
-	{"", "detail.invoice.terms.percent", "PCD 5482 beneath PAT", "ITD03; ITD11", []string{"T PAT+22", "T PCD+12:2.50"}, []string{"H ITD*01*3*2.50"}, "2.50"},
+	{"", "detail.invoice.terms.percent", "PCD 5482 under PAT", "ITD03; ITD11", []string{"T PAT+22", "T PCD+12:2.50"}, []string{"H ITD*01*3*2.50"}, "2.50"},
 	{"", "detail.invoice.terms.of", "PCD 5245", "", []string{"T PAT+20", "T PCD+15:9"}, nil, "15"},
 	{"", "detail.invoice.terms.day", "", "ITD13", nil, []string{"H ITD*01*3***********15"}, "15"},
-	{"", "detail.invoice.terms.dates.value", "DTM+12 beneath PAT", "ITD04", []string{"T PAT+22", "T DTM+12:20261207:102"}, []string{"H ITD*01*3*2*20261207"}, "2026-12-07"},
-	{"", "detail.invoice.terms.amounts.amount", "MOA beneath PAT", "ITD08, ITD10, with two decimals implied", []string{"T PAT+22", "T MOA+52:10.55"}, []string{"H ITD*01*3*2*****1055"}, "10.55"},
-	{"BG-20, BG-21", "detail.invoice.allowance_charges.amount", "MOA+8, 23, 204 beneath ALC", "SAC05, with two decimals implied", []string{"T ALC+A+:95", "T MOA+204:5.00"}, []string{"S SAC*A*C310***500"}, "5.00"},
-	{"BT-93, BT-100", "detail.invoice.allowance_charges.basis", "MOA+25 beneath ALC", "", []string{"T ALC+A+:95", "T MOA+25:200"}, nil, "200"},
-	{"BT-94, BT-101", "detail.invoice.allowance_charges.percent", "PCD beneath ALC", "SAC07", []string{"T ALC+A+:95", "T PCD+3:2.5"}, []string{"S SAC*A*C310***500*3*2.5"}, "2.5"},
-	{"BT-95, BT-102", "detail.invoice.allowance_charges.tax_category", "TAX 5305 beneath ALC", "TXI06 behind SAC", []string{"T ALC+A+:95", "T MOA+204:5", "T TAX+7+VAT+++:::0+E"}, []string{"S SAC*A*C310***500", "S TXI*VA**0***1"}, "E"},
-	{"BT-96, BT-103", "detail.invoice.allowance_charges.tax_rate", "TAX 5278 beneath ALC", "TXI03 behind SAC", []string{"T ALC+A+:95", "T MOA+204:5", "T TAX+7+VAT+++:::19+S"}, []string{"S SAC*A*C310***500", "S TXI*VA**19"}, "19"},
+	{"", "detail.invoice.terms.dates.value", "DTM+12 under PAT", "ITD04", []string{"T PAT+22", "T DTM+12:20261207:102"}, []string{"H ITD*01*3*2*20261207"}, "2026-12-07"},
+	{"", "detail.invoice.terms.amounts.amount", "MOA under PAT", "ITD08, ITD10, two implied decimals", []string{"T PAT+22", "T MOA+52:10.55"}, []string{"H ITD*01*3*2*****1055"}, "10.55"},
+	{"BG-20, BG-21", "detail.invoice.allowance_charges.amount", "MOA+8, 23, 204 under ALC", "SAC05, two implied decimals", []string{"T ALC+A+:95", "T MOA+204:5.00"}, []string{"S SAC*A*C310***500"}, "5.00"},
+	{"BT-93, BT-100", "detail.invoice.allowance_charges.basis", "MOA+25 under ALC", "", []string{"T ALC+A+:95", "T MOA+25:200"}, nil, "200"},
+	{"BT-94, BT-101", "detail.invoice.allowance_charges.percent", "PCD under ALC", "SAC07", []string{"T ALC+A+:95", "T PCD+3:2.5"}, []string{"S SAC*A*C310***500*3*2.5"}, "2.5"},
+	{"BT-95, BT-102", "detail.invoice.allowance_charges.tax_category", "TAX 5305 under ALC", "TXI06 after SAC", []string{"T ALC+A+:95", "T MOA+204:5", "T TAX+7+VAT+++:::0+E"}, []string{"S SAC*A*C310***500", "S TXI*VA**0***1"}, "E"},
+	{"BT-96, BT-103", "detail.invoice.allowance_charges.tax_rate", "TAX 5278 under ALC", "TXI03 after SAC", []string{"T ALC+A+:95", "T MOA+204:5", "T TAX+7+VAT+++:::19+S"}, []string{"S SAC*A*C310***500", "S TXI*VA**19"}, "19"},
 	{"BT-97, BT-104", "detail.invoice.allowance_charges.reason", "ALC 7160, 1230", "SAC15", []string{"T ALC+A+++1+DI:::Loyalty"}, []string{"S SAC*A*C310***500**********Loyalty"}, "Loyalty"},
-	{"BT-98, BT-105", "detail.invoice.allowance_charges.code", "ALC 7161, 5189", "SAC02, as 7161 or 5189 where one says the same", []string{"T ALC+C++++FC"}, []string{"S SAC*C*D240***500"}, "FC"},
+	{"BT-98, BT-105", "detail.invoice.allowance_charges.code", "ALC 7161, 5189", "SAC02, as 7161 or 5189 if equivalent", []string{"T ALC+C++++FC"}, []string{"S SAC*C*D240***500"}, "FC"},
 	{"", "detail.invoice.allowance_charges.code", "", "SAC04 where SAC02 is empty", nil, []string{"S SAC*C**VI*FRT1*500"}, "FRT1"},
 	{"", "detail.invoice.allowance_charges.sequence", "ALC 1227", "", []string{"T ALC+A+++2"}, nil, "2"},
-	{"", "detail.invoice.allowance_charges.rate", "RTE 5420 beneath ALC", "SAC08", []string{"T ALC+C++++FC", "T RTE+1:0.75:1:KGM"}, []string{"S SAC*C*D240***500***0.75*KG"}, "0.75"},
+	{"", "detail.invoice.allowance_charges.rate", "RTE 5420 under ALC", "SAC08", []string{"T ALC+C++++FC", "T RTE+1:0.75:1:KGM"}, []string{"S SAC*C*D240***500***0.75*KG"}, "0.75"},
 	{"", "detail.invoice.allowance_charges.rate_unit", "RTE 6411", "SAC09", []string{"T ALC+C++++FC", "T RTE+1:0.75:1:KGM"}, []string{"S SAC*C*D240***500***0.75*KG"}, "KGM"},
 	{"", "detail.invoice.allowance_charges.rate_basis", "RTE 5284", "", []string{"T ALC+C++++FC", "T RTE+1:0.75:100:KGM"}, nil, "100"},
-	{"", "detail.invoice.allowance_charges.quantity", "QTY beneath ALC", "SAC10", []string{"T ALC+C++++FC", "T QTY+1:12:KGM"}, []string{"S SAC*C*D240***500***0.75*KG*12"}, "12"},
+	{"", "detail.invoice.allowance_charges.quantity", "QTY under ALC", "SAC10", []string{"T ALC+C++++FC", "T QTY+1:12:KGM"}, []string{"S SAC*C*D240***500***0.75*KG*12"}, "12"},
 	{"", "detail.invoice.allowance_charges.settlement", "ALC 4471", "SAC12", []string{"T ALC+C++6++FC"}, []string{"S SAC*C*D240***500*******06"}, "6"},
 	{"", "detail.invoice.allowance_charges.reference", "", "SAC13", nil, []string{"S SAC*C*D240***500********R-1"}, "R-1"},
 	{"BT-106", "totals.lines", "MOA+79", "", []string{"S MOA+79:100.00"}, nil, "100.00"},
 	{"BT-107", "totals.allowances", "MOA+260", "", []string{"S MOA+260:5"}, nil, "5"},
 	{"BT-108", "totals.charges", "MOA+259", "", []string{"S MOA+259:5"}, nil, "5"},
 	{"BT-109", "totals.tax_exclusive", "MOA+389, else 125", "", []string{"S MOA+125:95.00"}, nil, "95.00"},
-	{"BT-110", "totals.tax", "MOA+176, else 124, else that of the only TAX", "that of the only TXI behind TDS", []string{"S TAX+7+VAT+++:::19+S", "S MOA+124:18.05"}, []string{"S TXI*VA*18.05*19"}, "18.05"},
+	{"BT-110", "totals.tax", "MOA+176, else 124, 150, 161, else the only TAX", "TXI*TX, else the only TXI after TDS", []string{"S TAX+7+VAT+++:::19+S", "S MOA+124:18.05"}, []string{"S TXI*VA*18.05*19"}, "18.05"},
 	{"BT-111", "detail.amounts.role", "MOA+2", "", []string{"S MOA+2:20.10:SEK"}, nil, "tax_in_tax_currency"},
-	{"BT-112", "totals.tax_inclusive", "MOA+388, else 77, else 39", "TDS01, with two decimals implied", []string{"S MOA+388:113.05"}, []string{"D TDS*11305"}, "113.05"},
+	{"BT-112", "totals.tax_inclusive", "MOA+388, else 77, else 39", "TDS01, two implied decimals", []string{"S MOA+388:113.05"}, []string{"D TDS*11305"}, "113.05"},
 	{"BT-113", "totals.prepaid", "MOA+113", "", []string{"S MOA+113:13.05"}, nil, "13.05"},
 	{"BT-114", "totals.rounding", "MOA+366", "", []string{"S MOA+366:-0.05"}, nil, "-0.05"},
 	{"BT-115", "totals.payable", "MOA+9, else 86", "TDS01", []string{"S MOA+9:100.00"}, []string{"D TDS*10000"}, "100.00"},
-	{"BT-116", "detail.invoice.taxes.basis", "MOA+125 beneath TAX", "TXI08", []string{"S TAX+7+VAT+++:::19+S", "S MOA+125:95"}, []string{"S TXI*VA*18.05*19*****95"}, "95"},
-	{"BT-117", "detail.invoice.taxes.amount", "MOA+124 beneath TAX", "TXI02", []string{"S TAX+7+VAT+++:::19+S", "S MOA+124:18.05"}, []string{"S TXI*VA*18.05*19"}, "18.05"},
+	{"BT-116", "detail.invoice.taxes.basis", "MOA+125 under TAX", "TXI08", []string{"S TAX+7+VAT+++:::19+S", "S MOA+125:95"}, []string{"S TXI*VA*18.05*19*****95"}, "95"},
+	{"BT-117", "detail.invoice.taxes.amount", "MOA+124 under TAX", "TXI02", []string{"S TAX+7+VAT+++:::19+S", "S MOA+124:18.05"}, []string{"S TXI*VA*18.05*19"}, "18.05"},
 	{"BT-118", "detail.invoice.taxes.category", "TAX 5305", "TXI06", []string{"S TAX+7+VAT+++:::0+E"}, []string{"S TXI*VA*0*0***1"}, "E"},
 	{"BT-119", "detail.invoice.taxes.rate", "TAX 5278", "TXI03", []string{"S TAX+7+VAT+++:::19+S"}, []string{"S TXI*VA*18.05*19"}, "19"},
 	{"BT-120", "detail.invoice.taxes.exemption", "FTX+AGM, TXD", "", []string{"H FTX+TXD+++Export", "S TAX+7+VAT+++:::0+G"}, nil, "Export"},
-	{"", "detail.invoice.taxes.type", "TAX 5153", "TXI01, as 5153 where one says the same", []string{"S TAX+7+VAT+++:::19+S"}, []string{"S TXI*VA*18.05*19"}, "VAT"},
+	{"", "detail.invoice.taxes.type", "TAX 5153", "TXI01, as 5153 if equivalent", []string{"S TAX+7+VAT+++:::19+S"}, []string{"S TXI*VA*18.05*19"}, "VAT"},
 	{"", "detail.invoice.taxes.party_id", "TAX 3446", "TXI09", []string{"S TAX+7+VAT+++:::19+S+DE1"}, []string{"S TXI*VA*18.05*19******DE1"}, "DE1"},
 	{"", "detail.invoice.taxes.account", "TAX 5289", "", []string{"S TAX+7+VAT+4711++:::19+S"}, nil, "4711"},
 	{"", "detail.invoice.taxes.jurisdiction.value", "", "TXI05, scheme TXI04", nil, []string{"S TXI*ST*5*6.5*VE*MN"}, "MN"},
 	{"", "detail.invoice.default_taxes.rate", "TAX of the header", "TXI of the header", []string{"H TAX+7+VAT+++:::19+S"}, []string{"H TXI*VA**19"}, "19"},
-	{"BT-122", "detail.invoice.supporting.id", "RFF behind EFI", "", []string{"T EFI+a.pdf:Timesheet", "T RFF+ATS:D-1"}, nil, "D-1"},
+	{"BT-122", "detail.invoice.supporting.id", "RFF after EFI", "", []string{"T EFI+a.pdf:Timesheet", "T RFF+ATS:D-1"}, nil, "D-1"},
 	{"BT-123", "detail.invoice.supporting.description", "EFI 7008", "", []string{"T EFI+a.pdf:Timesheet"}, nil, "Timesheet"},
-	{"BT-124", "detail.invoice.supporting.location", "COM, AO behind EFI", "", []string{"T EFI+a.pdf", "T COM+https?://a.example/a:AO"}, nil, "https://a.example/a"},
+	{"BT-124", "detail.invoice.supporting.location", "COM, AO after EFI", "", []string{"T EFI+a.pdf", "T COM+https?://a.example/a:AO"}, nil, "https://a.example/a"},
 	{"BT-126", "lines.line_no", "LIN 1082", "IT101", []string{"I LIN+7"}, []string{"I IT1*7*1*EA*1"}, "7"},
 	{"", "lines.sub_of", "LIN C829 1082", "SLN: the IT101 before it", []string{"L LIN+2+++1:1"}, []string{"L SLN*2**I*1*EA"}, "1"},
 	{"", "lines.detail.configuration", "LIN 7083", "", []string{"I LIN+1+++++A"}, nil, "A"},
 	{"BT-127", "lines.detail.texts.text", "FTX of the line", "", []string{"L FTX+ACB+++scratched"}, nil, "scratched"},
 	{"BT-128", "lines.detail.references.role", "RFF+AVE of the line (en16931)", "", []string{"U 14B", "L RFF+AVE:Z-1"}, nil, "invoiced_object"},
 	{"BT-129", "lines.quantity", "QTY+47, else 46, else 12", "IT102", []string{"L QTY+47:24.50:KGM"}, []string{"I IT1*1*24.50*KG*1"}, "24.50"},
-	{"BT-130", "lines.unit", "QTY 6411", "IT103, as Recommendation 20 where one says the same", []string{"L QTY+47:24.50:KGM"}, []string{"I IT1*1*24.50*KG*1"}, "KGM"},
+	{"BT-130", "lines.unit", "QTY 6411", "IT103, as Recommendation 20 if equivalent", []string{"L QTY+47:24.50:KGM"}, []string{"I IT1*1*24.50*KG*1"}, "KGM"},
 	{"", "lines.ordered_quantity", "QTY+21", "", []string{"L QTY+21:30"}, nil, "30"},
 	{"", "lines.detail.quantities.role", "QTY, others", "QTY, others", []string{"L QTY+47:5:PCE", "L QTY+12:3:PCE"}, []string{"L QTY*39*3*EA"}, "despatched"},
 	{"BT-131", "lines.net_amount", "MOA+203; 66 where there is none, nor ALC of the line (edifact-d96a)", "PAM05 with PAM04 1, AMT+1", []string{"L MOA+203:120.00"}, []string{"L PAM****1*120.00"}, "120.00"},
@@ -165,7 +165,7 @@ var invoiceFacts = []fact{
 	{"BT-134", "lines.detail.dates.role", "DTM+167, 194 of the line", "DTM+186 of the line", []string{"L DTM+167:20261101:102"}, []string{"L DTM*186*20261101"}, "period_start"},
 	{"BG-27, BG-28", "lines.detail.allowance_charges.amount", "ALC of the line", "SAC of the line", []string{"L ALC+A+:95", "L MOA+204:3.00"}, []string{"L SAC*A*C310***300"}, "3.00"},
 	{"BT-146", "lines.price", "PRI+AAA, else INV or CAL", "IT104; CTP+NET, UCP where it is empty", []string{"L PRI+AAA:5.0000"}, []string{"I IT1*1*1*EA*5.0000"}, "5.0000"},
-	{"BT-147", "lines.detail.allowance_charges.amounts.role", "MOA+509 beneath ALC", "", []string{"L ALC+A", "L MOA+509:0.50"}, nil, "price_discount"},
+	{"BT-147", "lines.detail.allowance_charges.amounts.role", "MOA+509 under ALC", "", []string{"L ALC+A", "L MOA+509:0.50"}, nil, "price_discount"},
 	{"BT-148", "lines.detail.prices.role", "PRI+AAB", "CTP+LPR", []string{"L PRI+AAB:5.50"}, []string{"L CTP**LPR*5.50"}, "gross"},
 	{"BT-149", "lines.price_basis", "PRI 5284", "IT105: 100 or 1000", []string{"L PRI+AAA:5:::100"}, []string{"I IT1*1*1*EA*5*HP"}, "100"},
 	{"BT-150", "lines.price_unit", "PRI 6411", "CTP05 where IT104 is empty", []string{"L PRI+AAA:5:::100:GRM"}, []string{"I IT1*1*1*EA", "L CTP**NET*5*100*GR"}, "GRM"},
@@ -188,14 +188,14 @@ var invoiceFacts = []fact{
 	{"", "lines.detail.locations.id.value", "LOC of the line", "", []string{"L LOC+7+9520004000023::9"}, nil, "9520004000023"},
 	{"", "detail.delivery_terms.code", "TOD 4053", "FOB05", []string{"T TOD+6++DDP"}, []string{"H FOB*PP***01*DDP"}, "DDP"},
 	{"", "detail.delivery_terms.payment", "TOD 4215", "FOB01", []string{"T TOD+6+PP+DDP"}, []string{"H FOB*PP***01*DDP"}, "PP"},
-	{"", "detail.delivery_terms.locations.name", "LOC beneath TOD", "FOB03, FOB07", []string{"T TOD+6++DDP", "T LOC+1+:::Kiel"}, []string{"H FOB*PP*DE*Kiel"}, "Kiel"},
+	{"", "detail.delivery_terms.locations.name", "LOC under TOD", "FOB03, FOB07", []string{"T TOD+6++DDP", "T LOC+1+:::Kiel"}, []string{"H FOB*PP*DE*Kiel"}, "Kiel"},
 	{"", "detail.transport.carrier.value", "TDT 3127", "CAD04", []string{"T TDT+20++30++BRHM::182"}, []string{"D TDS*100", "S CAD*M***BRHM"}, "BRHM"},
 	{"", "detail.transport.means_type", "TDT 8179", "", []string{"T TDT+20++30+31"}, nil, "31"},
-	{"", "detail.transport.dates.role", "DTM beneath TDT", "", []string{"T TDT+20", "T DTM+11:20261126:102"}, nil, "despatch"},
+	{"", "detail.transport.dates.role", "DTM under TDT", "", []string{"T TDT+20", "T DTM+11:20261126:102"}, nil, "despatch"},
 	{"", "detail.equipment.id", "EQD 8260", "", []string{"T EQD+CN+MSKU1234565"}, nil, "MSKU1234565"},
 	{"", "detail.counts.quantity", "CNT 6066", "CTT01, CTT02, ISS01", []string{"S CNT+1:7"}, []string{"S ISS*7*EA"}, "7"},
 	{"", "detail.measures.value", "MEA of the header", "ISS03, ISS05", []string{"H MEA+PD+AAB+KGM:412.5"}, []string{"S ISS*7*EA*412.5*KG"}, "412.5"},
-	{"", "detail.other", "what has no place", "the same", []string{"H DGS+ADR"}, []string{"H CRC*QD*Y*A"}, "*"},
+	{"", "detail.other", "unmapped segments", "unmapped segments", []string{"H DGS+ADR"}, []string{"H CRC*QD*Y*A"}, "*"},
 }
 
 // despatchFacts are those of despatch advices.
@@ -206,7 +206,7 @@ var despatchFacts = []fact{
 	{"", "detail.despatch.despatch_date", "DTM+11", "DTM+011", []string{"H DTM+11:20261126:102"}, []string{"H DTM*011*20261126"}, "2026-11-26"},
 	{"", "detail.despatch.estimated_delivery", "DTM+17", "DTM+017, 067, 371", []string{"H DTM+17:20261127:102"}, []string{"H DTM*017*20261127"}, "2026-11-27"},
 	{"", "order_reference", "RFF+ON", "PRF01", []string{"H RFF+ON:B-1"}, []string{"O PRF*B-1"}, "B-1"},
-	{"", "detail.references.dates.value", "DTM behind the RFF", "PRF04", []string{"H RFF+ON:B-1", "H DTM+171:20261101:102"}, []string{"O PRF*B-1***20261101"}, "2026-11-01"},
+	{"", "detail.references.dates.value", "DTM after RFF", "PRF04", []string{"H RFF+ON:B-1", "H DTM+171:20261101:102"}, []string{"O PRF*B-1***20261101"}, "2026-11-01"},
 	{"", "detail.references.role", "RFF+BM", "REF+BM", []string{"H RFF+BM:K-1"}, []string{"H REF*BM*K-1"}, "bill_of_lading"},
 	{"", "detail.parties.role", "NAD+SF", "N1+SF", []string{"N NAD+SF+7"}, []string{"H N1*SF*F"}, "ship_from"},
 	{"", "detail.parties.role", "NAD+DP", "N1+ST (retail-x12)", []string{"N NAD+DP+7"}, []string{"U 004010VICS", "H N1*ST*F"}, "delivery"},
@@ -215,23 +215,23 @@ var despatchFacts = []fact{
 	{"", "detail.despatch.transport.name", "TDT 3128", "TD505", []string{"H TDT+20++30++:::Brennholm"}, []string{"H TD5**2*BRHM*M*Brennholm"}, "Brennholm"},
 	{"", "detail.despatch.transport.vehicle", "TDT 8212, 8213", "TD302 and TD303", []string{"H TDT+20++30+++++:::HL-SN 120"}, []string{"H TD5**2*BRHM*M", "H TD3*TL**HL-SN 120"}, "HL-SN 120"},
 	{"", "detail.despatch.transport.service", "", "TD512", nil, []string{"H TD5**2*BRHM*A********ND"}, "ND"},
-	{"", "detail.despatch.transport.locations.qualifier", "LOC beneath TDT", "", []string{"H TDT+20", "H LOC+9+DEKEL"}, nil, "9"},
-	{"", "detail.despatch.transport.dates.value", "DTM beneath TDT", "", []string{"H TDT+20", "H DTM+186:20261126:102"}, nil, "2026-11-26"},
+	{"", "detail.despatch.transport.locations.qualifier", "LOC under TDT", "", []string{"H TDT+20", "H LOC+9+DEKEL"}, nil, "9"},
+	{"", "detail.despatch.transport.dates.value", "DTM under TDT", "", []string{"H TDT+20", "H DTM+186:20261126:102"}, nil, "2026-11-26"},
 	{"", "detail.delivery_terms.code", "TOD 4053", "FOB05", []string{"H TOD+6++DAP"}, []string{"H FOB*PP***01*DAP"}, "DAP"},
 	{"", "detail.equipment.id", "EQD 8260", "TD302 and TD303 with a seal, or without a TD5", []string{"H EQD+CN+MSKU1234565"}, []string{"H TD3*CN*MSKU*1234565"}, "MSKU1234565"},
 	{"", "detail.equipment.seals", "SEL 9308", "TD309", []string{"H EQD+CN+MSKU1234565", "H SEL+S-1"}, []string{"H TD3*CN*MSKU*1234565******S-1"}, "S-1"},
 	{"", "detail.despatch.gross_weight", "MEA, AAB, AAD, G", "TD107, MEA, G", []string{"H MEA+PD+AAB+KGM:412.5"}, []string{"H TD1*PLT*2****G*412.5*KG"}, "412.5"},
 	{"", "detail.measures.value", "MEA, others", "TD109", []string{"H MEA+PD+ABJ+MTQ:1.8"}, []string{"H TD1*PLT*2*******1.8*CR"}, "1.8"},
 	{"", "packages.hierarchy_id", "CPS 7164", "HL01", []string{"P CPS+9++3"}, []string{"P HL*9*2*P"}, "9"},
-	{"", "packages.type", "PAC 7065", "TD101, PAL, as 7065 where one says the same", []string{"P PAC+1++CT"}, []string{"P TD1*CTN*1"}, "CT"},
+	{"", "packages.type", "PAC 7065", "TD101, PAL, as 7065 if equivalent", []string{"P PAC+1++CT"}, []string{"P TD1*CTN*1"}, "CT"},
 	{"", "packages.quantity", "PAC 7224", "TD102", []string{"P PAC+4++CT"}, []string{"P TD1*CTN*4"}, "4"},
 	{"", "packages.sscc", "GIN+BJ, ML", "MAN+GM, AA, AI", []string{"P PAC+1", "P GIN+BJ+395200030000000019"}, []string{"P MAN*GM*00395200030000000019"}, "395200030000000019"},
-	{"", "packages.gross_weight", "MEA, AAB, AAD, G beneath CPS", "TD107, PAL11, PO406, MEA, G", []string{"P PAC+1", "P MEA+PD+AAB+KGM:20.5"}, []string{"P PO4*1*****20.5*KG"}, "20.5"},
+	{"", "packages.gross_weight", "MEA, AAB, AAD, G under CPS", "TD107, PAL11, PO406, MEA, G", []string{"P PAC+1", "P MEA+PD+AAB+KGM:20.5"}, []string{"P PO4*1*****20.5*KG"}, "20.5"},
 	{"", "packages.marks", "PCI 7102", "", []string{"P PAC+1", "P PCI+30+FRAGILE"}, nil, "FRAGILE"},
 	{"", "packages.detail.marking", "PCI 4233", "", []string{"P PAC+1", "P PCI+33E"}, nil, "33E"},
 	{"", "packages.detail.return", "PAC 8395", "", []string{"P PAC+1++201++2"}, nil, "2"},
 	{"", "packages.detail.handling.code", "HAN 4079", "", []string{"P PAC+1", "P HAN+EAT"}, nil, "EAT"},
-	{"", "packages.detail.measures.value", "MEA, others beneath CPS", "MEA, others", []string{"P PAC+1", "P MEA+PD+HT+CMT:120"}, []string{"P MEA*PD*HT*120*CM"}, "120"},
+	{"", "packages.detail.measures.value", "MEA, others under CPS", "MEA, others", []string{"P PAC+1", "P MEA+PD+HT+CMT:120"}, []string{"P MEA*PD*HT*120*CM"}, "120"},
 	{"", "packages.detail.identifiers.value", "GIN, others", "MAN, others", []string{"P PAC+1", "P GIN+AW+K-1"}, []string{"P MAN*CP*K-1"}, "K-1"},
 	{"", "lines.line_no", "LIN 1082", "LIN01, SN101", []string{"I LIN+7"}, []string{"I LIN*7"}, "7"},
 	{"", "lines.gtin", "LIN C212", "LIN, UK, UP, EN, UI, UA, EO", []string{"I LIN+1++9520003001014:EN"}, []string{"I LIN*1*UK*9520003001014"}, "9520003001014"},
@@ -245,7 +245,7 @@ var despatchFacts = []fact{
 	{"", "lines.detail.expiry", "DTM+36", "DTM+036", []string{"L DTM+36:20270131:102"}, []string{"L DTM*036*20270131"}, "2027-01-31"},
 	{"", "lines.detail.serials", "GIN+BN, SN", "LIN, SN", []string{"L GIN+BN+SN-1"}, []string{"I LIN*1*SN*SN-1"}, "SN-1"},
 	{"", "lines.detail.locations.id.value", "LOC of the line", "", []string{"L LOC+7+9520004000023::9"}, nil, "9520004000023"},
-	{"", "packages.detail.other", "what has no place", "the same", []string{"P PAC+1", "P DGS+ADR"}, []string{"P CRC*QD*Y*A"}, "*"},
+	{"", "packages.detail.other", "unmapped segments", "unmapped segments", []string{"P PAC+1", "P DGS+ADR"}, []string{"P CRC*QD*Y*A"}, "*"},
 }
 
 // A mold is a message with the places that facts name.
@@ -402,22 +402,17 @@ func TestFieldsDoc(t *testing.T) {
 
 func fieldsPage() []byte {
 	var b bytes.Buffer
-	b.WriteString(`# Fields of documents
+	b.WriteString(`# Document fields
 
-Where each field of a [document](documents.md) comes from, in both syntaxes, and what qualifiers stand for. The tables are
-made from those in the program (` + "`go test ./documents -run TestFieldsDoc -update`" + `), and every row is tried by a test
-that puts its segments into a message.
-
-Fields are named as in the JSON of the API; a field of a list is meant in any of its elements. Terms are those of
-EN 16931-1. A field without a cell in a syntax has nothing there that says it. A profile in brackets is needed for the
-row; the others hold for all. What is beside these, with its raw qualifier or as the segment that it was, stands in the
-lists of dates, references, amounts, quantities, texts and measures, and in ` + "`other`" + `.
+The source of each [document](documents.md) field, by its JSON name and EN 16931 business term. A profile in parentheses
+is required for that row. Fields of a list apply to each element. Other data is kept in the detail, with its qualifier or
+as a raw segment.
 `)
 	for _, part := range []struct {
 		heading string
 		facts   []fact
 	}{{"Invoices", invoiceFacts}, {"Despatch advices", despatchFacts}} {
-		fmt.Fprintf(&b, "\n## %s\n\n| term | field | EDIFACT | X12 |\n|---|---|---|---|\n", part.heading)
+		fmt.Fprintf(&b, "\n## %s\n\n| Term | Field | EDIFACT | X12 |\n|---|---|---|---|\n", part.heading)
 		for _, f := range part.facts {
 			writeRow(&b, f.term, "`"+f.field+"`", f.edifact, f.x12)
 		}
@@ -425,37 +420,42 @@ lists of dates, references, amounts, quantities, texts and measures, and in ` + 
 	b.WriteString(`
 ## Dates
 
-Dates are kept as ISO 8601, with the time that was sent and without converting it; a zone that was sent stands beside
-the time. Of format 2379 are read: a day (2, 3, 4, 101, 102, 103, 105), with a time (5, 10, 201 to 204, 307), with a zone
-(205 to 208, 301 to 304), a time alone (401, 402, 404), years, quarters, semesters, months and weeks (601 to 604, 608 to
-610, 615, 616), periods (501, 502, 701, 702, 707 to 710, 713, 715 to 719) and spans of time (801 to 807, as P30D). Of
-X12's 1250: D6, D8, DT, TM, TS, CM, CY, RD6, RD8, RDT. What is in another format is kept as it was sent, and
-so, in most of these, is what is not [written](documents.md#findings) as its format says.
+Dates are stored as ISO 8601 in the sender's local time, with the zone beside them if one was sent. Other formats are
+[stored as sent](documents.md#findings).
+
+| Kind | Formats (2379; X12 1250) |
+|---|---|
+| Day | 2-4, 101-103, 105; D6, D8 |
+| Day and time | 5, 10, 201-208, 301-304, 307; DT |
+| Time | 401, 402, 404; TM, TS |
+| Year, semester, quarter, month, week | 601-604, 608-610, 615, 616; CM, CY |
+| Period | 501, 502, 701, 702, 707-710, 713, 715-719; RD6, RD8, RDT |
+| Duration | 801-807 |
 
 ## Profiles
 
-A guide says what qualifiers stand for where directory and standard leave it open. These are read; a partner's
-[settings](partners.md) choose one, and may give a qualifier another role.
+A profile adapts the roles to an implementation guide. It is selected from the message, unless the
+[partner's settings](partners.md) name one.
 
-| profile | for | read without a setting where a message has |
-|---|---|---|
+| Profile | Guide | Selected by | Differences from the base table |
+|---|---|---|---|
 `)
 	for _, p := range roles.Profiles {
-		writeRow(&b, "`"+p.Name+"`", p.For, p.By)
-	}
-	b.WriteString("\nWhat they read differently from the base tables below:\n\n| profile | syntax | kind | qualifier | role |\n|---|---|---|---|---|\n")
-	for _, p := range roles.Profiles {
-		for i, entries := range [2]roles.Entries{p.EDIFACT, p.X12} {
-			for _, list := range roles.Lists {
-				for _, e := range entries[list.Kind] {
-					writeRow(&b, "`"+p.Name+"`", [2]string{"EDIFACT", "X12"}[i], list.Name, e.Qualifier, "`"+e.Role+"`")
-				}
+		var differences []string
+		for _, list := range roles.Lists {
+			var entries []string
+			for _, e := range slices.Concat(p.EDIFACT[list.Kind], p.X12[list.Kind]) {
+				entries = append(entries, e.Qualifier+" `"+e.Role+"`")
+			}
+			if entries != nil {
+				differences = append(differences, list.Name+": "+strings.Join(entries, ", "))
 			}
 		}
+		writeRow(&b, "`"+p.Name+"`", p.For, p.By, strings.Join(differences, "; "))
 	}
-	b.WriteString("\n## Roles\n\nThe words that stand for roles, with the qualifiers that have them in the base tables, the one that counts first where\nthere is to be one. `none` takes a qualifier's role away.\n")
+	b.WriteString("\n## Roles\n\nEach heading is a key of `documents.roles`. Qualifiers are listed in order of precedence. `none` removes a role.\n")
 	for _, list := range roles.Lists {
-		fmt.Fprintf(&b, "\n### %s\n\nEDIFACT: %s. X12: %s.\n\n| role | meaning | EDIFACT | X12 |\n|---|---|---|---|\n", list.Name, list.EDIFACT, list.X12)
+		fmt.Fprintf(&b, "\n### %s\n\n| Role | Meaning | %s | %s |\n|---|---|---|---|\n", list.Name, list.EDIFACT, list.X12)
 		for _, w := range list.Words {
 			writeRow(&b, "`"+w.Role+"`", w.Means, qualifiersOf(roles.BaseEDIFACT[list.Kind], w.Role), qualifiersOf(roles.BaseX12[list.Kind], w.Role))
 		}

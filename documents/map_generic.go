@@ -5,9 +5,8 @@ import "github.com/edigw/edigw/edi"
 // maxIndexed bounds, in bytes, what goes into an index.
 const maxIndexed = 140
 
-// Generic keeps a message that has no handler: its number, if BGM says one, and
-// its segments, each as an array of tag and elements. It refuses only text that
-// is not valid in its character set.
+// Generic stores a message that has no handler: its number, if BGM has one, and its segments, each as an array of tag
+// and elements. It rejects the message only if its text is not valid in its character set.
 func Generic(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) {
 	m := begin(ic, i, ClassGeneric, nil)
 	d := m.doc
@@ -21,7 +20,8 @@ func Generic(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) 
 		if s.tag == "BGM" && !begun {
 			begun = true
 			if d.Number = trimBlanks(s.get(2, 1)); len(d.Number) > maxIndexed {
-				m.warn("document-number-too-long", s.Location(2, 1), "the document number has %d bytes; it stands in the segments only", len(d.Number))
+				m.warn("document-number-too-long", s.Location(2, 1), "the document number has %d bytes and is too long to "+
+					"index; it is stored only in the segments", len(d.Number))
 				d.Number = ""
 			}
 			d.Function = s.get(3, 1)

@@ -10,21 +10,19 @@ type Handler struct {
 	Type  string // 0065 of UNH, ST01: INVOIC, 810
 	Class string
 
-	// Map reads message i of ic as by says; nil is by what the message says of itself,
-	// and all that is found is told. An error of severity error refuses the message,
-	// and the document is then nil; notes and warnings are findings. The body is not
-	// kept. Map never panics, whatever the message holds.
+	// Map maps message i of ic with the partner's settings by; nil means the defaults. If a finding has severity
+	// error, the message is rejected and the document is nil. Map does not retain the body and does not panic on any
+	// input.
 	Map func(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, []*edi.Error)
 }
 
-// Reading is how a partner's messages are read. Its zero value is how anybody's are.
+// Reading holds a partner's mapping settings. The zero value means the defaults.
 type Reading struct {
-	Roles  *roles.Set        // what qualifiers stand for; nil is by what the message says of itself
-	Checks map[string]string // what becomes of findings, by code: what is off is not told, nor counted
+	Roles  *roles.Set        // the roles of qualifiers; nil selects a profile from the message
+	Checks map[string]string // the action for each finding code; see package checks
 }
 
-// Handlers lists what is mapped. A type that is not here is kept by Generic, if
-// the partner's types name it.
+// Handlers lists the mapped message types. Other types that a partner is allowed to send go to Generic.
 func Handlers() []Handler {
 	return []Handler{
 		{Type: "INVOIC", Class: ClassInvoice, Map: mapInvoic},

@@ -106,7 +106,7 @@ func (m *invoic) segment(s *segment, at int) {
 	case "UNH", "UNT":
 	case "BGM":
 		if m.begun {
-			m.report(edi.SeverityWarning, "bgm-repeated", "35", s.Location(0, 0), "BGM stands more than once; the first counts")
+			m.report(edi.SeverityWarning, "bgm-repeated", "35", s.Location(0, 0), "BGM occurs more than once; the first is used")
 			return
 		}
 		m.begun = true
@@ -460,7 +460,7 @@ func (m *invoic) finish() {
 		}
 	}
 	if d.IssueDate == "" {
-		m.warn("issue-date-missing", m.at, "the message says no document date")
+		m.warn("issue-date-missing", m.at, "the message has no document date")
 	}
 	m.settleDue()
 	d.LineCount = len(d.Lines)
@@ -471,7 +471,7 @@ func (m *invoic) finish() {
 	m.exempt()
 	m.setTotals()
 	if m.lines >= 0 && m.lines != len(d.Lines) {
-		m.warn("line-count", m.count, "CNT says %d lines, there are %d", m.lines, len(d.Lines))
+		m.warn("line-count", m.count, "CNT states %d lines, but the message has %d", m.lines, len(d.Lines))
 	}
 	m.check()
 }

@@ -98,14 +98,14 @@ func (m *invoic) pri(l *Line, s *segment) {
 	if p.Qualifier == "" { // it can be no other
 		role, rank = "net", 2
 	}
-	if role == "net" && rank != roles.RankOfSettings && p.Qualifier != "AAA" {
+	if (role == "net" || role == "information" && p.Specification == "NTP") && rank != roles.RankOfSettings && p.Qualifier != "AAA" {
 		switch p.Specification { // 5387 refines a qualifier that does not say whether the price is net
 		case "GRP":
 			role = "gross"
 		case "RTP", "SRP": // retail, suggested retail
 			role = "information"
 		case "NTP":
-			rank++
+			role, rank = "net", rank+1
 		}
 	}
 	if p.Role = role; role == "net" && rank > m.price {

@@ -52,14 +52,14 @@ func (m *desadv) tellKin(all []kin) {
 		k, p := all[at], &m.doc.Packages[m.nodes[at]-1]
 		switch at++; k.tie {
 		case tieBehind:
-			m.note("package-order", s.Location(2, 1), "package %s stands behind this one, which it holds", shorten(p.HierarchyParent))
+			m.note("package-order", s.Location(2, 1), "parent package %s occurs after this package", shorten(p.HierarchyParent))
 		case tieMissing:
-			m.warn("package-parent", s.Location(2, 1), "there is no package %s that could hold this one", shorten(p.HierarchyParent))
+			m.warn("package-parent", s.Location(2, 1), "parent package %s does not exist", shorten(p.HierarchyParent))
 		case tieLoop:
-			m.warn("package-parent", s.Location(2, 1), "package %s is this one, or stands in it", shorten(p.HierarchyParent))
+			m.warn("package-parent", s.Location(2, 1), "parent package %s is this package or is inside it", shorten(p.HierarchyParent))
 		}
 		if k.again {
-			m.warn("package-repeated", s.Location(1, 1), "package %s stands more than once", shorten(p.HierarchyID))
+			m.warn("package-repeated", s.Location(1, 1), "package %s occurs more than once", shorten(p.HierarchyID))
 		}
 	}
 }

@@ -152,19 +152,13 @@ func (p *Party) short() Name {
 	return Name{ID: p.ID.Value, Name: p.Name}
 }
 
-// invoiceSupplier returns the supplier of an invoice, or else its issuer, or else its payee. A payee without an
-// identifier does not qualify, because the remit-to party of an 810 is often a bank.
+// invoiceSupplier returns the supplier of an invoice, or else its issuer. The ship-from and remit-to parties do not
+// qualify: one is often a warehouse and the other a bank.
 func (m *mapping) invoiceSupplier() Name {
-	name, parties := m.short("supplier"), m.doc.Detail.Parties
-	if name == (Name{}) && !m.doc.selfBilled() {
-		name = m.short("issuer")
+	if m.doc.selfBilled() {
+		return m.short("supplier")
 	}
-	if name == (Name{}) {
-		if i := m.leading(parties, "payee", func(p *Party) bool { return p.ID.Value != "" }); i >= 0 {
-			return parties[i].short()
-		}
-	}
-	return name
+	return m.short("supplier", "issuer")
 }
 
 // selfBilled reports whether the buyer issued the invoice or credit note.

@@ -1,11 +1,11 @@
 package documents
 
-// Supporting is a document that goes with an invoice (BG-24): EFI.
+// Supporting is a document that accompanies an invoice (BG-24, EFI).
 type Supporting struct {
 	ID          string `json:"id,omitempty"`          // BT-122
 	Description string `json:"description,omitempty"` // BT-123
-	Location    string `json:"location,omitempty"`    // BT-124, an address to fetch it from
-	File        string `json:"file,omitempty"`        // 1508, the name of the file it came in
+	Location    string `json:"location,omitempty"`    // BT-124, its URL
+	File        string `json:"file,omitempty"`        // UNTDID 1508, its file name
 }
 
 // Attribute is a property of an item (BG-32): FTX+ACF.
@@ -14,7 +14,7 @@ type Attribute struct {
 	Value string `json:"value,omitempty"`
 }
 
-// IsCredit reports whether d is a credit note: what EN 16931 takes for one (BR-CL-01).
+// IsCredit reports whether EN 16931 classifies d as a credit note (BR-CL-01).
 func (d *Document) IsCredit() bool { return credits(d.TypeCode) }
 
 // openSupporting reads EFI, with COM and RFF behind it.

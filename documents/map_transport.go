@@ -1,6 +1,6 @@
 package documents
 
-// Transport is TDT with what stands beneath it, or TD5, or CAD.
+// Transport is a TDT group, TD5 or CAD.
 type Transport struct {
 	Stage     string          `json:"stage,omitempty"` // 8051: 20 main carriage
 	Reference string          `json:"reference,omitempty"`
@@ -9,9 +9,9 @@ type Transport struct {
 	Carrier   Identifier      `json:"carrier,omitzero"`
 	Name      string          `json:"name,omitempty"`
 	Vehicle   string          `json:"vehicle,omitempty"`
-	Service   string          `json:"service,omitempty"`   // TD512, the level that was bought
-	Dates     []Date          `json:"dates,omitempty"`     // of this transport
-	Locations []NamedLocation `json:"locations,omitempty"` // it goes by, LOC
+	Service   string          `json:"service,omitempty"`   // TD512, the service level
+	Dates     []Date          `json:"dates,omitempty"`     // the dates of this transport stage
+	Locations []NamedLocation `json:"locations,omitempty"` // LOC: the locations on the route
 }
 
 // NamedLocation is LOC.
@@ -21,13 +21,13 @@ type NamedLocation struct {
 	Name      string     `json:"name,omitempty"`      // 3224
 }
 
-// DeliveryTerms is TOD or FOB: who bears cost and risk of the transport, up to where.
+// DeliveryTerms states who bears the cost and risk of transport, and up to which location (TOD or FOB).
 type DeliveryTerms struct {
 	Function  string          `json:"function,omitempty"`  // 4055: 6 price and despatch conditions
 	Payment   string          `json:"payment,omitempty"`   // 4215, or FOB01: PP prepaid, CC collect
 	Code      string          `json:"code,omitempty"`      // 4053, or FOB05: an Incoterm
-	Text      string          `json:"text,omitempty"`      // the terms in words
-	Locations []NamedLocation `json:"locations,omitempty"` // up to where they hold
+	Text      string          `json:"text,omitempty"`      // the terms as free text
+	Locations []NamedLocation `json:"locations,omitempty"` // the locations that the terms refer to
 }
 
 // Equipment is EQD with its seals, or TD3: a container, a trailer, a returnable pallet.
@@ -35,9 +35,9 @@ type Equipment struct {
 	Type     string    `json:"type,omitempty"`     // 8053: CN container; TD301
 	ID       string    `json:"id,omitempty"`       // 8260, its number
 	Size     string    `json:"size,omitempty"`     // 8155
-	Text     string    `json:"text,omitempty"`     // 8154, size and type in words
+	Text     string    `json:"text,omitempty"`     // UNTDID 8154, the size and type as free text
 	Full     string    `json:"full,omitempty"`     // 8169: 4 empty, 5 full
-	Quantity Number    `json:"quantity,omitzero"`  // EQN, how many
+	Quantity Number    `json:"quantity,omitzero"`  // EQN, the number of units
 	Seals    []string  `json:"seals,omitempty"`    // SEL, TD309
 	Measures []Measure `json:"measures,omitempty"` // weights, temperatures
 }

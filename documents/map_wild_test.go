@@ -114,7 +114,7 @@ func TestPartnerDialects(t *testing.T) {
 		{"gross and net price under one qualifier", "16", nil, "lines.0.price=9.00;lines.0.detail.prices.0.role=gross", ""},
 		{"vendor number before SKU", "17", nil, "lines.0.supplier_item=FL-9;lines.0.detail.items.0.value=500123;lines.0.detail.items.0.scheme=SK", ""},
 		{"SKU alone", "17", edit{"*VN*FL-9", ""}, "lines.0.supplier_item=500123", ""},
-		{"remit-to party before warehouse", "18", nil, "supplier.id=V10;issuer.value=W18", ""},
+		{"neither warehouse nor remit-to party is the supplier", "18", nil, "supplier=;detail.parties.0.role=payee;issuer.value=W18", ""},
 		{"ITA charge", "20", nil, "detail.invoice.allowance_charges.0.charge=true;detail.invoice.allowance_charges.0.amount=12.50", ""},
 		{"SSCC under AW", "21", nil, "packages.0.sscc=395200050000000215;packages.0.sscc_valid=true", ""},
 		{"packages nested by label", "22", nil, "packages.0.parent=;packages.1.parent=1;lines.0.package=2", ""},
@@ -133,6 +133,8 @@ func TestPartnerDialects(t *testing.T) {
 		{"issuer as supplier, with an unstructured name", "52", nil, "supplier.name=Fernlow Supply", ""},
 		{"the issuer of a self-billed invoice is not the supplier", "52", edit{"BGM+380", "BGM+389"}, "supplier=", ""},
 		{"shipper and sold-to party", "53", nil, "supplier.id=V10;buyer.id=B20;issuer.value=W53", ""},
+		{"net information price, contents as a sub-line, a charge as its total", "54", nil, "lines.0.price=3.00;totals.payable=19.00", ""},
+		{"only a retail price", "54", edit{"AAF:3.00:DI:NTP", "INV:4.00:CA:RTP"}, "lines.0.price=", "note amount-unmapped"},
 		{"currency only on the amounts", "45", nil, "currency=GBP;lines.0.detail=", ""},
 
 		{"line in another currency", "40", nil, "lines.1.net_amount=70.00;lines.1.detail.net_amount_currency=SEK", "note check-skipped,warning currency-mismatch"},

@@ -52,12 +52,12 @@ func (m *mapping) real(s *segment, e int) Number {
 	if at := strings.IndexByte(raw, 'E'); at > 0 {
 		n, err := strconv.Atoi(raw[at+1:])
 		if err != nil || n < -maxDigits || n > maxDigits {
-			return m.notNumber(s, e, raw, "its exponent is none")
+			return m.notNumber(s, e, raw, "invalid exponent")
 		}
 		mantissa, exponent = raw[:at], n
 	}
 	if strings.ContainsRune(mantissa, ',') {
-		return m.notNumber(s, e, raw, "X12 has a decimal point and no comma")
+		return m.notNumber(s, e, raw, "X12 numbers use a decimal point, not a comma")
 	}
 	n, fault := parseNumber(mantissa)
 	if fault != nil && (!fault.tolerated || fault.standard == "37") {
@@ -65,7 +65,7 @@ func (m *mapping) real(s *segment, e int) Number {
 	}
 	if exponent != 0 && n.Valid() {
 		if n = NumberOf(n.Decimal().Shift(int32(exponent))); n.digits() > maxDigits {
-			return m.notNumber(s, e, raw, fmt.Sprintf("with its exponent it has more than %d digits", maxDigits))
+			return m.notNumber(s, e, raw, fmt.Sprintf("the exponent gives more than %d digits", maxDigits))
 		}
 	}
 	return n
@@ -80,7 +80,7 @@ func (m *mapping) implied(s *segment, e int) Number {
 		return Number{}
 	}
 	if strings.ContainsAny(raw, ".,") {
-		return m.notNumber(s, e, raw, "the element has two implied decimals (type N2) and no decimal point")
+		return m.notNumber(s, e, raw, "the element has two implied decimals (type N2) and must not contain a decimal mark")
 	}
 	n, fault := parseNumber(raw)
 	if fault != nil {
@@ -106,16 +106,16 @@ func (m *mapping) dateX12(s *segment, date, clock int) (value string, ok bool) {
 		return "", false
 	}
 	if len(raw) != 8 && len(raw) != 6 {
-		m.report(edi.SeverityError, "invalid-date", "12", s.Location(date, 1), fmt.Sprintf("%q is no date CCYYMMDD", shorten(raw)))
+		m.report(edi.SeverityError, "invalid-date", "12", s.Location(date, 1), fmt.Sprintf("%q is not a valid date (CCYYMMDD)", shorten(raw)))
 		return "", false
 	}
 	value, ok = parseInstant(raw)
 	if !ok {
-		m.report(edi.SeverityError, "invalid-date", "12", s.Location(date, 1), fmt.Sprintf("%q is no date CCYYMMDD", shorten(raw)))
+		m.report(edi.SeverityError, "invalid-date", "12", s.Location(date, 1), fmt.Sprintf("%q is not a valid date (CCYYMMDD)", shorten(raw)))
 		return "", false
 	}
 	if len(raw) == 6 && m.centuries() {
-		m.warn("date-format", s.Location(date, 1), "%s has no century, which dates have from 004010 on; it is read as %s", raw, value)
+		m.warn("date-format", s.Location(date, 1), "%s lacks the century that version 004010 and later require; it was read as %s", raw, value)
 	}
 	if clock == 0 {
 		return value, true
@@ -128,7 +128,7 @@ func (m *mapping) dateX12(s *segment, date, clock int) (value string, ok bool) {
 	if instant, fine := parseInstant(full); fine && len(hours) >= 4 {
 		return instant, true
 	}
-	m.warn("invalid-time", s.Location(clock, 1), "%q is no time HHMM", shorten(hours))
+	m.warn("invalid-time", s.Location(clock, 1), "%q is not a valid time (HHMM)", shorten(hours))
 	return value, true
 }
 
@@ -152,17 +152,17 @@ func (m *mapping) dtmX12(s *segment) (Date, bool) {
 		read, fault := readDate(d.Raw, format)
 		switch {
 		case format == "":
-			m.note("date-format", s.Location(5, 1), "format %s is kept as sent, not read", shorten(d.Format))
+			m.note("date-format", s.Location(5, 1), "date format %s is not supported; the value is stored as sent", shorten(d.Format))
 		case fault == dateUnlike && d.Format != "RD8": // which always had to be one
-			m.note("date-format", s.Location(6, 1), "%q is not in format %s; kept as sent, not read", shorten(d.Raw), d.Format)
+			m.note("date-format", s.Location(6, 1), "%q does not match date format %s and is stored as sent", shorten(d.Raw), d.Format)
 		case fault == dateEmpty:
-			m.warn("date-empty", s.Location(6, 1), "DTM %s holds no date", shorten(d.Qualifier))
+			m.warn("date-empty", s.Location(6, 1), "DTM %s has no date", shorten(d.Qualifier))
 		case fault == dateUnlike, fault == dateImpossible:
-			m.report(edi.SeverityError, "invalid-date", "12", s.Location(6, 1), fmt.Sprintf("%q is no date in format %s", shorten(d.Raw), d.Format))
+			m.report(edi.SeverityError, "invalid-date", "12", s.Location(6, 1), fmt.Sprintf("%q is not a valid date in format %s", shorten(d.Raw), d.Format))
 			return d, false
 		default:
 			if fault == dateMismatch {
-				m.warn("date-format", s.Location(6, 1), "%s is not in format %s; read by its length", shorten(d.Raw), d.Format)
+				m.warn("date-format", s.Location(6, 1), "%s does not match date format %s and was interpreted by its length", shorten(d.Raw), d.Format)
 			}
 			d.Value, d.End = read.Value, read.End
 		}
@@ -170,7 +170,7 @@ func (m *mapping) dtmX12(s *segment) (Date, bool) {
 	}
 	var ok bool
 	if d.Value, ok = m.dateX12(s, 2, 3); !ok && d.Raw == "" {
-		m.warn("date-empty", s.Location(2, 1), "DTM %s holds no date", shorten(d.Qualifier))
+		m.warn("date-empty", s.Location(2, 1), "DTM %s has no date", shorten(d.Qualifier))
 	}
 	return d, ok
 }
@@ -207,9 +207,9 @@ func (m *mapping) numberX12(s *segment, e int) {
 	m.doc.Number = trimBlanks(s.get(e, 1))
 	switch n := len([]rune(m.doc.Number)); {
 	case n == 0:
-		m.report(edi.SeverityError, "document-number-missing", "13", s.Location(e, 1), s.tag+" holds no document number")
+		m.report(edi.SeverityError, "document-number-missing", "13", s.Location(e, 1), s.tag+" has no document number")
 	case n > 35:
-		m.report(edi.SeverityError, "document-number-too-long", "39", s.Location(e, 1), fmt.Sprintf("the document number has %d characters, 35 are allowed", n))
+		m.report(edi.SeverityError, "document-number-too-long", "39", s.Location(e, 1), fmt.Sprintf("the document number has %d characters; the limit is 35", n))
 	}
 }
 
@@ -224,10 +224,10 @@ func (m *mapping) headAt(tag string) edi.Location {
 func (m *mapping) functionX12(s *segment, e int) {
 	m.doc.Function = functionOf(s.get(e, 1))
 	if m.doc.Revision() == RevisionPartial {
-		m.warn("partial-function", s.Location(e, 1), "purpose %s sends a part of a document; it is kept as a document of its own", s.get(e, 1))
+		m.warn("partial-function", s.Location(e, 1), "purpose code %s indicates a partial document; it is stored as a separate document", s.get(e, 1))
 	}
 	if strings.HasPrefix(m.doc.Function, "x12:") {
-		m.warn("function-unknown", s.Location(e, 1), "purpose %s is none that we know; the document is guarded like an original", shorten(s.get(e, 1)))
+		m.warn("function-unknown", s.Location(e, 1), "purpose code %s is unknown; the document is treated as an original", shorten(s.get(e, 1)))
 	}
 }
 

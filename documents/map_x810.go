@@ -39,7 +39,7 @@ func mapX810(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, [
 	}
 	m.read(b, m.segment)
 	if !m.begun {
-		m.report(edi.SeverityError, "big-missing", "13", m.headAt("BIG"), "the transaction set has no BIG, and so no document number")
+		m.report(edi.SeverityError, "big-missing", "13", m.headAt("BIG"), "the transaction set has no BIG segment and therefore no document number")
 	}
 	m.finish()
 	return m.end()
@@ -140,7 +140,7 @@ func (m *x810) other(s *segment) {
 // release, 07 type, 08 purpose.
 func (m *x810) big(s *segment) {
 	if m.begun {
-		m.report(edi.SeverityWarning, "big-repeated", "35", s.Location(0, 0), "BIG stands more than once; the first counts")
+		m.report(edi.SeverityWarning, "big-repeated", "35", s.Location(0, 0), "BIG occurs more than once; the first is used")
 		return
 	}
 	m.begun, m.bigAt = true, s.Location(1, 1)
@@ -164,7 +164,8 @@ func (m *x810) big(s *segment) {
 	raw := s.get(7, 1)
 	known := true
 	if d.TypeCode, known = invoiceType(raw); !known {
-		m.warn("type-unknown", s.Location(7, 1), "type %s (BIG07) is none that is surely an invoice, a credit or a debit; it is kept as %s, and whoever books it decides", shorten(raw), shorten(d.TypeCode))
+		m.warn("type-unknown", s.Location(7, 1), "transaction type %s (BIG07) is not a known invoice, credit or "+
+			"debit type; it is stored as %s and needs review before payment", shorten(raw), shorten(d.TypeCode))
 	}
 	m.invoice.RawType = raw
 	m.functionX12(s, 8)
@@ -337,7 +338,7 @@ func (m *x810) dtm(s *segment) {
 func (m *x810) finish() {
 	d := m.doc
 	if d.IssueDate == "" && m.begun {
-		m.warn("issue-date-missing", m.bigAt, "BIG01 says no document date")
+		m.warn("issue-date-missing", m.bigAt, "BIG01 has no document date")
 	}
 	d.LineCount = len(d.Lines)
 	d.Issuer = m.issuer("issuer", "supplier")
@@ -345,7 +346,7 @@ func (m *x810) finish() {
 	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
 	m.setTaxTotal()
 	if m.lines >= 0 && m.lines != m.items {
-		m.warn("line-count", m.count, "CTT01 says %d lines, there are %d", m.lines, m.items)
+		m.warn("line-count", m.count, "CTT01 states %d lines, but the transaction set has %d", m.lines, m.items)
 	}
 	m.check()
 }

@@ -308,7 +308,7 @@ func (m *x810) lastAllowance() *AllowanceCharge {
 // of it a discount is reckoned from, 03 the total less discount, 04 the discount.
 func (m *x810) tds(s *segment) {
 	if m.total.rank > 0 {
-		m.warn("total-repeated", s.Location(0, 0), "TDS stands more than once; the first counts")
+		m.warn("total-repeated", s.Location(0, 0), "TDS occurs more than once; the first is used")
 		m.other(s)
 		return
 	}

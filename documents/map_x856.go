@@ -44,7 +44,7 @@ func mapX856(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, [
 	m.structure("")
 	m.read(b, m.segment)
 	if !m.begun {
-		m.report(edi.SeverityError, "bsn-missing", "13", m.headAt("BSN"), "the transaction set has no BSN, and so no document number")
+		m.report(edi.SeverityError, "bsn-missing", "13", m.headAt("BSN"), "the transaction set has no BSN segment and therefore no document number")
 	}
 	m.finish()
 	return m.end()
@@ -127,7 +127,7 @@ func (m *x856) other(s *segment) {
 // bsn reads BSN: 01 purpose, 02 number, 03 and 04 date and time, 05 structure.
 func (m *x856) bsn(s *segment) {
 	if m.begun {
-		m.report(edi.SeverityWarning, "bsn-repeated", "35", s.Location(0, 0), "BSN stands more than once; the first counts")
+		m.report(edi.SeverityWarning, "bsn-repeated", "35", s.Location(0, 0), "BSN occurs more than once; the first is used")
 		return
 	}
 	m.begun, m.bsnAt = true, s.Location(3, 1)
@@ -349,7 +349,7 @@ func (m *x856) text(s *segment) {
 func (m *x856) finish() {
 	d := m.doc
 	if d.IssueDate == "" && m.begun {
-		m.warn("issue-date-missing", m.bsnAt, "BSN03 says no document date")
+		m.warn("issue-date-missing", m.bsnAt, "BSN03 has no document date")
 	}
 	m.settle()
 	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
@@ -358,7 +358,7 @@ func (m *x856) finish() {
 	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
 	// QUIRK: CTT01 counts levels; many guides have it count items.
 	if m.lines >= 0 && m.lines != len(m.levels) && m.lines != len(d.Lines) {
-		m.warn("line-count", m.count, "CTT01 says %d, there are %d levels (HL) and %d lines", m.lines, len(m.levels), len(d.Lines))
+		m.warn("line-count", m.count, "CTT01 states %d, but the transaction set has %d HL segments and %d lines", m.lines, len(m.levels), len(d.Lines))
 	}
 	m.check()
 }

@@ -111,25 +111,25 @@ func (m *x856) openLevel(s *segment) {
 		l.parent = of.parent
 	case tieBehind:
 		l.parent = of.parent
-		m.note("level-order", s.Location(2, 1), "level %s stands behind this one, which it holds", shorten(parentID))
+		m.note("level-order", s.Location(2, 1), "parent level %s occurs after this level", shorten(parentID))
 	case tieMissing:
 		l.parent = m.above(l.kind)
-		m.warn("level-parent", s.Location(2, 1), "there is no level %s; this one is put where its kind %s belongs", shorten(parentID), shorten(l.kind))
+		m.warn("level-parent", s.Location(2, 1), "parent level %s does not exist; this level was placed by its level code %s", shorten(parentID), shorten(l.kind))
 	case tieLoop:
 		l.parent = m.above(l.kind)
-		m.warn("level-parent", s.Location(2, 1), "level %s is this one, or stands beneath it; it is put where its kind %s belongs", shorten(parentID), shorten(l.kind))
+		m.warn("level-parent", s.Location(2, 1), "parent level %s is this level or is below it; this level was placed by its level code %s", shorten(parentID), shorten(l.kind))
 	case tieNone:
 		if len(m.levels) > 0 && m.rankOf(l.kind) != 1 {
 			// QUIRK: HL02 is left out by senders whose order of levels says it all.
 			l.parent = m.above(l.kind)
-			m.warn("level-parent", s.Location(2, 1), "HL02 is missing; the level is put where its kind %s belongs", shorten(l.kind))
+			m.warn("level-parent", s.Location(2, 1), "HL02 is missing; this level was placed by its level code %s", shorten(l.kind))
 		}
 	}
 	switch {
 	case l.kind == "":
-		m.warn("level-kind", s.Location(3, 1), "HL03 does not say what the level is")
+		m.warn("level-kind", s.Location(3, 1), "HL03 has no level code")
 	case kindAt(l.kind) == len(levelKinds) && (m.uses == nil || !m.uses[len(m.levels)].isLine && !m.uses[len(m.levels)].isBatch):
-		m.note("level-kind", s.Location(3, 1), "a level %s is none that we know; it holds what stands beneath it", shorten(l.kind))
+		m.note("level-kind", s.Location(3, 1), "level code %s is unknown; the level only groups the levels below it", shorten(l.kind))
 	}
 	if l.parent > 0 && l.parent <= len(m.levels) {
 		l.nearest = m.levels[l.parent-1].nearest
@@ -148,7 +148,7 @@ func (m *x856) openLevel(s *segment) {
 		m.openBatch(m.levels[l.parent-1].goods)
 	}
 	if of.again {
-		m.warn("level-repeated", s.Location(1, 1), "level %s stands more than once", shorten(id))
+		m.warn("level-repeated", s.Location(1, 1), "level %s occurs more than once", shorten(id))
 	}
 }
 

@@ -10,9 +10,8 @@ import (
 	"github.com/shopspring/decimal"
 )
 
-// Number is a decimal with the scale it was sent with: "100.00" stays 100.00.
-// Nearly all are small, and are held without an allocation. The zero value is
-// absent. In JSON it is a string, since a JSON number would be read as a float.
+// Number is a decimal that keeps the scale it was sent with: "100.00" stays 100.00. Values of up to 18 digits need no
+// allocation. The zero value means absent. In JSON it is a string, because many parsers read a JSON number as a float.
 type Number struct {
 	large *big.Int // the coefficient where it has more than 18 digits
 	small int64    // the coefficient else
@@ -25,7 +24,7 @@ const (
 	smallDigits = 18
 )
 
-// NumberOf gives d as a Number, with at most 255 decimal places.
+// NumberOf converts d to a Number with at most 255 decimal places.
 func NumberOf(d decimal.Decimal) Number {
 	if d.Exponent() < -math.MaxUint8 {
 		d = d.Round(math.MaxUint8)
@@ -47,13 +46,13 @@ func numberOf(coefficient *big.Int, scale uint8) Number {
 	return Number{large: coefficient, scale: scale, valid: true}
 }
 
-// Valid reports whether there is a value.
+// Valid reports whether n has a value.
 func (n Number) Valid() bool { return n.valid }
 
-// IsZero reports that there is no value; it is what omitzero asks for.
+// IsZero reports whether n is absent, for the omitzero option of encoding/json.
 func (n Number) IsZero() bool { return !n.valid }
 
-// Decimal gives the value, zero if there is none.
+// Decimal returns the value, or zero if n is absent.
 func (n Number) Decimal() decimal.Decimal {
 	if n.large != nil {
 		return decimal.NewFromBigInt(n.large, -int32(n.scale))
@@ -72,7 +71,7 @@ func (n Number) digits() int {
 	return count
 }
 
-// Sign gives -1, 0 or 1; 0 if there is no value.
+// Sign returns -1, 0 or 1. It returns 0 if n is absent.
 func (n Number) Sign() int {
 	switch {
 	case n.large != nil:
@@ -191,7 +190,7 @@ func parseDigits[T string | []byte](s T, most int) (Number, *numberFault) {
 		negative, digits = true, s[1:]
 	case '+': // QUIRK: ISO 9735-1 §10 knows no plus sign; some send it released
 		digits = s[1:]
-		fault = &numberFault{"37", "a plus sign is not part of a number", true}
+		fault = &numberFault{"37", "a number must not have a plus sign", true}
 	}
 	var small int64
 	count, mark := 0, -1
@@ -204,7 +203,7 @@ func parseDigits[T string | []byte](s T, most int) (Number, *numberFault) {
 			count++
 		case c == '.' || c == ',':
 			if mark >= 0 {
-				return Number{}, &numberFault{standard: "19", text: "more than one decimal mark; thousands are not marked"}
+				return Number{}, &numberFault{standard: "19", text: "more than one decimal mark; thousands separators are not allowed"}
 			}
 			mark = i
 		default:
@@ -215,7 +214,7 @@ func parseDigits[T string | []byte](s T, most int) (Number, *numberFault) {
 	case count == 0:
 		return Number{}, &numberFault{standard: "37", text: "not a number"}
 	case count > most:
-		return Number{}, &numberFault{standard: "39", text: fmt.Sprintf("%d digits, more than %d", count, most)}
+		return Number{}, &numberFault{standard: "39", text: fmt.Sprintf("%d digits; the limit is %d", count, most)}
 	case mark == 0:
 		fault = &numberFault{"38", "no digit before the decimal mark", true}
 	case mark == len(digits)-1:
@@ -245,7 +244,7 @@ func parseDigits[T string | []byte](s T, most int) (Number, *numberFault) {
 	return numberOf(n, uint8(scale)), fault
 }
 
-// String gives the number with its scale, "" if there is none.
+// String returns the number with its scale, or "" if n is absent.
 func (n Number) String() string {
 	if !n.valid {
 		return ""
@@ -284,7 +283,7 @@ func (n Number) append(dst []byte) []byte {
 	return dst
 }
 
-// MarshalJSON gives a string.
+// MarshalJSON encodes n as a JSON string, or as null if it is absent.
 func (n Number) MarshalJSON() ([]byte, error) {
 	if !n.valid {
 		return []byte("null"), nil
@@ -292,7 +291,7 @@ func (n Number) MarshalJSON() ([]byte, error) {
 	return append(n.append(append(make([]byte, 0, 24), '"')), '"'), nil
 }
 
-// UnmarshalJSON reads what MarshalJSON wrote.
+// UnmarshalJSON decodes a JSON string, number or null.
 func (n *Number) UnmarshalJSON(b []byte) error {
 	*n = Number{}
 	if string(b) == "null" {
@@ -310,15 +309,15 @@ func (n *Number) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// ScanNumeric implements pgtype.NumericScanner. It serves connections without Register,
-// which lose the scale of a zero.
+// ScanNumeric implements pgtype.NumericScanner. It is used on connections without Register, where a zero loses its
+// scale.
 func (n *Number) ScanNumeric(v pgtype.Numeric) error {
 	*n = Number{}
 	switch {
 	case !v.Valid:
 		return nil
 	case v.NaN || v.InfinityModifier != pgtype.Finite || v.Exp > math.MaxInt16 || v.Exp < -math.MaxUint8:
-		return fmt.Errorf("numeric %v is no amount", v)
+		return fmt.Errorf("numeric %v is not a valid amount", v)
 	case v.Exp > 0:
 		*n = NumberOf(decimal.NewFromBigInt(v.Int, v.Exp))
 		return nil

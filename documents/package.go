@@ -2,8 +2,8 @@ package documents
 
 import "encoding/json"
 
-// Package is a logistic unit of a despatch advice: one CPS, or one of several
-// kinds or units of packages in it. Packages form a tree by Parent.
+// Package is a logistic unit of a despatch advice: a CPS or HL level, or a further PAC or SSCC within one. Packages
+// form a tree through Parent.
 type Package struct {
 	Parent          int            `json:"parent,omitempty"`           // position in Document.Packages, from 1; 0 for a root
 	HierarchyID     string         `json:"hierarchy_id,omitempty"`     // 7164 as sent; "" for a package inside a CPS
@@ -11,7 +11,7 @@ type Package struct {
 	Level           string         `json:"level,omitempty"`            // 7075: 1 inner, 3 outer
 	Type            string         `json:"type,omitempty"`             // 7065: 201 pallet, CT carton
 	Quantity        Number         `json:"quantity,omitzero"`          // 7224
-	SSCC            string         `json:"sscc,omitempty"`             // as sent, the application identifier 00 cut
+	SSCC            string         `json:"sscc,omitempty"`             // as sent, without the application identifier 00
 	SSCCValid       bool           `json:"sscc_valid,omitempty"`
 	Marks           string         `json:"marks,omitempty"`
 	GrossWeight     Number         `json:"gross_weight,omitzero"`
@@ -19,15 +19,15 @@ type Package struct {
 	Detail          *PackageDetail `json:"detail,omitempty"`
 }
 
-// PackageDetail is what of a package has no column; it is stored as jsonb.
+// PackageDetail holds the parts of a package that have no column. It is stored as jsonb.
 type PackageDetail struct {
 	RawLevel    string            `json:"raw_level,omitempty"` // HL03 as sent
-	Line        int               `json:"line,omitempty"`      // position in Document.Lines, from 1, of the item whose package it is, where packages stand beneath items
-	SSCCTo      string            `json:"sscc_to,omitempty"`   // the last of a range of which SSCC is the first
+	Line        int               `json:"line,omitempty"`      // position in Document.Lines, from 1, of the item above this package in the hierarchy
+	SSCCTo      string            `json:"sscc_to,omitempty"`   // the end of the range that begins with SSCC
 	Marking     string            `json:"marking,omitempty"`   // 4233: 33E GS1
 	Text        string            `json:"text,omitempty"`      // 7064
 	Related     string            `json:"related,omitempty"`   // 7233
-	Return      string            `json:"return,omitempty"`    // 8395: who pays for the empty package to come back
+	Return      string            `json:"return,omitempty"`    // UNTDID 8395, who pays for returning the empty package
 	Handling    []Text            `json:"handling,omitempty"`  // HAN
 	Identifiers []Identifier      `json:"identifiers,omitempty"`
 	Measures    []Measure         `json:"measures,omitempty"`
@@ -35,7 +35,7 @@ type PackageDetail struct {
 	References  []Reference       `json:"references,omitempty"`
 	Dates       []Date            `json:"dates,omitempty"`
 	Texts       []Text            `json:"texts,omitempty"`
-	Other       []json.RawMessage `json:"other,omitempty"` // segments that found no place
+	Other       []json.RawMessage `json:"other,omitempty"` // segments without a field
 }
 
 // detail gives the package's Detail, made when it is first needed.

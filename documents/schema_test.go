@@ -144,9 +144,9 @@ var (
 		"documents.Document.Class":    {{"enum", []string{ClassInvoice, ClassDespatch, ClassGeneric}}},
 		"documents.Document.Segments": {{"type", "array"}, {"items", ordered{{"$ref", "#/$defs/Segment"}}}},
 	}
-	numberSchema = ordered{{"description", "A decimal with the digits and the scale that it was sent with: 100.00 stays so. It is text, since a JSON number would be read as a float."},
+	numberSchema = ordered{{"description", "A decimal with the digits and scale it was sent with, such as 100.00. It is a string, because many parsers read a JSON number as a float."},
 		{"type", "string"}, {"pattern", `^-?[0-9]+(\.[0-9]+)?$`}}
-	segmentSchema = ordered{{"description", "A segment as it was sent: its tag, then each element, as text, as an array of its components, or as an object whose repeat holds its repetitions."},
+	segmentSchema = ordered{{"description", "A segment as sent: its tag, then each element as a string, an array of components, or an object with its repetitions in repeat."},
 		{"type", "array"}, {"minItems", 1}, {"prefixItems", []any{ordered{{"type", "string"}}}},
 		{"items", ordered{{"type", []string{"string", "array", "object"}}}}}
 	dayForm = regexp.MustCompile(`\bCCYY-MM-DD\b`)

@@ -14,7 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// ErrNotFound says that there is no such document under that partner.
+// ErrNotFound indicates that the partner has no such document.
 var ErrNotFound = errors.New("no such document")
 
 // Store reads documents.
@@ -22,7 +22,7 @@ type Store struct {
 	Pool *pgxpool.Pool
 }
 
-// Stored is a document as the database holds it.
+// Stored is a document as read from the database.
 type Stored struct {
 	Partner          string     `json:"partner"`
 	State            State      `json:"state"`
@@ -39,12 +39,11 @@ type Stored struct {
 	MessageIndex     int        `json:"message_index"`
 	ReceivedAt       time.Time  `json:"received_at"`
 	PurgeOn          string     `json:"purge_on,omitempty"` // CCYY-MM-DD
-	Report           *Report    `json:"report,omitempty"`   // the last one; nil: nothing was reported
+	Report           *Report    `json:"report,omitempty"`   // the latest status report, or nil
 	Document
 }
 
-// Page is one page of a list, newest first. List leaves out lines, packages and
-// detail.
+// Page is one page of a list, newest first. Its documents have no lines, packages or detail.
 type Page struct {
 	Documents []Stored `json:"documents"`
 	Next      string   `json:"next,omitempty"` // "" on the last page
@@ -85,9 +84,8 @@ func (o orEmpty) ScanText(v pgtype.Text) error {
 	return nil
 }
 
-// List gives documents, newest first. Where no index finds few by a condition, a page
-// looks at f.Look documents, and may be shorter than f.Limit, or empty, with more behind
-// it.
+// List returns documents, newest first. If no index narrows the search, a page scans at most f.Look documents, so it
+// can be short or empty and still have a next page.
 func (s Store) List(ctx context.Context, f Filter) (Page, error) {
 	page, err := s.list(ctx, f)
 	if err != nil {
@@ -100,7 +98,7 @@ func (s Store) list(ctx context.Context, f Filter) (page Page, err error) {
 	var after uuid.UUID
 	if f.After != "" {
 		if after, err = uuid.Parse(f.After); err != nil {
-			return page, fmt.Errorf("cursor %q is not one of ours", f.After)
+			return page, fmt.Errorf("invalid cursor %q", f.After)
 		}
 	}
 	few := false

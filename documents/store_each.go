@@ -17,20 +17,20 @@ const (
 	eachLook      = 20_000
 )
 
-// Each hands the documents of f's partner to visit, the oldest first, with detail, lines
-// and packages where they are to be whole. It holds a few in memory, however many there
-// are, and no connection while visit runs, which is called with none now and then while
-// it looks; f.Limit is not asked.
+// Each passes the documents that f selects to visit in small batches, oldest first. If whole is true they include
+// detail, lines and packages; otherwise the detail has only the foreign totals. No connection is held while visit
+// runs, and visit may receive an empty batch during a long scan. f.After is the ID to continue from, and f.Limit is
+// ignored.
 //
-// Each document that was there when it began comes once, if f selects it when its turn
-// comes; what is received meanwhile does not come. What such a document replaces or
-// cancels is live still: else neither would come. f.After is the id behind which to begin.
+// Each document that existed at the start is visited once, if it matches f at that moment. Documents received later
+// are not visited, and a document that they replace or cancel still counts as live, since otherwise neither would be
+// seen.
 func (s Store) Each(ctx context.Context, f Filter, whole bool, visit func([]Stored) error) error {
 	e := &each{s: s, f: f}
 	if f.After != "" {
 		id, err := uuid.Parse(f.After)
 		if err != nil {
-			return fmt.Errorf("documents of %s: cursor %q is not one of ours", f.Partner, f.After)
+			return fmt.Errorf("documents of %s: invalid cursor %q", f.Partner, f.After)
 		}
 		e.after = id
 	}
@@ -40,7 +40,7 @@ func (s Store) Each(ctx context.Context, f Filter, whole bool, visit func([]Stor
 	for e.after != e.last {
 		ids, err := e.next(ctx)
 		if err != nil {
-			return fmt.Errorf("documents of %s behind %s: %w", f.Partner, e.after, err)
+			return fmt.Errorf("documents of %s after %s: %w", f.Partner, e.after, err)
 		}
 		if len(ids) == 0 {
 			if err := visit(nil); err != nil {
@@ -50,7 +50,7 @@ func (s Store) Each(ctx context.Context, f Filter, whole bool, visit func([]Stor
 		}
 		list, err := s.load(ctx, f.Partner, ids, whole)
 		if err != nil {
-			return fmt.Errorf("documents of %s behind %s: %w", f.Partner, e.after, err)
+			return fmt.Errorf("documents of %s after %s: %w", f.Partner, e.after, err)
 		}
 		if err := visit(list); err != nil {
 			return err

@@ -60,17 +60,17 @@ func (s Store) few(ctx context.Context, f *Filter, look int) (bool, error) {
 	return false, nil
 }
 
-// Bringer is the interchange that brought a document.
+// Bringer identifies the interchange that contained a document.
 type Bringer struct{ Partner, MessageID string }
 
-// Bringers gives those of the partners' latest documents of a number, up to most.
+// Bringers returns the interchanges of the partners' latest documents with the given number, at most most.
 func (s Store) Bringers(ctx context.Context, partners []string, number string, most int) ([]Bringer, error) {
 	var q columns.Search
 	order := latestOf(&q, partners, number)
 	sql := `select partner_id, message_id from document d` + q.Where() + q.Bind(order+` limit ?`, most)
 	list, err := columns.Page(ctx, s.Pool, sql, q.Args, pgx.RowToStructByPos[Bringer])
 	if err != nil {
-		return nil, fmt.Errorf("look for document %q: %w", number, err)
+		return nil, fmt.Errorf("find document %q: %w", number, err)
 	}
 	return list, nil
 }

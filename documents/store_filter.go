@@ -10,68 +10,65 @@ import (
 	"github.com/google/uuid"
 )
 
-// Filter selects documents. Partner is required; what else is empty selects
-// nothing out.
+// Filter selects documents. Partner is required; other empty fields do not restrict the result.
 type Filter struct {
 	Partner string
 
-	// Conditions that an index serves: few documents are looked at, however many there
-	// are. Where many have the last three of them, a page looks at no more for it.
+	// Indexed conditions. If many documents match NumberPrefix, OrderReference or SSCC, a page still scans at most
+	// Look documents.
 	Number         string
-	MessageID      string // interchange key that brought it
-	NumberPrefix   string // number begins with it
-	OrderReference string // of the header; of up to 140 bytes, which the index has
-	SSCC           string // despatch advices that name this logistic unit
+	MessageID      string // the interchange key
+	NumberPrefix   string // a prefix of the number
+	OrderReference string // of the header; indexed up to 140 bytes
+	SSCC           string // a logistic unit of a despatch advice
 
-	// ReceivedFrom is in it, ReceivedTo is not. The key is ordered by time, so that no
-	// others are looked at.
+	// ReceivedFrom is inclusive and ReceivedTo exclusive. IDs are ordered by time, so the range limits the scan.
 	ReceivedFrom, ReceivedTo time.Time
 
-	// Conditions that most documents of a partner meet.
+	// Unselective conditions.
 	Class        string
 	WithoutTests bool // omit test documents
-	Live         bool // only those that count: posted, not replaced, not cancelled, no cancellation, no test
+	Live         bool // only posted documents that are not replaced, cancelled, cancellations or tests
 
-	// Conditions for which documents are read one by one: see Wide.
+	// Conditions that need a scan; see Wide.
 	TypeCode             string
-	IssueFrom, IssueTo   string // CCYY-MM-DD, both in it
-	Supplier, Buyer      string // id, or a part of the name in any case
+	IssueFrom, IssueTo   string // CCYY-MM-DD, inclusive
+	Supplier, Buyer      string // the ID, or a case-insensitive part of the name
 	LineOrder            string // order reference of a line
-	Item                 string // GTIN, or the supplier's or buyer's number of an item, of a line
+	Item                 string // the GTIN, supplier's or buyer's item number of a line
 	Currency             string
-	AmountFrom, AmountTo Number // of what is due, or the total with tax where that is not said; both in it
+	AmountFrom, AmountTo Number // the amount due, or else the total with tax; inclusive
 	State                State
 	Report               string // a Reported, or NoReport
-	Finding              string // code of a finding that is kept with the document
+	Finding              string // the code of a stored finding
 
-	After string // Page.Next of the page before
+	After string // Page.Next of the previous page
 	Limit int    // 1 to 500; 0 means 50
-	Look  int    // documents that a page looks at where no index finds as few by a condition; 0 means 50,000
+	Look  int    // the most documents that a page scans; 0 means 50,000
 
 	known       uuid.UUID // what replaces or cancels and is later than this one is not known yet; zero: all is
 	first, last uuid.UUID // no others are looked at, both are; zero: no such bound
 }
 
-// NoReport is Filter.Report for documents of which nothing was reported.
+// NoReport is the value of Filter.Report that selects documents without a status report.
 const NoReport = "none"
 
-// MaxWindow is the longest time between ReceivedFrom and ReceivedTo in which documents
-// are read one by one.
+// MaxWindow is the longest range of ReceivedFrom and ReceivedTo that may be scanned without an index.
 const MaxWindow = 366 * 24 * time.Hour
 
-// WideError says that a filter would have documents of years read one by one.
+// WideError indicates that a filter would scan an unbounded range of documents.
 type WideError struct {
-	Conditions []string // that no index serves, by their names in the API
+	Conditions []string // the API names of the unindexed conditions
 }
 
-// Error says what to do.
+// Error names the conditions and how to narrow the search.
 func (e *WideError) Error() string {
-	return fmt.Sprintf("no index serves %s: without more, every document of years would be read; add received_from, and received_to at most %d days behind it if that is not now, or one of number, number_prefix, message_id, order_reference, sscc",
+	return fmt.Sprintf("searching by %s needs a narrower filter: add received_from (and received_to, for a range "+
+		"of at most %d days), or one of number, number_prefix, message_id, order_reference and sscc",
 		strings.Join(e.Conditions, ", "), MaxWindow/(24*time.Hour))
 }
 
-// Wide gives a *WideError where documents of more than MaxWindow would be read one by
-// one; now is the end of a window that has none.
+// Wide returns a *WideError if f would scan more than MaxWindow. now ends a range without ReceivedTo.
 func (f *Filter) Wide(now time.Time) error {
 	to := f.ReceivedTo
 	if to.IsZero() {
@@ -136,7 +133,7 @@ func (c *conditions) add(condition string, args ...any) {
 	c.where = append(c.where, condition)
 }
 
-// String gives what stands behind where.
+// String returns the WHERE clause without its keyword.
 func (c *conditions) String() string { return strings.Join(c.where, "\n  and ") }
 
 // window writes where in the key the documents stand: partner_id is $1.

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Get gives one document with its lines and packages.
+// Get returns one document with its lines and packages.
 func (s Store) Get(ctx context.Context, partner string, id uuid.UUID) (*Stored, error) {
 	list, err := s.load(ctx, partner, []uuid.UUID{id}, true)
 	if err != nil {

@@ -7,14 +7,14 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Origin is an interchange key in one of its epochs; in any, where Epoch is negative.
+// Origin is an interchange key and epoch. A negative Epoch matches every epoch.
 type Origin struct {
 	Partner, MessageID string
 	Epoch              int32
 }
 
-// Numbers gives for each origin the numbers of up to most of its documents, in one statement.
-// Which of many is left to the index: sorting them would read them all.
+// Numbers returns up to most document numbers for each origin, in one statement. The selection is arbitrary, because
+// sorting would read all documents of the origin.
 func (s Store) Numbers(ctx context.Context, origins []Origin, most int) ([][]string, error) {
 	var partners, ids []string
 	var epochs []int32

@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// Register makes decimals travel as numeric in binary on conn, and Numbers keep the
-// scale of a zero. The pool's AfterConnect calls it.
+// Register makes conn transfer decimals as binary numeric values and preserves the scale of a zero Number. Call it
+// from the pool's AfterConnect.
 func Register(conn *pgx.Conn) error {
 	m := conn.TypeMap()
 	pgxdecimal.Register(m)
@@ -36,7 +36,7 @@ func (c numericCodec) PlanScan(m *pgtype.Map, oid uint32, format int16, target a
 // digits without zeros before and behind them.
 type scanNumber struct{}
 
-var errNumeric = errors.New("numeric is no amount")
+var errNumeric = errors.New("the numeric value is not a valid amount")
 
 // Scan implements pgtype.ScanPlan.
 func (scanNumber) Scan(src []byte, target any) error {

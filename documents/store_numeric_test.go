@@ -63,7 +63,7 @@ func TestNumeric(t *testing.T) {
 		}
 	})
 	for _, s := range []string{"NaN", "Infinity", "-Infinity", "1e-300"} {
-		t.Run(s+" is no amount", func(t *testing.T) {
+		t.Run(s+" is not a valid amount", func(t *testing.T) {
 			var n Number
 			if err := pool.QueryRow(ctx, `select $1::text::numeric`, s).Scan(&n); err == nil {
 				t.Errorf("got %s", n)

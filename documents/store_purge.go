@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// Due is a document whose day has passed.
+// Due is a document whose purge date has passed.
 type Due struct {
 	Partner   string
 	ID        uuid.UUID
@@ -32,26 +32,25 @@ func scanDue(row pgx.CollectableRow) (d Due, err error) {
 	return d, row.Scan(&d.Partner, &d.ID, &d.Class, &d.MessageID, &d.Number, &d.Received, &d.State)
 }
 
-// TakeDue locks documents whose day has passed, past those that somebody works on, and past
-// those of partners in except.
+// TakeDue locks up to limit documents whose purge date has passed. It skips locked rows and the partners in except.
 func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, dueDocument+` and d.partner_id <> all($3) order by d.purge_on limit $2 for update of d skip locked`, today, limit, append([]string{}, except...))
 	if err != nil {
-		return nil, fmt.Errorf("take documents that are due: %w", err)
+		return nil, fmt.Errorf("lock expired documents: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, scanDue)
 	if err != nil {
-		return nil, fmt.Errorf("take documents that are due: %w", err)
+		return nil, fmt.Errorf("lock expired documents: %w", err)
 	}
 	return list, nil
 }
 
-// PagesDue hands on every document whose day has passed, in pages of one statement.
+// PagesDue passes all documents whose purge date has passed to each, in pages of one query.
 func PagesDue(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, dueDocument, []any{today}, page, scanDue, each)
 }
 
-// PagesOf hands on all documents of a partner.
+// PagesOf passes all documents of a partner to each, in pages.
 func PagesOf(ctx context.Context, tx pgx.Tx, partner string, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, `
 		select `+dueColumns+` from document d where d.partner_id = $1`, []any{partner}, page, scanDue, each)
@@ -62,7 +61,8 @@ var parts = []struct{ kind, table string }{
 	{"document_lines", "document_line"}, {"document_packages", "document_package"}, {"documents", "document"},
 }
 
-// Goes says what would go with documents, by partner and kind; remove: and removes it.
+// Goes returns the rows and bytes that purging the documents frees, by partner and kind. If remove is true, it also
+// deletes them.
 func Goes(ctx context.Context, q months.Querier, ids []Due, remove bool) (map[string]map[string]months.Has, error) {
 	var partners []string
 	var documents []uuid.UUID
@@ -103,7 +103,7 @@ func Goes(ctx context.Context, q months.Querier, ids []Due, remove bool) (map[st
 	return has, nil
 }
 
-// PurgeOn sets the days of documents of a partner; nil: they are kept.
+// PurgeOn sets the purge dates of a partner's documents. A nil date keeps the document.
 func PurgeOn(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID, days []*time.Time) error {
 	if len(ids) == 0 {
 		return nil
@@ -111,12 +111,12 @@ func PurgeOn(ctx context.Context, q months.Querier, partner string, ids []uuid.U
 	if _, err := q.Exec(ctx, `
 		update document d set purge_on = k.day from unnest($2::uuid[], $3::date[]) as k (document_id, day)
 		where d.partner_id = $1 and d.document_id = k.document_id and d.purge_on is distinct from k.day`, partner, ids, days); err != nil {
-		return fmt.Errorf("set the days of documents of %s: %w", partner, err)
+		return fmt.Errorf("set purge dates of documents of %s: %w", partner, err)
 	}
 	return nil
 }
 
-// PageOf locks documents of a partner in order of id, those after one.
+// PageOf locks up to limit documents of a partner after the given ID, in ID order.
 func PageOf(ctx context.Context, tx pgx.Tx, partner string, after uuid.UUID, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, `
 		select `+dueColumns+` from document d
@@ -130,15 +130,15 @@ func PageOf(ctx context.Context, tx pgx.Tx, partner string, after uuid.UUID, lim
 	return nil, fmt.Errorf("read documents of %s: %w", partner, err)
 }
 
-// OfMessage reports whether there is a document that a message brought.
+// OfMessage reports whether any document from the given interchange exists.
 func OfMessage(ctx context.Context, q months.Querier, partner, messageID string) (there bool, err error) {
 	if err := q.QueryRow(ctx, `select exists (select from document where partner_id = $1 and message_id = $2)`, partner, messageID).Scan(&there); err != nil {
-		return false, fmt.Errorf("look for documents of %s: %w", messageID, err)
+		return false, fmt.Errorf("find documents of %s: %w", messageID, err)
 	}
 	return there, nil
 }
 
-// NumbersOf gives the numbers of documents of a partner.
+// NumbersOf returns the numbers of a partner's documents by ID.
 func NumbersOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]string, error) {
 	rows, err := q.Query(ctx, `select document_id, coalesce(number, '') from document where partner_id = $1 and document_id = any($2)`, partner, ids)
 	if err != nil {

@@ -10,17 +10,17 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// State of a document row. The documents that count are live: state live, neither
-// superseded nor cancelled, not themselves a cancellation, and no test.
+// State is the state of a document row. A document is in effect if its state is live and it is not superseded,
+// cancelled, a cancellation or a test.
 type State string
 
 // The states.
 const (
 	StateLive State = "live" // posted
-	StateHeld State = "held" // kept for review: another document has its identity
+	StateHeld State = "held" // held for review because it conflicts with another document
 )
 
-// Row is a document on its way into the database, with where it came from.
+// Row is a document to insert, with its origin.
 type Row struct {
 	Document         *Document
 	State            State
@@ -30,20 +30,19 @@ type Row struct {
 	MessageReference string
 	MessageIndex     int        // in the interchange, from 0
 	Stamp            string     // Stamp of the interchange and message
-	Revision         int        // 1 for the first of its identity
-	Supersedes       *uuid.UUID // the document in whose place it stands
-	SupersededBy     *uuid.UUID // a newer revision that was here before it
+	Revision         int        // 1 for the first document with its business key
+	Supersedes       *uuid.UUID // the document that it replaces
+	SupersededBy     *uuid.UUID // a newer revision that arrived first
 	CancelledBy      *uuid.UUID
-	PurgeOn          *time.Time // nil: kept
+	PurgeOn          *time.Time // nil keeps the document indefinitely
 }
 
 // linesAtOnce bounds the arrays of one statement; a longer document takes several
 // statements in the same round trip.
 const linesAtOnce = 20_000
 
-// Queue queues the rows of one partner: one statement for all documents, one for
-// their lines, one for their packages. Every Document has its ID, unique in rows.
-// It queues nothing if it gives an error.
+// Queue adds three statements to b that insert one partner's documents, lines and packages. Every Document must have
+// an ID that is unique in rows. On error it queues nothing.
 func Queue(b *pgx.Batch, partnerID string, rows []Row) error {
 	if len(rows) == 0 {
 		return nil

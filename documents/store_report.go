@@ -12,26 +12,25 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Reported is what the program that reads the documents, an ERP, says it did with
-// one. The zero value: it has said nothing.
+// Reported is the processing status that a consumer, such as an ERP system, reports for a document. The zero value
+// means no report.
 type Reported string
 
-// What may be reported. Refused also takes back what was posted there.
+// The statuses. Refused also reverses an earlier Posted.
 const (
-	Taken   Reported = "taken"   // read, and kept there
-	Posted  Reported = "posted"  // in its books
-	Paid    Reported = "paid"    // and paid
-	Refused Reported = "refused" // not taken there, or reversed
+	Taken   Reported = "taken"   // imported by the consumer
+	Posted  Reported = "posted"  // booked
+	Paid    Reported = "paid"    // booked and paid
+	Refused Reported = "refused" // rejected or reversed by the consumer
 )
 
-// Reports is everything that may be reported, in the order in which it comes about.
+// Reports lists the statuses in their normal order.
 var Reports = []Reported{Taken, Posted, Paid, Refused}
 
-// InBooks reports whether replacing or cancelling the document here would leave the
-// books with what no longer stands.
+// InBooks reports whether the document is booked, so that replacing or cancelling it would leave the books wrong.
 func (r Reported) InBooks() bool { return r == Posted || r == Paid }
 
-// Report is the last one of a document.
+// Report is the latest status report of a document.
 type Report struct {
 	Is   Reported  `json:"is"`
 	At   time.Time `json:"at"`
@@ -39,19 +38,18 @@ type Report struct {
 	Note string    `json:"note,omitempty"`
 }
 
-// ErrReport is wrapped where a report does not fit what is known of the document;
-// the text says why. Nothing was changed.
-var ErrReport = errors.New("the report does not fit")
+// ErrReport is wrapped by errors for a report that is invalid or conflicts with the document's state. Nothing was
+// changed.
+var ErrReport = errors.New("invalid status report")
 
 const maxNote = 500 // characters
 
-// ReportTx notes in tx what was done with a document. The same again is taken and
-// changes nothing, which changed tells; a step back is refused, and so is posting
-// what was replaced or cancelled here: who reports it has not seen that yet. The
-// error wraps ErrNotFound or ErrReport.
+// ReportTx records the status of a document in tx. Repeating the current status succeeds with changed false. A
+// backward step is rejected, as is any status but Refused for a replaced or cancelled document, since the reporter has
+// not seen that change. Those errors wrap ErrReport; an unknown document gives ErrNotFound.
 func ReportTx(ctx context.Context, tx pgx.Tx, partner string, id uuid.UUID, r Report) (changed bool, err error) {
 	if !slices.Contains(Reports, r.Is) {
-		return false, fmt.Errorf("%w: %q is none of %s", ErrReport, r.Is, joined(Reports))
+		return false, fmt.Errorf("%w: %q is not one of %s", ErrReport, r.Is, joined(Reports))
 	}
 	if len([]rune(r.Note)) > maxNote {
 		return false, fmt.Errorf("%w: the note has more than %d characters", ErrReport, maxNote)
@@ -73,9 +71,9 @@ for update`, partner, id).Scan(&was, &state, &over)
 		return false, nil
 	case r.Is == Refused:
 	case state != StateLive || over:
-		return false, fmt.Errorf("%w: document %s does not stand any more; read it again, and report it refused where it was taken", ErrReport, id)
+		return false, fmt.Errorf("%w: document %s is no longer live; fetch it again, and report it as refused if it was already imported", ErrReport, id)
 	case was != Refused && slices.Index(Reports, r.Is) < slices.Index(Reports, was):
-		return false, fmt.Errorf("%w: document %s is %s already; what is reversed is reported as refused first", ErrReport, id, was)
+		return false, fmt.Errorf("%w: document %s is already %s; to reverse that, report it as refused first", ErrReport, id, was)
 	}
 	_, err = tx.Exec(ctx, `
 update document set report = $3, reported_at = now(), reported_by = $4, report_note = $5
@@ -94,8 +92,8 @@ func joined(list []Reported) string {
 	return strings.Join(names, ", ")
 }
 
-// QueueInBooks locks documents, in order, and calls each for those that are in the
-// books of who reads them. Until tx ends nobody reports anything else of them.
+// QueueInBooks locks the documents in ID order and calls each for those that are reported as booked. The locks block
+// other reports until the transaction ends.
 func QueueInBooks(b *pgx.Batch, partner string, ids []uuid.UUID, each func(id uuid.UUID, number string, r Report)) {
 	b.Queue(`
 select document_id, number, report, coalesce(reported_at, now()), reported_by

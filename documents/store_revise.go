@@ -5,11 +5,11 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// StampOfDecision stands for the stamp of a person's decision, which holds
-// whatever order the documents came in: no stamp of an interchange is greater.
+// StampOfDecision is the stamp of an operator's decision. It sorts after every interchange stamp, so the decision
+// applies regardless of arrival order.
 const StampOfDecision = "~"
 
-// Brought is a document as a decision about its interchange has to know it.
+// Brought describes a document for a decision about its interchange.
 type Brought struct {
 	ID            uuid.UUID
 	Class, Number string
@@ -18,7 +18,7 @@ type Brought struct {
 	Over          bool // replaced or cancelled
 }
 
-// QueueBroughtBy reads the documents that an interchange key brought, in order.
+// QueueBroughtBy reads the documents of an interchange key, in order.
 func QueueBroughtBy(b *pgx.Batch, partnerID, messageID string, each func(Brought)) {
 	b.Queue(`
 select document_id, class, number, epoch, message_sha256, superseded_by is not null or cancelled_by is not null
@@ -36,10 +36,9 @@ order by document_id`, partnerID, messageID).Query(func(rows pgx.Rows) error {
 	})
 }
 
-// QueueSupersede marks documents as replaced by newID, whose stamp is given: those
-// that are older, and not replaced yet. Exec on what it returns tells how many
-// rows it changed; fewer than ids means that the others are newer, and the caller
-// then queues the new document as superseded itself.
+// QueueSupersede marks as replaced by newID those documents that are older than stamp and not yet replaced. If the
+// query affects fewer rows than oldIDs has, the others are newer, and the caller must insert the new document as
+// superseded.
 func QueueSupersede(b *pgx.Batch, partnerID string, oldIDs []uuid.UUID, newID uuid.UUID, stamp string) *pgx.QueuedQuery {
 	return b.Queue(`
 update document set superseded_by = $3
@@ -47,10 +46,9 @@ where partner_id = $1 and document_id = any($2) and document_id <> $3 and supers
 		partnerID, oldIDs, newID, stamp)
 }
 
-// QueueCancel marks documents as cancelled by the document byID, or by the drift
-// alert whose decision left them out, on the terms of QueueSupersede. sent is the
-// stamp of the interchange that cancels them, or that the decision put in the place
-// of theirs: what is not newer does not bring them back.
+// QueueCancel marks documents as cancelled by byID, a document or the drift alert of a decision, under the conditions
+// of QueueSupersede. sent is the stamp of the interchange that cancels or displaces them; only a newer interchange can
+// reinstate them.
 func QueueCancel(b *pgx.Batch, partnerID string, ids []uuid.UUID, byID uuid.UUID, stamp, sent string) *pgx.QueuedQuery {
 	return b.Queue(`
 update document set cancelled_by = $3, cancelled_stamp = $5
@@ -58,18 +56,16 @@ where partner_id = $1 and document_id = any($2) and document_id <> $3 and cancel
 		partnerID, ids, byID, stamp, sent)
 }
 
-// Ended is a document that does not stand: it was replaced or cancelled, or is the
-// cancellation of another.
+// Ended is a document that is not in effect: it was replaced or cancelled, or is itself a cancellation.
 type Ended struct {
 	ID           uuid.UUID
 	Superseded   bool
 	CancelledBy  *uuid.UUID // a document, or the drift alert of a decision
-	Stamp        string     // of the interchange that cancelled it; "" if none did, or before that was kept
+	Stamp        string     // of the interchange that cancelled it; empty if there is none or it was not recorded
 	Cancellation bool
 }
 
-// QueueEnded reads those of the documents that do not stand. partners stands beside
-// ids.
+// QueueEnded reads those of the documents that are not in effect. partners[i] is the partner of ids[i].
 func QueueEnded(b *pgx.Batch, partners []string, ids []uuid.UUID, each func(Ended)) {
 	b.Queue(`
 select d.document_id, d.superseded_by is not null, d.cancelled_by, coalesce(d.cancelled_stamp, ''), d.function_code in ('1', '17')

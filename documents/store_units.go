@@ -10,17 +10,16 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Unit is a logistic unit that a despatch advice names by its SSCC, and where.
+// Unit is an SSCC in a despatch advice, with its position.
 type Unit struct {
 	SSCC string
 	At   edi.Location
 }
 
-// Units are the logistic units that a despatch advice names, in its order.
+// Units returns the SSCCs of a despatch advice in message order.
 func (d *Document) Units() []Unit { return d.units }
 
-// Comparable reports whether the SSCC is looked for in other despatch advices: what is not
-// valid may be anything.
+// Comparable reports whether the SSCC is valid. Only valid ones are looked up in other despatch advices.
 func (u Unit) Comparable() bool { return validSSCC(u.SSCC) }
 
 // maxCarried is how many packages of one SSCC are looked at, the latest ones.
@@ -29,21 +28,19 @@ const maxCarried = 100
 // carriedFor is how long an SSCC is not to be used again: GS1 allows it after a year.
 const carriedFor = 366 * 24 * time.Hour
 
-// Carried is a despatch advice that names a logistic unit.
+// Carried is a despatch advice that contains a given SSCC.
 type Carried struct {
-	At       int // index of the SSCC that was asked for
+	At       int // index of the requested SSCC
 	Number   string
 	Received time.Time
 }
 
-// QueueCarried looks for despatch advices of the partner that name the SSCCs, and calls
-// each with the latest one of an SSCC: among those that are in force, came within a
-// year, and have not the number beside it, which another revision of the same despatch
-// has. Tests look for tests.
+// QueueCarried calls each with the partner's latest despatch advice for each SSCC. It considers live documents of the
+// last year with the same test flag, and skips those whose number is numbers[i], which are revisions of the same
+// despatch.
 //
-// Of the packages that have an SSCC, those of that year alone are looked at, and so many
-// of them that a number which is filled in for want of one, and stands everywhere, costs
-// no more as the years go by. The index has all that they are chosen by.
+// It examines only the latest maxCarried packages of an SSCC, using the index alone, so that a placeholder SSCC that
+// occurs everywhere has a bounded cost.
 func QueueCarried(b *pgx.Batch, partnerID string, test bool, ssccs, numbers []string, each func(Carried)) {
 	b.Queue(`
 select k.at - 1, d.number, d.received_at
@@ -70,17 +67,17 @@ cross join lateral (
 	})
 }
 
-// CodeElsewhere is the finding of a unit that another despatch advice names too.
+// CodeElsewhere is the finding code for an SSCC that also occurs in another despatch advice.
 const CodeElsewhere = "sscc-elsewhere"
 
-// Elsewhere is that finding.
+// Elsewhere returns the CodeElsewhere finding for u, which also occurs in the despatch advice with that number and
+// day.
 func Elsewhere(u Unit, number, day string) *edi.Error {
 	return &edi.Error{Code: CodeElsewhere, Severity: edi.SeverityNote, Location: u.At,
-		Text: fmt.Sprintf("SSCC %s stands in despatch advice %s of %s as well", u.SSCC, shorten(number), day)}
+		Text: fmt.Sprintf("SSCC %s also occurs in despatch advice %s of %s", u.SSCC, shorten(number), day)}
 }
 
-// KeepElsewhere keeps with the document what was found of its units elsewhere, in place
-// of what was found before.
+// KeepElsewhere replaces the document's CodeElsewhere findings with errs.
 func (d *Document) KeepElsewhere(errs []*edi.Error) {
 	kept := slices.DeleteFunc(slices.Clone(d.Detail.Findings), func(f Finding) bool { return f.Code == CodeElsewhere })
 	if d.Detail.Findings = append(kept, Findings(errs)...); len(d.Detail.Findings) == 0 {

@@ -1,44 +1,42 @@
-// Package checks lists what may be found in a document, and what a partner's policy
-// makes of it.
+// Package checks lists the findings that a document can have and resolves a partner's policy for them.
 //
-// Findings of reading (a value that cannot be read, a segment that is missing) and
-// those of comparing what a document says with itself stand in one list, All, by
-// which the documentation is written and policies are judged. Package documents finds
-// them; nothing is looked for here.
+// All covers both mapping faults, such as an invalid value or a missing segment, and failed consistency checks. The
+// reference documentation is generated from it, and policies are validated against it. Package documents runs the
+// checks.
 package checks
 
 import "slices"
 
-// What a policy makes of a finding.
+// The actions that a policy can assign to a finding.
 const (
-	Off    = "off"    // it is neither told nor kept nor counted
-	Note   = "note"   // it is told and kept with the document, as serious as the list has it
-	Refuse = "refuse" // it refuses the message
+	Off    = "off"    // not reported, stored or counted
+	Note   = "note"   // reported and stored with its listed severity
+	Refuse = "refuse" // rejects the message
 )
 
-// Consequences are all of these, in their order.
+// Consequences lists the actions from the mildest to the strictest.
 var Consequences = []string{Off, Note, Refuse}
 
-// Default is the key of a policy for every code that it does not name.
+// Default is the policy key for all codes that the policy does not name.
 const Default = "default"
 
-// Check is one thing that may be found.
+// Check describes one finding code.
 type Check struct {
 	Code     string
-	Severity string // error, warning or note; "warning, note" where it depends
-	EDIFACT  string // 0085, by which CONTRL tells that it refused
-	Advice   string // 647 of X12, by which an 824 tells it; 9321 of APERAK has no list of its own
+	Severity string // error, warning or note; a list if it depends on the case
+	EDIFACT  string // the code of element 0085 that CONTRL reports on rejection
+	Advice   string // the code of X12 element 647 that an 824 reports
 	Meaning  string
 }
 
-// Settable reports whether a policy may name the check: what is always an error
-// refuses whatever a policy says.
+// Settable reports whether a policy may name the check. A check that is always an error rejects the message regardless
+// of the policy.
 func (c Check) Settable() bool { return c.Severity != "error" && c.Code != More }
 
-// More is the note that others are not listed.
+// More is the code of the note that counts the findings that were not listed.
 const More = "more-findings"
 
-// Find gives the check of a code.
+// Find returns the check with the given code.
 func Find(code string) (Check, bool) {
 	i := slices.IndexFunc(All, func(c Check) bool { return c.Code == code })
 	if i < 0 {
@@ -47,7 +45,7 @@ func Find(code string) (Check, bool) {
 	return All[i], true
 }
 
-// Settable gives the codes that a policy may name, in the order of All.
+// Settable returns the codes that a policy may name, in the order of All.
 func Settable() []string {
 	var codes []string
 	for _, c := range All {
@@ -58,7 +56,7 @@ func Settable() []string {
 	return codes
 }
 
-// Of gives what policy makes of a code.
+// Of returns the action that policy assigns to code.
 func Of(policy map[string]string, code string) string {
 	if code == More {
 		return Note

@@ -1,7 +1,6 @@
 package roles
 
-// BaseEDIFACT gives the qualifiers of UN/EDIFACT the roles that the directory and most
-// guides give them.
+// BaseEDIFACT assigns UN/EDIFACT qualifiers the roles they have in the directory and in most guides.
 var BaseEDIFACT = Entries{
 	Parties: {
 		{"SU", "supplier", 2}, {"SE", "supplier", 1},

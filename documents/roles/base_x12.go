@@ -1,7 +1,6 @@
 package roles
 
-// BaseX12 gives the qualifiers of X12 the roles that most guides for 810 and 856 give
-// them.
+// BaseX12 assigns X12 qualifiers the roles they have in most 810 and 856 guides.
 var BaseX12 = Entries{
 	Parties: {
 		{"SU", "supplier", 3}, {"SE", "supplier", 2}, {"VN", "supplier", 1},

@@ -11,8 +11,8 @@ import (
 // because some senders use it for the goods before allowances and others for the amount due.
 var edifactD96A = Profile{
 	Name: "edifact-d96a",
-	For:  "UN/EDIFACT D.96A and its neighbours, plain",
-	By:   "a directory D.93A to D.99B, without an association code",
+	For:  "Plain D.93A to D.99B; equals the base table",
+	By:   "Those directories, without an association code",
 	says: func(syntax string, t *edi.MessageType) bool {
 		return syntax != "x12" && t.AssociationCode == "" && strings.HasPrefix(t.Release, "9")
 	},

@@ -10,8 +10,8 @@ import (
 // beside its GLN by RFF, also with a code that the directory has not.
 var eancom = Profile{
 	Name: "eancom",
-	For:  "GS1 EANCOM, on D.96A and D.01B",
-	By:   "an association code (0057) EANnnn",
+	For:  "GS1 EANCOM",
+	By:   "Association code (0057) EANnnn",
 	says: func(syntax string, t *edi.MessageType) bool {
 		return syntax != "x12" && strings.HasPrefix(t.AssociationCode, "EAN")
 	},

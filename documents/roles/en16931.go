@@ -7,8 +7,8 @@ import "github.com/edigw/edigw/edi"
 // own there.
 var en16931 = Profile{
 	Name: "en16931",
-	For:  "the core invoice of EN 16931, bound to INVOIC",
-	By:   "a directory from D.14A on, without an association code",
+	For:  "EN 16931 binding of INVOIC",
+	By:   "D.14A or later, without an association code",
 	says: func(syntax string, t *edi.MessageType) bool {
 		return syntax != "x12" && t.AssociationCode == "" && t.Version == "D" && len(t.Release) == 3 && t.Release >= "14A" && t.Release < "90A"
 	},

@@ -6,20 +6,19 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Profile is a guide, or a family of guides, by what it reads differently from the base
-// tables.
+// Profile describes an implementation guide, or a family of guides, by its differences from the base tables.
 type Profile struct {
 	Name string
-	For  string // whose guide it is
-	By   string // what a message says of itself to be read by it, where its partner names no profile
+	For  string // the guide that it describes
+	By   string // the message header that selects it if the partner names no profile
 
-	EDIFACT, X12 Entries // what differs from the base
+	EDIFACT, X12 Entries // the differences from the base tables
 
 	says         func(syntax string, t *edi.MessageType) bool // By
 	edifact, x12 *[kinds]index
 }
 
-// Profiles are those there are. The first that a message names is its own.
+// Profiles lists the built-in profiles. A message uses the first that matches it.
 var Profiles = []*Profile{
 	made(&eancom),
 	made(&en16931),
@@ -35,7 +34,7 @@ func made(p *Profile) *Profile {
 
 var baseEDIFACT, baseX12 = indexAll(&BaseEDIFACT), indexAll(&BaseX12)
 
-// Names are those of the profiles.
+// Names returns the names of the profiles.
 func Names() []string {
 	names := make([]string, len(Profiles))
 	for i, p := range Profiles {

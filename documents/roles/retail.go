@@ -10,8 +10,8 @@ import (
 // ship-to party, and orders are known by department, vendor number and promotion.
 var retailX12 = Profile{
 	Name: "retail-x12",
-	For:  "810 and 856 of retailers, VICS",
-	By:   "a GS08 or ST03 that ends in VICS",
+	For:  "VICS retail 810 and 856",
+	By:   "GS08 or ST03 ending in VICS",
 	says: func(syntax string, t *edi.MessageType) bool {
 		return syntax == "x12" && strings.HasPrefix(t.AssociationCode, "VICS")
 	},

@@ -1,66 +1,61 @@
-// Package roles says which qualifier of a business document plays which role: that
-// NAD+DP, say, is the party that goods are delivered to, or MOA+77 the total with tax.
-// The directories of UN/EDIFACT and X12 leave much of that to the guide that partners
-// agree on, so there is a base table for each syntax, a Profile for each guide that
-// holds only what it reads differently, and over both what a partner's settings say.
+// Package roles maps the qualifiers of business documents to roles: NAD+DP is the delivery party, for example, and
+// MOA+77 the total with tax. UN/EDIFACT and X12 leave much of this to implementation guides, so there are three
+// layers: a base table for each syntax, a Profile for each guide, and the partner's settings.
 //
-// A role is a word of ours, the same for both syntaxes; words.go lists them. Mappers
-// ask a Guide, which answers without an allocation. The package knows nothing of
-// documents: what a role does is theirs.
+// Role names are the same for both syntaxes; Lists enumerates them. Mappers query a Guide, which does not allocate.
+// Package documents decides what a role is used for.
 package roles
 
 import "github.com/edigw/edigw/edi"
 
-// Kind is a code list whose qualifiers guides read differently.
+// Kind identifies a code list of qualifiers.
 type Kind uint8
 
-// The kinds.
+// The code lists.
 const (
 	Parties    Kind = iota // NAD 3035; N101
 	References             // RFF 1153; REF01
 	Dates                  // DTM 2005; DTM01
 	Amounts                // MOA 5025 of lines, taxes, allowances and charges; AMT01, PAM04
-	Totals                 // MOA 5025 of the summary, outside of taxes; X12 has TDS for that
+	Totals                 // MOA 5025 in the summary, outside TAX groups; X12 uses TDS instead
 	Quantities             // QTY 6063; QTY01
 	Prices                 // PRI 5125; CTP02
 	Texts                  // FTX 4451; NTE01
 	kinds
 )
 
-// Entry gives a qualifier its role. Where several qualifiers of a document have one
-// role and it takes one of them, the highest rank is taken; 0 counts as 1.
+// Entry assigns a role to a qualifier. If several qualifiers compete for one field, the highest rank wins. Rank 0
+// counts as 1.
 type Entry struct {
 	Qualifier, Role string
 	Rank            uint8
 }
 
-// Entries are those of each kind.
+// Entries holds the entries of each kind.
 type Entries [kinds][]Entry
 
-// RankUnlessAdjusted is that of an amount which is before the allowances and charges of a
-// line (EDIFACT 5025), and so its net amount only where there are none.
+// RankUnlessAdjusted is the rank of an amount that normally excludes the line's allowances and charges (MOA+66). It is
+// the net amount only if the line has none, or if the arithmetic shows that it includes them.
 const RankUnlessAdjusted = 1
 
-// RankOfSettings is above the rank of every table: what a partner's settings name is
-// meant.
+// RankOfSettings is the rank of a partner's settings, which outrank every table.
 const RankOfSettings = 255
 
-// A Set says how the messages of a partner are read. It is not changed once it is
-// made, and may be shared. A nil Set is Automatic without settings.
+// A Set holds a partner's profile and role settings. It is immutable and may be shared. A nil Set is Automatic without
+// settings.
 type Set struct {
 	profile *Profile      // nil: by what each message says of itself
 	own     *[kinds]index // of the settings; nil: there are none
 }
 
-// Automatic is the name of no profile: each message is read by the one that its
-// association code or directory names, else by the base table.
+// Automatic selects a profile for each message from its association code or directory, and falls back to the base
+// table.
 const Automatic = "automatic"
 
-// Settings are words for roles by qualifier, for each kind; None takes a role away.
+// Settings maps qualifiers to role names, for each kind. None removes a role.
 type Settings [kinds]map[string]string
 
-// New gives the set of a profile, with settings over it. ok is false where there
-// is no profile of that name.
+// New returns the Set for a profile, overridden by settings. ok is false if the profile does not exist.
 func New(profile string, settings Settings) (set *Set, ok bool) {
 	s := &Set{}
 	if profile != Automatic {
@@ -87,7 +82,7 @@ func New(profile string, settings Settings) (set *Set, ok bool) {
 	return s, true
 }
 
-// Equal reports whether two sets read alike.
+// Equal reports whether two sets have the same profile and settings.
 func (s *Set) Equal(o *Set) bool {
 	if s == nil || o == nil {
 		return s == o
@@ -103,13 +98,13 @@ func (s *Set) Equal(o *Set) bool {
 	return true
 }
 
-// A Guide gives the roles of one message's qualifiers. The zero Guide has none.
+// A Guide resolves the qualifiers of one message. The zero Guide assigns no roles.
 type Guide struct {
 	base, own *[kinds]index
-	Profile   string // whose name it is; "" of the base table
+	Profile   string // the profile's name; empty for the base table
 }
 
-// For gives the guide of a message. t may be nil.
+// For returns the Guide for a message. t may be nil.
 func (s *Set) For(syntax string, t *edi.MessageType) Guide {
 	var g Guide
 	var p *Profile
@@ -132,7 +127,7 @@ func (s *Set) For(syntax string, t *edi.MessageType) Guide {
 	return g
 }
 
-// Role gives the role of a qualifier, "" if it has none, and its rank.
+// Role returns the role of a qualifier and its rank. The role is empty if it has none.
 func (g *Guide) Role(k Kind, qualifier string) (role string, rank uint8) {
 	if g.own != nil {
 		if e := g.own[k].find(qualifier); e != nil {

@@ -20,7 +20,7 @@ func (o *out) derive() error {
 		return err
 	}
 	if o.tree != nil && o.countsAll() {
-		o.tell(LeftOut, "", "that lines detail others: all of them are counted in the total, so that each is a line of its own")
+		o.tell(LeftOut, "", "the sub-line hierarchy: the line total includes the sub-lines, so each is written as a line")
 		o.tree = nil
 	}
 	o.deriveTotals()
@@ -55,7 +55,7 @@ func (o *out) deriveLines() error {
 			o.add(Derived, "BT-131", i, "the amount, from quantity, price, allowances and charges")
 		case o.tree.detail(i):
 			o.nets[i] = documents.NumberOf(decimal.Zero)
-			o.add(Derived, "BT-131", i, "an amount of 0: the line details another and says none of its own")
+			o.add(Derived, "BT-131", i, "an amount of 0 for a sub-line without an amount")
 		default:
 			return &Unfit{fmt.Sprintf("line %d has neither an amount nor a price with a quantity in the same unit", i+1)}
 		}
@@ -132,7 +132,7 @@ func (o *out) deriveTotals() {
 			s.tax = sum
 			o.tell(Derived, "BT-110", "the total of tax, from its breakdown")
 		} else {
-			o.tell(Missing, "BG-23", "what tax there is")
+			o.tell(Missing, "BG-23", "the tax total and breakdown")
 		}
 	}
 	if !s.inclusive.Valid() {

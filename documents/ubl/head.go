@@ -81,7 +81,7 @@ func (o *out) day(term, role string) string {
 		case day == "":
 			day = date.Day()
 		case date.Day() != day:
-			o.tell(LeftOut, term, "a further date of the kind %s", role)
+			o.tell(LeftOut, term, "an additional %s date", role)
 		}
 	}
 	return day
@@ -124,7 +124,7 @@ func (o *out) notes() {
 		switch {
 		case t.Text == "":
 			if t.Code != "" {
-				o.tell(LeftOut, "BT-22", "a text that is said by its code alone")
+				o.tell(LeftOut, "BT-22", "a note that has only a code")
 			}
 		case t.Role == termsOfPayment, t.Role == whyNoTax && o.exempt(), t.Role == legalText && o.guide == guideEN16931, isEN16931(t):
 			// They stand where they belong.

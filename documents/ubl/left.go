@@ -24,39 +24,39 @@ func (o *out) leftOutOfDocument() {
 	detail := &o.d.Detail
 	for i := range detail.Dates {
 		if d := &detail.Dates[i]; !slices.Contains(writtenDates, d.Role) {
-			o.tell(LeftOut, "", "a date of the kind %s", kind(d.Role, d.Qualifier))
+			o.tell(LeftOut, "", "a date of type %s", kind(d.Role, d.Qualifier))
 		}
 	}
 	despatch := slices.ContainsFunc(detail.References, func(r documents.Reference) bool { return r.Role == "despatch_advice" })
 	for i := range detail.References {
 		r := &detail.References[i]
 		if !slices.Contains(writtenReferences, r.Role) && (r.Role != "delivery_note" || despatch) {
-			o.tell(LeftOut, "", "a reference of the kind %s", kind(r.Role, r.Qualifier))
+			o.tell(LeftOut, "", "a reference of type %s", kind(r.Role, r.Qualifier))
 		}
 	}
 	if slices.ContainsFunc(detail.Amounts, func(a documents.Amount) bool { return !slices.Contains(writtenAmounts, a.Role) }) {
-		o.tell(LeftOut, "", "amounts of the document beside its totals")
+		o.tell(LeftOut, "", "document-level amounts other than the totals")
 	}
 	if slices.ContainsFunc(o.invoice.AllowanceCharges, func(a documents.AllowanceCharge) bool { return a.Rate.Valid() }) {
-		o.tell(LeftOut, "", "what an allowance or charge comes to for one of a quantity")
+		o.tell(LeftOut, "", "the per-unit rate of an allowance or charge")
 	}
 	for i := range o.invoice.Currencies {
 		c := &o.invoice.Currencies[i]
 		if c.Rate.Valid() || c.Base.Valid() || c.Market != "" {
-			o.tell(LeftOut, "", "the rate of exchange of a currency")
+			o.tell(LeftOut, "", "the exchange rate")
 		}
 		if c.Code != o.d.Currency && c.Code != o.invoice.TaxCurrency {
-			o.tell(LeftOut, "", "a further currency")
+			o.tell(LeftOut, "", "an additional currency")
 		}
 	}
 	if len(detail.DeliveryTerms) > 0 || len(detail.Transport) > 0 || len(detail.Equipment) > 0 || len(detail.Locations) > 0 {
-		o.tell(LeftOut, "", "terms of delivery, transport and places")
+		o.tell(LeftOut, "", "delivery terms, transport and locations")
 	}
 	if len(detail.Measures) > 0 {
-		o.tell(LeftOut, "", "measures of the document")
+		o.tell(LeftOut, "", "document-level measurements")
 	}
 	if len(detail.Other) > 0 {
-		o.tell(LeftOut, "", "segments that the document keeps as they came")
+		o.tell(LeftOut, "", "unmapped segments")
 	}
 }
 
@@ -74,15 +74,15 @@ func (o *out) leftOut(l *documents.Line, rest *documents.LineDetail, i int) {
 		said bool
 		what string
 	}{
-		{l.Ordered.Valid() || len(rest.Quantities) > 0, "further quantities, as ordered or delivered"},
-		{l.Batch != "" || len(rest.Batches) > 0 || l.BestBefore != "" || rest.Expiry != "" || len(rest.Serials) > 0, "batch, dates of the goods and serial numbers"},
-		{slices.ContainsFunc(rest.Items, func(id documents.Identifier) bool { return !classification(id.Scheme) }), "further numbers of the item"},
-		{len(rest.Parties) > 0, "parties of the line"},
-		{len(rest.Locations) > 0, "places of the line"},
-		{len(rest.Measures) > 0, "measures of the line"},
-		{len(rest.Taxes) > 0, "further taxes of the line: EN 16931 has one"},
-		{len(rest.Terms) > 0, "terms of payment of the line"},
-		{slices.ContainsFunc(rest.Amounts, func(a documents.Amount) bool { return a.Role != "line_net" }), "further amounts of the line"},
+		{l.Ordered.Valid() || len(rest.Quantities) > 0, "additional quantities, such as ordered or delivered"},
+		{l.Batch != "" || len(rest.Batches) > 0 || l.BestBefore != "" || rest.Expiry != "" || len(rest.Serials) > 0, "batches, best-before and expiry dates, and serial numbers"},
+		{slices.ContainsFunc(rest.Items, func(id documents.Identifier) bool { return !classification(id.Scheme) }), "additional item numbers"},
+		{len(rest.Parties) > 0, "line-level parties"},
+		{len(rest.Locations) > 0, "line-level locations"},
+		{len(rest.Measures) > 0, "line-level measurements"},
+		{len(rest.Taxes) > 0, "additional line taxes: EN 16931 allows one"},
+		{len(rest.Terms) > 0, "line-level payment terms"},
+		{slices.ContainsFunc(rest.Amounts, func(a documents.Amount) bool { return a.Role != "line_net" }), "additional line amounts"},
 	} {
 		if f.said {
 			o.add(LeftOut, "", i, f.what)

@@ -79,7 +79,7 @@ func (o *out) lineNo(i int) string {
 	if no := o.d.Lines[i].No; strings.TrimSpace(no) != "" {
 		return no
 	}
-	o.add(Derived, "BT-126", i, "the number of the line, from its place")
+	o.add(Derived, "BT-126", i, "the line number, from its position")
 	return strconv.Itoa(i + 1)
 }
 
@@ -115,7 +115,7 @@ func (o *out) orderLine(l *documents.Line, i int) {
 	line := l.OrderLine
 	if line == "" && order != "" {
 		line = notAvailable
-		o.add(Derived, "BT-132", i, "NA as the line of the order, which the schema demands beside the order")
+		o.add(Derived, "BT-132", i, "NA as the order line, which the schema requires with an order reference")
 	}
 	o.x.group("OrderLineReference", func() {
 		o.x.leaf("LineID", line)
@@ -233,7 +233,7 @@ func (o *out) grossPrice(l *documents.Line, rest *documents.LineDetail, i int) (
 			continue
 		}
 		if !orOne(p.Basis).Equal(orOne(l.PriceBasis)) {
-			o.add(LeftOut, "BT-148", i, "the gross price: it is for another quantity than the net price")
+			o.add(LeftOut, "BT-148", i, "the gross price: its base quantity differs from that of the net price")
 			continue
 		}
 		gross = p.Price
@@ -245,7 +245,7 @@ func (o *out) grossPrice(l *documents.Line, rest *documents.LineDetail, i int) (
 			o.add(LeftOut, "BT-148", i, "the gross price: it is below the net price")
 			return documents.Number{}, documents.Number{}
 		}
-		o.add(Derived, "BT-147", i, "the discount of the price, from gross and net price")
+		o.add(Derived, "BT-147", i, "the price discount, from the gross and net prices")
 	}
 	return less, gross
 }

@@ -18,7 +18,7 @@ func (o *out) allowance(a *documents.AllowanceCharge, line int) {
 	amount, derived := amountOf(a)
 	switch {
 	case !amount.Valid():
-		o.add(LeftOut, "BG-20", line, "an allowance or charge that does not say what it is worth")
+		o.add(LeftOut, "BG-20", line, "an allowance or charge without an amount")
 		return
 	case derived:
 		o.add(Derived, "BT-92", line, "an allowance or charge, from its percentage and basis")
@@ -28,12 +28,12 @@ func (o *out) allowance(a *documents.AllowanceCharge, line int) {
 		if reason == "" {
 			reason = code
 		} else if code != "" {
-			o.add(LeftOut, "BT-98", line, "the code "+code+" of an allowance or charge: EN 16931 takes none of its list there")
+			o.add(LeftOut, "BT-98", line, "the allowance or charge code "+code+": it is not in the EN 16931 code list")
 		}
 		code = ""
 	}
 	if code == "" && reason == "" {
-		o.add(Missing, "BT-97", line, "why there is an allowance or charge")
+		o.add(Missing, "BT-97", line, "the reason for an allowance or charge")
 	}
 	x.group("AllowanceCharge", func() {
 		x.leaf("ChargeIndicator", strconv.FormatBool(a.Charge))
@@ -71,7 +71,7 @@ func (o *out) taxes() {
 		return
 	}
 	if len(o.invoice.Taxes) == 0 { // BR-CO-18
-		o.tell(Missing, "BG-23", "the breakdown of tax")
+		o.tell(Missing, "BG-23", "the tax breakdown")
 	}
 	x.group("TaxTotal", func() {
 		o.total("TaxAmount", o.sums.tax, o.foreignTotal("tax"))
@@ -79,7 +79,7 @@ func (o *out) taxes() {
 			t := &o.invoice.Taxes[i]
 			amount, derived := taxAmountOf(t)
 			if !amount.Valid() {
-				o.tell(LeftOut, "BG-23", "a tax that does not say what it is worth")
+				o.tell(LeftOut, "BG-23", "a tax without an amount")
 				continue
 			}
 			if derived {
@@ -87,7 +87,7 @@ func (o *out) taxes() {
 			}
 			x.group("TaxSubtotal", func() {
 				if !t.Basis.Valid() {
-					o.tell(Missing, "BT-116", "what a tax is reckoned from")
+					o.tell(Missing, "BT-116", "the taxable amount")
 				}
 				o.amount("TaxableAmount", t.Basis)
 				o.amount("TaxAmount", amount)
@@ -105,7 +105,7 @@ func (o *out) taxes() {
 			return
 		}
 	}
-	o.tell(Missing, "BT-111", "the total of tax in the currency %s", currency)
+	o.tell(Missing, "BT-111", "the tax total in %s", currency)
 }
 
 // category writes a tax category. A rate above zero without a category is S, and where
@@ -115,7 +115,7 @@ func (o *out) category(name, category string, rate documents.Number, term string
 	if category == "" && !rate.Valid() {
 		if only := o.onlyTax(); only != nil {
 			category, rate = only.Category, only.Rate
-			o.add(Derived, term, line, "the tax: the document has one")
+			o.add(Derived, term, line, "the tax category and rate, from the document's only tax")
 		}
 	}
 	if category == "" {
@@ -127,7 +127,7 @@ func (o *out) category(name, category string, rate documents.Number, term string
 		}
 	}
 	if category != "" && category != "O" && !rate.Valid() { // BR-48, BR-S-05
-		o.add(Missing, rateTerms[term], line, "the rate of tax")
+		o.add(Missing, rateTerms[term], line, "the tax rate")
 	}
 	x.must(name, func() {
 		x.leaf("ID", category)
@@ -191,7 +191,7 @@ func (o *out) reason(t *documents.Tax) {
 		}
 	}
 	if code == "" && text == "" {
-		o.tell(Missing, "BT-120", "why no tax is due (category %s)", t.Category)
+		o.tell(Missing, "BT-120", "the exemption reason for tax category %s", t.Category)
 	}
 	o.x.leaf("TaxExemptionReasonCode", code)
 	o.x.leaf("TaxExemptionReason", text)

@@ -19,10 +19,10 @@ func (o *out) payment() {
 	}
 	if code == "" && (reference != "" || len(accounts) > 0 || debited != nil || mandate != "" || dueHere != "") {
 		code = "1" // UNTDID 4461: not defined
-		o.tell(Derived, "BT-81", "the payment means 1, not defined: the schema asks for one")
+		o.tell(Derived, "BT-81", "payment means code 1 (not defined), because the schema requires a code")
 	}
 	if (code == "30" || code == "58") && len(accounts) == 0 { // BR-61
-		o.tell(Missing, "BT-84", "the account to pay to, by credit transfer (%s)", code)
+		o.tell(Missing, "BT-84", "the payee's account for a credit transfer (%s)", code)
 	}
 	for i := range max(len(accounts), 1) {
 		if code == "" {
@@ -47,7 +47,7 @@ func (o *out) payment() {
 	}
 	terms := o.terms(due)
 	if terms == "" && due == "" && !o.credit && o.sums.payable.Sign() > 0 { // BR-CO-25
-		o.tell(Missing, "BT-9", "when to pay: neither a date nor terms")
+		o.tell(Missing, "BT-9", "the due date or payment terms")
 	}
 	o.x.group("PaymentTerms", func() { o.x.leaf("Note", terms) })
 }
@@ -60,7 +60,7 @@ func (o *out) paymentCode() string {
 		case code == "":
 			code = means
 		case means != code:
-			o.tell(LeftOut, "BT-81", "further payment means: EN 16931 has one")
+			o.tell(LeftOut, "BT-81", "additional payment means: EN 16931 allows one")
 		}
 	}
 	return code
@@ -85,13 +85,13 @@ func (o *out) accounts() (paid []documents.Account, debited *documents.Account) 
 	case len(paid) == 0 && len(sellers) == 0:
 	case len(paid) == 0 && o.guide == guideEN16931:
 		paid = sellers
-		o.tell(Derived, "BT-84", "the account of the payee, from beneath the seller: EN 16931 has it there in INVOIC")
+		o.tell(Derived, "BT-84", "the payee's account, from the seller's NAD group, as the EN 16931 binding of INVOIC specifies")
 	case len(paid) == 0:
-		o.tell(LeftOut, "BG-17", "an account of the seller: another is to be paid, who names none")
-		o.tell(Missing, "BT-84", "the account of the payee: the only one is the seller's")
+		o.tell(LeftOut, "BG-17", "the seller's account: the payee is another party and has no account")
+		o.tell(Missing, "BT-84", "the payee's account: only the seller has one")
 	case len(merged(paid, sellers)) > len(paid):
 		paid = merged(paid, sellers)[:len(paid)]
-		o.tell(LeftOut, "BG-17", "an account of the seller: it is the payee's that is to be paid to")
+		o.tell(LeftOut, "BG-17", "the seller's account: payment goes to the payee's account")
 	default:
 		paid = merged(paid, sellers)
 	}
@@ -111,7 +111,7 @@ func (o *out) accounts() (paid []documents.Account, debited *documents.Account) 
 		case debited == nil:
 			debited = a
 		case a.Account != debited.Account:
-			o.tell(LeftOut, "BT-91", "a further account of the buyer: EN 16931 has one")
+			o.tell(LeftOut, "BT-91", "an additional account of the buyer: EN 16931 allows one")
 		}
 	}
 	return paid, debited
@@ -125,7 +125,7 @@ func (o *out) paidTo(p *documents.Party) (list []documents.Account) {
 	for _, a := range p.Accounts {
 		switch {
 		case slices.Contains(othersBanks, a.Qualifier):
-			o.tell(LeftOut, "BG-17", "a bank between the two or of the buyer (FII %s)", a.Qualifier)
+			o.tell(LeftOut, "BG-17", "an intermediary bank or the buyer's bank (FII %s)", a.Qualifier)
 		case strings.TrimSpace(a.Account) == "":
 			o.tell(LeftOut, "BG-17", "a bank without an account")
 		default:

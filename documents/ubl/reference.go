@@ -46,7 +46,7 @@ func (o *out) reference(term string, roles ...string) string {
 			case number == "":
 				number = r.Number
 			case r.Number != number:
-				o.tell(LeftOut, term, "further references of the kind %s: EN 16931 has one", role)
+				o.tell(LeftOut, term, "additional %s references: EN 16931 allows one", role)
 			}
 		}
 		if number != "" {
@@ -62,19 +62,19 @@ func (o *out) order() {
 	order, sales := o.d.OrderReference, o.reference("BT-14", "supplier_order")
 	if order == "" {
 		if order = o.orderOfLines(); order != "" {
-			o.tell(Derived, "BT-13", "the order, which all lines name")
+			o.tell(Derived, "BT-13", "the order reference, which all lines share")
 		}
 	}
 	o.ordered = order
 	for i := range o.d.Detail.References {
 		if r := &o.d.Detail.References[i]; r.Role == "order" && r.Number != "" && r.Number != order {
-			o.tell(LeftOut, "BT-13", "further orders of the document: EN 16931 has one; those of lines stand there")
+			o.tell(LeftOut, "BT-13", "additional document-level order references: EN 16931 allows one; line-level ones are written")
 		}
 	}
 	o.x.group("OrderReference", func() {
 		if order == "" && sales != "" {
 			order = notAvailable // the schema demands the buyer's number
-			o.tell(Derived, "BT-13", "NA as the order, which the schema demands beside the seller's number of it")
+			o.tell(Derived, "BT-13", "NA as the order reference, which the schema requires with a sales order reference")
 		}
 		o.x.leaf("ID", order)
 		o.x.leaf("SalesOrderID", sales)

@@ -2,21 +2,20 @@ package ubl
 
 import "fmt"
 
-// What a remark is about.
+// The kinds of remark.
 const (
-	Missing = "missing"  // EN 16931 asks for it and the document does not say it
-	Derived = "derived"  // the document does not say it; it was made of what it says
-	LeftOut = "left_out" // the document says it and UBL has no place for it
+	Missing = "missing"  // EN 16931 requires it, but the document lacks it
+	Derived = "derived"  // the document lacks it, so it was computed from other values
+	LeftOut = "left_out" // the document has it, but UBL has no element for it
 )
 
-// Remark is what whoever reads a UBL file has to know of it: the file is not all that
-// the document says, or says more.
+// Remark describes a difference between a document and its UBL file.
 type Remark struct {
 	Kind  string `json:"kind"`            // Missing, Derived or LeftOut
 	Term  string `json:"term,omitempty"`  // of EN 16931: BT-131, BG-23
-	Line  int    `json:"line,omitempty"`  // the first line it is true of, from 1; 0 where it is of the document
-	Count int    `json:"count,omitempty"` // of how many lines, where it is of lines
-	Text  string `json:"text"`            // in words
+	Line  int    `json:"line,omitempty"`  // the first affected line, from 1; 0 for the document
+	Count int    `json:"count,omitempty"` // the number of affected lines
+	Text  string `json:"text"`            // a description for people
 }
 
 func (r Remark) String() string {
@@ -29,11 +28,10 @@ func (r Remark) String() string {
 	return r.Kind + ": " + r.Text
 }
 
-// Unfit says why a document cannot be written as UBL: what the UBL schema demands is
-// not in it. Its text says what, in words for an operator.
+// Unfit is the error for a document that cannot be written as valid UBL. Reason explains why to an operator.
 type Unfit struct{ Reason string }
 
-func (e *Unfit) Error() string { return "no UBL can be made of this document: " + e.Reason }
+func (e *Unfit) Error() string { return "cannot write the document as UBL: " + e.Reason }
 
 // remarks gathers them: one for each kind, term and text, however many lines it is
 // true of.

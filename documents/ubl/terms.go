@@ -49,7 +49,7 @@ func (o *out) dueDate() string {
 	}
 	switch due := o.d.DueDate; {
 	case due != "" && len(days) == 0 && lesser:
-		o.tell(LeftOut, "BT-9", "%s as the date when all is due: only a discount or a penalty says it", due)
+		o.tell(LeftOut, "BT-9", "%s as the due date: it belongs only to a discount or penalty", due)
 		return ""
 	case due == "" || len(days) < 2 && !parts:
 		if len(days) == 1 && due != "" {
@@ -57,7 +57,7 @@ func (o *out) dueDate() string {
 		}
 		return due
 	default:
-		o.tell(LeftOut, "BT-9", "%s as the date when all is due: by its terms it is paid in parts, or on several days", due)
+		o.tell(LeftOut, "BT-9", "%s as the due date: the terms specify partial payments or several dates", due)
 		return ""
 	}
 }
@@ -97,7 +97,7 @@ func (o *out) terms(due string) string {
 		w := &wording{out: o, term: t, due: due}
 		if said := w.words(); said != "" {
 			lines = append(lines, said)
-			o.tell(Derived, "BT-20", "the terms of payment in words, from what is said in figures")
+			o.tell(Derived, "BT-20", "the payment terms text, from the coded terms")
 		}
 		w.rest()
 	}

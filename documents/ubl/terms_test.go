@@ -23,10 +23,10 @@ func told(list []Remark, terms ...string) (texts []string) {
 }
 
 func TestTerms(t *testing.T) {
-	const parts = "BT-9: 2026-12-27 as the date when all is due: by its terms it is paid in parts, or on several days"
+	const parts = "BT-9: 2026-12-27 as the due date: the terms specify partial payments or several dates"
 	unsaid := func(kind string, what ...string) (list []string) {
 		for _, w := range what {
-			list = append(list, fmt.Sprintf("BT-20: of a term of payment (UNTDID 4279 %q) %s", kind, w))
+			list = append(list, fmt.Sprintf("BT-20: from a payment term (UNTDID 4279 %q), %s", kind, w))
 		}
 		return list
 	}
@@ -36,11 +36,11 @@ func TestTerms(t *testing.T) {
 		left        []string
 	}{
 		{"instalments have no single date", "PAT+10'DTM+13:20261227:102'MOA+9:100.00'PAT+10'DTM+13:20270127:102'MOA+9:159.23'", "",
-			"100.00 EUR payable until 2026-12-27\n159.23 EUR payable until 2027-01-27", append([]string{parts}, unsaid("10", "what it is")...)},
+			"100.00 EUR payable until 2026-12-27\n159.23 EUR payable until 2027-01-27", append([]string{parts}, unsaid("10", "its type")...)},
 		{"a part of what is due is not all", "PAT+21'DTM+13:20261227:102'PCD+7:50'", "", "50 % of the invoice payable until 2026-12-27", []string{parts}},
 		{"all of what is due, said again, is due on its day", "PAT+1'DTM+13:20261227:102'MOA+9:11.90'", "2026-12-27", "11.90 EUR payable until 2026-12-27", nil},
 		{"a date of the header beside another of the terms is told", "DTM+13:20261227:102'PAT+1'DTM+13:20261231:102'", "", "payable until 2026-12-31", []string{parts}},
-		{"a second date of the header is told", "DTM+13:20261227:102'DTM+13:20261228:102'", "", "", []string{"BT-9: a further date of the kind due", parts}},
+		{"a second date of the header is told", "DTM+13:20261227:102'DTM+13:20261228:102'", "", "", []string{"BT-9: an additional due date", parts}},
 		{"a date says what days say", "PAT+1++5:3:D:30'DTM+13:20261227:102'", "2026-12-27", "", nil},
 		{"a term that says nothing leaves nothing out", "PAT+1'", "", "", nil},
 		{"a penalty is said", "PAT+20++5:3:D:30'PCD+15:9'", "", "9 % penalty if paid later than 30 days after the date of the invoice", nil},
@@ -54,7 +54,7 @@ func TestTerms(t *testing.T) {
 		{"days from delivery are days from delivery", "PAT+1++29:3:D:30'", "", "payable within 30 days after delivery of the goods", nil},
 		{"one week is not one weeks", "PAT+1++9:3:W:1'", "", "payable within 1 week after receipt of the invoice", nil},
 		{"days from the end of the month are left out", "PAT+1++5:6:D:30'", "", "", unsaid("1", `when: 30 D, 2009 "6", 2475 "5"`)},
-		{"days of a term at the end of the month are left out", "PAT+2++5:3:D:30'", "", "", unsaid("2", "what it is", `when: 30 D, 2009 "3", 2475 "5"`)},
+		{"days of a term at the end of the month are left out", "PAT+2++5:3:D:30'", "", "", unsaid("2", "its type", `when: 30 D, 2009 "3", 2475 "5"`)},
 		{"a code of terms is told", "PAT+1+08:::thirty days net'", "", "thirty days net", unsaid("1", "its code, 08")},
 		{"figures beside a text are said too", "PAT+1+:::net+5:3:D:30'", "", "net\npayable within 30 days after the date of the invoice", nil},
 		{"an amount without a day is left out", "PAT+1'MOA+9:5.00'", "", "", unsaid("1", "its amount 9")},
@@ -64,7 +64,7 @@ func TestTerms(t *testing.T) {
 		{"nor of a penalty", "PAT+20'DTM+13:20261207:102'PCD+15:9'PAT+1++5:3:D:30'", "",
 			"9 % penalty if paid later than 2026-12-07\npayable within 30 days after the date of the invoice", nil},
 		{"nor where nothing else is said, which is told", "PAT+22'DTM+13:20261207:102'PCD+12:2'", "", "2 % discount if paid until 2026-12-07",
-			[]string{"BT-9: 2026-12-07 as the date when all is due: only a discount or a penalty says it"}},
+			[]string{"BT-9: 2026-12-07 as the due date: it belongs only to a discount or penalty"}},
 		{"when to pay, of a discount alone, gives way to the term's", "PAT+22'DTM+13:20261207:102'PCD+12:2'PAT+1'DTM+13:20261227:102'", "2026-12-27", "2 % discount if paid until 2026-12-07", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -112,7 +112,7 @@ func of810(t *testing.T, itd string) *documents.Document { return mapped(t, []by
 
 func TestRateOfExchange(t *testing.T) {
 	_, list := written(t, of(t, strings.Replace(invoice("", line), "CUX+2:EUR:4'", "CUX+2:USD:4+3:EUR:11+0.9137'", 1)))
-	want := []string{": the rate of exchange of a currency", ": a further currency"}
+	want := []string{": the exchange rate", ": an additional currency"}
 	if diff := cmp.Diff(want, told(list, "")); diff != "" {
 		t.Errorf("told: %s", diff)
 	}
@@ -127,20 +127,20 @@ func TestAccounts(t *testing.T) {
 		left          []string
 	}{
 		{"the factor's account stands alone", "NAD+PE+++Factor AG+++++DE'FII+RB+" + factors + ":Factor AG'" + seller, factors,
-			[]string{"BG-17: an account of the seller: it is the payee's that is to be paid to"}},
+			[]string{"BG-17: the seller's account: payment goes to the payee's account"}},
 		{"an account that both name is one", "NAD+PE+++Factor AG+++++DE'FII+RB+" + sellers + "'" + seller, sellers, nil},
 		{"the seller's is no account of a factor who names none", "NAD+PE+++Factor AG+++++DE'" + seller, "",
-			[]string{"BG-17: an account of the seller: another is to be paid, who names none", "BT-84 missing: the account of the payee: the only one is the seller's"}},
+			[]string{"BG-17: the seller's account: the payee is another party and has no account", "BT-84 missing: the payee's account: only the seller has one"}},
 		{"nor where his bank is said without an account", "NAD+PE+++Factor AG+++++DE'FII+RB++COBADEFF:25:5'" + seller, "",
-			[]string{"BG-17: a bank without an account", "BG-17: an account of the seller: another is to be paid, who names none", "BT-84 missing: the account of the payee: the only one is the seller's"}},
+			[]string{"BG-17: a bank without an account", "BG-17: the seller's account: the payee is another party and has no account", "BT-84 missing: the payee's account: only the seller has one"}},
 		{"by EN 16931 it stands beneath the seller, whoever is paid", "FTX+DOC++P1+urn?:cen.eu?:en16931?:2017'NAD+PE+++Factor AG+++++DE'" + seller, sellers,
-			[]string{"BT-84 derived: the account of the payee, from beneath the seller: EN 16931 has it there in INVOIC"}},
+			[]string{"BT-84 derived: the payee's account, from the seller's NAD group, as the EN 16931 binding of INVOIC specifies"}},
 		{"a payee without an account, and a seller without", "NAD+PE+++Factor AG+++++DE'NAD+SU+1::9++Seller+++++DE'", "", nil},
 		{"a payee that is the seller leaves both", "NAD+PE+1::9++Seller+++++DE'FII+RB+" + factors + "'" + seller, factors + sellers, nil},
-		{"a bank between the two is none to pay to", seller + "FII+I1+" + factors + "'", sellers, []string{"BG-17: a bank between the two or of the buyer (FII I1)"}},
+		{"a bank between the two is none to pay to", seller + "FII+I1+" + factors + "'", sellers, []string{"BG-17: an intermediary bank or the buyer's bank (FII I1)"}},
 		{"a bank without an account is told", seller + "FII+RB++BYLADEM1001:25:5'", sellers, []string{"BG-17: a bank without an account"}},
 		{"a further account of the buyer is told", seller + "NAD+BY+2::9++Buyer+++++DE'FII+PB+" + debtors + "'FII+PB+" + factors + "'", sellers,
-			[]string{": the party buyer", "BT-91: a further account of the buyer: EN 16931 has one"}},
+			[]string{": the party buyer", "BT-91: an additional account of the buyer: EN 16931 allows one"}},
 		{"an account of whom the goods go to is told", seller + "NAD+DP+++Depot'FII+RB+" + factors + "'", sellers, []string{": an account of the party delivery"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -172,7 +172,7 @@ func TestDueOfADiscountThatIsStored(t *testing.T) {
 		if got := leaves(t, file); got["DueDate"]+got["PaymentMeans/PaymentDueDate"] != "" {
 			t.Errorf("%s: due on %s%s", credit, got["DueDate"], got["PaymentMeans/PaymentDueDate"])
 		}
-		want := []string{"BT-9: 2026-12-07 as the date when all is due: only a discount or a penalty says it"}
+		want := []string{"BT-9: 2026-12-07 as the due date: it belongs only to a discount or penalty"}
 		if diff := cmp.Diff(want, told(list, "BT-9")); diff != "" {
 			t.Errorf("%s: told: %s", credit, diff)
 		}

@@ -1,14 +1,12 @@
-// Package ubl writes invoices as UBL 2.1 (OASIS, ISO/IEC 19845) in the way that
-// EN 16931 binds them (CEN/TS 16931-3-2): one Invoice or CreditNote for each document.
+// Package ubl writes invoices and credit notes as UBL 2.1 (ISO/IEC 19845), following the EN 16931 binding in CEN/TS
+// 16931-3-2.
 //
-// What is written is what was sent: amounts, quantities and prices keep every digit and
-// trailing zero, and nothing is recomputed. What UBL's schema or EN 16931 demands and
-// the document does not say, but what it says yields, such as the amount of a line of
-// an 810, is derived and told; where the schema's demand cannot be met the document is
-// unfit. So a file is valid by the UBL 2.1 schema, or there is none. Whether it is
-// valid by the rules of EN 16931 is the sender's affair.
+// Amounts, quantities and prices keep the digits they were sent with. A value that UBL or EN 16931 requires and the
+// document lacks, such as the line amount of an 810, is derived where possible and reported as a Remark. Every file is
+// valid against the UBL 2.1 schema; a document for which that is impossible gets no file. Conformance to the EN 16931
+// business rules depends on the sender's data.
 //
-// It reads no UBL, and writes no despatch advice.
+// The package does not read UBL or write despatch advices.
 package ubl
 
 import (
@@ -18,18 +16,17 @@ import (
 	"github.com/edigw/edigw/documents"
 )
 
-// ContentType is the media type of what Write writes.
+// ContentType is the media type of the output of Write.
 const ContentType = "application/xml"
 
 // customization is BT-24: the core of EN 16931, without extensions.
 const customization = "urn:cen.eu:en16931:2017"
 
-// Write writes d, an invoice, credit note or debit note with its lines (as
-// documents.Store.Get gives it), to w as UBL 2.1 in UTF-8. It gives what has to be
-// known of the file: a few remarks, however many lines there are.
+// Write writes d, an invoice, credit note or debit note with its lines, to w as UBL 2.1 in UTF-8. It returns remarks
+// on missing, derived and omitted values; one remark covers all lines that it applies to.
 //
-// The error is an *Unfit if no UBL can be made of d: nothing has been written then. Any
-// other is of w, and the file is broken off.
+// If d cannot be written as UBL, the error is an *Unfit and nothing was written. Any other error comes from w, and the
+// output is incomplete.
 func Write(w io.Writer, d *documents.Document) ([]Remark, error) {
 	o := &out{x: newWriter(w), d: d, invoice: d.Detail.Invoice, credit: d.IsCredit(), guide: guideOf(d)}
 	if o.invoice == nil {
@@ -107,17 +104,17 @@ func (o *out) fit() error {
 	d := o.d
 	switch {
 	case d.Class != documents.ClassInvoice:
-		return &Unfit{"it is no invoice and no credit note, and this writes no others"}
+		return &Unfit{"it is not an invoice or credit note"}
 	case d.Revision() == documents.RevisionCancel:
-		return &Unfit{"it cancels an invoice, and UBL has no cancellation: as an invoice it would ask for the money again"}
+		return &Unfit{"it is a cancellation, which UBL cannot express; as an invoice it would request payment again"}
 	case !known(d.TypeCode):
-		return &Unfit{fmt.Sprintf("its type %q does not say whether it is an invoice or a credit note", d.TypeCode)}
+		return &Unfit{fmt.Sprintf("its type %q does not identify it as an invoice or a credit note", d.TypeCode)}
 	case d.Number == "":
 		return &Unfit{"it has no number"}
 	case d.IssueDate == "":
-		return &Unfit{"it says no document date"}
+		return &Unfit{"it has no document date"}
 	case d.Currency == "":
-		return &Unfit{"it says no currency; X12 leaves out CUR where one is agreed"}
+		return &Unfit{"it has no currency; X12 omits CUR if the partners have agreed on one"}
 	case len(d.Lines) == 0:
 		return &Unfit{"it has no lines"}
 	}
@@ -129,11 +126,11 @@ func (o *out) fit() error {
 	}
 	switch d.Revision() {
 	case documents.RevisionReplace:
-		o.tell(LeftOut, "", "it replaces one sent before (function %s); UBL cannot say so", d.Function)
+		o.tell(LeftOut, "", "that it replaces an earlier document (function %s)", d.Function)
 	case documents.RevisionCopy:
-		o.tell(LeftOut, "", "it is a copy (function %s); UBL under EN 16931 cannot say so", d.Function)
+		o.tell(LeftOut, "", "that it is a copy (function %s)", d.Function)
 	case documents.RevisionPartial:
-		o.tell(LeftOut, "", "it is a part of a document (function %s); UBL cannot say so", d.Function)
+		o.tell(LeftOut, "", "that it is a partial document (function %s)", d.Function)
 	}
 	return nil
 }

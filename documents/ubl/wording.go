@@ -227,18 +227,18 @@ func (w *wording) money(i int) string {
 func (w *wording) rest() {
 	t := w.term
 	if !w.kind && t.Type != "" {
-		w.leave("what it is")
+		w.leave("its type")
 	}
 	if !w.code {
 		w.leave("its code, %s", t.Code)
 	}
 	if !w.percent && t.Percent.Valid() {
-		w.leave("its percentage, of the kind %q of UNTDID 5245", t.Of)
+		w.leave("its percentage of type %q (UNTDID 5245)", t.Of)
 	}
 	if !w.days {
 		switch {
 		case t.Count != "" || t.Event != "" && t.Event != "5" || t.Relation != "" && t.Relation != "3":
-			w.leave("when: %s %s, 2009 %q, 2475 %q", t.Count, t.Period, t.Relation, t.Event)
+			w.leave("its period: %s %s, relation %q (2009), event %q (2475)", t.Count, t.Period, t.Relation, t.Event)
 		case t.Day != "":
 			w.leave("its day of the month, %s", t.Day)
 		}
@@ -256,5 +256,5 @@ func (w *wording) rest() {
 }
 
 func (w *wording) leave(format string, args ...any) {
-	w.tell(LeftOut, "BT-20", "of a term of payment (UNTDID 4279 %q) "+format, append([]any{w.term.Type}, args...)...)
+	w.tell(LeftOut, "BT-20", "from a payment term (UNTDID 4279 %q), "+format, append([]any{w.term.Type}, args...)...)
 }

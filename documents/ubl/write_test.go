@@ -40,9 +40,9 @@ const request = "ISA*00*          *00*          *ZZ*A              *ZZ*B        
 
 func TestUnfit(t *testing.T) {
 	for what, want := range map[string]struct{ text, reason string }{
-		"a despatch advice":           {"UNB+UNOC:3+A:14+B:14+261127:1015+1'UNH+1+DESADV:D:96A:UN'BGM+351+L1'DTM+137:20261127:102'UNT+4+1'UNZ+1+1'", "no invoice"},
-		"a cancellation":              {strings.Replace(invoice("", line), "BGM+380+R1'", "BGM+380+R1+1'", 1), "cancels an invoice"},
-		"an invoice without a type":   {strings.Replace(invoice("", line), "BGM+380+R1'", "BGM++R1'", 1), "does not say whether it is an invoice"},
+		"a despatch advice":           {"UNB+UNOC:3+A:14+B:14+261127:1015+1'UNH+1+DESADV:D:96A:UN'BGM+351+L1'DTM+137:20261127:102'UNT+4+1'UNZ+1+1'", "not an invoice"},
+		"a cancellation":              {strings.Replace(invoice("", line), "BGM+380+R1'", "BGM+380+R1+1'", 1), "is a cancellation"},
+		"an invoice without a type":   {strings.Replace(invoice("", line), "BGM+380+R1'", "BGM++R1'", 1), "does not identify it as an invoice"},
 		"an invoice without a date":   {strings.Replace(invoice("", line), "DTM+137:20261127:102'", "", 1), "no document date"},
 		"an invoice without currency": {strings.Replace(invoice("", line), "CUX+2:EUR:4'", "", 1), "no currency"},
 		"an invoice without lines":    {invoice("", ""), "no lines"},
@@ -124,32 +124,32 @@ func TestRemarks(t *testing.T) {
 	}{
 		{"what every line lacks is told once", "", "LIN++'IMD+F++:::Nail'QTY+47:2:PCE'PRI+AAA:5.00'LIN++'IMD+F++:::Nail'QTY+47:2:PCE'PRI+AAA:5.00'", []string{
 			"BT-131 derived: line 1 and 1 more: the amount, from quantity, price, allowances and charges",
-			"BT-126 derived: line 1 and 1 more: the number of the line, from its place",
+			"BT-126 derived: line 1 and 1 more: the line number, from its position",
 			"BT-151 missing: line 1 and 1 more: the tax category",
 		}},
 		{"parties and references without a place are told", "RFF+AAS:T1'NAD+CA+++Carrier'RFF+ON:1'RFF+ON:2'", line, []string{
-			"left_out: a reference of the kind transport document",
+			"left_out: a reference of type transport document",
 			"left_out: the party carrier",
 		}},
-		{"an allowance without a reason is told", "ALC+A'MOA+204:1.00'TAX+7+VAT+++:::19+S'", line, []string{"BT-97 missing: why there is an allowance or charge"}},
+		{"an allowance without a reason is told", "ALC+A'MOA+204:1.00'TAX+7+VAT+++:::19+S'", line, []string{"BT-97 missing: the reason for an allowance or charge"}},
 		{"when to pay and to whose tax office is missing", "", line, []string{
-			"BT-9 missing: when to pay: neither a date nor terms",
+			"BT-9 missing: the due date or payment terms",
 			"BT-31 missing: the VAT identifier of the seller",
-			"BG-23 missing: what tax there is",
+			"BG-23 missing: the tax total and breakdown",
 		}},
-		{"what a tax is reckoned from, and its rate, are missing", "", line + "UNS+S'MOA+176:1.90'TAX+7+VAT+++:::+S'MOA+124:1.90'", []string{
-			"BT-116 missing: what a tax is reckoned from",
-			"BT-119 missing: the rate of tax",
+		{"the taxable amount, and its rate, are missing", "", line + "UNS+S'MOA+176:1.90'TAX+7+VAT+++:::+S'MOA+124:1.90'", []string{
+			"BT-116 missing: the taxable amount",
+			"BT-119 missing: the tax rate",
 		}},
-		{"the breakdown of tax is missing", "", line + "UNS+S'MOA+176:1.90'", []string{"BG-23 missing: the breakdown of tax"}},
-		{"how goods come has no place", "TOD+3++CIF'", line, []string{"left_out: terms of delivery, transport and places"}},
-		{"other amounts have no place", "", line + "UNS+S'MOA+52:1.90'", []string{"left_out: amounts of the document beside its totals"}},
-		{"an order that all lines name is the document's", "", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{"BT-13 derived: the order, which all lines name"}},
+		{"the tax breakdown is missing", "", line + "UNS+S'MOA+176:1.90'", []string{"BG-23 missing: the tax breakdown"}},
+		{"how goods come has no place", "TOD+3++CIF'", line, []string{"left_out: delivery terms, transport and locations"}},
+		{"other amounts have no place", "", line + "UNS+S'MOA+52:1.90'", []string{"left_out: document-level amounts other than the totals"}},
+		{"an order that all lines name is the document's", "", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{"BT-13 derived: the order reference, which all lines share"}},
 		{"an order without its line is told", "RFF+ON:B1'", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{
-			"BT-132 derived: line 1: NA as the line of the order, which the schema demands beside the order",
+			"BT-132 derived: line 1: NA as the order line, which the schema requires with an order reference",
 		}},
-		{"the seller's number of an order alone is told", "RFF+VN:A1'", line, []string{"BT-13 derived: NA as the order, which the schema demands beside the seller's number of it"}},
-		{"a line keeps its batch to itself", "", line + "GIN+BX+B7'", []string{"left_out: line 1: batch, dates of the goods and serial numbers"}},
+		{"the seller's number of an order alone is told", "RFF+VN:A1'", line, []string{"BT-13 derived: NA as the order reference, which the schema requires with a sales order reference"}},
+		{"a line keeps its batch to itself", "", line + "GIN+BX+B7'", []string{"left_out: line 1: batches, best-before and expiry dates, and serial numbers"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, list := written(t, of(t, invoice(c.header, c.lines)))
