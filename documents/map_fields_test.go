@@ -405,16 +405,18 @@ func fieldsPage() []byte {
 	b.WriteString(`# Document fields
 
 The source of each [document](documents.md) field, by its JSON name and EN 16931 business term. A profile in parentheses
-is required for that row. Fields of a list apply to each element. Other data is kept in the detail, with its qualifier or
-as a raw segment.
+is required for that row. Fields of a list apply to each element. References, dates, texts and further amounts are
+identified by their [role](#roles).
 `)
 	for _, part := range []struct {
 		heading string
 		facts   []fact
 	}{{"Invoices", invoiceFacts}, {"Despatch advices", despatchFacts}} {
-		fmt.Fprintf(&b, "\n## %s\n\n| Term | Field | EDIFACT | X12 |\n|---|---|---|---|\n", part.heading)
+		fmt.Fprintf(&b, "\n## %s\n\n| Field and term | EDIFACT | X12 |\n|---|---|---|\n", part.heading)
 		for _, f := range part.facts {
-			writeRow(&b, f.term, "`"+f.field+"`", f.edifact, f.x12)
+			if !strings.HasSuffix(f.field, ".role") { // the section on roles lists these
+				writeRow(&b, strings.TrimSpace("`"+f.field+"` "+f.term), f.edifact, f.x12)
+			}
 		}
 	}
 	b.WriteString(`
@@ -455,9 +457,13 @@ A profile adapts the roles to an implementation guide. It is selected from the m
 	}
 	b.WriteString("\n## Roles\n\nEach heading is a key of `documents.roles`. Qualifiers are listed in order of precedence. `none` removes a role.\n")
 	for _, list := range roles.Lists {
-		fmt.Fprintf(&b, "\n### %s\n\n| Role | Meaning | %s | %s |\n|---|---|---|---|\n", list.Name, list.EDIFACT, list.X12)
+		fmt.Fprintf(&b, "\n### %s\n\n| Role | %s | %s |\n|---|---|---|\n", list.Name, list.EDIFACT, list.X12)
 		for _, w := range list.Words {
-			writeRow(&b, "`"+w.Role+"`", w.Means, qualifiersOf(roles.BaseEDIFACT[list.Kind], w.Role), qualifiersOf(roles.BaseX12[list.Kind], w.Role))
+			role := "`" + w.Role + "`"
+			if !strings.HasPrefix(strings.ReplaceAll(w.Means, "-", " "), wordsOf(w.Role)) || strings.Contains(w.Means, "B") {
+				role += ": " + w.Means
+			}
+			writeRow(&b, role, qualifiersOf(roles.BaseEDIFACT[list.Kind], w.Role), qualifiersOf(roles.BaseX12[list.Kind], w.Role))
 		}
 	}
 	return b.Bytes()

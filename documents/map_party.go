@@ -144,10 +144,11 @@ func (m *mapping) short(words ...string) Name {
 	return Name{}
 }
 
-// short returns the party's identifier and name. An unstructured name and address (C058) begins with the name.
+// short returns the party's identifier and name. If it has neither, the first line of its unstructured name and
+// address (C058) is the name; beside an identifier, that line is often a street or a misplaced code.
 func (p *Party) short() Name {
-	if p.Name == "" && len(p.Address) > 0 {
-		return Name{ID: p.ID.Value, Name: p.Address[0]}
+	if p.Name == "" && p.ID.Value == "" && len(p.Address) > 0 {
+		return Name{Name: p.Address[0]}
 	}
 	return Name{ID: p.ID.Value, Name: p.Name}
 }

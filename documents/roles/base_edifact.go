@@ -5,7 +5,7 @@ var BaseEDIFACT = Entries{
 	Parties: {
 		{"SU", "supplier", 2}, {"SE", "supplier", 1},
 		{"BY", "buyer", 1},
-		{"IV", "invoicee", 1},
+		{"IV", "invoicee", 2}, {"BT", "invoicee", 1},
 		{"II", "issuer", 1},
 		{"PE", "payee", 1},
 		{"PR", "payer", 1},
