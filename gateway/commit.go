@@ -5,13 +5,17 @@ import (
 	"errors"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 )
 
-// Notices detects commits that a synchronous standby did not confirm. Its zero value is ready to use; set its Note
-// method as the OnNotice handler of every connection in the pool.
-type Notices = pgtx.Notices
+// Notices detects commits that a synchronous standby did not confirm. Its zero value is ready to use.
+type Notices pgtx.Notices
+
+// Note records a notice from the server. Set it as the OnNotice handler of every connection in the pool.
+func (n *Notices) Note(c *pgconn.PgConn, notice *pgconn.Notice) { (*pgtx.Notices)(n).Note(c, notice) }
 
 // IsMomentary reports whether a database error is transient, so that repeating the same work may succeed.
 func IsMomentary(err error) bool { return pgtx.IsMomentary(err) }
@@ -36,7 +40,7 @@ func restartOnConflict[T any](attempt func() (*T, error)) (*T, error) {
 
 // begin starts a transaction that is not counted against a partner's share of connections.
 func (g *Gateway) begin(ctx context.Context) (*pgtx.Tx, error) {
-	return pgtx.Begin(ctx, g.Pool, g.Notices, g.Hook)
+	return pgtx.Begin(ctx, g.Pool, (*pgtx.Notices)(g.Notices), g.Hook)
 }
 
 // beginFor starts a transaction within the connection share of the delivery's partner.
@@ -135,7 +139,7 @@ func (g *Gateway) confirmCommit(ctx context.Context, in *intake, r *Receipt, los
 // awaitDurability commits an empty WAL record. When that returns, every earlier commit is as durable as the
 // configuration promises, including one whose own wait for a synchronous standby was interrupted.
 func (g *Gateway) awaitDurability(ctx context.Context) error {
-	tx, err := pgtx.Begin(ctx, g.Pool, g.Notices, nil)
+	tx, err := pgtx.Begin(ctx, g.Pool, (*pgtx.Notices)(g.Notices), nil)
 	if err != nil {
 		return err
 	}
