@@ -25,7 +25,7 @@ func TestLookupByNumberUsesTheNumberIndexesOnAnEmptyTable(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, row := range results[len(results)-1].Rows {
-			text = append(append(text, row[0]...), '\n')
+			text = append(append(text, slices.Concat(row...)...), '\n')
 		}
 		return text
 	}
