@@ -29,17 +29,16 @@ func TestCommands(t *testing.T) {
 		if !slices.ContainsFunc(p.blocks, func(b *block) bool { return b.lang == "sh" && !b.has("no-run") }) {
 			continue
 		}
-		var before *page // read now, since -update may rewrite it while the subtests run
-		if p.after != "" {
-			before = readPage(t, p.after)
+		sequence := []*page{p} // read now, since -update may rewrite a page while the subtests run
+		for sequence[0].after != "" {
+			sequence = slices.Insert(sequence, 0, readPage(t, sequence[0].after))
 		}
 		t.Run(strings.TrimSuffix(p.path, ".md"), func(t *testing.T) {
 			t.Parallel()
-			s := newSandbox(t, newDatabase(t, server.URL()), p.database != "none")
-			if before != nil {
-				s.run(before)
+			s := newSandbox(t, newDatabase(t, server.URL()), sequence[0].database != "none")
+			for _, p := range sequence {
+				s.run(p)
 			}
-			s.run(p)
 			s.stopJobs()
 			if source := p.withOutputs(s.refreshed); source != p.source {
 				t.Log("updating", p.path)

@@ -16,8 +16,8 @@
 // on a line of its own, any number of lines. A block with file=NAME is written to that file, and one with same=PATH
 // must equal that file in the repository.
 //
-// Two HTML comments configure a page: "after: PATH" runs that page first, and "database: none" withholds the database
-// URL, so that the gateway starts its embedded PostgreSQL.
+// Two HTML comments configure a page: "after: PATH" runs that page and its predecessors first, and "database: none"
+// on the first of them withholds the database URL, so that the gateway starts its embedded PostgreSQL.
 package docs_test
 
 import (
