@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// acknowledgementAttempts at up to 15 minutes apart are about two days.
+// acknowledgementAttempts covers about two days at intervals of up to 15 minutes.
 const acknowledgementAttempts = 200
 
 // Acknowledgements sends functional acknowledgements to partners configured with acknowledge_by: as2.
@@ -30,8 +30,8 @@ type Acknowledgements struct {
 	Settle func(ctx context.Context, s *outbox.Step, said error) error
 }
 
-// mdnWait is how long an MDN may take that comes by itself, before the message is sent
-// again: others wait for 16 to 30 minutes.
+// mdnWait is the timeout for an asynchronous MDN, after which the message is resent. Other products wait 16 to 30
+// minutes.
 const mdnWait = 30 * time.Minute
 
 // Target returns the outbox target. The Message-ID is derived from the event ID, so the partner can recognise a retry
@@ -61,7 +61,7 @@ func (a *Acknowledgements) post(ctx context.Context, s *outbox.Step) error {
 	if p == nil {
 		return fmt.Errorf("%w: unknown partner %s", ErrNotConfigured, s.Partner)
 	}
-	o := Outgoing{MessageID: s.Event.String() + ourIDs, Type: a.Type(body.Syntax), Filename: body.Type + "-" + body.Reference + ".edi",
+	o := Outgoing{MessageID: s.Event.String() + messageIDSuffix, Type: a.Type(body.Syntax), Filename: body.Type + "-" + body.Reference + ".edi",
 		Subject: body.Type + " " + body.Reference, Content: body.Bytes()}
 	if a.Expect != nil {
 		o.Expect = func(checks []MIC) error {
@@ -76,17 +76,17 @@ func (a *Acknowledgements) post(ctx context.Context, s *outbox.Step) error {
 	return err
 }
 
-// ourIDs is how the Message-IDs of what we send end.
-const ourIDs = "@edigw"
+// messageIDSuffix is the suffix of outbound Message-IDs.
+const messageIDSuffix = "@edigw"
 
 // Notify implements Handler.Notify. It verifies an asynchronous MDN against the message that was sent. Anyone can post
 // an MDN, so an unsigned one has no effect if a signed one was requested.
 func (a *Acknowledgements) Notify(ctx context.Context, p *partners.Partner, n *Notification, m *Opened) (awaited bool, why, err error) {
 	id, _ := ParseMessageID(n.Original)
-	text, ours := strings.CutSuffix(id.Plain, ourIDs)
+	text, ours := strings.CutSuffix(id.Plain, messageIDSuffix)
 	event, err := uuid.Parse(text)
 	if !ours || err != nil {
-		return false, nil, nil // of another sender, or of `edigw as2 send`
+		return false, nil, nil // refers to another system's message, or to `edigw as2 send`
 	}
 	s, err := a.Find(ctx, outbox.EffectRef{Partner: p.ID, Event: event, Target: outbox.AcknowledgementAS2})
 	if s == nil || err != nil {
@@ -105,7 +105,7 @@ func (a *Acknowledgements) Notify(ctx context.Context, p *partners.Partner, n *N
 		checks = append(checks, c)
 	}
 	if len(checks) == 0 {
-		return false, nil, nil // its MDN was to come in the response
+		return false, nil, nil // a synchronous MDN was requested
 	}
 	said := acknowledges(p, n, m.Signed, id.Plain, checks)
 	why = said

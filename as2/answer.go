@@ -16,18 +16,17 @@ import (
 // MDNTarget is the name of the outbox target that delivers asynchronous MDNs.
 const MDNTarget = "as2-mdn"
 
-// maxErrors are the Error fields of an MDN at most.
+// maxErrors bounds the Error fields of an MDN.
 const maxErrors = 10
 
-// refusal is an answer without an MDN: the request is not one that can have one, or its
-// sender is nobody.
+// refusal is an HTTP-level rejection: the request is too malformed for an MDN, or its sender is unknown.
 type refusal struct {
-	status   int
-	reason   string // of a fixed list, for metrics and log
-	text     string // for who sent it
-	stranger bool   // nobody we know: one constant answer
-	broken   bool   // the body did not come
-	cause    error
+	status        int
+	reason        string // from a fixed set, for metrics and the log
+	text          string // for the sender
+	unknownSender bool   // unknown sender; the response is constant
+	broken        bool   // reading the body failed
+	cause         error
 }
 
 // Error implements error.
@@ -41,7 +40,7 @@ func (r *refusal) Error() string {
 // Unwrap returns the cause.
 func (r *refusal) Unwrap() error { return r.cause }
 
-// reasonOf splits an error into what the log line says of it.
+// reasonOf returns the reason and error to log for err.
 func reasonOf(err error) (string, error) {
 	var r *refusal
 	var f *Fault
@@ -54,11 +53,11 @@ func reasonOf(err error) (string, error) {
 	return "", err
 }
 
-// render makes the MDN of a receipt, once for each thing that it may say; where none is
-// asked for, an empty body and a status that says it.
+// render returns the MDN for a receipt, cached by disposition and errors. If no MDN was requested, the HTTP status
+// carries the outcome.
 func (o *opened) render(r *gateway.Receipt) (gateway.Rendered, error) {
 	if o.fault != nil {
-		return o.told(o.fault)
+		return o.renderFault(o.fault)
 	}
 	signal, told := r.Signal()
 	switch {
@@ -67,11 +66,11 @@ func (o *opened) render(r *gateway.Receipt) (gateway.Rendered, error) {
 	case !o.wanted.MDN && signal == gateway.SignalPositive:
 		return gateway.Rendered{Status: http.StatusOK}, nil
 	case !o.wanted.MDN:
-		return gateway.Rendered{Status: told.HTTP, ContentType: "text/plain; charset=us-ascii", Body: []byte(strings.Join(complaints(r), "\r\n") + "\r\n")}, nil
+		return gateway.Rendered{Status: told.HTTP, ContentType: "text/plain; charset=us-ascii", Body: []byte(strings.Join(errorTexts(r), "\r\n") + "\r\n")}, nil
 	}
 	m := o.mdn(processed)
 	if signal == gateway.SignalNegative {
-		m.Disposition.Modifier, m.Errors = told.AS2, complaints(r)
+		m.Disposition.Modifier, m.Errors = told.AS2, errorTexts(r)
 		m.Text = "The message was received intact but was rejected:"
 		if r.Partial() {
 			m.Text = "The message was received intact and was only partly accepted:"
@@ -92,7 +91,7 @@ func (o *opened) render(r *gateway.Receipt) (gateway.Rendered, error) {
 	return made, nil
 }
 
-// mdn is what every MDN for this message says.
+// mdn returns the fields common to all MDNs for this message.
 func (o *opened) mdn(d Disposition) MDN {
 	m := MDN{From: o.from, To: o.to, Original: o.id.Raw, Disposition: d,
 		Text: "The message was received intact. Acceptance of its content is reported by a functional " +
@@ -100,13 +99,13 @@ func (o *opened) mdn(d Disposition) MDN {
 	if o.m != nil {
 		m.MIC = o.m.MIC
 	}
-	if o.notFor != "" {
-		m.Text += " This MDN is returned synchronously. " + o.notFor
+	if o.asyncURLError != "" {
+		m.Text += " This MDN is returned synchronously. " + o.asyncURLError
 	}
 	return m
 }
 
-// notice signs an MDN, where that is asked for.
+// notice renders an MDN, signed if that was requested.
 func (o *opened) notice(m MDN) (gateway.Rendered, error) {
 	s, err := o.signature()
 	if err != nil {
@@ -115,9 +114,8 @@ func (o *opened) notice(m MDN) (gateway.Rendered, error) {
 	return m.Render(s)
 }
 
-// complaints say what is wrong with a message: of each interchange that is refused, and
-// of its first errors where they stand.
-func complaints(r *gateway.Receipt) (list []string) {
+// errorTexts returns the MDN's error texts: one for each rejected interchange, followed by its findings.
+func errorTexts(r *gateway.Receipt) (list []string) {
 	for i, it := range r.Items {
 		told := it.Answer.Told()
 		if told.AS2 == "" && it.Answer != gateway.ToldPartly || it.Acknowledged {
@@ -125,7 +123,7 @@ func complaints(r *gateway.Receipt) (list []string) {
 		}
 		var ic gateway.InterchangeReceipt
 		if json.Unmarshal(it.JSON, &ic) != nil {
-			continue // what is told without it suffices
+			continue // the other texts are enough
 		}
 		head := told.Title
 		if ic.Detail != "" {
@@ -140,7 +138,7 @@ func complaints(r *gateway.Receipt) (list []string) {
 		list = append(list, sentence(head))
 		for _, f := range ic.Findings {
 			if f.Refuses() {
-				list = append(list, placed(f))
+				list = append(list, withLocation(f))
 			}
 		}
 	}
@@ -159,8 +157,8 @@ func complaints(r *gateway.Receipt) (list []string) {
 	return list
 }
 
-// placed gives a finding with its place.
-func placed(f gateway.Finding) string {
+// withLocation formats a finding with its location.
+func withLocation(f gateway.Finding) string {
 	l := f.Location
 	if l == nil {
 		return sentence(f.Message)
@@ -182,10 +180,9 @@ func sentence(s string) string {
 	return s
 }
 
-// acknowledge sends the answer that was committed: with the response, or, where it goes
-// elsewhere, 204 and nothing in it.
+// acknowledge sends the committed response, or an empty 204 if the MDN is asynchronous.
 func (h *Handler) acknowledge(w http.ResponseWriter, o *opened, r *gateway.Receipt) (status int, lost error) {
-	if r == nil { // an MDN
+	if r == nil { // the request was itself an MDN
 		return http.StatusOK, wire.Send(w, http.StatusOK, nil)
 	}
 	answer := r.Rendered
@@ -198,20 +195,20 @@ func (h *Handler) acknowledge(w http.ResponseWriter, o *opened, r *gateway.Recei
 	return answer.Status, write(w, answer)
 }
 
-// write sends an entity with its fields.
+// write sends a rendered response.
 func write(w http.ResponseWriter, a gateway.Rendered) error {
 	if a.ContentType != "" {
 		w.Header().Set("Content-Type", a.ContentType)
 	}
 	for _, f := range a.Fields {
-		// Set would write As2-From: some look for the spelling of RFC 4130.
+		// Header.Set would canonicalise this to As2-From, and some products need the RFC 4130 spelling.
 		w.Header()[f.Name] = []string{f.Value}
 	}
 	return wire.Send(w, a.Status, a.Body)
 }
 
-// refuse answers an error of open or Receive. unread tells that the body was not read to
-// its end. What is ours is 503, for the sender to come again.
+// refuse responds to an error of open or Receive. Internal errors become 503, so that the sender retries. unread means
+// that the body was not read to its end.
 func (h *Handler) refuse(w http.ResponseWriter, r *http.Request, o *opened, err error, unread bool) (status int, lost error) {
 	var ours *refusal
 	errors.As(err, &ours)
@@ -221,12 +218,12 @@ func (h *Handler) refuse(w http.ResponseWriter, r *http.Request, o *opened, err 
 	answer := gateway.Rendered{Status: http.StatusServiceUnavailable}
 	var failed error
 	switch f := faultOf(err); {
-	case ours != nil && ours.stranger:
+	case ours != nil && ours.unknownSender:
 		answer, failed = h.stranger(o)
 	case ours != nil:
 		answer = plainly(ours.status, ours.text)
 	case f != nil:
-		answer, failed = o.told(f)
+		answer, failed = o.renderFault(f)
 		if failed == nil && o.delivery.Elsewhere != nil {
 			answer = gateway.Rendered{Status: http.StatusNoContent}
 		}
@@ -238,8 +235,8 @@ func (h *Handler) refuse(w http.ResponseWriter, r *http.Request, o *opened, err 
 	return answer.Status, errors.Join(failed, write(w, answer))
 }
 
-// told makes the answer to a message that was refused before it was received.
-func (o *opened) told(f *Fault) (gateway.Rendered, error) {
+// renderFault renders the response to a fault.
+func (o *opened) renderFault(f *Fault) (gateway.Rendered, error) {
 	if !o.wanted.MDN {
 		return plainly(f.status(), f.Detail), nil
 	}
@@ -249,8 +246,7 @@ func (o *opened) told(f *Fault) (gateway.Rendered, error) {
 	return o.notice(m)
 }
 
-// refused is the status under which a refusal is told: that of the MDN, if one is asked
-// for, else its own.
+// refused returns the HTTP status of a rejection: the MDN's if one was requested, otherwise the fault's.
 func (o *opened) refused(r *gateway.Rejection) int {
 	switch {
 	case o.delivery.Elsewhere != nil:
@@ -263,8 +259,8 @@ func (o *opened) refused(r *gateway.Rejection) int {
 	return (&Fault{Reason: reasonOfAnswer(r.Answer)}).status()
 }
 
-// stranger is the answer to nobody: the same whichever name is not known, never signed,
-// and never sent anywhere.
+// stranger renders the response to an unknown sender. It does not reveal which name is unknown, and is never signed or
+// sent asynchronously.
 func (h *Handler) stranger(o *opened) (gateway.Rendered, error) {
 	if h.UnknownBy403 || !o.wanted.MDN {
 		return plainly(http.StatusForbidden, "Unknown AS2-From/AS2-To pair."), nil

@@ -21,7 +21,7 @@ type Composed struct {
 	Body        []byte
 }
 
-// bytes gives the entity as it stands inside another.
+// bytes serialises the entity with its header, for nesting in another.
 func (c Composed) bytes() []byte {
 	var b bytes.Buffer
 	b.Grow(len(c.Body) + 256)
@@ -53,12 +53,12 @@ func (w Wrapping) Wrap(content Composed, asked crypto.Hash) (Composed, MIC, erro
 	return c, mics[0], nil
 }
 
-// wrap gives all that others take for the check of a message, the right one first: of one
-// that is compressed and not signed there are several (AS2CompressedMICs).
+// wrap is like Wrap but returns every acceptable MIC, the standard one first. An unsigned compressed message has
+// several (AS2CompressedMICs).
 func (w Wrapping) wrap(content Composed, asked crypto.Hash) (Composed, []MIC, error) {
 	c := content
 	var also [][]byte
-	checked := content.Body // of a plain message: without its header
+	checked := content.Body // the MIC of a plain message excludes the header
 	var err error
 	compress := func() {
 		if err != nil {
@@ -115,8 +115,8 @@ func (w Wrapping) wrap(content Composed, asked crypto.Hash) (Composed, []MIC, er
 
 func (w Wrapping) hash() crypto.Hash { return w.Signature.HashFunc() }
 
-// sign makes multipart/signed of an entity: RFC 1847 §2.1, RFC 8551 §3.5.3. The
-// signature is base64, since some cannot read it otherwise.
+// sign wraps an entity in multipart/signed (RFC 1847 §2.1, RFC 8551 §3.5.3). The signature is base64-encoded because
+// some products require it.
 func sign(s cms.Signature, entity []byte) (Composed, error) {
 	der, err := s.Sign(cms.InMemory(entity))
 	if err != nil {
@@ -136,8 +136,7 @@ func sign(s cms.Signature, entity []byte) (Composed, error) {
 	return Composed{ContentType: fmt.Sprintf(`multipart/signed; protocol="application/pkcs7-signature"; micalg=%s; boundary="%s"`, digestName(s.HashFunc()), boundary), Body: b.Bytes()}, nil
 }
 
-// boundaryOf makes a boundary that does not stand in text: of its digest, so that the
-// same text has the same one.
+// boundaryOf derives a boundary from the digest of text, so it is deterministic and does not occur in text.
 func boundaryOf(text []byte) string {
 	for sum := sha256.Sum256(text); ; sum = sha256.Sum256(sum[:]) {
 		boundary := "edigw-" + hex.EncodeToString(sum[:16])
@@ -147,8 +146,7 @@ func boundaryOf(text []byte) string {
 	}
 }
 
-// lines gives base64 in lines of 76 characters, RFC 2045 §6.8, without the last line's
-// end.
+// lines encodes base64 in 76-character lines (RFC 2045 §6.8), without a final line break.
 func lines(der []byte) string {
 	text := base64.StdEncoding.EncodeToString(der)
 	var b strings.Builder

@@ -10,22 +10,21 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// enveloped decrypts, RFC 4130 §5.2, and opens what was encrypted. Until a signature
-// on that was found right, all that is broken inside is told as what could not be
-// decrypted: RFC 3218, and attacks on the padding of CBC.
+// enveloped decrypts an entity and decodes its content (RFC 4130 §5.2). Until a signature is verified, every error
+// inside is reported as a decryption failure, to avoid a CBC padding oracle (RFC 3218).
 func (o *opening) enveloped(der []byte) error {
 	switch {
-	case o.malleable(): // what it is inside CBC is told as everything else that is wrong there
+	case o.malleable(): // must be indistinguishable from other errors inside CBC
 		return malformed(nil, "The message is encrypted more than once.")
 	case o.m.Encrypted:
 		return fault(unexpected, nil, "The message is encrypted more than once.")
 	}
 	o.m.Encrypted = true
 	if o.m.Signed {
-		if err := o.room(len(der)); err != nil {
+		if err := o.reserve(len(der)); err != nil {
 			return err
 		}
-		der = bytes.Clone(der) // what was signed is kept, and this would be decrypted in it
+		der = bytes.Clone(der) // decryption is in place, and the signed bytes are kept as evidence
 	}
 	e, err := cms.ParseEnveloped(der, cms.Limits{})
 	if err != nil {
@@ -38,14 +37,13 @@ func (o *opening) enveloped(der []byte) error {
 		o.note("encrypted with 3DES")
 	}
 	if o.Partner.AS2.CBCRefused && !e.Encryption.Authenticates() {
-		// Before a key works for it: what was encrypted with GCM and is said to be of CBC is
-		// refused as well.
+		// Check before using a private key, which also stops a downgrade from GCM to CBC.
 		return fault(insufficientSecurity, nil, "%s encryption is not permitted for this partner. Use AES-GCM.", e.Encryption)
 	}
 	var keys []cms.Key
 	if o.Keys != nil {
 		if keys, err = o.Keys(); err != nil {
-			return err // ours
+			return err // internal error
 		}
 	}
 	o.sealed = e.Encryption.Authenticates()
@@ -59,8 +57,8 @@ func (o *opening) enveloped(der []byte) error {
 	inside := o.inner(d.Content)
 	switch {
 	case err != nil:
-		// Garbage takes as long where its padding is wrong as where that is right, and
-		// nothing that came of it is told.
+		// Invalid padding must take as long as valid padding around garbage, and nothing about the content is
+		// reported.
 		return cannotDecrypt(err)
 	case !o.m.Signed:
 		return behindEncryption(inside)
@@ -68,7 +66,7 @@ func (o *opening) enveloped(der []byte) error {
 	return inside
 }
 
-// compressed decompresses, RFC 5402, and opens what was compressed.
+// compressed decompresses an entity and decodes its content (RFC 5402).
 func (o *opening) compressed(der []byte) error {
 	if o.m.Compressed { // RFC 5402 §3
 		return fault(decompressionFailed, nil, "The message is compressed more than once.")
@@ -81,7 +79,7 @@ func (o *opening) compressed(der []byte) error {
 	most := min(o.left, max(freeRatio, ratio*int64(c.Size)))
 	content, err := o.inflate(c, most)
 	switch {
-	case isRoom(err):
+	case isMemoryError(err):
 		return err
 	case errors.Is(err, cms.ErrLimit):
 		return fault(decompressionFailed, err, "The decompressed message exceeds %d bytes or %d times its "+
@@ -102,15 +100,14 @@ func (o *opening) compressed(der []byte) error {
 	return nil
 }
 
-// checkedOf is what the MIC of a compressed message without a signature is over.
+// checkedOf returns the bytes that the MIC of an unsigned compressed message covers.
 //
-// QUIRK: RFC 5402 §4.2 has it over what was compressed, with its header. phase2 takes
-// the compressed part, OpenAS2 the content without its header where nothing is encrypted:
-// as2.compressed_mic.
+// QUIRK: RFC 5402 §4.2 specifies the decompressed entity with its header. phase2 uses the compressed part, and
+// OpenAS2 omits the header if the message is unencrypted. as2.compressed_mic selects the form.
 func (o *opening) checkedOf(compressed, content []byte) []byte {
 	switch o.Partner.AS2.CompressedMIC {
 	case partners.AS2MICOfCompressed:
-		if o.m.checked != nil { // with its header, as it was decrypted
+		if o.m.checked != nil { // the decrypted entity, with its header
 			return o.m.checked
 		}
 		return compressed
@@ -122,16 +119,16 @@ func (o *opening) checkedOf(compressed, content []byte) []byte {
 	return content
 }
 
-// often is how many times its compressed size a message is, at most and most often.
-const often = 16
+// typicalRatio is an upper estimate of a typical compression ratio.
+const typicalRatio = 16
 
-// inflate decompresses in memory that was taken for it. A large message is measured
-// first: what it may be by its compressed size is many times what it is.
+// inflate decompresses into reserved memory. It measures a large message first, because reserving for the maximum
+// ratio would take far too much.
 func (o *opening) inflate(c *cms.Compressed, most int64) ([]byte, error) {
-	if small := min(most, smallMessage); often*int64(c.Size) <= small || small == most {
+	if small := min(most, smallMessage); typicalRatio*int64(c.Size) <= small || small == most {
 		content, err := c.Decompress(small)
 		if err == nil {
-			err = o.room(len(content))
+			err = o.reserve(len(content))
 		}
 		if !errors.Is(err, cms.ErrLimit) || small == most {
 			return content, err
@@ -141,7 +138,7 @@ func (o *opening) inflate(c *cms.Compressed, most int64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := o.room(int(size)); err != nil {
+	if err := o.reserve(int(size)); err != nil {
 		return nil, err
 	}
 	return c.Decompress(size)
@@ -153,12 +150,12 @@ func (o *opening) cannotDecompress(err error, detail string) *Fault {
 	return f
 }
 
-// allows reports whether the partner may use an old algorithm.
+// allows reports whether the partner may use a legacy algorithm.
 func (o *opening) allows(algorithm string) bool {
 	return slices.Contains(o.Partner.AS2.OldAlgorithms, algorithm)
 }
 
-// note keeps what was let pass.
+// note records a tolerated irregularity.
 func (o *opening) note(text string) {
 	if !slices.Contains(o.m.Notes, text) {
 		o.m.Notes = append(o.m.Notes, text)

@@ -14,8 +14,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// mdnAttempts at up to 15 minutes apart are about two days: partners look for an MDN
-// for at least one.
+// mdnAttempts covers about two days at intervals of up to 15 minutes. Partners wait for an MDN for at least a day.
 const mdnAttempts = 200
 
 // Deliverer posts asynchronous MDNs (RFC 4130 §7.3) to the URL that the sender requested, provided that its host is
@@ -32,7 +31,7 @@ var ErrNoHost = errors.New("the MDN URL is not allowed by the partner's mdn_host
 // Target returns the outbox target.
 func (d *Deliverer) Target() outbox.Target {
 	return outbox.Target{Name: MDNTarget, Send: d.send, First: 5 * time.Second, Most: 15 * time.Minute, Attempts: mdnAttempts,
-		// One that may have arrived may be sent again: it has the same Message-ID.
+		// Resending is safe because the Message-ID stays the same.
 		Ask: func(context.Context, *outbox.Step) (outbox.Outcome, error) { return outbox.NotDone, nil }}
 }
 
@@ -41,7 +40,7 @@ func (d *Deliverer) send(ctx context.Context, s *outbox.Step) error {
 	if ctx.Err() != nil {
 		return err
 	}
-	// A status refuses nothing for good: it may be that of a server before the partner's.
+	// No HTTP status is a permanent failure, because it may come from a proxy.
 	return s.End(err, outbox.TryOn)
 }
 
@@ -65,21 +64,21 @@ func (d *Deliverer) post(ctx context.Context, s *outbox.Step) error {
 	r.Header.Set("Content-Type", body.ContentType)
 	r.Header.Set("User-Agent", product)
 	for _, f := range body.Fields {
-		r.Header[f[0]] = []string{f[1]} // as RFC 4130 spells it
+		r.Header[f[0]] = []string{f[1]} // keep the RFC 4130 spelling
 	}
 	return did(d.Client, r)
 }
 
-// did sends a request, and takes any 2xx for done.
+// did sends a request and treats any 2xx as success.
 func did(c *http.Client, r *http.Request) error {
 	resp, err := c.Do(r)
 	if err != nil {
 		return err
 	}
 	defer func() {
-		_ = resp.Body.Close() // read as far as it is wanted
+		_ = resp.Body.Close() // nothing more is needed from it
 	}()
-	text, _ := io.ReadAll(io.LimitReader(resp.Body, 4<<10)) // what it says is for people
+	text, _ := io.ReadAll(io.LimitReader(resp.Body, 4<<10)) // only used in the error text
 	if resp.StatusCode >= 200 && resp.StatusCode <= 299 {
 		return nil
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// deliver makes the delivery: of a fault the body as it came.
+// deliver builds the gateway delivery. For a fault, its payload is the body as received.
 func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) error {
 	d := &gateway.Delivery{Transport: Transport, Partner: o.partner, TransportID: o.key, Received: h.now(), Remote: client.Address,
 		Payload: o.spooled.Payload, SHA256: o.spooled.SHA256, MaxBody: h.Limits.withDefaults().MaxBody}
@@ -52,13 +52,13 @@ func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) error
 	return nil
 }
 
-// elsewhere has the MDN brought to where the sender wants it, if it may name that.
+// elsewhere requests asynchronous delivery of the MDN, if the sender's URL is allowed.
 func (o *opened) elsewhere(d *gateway.Delivery) {
 	if o.wanted.Async == "" {
 		return
 	}
 	if _, why := o.wanted.asyncURL(o.partner.AS2.MDNHosts); why != "" {
-		o.notFor = "The Receipt-Delivery-Option URL " + why + ". Contact us to have it allowed."
+		o.asyncURLError = "The Receipt-Delivery-Option URL " + why + ". Contact us to have it allowed."
 		if o.m == nil {
 			o.m = &Opened{}
 		}
@@ -68,8 +68,8 @@ func (o *opened) elsewhere(d *gateway.Delivery) {
 	d.Elsewhere = &gateway.Elsewhere{Type: "MDN", Target: MDNTarget, Address: o.wanted.Async}
 }
 
-// payload puts the parts that are EDI behind each other, all of them where none is or
-// nobody can say. The digest is over all parts, in order.
+// payload concatenates the EDI parts, or all parts if none is recognised as EDI. The digest covers all parts, in
+// order.
 func (o *opened) payload(d *gateway.Delivery) {
 	parts := o.m.Parts
 	isEDI := func(Part) bool { return true }
@@ -106,9 +106,8 @@ func (o *opened) payload(d *gateway.Delivery) {
 	d.Payload = edi.Bytes(bytes.Join(list, nil))
 }
 
-// evidence is what proves who sent it: the entity as it was signed, and the certificate
-// it was verified with; and of a message without a signature the parts that are no
-// interchanges.
+// evidence returns the signed entity and the certificate that verified it. For an unsigned message it returns the
+// non-EDI attachments.
 func (o *opened) evidence() (list []gateway.Exhibit) {
 	if o.m.Signed {
 		x := gateway.Exhibit{Name: "signed-entity.eml", MediaType: "multipart/signed"}
@@ -130,8 +129,8 @@ func (o *opened) evidence() (list []gateway.Exhibit) {
 	return list
 }
 
-// binding is what an MDN is tied to: what it says of this request, and with what it is
-// signed (outcomes.md, stored or afresh).
+// binding identifies the request options, MIC and signing key that an MDN depends on. A stored MDN is replayed only
+// under the same binding.
 func (o *opened) binding() []byte {
 	cert := [32]byte{}
 	if o.signing != nil {
@@ -148,7 +147,7 @@ func (o *opened) binding() []byte {
 	return tied
 }
 
-// signature is what the MDN is signed with; nil for not.
+// signature returns the parameters for signing the MDN, or nil if it is unsigned.
 func (o *opened) signature() (*cms.Signature, error) {
 	if o.signing == nil {
 		return nil, nil
@@ -160,9 +159,8 @@ func (o *opened) signature() (*cms.Signature, error) {
 	return signatureBy(o.signing, digestName(o.mdnHash()), o.partner.AS2.PSS, at)
 }
 
-// mdnHash is what the MDN is signed by: what the partner's settings say, else the first
-// of signed-receipt-micalg that is no older than SHA-256 (RFC 4130 §7.3, from left to
-// right). SHA-1 is for partners who may use it and ask for nothing better.
+// mdnHash returns the digest for signing the MDN: the partner's setting, or else the first of signed-receipt-micalg
+// that is SHA-256 or stronger (RFC 4130 §7.3). SHA-1 is used only if it is allowed and nothing better was requested.
 func (o *opened) mdnHash() crypto.Hash {
 	set := o.partner.AS2
 	if set.MDNDigest != partners.AS2Requested {
@@ -183,8 +181,7 @@ func (o *opened) mdnHash() crypto.Hash {
 	return crypto.SHA256
 }
 
-// signatureBy signs with a key, and an algorithm of the partner's settings; an RSA key by
-// RSASSA-PSS where those say so.
+// signatureBy returns the parameters for signing with k. pss selects RSASSA-PSS for RSA keys.
 func signatureBy(k *Key, digest string, pss bool, at time.Time) (*cms.Signature, error) {
 	s := &cms.Signature{Key: k.Private, Hash: signatureHash(digest), PSS: pss, Time: at}
 	for i, c := range k.Certificates {
@@ -201,7 +198,7 @@ func signatureBy(k *Key, digest string, pss bool, at time.Time) (*cms.Signature,
 	return s, nil
 }
 
-// signatureHash is an algorithm of the partner's settings.
+// signatureHash returns the named digest algorithm, or SHA-256 if the name is unknown.
 func signatureHash(name string) crypto.Hash {
 	if h := digestNamed(name); h != 0 {
 		return h

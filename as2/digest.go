@@ -8,11 +8,10 @@ import (
 	"strings"
 )
 
-// digestNames are the names of digest algorithms in micalg and
-// Received-content-MIC: RFC 5751 §3.4.3.2, RFC 4130 §7.3. The first of each is the
-// one we write.
+// digestNames lists the spellings of digest algorithms in micalg and Received-content-MIC (RFC 5751 §3.4.3.2, RFC
+// 4130 §7.3). The first of each is used for output.
 //
-// QUIRK: everybody spells them differently, and some compare the spelling.
+// QUIRK: products spell them differently, and some compare the spelling.
 var digestNames = []struct {
 	hash  crypto.Hash
 	names []string
@@ -31,7 +30,7 @@ var digestNames = []struct {
 	{crypto.SHA3_512, []string{"sha3-512"}},
 }
 
-// digestNamed gives the algorithm of a name, 0 for one that is not known.
+// digestNamed returns the algorithm for a name, or 0 if it is unknown.
 func digestNamed(name string) crypto.Hash {
 	name = strings.ToLower(strings.Trim(name, " \t\""))
 	for _, d := range digestNames {
@@ -44,7 +43,7 @@ func digestNamed(name string) crypto.Hash {
 	return 0
 }
 
-// digestName gives an algorithm's name as we write it.
+// digestName returns the preferred name of an algorithm.
 func digestName(h crypto.Hash) string {
 	for _, d := range digestNames {
 		if d.hash == h {
@@ -91,7 +90,7 @@ func ParseMIC(value string) (MIC, error) {
 	return MIC{digest, strings.TrimSpace(algorithm)}, nil
 }
 
-// micOver computes one.
+// micOver computes a MIC.
 func micOver(h crypto.Hash, name string, content func(io.Writer) error) (MIC, error) {
 	sum := h.New()
 	if err := content(sum); err != nil {

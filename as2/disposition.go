@@ -11,7 +11,7 @@ type Disposition struct {
 	Modifier string // "error: decryption-failed", "warning: …", "failure: …" or empty
 }
 
-// processed is that of a message that was received intact.
+// processed is the disposition of a message that was received intact.
 var processed = Disposition{Kind: "processed"}
 
 // String returns the value of the Disposition field. The spacing is fixed because some products compare the whole

@@ -9,12 +9,11 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// without gives an entity behind its header without the payload's bytes, if those stand
-// in it as they are, and where they belong: they are not kept twice.
+// without returns header and entity with the payload cut out, and the position of the cut, so that the payload is not
+// stored twice. Nothing is cut unless the entity contains the payload verbatim.
 func without(header, entity []byte, payload *edi.Payload) (*edi.Payload, []journal.Stretch) {
 	inner, ok := payload.InMemory()
-	// Both are slices of one memory where nothing was decoded; a search could find the
-	// bytes at another place.
+	// If nothing was decoded, both are slices of one array. Searching instead could match at the wrong offset.
 	at := cap(entity) - cap(inner)
 	if !ok || len(inner) == 0 || at < 0 || at+len(inner) > len(entity) || &entity[at] != &inner[0] {
 		return edi.Bytes(append(slices.Clip(header), entity...)), nil
@@ -24,8 +23,8 @@ func without(header, entity []byte, payload *edi.Payload) (*edi.Payload, []journ
 	return edi.Bytes(rest), []journal.Stretch{{At: int64(len(header) + at), Offset: 0, Length: int64(len(inner))}}
 }
 
-// certificatePEM is what a signature was verified with, for openssl: the partner's
-// certificate, and where the signature is by another one of the same key that one.
+// certificatePEM returns the partner's certificate as PEM, plus the signer's if it is a different certificate for the
+// same key.
 func certificatePEM(m *Opened) []byte {
 	var text []byte
 	if m.Signer != nil && m.Signer.X509 != nil {
@@ -37,7 +36,7 @@ func certificatePEM(m *Opened) []byte {
 	return text
 }
 
-// contentOf writes a payload to a hash, wherever it is.
+// contentOf returns a function that writes a payload to a hash.
 func contentOf(p *edi.Payload) func(io.Writer) error {
 	return func(w io.Writer) error {
 		_, err := io.Copy(w, p.Reader(0, p.Size()))

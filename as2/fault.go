@@ -15,7 +15,7 @@ type Fault struct {
 	Detail string // a sentence for the partner
 	Cause  error  // logged, never sent to the partner
 
-	structural bool // it may have come of a decryption that went wrong
+	structural bool // could be the result of a failed decryption
 }
 
 // Error implements error. The text includes Cause, so it must not be sent to the partner.
@@ -40,7 +40,7 @@ type Reason struct {
 	Modifier string // the text after the slash
 }
 
-// The reasons.
+// Rejection reasons.
 const (
 	authenticationFailed = "authentication-failed"
 	integrityFailed      = "integrity-check-failed"
@@ -80,7 +80,7 @@ func reasonNamed(name string) (Reason, bool) {
 	return Reason{}, false
 }
 
-// reasonOfAnswer is the reason that says what the outcome table has for AS2.
+// reasonOfAnswer returns the reason that matches the AS2 disposition of an outcome.
 func reasonOfAnswer(a gateway.Answer) string {
 	for _, r := range Reasons {
 		if r.Modifier == a.Told().AS2 {
@@ -94,7 +94,7 @@ func fault(reason string, cause error, format string, args ...any) *Fault {
 	return &Fault{Reason: reason, Cause: cause, Detail: fmt.Sprintf(format, args...)}
 }
 
-// status is that of an answer without an MDN.
+// status returns the HTTP status for a fault when no MDN was requested.
 func (f *Fault) status() int {
 	switch f.Reason {
 	case authenticationFailed:
@@ -105,22 +105,22 @@ func (f *Fault) status() int {
 	return http.StatusBadRequest
 }
 
-// malformed is of MIME or CMS that cannot be read.
+// malformed returns a fault for invalid MIME or CMS.
 func malformed(cause error, format string, args ...any) *Fault {
 	f := fault(unexpected, cause, format, args...)
 	f.structural = true
 	return f
 }
 
-// cannotDecrypt is one fault for all that may go wrong behind an encryption: a sender
-// who could tell one from the other could find out what others have encrypted.
+// cannotDecrypt returns the one fault used for every error inside an encrypted message. Distinguishable errors would
+// give an attacker a decryption oracle.
 func cannotDecrypt(cause error) *Fault {
 	return fault(decryptionFailed, cause, "The message could not be decrypted, or its content does not meet the "+
 		"security policy. Encrypt it to our current certificate with an agreed algorithm. If a signature is "+
 		"required, sign before encrypting.")
 }
 
-// behindEncryption is what a fault of decrypted content is told as.
+// behindEncryption maps a fault in decrypted content to the one that is reported.
 func behindEncryption(err error) error {
 	if f := (*Fault)(nil); errors.As(err, &f) && f.structural {
 		return cannotDecrypt(f)

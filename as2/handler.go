@@ -55,9 +55,8 @@ type Handler struct {
 // DefaultMemory is the default of Limits.Memory.
 const DefaultMemory = admission.DefaultAS2Decoded
 
-// opensTo is how many times its size a message needs most often: what came, and what it
-// is decoded to.
-const opensTo = 2
+// decodeFactor is the memory that a typical message needs, as a multiple of its size: the body and its decoded form.
+const decodeFactor = 2
 
 // Limits bounds the resources of a message. Zero values select the defaults.
 type Limits struct {
@@ -77,8 +76,8 @@ func (l Limits) withDefaults() Limits {
 	set(&l.MaxBody, 2<<30)
 	set(&l.MaxOpened, defaultMaxBytes)
 	set(&l.Memory, DefaultMemory)
-	// What never fits is said to be too large, not to come again.
-	l.MaxOpened = min(l.MaxOpened, maxPerMessage(l.Memory)/opensTo)
+	// A message that could never fit gets 413 rather than a retryable error.
+	l.MaxOpened = min(l.MaxOpened, maxPerMessage(l.Memory)/decodeFactor)
 	if l.Wait == 0 {
 		l.Wait = memoryWait
 	}
@@ -107,8 +106,8 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case http.MethodPost:
 		h.post(w, r)
 	case http.MethodHead, http.MethodGet:
-		// Who asks whether the transfer may be resumed (draft-harding-as2-restart) learns
-		// from a length of nothing that it may not; people see that something is here.
+		// A HEAD response of length 0 means that transfers cannot be restarted (draft-harding-as2-restart). The GET
+		// text is for people who test the URL.
 		text := []byte("This is an AS2 endpoint. Send messages with POST.\n")
 		if r.Method == http.MethodHead {
 			text = nil
@@ -126,7 +125,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (h *Handler) told(w http.ResponseWriter, status int, body []byte) {
-	_ = wire.Send(w, status, body) // nobody waits for it
+	_ = wire.Send(w, status, body) // nothing depends on this response arriving
 }
 
 func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
@@ -145,7 +144,7 @@ func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
 	unread := d.spooled == nil && r.ContentLength != 0
 	if d.partner != nil {
 		line.MessageID = d.key
-		if d.unproved() {
+		if d.unauthenticated() {
 			line.Claimed = d.partner.ID
 		} else {
 			line.Partner = d.partner.ID
@@ -165,7 +164,7 @@ func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
 			line.Signer = d.m.Signer.Label
 		}
 	}
-	d.close() // before the answer: who has it may send again at once
+	d.close() // release before responding, because the sender may resend at once
 	if err == nil {
 		line.Status, line.Lost = h.acknowledge(w, d, line.Receipt)
 	} else {
@@ -173,7 +172,7 @@ func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
 		line.Reason, line.Err = reasonOf(err)
 	}
 	line.Took = time.Since(start)
-	if d.notified != nil && err == nil { // no delivery, and logged
+	if d.notified != nil && err == nil { // an MDN is not a delivery, and is already logged
 		return
 	}
 	h.Metrics.Count(line, h.now())
@@ -187,7 +186,7 @@ func (h *Handler) receive(ctx context.Context, d *opened) (*gateway.Receipt, err
 	r, err := h.Receive(ctx, d.delivery)
 	if theirs, ok := errors.AsType[*gateway.Rejection](err); ok {
 		if d.fault != nil {
-			return nil, d.fault // journalled: told as we have it
+			return nil, d.fault // journalled; report the original fault
 		}
 		d.fault = &Fault{Reason: reasonOfAnswer(theirs.Answer), Detail: theirs.Detail, Cause: theirs}
 		return nil, d.fault
@@ -198,7 +197,7 @@ func (h *Handler) receive(ctx context.Context, d *opened) (*gateway.Receipt, err
 	return r, err
 }
 
-// notified hands an MDN on. There is no MDN for an MDN: RFC 4130 §7.
+// notified handles an inbound MDN. An MDN is never answered by an MDN (RFC 4130 §7).
 func (h *Handler) notified(ctx context.Context, d *opened) error {
 	n, err := ParseReport(d.report)
 	if err != nil {
@@ -227,16 +226,15 @@ func (h *Handler) notified(ctx context.Context, d *opened) error {
 	return nil
 }
 
-// unheeded is an MDN that ends nothing, as metrics and the log have it: anybody may post
-// one.
-type unheeded struct{ reason, says string }
+// ignoredMDN is the metric reason and log message for an MDN that has no effect.
+type ignoredMDN struct{ reason, says string }
 
 var (
-	unawaited = unheeded{reason: "unawaited-mdn", says: "received an unexpected MDN"}
-	unproven  = unheeded{reason: "unproven-mdn", says: "received an MDN that cannot be verified"}
+	unawaited = ignoredMDN{reason: "unawaited-mdn", says: "received an unexpected MDN"}
+	unproven  = ignoredMDN{reason: "unproven-mdn", says: "received an MDN that cannot be verified"}
 )
 
-// short is text of others as the log has it: 200 bytes at most.
+// short truncates partner text to 200 bytes for the log.
 func short(s string) string {
 	return strings.ToValidUTF8(s[:min(len(s), 200)], "?")
 }

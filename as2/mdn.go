@@ -10,15 +10,13 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// product is what we call ourselves: RFC 8098 §3.2.1.
+// product is the Reporting-UA name (RFC 8098 §3.2.1).
 const product = "edigw"
 
-// version is AS2-Version: 1.2 is with compression and EDIINT-Features (RFC 5402 §2, RFC
-// 6017).
+// version is AS2-Version. 1.2 announces compression and EDIINT-Features (RFC 5402 §2, RFC 6017).
 const version = "1.2"
 
-// features are EDIINT-Features, RFC 6017: several attachments (RFC 6362), and that a
-// retry is known by its Message-ID.
+// features is EDIINT-Features (RFC 6017): multiple attachments (RFC 6362) and duplicate detection by Message-ID.
 const features = "multiple-attachments, AS2-Reliability"
 
 // MDN is an outbound message disposition notification (RFC 4130 §7.4).
@@ -54,8 +52,8 @@ func (m MDN) Render(s *cms.Signature) (gateway.Rendered, error) {
 	}}, nil
 }
 
-// report is multipart/report, RFC 6522 §3 and RFC 8098 §3: a text for people, and one
-// for programs. The message itself is not in it (RFC 4130 §7.4.1).
+// report builds the multipart/report with its human-readable and machine-readable parts (RFC 6522 §3, RFC 8098 §3).
+// It omits the original message (RFC 4130 §7.4.1).
 func (m MDN) report() Composed {
 	var text strings.Builder
 	text.WriteString(ascii(m.Text, 2000) + "\r\n")
@@ -91,7 +89,7 @@ func (m MDN) report() Composed {
 		Body: []byte("--" + boundary + "\r\n" + parts + "\r\n--" + boundary + "\r\n" + machine + "\r\n--" + boundary + "--\r\n")}
 }
 
-// ascii makes text one line of printable ASCII, at most so long.
+// ascii reduces text to one bounded line of printable ASCII.
 func ascii(s string, longest int) string {
 	s = strings.Map(func(r rune) rune {
 		switch {
@@ -105,7 +103,7 @@ func ascii(s string, longest int) string {
 	return s[:min(len(s), longest)]
 }
 
-// wrapped breaks lines at blanks, about where people do.
+// wrapped breaks long lines at spaces.
 func wrapped(text string) string {
 	var b strings.Builder
 	for line := range strings.Lines(text) {

@@ -2,7 +2,7 @@ package as2
 
 import "strings"
 
-// longestID is the longest Message-ID that is taken, in characters: RFC 4130 §5.3.3.
+// longestID is the maximum length of a Message-ID (RFC 4130 §5.3.3).
 const longestID = 998
 
 // MessageID is the sender's ID of a message (RFC 4130 §5.3.3).

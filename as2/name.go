@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// longestName is the longest AS2 name, in characters: RFC 4130 §6.2.
+// longestName is the maximum length of an AS2 name (RFC 4130 §6.2).
 const longestName = 128
 
 // Name is an AS2-From or AS2-To value (RFC 4130 §6.2). The original spelling is kept because the MDN echoes it.
@@ -45,7 +45,7 @@ func NameOf(plain string) Name {
 	return Name{plain, `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(plain) + `"`}
 }
 
-// unquoted gives the inside of a quoted string that is all of s.
+// unquoted returns the content of s if s is exactly one quoted string.
 func unquoted(s string) (string, bool) {
 	if len(s) < 2 || s[0] != '"' {
 		return "", false

@@ -18,7 +18,7 @@ type Notification struct {
 	Text        string   // the human-readable part
 }
 
-// errNoNotification is of a report that is no MDN.
+// errNoNotification reports a multipart/report that is not an MDN.
 var errNoNotification = errors.New("the report has no message/disposition-notification part")
 
 // ParseReport parses the multipart/report of an MDN (RFC 4130 §7.4.2).

@@ -17,33 +17,33 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// waitingRoom is the size up to which a copy of a running message is read and waits
-// for the first one's answer; a larger one is refused before it is read.
-const waitingRoom = 1 << 20
+// waitingCopyBytes is the largest concurrent copy of a message that is read and waits for the first copy's response. A
+// larger copy is refused unread.
+const waitingCopyBytes = 1 << 20
 
-// opened is a request as far as it could be opened: what is not known is nil.
+// opened is the state of one request. Fields stay zero until their stage is reached.
 type opened struct {
-	from, to Name
-	id       MessageID
-	wanted   Wanted
-	partner  *partners.Partner
-	key      string // transport key, "" if the sender gave no id
-	leave    []func()
-	entry    *gateway.Entry
-	spooled  *gateway.Spooled
-	address  string       // of who sends
-	memory   *reservation // what it was opened in; nil without
-	m        *Opened
-	report   *entity.Entity // it is an MDN
-	notified *Notification
-	signing  *Key // with which the MDN is signed, nil for not
-	fault    *Fault
-	delivery *gateway.Delivery
-	answers  map[string]gateway.Rendered // made so far
-	notFor   string                      // why the address for the MDN is not used
+	from, to      Name
+	id            MessageID
+	wanted        Wanted
+	partner       *partners.Partner
+	key           string // transport key; empty without a Message-ID
+	leave         []func()
+	entry         *gateway.Entry
+	spooled       *gateway.Spooled
+	address       string       // of the client
+	memory        *reservation // for decoding; nil for a plain body
+	m             *Opened
+	report        *entity.Entity // set if the request is an MDN
+	notified      *Notification
+	signing       *Key // signs the MDN; nil if it is unsigned
+	fault         *Fault
+	delivery      *gateway.Delivery
+	answers       map[string]gateway.Rendered // cache of rendered MDNs
+	asyncURLError string                      // why the asynchronous MDN URL was rejected
 }
 
-// close lets go of what open took, once.
+// close releases the request's resources. It may be called more than once.
 func (o *opened) close() {
 	for i := len(o.leave) - 1; i >= 0; i-- {
 		o.leave[i]()
@@ -51,9 +51,9 @@ func (o *opened) close() {
 	o.leave = nil
 }
 
-// forget gives back the memory of a message that is at fault: what is kept of it is the
-// body as it came, and it may wait for the partner's quarantine.
-func (o *opened) forget() {
+// releaseMemory releases the decoding memory of a faulty message. Only its raw body is journalled, and that may involve a
+// wait.
+func (o *opened) releaseMemory() {
 	if o.memory != nil {
 		o.memory.lease.Release()
 	}
@@ -62,18 +62,17 @@ func (o *opened) forget() {
 	}
 }
 
-// unproved tells that a message is refused that has to be signed, before a signature of
-// the partner's was found right: anybody may have used its name.
-func (o *opened) unproved() bool {
+// unauthenticated reports whether a message that must be signed failed before its signature was verified, so that anyone
+// could have sent it.
+func (o *opened) unauthenticated() bool {
 	return o.fault != nil && o.partner.AS2.SignatureRequired && (o.m == nil || !o.m.Signed)
 }
 
-// open reads a request: who, which message, and only then the body; then what is in it.
-// Its error is a *refusal, or ours. A fault of the message is no error: it is received
-// as one, so that it is journalled, and told after that.
+// open identifies the partner and the message, reads the body and decodes it. The error is a *refusal or internal. A
+// fault in the message is stored in o.fault instead, so that it is journalled before it is reported.
 func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Client, o *opened) error {
 	o.address = client.Address
-	if err := h.who(r.Header, o); err != nil {
+	if err := h.identify(r.Header, o); err != nil {
 		return err
 	}
 	if err := h.admit(r, o, client); err != nil {
@@ -89,7 +88,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	err := h.message(r, o, limits)
 	if f := faultOf(err); f != nil {
 		o.fault = f
-		o.forget()
+		o.releaseMemory()
 	} else if err != nil {
 		return err
 	}
@@ -107,14 +106,13 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	return h.deliver(r, client, o)
 }
 
-// who finds the partner by the names of the header, RFC 4130 §6.2. What is not a pair
-// that we know is told one thing, whichever of the two it is.
-func (h *Handler) who(header http.Header, o *opened) error {
+// identify finds the partner by AS2-From and AS2-To (RFC 4130 §6.2).
+func (h *Handler) identify(header http.Header, o *opened) error {
 	if header.Values("AS2-From") == nil || header.Values("AS2-To") == nil {
 		return &refusal{status: http.StatusBadRequest, reason: "no-as2-names", text: "The AS2-From and AS2-To headers are " +
 			"required (RFC 4130 §6.2). For plain HTTP, use /in/{partner}."}
 	}
-	// QUIRK: of a repeated field the first counts.
+	// QUIRK: the first occurrence of a repeated header is used.
 	from, err := ParseName(header.Get("AS2-From"))
 	to, err2 := ParseName(header.Get("AS2-To"))
 	if err := errors.Join(err, err2); err != nil {
@@ -125,9 +123,9 @@ func (h *Handler) who(header http.Header, o *opened) error {
 	p := h.ByName(from.Plain, to.Plain)
 	switch {
 	case p == nil:
-		return &refusal{status: http.StatusForbidden, reason: unknownPartner, stranger: true}
+		return &refusal{status: http.StatusForbidden, reason: unknownPartner, unknownSender: true}
 	case !p.Active:
-		return &refusal{status: http.StatusForbidden, reason: "paused", stranger: true}
+		return &refusal{status: http.StatusForbidden, reason: "paused", unknownSender: true}
 	}
 	o.partner = p
 	if o.id.Plain != "" {
@@ -136,8 +134,7 @@ func (h *Handler) who(header http.Header, o *opened) error {
 	return nil
 }
 
-// admit lets the delivery in as one whose sender is not proved, and takes the key of a
-// large body before it is read.
+// admit admits the request as unauthenticated, and reserves the key of a large body before it is read.
 func (h *Handler) admit(r *http.Request, o *opened, client proxy.Client) error {
 	if h.Admit != nil {
 		entry, ok := h.Admit(o.partner, client.Address)
@@ -147,7 +144,7 @@ func (h *Handler) admit(r *http.Request, o *opened, client proxy.Client) error {
 		o.entry = entry
 		o.leave = append(o.leave, entry.Leave)
 	}
-	large := r.ContentLength < 0 || r.ContentLength > waitingRoom
+	large := r.ContentLength < 0 || r.ContentLength > waitingCopyBytes
 	if err := o.entry.MayCome(large); err != nil {
 		return err
 	}
@@ -162,7 +159,7 @@ func (h *Handler) admit(r *http.Request, o *opened, client proxy.Client) error {
 	return nil
 }
 
-// take reads the body to its end.
+// take spools the body.
 func (h *Handler) take(w http.ResponseWriter, r *http.Request, o *opened, limits Limits) error {
 	limit := limits.MaxBody
 	if !isPlain(r.Header) {
@@ -197,20 +194,19 @@ func (h *Handler) take(w http.ResponseWriter, r *http.Request, o *opened, limits
 	}
 	o.spooled = in
 	o.leave = append(o.leave, func() {
-		_ = in.Close() // the file has no name: it is gone, whatever closing says
+		_ = in.Close() // the payload is discarded either way
 	})
 	return nil
 }
 
-// isPlain reports whether a body is a payload as it is: nothing in it has to be taken
-// apart in memory.
+// isPlain reports whether the body is the payload itself and needs no decoding.
 func isPlain(h http.Header) bool {
 	t := outerEntity(h, nil).ContentType()
 	encoding := entity.ParseValue(h.Get("Content-Transfer-Encoding")).Word
 	return !isCMS(t) && !strings.HasPrefix(t.Word, "multipart/") && encoding != "base64" && encoding != "quoted-printable"
 }
 
-// signer finds the key that MDNs are signed with, where a signed one is asked for.
+// signer loads the key for signing the MDN, if a signed one was requested.
 func (h *Handler) signer(ctx context.Context, o *opened) error {
 	if !o.wanted.Signed {
 		return nil
@@ -225,7 +221,7 @@ func (h *Handler) signer(ctx context.Context, o *opened) error {
 	return nil
 }
 
-// message opens what was taken in.
+// message decodes the body and checks the required MDN options.
 func (h *Handler) message(r *http.Request, o *opened, limits Limits) error {
 	if o.from.Plain == o.to.Plain {
 		return fault(senderIsReceiver, nil, "AS2-From and AS2-To are identical.")
@@ -259,25 +255,25 @@ func (h *Handler) message(r *http.Request, o *opened, limits Limits) error {
 	return nil
 }
 
-// plain takes a body that is the payload: it stays where it is, also in a file.
+// plain accepts a body that needs no decoding. It stays in the spool.
 func (h *Handler) plain(r *http.Request, o *opened) error {
 	e := outerEntity(r.Header, nil)
 	o.m = &Opened{Parts: []Part{{Type: e.ContentType().Word, Filename: e.Filename(), EDI: true}}}
 	rules := &opening{Opener: &Opener{Partner: o.partner}, m: o.m}
 	hash, name := o.wanted.mic()
 	var err error
-	// RFC 4130 §7.3.1: over the content without its header.
+	// The MIC covers the content without headers (RFC 4130 §7.3.1).
 	if o.m.MIC, err = micOver(hash, name, contentOf(o.spooled.Payload)); err != nil {
 		return err
 	}
 	return rules.required()
 }
 
-// wrapped opens a body that has to be taken apart.
+// wrapped decodes a signed, encrypted, compressed or multipart body in reserved memory.
 func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 	size := o.spooled.Payload.Size()
 	crowded := &refusal{status: http.StatusServiceUnavailable, reason: "memory", cause: gateway.ErrCrowded}
-	taken, err := h.reserveMemory(r.Context(), o.partner, o.address, opensTo*size, limits)
+	taken, err := h.reserveMemory(r.Context(), o.partner, o.address, decodeFactor*size, limits)
 	switch {
 	case errors.Is(err, gateway.ErrCrowded):
 		return crowded
@@ -286,7 +282,7 @@ func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 	}
 	o.memory = taken
 	o.leave = append(o.leave, taken.lease.Release)
-	if err := taken.use(size); err != nil { // it is paid
+	if err := taken.use(size); err != nil { // covered by the reservation
 		return err
 	}
 	body, err := o.spooled.Payload.Slice(0, size)
@@ -294,12 +290,12 @@ func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 		return err
 	}
 	if _, mine := o.spooled.Payload.InMemory(); mine && isCMS(outerEntity(r.Header, nil).ContentType()) {
-		body = bytes.Clone(body) // it is decrypted where it lies, and what came is kept where that fails; it is small
+		body = bytes.Clone(body) // decryption is in place, and a failed message is journalled as received
 	}
 	opener := &Opener{Partner: o.partner, Leads: h.Leads, Now: h.now(), Max: min(limits.MaxOpened, limits.MaxBody), Room: taken.use,
-		Keys: func() ([]cms.Key, error) { return h.opens(r.Context(), o.partner.Organisation) }}
+		Keys: func() ([]cms.Key, error) { return h.decryptionKeys(r.Context(), o.partner.Organisation) }}
 	o.m, err = opener.Open(outerEntity(r.Header, body), o.wanted)
-	if err == nil && len(o.m.Parts) > 1 { // they are put behind each other
+	if err == nil && len(o.m.Parts) > 1 { // the parts will be concatenated
 		if err = taken.use(o.m.size()); errors.Is(err, ErrTooMuch) {
 			err = tooMuch(err)
 		}
@@ -313,10 +309,8 @@ func (h *Handler) wrapped(r *http.Request, o *opened, limits Limits) error {
 	return err
 }
 
-// opens gives what a message that is encrypted may be encrypted to. That we have nothing
-// at all is our fault and not its sender's, who has a certificate of ours: he is to come
-// again.
-func (h *Handler) opens(ctx context.Context, organisation string) ([]cms.Key, error) {
+// decryptionKeys returns the decryption keys. Having none is an internal error, so that the sender retries.
+func (h *Handler) decryptionKeys(ctx context.Context, organisation string) ([]cms.Key, error) {
 	list, err := h.decrypters(ctx, organisation)
 	if err == nil && len(list) == 0 {
 		err = fmt.Errorf("cannot decrypt the message: organisation %s has no valid %s key; create one with `edigw keys create`", organisation, ForDecryption)

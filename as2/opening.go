@@ -14,13 +14,13 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Limits of an opened message.
+// Limits of a decoded message.
 const (
 	maxLayers       = 8
 	maxAttachments  = 100
 	maxEntities     = 1000
-	ratio           = 200     // decompressed bytes for each compressed one
-	freeRatio       = 1 << 20 // up to which none is asked
+	ratio           = 200     // largest compression ratio
+	freeRatio       = 1 << 20 // output that is exempt from the ratio
 	defaultMaxBytes = 256 << 20
 )
 
@@ -54,9 +54,9 @@ type Opened struct {
 	Detached   []byte                // a detached SignedData over Entity, in DER or BER
 	Notes      []string              // tolerated irregularities, for the log
 
-	checked []byte // what the MIC is over; nil where the body is
-	digest  []byte // of checked, by Hash, where it is signed
-	micalg  string // what the signed entity calls that algorithm
+	checked []byte // the bytes that the MIC covers; nil means the body
+	digest  []byte // of checked, using Hash, if the message is signed
+	micalg  string // the signed entity's name for Hash
 }
 
 // Part is one attachment of a message.
@@ -67,7 +67,7 @@ type Part struct {
 	EDI      bool   // it starts with an interchange, or Opener.Leads is nil
 }
 
-// size is that of the parts together, in bytes.
+// size returns the total bytes of all parts.
 func (m *Opened) size() (n int64) {
 	for _, p := range m.Parts {
 		n += int64(len(p.Body))
@@ -91,24 +91,24 @@ func (o *Opener) Open(outer *entity.Entity, wanted Wanted) (*Opened, error) {
 		err = micErr
 	}
 	if f := faultOf(err); f != nil && f.Reason == decryptionFailed {
-		op.m = &Opened{Encrypted: true} // nothing of it is told, also not its MIC
+		op.m = &Opened{Encrypted: true} // reveal nothing, not even the MIC
 	}
 	return op.m, err
 }
 
-// opening is one message being opened.
+// opening is the state of decoding one message.
 type opening struct {
 	*Opener
 	m      *Opened
 	depth  int
-	count  int   // of entities, also those that hold nothing
+	count  int   // entities seen, including empty ones
 	left   int64 // bytes that may still be decompressed
-	sealed bool  // what was encrypted could not be changed on its way: GCM, CCM
-	proved bool  // one of the partner's keys made the signature, whatever else is wrong
-	among  bool  // it is one of several parts: what protects a message is around all of them
+	sealed bool  // the encryption is authenticated (GCM, CCM)
+	proved bool  // the signature was made with a partner's key, whatever else is wrong
+	among  bool  // inside one of several attachments, where no security layer may start
 }
 
-// layer opens one entity, and those inside it.
+// layer decodes an entity recursively.
 func (o *opening) layer(e *entity.Entity) error {
 	if o.depth++; o.depth > maxLayers {
 		return malformed(nil, "The message has more than %d nested MIME layers.", maxLayers)
@@ -133,9 +133,9 @@ func (o *opening) layer(e *entity.Entity) error {
 	return o.part(e)
 }
 
-// isCMS reports whether an entity is a CMS message: RFC 8551 §3.2.
+// isCMS reports whether an entity is a CMS message (RFC 8551 §3.2).
 //
-// QUIRK: some name it by its file alone.
+// QUIRK: some senders indicate this only by the file name.
 func isCMS(t entity.Value) bool {
 	switch t.Word {
 	case "application/pkcs7-mime", "application/x-pkcs7-mime":
@@ -147,14 +147,13 @@ func isCMS(t entity.Value) bool {
 	return false
 }
 
-// cms opens a CMS message by what it is; smime-type is not asked, since it is wrong
-// as often as it is missing.
+// cms decodes a CMS message by its content type OID. smime-type is ignored because it is often wrong or missing.
 func (o *opening) cms(e *entity.Entity) error {
 	if o.malleable() && garbled(e) {
 		return malformed(nil, "The header of the signed or compressed part is malformed.")
 	}
-	der, err := o.undress(e)
-	if isRoom(err) {
+	der, err := o.cmsBytes(e)
+	if isMemoryError(err) {
 		return err
 	}
 	if err != nil {
@@ -177,15 +176,13 @@ func (o *opening) cms(e *entity.Entity) error {
 	return cannotDecrypt(nil)
 }
 
-// malleable reports whether what is read now could have been changed on its way, block
-// by block, by somebody who cannot read it: inside CBC, and before a signature is found
-// right.
+// malleable reports whether the current bytes are inside CBC encryption and not yet covered by a verified signature.
+// An attacker could then have modified them block by block.
 func (o *opening) malleable() bool { return o.m.Encrypted && !o.sealed && !o.m.Signed }
 
-// garbled reports whether a header has characters in it that are in none. A header that no
-// signature is over is read with all tolerance, and blocks that were put into it came out
-// as anything: whether there is a line end in them, or a quotation mark, would show by
-// what becomes of the message.
+// garbled reports whether a header contains characters that no valid header has. Unsigned headers are parsed
+// leniently, and an injected CBC block decrypts to random bytes; without this check the outcome would reveal whether
+// those include a line break or a quote.
 func garbled(e *entity.Entity) bool {
 	for _, c := range e.Header() {
 		if (c < ' ' || c > '~') && c != '\t' && c != '\r' && c != '\n' {
@@ -195,11 +192,11 @@ func garbled(e *entity.Entity) bool {
 	return false
 }
 
-// undress gives the CMS message in a body.
+// cmsBytes returns the binary CMS message in a body.
 //
-// QUIRK: a proxy or library undoes base64 and leaves Content-Transfer-Encoding, or the
-// other way round. DER and BER of these begin with 0x30, base64 of that with M.
-func (o *opening) undress(e *entity.Entity) ([]byte, error) {
+// QUIRK: proxies and libraries decode base64 but keep Content-Transfer-Encoding, or the reverse. DER and BER start
+// with 0x30, and their base64 with M.
+func (o *opening) cmsBytes(e *entity.Entity) ([]byte, error) {
 	if len(e.Body) > 0 && e.Body[0] == 0x30 && !entity.IsBase64(e.Body) {
 		return e.Body, nil
 	}
@@ -210,20 +207,18 @@ func (o *opening) undress(e *entity.Entity) ([]byte, error) {
 	return o.decode(encoding, e.Body)
 }
 
-// decode undoes a transfer encoding, in memory that was taken for it: what it gives is
-// never longer than the body.
+// decode reverses a transfer encoding in reserved memory. The result is never longer than the body.
 func (o *opening) decode(encoding string, body []byte) ([]byte, error) {
 	if word := entity.ParseValue(encoding).Word; word == "base64" || word == "quoted-printable" {
-		if err := o.room(len(body)); err != nil {
+		if err := o.reserve(len(body)); err != nil {
 			return nil, err
 		}
 	}
 	return entity.Decode(encoding, body)
 }
 
-// room takes memory for n bytes that are made beside the message. Its error is ErrNoRoom,
-// or a fault where the message can never have so much.
-func (o *opening) room(n int) error {
+// reserve reserves n more bytes. It returns ErrNoRoom, or a fault if the message could never have that much.
+func (o *opening) reserve(n int) error {
 	if o.Room == nil {
 		return nil
 	}
@@ -234,20 +229,18 @@ func (o *opening) room(n int) error {
 	return err
 }
 
-// tooMuch is of a message that is decoded, decrypted or decompressed to more than one may
-// need.
+// tooMuch returns the fault for a message that exceeds the memory limit while it is decoded.
 func tooMuch(err error) *Fault {
 	return malformed(err, "Decoding the message would exceed the memory limit. Use binary transfer encoding, or "+
 		"split its interchanges across several messages.")
 }
 
-// isRoom reports whether an error is of memory, not of what was read.
-func isRoom(err error) bool { return errors.Is(err, ErrNoRoom) || errors.Is(err, ErrTooMuch) }
+// isMemoryError reports whether err is a memory error rather than a content error.
+func isMemoryError(err error) bool { return errors.Is(err, ErrNoRoom) || errors.Is(err, ErrTooMuch) }
 
-// inner opens what was encrypted or compressed.
+// inner decodes decrypted or decompressed content.
 //
-// QUIRK: some encrypt the interchange alone, without the MIME entity that RFC 4130
-// §5.2 wants around it.
+// QUIRK: some senders encrypt the bare interchange, without the MIME entity that RFC 4130 §5.2 requires.
 func (o *opening) inner(content []byte) error {
 	if entity.HasHeader(content) {
 		e, err := entity.Parse(content)
@@ -264,8 +257,7 @@ func (o *opening) inner(content []byte) error {
 
 func (o *opening) leads(text []byte) bool { return o.Leads == nil || o.Leads(text) }
 
-// attachments opens the parts of a multipart body in order: several attachments, RFC
-// 6362.
+// attachments decodes the parts of a multipart body in order (RFC 6362).
 func (o *opening) attachments(e *entity.Entity) error {
 	m, err := e.Multipart()
 	switch {
@@ -285,13 +277,13 @@ func (o *opening) attachments(e *entity.Entity) error {
 	return nil
 }
 
-// part takes one part of the payload.
+// part adds one attachment.
 func (o *opening) part(e *entity.Entity) error {
 	if len(o.m.Parts) == maxAttachments {
 		return malformed(nil, "The message has more than %d parts.", maxAttachments)
 	}
 	body, err := o.decode(e.Get("Content-Transfer-Encoding"), e.Body)
-	if isRoom(err) {
+	if isMemoryError(err) {
 		return err
 	}
 	if err != nil {
@@ -301,10 +293,10 @@ func (o *opening) part(e *entity.Entity) error {
 	return nil
 }
 
-// required holds the message against what the partner's have to be.
+// required enforces the partner's signing and encryption policy.
 func (o *opening) required() error {
 	if o.m.Report != nil {
-		return nil // who sends MDNs is for who asked for them to judge
+		return nil // the sender of the original message verifies its MDN
 	}
 	switch rules := o.Partner.AS2; {
 	case rules.EncryptionNeeded && !o.m.Encrypted:
@@ -312,8 +304,8 @@ func (o *opening) required() error {
 	case rules.SignatureRequired && !o.m.Signed:
 		f := fault(insufficientSecurity, nil, "The message must be signed.")
 		if o.m.Encrypted && !o.sealed {
-			// Of CBC nobody knows whether it is what was encrypted: a recorded message whose
-			// start was changed into a bare interchange would tell here that it is padded well.
+			// CBC is unauthenticated. A recorded message altered to start like a bare interchange would otherwise
+			// reveal here that its padding is valid.
 			return cannotDecrypt(f)
 		}
 		return f
@@ -321,10 +313,9 @@ func (o *opening) required() error {
 	return nil
 }
 
-// check computes the MIC, RFC 4130 §7.3.1 and RFC 5402 §4: of a signed message over what
-// was signed, by the signature's algorithm (§7.4.3); else over what was decrypted or
-// decompressed, with its header; of a plain one over the body without one, by the first
-// algorithm that the sender asks for.
+// check computes the MIC (RFC 4130 §7.3.1, RFC 5402 §4). For a signed message it covers the signed entity and uses
+// the signature's algorithm (§7.4.3). Otherwise it uses the first requested algorithm and covers the decrypted or
+// decompressed entity with its header, or a plain body without one.
 func (o *opening) check(outer *entity.Entity, wanted Wanted) error {
 	switch {
 	case o.m.Signed && o.Partner.AS2.MICRequested && len(wanted.MICs) > 0:
@@ -332,7 +323,7 @@ func (o *opening) check(outer *entity.Entity, wanted Wanted) error {
 		o.m.MIC = MIC{o.m.digest, wanted.spelling(o.m.Hash, o.m.micalg)}
 		return nil
 	case o.m.checked == nil && (o.m.Encrypted || isCMS(outer.ContentType()) || outer.ContentType().Word == "multipart/signed"):
-		return nil // it could not be opened
+		return nil // decoding failed
 	}
 	content := o.m.checked
 	if content == nil {
@@ -347,8 +338,8 @@ func (o *opening) check(outer *entity.Entity, wanted Wanted) error {
 	return nil
 }
 
-// withoutLoneLF gives text with every line end as CRLF, and whether that is another
-// text: the canonical form of text, RFC 8551 §3.1.1.
+// withoutLoneLF converts all line endings to CRLF, the canonical form of RFC 8551 §3.1.1, and reports whether
+// anything changed.
 func withoutLoneLF(text []byte) ([]byte, bool) {
 	lone := 0
 	for i, c := range text {
@@ -370,7 +361,7 @@ func withoutLoneLF(text []byte) ([]byte, bool) {
 	return b.Bytes(), true
 }
 
-// faultOf gives the fault that an error is.
+// faultOf returns the *Fault in err, or nil.
 func faultOf(err error) *Fault {
 	var f *Fault
 	if errors.As(err, &f) {

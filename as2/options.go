@@ -25,10 +25,10 @@ type Wanted struct {
 	UnknownProtocol, UnknownMICs string
 }
 
-// wantedOf reads the three fields.
+// wantedOf parses the MDN request headers.
 //
-// QUIRK: the options without Disposition-Notification-To ask for nothing: RFC 4130
-// §7.3, which others answered all the same.
+// QUIRK: options without Disposition-Notification-To request nothing (RFC 4130 §7.3), although some products send an
+// MDN anyway.
 func wantedOf(h http.Header) Wanted {
 	w := Wanted{MDN: h.Values("Disposition-Notification-To") != nil}
 	if !w.MDN {
@@ -39,11 +39,10 @@ func wantedOf(h http.Header) Wanted {
 	return w
 }
 
-// options reads Disposition-Notification-Options: parameters with a semicolon
-// between, each an importance and its values with commas between.
+// options parses Disposition-Notification-Options: semicolon-separated parameters, each with an importance and
+// comma-separated values.
 //
-// QUIRK: parameters come in any order and case, without an importance, with one
-// for each value, with an empty one at the end.
+// QUIRK: it accepts any order and case, a missing or repeated importance, and a trailing empty parameter.
 func (w *Wanted) options(text string) {
 	for parameter := range strings.SplitSeq(text, ";") {
 		name, value, _ := strings.Cut(parameter, "=")
@@ -91,7 +90,7 @@ func (w *Wanted) micalg(values []string, required bool) {
 	}
 }
 
-// mic gives the first algorithm asked for, RFC 4130 §7.3; SHA-1 if none was.
+// mic returns the first requested algorithm (RFC 4130 §7.3), or SHA-1 if there is none.
 func (w Wanted) mic() (crypto.Hash, string) {
 	if len(w.MICs) > 0 {
 		return digestNamed(w.MICs[0]), w.MICs[0]
@@ -99,8 +98,8 @@ func (w Wanted) mic() (crypto.Hash, string) {
 	return crypto.SHA1, "sha1"
 }
 
-// spelling gives the sender's own name of an algorithm: as it asked for it, else as
-// its Content-Type has it, else ours.
+// spelling returns the sender's name for an algorithm: from its MDN options, else from its Content-Type, else the
+// preferred name.
 func (w Wanted) spelling(h crypto.Hash, micalg string) string {
 	is := func(name string) bool { return digestNamed(name) == h }
 	if i := slices.IndexFunc(w.MICs, is); i >= 0 {
@@ -112,11 +111,11 @@ func (w Wanted) spelling(h crypto.Hash, micalg string) string {
 	return digestName(h)
 }
 
-// usualPort is that of a scheme, which need not be told: RFC 9110 §4.2.
+// usualPort holds the default port of each scheme (RFC 9110 §4.2).
 var usualPort = map[string]string{"http": ":80", "https": ":443"}
 
-// asyncURL says whether the address may be used: HTTP, of one of the hosts, without a
-// name or password in it. The sender chose it, and the partner's settings decide.
+// asyncURL validates the sender's MDN URL. It must be HTTP or HTTPS, without credentials, on one of hosts. Otherwise
+// the second result says why not.
 func (w Wanted) asyncURL(hosts []string) (*url.URL, string) {
 	u, err := url.Parse(w.Async)
 	switch {

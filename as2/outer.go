@@ -6,8 +6,8 @@ import (
 	"github.com/edigw/edigw/entity"
 )
 
-// outerEntity is an HTTP message as a MIME entity: the fields that are about the body,
-// RFC 4130 §5.2.1. Of a repeated field the first counts.
+// outerEntity converts an HTTP message to a MIME entity with its content headers (RFC 4130 §5.2.1). The first
+// occurrence of a repeated header is used.
 func outerEntity(h http.Header, body []byte) *entity.Entity {
 	e := &entity.Entity{Body: body}
 	for _, name := range []string{"Content-Type", "Content-Transfer-Encoding", "Content-Disposition"} {

@@ -8,25 +8,23 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// shut are the modifiers that are of who sends, of the keys, or of what was agreed on: they
-// say the same of all that comes. A message that was changed on its way is signed anew when
-// it comes again.
-var shut = []string{authenticationFailed, integrityFailed, decryptionFailed, insufficientSecurity, unknownPartner, senderIsReceiver}
+// configurationErrors lists the modifiers that concern the sender, keys or configuration rather than one message's content. It
+// includes integrity failures, because a retry is signed again.
+var configurationErrors = []string{authenticationFailed, integrityFailed, decryptionFailed, insufficientSecurity, unknownPartner, senderIsReceiver}
 
-// refusal is what a negative MDN says of a message: ErrRefused of this very content,
-// ErrShut, or ErrUnexplained. RFC 4130 §7.4.3 and §7.5.3.
+// refusal classifies a negative MDN as ErrRefused, ErrShut or ErrUnexplained (RFC 4130 §7.4.3 and §7.5.3).
 func (d Disposition) refusal() error {
 	kind, word, _ := strings.Cut(d.Modifier, ": ")
 	switch {
 	case word == decompressionFailed:
 		return ErrRefused
-	case kind == "failure", slices.Contains(shut, word):
+	case kind == "failure", slices.Contains(configurationErrors, word):
 		return ErrShut
 	}
 	return ErrUnexplained
 }
 
-// ending says what a try tells of an acknowledgement that ended by err.
+// ending maps the error of a send attempt to an outbox result.
 func ending(err error) outbox.Ending {
 	switch {
 	case errors.Is(err, ErrRefused):

@@ -17,7 +17,7 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// maxAnswer is the longest answer that is read, in bytes.
+// maxAnswer bounds the response that is read, in bytes.
 const maxAnswer = 4 << 20
 
 // Sender sends messages according to a partner's as2.send settings and verifies the MDNs.
@@ -95,11 +95,11 @@ func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Se
 		return nil, fmt.Errorf("send to %s: %w", p.ID, err)
 	}
 	defer func() {
-		_ = resp.Body.Close() // it was read, or is given up
+		_ = resp.Body.Close() // nothing more is needed from it
 	}()
 	sent := &Sent{Status: resp.StatusCode, MIC: checks[0], Checks: checks}
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
-		text, _ := io.ReadAll(io.LimitReader(resp.Body, 4<<10)) // what it says is for people
+		text, _ := io.ReadAll(io.LimitReader(resp.Body, 4<<10)) // only used in the error text
 		err := fmt.Errorf("%s returned HTTP %d: %.200q", r.URL.Host, resp.StatusCode, text)
 		if wire.Taken(resp.StatusCode) {
 			return sent, fmt.Errorf("%w: %w", ErrLost, err)
@@ -113,14 +113,14 @@ func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Se
 	if err != nil {
 		return sent, fmt.Errorf("%w: read the MDN of %s: %w", ErrLost, p.ID, err)
 	}
-	// QUIRK: some answer in the response all the same.
+	// QUIRK: some partners return a synchronous MDN anyway.
 	if later && !strings.HasPrefix(outerEntity(resp.Header, nil).ContentType().Word, "multipart/") {
 		return sent, ErrAwaited
 	}
 	return sent, s.judge(p, o, sent, resp.Header, body)
 }
 
-// judge holds the MDN against what was sent: RFC 4130 §7.
+// judge decodes an MDN and verifies it against the sent message (RFC 4130 §7).
 func (s *Sender) judge(p *partners.Partner, o Outgoing, sent *Sent, header http.Header, body []byte) error {
 	lenient := *p
 	lenient.AS2.SignatureRequired, lenient.AS2.EncryptionNeeded, lenient.AS2.CBCRefused = false, false, false
@@ -142,8 +142,8 @@ func (s *Sender) judge(p *partners.Partner, o Outgoing, sent *Sent, header http.
 	return acknowledges(p, n, m.Signed, o.MessageID, sent.Checks)
 }
 
-// acknowledges says why an MDN does not acknowledge the message of an id with these
-// checks; nil if it does.
+// acknowledges returns nil if the MDN acknowledges the message with this ID and one of these MICs, and otherwise the
+// reason.
 func acknowledges(p *partners.Partner, n *Notification, signed bool, id string, checks []MIC) error {
 	switch positive := n.Disposition.Positive(); {
 	case n.Original != "" && !n.Is(id):
@@ -162,7 +162,7 @@ func acknowledges(p *partners.Partner, n *Notification, signed bool, id string, 
 	return nil
 }
 
-// compose makes the request, with the checks that its MDN may have.
+// compose builds the request and returns the acceptable MICs.
 func (s *Sender) compose(ctx context.Context, p *partners.Partner, o Outgoing) (*http.Request, []MIC, error) {
 	how := p.AS2.Send
 	if how.URL == "" {
@@ -195,7 +195,7 @@ func (s *Sender) compose(ctx context.Context, p *partners.Partner, o Outgoing) (
 		{"Date", s.now().UTC().Format(http.TimeFormat)}, {"EDIINT-Features", features}, {"User-Agent", product},
 	} {
 		if f[1] != "" {
-			r.Header[f[0]] = []string{f[1]} // as RFC 4130 spells it
+			r.Header[f[0]] = []string{f[1]} // keep the RFC 4130 spelling
 		}
 	}
 	if how.MDN != "none" {
@@ -212,7 +212,7 @@ func (s *Sender) compose(ctx context.Context, p *partners.Partner, o Outgoing) (
 	return r, checks, nil
 }
 
-// micHash is the algorithm that the MIC has to be by.
+// micHash returns the algorithm that the MIC must use.
 func (w Wrapping) micHash(asked crypto.Hash) crypto.Hash {
 	if w.Signature != nil {
 		return w.hash()
@@ -220,7 +220,7 @@ func (w Wrapping) micHash(asked crypto.Hash) crypto.Hash {
 	return asked
 }
 
-// wrapping is how a partner's messages are signed and encrypted.
+// wrapping returns the signing and encryption parameters for a partner.
 func (s *Sender) wrapping(ctx context.Context, p *partners.Partner) (w Wrapping, err error) {
 	how := p.AS2.Send
 	w.Compress = how.Compression

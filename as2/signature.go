@@ -14,8 +14,8 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// signed verifies multipart/signed (RFC 1847 §2.1, RFC 8551 §3.5.3), and opens what
-// was signed: the bytes that the signature is over, and no others.
+// signed verifies multipart/signed (RFC 1847 §2.1, RFC 8551 §3.5.3) and decodes exactly the bytes that the signature
+// covers.
 func (o *opening) signed(e *entity.Entity) error {
 	if o.malleable() && garbled(e) {
 		return malformed(nil, "The header of the signed message is malformed.")
@@ -29,12 +29,12 @@ func (o *opening) signed(e *entity.Entity) error {
 	case o.malleable() && garbled(m.Parts[1]):
 		return malformed(nil, "The header of the signature part is malformed.")
 	case o.malleable() && len(bytes.TrimSpace(m.Rest)) > 0:
-		// Whoever recorded an encrypted message could put blocks behind it, and see by the
-		// answer whether they are padded well.
+		// An attacker could append blocks to a recorded message and learn from the response whether their padding is
+		// valid.
 		return malformed(nil, "The signed message has data after its closing boundary.")
 	}
-	der, err := o.undress(m.Parts[1])
-	if isRoom(err) {
+	der, err := o.cmsBytes(m.Parts[1])
+	if isMemoryError(err) {
 		return err
 	}
 	if err != nil {
@@ -47,9 +47,9 @@ func (o *opening) signed(e *entity.Entity) error {
 	content, changed := m.Parts[0], false
 	err = o.verify(s, cms.InMemory(content.Raw))
 	if f := faultOf(err); f != nil && f.Reason == integrityFailed && mayHaveChanged(content) {
-		// QUIRK: what went over systems that know lines has lost its carriage returns; the
-		// signature is over the canonical form, RFC 8551 §3.1.1.
-		if err := o.room(len(content.Raw) + bytes.Count(content.Raw, []byte("\n"))); err != nil {
+		// QUIRK: line-oriented systems strip carriage returns, but the signature covers the canonical form (RFC 8551
+		// §3.1.1).
+		if err := o.reserve(len(content.Raw) + bytes.Count(content.Raw, []byte("\n"))); err != nil {
 			return err
 		}
 		if canonical, other := withoutLoneLF(content.Raw); other && o.verify(s, cms.InMemory(canonical)) == nil {
@@ -65,8 +65,8 @@ func (o *opening) signed(e *entity.Entity) error {
 		return err
 	}
 	if changed || len(der) > 0 && len(m.Parts[1].Body) > 0 && &der[0] == &m.Parts[1].Body[0] {
-		// As it stands nobody could verify it again: the line ends are others, or the
-		// signature is in DER, which openssl and others do not read from MIME.
+		// The entity as received cannot be verified again: its line endings differ, or its signature is binary DER,
+		// which openssl does not read from MIME.
 		o.m.Entity, o.m.Detached = content.Raw, der
 	} else {
 		o.keep(e)
@@ -76,13 +76,13 @@ func (o *opening) signed(e *entity.Entity) error {
 	return o.layer(content)
 }
 
-// mayHaveChanged reports whether the line ends of a signed part may have been changed
-// on the way: not where it says that it is binary.
+// mayHaveChanged reports whether the line endings of a signed part may have been converted in transit, which is not so
+// for a binary part.
 func mayHaveChanged(e *entity.Entity) bool {
 	return entity.ParseValue(e.Get("Content-Transfer-Encoding")).Word != "binary"
 }
 
-// opaque verifies a SignedData that holds its content: RFC 8551 §3.5.2.
+// opaque verifies a SignedData with embedded content (RFC 8551 §3.5.2).
 func (o *opening) opaque(e *entity.Entity, der []byte) error {
 	s, err := cms.ParseSigned(der, cms.Limits{})
 	if err != nil {
@@ -94,8 +94,8 @@ func (o *opening) opaque(e *entity.Entity, der []byte) error {
 	malleable := o.malleable()
 	if err := o.verify(s, nil); err != nil {
 		if f := faultOf(err); f != nil && malleable && !o.proved {
-			// The signature's value stands at the end, where blocks can be put that leave all
-			// else as it was: that they could be read would tell that they are padded well.
+			// The signature value is at the end, where an attacker can substitute blocks without disturbing the rest.
+			// A distinct error would reveal that their padding is valid.
 			f.structural = true
 		}
 		return err
@@ -105,7 +105,7 @@ func (o *opening) opaque(e *entity.Entity, der []byte) error {
 	return o.inner(o.m.checked)
 }
 
-// unreadable is of a signature that cannot be read.
+// unreadable returns the fault for a malformed signature.
 func (o *opening) unreadable(err error) *Fault {
 	f := fault(integrityFailed, err, "The signature is malformed.")
 	f.structural = true
@@ -119,7 +119,7 @@ func (o *opening) verify(s *cms.Signed, content cms.Content) error {
 	}
 	candidates, owners := o.signers()
 	policy := cms.Policy{RSA: o.Partner.FewestRSA(partners.AS2Sign)}
-	for name, hash := range oldHashes {
+	for name, hash := range legacyHashes {
 		if o.allows(name) {
 			policy.Old = append(policy.Old, hash)
 		}
@@ -143,7 +143,7 @@ func (o *opening) verify(s *cms.Signed, content cms.Content) error {
 	if err := o.recognise(owner, v); err != nil {
 		return err
 	}
-	for name, hash := range oldHashes {
+	for name, hash := range legacyHashes {
 		if v.Hash == hash || v.SignedHash == hash {
 			o.note("signed with " + name)
 		}
@@ -158,12 +158,10 @@ func (o *opening) verify(s *cms.Signed, content cms.Content) error {
 	return nil
 }
 
-// oldHashes are the digests that a partner has to be allowed, by their names in
-// partners.OldAlgorithms.
-var oldHashes = map[string]crypto.Hash{"sha1": crypto.SHA1, "md5": crypto.MD5, "sha224": crypto.SHA224}
+// legacyHashes maps the digests that need explicit permission to their names in partners.OldAlgorithms.
+var legacyHashes = map[string]crypto.Hash{"sha1": crypto.SHA1, "md5": crypto.MD5, "sha224": crypto.SHA224}
 
-// signers are the partner's certificates that may have signed, also those that have
-// ended, so that it can be told.
+// signers returns the partner's signing certificates. Expired ones are included so that the error can name them.
 func (o *opening) signers() (candidates []*cms.Certificate, owners []*partners.Certificate) {
 	for _, c := range o.Partner.Certificates {
 		if c.X509 == nil || !slices.Contains(c.Purposes, partners.AS2Sign) {
@@ -171,15 +169,14 @@ func (o *opening) signers() (candidates []*cms.Certificate, owners []*partners.C
 		}
 		read, err := cms.CertificateOf(c.X509)
 		if err != nil {
-			continue // crypto/x509 has read it; it is not used, and stops no other
+			continue // crypto/x509 accepted it; skip it and try the others
 		}
 		candidates, owners = append(candidates, read), append(owners, c)
 	}
 	return candidates, owners
 }
 
-// recognise holds the certificate that signed against when it may be used, and how
-// it is pinned.
+// recognise checks the validity period and pinning of the signer's certificate.
 func (o *opening) recognise(c *partners.Certificate, v *cms.Verified) error {
 	err := c.Usable(partners.AS2Sign, o.Now)
 	if v.Matched == cms.ByKey {
@@ -193,7 +190,7 @@ func (o *opening) recognise(c *partners.Certificate, v *cms.Verified) error {
 			if !c.Until.IsZero() && !o.Now.Before(c.Until) {
 				err = partners.ErrExpired
 			} else if errors.Is(err, partners.ErrExpired) {
-				err = nil // its successor has not
+				err = nil // its successor is valid
 			}
 		}
 	}
@@ -209,8 +206,7 @@ func (o *opening) recognise(c *partners.Certificate, v *cms.Verified) error {
 	return fault(authenticationFailed, err, "Your signing certificate %q cannot be used: %s.", c.Label, partners.WhyNot(err))
 }
 
-// keep keeps the signed entity: as it stands, and of an HTTP message with the fields
-// that say what it is before it.
+// keep saves the signed entity as evidence, with the content headers if they came from HTTP.
 func (o *opening) keep(e *entity.Entity) {
 	if e.Raw != nil {
 		o.m.Entity = e.Raw

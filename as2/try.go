@@ -32,7 +32,7 @@ type Tried struct {
 	Sound       bool     // the MDN is positive and its MIC matches
 }
 
-// errNoNames: the partner or the organisation has no AS2 name.
+// errNoNames reports that the partner or the organisation has no AS2 name.
 var errNoNames = errors.New("the partner or its organisation has no AS2 name")
 
 // Try simulates a delivery from p without using the network. It signs the payload with a temporary key, encrypts it to
@@ -80,8 +80,7 @@ func (t *Tried) step(format string, args ...any) {
 	t.Steps = append(t.Steps, fmt.Sprintf(format, args...))
 }
 
-// stand makes a key that stands for the partner's, and the partner with its certificate
-// beside his own.
+// stand generates a temporary signing key and returns a copy of the partner that trusts it.
 func (h *Handler) stand(p *partners.Partner) (*partners.Partner, *cms.Signature, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -105,7 +104,7 @@ func (h *Handler) stand(p *partners.Partner) (*partners.Partner, *cms.Signature,
 	return &with, &cms.Signature{Key: key, Certificate: read, Hash: signatureHash("sha256"), Time: h.now()}, nil
 }
 
-// loop opens what was composed, and has it received.
+// loop decodes a composed message and passes it to receive.
 func (h *Handler) loop(ctx context.Context, p, with *partners.Partner, to string, c Composed, receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)) (gateway.Rendered, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "/as2", nil)
 	if err != nil {
@@ -125,7 +124,7 @@ func (h *Handler) loop(ctx context.Context, p, with *partners.Partner, to string
 	}
 	err = h.message(r, o, h.Limits.withDefaults())
 	if f := faultOf(err); f != nil {
-		return o.told(f)
+		return o.renderFault(f)
 	} else if err != nil {
 		return gateway.Rendered{}, err
 	}
@@ -135,7 +134,7 @@ func (h *Handler) loop(ctx context.Context, p, with *partners.Partner, to string
 	o.delivery.Partner = p
 	got, err := receive(ctx, o.delivery)
 	if theirs, ok := errors.AsType[*gateway.Rejection](err); ok {
-		return o.told(&Fault{Reason: reasonOfAnswer(theirs.Answer), Detail: theirs.Detail})
+		return o.renderFault(&Fault{Reason: reasonOfAnswer(theirs.Answer), Detail: theirs.Detail})
 	}
 	if err != nil {
 		return gateway.Rendered{}, err
@@ -143,7 +142,7 @@ func (h *Handler) loop(ctx context.Context, p, with *partners.Partner, to string
 	return got.Rendered, nil
 }
 
-// read judges the MDN as the partner would.
+// read verifies the MDN as the partner would.
 func (h *Handler) read(ctx context.Context, p *partners.Partner, answer gateway.Rendered, mic MIC, t *Tried) error {
 	keys, err := h.Keys(ctx, p.Organisation, ForSigning)
 	if err != nil {

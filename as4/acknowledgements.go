@@ -25,13 +25,13 @@ type Acknowledgements struct {
 	Now     func() time.Time
 }
 
-// acknowledgementAttempts at 15 minutes apart are about two days.
+// acknowledgementAttempts covers about two days at intervals of 15 minutes.
 const acknowledgementAttempts = 200
 
 // Target returns the outbox target.
 func (a *Acknowledgements) Target() outbox.Target {
 	return outbox.Target{Name: outbox.AcknowledgementAS4, Send: a.send, Most: 15 * time.Minute, Attempts: acknowledgementAttempts,
-		// What may have arrived may be sent again under the same MessageId.
+		// Resending is safe because the MessageId stays the same.
 		Ask: func(context.Context, *outbox.Step) (outbox.Outcome, error) { return outbox.NotDone, nil }}
 }
 

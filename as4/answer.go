@@ -15,8 +15,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// notSOAP is a fault of the envelope: there is no message that an ebMS error alone
-// could answer.
+// notSOAP is an error in the envelope itself, which is answered with a SOAP Fault.
 type notSOAP struct {
 	code string // Sender, VersionMismatch, MustUnderstand: SOAP 1.2 part 1 §5.4.6
 	text string
@@ -25,9 +24,8 @@ type notSOAP struct {
 // Error implements error.
 func (n *notSOAP) Error() string { return n.code + ": " + n.text }
 
-// The content types and statuses of answers. Errors have 200, since they are
-// messages that arrived; a SOAP Fault has the one of the SOAP 1.2 HTTP binding (part
-// 2 §7.4.2) for what the sender has to change.
+// Content types and statuses of responses. ebMS errors are ordinary messages and have 200. A SOAP Fault has the status
+// that the SOAP 1.2 HTTP binding gives it (part 2 §7.4.2).
 const (
 	answerType  = soapType + "; charset=UTF-8"
 	statusError = 200
@@ -35,16 +33,15 @@ const (
 	statusAgain = 503
 )
 
-// answering is how the answers to one message are made.
+// answering holds what is needed to render the responses to one message.
 type answering struct {
 	h       *Handler
-	partner *partners.Partner // nil: nobody known
+	partner *partners.Partner // nil if unknown
 	named   string            // MessageId that errors refer to
-	signing *wssec.Signing    // nil: not signed
+	signing *wssec.Signing    // nil for unsigned responses
 }
 
-// withKey finds the key of the organisation that the partner sends to. Without one
-// nothing is signed; whether that will do is for the caller to say.
+// withKey loads the signing key of the partner's organisation. Having none is not an error here; the caller decides.
 func (a *answering) withKey(ctx context.Context) error {
 	if a.signing != nil || a.partner == nil {
 		return nil
@@ -57,11 +54,9 @@ func (a *answering) withKey(ctx context.Context) error {
 	return nil
 }
 
-// signingFor gives with which of our keys a partner is answered, and how: the first
-// that signs by an algorithm agreed with it, since an organisation may have partners
-// of eDelivery 1.15 and of 2.0, whose algorithms exclude each other. Where none does
-// the first is taken all the same, which a doctor of the installation says. nil
-// without keys.
+// signingFor returns the first key that supports one of the partner's signature algorithms, or nil if there are no
+// keys. An organisation may need several, because eDelivery 1.15 and 2.0 have no algorithm in common. If none matches,
+// the first is used and `edigw doctor` reports it.
 func signingFor(agreed *partners.AS4, ours []*wssec.Signing) *wssec.Signing {
 	if len(ours) == 0 {
 		return nil
@@ -94,8 +89,7 @@ func TokenForm(name string) wssec.TokenForm {
 	return wssec.BinarySecurityToken
 }
 
-// errors renders errors of the message: a signal, with a SOAP Fault where the partner
-// wants one or status says that something was not taken.
+// errors renders an error signal. It adds a SOAP Fault if the partner is configured for one or the status is an error.
 func (a *answering) errors(status int, errs ...*Error) (gateway.Rendered, error) {
 	var body *etree.Element
 	switch {
@@ -108,12 +102,12 @@ func (a *answering) errors(status int, errs ...*Error) (gateway.Rendered, error)
 	return gateway.Rendered{Status: status, ContentType: answerType, Body: text}, err
 }
 
-// asFault reports whether the partner wants errors with a SOAP Fault.
+// asFault reports whether the partner expects errors with a SOAP Fault.
 func (a *answering) asFault() bool {
 	return a.partner != nil && a.partner.AS4.Errors == partners.AS4AsFault
 }
 
-// refused is the status under which a refusal is told.
+// refused returns the HTTP status of a rejection.
 func (a *answering) refused(*gateway.Rejection) int {
 	if a.asFault() {
 		return statusFault
@@ -121,15 +115,14 @@ func (a *answering) refused(*gateway.Rejection) int {
 	return statusError
 }
 
-// notSOAP renders a fault of the envelope, with the error that says the same in
-// ebMS.
+// notSOAP renders a SOAP Fault with the equivalent ebMS error.
 func (a *answering) notSOAP(n *notSOAP) (gateway.Rendered, error) {
 	text, err := write(errorTo(a.named, a.h.messageID(), a.h.now(), faulty(InvalidHeader, "%s", n.text)), soapFault(n.code, n.text), nil)
 	return gateway.Rendered{Status: statusFault, ContentType: answerType, Body: text}, err
 }
 
 // receipt renders the receipt of a message.
-func (a *answering) receipt(u *UserMessage, of *proved) (gateway.Rendered, error) {
+func (a *answering) receipt(u *UserMessage, of *verifiedMessage) (gateway.Rendered, error) {
 	if len(of.references) > 0 && a.signing == nil {
 		return gateway.Rendered{}, errNoKey
 	}
@@ -137,12 +130,12 @@ func (a *answering) receipt(u *UserMessage, of *proved) (gateway.Rendered, error
 	return gateway.Rendered{Status: 200, ContentType: answerType, Body: text}, err
 }
 
-// errNoKey: a signed message has a signed receipt.
+// errNoKey reports that a receipt must be signed but there is no key.
 var errNoKey = errors.New("the organisation has no valid as4_sign key; create one with `edigw keys create`")
 
-// render makes Delivery.Render: signed once for each thing that may be told, since a
-// signature is costly and what was drafted has to be what leaves.
-func (a *answering) render(u *UserMessage, of *proved) func(*gateway.Receipt) (gateway.Rendered, error) {
+// render returns the Delivery.Render function. It caches each distinct response, because signing is costly and the
+// stored response must be the one that is sent.
+func (a *answering) render(u *UserMessage, of *verifiedMessage) func(*gateway.Receipt) (gateway.Rendered, error) {
 	made := map[string]gateway.Rendered{}
 	return func(r *gateway.Receipt) (gateway.Rendered, error) {
 		signal, told := r.Signal()
@@ -171,14 +164,14 @@ func (a *answering) render(u *UserMessage, of *proved) func(*gateway.Receipt) (g
 	}
 }
 
-// What an error tells at most.
+// Limits on the text of an error.
 const (
 	maxTold   = 20   // interchanges
 	maxDetail = 4000 // bytes
 )
 
-// detailOf says what is wrong, where, for each interchange that is not taken. Of a
-// drift it says the alert's id and nothing else: what came before is not told.
+// detailOf describes the errors of each rejected interchange. For a drift it gives only the alert ID, never the
+// original content.
 func detailOf(r *gateway.Receipt, told gateway.Told) string {
 	var lines []string
 	omitted := 0
@@ -193,7 +186,7 @@ func detailOf(r *gateway.Receipt, told gateway.Told) string {
 		}
 		var ic gateway.InterchangeReceipt
 		line := its.Title
-		if json.Unmarshal(it.JSON, &ic) == nil { // stored by us; without it the title says what there is
+		if json.Unmarshal(it.JSON, &ic) == nil { // on failure the title is enough
 			line = interchangeLine(&ic, its.Title)
 		}
 		if len(r.Items) > 1 {

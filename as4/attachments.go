@@ -12,48 +12,47 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// soapType is the media type of SOAP 1.2: RFC 3902.
+// soapType is the media type of SOAP 1.2 (RFC 3902).
 const soapType = "application/soap+xml"
 
-// attachment is a part beside the SOAP part, taken in as it came.
+// attachment is a MIME part other than the SOAP part, spooled as received.
 type attachment struct {
 	id      string // Content-ID without its brackets
 	name    string // media type, without parameters
-	signed  string // media type that eb:PartInfo gives it as it travels; "" if none
+	signed  string // media type in transit according to eb:PartInfo; may be empty
 	spooled *gateway.Spooled
 }
 
-// envelopeReader reads a request: the SOAP part first, then, when it is known from
-// whom it comes, the others.
+// envelopeReader reads a request in two steps: up to the SOAP part, and the remaining attachments once the sender is
+// known.
 type envelopeReader struct {
 	from   io.Reader
 	limits Limits
 	spool  *gateway.Spool
-	parts  *entity.Reader // nil: the body is the SOAP part itself
+	parts  *entity.Reader // nil if the body is a bare SOAP envelope
 	start  string         // Content-ID of the SOAP part; "" is the first part
-	entry  *gateway.Entry // of whose delivery it is; nil while nobody knows
+	entry  *gateway.Entry // nil until the delivery is admitted
 
 	soap   []byte
 	root   string        // Content-ID of the SOAP part; "" if it has none
-	before []*attachment // what stood before the SOAP part
-	taken  []*attachment // all, in the order in which they came
+	before []*attachment // attachments that preceded the SOAP part
+	taken  []*attachment // all attachments, in order of arrival
 }
 
-// What the framing of a message may hold beside what its parts do.
+// Limits on MIME framing.
 const (
-	maxParts    = 100      // beside the SOAP part
-	maxEpilogue = 64 << 10 // bytes behind the closing boundary
+	maxParts    = 100      // excluding the SOAP part
+	maxEpilogue = 64 << 10 // bytes after the closing boundary
 )
 
 func misframed(format string, args ...any) error {
 	return &entity.Misframed{Text: fmt.Sprintf(format, args...)}
 }
 
-// earlyBytes of parts before the SOAP part are taken in at most: nobody knows yet
-// whose they are.
+// earlyBytes bounds the attachments before the SOAP part, whose sender is still unknown.
 const earlyBytes = 16 << 20
 
-// contentOf judges the Content-Type of a request.
+// contentOf validates the Content-Type of a request and returns its multipart parameters.
 func contentOf(value string) (boundary, start string, multi bool, err error) {
 	m, fault := mediaType(value)
 	if fault != nil {
@@ -73,7 +72,7 @@ func contentOf(value string) (boundary, start string, multi bool, err error) {
 	return "", "", false, &notSOAP{code: "Sender", text: fmt.Sprintf("unsupported Content-Type %.60q; expected multipart/related or %s", m.Word, soapType)}
 }
 
-// readEnvelope reads as far as the end of the SOAP part.
+// readEnvelope reads the request up to the end of the SOAP part.
 func readEnvelope(contentType string, from io.Reader, l Limits, spool *gateway.Spool) (*envelopeReader, error) {
 	boundary, start, multi, err := contentOf(contentType)
 	if err != nil {
@@ -125,11 +124,10 @@ func readEnvelope(contentType string, from io.Reader, l Limits, spool *gateway.S
 	return e, nil
 }
 
-// maxSOAP is the largest SOAP part, in bytes: a hundred parts, signed and encrypted,
-// are described in half of it.
+// maxSOAP bounds the SOAP part, in bytes. Describing 100 signed and encrypted attachments takes half of it.
 const maxSOAP = 512 << 10
 
-// soapPart reads what is held in memory whole.
+// soapPart reads the SOAP part into memory.
 func soapPart(from io.Reader) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(from, maxSOAP+1))
 	if err != nil {
@@ -141,7 +139,7 @@ func soapPart(from io.Reader) ([]byte, error) {
 	return b, nil
 }
 
-// rest takes the other parts in, as parts of p, and reads the request to its end.
+// rest spools the remaining attachments, charged to p, and reads the request to its end.
 func (e *envelopeReader) rest(p *partners.Partner) error {
 	e.taken = append(e.taken, e.before...)
 	e.before = nil
@@ -163,7 +161,7 @@ func (e *envelopeReader) rest(p *partners.Partner) error {
 		}
 		e.taken = append(e.taken, a)
 	}
-	// RFC 2046 §5.1.1 has what stands behind the closing boundary ignored.
+	// The epilogue is ignored (RFC 2046 §5.1.1).
 	n, err := io.Copy(io.Discard, io.LimitReader(e.from, maxEpilogue+1))
 	if err == nil && n > maxEpilogue {
 		return misframed("more than %d bytes follow the closing boundary", maxEpilogue)
@@ -201,17 +199,17 @@ func (e *envelopeReader) take(p *entity.Part, from io.Reader, of *partners.Partn
 	return a, err
 }
 
-// close lets the parts go.
+// close releases the attachments.
 func (e *envelopeReader) close() {
 	for _, list := range [][]*attachment{e.before, e.taken} {
 		for _, a := range list {
-			_ = a.spooled.Close() // the file has no name: it is gone, whatever closing says
+			_ = a.spooled.Close() // the payload is discarded either way
 		}
 	}
 	e.before, e.taken = nil, nil
 }
 
-// contentID takes the brackets off: RFC 2045 §7. QUIRK: some senders leave them out.
+// contentID removes the angle brackets (RFC 2045 §7). QUIRK: some senders omit them.
 func contentID(field string) string {
 	id := strings.Trim(field, linearSpace)
 	if strings.HasPrefix(id, "<") && strings.HasSuffix(id, ">") {
@@ -220,11 +218,10 @@ func contentID(field string) string {
 	return id
 }
 
-// referred finds the part that an href of the form cid:… names: RFC 2392 §2 has the
-// id percent-encoded in it.
+// referred finds the attachment that a cid: URL names. The ID in it is percent-encoded (RFC 2392 §2).
 func referred(parts []*attachment, href string) *attachment {
 	text := href[len("cid:"):]
-	decoded, err := url.PathUnescape(text) // which leaves + as it is
+	decoded, err := url.PathUnescape(text) // unlike QueryUnescape, it preserves +
 	for _, a := range parts {
 		if err == nil && a.id == decoded {
 			return a
@@ -233,8 +230,7 @@ func referred(parts []*attachment, href string) *attachment {
 	return nil
 }
 
-// match gives the parts in the order of PartInfo, each named once: core §5.2.2.12,
-// and §5.1.5 for what nothing names.
+// match returns the attachments in PartInfo order. Each must be referenced exactly once (core §5.2.2.12 and §5.1.5).
 func match(infos []PartInfo, parts []*attachment) ([]*attachment, error) {
 	var list []*attachment
 	for _, info := range infos {

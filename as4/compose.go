@@ -86,14 +86,13 @@ func Compose(u *UserMessage, payloads []Payload, signing *wssec.Signing, encrypt
 // soapContentID is the Content-ID of the SOAP part.
 const soapContentID = "soap-part@edigw"
 
-// cidOf percent-encodes a Content-ID: RFC 2392 §2. The @ may stand in a URL, and is
-// what most receivers compare with.
+// cidOf percent-encodes a Content-ID (RFC 2392 §2). It leaves @ unencoded, which is valid and which most receivers
+// expect.
 func cidOf(id string) string {
 	return strings.ReplaceAll(url.PathEscape(id), "%40", "@")
 }
 
-// compressed reads through gzip, whose output of one program for one input is always
-// the same.
+// compressed wraps a reader in gzip. The output is deterministic within one build.
 func compressed(open func() (io.ReadCloser, error)) func() (io.ReadCloser, error) {
 	return func() (io.ReadCloser, error) {
 		from, err := open()
@@ -104,7 +103,7 @@ func compressed(open func() (io.ReadCloser, error)) func() (io.ReadCloser, error
 		go func() {
 			zip := gzip.NewWriter(w)
 			_, err := io.Copy(zip, from)
-			_ = w.CloseWithError(errors.Join(err, zip.Close(), from.Close())) // it always gives nil
+			_ = w.CloseWithError(errors.Join(err, zip.Close(), from.Close())) // always returns nil
 		}()
 		return r, nil
 	}
@@ -114,7 +113,7 @@ func compressed(open func() (io.ReadCloser, error)) func() (io.ReadCloser, error
 func (c *Composed) Body() io.ReadCloser {
 	r, w := io.Pipe()
 	go func() {
-		_ = w.CloseWithError(c.write(w)) // it always gives nil
+		_ = w.CloseWithError(c.write(w)) // always returns nil
 	}()
 	return r
 }
@@ -139,7 +138,7 @@ func (c *Composed) write(w io.Writer) error {
 			return err
 		}
 		kind := p.MimeType
-		if p.Encrypted { // its own type stands in EncryptedData/@MimeType
+		if p.Encrypted { // the original type is in EncryptedData/@MimeType
 			kind = "application/octet-stream"
 		}
 		if err := part(p.ContentID, kind); err != nil {

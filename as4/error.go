@@ -87,8 +87,8 @@ var Errors = []ErrorRow{
 	{DecompressionFailure, "DecompressionFailure", "failure", "Communication", "ebMS"},
 }
 
-// Reasons for metrics, the journal and the log: one word for each code. Strangers
-// and what is no ebMS at all have their own.
+// Reason labels for metrics, the journal and the log, one for each code. Unknown senders and non-ebMS requests have
+// their own.
 var reasons = map[string]string{
 	ValueNotRecognized: "value-not-recognized", ValueInconsistent: "value-inconsistent", OtherError: "other",
 	MimeInconsistency: "mime-inconsistency", FeatureNotSupported: "feature-not-supported", InvalidHeader: "invalid-header",

@@ -72,7 +72,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	unread := (o.request == nil || !o.request.ended) && r.ContentLength != 0
 	switch {
 	case err != nil && o.partner != nil && o.proved == nil:
-		line.Claimed = o.partner.ID // it is not proved to be it
+		line.Claimed = o.partner.ID // not authenticated
 	case o.partner != nil:
 		line.Partner, line.MessageID = o.partner.ID, o.key
 	}
@@ -91,10 +91,10 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		line.Reason, line.Err = reasonOf(err)
 		answer, err = o.refusal(r.Context(), err)
 	}
-	o.close() // before the answer: who has it may send again at once
+	o.close() // release before responding, because the sender may resend at once
 	if err == nil {
 		line.Status, line.Lost = answer.Status, send(w, r, answer, unread)
-	} else { // the answer could not be made: the log says why, and the sender comes again
+	} else { // rendering failed; log it and let the sender retry
 		line.Err = errors.Join(line.Err, err)
 		line.Status, line.Lost = statusAgain, send(w, r, gateway.Rendered{Status: statusAgain, ContentType: answerType}, unread)
 	}
@@ -121,7 +121,7 @@ func (h *Handler) now() time.Time {
 	return time.Now()
 }
 
-// messageID makes the MessageId of a signal: RFC 2822 §3.6.4.
+// messageID generates the MessageId of a signal (RFC 2822 §3.6.4).
 func (h *Handler) messageID() string {
 	id := uuid.New
 	if h.NewID != nil {

@@ -7,8 +7,7 @@ import (
 	"github.com/edigw/edigw/entity"
 )
 
-// mediaType reads a Content-Type (RFC 2045 §5.1) as partners write it. What the two sides
-// might each understand in another way is refused.
+// mediaType parses a Content-Type leniently (RFC 2045 §5.1), but rejects anything ambiguous.
 func mediaType(s string) (entity.Value, error) {
 	m := entity.ParseValue(s)
 	if kind, sub, ok := strings.Cut(m.Word, "/"); !ok || kind == "" || sub == "" || strings.ContainsAny(m.Word, `"=,`) {
@@ -23,7 +22,7 @@ func mediaType(s string) (entity.Value, error) {
 // linearSpace is the white space of MIME and XML alike.
 const linearSpace = " \t\r\n"
 
-// quote writes a parameter's value: RFC 2045 §5.1.
+// quote formats a parameter value (RFC 2045 §5.1).
 func quote(s string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s) + `"`
 }

@@ -15,7 +15,7 @@ type ReceiptSignal struct {
 
 func ebbp(local string) infoset.Name { return infoset.Name{Space: nsEBBP, Local: local} }
 
-// receipt reads what a receipt names of what was received: AS4 profile §5.1.8.
+// receipt parses the references in a receipt (AS4 profile §5.1.8).
 func (r *reader) receipt(e *etree.Element) *ReceiptSignal {
 	s := &ReceiptSignal{}
 	information, err := infoset.Child(e, ebbp("NonRepudiationInformation"))
@@ -23,7 +23,7 @@ func (r *reader) receipt(e *etree.Element) *ReceiptSignal {
 		r.fail(InvalidHeader, "eb:Receipt: %v", err)
 	}
 	if information == nil || r.err != nil {
-		return s // to an unsigned message it is a copy of the header, or anything
+		return s // the receipt of an unsigned message has no references
 	}
 	for _, part := range infoset.Children(information, ebbp("MessagePartNRInformation")) {
 		ref, err := infoset.Only(part, infoset.Name{Space: nsDSIG, Local: "Reference"})
@@ -41,8 +41,8 @@ func (r *reader) receipt(e *etree.Element) *ReceiptSignal {
 	return s
 }
 
-// nonRepudiation writes what was received: one entry for each reference of the
-// request's signature. MessagePartIdentifier is not used (AS4 profile §5.1.8).
+// nonRepudiation writes one entry for each reference of the request's signature. MessagePartIdentifier is not used
+// (AS4 profile §5.1.8).
 func nonRepudiation(of *etree.Element, references []wssec.Reference) {
 	information := of.CreateElement("ebbp:NonRepudiationInformation")
 	information.CreateAttr("xmlns:ebbp", nsEBBP)

@@ -20,31 +20,31 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// opened is a request as far as it could be opened: what is not known is nil.
+// opened is the state of one request. Fields stay zero until their stage is reached.
 type opened struct {
 	answering
 	key        string            // transport key
 	formerKeys []string          // see transportKeys
-	proved     *partners.Partner // partner, once its message is verified
-	signer     string            // label of its certificate then
-	entry      *gateway.Entry    // among what the partner has here; nil without
-	release    func()            // of the reserved key; nil without
+	proved     *partners.Partner // set once the message is verified
+	signer     string            // label of the signing certificate
+	entry      *gateway.Entry    // nil until admitted
+	release    func()            // of the key reservation; may be nil
 	request    *request
 	reader     *envelopeReader
 	content    *content
 	delivery   *gateway.Delivery
-	ping       *gateway.Rendered // the answer to the test service
+	ping       *gateway.Rendered // the response to a test service message
 	closed     bool
 }
 
-// close lets go of what open took, once.
+// close releases the request's resources. It may be called more than once.
 func (o *opened) close() {
 	if o.closed {
 		return
 	}
 	o.closed = true
 	if o.request != nil {
-		o.request.proved()
+		o.request.authenticated()
 		o.request.capture.Release()
 	}
 	if o.reader != nil {
@@ -59,9 +59,8 @@ func (o *opened) close() {
 	o.entry.Leave()
 }
 
-// open reads a request: the envelope, whose it says to be, then its parts; and what
-// proves it. What it gives is never nil. Its error is an *Error, a *notSOAP, of
-// package wire, gateway.ErrBusy or ErrCrowded, or ours.
+// open reads and authenticates the envelope, then reads and verifies the attachments. The result is never nil. The
+// error is an *Error, a *notSOAP, an error of package wire, gateway.ErrBusy, gateway.ErrCrowded or internal.
 func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Client) (*opened, error) {
 	limits := h.Limits.withDefaults()
 	o := &opened{answering: answering{h: h}, request: h.request(w, r, client, limits)}
@@ -74,23 +73,22 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	}
 	var err error
 	if o.reader, err = readEnvelope(r.Header.Get("Content-Type"), o.request, limits, h.Spool); err != nil {
-		return o, inFrame(limits.spoolFault(err))
+		return o, framingError(limits.spoolFault(err))
 	}
 	env, u, err := o.identify(context.WithoutCancel(r.Context()), client)
 	if err != nil && o.partner != nil {
-		// Nothing of it is taken in, nor among what the partner has here. A small request
-		// is read to its end all the same, for the quarantine.
+		// The request is neither admitted nor spooled. A small one is still read to its end for the quarantine.
 		o.reader.soap = nil
 		if r.ContentLength <= keptBytes {
 			o.request.Limit = min(o.request.Limit, keptBytes)
-			_, _ = io.Copy(io.Discard, o.request) // whatever it says, the fault is told
+			_, _ = io.Copy(io.Discard, o.request) // the original fault is reported even if this fails
 			o.request.Release()
 		}
 	}
 	if err != nil {
 		return o, err
 	}
-	o.request.proved()
+	o.request.authenticated()
 	if err := o.admit(r, client); err != nil {
 		return o, err
 	}
@@ -100,14 +98,13 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	o.request.Release()
 	o.entry.Stays()
 	if err != nil {
-		return o, inFrame(limits.spoolFault(err))
+		return o, framingError(limits.spoolFault(err))
 	}
 	return o, o.open(r.Context(), env, u, client)
 }
 
-// identify finds whose message it is, and that whoever sent it has signed as that
-// partner. A tree of elements takes many times its text, so that few are read at a
-// time.
+// identify parses the envelope, finds the partner and verifies its signature. Concurrent parsing is limited because an
+// XML tree is many times larger than its text.
 func (o *opened) identify(ctx context.Context, client proxy.Client) (*wssec.Envelope, *UserMessage, error) {
 	slots := 2 * int64(runtime.GOMAXPROCS(0))
 	slot, err := o.h.parsers.Acquire(ctx, admission.Request{Limits: admission.Limits{Total: slots, Share: slots}, Source: client.Address, N: 1})
@@ -135,15 +132,14 @@ func (o *opened) identify(ctx context.Context, client proxy.Client) (*wssec.Enve
 	return env, u, o.h.authenticate(o.partner, env, len(u.Parts), client.Certificate)
 }
 
-// claimed notes whose a message says to be that is at fault before that could be
-// asked for.
+// claimed records the partner and key named by an invalid header, so that the failure can be journalled.
 func (o *opened) claimed(head *header) {
 	if head == nil || head.from.ID == "" {
 		return
 	}
 	p, err := o.h.sender(head.from, head.to)
 	if err != nil {
-		return // a stranger is told what is wrong, and nothing else happens
+		return // an unknown sender gets the error, and nothing is recorded
 	}
 	o.partner = p
 	if head.named != "" {
@@ -151,8 +147,7 @@ func (o *opened) claimed(head *header) {
 	}
 }
 
-// readEnvelope reads what the envelope says, and whom errors refer to. Beside a fault
-// of the header it gives what could be read of it; nil where there is none.
+// readEnvelope parses the ebMS header. With an error it returns as much of the header as could be read, or nil.
 func (o *opened) readEnvelope(env *wssec.Envelope) (*header, error) {
 	if env.SOAP != nsSOAP {
 		return nil, &notSOAP{code: "VersionMismatch", text: "SOAP 1.1 is not supported; AS4 requires SOAP 1.2 (AS4 profile §2.1)"}
@@ -169,7 +164,7 @@ func (o *opened) readEnvelope(env *wssec.Envelope) (*header, error) {
 		return head, err
 	}
 	if head.user != nil {
-		// eDelivery AS4 1.15 §1.4.2.3, and no PartInfo can name it.
+		// The Body must be empty (eDelivery AS4 1.15 §1.4.2.3).
 		text, err := infoset.Text(env.Body)
 		if err != nil || strings.Trim(text, linearSpace) != "" {
 			return head, faulty(ValueInconsistent, "the SOAP Body must be empty; send payloads as attachments")
@@ -178,8 +173,7 @@ func (o *opened) readEnvelope(env *wssec.Envelope) (*header, error) {
 	return head, nil
 }
 
-// understood refuses header blocks that have to be understood and are not: SOAP 1.2
-// part 1 §2.4. Those for other nodes on the way are none of ours.
+// understood rejects unknown mustUnderstand header blocks that target this node (SOAP 1.2 part 1 §2.4).
 func understood(env *wssec.Envelope) error {
 	for _, block := range env.Header.ChildElements() {
 		must, _ := infoset.Attr(block, soap("mustUnderstand"))
@@ -192,8 +186,8 @@ func understood(env *wssec.Envelope) error {
 	return nil
 }
 
-// unexpected answers signals: those that answer messages of ours come in the HTTP
-// response to them, and nothing can be pulled here.
+// unexpected returns the error for an inbound signal. Receipts are only accepted synchronously, and pull is not
+// supported.
 func unexpected(s *SignalMessage) error {
 	switch {
 	case s.Pull != nil:
@@ -205,8 +199,7 @@ func unexpected(s *SignalMessage) error {
 	return &errorSent{s.Errors}
 }
 
-// errorSent: a partner sent an error by itself. An error is never answered by an
-// error: core §6.
+// errorSent reports an inbound error signal, which must not be answered with an error (core §6).
 type errorSent struct{ errors []ErrorSignal }
 
 // Error implements error.
@@ -214,12 +207,11 @@ func (e *errorSent) Error() string {
 	return fmt.Sprintf("the partner sent %s %s: %.200s", e.errors[0].Code, e.errors[0].Severity, e.errors[0].Detail)
 }
 
-// waitingRoom is the size up to which a copy of a running message is read and
-// waits for the first one's answer; a larger one is refused before it is read.
-const waitingRoom = 1 << 20
+// waitingCopyBytes is the largest concurrent copy of a message that is read and waits for the first copy's response. A
+// larger copy is refused unread.
+const waitingCopyBytes = 1 << 20
 
-// admit takes the delivery among those of the partner, and the transport key of a
-// large one, before its parts are read.
+// admit admits the request, and reserves the key of a large one, before its attachments are read.
 func (o *opened) admit(r *http.Request, client proxy.Client) error {
 	if o.h.Admit != nil {
 		entry, ok := o.h.Admit(o.partner, client.Address)
@@ -228,7 +220,7 @@ func (o *opened) admit(r *http.Request, client proxy.Client) error {
 		}
 		o.entry = entry
 	}
-	large := r.ContentLength < 0 || r.ContentLength > waitingRoom
+	large := r.ContentLength < 0 || r.ContentLength > waitingCopyBytes
 	if err := o.entry.MayCome(large); err != nil {
 		return err
 	}
@@ -243,7 +235,7 @@ func (o *opened) admit(r *http.Request, client proxy.Client) error {
 	return nil
 }
 
-// open proves and unpacks a message that was read.
+// open verifies and unpacks a message that has been read, and builds its delivery.
 func (o *opened) open(ctx context.Context, env *wssec.Envelope, u *UserMessage, client proxy.Client) error {
 	attachments, err := match(u.Parts, o.reader.taken)
 	if err != nil {
@@ -264,7 +256,7 @@ func (o *opened) open(ctx context.Context, env *wssec.Envelope, u *UserMessage, 
 		return err
 	}
 	if now := o.h.now(); u.MessageInfo.Timestamp.After(now.Add(skew)) {
-		// It is no security timestamp, and decides nothing.
+		// eb:Timestamp is not a security timestamp, so this is only a warning.
 		o.h.log().WarnContext(ctx, "AS4 message timestamp is in the future; check for clock skew", "partner", o.partner.ID, "message_id", o.key, "timestamp", u.MessageInfo.Timestamp, "now", now)
 	}
 	if err := agreed(o.partner.AS4, u); err != nil {
@@ -304,10 +296,9 @@ func (o *opened) open(ctx context.Context, env *wssec.Envelope, u *UserMessage, 
 	return nil
 }
 
-// binding is what a stored answer is tied to: the references that its receipt
-// repeats, or the header where it repeats that, and our certificate and how it is
-// named.
-func (o *opened) binding(p *proved) []byte {
+// binding hashes what a stored response depends on: the signed references (or the envelope if it is unsigned), the
+// signing certificate and token form, and the error style.
+func (o *opened) binding(p *verifiedMessage) []byte {
 	h := sha256.New()
 	if len(p.references) > 0 {
 		sum := wssec.Binding(p.references)
@@ -323,8 +314,8 @@ func (o *opened) binding(p *proved) []byte {
 	return h.Sum(nil)
 }
 
-// inFrame gives a fault of the framing its code.
-func inFrame(err error) error {
+// framingError maps a MIME framing error to its ebMS error.
+func framingError(err error) error {
 	if m := (*entity.Misframed)(nil); errors.As(err, &m) {
 		return faulty(MimeInconsistency, "%s", m.Text)
 	}
@@ -334,7 +325,7 @@ func inFrame(err error) error {
 	return err
 }
 
-// detail is what the sender learns of a fault of its security or its envelope.
+// detail returns the part of a security or envelope error that the sender may see.
 func detail(err error) string {
 	if f := (*wssec.Fault)(nil); errors.As(err, &f) {
 		return f.Detail

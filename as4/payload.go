@@ -16,25 +16,24 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// content is what a message carries: its parts decompressed, one after another in
-// the order of PartInfo.
+// content is the payload of a message: its decompressed attachments, concatenated in PartInfo order.
 type content struct {
 	payload  *edi.Payload
 	ends     []int64 // of every part but the last
 	sha256   [32]byte
 	evidence []gateway.Exhibit
-	owned    []*gateway.Spooled // beside the parts as they came
+	owned    []*gateway.Spooled // spooled copies other than the attachments as received
 }
 
 func (c *content) close() {
 	for _, s := range c.owned {
-		_ = s.Close() // the file has no name: it is gone, whatever closing says
+		_ = s.Close() // the payload is discarded either way
 	}
 	c.owned = nil
 }
 
-// unpack decompresses the parts and frames their digests: design §4. A single part
-// that came as it is read, and was signed so, is not copied.
+// unpack decompresses the attachments and computes the delivery's digest. The digest includes the service, action and
+// parties, so that changing any of them is a drift. A single plain attachment is not copied.
 func (h *Handler) unpack(p *partners.Partner, u *UserMessage, attachments []*attachment, parts []wssec.Part, soap []byte) (*content, error) {
 	c := &content{evidence: []gateway.Exhibit{{Name: "envelope.xml", MediaType: soapType, Body: edi.Bytes(soap)}}}
 	limits := h.Limits.withDefaults()
@@ -56,10 +55,10 @@ func (h *Handler) unpack(p *partners.Partner, u *UserMessage, attachments []*att
 		}
 	}
 	c.sha256 = dedup.PartsDigest(sums, u.Collaboration.Service, u.Collaboration.Action, u.From.ID, u.To.ID)
-	return c, h.prove(p, c, u, attachments, parts)
+	return c, h.collectEvidence(p, c, u, attachments, parts)
 }
 
-// spooledOf are what holds the attachments.
+// spooledOf returns the spooled payloads of attachments.
 func spooledOf(list []*attachment) (held []*gateway.Spooled) {
 	for _, a := range list {
 		held = append(held, a.spooled)
@@ -67,10 +66,9 @@ func spooledOf(list []*attachment) (held []*gateway.Spooled) {
 	return held
 }
 
-// prove keeps what the signature covers, so that it can be verified again: a part
-// as it was signed. gzip's output is no function of its input, so that a compressed
-// part is kept as it came; any other is a stretch of the payload.
-func (h *Handler) prove(p *partners.Partner, c *content, u *UserMessage, attachments []*attachment, parts []wssec.Part) error {
+// collectEvidence stores each attachment as it was signed, so that the signature can be verified again. A compressed one is
+// stored whole, because gzip output is not reproducible; any other is a range of the payload.
+func (h *Handler) collectEvidence(p *partners.Partner, c *content, u *UserMessage, attachments []*attachment, parts []wssec.Part) error {
 	from := int64(0)
 	for i := range parts {
 		end := c.payload.Size()
@@ -101,7 +99,7 @@ func (h *Handler) prove(p *partners.Partner, c *content, u *UserMessage, attachm
 	return nil
 }
 
-// joined reads the parts one after another, decompressed, with the digest of each.
+// joined concatenates the decompressed attachments and hashes each.
 type joined struct {
 	infos  []PartInfo
 	parts  []wssec.Part
@@ -117,7 +115,7 @@ type joined struct {
 
 func (j *joined) close() {
 	if j.from != nil {
-		_ = j.from.Close() // it was only read
+		_ = j.from.Close() // read-only
 		j.from = nil
 	}
 }
@@ -161,7 +159,7 @@ func (j *joined) open() error {
 	return nil
 }
 
-// unzip tells what is wrong with a part that is compressed: AS4 profile §3.2.
+// unzip maps decompression errors to ebMS errors (AS4 profile §3.2).
 type unzip struct {
 	*wire.Unzip
 	id string

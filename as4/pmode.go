@@ -8,15 +8,13 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// unknownSender is what whoever is not known is told, whatever it is that is not
-// known: no stranger learns which names there are.
+// unknownSender returns the one error for all unknown or inactive parties, so that names cannot be enumerated.
 func unknownSender() *Error {
 	return &Error{Code: ValueInconsistent, Reason: "unknown-sender",
 		Detail: "no P-Mode matches eb:From and eb:To; check the party IDs and their types"}
 }
 
-// sender finds the partner that the message claims to come from. Nothing is proved
-// yet.
+// sender finds the partner that the message claims to come from, without authenticating it.
 func (h *Handler) sender(from, to Party) (*partners.Partner, error) {
 	p := h.ByParties(from.ID, from.Type, to.ID, to.Type)
 	if p == nil || p.AS4 == nil || !p.Active {
@@ -25,8 +23,7 @@ func (h *Handler) sender(from, to Party) (*partners.Partner, error) {
 	return p, nil
 }
 
-// agreed holds a message whose sender is proved against what was agreed: everything
-// that a P-Mode sets (eDelivery AS4 1.15 §1.4.2.2).
+// agreed checks an authenticated message against the P-Mode (eDelivery AS4 1.15 §1.4.2.2).
 func agreed(a *partners.AS4, u *UserMessage) error {
 	c := &u.Collaboration
 	mpc := a.MPC
@@ -56,8 +53,8 @@ func agreed(a *partners.AS4, u *UserMessage) error {
 	return nil
 }
 
-// signatures are algorithm URIs by the names that partners are configured with:
-// RFC 9231 §2.3, for RSASSA-PSS §2.3.10, and for Ed25519 §2.3.12.
+// signatures maps configured algorithm names to their URIs (RFC 9231 §2.3; §2.3.10 for RSASSA-PSS, §2.3.12 for
+// Ed25519).
 var signatures = map[string]string{
 	"rsa-sha256":     wssec.RSASHA256,
 	"rsa-sha384":     wssec.RSASHA384,
@@ -71,7 +68,7 @@ var signatures = map[string]string{
 	"ed25519":        wssec.EdDSAEd25519,
 }
 
-// mayBeSignedBy holds a signature's algorithm against those agreed.
+// mayBeSignedBy checks that the P-Mode allows a signature algorithm.
 func mayBeSignedBy(a *partners.AS4, method string) error {
 	if a.SHA1 == partners.AS4Accept && strings.HasSuffix(method, "sha1") {
 		return nil

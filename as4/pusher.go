@@ -83,8 +83,7 @@ func (s Pusher) Compose(ctx context.Context, p *partners.Partner, o Outgoing) (*
 	return c, signers, err
 }
 
-// orRole turns the two roles of the specification round, since whoever sends is the
-// initiator; a role of the partner's own stays with it.
+// orRole swaps the two standard roles, because the sender is always the initiator. A custom role stays with its party.
 func orRole(configured, ours string) string {
 	if configured == "" || configured == InitiatorRole || configured == ResponderRole {
 		return ours

@@ -13,27 +13,24 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// What a header may hold of one kind, and how long a value may be.
+// Limits on the values and properties of a header.
 const (
 	maxValue      = 1000 // characters
 	maxProperties = 100
 )
 
-// header reads the one message unit of eb:Messaging: a user message or a signal.
-// Each error is an *Error; known is what of the message could be told before it.
+// header is the single message unit of eb:Messaging: a user message or a signal.
 type header struct {
 	user   *UserMessage
 	signal *SignalMessage
-	// named is the MessageId, also where the header is at fault: an error refers to it.
+	// named is the MessageId. It is set even for an invalid header, so that the error can refer to it.
 	named string
-	// from and to are the parties of a user message, with id and type, also where the
-	// header is at fault: whoever is known is answered as agreed, and finds it in the
-	// journal.
+	// from and to are the parties of a user message. They are set even for an invalid header, so that a known partner
+	// gets its configured error style and a journal entry.
 	from, to Party
 }
 
-// readHeader reads eb:Messaging. It never gives nil: what could be read stands in
-// it beside the error.
+// readHeader parses eb:Messaging. The result is never nil; with an error it holds whatever could be read.
 func readHeader(messaging *etree.Element) (*header, error) {
 	h := &header{}
 	users, signals := infoset.Children(messaging, eb("UserMessage")), infoset.Children(messaging, eb("SignalMessage"))
@@ -41,7 +38,7 @@ func readHeader(messaging *etree.Element) (*header, error) {
 	case len(users)+len(signals) == 0:
 		return h, faulty(InvalidHeader, "eb:Messaging contains neither a UserMessage nor a SignalMessage")
 	case len(users)+len(signals) > 1:
-		// Core §5.2.4 allows a signal beside a user message; AS4 profile §2.1 does not.
+		// Core §5.2.4 allows bundling a signal with a user message, but AS4 profile §2.1 does not.
 		return h, faulty(ValueInconsistent, "eb:Messaging contains %d user messages and %d signals; send one per envelope", len(users), len(signals))
 	case len(users) == 1:
 		h.named = idWithin(users[0])
@@ -56,8 +53,7 @@ func readHeader(messaging *etree.Element) (*header, error) {
 	return h, err
 }
 
-// idWithin gives the MessageId of a unit for what refers to it, "" if there is none
-// that can be told.
+// idWithin returns the MessageId of a message unit, or "" if it is missing or invalid.
 func idWithin(unit *etree.Element) string {
 	r := reader{}
 	id := r.messageID(r.only(r.only(unit, "MessageInfo"), "MessageId"))
@@ -67,7 +63,7 @@ func idWithin(unit *etree.Element) string {
 	return id
 }
 
-// partiesWithin gives who sends a user message to whom, as far as that can be told.
+// partiesWithin returns the parties of a user message, as far as they can be read.
 func partiesWithin(unit *etree.Element) (from, to Party) {
 	r := reader{}
 	parties := r.only(unit, "PartyInfo")
@@ -81,7 +77,7 @@ func partiesWithin(unit *etree.Element) (from, to Party) {
 	return from, to
 }
 
-// reader reads elements until the first fault.
+// reader parses elements and keeps the first error.
 type reader struct{ err *Error }
 
 func (r *reader) fail(code, format string, args ...any) {
@@ -90,7 +86,7 @@ func (r *reader) fail(code, format string, args ...any) {
 	}
 }
 
-// done is the fault as an error; nil if there is none.
+// done returns the first error, or nil.
 func (r *reader) done() error {
 	if r.err == nil {
 		return nil
@@ -98,7 +94,7 @@ func (r *reader) done() error {
 	return r.err
 }
 
-// only gives the one child of a name; it is a fault if there is none, or another.
+// only returns the child with a name, and fails unless there is exactly one.
 func (r *reader) only(of *etree.Element, name string) *etree.Element {
 	if of == nil || r.err != nil {
 		return nil
@@ -110,7 +106,7 @@ func (r *reader) only(of *etree.Element, name string) *etree.Element {
 	return e
 }
 
-// optional gives the one child of a name; nil if there is none.
+// optional is like only, but returns nil if there is none.
 func (r *reader) optional(of *etree.Element, name string) *etree.Element {
 	if of == nil || r.err != nil || len(infoset.Children(of, eb(name))) == 0 {
 		return nil
@@ -118,8 +114,7 @@ func (r *reader) optional(of *etree.Element, name string) *etree.Element {
 	return r.only(of, name)
 }
 
-// text gives the value of an element, without the blanks that a pretty-printer
-// leaves around it.
+// text returns an element's text without surrounding white space.
 func (r *reader) text(e *etree.Element) string {
 	if e == nil || r.err != nil {
 		return ""
@@ -140,7 +135,7 @@ func (r *reader) bounded(what, s string) string {
 	return s
 }
 
-// value is text that may not be empty.
+// value is like text, but fails if the text is empty.
 func (r *reader) value(e *etree.Element) string {
 	s := r.text(e)
 	if e != nil && s == "" {
@@ -149,7 +144,7 @@ func (r *reader) value(e *etree.Element) string {
 	return s
 }
 
-// attribute gives an attribute without a namespace, "" if there is none.
+// attribute returns an unqualified attribute, or "".
 func (r *reader) attribute(e *etree.Element, name string) string {
 	if e == nil || r.err != nil {
 		return ""
@@ -158,8 +153,8 @@ func (r *reader) attribute(e *etree.Element, name string) string {
 	return r.bounded(name+" of eb:"+e.Tag, strings.Trim(s, linearSpace))
 }
 
-// known refuses elements of ebMS's namespace that have no place here: whoever sent
-// them counts on their being read. Those of other namespaces extend the header.
+// known rejects unexpected ebMS elements, because the sender would rely on their being processed. Elements of other
+// namespaces are extensions.
 func (r *reader) known(of *etree.Element, names ...string) {
 	if of == nil || r.err != nil {
 		return
@@ -180,9 +175,8 @@ next:
 	}
 }
 
-// messageID reads a MessageId: RFC 2822 §3.6.4 without the angle brackets. Its
-// inner form is not held against that, since ids of every form are on the way; it
-// has to be one printable word.
+// messageID parses a MessageId. It requires only one printable word, because senders use many forms other than the
+// msg-id of RFC 2822 §3.6.4.
 func (r *reader) messageID(e *etree.Element) string {
 	id := r.value(e)
 	if strings.ContainsFunc(id, func(c rune) bool { return unicode.IsSpace(c) || !unicode.IsPrint(c) }) {
@@ -203,14 +197,14 @@ func (r *reader) messageInfo(of *etree.Element) (m MessageInfo) {
 	return m
 }
 
-// timestamp reads an xs:dateTime. QUIRK: core §5.2.2.1 has it in UTC and the Z may
-// be missing; senders also give other zones and more digits than anybody has.
+// timestamp parses an xs:dateTime. QUIRK: core §5.2.2.1 requires UTC with an optional Z, but senders also use other
+// zones and excess precision.
 func (r *reader) timestamp(e *etree.Element) time.Time {
 	s := r.value(e)
 	if r.err != nil {
 		return time.Time{}
 	}
-	for _, layout := range []string{"2006-01-02T15:04:05Z07:00", "2006-01-02T15:04:05"} { // fractions are read behind seconds
+	for _, layout := range []string{"2006-01-02T15:04:05Z07:00", "2006-01-02T15:04:05"} { // time.Parse also accepts fractional seconds
 		if t, err := time.Parse(layout, s); err == nil {
 			return t
 		}
@@ -259,7 +253,7 @@ func readUserMessage(e *etree.Element) (*UserMessage, error) {
 	service := r.only(info, "Service")
 	c.Service, c.ServiceType = r.value(service), r.attribute(service, "type")
 	c.Action = r.value(r.only(info, "Action"))
-	c.ConversationID = r.text(r.only(info, "ConversationId")) // may be empty: ENTSOG and others
+	c.ConversationID = r.text(r.only(info, "ConversationId")) // ENTSOG and others leave it empty
 	if properties := r.optional(e, "MessageProperties"); properties != nil {
 		u.Properties = r.properties(properties)
 	}
@@ -303,7 +297,7 @@ func (r *reader) payload(u *UserMessage, of *etree.Element) {
 }
 
 func (r *reader) partInfo(e *etree.Element) (p PartInfo) {
-	r.known(e, "Schema", "Schemas", "Description", "PartProperties") // QUIRK: AS4.NET writes a list of schemas, which is in no schema
+	r.known(e, "Schema", "Schemas", "Description", "PartProperties") // QUIRK: AS4.NET sends a non-standard Schemas list
 	p.Href = r.attribute(e, "href")
 	switch {
 	case r.err != nil:
@@ -316,8 +310,8 @@ func (r *reader) partInfo(e *etree.Element) (p PartInfo) {
 		p.Properties = r.properties(properties)
 	}
 	for i, property := range p.Properties {
-		// QUIRK: properties of any other name stand twice in messages of the wild.
-		if slices.Contains(ourProperties, property.Name) && slices.ContainsFunc(p.Properties[:i], func(o Property) bool { return o.Name == property.Name }) {
+		// QUIRK: real messages repeat other properties.
+		if slices.Contains(decodingProperties, property.Name) && slices.ContainsFunc(p.Properties[:i], func(o Property) bool { return o.Name == property.Name }) {
 			r.fail(ValueInconsistent, "%s has a duplicate %s property", p.Href, property.Name)
 		}
 		switch property.Name {
@@ -344,10 +338,10 @@ func (r *reader) partInfo(e *etree.Element) (p PartInfo) {
 	return p
 }
 
-// ourProperties are those that say how a part is read.
-var ourProperties = []string{mimeTypeProperty, characterSetProperty, compressionTypeProperty}
+// decodingProperties are the properties that control how a part is decoded.
+var decodingProperties = []string{mimeTypeProperty, characterSetProperty, compressionTypeProperty}
 
-// encName is XML 1.0 §4.3.3, by which AS4 profile §3.1 has CharacterSet.
+// encName matches a CharacterSet (XML 1.0 §4.3.3, AS4 profile §3.1).
 var encName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]*$`)
 
 func hasScheme(uri, scheme string) bool {
@@ -390,7 +384,7 @@ func (r *reader) errorSignal(e *etree.Element) ErrorSignal {
 	if s.Code == "" || s.Severity != "failure" && s.Severity != "warning" {
 		r.fail(InvalidHeader, "an eb:Error has no errorCode, or a severity other than failure or warning")
 	}
-	// Texts are for people: one that cannot be read is no reason to refuse the rest.
+	// The texts are informational, so an unreadable one is ignored.
 	for name, into := range map[string]*string{"Description": &s.Description, "ErrorDetail": &s.Detail} {
 		if child := r.optional(e, name); child != nil {
 			quiet := reader{}

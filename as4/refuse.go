@@ -13,8 +13,7 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// reasonOf splits an error into what the log line says of it: a reason of a fixed
-// list for what was refused, the error itself for the rest.
+// reasonOf returns the reason, from a fixed set, and the error to log for err.
 func reasonOf(err error) (string, error) {
 	var e *Error
 	var n *notSOAP
@@ -34,8 +33,7 @@ func reasonOf(err error) (string, error) {
 	return "", err
 }
 
-// refusal renders what the sender is told of an error of open or Receive. What is
-// ours is told without saying why.
+// refusal renders the response to an error of open or Receive. Internal errors are not disclosed.
 func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, error) {
 	var e *Error
 	var n *notSOAP
@@ -44,7 +42,7 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 	var fast *gateway.TooFast
 	if errors.As(err, &e) || errors.As(err, &theirs) {
 		if err := o.withKey(ctx); err != nil {
-			// An unsigned error says what is wrong, where a signed one cannot be made.
+			// If signing is impossible, an unsigned error is still useful.
 			o.h.log().WarnContext(ctx, "sending an AS4 error unsigned", "error", err)
 		}
 	}
@@ -66,27 +64,26 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 		return o.errors(statusError, &Error{Code: code, Detail: text})
 	case errors.Is(err, gateway.ErrBusy):
 		return o.errors(statusAgain, faulty(DeliveryFailure, "an earlier copy of this message is still being processed; retry later"))
-	case errors.As(err, &fast) && o.proved != nil: // anybody may use the name: he is told the next, and no figures
+	case errors.As(err, &fast) && o.proved != nil: // only an authenticated sender learns the rate limit
 		return o.errors(statusAgain, faulty(DeliveryFailure, "rate limit of %s exceeded; retry after %d seconds", fast.Rate, fast.Seconds()))
 	case errors.Is(err, gateway.ErrCrowded):
 		return o.errors(statusAgain, faulty(DeliveryFailure, "too many concurrent messages; retry later"))
 	}
-	// eDelivery AS4 1.15 §1.4.3.2: who cannot complete processing says so by 0202.
+	// A receiver that cannot complete processing returns EBMS:0202 (eDelivery AS4 1.15 §1.4.3.2).
 	return o.errors(statusAgain, faulty(DeliveryFailure, "the message could not be processed; retry later"))
 }
 
-// journalled are the codes of faults under a known name that are worth a line in the
-// partner's journal: what fails verification, and what is not as agreed.
+// journalled lists the error codes that are recorded in the claimed partner's journal: verification failures and
+// P-Mode violations.
 var journalled = map[string]gateway.Answer{
 	FailedAuthentication: gateway.ToldFaulty, FailedDecryption: gateway.ToldFaulty, PolicyNoncompliance: gateway.ToldFaulty,
 	DecompressionFailure: gateway.ToldFaulty, ProcessingModeMismatch: gateway.ToldFaulty, ExternalPayloadError: gateway.ToldFaulty,
 	ValueNotRecognized: gateway.ToldFaulty, ValueInconsistent: gateway.ToldFaulty, InvalidHeader: gateway.ToldFaulty, MimeInconsistency: gateway.ToldFaulty,
 }
 
-// quarantine has what was refused under a known name journalled, within the partner's
-// cap of the day, with the request as it came where it is small. No key is made: the
-// genuine message is still First. It gives what is to be told: what cannot be written
-// down is not refused, and its sender comes again.
+// quarantine journals a rejection under a known name, within the partner's daily cap, with the raw request if it is
+// small. It creates no key, so the real message is unaffected. It returns the error to report; if journalling fails,
+// that is an internal error and the sender retries.
 func (h *Handler) quarantine(ctx context.Context, o *opened, client proxy.Client, refused error) error {
 	var e *Error
 	if o.partner == nil || !errors.As(refused, &e) {
@@ -109,8 +106,7 @@ func (h *Handler) quarantine(ctx context.Context, o *opened, client proxy.Client
 	return refused
 }
 
-// send writes an answer. unread tells that the body was not read to its end. Its
-// error says that it did not reach the network.
+// send writes a response. unread means that the request body was not read to its end.
 func send(w http.ResponseWriter, r *http.Request, a gateway.Rendered, unread bool) error {
 	if unread {
 		wire.LeaveUnread(w, r, false)

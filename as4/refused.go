@@ -8,28 +8,26 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// What an error says of a message: core §6.7, AS4 profile §4. Any other is of who sends,
-// of the keys, or of what was agreed on: it says the same of all that comes, until
-// somebody mends that.
+// Classes of error codes (core §6.7, AS4 profile §4). All other codes concern the sender, keys or P-Mode, and affect
+// every message until the configuration is fixed.
 var (
-	// passing are of the moment: the receiver cannot complete, or reach who would, and the
-	// message comes again.
-	passing = []string{ConnectionFailure, DysfunctionalReliability, DeliveryFailure}
-	// ofContent are of this very message.
-	ofContent = []string{MimeInconsistency, InvalidHeader, ExternalPayloadError, DecompressionFailure}
+	// transientErrors are transient errors.
+	transientErrors = []string{ConnectionFailure, DysfunctionalReliability, DeliveryFailure}
+	// contentErrors are permanent errors in this message.
+	contentErrors = []string{MimeInconsistency, InvalidHeader, ExternalPayloadError, DecompressionFailure}
 )
 
-// ending says what errors tell. Who has not proved to be the partner may be anybody on the
-// way, and ends nothing.
+// ending maps a partner's errors to an outbox result. An unauthenticated response could be forged, so it is never
+// final.
 func (r *Refused) ending() outbox.Ending {
 	has := func(codes ...string) func(ErrorSignal) bool {
 		return func(e ErrorSignal) bool { return slices.Contains(codes, e.Code) }
 	}
-	others := slices.ContainsFunc(r.Errors, func(e ErrorSignal) bool { return e.Code != OtherError && !slices.Contains(passing, e.Code) })
+	others := slices.ContainsFunc(r.Errors, func(e ErrorSignal) bool { return e.Code != OtherError && !slices.Contains(transientErrors, e.Code) })
 	switch {
 	case !r.Proven || r.Again:
 		return outbox.TryOn
-	case slices.ContainsFunc(r.Errors, has(ofContent...)):
+	case slices.ContainsFunc(r.Errors, has(contentErrors...)):
 		return outbox.Refused
 	case others:
 		return outbox.TryOn
@@ -37,8 +35,8 @@ func (r *Refused) ending() outbox.Ending {
 	return outbox.Unexplained // EBMS:0004
 }
 
-// endingOf says what a try tells of a message that ended by err. A status of HTTP refuses
-// nothing: it may be that of a server before the partner's.
+// endingOf maps the result of a send attempt to an outbox result. No HTTP status is a permanent failure, because it
+// may come from a proxy.
 func endingOf(answer *Answered, err error) outbox.Ending {
 	refused := (*Refused)(nil)
 	switch {

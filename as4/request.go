@@ -31,7 +31,7 @@ const (
 	DefaultPace        = wire.DefaultPace
 	DefaultMaxUnproved = 64 << 20
 
-	keptBytes   = 1 << 20  // of a request are kept as they came, for the quarantine
+	keptBytes   = 1 << 20  // largest request that is copied for the quarantine
 	freeCapture = 32 << 10 // bytes of that copy that are outside the memory budget
 )
 
@@ -51,37 +51,36 @@ func (l Limits) withDefaults() Limits {
 	return l
 }
 
-// request is the body of a request as it comes, its sender not proved at first: one
-// deadline stands over what such a one sends, and all of them together hold so much.
+// request is a request body. Until its sender is authenticated, one timeout covers all of it and its bytes count
+// against Limits.MaxUnproved.
 type request struct {
 	*wire.Body
-	unproved *gateway.Guest // among the bytes of all requests whose sender is not proved; nil once this one's is
-	header   http.Header
-	kept     []byte           // copy of the body for the quarantine; nil if it is too large
-	capture  *admission.Lease // memory of kept
-	ended    bool
+	preAuth *gateway.Guest // nil once the sender is authenticated
+	header  http.Header
+	kept    []byte           // copy of the body for the quarantine; nil if it is too large
+	capture *admission.Lease // memory of kept
+	ended   bool
 }
 
 func (h *Handler) request(w http.ResponseWriter, r *http.Request, client proxy.Client, limits Limits) *request {
-	q := &request{Body: wire.NewBody(w, r, limits.MaxBody, limits.Pace), unproved: h.preAuth.Enter(nil, client.Address, 0, limits.MaxUnproved), header: r.Header}
+	q := &request{Body: wire.NewBody(w, r, limits.MaxBody, limits.Pace), preAuth: h.preAuth.Enter(nil, client.Address, 0, limits.MaxUnproved), header: r.Header}
 	q.capture = h.captures.Lease("")
 	if r.ContentLength <= keptBytes {
 		q.kept = []byte{}
 	}
 	q.Whole, q.Steady = true, true
-	q.unproved.MayGo(q.cut)
+	q.preAuth.MayGo(q.cut)
 	return q
 }
 
-// cut ends the reading, since others need the room.
+// cut aborts the upload on eviction.
 func (q *request) cut() { q.Cut(gateway.ErrCrowded) }
 
-// proved tells that the sender is authenticated, or that nothing of the request is
-// held any more.
-func (q *request) proved() {
-	if q.unproved != nil {
-		q.unproved.Leave()
-		q.unproved = nil
+// authenticated leaves the pre-authentication pool and switches to the normal timeouts.
+func (q *request) authenticated() {
+	if q.preAuth != nil {
+		q.preAuth.Leave()
+		q.preAuth = nil
 		q.Paced()
 	}
 }
@@ -89,7 +88,7 @@ func (q *request) proved() {
 // Read implements io.Reader.
 func (q *request) Read(b []byte) (int, error) {
 	n, err := q.Body.Read(b)
-	if q.unproved != nil && n > 0 && !q.unproved.Take(int64(n)) {
+	if q.preAuth != nil && n > 0 && !q.preAuth.Take(int64(n)) {
 		return 0, gateway.ErrCrowded
 	}
 	q.keep(b[:n])
@@ -111,7 +110,7 @@ func (q *request) keep(data []byte) {
 	}
 }
 
-// spoolFault says of an error of taking bytes in what the sender has to know.
+// spoolFault maps an error of reading or spooling to the one that is reported.
 func (l Limits) spoolFault(err error) error {
 	switch {
 	case errors.Is(err, wire.ErrLarge), errors.Is(err, gateway.ErrTooLarge):

@@ -17,18 +17,16 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// proved is what is known of a message once its security was looked at: each
-// element and part is the very one that the signature covers.
-type proved struct {
+// verifiedMessage is a verified message. Its element and parts are exactly those that the signature covers.
+type verifiedMessage struct {
 	messaging  *etree.Element
-	parts      []wssec.Part      // decrypted, in the order in which they came
-	references []wssec.Reference // of the signature; none of a message that is not signed
-	signer     string            // label of the certificate that made it
+	parts      []wssec.Part      // decrypted, in order of arrival
+	references []wssec.Reference // of the signature; empty if unsigned
+	signer     string            // label of the signing certificate
 }
 
-// authenticate settles who sent a message, before anything of it is taken in: a
-// signature of the partner's over its header and Body, or none where that is agreed.
-// Whether it covers the parts is not looked at yet.
+// authenticate verifies the partner's signature over the header and Body, or checks that unsigned messages are
+// allowed. It runs before the attachments are read, so it does not verify their digests.
 func (h *Handler) authenticate(p *partners.Partner, env *wssec.Envelope, parts int, shown *x509.Certificate) error {
 	now := h.now()
 	if env.Security != nil {
@@ -45,15 +43,14 @@ func (h *Handler) authenticate(p *partners.Partner, env *wssec.Envelope, parts i
 	return nil
 }
 
-// secure decrypts and verifies a message whose sender is authenticated. What is not as
-// agreed is an *Error.
-func (h *Handler) secure(ctx context.Context, p *partners.Partner, env *wssec.Envelope, attachments []*attachment) (*proved, error) {
+// secure decrypts and verifies the attachments of an authenticated message. A policy violation is an *Error.
+func (h *Handler) secure(ctx context.Context, p *partners.Partner, env *wssec.Envelope, attachments []*attachment) (*verifiedMessage, error) {
 	parts := make([]wssec.Part, len(attachments))
 	for i, a := range attachments {
 		parts[i] = wssec.Part{ContentID: a.id, MimeType: a.name, SignedType: a.signed, Open: opener(a.spooled.Payload)}
 	}
 	if env.Security == nil {
-		return &proved{messaging: env.Messaging, parts: parts}, nil
+		return &verifiedMessage{messaging: env.Messaging, parts: parts}, nil
 	}
 	d := wssec.Decryption{Required: p.AS4.Unencrypted != partners.AS4Accept && len(parts) > 0, CBC: p.AS4.CBC == partners.AS4Accept}
 	if encrypted(env.Security) {
@@ -61,7 +58,7 @@ func (h *Handler) secure(ctx context.Context, p *partners.Partner, env *wssec.En
 		if d.Keys, err = h.Decrypters(ctx, p.Organisation); err != nil {
 			return nil, fmt.Errorf("load decryption keys: %w", err)
 		}
-		if len(d.Keys) == 0 { // the sender has a certificate of ours, and cannot know
+		if len(d.Keys) == 0 { // not the sender's fault, so it must retry
 			return nil, fmt.Errorf("cannot decrypt the message: organisation %s has no valid as4_decrypt key; create "+
 				"one with `edigw keys create`", p.Organisation)
 		}
@@ -71,7 +68,7 @@ func (h *Handler) secure(ctx context.Context, p *partners.Partner, env *wssec.En
 		return nil, securityFault(err)
 	}
 	if !isSigned(env) {
-		return &proved{messaging: env.Messaging, parts: decrypted}, nil
+		return &verifiedMessage{messaging: env.Messaging, parts: decrypted}, nil
 	}
 	s, err := env.Verify(decrypted, verification(p, h.now()))
 	if err != nil {
@@ -81,10 +78,10 @@ func (h *Handler) secure(ctx context.Context, p *partners.Partner, env *wssec.En
 		return nil, err
 	}
 	signer, err := p.Recognises(s.Certificate, partners.AS4Sign, h.now())
-	if err != nil { // it was taken a moment ago
+	if err != nil { // it was accepted during authentication
 		return nil, &Error{Code: FailedAuthentication, Detail: "the signing certificate is no longer valid: " + partners.WhyNot(err), Cause: err}
 	}
-	return &proved{messaging: s.Messaging, parts: s.Parts, references: s.References, signer: signer.Label}, nil
+	return &verifiedMessage{messaging: s.Messaging, parts: s.Parts, references: s.References, signer: signer.Label}, nil
 }
 
 func isSigned(env *wssec.Envelope) bool {
@@ -95,12 +92,12 @@ func verification(p *partners.Partner, now time.Time) wssec.Verification {
 	return wssec.Verification{Signer: signerOf(p, now), MinRSA: p.FewestRSA(partners.AS4Sign), SHA1: p.AS4.SHA1 == partners.AS4Accept, UnsignedBody: p.AS4.UnsignedBody == partners.AS4Accept}
 }
 
-// opener reads a part from its beginning.
+// opener returns a function that reads a payload from its beginning.
 func opener(p *edi.Payload) func() (io.ReadCloser, error) {
 	return func() (io.ReadCloser, error) { return io.NopCloser(p.Reader(0, p.Size())), nil }
 }
 
-// unsigned takes a message without a signature where that is agreed.
+// unsigned checks that the P-Mode allows a message without a signature.
 func unsigned(p *partners.Partner, env *wssec.Envelope, parts int, shown *x509.Certificate, now time.Time) error {
 	switch p.AS4.Unsigned {
 	case partners.AS4Accept:
@@ -121,14 +118,14 @@ func unsigned(p *partners.Partner, env *wssec.Envelope, parts int, shown *x509.C
 	return nil
 }
 
-// encrypted reports whether anything is encrypted to somebody.
+// encrypted reports whether the message has encrypted content.
 func encrypted(security *etree.Element) bool {
 	const xenc = "http://www.w3.org/2001/04/xmlenc#"
 	return len(infoset.Children(security, infoset.Name{Space: xenc, Local: "EncryptedKey"})) > 0 || len(infoset.Children(security, infoset.Name{Space: xenc, Local: "EncryptedData"})) > 0
 }
 
-// signerOf finds which of the partner's certificates a token names. It has to be one
-// that is configured and that holds now; its issuer does not matter.
+// signerOf returns a function that resolves a token to one of the partner's currently valid certificates. Certificates
+// are pinned, so the issuer is not checked.
 func signerOf(p *partners.Partner, now time.Time) func(wssec.Token) (*x509.Certificate, error) {
 	return func(t wssec.Token) (*x509.Certificate, error) {
 		if t.Certificate != nil {
@@ -137,8 +134,7 @@ func signerOf(p *partners.Partner, now time.Time) func(wssec.Token) (*x509.Certi
 			}
 			return t.Certificate, nil
 		}
-		// A name is no proof that a certificate is meant: all that may have signed are
-		// asked, and the signature is verified with the one that has the name.
+		// A reference alone proves nothing: the signature is then verified with the matching certificate.
 		var usable []*x509.Certificate
 		for _, c := range p.CertificatesFor(partners.AS4Sign, now) {
 			usable = append(usable, c.X509)
@@ -147,10 +143,10 @@ func signerOf(p *partners.Partner, now time.Time) func(wssec.Token) (*x509.Certi
 	}
 }
 
-// skew is how far the clocks of the two sides may be apart.
+// skew is the tolerated clock difference.
 const skew = 5 * time.Minute
 
-// expired looks at a wsu:Timestamp, which AS4 does not ask for: WSS 1.1 §10.
+// expired checks an optional wsu:Timestamp (WSS 1.1 §10).
 func expired(security *etree.Element, now time.Time) error {
 	for _, stamp := range infoset.Children(security, infoset.Name{Space: nsWSU, Local: "Timestamp"}) {
 		for _, e := range infoset.Children(stamp, infoset.Name{Space: nsWSU, Local: "Expires"}) {
@@ -170,12 +166,11 @@ func expired(security *etree.Element, now time.Time) error {
 	return nil
 }
 
-// securityFault gives a fault of the message's security its code: AS4 profile §5,
-// core §6.7.2.
+// securityFault maps a WS-Security fault to its ebMS error (AS4 profile §5, core §6.7.2).
 func securityFault(err error) error {
 	var f *wssec.Fault
 	if !errors.As(err, &f) {
-		return err // a part could not be read again: ours
+		return err // internal error while rereading an attachment
 	}
 	e := &Error{Detail: f.Detail, Cause: f.Err}
 	switch f.Reason {

@@ -79,7 +79,7 @@ func (s Sender) Send(ctx context.Context, address string, c *Composed, signers [
 	if s.HTTP != nil {
 		client = *s.HTTP
 	}
-	// A message that was signed and encrypted for one receiver goes to no other.
+	// A message is signed and encrypted for one receiver, so redirects are not followed.
 	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	answer, err := client.Do(r)
 	if err != nil && left() {
@@ -88,7 +88,7 @@ func (s Sender) Send(ctx context.Context, address string, c *Composed, signers [
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = answer.Body.Close() }() // it was only read
+	defer func() { _ = answer.Body.Close() }() // read-only
 	a := &Answered{Status: answer.StatusCode}
 	if err := a.read(answer); err != nil {
 		return a, fmt.Errorf("%w: HTTP status %d: %w", ErrMissingReceipt, a.Status, err)
@@ -96,8 +96,7 @@ func (s Sender) Send(ctx context.Context, address string, c *Composed, signers [
 	return a, a.judge(c, signers, s.SHA1)
 }
 
-// read reads the signal of an answer. QUIRK: some receivers answer in
-// multipart/related with one part.
+// read parses the signal in a response. QUIRK: some receivers wrap it in a single-part multipart/related.
 func (a *Answered) read(answer *http.Response) error {
 	e, err := readEnvelope(answer.Header.Get("Content-Type"), answer.Body, Limits{}.withDefaults(), &gateway.Spool{})
 	if e != nil {
@@ -125,16 +124,16 @@ func (a *Answered) read(answer *http.Response) error {
 	return nil
 }
 
-// judge holds the signal against what was sent.
+// judge verifies the signal against the sent message.
 func (a *Answered) judge(c *Composed, signers []*x509.Certificate, sha1 bool) error {
 	ref := a.Signal.MessageInfo.RefToMessageID
 	if len(a.Signal.Errors) > 0 {
 		refused := &Refused{Again: true}
 		for _, e := range a.Signal.Errors {
-			// A warning refuses nothing: core §6.2.4.
+			// A warning is not a rejection (core §6.2.4).
 			if e.Severity == "failure" {
 				refused.Errors = append(refused.Errors, e)
-				refused.Again = refused.Again && slices.Contains(passing, e.Code)
+				refused.Again = refused.Again && slices.Contains(transientErrors, e.Code)
 			}
 		}
 		if len(refused.Errors) == 0 {
@@ -167,7 +166,7 @@ func (a *Answered) judge(c *Composed, signers []*x509.Certificate, sha1 bool) er
 	return nil
 }
 
-// signed fails where the signal is not signed by one of signers.
+// signed checks that the signal is signed by one of signers.
 func (a *Answered) signed(signers []*x509.Certificate, sha1 bool) error {
 	env, err := wssec.Read(a.SOAP)
 	if err != nil {

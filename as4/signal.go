@@ -8,10 +8,10 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 )
 
-// timestamp writes an xs:dateTime in UTC: core §5.2.2.1.
+// timestamp formats an xs:dateTime in UTC (core §5.2.2.1).
 func timestamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
 
-// newMessaging makes eb:Messaging, to be understood by whoever gets it.
+// newMessaging creates an eb:Messaging element with mustUnderstand.
 func newMessaging() *etree.Element {
 	m := etree.NewElement("eb:Messaging")
 	m.CreateAttr("xmlns:eb", nsEBMS)
@@ -20,7 +20,7 @@ func newMessaging() *etree.Element {
 	return m
 }
 
-// signalTo makes an eb:SignalMessage that refers to a message, "" for none.
+// signalTo creates an eb:SignalMessage. The ID that it refers to may be empty.
 func signalTo(ref, id string, now time.Time) (messaging, signal *etree.Element) {
 	messaging = newMessaging()
 	signal = messaging.CreateElement("eb:SignalMessage")
@@ -33,9 +33,9 @@ func signalTo(ref, id string, now time.Time) (messaging, signal *etree.Element) 
 	return messaging, signal
 }
 
-// receiptTo makes the receipt of a message: AS4 profile §5.1.8 with the references of
-// its signature, to a message that was not signed with the header itself.
-func receiptTo(u *UserMessage, of *proved, id string, now time.Time) *etree.Element {
+// receiptTo creates a receipt with the signature's references, or with a copy of the header if the message is unsigned
+// (AS4 profile §5.1.8).
+func receiptTo(u *UserMessage, of *verifiedMessage, id string, now time.Time) *etree.Element {
 	messaging, signal := signalTo(u.MessageInfo.MessageID, id, now)
 	receipt := signal.CreateElement("eb:Receipt")
 	if len(of.references) > 0 {
@@ -50,8 +50,7 @@ func receiptTo(u *UserMessage, of *proved, id string, now time.Time) *etree.Elem
 	return messaging
 }
 
-// graft copies an element out of its document, with the namespaces that are in scope
-// there.
+// graft copies an element with the namespace declarations in its scope.
 func graft(e *etree.Element) *etree.Element {
 	c := e.Copy()
 	bound := map[string]bool{}
@@ -70,7 +69,7 @@ func graft(e *etree.Element) *etree.Element {
 	return c
 }
 
-// errorTo makes the signal of errors to a message, "" where none can be told.
+// errorTo creates an error signal. The ID that it refers to may be empty.
 func errorTo(ref, id string, now time.Time, errs ...*Error) *etree.Element {
 	messaging, signal := signalTo(ref, id, now)
 	for _, err := range errs {
@@ -92,7 +91,7 @@ func errorTo(ref, id string, now time.Time, errs ...*Error) *etree.Element {
 	return messaging
 }
 
-// soapFault makes an S12:Fault: SOAP 1.2 part 1 §5.4.
+// soapFault creates an S12:Fault (SOAP 1.2 part 1 §5.4).
 func soapFault(code, text string) *etree.Element {
 	f := etree.NewElement("S12:Fault")
 	f.CreateAttr("xmlns:S12", nsSOAP)
@@ -103,7 +102,7 @@ func soapFault(code, text string) *etree.Element {
 	return f
 }
 
-// printable leaves out what XML 1.0 §2.2 has no place for.
+// printable removes characters that XML 1.0 §2.2 forbids.
 func printable(s string) string {
 	out := make([]rune, 0, len(s))
 	for _, r := range s {
@@ -117,7 +116,7 @@ func printable(s string) string {
 	return string(out)
 }
 
-// write gives the bytes of an answer; nil signs nothing.
+// write serialises a response, signed unless the key is nil.
 func write(messaging, body *etree.Element, signing *wssec.Signing) ([]byte, error) {
 	s, err := wssec.Outgoing{Messaging: messaging, Body: body}.Secure(signing, nil)
 	if err != nil {

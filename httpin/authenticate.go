@@ -11,10 +11,8 @@ import (
 	"github.com/edigw/edigw/proxy"
 )
 
-// authenticate finds the partner that the request proves to come from: by its
-// token, by the certificate its sender showed, or by both, as the partner's
-// settings want it, and holds it against the path. Whether there is a partner of
-// that name makes no difference to the answer.
+// authenticate identifies the partner by token, client certificate or both, as its settings require, and checks it
+// against the path. The response does not reveal whether the partner exists.
 func (h *Handler) authenticate(r *http.Request, client proxy.Client) (*partners.Partner, error) {
 	id := chi.URLParam(r, "partner")
 	byToken, noToken := h.byToken(r, id)
@@ -50,8 +48,7 @@ func (h *Handler) authenticate(r *http.Request, client proxy.Client) (*partners.
 	return p, nil
 }
 
-// byToken finds whose token the request bears, by the token alone; else it says
-// why it is nobody's of that id.
+// byToken returns the partner that owns the request's token if it is the named one, and otherwise the reason.
 func (h *Handler) byToken(r *http.Request, id string) (*partners.Partner, string) {
 	token, given := bearer(r)
 	p, ok := h.ByToken(token)
@@ -66,8 +63,8 @@ func (h *Handler) byToken(r *http.Request, id string) (*partners.Partner, string
 	return p, ""
 }
 
-// byCertificate finds the partner of the id by the certificate; else it says why
-// it is not its, or nothing where none was shown.
+// byCertificate returns the named partner if the client certificate is its own, and otherwise the reason. Without a
+// certificate there is no reason.
 func (h *Handler) byCertificate(shown *x509.Certificate, id string) (*partners.Partner, string) {
 	if shown == nil || h.ByCertificate == nil {
 		return nil, ""
@@ -79,10 +76,9 @@ func (h *Handler) byCertificate(shown *x509.Certificate, id string) (*partners.P
 	return p, ""
 }
 
-// bearer is the token of the request: RFC 6750 §2.1, or the password of RFC 7617.
+// bearer returns the Bearer token (RFC 6750 §2.1) or the Basic password (RFC 7617).
 //
-// QUIRK: many EDI clients can only do Basic, with a user name that their own
-// configuration makes mandatory; the token alone says who it is.
+// QUIRK: many EDI clients support only Basic and insist on a user name, which is ignored.
 func bearer(r *http.Request) (token string, given bool) {
 	fields := r.Header.Values("Authorization")
 	if len(fields) != 1 {

@@ -44,22 +44,21 @@ func (l Limits) withDefaults() Limits {
 	return l
 }
 
-// body reads the content of a request: at a pace, within limits, hashed as sent
-// and decompressed.
+// body reads a request body within the limits, hashes it as sent and decompresses it.
 type body struct {
 	request *http.Request
 	limits  Limits
 	wire    *wire.Body
-	from    io.Reader // what is spooled: the wire itself, or what it decompresses to
+	from    io.Reader // the stream to spool: wire, or its decompressed form
 	gzipped bool
 	wants   digests
-	sum256  hash.Hash // of the bytes as sent; nil where nobody asks
+	sum256  hash.Hash // of the bytes as sent; nil if not needed
 	sum512  hash.Hash
 	spooled *gateway.Spooled
 }
 
-// body looks at the fields that describe the content. Nothing is read yet, so
-// that a sender who waits for "100 Continue" is spared the sending.
+// body validates the content headers. It reads nothing, so a sender that waits for 100 Continue is rejected before it
+// uploads.
 func (h *Handler) body(w http.ResponseWriter, r *http.Request, wants digests) (*body, error) {
 	b := &body{request: r, limits: h.Limits.withDefaults(), wants: wants}
 	if r.ContentLength > b.limits.MaxBody {
@@ -89,7 +88,7 @@ func (h *Handler) body(w http.ResponseWriter, r *http.Request, wants digests) (*
 	return b, nil
 }
 
-// take reads the body to its end.
+// take spools the body.
 func (b *body) take(spool *gateway.Spool, from *partners.Partner) (*gateway.Spooled, error) {
 	expect := b.request.ContentLength
 	if b.gzipped {
@@ -101,7 +100,7 @@ func (b *body) take(spool *gateway.Spool, from *partners.Partner) (*gateway.Spoo
 	}
 	b.wire.Release()
 	switch {
-	case errors.Is(err, gateway.ErrTooLarge), errors.Is(err, wire.ErrLarge): // also compressed, and larger than it may be decompressed
+	case errors.Is(err, gateway.ErrTooLarge), errors.Is(err, wire.ErrLarge): // the limit also applies to the compressed size
 		return in, tooLarge(b.limits.MaxBody)
 	case errors.Is(err, wire.ErrSlow):
 		return in, &refusal{problem: "request-timeout", cause: err}
@@ -128,7 +127,7 @@ func (b *body) take(spool *gateway.Spool, from *partners.Partner) (*gateway.Spoo
 	return in, nil
 }
 
-// verify holds the bytes as sent against Content-Digest; nil if they fit.
+// verify checks the bytes as sent against Content-Digest, and returns nil if they match.
 func (b *body) verify() *refusal {
 	if !b.wants.any() {
 		return nil
@@ -154,8 +153,7 @@ func (b *body) verify() *refusal {
 		b.wire.Size(), name, base64.StdEncoding.EncodeToString(got))}
 }
 
-// drain reads what is behind the last compressed byte: nothing, or the rest of
-// the chunked coding with its trailer.
+// drain reads past the gzip stream to reach the trailer. Further data is an error.
 func drain(w *wire.Body) error {
 	var b [1]byte
 	for {
@@ -172,7 +170,7 @@ func drain(w *wire.Body) error {
 	}
 }
 
-// unzip tells what is wrong with what was compressed.
+// unzip maps decompression errors to problems.
 type unzip struct{ *wire.Unzip }
 
 // Read implements io.Reader.
@@ -181,7 +179,7 @@ func (u unzip) Read(b []byte) (int, error) {
 	switch {
 	case errors.Is(err, wire.ErrRatio):
 		err = &refusal{problem: "content-too-large", reason: "compression-ratio", detail: fmt.Sprintf("The body decompresses to more than %d times its size. Send it uncompressed.", u.Ratio)}
-	case errors.Is(err, wire.ErrNotGzip) && u.Size() == 0: // an empty body, and told as one
+	case errors.Is(err, wire.ErrNotGzip) && u.Size() == 0: // reported as an empty body
 		err = io.EOF
 	case errors.Is(err, wire.ErrNotGzip):
 		err = brokenGzip(err)

@@ -7,27 +7,24 @@ import (
 	"strings"
 )
 
-// digests are those of Content-Digest that are checked, nil where not given.
-// The others of RFC 9530's registry are insecure (§5); beside one of these they are
-// ignored.
+// digests holds the supported values of Content-Digest; absent ones are nil. The other registered algorithms are
+// insecure (RFC 9530 §5) and are ignored.
 type digests struct {
 	sha256, sha512 []byte
 }
 
 func (d digests) any() bool { return d.sha256 != nil || d.sha512 != nil }
 
-// wantedDigests reads Content-Digest, a structured-field dictionary of byte
-// sequences (RFC 9530 §2, RFC 9651 §4.2.2). A digest that cannot be read is
-// refused, and so is a field with none that is checked: the sender asked for a check
-// that would not take place.
+// wantedDigests parses Content-Digest, a structured-field dictionary of byte sequences (RFC 9530 §2, RFC 9651
+// §4.2.2). It rejects a malformed digest, and a header without a supported algorithm, because the sender expects a
+// check that would not happen.
 func wantedDigests(values []string) (digests, error) {
 	var d digests
 	var others []string
 	for _, member := range members(strings.Join(values, ",")) {
 		name, value, _ := strings.Cut(member, "=")
 		size := 0
-		// QUIRK: keys of a dictionary are in lower case; those who write SHA-256, as
-		// in Digest of RFC 3230, mean the same.
+		// QUIRK: dictionary keys must be lower case, but some senders write SHA-256 as in RFC 3230.
 		switch strings.ToLower(strings.TrimRight(name, " \t")) {
 		case "sha-256":
 			size = 32
@@ -54,7 +51,7 @@ func wantedDigests(values []string) (digests, error) {
 	return d, nil
 }
 
-// shortened is what a refusal shows of what was sent.
+// shortened truncates sender text for an error message.
 func shortened(s string) string {
 	if len(s) > 60 {
 		return s[:60] + "…"
@@ -62,7 +59,7 @@ func shortened(s string) string {
 	return s
 }
 
-// members cuts a dictionary at its commas, of which those in strings are none.
+// members splits a dictionary at commas outside strings.
 func members(s string) []string {
 	var list []string
 	from, inString := 0, false
@@ -88,7 +85,7 @@ func members(s string) []string {
 	return list
 }
 
-// byteSequence reads ":base64:", with or without parameters behind it.
+// byteSequence parses ":base64:" with optional parameters.
 func byteSequence(s string) ([]byte, bool) {
 	if !strings.HasPrefix(s, ":") {
 		return nil, false
@@ -97,12 +94,12 @@ func byteSequence(s string) ([]byte, bool) {
 	if !ok || rest != "" && !strings.HasPrefix(strings.TrimLeft(rest, " "), ";") {
 		return nil, false
 	}
-	// QUIRK: RFC 9651 §4.2.7 lets a parser take base64 without its padding.
+	// QUIRK: base64 padding is optional (RFC 9651 §4.2.7).
 	sum, err := base64.RawStdEncoding.DecodeString(strings.TrimRight(text, "="))
 	return sum, err == nil
 }
 
-// mismatch names the digest that differs, "" if none does.
+// mismatch returns the name of a digest that differs, or "".
 func (d digests) mismatch(sum256, sum512 []byte) string {
 	switch {
 	case d.sha256 != nil && !bytes.Equal(d.sha256, sum256):

@@ -95,7 +95,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		line.Bytes = d.delivery.Payload.Size()
 		line.Receipt, err = h.receive(r.Context(), d)
 	}
-	d.close() // before the answer: who has it may send again at once
+	d.close() // release before responding, because the sender may resend at once
 	if err == nil {
 		line.Status, line.Lost = acknowledge(w, line.Receipt)
 	} else {
@@ -110,7 +110,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		wire.Linger(w, r)
 	}
 	if d.partner == nil {
-		h.stranger(r, client.Address, err)
+		h.journalAuthFailure(r, client.Address, err)
 	}
 }
 

@@ -6,12 +6,10 @@ import (
 	"strings"
 )
 
-// longestID is the longest message id that is taken, in characters.
+// longestID is the maximum length of a message ID.
 const longestID = 255
 
-// messageID is the id the sender gave its message, "" if it gave none:
-// Idempotency-Key, or EDI-Message-Id for those who cannot set the other. Given
-// both, they have to agree.
+// messageID returns the ID from Idempotency-Key or EDI-Message-Id, or "". If both are present they must match.
 func messageID(header http.Header) (string, error) {
 	id := ""
 	for _, name := range []string{"Idempotency-Key", "EDI-Message-Id"} {
@@ -29,11 +27,11 @@ func messageID(header http.Header) (string, error) {
 	return id, nil
 }
 
-// parseMessageID reads an id as a structured-field string (RFC 9651 §4.2.5),
-// whose parameters mean nothing here, or, without quotes, as it stands.
+// parseMessageID parses a structured-field string (RFC 9651 §4.2.5), ignoring parameters, or takes an unquoted value
+// literally.
 //
-// QUIRK: draft-ietf-httpapi-idempotency-key-header-07 §2.1 asks for the quotes;
-// hardly anyone sends them. The same id with and without them is one id.
+// QUIRK: draft-ietf-httpapi-idempotency-key-header-07 §2.1 requires quotes, but few clients send them. Both forms are
+// the same ID.
 func parseMessageID(value string) (string, error) {
 	value = strings.Trim(value, " \t")
 	if strings.HasPrefix(value, `"`) {
@@ -57,7 +55,7 @@ func parseMessageID(value string) (string, error) {
 	return value, nil
 }
 
-// quoted reads a structured-field string at the beginning of s.
+// quoted parses a structured-field string at the start of s.
 func quoted(s string) (inner, rest string, ok bool) {
 	var b strings.Builder
 	for i := 1; i < len(s); i++ {

@@ -15,25 +15,25 @@ import (
 	"github.com/edigw/edigw/proxy"
 )
 
-// opened is a request as far as it could be opened: what is not known is nil.
+// opened is the state of one request. Fields stay zero until their stage is reached.
 type opened struct {
 	partner  *partners.Partner
-	key      string // transport key, "" if the sender gave no id
-	leave    func() // of the partner's share; nil without
-	release  func() // of the reserved key; nil without
+	key      string // transport key; empty without a message ID
+	leave    func() // of the delivery slot; may be nil
+	release  func() // of the key reservation; may be nil
 	spooled  *gateway.Spooled
 	delivery *gateway.Delivery
 	closed   bool
 }
 
-// close lets go of what open took, once.
+// close releases the request's resources. It may be called more than once.
 func (o *opened) close() {
 	if o.closed {
 		return
 	}
 	o.closed = true
 	if o.spooled != nil {
-		_ = o.spooled.Close() // the file has no name: it is gone, whatever closing says
+		_ = o.spooled.Close() // the payload is discarded either way
 	}
 	if o.release != nil {
 		o.release()
@@ -43,9 +43,8 @@ func (o *opened) close() {
 	}
 }
 
-// open reads a request: who, which message, and only then the body. Its error
-// is a *refusal, or ours. What it gives is never nil, and its spooled payload
-// has to be closed.
+// open authenticates the partner, reads the message ID and then spools the body. The error is a *refusal or internal.
+// The result is never nil and must be closed.
 func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Client) (*opened, error) {
 	o := &opened{}
 	p, err := h.authenticate(r, client)
@@ -107,20 +106,19 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 		WithAcknowledgement: p.Policy.Acknowledge == "response",
 	}
 	if wrong := body.verify(); wrong != nil {
-		// What fails verification under a known name is kept apart and journalled,
-		// so that the two sides can find out why.
+		// A failed verification is quarantined and journalled, so that both sides can diagnose it.
 		o.delivery.Fault = &gateway.Rejection{Answer: gateway.ToldFaulty, Reason: wrong.problem, Detail: wrong.text()}
 	}
 	return o, nil
 }
 
-// waitingRoom is the size up to which a copy of a running message is read and
-// waits for the first one's answer; a larger one is refused before it is read.
-const waitingRoom = 1 << 20
+// waitingCopyBytes is the largest concurrent copy of a message that is read and waits for the first copy's response. A
+// larger copy is refused unread.
+const waitingCopyBytes = 1 << 20
 
-// reserve takes the transport key of a large body before it is read.
+// reserve claims the transport key of a large body before it is read.
 func (h *Handler) reserve(o *opened, r *http.Request) error {
-	if o.key == "" || h.Reserve == nil || r.ContentLength >= 0 && r.ContentLength <= waitingRoom {
+	if o.key == "" || h.Reserve == nil || r.ContentLength >= 0 && r.ContentLength <= waitingCopyBytes {
 		return nil
 	}
 	release, ok := h.Reserve(o.partner.ID, o.key)
@@ -131,12 +129,11 @@ func (h *Handler) reserve(o *opened, r *http.Request) error {
 	return nil
 }
 
-// acceptable holds the header against what a body may be.
+// acceptable checks the Content-Type.
 func acceptable(header http.Header) error {
 	media, _, err := mime.ParseMediaType(header.Get("Content-Type"))
-	// QUIRK: senders declare anything, or something that is no media type at all;
-	// curl --data-binary says application/x-www-form-urlencoded. The content tells
-	// what it is. Only a body that has to be taken apart first is refused.
+	// QUIRK: senders declare arbitrary or invalid types; curl --data-binary sends application/x-www-form-urlencoded.
+	// The syntax is detected from the content, so only multipart bodies are rejected.
 	if (err == nil || errors.Is(err, mime.ErrInvalidMediaParameter)) && strings.HasPrefix(media, "multipart/") {
 		hint := "Send the interchange as the raw request body."
 		switch media {
@@ -150,9 +147,9 @@ func acceptable(header http.Header) error {
 	return nil
 }
 
-// filename is the name the sender gave the file, without any path.
+// filename returns the sender's file name without any path.
 func filename(header http.Header) string {
-	// RFC 6266 is about responses; senders use the field in requests all the same.
+	// RFC 6266 defines the header for responses, but senders use it in requests too.
 	_, params, err := mime.ParseMediaType(header.Get("Content-Disposition"))
 	if err != nil {
 		return ""

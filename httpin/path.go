@@ -5,16 +5,14 @@ import (
 	"strings"
 )
 
-// decodeUnreserved undoes the percent-encoding of characters that need none before
-// a path is routed: /in/ac%6De is the same resource as /in/acme (RFC 3986 §2.3,
-// §6.2.2.2), and some clients encode whatever they are given. Everything else stays
-// encoded: a %2F is part of a name, and no partner's name has one.
+// decodeUnreserved decodes needlessly percent-encoded characters before routing, because /in/ac%6De and /in/acme are
+// the same resource (RFC 3986 §2.3 and §6.2.2.2). Reserved characters such as %2F stay encoded.
 func decodeUnreserved(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.RawPath != "" {
 			u := *r.URL
 			if u.RawPath = unreserved(u.RawPath); u.RawPath == u.Path {
-				u.RawPath = "" // as net/url has it where nothing is encoded
+				u.RawPath = "" // net/url's form for a path without escapes
 			}
 			again := *r
 			again.URL = &u
@@ -24,7 +22,7 @@ func decodeUnreserved(next http.Handler) http.Handler {
 	})
 }
 
-// unreserved decodes the triplets of RFC 3986 §2.3 in a path.
+// unreserved decodes the percent-encoded unreserved characters (RFC 3986 §2.3) of a path.
 func unreserved(path string) string {
 	if !strings.Contains(path, "%") {
 		return path

@@ -50,7 +50,7 @@ var Problems = []Problem{
 	{"unavailable", 503, "Service temporarily unavailable", "Nothing was stored. " + retryLater},
 }
 
-// problemNamed finds a problem of this package.
+// problemNamed looks up an entry of Problems.
 func problemNamed(name string) (Problem, bool) {
 	for _, p := range Problems {
 		if p.Name == name {
@@ -60,17 +60,17 @@ func problemNamed(name string) (Problem, bool) {
 	return Problem{}, false
 }
 
-// details are the members that every problem has, and those of this package's.
+// details is the JSON body of a problem without a receipt.
 type details struct {
 	Type   string `json:"type"`
 	Title  string `json:"title"`
 	Status int    `json:"status"`
 	Detail string `json:"detail"`
-	Limit  int64  `json:"limit,omitempty"` // bytes, of content-too-large
+	Limit  int64  `json:"limit,omitempty"` // bytes, for content-too-large
 }
 
-// encode gives v as JSON on one line. Characters of HTML stay as they are: EDI
-// is full of them, and nothing here ends up in a page.
+// encode returns v as one line of JSON. HTML characters are not escaped: EDI is full of them, and the result is never
+// embedded in a page.
 func encode(v any) ([]byte, error) {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
@@ -90,7 +90,7 @@ func sentence(s string) string {
 	return s + "."
 }
 
-// capital begins s with one.
+// capital upper-cases the first letter of s.
 func capital(s string) string {
 	first, n := utf8.DecodeRuneInString(s)
 	if n == 0 || first == utf8.RuneError {

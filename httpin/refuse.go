@@ -10,11 +10,11 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// refusal is an answer that this package gives itself.
+// refusal is a rejection by the transport itself.
 type refusal struct {
-	problem string // of Problems
-	reason  string // for metrics and log, where it says more than the partner may know
-	detail  string // for the partner; "" is the problem's own
+	problem string // a name from Problems
+	reason  string // for metrics and the log; may reveal more than the partner sees
+	detail  string // for the partner; empty selects the problem's default
 	limit   int64
 	cause   error // for the log
 }
@@ -38,8 +38,7 @@ func (r *refusal) text() string {
 	return p.Detail
 }
 
-// reasonOf splits an error into what the log line says of it: a reason of a
-// fixed list for what was refused, the error itself for the rest.
+// reasonOf returns the reason, from a fixed set, and the error to log for err.
 func reasonOf(err error) (string, error) {
 	var r *refusal
 	if !errors.As(err, &r) {
@@ -51,8 +50,8 @@ func reasonOf(err error) (string, error) {
 	return r.problem, r.cause
 }
 
-// refuse answers an error of open or Receive. unread tells that the body was
-// not read to its end. What is ours is told without saying why.
+// refuse responds to an error of open or Receive. Internal errors are not disclosed. unread means that the body was
+// not read to its end.
 func refuse(w http.ResponseWriter, r *http.Request, err error, unread bool) (status int, lost error) {
 	answer := answerTo(err)
 	if unread {
@@ -76,7 +75,7 @@ func refuse(w http.ResponseWriter, r *http.Request, err error, unread bool) (sta
 	return rendered.Status, send(w, rendered)
 }
 
-// answer is a problem without a receipt.
+// answer maps an error to a problem without a receipt.
 type answer struct {
 	problem, detail string
 	status          int
@@ -99,14 +98,14 @@ func answerTo(err error) answer {
 	case errors.Is(err, gateway.ErrCrowded):
 		name = "too-many-at-once"
 	case errors.As(err, &theirs):
-		// The reason of a fault is a problem of ours: digest-mismatch.
+		// A transport fault, such as digest-mismatch, uses a problem name as its reason.
 		if _, known := problemNamed(theirs.Reason); known {
 			name, detail = theirs.Reason, theirs.Detail
 			break
 		}
 		told := theirs.Answer.Told()
 		if told.Title == "" {
-			break // no negative answer of the table: ours, then
+			break // not a rejection in the outcome table, so treat it as internal
 		}
 		return answer{told.Problem, join(theirs.Detail, advice[told.Problem]), told.HTTP, told.Title, 0}
 	}
@@ -125,10 +124,10 @@ func (a answer) render() (gateway.Rendered, error) {
 	return gateway.Rendered{Status: a.status, ContentType: problemJSON, Body: append(body, '\n')}, nil
 }
 
-// refuseUnread is the answer to a request that is not for this handler.
+// refuseUnread rejects a request that matches no route.
 func refuseUnread(w http.ResponseWriter, r *http.Request, err error) {
 	unread := r.ContentLength != 0
-	_, _ = refuse(w, r, err, unread) // nobody waits for what this sender did not read
+	_, _ = refuse(w, r, err, unread) // nothing depends on this response arriving
 	if unread {
 		wire.Linger(w, r)
 	}
@@ -139,7 +138,7 @@ const (
 	problemJSON = "application/problem+json"
 )
 
-// send writes an answer. Its error says that it did not reach the network.
+// send writes a response.
 func send(w http.ResponseWriter, a gateway.Rendered) error {
 	w.Header().Set("Content-Type", a.ContentType)
 	return wire.Send(w, a.Status, a.Body)

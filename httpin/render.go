@@ -16,7 +16,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// Bounds of a receipt, which has to fit into a megabyte whatever it is for.
+// Limits that keep every receipt under one megabyte.
 const (
 	maxItemBytes = 768 << 10 // of interchanges
 	maxErrors    = 50        // of errors
@@ -28,7 +28,7 @@ func Render(r *gateway.Receipt) (gateway.Rendered, error) {
 	told := r.Answer.Told()
 	rendered := gateway.Rendered{Status: told.HTTP, ContentType: receiptJSON}
 	var head any
-	said := said{
+	said := receiptSummary{
 		Partner:       r.Partner,
 		MessageID:     r.MessageID,
 		Outcome:       r.Outcome(),
@@ -45,7 +45,7 @@ func Render(r *gateway.Receipt) (gateway.Rendered, error) {
 		if err != nil {
 			return rendered, err
 		}
-		p.said = said
+		p.receiptSummary = said
 		head = p
 	}
 	object, err := encode(head)
@@ -63,8 +63,8 @@ func Render(r *gateway.Receipt) (gateway.Rendered, error) {
 	return rendered, nil
 }
 
-// said is what a receipt says beside its interchanges.
-type said struct {
+// receiptSummary holds the top-level fields of a receipt.
+type receiptSummary struct {
 	Partner       string `json:"partner"`
 	MessageID     string `json:"message_id"`
 	Outcome       string `json:"outcome"`
@@ -72,22 +72,21 @@ type said struct {
 	AlertID       string `json:"alert_id,omitempty"`
 }
 
-// problemReceipt is a receipt that is a problem as well (RFC 9457 §3.2).
+// problemReceipt is a receipt that is also a problem (RFC 9457 §3.2).
 type problemReceipt struct {
 	details
 	Errors        []problemError `json:"errors,omitempty"`
 	ErrorsOmitted int            `json:"errors_omitted,omitempty"`
-	said
+	receiptSummary
 }
 
-// problemError is one error of the text, with its interchange.
+// problemError is one finding with its interchange.
 type problemError struct {
 	Interchange string `json:"interchange,omitempty"` // its message_id
 	gateway.Finding
 }
 
-// interchanges gives the items as they are, byte for byte, as the last member
-// of an object.
+// interchanges returns the stored items, byte for byte, as the last member of an object.
 func interchanges(items []gateway.Item) []byte {
 	var b bytes.Buffer
 	b.WriteString(`,"interchanges":[`)
@@ -106,7 +105,7 @@ func interchanges(items []gateway.Item) []byte {
 	return b.Bytes()
 }
 
-// receiptID is a UUID of version 8 (RFC 9562 §5.8): 122 bits of a digest.
+// receiptID derives a version 8 UUID (RFC 9562 §5.8) from 122 bits of a digest.
 func receiptID(rest []byte) uuid.UUID {
 	sum := sha256.Sum256(rest)
 	id := uuid.UUID(sum[:16])
@@ -115,8 +114,8 @@ func receiptID(rest []byte) uuid.UUID {
 	return id
 }
 
-// problemOf says what is wrong, where, and what to do: in a sentence for the
-// first interchange that is refused, and as a list for all.
+// problemOf builds the problem for a negative receipt. The detail describes the first rejected interchange, and the
+// error list covers all of them.
 func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 	p := &problemReceipt{details: details{Type: ProblemBase + told.Problem, Title: told.Title, Status: told.HTTP}}
 	what := ""
@@ -142,7 +141,7 @@ func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 		if what == "" && it.Answer == r.Answer {
 			what = ic.Detail
 			if len(p.Errors) > listed {
-				what = join(what, placed(p.Errors[listed].Finding, ic.Detail, len(ic.Documents) > 1))
+				what = join(what, withLocation(p.Errors[listed].Finding, ic.Detail, len(ic.Documents) > 1))
 			}
 			if what == "" {
 				what = told.Title
@@ -172,10 +171,9 @@ func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 	return p, nil
 }
 
-// placed gives a finding with its place, as a person says it: segment 12 LIN,
-// element 3, component 1, at byte 841; of one among several messages which one.
-// said is what was said already.
-func placed(f gateway.Finding, said string, several bool) string {
+// withLocation formats a finding with its location, such as "segment 12 LIN, element 3, component 1, at byte 841", and names
+// the message if there are several. It does not repeat the text in said.
+func withLocation(f gateway.Finding, said string, several bool) string {
 	text := f.Message
 	if strings.Contains(said, text) {
 		text = ""
@@ -205,7 +203,7 @@ func placed(f gateway.Finding, said string, several bool) string {
 	return capital(strings.TrimRight(text, ".")) + " (" + place + ")"
 }
 
-// join puts sentences behind each other.
+// join concatenates sentences.
 func join(sentences ...string) string {
 	var all []string
 	for _, s := range sentences {
@@ -216,7 +214,7 @@ func join(sentences ...string) string {
 	return strings.Join(all, " ")
 }
 
-// acknowledge sends the receipt: its stored bytes if it is a repeat.
+// acknowledge sends the receipt. A duplicate gets the stored bytes.
 func acknowledge(w http.ResponseWriter, r *gateway.Receipt) (status int, lost error) {
 	answer := r.Rendered
 	header := w.Header()

@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	answerPatience = 30 * time.Second
-	unreadPatience = 2 * time.Second
-	lingerTime     = 2 * time.Second
-	lingerBytes    = 1 << 20
-	smallBody      = 64 << 10
+	writeTimeout = 30 * time.Second
+	drainTimeout = 2 * time.Second
+	lingerTime   = 2 * time.Second
+	lingerBytes  = 1 << 20
+	smallBody    = 64 << 10
 )
 
 // Send writes and flushes a response, adding Content-Length. For 409 and 503 it adds a randomised Retry-After unless
@@ -32,7 +32,7 @@ func Send(w http.ResponseWriter, status int, body []byte) error {
 		header.Set("Retry-After", strconv.Itoa(5+rand.IntN(26)))
 	}
 	control := http.NewResponseController(w)
-	if err := control.SetWriteDeadline(time.Now().Add(answerPatience)); err != nil {
+	if err := control.SetWriteDeadline(time.Now().Add(writeTimeout)); err != nil {
 		return err
 	}
 	w.WriteHeader(status)
@@ -51,7 +51,7 @@ func Send(w http.ResponseWriter, status int, body []byte) error {
 // LeaveUnread prepares to respond without reading the body. net/http may drain a small body for a short time to reuse
 // the connection; otherwise the connection is closed. broken means that reading the body has already failed.
 func LeaveUnread(w http.ResponseWriter, r *http.Request, broken bool) {
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(unreadPatience)) // a closed connection fails the response instead
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(drainTimeout)) // a closed connection fails the response instead
 	if broken || r.ContentLength < 0 || r.ContentLength > smallBody {
 		w.Header().Set("Connection", "close")
 	}

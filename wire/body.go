@@ -65,8 +65,8 @@ func NewBody(w http.ResponseWriter, r *http.Request, limit int64, pace time.Dura
 // Size returns the number of bytes read so far.
 func (b *Body) Size() int64 { return b.read }
 
-// steadily is the throughput that Steady requires, as a multiple of the minimum.
-const steadily = 4
+// steadyFactor is the throughput that Steady requires, as a multiple of the minimum.
+const steadyFactor = 4
 
 // deadline returns the time by which the next block must arrive.
 func (b *Body) deadline(now time.Time) time.Time {
@@ -78,7 +78,7 @@ func (b *Body) deadline(now time.Time) time.Time {
 		return next
 	}
 	blocks := (b.read-b.from)/PaceBytes + 1
-	if last := b.began.Add(2*b.Pace + b.Pace*time.Duration(blocks)/steadily); last.Before(next) {
+	if last := b.began.Add(2*b.Pace + b.Pace*time.Duration(blocks)/steadyFactor); last.Before(next) {
 		return last
 	}
 	return next
