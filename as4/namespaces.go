@@ -4,13 +4,11 @@ import "github.com/edigw/edigw/as4/infoset"
 
 // Namespaces of a message.
 const (
-	nsSOAP   = "http://www.w3.org/2003/05/soap-envelope"                        // SOAP 1.2 part 1 §5
-	nsSOAP11 = "http://schemas.xmlsoap.org/soap/envelope/"                      // rejected with VersionMismatch
-	nsEBMS   = "http://docs.oasis-open.org/ebxml-msg/ebms/v3.0/ns/core/200704/" // ebMS 3.0 core §1.3
-	nsEBBP   = "http://docs.oasis-open.org/ebxml-bp/ebbp-signals-2.0"           // AS4 profile §5.1.8
-	nsDSIG   = "http://www.w3.org/2000/09/xmldsig#"
-	nsWSSE   = "http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-secext-1.0.xsd"
-	nsWSU    = "http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-utility-1.0.xsd"
+	nsSOAP = "http://www.w3.org/2003/05/soap-envelope"                        // SOAP 1.2 part 1 §5
+	nsEBMS = "http://docs.oasis-open.org/ebxml-msg/ebms/v3.0/ns/core/200704/" // ebMS 3.0 core §1.3
+	nsEBBP = "http://docs.oasis-open.org/ebxml-bp/ebbp-signals-2.0"           // AS4 profile §5.1.8
+	nsDSIG = "http://www.w3.org/2000/09/xmldsig#"
+	nsWSU  = "http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-utility-1.0.xsd"
 )
 
 // URIs defined by ebMS core and the AS4 profile.
