@@ -2,33 +2,33 @@ package edi
 
 import "time"
 
-// Action is what an acknowledgement says of a level: 0083 in CONTRL.
+// Action is the action code that an acknowledgement reports for one level (0083 in CONTRL).
 type Action int
 
-// 0083: 4, 7 and 8. TA1, 997 and 999 have their own letters for the same.
+// The actions, with the values of 0083. TA1, 997 and 999 have equivalent letter codes.
 const (
-	ActionRejected     Action = 4 // this level and all below
-	ActionAcknowledged Action = 7 // this level, and below unless rejected explicitly
-	ActionReceived     Action = 8 // interchange received, no judgement of its content
+	ActionRejected     Action = 4 // this level and all lower levels are rejected
+	ActionAcknowledged Action = 7 // acknowledged, including lower levels unless they are rejected explicitly
+	ActionReceived     Action = 8 // the interchange was received; its content was not validated
 )
 
-// Acknowledgement is what a functional acknowledgement says of one interchange,
-// before it is written as CONTRL, or TA1 and 997.
+// Acknowledgement is the syntax-independent content of a functional acknowledgement (CONTRL, TA1, 997 or 999) for one
+// interchange.
 type Acknowledgement struct {
-	Reference string    // control reference of our interchange, an..14
-	Prepared  time.Time // for its S004
+	Reference string    // control reference of the acknowledgement's own interchange, an..14
+	Prepared  time.Time // time of preparation
 	Action    Action
-	Errors    []*Error // of the interchange
+	Errors    []*Error // interchange-level errors
 	Messages  []MessageAnswer
 
-	// Of X12: what the partner's settings say.
-	Form string // of what answers groups: "997" or "999"; "" by the version of the group
-	TA1  string // "always", "never", or "": where ISA14 asks for it or the envelope is refused
+	// The partner's X12 settings.
+	Form string // "997" or "999"; "" selects by the group's version
+	TA1  string // "always", "never", or "" for a TA1 only on request (ISA14) or rejection
 }
 
-// MessageAnswer is the word on one message of the acknowledged interchange.
+// MessageAnswer is the result for one message of the acknowledged interchange.
 type MessageAnswer struct {
-	Index  int // into Interchange.Messages
+	Index  int // index into Interchange.Messages
 	Action Action
 	Errors []*Error
 }

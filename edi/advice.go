@@ -5,51 +5,50 @@ import (
 	"time"
 )
 
-// Advice is what an application advice says of one interchange that came in, before it
-// is written as APERAK or 824: what its functional acknowledgement did not say, since it
-// was found behind it or by another than the syntax.
+// Advice is the syntax-independent content of an application advice (APERAK or 824) for a received interchange. It
+// reports results that were not known when the functional acknowledgement was written.
 type Advice struct {
-	Reference string    // control reference of our interchange, and number of the advice (1004, BGN02)
-	Prepared  time.Time // for its S004 and DTM 137, or ISA09, GS04 and BGN03
+	Reference string    // control reference of the advice's interchange, and its document number (1004, BGN02)
+	Prepared  time.Time // time of preparation
 
-	// Acceptance is what became of all that is named: AcceptanceReceived of what is kept
-	// for somebody to look at, Accepted, or Rejected.
+	// Acceptance applies to everything that the advice names: AcceptanceReceived (held for review), Accepted or
+	// Rejected.
 	Acceptance Acceptance
 	Reason     AdviceReason
-	Text       string // in words, of what Messages does not explain itself
+	Text       string // explanation, used for messages that have none of their own
 
-	// Messages are those that it is about; none: the interchange as a whole.
+	// Messages lists the messages concerned. If it is empty, the advice is about the whole interchange.
 	Messages []AdvisedMessage
-	Omitted  int // further ones, which are not named beside those that are
+	Omitted  int // number of further messages that are not listed
 }
 
-// ErrNoneNamed: an advice on some messages names none of them, and would be read as one
-// on the interchange as a whole.
-var ErrNoneNamed = errors.New("no advice on messages of which none is named")
+// ErrNoneNamed is returned for an advice that omits all of its messages, because the partner would read it as an
+// advice on the whole interchange.
+var ErrNoneNamed = errors.New("an advice on messages must name at least one")
 
 // AdvisedMessage is a message that an advice names.
 type AdvisedMessage struct {
-	Index  int    // into Interchange.Messages
-	Number string // of its document, as sent; "" where none is known
-	Text   string // in words
+	Index  int    // index into Interchange.Messages
+	Number string // document number as sent, or ""
+	Text   string // explanation
 	Errors []*Error
 }
 
-// AdviceReason is why an advice is sent, as a code: in an APERAK it is the application
-// error (9321), of which no list is agreed on; 824 has a code of 647 for it.
+// AdviceReason is the coded reason for an advice. APERAK carries it as the application error (9321), which has no
+// standard code list. For 824, see Condition.
 type AdviceReason string
 
-// The reasons.
+// The reasons for an advice.
 const (
-	AdviceHeld    AdviceReason = "HELD"    // the document is known with other content: somebody will look at it
-	AdviceTaken   AdviceReason = "TAKEN"   // what was held is processed
-	AdviceKnown   AdviceReason = "KNOWN"   // what was held is not
-	AdviceDrift   AdviceReason = "DRIFT"   // the interchange is known with other content, and this one is not processed
-	AdviceInvalid AdviceReason = "INVALID" // it has errors that were found when it was processed
-	AdviceGivenUp AdviceReason = "GIVENUP" // it could not be processed
+	AdviceHeld    AdviceReason = "HELD"    // the document is known with different content and is held for review
+	AdviceTaken   AdviceReason = "TAKEN"   // a held document was processed
+	AdviceKnown   AdviceReason = "KNOWN"   // a held document was rejected
+	AdviceDrift   AdviceReason = "DRIFT"   // the interchange is known with different content and was not processed
+	AdviceInvalid AdviceReason = "INVALID" // processing found errors
+	AdviceGivenUp AdviceReason = "GIVENUP" // processing failed permanently
 )
 
-// Condition is the code of 647 that says the same.
+// Condition returns the equivalent X12 application error condition code (647).
 func (r AdviceReason) Condition() string {
 	switch r {
 	case AdviceHeld, AdviceKnown, AdviceDrift:

@@ -8,10 +8,9 @@ import (
 // againChunk is how much of a spooled interchange is read at a time.
 const againChunk = 256 << 10
 
-// Texts gives a function for the text of message i of an interchange that was read
-// before, without reading the others. It is cheapest in ascending order. What it
-// gives is valid until the next call; its error is ours: the payload could not be
-// read. Not for concurrent use.
+// Texts returns a function that reads the raw text of message i of a scanned interchange. Ascending order is fastest.
+// The result is valid until the next call, and an error means that the payload cannot be read. The function is not
+// safe for concurrent use.
 func Texts(p *Payload, ic *Interchange) func(i int) ([]byte, error) {
 	mem, inMemory := p.InMemory()
 	var read []byte // of the spool
@@ -36,7 +35,7 @@ func Texts(p *Payload, ic *Interchange) func(i int) ([]byte, error) {
 	}
 }
 
-// Body ends the text, which is that of one message, and counts its segments.
+// Body ends the text, which must be a single message, and returns its segments numbered from 1.
 func (l *Lexer) Body() *Body {
 	l.End()
 	for n := range l.Segments {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Subject says in a few words what a judgement is about: "group 7 (IN)", "message
-// 0001 (810 004010) in group 7", "document IV 4711".
+// Subject describes the object of the judgement, for example "group 7 (IN)", "message 0001 (810 004010) in group 7" or
+// "document IV 4711".
 func (j *Judgement) Subject() string {
 	var b strings.Builder
 	b.WriteString(j.Level.String())
@@ -35,7 +35,7 @@ func (j *Judgement) Subject() string {
 	return b.String()
 }
 
-// String gives "IV 4711", with its line, version and date where they are told.
+// String returns the qualifier and number, followed by the line, version and date if present.
 func (r AnsweredReference) String() string {
 	var b strings.Builder
 	words(&b, r.Qualifier, r.Number)
@@ -51,8 +51,8 @@ func (r AnsweredReference) String() string {
 	return strings.TrimPrefix(b.String(), " ")
 }
 
-// Where says in words where in what we sent something is wrong: "segment 4 MOA,
-// element 2, component 1, in loop IT1". Empty where that is not told.
+// Where describes the location of the error, for example "segment 4 MOA, element 2, component 1, in loop IT1". It
+// returns "" if none was reported.
 func (o *Objection) Where() string {
 	var parts []string
 	p := o.Place
@@ -87,7 +87,7 @@ func (o *Objection) Where() string {
 	return strings.Join(parts, ", ")
 }
 
-// String gives the code with its list, the place, the value and the words sent.
+// String returns the code list and code, followed by the location, value and text if present.
 func (o *Objection) String() string {
 	var b strings.Builder
 	b.WriteString(o.List)

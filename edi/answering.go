@@ -2,23 +2,21 @@ package edi
 
 import "fmt"
 
-// Answering puts an Answer together while its text is read. What follows a
-// judgement belongs to it, so the last one is the one at hand.
+// Answering builds an Answer while its segments are read. Errors are attached to the most recent judgement.
 type Answering struct {
 	Answer     Answer
 	objections int
 	full       bool
 }
 
-// An answer of more is cut off, with a finding: nobody answers so much of what we
-// sent, and it would have to be held in memory.
+// Limits on one Answer, which is held in memory. The excess is dropped and reported as AnswerTooLarge.
 const (
 	MaxJudgements = 100_000
 	MaxObjections = 50_000
 	maxSaid       = 50 // findings
 )
 
-// The codes of what can be wrong with an answer itself.
+// Codes of findings about the acknowledgement itself.
 const (
 	AnswerRefused         = "answer-refused"
 	AnswerSubjectMissing  = "answer-subject-missing"
@@ -32,8 +30,7 @@ const (
 	AnswerTooLarge        = "answer-too-large"
 )
 
-// Find notes what is wrong with the answer itself; of one that is cut off, nothing
-// more.
+// Find records a defect of the acknowledgement itself. It does nothing once a limit has been exceeded.
 func (a *Answering) Find(severity Severity, code string, at Location, text string, args ...any) {
 	if a.full && code != AnswerTooLarge {
 		return
@@ -52,8 +49,7 @@ func (a *Answering) Judge(j Judgement, at Location) {
 	a.Answer.Judgements = append(a.Answer.Judgements, j)
 }
 
-// Last is the judgement at hand, nil where there is none. It is valid until the
-// next one.
+// Last returns the most recent judgement, or nil. The pointer is valid until the next call to Judge.
 func (a *Answering) Last() *Judgement {
 	if n := len(a.Answer.Judgements); n > 0 && !a.full {
 		return &a.Answer.Judgements[n-1]
@@ -61,7 +57,7 @@ func (a *Answering) Last() *Judgement {
 	return nil
 }
 
-// Object adds an objection to the judgement at hand.
+// Object adds an objection to the most recent judgement.
 func (a *Answering) Object(o Objection) {
 	j := a.Last()
 	switch {
@@ -74,7 +70,7 @@ func (a *Answering) Object(o Objection) {
 	}
 }
 
-// Objection is the last one of the judgement at hand, nil where it has none.
+// Objection returns the last objection of the most recent judgement, or nil.
 func (a *Answering) Objection() *Objection {
 	if j := a.Last(); j != nil && len(j.Objections) > 0 {
 		return &j.Objections[len(j.Objections)-1]
@@ -85,6 +81,6 @@ func (a *Answering) Objection() *Objection {
 func (a *Answering) tooLarge(at Location) {
 	if !a.full {
 		a.full = true
-		a.Find(SeverityError, AnswerTooLarge, at, "the answer has more than %d verdicts or %d errors; the rest is left out", MaxJudgements, MaxObjections)
+		a.Find(SeverityError, AnswerTooLarge, at, "the acknowledgement has more than %d results or %d errors; the rest is ignored", MaxJudgements, MaxObjections)
 	}
 }

@@ -1,22 +1,19 @@
 package edi
 
-// Body is the parsed text of one message: its segments, UNH or ST first, UNT or
-// SE last. It is a view of the raw bytes: a value is copied, released and
-// decoded only when it is asked for. A Body handed to a visitor is valid until
-// the visitor returns.
+// Body holds the segments of one message, from UNH or ST to UNT or SE. It is a view of the raw bytes: values are
+// copied, unescaped and decoded on access. A Body passed to a visitor is valid only until the visitor returns.
 type Body struct {
 	Segments []Segment
 }
 
-// Len is the number of segments, header and trailer counted.
+// Len returns the number of segments, including header and trailer.
 func (b *Body) Len() int { return len(b.Segments) }
 
-// Segment gives segment i, from 0.
+// Segment returns segment i, counting from 0.
 func (b *Body) Segment(i int) Segment { return b.Segments[i] }
 
-// NewBody reads raw, the text of one message or of any run of segments, and
-// counts its segments from number. base is where raw starts in the payload;
-// decode turns released bytes into UTF-8, nil means that they are UTF-8.
+// NewBody parses raw, a sequence of segments that starts at payload offset base, and numbers the segments from number.
+// decode converts unescaped bytes to UTF-8; nil means that they already are.
 func NewBody(raw []byte, base int64, number int, d Delimiters, decode func([]byte) string) *Body {
 	l := NewLexer(d, decode)
 	l.Window(raw, base)
@@ -29,8 +26,7 @@ func NewBody(raw []byte, base int64, number int, d Delimiters, decode func([]byt
 	return &Body{Segments: l.Segments}
 }
 
-// Object is what a package carries: the bytes between its last two segments, a
-// view, not to be kept or changed. A message carries none.
+// Object returns the binary object of a package, or nil for a message. The caller must not retain or modify it.
 func (b *Body) Object() []byte {
 	n := len(b.Segments)
 	if n < 2 || !b.Segments[0].Is(Package) {
@@ -40,8 +36,7 @@ func (b *Body) Object() []byte {
 	return before.text.raw[before.to+1 : unp.from]
 }
 
-// Raw is the text from the first segment through the last one's terminator, a
-// view, not to be kept or changed.
+// Raw returns the text from the first segment through the last terminator. The caller must not retain or modify it.
 func (b *Body) Raw() []byte {
 	if len(b.Segments) == 0 {
 		return nil

@@ -8,22 +8,21 @@ import (
 	"io"
 )
 
-// Bounds looks for the end of an interchange and hashes it on the way: from
-// terminator to terminator, and at the start of each segment only, so that the name
-// of a trailer in the data is data.
+// Bounds finds the end of an interchange and hashes its bytes in the same pass. It examines only the start of each
+// segment, so a trailer's tag inside a value has no effect.
 type Bounds struct {
 	Payload    *Payload
 	Delimiters Delimiters
-	Blank      *[256]bool // what may stand between segments
-	Look       *[256]bool // what a segment begins with that Segment has to see
-	Undigested bool       // PayloadSHA256 is not asked for
+	Blank      *[256]bool // bytes allowed between segments
+	Look       *[256]bool // first bytes of the segments that are passed to Segment
+	Undigested bool       // skip PayloadSHA256
 
-	// Segment sees b, the start of a segment at payload offset at, and may set Last,
-	// Skip, or End and Found. before is where the segment before ended.
+	// Segment examines b, the start of a segment at payload offset at, and may set Last, Skip, or End and Found.
+	// before is the end of the previous segment.
 	Segment func(b []byte, before, at int64) error
 
-	Last  bool  // the segment being read is the trailer: its terminator is the end
-	Skip  int64 // no terminator before it counts: what stands there is binary
+	Last  bool  // the current segment is the trailer, so its terminator ends the interchange
+	Skip  int64 // terminators before this offset are binary data
 	End   int64
 	Found bool
 
@@ -46,9 +45,8 @@ const (
 	lookAhead   = 24 // bytes of a segment, enough to tell what it is
 )
 
-// Find measures ic, whose Offset is known and whose header ends at payload offset
-// body. Without a trailer that has its terminator, it ends with the last byte of the
-// payload that is no blank.
+// Find sets the length and digest of ic, whose Offset is known and whose header ends at payload offset body. Without a
+// terminated trailer, the interchange extends to the last non-blank byte of the payload.
 func (f *Bounds) Find(ic *Interchange, body int64) error {
 	f.begin(ic)
 	if err := f.digest(body); err != nil {
@@ -71,7 +69,7 @@ func (f *Bounds) Find(ic *Interchange, body int64) error {
 	return f.settle(ic)
 }
 
-// Settle measures ic, of which End is known if Found says so.
+// Settle sets the length and digest of ic without searching. It uses End if Found is set.
 func (f *Bounds) Settle(ic *Interchange) error {
 	f.begin(ic)
 	return f.settle(ic)

@@ -1,11 +1,11 @@
 package edi
 
-// Alphanumeric reports whether b is a letter of ASCII or a digit: no delimiter is.
+// Alphanumeric reports whether b is an ASCII letter or digit, which cannot be a delimiter.
 func Alphanumeric(b byte) bool {
 	return b >= 'A' && b <= 'Z' || b >= 'a' && b <= 'z' || b >= '0' && b <= '9'
 }
 
-// Digits reports whether s is made of digits and has one.
+// Digits reports whether s is a non-empty string of ASCII digits.
 func Digits(s string) bool {
 	for i := range len(s) {
 		if s[i] < '0' || s[i] > '9' {
@@ -15,5 +15,5 @@ func Digits(s string) bool {
 	return s != ""
 }
 
-// Clip shortens what is quoted in a sentence.
+// Clip shortens b to 20 bytes for quoting in a finding.
 func Clip(b []byte) []byte { return b[:min(len(b), 20)] }

@@ -8,17 +8,16 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// Charset is what the bytes of a text mean. Below 0x80 they are ASCII in all of
-// them, so that delimiters are found before the set is known.
+// Charset describes a character encoding. All supported encodings agree with ASCII below 0x80, so delimiters can be
+// found before the encoding is known.
 type Charset struct {
 	Name  string
-	ASCII bool       // has no bytes ≥ 0x80; High is what they most likely are
-	UTF8  bool       // UTF-8; with High, only where a value is that
-	High  *[128]rune // of 0x80…0xFF otherwise; utf8.RuneError where nothing is defined
+	ASCII bool       // bytes ≥ 0x80 are invalid; High is their most likely meaning
+	UTF8  bool       // UTF-8; if High is also set, only for values that are valid UTF-8
+	High  *[128]rune // the characters for 0x80 to 0xFF; utf8.RuneError where undefined
 }
 
-// Detect is the name of the character set of senders who mix: each value is
-// UTF-8 where its bytes are that, and Windows-1252 elsewhere.
+// Detect names the character set that reads each value as UTF-8 if it is valid, and otherwise as Windows-1252.
 const Detect = "DETECT"
 
 // namedCharsets are those that a setting may name, by IANA's names.
@@ -49,13 +48,13 @@ var namedCharsets = func() map[string]Charset {
 	return m
 }()
 
-// NamedCharset gives the character set that IANA, or a setting, calls name.
+// NamedCharset returns the character set with the given IANA name, or Detect. Case is ignored.
 func NamedCharset(name string) (Charset, bool) {
 	c, ok := namedCharsets[strings.ToUpper(name)]
 	return c, ok
 }
 
-// CharsetNames are the names that NamedCharset knows, sorted.
+// CharsetNames returns the sorted names that NamedCharset accepts.
 func CharsetNames() []string {
 	names := make([]string, 0, len(namedCharsets))
 	for n := range namedCharsets {
@@ -84,11 +83,11 @@ func highOf(m *charmap.Charmap) *[128]rune {
 	return &t
 }
 
-// IsWindows reports whether bytes 0x80…0x9F are read as Windows-1252 has them,
-// though the set may be declared as one that has controls there.
+// IsWindows reports whether bytes 0x80 to 0x9F are read as Windows-1252, even if the declared set has control
+// characters there.
 func (c Charset) IsWindows() bool { return c.High == windows }
 
-// Decode gives b as valid UTF-8.
+// Decode converts b to valid UTF-8.
 func (c Charset) Decode(b []byte) string {
 	i := 0
 	for i < len(b) && b[i] < 0x80 {
@@ -113,8 +112,7 @@ func (c Charset) Decode(b []byte) string {
 	return s.String()
 }
 
-// Append appends r as the set writes it, or a question mark where it has no such
-// character.
+// Append appends the encoding of r to b, or a question mark if the set lacks r.
 func (c Charset) Append(b []byte, r rune) []byte {
 	switch {
 	case r < utf8.RuneSelf:

@@ -8,30 +8,23 @@ import (
 	"strconv"
 )
 
-// ContentDigest computes Interchange.ContentSHA256: a digest of what an
-// interchange says, however it was written down. Rules of ContentVersion 2:
+// ContentDigest computes Interchange.ContentSHA256, a digest that is independent of delimiters, character set and
+// layout. ContentVersion 2 is defined as follows:
 //
-//   - SHA-256 over the text "edigw content 2 " + syntax + "\n", then every
-//     segment in order, header and trailer of the interchange included;
-//   - a segment is its values in the order sent, the tag first. Each value is
-//     one byte kind<<6 | length, then length bytes; kind 0 is the tag, 1 the
-//     first component of an element, 2 that of a further repetition, 3 a further
-//     component. A length over 62 is written as 63 and then four bytes,
-//     big-endian. So neither a delimiter nor a boundary can be forged by a value;
-//   - values are released and in UTF-8. Bytes that are no UTF-8 under a UTF-8
-//     character set stay as they are;
-//   - blanks at the end of a value do not count: ISO 9735-1 §9 and X12.6 have them
-//     suppressed, and some senders fill up with them;
-//   - a value that is empty and followed by the end of its element, repetition
-//     or segment is left out, as often as that applies; other empty ones count;
-//   - what is no segment does not count: UNA, blanks and line breaks between
-//     segments, empty segments. Other blanks inside values count;
-//   - the envelope's times, and how the text was encoded, count as empty: the
-//     caller names those elements (for EDIFACT UNB S001 0001 and 0133, S004;
-//     UNG S004).
+//   - The digest is SHA-256 over "edigw content 2 " + syntax + "\n", followed by every segment in order, including
+//     the interchange header and trailer.
+//   - A segment is its values in order, starting with the tag. Each value is one byte kind<<6 | length, followed by
+//     its bytes. Kind 0 is the tag, 1 the first component of an element, 2 the first component of a further
+//     repetition, and 3 a further component. A length over 62 is written as 63 and four big-endian bytes. No value
+//     can therefore imitate a delimiter.
+//   - Values are unescaped and converted to UTF-8. Invalid bytes in a UTF-8 character set are kept.
+//   - Trailing spaces are removed from values. ISO 9735-1 §9 and X12.6 suppress them, but some senders pad.
+//   - Empty values at the end of an element, repetition or segment are omitted. Other empty values count.
+//   - UNA, empty segments and white space between segments are omitted.
+//   - The envelope's timestamps and encoding count as empty. The caller names those elements: for EDIFACT, UNB
+//     0001, 0133 and S004, and UNG S004.
 //
-// The decimal mark is part of a number's text, not of the envelope: no reader
-// without the directory knows which values are numbers.
+// The decimal mark is not normalised, because only the directory tells which values are numbers.
 type ContentDigest struct {
 	hash   hash.Hash
 	off    bool // nothing is digested
@@ -47,8 +40,7 @@ type span struct {
 	keep     bool
 }
 
-// Omission names an element whose value counts as empty; Component 0 means the
-// whole element.
+// Omission names a value that counts as empty. Component 0 means the whole element.
 type Omission struct{ Element, Component int }
 
 const (
@@ -57,16 +49,15 @@ const (
 	fastSegment = 2 << 10 // bytes of a segment that may go the quick way
 )
 
-// NewContentDigest starts the digest of an interchange of syntax. decode turns
-// released bytes into UTF-8; nil means that they are.
+// NewContentDigest starts the digest of an interchange in the given syntax. decode converts unescaped bytes to UTF-8;
+// nil means that they already are.
 func NewContentDigest(syntax string, decode func([]byte) string) *ContentDigest {
 	c := &ContentDigest{hash: sha256.New(), frame: make([]byte, 0, frameFlush+2*fastSegment)}
 	c.Reset(syntax, decode)
 	return c
 }
 
-// Reset starts another digest, as NewContentDigest does, and keeps what c has
-// allocated.
+// Reset starts a new digest, reusing the memory of c.
 func (c *ContentDigest) Reset(syntax string, decode func([]byte) string) {
 	c.hash.Reset()
 	c.off = false
@@ -74,7 +65,7 @@ func (c *ContentDigest) Reset(syntax string, decode func([]byte) string) {
 	c.frame = append(c.frame[:0], "edigw content "+strconv.Itoa(ContentVersion)+" "+syntax+"\n"...)
 }
 
-// Add takes the next segment. high says that bytes ≥ 0x80 may stand in it.
+// Add adds the next segment. high must be true if it may contain bytes ≥ 0x80.
 func (c *ContentDigest) Add(s *Segment, high bool) {
 	if c.off {
 		return
@@ -87,7 +78,7 @@ func (c *ContentDigest) Add(s *Segment, high bool) {
 	}
 }
 
-// AddWithout is Add for a segment of which some elements do not count.
+// AddWithout adds a segment, treating the omitted values as empty.
 func (c *ContentDigest) AddWithout(s *Segment, omit ...Omission) {
 	if c.off {
 		return
@@ -98,8 +89,7 @@ func (c *ContentDigest) AddWithout(s *Segment, omit ...Omission) {
 	}
 }
 
-// AddObject takes what a package carries, which stands behind the segment added
-// last: a tag that is empty, and the bytes as an element.
+// AddObject adds the binary object of a package, as a segment with an empty tag and one element.
 func (c *ContentDigest) AddObject(b []byte) {
 	if c.off {
 		return
@@ -111,7 +101,7 @@ func (c *ContentDigest) AddObject(b []byte) {
 	c.hash.Write(b)
 }
 
-// Sum ends the digest.
+// Sum returns the digest.
 func (c *ContentDigest) Sum() (sum [32]byte) {
 	c.flush()
 	c.hash.Sum(sum[:0])

@@ -1,18 +1,18 @@
 package edi
 
-// Dialect is how a syntax names and codes what is wrong with any text.
+// Dialect holds the limits, terms and error codes that differ between syntaxes.
 type Dialect struct {
 	Syntax      string // as Interchange.Syntax
-	Message     string // what it calls a message
-	MaxSegments int    // in one message
-	MaxMessages int    // in one interchange
-	MaxHeader   int    // bytes of a segment whose values are kept
-	ShortTags   bool   // a tag may have two characters, and begins with a letter
+	Message     string // the term for a message
+	MaxSegments int    // per message
+	MaxMessages int    // per interchange
+	MaxHeader   int    // size limit of a header segment, in bytes
+	ShortTags   bool   // tags have two or three characters and start with a letter
 
-	// The standard's codes: 0085, or I18.
-	TooLarge  string // bytes, delimiters or findings
-	TooMany   string // segments, messages
-	LongValue string // a header that is too long
-	Stray     string // what stands where nothing may
-	Wrapped   string // line ends that were taken out
+	// Error codes of the standard: 0085 or I18.
+	TooLarge  string // too many bytes, delimiters or findings
+	TooMany   string // too many segments or messages
+	LongValue string // a header is too long
+	Stray     string // unexpected bytes
+	Wrapped   string // line breaks were removed
 }

@@ -1,7 +1,6 @@
-// Package edi holds the nouns that every EDI syntax shares: Payload,
-// Interchange, Group, Message, Body, Segment, Location and Error. EDIFACT
-// (ISO 9735) and X12 (X12.5, X12.6) both fill them; documents and the gateway
-// read them without knowing which.
+// Package edi defines the types and the lexer that EDIFACT (ISO 9735) and X12 (X12.5, X12.6) share. Packages edifact
+// and x12 parse a Payload into an Interchange with Groups, Messages and Segments, and report problems as an Error with
+// a Location. Code that uses those results need not know the syntax.
 //
-// It knows no database and no network.
+// The package uses neither the database nor the network.
 package edi

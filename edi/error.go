@@ -5,27 +5,27 @@ import (
 	"fmt"
 )
 
-// Location is a place in the text.
+// Location is a position in a payload.
 type Location struct {
 	Offset     int64  `json:"offset"`               // bytes from the start of the payload
-	Segment    int    `json:"segment"`              // in a message UNH or ST is 1; outside one, the number in the interchange, header = 1; 0 in no segment
+	Segment    int    `json:"segment"`              // from 1 at UNH or ST, or outside messages at the interchange header; 0 if in no segment
 	Tag        string `json:"tag,omitempty"`        // UNB, LIN, N1
-	Element    int    `json:"element,omitempty"`    // from 1, the tag not counted
+	Element    int    `json:"element,omitempty"`    // from 1, not counting the tag
 	Component  int    `json:"component,omitempty"`  // from 1
 	Repetition int    `json:"repetition,omitempty"` // from 1
 }
 
-// Severity of a finding.
+// Severity is the severity of a finding.
 type Severity int
 
-// Notes and warnings are forgiven, an error refuses what it stands in.
+// The severities. Only an error rejects the message, group or interchange that contains it.
 const (
 	SeverityNote Severity = iota + 1
 	SeverityWarning
 	SeverityError
 )
 
-// String gives "note", "warning" or "error".
+// String returns "note", "warning" or "error".
 func (s Severity) String() string {
 	switch s {
 	case SeverityNote:
@@ -38,27 +38,24 @@ func (s Severity) String() string {
 	return "none"
 }
 
-// Error is something wrong in the sender's text: what, where and what to do.
-// It is always theirs, never ours.
+// Error is a finding about the sender's data. It never represents a local failure.
 type Error struct {
-	Code     string // ours, stable: "unt-count-mismatch"
+	Code     string // stable identifier, such as "unt-count-mismatch"
 	Standard string // 0085 for EDIFACT, I18/715/718/720/723 for X12; may be empty
 	Severity Severity
-	Text     string // one sentence a person understands
+	Text     string // description for humans
 	Location
 
-	// Of an element that a table describes, for acknowledgements that ask for it
-	// (AK402, AK404).
+	// Details of the data element, for acknowledgements that report them (AK402, AK404).
 	Number    string // 1154, C506, 373
-	Value     string // as it was sent
-	Composite bool   // the element is one, so Component tells which of its values
+	Value     string // as sent
+	Composite bool   // the element is a composite, so Component is significant
 
-	// Of what a table places: the segment group or loop that the segment stands in, or
-	// that lacks it (AK303); "" in none. 25, IT1.
+	// Group names the segment group or loop that contains or lacks the segment (AK303), such as "25" or "IT1".
 	Group string
 }
 
-// Error gives the sentence with its place.
+// Error returns the code, location and text.
 func (e *Error) Error() string {
 	if e.Segment == 0 {
 		return fmt.Sprintf("%s at byte %d: %s", e.Code, e.Offset, e.Text)
@@ -66,7 +63,7 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s at byte %d (segment %d %s): %s", e.Code, e.Offset, e.Segment, e.Tag, e.Text)
 }
 
-// Worst is the highest severity in errs, zero if there is none.
+// Worst returns the highest severity in errs, or zero if errs is empty.
 func Worst(errs []*Error) Severity {
 	var w Severity
 	for _, e := range errs {
@@ -75,7 +72,7 @@ func Worst(errs []*Error) Severity {
 	return w
 }
 
-// AsError gives the sender's fault that err is, nil if it is none.
+// AsError returns the *Error in err's chain, or nil.
 func AsError(err error) *Error {
 	var fault *Error
 	if errors.As(err, &fault) {

@@ -5,9 +5,8 @@ import (
 	"slices"
 )
 
-// How many findings are kept. What is dropped is counted; an interchange with more
-// refused messages than MaxRefused is refused as a whole, so that none of them can
-// pass for sound.
+// Limits on the findings that are kept; the rest are only counted. An interchange with more than MaxRefused rejected
+// messages is rejected as a whole, so that a dropped error cannot make a message look valid.
 const (
 	MaxRefused           = 10_000
 	maxInterchangeErrors = 100
@@ -19,26 +18,24 @@ const (
 	maxNoted = 1_000
 )
 
-// OfGroup is where Findings keep what is wrong with group g.
+// OfGroup returns the index that designates group g in Findings.Report.
 func OfGroup(g int) int { return -2 - g }
 
-// Findings gather what is wrong with an interchange while it is read.
+// Findings collects the findings of an interchange while it is scanned.
 type Findings struct {
 	IC      *Interchange
 	Dialect *Dialect
-	Stopped bool // what follows is not read
+	Stopped bool // scanning was stopped
 
 	said map[string]bool
 }
 
-// Report adds a finding on message i, on the interchange if i is -1, or on a group:
-// OfGroup.
+// Report adds a finding for message i, for the interchange if i is -1, or for a group if i is a result of OfGroup.
 func (f *Findings) Report(i int, severity Severity, code, standard string, at Location, text string, args ...any) {
 	f.Add(i, &Error{Code: code, Standard: standard, Severity: severity, Text: fmt.Sprintf(text, args...), Location: at})
 }
 
-// Add keeps a finding, as Report does. One on a group of severity error refuses
-// every message in it, and no other.
+// Add is Report for an existing Error. An error for a group rejects all messages of that group.
 func (f *Findings) Add(i int, e *Error) {
 	var dropped *Error
 	switch ic := f.IC; {
@@ -50,7 +47,7 @@ func (f *Findings) Add(i int, e *Error) {
 	case len(ic.MessageErrors[i]) == 0 && len(ic.MessageErrors) >= MaxRefused:
 		dropped = e
 		if e.Severity == SeverityError {
-			f.Stop("too-many-errors", f.Dialect.TooLarge, e.Location, "more than %d %ss have findings; the interchange is not read further", MaxRefused, f.Dialect.Message)
+			f.Stop("too-many-errors", f.Dialect.TooLarge, e.Location, "more than %d %ss have findings; the rest of the interchange was not read", MaxRefused, f.Dialect.Message)
 		}
 	default:
 		if ic.MessageErrors == nil {
@@ -70,9 +67,8 @@ func keep(list []*Error, e *Error, limit int) (_ []*Error, dropped *Error) {
 	return Keep(list, e, limit, func(e *Error) bool { return e.Severity == SeverityError })
 }
 
-// Keep appends v to list up to limit, and gives what is dropped, if anything: v, or
-// the last finding that refuses nothing, whose place an error takes. So no error is
-// dropped for lesser ones, and a list that lacks one is full of errors.
+// Keep appends v to list, which may hold limit items, and returns the item that was dropped, if any. In a full list an
+// error replaces the last item that is not one, so errors are dropped only when the list holds nothing else.
 func Keep[T any](list []T, v T, limit int, isError func(T) bool) (_ []T, dropped T) {
 	if len(list) < limit {
 		return append(list, v), dropped
@@ -87,7 +83,7 @@ func Keep[T any](list []T, v T, limit int, isError func(T) bool) (_ []T, dropped
 	return list, v
 }
 
-// Stop ends the reading with an error that refuses the interchange.
+// Stop ends scanning with an error that rejects the interchange.
 func (f *Findings) Stop(code, standard string, at Location, text string, args ...any) {
 	if f.Stopped {
 		return
@@ -96,11 +92,10 @@ func (f *Findings) Stop(code, standard string, at Location, text string, args ..
 	f.Report(-1, SeverityError, code, standard, at, text, args...)
 }
 
-// NotAllowed ends the sentence on what the partner's settings do not forgive.
+// NotAllowed is appended to the text of a finding that the partner's settings turn into an error.
 const NotAllowed = "; the partner's settings do not allow that"
 
-// Forgive reports what a partner's settings let pass; where they do not, it is an
-// error.
+// Forgive reports a tolerated deviation with the given severity, or as an error if refuse is set.
 func (f *Findings) Forgive(i int, severity Severity, refuse bool, code, standard string, at Location, text string, args ...any) {
 	if refuse {
 		severity, text = SeverityError, text+NotAllowed
@@ -108,7 +103,7 @@ func (f *Findings) Forgive(i int, severity Severity, refuse bool, code, standard
 	f.Report(i, severity, code, standard, at, text, args...)
 }
 
-// Once reports whether a finding of this kind is the first in the interchange.
+// Once reports whether this is the first call with kind for this interchange.
 func (f *Findings) Once(kind string) bool {
 	if f.said[kind] {
 		return false
@@ -120,7 +115,7 @@ func (f *Findings) Once(kind string) bool {
 	return true
 }
 
-// Said reports whether Once was asked for a finding of this kind.
+// Said reports whether Once has been called with kind.
 func (f *Findings) Said(kind string) bool { return f.said[kind] }
 
 // judge adds what check finds to the findings of message i.

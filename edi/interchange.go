@@ -1,20 +1,19 @@
 package edi
 
-// Party is one end of an interchange: S002 0004/0007 and S003 0010/0007, or
-// ISA05/06 and ISA07/08. Identifiers are trimmed on the right, case kept.
+// Party is the sender or recipient of an interchange: S002 0004/0007, S003 0010/0007, ISA05/06 or ISA07/08. Trailing
+// spaces are removed and case is preserved.
 type Party struct {
 	ID        string `json:"id"`
 	Qualifier string `json:"qualifier"`
 }
 
-// Interchange is UNB…UNZ or ISA…IEA: what Split reads of it (envelope, bounds,
-// natural key, digest of the bytes) and what Scan adds (messages, content
-// digest, errors).
+// Interchange describes UNB…UNZ or ISA…IEA. Split sets the envelope fields, the bounds and PayloadSHA256. Scan
+// adds the messages, the content digest and the findings.
 type Interchange struct {
 	Syntax        string // "edifact" or "x12"
 	SyntaxID      string // 0001: UNOA…UNOY; empty in X12
 	SyntaxVersion string // 0002, or ISA12
-	Encoding      string // 0133, where UNB carries it
+	Encoding      string // 0133, if present
 	Delimiters    Delimiters
 
 	Sender, Recipient    Party
@@ -23,7 +22,7 @@ type Interchange struct {
 	ControlReference     string    // 0020, ISA13 as nine digits
 	ApplicationReference string    // 0026
 	Agreement            string    // 0032
-	Date                 string    // CCYYMMDD of S004 or ISA09, "" if it is no date; the sender's local time
+	Date                 string    // S004 or ISA09 as CCYYMMDD in the sender's time zone; "" if invalid
 	Time                 string    // HHMM or HHMMSS as sent
 	Test                 bool      // 0035 = 1, ISA15 = T
 	AckRequested         bool      // 0031 = 1, ISA14 = 1
@@ -35,20 +34,19 @@ type Interchange struct {
 	TooManyMessages bool // Split counted more messages than the limit, so Scan rejects it unread
 
 	// Set by Scan.
-	ContentSHA256 [32]byte // see docs/reference/digests.md
+	ContentSHA256 [32]byte // see ContentDigest
 	Groups        []Group
 	Messages      []Message
-	Errors        []*Error // of the interchange itself; one of severity Error refuses all of it
+	Errors        []*Error // interchange-level findings; an error rejects every message
 	MessageErrors map[int][]*Error
-	DroppedErrors int // counted, not kept: a hostile file may hold a million
+	DroppedErrors int // findings beyond the limits, which are only counted
 
-	DroppedRefusals int // how many of them are of severity Error
+	DroppedRefusals int // how many of those are errors
 	Segments        int
 	Complete        bool // the trailer was found
 }
 
-// ContentVersion names the rules that made ContentSHA256. Digests of different
-// versions are never compared.
+// ContentVersion identifies the rules of ContentSHA256. Digests of different versions are not comparable.
 const ContentVersion = 2
 
 // Group is UNG…UNE or GS…GE.
@@ -59,15 +57,14 @@ type Group struct {
 	Date, Time        string
 	Agency, Version   string // GS07, GS08; 0051, S008
 	Offset            int64
-	Messages          int // counted
-	Included          int // as GE01 says; of X12, -1 where it says nothing
+	Messages          int // number of messages found
+	Included          int // X12 only: GE01, or -1 if it is missing
 
-	Errors []*Error // of the group itself; one of severity Error refuses its messages and no others
+	Errors []*Error // group-level findings; an error rejects the group's messages
 }
 
-// MessageType is what UNH S009 or ST01/GS08 says. Interchanges of a million
-// messages share a handful. Of a package, Version and Release are the first S020:
-// 0813 and 0802.
+// MessageType is UNH S009, or ST01 with GS08. Messages of the same type share one value. For a package, Version and
+// Release hold 0813 and 0802 of the first S020.
 type MessageType struct {
 	Type            string `json:"type"`             // INVOIC, 810
 	Version         string `json:"version"`          // D, or empty
@@ -77,13 +74,11 @@ type MessageType struct {
 	Convention      string `json:"-"`                // ST03 as sent, which AK203 repeats
 }
 
-// Package is the type of a package of EDIFACT, UNO…UNP: it counts and is answered
-// as a message is. What it carries stands behind its headers.
+// Package is the message type of an EDIFACT package (UNO…UNP), which is counted and acknowledged like a message.
 const Package = "UNO"
 
-// Message is UNH…UNT or ST…SE, or a package, whose Reference is 0800 behind
-// "UNO/": messages have theirs beside it. It is kept small: an interchange may
-// hold 999,999.
+// Message describes UNH…UNT, ST…SE or a package. The Reference of a package is "UNO/" followed by 0800. The struct
+// is kept small because an interchange may hold 999,999 of them.
 type Message struct {
 	Type      *MessageType
 	Reference string // 0062, ST02
@@ -94,14 +89,13 @@ type Message struct {
 	Group     int32 // index into Interchange.Groups, -1 without groups
 }
 
-// Delimiters of one interchange. Zero means: has none.
+// Delimiters are the service characters of an interchange. A zero byte means that the delimiter is not used.
 type Delimiters struct {
 	Component, Element, Decimal, Release, Repetition, Terminator byte
 	Explicit                                                     bool // UNA was sent
 }
 
-// Refused reports whether message i may not be processed: an error of its own, of
-// its group or of the interchange.
+// Refused reports whether message i is rejected by an error in the message, its group or the interchange.
 func (ic *Interchange) Refused(i int) bool {
 	if i < len(ic.Messages) {
 		if g := ic.Messages[i].Group; g >= 0 && Worst(ic.Groups[g].Errors) >= SeverityError {
@@ -111,8 +105,8 @@ func (ic *Interchange) Refused(i int) bool {
 	return Worst(ic.Errors) >= SeverityError || Worst(ic.MessageErrors[i]) >= SeverityError
 }
 
-// MessageReference is the group's and the message's reference, which together
-// identify a message in its interchange.
+// MessageReference returns the reference that identifies message i in the interchange: "group/message", or the message
+// reference alone if there are no groups.
 func (ic *Interchange) MessageReference(i int) string {
 	m := &ic.Messages[i]
 	if m.Group < 0 {

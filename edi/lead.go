@@ -14,8 +14,7 @@ var byteOrderMark = []byte{0xEF, 0xBB, 0xBF}
 // maxLead bounds how far back a byte order mark is looked for.
 const maxLead = 64
 
-// SkipLead takes off what may stand before a header.
-// QUIRK: desktop tools write a byte order mark, spoolers line breaks and NUL.
+// SkipLead removes leading byte order marks, white space and NUL bytes, which desktop tools and spoolers add.
 func SkipLead(b []byte) []byte {
 	for len(b) > 0 {
 		switch {
@@ -30,9 +29,8 @@ func SkipLead(b []byte) []byte {
 	return b
 }
 
-// Lead gives the offset of the first byte at or behind from that is no lead-in, and
-// the bytes there: enough of them, unless the payload ends before. It gives io.EOF
-// where only lead-in is left.
+// Lead returns the offset of the first byte at or after from that SkipLead would keep, and at least enough bytes from
+// there unless the payload ends first. It returns io.EOF if there is no such byte.
 func Lead(p *Payload, from int64, enough int) (at int64, head []byte, err error) {
 	for at = from; at < p.Size(); {
 		head, err = p.Slice(at, min(int64(2*enough), p.Size()-at))
@@ -61,11 +59,11 @@ const (
 // copying such files into one leaves it between interchanges.
 const endMark = 0x1A
 
-// Headers are how a reader knows the start of an interchange in text that is none.
+// Headers tells SkipText how a reader recognises the start of an interchange.
 type Headers struct {
-	Names  string                 // for people: "UNA or UNB"
-	Behind func(b byte) bool      // a header may stand behind b
-	Starts func(text []byte) bool // text begins with one, of any syntax
+	Names  string                 // header names for findings
+	Behind func(b byte) bool      // reports whether a header may follow b
+	Starts func(text []byte) bool // reports whether text starts with a header of any syntax
 }
 
 const (

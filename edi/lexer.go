@@ -1,14 +1,14 @@
 package edi
 
-// Class is what the bytes of a text showed beside delimiters: flags that cost
-// the lexer nothing and tell whether its characters need a closer look.
+// Class is a set of flags for the kinds of bytes that the lexer has seen. They tell whether the characters need
+// validation.
 type Class uint8
 
-// The flags. A byte that is a delimiter of the text sets none.
+// The classes. Delimiters set no flag.
 const (
 	ClassHigh    Class = 1 << 3 // ≥ 0x80
-	ClassControl Class = 1 << 4 // < 0x20 and 0x7F, but for CR and LF
-	ClassLower   Class = 1 << 5 // printable, outside level A of ISO 9735: a–z and @ # $ and so on
+	ClassControl Class = 1 << 4 // < 0x20 or 0x7F, except CR and LF
+	ClassLower   Class = 1 << 5 // printable but outside ISO 9735 level A, such as a–z, @ and #
 )
 
 const (
@@ -17,21 +17,19 @@ const (
 	blockSize  = 32 << 10
 )
 
-// Lexer finds the delimiters of a text and cuts it into segments, by byte
-// offsets alone: no value is copied. A table gives each byte its class, and the
-// inner loop has no branch that depends on the text.
+// Lexer splits text into segments by recording the offsets of its delimiters. It copies no values, and its inner loop
+// is table-driven with no data-dependent branches.
 //
-// The text comes in windows of less than 512 MiB: Window, then Lex until it
-// reports false, End at the end of the text; Drop and Window again to go on with
-// a further piece of it.
+// Text is supplied in windows of less than 512 MiB. Call Window, then Lex until it returns false. Then call End, or
+// call Drop and Window to continue with more text.
 type Lexer struct {
-	Segments []Segment // complete ones, in order
-	Seen     Class     // of all bytes since the caller last cleared it
-	Empties  int       // empty segments: two terminators in a row; not in Segments
-	Stray    int64     // offset of the first of them
-	Gaps     int       // between segments where more than one line end stands, or other blanks
-	Gap      int64     // offset behind the first of them
-	Indexed  int64     // bytes looked at; those that were forgotten and read anew count again
+	Segments []Segment // the complete segments, in order
+	Seen     Class     // classes of the bytes read since the caller last cleared it
+	Empties  int       // number of empty segments, which are not in Segments
+	Stray    int64     // offset of the first empty segment
+	Gaps     int       // number of gaps between segments that are more than one line break
+	Gap      int64     // offset after the first such gap
+	Indexed  int64     // bytes examined, including those examined twice
 
 	class    [256]uint8
 	blank    [256]bool // between segments, unless it is a delimiter
@@ -48,16 +46,15 @@ type Lexer struct {
 	gap      gap    // blanks before from
 }
 
-// NewLexer makes a lexer for a text with delimiters d. Zero delimiters are not
-// used; decode is kept for the segments' values, nil means UTF-8.
+// NewLexer returns a lexer for text with delimiters d. decode converts values to UTF-8; nil means that they already
+// are.
 func NewLexer(d Delimiters, decode func([]byte) string) *Lexer {
 	l := new(Lexer)
 	l.Reset(d, decode)
 	return l
 }
 
-// Reset makes l ready for another text, as NewLexer does, and keeps what it has
-// allocated. Segments of the text before are not valid any more.
+// Reset prepares l for another text, reusing its memory. It invalidates all earlier segments.
 func (l *Lexer) Reset(d Delimiters, decode func([]byte) string) {
 	t := l.text
 	if t == nil {
@@ -77,11 +74,11 @@ func (l *Lexer) Reset(d Delimiters, decode func([]byte) string) {
 	mark(d.Terminator, kindTerminator)
 }
 
-// Unwrapped says that line ends were taken out of the text: base in Window then
-// counts what is left.
+// Unwrapped tells l that line breaks were removed from the text. The base passed to Window is then an offset in the
+// unwrapped text.
 func (l *Lexer) Unwrapped(b *Breaks) { l.text.breaks = b }
 
-// Allocated is how many bytes l keeps for its next text.
+// Allocated returns the number of bytes that l retains for reuse.
 func (l *Lexer) Allocated() int {
 	const segment = 32 // bytes of a Segment
 	return cap(l.Segments)*segment + cap(l.stops)*4 + cap(l.text.marks)*4
@@ -116,27 +113,25 @@ func LevelA(b byte) bool {
 	return false
 }
 
-// Window sets the bytes to read: at first all there is, later what was left by
-// Drop with more behind it. base is the payload offset of raw[0].
+// Window sets the bytes to read, which start at payload offset base. After Drop, raw must start with the bytes that
+// were kept.
 func (l *Lexer) Window(raw []byte, base int64) {
 	l.text.raw, l.text.base = raw, base
 }
 
-// Held is what was read from segment n on, which need not be complete: bytes and
-// delimiters.
+// Held returns the number of bytes and delimiters read since the start of segment n, which may be incomplete.
 func (l *Lexer) Held(n int) (size, marks int) {
 	from, first := l.Start(n)
 	return l.done - from, len(l.text.marks) - first
 }
 
-// Offset is where segment n starts in the payload.
+// Offset returns the payload offset of segment n.
 func (l *Lexer) Offset(n int) int64 {
 	from, _ := l.Start(n)
 	return l.text.at(uint32(from))
 }
 
-// Start is where segment n starts in the window, and its first delimiter; for
-// one that is not complete, where reading goes on.
+// Start returns the window offset of segment n and the index of its first delimiter. Segment n may be incomplete.
 func (l *Lexer) Start(n int) (from, first int) {
 	if n < len(l.Segments) {
 		return int(l.Segments[n].from), int(l.Segments[n].first)
@@ -144,9 +139,8 @@ func (l *Lexer) Start(n int) (from, first int) {
 	return int(l.from), int(l.first)
 }
 
-// Lex reads up to n further bytes, in blocks, and appends the segments that
-// ended in them. It reports whether bytes are left in the window: fewer than n are
-// read where Opaque or Skip came before, since they may be about to come again.
+// Lex reads up to n more bytes, appends the segments that end in them, and reports whether bytes remain in the window.
+// It reads less after Opaque or Skip, because more binary data is likely.
 func (l *Lexer) Lex(n int) bool {
 	if l.step > 0 {
 		n = min(n, l.step)
@@ -395,12 +389,11 @@ func compact(marks []uint32) uint32 {
 // QUIRK: blanks, tabs and NUL behind a terminator carry no data.
 var blank = [256]bool{'\r': true, '\n': true, ' ': true, '\t': true, 0: true}
 
-// Blank reports whether b may stand between segments and before the first one.
+// Blank reports whether b is allowed before and between segments.
 func Blank(b byte) bool { return blank[b] }
 
-// End says that the text ends with the window. A segment without terminator is
-// appended, blanks behind it left out, and reported; dangling reports a release
-// character with nothing behind it.
+// End marks the end of the text. If the last segment has no terminator, End appends it without trailing blanks and
+// reports open. dangling reports a release character at the very end.
 func (l *Lexer) End() (open, dangling bool) {
 	t := l.text
 	to := uint32(len(t.raw))
@@ -428,9 +421,8 @@ func (l *Lexer) End() (open, dangling bool) {
 	return true, dangling
 }
 
-// Drop forgets the first n segments and gives the number of bytes at the front
-// of the window that nothing needs any more. All offsets count from there
-// afterwards, so the next Window must start that much later.
+// Drop discards the first n segments and returns the number of bytes that this frees at the start of the window. The
+// next Window must start that many bytes later.
 func (l *Lexer) Drop(n int) int {
 	t := l.text
 	f, m := l.Start(n)
@@ -452,7 +444,7 @@ func (l *Lexer) Drop(n int) int {
 	return int(by)
 }
 
-// Span is the size of segments n up to m, m not included: bytes and delimiters.
+// Span returns the number of bytes and delimiters in segments n to m-1.
 func (l *Lexer) Span(n, m int) (size, marks int) {
 	from, first := l.Start(n)
 	s := l.Segments[m-1]

@@ -2,8 +2,8 @@ package edi
 
 import "bytes"
 
-// LineBreak finds the first line end that stands inside a segment, at byte k of its
-// Raw; those between segments, and one that is the terminator, are none.
+// LineBreak returns the first segment that contains a line break, and the index of the break in its Raw text. Line
+// breaks between segments and those that serve as the terminator do not count.
 func (b *Body) LineBreak() (s Segment, k int, found bool) {
 	if len(b.Segments) == 0 {
 		return Segment{}, 0, false

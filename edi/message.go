@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// OpenMessage begins m, whose header is seg, and gives its index and that of a
-// message before with the same reference, -1 if there is none.
+// OpenMessage starts message m with header seg. It returns the message's index and the index of an earlier message
+// with the same reference, or -1.
 func (p *Pass) OpenMessage(seg *Segment, m Message) (i, first int) {
 	p.grow(seg)
 	p.Open, p.Before = p.Next, p.IC.Segments-1
@@ -37,8 +37,8 @@ func (p *Pass) grow(seg *Segment) {
 // textChunk is how much text of references is allocated at once, in bytes.
 const textChunk = 16 << 10
 
-// Kept is t in memory shared with others: a million references would else be a
-// million objects, which the garbage collector visits one by one.
+// Kept returns a copy of t in shared memory, so that a million references do not become a million objects for the
+// garbage collector.
 func (p *Pass) Kept(t string) string {
 	if p.text.Cap()-p.text.Len() < len(t) {
 		p.text = strings.Builder{}
@@ -49,7 +49,7 @@ func (p *Pass) Kept(t string) string {
 	return p.text.String()[from:] // what a Builder holds never moves while it fits
 }
 
-// TooLong stops at a header whose values nobody should keep.
+// TooLong stops the scan and returns true if the header seg exceeds the size limit.
 func (p *Pass) TooLong(seg *Segment) bool {
 	if len(seg.Raw()) <= p.Dialect.MaxHeader {
 		return false
@@ -58,7 +58,7 @@ func (p *Pass) TooLong(seg *Segment) bool {
 	return true
 }
 
-// Full stops at one message more than an interchange may have.
+// Full stops the scan and returns true if the interchange already has the maximum number of messages.
 func (p *Pass) Full(at Location) bool {
 	if len(p.IC.Messages) < p.Dialect.MaxMessages {
 		return false
@@ -71,7 +71,7 @@ func (p *Pass) tooManyMessages(at Location) {
 	p.Stop("too-many-messages", p.Dialect.TooMany, at, "the interchange has more than %d %ss; split it", p.Dialect.MaxMessages, p.Dialect.Message)
 }
 
-// NewGroup opens g and reports whether a group before has its reference.
+// NewGroup opens g and reports whether an earlier group has the same reference.
 func (p *Pass) NewGroup(g Group) (known bool) {
 	p.IC.Groups = append(p.IC.Groups, g)
 	p.Group = len(p.IC.Groups) - 1
@@ -83,8 +83,7 @@ func (p *Pass) NewGroup(g Group) (known bool) {
 	return known
 }
 
-// Measure ends the message that was begun last, whose segments these are: it has its
-// length and digest, and is not open any more once CloseMessage was called.
+// Measure sets the length, segment count and digest of the current message from its segments.
 func (p *Pass) Measure(segments []Segment) {
 	m := &p.IC.Messages[p.Message()]
 	m.Length, m.Segments = segments[len(segments)-1].End()-m.Offset, int32(len(segments))
@@ -98,18 +97,17 @@ func (p *Pass) Measure(segments []Segment) {
 	m.SHA256 = sha256.Sum256(raw)
 }
 
-// CloseMessage says that no message is open. What stands behind its trailer was
-// read in the last block.
+// CloseMessage closes the current message after its trailer.
 func (p *Pass) CloseMessage() { p.Open, p.Seen = -1, p.Lex.Seen }
 
-// CutMessage says so of one without trailer: the segment that ends it is to be looked
-// at still, and may have begun in an earlier block.
+// CutMessage closes a message that has no trailer. It keeps Seen, because the segment that ends the message has not
+// been validated yet.
 func (p *Pass) CutMessage() { p.Open = -1 }
 
-// Judge adds what Check finds in message i.
+// Judge runs Check on message i and records its findings.
 func (p *Pass) Judge(i int, b *Body) { p.judge(p.Check, i, b) }
 
-// Deliver closes message i and hands it out.
+// Deliver closes message i and passes it to Visit.
 func (p *Pass) Deliver(i int, b *Body) error {
 	p.CloseMessage()
 	if p.Visit == nil || p.Stopped {

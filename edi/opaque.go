@@ -1,9 +1,7 @@
 package edi
 
-// Opaque says that the bytes of segment n from payload offset from up to to, to
-// not included, are data, whatever stands in them: what X12's BIN and BDS carry.
-// What was read behind from is forgotten, segment n included, and Lex goes on at
-// to, which may lie behind the window: it waits for one that reaches so far.
+// Opaque marks the payload range from..to in segment n as binary data, as in X12 BIN and BDS. It discards segment n
+// and everything after it, and Lex resumes at to. That offset may be beyond the current window.
 func (l *Lexer) Opaque(n int, from, to int64) {
 	t := l.text
 	start, first := l.Start(n)

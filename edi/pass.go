@@ -5,26 +5,25 @@ import (
 	"strings"
 )
 
-// Pass is one reading of an interchange from end to end: what both syntaxes do alike
-// while each looks at its own envelope.
+// Pass is the syntax-independent state of one scan of an interchange.
 type Pass struct {
 	Findings
 	Payload    *Payload
 	Tolerance  Tolerance
-	Limit      int64 // bytes of one message
-	Chunk      int   // bytes read of a spool at a time; 0 is the window's own
-	Undigested bool  // no digest is asked for
+	Limit      int64 // size limit of a message, in bytes
+	Chunk      int   // bytes per read from a spool file; 0 means the default
+	Undigested bool  // skip all digests
 	Check      func(ic *Interchange, i int, b *Body) []*Error
 	Visit      func(i int, b *Body) error
 
 	Lex     *Lexer
 	Content *ContentDigest
-	Next    int     // the first of Lex.Segments not looked at
-	Open    int     // index into Lex.Segments of the open message's header, -1 none
-	Before  int     // segments of the interchange before that header
-	Group   int     // index of the open group, -1 none
-	Seen    Class   // of the blocks that the open message stands in
-	Breaks  *Breaks // line ends that were taken out
+	Next    int     // index of the first unprocessed segment in Lex.Segments
+	Open    int     // index of the open message's header in Lex.Segments, or -1
+	Before  int     // number of segments before that header
+	Group   int     // index of the open group, or -1
+	Seen    Class   // classes of the blocks that contain the open message
+	Breaks  *Breaks // line breaks that were removed
 
 	Released bool // a release character was seen since the caller last cleared it
 
@@ -47,8 +46,8 @@ const (
 	segmentRoom = 1_000_000
 )
 
-// Begin makes ready for ic. What it takes is given back by End. decode is that of
-// values, digested that of the content digest; nil means UTF-8.
+// Begin prepares to scan ic, and must be paired with End. decode converts values to UTF-8, and digested does so for
+// the content digest; nil means that no conversion is needed.
 func (p *Pass) Begin(ic *Interchange, d *Dialect, decode, digested func([]byte) string) {
 	ic.Groups, ic.Messages, ic.Errors, ic.MessageErrors = nil, nil, nil, nil
 	ic.DroppedErrors, ic.DroppedRefusals, ic.Segments, ic.Complete = 0, 0, 0, false
@@ -61,13 +60,11 @@ func (p *Pass) Begin(ic *Interchange, d *Dialect, decode, digested func([]byte) 
 	p.Content.off = p.Undigested
 }
 
-// End gives back what Begin took.
+// End releases the buffers taken by Begin.
 func (p *Pass) End() { p.buffers.giveBack() }
 
-// Read reads from payload offset from on: segments looks at what the lexer has
-// completed, finish at what stands behind the last terminator. ContentSHA256 is made
-// of PayloadSHA256 alone where the rest was not read, and equals that of no other
-// text.
+// Read scans from payload offset from. It calls segments whenever the lexer has completed more, and finish at the end
+// of the text. If the scan is stopped, ContentSHA256 is derived from PayloadSHA256, so that it matches no other text.
 func (p *Pass) Read(from int64, segments, finish func() error) error {
 	if err := p.lead(); err != nil {
 		return err
@@ -153,7 +150,7 @@ func (p *Pass) limit(size, marks int) {
 			delete(p.IC.MessageErrors, p.Message()) // how far it was read is chance
 			at = p.Lex.Segments[p.Open].Location(0, 0)
 		}
-		p.Stop("message-too-large", p.Dialect.TooLarge, at, "a %s is larger than %d bytes or %d delimiters", p.Dialect.Message, p.Limit, maxMarks)
+		p.Stop("message-too-large", p.Dialect.TooLarge, at, "a %s exceeds the limit of %d bytes or %d delimiters", p.Dialect.Message, p.Limit, maxMarks)
 	case p.Open >= 0 && p.Next-p.Open >= p.Dialect.MaxSegments: // the trailer is not counted yet
 		at := p.Lex.Segments[p.Open].Location(0, 0)
 		p.IC.Segments = p.Before
@@ -161,15 +158,15 @@ func (p *Pass) limit(size, marks int) {
 	}
 }
 
-// Fits reports whether the open message may end with the segment at hand: one size
-// for it, whatever the window.
+// Fits reports whether the open message, including the current segment, is within the limits. If not, it stops the
+// scan.
 func (p *Pass) Fits() bool {
 	p.limit(p.Lex.Span(p.Open, p.Next+1))
 	return !p.Stopped
 }
 
-// Count numbers seg, the segment at hand, and reports whether it may be read: one
-// outside messages is bounded as a message is.
+// Count numbers the current segment and reports whether it may be read. A segment outside messages has the same size
+// limit as a message.
 func (p *Pass) Count(seg *Segment) bool {
 	p.IC.Segments++
 	p.Released = p.Released || seg.Released()
@@ -187,9 +184,8 @@ func (p *Pass) Count(seg *Segment) bool {
 	return true
 }
 
-// Ordinary goes through the segments of the open message as long as they are what
-// nearly all are, neither of the envelope nor malformed, and reports whether
-// there are no others.
+// Ordinary is the fast path: it consumes the well-formed user segments of the open message, and reports whether it
+// consumed all that are available.
 func (p *Pass) Ordinary() bool {
 	high, released := p.High(), false
 	list := p.Lex.Segments[p.Next:]
@@ -210,8 +206,8 @@ func (p *Pass) Ordinary() bool {
 	return n == len(list)
 }
 
-// High reports whether bytes ≥ 0x80 may stand in the segment at hand.
+// High reports whether the current segment may contain bytes ≥ 0x80.
 func (p *Pass) High() bool { return p.Seen&ClassHigh != 0 }
 
-// Message is the index of the message that was begun last.
+// Message returns the index of the most recent message.
 func (p *Pass) Message() int { return len(p.IC.Messages) - 1 }

@@ -7,9 +7,8 @@ import (
 	"os"
 )
 
-// Payload is the decoded content of one delivery: after decryption,
-// decompression and transfer decoding. Small ones are in memory, large ones in
-// an unlinked spool file; readers need not know which.
+// Payload is the content of one delivery after decryption, decompression and transfer decoding. It is backed by memory
+// or by a spool file.
 type Payload struct {
 	mem  []byte
 	file *os.File
@@ -17,20 +16,20 @@ type Payload struct {
 	sum  *[32]byte // SHA-256 of all of it, where it is known
 }
 
-// Bytes makes a payload of b, which must not change afterwards.
+// Bytes returns a payload backed by b, which must not be modified afterwards.
 func Bytes(b []byte) *Payload { return &Payload{mem: b, size: int64(len(b))} }
 
-// File makes a payload of the first size bytes of f. Close closes f.
+// File returns a payload of the first size bytes of f. Close closes f.
 func File(f *os.File, size int64) *Payload { return &Payload{file: f, size: size} }
 
-// Hashed tells the SHA-256 of the whole payload, known from taking it in, and gives p:
-// an interchange that is all of it is not hashed again.
+// Hashed records the SHA-256 of the whole payload and returns p. An interchange that spans the whole payload is then
+// not hashed again.
 func (p *Payload) Hashed(sum [32]byte) *Payload {
 	p.sum = &sum
 	return p
 }
 
-// Until gives a view of the payload's first end bytes, which need not be closed.
+// Until returns a view of the first end bytes. The view need not be closed.
 func (p *Payload) Until(end int64) *Payload {
 	view := &Payload{file: p.file, size: end}
 	if p.file == nil {
@@ -39,10 +38,10 @@ func (p *Payload) Until(end int64) *Payload {
 	return view
 }
 
-// Size is the length in bytes.
+// Size returns the length in bytes.
 func (p *Payload) Size() int64 { return p.size }
 
-// InMemory gives the whole payload without a copy, if it is in memory.
+// InMemory returns the whole payload without copying, if it is in memory.
 func (p *Payload) InMemory() ([]byte, bool) { return p.mem, p.file == nil }
 
 // ReadAt implements io.ReaderAt.
@@ -53,8 +52,8 @@ func (p *Payload) ReadAt(b []byte, off int64) (int, error) {
 	return bytes.NewReader(p.mem).ReadAt(b, off)
 }
 
-// Slice gives n bytes from off: a view where the payload is in memory, a copy
-// read from the spool otherwise. An error is ours (the disk), never the text's.
+// Slice returns n bytes from offset off: a view if the payload is in memory, and otherwise a copy. An error is never
+// the sender's fault.
 func (p *Payload) Slice(off, n int64) ([]byte, error) {
 	if off < 0 || n < 0 || off+n > p.size {
 		return nil, fmt.Errorf("payload slice %d+%d of %d bytes", off, n, p.size)
@@ -69,7 +68,7 @@ func (p *Payload) Slice(off, n int64) ([]byte, error) {
 	return b, nil
 }
 
-// Reader reads n bytes from off.
+// Reader returns a reader of n bytes from offset off.
 func (p *Payload) Reader(off, n int64) io.Reader { return io.NewSectionReader(p, off, n) }
 
 // Close releases the spool file, if there is one.

@@ -1,15 +1,13 @@
 package edi
 
-// Pieces walks what a segment holds as it was sent, value by value and empty
-// ones too, without a copy:
+// Pieces iterates without copying over all values of a segment as they were sent, including empty values and
+// excluding the tag:
 //
 //	for p := s.Pieces(); p.Next(); {
 //		use(p.Element, p.Raw())
 //	}
-//
-// The tag is left out. It is for what looks at every value, such as validation.
 type Pieces struct {
-	Element, Repetition, Component int // of the value at hand, from 1
+	Element, Repetition, Component int // position of the current value, from 1
 
 	s        *Segment
 	marks    []uint32
@@ -17,8 +15,7 @@ type Pieces struct {
 	from, to uint32
 }
 
-// Pieces starts a walk. What stands with the tag, before the first element, is no
-// value.
+// Pieces returns an iterator positioned before the first element.
 func (s *Segment) Pieces() Pieces {
 	p := Pieces{s: s, marks: s.delimiters()}
 	for p.next < len(p.marks) && p.marks[p.next]&markKind != kindElement {
@@ -27,7 +24,7 @@ func (s *Segment) Pieces() Pieces {
 	return p
 }
 
-// Next goes to the next value and reports whether there is one.
+// Next advances to the next value and reports whether there is one.
 func (p *Pieces) Next() bool {
 	if p.next == len(p.marks) {
 		return false
@@ -48,11 +45,10 @@ func (p *Pieces) Next() bool {
 	return true
 }
 
-// Raw is the value as sent, releases and charset unresolved: a view, not to be
-// kept or changed.
+// Raw returns the value without unescaping or decoding it. The caller must not retain or modify it.
 func (p *Pieces) Raw() []byte { return p.s.text.raw[p.from:p.to:p.to] }
 
-// Text is the value released and decoded, as Segment.Get gives it.
+// Text returns the value unescaped and decoded to UTF-8.
 func (p *Pieces) Text() string {
 	if p.from >= p.to {
 		return ""
@@ -60,13 +56,13 @@ func (p *Pieces) Text() string {
 	return p.s.value(p.from, p.to)
 }
 
-// Location is the place of the value.
+// Location returns the location of the value.
 func (p *Pieces) Location() Location {
 	return Location{Offset: p.s.text.at(p.from), Segment: int(p.s.Number), Tag: p.s.shortTag(),
 		Element: p.Element, Component: p.Component, Repetition: p.Repetition}
 }
 
-// The kinds of delimiter in what Marks gives.
+// Constants for decoding the result of Marks.
 const (
 	MarkElement    = kindElement
 	MarkRepetition = kindRepetition
@@ -75,10 +71,9 @@ const (
 	MarkKind       = markKind
 )
 
-// Marks is what Pieces walks, for loops that cannot afford the calls: window is
-// the bytes that the segment stands in, and each mark is the offset in it of a
-// delimiter, shifted left by MarkShift, with its kind. The value behind a mark
-// ends at the next one, the last one at end. All is a view.
+// Marks exposes the delimiters of the segment for loops that cannot afford Pieces. Each mark is a delimiter's offset
+// in window, shifted left by MarkShift and combined with its kind. A value extends from one mark to the next, and the
+// last value to end. The caller must not retain or modify the slices.
 func (s *Segment) Marks() (window []byte, marks []uint32, end uint32) {
 	if s.text == nil {
 		return nil, nil, 0

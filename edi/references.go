@@ -2,16 +2,15 @@ package edi
 
 import "hash/maphash"
 
-// References finds message references that occur twice, at four to eight bytes a
-// message: an open hash table of indexes into the messages themselves.
+// References detects duplicate message references. It is an open-addressing hash table of message indexes, and needs
+// four to eight bytes per message.
 type References struct {
 	seed  maphash.Seed
 	slots []int32 // index + 1, 0 free
 	used  int
 }
 
-// Add notes message i and gives the earlier message with the same group and
-// reference, or -1.
+// Add records message i and returns the index of an earlier message with the same group and reference, or -1.
 func (r *References) Add(messages []Message, i int) int {
 	if r.slots == nil {
 		r.seed, r.slots = maphash.MakeSeed(), make([]int32, 64)

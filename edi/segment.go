@@ -2,15 +2,14 @@ package edi
 
 import "iter"
 
-// Segment is one segment of a Body. Elements and components count from 1, the
-// tag not counted; element 0 is the tag itself. What is not there is "", and the
-// zero Segment has nothing.
+// Segment is one segment of a Body. Elements and components count from 1, and element 0 is the tag. Absent values read
+// as "". The zero Segment is empty.
 type Segment struct {
 	text     *text
 	from, to uint32 // in text.raw, the terminator not included
 	first    uint32 // its first mark in text.marks
 	marks    uint32 // and how many it has
-	Number   int32  // in a message UNH or ST is 1; outside one, the number in the interchange
+	Number   int32  // from 1 at UNH or ST, or outside messages at the interchange header
 	released bool   // a release character stands in it
 	open     bool   // the text ended before its terminator
 	user     bool   // its tag needs no look: see userTag and shortTag
@@ -48,7 +47,7 @@ const (
 	markKind  = 1<<markShift - 1
 )
 
-// Tag is the segment's name: LIN, N1. It allocates only for tags nobody knows.
+// Tag returns the segment tag, such as LIN or N1. It does not allocate for common tags.
 func (s Segment) Tag() string {
 	b := s.RawTag()
 	if t, ok := knownTags[string(b)]; ok {
@@ -68,7 +67,7 @@ func (s Segment) shortTag() string {
 // Is reports whether the segment's tag is tag.
 func (s Segment) Is(tag string) bool { return string(s.RawTag()) == tag }
 
-// RawTag is the tag as sent: a view, not to be kept or changed.
+// RawTag returns the tag as sent. The caller must not retain or modify it.
 func (s Segment) RawTag() []byte {
 	if s.text == nil {
 		return nil
@@ -80,8 +79,7 @@ func (s Segment) RawTag() []byte {
 	return s.text.raw[s.from:to:to]
 }
 
-// Raw is the segment as sent, without its terminator: a view, not to be kept or
-// changed.
+// Raw returns the segment as sent, without its terminator. The caller must not retain or modify it.
 func (s Segment) Raw() []byte {
 	if s.text == nil {
 		return nil
@@ -89,13 +87,13 @@ func (s Segment) Raw() []byte {
 	return s.text.raw[s.from:s.to:s.to]
 }
 
-// Terminated is false for a last segment whose terminator is missing.
+// Terminated reports whether the segment has a terminator. Only the last one can lack it.
 func (s Segment) Terminated() bool { return !s.open }
 
-// Released reports whether a release character stands in the segment.
+// Released reports whether the segment contains a release character.
 func (s Segment) Released() bool { return s.released }
 
-// Offset is where the segment starts in the payload.
+// Offset returns the payload offset of the segment.
 func (s Segment) Offset() int64 {
 	if s.text == nil {
 		return 0
@@ -103,7 +101,7 @@ func (s Segment) Offset() int64 {
 	return s.text.at(s.from)
 }
 
-// End is the payload offset behind the segment and its terminator.
+// End returns the payload offset after the segment's terminator.
 func (s Segment) End() int64 {
 	switch {
 	case s.text == nil:
@@ -116,7 +114,7 @@ func (s Segment) End() int64 {
 	return s.Offset()
 }
 
-// Elements is how many elements were sent, empty ones counted.
+// Elements returns the number of elements sent, including empty ones.
 func (s Segment) Elements() int {
 	n := 0
 	for _, m := range s.delimiters() {
@@ -127,12 +125,11 @@ func (s Segment) Elements() int {
 	return n
 }
 
-// Repetitions is how often element e was sent: 0 if it is not there, 1 if it is
-// there and may be empty.
+// Repetitions returns the number of occurrences of element e. An empty element occurs once, and an absent one not at
+// all.
 func (s Segment) Repetitions(e int) int { return s.count(e, 0, kindRepetition) }
 
-// Components is how many components the first repetition of element e has: 0 if
-// the element is not there.
+// Components returns the number of components in the first occurrence of element e, or 0 if it is absent.
 func (s Segment) Components(e int) int { return s.count(e, 1, kindComponent) }
 
 // count counts what kind separates in element e, in repetition r of it (0: all).
@@ -161,11 +158,11 @@ func (s Segment) count(e, r, kind int) int {
 	return n
 }
 
-// Get gives component c of element e in its first repetition, released and
-// decoded to UTF-8. Blanks stay as sent.
+// Get returns component c of the first occurrence of element e, unescaped and decoded to UTF-8. Spaces are preserved,
+// and so are separators that the segment's Layout treats as data.
 func (s Segment) Get(e, c int) string { return s.GetRep(e, 1, c) }
 
-// GetRep gives component c of repetition r of element e.
+// GetRep is Get for occurrence r of element e.
 func (s Segment) GetRep(e, r, c int) string {
 	from, to, ok := s.findValue(e, r, c)
 	if !ok || from == to {
@@ -174,7 +171,7 @@ func (s Segment) GetRep(e, r, c int) string {
 	return s.value(from, to)
 }
 
-// RawValue gives the value as sent, releases and charset unresolved: a view.
+// RawValue returns a value without unescaping or decoding it. The caller must not retain or modify it.
 func (s Segment) RawValue(e, r, c int) []byte {
 	from, to, ok := s.find(e, r, c)
 	if !ok || from == to {
@@ -183,8 +180,7 @@ func (s Segment) RawValue(e, r, c int) []byte {
 	return s.text.raw[from:to:to]
 }
 
-// RawElement gives element e as sent, with all its components and repetitions: a
-// view.
+// RawElement returns element e as sent, with all components and repetitions. The caller must not retain or modify it.
 func (s Segment) RawElement(e int) []byte {
 	el, from := 0, s.from
 	for _, m := range s.delimiters() {
@@ -202,12 +198,11 @@ func (s Segment) RawElement(e int) []byte {
 	return s.text.raw[from:s.to]
 }
 
-// Location is the place of component c of element e; 0, 0 is the segment. What
-// is missing is placed where the segment, or the element, starts.
+// Location returns the location of component c of element e, or of the segment if both are 0. An absent value is
+// located at the start of its element or segment.
 func (s Segment) Location(e, c int) Location { return s.LocationRep(e, 0, c) }
 
-// LocationRep is the place of component c of repetition r of element e; 0 where
-// it is not meant.
+// LocationRep is Location for occurrence r of element e. An r of 0 leaves the occurrence unspecified.
 func (s Segment) LocationRep(e, r, c int) Location {
 	at := s.Offset()
 	if e > 0 {
@@ -220,14 +215,14 @@ func (s Segment) LocationRep(e, r, c int) Location {
 	return Location{Offset: at, Segment: int(s.Number), Tag: s.shortTag(), Element: e, Component: c, Repetition: r}
 }
 
-// Value is one component of a segment with its place.
+// Value is one component of a segment, with its position.
 type Value struct {
 	Element, Repetition, Component int
 	Text                           string
 }
 
-// Values walks all values in the order sent, the tag left out, in time that
-// grows with the segment: use it to read whole segments instead of Get in loops.
+// Values iterates over all values in order, excluding the tag. It takes linear time, so prefer it to calling Get in a
+// loop.
 func (s Segment) Values() iter.Seq[Value] {
 	return func(yield func(Value) bool) {
 		d := s.delimiters()
@@ -313,10 +308,10 @@ func (t *text) unrelease(dst, b []byte) []byte {
 	return dst
 }
 
-// LocationIn is the place of byte k of Raw.
+// LocationIn returns the location of byte k of Raw.
 func (s Segment) LocationIn(k int) Location { return s.LocationAt(s.text.at(s.from + uint32(k))) }
 
-// LocationAt is the place of payload offset off, which lies in the segment.
+// LocationAt returns the location of payload offset off, which must be within the segment.
 func (s Segment) LocationAt(off int64) Location {
 	l := Location{Offset: off, Segment: int(s.Number), Tag: s.shortTag()}
 	for _, m := range s.delimiters() {

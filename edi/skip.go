@@ -1,9 +1,8 @@
 package edi
 
-// Skip forgets segment n and what was read behind it, and goes on at payload
-// offset to, which may lie behind the window: what stands before it is no text,
-// but an object that a package of EDIFACT carries. n is at least 1; what Seen says
-// may come from the object.
+// Skip discards segment n and everything after it, and resumes at payload offset to, which may be beyond the current
+// window. It is used to pass over the object of an EDIFACT package. n must be at least 1. Seen may include bytes of
+// the object.
 func (l *Lexer) Skip(n int, to int64) {
 	t := l.text
 	_, first := l.Start(n)
@@ -15,8 +14,8 @@ func (l *Lexer) Skip(n int, to int64) {
 	l.released, l.escaped, l.gap, l.step = false, 0, gapNone, firstStep
 }
 
-// Bytes are those of the window from payload offset from up to to: a view.
+// Bytes returns a view of the window between two payload offsets.
 func (l *Lexer) Bytes(from, to int64) []byte { return l.text.raw[from-l.text.base : to-l.text.base] }
 
-// Left reports whether the window holds bytes that were not read.
+// Left reports whether the window has unread bytes.
 func (l *Lexer) Left() bool { return l.done < len(l.text.raw) }

@@ -14,7 +14,7 @@ func (p *Pass) lead() error {
 	}
 	if bytes.HasSuffix(b, byteOrderMark) {
 		at := Location{Offset: p.IC.Offset - n + int64(len(b)-len(byteOrderMark))}
-		p.Forgive(-1, SeverityNote, p.Tolerance.RefuseByteOrderMark, "byte-order-mark", p.Dialect.Stray, at, "a byte order mark (EF BB BF) stands before the interchange")
+		p.Forgive(-1, SeverityNote, p.Tolerance.RefuseByteOrderMark, "byte-order-mark", p.Dialect.Stray, at, "a byte order mark (EF BB BF) precedes the interchange")
 	}
 	return nil
 }
@@ -26,11 +26,11 @@ func (p *Pass) gaps() {
 	}
 	if p.Lex.Empties > 0 {
 		p.Report(-1, SeverityNote, "empty-segment", "", Location{Offset: p.Lex.Stray},
-			"%d segment terminators have no segment before them", p.Lex.Empties)
+			"%d segments are empty", p.Lex.Empties)
 	}
 	if p.Lex.Gaps > 0 {
 		p.Forgive(-1, SeverityNote, p.Tolerance.RefuseBlankLines, "blanks-between-segments", p.Dialect.Stray, Location{Offset: p.Lex.Gap},
-			"blanks or empty lines stand before %d segments", p.Lex.Gaps)
+			"spaces or blank lines precede %d segments", p.Lex.Gaps)
 	}
 }
 
@@ -52,7 +52,7 @@ func (p *Pass) window(from int64) (*Window, error) {
 		return spool(), nil
 	}
 	if ic.Length > p.Limit {
-		p.Stop("message-too-large", p.Dialect.TooLarge, Location{Offset: ic.Offset}, "an interchange whose lines are wrapped is larger than %d bytes", p.Limit)
+		p.Stop("message-too-large", p.Dialect.TooLarge, Location{Offset: ic.Offset}, "a wrapped interchange exceeds the limit of %d bytes; send it unwrapped", p.Limit)
 		return nil, nil
 	}
 	raw, err := p.Payload.Slice(ic.Offset, ic.Length)

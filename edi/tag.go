@@ -25,8 +25,8 @@ func shortTag(tag []byte) bool {
 	return true
 }
 
-// ShortTag reports whether tag is two or three capital letters or digits, a letter
-// first: X12.6.
+// ShortTag reports whether tag is a valid X12 segment identifier (X12.6): a capital letter followed by one or two
+// capital letters or digits.
 func ShortTag(tag []byte) bool {
 	return (len(tag) == 2 || len(tag) == 3 && tagByte[tag[2]] != 0) && tag[0]-'A' <= 25 && tagByte[tag[1]] != 0
 }

@@ -1,30 +1,26 @@
 package edi
 
-// Tolerance is how strictly text is read: what a partner's settings let pass, or
-// do not, of that which the standards forbid and the wild sends. The zero value
-// is the default. What is let pass is a finding; what could be read in two ways
-// is refused whatever is set.
+// Tolerance selects which common deviations from the standards are accepted. The zero value is the default. A
+// tolerated deviation is reported as a finding, and ambiguous text is always rejected.
 type Tolerance struct {
-	// Charset is the character set that the text is in whatever its envelope
-	// says, for senders that declare the wrong one or, in X12, cannot: a name of
-	// CharsetNames. Empty: what is declared holds.
+	// Charset, one of CharsetNames, overrides the character set that the envelope declares. It is for senders that
+	// declare the wrong one, and for X12, which declares none.
 	Charset string
 
-	// DefaultCharset is the character set where the envelope names none that is
-	// known, or one that has no bytes ≥ 0x80 while the text has. Empty: such
+	// DefaultCharset applies if the declared character set is unknown or has no bytes ≥ 0x80. If it is empty, such
 	// bytes are errors.
 	DefaultCharset string
 
 	RefuseByteOrderMark  bool // EF BB BF before the first header
-	RefuseBlankLines     bool // between segments more than one line end, blanks, tabs, NUL
-	RefuseUnpadded       bool // identifiers of EDIFACT that are padded, of ISA that are not
+	RefuseBlankLines     bool // anything but a single line break between segments
+	RefuseUnpadded       bool // padded identifiers in UNB, and unpadded elements in ISA
 	RefuseLeadingZeros   bool // counts such as 0005
-	RefuseSurroundedText bool // text before, between and behind interchanges
+	RefuseSurroundedText bool // text before, between or after interchanges
 
-	Structure Structure // what becomes of a message that departs from its directory
+	Structure Structure // how structure violations are treated
 
-	// Guide names the tables to judge messages by in place of the association code
-	// that they name themselves (0057, the rest of GS08 or ST03). Empty: theirs.
+	// Guide selects the validation tables, overriding the message's association code (0057, or the suffix of GS08 or
+	// ST03).
 	Guide string
 
 	// By default, line breaks inside segments are removed if they come from wrapping (see Wrap)
@@ -38,11 +34,10 @@ type Tolerance struct {
 	SplitSimpleElements bool // ignore the Layout, so that a separator ends any value
 }
 
-// Structure is what becomes of a message whose segments and elements are not
-// those of its directory.
+// Structure selects how a message that violates its directory is treated.
 type Structure uint8
 
-// A departure is a warning, refuses its message, or is not looked for.
+// Violations are warnings, are errors, or are not checked.
 const (
 	StructureNoted Structure = iota
 	StructureRefused

@@ -2,18 +2,17 @@ package edi
 
 import "slices"
 
-// Breaks says which line ends were taken out of a text before it was read, so
-// that places in it are told as they are in the payload.
+// Breaks records the line breaks removed from a text, so that locations can be mapped back to the payload.
 type Breaks struct {
-	Count  int  // line ends inside segments
-	Uneven bool // they do not stand at one distance, so that blanks may be lost before them
+	Count  int  // number of line breaks inside segments
+	Uneven bool // they are at varying columns, so spaces before them may have been lost
 
 	from    int64   // payload offset of the text
 	at      []int64 // offsets in what is left, ascending
 	removed []int64 // bytes taken out up to there
 }
 
-// Origin is the payload offset of the byte at offset off of what is left.
+// Origin returns the payload offset of byte off of the unwrapped text.
 func (b *Breaks) Origin(off int64) int64 {
 	i, found := slices.BinarySearch(b.at, off)
 	if found {
@@ -25,10 +24,8 @@ func (b *Breaks) Origin(off int64) int64 {
 	return b.from + off + b.removed[i-1]
 }
 
-// Unwrap takes CR and LF out of raw, a text with delimiters d that begins at
-// payload offset from: what a line of fixed length ends with that cuts segments
-// as they come. A text whose delimiters are line ends has none that could be
-// taken out, and gives nil.
+// Unwrap removes CR and LF from raw, which starts at payload offset from. If CR or LF is one of the delimiters d, it
+// returns raw unchanged and nil.
 func Unwrap(raw []byte, from int64, d Delimiters) ([]byte, *Breaks) {
 	if !d.Wrappable() {
 		return raw, nil

@@ -5,8 +5,7 @@ import (
 	"io"
 )
 
-// Window shows a stretch of a payload piece by piece: a view where the payload is
-// in memory, a buffer that grows to the largest message otherwise.
+// Window is a sliding view of a payload range. For a spooled payload it is a buffer that grows to the largest message.
 type Window struct {
 	Raw []byte
 	At  int64 // payload offset of Raw[0]
@@ -25,8 +24,8 @@ const (
 	memoryWindow = 256 << 20
 )
 
-// NewWindow shows p from offset at up to end. chunk is what is read of a spool at
-// a time, in bytes; 0 is 256 KiB.
+// NewWindow returns a window on p from offset at to end. chunk is the size of a read from a spool file; 0 means 256
+// KiB.
 func NewWindow(p *Payload, at, end int64, chunk int) *Window {
 	if chunk == 0 {
 		chunk = readWindow
@@ -41,14 +40,14 @@ func NewWindow(p *Payload, at, end int64, chunk int) *Window {
 // InMemory reports whether Raw is a view of memory.
 func (w *Window) InMemory() bool { return w.mem != nil }
 
-// More reports whether the stretch goes on behind Raw.
+// More reports whether the range continues after Raw.
 func (w *Window) More() bool { return w.At+int64(len(w.Raw)) < w.end }
 
-// Skip lets go of the first n bytes of Raw; only where the payload is in memory.
+// Skip discards the first n bytes of Raw. The payload must be in memory.
 func (w *Window) Skip(n int) { w.At, w.Raw = w.At+int64(n), w.Raw[n:] }
 
-// Slide lets go of the first n bytes of Raw and shows what follows the rest. Its
-// error is ours: the payload could not be read.
+// Slide discards the first n bytes of Raw and extends it with the bytes that follow. An error means that the payload
+// cannot be read.
 func (w *Window) Slide(n int) error {
 	w.At += int64(n)
 	if w.mem != nil {

@@ -74,7 +74,7 @@ func (r *answering) aperak(b *edi.Body) {
 		j.Documents = about(j.Objections)
 	}
 	if len(j.Documents) == 0 {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "APERAK has neither DOC nor RFF, so it cannot be told what it answers")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "APERAK has neither DOC nor RFF, so its subject is unknown")
 	}
 }
 
@@ -115,7 +115,7 @@ func (r *answering) verdict(bgm edi.Segment, j *edi.Judgement) {
 	case byResponse != edi.AcceptanceUnknown:
 		j.Acceptance, j.Action = byResponse, response
 		if (byFunction == edi.Rejected) != (byResponse == edi.Rejected) && byFunction != edi.AcceptanceUnknown {
-			r.Find(edi.SeverityError, edi.AnswerContradicts, bgm.Location(3, 1), "BGM says %s by its response type (4343 = %s) and %s by its function (1225 = %s)",
+			r.Find(edi.SeverityError, edi.AnswerContradicts, bgm.Location(3, 1), "BGM is inconsistent: %s by response type (4343 = %s), but %s by message function (1225 = %s)",
 				byResponse, response, byFunction, function)
 		}
 	case byFunction != edi.AcceptanceUnknown:
@@ -126,10 +126,10 @@ func (r *answering) verdict(bgm edi.Segment, j *edi.Judgement) {
 		j.Acceptance = edi.Rejected
 	default:
 		j.Acceptance = edi.AcceptanceReceived
-		r.Find(edi.SeverityNote, edi.AnswerVerdictMissing, bgm.Location(0, 0), "APERAK tells neither a verdict (4343, 1225) nor an error: it says that the document was received")
+		r.Find(edi.SeverityNote, edi.AnswerVerdictMissing, bgm.Location(0, 0), "APERAK has neither a response code (4343, 1225) nor an error; it is read as a confirmation of receipt")
 	}
 	if j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
-		r.Find(edi.SeverityNote, edi.AnswerContradicts, j.Objections[0].Reported, "APERAK accepts, and has ERC all the same: they may only specify the acceptance")
+		r.Find(edi.SeverityNote, edi.AnswerContradicts, j.Objections[0].Reported, "APERAK accepts the document but contains ERC, which may only qualify the acceptance")
 	}
 }
 

@@ -40,7 +40,7 @@ func (r *answering) contrl(ic *edi.Interchange, b *edi.Body) {
 		}
 	}
 	if len(r.Answer.Judgements) == 0 {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "CONTRL has no UCI, so it cannot be told what it answers")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "CONTRL has no UCI, so its subject is unknown")
 		return
 	}
 	r.contradictions()
@@ -49,7 +49,7 @@ func (r *answering) contrl(ic *edi.Interchange, b *edi.Body) {
 // uci begins the answer. Its parties are those of our UNB, in our order.
 func (r *answering) uci(ic *edi.Interchange, s edi.Segment) {
 	if len(r.Answer.Judgements) > 0 {
-		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "UCI stands behind another segment of the answer: a CONTRL answers one interchange, and UCI begins it")
+		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "UCI must be the first segment of a CONTRL and occur only once")
 	}
 	sender, recipient := party(s, 2), party(s, 3)
 	r.subject = &edi.AnsweredInterchange{ControlReference: trim(s.Get(1, 1)), Sender: sender, Recipient: recipient}
@@ -59,9 +59,9 @@ func (r *answering) uci(ic *edi.Interchange, s edi.Segment) {
 	case sender.ID == ic.Sender.ID && recipient.ID == ic.Recipient.ID:
 		// QUIRK: some swap the parties of UCI as they do those of UNB.
 		r.subject.Sender, r.subject.Recipient = recipient, sender
-		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI names the parties in the order of its own UNB, not of ours; they are read the other way round")
+		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI lists the parties in the order of its own UNB instead of the original's; they were swapped")
 	default:
-		r.Find(edi.SeverityNote, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI names parties other than those of its own UNB")
+		r.Find(edi.SeverityNote, edi.AnswerPartiesDiffer, s.Location(2, 1), "the parties in UCI differ from those in its UNB")
 	}
 	r.judge(s, edi.Judgement{Level: edi.LevelInterchange}, 1, 4)
 }
@@ -81,19 +81,19 @@ func (r *answering) ucm(s edi.Segment) {
 // segment and S011. name is the element with the reference.
 func (r *answering) judge(s edi.Segment, j edi.Judgement, name, act int) {
 	if j.Level != edi.LevelInterchange && len(r.Answer.Judgements) == 0 {
-		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "%s stands before UCI, so it cannot be told of which interchange it speaks", s.Tag())
+		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "%s precedes UCI, so its interchange is unknown", s.Tag())
 	}
 	j.Interchange, j.Group = r.subject, r.group
 	j.Action = trim(s.Get(act, 1))
 	known := false
 	switch j.Acceptance, known = actionAcceptance[j.Action]; {
 	case j.Action == "":
-		r.Find(edi.SeverityError, edi.AnswerVerdictMissing, s.Location(act, 1), "%s has no action (0083): whether it was accepted is not told", s.Tag())
+		r.Find(edi.SeverityError, edi.AnswerVerdictMissing, s.Location(act, 1), "%s has no action code (0083)", s.Tag())
 	case !known:
-		r.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(act, 1), "%q (0083) in %s is no action that there is", brief(j.Action), s.Tag())
+		r.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(act, 1), "unknown action code %q (0083) in %s", brief(j.Action), s.Tag())
 	}
 	if s.RawValue(name, 1, 1) == nil && j.Reference == "" {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(name, 1), "%s has no reference, so it cannot be told of what it speaks", s.Tag())
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(name, 1), "%s has no reference, so its subject is unknown", s.Tag())
 	}
 	r.Judge(j, s.Location(0, 0))
 	r.place, r.coded, r.inside = edi.Location{}, false, false
@@ -112,11 +112,11 @@ func (r *answering) judge(s edi.Segment, j edi.Judgement, name, act int) {
 // where UCD follow.
 func (r *answering) ucs(s edi.Segment) {
 	if j := r.Last(); j == nil || j.Level != edi.LevelMessage {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "UCS does not follow a UCM, so it cannot be told which message it is about")
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "UCS does not follow a UCM, so its message is unknown")
 	}
 	n := whole(s.Get(1, 1))
 	if n < 1 {
-		r.Find(edi.SeverityWarning, edi.AnswerPositionInvalid, s.Location(1, 1), "%q (0096) is no number of a segment", brief(s.Get(1, 1)))
+		r.Find(edi.SeverityWarning, edi.AnswerPositionInvalid, s.Location(1, 1), "invalid segment position %q (0096)", brief(s.Get(1, 1)))
 		n = 0
 	}
 	r.place, r.inside = edi.Location{Segment: n}, true
@@ -128,7 +128,7 @@ func (r *answering) ucs(s edi.Segment) {
 
 func (r *answering) ucd(s edi.Segment) {
 	if !r.inside {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "UCD does not follow a UCS, so it cannot be told which segment it is about")
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "UCD does not follow a UCS, so its segment is unknown")
 	}
 	o := edi.Objection{Code: trim(s.Get(1, 1)), Place: r.place, Reported: s.Location(1, 1)}
 	r.element(s, 2, &o)
@@ -141,7 +141,7 @@ func (r *answering) element(s edi.Segment, e int, o *edi.Objection) {
 		v := trim(s.Get(e, c))
 		n := whole(v)
 		if n < 0 && v != "" {
-			r.Find(edi.SeverityWarning, edi.AnswerPositionInvalid, s.Location(e, c), "%q (S011) in %s is no position", brief(v), s.Tag())
+			r.Find(edi.SeverityWarning, edi.AnswerPositionInvalid, s.Location(e, c), "invalid element position %q (S011) in %s", brief(v), s.Tag())
 		}
 		return max(n, 0)
 	}
@@ -161,16 +161,16 @@ func (r *answering) contradictions() {
 		case j.Level == edi.LevelInterchange:
 			interchange = j.Acceptance
 		case outer == edi.Rejected && (j.Acceptance == edi.Accepted || j.Acceptance == edi.AcceptedWithErrors):
-			r.Find(edi.SeverityError, edi.AnswerContradicts, r.Answer.Location, "%s %s is acknowledged (0083 = %s), but what it stands in was rejected with all below", j.Level, brief(name(j)), j.Action)
+			r.Find(edi.SeverityError, edi.AnswerContradicts, r.Answer.Location, "%s %s is acknowledged (0083 = %s), but a higher level is rejected", j.Level, brief(name(j)), j.Action)
 		case outer == edi.AcceptanceReceived && j.Acceptance != edi.AcceptanceReceived:
-			r.Find(edi.SeverityNote, edi.AnswerContradicts, r.Answer.Location, "the interchange was received without a judgement of its content (0083 = 8), but %s %s is judged", j.Level, brief(name(j)))
+			r.Find(edi.SeverityNote, edi.AnswerContradicts, r.Answer.Location, "the interchange is only confirmed as received (0083 = 8), but %s %s has a result", j.Level, brief(name(j)))
 		}
 		if j.Level == edi.LevelGroup {
 			group = j.Acceptance
 		}
 		if j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
 			o := &j.Objections[0]
-			r.Find(edi.SeverityWarning, edi.AnswerContradicts, o.Reported, "%s %s is acknowledged (0083 = %s), yet an error is told of it (0085 = %s)", j.Level, brief(name(j)), j.Action, brief(o.Code))
+			r.Find(edi.SeverityWarning, edi.AnswerContradicts, o.Reported, "%s %s is acknowledged (0083 = %s), but has an error (0085 = %s)", j.Level, brief(name(j)), j.Action, brief(o.Code))
 		}
 	}
 }

@@ -7,12 +7,9 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Answers hands out what the CONTRL and APERAK say that stand in ic, an
-// interchange that Scan has read, in their order. One in a message or an
-// interchange that was refused says so in its findings. visit's error ends the
-// reading and is returned as it is; any other error is ours: the payload could
-// not be read. Memory is bounded as in Scan, and the payload is read only where
-// ic holds such a message.
+// Answers calls visit for each CONTRL and APERAK in a scanned interchange, in order. If the message or interchange was
+// rejected, the Answer has a finding that says so. An error from visit is returned unchanged; any other error means
+// that the payload cannot be read. Only those messages are read, with the same memory bound as Scan.
 func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answer) error) error {
 	any := false
 	for i := range ic.Messages {
@@ -33,7 +30,7 @@ func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answ
 		}
 		if ic.Refused(i) {
 			a.Findings = append(a.Findings, &edi.Error{Code: edi.AnswerRefused, Severity: edi.SeverityError, Location: a.Location,
-				Text: "the message that carries the answer has errors of its own"})
+				Text: "the message that contains the acknowledgement has errors"})
 		}
 		return visit(*a)
 	})
@@ -42,9 +39,8 @@ func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answ
 // answers reports whether messages of type t answer something.
 func answers(t string) bool { return t == "CONTRL" || t == "APERAK" }
 
-// Answer reads b, message i of ic, if it is a CONTRL of version 2, 3 or 4, or an
-// APERAK of any directory; nil if it is neither. It never fails: what cannot be
-// understood is a finding of the answer.
+// Answer interprets b, message i of ic, as a CONTRL (version 2, 3 or 4) or an APERAK. It returns nil for any other
+// type. Content that cannot be interpreted is reported in the Answer's findings.
 func Answer(ic *edi.Interchange, i int, b *edi.Body) *edi.Answer {
 	t := ic.Messages[i].Type.Type
 	if !answers(t) || b.Len() == 0 {

@@ -18,26 +18,24 @@ const (
 	freeTextWidth = 70
 )
 
-// Advise writes the APERAK that tells the sender of ic what a.Messages are, or ic as a
-// whole where there are none: in the directory of the first of them, D.96A or from D.01B
-// on that one, in EANCOM's form where it is a message of EANCOM. RFF ACW is the
-// interchange's 0020, with S004 behind it, which tells it from another under the same
-// reference. Each message has an ERC with the reason (9321, of our list: 3055 = 92), the
-// words, and the number of its document in RFF. Where there are more than fit into one,
-// there are several APERAK in the interchange.
+// Advise writes an APERAK about a.Messages, or about the whole of ic if there are none. It uses D.96A, or D.01B if the
+// first message is of D.01B or later, and the EANCOM form for EANCOM messages.
+//
+// RFF+ACW and its DTM identify the interchange. Each message gets an ERC with the reason (9321, with 3055 = 92), an
+// explanation and the document number. If the messages do not fit into one APERAK, the interchange contains several.
 func Advise(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err error) {
 	if ic.ControlReference == "" || ic.Sender.ID == "" || ic.Recipient.ID == "" {
-		return "", nil, errors.New("no APERAK without control reference, sender and recipient of the interchange")
+		return "", nil, errors.New("APERAK requires the control reference, sender and recipient of the interchange")
 	}
 	if a.Reference == "" {
-		return "", nil, errors.New("no APERAK without a control reference of its own")
+		return "", nil, errors.New("APERAK requires its own control reference")
 	}
 	if len(a.Messages) == 0 && a.Omitted > 0 {
 		return "", nil, edi.ErrNoneNamed
 	}
 	for i := range a.Messages {
 		if n := a.Messages[i].Index; n < 0 || n >= len(ic.Messages) {
-			return "", nil, errors.New("APERAK for a message that the interchange does not hold")
+			return "", nil, errors.New("APERAK names a message that is not in the interchange")
 		}
 	}
 	version, _ := contrlType(ic.SyntaxVersion)
@@ -188,7 +186,7 @@ func (w *aperakWriter) erc() { w.Segment("ERC", E(string(w.a.Reason), "", "92"))
 // words writes FTX, of as much as it holds.
 func (w *aperakWriter) words(text string, omitted int) {
 	if omitted > 0 {
-		text = strings.TrimSpace(fmt.Sprintf("And %d more, which are not named here. %s", omitted, text))
+		text = strings.TrimSpace(fmt.Sprintf("%d more messages are not listed. %s", omitted, text))
 	}
 	if text == "" {
 		return

@@ -57,14 +57,14 @@ func (s *scan) controls(i int, segments []edi.Segment) {
 			switch {
 			case b >= 0x20 && b != 0x7F || b == '\r' || b == '\n' || s.delimiter(b):
 			case b == 0:
-				s.invalid(i, seg, k, "a NUL byte stands in the text")
+				s.invalid(i, seg, k, "the text contains a NUL byte")
 				return
 			case b == 0x1B && s.charset.Name == "UNOX":
 				s.Report(-1, edi.SeverityError, "code-extension-unsupported", "2", seg.LocationIn(k),
-					"UNOX with an escape sequence (ISO 2022) is not read")
+					"escape sequences (ISO 2022) in UNOX are not supported")
 				return
 			case s.Once("control-character"):
-				s.Report(-1, edi.SeverityWarning, "control-character", "21", seg.LocationIn(k), "control character 0x%02X stands in the text", b)
+				s.Report(-1, edi.SeverityWarning, "control-character", "21", seg.LocationIn(k), "the text contains control character 0x%02X", b)
 			}
 		}
 	}
@@ -100,18 +100,18 @@ func (s *scan) high(i int, segments []edi.Segment) {
 					k += n - 1
 					continue
 				}
-				s.invalid(i, seg, k, "byte 0x%02X is no UTF-8, which %s (0001) declares", raw[k], s.IC.SyntaxID)
+				s.invalid(i, seg, k, "byte 0x%02X is not valid UTF-8, which %s (0001) declares", raw[k], s.IC.SyntaxID)
 				return
 			case c.ASCII:
-				s.invalid(i, seg, k, "byte 0x%02X is outside %s (0001), which is ASCII", raw[k], s.IC.SyntaxID)
+				s.invalid(i, seg, k, "byte 0x%02X is not ASCII, which %s (0001) declares; declare UNOC or UNOW, or set reading.default_charset", raw[k], s.IC.SyntaxID)
 				return
 			case c.High[raw[k]-0x80] == utf8.RuneError:
-				s.invalid(i, seg, k, "byte 0x%02X means nothing in %s", raw[k], c.Name)
+				s.invalid(i, seg, k, "byte 0x%02X is undefined in %s", raw[k], c.Name)
 				return
 			case c.assumed && s.Once("charset-assumed"):
-				s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(), "%s (0001) has no bytes such as 0x%02X; read as %s by the partner's settings", s.IC.SyntaxID, raw[k], c.Name)
+				s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(), "%s (0001) does not include byte 0x%02X; read as %s, the partner's default character set", s.IC.SyntaxID, raw[k], c.Name)
 			case multibyte && s.Once("looks-like-utf-8"):
-				s.Report(-1, edi.SeverityWarning, "looks-like-utf-8", "", at(), "the text is read as %s but looks like UTF-8; the partner's charset may have to be set", c.Name)
+				s.Report(-1, edi.SeverityWarning, "looks-like-utf-8", "", at(), "the text is read as %s but looks like UTF-8; if it is, set reading.charset", c.Name)
 			case c.IsWindows() && c.Name != "WINDOWS-1252" && raw[k] < 0xA0 && s.Once("windows-1252"):
 				s.Report(-1, edi.SeverityWarning, "windows-1252", "21", at(), "byte 0x%02X is a control character in ISO 8859-1; read as Windows-1252", raw[k])
 			}
@@ -128,7 +128,7 @@ func (s *scan) detected(segments []edi.Segment) {
 			if !utf8.Valid(raw) {
 				set = "Windows-1252"
 			}
-			s.Report(-1, edi.SeverityNote, "charset-detected", "", seg.LocationIn(k), "byte 0x%02X is read as %s, which the partner's settings leave to the text", raw[k], set)
+			s.Report(-1, edi.SeverityNote, "charset-detected", "", seg.LocationIn(k), "byte 0x%02X is read as %s, by detection", raw[k], set)
 		}
 	}
 }
@@ -153,7 +153,7 @@ func (s *scan) lower(segments []edi.Segment) {
 		for k, b := range seg.Raw() {
 			if b > ' ' && b < 0x7F && !edi.LevelA(b) && !s.delimiter(b) && s.Once("outside-level-a") {
 				s.Report(-1, edi.SeverityWarning, "outside-level-a", "21", seg.LocationIn(k),
-					"%q is outside character set level A, which UNOA declares; the text is kept as it is", b)
+					"%q is outside character set level A, which UNOA declares; the text is kept unchanged", b)
 				return
 			}
 		}
@@ -175,7 +175,7 @@ func (s *scan) releases(segments []edi.Segment) {
 				break
 			}
 			if k += j; k+1 < len(raw) && !s.delimiter(raw[k+1]) && s.Once("release-unneeded") {
-				s.Report(-1, edi.SeverityWarning, "release-unneeded", "", seg.LocationIn(k), "%q needs no release character", raw[k+1])
+				s.Report(-1, edi.SeverityWarning, "release-unneeded", "", seg.LocationIn(k), "%q does not need a release character", raw[k+1])
 				return
 			}
 		}

@@ -31,8 +31,8 @@ func (r Reader) TextCharset(ic *edi.Interchange) edi.Charset {
 	return c.Charset
 }
 
-// KnownCharset reports whether name may stand in Tolerance.Charset and
-// DefaultCharset: a level of 0001 or one of edi.CharsetNames.
+// KnownCharset reports whether name is valid for Tolerance.Charset and DefaultCharset: a syntax identifier (0001) or
+// one of edi.CharsetNames.
 func KnownCharset(name string) bool {
 	_, ok := namedCharset(strings.ToUpper(name))
 	return ok

@@ -1,8 +1,7 @@
 package edifact
 
-// CodeText says in plain words what a code or qualifier means in component c of
-// element e of a segment: "invoice" for BGM 1, 1, 380. Empty where we have no
-// words for it.
+// CodeText describes a code in component c of element e of a segment, for example "invoice" for BGM, 1, 1, 380. It
+// returns "" for an unknown code.
 func CodeText(tag string, e, c int, code string) string {
 	list, ok := codeLists[tag][place{e, c}]
 	if !ok {
@@ -11,13 +10,12 @@ func CodeText(tag string, e, c int, code string) string {
 	return list[code]
 }
 
-// ErrorText says what a 0085 code means.
+// ErrorText describes a syntax error code (0085).
 func ErrorText(code string) string { return syntaxErrors[code] }
 
-// codeLists names the list that holds at each place. The words are ours, and
-// only those codes are here that change what a reader has to do.
+// codeLists maps each position to its code list. It covers only the codes that matter to a receiver.
 var codeLists = map[string]map[place]map[string]string{
-	"UNB": {{2, 2}: partyIdentifiers, {3, 2}: partyIdentifiers, {9, 1}: {"1": "requested"}, {11, 1}: {"1": "test", "2": "test of the syntax alone", "3": "request for an echo", "4": "echo", "5": "test with a service provider"}},
+	"UNB": {{2, 2}: partyIdentifiers, {3, 2}: partyIdentifiers, {9, 1}: {"1": "requested"}, {11, 1}: {"1": "test", "2": "syntax-only test", "3": "request for an echo", "4": "echo", "5": "test with a service provider"}},
 	"UCI": {{4, 1}: actions, {5, 1}: syntaxErrors, {2, 2}: partyIdentifiers, {3, 2}: partyIdentifiers},
 	"UCF": {{4, 1}: actions, {5, 1}: syntaxErrors},
 	"UCM": {{3, 1}: actions, {4, 1}: syntaxErrors},
@@ -51,19 +49,19 @@ var partyIdentifiers = map[string]string{ // 0007
 }
 
 var actions = map[string]string{ // 0083
-	"4": "rejected, with all below", "7": "acknowledged, and all below that is not rejected", "8": "interchange received",
+	"4": "rejected, including lower levels", "7": "acknowledged, including lower levels not rejected", "8": "interchange received",
 }
 
 var syntaxErrors = map[string]string{ // 0085
 	"2": "syntax version or level not supported", "7": "recipient is not the actual recipient", "12": "invalid value", "13": "missing",
-	"14": "value not supported in this place", "15": "not supported in this place", "16": "too many constituents", "17": "no agreement",
+	"14": "value not supported in this position", "15": "not supported in this position", "16": "too many constituents", "17": "no agreement",
 	"18": "unspecified error", "19": "invalid decimal notation", "20": "character invalid as a service character", "21": "invalid character",
 	"22": "invalid service character", "23": "unknown sender", "24": "too old", "25": "test indicator not supported", "26": "duplicate",
 	"27": "security not supported", "28": "references do not match", "29": "count does not match", "30": "groups and messages mixed",
-	"31": "more than one message type in the group", "32": "level below is empty", "33": "outside of message or group", "34": "nesting not allowed",
+	"31": "more than one message type in the group", "32": "lower level empty", "33": "outside a message or group", "34": "nesting not allowed",
 	"35": "segment repeated too often", "36": "segment group repeated too often", "37": "invalid type of character", "38": "digit missing before the decimal mark",
-	"39": "element too long", "40": "element too short", "41": "lasting network failure", "42": "passing network failure", "43": "unknown recipient",
-	"44": "application not available for now", "45": "trailing separator", "46": "character set not supported", "47": "envelope function not supported",
+	"39": "element too long", "40": "element too short", "41": "permanent network failure", "42": "temporary network failure", "43": "unknown recipient",
+	"44": "application temporarily unavailable", "45": "trailing separator", "46": "character set not supported", "47": "envelope function not supported",
 }
 
 var documentTypes = map[string]string{ // 1001

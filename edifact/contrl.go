@@ -15,18 +15,17 @@ const (
 	maxUCD = 99
 )
 
-// Acknowledge writes the CONTRL that answers ic, in the syntax version and
-// character set of ic, with the default service characters: UCI for the
-// interchange, UCF and UCM for each message in a.Messages, UCS and UCD for what
-// is wrong inside it. At each level the first error with a 0085 code is told;
-// warnings and notes are not. A CONTRL is never answered by one: the caller sees
-// to that.
+// Acknowledge writes the CONTRL for ic in its syntax version and character set, with the default service characters.
+// It has a UCI for the interchange, UCF and UCM for a.Messages, and UCS and UCD for errors in user segments. Each
+// level reports its first error that has a 0085 code; warnings and notes are omitted.
+//
+// The caller must not acknowledge an interchange that contains only CONTRL messages.
 func Acknowledge(ic *edi.Interchange, a edi.Acknowledgement) (kind string, content []byte, err error) {
 	if ic.ControlReference == "" || ic.Sender.ID == "" || ic.Recipient.ID == "" {
-		return "", nil, errors.New("no CONTRL without control reference, sender and recipient of the interchange")
+		return "", nil, errors.New("CONTRL requires the control reference, sender and recipient of the interchange")
 	}
 	if a.Reference == "" {
-		return "", nil, errors.New("no CONTRL without a control reference of its own")
+		return "", nil, errors.New("CONTRL requires its own control reference")
 	}
 	version, t := contrlType(ic.SyntaxVersion)
 	w := NewWriter(replyEnvelope(ic, version, a.Reference, a.Prepared))
@@ -55,7 +54,7 @@ func (w *Writer) answers(ic *edi.Interchange, a edi.Acknowledgement) error {
 	}
 	for _, m := range a.Messages {
 		if m.Index < 0 || m.Index >= len(ic.Messages) {
-			return errors.New("CONTRL for a message that the interchange does not hold")
+			return errors.New("CONTRL names a message that is not in the interchange")
 		}
 		if g := ic.Messages[m.Index].Group; g >= 0 {
 			if g > told {

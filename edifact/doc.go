@@ -1,12 +1,8 @@
-// Package edifact reads and answers interchanges of ISO 9735, syntax versions 1
-// to 4, batch: UNA, UNB…UNZ, UNG…UNE, UNH…UNT. Reader.Split finds an
-// interchange, its parties and its reference; Reader.Scan checks counts,
-// references, structure and characters and hands out the messages; Acknowledge
-// writes the CONTRL.
+// Package edifact parses, acknowledges and writes UN/EDIFACT batch interchanges (ISO 9735, syntax versions 1 to 4).
 //
-// It does not know what stands in a message: that is package documents.
-// Interactive EDI (UIB) and packages (UNO) are recognised and refused.
+// [Reader.Split] locates an interchange and reads its header. [Reader.Scan] validates the envelope and the characters,
+// and passes each message to a visitor. [Acknowledge] writes CONTRL and [Advise] writes APERAK. The meaning of a
+// message is left to package documents. Interactive EDI (UIB) is rejected.
 //
-// Clauses are cited by part and number: ISO 9735-1 §8 is the service string
-// advice. 0085 and other four-digit numbers are data elements.
+// Four-digit numbers such as 0085 refer to data elements.
 package edifact

@@ -29,10 +29,10 @@ func (s *scan) uno(seg *edi.Segment) error {
 	}
 	switch {
 	case s.IC.SyntaxVersion != "4":
-		s.Stop("package-not-supported", "15", at, "packages (UNO) came with syntax version 4; this is version %s", s.IC.SyntaxVersion)
+		s.Stop("package-not-supported", "15", at, "packages (UNO) require syntax version 4, but this is version %s", s.IC.SyntaxVersion)
 		return nil
 	case s.Breaks != nil:
-		s.Stop("package-in-wrapped-text", "15", at, "a package (UNO) in a text whose line ends are taken out: which of its bytes were sent cannot be told")
+		s.Stop("package-in-wrapped-text", "15", at, "a package (UNO) cannot be restored from wrapped text; send it unwrapped")
 		return nil
 	case s.TooLong(seg) || s.Full(at):
 		return nil
@@ -40,7 +40,7 @@ func (s *scan) uno(seg *edi.Segment) error {
 	length, ok := octets(seg.Get(4, 1))
 	headers, known := octets(seg.Get(4, 2))
 	if !ok || !known && seg.Get(4, 2) != "" || headers > 999 {
-		s.Stop("package-length-invalid", "37", seg.Location(4, 1), "UNO 0810 is %q and 0814 %q: how long the object is cannot be told", edi.Clip(seg.RawValue(4, 1, 1)), edi.Clip(seg.RawValue(4, 1, 2)))
+		s.Stop("package-length-invalid", "37", seg.Location(4, 1), "invalid package length: UNO 0810 is %q and 0814 is %q", edi.Clip(seg.RawValue(4, 1, 1)), edi.Clip(seg.RawValue(4, 1, 2)))
 		return nil
 	}
 	i := s.begin(seg, edi.Message{Reference: s.Kept(referencePrefix + trim(seg.Get(1, 1))), Type: s.packageType(seg)})
@@ -88,11 +88,11 @@ func (s *scan) object(seg *edi.Segment) error {
 	p.to = p.from + p.length
 	end := s.IC.Offset + s.IC.Length
 	if p.to < p.from || p.to > end-3 {
-		s.lengthWrong(p, "the interchange ends before that")
+		s.lengthWrong(p, "the interchange ends earlier")
 		return nil
 	}
 	if p.to-s.Lex.Offset(s.Open) > s.reader.messageLimit() {
-		s.Stop("message-too-large", "18", s.Lex.Segments[s.Open].Location(0, 0), "a package is larger than %d bytes", s.reader.messageLimit())
+		s.Stop("message-too-large", "18", s.Lex.Segments[s.Open].Location(0, 0), "a package exceeds the limit of %d bytes", s.reader.messageLimit())
 		return nil
 	}
 	b, err := s.Payload.Slice(p.to, 3)
@@ -100,7 +100,7 @@ func (s *scan) object(seg *edi.Segment) error {
 		return err
 	}
 	if string(b) != "UNP" {
-		s.lengthWrong(p, "UNP does not stand there")
+		s.lengthWrong(p, "UNP does not follow")
 		return nil
 	}
 	s.Lex.Skip(s.Next+1, p.to)
@@ -111,19 +111,19 @@ func (s *scan) object(seg *edi.Segment) error {
 // be told.
 func (s *scan) lengthWrong(p *parcel, why string) {
 	uno := s.Lex.Segments[s.Open]
-	s.Stop("package-length-mismatch", "29", uno.Location(4, 1), "UNO 0810 says that the object ends %d bytes behind its headers, but %s", p.length, why)
+	s.Stop("package-length-mismatch", "29", uno.Location(4, 1), "UNO 0810 declares an object of %d bytes, but %s", p.length, why)
 }
 
 // unp ends a package.
 func (s *scan) unp(seg *edi.Segment) error {
 	if s.parcel == nil {
-		s.Report(-1, edi.SeverityError, "uno-missing", "13", seg.Location(0, 0), "UNP ends a package that no UNO began")
+		s.Report(-1, edi.SeverityError, "uno-missing", "13", seg.Location(0, 0), "UNP has no matching UNO")
 		return nil
 	}
 	p := s.parcel
 	if p.headers > 0 {
 		uno := s.Lex.Segments[s.Open]
-		s.Stop("package-length-mismatch", "29", uno.Location(4, 2), "UNO 0814 says that %d more segments stand before the object, but UNP does", p.headers)
+		s.Stop("package-length-mismatch", "29", uno.Location(4, 2), "UNO 0814 declares %d more header segments, but UNP follows", p.headers)
 		return nil
 	}
 	s.parcel = nil

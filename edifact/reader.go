@@ -2,34 +2,31 @@ package edifact
 
 import "github.com/edigw/edigw/edi"
 
-// Reader reads interchanges. The zero value follows the standard; its fields
-// are what a partner's settings may change.
+// Reader parses interchanges. The zero value is ready to use, and applies a partner's default settings.
 type Reader struct {
 	edi.Tolerance
 
-	// UnreliableMessageReferences lets a second message with a known reference
-	// through, for senders whose 0062 is constant.
+	// UnreliableMessageReferences permits duplicate message references, for senders whose 0062 is constant.
 	UnreliableMessageReferences bool
 
-	// Undigested leaves PayloadSHA256, ContentSHA256 and the SHA256 of messages zero,
-	// for who only judges what is said: they cost as much as the reading.
+	// Undigested skips all digests, which cost as much as parsing. Use it when only validating.
 	Undigested bool
 
-	// Check, which may be nil, judges what stands inside message i, as
-	// structure.Tables does. What it finds joins what was found of the message.
+	// Check, if not nil, validates the content of message i; see structure.Tables.Checker. Its findings are added to
+	// those of the message.
 	Check func(ic *edi.Interchange, i int, b *edi.Body) []*edi.Error
 
 	maxMessage int64 // bytes; 0 means MaxMessage
 	chunk      int   // bytes read from a spool at a time; 0 means the window's own
 }
 
-// What is refused for its size alone. A message is held in memory as a whole.
+// Size limits. Each message is held in memory as a whole.
 const (
-	MaxMessage  = 64 << 20  // bytes of one message, of ISO 9735's unbounded ones
-	MaxSegments = 1_000_000 // in one message: 0074 is n..6 in versions 1 to 3
-	MaxMessages = 999_999   // in one interchange: 0036 is n..6
-	MaxGroups   = 99_999    // in one interchange
-	MaxTypes    = 1_000     // different S009 in one interchange
+	MaxMessage  = 64 << 20  // bytes per message; ISO 9735 sets no limit
+	MaxSegments = 1_000_000 // per message, including UNH and UNT
+	MaxMessages = 999_999   // per interchange: 0036 is n..6
+	MaxGroups   = 99_999    // per interchange
+	MaxTypes    = 1_000     // distinct values of S009 per interchange
 	MaxHeader   = 4 << 10   // bytes of UNB, UNG or UNH
 )
 
@@ -40,9 +37,8 @@ func (r Reader) messageLimit() int64 {
 	return MaxMessage
 }
 
-// Leads reports whether head, the start of a payload, is EDIFACT: UNA, UNB, or
-// a UIB, UNG or UNH that Split can name in its refusal. A byte order mark and
-// blanks may stand before it.
+// Leads reports whether head starts with UNA or UNB, or with a UIB, UNG or UNH that Split will reject. A byte order
+// mark and white space may precede it.
 func Leads(head []byte) bool {
 	head = edi.SkipLead(head)
 	if len(head) > 1 && head[0] == 'U' && !leads(head) {

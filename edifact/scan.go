@@ -2,20 +2,15 @@ package edifact
 
 import "github.com/edigw/edigw/edi"
 
-// Scan reads an interchange that Split found, once from end to end: it fills
-// Groups, Messages, ContentSHA256, Segments and Complete, and finds what is
-// wrong. What refuses the whole interchange is in Errors, what refuses one
-// message in MessageErrors, each with its 0085 code.
+// Scan parses an interchange found by Split in one pass. It sets Groups, Messages, ContentSHA256, Segments and
+// Complete, and records findings with their 0085 codes in Errors and MessageErrors.
 //
-// visit, which may be nil, is called for every message that has its UNT, in
-// order, sound or not: ic.MessageErrors[i] is complete by then, ic.Errors only
-// when Scan has returned. Its error ends the scan and is returned as it is. The
-// Body is valid until visit returns. Any other error is ours: the payload could
-// not be read.
+// visit, if not nil, is called in order for every message that has a UNT, valid or not. ic.MessageErrors[i] is
+// complete at that point, but ic.Errors only when Scan returns. The Body is valid until visit returns. An error from
+// visit ends the scan and is returned unchanged; any other error means that the payload cannot be read.
 //
-// Memory is bounded by the largest message. A text that breaks a limit is
-// refused and not read further; its ContentSHA256 is then made of PayloadSHA256
-// and equals that of no other text.
+// Memory use is bounded by the largest message, or by the interchange if it is wrapped. An interchange that exceeds a
+// limit is rejected and not read further. Its ContentSHA256 is then derived from PayloadSHA256.
 func (r Reader) Scan(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *edi.Body) error) error {
 	s := r.pass(p, ic, visit)
 	defer s.End()
@@ -100,7 +95,7 @@ func (s *scan) segment(seg *edi.Segment, tag []byte) error {
 		s.orphan(seg)
 	} else if !seg.ValidTag() {
 		s.Report(s.Message(), edi.SeverityError, "tag-invalid", "12", seg.Location(0, 0),
-			"%q is no segment tag: three capital letters or digits", edi.Clip(tag))
+			"invalid segment tag %q: expected three capital letters or digits", edi.Clip(tag))
 	}
 	return nil
 }
@@ -109,7 +104,7 @@ func (s *scan) segment(seg *edi.Segment, tag []byte) error {
 func (s *scan) orphan(seg *edi.Segment) {
 	if !s.orphans {
 		s.Report(-1, edi.SeverityError, "segment-outside-message", "33", seg.Location(0, 0),
-			"segment %s stands outside any message: UNH is missing, or UNT came too early", edi.Clip(seg.RawTag()))
+			"segment %s is outside any message: UNH is missing, or UNT is misplaced", edi.Clip(seg.RawTag()))
 	}
 	s.orphans = true
 	s.characters(-1, s.Lex.Segments[s.Next:s.Next+1])
@@ -123,7 +118,7 @@ func (s *scan) finish() error {
 	}
 	end := edi.Location{Offset: s.IC.Offset + s.IC.Length, Segment: s.IC.Segments}
 	if dangling {
-		s.Report(-1, edi.SeverityError, "release-at-end", "22", end, "the text ends with a release character that releases nothing")
+		s.Report(-1, edi.SeverityError, "release-at-end", "22", end, "the text ends with a dangling release character")
 	}
 	if s.Open >= 0 {
 		s.untMissing(end)
@@ -133,7 +128,7 @@ func (s *scan) finish() error {
 	}
 	switch {
 	case !s.IC.Complete:
-		s.Report(-1, edi.SeverityError, "unz-missing", "13", end, "the interchange trailer UNZ is missing: the file may be cut off")
+		s.Report(-1, edi.SeverityError, "unz-missing", "13", end, "the interchange trailer UNZ is missing; the file may be truncated")
 	case open:
 		s.Report(-1, edi.SeverityWarning, "terminator-missing", "", end, "the last segment has no terminator")
 	}

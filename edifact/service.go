@@ -63,7 +63,7 @@ var omissions = map[byte][]edi.Omission{
 func (s *scan) unb(seg *edi.Segment) error {
 	ic := s.IC
 	if s.Open >= 0 || ic.Segments > 1 {
-		s.Report(-1, edi.SeverityError, "segment-outside-message", "33", seg.Location(0, 0), "a second UNB stands in the interchange")
+		s.Report(-1, edi.SeverityError, "segment-outside-message", "33", seg.Location(0, 0), "the interchange contains a second UNB")
 		return nil
 	}
 	if v := ic.SyntaxVersion; v != "1" && v != "2" && v != "3" && v != "4" {
@@ -76,10 +76,10 @@ func (s *scan) unb(seg *edi.Segment) error {
 			if ic.SyntaxVersion == "4" { // its 0085 has one for the character set alone
 				code = "46"
 			}
-			s.Report(-1, edi.SeverityError, "encoding-unsupported", code, seg.Location(1, 4), "character encoding %s (0133) is not read", ic.Encoding)
+			s.Report(-1, edi.SeverityError, "encoding-unsupported", code, seg.Location(1, 4), "character encoding %s (0133) is not supported", ic.Encoding)
 		default:
 			s.Report(-1, edi.SeverityWarning, "syntax-identifier-unknown", "2", seg.Location(1, 1),
-				"syntax identifier %q (0001) is unknown; the text is read as ASCII unless the partner's charset is set", ic.SyntaxID)
+				"unknown syntax identifier %q (0001); the text is read as ASCII unless reading.charset is set", ic.SyntaxID)
 		}
 	}
 	s.moment(-1, seg, ic.Date, "unb-date-invalid", "unb-date-length")
@@ -105,10 +105,10 @@ func (s *scan) moment(i int, seg *edi.Segment, date, invalid, length string) {
 	}
 	switch {
 	case date == "":
-		s.Report(i, edi.SeverityWarning, invalid, "12", seg.Location(4, 1), "date of preparation %q (0017) is no date", edi.Clip([]byte(sent)))
+		s.Report(i, edi.SeverityWarning, invalid, "12", seg.Location(4, 1), "invalid date of preparation %q (0017)", edi.Clip([]byte(sent)))
 	case len(sent) != want:
 		s.Report(i, edi.SeverityWarning, length, code, seg.Location(4, 1),
-			"date of preparation %s (0017) has %d digits, in syntax version %s it has %d", sent, len(sent), s.IC.SyntaxVersion, want)
+			"date of preparation %s (0017) has %d digits; syntax version %s requires %d", sent, len(sent), s.IC.SyntaxVersion, want)
 	}
 }
 
@@ -125,7 +125,8 @@ func (s *scan) repetition() error {
 	d, _ := acceptedUNA(una, s.IC)
 	if _, sound := settleRepetition(d, s.IC.SyntaxVersion); !sound {
 		s.Report(-1, edi.SeverityError, "una-invalid", "20", edi.Location{Offset: s.IC.Offset, Segment: 1, Tag: "UNA"},
-			"%q cannot be the repetition separator, as UNA has it: it is another service character, the decimal mark, a line end, a letter or a digit; send *, or a blank for none", d.Repetition)
+			"invalid repetition separator %q in UNA: it must differ from the other service characters, and cannot be a "+
+				"line break, letter or digit; use *, or a space for none", d.Repetition)
 	}
 	return nil
 }
@@ -136,7 +137,7 @@ func (s *scan) padded(unb *edi.Segment) {
 	for _, at := range [...]place{{2, 1}, {2, 2}, {3, 1}, {3, 2}, {5, 1}} {
 		if v := unb.Get(at[0], at[1]); v != trim(v) {
 			s.Forgive(-1, edi.SeverityNote, s.reader.RefuseUnpadded, "padded-identifier", "12", unb.Location(at[0], at[1]),
-				"%s is filled up with blanks, which do not count", ElementName("UNB", at[0], at[1]))
+				"%s is padded with spaces, which are ignored", ElementName("UNB", at[0], at[1]))
 			return
 		}
 	}
@@ -153,7 +154,7 @@ func (s *scan) ung(seg *edi.Segment) {
 		return
 	}
 	if len(s.IC.Groups) >= MaxGroups {
-		s.Stop("too-many-groups", "18", at, "more than %d groups", MaxGroups)
+		s.Stop("too-many-groups", "18", at, "the interchange has more than %d groups", MaxGroups)
 		return
 	}
 	g := edi.Group{
@@ -179,13 +180,13 @@ func (s *scan) une(seg *edi.Segment) {
 	s.endMessage(seg)
 	at := seg.Location(0, 0)
 	if s.Group < 0 {
-		s.Report(-1, edi.SeverityError, "ung-missing", "13", at, "UNE ends a group that no UNG began")
+		s.Report(-1, edi.SeverityError, "ung-missing", "13", at, "UNE has no matching UNG")
 		return
 	}
 	g, i := &s.IC.Groups[s.Group], edi.OfGroup(s.Group)
 	s.Group = -1
 	if g.Messages == 0 {
-		s.Report(i, edi.SeverityError, "group-empty", "32", at, "group %q holds no message", g.Reference)
+		s.Report(i, edi.SeverityError, "group-empty", "32", at, "group %q contains no messages", g.Reference)
 	}
 	s.count(i, seg, 1, g.Messages, "une-count-mismatch", "UNE 0060", "messages", "the group")
 	s.reference(i, seg, 2, g.Reference, "une-reference-mismatch", "UNE 0048", "UNG")
@@ -201,7 +202,7 @@ func (s *scan) unz(seg *edi.Segment) {
 		n, what = len(s.IC.Groups), "groups"
 	}
 	if len(s.IC.Messages) == 0 {
-		s.Report(-1, edi.SeverityError, "interchange-empty", "32", at, "the interchange holds no message")
+		s.Report(-1, edi.SeverityError, "interchange-empty", "32", at, "the interchange contains no messages")
 	}
 	s.count(-1, seg, 1, n, "unz-count-mismatch", "UNZ 0036", what, "the interchange")
 	s.reference(-1, seg, 2, s.IC.ControlReference, "unz-reference-mismatch", "UNZ 0020", "UNB")
@@ -235,12 +236,12 @@ func (s *scan) begin(seg *edi.Segment, m edi.Message) int {
 	i, first := s.OpenMessage(seg, m)
 	if s.Group >= 0 {
 		if g := &s.IC.Groups[s.Group]; g.Messages > 1 && s.IC.Messages[i-1].Type.Type != m.Type.Type {
-			s.Report(edi.OfGroup(s.Group), edi.SeverityWarning, "group-mixed-types", "31", seg.Location(2, 1), "group %q holds more than one message type", g.Reference)
+			s.Report(edi.OfGroup(s.Group), edi.SeverityWarning, "group-mixed-types", "31", seg.Location(2, 1), "group %q contains more than one message type", g.Reference)
 		}
 	}
 	if first >= 0 && !s.reader.UnreliableMessageReferences {
 		s.Report(i, edi.SeverityError, "message-reference-duplicate", "26", seg.Location(1, 1),
-			"reference %q (0062, 0800) was used by message %d of the interchange already", m.Reference, first+1)
+			"reference %q (0062, 0800) is already used by message %d of the interchange", m.Reference, first+1)
 	}
 	return i
 }
@@ -252,7 +253,7 @@ func (s *scan) messageType(seg *edi.Segment) *edi.MessageType {
 		return known
 	}
 	if len(s.types) >= MaxTypes {
-		s.Stop("too-many-types", "18", seg.Location(2, 0), "more than %d message types", MaxTypes)
+		s.Stop("too-many-types", "18", seg.Location(2, 0), "the interchange has more than %d message types", MaxTypes)
 	} else if s.types == nil {
 		s.types = make(map[string]*edi.MessageType)
 	}
@@ -263,7 +264,7 @@ func (s *scan) messageType(seg *edi.Segment) *edi.MessageType {
 
 func (s *scan) unt(seg *edi.Segment) error {
 	if s.Open < 0 {
-		s.Report(-1, edi.SeverityError, "unh-missing", "13", seg.Location(0, 0), "UNT ends a message that no UNH began")
+		s.Report(-1, edi.SeverityError, "unh-missing", "13", seg.Location(0, 0), "UNT has no matching UNH")
 		s.orphans = false
 		return nil
 	}
@@ -320,7 +321,7 @@ func (s *scan) uneMissing(at edi.Location) {
 
 func (s *scan) mixed(at edi.Location) {
 	if s.Once("mixed") {
-		s.Report(-1, edi.SeverityError, "groups-and-messages-mixed", "30", at, "messages stand both in groups and outside")
+		s.Report(-1, edi.SeverityError, "groups-and-messages-mixed", "30", at, "the interchange has messages both inside and outside groups")
 	}
 }
 
@@ -331,11 +332,11 @@ func (s *scan) count(i int, seg *edi.Segment, e, counted int, code, name, what, 
 	case text == "":
 		s.Report(i, edi.SeverityError, code, "13", seg.Location(e, 1), "%s is missing; %s has %d %s", name, where, counted, what)
 	case !edi.Digits(text) || err != nil || n > math.MaxInt32:
-		s.Report(i, edi.SeverityError, code, "37", seg.Location(e, 1), "%s is %q, which is no count; %s has %d %s", name, edi.Clip([]byte(text)), where, counted, what)
+		s.Report(i, edi.SeverityError, code, "37", seg.Location(e, 1), "%s is %q, which is not a valid count; %s has %d %s", name, edi.Clip([]byte(text)), where, counted, what)
 	case int(n) != counted:
-		s.Report(i, edi.SeverityError, code, "29", seg.Location(e, 1), "%s says %d %s, but %s has %d", name, n, what, where, counted)
+		s.Report(i, edi.SeverityError, code, "29", seg.Location(e, 1), "%s declares %d %s, but %s has %d", name, n, what, where, counted)
 	case text[0] == '0' && n > 0 && (s.reader.RefuseLeadingZeros || s.Once("leading-zeros")):
-		s.Forgive(i, edi.SeverityNote, s.reader.RefuseLeadingZeros, "leading-zeros", "12", seg.Location(e, 1), "%s is %q: zeros stand before the count", name, edi.Clip([]byte(text)))
+		s.Forgive(i, edi.SeverityNote, s.reader.RefuseLeadingZeros, "leading-zeros", "12", seg.Location(e, 1), "%s has leading zeros: %q", name, edi.Clip([]byte(text)))
 	}
 }
 

@@ -7,21 +7,16 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Split finds the first interchange at or behind offset from, in one cheap
-// pass: parties, reference and date out of UNB, bounds, PayloadSHA256. Blanks
-// and a byte order mark before it belong to nothing. It ends with the terminator
-// of UNZ; without one, before the next UNA or UNB that starts a segment, or at
-// the end of the payload, and Scan will say so.
+// Split locates the first interchange at or after offset from, skipping white space and a byte order mark. It reads
+// the header and sets the bounds and PayloadSHA256. The interchange ends with UNZ. If that is missing, it ends before
+// the next header or with the payload, and Scan reports the error. The next one starts at ic.Offset + ic.Length.
 //
-// Go on at ic.Offset + ic.Length. The error is
+// The error is
 //
-//   - io.EOF, with a nil interchange, when only blanks are left;
-//   - an *edi.Error when what stands there is no interchange that could be
-//     identified: no UNB, no sender, recipient or 0020, or text before it (code
-//     "text-before-interchange", also for text behind the last one). The
-//     interchange then has Offset, Length and PayloadSHA256 of what was skipped,
-//     and whatever else could be read;
-//   - any other error when the payload cannot be read: ours, not the sender's.
+//   - io.EOF, with a nil interchange, if only white space remains;
+//   - an *edi.Error if the bytes are not an identifiable interchange: other data (see edi.Error.Stray), or a header
+//     without sender, recipient or reference. Offset, Length and PayloadSHA256 then describe the skipped bytes;
+//   - any other error if the payload cannot be read.
 func (r Reader) Split(p *edi.Payload, from int64) (*edi.Interchange, error) {
 	at, head, err := edi.Lead(p, from, MaxHeader+unaLength)
 	if err != nil {
@@ -63,7 +58,7 @@ func (r Reader) header(ic *edi.Interchange, head []byte) (behind int64, fault *e
 		}
 		ic.Delimiters = d
 		if rest = edi.SkipLead(rest[n:]); len(rest) == 0 {
-			return ic.Offset + int64(n), refuse("unb-missing", "13", "UNB", "nothing follows UNA: the interchange header UNB is missing")
+			return ic.Offset + int64(n), refuse("unb-missing", "13", "UNB", "UNA is not followed by the interchange header UNB")
 		}
 	}
 	behind = ic.Offset + int64(len(head)-len(rest))
@@ -74,13 +69,13 @@ func (r Reader) header(ic *edi.Interchange, head []byte) (behind int64, fault *e
 	switch {
 	case tag == "UNB":
 	case tag == "UIB":
-		return behind + 3, refuse("interactive-not-supported", "2", "UIB", "this is an interactive interchange (UIB, ISO 9735-3); only batch interchanges (UNB) are read")
+		return behind + 3, refuse("interactive-not-supported", "2", "UIB", "interactive interchanges (UIB, ISO 9735-3) are not supported; send a batch interchange (UNB)")
 	case tag == "UNH" || tag == "UNG":
 		return behind + 3, refuse("unb-missing", "13", "UNB", "the text starts with "+tag+": the interchange header UNB is missing")
 	case ic.Delimiters.Explicit:
 		return behind, refuse("unb-missing", "13", "UNB", "UNA is not followed by the interchange header UNB")
 	default:
-		return behind, refuse(edi.CodeText, "", "", "text that is no interchange")
+		return behind, refuse(edi.CodeText, "", "", "the text is not an interchange")
 	}
 	if d := &ic.Delimiters; !d.Explicit && rest[3] == levelB.Element {
 		*d = levelB
@@ -92,7 +87,7 @@ func (r Reader) header(ic *edi.Interchange, head []byte) (behind int64, fault *e
 	if end < 0 {
 		text := fmt.Sprintf("UNB does not end within %d bytes: its terminator %q is missing", len(unb), ic.Delimiters.Terminator)
 		if line := bytes.IndexAny(unb, "\r\n"); line > 0 && bytes.HasPrefix(bytes.TrimLeft(unb[line:], "\r\n"), []byte("UN")) {
-			text += "; segments end with lines, which UNA has to name as the terminator"
+			text += "; if line breaks terminate the segments, UNA must declare that"
 		}
 		return behind + 3, refuse("unb-malformed", "13", "UNB", text)
 	}

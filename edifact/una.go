@@ -17,7 +17,7 @@ const unaLength = 9
 // only from syntax version 4 on.
 func readUNA(b []byte) (d edi.Delimiters, n int, fault string) {
 	if len(b) < unaLength {
-		return d, 0, "UNA has less than six service characters"
+		return d, 0, "UNA has fewer than six service characters"
 	}
 	d = edi.Delimiters{Component: b[3], Element: b[4], Decimal: b[5], Release: b[6], Repetition: b[7], Terminator: b[8], Explicit: true}
 	n = unaLength
@@ -38,11 +38,11 @@ func readUNA(b []byte) (d edi.Delimiters, n int, fault string) {
 			continue
 		}
 		if edi.Alphanumeric(c) || c == 0 || c >= 0x80 || c == ' ' {
-			return d, n, "UNA names a letter, a digit or a blank as a service character"
+			return d, n, "UNA declares a letter, digit or space as a service character"
 		}
 		for _, other := range service[:i] {
 			if c == other {
-				return d, n, "UNA names one character for two uses"
+				return d, n, "UNA declares the same service character twice"
 			}
 		}
 	}

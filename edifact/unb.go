@@ -42,7 +42,7 @@ func readUNB(ic *edi.Interchange, unb edi.Segment) *edi.Error {
 	} {
 		if m.value == "" {
 			return &edi.Error{Severity: edi.SeverityError, Code: "unb-incomplete", Standard: "13", Location: unb.Location(m.element, 1),
-				Text: "UNB lacks " + m.what + ", so the interchange can be neither identified nor answered"}
+				Text: "UNB lacks " + m.what + ", so the interchange cannot be identified or acknowledged"}
 		}
 	}
 	tooLong := func(e, c int) *edi.Error {
@@ -57,7 +57,7 @@ func readUNB(ic *edi.Interchange, unb edi.Segment) *edi.Error {
 	for v := range unb.Values() { // what it says goes into keys, answers and the database
 		if strings.ContainsFunc(v.Text, unicode.IsControl) {
 			return &edi.Error{Severity: edi.SeverityError, Code: "unb-malformed", Standard: "21", Location: unb.Location(v.Element, v.Component),
-				Text: "a line break or another control character stands in " + inUNB(v.Element) + ": the text may have been wrapped on its way"}
+				Text: inUNB(v.Element) + " contains a line break or another control character"}
 		}
 		if utf8.RuneCountInString(v.Text) > maxValue {
 			return tooLong(v.Element, v.Component)

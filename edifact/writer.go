@@ -10,19 +10,16 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Element is one data element as it is written: its repetitions, each with its
-// components.
+// Element is a data element to be written: a list of occurrences, each a list of components.
 type Element [][]string
 
-// E is an element that occurs once, simple or composite.
+// E returns a simple or composite element that occurs once.
 func E(components ...string) Element { return Element{components} }
 
-// Writer writes an interchange: it releases service characters, drops trailing
-// empty elements and components, encodes to the character set and keeps the
-// counts of the trailers. What it cannot write is Close's error. The zero value is not
-// useful: see NewWriter.
+// Writer writes an interchange. It escapes service characters, omits trailing empty elements and components, encodes
+// the text and computes the trailer counts. Errors are reported by Close. Create a Writer with NewWriter.
 type Writer struct {
-	LineEnd string // written behind each terminator; "" is what the standard knows
+	LineEnd string // written after each terminator; the standard has none
 
 	delimiters edi.Delimiters
 	encode     func([]byte, rune) []byte
@@ -38,7 +35,7 @@ type Writer struct {
 	groups   int
 }
 
-// Envelope is what UNB says.
+// Envelope holds the values of UNB.
 type Envelope struct {
 	SyntaxID      string // 0001, UNOC if empty
 	SyntaxVersion string // 0002, 3 if empty
@@ -47,14 +44,14 @@ type Envelope struct {
 	Sender, Recipient    edi.Party
 	SenderRouting        [2]string // 0008 and 0042
 	RecipientRouting     [2]string // 0014 and 0046
-	Prepared             time.Time // S004, in its own zone
+	Prepared             time.Time // S004, formatted in its own time zone
 	Reference            string    // 0020
 	ApplicationReference string    // 0026
 	AckRequested         bool      // 0031
 	Agreement            string    // 0032
 	Test                 bool      // 0035
 
-	Delimiters edi.Delimiters // the default ones if zero; UNA is written where they are others or Explicit is set
+	Delimiters edi.Delimiters // zero selects the defaults; UNA is written for any others, or if Explicit is set
 }
 
 // replyEnvelope returns the envelope of a reply to ic: the parties and their routing addresses
@@ -77,7 +74,7 @@ func address(p edi.Party, routing [2]string) Element {
 	return E(p.ID, p.Qualifier, routing[0], routing[1])
 }
 
-// NewWriter begins an interchange with its UNB.
+// NewWriter starts an interchange and writes its header.
 func NewWriter(e Envelope) *Writer {
 	w := newWriter(e)
 	w.unb()
@@ -109,13 +106,12 @@ func newWriter(e Envelope) *Writer {
 	return w
 }
 
-// Bytes is what was written.
+// Bytes returns the text written so far.
 func (w *Writer) Bytes() []byte { return w.out }
 
-// Segment writes one segment. A character that the character set has not becomes
-// a question mark; a control character, or a delimiter in a value of an interchange
-// without release character, becomes a blank. Where the interchange has no repetition
-// separator, as before syntax version 4, an element that occurs again is an error.
+// Segment writes one segment. A character outside the character set becomes a question mark. A control character
+// becomes a space, and so does a delimiter if there is no release character. Repeating an element is an error unless
+// the interchange has a repetition separator (syntax version 4).
 func (w *Writer) Segment(tag string, elements ...Element) {
 	d := w.delimiters
 	w.out = append(w.out, tag...)
@@ -228,7 +224,7 @@ func flag(b bool) string {
 	return ""
 }
 
-// Group begins a functional group.
+// Group starts a functional group with UNG.
 func (w *Writer) Group(functionalID, reference string, t edi.MessageType) {
 	e := w.envelope
 	w.Segment("UNG", E(functionalID), E(e.Sender.ID, e.Sender.Qualifier), E(e.Recipient.ID, e.Recipient.Qualifier),
@@ -242,7 +238,7 @@ func (w *Writer) EndGroup() {
 	w.Segment("UNE", E(strconv.Itoa(w.messages)), E(w.group))
 }
 
-// Message begins a message with its UNH.
+// Message starts a message with UNH.
 func (w *Writer) Message(reference string, t edi.MessageType) {
 	w.message, w.segments = reference, 0
 	w.messages++
@@ -254,8 +250,8 @@ func (w *Writer) EndMessage() {
 	w.Segment("UNT", E(strconv.Itoa(w.segments+1)), E(w.message))
 }
 
-// Package writes UNO, an object of any bytes and UNP, in syntax version 4. about
-// is S020, what the object belongs to, and kind S021, what it is.
+// Package writes UNO, a binary object and UNP (syntax version 4). about is the reference identification S020, and kind
+// the object type S021.
 func (w *Writer) Package(reference string, about, kind Element, object []byte) {
 	length := E(strconv.Itoa(len(object)))
 	end := w.LineEnd
@@ -267,8 +263,7 @@ func (w *Writer) Package(reference string, about, kind Element, object []byte) {
 	w.messages++
 }
 
-// Close writes UNZ and gives the interchange. The error is the first thing that could
-// not be written.
+// Close writes UNZ and returns the interchange, together with the first error that occurred.
 func (w *Writer) Close() ([]byte, error) {
 	n := w.messages
 	if w.groups > 0 {

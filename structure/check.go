@@ -7,8 +7,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// MaxFindings is how many findings Check gives of one message. It then stops:
-// a text that breaks its structure so often is not of this message type.
+// MaxFindings limits the findings of Check for one message. A message with that many is unlikely to be of its declared
+// type.
 const MaxFindings = 100
 
 // check is the state of one pass over one message.
@@ -226,14 +226,14 @@ func (c *check) overfull(s *edi.Segment, depth, i int) *segment {
 	first := f.count == it.max+1 // one finding, however many there are
 	if it.group != nil {
 		if first {
-			c.findIn(it.group, groupRepeats, s.Location(0, 0), "%s %s stands here more than %d times, which is the maximum %s",
+			c.findIn(it.group, groupRepeats, s.Location(0, 0), "%s %s occurs more than %d times, the maximum %s",
 				c.m.dir.syntax.group(), it.group.name, it.max, c.inside(f.g))
 		}
 		c.stack = append(c.stack, frame{g: it.group, count: 1, under: -1})
 		return it.group.items[0].segment
 	}
 	if first {
-		c.findIn(f.g, segmentRepeats, s.Location(0, 0), "%s stands here more than %d times, which is the maximum %s", it.tag, it.max, c.inside(f.g))
+		c.findIn(f.g, segmentRepeats, s.Location(0, 0), "%s occurs more than %d times, the maximum %s", it.tag, it.max, c.inside(f.g))
 	}
 	return it.segment
 }
@@ -254,7 +254,7 @@ func (c *check) misplaced(s *edi.Segment, t tag) *segment {
 			if it.group != nil {
 				in = it.group
 			}
-			c.findIn(in, lateSegment, at, "%s comes too late: %s it stands before %s", t, c.inside(f.g), f.g.items[f.at].tag)
+			c.findIn(in, lateSegment, at, "%s is out of order: %s it must precede %s", t, c.inside(f.g), f.g.items[f.at].tag)
 			if it.group != nil {
 				c.aside(depth, it.group)
 				return it.group.items[0].segment
@@ -285,11 +285,11 @@ func (c *check) misplaced(s *edi.Segment, t tag) *segment {
 	syntax := c.m.dir.syntax
 	switch {
 	case t == 0 || !plausible(t):
-		c.findIn(nil, unknownSegment, at, "%q is no segment of %s", edi.Clip(s.RawTag()), c.m.dir.name)
+		c.findIn(nil, unknownSegment, at, "%q is not a segment of %s", edi.Clip(s.RawTag()), c.m.dir.name)
 	case !c.m.tags[t]:
-		c.findIn(nil, foreignSegment, at, "%s is no segment of %s %s in directory %s", t, syntax.message(), c.m.name, c.m.dir.name)
+		c.findIn(nil, foreignSegment, at, "%s is not a segment of %s %s in directory %s", t, syntax.message(), c.m.name, c.m.dir.name)
 	default:
-		c.findIn(nil, unexpectedSegment, at, "%s may not stand behind %s", t, c.body.Segments[c.at-1].Tag())
+		c.findIn(nil, unexpectedSegment, at, "%s is not allowed after %s", t, c.body.Segments[c.at-1].Tag())
 	}
 	return nil
 }
@@ -337,10 +337,10 @@ func (c *check) missing(g *group, it *item) {
 	syntax := c.m.dir.syntax
 	at := edi.Location{Offset: last.End(), Segment: syntax.missing(last.Number), Tag: it.tag.String()}
 	if it.group != nil {
-		c.findIn(it.group, missingSegment, at, "%s is missing behind %s: %s %s is mandatory", it.tag, last.Tag(), syntax.group(), it.group.name)
+		c.findIn(it.group, missingSegment, at, "%s is missing after %s: %s %s is mandatory", it.tag, last.Tag(), syntax.group(), it.group.name)
 		return
 	}
-	c.findIn(g, missingSegment, at, "%s is missing behind %s", it.tag, last.Tag())
+	c.findIn(g, missingSegment, at, "%s is missing after %s", it.tag, last.Tag())
 }
 
 // inside names a group in a sentence.

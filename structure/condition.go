@@ -18,17 +18,17 @@ type condition struct {
 func parseCondition(note string, n int) (condition, error) {
 	c := condition{}
 	if len(note) < 5 || len(note)%2 == 0 {
-		return c, fmt.Errorf("%q is no condition: a letter and two digits for each of two or more elements, as P0304", note)
+		return c, fmt.Errorf("invalid condition %q: expected a letter and two digits for each of two or more elements, such as P0304", note)
 	}
 	switch c.kind = note[0]; c.kind {
 	case 'P', 'R', 'E', 'C', 'L':
 	default:
-		return c, fmt.Errorf("condition %q begins with none of P, R, E, C and L", note)
+		return c, fmt.Errorf("condition %q must start with P, R, E, C or L", note)
 	}
 	for i := 1; i < len(note); i += 2 {
 		e, err := strconv.Atoi(note[i : i+2])
 		if err != nil || e < 1 || e > min(n, 63) {
-			return c, fmt.Errorf("condition %q names element %q of a segment of %d", note, note[i:i+2], n)
+			return c, fmt.Errorf("condition %q refers to element %q, but the segment has %d", note, note[i:i+2], n)
 		}
 		if c.elements = append(c.elements, e); len(c.elements) > 1 {
 			c.rest |= 1 << e
@@ -99,13 +99,13 @@ func (c *condition) words(tag string) string {
 	}
 	switch c.kind {
 	case 'P':
-		return list(c.elements, " and ") + " come together or not at all"
+		return list(c.elements, " and ") + " must be used together"
 	case 'R':
-		return "one of " + list(c.elements, " and ") + " is needed"
+		return "one of " + list(c.elements, " and ") + " is required"
 	case 'E':
-		return "only one of " + list(c.elements, " and ") + " may be there"
+		return "only one of " + list(c.elements, " and ") + " may be present"
 	case 'C':
-		return "where " + name(c.elements[0]) + " is there, " + list(c.elements[1:], " and ") + " is needed"
+		return name(c.elements[0]) + " requires " + list(c.elements[1:], " and ")
 	}
-	return "where " + name(c.elements[0]) + " is there, one of " + list(c.elements[1:], " and ") + " is needed"
+	return name(c.elements[0]) + " requires one of " + list(c.elements[1:], " and ")
 }

@@ -1,16 +1,9 @@
-// Package structure judges what stands inside a message: whether its segments
-// and segment groups come in the order of its directory, whether what is
-// mandatory is there and nothing too often, and whether elements and components
-// are of their type and length (ISO 9735-1 §7 to §11, UN/EDIFACT EDMD, EDSD,
-// EDCD and EDED; X12.6).
+// Package structure validates a message against its directory: the order, presence and repetition of segments and
+// groups, and the type and length of elements (ISO 9735-1 §7 to §11; X12.6).
 //
-// What is right stands in tables: text files in a format of our own, of which
-// those for INVOIC and DESADV and for 810 and 856 are built in and others can be
-// read. docs/reference/structure.md describes the format and says where the
-// facts of each built-in table come from.
+// The rules come from tables in a plain text format, described in docs/reference/structure.md. Tables for INVOIC,
+// DESADV, 810, 856 and their acknowledgements are built in, and others can be loaded.
 //
-// It looks at one edi.Body from front to back, once, and keeps nothing but its
-// place in the table. Envelopes, counts and references are the readers' matter,
-// and what a value means is that of documents; code lists are judged only where
-// a table names them.
+// Validation is a single pass over one edi.Body. Envelopes are validated by packages edifact and x12, and the meaning
+// of values by package documents. Codes are checked only where a table lists them.
 package structure

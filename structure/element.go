@@ -47,15 +47,15 @@ func (c *check) walk(s *edi.Segment, table *segment) {
 		}
 		if def == nil {
 			if !surplus {
-				c.findElement(surplusElement, s.LocationRep(e, 0, 0), "", p.Text(), "%s has %s", table.tag, plural(len(table.elements), "element"))
+				c.findElement(surplusElement, s.LocationRep(e, 0, 0), "", p.Text(), "%s allows %s", table.tag, plural(len(table.elements), "element"))
 				surplus = true
 			}
 			continue
 		}
 		if p.Component > len(def.components) {
 			if !extra {
-				c.findElement(surplusComponent, s.LocationRep(e, told(def, rep), p.Component), def.id, p.Text(), "element %s of %s has %d %s", name(table, e), table.tag, len(def.components),
-					plural(len(def.components), "component"))
+				c.findElement(surplusComponent, s.LocationRep(e, told(def, rep), p.Component), def.id, p.Text(),
+					"element %s of %s allows %s, but contains a further component separator", name(table, e), table.tag, plural(len(def.components), "component"))
 			}
 			extra = true
 			continue
@@ -118,7 +118,7 @@ func name(table *segment, e int) string { return fmt.Sprintf("%d (%s)", e, table
 
 func plural(n int, word string) string {
 	if n == 1 {
-		return "one " + word + " only"
+		return "only one " + word
 	}
-	return fmt.Sprintf("%d %ss at most", n, word)
+	return fmt.Sprintf("at most %d %ss", n, word)
 }

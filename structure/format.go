@@ -39,14 +39,14 @@ type definedRow struct {
 	items     []definedRow
 }
 
-// FormatError says what is wrong in a table, and where.
+// FormatError is a syntax error in a table file.
 type FormatError struct {
 	File string
 	Line int
 	Text string
 }
 
-// Error gives file, line and sentence.
+// Error returns the file, line and message.
 func (e *FormatError) Error() string { return fmt.Sprintf("%s:%d: %s", e.File, e.Line, e.Text) }
 
 // parser reads one table file.
@@ -79,9 +79,9 @@ func parse(file string, r io.Reader) (*definitions, error) {
 	}
 	switch {
 	case p.d.syntax == "":
-		return nil, p.fault("there is no line \"syntax edifact\" or \"syntax x12\"")
+		return nil, p.fault("missing line \"syntax edifact\" or \"syntax x12\"")
 	case p.d.name == "":
-		return nil, p.fault("there is no line \"directory …\"")
+		return nil, p.fault("missing line \"directory …\"")
 	}
 	return &p.d, nil
 }
@@ -112,40 +112,40 @@ func (p *parser) fault(text string, args ...any) error {
 func (p *parser) statement(words []string) error {
 	keyword, rest := words[0], words[1:]
 	if len(rest) == 0 {
-		return p.fault("%q needs something behind it", keyword)
+		return p.fault("%q requires an argument", keyword)
 	}
 	if (p.d.syntax == "" || p.d.name == "") && keyword != "syntax" && keyword != "directory" {
-		return p.fault("%q comes before the lines \"syntax\" and \"directory\"", keyword)
+		return p.fault("%q must follow the lines \"syntax\" and \"directory\"", keyword)
 	}
 	var into map[string]*definition
 	switch keyword {
 	case "syntax":
 		if len(rest) != 1 || rest[0] != "edifact" && rest[0] != "x12" {
-			return p.fault("syntax is edifact or x12, not %q", strings.Join(rest, " "))
+			return p.fault("syntax must be edifact or x12, not %q", strings.Join(rest, " "))
 		}
 		if p.d.syntax != "" {
-			return p.fault("a second line \"syntax\"")
+			return p.fault("duplicate line \"syntax\"")
 		}
 		p.d.syntax = rest[0]
 		return nil
 	case "directory":
 		if p.d.name != "" {
-			return p.fault("a second line \"directory\": a file describes one")
+			return p.fault("duplicate line \"directory\": a file describes one directory")
 		}
 		if p.d.syntax == "edifact" && len(rest) < 2 {
-			return p.fault("an EDIFACT directory has version and release: directory D 96A")
+			return p.fault("an EDIFACT directory needs a version and a release, such as: directory D 96A")
 		}
 		p.d.name = strings.Join(rest, " ")
 		return nil
 	case "message":
 		if len(rest) != 1 {
-			return p.fault("a message has one name")
+			return p.fault("a message must have exactly one name")
 		}
 		return p.message(rest[0])
 	case "segment":
 		into = p.d.segments
 		if n := len(rest[0]); n < 2 || n > 3 {
-			return p.fault("%q is no segment tag: two or three characters", rest[0])
+			return p.fault("invalid segment tag %q: expected two or three characters", rest[0])
 		}
 	case "composite":
 		into = p.d.composites
@@ -154,10 +154,10 @@ func (p *parser) statement(words []string) error {
 	case "codes":
 		into = p.d.codes
 	default:
-		return p.fault("%q is none of syntax, directory, message, segment, composite, element, codes", keyword)
+		return p.fault("unknown keyword %q: expected syntax, directory, message, segment, composite, element or codes", keyword)
 	}
 	if into[rest[0]] != nil {
-		return p.fault("%s %s was described in line %d already", keyword, rest[0], into[rest[0]].line)
+		return p.fault("%s %s is already defined in line %d", keyword, rest[0], into[rest[0]].line)
 	}
 	into[rest[0]] = &definition{line: p.line, words: rest[1:]}
 	return nil
@@ -166,7 +166,7 @@ func (p *parser) statement(words []string) error {
 // message reads the rows of a message through its end.
 func (p *parser) message(name string) error {
 	if was := p.d.messages[name]; was != nil {
-		return p.fault("message %s was described in line %d already", name, was.line)
+		return p.fault("message %s is already defined in line %d", name, was.line)
 	}
 	m := &definition{line: p.line}
 	p.d.messages[name] = m
@@ -200,7 +200,7 @@ func (p *parser) rows(depth int) (list []definedRow, err error) {
 			row.group = "?"
 		}
 		if len(words) != 3 {
-			return nil, p.fault("a row is \"TAG M|C max\", \"group NAME M|C max\" or \"end\"")
+			return nil, p.fault("expected \"TAG M|C max\", \"group NAME M|C max\" or \"end\"")
 		}
 		switch words[1] {
 		case "M":
@@ -211,23 +211,23 @@ func (p *parser) rows(depth int) (list []definedRow, err error) {
 		}
 		if words[2] != "*" {
 			if row.max, err = strconv.Atoi(words[2]); err != nil || row.max < 1 || row.max > 1e9 {
-				return nil, p.fault("%q is no maximum: a number from 1, or *", words[2])
+				return nil, p.fault("invalid maximum %q: expected a positive number or *", words[2])
 			}
 		}
 		if row.group == "" {
 			if row.tag = words[0]; len(row.tag) < 2 || len(row.tag) > 3 {
-				return nil, p.fault("%q is no segment tag: two or three characters", row.tag)
+				return nil, p.fault("invalid segment tag %q: expected two or three characters", row.tag)
 			}
 		} else {
 			row.group = words[0]
 			if depth == maxDepth {
-				return nil, p.fault("groups stand deeper than %d", maxDepth)
+				return nil, p.fault("groups are nested more than %d deep", maxDepth)
 			}
 			if row.items, err = p.rows(depth + 1); err != nil {
 				return nil, err
 			}
 			if len(row.items) == 0 || row.items[0].tag == "" || !row.items[0].mandatory || row.items[0].max != 1 {
-				return nil, &FormatError{p.file, row.line, fmt.Sprintf("group %s must begin with its trigger, a segment M 1", row.group)}
+				return nil, &FormatError{p.file, row.line, fmt.Sprintf("group %s must start with its trigger segment, marked M 1", row.group)}
 			}
 		}
 		list = append(list, row)

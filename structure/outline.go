@@ -6,17 +6,15 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Place is where a segment stands in its message.
+// Place is the position of a segment in the group structure of its message.
 type Place struct {
-	Groups []string // names of the segment groups or loops around it, the outermost first
-	Opens  bool     // the innermost of them begins with it
+	Groups []string // the enclosing segment groups or loops, outermost first
+	Opens  bool     // the segment starts the innermost group
 }
 
-// Outline finds the place of every segment of message i of ic, header and trailer
-// included, whose text is b; nil if there is no table for its type. A segment
-// that may not stand where it stands belongs to the group of the one before it, and
-// one that comes too late to the group that it should have stood in: the groups that
-// it interrupts go on behind it.
+// Outline returns the Place of every segment of b, message i of ic, including header and trailer. It returns nil if
+// there is no table for the message type. An unexpected segment is assigned to the group of its predecessor. An
+// out-of-order segment is assigned to its proper group, and the groups that it interrupts continue after it.
 func (t *Tables) Outline(ic *edi.Interchange, i int, b *edi.Body, guide string) []Place {
 	m := t.message(ic.Syntax, ic.Messages[i].Type, guide)
 	if m == nil || b.Len() < 2 {

@@ -90,7 +90,7 @@ type edifact struct{}
 // format reads "an..35", "n3", "a1".
 func (edifact) format(v *component, words []string) error {
 	if len(words) != 1 {
-		return fmt.Errorf("element %s needs one format: an..35, n3, a1", v.id)
+		return fmt.Errorf("element %s needs one format, such as an..35, n3 or a1", v.id)
 	}
 	rest := words[0]
 	switch {
@@ -101,12 +101,12 @@ func (edifact) format(v *component, words []string) error {
 	case strings.HasPrefix(rest, "n"):
 		v.kind, rest = number, rest[1:]
 	default:
-		return fmt.Errorf("element %s has format %q, which is none of a, n and an with a length", v.id, words[0])
+		return fmt.Errorf("element %s has invalid format %q: expected a, n or an with a length", v.id, words[0])
 	}
 	length, upTo := strings.CutPrefix(rest, "..")
 	n, err := strconv.Atoi(length)
 	if err != nil || n < 1 {
-		return fmt.Errorf("element %s has format %q, whose length is no number", v.id, words[0])
+		return fmt.Errorf("element %s has an invalid length in format %q", v.id, words[0])
 	}
 	if v.min, v.max = n, n; upTo {
 		v.min = 1
@@ -153,7 +153,7 @@ type x12 struct{}
 // format reads "ID 2..3", "N2 1..15", "DT 8".
 func (x12) format(v *component, words []string) error {
 	if len(words) != 2 {
-		return fmt.Errorf("element %s needs a type and a length: ID 2..3", v.id)
+		return fmt.Errorf("element %s needs a type and a length, such as ID 2..3", v.id)
 	}
 	switch t := words[0]; {
 	case t == "AN":
@@ -171,7 +171,7 @@ func (x12) format(v *component, words []string) error {
 	case len(t) == 2 && t[0] == 'N' && t[1] >= '0' && t[1] <= '9':
 		v.kind = integer
 	default:
-		return fmt.Errorf("element %s has type %q, which is none of AN, ID, N0 to N9, R, DT, TM and B", v.id, t)
+		return fmt.Errorf("element %s has invalid type %q: expected AN, ID, N0 to N9, R, DT, TM or B", v.id, t)
 	}
 	least, most, both := strings.Cut(words[1], "..")
 	if !both {
@@ -180,7 +180,7 @@ func (x12) format(v *component, words []string) error {
 	var err, errMost error
 	v.min, err = strconv.Atoi(least)
 	if v.max, errMost = strconv.Atoi(most); err != nil || errMost != nil || v.min < 1 || v.max < v.min {
-		return fmt.Errorf("element %s has length %q, which is no number and no two of them", v.id, words[1])
+		return fmt.Errorf("element %s has invalid length %q: expected a number or a range", v.id, words[1])
 	}
 	return nil
 }

@@ -258,7 +258,7 @@ func (c *compiler) reference(src *source, line int, word string) (id string, man
 	id, times, repeats := strings.Cut(word, "*")
 	if repeats {
 		if max, err = strconv.Atoi(times); err != nil || max < 1 {
-			return "", false, 0, c.fault(src, line, "%q: behind * stands how often it may be repeated", word)
+			return "", false, 0, c.fault(src, line, "%q: * must be followed by the maximum number of repetitions", word)
 		}
 	}
 	id, mandatory = strings.CutSuffix(id, "!")
@@ -307,7 +307,7 @@ func (c *compiler) element(src *source, line int, word string) (e element, err e
 func (c *compiler) component(src *source, line int, id string) (component, error) {
 	def, at := c.find(func(d *definitions) map[string]*definition { return d.elements }, id)
 	if def == nil {
-		return component{}, c.fault(src, line, "element %s is not described: there is no line \"element %s …\"", id, id)
+		return component{}, c.fault(src, line, "element %s is not defined: add a line \"element %s …\"", id, id)
 	}
 	v := component{id: id}
 	if err := c.syntax.format(&v, def.words); err != nil {

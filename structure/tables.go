@@ -14,8 +14,7 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Tables are directories ready for use. They never change and may be used by
-// many at once.
+// Tables is an immutable set of compiled directories. It is safe for concurrent use.
 type Tables struct {
 	sources     []source              // first those that win
 	directories map[string]*directory // by syntax and name: "edifact D 96A"
@@ -24,9 +23,8 @@ type Tables struct {
 //go:embed tables/*.txt
 var builtIn embed.FS
 
-// BuiltIn gives the tables that come with the program: INVOIC and DESADV of D.96A,
-// D.01B and D.14B, 810 and 856 of 004010 and 005010, and of the acknowledgements
-// CONTRL 2:2, D:3 and 4:1, 997 of 004010 and 005010, 999 of 005010.
+// BuiltIn returns the embedded tables: INVOIC and DESADV of D.96A, D.01B and D.14B; CONTRL 2:2, D:3 and 4:1; 810, 856
+// and 997 of 004010 and 005010; and 999 of 005010.
 func BuiltIn() (*Tables, error) {
 	t := new(Tables)
 	names, err := fs.Glob(builtIn, "tables/*.txt")
@@ -46,10 +44,9 @@ func BuiltIn() (*Tables, error) {
 	return t, nil
 }
 
-// With gives tables that have those of one more file. What it describes takes
-// the place of what was described before in the same directory: messages,
-// segments, composites and elements one by one. file is the name for errors,
-// which are *FormatError or what r gave; t stays as it was.
+// With returns a copy of t extended by the table read from r. Its messages, segments, composites and elements replace
+// those of the same name in the same directory. file names the table in errors. The error is a *FormatError or wraps
+// an error of r.
 func (t *Tables) With(file string, r io.Reader) (*Tables, error) {
 	d, err := parse(file, r)
 	if err != nil {
@@ -114,10 +111,8 @@ func (t *Tables) message(syntax string, m *edi.MessageType, guide string) *messa
 	return nil
 }
 
-// Check finds what is wrong with the structure of message i of ic, whose text is
-// b: at most MaxFindings, in the order of the text, all of the given severity.
-// guide is an association to judge it by in place of its own. A type for which
-// there is no table gives no finding.
+// Check validates b, message i of ic, and returns at most MaxFindings findings of the given severity, in text order.
+// guide, if not empty, overrides the message's association code. A type without a table has no findings.
 func (t *Tables) Check(ic *edi.Interchange, i int, b *edi.Body, severity edi.Severity, guide string) []*edi.Error {
 	return t.message(ic.Syntax, ic.Messages[i].Type, guide).check(b, severity)
 }
@@ -133,8 +128,7 @@ func (m *message) check(b *edi.Body, severity edi.Severity) []*edi.Error {
 	return c.run()
 }
 
-// Checker is Check as a partner's settings want it, for a reader's field of that
-// name: nil where nothing is to be judged.
+// Checker returns Check configured by o, for the Check field of a reader. It returns nil if validation is off.
 func (t *Tables) Checker(o edi.Tolerance) func(*edi.Interchange, int, *edi.Body) []*edi.Error {
 	if t == nil || o.Structure == edi.StructureIgnored {
 		return nil
@@ -158,7 +152,7 @@ func (t *Tables) Checker(o edi.Tolerance) func(*edi.Interchange, int, *edi.Body)
 		// Whoever wants departures refused must know where none can be seen.
 		if severity == edi.SeverityError && l.table == nil {
 			return []*edi.Error{{Code: "structure-unknown", Severity: edi.SeverityNote, Location: b.Segments[0].Location(0, 0),
-				Text: fmt.Sprintf("there is no table for %s; what stands in it was not judged", strings.Join(strings.Fields(m.Type+" "+m.Version+" "+m.Release), " "))}}
+				Text: fmt.Sprintf("there is no table for %s, so its structure was not validated", strings.Join(strings.Fields(m.Type+" "+m.Version+" "+m.Release), " "))}}
 		}
 		return l.table.check(b, severity)
 	}

@@ -24,7 +24,7 @@ func (c *check) value(p *edi.Pieces, released bool, table *segment, def *element
 	case number, integer, decimal:
 		var f fault
 		if length, f = digits(raw, v.kind); f != 0 {
-			c.wrong(f, p, table, def, v, "is no number: %s", numberWords(v.kind, f))
+			c.wrong(f, p, table, def, v, "is not a number: %s", numberWords(v.kind, f))
 			return
 		}
 	default:
@@ -33,29 +33,29 @@ func (c *check) value(p *edi.Pieces, released bool, table *segment, def *element
 		}
 	}
 	if length > v.max {
-		c.wrong(tooLong, p, table, def, v, "has %d %s, %d are the most", length, unit(v.kind), v.max)
+		c.wrong(tooLong, p, table, def, v, "has %d %s; the maximum is %d", length, unit(v.kind), v.max)
 	} else if length < v.min {
-		c.wrong(tooShort, p, table, def, v, "has %d %s, %d are the fewest", length, unit(v.kind), v.min)
+		c.wrong(tooShort, p, table, def, v, "has %d %s; the minimum is %d", length, unit(v.kind), v.min)
 	}
 	switch v.kind {
 	case letters:
 		for _, r := range p.Text() {
 			if unicode.IsDigit(r) {
-				c.wrong(wrongCharacters, p, table, def, v, "has a digit, and takes letters alone")
+				c.wrong(wrongCharacters, p, table, def, v, "contains a digit, but only letters are allowed")
 				break
 			}
 		}
 	case date:
 		if !isDate(raw) {
-			c.wrong(wrongDate, p, table, def, v, "is no date CCYYMMDD or YYMMDD")
+			c.wrong(wrongDate, p, table, def, v, "is not a date (CCYYMMDD or YYMMDD)")
 		}
 	case clock:
 		if !isTime(raw) {
-			c.wrong(wrongTime, p, table, def, v, "is no time HHMM, HHMMSS or HHMMSS and hundredths")
+			c.wrong(wrongTime, p, table, def, v, "is not a time (HHMM, HHMMSS or HHMMSSDD)")
 		}
 	}
 	if v.codes != nil && !v.codes[p.Text()] {
-		c.wrong(wrongCode, p, table, def, v, "is none of the codes that may stand here")
+		c.wrong(wrongCode, p, table, def, v, "is not an allowed code")
 	}
 }
 
@@ -82,13 +82,13 @@ func unit(k kind) string {
 func numberWords(k kind, f fault) string {
 	switch {
 	case f == noDigitBefore:
-		return "a digit stands before the decimal mark, and one behind it"
+		return "the decimal mark needs a digit on each side"
 	case k == integer:
-		return "digits alone, with a minus before them; the decimal point is implied"
+		return "expected digits with an optional minus sign; the decimal point is implied"
 	case k == decimal:
-		return "digits, one decimal point, a minus before them"
+		return "expected digits with an optional minus sign and decimal point"
 	}
-	return "digits, one decimal mark, a minus before them"
+	return "expected digits with an optional minus sign and decimal mark"
 }
 
 // digits counts the digits of a number; sign, decimal mark and exponent do not

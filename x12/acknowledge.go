@@ -13,19 +13,15 @@ import (
 // beyond it only those that were refused are.
 const maxAnswers = 1000
 
-// Acknowledge writes the interchange that answers ic, and says what it is: "997" or
-// "999", or "TA1" where nothing else stands in it. TA1 speaks of the interchange:
-// where a.TA1 or ISA14 ask for it, and where the interchange itself is refused;
-// its groups are then not answered, since nothing in it was taken. A 997 or 999 answers
-// each functional group: AK1, for each of its transaction sets AK2 to AK5, and AK9.
+// Acknowledge writes the acknowledgement for ic. kind is "997" or "999", or "TA1" if the interchange contains nothing
+// else. The result is nil if there is nothing to acknowledge.
 //
-// A set that a.Messages does not name shares the lot of the interchange. At each
-// level errors with a code of X12 are told; warnings are, of ISA and IEA, by
-// TA104 = E. ActionReceived, which judges no content, is a TA1 alone.
+// A TA1 is included if a.TA1 or ISA14 requests it, or if the interchange is rejected. In that case, and for
+// ActionReceived, it is sent alone. Envelope warnings set TA104 to E.
 //
-// An acknowledgement is never answered: 997 and 999 are passed over, in whatever group
-// they stand, and so is a TA1. What stands beside them is answered. The answer is nil
-// where nothing is left to say.
+// A 997 or 999 acknowledges each functional group, with one FA group per application pair and version. A set that
+// a.Messages does not name gets the result of the interchange. Only errors with an X12 code are reported. Inbound 997,
+// 999 and TA1 are never acknowledged, but other sets beside them are.
 func Acknowledge(ic *edi.Interchange, a edi.Acknowledgement) (kind string, answer []byte, err error) {
 	if !edi.Digits(a.Reference) {
 		return "", nil, errNoReference

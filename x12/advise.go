@@ -18,11 +18,9 @@ const (
 	badData  = 99 // TED07
 )
 
-// Advise writes the 824 that tells the sender of ic what a.Messages are, or ic as a whole
-// where there are none: one set in a group AG of the version of the first group that it
-// speaks of. Each message has an OTI, with the number of its document and its place in
-// what was sent; of the whole each group has one. Behind it stand in TED why (647), in
-// words, and each error with its place. It is nil where there is no group to name.
+// Advise writes an 824 about a.Messages, or about every group of ic if there are none. There is one AG group per
+// application pair, in the version of the first group concerned. Each message or group gets an OTI that identifies it,
+// followed by TED segments with the reason (647) and the errors. The result is nil if ic has no groups.
 func Advise(ic *edi.Interchange, a edi.Advice) (kind string, advice []byte, err error) {
 	if !edi.Digits(a.Reference) {
 		return "", nil, errNoReference
@@ -53,7 +51,7 @@ func Advise(ic *edi.Interchange, a edi.Advice) (kind string, advice []byte, err 
 func advised(ic *edi.Interchange, a edi.Advice) (groups []int, err error) {
 	for _, m := range a.Messages {
 		if m.Index < 0 || m.Index >= len(ic.Messages) || ic.Messages[m.Index].Group < 0 {
-			return nil, errors.New("824 for a transaction set that the interchange does not hold")
+			return nil, errors.New("824 names a transaction set that is not in the interchange")
 		}
 		groups = append(groups, int(ic.Messages[m.Index].Group))
 	}
@@ -184,7 +182,7 @@ func documentQualifier(set string) string {
 // why writes the reason, of what is not plainly accepted.
 func (w *adviceWriter) why(text string, last bool) {
 	if last && w.a.Omitted > 0 {
-		text = strings.TrimSpace(text + fmt.Sprintf(" And %d more, which are not named here.", w.a.Omitted))
+		text = strings.TrimSpace(text + fmt.Sprintf(" %d more messages are not listed.", w.a.Omitted))
 	} else if w.a.Acceptance == edi.Accepted {
 		return
 	}

@@ -2,10 +2,9 @@ package x12
 
 import "github.com/edigw/edigw/edi"
 
-// Again gives a function that reads transaction set i of an interchange that Scan
-// has read before, as Scan handed it out, without reading the others. It is
-// cheapest in ascending order. Its Body is valid until the next call; its error is
-// ours: the payload could not be read. Not for concurrent use.
+// Again returns a function that reparses transaction set i of a scanned interchange without reading the others.
+// Ascending order is fastest. The Body is valid until the next call, and an error means that the payload cannot be
+// read. The function is not safe for concurrent use.
 func (r Reader) Again(p *edi.Payload, ic *edi.Interchange) func(i int) (*edi.Body, error) {
 	c, _ := r.charset()
 	lex := edi.NewLexer(ic.Delimiters, c.Decode)

@@ -40,11 +40,11 @@ func (r *answering) application(b *edi.Body) {
 		}
 	}
 	if len(r.Answer.Judgements) == 0 {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "824 has no OTI, so it cannot be told what it answers")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "824 has no OTI, so its subject is unknown")
 	}
 	for i := range r.Answer.Judgements {
 		if j := &r.Answer.Judgements[i]; j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
-			r.Find(edi.SeverityWarning, edi.AnswerContradicts, j.Objections[0].Reported, "%s is accepted (OTI01 = %s), yet errors are told of it", brief(j.Reference), j.Action)
+			r.Find(edi.SeverityWarning, edi.AnswerContradicts, j.Objections[0].Reported, "%s is accepted (OTI01 = %s), but has errors", brief(j.Reference), j.Action)
 		}
 	}
 }
@@ -87,12 +87,12 @@ func (r *answering) oti(s edi.Segment) {
 	}
 	switch {
 	case j.Action == "":
-		r.Find(edi.SeverityError, edi.AnswerVerdictMissing, s.Location(1, 1), "OTI has no verdict (OTI01)")
+		r.Find(edi.SeverityError, edi.AnswerVerdictMissing, s.Location(1, 1), "OTI has no acknowledgement code (OTI01)")
 	case !known:
-		r.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(1, 1), "%q (OTI01) is no verdict that there is", brief(j.Action))
+		r.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(1, 1), "unknown acknowledgement code %q (OTI01)", brief(j.Action))
 	}
 	if j.Level == edi.LevelDocument && len(j.Documents) == 0 && j.Reference == "" {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(3, 1), "OTI names neither a reference (OTI03) nor a transaction set (OTI09), so it cannot be told of what it speaks")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(3, 1), "OTI has neither a reference (OTI03) nor a transaction set (OTI09), so its subject is unknown")
 	}
 	r.Judge(j, s.Location(0, 0))
 }

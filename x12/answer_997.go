@@ -27,7 +27,7 @@ func (r *answering) functional(b *edi.Body) {
 			r.ak3(s, list(guide, "720", "620"))
 		case "AK4", "IK4":
 			if r.place.Segment == 0 && r.place.Tag == "" {
-				r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s follows no %s3, so it cannot be told which segment it is about", s.Tag(), s.Tag()[:2])
+				r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s does not follow %s3, so its segment is unknown", s.Tag(), s.Tag()[:2])
 			}
 			r.object(edi.Objection{List: list(guide, "723", "621"), Code: trim(s.Get(3, 1)), Place: r.position(s, 1, r.place), Loop: r.loop,
 				Element: trim(s.Get(2, 1)), Value: s.Get(4, 1), Reported: s.Location(3, 1)})
@@ -42,7 +42,7 @@ func (r *answering) functional(b *edi.Body) {
 		}
 	}
 	if r.groupAt < 0 {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "%s has no AK1, so it cannot be told what it answers", r.Answer.Kind)
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "%s has no AK1, so its subject is unknown", r.Answer.Kind)
 		return
 	}
 	r.endAnswered(b.Segment(b.Len() - 1))
@@ -73,13 +73,13 @@ func context(s edi.Segment) string {
 // ak1 begins the answer to a group: GS01, GS06 and, from 005010 on, GS08.
 func (r *answering) ak1(s edi.Segment) {
 	if r.groupAt >= 0 {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "a second AK1: a %s answers one group", r.Answer.Kind)
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "duplicate AK1: a %s acknowledges one group", r.Answer.Kind)
 		r.endAnswered(s)
 	}
 	r.group = &edi.AnsweredGroup{FunctionalID: trim(s.Get(1, 1)), Reference: trim(s.Get(2, 1)), Version: trim(s.Get(3, 1)),
 		Sender: r.around.Recipient, Recipient: r.around.Sender, Included: -1, Received: -1, Accepted: -1}
 	if r.group.Reference == "" {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(2, 1), "AK1 has no group control number (AK102), so it cannot be told what it answers")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(2, 1), "AK1 has no group control number (AK102), so its subject is unknown")
 	}
 	r.groupAt, r.ended, r.open = len(r.Answer.Judgements), false, false
 	r.Judge(edi.Judgement{Level: edi.LevelGroup, Interchange: r.subject, Group: r.group}, s.Location(0, 0))
@@ -88,7 +88,7 @@ func (r *answering) ak1(s edi.Segment) {
 // ak2 begins the answer to a transaction set: ST01, ST02 and, from 005010 on, ST03.
 func (r *answering) ak2(s edi.Segment) {
 	if r.groupAt < 0 {
-		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "AK2 stands before AK1, so it cannot be told in which group its set stood")
+		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "AK2 precedes AK1, so its group is unknown")
 	}
 	r.open, r.place, r.loop = true, edi.Location{}, ""
 	version := trim(s.Get(3, 1))
@@ -98,18 +98,18 @@ func (r *answering) ak2(s edi.Segment) {
 	r.Judge(edi.Judgement{Level: edi.LevelMessage, Interchange: r.subject, Group: r.group, Reference: trim(s.Get(2, 1)),
 		Type: r.messageType(trim(s.Get(1, 1)), version)}, s.Location(0, 0))
 	if trim(s.Get(2, 1)) == "" {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(2, 1), "AK2 has no control number (AK202), so it cannot be told which set it is about")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(2, 1), "AK2 has no control number (AK202), so its transaction set is unknown")
 	}
 }
 
 // ak3 tells a segment of our set. It has one code, in old versions up to five.
 func (r *answering) ak3(s edi.Segment, list string) {
 	if !r.open {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s follows no AK2, so it cannot be told which set it is about", s.Tag())
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s does not follow AK2, so its transaction set is unknown", s.Tag())
 	}
 	n := whole(trim(s.Get(2, 1)))
 	if n < 1 {
-		r.Find(edi.SeverityWarning, edi.AnswerPositionInvalid, s.Location(2, 1), "%q is no number of a segment", brief(s.Get(2, 1)))
+		r.Find(edi.SeverityWarning, edi.AnswerPositionInvalid, s.Location(2, 1), "invalid segment position %q", brief(s.Get(2, 1)))
 	}
 	r.place, r.loop = edi.Location{Tag: trim(s.Get(1, 1)), Segment: max(n, 0)}, trim(s.Get(3, 1))
 	r.codes(s, 4, 8, edi.Objection{List: list, Place: r.place, Loop: r.loop})
@@ -127,7 +127,7 @@ func (r *answering) codes(s edi.Segment, from, to int, o edi.Objection) {
 
 func (r *answering) ak5(s edi.Segment, list string) {
 	if !r.open {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s follows no AK2, so it cannot be told which set it is about", s.Tag())
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s does not follow AK2, so its transaction set is unknown", s.Tag())
 		return
 	}
 	if r.open = false; r.Last() == nil {
@@ -147,16 +147,16 @@ func (r *answering) acceptance(s edi.Segment, action string) edi.Acceptance {
 	known, ok := functionalAcceptance[action]
 	switch {
 	case action == "":
-		r.Find(edi.SeverityError, edi.AnswerVerdictMissing, s.Location(1, 1), "%s has no verdict", s.Tag())
+		r.Find(edi.SeverityError, edi.AnswerVerdictMissing, s.Location(1, 1), "%s has no acknowledgement code", s.Tag())
 	case !ok:
-		r.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(1, 1), "%q (%s01) is no verdict that there is", brief(action), s.Tag())
+		r.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(1, 1), "unknown acknowledgement code %q (%s01)", brief(action), s.Tag())
 	}
 	return known
 }
 
 func (r *answering) ak9(s edi.Segment) {
 	if r.groupAt < 0 || r.ended {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "AK9 ends the answer to no group")
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "AK9 has no matching AK1")
 		return
 	}
 	if r.groupAt >= len(r.Answer.Judgements) { // there were too many
@@ -179,7 +179,7 @@ func (r *answering) counted(s edi.Segment, e int) int {
 	v := trim(s.Get(e, 1))
 	n := whole(v)
 	if n < 0 {
-		r.Find(edi.SeverityWarning, edi.AnswerCountsDiffer, s.Location(e, 1), "%q (AK90%d) is no count", brief(v), e)
+		r.Find(edi.SeverityWarning, edi.AnswerCountsDiffer, s.Location(e, 1), "invalid count %q (AK90%d)", brief(v), e)
 	}
 	return n
 }
@@ -206,7 +206,7 @@ func (r *answering) agree(s edi.Segment) {
 		contradiction("the group is rejected (AK901 = %s), but %d of its sets are accepted", j.Action, accepted)
 	}
 	if j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
-		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "the group is accepted (AK901 = A), yet errors are told of it")
+		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "the group is accepted (AK901 = A), but has errors")
 	}
 	g := r.group
 	differ := func(e int, text string, args ...any) {
@@ -215,17 +215,17 @@ func (r *answering) agree(s edi.Segment) {
 	switch named := len(r.Answer.Judgements) - r.groupAt - 1; {
 	case g.Included < 0 || g.Received < 0 || g.Accepted < 0:
 	case named > g.Received:
-		differ(3, "AK903 says that %d sets were received, but %d are named", g.Received, named)
+		differ(3, "AK903 reports %d sets received, but %d are listed", g.Received, named)
 	case g.Accepted > g.Received:
-		differ(4, "AK904 says that %d sets were accepted, but AK903 that %d were received", g.Accepted, g.Received)
+		differ(4, "AK904 reports %d sets accepted, but AK903 reports %d received", g.Accepted, g.Received)
 	case named == g.Received && named == accepted+rejected && accepted != g.Accepted, accepted > g.Accepted, rejected > g.Received-g.Accepted:
-		differ(4, "AK904 says that %d of %d sets were accepted, but %d are named as accepted and %d as rejected", g.Accepted, g.Received, accepted, rejected)
+		differ(4, "AK904 reports %d of %d sets accepted, but %d are listed as accepted and %d as rejected", g.Accepted, g.Received, accepted, rejected)
 	case (j.Acceptance == edi.Accepted || j.Acceptance == edi.AcceptedWithErrors) && g.Accepted < g.Received:
 		differ(4, "the group is accepted (AK901 = %s), but AK904 counts %d of %d sets as accepted", j.Action, g.Accepted, g.Received)
 	case j.Acceptance == edi.Rejected && g.Accepted > 0:
 		differ(4, "the group is rejected (AK901 = %s), but AK904 counts %d sets as accepted", j.Action, g.Accepted)
 	case g.Included != g.Received:
-		r.Find(edi.SeverityNote, edi.AnswerCountsDiffer, s.Location(2, 1), "GE01 said %d sets (AK902), and %d were received (AK903)", g.Included, g.Received)
+		r.Find(edi.SeverityNote, edi.AnswerCountsDiffer, s.Location(2, 1), "GE01 declared %d sets (AK902), but %d were received (AK903)", g.Included, g.Received)
 	}
 }
 
@@ -238,13 +238,13 @@ func (r *answering) endAnswered(s edi.Segment) {
 	all := r.Answer.Judgements[r.groupAt:]
 	group := &all[0]
 	if !r.ended {
-		r.Find(edi.SeverityError, edi.AnswerVerdictMissing, s.Location(0, 0), "AK9 is missing: whether group %s was accepted is not told", brief(r.group.Reference))
+		r.Find(edi.SeverityError, edi.AnswerVerdictMissing, s.Location(0, 0), "AK9 is missing, so the result for group %s is unknown", brief(r.group.Reference))
 	}
 	silent := slices.IndexFunc(all[1:], func(j edi.Judgement) bool { return j.Action == "" && j.Acceptance == edi.AcceptanceUnknown }) + 1
 	if silent == 0 {
 		return
 	}
-	r.Find(edi.SeverityWarning, edi.AnswerVerdictMissing, s.Location(0, 0), "set %s has no AK5 with a verdict; it is taken to share the group's, if that is one for all", brief(all[silent].Reference))
+	r.Find(edi.SeverityWarning, edi.AnswerVerdictMissing, s.Location(0, 0), "set %s has no acknowledgement code in AK5; the group's applies unless it is P", brief(all[silent].Reference))
 	for i := silent; i < len(all); i++ {
 		if j := &all[i]; j.Action == "" && j.Acceptance == edi.AcceptanceUnknown && group.Acceptance != edi.PartlyAccepted {
 			j.Acceptance = group.Acceptance

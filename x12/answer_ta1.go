@@ -18,12 +18,12 @@ func ta1Answer(ic *edi.Interchange, s edi.Segment) *edi.Answer {
 	known := false
 	switch j.Acceptance, known = interchangeAcceptance[j.Action]; {
 	case j.Action == "":
-		a.Find(edi.SeverityError, edi.AnswerVerdictMissing, s.Location(4, 1), "TA1 has no verdict (TA104)")
+		a.Find(edi.SeverityError, edi.AnswerVerdictMissing, s.Location(4, 1), "TA1 has no acknowledgement code (TA104)")
 	case !known:
-		a.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(4, 1), "%q (TA104) is none of A, E and R", brief(j.Action))
+		a.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(4, 1), "unknown acknowledgement code %q (TA104): expected A, E or R", brief(j.Action))
 	}
 	if j.Interchange.ControlReference == "" {
-		a.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(1, 1), "TA1 has no control number (TA101), so it cannot be told what it answers")
+		a.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(1, 1), "TA1 has no control number (TA101), so its subject is unknown")
 	}
 	a.Judge(j, a.Answer.Location)
 	note := trim(s.Get(5, 1))
@@ -32,9 +32,9 @@ func ta1Answer(ic *edi.Interchange, s edi.Segment) *edi.Answer {
 	}
 	switch {
 	case j.Acceptance == edi.Accepted && note != "" && note != "000":
-		a.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "TA1 accepts (TA104 = A), yet tells an error (TA105 = %s)", brief(note))
+		a.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "TA1 accepts the interchange (TA104 = A), but reports an error (TA105 = %s)", brief(note))
 	case note == "000" && (j.Acceptance == edi.Rejected || j.Acceptance == edi.AcceptedWithErrors):
-		a.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "TA1 tells of an error (TA104 = %s), yet says that there is none (TA105 = 000)", j.Action)
+		a.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "TA1 indicates an error (TA104 = %s), but reports none (TA105 = 000)", j.Action)
 	}
 	return &a.Answer
 }

@@ -7,17 +7,15 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Answers hands out what stands in ic, an interchange that Scan has read, of
-// answers to what we sent: each TA1, 997, 999 and 824, in their order. One in a set,
-// a group or an interchange that was refused says so in its findings. visit's error
-// ends the reading and is returned as it is; any other error is ours: the payload
-// could not be read. Memory is bounded as in Scan, and the payload is read only where
-// ic holds an answer.
+// Answers calls visit for each TA1, 997, 999 and 824 in a scanned interchange, in order. If the set, group or
+// interchange was rejected, the Answer has a finding that says so. An error from visit is returned unchanged; any
+// other error means that the payload cannot be read. Only the acknowledgements are read, with the same memory bound as
+// Scan.
 func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answer) error) error {
 	refused := func(a *edi.Answer, by bool) {
 		if by {
 			a.Findings = append(a.Findings, &edi.Error{Code: edi.AnswerRefused, Severity: edi.SeverityError, Location: a.Location,
-				Text: "what the answer stands in has errors of its own"})
+				Text: "the transaction set or envelope that contains the acknowledgement has errors"})
 		}
 	}
 	if carriesTA1(ic) || ic.DroppedErrors > 0 { // the note may be among those
@@ -54,9 +52,8 @@ func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answ
 // answers reports whether transaction sets of type t answer something.
 func answers(t string) bool { return t == "997" || t == "999" || t == "824" }
 
-// Answer reads b, transaction set i of ic, if it is a 997, a 999 or an 824 of any
-// version; nil if it is none. It never fails: what cannot be understood is a finding
-// of the answer.
+// Answer interprets b, transaction set i of ic, as a 997, 999 or 824 of any version. It returns nil for any other
+// type. Content that cannot be interpreted is reported in the Answer's findings.
 func Answer(ic *edi.Interchange, i int, b *edi.Body) *edi.Answer {
 	t := ic.Messages[i].Type.Type
 	if !answers(t) || b.Len() == 0 {
@@ -119,7 +116,7 @@ func (r *answering) position(s edi.Segment, e int, place edi.Location) edi.Locat
 		v := trim(s.Get(e, c))
 		n := whole(v)
 		if n < 0 && v != "" {
-			r.Find(edi.SeverityWarning, edi.AnswerPositionInvalid, s.Location(e, c), "%q in %s is no position", brief(v), s.Tag())
+			r.Find(edi.SeverityWarning, edi.AnswerPositionInvalid, s.Location(e, c), "invalid element position %q in %s", brief(v), s.Tag())
 		}
 		return max(n, 0)
 	}

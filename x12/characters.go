@@ -38,7 +38,7 @@ func (s *scan) segmentCharacters(i int, seg edi.Segment) (refused bool) {
 			high = high || !s.delimiter(b)
 		case b >= 0x20 && b != 0x7F || s.delimiter(b):
 		case b == 0:
-			s.Report(i, edi.SeverityError, "character-invalid", "6", at(k), "a NUL byte stands in the text")
+			s.Report(i, edi.SeverityError, "character-invalid", "6", at(k), "the text contains a NUL byte")
 			return true
 		case b == '\r' || b == '\n':
 			if s.Once("line-break") {
@@ -46,7 +46,7 @@ func (s *scan) segmentCharacters(i int, seg edi.Segment) (refused bool) {
 					"segment %s contains a line break that is not at a fixed column", edi.Clip(seg.RawTag()))
 			}
 		case s.Once("control-character"):
-			s.Report(-1, edi.SeverityWarning, "control-character", "", at(k), "control character 0x%02X stands in the text", b)
+			s.Report(-1, edi.SeverityWarning, "control-character", "", at(k), "the text contains control character 0x%02X", b)
 		}
 	}
 	return high && s.high(i, raw, at)
@@ -63,13 +63,13 @@ func (s *scan) high(i int, raw []byte, at func(int) edi.Location) (refused bool)
 		switch {
 		case raw[k] < utf8.RuneSelf || s.delimiter(raw[k]), c.UTF8 && (r != utf8.RuneError || n > 1):
 		case c.UTF8 && c.High == nil:
-			s.Report(i, edi.SeverityError, "character-invalid", "6", at(k), "byte 0x%02X is no UTF-8, which the partner's settings name", raw[k])
+			s.Report(i, edi.SeverityError, "character-invalid", "6", at(k), "byte 0x%02X is not valid UTF-8, the partner's configured character set", raw[k])
 			return true
 		case c.ASCII || !c.UTF8 && c.High[raw[k]-0x80] == utf8.RuneError:
-			s.Report(i, edi.SeverityError, "character-invalid", "6", at(k), "byte 0x%02X means nothing in %s, which the partner's settings name", raw[k], c.Name)
+			s.Report(i, edi.SeverityError, "character-invalid", "6", at(k), "byte 0x%02X is undefined in %s, the partner's configured character set", raw[k], c.Name)
 			return true
 		case s.assumed && s.Once("charset-assumed"):
-			s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(k), "byte 0x%02X is no UTF-8; such values are read as Windows-1252 unless the partner's charset is set", raw[k])
+			s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(k), "byte 0x%02X is not valid UTF-8; such values are read as Windows-1252 unless reading.charset is set", raw[k])
 			return false
 		}
 		if !c.UTF8 {

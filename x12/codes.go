@@ -1,7 +1,7 @@
 package x12
 
-// CodeText says in plain words what a code or qualifier means in element e of a
-// segment: "replacement" for BIG, 8, 05. Empty where we have no words for it.
+// CodeText describes a code in element e of a segment, for example "replacement" for BIG, 8, 05. It returns "" for an
+// unknown code.
 func CodeText(tag string, e, c int, code string) string {
 	if c > 1 {
 		return ""
@@ -12,9 +12,8 @@ func CodeText(tag string, e, c int, code string) string {
 	return codeLists[tag][e][code]
 }
 
-// ErrorText says what a code of data element list means: I18, 716, 718, 720, 723, or
-// 618, 620 and 621, which are 718, 720 and 723 for implementation guides. Empty where
-// we have no words for it.
+// ErrorText describes an error code of the data element named by list: I18, 716, 718, 720 or 723, or their 999
+// counterparts 618, 620 and 621. It returns "" for an unknown code.
 func ErrorText(list, code string) string {
 	switch list {
 	case "I18":
@@ -31,8 +30,7 @@ func ErrorText(list, code string) string {
 	return ""
 }
 
-// codeLists names the list that holds at each element. The words are ours, and
-// only those codes are here that change what a reader has to do.
+// codeLists maps each element to its code list. It covers only the codes that matter to a receiver.
 var codeLists = map[string]map[int]map[string]string{
 	"ISA": {5: partyIdentifiers, 7: partyIdentifiers, 14: {"0": "no", "1": "yes"}, 15: {"P": "production", "T": "test", "I": "information"}},
 	"GS":  {1: {"IN": "invoices", "SH": "ship notices", "PO": "orders", "PR": "order acknowledgements", "FA": "functional acknowledgements", "AG": "application advices"}},
@@ -81,49 +79,49 @@ var verdicts = map[string]string{
 
 var interchangeErrors = map[string]string{ // I18
 	"000": "no error", "001": "control numbers differ", "002": "standard not supported", "003": "version not supported", "004": "segment terminator invalid",
-	"005": "kind of sender identifier invalid", "006": "sender invalid", "007": "kind of recipient identifier invalid", "008": "recipient invalid",
-	"009": "unknown recipient", "010": "kind of authorisation invalid", "011": "authorisation invalid", "012": "kind of security invalid", "013": "security invalid", "014": "date invalid", "015": "time invalid", "016": "standard invalid", "017": "version invalid",
-	"018": "control number invalid", "019": "acknowledgement request invalid", "020": "test indicator invalid", "021": "count of groups invalid",
-	"022": "control structure invalid", "023": "ends too early", "024": "content invalid", "025": "duplicate", "026": "element separator invalid", "027": "component separator invalid",
-	"028": "date of a delivery to be deferred invalid", "029": "time of a delivery to be deferred invalid", "030": "kind of time of a delivery to be deferred invalid",
+	"005": "sender ID qualifier invalid", "006": "sender invalid", "007": "recipient ID qualifier invalid", "008": "recipient invalid",
+	"009": "unknown recipient", "010": "authorisation qualifier invalid", "011": "authorisation invalid", "012": "security qualifier invalid", "013": "security invalid", "014": "date invalid", "015": "time invalid", "016": "standard invalid", "017": "version invalid",
+	"018": "control number invalid", "019": "acknowledgement request invalid", "020": "test indicator invalid", "021": "group count invalid",
+	"022": "control structure invalid", "023": "premature end of file", "024": "content invalid", "025": "duplicate", "026": "element separator invalid", "027": "component separator invalid",
+	"028": "deferred delivery date invalid", "029": "deferred delivery time invalid", "030": "deferred delivery time code invalid",
 	"031": "grade of service invalid",
 }
 
 var segmentErrors = map[string]string{ // 720
-	"1": "unknown", "2": "unexpected", "3": "mandatory one missing", "4": "loop repeated too often", "5": "repeated too often",
+	"1": "unknown", "2": "unexpected", "3": "mandatory but missing", "4": "loop repeated too often", "5": "repeated too often",
 	"6": "not in this transaction set", "7": "out of order", "8": "its elements have errors",
-	"I4": "not used by the guide", "I6": "missing, though the guide requires it here", "I7": "loop too rare for the guide", "I8": "too rare for the guide", "I9": "not used by the guide here",
+	"I4": "not used by the guide", "I6": "required by the guide but missing", "I7": "loop occurs less often than the guide requires", "I8": "occurs less often than the guide requires", "I9": "not used by the guide here",
 }
 
 var elementErrors = map[string]string{ // 723
-	"1": "mandatory one missing", "2": "another element requires it", "3": "too many elements", "4": "too short", "5": "too long", "6": "invalid character",
+	"1": "mandatory but missing", "2": "another element requires it", "3": "too many elements", "4": "too short", "5": "too long", "6": "invalid character",
 	"7": "invalid code", "8": "invalid date", "9": "invalid time", "10": "excluded by another element", "12": "too many repetitions", "13": "too many components",
 	"16": "separators at the end of a composite",
-	"I6": "code not used by the guide", "I9": "missing, though the guide requires it here", "I10": "not used by the guide", "I11": "too few repetitions for the guide",
+	"I6": "code not used by the guide", "I9": "required by the guide but missing", "I10": "not used by the guide", "I11": "too few repetitions for the guide",
 	"I12": "not in the form the guide requires", "I13": "not used by the guide here",
 }
 
 var setErrors = map[string]string{ // 718
-	"1": "not supported", "2": "trailer missing", "3": "control numbers differ", "4": "count of segments differs", "5": "segments have errors",
+	"1": "not supported", "2": "trailer missing", "3": "control numbers differ", "4": "segment count mismatch", "5": "segments have errors",
 	"6": "identifier invalid or missing", "7": "control number invalid or missing", "23": "control number not unique in the group",
-	"8": "key of authentication unknown", "9": "key of encryption unknown", "10": "security service not available", "11": "recipient of the security unknown",
-	"12": "length of what was encrypted differs", "13": "authentication failed", "15": "originator of the security unknown", "16": "decrypted text cannot be read",
+	"8": "unknown authentication key", "9": "unknown encryption key", "10": "security service not available", "11": "unknown security recipient",
+	"12": "encrypted length mismatch", "13": "authentication failed", "15": "unknown security originator", "16": "decrypted text cannot be read",
 	// 18 and 19 from 004050 on; up to 004010 19 is a missing end of a security S1S, as 20 to 22 are of S1E, S2S and S2E.
-	"17": "security not supported", "18": "not of this functional group", "19": "guide invalid",
-	"20": "start of a security S1E missing", "21": "end of a security S2S missing", "22": "start of a security S2E missing",
-	"24": "end of a security S3S missing", "25": "start of a security S3E missing", "26": "end of a security S4S missing", "27": "start of a security S4E missing",
-	"I5": "segments depart from the guide", "I6": "guide not supported",
+	"17": "security not supported", "18": "not in this functional group", "19": "guide invalid",
+	"20": "security start for S1E missing", "21": "security end for S2S missing", "22": "security start for S2E missing",
+	"24": "security end for S3S missing", "25": "security start for S3E missing", "26": "security end for S4S missing", "27": "security start for S4E missing",
+	"I5": "segments violate the guide", "I6": "guide not supported",
 }
 
 var groupErrors = map[string]string{ // 716
-	"1": "not supported", "2": "version not supported", "3": "trailer missing", "4": "control numbers differ", "5": "count of sets differs", "6": "control number invalid",
+	"1": "not supported", "2": "version not supported", "3": "trailer missing", "4": "control numbers differ", "5": "set count mismatch", "6": "control number invalid",
 	"7": "sender's application invalid", "8": "recipient's application invalid", "9": "agency invalid", // from 006050 on
-	"10": "key of authentication unknown", "11": "key of encryption unknown", "12": "security service not available", "13": "recipient of the security unknown",
-	"14": "originator of the security unknown", "15": "decrypted text cannot be read", "16": "security not supported", "17": "length of what was encrypted differs",
+	"10": "unknown authentication key", "11": "unknown encryption key", "12": "security service not available", "13": "unknown security recipient",
+	"14": "unknown security originator", "15": "decrypted text cannot be read", "16": "security not supported", "17": "encrypted length mismatch",
 	"18": "authentication failed",
 	// 19 from 004050 on; up to 004010 it is a missing end of a security S1S, as 20 to 22 are of S1E, S2S and S2E.
-	"19": "control number not unique in the interchange", "20": "start of a security S1E missing", "21": "end of a security S2S missing", "22": "start of a security S2E missing",
-	"23": "end of a security S3S missing", "24": "start of a security S3E missing", "25": "end of a security S4S missing", "26": "start of a security S4E missing",
+	"19": "control number not unique in the interchange", "20": "security start for S1E missing", "21": "security end for S2S missing", "22": "security start for S2E missing",
+	"23": "security end for S3S missing", "24": "security start for S3E missing", "25": "security end for S4S missing", "26": "security start for S4E missing",
 	"30": "date invalid", "31": "time invalid", "32": "headers or trailers of sets invalid",
 }
 

@@ -1,14 +1,10 @@
-// Package x12 reads and answers interchanges of ASC X12, control versions 00200
-// to 00801 (X12.5 interchange control, X12.6 application control): ISA…IEA,
-// GS…GE, ST…SE. Reader.Split finds an interchange, its parties and its control
-// number; Reader.Scan checks counts, control numbers, order and characters and
-// hands out the transaction sets; Acknowledge writes TA1, 997 and 999.
+// Package x12 parses, acknowledges and writes ASC X12 interchanges of control versions 00200 to 00801 (X12.5, X12.6).
 //
-// It does not know what stands in a transaction set: that is package documents.
-// Security segments (S1S, S2S and their like) and the release character of ISX
-// are recognised and refused.
+// [Reader.Split] locates an interchange and reads its header. [Reader.Scan] validates the envelope and the characters,
+// and passes each transaction set to a visitor. [Acknowledge] writes TA1, 997 and 999, and [Advise] writes 824. The
+// meaning of a transaction set is left to package documents. Security segments such as S1S and the ISX release
+// character are rejected.
 //
-// The standard's texts are under copyright; what is said here of segments,
-// elements and codes is said in our own words. I18, 715, 716, 718, 720 and 723
-// are the data elements whose codes TA1, AK9, AK5, AK3 and AK4 carry.
+// I18, 715, 716, 718, 720 and 723 are the data elements that hold the codes of TA1, AK9, AK5, AK3 and AK4. The
+// standard is under copyright, so its descriptions are paraphrased here.
 package x12

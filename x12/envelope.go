@@ -63,7 +63,7 @@ var (
 func (s *scan) isa(seg *edi.Segment) error {
 	ic := s.IC
 	if s.Open >= 0 || ic.Segments > 1 {
-		s.Report(-1, edi.SeverityError, "isa-repeated", "022", seg.Location(0, 0), "a second ISA stands in the interchange")
+		s.Report(-1, edi.SeverityError, "isa-repeated", "022", seg.Location(0, 0), "the interchange contains a second ISA")
 		return nil
 	}
 	head, err := s.Payload.Slice(ic.Offset, min(MaxHeader, ic.Length))
@@ -78,13 +78,13 @@ func (s *scan) isa(seg *edi.Segment) error {
 		for e := 1; e < 16; e++ {
 			if len(h.element[e]) != isaWidths[e] {
 				s.Forgive(-1, edi.SeverityWarning, s.reader.RefuseUnpadded, "isa-width", "022", at(e),
-					"ISA%02d has %d characters, not the fixed %d (X12.5); the elements were told apart by the element separator", e, len(h.element[e]), isaWidths[e])
+					"ISA%02d has %d characters instead of %d (X12.5); the elements were split at the element separator", e, len(h.element[e]), isaWidths[e])
 				break
 			}
 		}
 	}
 	if h.blank {
-		s.Report(-1, edi.SeverityWarning, "terminator-blank", "004", at(16), "blanks stand between ISA16 and the segment terminator %q", ic.Delimiters.Terminator)
+		s.Report(-1, edi.SeverityWarning, "terminator-blank", "004", at(16), "there are spaces between ISA16 and the segment terminator %q", ic.Delimiters.Terminator)
 	}
 	s.isaValues(&h, at)
 	return nil
@@ -96,41 +96,41 @@ func (s *scan) isaValues(h *isa, at func(int) edi.Location) {
 	version := ic.SyntaxVersion
 	switch {
 	case !controlVersion(version):
-		s.Report(-1, edi.SeverityError, "isa-version-unsupported", "017", at(12), "control version %q (ISA12) is none of 00200 to 00801", edi.Clip([]byte(version)))
+		s.Report(-1, edi.SeverityError, "isa-version-unsupported", "017", at(12), "unsupported control version %q (ISA12): expected 00200 to 00801", edi.Clip([]byte(version)))
 	case version >= "00402" && ic.Delimiters.Repetition == 0:
 		s.Report(-1, edi.SeverityWarning, "repetition-separator-unusable", "026", at(11),
-			"%q (ISA11) cannot be a repetition separator, which control version %s has there; no element is read as repeated", h.value(11), version)
+			"%q (ISA11) is not a usable repetition separator for control version %s; no element is read as repeated", h.value(11), version)
 	}
 	if v := h.value(13); !edi.Digits(v) || len(v) > 9 {
 		s.Report(-1, edi.SeverityError, "isa-control-number-invalid", "018", at(13), "control number %q (ISA13) is not nine digits", edi.Clip([]byte(v)))
 	} else if len(v) < 9 {
-		s.Report(-1, edi.SeverityWarning, "isa-control-number-short", "018", at(13), "control number %s (ISA13) has less than nine digits; it is read as %s", v, ic.ControlReference)
+		s.Report(-1, edi.SeverityWarning, "isa-control-number-short", "018", at(13), "control number %s (ISA13) has fewer than nine digits; it is read as %s", v, ic.ControlReference)
 	}
 	if ic.Date == "" {
 		s.Add(-1, &edi.Error{Code: codeDate, Standard: "014", Severity: edi.SeverityWarning, Location: at(9), Value: h.value(9), // for TA102
-			Text: fmt.Sprintf("%q (ISA09) is no date YYMMDD", edi.Clip(h.element[9]))})
+			Text: fmt.Sprintf("invalid date %q (ISA09): expected YYMMDD", edi.Clip(h.element[9]))})
 	}
 	if !clock(ic.Time) {
-		s.Report(-1, edi.SeverityWarning, "isa-time-invalid", "015", at(10), "%q (ISA10) is no time HHMM", edi.Clip(h.element[10]))
+		s.Report(-1, edi.SeverityWarning, "isa-time-invalid", "015", at(10), "invalid time %q (ISA10): expected HHMM", edi.Clip(h.element[10]))
 	}
 	switch h.value(14) {
 	case "0", "1":
 	default:
-		s.Report(-1, edi.SeverityWarning, "isa-acknowledgement-request-invalid", "019", at(14), "%q (ISA14) is neither 0 nor 1; no TA1 is taken to be asked for", h.value(14))
+		s.Report(-1, edi.SeverityWarning, "isa-acknowledgement-request-invalid", "019", at(14), "invalid acknowledgement request %q (ISA14): expected 0 or 1; it is read as 0", h.value(14))
 	}
 	switch h.value(15) {
 	case "P", "T":
 	case "I":
-		s.Report(-1, edi.SeverityError, "isa-usage-unsupported", "020", at(15), "the interchange is marked as information (ISA15 = I), neither production nor test; it is not processed")
+		s.Report(-1, edi.SeverityError, "isa-usage-unsupported", "020", at(15), "information-only interchanges (ISA15 = I) are not processed; use P or T")
 	default:
-		s.Report(-1, edi.SeverityError, "isa-usage-invalid", "020", at(15), "%q (ISA15) is neither P for production nor T for test", h.value(15))
+		s.Report(-1, edi.SeverityError, "isa-usage-invalid", "020", at(15), "invalid usage indicator %q (ISA15): expected P (production) or T (test)", h.value(15))
 	}
 	for _, q := range [...]struct {
 		element  int
 		standard string
 	}{{5, "005"}, {7, "007"}} {
 		if len(h.value(q.element)) != 2 {
-			s.Report(-1, edi.SeverityWarning, "isa-qualifier-invalid", q.standard, at(q.element), "%q (ISA%02d) is no qualifier of two characters", h.value(q.element), q.element)
+			s.Report(-1, edi.SeverityWarning, "isa-qualifier-invalid", q.standard, at(q.element), "invalid qualifier %q (ISA%02d): expected two characters", h.value(q.element), q.element)
 		}
 	}
 }
@@ -161,14 +161,14 @@ func (s *scan) services(seg *edi.Segment, tag string) {
 	switch tag {
 	case "TA1":
 		s.answers++
-		s.Report(-1, edi.SeverityNote, codeTA1, "", seg.Location(0, 0), "it acknowledges our interchange %s: %s, note %s",
+		s.Report(-1, edi.SeverityNote, codeTA1, "", seg.Location(0, 0), "TA1 for outbound interchange %s: %s, note %s",
 			edi.Clip(seg.RawElement(1)), edi.Clip(seg.RawElement(4)), edi.Clip(seg.RawElement(5)))
 	case "ISX":
 		if seg.Get(1, 1) != "" {
-			s.Report(-1, edi.SeverityError, "isx-unsupported", "022", seg.Location(1, 1), "ISX names a release character, which is not read; send without one")
+			s.Report(-1, edi.SeverityError, "isx-unsupported", "022", seg.Location(1, 1), "a release character in ISX is not supported; send the interchange without one")
 		}
 	default:
-		s.Report(-1, edi.SeverityNote, "network-request", "", seg.Location(0, 0), "%s asks something of a network; it has no effect here", tag)
+		s.Report(-1, edi.SeverityNote, "network-request", "", seg.Location(0, 0), "%s is a network service request and is ignored", tag)
 	}
 }
 
@@ -177,7 +177,7 @@ func (s *scan) iea(seg *edi.Segment) {
 	at := seg.Location(0, 0)
 	s.endGroup(at)
 	if s.IC.Complete {
-		s.Report(-1, edi.SeverityError, "iea-repeated", "022", at, "a second IEA stands in the interchange")
+		s.Report(-1, edi.SeverityError, "iea-repeated", "022", at, "the interchange contains a second IEA")
 		return
 	}
 	s.IC.Complete = true
@@ -186,11 +186,11 @@ func (s *scan) iea(seg *edi.Segment) {
 		s.Report(-1, severity, code, standard, seg.Location(e, 1), text, args...)
 	}
 	if n == 0 && s.answers == 0 {
-		report(edi.SeverityError, "interchange-empty", "024", 0, "the interchange holds no group and no TA1")
+		report(edi.SeverityError, "interchange-empty", "024", 0, "the interchange contains neither a group nor a TA1")
 	}
 	// QUIRK: an interchange of TA1 alone has no group, and some count the TA1.
 	if n == 0 && s.answers > 0 && trim(seg.Get(1, 1)) == "1" {
-		report(edi.SeverityNote, "iea-count-mismatch", "", 1, "IEA01 counts the TA1, which is no group")
+		report(edi.SeverityNote, "iea-count-mismatch", "", 1, "IEA01 counts the TA1, which is not a group")
 	} else {
 		s.count(seg, 1, n, "iea-count-mismatch", "021", "IEA01", "groups", "the interchange", report)
 	}

@@ -10,10 +10,10 @@ func (s *scan) gs(seg *edi.Segment) {
 		return
 	}
 	if s.IC.Complete {
-		s.Report(-1, edi.SeverityError, "segment-behind-iea", "022", at, "a group stands behind IEA")
+		s.Report(-1, edi.SeverityError, "segment-behind-iea", "022", at, "a group follows IEA")
 	}
 	if len(s.IC.Groups) >= MaxGroups {
-		s.Stop("too-many-groups", "024", at, "more than %d groups", MaxGroups)
+		s.Stop("too-many-groups", "024", at, "the interchange has more than %d groups", MaxGroups)
 		return
 	}
 	g := edi.Group{
@@ -32,20 +32,20 @@ func (s *scan) gs(seg *edi.Segment) {
 		report(edi.SeverityError, "gs-control-number-duplicate", "19", 6, "control number %s (GS06) occurs twice in the interchange", g.Reference)
 	}
 	if len(g.FunctionalID) != 2 {
-		report(edi.SeverityError, "gs-incomplete", "1", 1, "%q is no functional identifier of two letters (GS01)", edi.Clip([]byte(g.FunctionalID)))
+		report(edi.SeverityError, "gs-incomplete", "1", 1, "invalid functional identifier %q (GS01): expected two letters", edi.Clip([]byte(g.FunctionalID)))
 	}
 	if len(g.Version) < 6 || !edi.Digits(g.Version[:6]) {
-		report(edi.SeverityError, "gs-version-invalid", "2", 8, "%q (GS08) names no version such as 004010", edi.Clip([]byte(g.Version)))
+		report(edi.SeverityError, "gs-version-invalid", "2", 8, "invalid version %q (GS08): expected a value such as 004010", edi.Clip([]byte(g.Version)))
 	}
 	if g.Date == "" {
-		report(edi.SeverityWarning, "gs-date-invalid", "", 4, "%q (GS04) is no date", edi.Clip(seg.RawElement(4)))
+		report(edi.SeverityWarning, "gs-date-invalid", "", 4, "invalid date %q (GS04)", edi.Clip(seg.RawElement(4)))
 	}
 }
 
 func (s *scan) ge(seg *edi.Segment) {
 	s.endMessage(seg)
 	if s.Group < 0 {
-		s.Report(-1, edi.SeverityError, "gs-missing", "022", seg.Location(0, 0), "GE ends a group that no GS began")
+		s.Report(-1, edi.SeverityError, "gs-missing", "022", seg.Location(0, 0), "GE has no matching GS")
 		return
 	}
 	g := s.Group
@@ -54,7 +54,7 @@ func (s *scan) ge(seg *edi.Segment) {
 		s.Report(edi.OfGroup(g), severity, code, standard, seg.Location(e, 1), text, args...)
 	}
 	if s.IC.Groups[g].Messages == 0 {
-		report(edi.SeverityError, "group-empty", "5", 0, "group %s holds no transaction set", s.IC.Groups[g].Reference)
+		report(edi.SeverityError, "group-empty", "5", 0, "group %s contains no transaction sets", s.IC.Groups[g].Reference)
 	}
 	if n := trim(seg.Get(1, 1)); edi.Digits(n) && len(n) < 10 {
 		s.IC.Groups[g].Included = number(n)

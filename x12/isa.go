@@ -39,10 +39,11 @@ func (r Reader) readISA(b []byte) (h isa, d edi.Delimiters, fault *edi.Error) {
 	d = edi.Delimiters{Element: b[3], Explicit: true}
 	behind := h.cut(b)
 	if behind < 0 {
-		return h, d, refuse("022", 0, "ISA has less than 16 elements within %d bytes: the interchange header is cut off or its element separator %q is wrong", len(b), d.Element)
+		return h, d, refuse("022", 0, "ISA has fewer than 16 elements within %d bytes: it is truncated, or its "+
+			"element separator %q is wrong", len(b), d.Element)
 	}
 	if at := bytes.IndexAny(b[:behind], "\r\n"); at >= 0 && d.Element != b[at] {
-		return h, d, refuse("022", 0, "a line break stands inside ISA: the text was wrapped on its way, and where its lines have to be joined is not certain")
+		return h, d, refuse("022", 0, "ISA contains a line break and cannot be restored; send the file unwrapped")
 	}
 	if behind >= len(b) {
 		return h, d, refuse("027", 16, "ISA ends before its component separator (ISA16)")
@@ -64,11 +65,11 @@ func (r Reader) readISA(b []byte) (h isa, d edi.Delimiters, fault *edi.Error) {
 	case edi.Alphanumeric(t) || t == 0 || t == ' ' || t == '\t':
 		return h, d, refuse("004", 0, "%q cannot be the segment terminator; ISA16 or the terminator is missing", t)
 	case t == d.Element || t == d.Component:
-		return h, d, refuse("004", 0, "%q stands for two delimiters", t)
+		return h, d, refuse("004", 0, "%q is used for two delimiters", t)
 	case multibyte(rest):
-		return h, d, refuse("004", 0, "the segment terminator is a character of several bytes; it has to be a single byte")
+		return h, d, refuse("004", 0, "the segment terminator is a multi-byte character; it must be a single byte")
 	case componentMissing(rest, d):
-		return h, d, refuse("027", 16, "ISA16 is missing: the segments end with %q, which stands in its place", d.Component)
+		return h, d, refuse("027", 16, "ISA16 is missing: the segment terminator %q is in its place", d.Component)
 	}
 	d.Repetition = repetition(h.element[11], h.element[12], d)
 	return h, d, nil
@@ -167,7 +168,7 @@ func (h *isa) fill(ic *edi.Interchange) *edi.Error {
 		{ic.ControlReference, 13, "018", "the control number (ISA13)"},
 	} {
 		if m.value == "" {
-			return refuse(m.element, "isa-incomplete", m.standard, "ISA lacks "+m.what+", so the interchange can be neither identified nor answered")
+			return refuse(m.element, "isa-incomplete", m.standard, "ISA lacks "+m.what+", so the interchange cannot be identified or acknowledged")
 		}
 	}
 	for _, copied := range [...]struct { // into answers
@@ -181,7 +182,7 @@ func (h *isa) fill(ic *edi.Interchange) *edi.Error {
 	}
 	for e := 1; e < 16; e++ { // what it says goes into keys, answers and the database
 		if e != 11 && strings.ContainsFunc(h.value(e), unicode.IsControl) {
-			return refuse(e, "isa-malformed", "022", fmt.Sprintf("a control character stands in ISA%02d", e))
+			return refuse(e, "isa-malformed", "022", fmt.Sprintf("ISA%02d contains a control character", e))
 		}
 	}
 	return nil

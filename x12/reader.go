@@ -2,35 +2,31 @@ package x12
 
 import "github.com/edigw/edigw/edi"
 
-// Reader reads interchanges. The zero value follows the standard and forgives
-// what is clear; its fields are what a partner's settings may change.
+// Reader parses interchanges. The zero value is ready to use, and applies a partner's default settings.
 type Reader struct {
 	edi.Tolerance
 
-	// UnreliableMessageReferences lets a second transaction set with a known
-	// control number through, for senders whose ST02 is constant.
+	// UnreliableMessageReferences permits duplicate set control numbers, for senders whose ST02 is constant.
 	UnreliableMessageReferences bool
 
-	// Undigested leaves PayloadSHA256, ContentSHA256 and the SHA256 of messages zero,
-	// for who only judges what is said: they cost as much as the reading.
+	// Undigested skips all digests, which cost as much as parsing. Use it when only validating.
 	Undigested bool
 
-	// Check, which may be nil, is asked what is wrong with what stands in
-	// transaction set i: structure.Tables.Check fits here.
+	// Check, if not nil, validates the content of transaction set i; see structure.Tables.Checker. Its findings are
+	// added to those of the set.
 	Check func(ic *edi.Interchange, i int, b *edi.Body) []*edi.Error
 
 	maxMessage int64 // bytes; 0 means MaxMessage
 	chunk      int   // bytes read from a spool at a time; 0 means the window's own
 }
 
-// What is refused for its size alone. A transaction set is held in memory as a
-// whole.
+// Size limits. Each transaction set is held in memory as a whole.
 const (
-	MaxMessage  = 64 << 20  // bytes of one transaction set
-	MaxSegments = 1_000_000 // in one: SE01 is n..10, and what is held of each is 32 bytes
-	MaxMessages = 999_999   // in one interchange: GE01 is n..6
-	MaxGroups   = 99_999    // in one interchange: IEA01 is n..5
-	MaxTypes    = 1_000     // different ST01, ST03 and GS08 in one interchange
+	MaxMessage  = 64 << 20  // bytes per transaction set
+	MaxSegments = 1_000_000 // per set, including ST and SE; each needs 32 bytes of memory
+	MaxMessages = 999_999   // per interchange: GE01 is n..6
+	MaxGroups   = 99_999    // per interchange: IEA01 is n..5
+	MaxTypes    = 1_000     // distinct combinations of ST01, ST03 and GS08 per interchange
 	MaxHeader   = 4 << 10   // bytes of ISA, GS or ST
 )
 
@@ -41,9 +37,8 @@ func (r Reader) messageLimit() int64 {
 	return MaxMessage
 }
 
-// Leads reports whether head, the start of a payload, is X12: ISA, or a GS or ST
-// that Split can name in its refusal. A byte order mark and blanks may stand
-// before it.
+// Leads reports whether head starts with ISA, or with a GS or ST that Split will reject. A byte order mark and white
+// space may precede it.
 func Leads(head []byte) bool {
 	head = edi.SkipLead(head)
 	switch {

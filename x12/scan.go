@@ -2,21 +2,17 @@ package x12
 
 import "github.com/edigw/edigw/edi"
 
-// Scan reads an interchange that Split found, once from end to end: it fills
-// Groups, Messages, ContentSHA256, Segments and Complete, and finds what is
-// wrong. What refuses the whole interchange is in Errors with an I18 code, what
-// refuses a group in its Errors with a 716 code, what refuses one transaction set
-// in MessageErrors: 718 for ST and SE, 720 for a segment, 723 for an element.
+// Scan parses an interchange found by Split in one pass. It sets Groups, Messages, ContentSHA256, Segments and
+// Complete, and records findings: in Errors with I18 codes, in each group with 716 codes, and in MessageErrors with
+// 718, 720 or 723 codes.
 //
-// visit, which may be nil, is called for every transaction set that has its SE,
-// in order, sound or not: ic.MessageErrors[i] is complete by then, those of the
-// group and the interchange only when Scan has returned. Its error ends the scan
-// and is returned as it is. The Body is valid until visit returns. Any other error
-// is ours: the payload could not be read.
+// visit, if not nil, is called in order for every transaction set that has an SE, valid or not. ic.MessageErrors[i] is
+// complete at that point, but the findings of the group and the interchange only when Scan returns. The Body is valid
+// until visit returns. An error from visit ends the scan and is returned unchanged; any other error means that the
+// payload cannot be read.
 //
-// Memory is bounded by the largest transaction set. A text that breaks a limit is
-// refused and not read further; its ContentSHA256 is then made of PayloadSHA256
-// and equals that of no other text.
+// Memory use is bounded by the largest set, or by the interchange if it is wrapped. An interchange that exceeds a
+// limit is rejected and not read further. Its ContentSHA256 is then derived from PayloadSHA256.
 func (r Reader) Scan(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *edi.Body) error) error {
 	s := r.pass(p, ic, visit)
 	defer s.End()
@@ -118,7 +114,7 @@ func (s *scan) segment(seg *edi.Segment) error {
 		s.orphan(seg)
 	case !edi.ShortTag(tag):
 		s.Report(s.Message(), edi.SeverityError, "tag-invalid", "1", seg.Location(0, 0),
-			"%q is no segment identifier: two or three capital letters or digits", edi.Clip(tag))
+			"invalid segment identifier %q: expected two or three capital letters or digits", edi.Clip(tag))
 	case string(tag) == "BIN" || string(tag) == "BDS":
 		if s.opaque != seg.Offset() {
 			s.binaryLength(seg)
@@ -134,13 +130,13 @@ func (s *scan) binaryLength(seg *edi.Segment) {
 		e = 2
 	}
 	s.Report(s.Message(), edi.SeverityError, "binary-length", "7", seg.Location(e, 1),
-		"%s says %q bytes of data, but no segment terminator follows so many", seg.Tag(), edi.Clip(seg.RawElement(e)))
+		"%s declares %q bytes of data, but no segment terminator follows them", seg.Tag(), edi.Clip(seg.RawElement(e)))
 }
 
 // orphan reports a segment outside transaction sets, the first of a run.
 func (s *scan) orphan(seg *edi.Segment) {
 	if !s.orphans {
-		const text = "segment %s stands outside any transaction set: ST is missing, or SE came too early"
+		const text = "segment %s is outside any transaction set: ST is missing, or SE is misplaced"
 		if s.Group >= 0 {
 			s.Report(edi.OfGroup(s.Group), edi.SeverityError, "segment-outside-message", "", seg.Location(0, 0), text, edi.Clip(seg.RawTag()))
 		} else {
@@ -166,7 +162,7 @@ func (s *scan) finish() error {
 	}
 	switch {
 	case !s.IC.Complete:
-		s.Report(-1, edi.SeverityError, "iea-missing", "023", end, "the interchange trailer IEA is missing: the file may be cut off")
+		s.Report(-1, edi.SeverityError, "iea-missing", "023", end, "the interchange trailer IEA is missing; the file may be truncated")
 	case open:
 		s.Report(-1, edi.SeverityWarning, "terminator-missing", "", end, "the last segment has no terminator")
 	}

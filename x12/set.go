@@ -14,22 +14,22 @@ func (s *scan) st(seg *edi.Segment) {
 		return
 	}
 	if s.Group < 0 {
-		s.Report(-1, edi.SeverityError, "gs-missing", "022", at, "a transaction set stands outside any group: GS is missing, or GE came too early")
+		s.Report(-1, edi.SeverityError, "gs-missing", "022", at, "a transaction set is outside any group: GS is missing, or GE is misplaced")
 	}
 	m := edi.Message{Reference: s.Kept(trim(seg.Get(2, 1))), Type: s.messageType(seg)}
 	i, first := s.OpenMessage(seg, m)
 	if t := m.Type.Type; len(t) != 3 || !capital(t[0]) || !capital(t[1]) || !capital(t[2]) {
-		s.Report(i, edi.SeverityError, "st-incomplete", "6", seg.Location(1, 1), "%q (ST01) is no transaction set identifier of three digits", edi.Clip([]byte(t)))
+		s.Report(i, edi.SeverityError, "st-incomplete", "6", seg.Location(1, 1), "invalid transaction set identifier %q (ST01): expected three digits", edi.Clip([]byte(t)))
 	}
 	switch {
 	case m.Reference == "":
 		s.Report(i, edi.SeverityError, "st-incomplete", "7", seg.Location(2, 1), "ST has no control number (ST02)")
 	case len(m.Reference) < 4 || len(m.Reference) > 9:
-		s.Report(i, edi.SeverityWarning, "st-control-number-length", "7", seg.Location(2, 1), "control number %q (ST02) has not four to nine characters", edi.Clip([]byte(m.Reference)))
+		s.Report(i, edi.SeverityWarning, "st-control-number-length", "7", seg.Location(2, 1), "control number %q (ST02) must have four to nine characters", edi.Clip([]byte(m.Reference)))
 	}
 	if first >= 0 && !s.reader.UnreliableMessageReferences {
 		s.Report(i, edi.SeverityError, "message-reference-duplicate", "23", seg.Location(2, 1),
-			"control number %s (ST02) was used by transaction set %d of the interchange already, in the same group", edi.Clip([]byte(m.Reference)), first+1)
+			"control number %s (ST02) is already used in this group, by transaction set %d of the interchange", edi.Clip([]byte(m.Reference)), first+1)
 	}
 	if s.Group >= 0 {
 		s.functional(i, seg)
@@ -41,7 +41,7 @@ func (s *scan) functional(i int, seg *edi.Segment) {
 	group, t := s.IC.Groups[s.Group].FunctionalID, s.IC.Messages[i].Type.Type
 	if want, ok := functionalIDs[t]; ok && want != group {
 		s.Report(i, edi.SeverityWarning, "functional-id-mismatch", "", seg.Location(1, 1),
-			"transaction set %s belongs into a group %s (GS01), this one is %s", t, want, edi.Clip([]byte(group)))
+			"transaction set %s belongs in a group %s (GS01), but this group is %s", t, want, edi.Clip([]byte(group)))
 	}
 }
 
@@ -75,7 +75,7 @@ func (s *scan) messageType(seg *edi.Segment) *edi.MessageType {
 		return s.kind.of
 	}
 	if len(s.types) >= MaxTypes {
-		s.Stop("too-many-types", "024", seg.Location(1, 0), "more than %d kinds of transaction set", MaxTypes)
+		s.Stop("too-many-types", "024", seg.Location(1, 0), "the interchange has more than %d transaction set types", MaxTypes)
 	} else if s.types == nil {
 		s.types = make(map[string]*edi.MessageType)
 	}
@@ -96,9 +96,9 @@ func (s *scan) messageType(seg *edi.Segment) *edi.MessageType {
 func (s *scan) se(seg *edi.Segment) error {
 	if s.Open < 0 {
 		if s.Group >= 0 {
-			s.Report(edi.OfGroup(s.Group), edi.SeverityError, "st-missing", "", seg.Location(0, 0), "SE ends a transaction set that no ST began")
+			s.Report(edi.OfGroup(s.Group), edi.SeverityError, "st-missing", "", seg.Location(0, 0), "SE has no matching ST")
 		} else {
-			s.Report(-1, edi.SeverityError, "st-missing", "022", seg.Location(0, 0), "SE ends a transaction set that no ST began")
+			s.Report(-1, edi.SeverityError, "st-missing", "022", seg.Location(0, 0), "SE has no matching ST")
 		}
 		s.orphans = false
 		return nil
@@ -147,13 +147,13 @@ func (s *scan) count(seg *edi.Segment, e, counted int, code, standard, name, wha
 	case text == "":
 		report(edi.SeverityError, code, standard, e, "%s is missing; %s has %d %s", name, where, counted, what)
 	case !edi.Digits(text) || err != nil || n > math.MaxInt32:
-		report(edi.SeverityError, code, standard, e, "%s is %q, which is no count; %s has %d %s", name, edi.Clip([]byte(text)), where, counted, what)
+		report(edi.SeverityError, code, standard, e, "%s is %q, which is not a valid count; %s has %d %s", name, edi.Clip([]byte(text)), where, counted, what)
 	case int(n) != counted:
-		report(edi.SeverityError, code, standard, e, "%s says %d %s, but %s has %d", name, n, what, where, counted)
+		report(edi.SeverityError, code, standard, e, "%s declares %d %s, but %s has %d", name, n, what, where, counted)
 	case text[0] == '0' && n > 0 && s.reader.RefuseLeadingZeros:
-		report(edi.SeverityError, "leading-zeros", standard, e, "%s is %q: zeros stand before the count"+edi.NotAllowed, name, edi.Clip([]byte(text)))
+		report(edi.SeverityError, "leading-zeros", standard, e, "%s has leading zeros: %q"+edi.NotAllowed, name, edi.Clip([]byte(text)))
 	case text[0] == '0' && n > 0 && s.Once("leading-zeros"):
-		report(edi.SeverityNote, "leading-zeros", "", e, "%s is %q: zeros stand before the count", name, edi.Clip([]byte(text)))
+		report(edi.SeverityNote, "leading-zeros", "", e, "%s has leading zeros: %q", name, edi.Clip([]byte(text)))
 	}
 }
 
@@ -166,7 +166,7 @@ func controlNumbers(seg *edi.Segment, e int, header, code, standard, name, heade
 	case text == "":
 		report(edi.SeverityError, code, standard, e, "%s is missing; %s is %q", name, headerName, edi.Clip([]byte(header)))
 	case edi.Digits(text) && edi.Digits(header) && number(text) == number(header) && len(text) < 19 && len(header) < 19:
-		report(edi.SeverityWarning, code, "", e, "%s is %s and %s is %s: the same number with other leading zeros", name, text, headerName, header)
+		report(edi.SeverityWarning, code, "", e, "%s is %s and %s is %s; they differ only in leading zeros", name, text, headerName, header)
 	default:
 		report(edi.SeverityError, code, standard, e, "%s is %q, but %s is %q", name, edi.Clip([]byte(text)), headerName, edi.Clip([]byte(header)))
 	}

@@ -6,21 +6,17 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Split finds the first interchange at or behind offset from, in one cheap pass:
-// delimiters, parties, control number and date out of ISA, bounds, PayloadSHA256.
-// Blanks and a byte order mark before it belong to nothing. It ends with the
-// terminator of IEA; without one, before the next ISA that starts a segment, or
-// at the end of the payload, and Scan will say so.
+// Split locates the first interchange at or after offset from, skipping white space and a byte order mark. It reads
+// ISA and sets the delimiters, the bounds and PayloadSHA256. The interchange ends with IEA. If that is missing, it ends
+// before the next header or with the payload, and Scan reports the error. The next one starts at ic.Offset + ic.Length.
 //
-// Go on at ic.Offset + ic.Length. The error is
+// The error is
 //
-//   - io.EOF, with a nil interchange, when only blanks are left;
-//   - an *edi.Error when what stands there is no interchange that could be
-//     identified: no ISA, or one that gives no delimiters, sender, recipient or
-//     control number, or text before it (code "text-before-interchange", also for
-//     text behind the last one). The interchange then has Offset, Length and
-//     PayloadSHA256 of what was skipped, and whatever else could be read;
-//   - any other error when the payload cannot be read: ours, not the sender's.
+//   - io.EOF, with a nil interchange, if only white space remains;
+//   - an *edi.Error if the bytes are not an identifiable interchange: other data (see edi.Error.Stray), or an ISA
+//     without delimiters, sender, recipient or control number. Offset, Length and PayloadSHA256 then describe the
+//     skipped bytes;
+//   - any other error if the payload cannot be read.
 func (r Reader) Split(p *edi.Payload, from int64) (*edi.Interchange, error) {
 	at, head, err := edi.Lead(p, from, MaxHeader)
 	if err != nil {
@@ -51,7 +47,7 @@ func (r Reader) envelope(ic *edi.Interchange, head []byte) (behind int64, fault 
 	case Leads(head):
 		return ic.Offset, refuse("isa-missing", string(head[:2]), "the text starts with "+string(head[:2])+": the interchange header ISA is missing")
 	default:
-		return ic.Offset, refuse(edi.CodeText, "", "text that is no interchange")
+		return ic.Offset, refuse(edi.CodeText, "", "the text is not an interchange")
 	}
 	h, d, length, fault := r.anyISA(head[:min(len(head), MaxHeader)])
 	if fault != nil {

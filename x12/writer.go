@@ -12,17 +12,15 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Element is one data element as it is written: its repetitions, each with its
-// components.
+// Element is a data element to be written: a list of occurrences, each a list of components.
 type Element [][]string
 
-// E is an element that occurs once, simple or composite.
+// E returns a simple or composite element that occurs once.
 func E(components ...string) Element { return Element{components} }
 
-// Writer writes an interchange: it pads ISA, drops trailing empty elements and
-// components, and keeps the counts of the trailers. X12 has no release character,
-// so a delimiter in a value becomes a blank. What it cannot write is Close's error. See
-// NewWriter.
+// Writer writes an interchange. It pads ISA, omits trailing empty elements and components, and computes the trailer
+// counts. X12 has no release character, so a delimiter in a value becomes a space. Errors are reported by Close.
+// Create a Writer with NewWriter.
 type Writer struct {
 	envelope Envelope
 	special  [utf8.RuneSelf]bool
@@ -36,24 +34,23 @@ type Writer struct {
 	groups   int
 }
 
-// Envelope is what ISA and GS say.
+// Envelope holds the values of ISA and GS.
 type Envelope struct {
 	Version           string // ISA12, 00401 if empty
 	Sender, Recipient edi.Party
-	Prepared          time.Time // ISA09, ISA10, GS04, GS05, in its own zone
+	Prepared          time.Time // ISA09, ISA10, GS04 and GS05, formatted in its own time zone
 	Reference         string    // ISA13, up to nine digits
 	AckRequested      bool      // ISA14
 	Test              bool      // ISA15
 
-	LineEnd    string         // written behind each terminator; "" is what the standard knows
-	Delimiters edi.Delimiters // * : ^ ~ where they are zero; a repetition separator from 00402 on only
+	LineEnd    string         // written after each terminator; the standard has none
+	Delimiters edi.Delimiters // zero selects DefaultDelimiters; the repetition separator applies from 00402
 }
 
-// DefaultDelimiters are those of an interchange that chooses none.
+// DefaultDelimiters are used when an Envelope specifies none.
 var DefaultDelimiters = edi.Delimiters{Element: '*', Component: ':', Repetition: '^', Terminator: '~', Explicit: true}
 
-// NewWriter begins an interchange with its ISA. What its fixed elements cannot hold
-// is an error.
+// NewWriter starts an interchange and writes ISA. It fails if a value does not fit its fixed-width element.
 func NewWriter(e Envelope) (*Writer, error) {
 	if e.Version == "" {
 		e.Version = "00401"
@@ -115,8 +112,8 @@ func usage(test bool) string {
 	return "P"
 }
 
-// Segment writes one segment. An element that occurs again in an interchange without
-// repetition separator, as before 00402, is an error.
+// Segment writes one segment. Repeating an element is an error unless the interchange has a repetition separator
+// (00402 and later).
 func (w *Writer) Segment(tag string, elements ...Element) {
 	d := w.envelope.Delimiters
 	w.out = append(w.out, tag...)
@@ -170,7 +167,7 @@ func (w *Writer) value(v string) {
 	}
 }
 
-// Binary writes a BIN segment, X12.6: its length and data, whatever stands in them.
+// Binary writes a BIN segment with arbitrary data (X12.6).
 func (w *Writer) Binary(data []byte) {
 	d := w.envelope.Delimiters
 	w.out = append(append(w.out, "BIN"...), d.Element)
@@ -179,8 +176,7 @@ func (w *Writer) Binary(data []byte) {
 	w.segments++
 }
 
-// Group begins a functional group: GS01, the applications of GS02 and GS03, GS06
-// and GS08.
+// Group starts a functional group. The arguments are GS01, GS02, GS03, GS06 and GS08.
 func (w *Writer) Group(functionalID, sender, recipient, reference, version string) {
 	e := w.envelope
 	date := "20060102"
@@ -195,7 +191,7 @@ func (w *Writer) Group(functionalID, sender, recipient, reference, version strin
 // EndGroup writes GE.
 func (w *Writer) EndGroup() { w.Segment("GE", E(strconv.Itoa(w.sets)), E(w.group)) }
 
-// Message begins a transaction set with its ST; convention, ST03, may be empty.
+// Message starts a transaction set. The arguments are ST01, ST02 and the optional ST03.
 func (w *Writer) Message(kind, reference, convention string) {
 	w.set, w.segments = reference, 0
 	w.sets++
@@ -205,12 +201,11 @@ func (w *Writer) Message(kind, reference, convention string) {
 // EndMessage writes SE.
 func (w *Writer) EndMessage() { w.Segment("SE", E(strconv.Itoa(w.segments+1)), E(w.set)) }
 
-// Close writes IEA and gives the interchange. The error is the first thing that could not
-// be written.
+// Close writes IEA and returns the interchange, together with the first error that occurred.
 func (w *Writer) Close() ([]byte, error) {
 	w.Segment("IEA", E(strconv.Itoa(w.groups)), E(fmt.Sprintf("%09s", w.envelope.Reference)))
 	return w.out, w.err
 }
 
 // errNoReference: an acknowledgement is an interchange and needs a control number.
-var errNoReference = errors.New("no acknowledgement without a control number of its own")
+var errNoReference = errors.New("an acknowledgement requires its own control number")
