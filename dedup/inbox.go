@@ -200,6 +200,23 @@ func (k *Key) Carry(c Carried) {
 	}
 }
 
+// CarryAll is Carry for each of list, in linear time.
+func (k *Key) CarryAll(list []Carried) {
+	if len(list) == 1 {
+		k.Carry(list[0])
+		return
+	}
+	known := make(map[Carried]bool, len(k.Carried)+len(list))
+	for _, c := range k.Carried {
+		known[c] = true
+	}
+	for _, c := range list {
+		if !known[c] {
+			known[c], k.Carried, k.dirty = true, append(k.Carried, c), true
+		}
+	}
+}
+
 // Hold computes the key's hold bits.
 func (k *Key) Hold() int16 {
 	var h int16

@@ -1,5 +1,7 @@
 package edi
 
+import "unicode/utf8"
+
 // Alphanumeric reports whether b is an ASCII letter or digit, which cannot be a delimiter.
 func Alphanumeric(b byte) bool {
 	return b >= 'A' && b <= 'Z' || b >= 'a' && b <= 'z' || b >= '0' && b <= '9'
@@ -15,5 +17,16 @@ func Digits(s string) bool {
 	return s != ""
 }
 
-// Clip shortens b to 20 bytes for quoting in a finding.
-func Clip(b []byte) []byte { return b[:min(len(b), 20)] }
+// Clip shortens b to at most 20 bytes for quoting in a finding, without splitting a UTF-8 character.
+func Clip(b []byte) []byte {
+	const limit = 20
+	if len(b) <= limit {
+		return b
+	}
+	for n := limit; n > limit-utf8.UTFMax; n-- {
+		if _, size := utf8.DecodeRune(b[n:]); size > 1 && n+size > limit {
+			return b[:n]
+		}
+	}
+	return b[:limit]
+}

@@ -106,7 +106,7 @@ UCI+REF+S:14+R:14+7
 UCM+1+INVOIC:D:96A:UN+4+13+UNT
 UNT+4+1
 UNZ+1+77`},
-		"a user segment that is missing behind UNH": {
+		"a user segment that is missing after UNH": {
 			text: message("", 2),
 			change: func(_ *edi.Interchange, a *edi.Acknowledgement) {
 				a.Messages[0].Action = edi.ActionRejected
@@ -194,7 +194,7 @@ UNZ+1+77`},
 func TestNames(t *testing.T) {
 	got := []string{SegmentName("NAD"), SegmentName("XYZ"), ElementName("BGM", 2, 1), ElementName("BGM", 9, 1), ElementName("BGM", 9, 2),
 		CodeText("BGM", 1, 1, "380"), CodeText("BGM", 1, 1, "999"), CodeText("DTM", 1, 1, "137"), CodeText("UCI", 4, 1, "4"), CodeText("XYZ", 1, 1, "1"), ErrorText("26")}
-	want := []string{"party", "XYZ", "document number", "element 9", "element 9, component 2", "invoice", "", "document", "rejected, with all below", "", "duplicate"}
+	want := []string{"party", "XYZ", "document number", "element 9", "element 9, component 2", "invoice", "", "document", "rejected, including lower levels", "", "duplicate"}
 	if d := cmp.Diff(want, got); d != "" {
 		t.Fatal(d)
 	}

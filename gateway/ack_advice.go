@@ -13,52 +13,54 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// maxAdvised bounds the messages that an advice names; the others are counted.
+// maxAdvised limits the messages that an advice lists; the rest are counted.
 const maxAdvised = 10_000
 
-// nameable are those of messages that an advice names.
+// nameable returns the messages that an advice lists.
 func nameable(messages []int) []int { return messages[:min(len(messages), maxAdvised)] }
 
-// errReadOtherwise: a payload that is kept is read as fewer messages than it was.
-var errReadOtherwise = errors.New("the interchange is read as fewer messages now")
+// errReadOtherwise means that a stored payload now parses into fewer messages than it did on receipt.
+var errReadOtherwise = errors.New("the stored interchange now has fewer messages")
 
-// What an application advice says in words. That a document or an interchange stands
-// which was taken before is said wherever the reference alone does not tell them apart.
+// The texts of application advices. Where two documents or interchanges share a reference, the text says that the
+// earlier one remains valid.
 const (
-	adviseHeld     = "A document of this number came before with other content. This one is kept and held for review; the one that was accepted stands."
-	adviseTaken    = "The document that was held for review is processed."
-	adviseKnown    = "A document of this number came before with other content, and stands. This one is not processed"
-	adviseDrift    = "An interchange of this reference came before with other content, and stands. The one prepared at the time given here is not processed"
-	adviseAbroad   = "The interchange came under a transport id that was used before for another payload, and is not processed"
-	adviseOld      = "The interchange is older than what can be told from what came before, and is not processed"
-	adviseGivenUp  = "The message could not be processed, and will not be"
-	adviseInvalid  = "The message is not processed."
-	adviseWithRest = "The message is not processed, since another one of its interchange is refused."
+	adviseHeld = "A document with this number was received earlier with different content. The earlier one " +
+		"remains valid, and this one is held for review."
+	adviseTaken = "The document that was held for review has been processed."
+	adviseKnown = "A document with this number was received earlier with different content and remains valid. " +
+		"This one was not processed"
+	adviseDrift = "An interchange with this reference was received earlier with different content and remains " +
+		"valid. The one prepared at the time given here was not processed"
+	adviseAbroad   = "The interchange reused the transport ID of a different payload and was not processed"
+	adviseOld      = "The interchange is too old to be checked for duplicates and was not processed"
+	adviseGivenUp  = "The message could not be processed and was discarded"
+	adviseInvalid  = "The message was not processed."
+	adviseWithRest = "The message was not processed because another message in its interchange was rejected."
 )
 
-// reasonsAdvised says reason codes of decisions to the partner, behind a sentence that
-// has no end yet. A note is for our own people.
+// reasonsAdvised maps a decision's reason code to the end of the advice's sentence. An operator's note is never sent
+// to the partner.
 var reasonsAdvised = map[string]string{
-	"sent_by_mistake":        ", since it was sent by mistake.",
-	"corrected":              ", since it was corrected by what was sent besides.",
-	"number_reused":          ", since its number belongs to another one.",
-	"already_processed":      ", since it was processed before.",
-	"wrong_content":          ", since its content is wrong.",
-	"confirmed_with_partner": ", as was agreed with you.",
-	"our_fault":              ", since processing it failed on our side.",
+	"sent_by_mistake":        " because it was sent by mistake.",
+	"corrected":              " because another message corrected it.",
+	"number_reused":          " because its number is already in use.",
+	"already_processed":      " because it had already been processed.",
+	"wrong_content":          " because its content is incorrect.",
+	"confirmed_with_partner": ", as agreed with you.",
+	"our_fault":              " because of an error at the recipient.",
 	"other":                  ".",
 }
 
-// adviseTarget is the outbox's target of application advices to a partner; "" where he
-// gets none.
+// adviseTarget returns the outbox target for the partner's application advices, or "" if it gets none.
 func adviseTarget(p *partners.Partner) string { return outbox.AcknowledgementTargets[p.Policy.Advise] }
 
-// advises reports whether the owner of an interchange is advised on it.
+// advises reports whether the owner of p gets application advices for it.
 func (p *part) advises() bool {
 	return p.key.ID != "" && p.format != nil && p.format.Advise != nil && adviseTarget(p.owner) != ""
 }
 
-// numberAdvice leases the control reference of an advice on p, where one may be sent.
+// numberAdvice leases a control reference for an advice on p, if one may be sent.
 func (g *Gateway) numberAdvice(ctx context.Context, p *part) error {
 	if p.advice != "" || !p.advises() {
 		return nil
@@ -68,20 +70,19 @@ func (g *Gateway) numberAdvice(ctx context.Context, p *part) error {
 	return err
 }
 
-// advise writes the APERAK or 824 on p's interchange, sent behind COMMIT; nil where the
-// partner gets none, or the syntax has nothing to say. An envelope that cannot be
-// answered keeps nobody from deciding: the log says so, and the notice is left.
+// advise returns the outbox event for an APERAK or 824 on p, or nil if none is due. If the advice cannot be written,
+// that is logged and must not block the decision.
 func (g *Gateway) advise(p *part, now time.Time, a edi.Advice) (*outbox.Event, error) {
 	if !p.advises() {
 		return nil, nil
 	}
 	if p.advice == "" {
-		return nil, fmt.Errorf("advise on %s: no control reference was leased for it", p.key.ID)
+		return nil, fmt.Errorf("advise on %s: no control reference was leased", p.key.ID)
 	}
 	a.Reference, a.Prepared = p.advice, now
 	kind, b, err := p.format.Advise(p.ic, a)
 	if err != nil {
-		g.Log.Error("no advice can be written", "partner", p.owner.ID, "message_id", p.key.ID, "err", err)
+		g.Log.Error("writing the application advice failed", "partner", p.owner.ID, "message_id", p.key.ID, "err", err)
 		return nil, nil
 	}
 	if b == nil {
@@ -91,10 +92,8 @@ func (g *Gateway) advise(p *part, now time.Time, a edi.Advice) (*outbox.Event, e
 	return &e, nil
 }
 
-// adviseHeld advises on the messages that the document guard holds: one APERAK or 824
-// for each interchange, which names all of its own. The numbers are leased where nothing
-// is locked, so that a delivery which finds that it needs some starts again: once, for
-// all of its interchanges.
+// adviseHeld adds one APERAK or 824 for each interchange with held documents. Control references cannot be leased
+// under locks, so a delivery that needs them restarts once for all its interchanges.
 func (g *Gateway) adviseHeld(pl *plan) error {
 	if pl.in.foreseen {
 		return nil
@@ -125,7 +124,7 @@ func (g *Gateway) adviseHeld(pl *plan) error {
 	return nil
 }
 
-// adviseOn advises on messages that were mapped, with the numbers of their documents.
+// adviseOn returns an advice on mapped messages that lists their document numbers.
 func (g *Gateway) adviseOn(p *part, now time.Time, messages []int, a edi.Advice) (*outbox.Event, error) {
 	if len(messages) == 0 || !p.advises() {
 		return nil, nil
@@ -142,7 +141,7 @@ func (g *Gateway) adviseOn(p *part, now time.Time, messages []int, a edi.Advice)
 	return g.advise(p, now, a)
 }
 
-// adviseRefused advises on messages of which processing found that they are refused.
+// adviseRefused returns an advice on messages that were rejected during processing.
 func (g *Gateway) adviseRefused(r *result, now time.Time, messages []int) (*outbox.Event, error) {
 	p := r.p
 	if len(messages) == 0 || !p.advises() {
@@ -163,7 +162,7 @@ func (g *Gateway) adviseRefused(r *result, now time.Time, messages []int) (*outb
 	return g.advise(p, now, a)
 }
 
-// numberRefused finds the numbers of documents, as far as refused messages have one.
+// numberRefused fills in the document numbers of rejected messages, where they can be mapped.
 func (g *Gateway) numberRefused(p *part, messages []edi.AdvisedMessage) error {
 	again := p.format.Again(p.payload, p.ic, p.read)
 	for n := range messages {
@@ -174,17 +173,17 @@ func (g *Gateway) numberRefused(p *part, messages []edi.AdvisedMessage) error {
 		}
 		b, err := again(m.Index)
 		if err != nil {
-			return fmt.Errorf("read %s again: %w", p.key.ID, err)
+			return fmt.Errorf("reread %s: %w", p.key.ID, err)
 		}
-		if d, _, err := g.mapMessage(p, m.Index, b); err == nil && d != nil { // else it has no number that could be told
+		if d, _, err := g.mapMessage(p, m.Index, b); err == nil && d != nil { // otherwise the number is unknown
 			m.Number = d.Number
 		}
 	}
 	return nil
 }
 
-// storedEnvelope reads the envelope of a payload that is kept, to advise on it: nil where it is
-// no longer kept, or can no longer be read. Of its messages it has what envelopeOf keeps.
+// storedEnvelope reads a stored interchange in order to advise on it, keeping the messages that envelopeOf selects. It
+// returns nil if the payload was purged or no longer parses.
 func (g *Gateway) storedEnvelope(ctx context.Context, ref dedup.Ref, v *dedup.Variant, owner *partners.Partner, named []int) (_ *part, err error) {
 	p := &part{owner: owner, read: readingOf(owner), key: ref}
 	body, err := g.readStored(ctx, ref.Partner, v)
@@ -208,9 +207,8 @@ func (g *Gateway) storedEnvelope(ctx context.Context, ref dedup.Ref, v *dedup.Va
 	return p, err
 }
 
-// envelopeOf scans an interchange that was split for what an advice says of it, and leases
-// its number. Of its messages those are kept that are named, by their indices and in that
-// order; where none is, the first, by whose directory it is answered.
+// envelopeOf scans p's interchange for an advice and leases its control reference. It keeps only the named messages,
+// in that order. If none is named it keeps the first, which determines the directory of the advice.
 func (g *Gateway) envelopeOf(ctx context.Context, p *part, payload *edi.Payload, named []int) error {
 	if !p.advises() {
 		return nil
@@ -236,13 +234,12 @@ func (g *Gateway) envelopeOf(ctx context.Context, p *part, payload *edi.Payload,
 	return g.numberAdvice(ctx, p)
 }
 
-// adviceIn is what a notice says of the advice that tells the partner the same.
+// adviceIn describes an advice for the event that reports the same decision.
 func adviceIn(e *outbox.Event) map[string]any {
 	return map[string]any{"acknowledgement_id": e.ID, "type": e.Acknowledges.Type, "reference": e.Acknowledges.Reference}
 }
 
-// withAdvice gives events with the advice, if there is one, and notes in a notice's data that
-// it leaves.
+// withAdvice appends the advice e, if any, to events and records it in notice.
 func withAdvice(events []outbox.Event, e *outbox.Event, notice map[string]any) []outbox.Event {
 	if e == nil {
 		return events

@@ -15,44 +15,42 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// heard is one thing that an interchange answers, as prepare read it, and which of the
-// acknowledgements that we sent it is, if it is one.
+// heard is one subject of an inbound acknowledgement, and the outbound acknowledgement that it matches, if any.
 type heard struct {
-	seq    int        // among what the interchange answers, known or not
-	answer edi.Answer // bounded: see hear
-	names  []string   // control references of ours that it may mean
-	group  string     // GS06 as the answer names it; ""
+	seq    int        // position among all subjects in the interchange
+	answer edi.Answer // truncated by bound
+	names  []string   // outbound control references that it may refer to
+	group  string     // GS06 as reported, or ""
 
-	omitted []int // objections, beside answer.Judgements
+	omitted []int // number of objections dropped, parallel to answer.Judgements
 
 	sent  outbox.Sent
 	found bool
-	noted bool // by an earlier delivery of the same interchange
+	noted bool // already recorded by an earlier delivery of this interchange
 	says  edi.Acceptance
-	of    *edi.Judgement // of what was sent; never nil where found
-	part  string         // of it: outbox.Answer.Part
+	of    *edi.Judgement // the judgement that applies to sent; not nil if found
+	part  string         // see outbox.Answer.Part
 }
 
-// An interchange of answers is held in memory no further than this: an acknowledgement
-// of ours is one message, so that honest answers are short.
+// Limits on the inbound acknowledgements kept per interchange. Outbound interchanges are small, so genuine replies to
+// them are too.
 const (
-	maxHeard           = 1000 // things answered
-	maxHeardJudgements = 20   // of each
-	maxHeardObjections = 20   // of each judgement
-	maxHeardInAll      = 5000 // objections
+	maxHeard           = 1000 // subjects
+	maxHeardJudgements = 20   // per subject
+	maxHeardObjections = 20   // per judgement
+	maxHeardInAll      = 5000 // objections in total
 )
 
-// The codes of findings about what is answered.
+// Codes of findings about inbound acknowledgements.
 const (
 	answerUnmatched = "answer-unmatched"
 	answersOmitted  = "answers-omitted"
 )
 
-// errHeardEnough ends the reading of answers.
-var errHeardEnough = errors.New("no more answers are noted")
+// errHeardEnough stops the reading of inbound acknowledgements at a limit.
+var errHeardEnough = errors.New("too many inbound acknowledgements")
 
-// readAnswers reads what the interchange says of what we sent. An answer in a message
-// that was refused is not believed.
+// readAnswers reads the inbound acknowledgements of p, ignoring those in rejected messages.
 func (p *part) readAnswers(in *intake) error {
 	p.heard = nil
 	if p.format.Answers == nil {
@@ -69,7 +67,7 @@ func (p *part) readAnswers(in *intake) error {
 		p.doubt(&a)
 		for i := range subjects {
 			if len(p.heard) == maxHeard || objections > maxHeardInAll {
-				p.find(&a, edi.SeverityWarning, answersOmitted, fmt.Sprintf("More than %d things are answered in one interchange; from here on none is noted. Send the answers in several interchanges.", len(p.heard)))
+				p.find(&a, edi.SeverityWarning, answersOmitted, fmt.Sprintf("The interchange acknowledges more than %d items, and the rest are ignored. Split it into several interchanges.", len(p.heard)))
 				return errHeardEnough
 			}
 			h := subjects[i]
@@ -83,14 +81,13 @@ func (p *part) readAnswers(in *intake) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("read the answers in %s: %w", p.key.ID, err)
+		return fmt.Errorf("read the acknowledgements in %s: %w", p.key.ID, err)
 	}
 	return nil
 }
 
-// subjectsOf gives what an answer is about, each with the references of ours that may
-// be meant: what it names, without leading zeros. CONTRL and TA1 name an interchange,
-// 997 and 999 a group FA or AG, 824 each group or set in an OTI, APERAK a former message.
+// subjectsOf returns the subjects of a, each with the outbound control references that it may refer to. CONTRL and TA1
+// name an interchange, 997 and 999 an FA or AG group, 824 a group or set in each OTI, and APERAK a previous message.
 func subjectsOf(a *edi.Answer) []*heard {
 	if len(a.Judgements) == 0 {
 		return nil
@@ -101,7 +98,7 @@ func subjectsOf(a *edi.Answer) []*heard {
 	case "CONTRL", "TA1":
 		return whole(ours(first.Interchange.ControlReference), "")
 	case "997", "999":
-		if first.Group == nil || !slices.Contains(ourGroups, first.Group.FunctionalID) { // of documents
+		if first.Group == nil || !slices.Contains(ourGroups, first.Group.FunctionalID) { // it acknowledges business documents
 			return whole(nil, "")
 		}
 		return whole(oursOfGroup(first.Group.Reference), first.Group.Reference)
@@ -127,15 +124,14 @@ func subjectsOf(a *edi.Answer) []*heard {
 	return whole(names, "")
 }
 
-// ourGroups are the functional groups that hold what we send: 997 and 999, and 824. An
-// answer may leave out which it is.
+// ourGroups are the functional identifiers of outbound groups. A reply may omit the identifier.
 var ourGroups = []string{"", "FA", "AG"}
 
-// formerMessage are the codes of 1153 for a message that went before: its number, and
-// its sender's reference.
+// formerMessage are the 1153 qualifiers that refer to a previous message.
 var formerMessage = []string{"ACW", "AGO"}
 
-// ours is a reference as we count: a number without leading zeros.
+// ours normalises reference to the form of outbound control references, a number without leading zeros. It returns nil
+// if reference cannot be one.
 func ours(reference string) []string {
 	if n := strings.TrimLeft(reference, "0"); n != "" && len(n) <= maxCounted && edi.Digits(n) {
 		return []string{n}
@@ -145,8 +141,8 @@ func ours(reference string) []string {
 
 const maxCounted = 18 // digits
 
-// oursOfGroup: GS06 is our interchange's control number; that of further groups has
-// another digit before its last eight.
+// oursOfGroup returns the interchange references that an outbound GS06 may belong to. The first group has the
+// interchange's number, and further groups put another digit before its last eight.
 func oursOfGroup(reference string) []string {
 	names := ours(reference)
 	if len(names) == 1 && len(names[0]) == 9 {
@@ -155,7 +151,7 @@ func oursOfGroup(reference string) []string {
 	return names
 }
 
-// bound cuts off what is more than is kept, and gives how many objections are left.
+// bound truncates h to the limits and returns the number of objections kept.
 func (h *heard) bound() (objections int) {
 	h.answer.Judgements = slices.Clone(h.answer.Judgements[:min(len(h.answer.Judgements), maxHeardJudgements)])
 	for i := range h.answer.Judgements {
@@ -170,8 +166,8 @@ func (h *heard) bound() (objections int) {
 
 const maxToldText = 1000 // bytes
 
-// doubt passes on what is wrong with an answer itself, as a warning at most: the text
-// is sound, and its sender's message is taken.
+// doubt reports the defects of an inbound acknowledgement, as warnings at most, because its message is syntactically
+// valid and is accepted.
 func (p *part) doubt(a *edi.Answer) {
 	for _, e := range a.Findings[:min(len(a.Findings), maxHeardObjections)] {
 		p.findAt(a, e.Location, min(e.Severity, edi.SeverityWarning), e.Code, e.Text)
@@ -191,8 +187,8 @@ func (p *part) findAt(a *edi.Answer, at edi.Location, severity edi.Severity, cod
 	p.remember(a.Message, append(p.errs[a.Message], e))
 }
 
-// matchAnswers finds what we sent that the interchange answers. What was sent is
-// committed before anybody can answer it, so it is looked for without a lock.
+// matchAnswers finds the outbound acknowledgements that p refers to. They were committed before they were sent, so no
+// lock is needed.
 func (g *Gateway) matchAnswers(ctx context.Context, in *intake, p *part) error {
 	if len(p.heard) == 0 || p.matched {
 		return nil
@@ -215,7 +211,7 @@ func (g *Gateway) matchAnswers(ctx context.Context, in *intake, p *part) error {
 			}
 		}
 		if !h.found && len(h.answer.Findings) == 0 {
-			p.find(&h.answer, edi.SeverityNote, answerUnmatched, fmt.Sprintf("%s answers %s, which is no acknowledgement that was sent to %s.", h.answer.Kind, h.subject(), p.owner.ID))
+			p.find(&h.answer, edi.SeverityNote, answerUnmatched, fmt.Sprintf("%s refers to %s, which matches no acknowledgement sent to %s.", h.answer.Kind, h.subject(), p.owner.ID))
 		}
 	}
 	p.matched = true
@@ -238,7 +234,7 @@ func (g *Gateway) lookForSent(ctx context.Context, in *intake, p *part, names []
 	return sent, noted, err
 }
 
-// subject names what is answered, for people.
+// subject describes the subject for a finding.
 func (h *heard) subject() string {
 	j := &h.answer.Judgements[0]
 	brief := func(s string) string { return strings.ToValidUTF8(s[:min(len(s), 35)], "") }
@@ -250,11 +246,11 @@ func (h *heard) subject() string {
 	case len(j.Documents) > 0:
 		return strings.TrimSpace(brief(j.Documents[0].Qualifier) + " " + brief(j.Documents[0].Number))
 	}
-	return "something that it does not name"
+	return "an unnamed subject"
 }
 
-// answersOf gives what this delivery is the first to say of what we sent: that of the
-// messages that are taken now, and of a TA1 with its interchange.
+// answersOf returns the matched subjects that this delivery has to record: those in messages posted now, and the TA1
+// of an accepted interchange.
 func (r *result) answersOf() (list []*heard) {
 	if r.p == nil || r.key == nil || r.row == nil {
 		return nil
@@ -271,7 +267,7 @@ func (r *result) answersOf() (list []*heard) {
 	return list
 }
 
-// queueAnswers notes what partners say of what we sent them.
+// queueAnswers records the partners' replies to outbound acknowledgements.
 func queueAnswers(b *pgx.Batch, results []*result) error {
 	by := map[string][]outbox.Answer{}
 	for _, r := range results {
@@ -297,7 +293,7 @@ func queueAnswers(b *pgx.Batch, results []*result) error {
 	return nil
 }
 
-// rejections tells of acknowledgements that the partner could not use.
+// rejections returns an event for each outbound acknowledgement that the partner rejected.
 func (g *Gateway) rejections(pl *plan) (events []outbox.Event) {
 	for _, r := range pl.results {
 		for _, h := range r.answersOf() {

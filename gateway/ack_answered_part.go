@@ -8,14 +8,13 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// means reports whether the answer is to what was sent under the name, and takes what
-// it says of it: of a CONTRL its message, else its interchange; of what answers in X12
-// the worst of the sets that it names, else their group.
+// means reports whether h refers to s, and if so sets the result. For CONTRL that is the result of the message, or
+// else of the interchange. For X12 it is the worst result of the named sets, or else that of their group.
 func (h *heard) means(s *outbox.Sent) bool {
 	h.of, h.part = nil, ""
 	switch h.answer.Kind {
 	case "CONTRL", "TA1":
-		if (h.answer.Kind == "CONTRL") != (s.Type == "CONTRL" || s.Type == "APERAK") { // each is of its own syntax
+		if (h.answer.Kind == "CONTRL") != (s.Type == "CONTRL" || s.Type == "APERAK") { // the syntaxes must match
 			return false
 		}
 		h.says, h.of = h.answer.On(s.Group, s.Message)
@@ -44,14 +43,14 @@ func (h *heard) means(s *outbox.Sent) bool {
 	if h.of == nil || h.part == "" && h.of.Type != nil && h.of.Type.Type != s.Type {
 		return false
 	}
-	if edi.Worst(h.answer.Findings) >= edi.SeverityError && h.says != edi.Rejected { // it cannot be relied on
+	if edi.Worst(h.answer.Findings) >= edi.SeverityError && h.says != edi.Rejected { // unreliable
 		h.says = edi.AcceptanceUnknown
 	}
 	return true
 }
 
-// sentGroup gives the group of ours that an answer names; nil where it is none. Of what
-// was sent before groups were noted, the first alone is known, with its first set.
+// sentGroup returns the group of s with the given reference, or nil. Rows written before groups were recorded know
+// only the first group and its first set.
 func sentGroup(s *outbox.Sent, reference string) *outbox.SentGroup {
 	reference = strings.TrimLeft(reference, "0")
 	if s.Groups == nil && s.Group != "" && strings.TrimLeft(s.Group, "0") == reference {
@@ -65,15 +64,14 @@ func sentGroup(s *outbox.Sent, reference string) *outbox.SentGroup {
 	return nil
 }
 
-// ofSet reports whether a set that is judged is one of the group: ST02 counts from 1.
+// ofSet reports whether j is about a set of g. Outbound ST02 values count from 1.
 func ofSet(g *outbox.SentGroup, j *edi.Judgement) bool {
 	n, err := strconv.Atoi(j.Reference)
 	return err == nil && n >= 1 && n <= g.Sets && (j.Type == nil || j.Type.Type == "" || j.Type.Type == g.Form)
 }
 
-// onSets gives the worst that the answer says of the sets of a group of ours, and where;
-// where it does not name all of them, the word on the group counts too. It says nothing
-// of it where it names sets of others alone.
+// onSets returns the worst result for the sets of g, and its judgement. Unless all sets are named, the group's result
+// counts too. The judgement is nil if h names only sets that g does not have.
 func (h *heard) onSets(g *outbox.SentGroup) (says edi.Acceptance, of *edi.Judgement) {
 	var group *edi.Judgement
 	named, others := map[string]bool{}, false

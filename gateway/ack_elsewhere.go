@@ -10,17 +10,16 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Elsewhere is where an answer goes that does not travel in the response: an
-// asynchronous MDN. It is a row of the outbox, written in the transaction that it tells
-// of.
+// Elsewhere is the destination of an asynchronous MDN. The MDN is written to the outbox in the same transaction as the
+// delivery.
 type Elsewhere struct {
-	Type    string // of the receipt: MDN
-	Target  string // outbox target that brings it
-	Address string // where the sender wants it
+	Type    string // receipt type: MDN
+	Target  string // the outbox target that sends it
+	Address string // the URL that the sender requested
 }
 
-// receiptDue is the outbox row that brings the delivery's receipt; nil where it travels
-// in the response, or there is none since the sender has to come again.
+// receiptDue returns the outbox event for an asynchronous receipt. It returns nil if the receipt is synchronous, or if
+// the sender has to retry and gets none.
 func (g *Gateway) receiptDue(in *intake, r *Receipt) *outbox.Event {
 	signal, _ := r.Signal()
 	if in.Elsewhere == nil || signal == SignalTryAgain {
@@ -35,8 +34,8 @@ func (g *Gateway) receiptDue(in *intake, r *Receipt) *outbox.Event {
 		Acknowledges: &outbox.Acknowledgement{Type: in.Elsewhere.Type, By: in.Transport, MessageID: r.MessageID, SHA256: in.SHA256, Binding: in.Binding}}
 }
 
-// sendElsewhere has the receipt brought to where the sender wants it. A retry says that
-// he has none yet, whatever his server answered: the one that fits it is sent again.
+// sendElsewhere queues the asynchronous receipt. A retry shows that the sender has not got it, whatever its server
+// responded, so the matching receipt is sent again.
 func (g *Gateway) sendElsewhere(ctx context.Context, s *pgtx.Tx, pl *plan, r *Receipt) error {
 	e := g.receiptDue(pl.in, r)
 	if e == nil {
@@ -51,14 +50,14 @@ func (g *Gateway) sendElsewhere(ctx context.Context, s *pgtx.Tx, pl *plan, r *Re
 	return outbox.SendReceiptAgain(ctx, s.Conn, *e)
 }
 
-// repeatElsewhere is sendElsewhere for a plain repeat, which leaves no other row.
+// repeatElsewhere is sendElsewhere for a plain duplicate, which has no transaction of its own.
 func (g *Gateway) repeatElsewhere(ctx context.Context, in *intake, r *Receipt) error {
 	e := g.receiptDue(in, r)
 	if e == nil {
 		return nil
 	}
 	if err := pgx.BeginFunc(ctx, g.Pool, func(tx pgx.Tx) error { return outbox.SendReceiptAgain(ctx, tx, *e) }); err != nil {
-		return fmt.Errorf("send the receipt of %s again: %w", r.MessageID, err)
+		return fmt.Errorf("resend the receipt of %s: %w", r.MessageID, err)
 	}
 	return nil
 }

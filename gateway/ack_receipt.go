@@ -15,9 +15,8 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// What a receipt names of an interchange at most; the rest is counted, with a
-// link. Where a delivery holds many interchanges, each gets a share of what one
-// receipt names in all, but always a few.
+// Limits on the documents and findings that a receipt lists, per interchange and in total; the rest are counted.
+// Interchanges share the total equally, but each lists at least alwaysNamed.
 const (
 	maxListed   = 200
 	maxFindings = 100
@@ -30,9 +29,8 @@ func (in *intake) share(most, all int) int {
 	return min(most, max(alwaysNamed, all/max(len(in.parts), 1)))
 }
 
-// receipt makes the answer of a delivery: each interchange's part as it was
-// stored, or made from what came of it now, and the whole as its transport
-// renders it. Bytes that were stored for the transport id are given again.
+// receipt builds the receipt of a delivery from stored or new items, and has the transport render it. A response
+// stored for the transport ID is replayed byte for byte.
 func (g *Gateway) receipt(pl *plan) (*Receipt, error) {
 	in := pl.in
 	r := &Receipt{Partner: in.Partner.ID, MessageID: in.messageID(), SHA256: in.SHA256, Delivery: in.id, Repeat: pl.allStored()}
@@ -77,7 +75,7 @@ func (g *Gateway) receipt(pl *plan) (*Receipt, error) {
 	return r, nil
 }
 
-// item makes one interchange's part of the receipt.
+// item builds the receipt item of one interchange.
 func (g *Gateway) item(pl *plan, n int, r *result) error {
 	if r.stored {
 		if raw := pl.storedItem(n, r); raw != nil {
@@ -91,7 +89,7 @@ func (g *Gateway) item(pl *plan, n int, r *result) error {
 		out.Outcome = r.variant.State.String()
 	}
 	switch p := r.p; {
-	case p == nil: // a transport drift, or the repeat of one whose answer is purged
+	case p == nil: // a transport drift, or its retry after the response was purged
 		out.PayloadSHA256 = hexOf(pl.in.SHA256)
 		out.MessageID = pl.in.key.ID
 	default:
@@ -112,9 +110,9 @@ func (g *Gateway) item(pl *plan, n int, r *result) error {
 	if r.drift != nil {
 		out.Alert = r.drift.alert.ID.String()
 	}
-	adopted := r.row != nil && r.row.Effect == Adopt // its messages were not judged, whatever was prepared
+	adopted := r.row != nil && r.row.Effect == Adopt // an imported key: the messages are not processed
 	if r.p != nil && !r.stored && !adopted && r.answer != ToldReplaced {
-		if r.drift == nil || r.row.Effect == Absorb { // of a drift the alert's id only
+		if r.drift == nil || r.row.Effect == Absorb { // a drift reveals only its alert ID
 			listFindings(&out, pl, r)
 		}
 		if r.drift == nil || r.answer.positive() && r.row != nil && r.row.Effect == Absorb {
@@ -140,8 +138,8 @@ func (g *Gateway) item(pl *plan, n int, r *result) error {
 	return nil
 }
 
-// storedItem gives an interchange's stored answer, nil where it is purged: then
-// it is made afresh from the outcome.
+// storedItem returns the stored receipt item of an interchange, or nil if it was purged and has to be rebuilt from the
+// outcome.
 func (pl *plan) storedItem(n int, r *result) json.RawMessage {
 	if r.variant != nil {
 		if ack := pl.in.acks[r.variant.Ack.ID]; ack != nil && ack.Answer != nil {
@@ -155,17 +153,16 @@ func (pl *plan) storedItem(n int, r *result) json.RawMessage {
 	return nil
 }
 
-// storedPart is how a transport id keeps one part of its receipt: the answer,
-// which stored answer of an interchange it was, and of a part that has none the
-// bytes.
+// storedPart is one item of the receipt stored for a transport ID. It refers to the interchange's stored item, or
+// holds the item itself if the part has no key.
 type storedPart struct {
 	Answer Answer          `json:"answer"`
 	Ack    uuid.UUID       `json:"ack,omitzero"`
 	Item   json.RawMessage `json:"item,omitempty"`
 }
 
-// keptParts gives the parts of the receipt that is stored for a transport id's
-// payload, none where it is purged or there only ever was a 503.
+// keptParts returns the items stored for a transport ID's payload, or nil if they were purged or the only response was
+// 503.
 func (in *intake) keptParts(t *dedup.Variant) []storedPart {
 	if t == nil {
 		return nil
@@ -191,7 +188,7 @@ func (pl *plan) storedParts() ([]byte, error) {
 	return json.Marshal(parts)
 }
 
-// listDocuments names the interchange's documents with their state.
+// listDocuments adds the interchange's documents and their states to out.
 func listDocuments(out *InterchangeReceipt, r *result, most int) {
 	p := r.p
 	for i := range p.judged {
@@ -214,8 +211,7 @@ func listDocuments(out *InterchangeReceipt, r *result, most int) {
 	}
 }
 
-// listFindings collects what the text has to be told about: of the envelope, of
-// each message, of its document, and copies of drifts.
+// listFindings adds the findings about the envelope, the messages and their documents to out.
 func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 	most := pl.in.share(maxFindings, allFindings)
 	p := r.p
@@ -234,7 +230,7 @@ func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 			if message != envelope {
 				f.MessageIndex, f.MessageReference = message+1, p.ic.MessageReference(message)
 			}
-			out.Findings, _ = edi.Keep(out.Findings, f, most, Finding.Refuses) // what is dropped was counted
+			out.Findings, _ = edi.Keep(out.Findings, f, most, Finding.Refuses) // already counted above
 		}
 	}
 	if p.fault != nil {
@@ -267,7 +263,7 @@ func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 			if p.copyOf(i) == c.Content && c.Kind != dedup.KindTransport && c.MessageID != r.key.ID {
 				c.told = true
 				add(i, &edi.Error{Code: "possible_copy", Severity: edi.SeverityWarning,
-					Text:     fmt.Sprintf("Document %s says the same as one that came with other content under a known id.", numberOf(p, i)),
+					Text:     fmt.Sprintf("Document %s has the same content as one that is under review for drift.", numberOf(p, i)),
 					Location: edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1}})
 			}
 		}
@@ -284,7 +280,7 @@ func numberOf(p *part, i int) string {
 	return p.ic.Messages[i].Reference
 }
 
-// acknowledge writes the functional acknowledgement that the answer calls for.
+// acknowledge writes the functional acknowledgement for r, or returns nil if none is due.
 func (g *Gateway) acknowledge(pl *plan, r *result) (*FunctionalAcknowledgement, error) {
 	p := r.p
 	if p.key.ID == "" || p.format == nil || p.format.Acknowledge == nil || p.owner.Policy.Acknowledge == "none" || p.number == "" || g.isAcknowledgement(p) {
@@ -332,7 +328,7 @@ func functionalOf(kind string, b []byte) *FunctionalAcknowledgement {
 	return &FunctionalAcknowledgement{Type: kind, Base64: b}
 }
 
-// bytes are those that leave.
+// bytes returns the acknowledgement as it is sent.
 func (a *FunctionalAcknowledgement) bytes() []byte {
 	if a.Base64 != nil {
 		return a.Base64
@@ -340,19 +336,17 @@ func (a *FunctionalAcknowledgement) bytes() []byte {
 	return []byte(a.Content)
 }
 
-// maxMessageAnswers bounds the messages named one by one in an acknowledgement
-// where some are refused; beyond it only the refused ones are.
+// maxMessageAnswers is the number of messages above which an acknowledgement lists only the rejected ones.
 const maxMessageAnswers = 1000
 
-// messageAnswers says which messages were refused; where some were and some
-// not, the others are named too.
+// messageAnswers lists the rejected messages. For a partly accepted interchange it lists the accepted ones too.
 func messageAnswers(r *result) []edi.MessageAnswer {
 	var refused []edi.MessageAnswer
 	for i := range r.variant.Messages {
 		if f := r.variant.Messages[i].Fate; f.IsRefused() {
 			errs := append(onlyErrors(r.p.ic.MessageErrors[i]), onlyErrors(r.p.errs[i])...)
 			if f == dedup.WithOthers && len(errs) == 0 {
-				continue // refused with the interchange: UCI 4 says so
+				continue // covered by the rejection of the interchange
 			}
 			refused = append(refused, edi.MessageAnswer{Index: i, Action: edi.ActionRejected, Errors: errs})
 		}
@@ -381,8 +375,7 @@ func onlyErrors(errs []*edi.Error) []*edi.Error {
 	return out
 }
 
-// isAcknowledgement: an acknowledgement is never acknowledged, but what stands
-// beside one is.
+// isAcknowledgement reports whether p contains only acknowledgements, which are never acknowledged.
 func (g *Gateway) isAcknowledgement(p *part) bool {
 	for i := range p.ic.Messages {
 		if !slices.Contains(p.format.NeverAcknowledged, p.ic.Messages[i].Type.Type) {

@@ -8,9 +8,8 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// sentAcknowledgements gives the functional acknowledgements that this delivery calls
-// for and that leave by another way than the response: written with what they say, and
-// sent behind COMMIT. Tests are answered as everything is.
+// sentAcknowledgements returns the outbox events for functional acknowledgements that are not returned in the
+// response. Test interchanges are acknowledged like any other.
 func (g *Gateway) sentAcknowledgements(pl *plan) []outbox.Event {
 	var list []outbox.Event
 	for _, r := range pl.results {
@@ -26,8 +25,7 @@ func (g *Gateway) sentAcknowledgements(pl *plan) []outbox.Event {
 	return list
 }
 
-// sentOn is the row of what leaves, by one of outbox.AcknowledgementTargets, to say
-// something of an interchange.
+// sentOn returns the outbox event that sends f by one of outbox.AcknowledgementTargets.
 func (g *Gateway) sentOn(p *part, now time.Time, by, reference string, f *FunctionalAcknowledgement) outbox.Event {
 	group, message, groups := p.format.numbersIn(f)
 	return outbox.Event{Partner: p.owner.ID, ID: g.NewID(), Month: month(now, p.owner, p.owner.Retention.Acknowledgements),
@@ -37,9 +35,9 @@ func (g *Gateway) sentOn(p *part, now time.Time, by, reference string, f *Functi
 			Group: group, Number: message, Groups: groups}}
 }
 
-// numbersIn reads back by which numbers an answer may name what stands first in what we
-// send, and its groups; "" where there is none, as in a TA1. What we wrote can be
-// read: where it cannot, its control reference alone is left to match answers by.
+// numbersIn parses an outbound acknowledgement and returns the numbers by which a reply can refer to it: those of its
+// first group and message, and all its groups. They are empty for a TA1, or if parsing fails; replies are then matched
+// by control reference alone.
 func (f *Format) numbersIn(sent *FunctionalAcknowledgement) (group, message string, groups []outbox.SentGroup) {
 	text := edi.Bytes(sent.bytes())
 	read := Reading{Undigested: true}

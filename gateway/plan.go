@@ -392,13 +392,14 @@ func (in *intake) carriedBefore(pl *plan, p *part) (again, known bool) {
 	if pl.transport == nil || pl.transport.Then != SameTransport {
 		return false, false
 	}
-	for i := range pl.tvariant.Messages {
-		if m := &pl.tvariant.Messages[i]; m.SHA256 == p.ic.PayloadSHA256 {
+	records := pl.tvariant.Messages
+	for i := range records { // starting at the part's own position, where it nearly always is
+		if m := &records[(len(pl.results)+i)%len(records)]; m.SHA256 == p.ic.PayloadSHA256 {
 			return m.Fate == dedup.RefusedMsg && m.Revision.Before(in.unkeyed), true
 		}
 	}
 	// An earlier release split these bytes differently and never saw this part.
-	return len(pl.tvariant.Messages) > 0, true
+	return len(records) > 0, true
 }
 
 // collect gathers the new keys in lock order and decides where the payload is stored.

@@ -37,14 +37,16 @@ func (g *Gateway) decideTransport(pl *plan) {
 		pl.tvariant = pl.tkey.Add(&dedup.Variant{SHA256: in.SHA256, State: dedup.Accepted, DeliveryID: in.id,
 			Messages: in.partRecords(), Length: in.receivedSize()})
 	}
+	var carried []dedup.Carried
 	for _, r := range pl.results {
 		if r.key != nil {
-			pl.tkey.Carry(dedup.Carried{Ref: r.key.Ref, SHA256: r.p.ic.PayloadSHA256})
+			carried = append(carried, dedup.Carried{Ref: r.key.Ref, SHA256: r.p.ic.PayloadSHA256})
 			if pl.tkey.PurgeOn.After(r.key.PurgeOn) { // it must not outlive the interchanges it carried
 				pl.tkey.PurgeOn = r.key.PurgeOn
 			}
 		}
 	}
+	pl.tkey.CarryAll(carried)
 	if in.decided != nil { // the next retry builds its response from those of the interchanges
 		pl.tvariant.State, pl.tvariant.Answer, pl.tvariant.Ack = dedup.Accepted, int16(answer), dedup.Stored{}
 		return

@@ -2,12 +2,11 @@ package gateway
 
 import "context"
 
-// Foresee says what Receive would answer to a delivery at this moment, and does
-// nothing of it: its transaction is rolled back where Receive begins to write, so
-// that documents already known and drifts are found as well. A *Rejection is what
-// the partner would be told without a key; nothing is journalled.
+// Foresee is a dry run of Receive: it returns the receipt that d would get now, and stores nothing. The transaction is
+// rolled back where Receive would start writing, so known documents and drift are detected too. A *Rejection has the
+// same meaning as for Receive, but is not journalled.
 //
-// A number of our acknowledgements is used up, as by a delivery that fails.
+// Like a failed delivery, a dry run consumes an acknowledgement control number.
 func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
 	ctx, cancel := context.WithTimeout(ctx, g.timeout(d))
 	defer cancel()

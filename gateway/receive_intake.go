@@ -19,92 +19,92 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// intake is a delivery on its way through Receive.
+// intake is the state of one delivery during Receive.
 type intake struct {
 	*Delivery
 	id             uuid.UUID
 	payloadID      uuid.UUID
-	started        time.Time // this node's monotonic clock, for took
-	now            time.Time // the database's
-	key            dedup.Ref // the transport key, or sha256: of a payload that holds no interchange; zero if there is neither
+	started        time.Time // local monotonic clock, for the processing time
+	now            time.Time // database time
+	key            dedup.Ref // the transport key, or the payload digest if there is no interchange; otherwise zero
 	parts          []*part
-	spooled        *Spooled           // what was read of a stored payload; nil where it is the transport's
+	spooled        *Spooled           // a stored payload that was read back; nil if the transport owns the payload
 	decoded        *Spooled           // received bytes and decoded text; nil unless the payload is gzip or UTF-16
 	textStart      int64              // offset of the decoded text in Payload
-	alsoLock       []dedup.Ref        // keys of open transport drifts whose interchange arrived under another id
-	unkeyed        dedup.Revision     // what parts without a key are judged under
-	overQuarantine bool               // nothing more of the partner that is refused without a key is kept today
-	looked         map[dedup.Ref]bool // keys that were looked for
-	purged         []dedup.Ref        // keys that the transport id carried, and that were not found after it was read
+	alsoLock       []dedup.Ref        // further keys to lock, such as transport drifts that this delivery may close
+	unkeyed        dedup.Revision     // the revision recorded for parts without a key
+	overQuarantine bool               // the partner's daily quota of stored rejections is used up
+	looked         map[dedup.Ref]bool // keys that have been looked up
+	purged         []dedup.Ref        // keys that the transport ID carried but that no longer exist
 	written        []*journal.Acknowledgement
 
-	mayWait *time.Duration   // for others in this process: what is left; nil: an operator's act, which takes no turn
-	room    *admission.Lease // of memory; nil: it took none
+	mayWait *time.Duration   // remaining time to wait for local resources; nil for operator actions, which bypass admission
+	room    *admission.Lease // memory reservation, or nil
 
-	keys             map[dedup.Ref]*dedup.Key // as read: without a lock at look-up, under it when deciding
+	keys             map[dedup.Ref]*dedup.Key // read without locks during lookup, and again under lock
 	alerts           map[dedup.Ref][]*dedup.Alert
 	acks             map[uuid.UUID]*journal.Acknowledgement
-	copies           []foundCopy // drifts with the same content
-	metKnownDocument bool        // a document of it was known under its guard key
+	copies           []foundCopy // drift alerts with the same content
+	metKnownDocument bool        // one of its documents matched an existing document key
 
-	foreseen bool // nothing is to be written: Foresee
+	foreseen bool // dry run: see Foresee
 
-	wholly          bool         // keys are read with every drift under them, by decisions and by who may close some
-	decided         *dedup.Alert // a transport drift that a decision processes
-	stored          dedup.Stored // where its payload stands
-	cacheGeneration int          // of the memory, when it was asked
+	wholly          bool         // read keys with all their drift variants, as decisions and closing a drift require
+	decided         *dedup.Alert // the transport drift that an operator's decision is processing
+	stored          dedup.Stored // where that drift's payload is stored
+	cacheGeneration int          // generation of the response cache at lookup
 }
 
-// part is one interchange of a delivery, or a stretch of text that is none.
+// part is one interchange of a delivery, or a range of bytes that should have been one.
 type part struct {
 	payload *edi.Payload
 	format  *Format
 	read    Reading
 	ic      *edi.Interchange
-	fault   *edi.Error        // no envelope could be read
-	owner   *partners.Partner // of the sender's address; the transport partner where there is no key
-	key     dedup.Ref         // zero: none
-	reject  *Rejection        // refused before its key
-	notes   []*edi.Error      // of the text around it
+	fault   *edi.Error        // why the envelope cannot be read
+	owner   *partners.Partner // owner of the sender address; the transport partner if there is no key
+	key     dedup.Ref         // zero if the part has no key
+	reject  *Rejection        // why a readable interchange got no key
+	notes   []*edi.Error      // findings about the surrounding bytes
 
 	prepared bool
-	retained bool      // documents are kept in judged
-	base     uuid.UUID // of the documents' ids
+	retained bool      // the mapped documents are kept in docs
+	base     uuid.UUID // seed of the document IDs
 	judged   []judgement
-	ids      identities            // beside judged
-	docs     []*documents.Document // beside judged, where they are retained
-	errs     map[int][]*edi.Error  // of messages and their documents, beside edi.Interchange.MessageErrors
-	taken    []int                 // messages refused for a reference that another has
-	units    []namedUnit           // SSCCs of despatch advices, to be looked for in others
-	tooMany  bool                  // refused messages, to keep what is wrong with each
+	ids      identities            // parallel to judged
+	docs     []*documents.Document // parallel to judged, if retained
+	errs     map[int][]*edi.Error  // mapping findings by message, in addition to ic.MessageErrors
+	taken    []int                 // messages rejected because their reference is already used
+	units    []namedUnit           // SSCCs to check against other despatch advices
+	tooMany  bool                  // too many messages are rejected to keep their findings
 	listed   []string              // document numbers of the first messages
 	arrival  Arrival
-	number   string // control reference of our acknowledgement
-	advice   string // of our application advice, once it is leased
-	advising bool   // one is needed
+	number   string // control reference of the functional acknowledgement
+	advice   string // control reference of the application advice, once leased
+	advising bool   // an application advice is needed
 	compared *comparison
-	moved    bool // the original was not where its key said, once
+	moved    bool // the original's payload has moved once, which caused a restart
 
-	elsewhere map[int][]*edi.Error // of messages: which of their units others name
+	elsewhere map[int][]*edi.Error // duplicate-SSCC findings by message
 
-	yields  map[int][]*edi.Error // of messages that the policy alone refuses: what is told of them otherwise
-	yielded bool                 // the guard was asked which of them it absorbs
+	yields  map[int][]*edi.Error // messages rejected only by policy, with the findings to report if that is waived
+	yielded bool                 // the document keys of those messages have been checked
 
-	heard   []*heard // what it answers
-	matched bool     // with what we sent
+	heard   []*heard // inbound acknowledgements that it contains
+	matched bool     // they have been matched against outbound ones
 }
 
-// judgement is what prepare found of one message. It is kept small: an
-// interchange may hold 999,999.
+// judgement is the result of validating and mapping one message. It is kept small because an interchange may hold
+// 999,999 messages.
 type judgement struct {
-	fate     dedup.Fate // Posted: sound
+	fate     dedup.Fate // Posted means valid
 	revision uint8      // documents.Revision
 	class    uint8      // index into classes
 
-	unsupported bool // of a type that the partner may not send
+	unsupported bool // the partner may not send this type
 }
 
-// classes are the document classes a judgement names by number.
+// classes lists the document classes that judgement.class indexes.
 var classes = [...]string{documents.ClassGeneric, documents.ClassInvoice, documents.ClassDespatch}
 
 func (p *part) refuse(i int, errs ...*edi.Error) judgement {
@@ -112,9 +112,8 @@ func (p *part) refuse(i int, errs ...*edi.Error) judgement {
 	return judgement{fate: dedup.RefusedMsg, unsupported: len(errs) == 1 && errs[0].Code == unsupportedType}
 }
 
-// maxRemembered bounds the messages of an interchange whose findings are kept.
-// What is dropped is counted; an interchange with more refused messages is
-// refused as a whole, so that none is refused without a reason.
+// maxRemembered limits the messages per interchange whose findings are kept; the rest are counted. An interchange with
+// more rejected messages is rejected as a whole, so that no message is rejected without a reason.
 const maxRemembered = 10_000
 
 func (p *part) remember(i int, errs []*edi.Error) {
@@ -132,7 +131,7 @@ func (p *part) remember(i int, errs []*edi.Error) {
 	p.errs[i] = errs
 }
 
-// doc is message i's document, nil where it is not retained.
+// doc returns the document of message i, or nil if it is not retained.
 func (p *part) doc(i int) *documents.Document {
 	if i < len(p.docs) {
 		return p.docs[i]
@@ -276,8 +275,7 @@ func (g *Gateway) assignKeys(in *intake) {
 	}
 }
 
-// keyOf finds whose interchange p is and gives it its key, or the reason why it
-// has none.
+// keyOf determines the owner of p and assigns its key, or records why it cannot have one.
 func (g *Gateway) keyOf(in *intake, p *part) {
 	if p.fault != nil {
 		return
@@ -285,7 +283,8 @@ func (g *Gateway) keyOf(in *intake, p *part) {
 	owner := g.Sender(p.ic.Sender)
 	if owner == nil || !g.MaySpeakFor(in.Partner, owner) {
 		p.reject = &Rejection{ToldSenderNotAllowed, "sender-not-allowed",
-			fmt.Sprintf("%s may not deliver interchanges of sender %s. If this sender is yours, have it added to your identifiers.", in.Partner.ID, address(p.ic.Sender))}
+			fmt.Sprintf("Partner %s is not authorised to send interchanges from sender %s. If the address is yours, "+
+				"ask for it to be added to your identifiers.", in.Partner.ID, address(p.ic.Sender))}
 		return
 	}
 	g.assignOwner(in, p, owner)
@@ -304,8 +303,7 @@ func shape(p partners.Policy) dedup.Shape {
 	return dedup.Shape{ControlReference: p.ControlReference, IncludeApplication: p.KeyIncludesApplication}
 }
 
-// earlier gives the keys an interchange had before the partner's key settings
-// were changed, the latest first, while they are to be looked for.
+// earlier returns the keys that p would have had under earlier key settings that are still in force, newest first.
 func (p *part) earlier(now time.Time) []dedup.Ref {
 	var refs []dedup.Ref
 	for prev := p.owner.Policy.Previous; prev != nil && now.Before(prev.Until); prev = prev.Before {
@@ -338,7 +336,7 @@ func address(p edi.Party) string {
 	return p.ID + ":" + p.Qualifier
 }
 
-// refs gives every key of the delivery, sorted.
+// refs returns all keys of the delivery, sorted.
 func (in *intake) refs() []dedup.Ref {
 	var refs []dedup.Ref
 	if in.key != (dedup.Ref{}) {
@@ -352,7 +350,7 @@ func (in *intake) refs() []dedup.Ref {
 	return dedup.SortRefs(append(refs, in.alsoLock...))
 }
 
-// messageID names the delivery in its receipt.
+// messageID returns the ID of the delivery in its receipt.
 func (in *intake) messageID() string {
 	if in.TransportID != "" {
 		return in.TransportID

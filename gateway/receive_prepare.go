@@ -14,10 +14,9 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// prepare does all the CPU work that the expected verdicts need, with no
-// connection held: parse, validate, map, compare with what a drift differs from,
-// and before it lease the numbers of the acknowledgements. A processor is held for
-// this work alone, and for nothing that waits.
+// prepare does the CPU work that the expected verdicts need, without holding a database connection: it leases
+// acknowledgement numbers, parses, validates, maps, and compares drifts with their originals. A CPU slot is held only
+// while computing, never while waiting.
 func (g *Gateway) prepare(ctx context.Context, in *intake) error {
 	if err := g.readMessages(ctx, in); err != nil {
 		return err
@@ -62,9 +61,8 @@ func (g *Gateway) prepare(ctx context.Context, in *intake) error {
 	return g.draft(ctx, in)
 }
 
-// draft has the answer signed to a delivery of which nothing is known, as things stand:
-// a signature takes longer than all statements, and a committer makes one after another.
-// Where it turns out otherwise it is rendered again.
+// draft renders and signs the expected response to a new delivery ahead of the transaction. Signing takes longer than
+// all the statements, and would serialise a group commit. If the outcome differs, the response is rendered again.
 func (g *Gateway) draft(ctx context.Context, in *intake) error {
 	if !in.Signs || in.foreseen || len(in.keys) > 0 {
 		return nil
@@ -80,14 +78,14 @@ func (g *Gateway) draft(ctx context.Context, in *intake) error {
 	})
 }
 
-// toPrepare gives the parts whose expected verdicts need them prepared.
+// toPrepare returns the parts whose expected verdict requires parsing.
 func (in *intake) toPrepare() (parts []*part) {
 	before := map[dedup.Ref]bool{}
 	for _, p := range in.parts {
 		if p.key.ID == "" || p.fault != nil {
 			continue
 		}
-		after := before[p.key] // an interchange before it in this payload may change what it is
+		after := before[p.key] // an earlier interchange in this payload may change the verdict
 		before[p.key] = true
 		if after || needsPreparing(p, in.keys[p.key]) {
 			parts = append(parts, p)
@@ -106,8 +104,7 @@ func needsPreparing(p *part, k *dedup.Key) bool {
 	return Judge(&p.arrival, k).Effect.Prepared()
 }
 
-// judge scans one interchange and judges each message: refused, dead, or sound
-// with its document.
+// judge scans one interchange and classifies each message as rejected, failed or valid, mapping the valid ones.
 func (g *Gateway) judge(in *intake, p *part) error {
 	p.retained = in.Payload.Size() <= g.retained()
 	p.judged, p.docs, p.errs, p.listed, p.tooMany, p.units, p.elsewhere = p.judged[:0], nil, nil, nil, false, nil, nil
@@ -135,16 +132,16 @@ func (g *Gateway) judge(in *intake, p *part) error {
 	p.ic.Errors = append(p.ic.Errors, p.notes...)
 	if !g.IsOurs(p.owner.Organisation, p.ic.Recipient) {
 		p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: "recipient-unknown", Standard: byX12(p.ic, "7", "009"), Severity: edi.SeverityError,
-			Text:     fmt.Sprintf("Recipient %s is none of our addresses.", address(p.ic.Recipient)),
+			Text:     fmt.Sprintf("Unknown recipient %s: it is not an address of the receiving organisation.", address(p.ic.Recipient)),
 			Location: edi.Location{Offset: p.ic.Offset, Segment: 1, Tag: headerTag(p.ic), Element: recipientElement(p.ic)}})
 	}
 	if p.tooMany {
 		p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: "too-many-errors", Standard: "18", Severity: edi.SeverityError,
-			Text:     fmt.Sprintf("More than %d messages have findings, and some of the others are refused.", maxRemembered),
+			Text:     fmt.Sprintf("More than %d messages have findings, so the interchange is rejected as a whole.", maxRemembered),
 			Location: edi.Location{Offset: p.ic.Offset, Segment: 1, Tag: headerTag(p.ic)}})
 	}
 	for i := range p.judged {
-		if p.ic.Refused(i) { // the sender's fault, whatever our handler said
+		if p.ic.Refused(i) { // a syntax error takes precedence over a handler failure
 			if p.judged[i].fate == dedup.DeadMsg {
 				delete(p.errs, i)
 			}
@@ -161,7 +158,7 @@ func (g *Gateway) judge(in *intake, p *part) error {
 	return nil
 }
 
-// byX12 is a code of 0085, or the one of X12 that says the same there.
+// byX12 returns the error code for the syntax of ic.
 func byX12(ic *edi.Interchange, edifact, x12 string) string {
 	if ic.Syntax == "x12" {
 		return x12
@@ -183,8 +180,7 @@ func recipientElement(ic *edi.Interchange) int {
 	return 3
 }
 
-// untilMessage refuses the messages before i that were not visited since their
-// trailer is missing.
+// untilMessage rejects the messages before i that Scan did not visit because they have no trailer.
 func (p *part) untilMessage(i int) error {
 	for len(p.judged) < i {
 		if err := p.keep(judgement{fate: dedup.RefusedMsg}, nil); err != nil {
@@ -194,7 +190,7 @@ func (p *part) untilMessage(i int) error {
 	return nil
 }
 
-// keep notes what was found of the next message.
+// keep records the result of the next message.
 func (p *part) keep(j judgement, doc *documents.Document) error {
 	if j.fate == dedup.Posted {
 		p.noteUnits(len(p.judged), doc)
@@ -213,8 +209,8 @@ func (p *part) keep(j judgement, doc *documents.Document) error {
 	return p.ids.add(doc)
 }
 
-// judgeMessage maps message i. A handler that panics has failed on this
-// content: the message is dead, which is ours and lasting.
+// judgeMessage validates and maps message i. A panic in the handler is a permanent local failure, and makes the
+// message a dead letter.
 func (g *Gateway) judgeMessage(p *part, i int, b *edi.Body) (judgement, *documents.Document) {
 	m := &p.ic.Messages[i]
 	if p.tooMany || edi.Worst(p.ic.MessageErrors[i]) >= edi.SeverityError { // tooMany rejects the whole interchange
@@ -227,7 +223,7 @@ func (g *Gateway) judgeMessage(p *part, i int, b *edi.Body) (judgement, *documen
 	if err != nil {
 		g.Log.Error("handler failed", "partner", p.owner.ID, "message_id", p.key.ID, "message", m.Reference, "type", m.Type.Type, "err", err)
 		p.remember(i, []*edi.Error{{Code: "not-processed", Severity: edi.SeverityNote,
-			Text: "The message was kept; processing it failed on our side.", Location: b.Segments[0].Location(0, 0)}})
+			Text: "The message was stored, but an internal error prevented its processing.", Location: b.Segments[0].Location(0, 0)}})
 		return judgement{fate: dedup.DeadMsg}, nil
 	}
 	sound, errs := documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
@@ -237,7 +233,7 @@ func (g *Gateway) judgeMessage(p *part, i int, b *edi.Body) (judgement, *documen
 	}
 	doc.ID = documentID(p.base, i)
 	j := judgement{fate: dedup.Posted, revision: uint8(doc.Revision()), class: uint8(max(0, slices.Index(classes[:], doc.Class)))}
-	if sound == nil { // by the policy
+	if sound == nil { // rejected by the partner's checks
 		j.fate = dedup.RefusedMsg
 		p.mayYield(i, found)
 	}
@@ -250,13 +246,12 @@ func unsupported(p *part, m *edi.Message, b *edi.Body) *edi.Error {
 		at = b.Segments[0].Location(1, 1)
 	}
 	return &edi.Error{Code: unsupportedType, Standard: byX12(p.ic, "14", "1"), Severity: edi.SeverityError,
-		Text: fmt.Sprintf("%s is not accepted from %s; accepted are %v.", m.Type.Type, p.owner.ID, p.owner.Types), Location: at}
+		Text: fmt.Sprintf("Message type %s is not accepted from %s; the accepted types are %v.", m.Type.Type, p.owner.ID, p.owner.Types), Location: at}
 }
 
 const unsupportedType = "unsupported-message-type"
 
-// onlyUnsupported reports whether every refused message is of a type that the
-// partner may not send, and nothing else is wrong.
+// onlyUnsupported reports whether the only errors are message types that the partner may not send.
 func (p *part) onlyUnsupported() bool {
 	n := 0
 	for i := range p.judged {
@@ -271,8 +266,8 @@ func (p *part) onlyUnsupported() bool {
 	return n > 0 && len(p.taken) == 0 && edi.Worst(p.ic.Errors) < edi.SeverityError
 }
 
-// mapMessage runs the handler for the message's type. What becomes of what it found is
-// the partner's policy's to say: documents.Judge.
+// mapMessage runs the handler for the message's type. The caller applies the partner's policy to the findings with
+// documents.Judge.
 func (g *Gateway) mapMessage(p *part, i int, b *edi.Body) (doc *documents.Document, errs []*edi.Error, err error) {
 	defer func() {
 		if e := recover(); e != nil {
@@ -290,28 +285,26 @@ func (g *Gateway) mapMessage(p *part, i int, b *edi.Body) (doc *documents.Docume
 	return doc, errs, nil
 }
 
-// documentID gives message i of an interchange its document's id: that of the
-// interchange with i in its last 20 bits, so that a second reading gives the
-// same ones and none has to be kept, and documents are listed as they stood.
+// documentID derives the ID of message i's document by putting i into the low bits of base. A second pass therefore
+// yields the same IDs without storing them, and IDs sort in message order.
 func documentID(base uuid.UUID, i int) uuid.UUID {
 	base[12], base[13], base[14], base[15] = base[12]^byte(i>>24), base[13]&0xf0^byte(i>>16), byte(i>>8), byte(i)
 	return base
 }
 
-// documentsOf reads messages of an interchange once more, maps them, and hands
-// their documents to each in turn.
+// documentsOf parses and maps the given messages again, and calls each for every document.
 func (g *Gateway) documentsOf(p *part, messages []int32, each func(i int, d *documents.Document) error) error {
 	again := p.format.Again(p.payload, p.ic, p.read)
 	for _, m := range messages {
 		i := int(m)
 		b, err := again(i)
 		if err != nil {
-			return fmt.Errorf("read %s again: %w", p.key.ID, err)
+			return fmt.Errorf("reread %s: %w", p.key.ID, err)
 		}
 		doc, found, err := g.mapMessage(p, i, b)
 		doc, _ = documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
 		if err != nil || doc == nil {
-			return errors.Join(fmt.Errorf("message %d of %s read differently the second time", i, p.key.ID), err)
+			return errors.Join(fmt.Errorf("message %d of %s mapped differently on the second pass", i, p.key.ID), err)
 		}
 		doc.ID = documentID(p.base, i)
 		if err := each(i, doc); err != nil {
@@ -321,7 +314,7 @@ func (g *Gateway) documentsOf(p *part, messages []int32, each func(i int, d *doc
 	return nil
 }
 
-// numbers gives the document numbers of messages that were mapped.
+// numbers returns the document numbers of mapped messages.
 func (g *Gateway) numbers(p *part, messages []int) ([]string, error) {
 	list := make([]string, 0, len(messages))
 	var unknown []int32

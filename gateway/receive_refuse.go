@@ -10,20 +10,18 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// What of deliveries that fail verification under a known name is kept for one
-// partner and day, so that onboarding can be debugged and nobody can fill the
-// disk.
+// Daily limits per partner on stored deliveries that failed verification. They are enough to debug onboarding, but
+// cannot fill the disk.
 const (
 	quarantineRows  = 1000
 	quarantineBytes = 64 << 20
 )
 
-// refuse journals a delivery that could not be opened, within the partner's cap,
-// and gives its fault back. No key is made: the genuine message is still First.
+// refuse journals a delivery that could not be opened, within the partner's daily limit, and returns its fault. No key
+// is created, so the genuine message will still count as new.
 //
-// Anybody can send such deliveries under the partner's name, as many as he likes. They
-// meet at one row of the database, so that one of a partner is written at a time, and
-// the others wait here, where they hold nothing that its genuine ones need.
+// Anyone can send such deliveries in a partner's name. They all contend for one database row, so they queue here, one
+// at a time per partner, where they hold no resource that genuine deliveries need.
 func (g *Gateway) refuse(ctx context.Context, d *Delivery) error {
 	wait := g.wait()
 	in := &intake{Delivery: d, id: g.NewID(), payloadID: g.NewID(), now: g.Now(), mayWait: &wait}
@@ -37,7 +35,7 @@ func (g *Gateway) refuse(ctx context.Context, d *Delivery) error {
 	defer leave()
 	if full, err := g.quarantineIsFull(ctx, in); err != nil {
 		return err
-	} else if full { // while it waited, or by another process
+	} else if full { // filled while waiting, or by another process
 		return d.beyondQuarantine()
 	}
 	elsewhere, err := g.refuseElsewhere(in)
@@ -52,7 +50,7 @@ func (g *Gateway) refuse(ctx context.Context, d *Delivery) error {
 	var kept journal.Refused
 	journal.QueueRefusedToday(s.Batch, d.Partner.ID, quarantineRows, func(r journal.Refused) { kept = r })
 	if err := s.Flush(ctx); err != nil {
-		return fmt.Errorf("wait for the quarantine of %s: %w", d.Partner.ID, err)
+		return fmt.Errorf("lock the rejection quota of %s: %w", d.Partner.ID, err)
 	}
 	s.Point(ctx, "refuse")
 	if kept.Rows >= quarantineRows {
@@ -74,12 +72,12 @@ func (g *Gateway) refuse(ctx context.Context, d *Delivery) error {
 		return err
 	}
 	if err := s.Commit(ctx); err != nil {
-		return fmt.Errorf("journal a refused delivery: %w", err)
+		return fmt.Errorf("journal a rejected delivery: %w", err)
 	}
 	return d.Fault
 }
 
-// quarantineIsFull asks without a lock, in memory first.
+// quarantineIsFull checks the daily limit without a lock, consulting the local cache first.
 func (g *Gateway) quarantineIsFull(ctx context.Context, in *intake) (bool, error) {
 	if g.quarantine.isFull(in.Partner.ID, in.now) {
 		return true, nil
@@ -92,7 +90,7 @@ func (g *Gateway) quarantineIsFull(ctx context.Context, in *intake) (bool, error
 	return true, nil
 }
 
-// refusedRow is the journal's row of a delivery that could not be opened.
+// refusedRow returns the journal row of a delivery that could not be opened.
 func (in *intake) refusedRow() *journal.Delivery {
 	d := in.Delivery
 	row := &journal.Delivery{Partner: d.Partner.ID, ID: in.id, Month: month(in.now, d.Partner, d.Partner.Retention.Quarantine), Received: in.now, Transport: d.Transport,
@@ -104,11 +102,11 @@ func (in *intake) refusedRow() *journal.Delivery {
 	return row
 }
 
-// quarantine remembers whose cap of lines is reached, until the day of the database
-// ends: what is refused beyond it needs nothing of the database. The zero value works.
+// quarantine caches which partners have reached their daily limit, so that further rejections need no database access.
+// The zero value is ready to use.
 type quarantine struct {
 	mu   sync.Mutex
-	full map[string]time.Time // the day, by partner: these are as many as are configured
+	full map[string]time.Time // the day in database time, by partner; bounded by the number of partners
 }
 
 func (q *quarantine) fill(partner string, day time.Time) {
@@ -127,20 +125,19 @@ func (q *quarantine) isFull(partner string, now time.Time) bool {
 	return ok && now.UTC().Truncate(24*time.Hour).Equal(day)
 }
 
-// QuarantineFull tells whether this process keeps no more of what comes in the partner's
-// name and cannot be opened, until the day ends.
+// QuarantineFull reports whether this process has stopped storing the partner's unverifiable deliveries for the rest
+// of the day.
 func (g *Gateway) QuarantineFull(partner string) bool {
 	return g.quarantine.isFull(partner, g.Now())
 }
 
-// beyondQuarantine is the fault of a delivery that is not kept any more, and whose answer
-// is brought nowhere.
+// beyondQuarantine returns the fault of a delivery over the daily limit, and cancels its asynchronous MDN.
 func (d *Delivery) beyondQuarantine() error {
 	d.Elsewhere = nil
 	return d.Fault
 }
 
-// refusedBy is the status that the sender of a fault is told.
+// refusedBy returns the HTTP status with which d.Fault is reported.
 func (d *Delivery) refusedBy() int16 {
 	if d.Refusal == nil {
 		return int16(d.Fault.Answer.Told().HTTP)
@@ -148,8 +145,8 @@ func (d *Delivery) refusedBy() int16 {
 	return int16(d.Refusal(d.Fault))
 }
 
-// refuseElsewhere makes what has the answer to a refused delivery brought to where its
-// sender wants it: a row beside the journal's, within the same cap.
+// refuseElsewhere returns the outbox event for the asynchronous MDN of a rejected delivery, if one was requested. It
+// counts against the same daily limit.
 func (g *Gateway) refuseElsewhere(in *intake) ([]outbox.Event, error) {
 	if in.Elsewhere == nil || in.Render == nil {
 		return nil, nil
@@ -157,7 +154,7 @@ func (g *Gateway) refuseElsewhere(in *intake) ([]outbox.Event, error) {
 	r := &Receipt{Partner: in.Partner.ID, MessageID: in.messageID(), SHA256: in.SHA256, Answer: in.Fault.Answer}
 	var err error
 	if r.Rendered, err = in.Render(r); err != nil {
-		return nil, fmt.Errorf("render the answer to a refused delivery: %w", err)
+		return nil, fmt.Errorf("render the response to a rejected delivery: %w", err)
 	}
 	e := g.receiptDue(in, r)
 	if e == nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// reading reads how strictly the partner's text is read.
+// reading parses the reading section of a partner.
 func (d *document) reading(into *ReadingSpec) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		d.mapping(n, path,
@@ -51,8 +51,7 @@ func (s storedSpec) spec() PartnerSpec {
 	return s.PartnerSpec
 }
 
-// charset reads the name of a character set, upper or lower case; unset is the
-// word for none.
+// charset parses a character set name in either case. unset is the keyword for no character set.
 func (d *document) charset(into *string, unset string) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
@@ -65,12 +64,12 @@ func (d *document) charset(into *string, unset string) func(ast.Node, string) {
 	}
 }
 
-// guide reads the name of tables, a word of what may stand in 0057 and GS08.
+// guide parses the name of a guide, which must be valid in 0057 and GS08.
 func (d *document) guide(into *string) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
 		if ok && !guideName.MatchString(s) {
-			d.fault(n.GetToken(), path, "must be own, or the name of a guide, of up to 12 letters, digits and -, not %q", s)
+			d.fault(n.GetToken(), path, "must be own, or a guide name of up to 12 letters, digits and hyphens, not %q", s)
 		}
 		*into = s
 	}

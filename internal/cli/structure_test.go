@@ -106,7 +106,7 @@ func TestInspectFollowsAGuide(t *testing.T) {
 		wants []string
 	}{
 		{"by the directory", nil, []string{"[10/15] ", "0 findings"}},
-		{"by the guide", []string{"--guide", "ACME"}, []string{"[head/line] ", "PCI is missing behind QTY", "1 finding (0 errors)"}},
+		{"by the guide", []string{"--guide", "ACME"}, []string{"[head/line] ", "PCI is missing after QTY", "1 finding (0 errors)"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := edigw(t, despatchNote, nil, append([]string{"inspect", "-", "--segments", "--tables", guide}, c.args...)...)

@@ -41,24 +41,24 @@ func TestValidate(t *testing.T) {
 	}{
 		{"a sound file", "", []string{sound}, 0, "DIR/sound.edi: valid, 1 message\n1 file, 0 rejected: 0 findings (0 errors)\n"},
 		{"a segment out of its place", "", []string{sound, late}, 3, "DIR/sound.edi: valid, 1 message\nDIR/late.edi: rejected, 1 message\n" +
-			"✗ error   segment 5 RFF, byte 93: RFF comes too late: in message DESADV it stands before CPS (segment-out-of-order)\n" +
+			"✗ error   segment 5 RFF, byte 93: RFF is out of order: in message DESADV it must precede CPS (segment-out-of-order)\n" +
 			"2 files, 1 rejected: 1 finding (1 error)\n"},
 		{"only warned of", "", []string{late, "--structure", "note"}, 0, "DIR/late.edi: valid, 1 message\n" +
-			"⚠ warning segment 5 RFF, byte 93: RFF comes too late: in message DESADV it stands before CPS (segment-out-of-order)\n" +
+			"⚠ warning segment 5 RFF, byte 93: RFF is out of order: in message DESADV it must precede CPS (segment-out-of-order)\n" +
 			"1 file, 0 rejected: 1 finding (0 errors)\n"},
 		{"not looked at", "", []string{late, "--structure", "off"}, 0, "DIR/late.edi: valid, 1 message\n1 file, 0 rejected: 0 findings (0 errors)\n"},
 		{"errors alone", "", []string{"-q", sound, late}, 3, "DIR/late.edi: rejected, 1 message\n" +
-			"✗ error   segment 5 RFF, byte 93: RFF comes too late: in message DESADV it stands before CPS (segment-out-of-order)\n" +
+			"✗ error   segment 5 RFF, byte 93: RFF is out of order: in message DESADV it must precede CPS (segment-out-of-order)\n" +
 			"2 files, 1 rejected: 1 finding (1 error)\n"},
 		{"a directory that no table describes", strings.Replace(despatchNote, "D:96A", "D:07A", 1), []string{"-"}, 0, "-: valid, 1 message\n" +
-			"· note    segment 1 UNH, byte 29: there is no table for DESADV D 07A; what stands in it was not judged (structure-unknown)\n" +
+			"· note    segment 1 UNH, byte 29: there is no table for DESADV D 07A, so its structure was not validated (structure-unknown)\n" +
 			"1 file, 0 rejected: 1 finding (0 errors)\n"},
 		{"a guide of one's own", strings.Replace(despatchNote, "CPS+1'LIN+1++4000000000013:EN'QTY+12:1:PCE'UNT+7", "UNT+4", 1),
 			[]string{"--tables", guide, "--guide", "ACME", "-q", "-"}, 3, "-: rejected, 1 message\n" +
 				"✗ error   segment 2 BGM, element 4, byte 51: element 4 (4343) of BGM is missing (element-missing)\n" +
-				"✗ error   segment 3 DTM, byte 66: DTM is no segment of message DESADV in directory D 96A ACME (segment-foreign)\n" +
+				"✗ error   segment 3 DTM, byte 66: DTM is not a segment of message DESADV in directory D 96A ACME (segment-foreign)\n" +
 				"1 file, 1 rejected: 2 findings (2 errors)\n"},
-		{"a table that is wrong", "", []string{"--tables", wrong, sound}, 1, "edigw: --tables: DIR/wrong.txt:4: \"0\" is no maximum: a number from 1, or *\n"},
+		{"a table that is wrong", "", []string{"--tables", wrong, sound}, 1, "edigw: --tables: DIR/wrong.txt:4: invalid maximum \"0\": expected a positive number or *\n"},
 		{"no such table", "", []string{"--tables", filepath.Join(dir, "none"), sound}, 1, "edigw: --tables: stat DIR/none: no such file or directory\n"},
 		{"no such file", "", []string{filepath.Join(dir, "none.edi")}, 1, "edigw: validate DIR/none.edi: open DIR/none.edi: no such file or directory\n"},
 	} {
