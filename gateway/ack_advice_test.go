@@ -254,7 +254,7 @@ func TestAdviceOnDecisions(t *testing.T) {
 		}
 		r.isAdvised("APERAK rejected DRIFT", "APERAK rejected DRIFT")
 		for _, at := range []string{"202611291015", "202611291016"} {
-			if n := r.count(`select count(*) from outbox where kind = 'acknowledgement' and body->>'content' like '%RFF+ACW:REF1''DTM+171:' || $1 || ':203''%since it was sent by mistake.%'`, at); n != 1 {
+			if n := r.count(`select count(*) from outbox where kind = 'acknowledgement' and body->>'content' like '%RFF+ACW:REF1''DTM+171:' || $1 || ':203''%because it was sent by mistake.%'`, at); n != 1 {
 				t.Errorf("%d speak of %s", n, at)
 			}
 		}

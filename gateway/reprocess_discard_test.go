@@ -35,7 +35,7 @@ func TestDiscardAdviceLimit(t *testing.T) {
 		if n := r.count(`select regexp_count(body->>'content', 'ERC\+GIVENUP') from outbox where kind = 'acknowledgement'`); n != 10_000 {
 			t.Errorf("%d are named", n)
 		}
-		if n := r.count(`select count(*) from outbox where kind = 'acknowledgement' and replace(body->>'content', ':', ' ') like '%RFF+AGO 9999''ERC+GIVENUP%FTX+AAO+++And 2 more, which are not named here.%RFF+AGO 10000''%'`); n != 1 {
+		if n := r.count(`select count(*) from outbox where kind = 'acknowledgement' and replace(body->>'content', ':', ' ') like '%RFF+AGO 9999''ERC+GIVENUP%FTX+AAO+++2 more messages are not listed.%RFF+AGO 10000''%'`); n != 1 {
 			t.Error("nothing is said of the others")
 		}
 	})
