@@ -17,7 +17,7 @@ import (
 	"github.com/edigw/edigw/pgtest"
 )
 
-// TestRestore loses a database and goes on from a backup, as docs/how-to/back-up.md has
+// TestRestore loses a database and goes on from a backup, as docs/operations/backup.md has
 // it. With -drill it does so in every way and prints what it does; the page shows that.
 func TestRestore(t *testing.T) {
 	t.Parallel()
