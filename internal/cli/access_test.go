@@ -279,7 +279,7 @@ func (d *doors) rows(t *testing.T) map[string]string {
 	return digests
 }
 
-func TestWhoMayDoWhat(t *testing.T) {
+func TestEveryRouteEnforcesItsRole(t *testing.T) {
 	t.Parallel()
 	d := newDoors(t)
 	api := d.at.URL + web.Prefix
@@ -381,7 +381,7 @@ func basicAuth(user, password string) string {
 	return strings.TrimPrefix(r.Header.Get("Authorization"), "Basic ")
 }
 
-func TestTheIngressIsForPartners(t *testing.T) {
+func TestIngressAcceptsOnlyPartnerCredentials(t *testing.T) {
 	t.Parallel()
 	d := newDoors(t)
 	invoice := read(t, "testdata/invoice.edi")
@@ -430,7 +430,7 @@ func TestTheIngressIsForPartners(t *testing.T) {
 }
 
 // A partner whose door is closed is told what a stranger is.
-func TestAPausedPartnerIsAStranger(t *testing.T) {
+func TestPausedPartnerIsTreatedAsUnknown(t *testing.T) {
 	t.Parallel()
 	d := newDoors(t)
 	paused := strings.Replace(read(t, "testdata/partners.yaml"), "name: ACME\n", "name: ACME\nstate: paused\n", 1)

@@ -61,33 +61,33 @@ func (c *as2Send) Run(a *app) error {
 	if c.MessageID == "" {
 		c.MessageID = uuid.Must(uuid.NewV7()).String() + "@edigw"
 	}
-	told := &as2Result{Partner: c.Partner, MessageID: strings.Trim(c.MessageID, "<>")}
+	result := &as2Result{Partner: c.Partner, MessageID: strings.Trim(c.MessageID, "<>")}
 	err = c.with(a, func(store *keys.Store) error {
 		p, ring, err := partnerOf(a, store, c.Partner)
 		if err != nil {
 			return err
 		}
-		told.URL = p.AS2.Send.URL
-		if err := auditManualSend(a, store, "as2.sent", p.ID, told.URL, told.MessageID); err != nil {
+		result.URL = p.AS2.Send.URL
+		if err := auditManualSend(a, store, "as2.sent", p.ID, result.URL, result.MessageID); err != nil {
 			return err
 		}
 		s := &as2.Sender{Keys: server.Keyring{Ring: ring, Now: time.Now}.AS2Keys, Client: guard.Client(c.Timeout)}
-		sent, err := s.Send(a.ctx, p, as2.Outgoing{MessageID: told.MessageID, Type: c.mediaType(text),
+		sent, err := s.Send(a.ctx, p, as2.Outgoing{MessageID: result.MessageID, Type: c.mediaType(text),
 			Filename: c.filename(), Subject: c.filename(), Content: text})
 		if errors.Is(err, as2.ErrNotConfigured) {
 			return err
 		}
-		told.record(sent, err)
+		result.record(sent, err)
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	if err := told.show(a, c.Output); err != nil {
+	if err := result.show(a, c.Output); err != nil {
 		return err
 	}
-	if !told.Accepted {
-		return errors.New("the message was not acknowledged: " + told.Failure)
+	if !result.Accepted {
+		return errors.New("the message was not acknowledged: " + result.Failure)
 	}
 	return nil
 }

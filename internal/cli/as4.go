@@ -92,69 +92,69 @@ func (c *as4Send) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	told := as4Result{MessageID: m.composed.MessageID}
+	result := as4Result{MessageID: m.composed.MessageID}
 	var answered *as4.Answered
 	for {
-		told.Attempts++
+		result.Attempts++
 		answered, err = m.sender.Send(a.ctx, m.url, m.composed, m.signers)
 		refused := (*as4.Refused)(nil)
 		if err == nil || errors.As(err, &refused) && !refused.Again || errors.Is(err, as4.ErrInvalidReceipt) ||
-			told.Attempts > c.Retries || a.ctx.Err() != nil {
+			result.Attempts > c.Retries || a.ctx.Err() != nil {
 			break
 		}
 		a.progress("no receipt: %v; resending %s", err, m.composed.MessageID)
 		select {
 		case <-a.ctx.Done():
-		case <-time.After(time.Duration(told.Attempts) * time.Second):
+		case <-time.After(time.Duration(result.Attempts) * time.Second):
 		}
 	}
 	if answered != nil {
-		told.Status = answered.Status
+		result.Status = answered.Status
 	}
 	var refused *as4.Refused
 	switch {
 	case err == nil:
-		told.Outcome, told.References = "received", len(answered.Signal.Receipt.References)
+		result.Outcome, result.References = "received", len(answered.Signal.Receipt.References)
 		if answered.Signer != nil {
-			told.Signer = partners.Fingerprint(answered.Signer)
+			result.Signer = partners.Fingerprint(answered.Signer)
 		}
 	case errors.As(err, &refused):
-		told.Outcome = "refused"
+		result.Outcome = "refused"
 		for _, e := range refused.Errors {
-			told.Errors = append(told.Errors, strings.TrimSpace(e.Code+" "+e.Short+": "+e.Detail))
+			result.Errors = append(result.Errors, strings.TrimSpace(e.Code+" "+e.Short+": "+e.Detail))
 		}
 	default:
-		told.Outcome, told.Errors = "unknown", []string{err.Error()}
+		result.Outcome, result.Errors = "unknown", []string{err.Error()}
 	}
-	if err := c.print(a, told); err != nil {
+	if err := c.print(a, result); err != nil {
 		return err
 	}
-	if told.Outcome != "received" {
+	if result.Outcome != "received" {
 		return &exit{exitFailed, nil}
 	}
 	return nil
 }
 
-func (c *as4Send) print(a *app, told as4Result) error {
+func (c *as4Send) print(a *app, result as4Result) error {
 	if c.Output == "json" {
-		return a.json(told)
+		return a.json(result)
 	}
 	say := func(format string, args ...any) error {
 		_, err := fmt.Fprintf(a.stdout, format+"\n", args...)
 		return err
 	}
-	if told.Outcome == "received" {
+	if result.Outcome == "received" {
 		by := "signature not verified (pass the certificate with --signer)"
 		if c.Partner != "" {
 			by = "signature not verified (the partner has no as4_sign certificate)"
 		}
-		if told.Signer != "" {
-			by = "signed by " + told.Signer
+		if result.Signer != "" {
+			by = "signed by " + result.Signer
 		}
-		return say("%s was received: receipt with %d references, %s", display.Printable(told.MessageID), told.References, by)
+		return say("%s was received: receipt with %d references, %s", display.Printable(result.MessageID), result.References, by)
 	}
-	for _, e := range told.Errors {
-		if err := say("%s: %s: %s", display.Printable(told.MessageID), told.Outcome, display.Printable(e)); err != nil {
+	for _, e := range result.Errors {
+		if err := say("%s: %s: %s", display.Printable(result.MessageID), result.Outcome, display.Printable(e)); err != nil {
 			return err
 		}
 	}

@@ -129,11 +129,11 @@ func (c *restoreCommand) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	told := fmt.Sprintf("Restored from %s. %s\n", c.Dir, note.recoveryPoint())
+	message := fmt.Sprintf("Restored from %s. %s\n", c.Dir, note.recoveryPoint())
 	if aside != "" {
-		told += "The previous database was moved to " + aside + ". Delete it when you no longer need it.\n"
+		message += "The previous database was moved to " + aside + ". Delete it when you no longer need it.\n"
 	}
-	_, err = fmt.Fprint(a.stdout, told+"Outbound delivery is held until you run `edigw outgoing confirm`. Start "+
+	_, err = fmt.Fprint(a.stdout, message+"Outbound delivery is held until you run `edigw outgoing confirm`. Start "+
 		"the gateway, then run `edigw recover report` to list missing messages.\n")
 	return err
 }

@@ -35,7 +35,7 @@ func TestBackupRefuses(t *testing.T) {
 	}
 }
 
-func TestABackupIsSaidToHoldWhatWasBeforeItBegan(t *testing.T) {
+func TestRecoveryPointIsTheStartOfTheBackup(t *testing.T) {
 	t.Parallel()
 	begun := time.Date(2026, 11, 30, 2, 0, 0, 0, time.UTC)
 	says := backupNote{BegunAt: begun, EndedAt: begun.Add(70 * time.Minute)}.recoveryPoint()
@@ -44,7 +44,7 @@ func TestABackupIsSaidToHoldWhatWasBeforeItBegan(t *testing.T) {
 	}
 }
 
-func TestRoomIsLookedForBeforeACopy(t *testing.T) {
+func TestFreeSpaceIsCheckedBeforeACopy(t *testing.T) {
 	t.Parallel()
 	big := filepath.Join(t.TempDir(), "big")
 	if err := os.WriteFile(big, nil, 0o600); err != nil {

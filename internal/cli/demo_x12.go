@@ -31,9 +31,9 @@ func (d *demo) x12() error {
 		for _, s := range segments {
 			d.line("   response: %s", s)
 		}
-		told := strings.Join(segments, "\n")
-		d.check(answer.status == http.StatusCreated && strings.Contains(told, "TA1*") == (i == 0) &&
-			strings.Contains(told, "AK9*A*1*1*1"),
+		response := strings.Join(segments, "\n")
+		d.check(answer.status == http.StatusCreated && strings.Contains(response, "TA1*") == (i == 0) &&
+			strings.Contains(response, "AK9*A*1*1*1"),
 			"201 first: the group and its transaction set are accepted")
 		if err := d.documents(demoX12, sent.class, d.run); err != nil {
 			return err

@@ -221,12 +221,12 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 		settings[name] = v
 	}
 	d.pass("database", "connected to PostgreSQL %s", settings["server_version"])
-	told := fmt.Sprintf("fsync %s, full_page_writes %s, synchronous_commit %s (set by each session)", settings["fsync"],
+	summary := fmt.Sprintf("fsync %s, full_page_writes %s, synchronous_commit %s (set by each session)", settings["fsync"],
 		settings["full_page_writes"], settings["synchronous_commit"])
 	if err := server.CheckDurability(ctx, db.Pool); err != nil {
-		d.fail("durability", "enable them in postgresql.conf, then run: select pg_reload_conf()", "%s", told)
+		d.fail("durability", "enable them in postgresql.conf, then run: select pg_reload_conf()", "%s", summary)
 	} else {
-		d.pass("durability", "%s", told)
+		d.pass("durability", "%s", summary)
 	}
 	d.clock(ctx, db.Pool)
 	have, want, err := migrations.Version(ctx, db.Pool)

@@ -52,16 +52,16 @@ func (d *doctor) tls(f server.ListenConfig) {
 
 func (d *doctor) certificateValidity(what, where string, c *x509.Certificate, now time.Time) {
 	left := c.NotAfter.Sub(now)
-	told := fmt.Sprintf("%s is valid until %s", where, c.NotAfter.UTC().Format(time.DateOnly))
+	validity := fmt.Sprintf("%s is valid until %s", where, c.NotAfter.UTC().Format(time.DateOnly))
 	switch {
 	case now.Before(c.NotBefore):
 		d.fail(what, "wait, or use another certificate", "%s is not valid before %s", where, c.NotBefore.UTC().Format(time.RFC3339))
 	case left < 0:
 		d.fail(what, "replace it; partners will refuse to connect", "%s expired on %s", where, c.NotAfter.UTC().Format(time.DateOnly))
 	case left < expiryWarning:
-		d.fail(what, "renew it; the files are reloaded when they change", "%s", told)
+		d.fail(what, "renew it; the files are reloaded when they change", "%s", validity)
 	default:
-		d.pass(what, "%s", told)
+		d.pass(what, "%s", validity)
 	}
 }
 

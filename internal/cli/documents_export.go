@@ -83,14 +83,14 @@ func (c *documentsExport) open(a *app) (to outputPath, stream *os.File, err erro
 func (c *documentsExport) pass(a *app, w io.Writer, name string, resp *http.Response, p *exportProgress) error {
 	_, err := io.Copy(io.MultiWriter(w, p), resp.Body)
 	p.end()
-	var told exportSummary
+	var summary exportSummary
 	if err == nil {
-		told, err = p.tally(resp.Trailer)
+		summary, err = p.tally(resp.Trailer)
 	}
 	if err != nil {
 		return fmt.Errorf("the export was interrupted and the output is incomplete: %w", err)
 	}
-	return c.done(a, name, told)
+	return c.done(a, name, summary)
 }
 
 // replace writes the export to a temporary file and renames it when it is complete.
@@ -106,12 +106,12 @@ func (c *documentsExport) replace(a *app, to outputPath, resp *http.Response, p 
 	}()
 	size, err := io.Copy(io.MultiWriter(f, p), resp.Body)
 	p.end()
-	var said, told exportSummary
+	var said, summary exportSummary
 	if err == nil {
 		said, err = c.check(f.File, size)
 	}
 	if err == nil {
-		told, err = p.tally(resp.Trailer)
+		summary, err = p.tally(resp.Trailer)
 	}
 	if err == nil {
 		err = f.commit()
@@ -119,10 +119,10 @@ func (c *documentsExport) replace(a *app, to outputPath, resp *http.Response, p 
 	if err != nil {
 		return fmt.Errorf("the export was interrupted and %s is unchanged: %w", c.File, err)
 	}
-	if told.count < 0 {
-		told = said
+	if summary.count < 0 {
+		summary = said
 	}
-	return c.done(a, c.File+": ", told)
+	return c.done(a, c.File+": ", summary)
 }
 
 // check detects a truncated file, because a proxy can hide an interrupted response. For a zip it also returns the
@@ -145,24 +145,24 @@ func (c *documentsExport) check(f *os.File, size int64) (exportSummary, error) {
 }
 
 // done reports the number of documents and how to continue a truncated export.
-func (c *documentsExport) done(a *app, file string, told exportSummary) error {
+func (c *documentsExport) done(a *app, file string, summary exportSummary) error {
 	switch {
-	case told.count < 0 && c.Format == "ubl": // a stream cannot be read back
+	case summary.count < 0 && c.Format == "ubl": // a stream cannot be read back
 		a.progress("%sdocument count unknown; see export.json in the archive for the count and whether more remain", file)
 		return &exit{exitPartly, nil}
-	case told.count < 0:
+	case summary.count < 0:
 		a.progress("%sexport complete; document count unknown", file)
 		return nil
-	case told.left == 0:
-		a.progress("%s%s", file, display.Plural(told.count, "document"))
+	case summary.left == 0:
+		a.progress("%s%s", file, display.Plural(summary.count, "document"))
 	default:
 		a.progress("%s%s; %d more could not be converted to UBL, see manifest.jsonl in the archive", file,
-			display.Plural(told.count, "document"), told.left)
+			display.Plural(summary.count, "document"), summary.left)
 	}
-	if told.next != "" {
-		a.progress("%sthe archive is full; to continue, repeat the command with --after %s", file, display.Printable(told.next))
+	if summary.next != "" {
+		a.progress("%sthe archive is full; to continue, repeat the command with --after %s", file, display.Printable(summary.next))
 	}
-	if told.left > 0 || told.next != "" {
+	if summary.left > 0 || summary.next != "" {
 		return &exit{exitPartly, nil}
 	}
 	return nil
@@ -213,8 +213,8 @@ func (p *exportProgress) end() {
 
 // tally returns the summary from the response trailers, or untold if a proxy dropped them. For JSON Lines it checks
 // the count against the lines received.
-func (p *exportProgress) tally(trailer http.Header) (told exportSummary, err error) {
-	for name, into := range map[string]*int{"Edigw-Documents": &told.count, "Edigw-Left-Out": &told.left} {
+func (p *exportProgress) tally(trailer http.Header) (summary exportSummary, err error) {
+	for name, into := range map[string]*int{"Edigw-Documents": &summary.count, "Edigw-Left-Out": &summary.left} {
 		text := trailer.Get(name)
 		if text == "" {
 			return unknownSummary, nil
@@ -223,10 +223,10 @@ func (p *exportProgress) tally(trailer http.Header) (told exportSummary, err err
 			return unknownSummary, fmt.Errorf("the gateway reported an invalid document count %q", text)
 		}
 	}
-	if p.lines && told.count != p.count {
-		return unknownSummary, fmt.Errorf("the gateway sent %s, but %s arrived", display.Plural(told.count, "document"),
+	if p.lines && summary.count != p.count {
+		return unknownSummary, fmt.Errorf("the gateway sent %s, but %s arrived", display.Plural(summary.count, "document"),
 			display.Plural(p.count, "line"))
 	}
-	told.next = trailer.Get("Edigw-Next")
-	return told, nil
+	summary.next = trailer.Get("Edigw-Next")
+	return summary, nil
 }

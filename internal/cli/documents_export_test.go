@@ -121,7 +121,7 @@ func (g *gatewayUnderTest) one(t *testing.T, sql string) (value string) {
 	return value
 }
 
-func TestAnExportThatBreaksOffLeavesTheFileAsItWas(t *testing.T) {
+func TestInterruptedExportLeavesTheFileUnchanged(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		format string
@@ -176,7 +176,7 @@ func TestAnExportThatBreaksOffLeavesTheFileAsItWas(t *testing.T) {
 	})
 }
 
-func TestAZipThatIsFullIsToldWithWhatGoesOn(t *testing.T) {
+func TestFullArchiveReportsHowToContinue(t *testing.T) {
 	t.Parallel()
 	const next = "01a22d9b-c3ad-7b87-a21a-781afc700000"
 	asked, kept := make(chan string, 1), false

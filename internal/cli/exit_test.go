@@ -34,7 +34,7 @@ func flagOf(leaf *kong.Node, name string) *kong.Flag {
 	return nil
 }
 
-func TestWhatIsShownIsShownToProgramsToo(t *testing.T) {
+func TestListAndShowCommandsSupportJSON(t *testing.T) {
 	t.Parallel()
 	shown := 0
 	for _, leaf := range leaves(t) {
@@ -52,7 +52,7 @@ func TestWhatIsShownIsShownToProgramsToo(t *testing.T) {
 	}
 }
 
-func TestEveryCommandHelps(t *testing.T) {
+func TestEveryCommandHasHelp(t *testing.T) {
 	t.Parallel()
 	for _, leaf := range leaves(t) {
 		r := edigw(t, "", nil, append(strings.Fields(leaf.FullPath())[1:], "--help")...)

@@ -74,8 +74,8 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	fmt.Fprintf(&b, "Usage: edigw [COMMAND] [flags]\n\n%s\n", ctx.Model.Help)
 	group := ""
 	for _, command := range ctx.Model.Children {
-		if command.Group.Title != group {
-			group = command.Group.Title
+		if command.Tag.Get("section") != group {
+			group = command.Tag.Get("section")
 			fmt.Fprintf(&b, "\n%s:\n", group)
 		}
 		fmt.Fprintf(&b, "  %-18s%s\n", command.Name, command.Help)

@@ -19,7 +19,7 @@ func TestTopLevelHelpIsShortAndListsEveryCommand(t *testing.T) {
 	}
 	for _, leaf := range leaves(t) {
 		command := topLevel(leaf)
-		if !strings.Contains(r.out, "\n  "+command.Name+" ") || strings.Count(r.out, "\n"+command.Group.Title+":\n") != 1 {
+		if !strings.Contains(r.out, "\n  "+command.Name+" ") || strings.Count(r.out, "\n"+command.Tag.Get("section")+":\n") != 1 {
 			t.Errorf("%s is not listed under exactly one heading", command.Name)
 		}
 	}

@@ -83,7 +83,7 @@ func (c *importKeys) Run(a *app) (err error) {
 	if c.Output == "json" {
 		err = a.json(im)
 	} else {
-		err = c.tell(a, im)
+		err = c.print(a, im)
 	}
 	if err == nil && im.Faulty > 0 {
 		return &exit{exitPartly, nil}
@@ -91,7 +91,7 @@ func (c *importKeys) Run(a *app) (err error) {
 	return err
 }
 
-func (c *importKeys) tell(a *app, im importState) error {
+func (c *importKeys) print(a *app, im importState) error {
 	did, note := "added", ""
 	if c.DryRun {
 		did, note = "would be added", ": nothing was imported"

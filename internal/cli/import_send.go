@@ -71,7 +71,7 @@ func (s *importSender) all() error {
 			return err
 		}
 		for _, f := range s.at.Faults {
-			s.tell(f, lines[f.Row-chunk.First])
+			s.print(f, lines[f.Row-chunk.First])
 		}
 		if s.keepFaults {
 			faults = append(faults, s.at.Faults...)
@@ -176,8 +176,8 @@ func (s *importSender) again(err error, try int) bool {
 	return true
 }
 
-// tell prints a fault to standard error as FILE:LINE: COLUMN: TEXT.
-func (s *importSender) tell(f gateway.ImportFault, line int) {
+// print writes a fault to standard error as FILE:LINE: COLUMN: TEXT.
+func (s *importSender) print(f gateway.ImportFault, line int) {
 	column := ""
 	if f.Column != "" {
 		column = f.Column + ": "

@@ -85,11 +85,11 @@ func (c *keysShow) Run(a *app) error {
 			}
 			var b bytes.Buffer
 			now := time.Now()
-			told := k.Present(now)
+			certificate := k.Present(now)
 			if next := k.Next(now); next != nil {
-				told = next
+				certificate = next
 			}
-			for _, cert := range told.Chain {
+			for _, cert := range certificate.Chain {
 				if err := pem.Encode(&b, &pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw}); err != nil {
 					return err
 				}

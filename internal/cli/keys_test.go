@@ -39,7 +39,7 @@ func TestKeys(t *testing.T) {
 		t.Errorf("%s", out)
 	}
 	t.Run("a successor signs from the day that is said, and not without one", func(t *testing.T) {
-		if r := do("rotate", "north", "2026", "--to", "2027"); r.code != exitFailed || !strings.Contains(r.stderr, `key "2026" of north (ec-p256) signs for as2_sign: say from when on "2027" does`) {
+		if r := do("rotate", "north", "2026", "--to", "2027"); r.code != exitFailed || !strings.Contains(r.stderr, `key "2026" of north (ec-p256) already signs for as2_sign`) {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
 		if r := do("rotate", "north", "2026", "--to", "2027", "--sign-from", "soon"); r.code != exitUsage {

@@ -250,17 +250,17 @@ func (m *message) printFindings(a *app) error {
 		if v.Acknowledgement == nil || m.Kind != "interchange" || len(v.Acknowledgement.Answer) == 0 {
 			continue
 		}
-		var told struct {
+		var receipt struct {
 			Findings []struct {
 				Severity string `json:"severity"`
 				Code     string `json:"code"`
 				Message  string `json:"message"`
 			} `json:"findings"`
 		}
-		if err := json.Unmarshal(v.Acknowledgement.Answer, &told); err != nil {
+		if err := json.Unmarshal(v.Acknowledgement.Answer, &receipt); err != nil {
 			return fmt.Errorf("decode the findings of %s: %w", m.MessageID, err)
 		}
-		for _, f := range told.Findings {
+		for _, f := range receipt.Findings {
 			rows = append(rows, []string{shorten(v.SHA256, 20), f.Severity, f.Code, shorten(f.Message, 120)})
 		}
 	}

@@ -41,7 +41,7 @@ func (c *migrateSchema) Run(a *app) (err error) {
 		File    string `json:"file"`
 		Applied string `json:"applied_at,omitempty"`
 	}
-	told := []migration{}
+	listed := []migration{}
 	rows, missing := [][]string{}, 0
 	for _, m := range list {
 		at := ""
@@ -50,13 +50,13 @@ func (c *migrateSchema) Run(a *app) (err error) {
 		} else {
 			missing++
 		}
-		told = append(told, migration{m.Version, m.File, at})
+		listed = append(listed, migration{m.Version, m.File, at})
 		rows = append(rows, []string{strconv.FormatInt(m.Version, 10), m.File, orDash(at)})
 	}
 	if c.Output == "json" {
 		err = a.json(struct {
 			Migrations []migration `json:"migrations"`
-		}{told})
+		}{listed})
 	} else {
 		err = a.table([]string{"VERSION", "FILE", "APPLIED"}, rows)
 	}

@@ -88,7 +88,7 @@ func TestInspect(t *testing.T) {
 	}
 }
 
-func TestInspectTellsEveryInterchangeAndMessage(t *testing.T) {
+func TestInspectListsEveryInterchangeAndMessage(t *testing.T) {
 	t.Parallel()
 	two := read(t, "testdata/invoice.edi") + "\r\n" + strings.ReplaceAll(read(t, "testdata/wrong-count.edi"), "UNT+18+", "UNT+17+")
 	got := edigw(t, two, nil, "inspect", "-", "-o", "json")

@@ -400,7 +400,7 @@ func waitFor(t *testing.T, done func() bool) {
 	}
 }
 
-func TestAStopWaitsForWhatIsBeingReceived(t *testing.T) {
+func TestShutdownWaitsForDeliveriesInProgress(t *testing.T) {
 	t.Parallel()
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
@@ -478,7 +478,7 @@ func TestASecondStartKeepsTheLocalToken(t *testing.T) {
 	}
 }
 
-func TestServeFailsWithWhatToDo(t *testing.T) {
+func TestServeErrorsNameTheRemedy(t *testing.T) {
 	t.Parallel()
 	url := pgtest.URL(t)
 	for _, c := range []struct {

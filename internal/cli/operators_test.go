@@ -81,7 +81,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.expect("anna as operator", exitOK, "open", "drift", "assign", alert)
 
 	o.expect("anna as operator", exitFailed, `reason: "because" is not one of sent_by_mistake`, "drift", "decide", alert, "--decision", "replace", "--reason", "because")
-	o.expect("anna as operator", exitFailed, "RG-1 is known with other content", "drift", "decide", alert, "--decision", "process_as_new", "--reason", "number_reused")
+	o.expect("anna as operator", exitFailed, "RG-1 was already posted with different content", "drift", "decide", alert, "--decision", "process_as_new", "--reason", "number_reused")
 	o.expect("anna as operator", exitOK, "awaiting_approval: 0 posted", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected", "--note", "by phone")
 	o.expect("bert", exitFailed, "approve or withdraw that proposal first", "drift", "decide", alert, "--decision", "keep_original", "--reason", "corrected")
 	o.expect("bert", exitOK, "open", "drift", "withdraw", alert, "--note", "not yet")
@@ -176,8 +176,8 @@ func TestMessagesReEvaluatedAtTheCommandLine(t *testing.T) {
 	o.send("200     duplicate", "REF2", "RG-2", "119.01")
 }
 
-// TestWhatIsPartlyDone: where one letter is refused the others are done.
-func TestWhatIsPartlyDone(t *testing.T) {
+// TestPartialSuccessExitCode: where one letter is refused the others are done.
+func TestPartialSuccessExitCode(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
 	db := connected(t, o.url)
@@ -200,7 +200,7 @@ func TestWhatIsPartlyDone(t *testing.T) {
 	o.expect("anna", exitFailed, "key-not-kept", "deadletters", "replay", "acme")
 }
 
-func TestWhatIsInTheBooksAtTheCommandLine(t *testing.T) {
+func TestERPStatusAtTheCommandLine(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
 	o.must(nil, "users", "add", "erp", "--role", "consumer")

@@ -45,7 +45,7 @@ func TestHoldOutgoing(t *testing.T) {
 	})
 }
 
-func TestADatabaseReplacedBeneathAGatewayIsHeld(t *testing.T) {
+func TestRestoreUnderARunningGatewayHoldsOutboundDelivery(t *testing.T) {
 	t.Parallel()
 	g := serveGateway(t)
 	pool := pgtest.Pool(t, g.url)

@@ -215,7 +215,7 @@ func (c *retentionPurge) Run(a *app) error {
 		return err
 	}
 	poll := purgePoll
-	for told := time.Now(); r.State == purge.Running && !c.NoWait; {
+	for printedAt := time.Now(); r.State == purge.Running && !c.NoWait; {
 		select {
 		case <-a.ctx.Done():
 			return fmt.Errorf("stopped waiting; run %s continues until it finishes or you run `edigw retention pause`: %w",
@@ -228,8 +228,8 @@ func (c *retentionPurge) Run(a *app) error {
 		if text, err = api.Call(a.ctx, http.MethodGet, "/retention/runs/"+id.String(), nil, nil, &r); err != nil {
 			return err
 		}
-		if time.Since(told) > 10*time.Second {
-			told = time.Now()
+		if time.Since(printedAt) > 10*time.Second {
+			printedAt = time.Now()
 			var rows int64
 			for _, s := range r.Steps {
 				if s.Reason == "" {

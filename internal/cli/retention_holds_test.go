@@ -26,10 +26,10 @@ func TestLegalHoldsOnTheCommandLine(t *testing.T) {
 	if r := g.must(nil, "retention", "hold", "acme", key, "--reason", "the tax audit"); !strings.Contains(r.out, key) || !strings.Contains(r.out, "the tax audit") {
 		t.Errorf("%s", r.out)
 	}
-	if r := g.do("retention", "hold", "acme", key, "--reason", "again"); r.code != exitFailed || !strings.Contains(r.stderr, "held already") {
+	if r := g.do("retention", "hold", "acme", key, "--reason", "again"); r.code != exitFailed || !strings.Contains(r.stderr, "already under legal hold") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
-	if r := g.do("retention", "hold", "acme", "unb:nobody", "--reason", "x"); r.code != exitFailed || !strings.Contains(r.stderr, "no such message") {
+	if r := g.do("retention", "hold", "acme", "unb:nobody", "--reason", "x"); r.code != exitFailed || !strings.Contains(r.stderr, "message not found") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 	g.must(nil, "retention", "purge")
@@ -49,7 +49,7 @@ func TestLegalHoldsOnTheCommandLine(t *testing.T) {
 		t.Errorf("%+v", list)
 	}
 	g.must(nil, "retention", "release", "acme", key, "--reason", "it is over")
-	if r := g.do("retention", "release", "acme", key, "--reason", "twice"); r.code != exitFailed || !strings.Contains(r.stderr, "not held") {
+	if r := g.do("retention", "release", "acme", key, "--reason", "twice"); r.code != exitFailed || !strings.Contains(r.stderr, "not under legal hold") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 	for _, action := range []string{"legal_hold.added", "legal_hold.ended"} {

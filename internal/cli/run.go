@@ -22,49 +22,49 @@ type grammar struct {
 
 	dataDirDefault bool // DataDir was not set
 
-	Serve    serveCommand  `cmd:"" default:"withargs" group:"Server" help:"Run the gateway (the default command)."`
-	Demo     demoCommand   `cmd:"" group:"Server" help:"Run a temporary gateway with samples from five partners."`
-	Doctor   doctorCommand `cmd:"" group:"Server" help:"Check the environment and suggest fixes."`
-	Health   healthCommand `cmd:"" group:"Server" help:"Check the health of the local gateway."`
-	Settings configCommand `cmd:"" name:"config" group:"Server" help:"Print or check the configuration."`
+	Serve    serveCommand  `cmd:"" default:"withargs" section:"Server" help:"Run the gateway (the default command)."`
+	Demo     demoCommand   `cmd:"" section:"Server" help:"Run a temporary gateway with samples from five partners."`
+	Doctor   doctorCommand `cmd:"" section:"Server" help:"Check the environment and suggest fixes."`
+	Health   healthCommand `cmd:"" section:"Server" help:"Check the health of the local gateway."`
+	Settings configCommand `cmd:"" name:"config" section:"Server" help:"Print or check the configuration."`
 
-	Inspect  inspectCommand  `cmd:"" group:"Files and sending" help:"Show the contents and errors of an EDI file."`
-	Validate validateCommand `cmd:"" group:"Files and sending" help:"Validate EDI files."`
-	Diff     diffCommand     `cmd:"" group:"Files and sending" help:"Compare two EDI files segment by segment."`
-	Ingest   ingestCommand   `cmd:"" group:"Files and sending" help:"Submit files to the gateway over HTTP."`
-	Watch    watchCommand    `cmd:"" group:"Files and sending" help:"Submit files as they appear in a directory."`
-	As2      as2Command      `cmd:"" name:"as2" group:"Files and sending" help:"Send AS2 messages."`
-	AS4      as4Command      `cmd:"" name:"as4" group:"Files and sending" help:"Send AS4 messages."`
+	Inspect  inspectCommand  `cmd:"" section:"Files and sending" help:"Show the contents and errors of an EDI file."`
+	Validate validateCommand `cmd:"" section:"Files and sending" help:"Validate EDI files."`
+	Diff     diffCommand     `cmd:"" section:"Files and sending" help:"Compare two EDI files segment by segment."`
+	Ingest   ingestCommand   `cmd:"" section:"Files and sending" help:"Submit files to the gateway over HTTP."`
+	Watch    watchCommand    `cmd:"" section:"Files and sending" help:"Submit files as they appear in a directory."`
+	As2      as2Command      `cmd:"" name:"as2" section:"Files and sending" help:"Send AS2 messages."`
+	AS4      as4Command      `cmd:"" name:"as4" section:"Files and sending" help:"Send AS4 messages."`
 
-	Partners partnersCommand `cmd:"" group:"Partners and access" help:"Manage trading partners."`
-	Keys     keysCommand     `cmd:"" group:"Partners and access" help:"Manage private keys and their certificates."`
-	Import   importCommand   `cmd:"" group:"Partners and access" help:"Import deduplication keys from a previous gateway."`
-	Users    usersCommand    `cmd:"" group:"Partners and access" help:"Manage users and roles."`
-	Tokens   tokensCommand   `cmd:"" group:"Partners and access" help:"Manage API tokens."`
-	Audit    auditCommand    `cmd:"" group:"Partners and access" help:"Read the audit log."`
+	Partners partnersCommand `cmd:"" section:"Partners and access" help:"Manage trading partners."`
+	Keys     keysCommand     `cmd:"" section:"Partners and access" help:"Manage private keys and their certificates."`
+	Import   importCommand   `cmd:"" section:"Partners and access" help:"Import deduplication keys from a previous gateway."`
+	Users    usersCommand    `cmd:"" section:"Partners and access" help:"Manage users and roles."`
+	Tokens   tokensCommand   `cmd:"" section:"Partners and access" help:"Manage API tokens."`
+	Audit    auditCommand    `cmd:"" section:"Partners and access" help:"Read the audit log."`
 
-	Messages    messagesCommand    `cmd:"" group:"Received messages" help:"Search and re-evaluate received messages."`
-	Documents   documentsCommand   `cmd:"" group:"Received messages" help:"Search and export invoices and despatch advices."`
-	Drift       driftCommand       `cmd:"" group:"Received messages" help:"Review known IDs that arrived with different content."`
-	Deadletters deadlettersCommand `cmd:"" group:"Received messages" help:"Replay or discard messages that failed in processing."`
-	Gaps        gapsCommand        `cmd:"" group:"Received messages" help:"Review missing control references."`
-	Evidence    evidenceCommand    `cmd:"" group:"Received messages" help:"Export the verifiable record of a message as a zip file."`
+	Messages    messagesCommand    `cmd:"" section:"Received messages" help:"Search and re-evaluate received messages."`
+	Documents   documentsCommand   `cmd:"" section:"Received messages" help:"Search and export invoices and despatch advices."`
+	Drift       driftCommand       `cmd:"" section:"Received messages" help:"Review known IDs that arrived with different content."`
+	Deadletters deadlettersCommand `cmd:"" section:"Received messages" help:"Replay or discard messages that failed in processing."`
+	Gaps        gapsCommand        `cmd:"" section:"Received messages" help:"Review missing control references."`
+	Evidence    evidenceCommand    `cmd:"" section:"Received messages" help:"Export the verifiable record of a message as a zip file."`
 
-	Acknowledgements acknowledgementsCommand `cmd:"" group:"Outbound delivery" help:"List and resend CONTRL, TA1, 997, 999, APERAK and 824."`
-	Events           eventsCommand           `cmd:"" group:"Outbound delivery" help:"Read the event feed."`
-	Subscriptions    subscriptionsCommand    `cmd:"" group:"Outbound delivery" help:"Manage webhook, Kafka and email subscriptions."`
-	Effects          effectsCommand          `cmd:"" group:"Outbound delivery" help:"Inspect and resolve outbound delivery tasks."`
-	Outgoing         outgoingCommand         `cmd:"" group:"Outbound delivery" help:"Hold or resume all outbound delivery."`
+	Acknowledgements acknowledgementsCommand `cmd:"" section:"Outbound delivery" help:"List and resend CONTRL, TA1, 997, 999, APERAK and 824."`
+	Events           eventsCommand           `cmd:"" section:"Outbound delivery" help:"Read the event feed."`
+	Subscriptions    subscriptionsCommand    `cmd:"" section:"Outbound delivery" help:"Manage webhook, Kafka and email subscriptions."`
+	Effects          effectsCommand          `cmd:"" section:"Outbound delivery" help:"Inspect and resolve outbound delivery tasks."`
+	Outgoing         outgoingCommand         `cmd:"" section:"Outbound delivery" help:"Hold or resume all outbound delivery."`
 
-	Migrate   migrateCommand   `cmd:"" group:"Database" help:"Upgrade the schema or the embedded PostgreSQL."`
-	Retention retentionCommand `cmd:"" group:"Database" help:"Manage retention, purges and legal holds."`
-	Backup    backupCommand    `cmd:"" group:"Database" help:"Back up the embedded PostgreSQL."`
-	Restore   restoreCommand   `cmd:"" group:"Database" help:"Restore the embedded PostgreSQL from a backup."`
-	Recover   recoverCommand   `cmd:"" group:"Database" help:"Find acknowledged messages that a restore lost."`
+	Migrate   migrateCommand   `cmd:"" section:"Database" help:"Upgrade the schema or the embedded PostgreSQL."`
+	Retention retentionCommand `cmd:"" section:"Database" help:"Manage retention, purges and legal holds."`
+	Backup    backupCommand    `cmd:"" section:"Database" help:"Back up the embedded PostgreSQL."`
+	Restore   restoreCommand   `cmd:"" section:"Database" help:"Restore the embedded PostgreSQL from a backup."`
+	Recover   recoverCommand   `cmd:"" section:"Database" help:"Find acknowledged messages that a restore lost."`
 
-	Completion completionCommand `cmd:"" group:"Other" help:"Print a shell completion script."`
-	Help       helpCommand       `cmd:"" group:"Other" help:"Show help for a command."`
-	Version    versionCommand    `cmd:"" group:"Other" help:"Print the version."`
+	Completion completionCommand `cmd:"" section:"Other" help:"Print a shell completion script."`
+	Help       helpCommand       `cmd:"" section:"Other" help:"Show help for a command."`
+	Version    versionCommand    `cmd:"" section:"Other" help:"Print the version."`
 }
 
 // app is the environment that a command runs in.

@@ -10,9 +10,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestAPartnersSettingsDecideWhatBecomesOfStructure sends the same departures as a
+// TestPartnerSettingsControlStructureValidation sends the same departures as a
 // partner under each setting.
-func TestAPartnersSettingsDecideWhatBecomesOfStructure(t *testing.T) {
+func TestPartnerSettingsControlStructureValidation(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	file := func(name, text string) string {
@@ -65,9 +65,9 @@ func TestAPartnersSettingsDecideWhatBecomesOfStructure(t *testing.T) {
 	})
 }
 
-// TestWhatALateGroupInterruptsGoesOn draws a reference that stands behind the package
+// TestInspectResumesAGroupAfterALateOne draws a reference that stands behind the package
 // it should stand before.
-func TestWhatALateGroupInterruptsGoesOn(t *testing.T) {
+func TestInspectResumesAGroupAfterALateOne(t *testing.T) {
 	t.Parallel()
 	text := strings.Replace(despatchNote, "CPS+1'", "CPS+1'RFF+ON:1'RFF+ON:2'", 1)
 	got := edigw(t, text, nil, "inspect", "-", "--tree")

@@ -273,3 +273,23 @@ func refusals(t *testing.T, g *gatewayUnderTest, partner string, many int) (told
 	})
 	return told
 }
+
+func refusedSoFar(t *testing.T, g *gatewayUnderTest, partner string) []string {
+	t.Helper()
+	var list struct {
+		Items []struct {
+			Verdict string `json:"verdict"`
+			Outcome string `json:"outcome"`
+			Status  int    `json:"status"`
+			Remote  string `json:"remote"`
+		} `json:"items"`
+	}
+	g.must(&list, "messages", "list", "--partner", partner, "-o", "json")
+	var told []string
+	for _, d := range list.Items {
+		if d.Verdict == "refused" {
+			told = append(told, fmt.Sprintf("%s %d %s", d.Outcome, d.Status, d.Remote))
+		}
+	}
+	return told
+}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,26 +8,6 @@ import (
 
 	"github.com/edigw/edigw/internal/testkit"
 )
-
-func refusedSoFar(t *testing.T, g *gatewayUnderTest, partner string) []string {
-	t.Helper()
-	var list struct {
-		Items []struct {
-			Verdict string `json:"verdict"`
-			Outcome string `json:"outcome"`
-			Status  int    `json:"status"`
-			Remote  string `json:"remote"`
-		} `json:"items"`
-	}
-	g.must(&list, "messages", "list", "--partner", partner, "-o", "json")
-	var told []string
-	for _, d := range list.Items {
-		if d.Verdict == "refused" {
-			told = append(told, fmt.Sprintf("%s %d %s", d.Outcome, d.Status, d.Remote))
-		}
-	}
-	return told
-}
 
 // withCertificates writes partner acme with certificates given as flow mappings.
 func withCertificates(t *testing.T, g *gatewayUnderTest, dir string, certificates ...string) {

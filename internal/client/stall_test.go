@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestUnstalled(t *testing.T) {
+func TestStallTransport(t *testing.T) {
 	t.Parallel()
 	release := make(chan struct{})
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -248,20 +248,20 @@ func (in *inspector) report(ic *edi.Interchange, i int, b *edi.Body) error {
 		return err
 	}
 	m := &ic.Messages[i]
-	told := Message{Reference: m.Reference, Segments: int(m.Segments), Tree: in.tree}
+	described := Message{Reference: m.Reference, Segments: int(m.Segments), Tree: in.tree}
 	if b != nil {
-		told.DocumentNumber, told.Segments = documentNumber(b), b.Len()
+		described.DocumentNumber, described.Segments = documentNumber(b), b.Len()
 		if in.detail != nil {
-			told.Content = segmentsOf(ic.Syntax, b, in.detail.Outline(ic, i, b, in.reading.Guide))
+			described.Content = segmentsOf(ic.Syntax, b, in.detail.Outline(ic, i, b, in.reading.Guide))
 		}
 		if in.tree {
-			told.Content = treeOf(told.Content)
+			described.Content = treeOf(described.Content)
 		}
 	}
 	if t := m.Type; t != nil {
-		told.Type, told.Version = t.Type, versionOf(t)
+		described.Type, described.Version = t.Type, versionOf(t)
 	}
-	return in.reporter.message(told)
+	return in.reporter.message(described)
 }
 
 // versionOf formats a message's directory version, such as D.96A.EAN008.

@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/pgtest"
 )
 
-func TestActs(t *testing.T) {
+func TestAdminReportsCommittedChanges(t *testing.T) {
 	t.Parallel()
 	pool := pgtest.New(t)
 	away, err := pgxpool.New(t.Context(), "postgres://")

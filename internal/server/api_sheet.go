@@ -46,11 +46,11 @@ func (s *Server) publicEndpoint(store *keys.Store) web.Front {
 				if k.Organisation != organisation || k.Retired != nil || !now.Before(k.End()) {
 					continue
 				}
-				told := []*keys.Certificate{k.Present(now)}
-				if next := k.Next(now); next != nil && next != told[0] {
-					told = append(told, next)
+				published := []*keys.Certificate{k.Present(now)}
+				if next := k.Next(now); next != nil && next != published[0] {
+					published = append(published, next)
 				}
-				for _, c := range told {
+				for _, c := range published {
 					var b bytes.Buffer
 					for _, cert := range c.Chain {
 						if err := pem.Encode(&b, &pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw}); err != nil {

@@ -33,7 +33,7 @@ func TestAConnectionThatTheServerEndedIsNotUsed(t *testing.T) {
 	}
 }
 
-func TestLongWindowsHaveTheirMonths(t *testing.T) {
+func TestLongRetentionGetsPartitions(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour
 	far := newPartitionPlanner(pgtest.New(t), time.Now, slog.New(slog.DiscardHandler))

@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/partners/keys"
 )
 
-func TestWhatIsToldToEnd(t *testing.T) {
+func TestExpiryEvents(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
 	until := func(days int) time.Time { return now.AddDate(0, 0, days) }

@@ -74,8 +74,8 @@ func (s *Server) listen(f ListenConfig, ingress, operations http.Handler) (err e
 			s.ingress.server.TLSConfig.CipherSuites = append(slices.Clone(modernSuites), compatibleSuites...)
 		}
 	}
-	for _, told := range f.Unencrypted() {
-		s.log.Warn("listener is not encrypted", "flag", told.Flag, "address", told.Address, "do", told.Remedy)
+	for _, exposure := range f.Unencrypted() {
+		s.log.Warn("listener is not encrypted", "flag", exposure.Flag, "address", exposure.Address, "do", exposure.Remedy)
 	}
 	s.ingress.serve(s.failed)
 	s.operations.serve(s.failed)

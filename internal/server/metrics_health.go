@@ -37,18 +37,18 @@ func (c staleCollector) Describe(to chan<- *prometheus.Desc) { to <- stale }
 
 // Collect implements prometheus.Collector.
 func (c staleCollector) Collect(to chan<- prometheus.Metric) {
-	tell := func(of string, is bool) {
+	export := func(of string, is bool) {
 		to <- prometheus.MustNewConstMetric(stale, prometheus.GaugeValue, oneIf(is), of)
 	}
-	tell("partners", c.s.Admin.directory.Stale())
-	tell("private_keys", c.s.Admin.ring.Stale())
+	export("partners", c.s.Admin.directory.Stale())
+	export("private_keys", c.s.Admin.ring.Stale())
 	certificates := false
 	for _, l := range []*listener{c.s.ingress, c.s.operations} {
 		if l != nil && l.pair != nil && l.pair.stale() {
 			certificates = true
 		}
 	}
-	tell("tls_certificates", certificates)
+	export("tls_certificates", certificates)
 }
 
 // quarantineCollector exports which partners have reached their daily quota of stored failed deliveries.

@@ -48,7 +48,7 @@ func TestReadinessIsMeasured(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeReadAgainIsMeasured(t *testing.T) {
+func TestFailedReloadIsMeasured(t *testing.T) {
 	t.Parallel()
 	certFile, keyFile := testkit.SelfSigned(t, t.TempDir(), "first")
 	c, err := loadCertificate(certFile, keyFile, slog.New(slog.DiscardHandler))

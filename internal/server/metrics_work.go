@@ -79,16 +79,16 @@ func (c workCollector) Collect(to chan<- prometheus.Metric) {
 	}
 	open, err2 := outbox.Effects{Pool: c.pool}.Open(ctx)
 	if err2 == nil {
-		told := taskStatsByTarget(open)
-		for target, t := range told {
+		stats := taskStatsByTarget(open)
+		for target, t := range stats {
 			of(effectsWaiting, target, float64(t.waiting))
 			of(effectsStuck, target, float64(t.stuck))
 			of(effectsOldest, target, t.oldest.Seconds())
 		}
 		for by, target := range outbox.AcknowledgementTargets {
-			of(acknowledgementsWaiting, by, float64(told[target].waiting))
-			of(acknowledgementsStuck, by, float64(told[target].stuck))
-			of(acknowledgementsOldest, by, told[target].oldest.Seconds())
+			of(acknowledgementsWaiting, by, float64(stats[target].waiting))
+			of(acknowledgementsStuck, by, float64(stats[target].stuck))
+			of(acknowledgementsOldest, by, stats[target].oldest.Seconds())
 		}
 	}
 	drift, err3 := dedup.Alerts{Pool: c.pool}.Undecided(ctx)

@@ -168,9 +168,9 @@ func (p *purgeScheduler) startManual(ctx context.Context, by string) (*purge.Rep
 	if err != nil {
 		return nil, err
 	}
-	told := *r
+	initial := *r
 	p.running.Go(func() { _ = p.Finish(p.ctx, r) }) // Finish logs and records its result
-	return &told, nil
+	return &initial, nil
 }
 
 // stop interrupts a running purge between transactions and waits for it.

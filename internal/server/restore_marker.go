@@ -19,8 +19,8 @@ func (s *Server) openMarker(ctx context.Context) error {
 		Dir: marksDir(c.DataDir), Alone: s.database.Embedded != nil, Conn: s.database.Pool.Config().ConnConfig,
 		Receipts: c.receiptLogDir(), Log: s.log,
 		Numbers: g.Numbers.Leased, NewID: g.NewID,
-		Stands: func(stands bool) {
-			if stands {
+		Stands: func(reachable bool) {
+			if reachable {
 				g.Trust()
 			} else {
 				g.Doubt()

@@ -75,16 +75,16 @@ func (v *volume) measure(log *slog.Logger) error {
 
 // watch measures until ctx is cancelled. A volume that cannot be measured does not block deliveries.
 func (v *volume) watch(ctx context.Context, log *slog.Logger) {
-	told := false
+	logged := false
 	periodic.Run(ctx, volumeCheckInterval, func() {
 		err := v.measure(log)
 		if err != nil {
 			v.full.Store(nil)
-			if !told {
+			if !logged {
 				log.Warn("measuring disk space failed; the volume may fill up unnoticed", "volume", v.name, "dir", v.dir, "err", err)
 			}
 		}
-		told = err != nil
+		logged = err != nil
 	})
 }
 

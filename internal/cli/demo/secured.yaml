@@ -1,5 +1,4 @@
-# The partners of `edigw demo` who send over AS2 and AS4; their certificates are made for
-# each run.
+# The partners of `edigw demo` that use AS2 and AS4. Their certificates are generated for each run.
 kind: Partner
 id: lindenroesterei
 name: Lindenrösterei eG

@@ -28,7 +28,7 @@ type revision struct {
 // would silently revert their changes. undone fails in that case and names who changed what, unless overwrite is set.
 // A value that both sides changed is reported, and the file wins.
 func (a *app) checkLostUpdates(c *client.Client, specs []partners.Spec, changes partners.Changes, overwrite bool) error {
-	var undone, told []string
+	var undone, conflicts []string
 	for _, ch := range changes {
 		i := slices.IndexFunc(specs, func(s partners.Spec) bool {
 			return s.Revision > 0 && s.Revision < ch.Revision-1 &&
@@ -52,7 +52,7 @@ func (a *app) checkLostUpdates(c *client.Client, specs []partners.Spec, changes 
 			if reverts(first.Before, f.Before, f.After) {
 				undone = append(undone, line)
 			} else {
-				told = append(told, line)
+				conflicts = append(conflicts, line)
 			}
 		}
 	}
@@ -60,7 +60,7 @@ func (a *app) checkLostUpdates(c *client.Client, specs []partners.Spec, changes 
 		return errors.New("nothing was changed: the file would revert changes made after it was exported\n  " + display.PrintableLines(strings.Join(undone, "\n  ")) +
 			"\nexport it again and repeat your edit, or use --overwrite")
 	}
-	for _, line := range append(undone, told...) {
+	for _, line := range append(undone, conflicts...) {
 		a.progress("overwritten: %s", display.Printable(line))
 	}
 	return nil

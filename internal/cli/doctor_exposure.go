@@ -21,7 +21,7 @@ func (d *doctor) unencrypted(f server.ListenConfig) {
 //
 // This is a warning rather than an error, because Docker and Kubernetes mount secrets with mode 0444 and 0644 by
 // default.
-func (a *app) exposedSecrets() (told []string) {
+func (a *app) exposedSecrets() (problems []string) {
 	if runtime.GOOS == "windows" || a.known == nil || a.parsed == nil {
 		return nil // Windows has no permission bits
 	}
@@ -47,9 +47,9 @@ func (a *app) exposedSecrets() (told []string) {
 			continue
 		}
 		seen[file] = true
-		told = append(told, fmt.Sprintf("%s has mode %04o and holds %s: chmod 600 %s", file, st.Mode().Perm(), key, file))
+		problems = append(problems, fmt.Sprintf("%s has mode %04o and holds %s: chmod 600 %s", file, st.Mode().Perm(), key, file))
 	}
-	return told
+	return problems
 }
 
 func (d *doctor) secrets() {

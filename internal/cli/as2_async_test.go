@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// TestAS2Later is two companies on one gateway: north sends, south acknowledges and wants
+// TestAS2AsynchronousMDN is two companies on one gateway: north sends, south acknowledges and wants
 // its MDN by itself.
-func TestAS2Later(t *testing.T) {
+func TestAS2AsynchronousMDN(t *testing.T) {
 	t.Parallel()
 	g, must, direct := serveSecured(t)
 	write := g.write

@@ -9,7 +9,7 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 )
 
-func TestAnApplyUndoesNobodysWork(t *testing.T) {
+func TestApplyDetectsLostUpdates(t *testing.T) {
 	t.Parallel()
 	g := serveGateway(t)
 	dir := t.TempDir()
@@ -71,7 +71,7 @@ func TestAnApplyUndoesNobodysWork(t *testing.T) {
 	})
 }
 
-func TestUndoes(t *testing.T) {
+func TestReverts(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		base, now, after string

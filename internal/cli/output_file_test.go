@@ -16,7 +16,7 @@ import (
 )
 
 // Each FILE stands in a folder of its own: a device would be that of the machine.
-func TestAnExportReplacesFilesAlone(t *testing.T) {
+func TestExportReplacesOnlyRegularFiles(t *testing.T) {
 	var text, count = "{}\n", "1"
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { counted(text, count)(w) }))
 	defer server.Close()

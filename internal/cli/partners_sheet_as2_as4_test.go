@@ -9,9 +9,9 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-// TestSheetWritesAllThatIsTold changes everything that the API says of AS2 and AS4 by
+// TestSheetShowsEverySetting changes everything that the API says of AS2 and AS4 by
 // itself, and looks whether the page for the partner is another.
-func TestSheetWritesAllThatIsTold(t *testing.T) {
+func TestSheetShowsEverySetting(t *testing.T) {
 	t.Parallel()
 	words := map[string]string{"AS2.MIC": "requested", "AS2.CompressedMIC": partners.AS2MICOfBody, "AS2.MDNDigest": "sha512", "AS2.Sends.Encryption": "none", "AS2.Sends.Signature": "none", "AS2.Sends.MDN": "none",
 		"AS4.Errors": partners.AS4AsFault, "AS4.Token": "ski"}

@@ -19,7 +19,7 @@ type exportSummary struct {
 var unknownSummary = exportSummary{count: -1}
 
 // summaryOf reads export.json, the last file of a UBL archive. A truncated archive is an error.
-func summaryOf(r io.ReaderAt, size int64) (told exportSummary, err error) {
+func summaryOf(r io.ReaderAt, size int64) (summary exportSummary, err error) {
 	z, err := zip.NewReader(r, size)
 	if err != nil {
 		return unknownSummary, err

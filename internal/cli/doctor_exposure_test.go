@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 )
 
-func TestWhatGoesInTheClearIsTold(t *testing.T) {
+func TestUnencryptedListenersAreReported(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		flags server.ListenConfig
@@ -54,7 +54,7 @@ func TestWhatGoesInTheClearIsTold(t *testing.T) {
 	})
 }
 
-func TestSecretsThatOthersMayReadAreTold(t *testing.T) {
+func TestReadableSecretsAreReported(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	file, config := filepath.Join(dir, "token"), filepath.Join(dir, "edigw.yaml")
