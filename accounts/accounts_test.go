@@ -69,6 +69,7 @@ func TestRoles(t *testing.T) {
 }
 
 func TestTokens(t *testing.T) {
+	t.Parallel()
 	s, clock := newStore(t)
 	ctx := t.Context()
 	for _, person := range []string{"grace", "p"} {
@@ -226,6 +227,7 @@ func TestTokens(t *testing.T) {
 }
 
 func TestAudit(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	ctx := t.Context()
 	audit(t, s,

@@ -53,6 +53,7 @@ func (d *door) refused(_ any, err error) {
 }
 
 func TestSessions(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	t.Run("only the password signs in, however its accents are spelt", func(t *testing.T) {
 		d := newDoor(t)
@@ -102,6 +103,7 @@ func TestSessions(t *testing.T) {
 }
 
 func TestLinks(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	t.Run("one outlasts a weak password, and neither its day nor the next one", func(t *testing.T) {
 		d := newDoor(t)

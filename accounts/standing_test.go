@@ -11,6 +11,7 @@ import (
 )
 
 func TestAStandingTokenIsOne(t *testing.T) {
+	t.Parallel()
 	s, clock := newStore(t)
 	by := accounts.Identity{Person: "edigw serve", Role: accounts.Admin}
 	stand := func(label, known string) string {

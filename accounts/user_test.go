@@ -15,6 +15,7 @@ import (
 )
 
 func TestUsers(t *testing.T) {
+	t.Parallel()
 	s, clock := newStore(t)
 	ctx := t.Context()
 	add := func(person string, role accounts.Role) {
@@ -160,6 +161,7 @@ func TestUsers(t *testing.T) {
 }
 
 func TestATokenIsMadeOnce(t *testing.T) {
+	t.Parallel()
 	s, c := newStore(t)
 	ctx := t.Context()
 	root := accounts.Identity{Person: "root", Role: accounts.Admin}
@@ -202,6 +204,7 @@ func TestATokenIsMadeOnce(t *testing.T) {
 }
 
 func TestAFirstTokenNeedsNobody(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	by := accounts.Identity{Person: "command line", Role: accounts.Admin}
 	plain, _, err := s.FirstToken(t.Context(), by, accounts.NewToken{Person: "ada", Role: accounts.Admin, Label: "x"})

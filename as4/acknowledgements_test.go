@@ -193,6 +193,7 @@ func answering(t *testing.T, status int, contentType, body string) string {
 }
 
 func TestSenderHoldsReceiptsAgainstWhatWasSent(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "")
 	c := r.compose(message("m1"), gzipped(interchange("REF1", "R-1", "1.00")))
 	good := string(r.received(c).body)

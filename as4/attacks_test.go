@@ -58,6 +58,7 @@ func envelopeOf(t *testing.T, id string, ids ...string) string {
 }
 
 func TestFraming(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", "R-1", "100.00")
 	part := func(id, content string) string { return "Content-ID: <" + id + ">\r\n\r\n" + content }
 	r := newRig(t, "unsigned: accept\nunencrypted: accept")
@@ -207,6 +208,7 @@ func many(n int) []string {
 }
 
 func TestSignals(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "")
 	signal := func(content string) []byte {
 		return []byte(`<S12:Envelope xmlns:S12="http://www.w3.org/2003/05/soap-envelope"><S12:Header><eb:Messaging xmlns:eb="http://docs.oasis-open.org/ebxml-msg/ebms/v3.0/ns/core/200704/"><eb:SignalMessage><eb:MessageInfo><eb:Timestamp>2026-11-29T10:15:00Z</eb:Timestamp><eb:MessageId>s1</eb:MessageId></eb:MessageInfo>` +
@@ -229,6 +231,7 @@ func TestSignals(t *testing.T) {
 }
 
 func TestBombs(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "")
 	r.handler.Limits = as4.Limits{MaxBody: 32 << 20}
 	t.Run("a part that decompresses to more than 200 times its size is refused", func(t *testing.T) {
@@ -277,6 +280,7 @@ func (neverEnding) Read(b []byte) (int, error) {
 }
 
 func TestIdsCannotBeTaken(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", "R-1", "100.00")
 	r := newRig(t, "")
 	t.Run("by somebody with a valid certificate of his own", func(t *testing.T) {
@@ -353,6 +357,7 @@ func TestIdsCannotBeTaken(t *testing.T) {
 }
 
 func TestPMode(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", "R-1", "100.00")
 	r := newRig(t, "agreement: urn:agreed\nfrom: {id: talquist-ap, type: \"urn:oasis:names:tc:ebcore:partyid-type:unregistered\", role: none}\nservices: [{service: \"urn:a\", type: \"urn:t\"}, {service: \"urn:b\", action: X}]\nsignatures: [ed25519]")
 	of := func(service, kind, action, agreement string) func(*as4.UserMessage) {
@@ -406,6 +411,7 @@ func TestPMode(t *testing.T) {
 }
 
 func TestThirtyTwoCopies(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "")
 	c := r.compose(message("m1"), gzipped(interchange("REF1", "R-1", "100.00")))
 	done := make(chan *answer)

@@ -124,6 +124,7 @@ func unchanged(plain []byte) []byte { return plain }
 // again with its signed header as it is and its ciphertext changed, and reads in the answer
 // whether what came out is well-formed.
 func TestCBC(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", "R-1", "100.00")
 	r := newRig(t, "cbc: accept")
 	send := func(c *as4.Composed, change func([]byte) []byte) posted {
@@ -220,6 +221,7 @@ func (c counted) Decrypt(r io.Reader, text []byte, o crypto.DecrypterOpts) ([]by
 // TestPartOfNoSignedType: where the signed header gives a part no type, its Content-Type
 // says what is left out of its digest, and whoever is on the way may change that.
 func TestPartOfNoSignedType(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "unencrypted: accept")
 	genuine := strings.ReplaceAll(interchange("REF1", "R-1", "100.00"), "'", "'\r\n")
 	wire := string(untyped(t, "m1", genuine, nil))
@@ -257,6 +259,7 @@ func TestPartOfNoSignedType(t *testing.T) {
 // TestWithoutOurKey: a partner has a certificate of ours, and cannot know that its key is
 // gone, or not made known to this gateway yet.
 func TestWithoutOurKey(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "")
 	text := interchange("REF1", "R-1", "100.00")
 	keys := r.handler.Decrypters

@@ -20,6 +20,7 @@ import (
 // half: a reply of ours names the message that it answers. TA15, TA21 to TA25 are of
 // the sender and its producer.
 func TestConformance(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", "R-1", "100.00")
 	for _, c := range []struct {
 		id, says string

@@ -12,6 +12,7 @@ import (
 )
 
 func TestAfterADecisionTheRetryIsToldTheNewOutcome(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		choice gateway.Choice
 		told   string

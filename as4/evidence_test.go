@@ -19,6 +19,7 @@ import (
 // What is kept of a message proves afterwards who sent it: the signature verifies
 // over the envelope and the parts that are read back.
 func TestEvidenceVerifiesAgain(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "")
 	plain := as4.Bytes([]byte(interchange("REF2", "R-2", "2.00")), "application/edifact")
 	r.received(r.compose(message("m1"), gzipped(interchange("REF1", "R-1", "1.00")), plain, gzipped(interchange("REF3", "R-3", "3.00"))))
@@ -73,6 +74,7 @@ func TestEvidenceVerifiesAgain(t *testing.T) {
 // A request that is refused is kept with its header: without the boundary in its
 // Content-Type its parts cannot be told apart.
 func TestRefusedRequestIsKeptWithItsHeader(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "")
 	c, err := as4.Compose(message("forged"), []as4.Payload{gzipped(interchange("REF1", "R-1", "1.00"))}, signedBy(mallory()), encryptedTo(nordhafen()))
 	if err != nil {

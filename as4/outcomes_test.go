@@ -14,6 +14,7 @@ import (
 
 // The rows of docs/reference/outcomes.md, "What the partner is told", for AS4.
 func TestWhatIsToldOverAS4(t *testing.T) {
+	t.Parallel()
 	send := func(r *rig, id, text string) *answer { return r.send(r.compose(message(id), gzipped(text))) }
 	good, bad := interchange("REF1", "R-1", "100.00"), strings.Replace(interchange("REF1", "R-1", "100.00"), "UNT+15", "UNT+99", 1)
 

@@ -16,6 +16,7 @@ import (
 )
 
 func TestProfiles(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", "R-1", "100.00")
 	t.Run("edelivery-2.0: Ed25519 and key agreement, and a receipt that says the same", func(t *testing.T) {
 		r := newRig(t, "profile: edelivery-2.0")

@@ -8,6 +8,7 @@ import (
 )
 
 func TestReceive(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "")
 	c := r.compose(message("m1@talquist"), gzipped(interchange("REF1", "R-1", "100.00")))
 	first := r.received(c)

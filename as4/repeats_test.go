@@ -15,6 +15,7 @@ import (
 // What a repeat is told over AS4: the rows of docs/reference/outcomes.md that find a
 // known interchange or a known MessageId.
 func TestRepeatsOverAS4(t *testing.T) {
+	t.Parallel()
 	const effects = `select (select count(*) from document) + (select count(*) from document_key) + (select count(*) from outbox where type like 'document.%')`
 	good := interchange("REF1", "R-1", "100.00")
 	bad := strings.Replace(good, "UNT+15", "UNT+99", 1)
@@ -77,6 +78,7 @@ func TestRepeatsOverAS4(t *testing.T) {
 
 // What nobody can be told yet: 503 with EBMS:0202, which is no acknowledgement.
 func TestNotNowOverAS4(t *testing.T) {
+	t.Parallel()
 	good := interchange("REF1", "R-1", "100.00")
 	notNow := func(t *testing.T, r *rig, c *as4.Composed) {
 		t.Helper()

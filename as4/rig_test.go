@@ -128,7 +128,7 @@ type rig struct {
 // further lines of the partner. Without a profile it is edelivery-1.15.
 func newRig(t *testing.T, settings string) *rig {
 	t.Helper()
-	r := &rig{t: t, pool: pgtest.Pool(t, withMonths(t)), ours: nordhafen()}
+	r := &rig{t: t, pool: pgtest.New(t), ours: nordhafen()}
 	log := slog.New(slog.NewTextHandler(&lockedWriter{r}, nil))
 	r.directory = &partners.Directory{Store: &partners.Store{Pool: r.pool}, Log: log}
 	later := &journal.Batch{Pool: r.pool, Log: log, Also: gateway.LastDeliveries}
@@ -429,8 +429,3 @@ func (r *rig) count(sql string, args ...any) (n int) {
 func (r *rig) posted() int  { return r.count(`select count(*) from document where state = 'live'`) }
 func (r *rig) keys() int    { return r.count(`select count(*) from inbox`) }
 func (r *rig) journal() int { return r.count(`select count(*) from delivery`) }
-
-// withMonths gives a database that has the partitions of the coming months.
-var withMonths = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
-})

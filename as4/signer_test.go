@@ -12,6 +12,7 @@ import (
 
 // TestSigner has a partner sign with both of its certificates, as during a roll-over.
 func TestSigner(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "signatures: [rsa-sha256, ed25519]")
 	for id, by := range map[string]identity{"by-rsa": talquist(), "by-ed": talquistEd()} {
 		for _, form := range []string{"bst", "ski"} {

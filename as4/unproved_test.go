@@ -16,6 +16,7 @@ import (
 )
 
 func TestUnproved(t *testing.T) {
+	t.Parallel()
 	// stall sends the beginning of a request, and no more of it.
 	stall := func(t *testing.T, r *rig, begin string) net.Conn {
 		t.Helper()

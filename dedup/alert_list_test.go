@@ -11,6 +11,7 @@ import (
 )
 
 func TestAlertsAreListedByIndexes(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	if _, err := pool.Exec(t.Context(), `
 		insert into drift_alert (partner_id, alert_id, kind, message_id, epoch, state, class, severity, headline, digests, assignee)

@@ -22,6 +22,7 @@ func alert(k *dedup.Key, state string) *dedup.Alert {
 }
 
 func TestAnAlertOfManyDigestsStaysSmall(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	a := alert(key("unb:a:14:b:14:1", dedup.Interchange, time.Now()), "open")
 	send(t, pool, func(b *pgx.Batch) { dedup.QueueAlert(b, a) })
@@ -61,6 +62,7 @@ func TestAnAlertOfManyDigestsStaysSmall(t *testing.T) {
 }
 
 func TestAnAlertThatIsGoneIsNoticed(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	k := key("unb:a:14:b:14:1", dedup.Interchange, time.Now())
 	there, gone := alert(k, "open"), alert(k, "open")

@@ -32,6 +32,7 @@ func askedOf(r dedup.Ref, digests ...[32]byte) (asked []dedup.Asked) {
 }
 
 func TestReadForADelivery(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	purgeOn := time.Now().AddDate(1, 0, 0)
 
@@ -111,6 +112,7 @@ func view(k *dedup.Key, d [32]byte) map[string]any {
 }
 
 func TestOnlyUndecidedAlertsAreRead(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	k := key("http:north:m1", dedup.Transport, time.Now(), variant(1, dedup.Accepted))
 	open := alert(k, "open")

@@ -12,6 +12,7 @@ import (
 )
 
 func TestInboxGet(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	inbox := dedup.Inbox{Pool: pool}
 	ref := dedup.Ref{Partner: "acme", ID: "unb:a:14:b:14:1"}

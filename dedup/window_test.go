@@ -56,6 +56,7 @@ func key(id string, kind dedup.Kind, purgeOn time.Time, vs ...*dedup.Variant) *d
 }
 
 func TestAWindowCountsFromTheLastDelivery(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	day := func(n int) time.Time { return time.Date(2027, 3, n, 0, 0, 0, 0, time.UTC) }
 	plain := key("http:north:file", dedup.Transport, day(1), variant(1, dedup.Accepted))
@@ -105,6 +106,7 @@ func TestAWindowCountsFromTheLastDelivery(t *testing.T) {
 }
 
 func TestATransportKeyGoesWithTheFirstOfWhatItCarried(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	late, early := time.Date(2027, 3, 9, 0, 0, 0, 0, time.UTC), time.Date(2027, 3, 2, 0, 0, 0, 0, time.UTC)
 	tk := key("http:north:m1", dedup.Transport, late, variant(1, dedup.Accepted))

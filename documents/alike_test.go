@@ -131,6 +131,7 @@ func TestTwinsAreSound(t *testing.T) {
 }
 
 func TestBothSyntaxesAlike(t *testing.T) {
+	t.Parallel()
 	used := map[string]bool{}
 	for kind, files := range twins {
 		first, _ := single(t, testdata(t, "alike/"+files[0]))

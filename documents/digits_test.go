@@ -149,6 +149,7 @@ func (f *figures) x12() []byte {
 
 // TestNoDigitIsLost sends numbers through parsing, PostgreSQL, JSON and UBL.
 func TestNoDigitIsLost(t *testing.T) {
+	t.Parallel()
 	config, err := pgxpool.ParseConfig(pgtest.URL(t))
 	if err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 )
 
 func TestEach(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	pool := testPool(t)
 	store := Store{Pool: pool}
@@ -122,6 +123,7 @@ func TestEach(t *testing.T) {
 
 // Long documents come alone or with few: what is held at a time does not grow with them.
 func TestEachHoldsFewLines(t *testing.T) {
+	t.Parallel()
 	pool := testPool(t)
 	var ids []uuid.UUID
 	for i := range 6 {

@@ -14,6 +14,7 @@ import (
 // 2,000: the first 90 are numbered OLD-1 on, all others INV-91 on; each names the frame
 // order F and an SSCC of zeros, every hundredth one of its own as well.
 func TestWhatManyHave(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	pool := testPool(t)
 	store := Store{Pool: pool}

@@ -74,6 +74,7 @@ func found(t *testing.T, s Store, names map[uuid.UUID]string, f Filter) string {
 }
 
 func TestSearch(t *testing.T) {
+	t.Parallel()
 	pool := testPool(t)
 	names := searched(t, pool)
 	store := Store{Pool: pool}
@@ -160,6 +161,7 @@ func TestSearch(t *testing.T) {
 // A message may name an order as long as it likes: no index has a limit that the
 // message's directory has not.
 func TestOrdersWithLongReferences(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	pool := testPool(t)
 	store := Store{Pool: pool}
@@ -258,6 +260,7 @@ func TestWhatIsTooWide(t *testing.T) {
 // Every search that is taken at any time finds its documents by an index, in a table
 // where reading all would show.
 func TestSearchesHaveTheirIndex(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	pool := testPool(t)
 	for _, sql := range []string{`

@@ -72,6 +72,7 @@ func row(t *testing.T, file string) Row {
 }
 
 func TestRoundTrip(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	pool := testPool(t)
 	store := Store{Pool: pool}
@@ -148,6 +149,7 @@ func asJSON(t *testing.T, d *Document) string {
 }
 
 func TestQueue(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	pool := testPool(t)
 	t.Run("many documents are one statement a table", func(t *testing.T) {
@@ -227,6 +229,7 @@ func TestQueue(t *testing.T) {
 }
 
 func TestRevise(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	pool := testPool(t)
 	store := Store{Pool: pool}
@@ -316,6 +319,7 @@ func TestRevise(t *testing.T) {
 }
 
 func TestList(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	pool := testPool(t)
 	store := Store{Pool: pool}

@@ -14,6 +14,7 @@ import (
 // TestCarriedIsBounded: a number that a sender fills in for want of an SSCC stands in every
 // package that ever was.
 func TestCarriedIsBounded(t *testing.T) {
+	t.Parallel()
 	pool := testPool(t)
 	const few, many, aged, other = "095200000004410014", "095200000004410021", "095200000004410038", "095200000004410045"
 	// packed stores a despatch advice in force for each time, with a package of the SSCC.

@@ -42,6 +42,7 @@ func client(url string) {
 }
 
 func TestKilledGateway(t *testing.T) {
+	t.Parallel()
 	dir := pgtest.Cluster(t)
 	for round := range 3 {
 		cmd := exec.Command(os.Args[0])
@@ -85,6 +86,7 @@ func TestKilledGateway(t *testing.T) {
 }
 
 func TestStalePid(t *testing.T) {
+	t.Parallel()
 	dir := pgtest.Cluster(t)
 	pg := start(t, embeddedpg.Options{DataDir: dir, Unsafe: true})
 	stop(t, pg)

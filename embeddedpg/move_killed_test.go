@@ -43,6 +43,7 @@ var points = []struct {
 }
 
 func TestMoveThatIsKilled(t *testing.T) {
+	t.Parallel()
 	bin, dir := next(t), pgtest.Dir(t)
 	pg := start(t, embeddedpg.Options{DataDir: dir, Unsafe: true})
 	execute(t, pg, `create table kept (n int primary key, text text)`)
@@ -103,6 +104,7 @@ func startWhatIsThere(t *testing.T, dir, newer string, isNew bool) *embeddedpg.S
 
 // Where a file system cannot exchange two folders there are two renames.
 func TestMoveThatIsKilledBetweenTwoRenames(t *testing.T) {
+	t.Parallel()
 	dir := pgtest.Cluster(t)
 	pg := start(t, embeddedpg.Options{DataDir: dir})
 	execute(t, pg, `create table kept (n int primary key, text text)`)

@@ -20,6 +20,7 @@ import (
 // TestMoveRefused holds that what is in the way is told before anything is begun, or that
 // all is as it was afterwards.
 func TestMoveRefused(t *testing.T) {
+	t.Parallel()
 	bin := next(t)
 	dir := pgtest.Dir(t)
 	stop(t, start(t, embeddedpg.Options{DataDir: dir, Unsafe: true}))

@@ -13,6 +13,7 @@ import (
 )
 
 func TestOtherMajorVersion(t *testing.T) {
+	t.Parallel()
 	dir := pgtest.Dir(t)
 	files := map[string]string{
 		"data/PG_VERSION":      "9\n",
@@ -49,6 +50,7 @@ func TestOtherMajorVersion(t *testing.T) {
 }
 
 func TestFolderThatIsNoCluster(t *testing.T) {
+	t.Parallel()
 	dir := pgtest.Dir(t)
 	if err := os.MkdirAll(filepath.Join(dir, "data"), 0o711); err != nil {
 		t.Fatal(err)
@@ -67,6 +69,7 @@ func TestFolderThatIsNoCluster(t *testing.T) {
 
 // Where a file system cannot exchange two folders a restore is two renames.
 func TestNoEmptyClusterIsMadeWhereARestoreWasCutOff(t *testing.T) {
+	t.Parallel()
 	for _, left := range []string{"postgres.restoring", "postgres.before-20261130T023000.000"} {
 		for _, there := range []bool{false, true} {
 			parent := pgtest.Dir(t)
@@ -92,6 +95,7 @@ func TestNoEmptyClusterIsMadeWhereARestoreWasCutOff(t *testing.T) {
 }
 
 func TestInitdbThatWasKilledLeavesNothingInTheWay(t *testing.T) {
+	t.Parallel()
 	dir := pgtest.Dir(t)
 	half := filepath.Join(dir, "data.new")
 	if err := os.MkdirAll(filepath.Join(half, "base"), 0o711); err != nil {

@@ -39,6 +39,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestColdAndWarmStart(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(pgtest.Dir(t), "not", "there", "yet")
 	pg := start(t, embeddedpg.Options{DataDir: dir})
 	execute(t, pg, `create table kept (n int)`)
@@ -98,6 +99,7 @@ func TestColdAndWarmStart(t *testing.T) {
 }
 
 func TestSettings(t *testing.T) {
+	t.Parallel()
 	pg := start(t, embeddedpg.Options{DataDir: pgtest.Cluster(t), Unsafe: true, Settings: map[string]string{"work_mem": "9MB", "fsync": "on"}})
 	if got := ask(t, pg, `select current_setting('work_mem')`); got != "9MB" {
 		t.Errorf("work_mem = %s, want 9MB", got)
@@ -111,6 +113,7 @@ func TestSettings(t *testing.T) {
 }
 
 func TestABadSettingIsToldInPostgresWords(t *testing.T) {
+	t.Parallel()
 	_, err := embeddedpg.Start(t.Context(), embeddedpg.Options{DataDir: pgtest.Cluster(t), Unsafe: true, Settings: map[string]string{"work_mem": "lots"}})
 	if err == nil || !strings.Contains(err.Error(), `invalid value for parameter "work_mem"`) {
 		t.Errorf("got %v", err)
@@ -118,6 +121,7 @@ func TestABadSettingIsToldInPostgresWords(t *testing.T) {
 }
 
 func TestSecondInstance(t *testing.T) {
+	t.Parallel()
 	dir := pgtest.Cluster(t)
 	pg := start(t, embeddedpg.Options{DataDir: dir, Unsafe: true})
 	_, err := embeddedpg.Start(t.Context(), embeddedpg.Options{DataDir: dir, Unsafe: true})
@@ -177,6 +181,7 @@ func TestKilledPostmaster(t *testing.T) {
 }
 
 func TestLongPath(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(pgtest.Dir(t), strings.Repeat("long/", 20), "end")
 	pg := start(t, embeddedpg.Options{DataDir: dir, Unsafe: true})
 	socket := ask(t, pg, `select current_setting('unix_socket_directories')`)
@@ -200,6 +205,7 @@ func TestLongPath(t *testing.T) {
 }
 
 func TestLogCarriesNoValues(t *testing.T) {
+	t.Parallel()
 	var lines strings.Builder
 	log := slog.New(slog.NewTextHandler(&lines, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	pg, err := embeddedpg.Start(t.Context(), embeddedpg.Options{DataDir: pgtest.Cluster(t), Unsafe: true, Log: log})

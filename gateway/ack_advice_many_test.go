@@ -10,6 +10,7 @@ import (
 )
 
 func TestAdviceOnManyInterchangesOfOnePayload(t *testing.T) {
+	t.Parallel()
 	const n = 4
 	for x12, line := range map[bool]string{false: "APERAK accepted HELD R-%d", true: "824 accepted with errors 006 R-%d"} {
 		t.Run(line[:6]+": each is told by one of its own, with a number of its own", func(t *testing.T) {
@@ -41,6 +42,7 @@ func TestAdviceOnManyInterchangesOfOnePayload(t *testing.T) {
 // TestAllThatADeliveryFindsOfItself has one delivery find everything for which it starts
 // again though nobody else has changed anything.
 func TestAllThatADeliveryFindsOfItself(t *testing.T) {
+	t.Parallel()
 	r := advised(t, false)
 	r.must("", notices("D1", notice{number: "LS-1", units: []string{pallet}}), gateway.First, gateway.ToldAccepted, "I1b")
 	r.must("", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")

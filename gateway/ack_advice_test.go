@@ -86,6 +86,7 @@ func (r *rig) isAdvised(want ...string) {
 }
 
 func TestAdviceOnHeldDocuments(t *testing.T) {
+	t.Parallel()
 	first := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	again := interchange("REF2", message{number: "R-1", amount: "5.00"}, message{number: "R-3"}, message{number: "R-2", amount: "6.00"})
 	// The messages are EANCOM's, which has no word in BGM for what is only held.
@@ -212,6 +213,7 @@ func TestAdviceOnHeldDocuments(t *testing.T) {
 }
 
 func TestAdviceOnDecisions(t *testing.T) {
+	t.Parallel()
 	original, changed := interchange("REF1", message{number: "R-1"}), interchange("REF1", message{number: "R-1", amount: "7.00"})
 	third := interchange("REF1", message{number: "R-1", amount: "8.00"})
 	for _, c := range []struct {
@@ -291,6 +293,7 @@ func TestAdviceOnDecisions(t *testing.T) {
 }
 
 func TestAdviceOnDeferredWork(t *testing.T) {
+	t.Parallel()
 	text := interchange("1", message{number: "R-1"}, message{number: "R-2"})
 	refusing := func(t *testing.T, x12 bool, acknowledge string) *rig {
 		r := advised(t, x12)
@@ -333,6 +336,7 @@ func TestAdviceOnDeferredWork(t *testing.T) {
 }
 
 func TestAnswersToAdvice(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		x12  bool
 		text func(reference string) string
@@ -359,6 +363,7 @@ func TestAnswersToAdvice(t *testing.T) {
 }
 
 func TestEveryReasonIsSaidToThePartner(t *testing.T) {
+	t.Parallel()
 	for _, reason := range gateway.DecisionReasons {
 		r := advised(t, false)
 		r.must("", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")

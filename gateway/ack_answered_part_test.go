@@ -57,6 +57,7 @@ func groupsAnswered(t *testing.T) (r *rig, first, second string) {
 }
 
 func TestAnswersToPartsOfWhatWeSent(t *testing.T) {
+	t.Parallel()
 	const accepted, one = "AK9*A*2*2*2~", "AK9*A*1*1*1~"
 	set := func(n, action string) string { return "AK2*997*" + n + "~AK5*" + action + "~" }
 	for _, c := range []struct {
@@ -172,6 +173,7 @@ func TestAnswersToPartsOfWhatWeSent(t *testing.T) {
 }
 
 func TestAnswersToAcknowledgementsOfEarlierVersions(t *testing.T) {
+	t.Parallel()
 	r, n := answeringRig(t, true)
 	if _, err := r.Pool.Exec(t.Context(), `update functional_acknowledgement set groups = null`); err != nil {
 		t.Fatal(err)

@@ -89,6 +89,7 @@ func inGroup(ref int, ta1, functional, set, segments string) string {
 }
 
 func TestAnswersToWhatWeSent(t *testing.T) {
+	t.Parallel()
 	contrl := func(ref, of, action string) string {
 		return inEDIFACT(ref, "CONTRL:D:3:UN", "UCI+"+of+"+9520002000019:14+9520001000010:14+"+action+"'")
 	}

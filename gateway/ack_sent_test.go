@@ -8,6 +8,7 @@ import (
 )
 
 func TestAcknowledgementsThatAreSent(t *testing.T) {
+	t.Parallel()
 	due := `select count(*) from outbox where kind = 'acknowledgement'`
 	for by, target := range map[string]string{"webhook": "acknowledgement-webhook", "folder": "acknowledgement-folder"} {
 		t.Run("by "+by+" they are written with what they answer, once", func(t *testing.T) {
@@ -77,6 +78,7 @@ func TestAcknowledgementsThatAreSent(t *testing.T) {
 }
 
 func TestARepeatBringsAnAcknowledgementThatDidNotArrive(t *testing.T) {
+	t.Parallel()
 	states := `select count(*) from effect where state = $1`
 	for name, c := range map[string]struct {
 		left int // state of the effect

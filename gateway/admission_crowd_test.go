@@ -110,6 +110,7 @@ func TestCrowd(t *testing.T) {
 }
 
 func TestUnproved(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	p := r.by["acme"]
 	var entries []*gateway.Entry
@@ -171,6 +172,7 @@ func (s *stalled) Read(b []byte) (int, error) {
 }
 
 func TestStalledUnauthenticatedUploadsAreEvicted(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	p := r.by["acme"]
 	for name, c := range map[string]struct {
@@ -237,6 +239,7 @@ func TestStalledUnauthenticatedUploadsAreEvicted(t *testing.T) {
 }
 
 func TestDeliveriesAtOnce(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	named := func(id string, share int) *partners.Partner { return &partners.Partner{ID: id, Share: share} }
 	enter := func(p *partners.Partner) (n int) {
@@ -260,6 +263,7 @@ func TestDeliveriesAtOnce(t *testing.T) {
 }
 
 func TestReserveUnproved(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	var releases []func()
 	for i := range 4 {

@@ -21,6 +21,7 @@ func largeInterchange(sender, ref, amount string, bytes int) string {
 }
 
 func TestMemoryOfOnePartner(t *testing.T) {
+	t.Parallel()
 	const acme, bolt, mib = "9520001000010", "9520001000027", 1 << 20
 	t.Run("many large deliveries at once keep its share, and another partner passes", func(t *testing.T) {
 		r := newRigOn(t, poolOf20(t))
@@ -65,6 +66,7 @@ func TestMemoryOfOnePartner(t *testing.T) {
 }
 
 func TestProcessorsOfOnePartner(t *testing.T) {
+	t.Parallel()
 	t.Run("deliveries that wait for their control numbers hold no processor", func(t *testing.T) {
 		r := newRig(t)
 		r.Numbers.Block = 1

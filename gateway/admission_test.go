@@ -153,6 +153,7 @@ func copies(n int, payload string) []string {
 }
 
 func TestAStormOfOnePartner(t *testing.T) {
+	t.Parallel()
 	t.Run("256 copies of a message whose first copy is stopped inside its transaction", func(t *testing.T) {
 		r := newRigOn(t, poolOf20(t))
 		r.Wait = 300 * time.Millisecond
@@ -285,6 +286,7 @@ func TestAStormOfOnePartner(t *testing.T) {
 }
 
 func TestStuckGroups(t *testing.T) {
+	t.Parallel()
 	one := func(i int) string {
 		return interchange(fmt.Sprintf("STUCK%d", i), message{number: fmt.Sprintf("STUCK%d", i)})
 	}
@@ -314,6 +316,7 @@ func TestStuckGroups(t *testing.T) {
 }
 
 func TestTurnsOfOne(t *testing.T) {
+	t.Parallel()
 	t.Run("a partner with one connection goes through every path in its one turn", func(t *testing.T) {
 		r := newRigOn(t, poolOf20(t))
 		r.set("acme", noAddress, func(p *partners.Partner) { p.Share = 1 })

@@ -31,8 +31,9 @@ const (
 )
 
 func TestWriteBudget(t *testing.T) {
+	t.Parallel()
 	m := newMeter(t)
-	r := newRigOn(t, m.pool)
+	r := newRigOn(t, withPartitions(t, m.pool))
 	send := func(n int64) func() {
 		return func() {
 			if _, err := r.deliver("acme", fmt.Sprintf("key-%d", n), string(invoic.TwentyLines(n))); err != nil {
@@ -248,6 +249,7 @@ func (c *countedConn) Read(b []byte) (int, error) {
 }
 
 func TestRoundTripsAreCounted(t *testing.T) {
+	t.Parallel()
 	m := newMeter(t)
 	ctx := context.Background()
 	var b pgx.Batch

@@ -10,6 +10,7 @@ import (
 )
 
 func TestClock(t *testing.T) {
+	t.Parallel()
 	// A node whose own clock is a day ahead of the database's.
 	behind := func(d time.Duration) *Clock {
 		c := &Clock{}

@@ -9,6 +9,7 @@ import (
 )
 
 func TestGroups(t *testing.T) {
+	t.Parallel()
 	t.Run("deliveries that arrive together are committed together, each with its own answer", func(t *testing.T) {
 		r := newRig(t)
 		bodies := map[string]string{}

@@ -25,6 +25,7 @@ func shared(t *testing.T) *rig {
 // TestUnitsSaidAgain: a despatch advice that says what stands already is absorbed
 // whatever its units are named by, and told nothing of them.
 func TestUnitsSaidAgain(t *testing.T) {
+	t.Parallel()
 	again := notices("D3", notice{number: "LS-1", units: []string{pallet}})
 	absorbed := func(t *testing.T, r *rig, posted int) {
 		t.Helper()
@@ -75,6 +76,7 @@ func TestUnitsSaidAgain(t *testing.T) {
 
 // TestUnitsOnEveryWay: whatever posts a despatch advice looks for its units elsewhere.
 func TestUnitsOnEveryWay(t *testing.T) {
+	t.Parallel()
 	two := notices("D2", notice{number: "LS-2", units: []string{pallet}})
 	dead := func(t *testing.T) (*rig, gateway.Letter) {
 		r := newRig(t)

@@ -80,6 +80,7 @@ func (r *rig) kept(number string) (list []string) {
 }
 
 func TestUnitsElsewhere(t *testing.T) {
+	t.Parallel()
 	elsewhere := func(number string) []string {
 		return []string{"note sscc-elsewhere in 1: SSCC " + pallet + " stands in despatch advice " + number + " of 2026-11-29 as well"}
 	}
@@ -250,6 +251,7 @@ func TestUnitsElsewhere(t *testing.T) {
 }
 
 func TestChecks(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", message{number: "R-1"}, message{number: "R-2", amount: "90.00"}) // ten at 10.00
 	t.Run("a finding is noted by default, and kept with its document", func(t *testing.T) {
 		r := newRig(t)

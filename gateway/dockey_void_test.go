@@ -26,6 +26,7 @@ func (r *rig) live(number string) int {
 // TestVoidDocuments: what was replaced or cancelled backs no acknowledgement of a
 // message that was sent since.
 func TestVoidDocuments(t *testing.T) {
+	t.Parallel()
 	one, other := message{number: "R-1"}, message{number: "R-1", amount: "5.00"}
 	first := func(r *rig, text string) string {
 		t.Helper()

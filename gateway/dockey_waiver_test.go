@@ -17,6 +17,7 @@ var wrong = message{number: "R-2", amount: "90.00"}
 // TestPoliciesYield: what stands was posted before the policy refused what is wrong with
 // it. It is absorbed when it is said again, as it was under the policy before.
 func TestPoliciesYield(t *testing.T) {
+	t.Parallel()
 	const (
 		noted   = "warning line-amount in 2: line 1: 10 at 10.00 gives 100.00, the line says 90.00"
 		refused = "error line-amount 12 in 2: line 1: 10 at 10.00 gives 100.00, the line says 90.00"
@@ -177,6 +178,7 @@ func TestPoliciesYield(t *testing.T) {
 // TestWhatYieldsIsLookedForTogether: a delivery holds its room while it looks, and may
 // hold thousands of interchanges that a policy refuses.
 func TestWhatYieldsIsLookedForTogether(t *testing.T) {
+	t.Parallel()
 	m := newMeter(t)
 	r := newRigOn(t, m.pool)
 	payload := func(begin string, n int) string {

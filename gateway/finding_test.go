@@ -13,6 +13,7 @@ import (
 // TestFindingsNameTheirMessage: places are counted from a message's first segment,
 // so that a finding says which message it is.
 func TestFindingsNameTheirMessage(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	rec := r.must("", interchange("REF1", message{ref: "A7", number: "R-1"}, message{ref: "A8", number: "R-2", bad: "count"}, message{ref: "A8", number: "R-3"}), gateway.First, gateway.ToldRejected, "I1b")
 	var told gateway.InterchangeReceipt
@@ -36,6 +37,7 @@ func TestFindingsNameTheirMessage(t *testing.T) {
 // TestWarningsHideNoErrorInAReceipt has a message that is refused behind more
 // messages with warnings than a receipt names.
 func TestWarningsHideNoErrorInAReceipt(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	ms := make([]message, 130)
 	for i := range ms {

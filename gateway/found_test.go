@@ -17,6 +17,7 @@ import (
 
 // TestFound keeps, in its smallest form, what the model test found.
 func TestFound(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	newRig := func(t *testing.T) *rig {
 		if _, err := pool.Exec(t.Context(), `truncate inbox, variant, document_key, document, document_line, drift_alert, drift_copy, payload, acknowledgement`); err != nil {
@@ -321,6 +322,7 @@ func TestFound(t *testing.T) {
 }
 
 func TestReferencesThatAreTaken(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.policy(func(p *partners.Policy) { p.Acceptance = "message" })
 	r.must("", interchange("REF1", message{ref: "1", number: "R-1"}, message{ref: "2", number: "R-2", bad: "count"}), gateway.First, gateway.ToldPartly, "I1b")
@@ -339,6 +341,7 @@ func TestReferencesThatAreTaken(t *testing.T) {
 }
 
 func TestInterchangeInManyTransportDrifts(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	lost := interchange("X", message{number: "X"})
 	for _, id := range []string{"T1", "T2", "T3", "T4", "T5"} {

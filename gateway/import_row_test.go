@@ -54,6 +54,7 @@ func envelope(change func(*gateway.ImportRow)) gateway.ImportRow {
 }
 
 func TestImportRowKeys(t *testing.T) {
+	t.Parallel()
 	sum := fmt.Sprintf("%x", sha("payload"))
 	for _, c := range []struct {
 		name   string
@@ -103,6 +104,7 @@ func TestImportRowKeys(t *testing.T) {
 }
 
 func TestImportRowFaults(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.set("daily", edi.Party{ID: "9520001000034", Qualifier: "14"}, func(p *partners.Partner) {
 		p.Policy.ControlReference = "unique_per_day"
@@ -190,6 +192,7 @@ func TestImportRowFaults(t *testing.T) {
 }
 
 func TestImportAndDeliveries(t *testing.T) {
+	t.Parallel()
 	t.Run("an absorbed copy moves the purge date of an imported number", func(t *testing.T) {
 		r := newRig(t)
 		im, faults := r.importing()(gateway.ImportRow{Partner: "acme", Kind: "document", Class: "invoice", Type: "380", Number: "R-1", Date: "2026", ReceivedAt: "2026-01-01"})

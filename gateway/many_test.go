@@ -14,6 +14,7 @@ import (
 // TestManyMessages sends an interchange of more messages than their states fit
 // into its row, and than are kept in memory between prepare and write.
 func TestManyMessages(t *testing.T) {
+	t.Parallel()
 	const n = 10_500
 	r := newRig(t)
 	r.Retained = 64 << 10

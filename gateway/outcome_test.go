@@ -353,6 +353,7 @@ var rowTests = map[string]func(*testing.T, *rig){
 }
 
 func TestOutcomeTable(t *testing.T) {
+	t.Parallel()
 	var names []string
 	for _, row := range gateway.Interchanges {
 		names = append(names, row.Name)

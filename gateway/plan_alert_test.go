@@ -34,6 +34,7 @@ func (r *rig) alertNotices() []string {
 }
 
 func TestAlertNotices(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	one := interchange("REF1", message{number: "R-1"})
 	changed := interchange("REF1", message{number: "R-1", amount: "177.00"})

@@ -34,6 +34,7 @@ func (a *aged) drifts(text string) {
 // What keys hold is brought to what is held before a month is dropped, so that the last look,
 // for which who receives waits, is at those alone that came to hold something since.
 func TestWhatIsHeldIsGathered(t *testing.T) {
+	t.Parallel()
 	elsewhere := func(a *aged, moved ...string) (n int) {
 		held, err := dedup.HeldElsewhere(t.Context(), a.Pool, firstDay.AddDate(0, 0, 1-firstDay.Day()).Truncate(24*time.Hour), moved)
 		if err != nil {
@@ -110,6 +111,7 @@ func TestWhatIsHeldIsGathered(t *testing.T) {
 // A purge that is cut off goes on with the rows of a partner where it was, and keeps no
 // other partner waiting.
 func TestSettlingGoesOn(t *testing.T) {
+	t.Parallel()
 	a := newAged(t, firstDay, short)
 	a.configure("other", "9520003000003", short)
 	for range 9 {
@@ -157,6 +159,7 @@ func TestSettlingGoesOn(t *testing.T) {
 
 // A window that is made longer while a run is at work keeps what that has not taken yet.
 func TestLongerWhileItRuns(t *testing.T) {
+	t.Parallel()
 	long := strings.Replace(short, "payloads: 20d", "payloads: 200d", 1)
 	t.Run("before a month is dropped", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
@@ -225,6 +228,7 @@ func TestLongerWhileItRuns(t *testing.T) {
 
 // What a person holds stays from the moment that he is told so.
 func TestHeldInTheMiddle(t *testing.T) {
+	t.Parallel()
 	t.Run("a hold waits for the transaction of a purge that is at work, and no other takes what it holds", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.purger.Batch = 1
@@ -305,6 +309,7 @@ func TestHeldInTheMiddle(t *testing.T) {
 // A run that lasts for days is not one whose clock jumped; and a lease that was taken while
 // the clock was wrong is nobody's.
 func TestTimeOfARun(t *testing.T) {
+	t.Parallel()
 	t.Run("a run goes on for days", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.purger.Batch = 1
@@ -346,6 +351,7 @@ func TestTimeOfARun(t *testing.T) {
 
 // What never had a key, or lost it, is not remembered for longer than a key would be.
 func TestAcknowledgementsWithoutAKey(t *testing.T) {
+	t.Parallel()
 	a := newAged(t, firstDay, short)
 	a.policy(func(p *partners.Policy) { p.Acknowledge = "folder" })
 	a.invoice("")
@@ -365,6 +371,7 @@ func TestAcknowledgementsWithoutAKey(t *testing.T) {
 // A window that was made longer gives nothing back of what was purged under the one before:
 // what is dated before may have come, and is not posted a second time.
 func TestLongerAfterAPurge(t *testing.T) {
+	t.Parallel()
 	long := strings.Replace(short, "dedup_window: 40d", "dedup_window: 400d", 1)
 	a := newAged(t, firstDay, long)
 	text, key := a.invoice("")
@@ -390,6 +397,7 @@ func TestLongerAfterAPurge(t *testing.T) {
 
 // While the grace of a shorter window lasts, rows are written under the one in force.
 func TestWrittenInTheGrace(t *testing.T) {
+	t.Parallel()
 	a := newAged(t, firstDay, strings.Replace(short, "payloads: 20d", "payloads: 200d", 1))
 	a.days(1)
 	a.configure("acme", "9520001000010", strings.Replace(short, "payloads: 20d", "payloads: 1d, grace: 60d", 1))

@@ -8,6 +8,7 @@ import (
 
 // Whether the clock is right is asked for as long as a run is at work.
 func TestTheClockJumpsMeanwhile(t *testing.T) {
+	t.Parallel()
 	t.Run("nothing more goes once the clock has jumped", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.invoice("")

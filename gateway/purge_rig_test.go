@@ -35,7 +35,7 @@ var wideTables = []string{"payload", "evidence", "acknowledgement", "delivery", 
 func newAged(t *testing.T, at time.Time, retention string) *aged {
 	t.Helper()
 	clock := pgtest.NewClock(t, at)
-	a := &aged{rig: newRigOn(t, clock.Pool), clock: clock}
+	a := &aged{rig: newRigOn(t, withPartitions(t, clock.Pool)), clock: clock}
 	a.now = at
 	a.Now, a.NewID = clock.Now, clock.NewID
 	a.store = &partners.Store{Pool: clock.Pool, Now: clock.Now, NewID: clock.NewID}

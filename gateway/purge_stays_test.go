@@ -26,6 +26,7 @@ func (a *aged) months(n int, kind, reason string) (stayed int64) {
 
 // What is on its way to somebody, or waits for somebody, stays until it has arrived.
 func TestWhatStaysUntilItArrived(t *testing.T) {
+	t.Parallel()
 	t.Run("a key whose message is still to be processed", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.deferring()
@@ -137,6 +138,7 @@ func TestWhatStaysUntilItArrived(t *testing.T) {
 
 // A document that is gone is known still as long as its guard is.
 func TestADocumentThatIsGoneIsKnown(t *testing.T) {
+	t.Parallel()
 	a := newAged(t, firstDay, short)
 	a.policy(alone)
 	text, _ := a.invoice("")
@@ -167,6 +169,7 @@ func TestADocumentThatIsGoneIsKnown(t *testing.T) {
 }
 
 func TestDropping(t *testing.T) {
+	t.Parallel()
 	// Its payload's month has passed on day 29, its key's window has not.
 	t.Run("what comes to be held while its month is made ready stays", func(t *testing.T) {
 		a := newAged(t, firstDay, short)

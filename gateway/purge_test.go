@@ -20,6 +20,7 @@ var firstDay = time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
 const short = `retention: {dedup_window: 40d, retry_window: 10d, payloads: 20d, acknowledgements: 20d, quarantine: 20d, deliveries: 40d, documents: {invoice: 30d}}`
 
 func TestWhatIsDueGoes(t *testing.T) {
+	t.Parallel()
 	a := newAged(t, firstDay, short)
 	_, key := a.invoice("t1")
 	a.days(41) // a row may be a day behind
@@ -46,6 +47,7 @@ func TestWhatIsDueGoes(t *testing.T) {
 
 // What stays whose day has passed, and goes when the reason is gone.
 func TestWhatStays(t *testing.T) {
+	t.Parallel()
 	gone := func(t *testing.T, a *aged, key string) {
 		t.Helper()
 		for range 4 { // looked at again by and by
@@ -123,6 +125,7 @@ func TestWhatStays(t *testing.T) {
 }
 
 func TestWindowsInForce(t *testing.T) {
+	t.Parallel()
 	long := `retention: {dedup_window: 100d, retry_window: 10d, payloads: 90d, acknowledgements: 90d, deliveries: 100d}`
 	t.Run("a longer window keeps what is here at once", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
@@ -187,6 +190,7 @@ func TestWindowsInForce(t *testing.T) {
 
 // Case 98b: the clock forward 400 days, a purge, and back.
 func TestTheClockJumped(t *testing.T) {
+	t.Parallel()
 	a := newAged(t, firstDay, short)
 	_, key := a.invoice("t1")
 	jump := func(to time.Time) {
@@ -222,6 +226,7 @@ func TestTheClockJumped(t *testing.T) {
 }
 
 func TestOneNodePurges(t *testing.T) {
+	t.Parallel()
 	a := newAged(t, firstDay, short)
 	var keys []string
 	for range 30 {
@@ -285,6 +290,7 @@ func TestOneNodePurges(t *testing.T) {
 }
 
 func TestPausedInTheMiddle(t *testing.T) {
+	t.Parallel()
 	a := newAged(t, firstDay, short)
 	for range 10 {
 		a.invoice("")
@@ -323,6 +329,7 @@ func TestPausedInTheMiddle(t *testing.T) {
 
 // A message whose key is purged at that moment is processed exactly once.
 func TestReceivedWhilePurged(t *testing.T) {
+	t.Parallel()
 	a := newAged(t, firstDay, short)
 	var texts []string
 	for range 40 {
@@ -367,6 +374,7 @@ func TestReceivedWhilePurged(t *testing.T) {
 // What a shorter window has moved, a longer one gives back: a payload is kept as long as the
 // windows in force say, whatever they were in between.
 func TestWindowsThereAndBack(t *testing.T) {
+	t.Parallel()
 	long := `retention: {dedup_window: 100d, retry_window: 10d, payloads: 90d, acknowledgements: 90d, deliveries: 100d}`
 	a := newAged(t, firstDay, long)
 	_, key := a.invoice("t1")
@@ -389,6 +397,7 @@ func TestWindowsThereAndBack(t *testing.T) {
 
 // An event is kept as long as the longest window that may be its own says.
 func TestShorterPayloadsKeepAcknowledgements(t *testing.T) {
+	t.Parallel()
 	a := newAged(t, firstDay, `retention: {payloads: 90d, acknowledgements: 90d}`)
 	a.invoice("t1")
 	events := a.count(`select count(*) from outbox`)

@@ -12,6 +12,7 @@ import (
 )
 
 func TestResponseCache(t *testing.T) {
+	t.Parallel()
 	m := newMeter(t)
 	r := newRigOn(t, m.pool)
 	r.Recent = 1 << 20

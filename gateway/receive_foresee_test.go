@@ -55,6 +55,7 @@ func summary(r *gateway.Receipt, err error) string {
 }
 
 func TestForesee(t *testing.T) {
+	t.Parallel()
 	for _, name := range slices.Sorted(maps.Keys(rowTests)) {
 		t.Run("what row "+name+" does is said before, and not done", func(t *testing.T) {
 			r := newRig(t)

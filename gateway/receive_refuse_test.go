@@ -18,6 +18,7 @@ import (
 
 // TestQuarantine has two processes refuse at once what fails verification under one name.
 func TestQuarantine(t *testing.T) {
+	t.Parallel()
 	const cap = 1000
 	pool := pgtest.New(t)
 	one, two := newRigOn(t, pool), newRigOn(t, pool)
@@ -77,6 +78,7 @@ func TestQuarantine(t *testing.T) {
 
 // TestForgeries refuses what anybody sends under the name of a partner, who has much to do.
 func TestForgeries(t *testing.T) {
+	t.Parallel()
 	forgery := func(r *rig) error {
 		_, err := r.Receive(context.Background(), &gateway.Delivery{Transport: "as2", Partner: r.by["acme"], Payload: edi.Bytes([]byte("x")), Received: r.now,
 			TransportID: "as2:ours:x", Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: "authentication-failed"}})

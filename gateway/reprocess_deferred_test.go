@@ -98,6 +98,7 @@ func (r *rig) isStates(ref string, want ...string) {
 func (r *rig) jobs() int { return r.count(`select count(*) from job`) }
 
 func TestDeferred(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	t.Run("a message is acknowledged at once and posted once by a worker", func(t *testing.T) {
 		r := newRig(t)
@@ -253,6 +254,7 @@ func TestDeferred(t *testing.T) {
 }
 
 func TestDeferredFailures(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	failing := func(t *testing.T, attempts int) *rig {
 		r := newRig(t)
@@ -348,6 +350,7 @@ func TestDeferredFailures(t *testing.T) {
 }
 
 func TestDeferredTransientErrors(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	// raising makes the database raise a SQLSTATE for documents whose numbers match.
 	raising := func(t *testing.T, state, numbers string) *rig {
@@ -424,6 +427,7 @@ func TestDeferredTransientErrors(t *testing.T) {
 }
 
 func TestLeaseOfDeferredWork(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	text := interchange("REF1", message{number: "R-1"})
 	t.Run("a leased job is not given to a second worker", func(t *testing.T) {
@@ -494,6 +498,7 @@ func TestLeaseOfDeferredWork(t *testing.T) {
 }
 
 func TestDiscardPending(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	text := interchange("REF1", message{number: "R-1"})
 	r := newRig(t)
@@ -520,6 +525,7 @@ func TestDiscardPending(t *testing.T) {
 }
 
 func TestDecisionsWaitForDeferredJobs(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	waiting := func(t *testing.T) *rig {
 		r := newRig(t)

@@ -9,6 +9,7 @@ import (
 )
 
 func TestDiscardAdviceLimit(t *testing.T) {
+	t.Parallel()
 	var many []message
 	for i := range 10_002 {
 		many = append(many, message{number: fmt.Sprintf("R-%d", i+1)})

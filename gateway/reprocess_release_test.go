@@ -33,6 +33,7 @@ func (r *rig) payloads() (p payloads) {
 }
 
 func TestPayloadsAreReleased(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	one := interchange("REF1", message{number: "R-1"})
 	changed := interchange("REF1", message{number: "R-1", amount: "177.00"})

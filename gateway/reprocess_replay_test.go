@@ -30,6 +30,7 @@ func (r *rig) dead() []gateway.Letter {
 }
 
 func TestReplay(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	text := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	failing := func(t *testing.T, change ...func(*partners.Policy)) (*rig, gateway.Letter) {
@@ -127,6 +128,7 @@ func TestReplay(t *testing.T) {
 }
 
 func TestDiscard(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	text := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	for _, c := range []struct {

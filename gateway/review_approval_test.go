@@ -31,6 +31,7 @@ func proposed(t *testing.T) (*rig, uuid.UUID, string) {
 }
 
 func TestDualApproval(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	t.Run("a proposal changes nothing but the alert", func(t *testing.T) {
 		r, _, changed := proposed(t)
@@ -157,6 +158,7 @@ func TestDualApproval(t *testing.T) {
 }
 
 func TestTwoOperatorsAtOnce(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.policy(alone)
 	r.must("", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")

@@ -32,6 +32,7 @@ type decidedCase struct {
 // TestCopiesAfterEachDecision applies every row of the decision table, with on_drift reject and hold. It then resends
 // each payload under its original transport ID, a new one, and none.
 func TestCopiesAfterEachDecision(t *testing.T) {
+	t.Parallel()
 	one := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	changed := interchange("REF1", message{number: "R-1"}, message{number: "R-2", amount: "177.00"})
 	reused := interchange("REF1", message{number: "R-1"}, message{number: "R-9"})

@@ -101,6 +101,7 @@ func (r *rig) events(typ string) int {
 }
 
 func TestDecisionsOnInterchangeDrifts(t *testing.T) {
+	t.Parallel()
 	original := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	changed := interchange("REF1", message{number: "R-1"}, message{number: "R-2", amount: "177.00"})
 	drifted := func(t *testing.T, change ...func(*partners.Policy)) *rig {
@@ -311,6 +312,7 @@ func TestDecisionsOnInterchangeDrifts(t *testing.T) {
 }
 
 func TestRejectionCoversOnlySeenPayloads(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.policy(func(p *partners.Policy) { p.OnDrift = "hold" })
 	text := func(amount string) string { return interchange("REF1", message{number: "R-1", amount: amount}) }

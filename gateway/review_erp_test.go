@@ -35,6 +35,7 @@ func (r *rig) reported(number string, is documents.Reported) {
 }
 
 func TestDecisionsRespectERPStatus(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	one := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	changed := interchange("REF1", message{number: "R-1"}, message{number: "R-2", amount: "177.00"})

@@ -7,6 +7,7 @@ import (
 )
 
 func TestDecisionsOnHeldDocuments(t *testing.T) {
+	t.Parallel()
 	again := interchange("REF2", message{number: "R-1", amount: "5.00"}, message{number: "R-2"})
 	held := func(t *testing.T) *rig {
 		r := newRig(t)

@@ -14,6 +14,7 @@ import (
 
 // People are identified by name, whichever credential they use.
 func TestTheProposerNeverApproves(t *testing.T) {
+	t.Parallel()
 	for name, by := range map[string]gateway.Person{
 		"with another token":         {Name: "anna", Role: "approver"},
 		"as an administrator":        {Name: "anna", Role: "admin"},
@@ -33,6 +34,7 @@ func TestTheProposerNeverApproves(t *testing.T) {
 }
 
 func TestAThirdPayloadInReview(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	one := interchange("REF1", message{number: "R-1"})
 	second := interchange("REF1", message{number: "R-1", amount: "177.00"})
@@ -96,6 +98,7 @@ func TestAThirdPayloadInReview(t *testing.T) {
 }
 
 func TestDecisionsAfterPurge(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	one := interchange("REF1", message{number: "R-1"})
 	changed := interchange("REF1", message{number: "R-1", amount: "177.00"})
@@ -159,6 +162,7 @@ func TestDecisionsAfterPurge(t *testing.T) {
 
 // TestLastYearsFile is story (f) of outcomes.md, from its first delivery on.
 func TestLastYearsFile(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.policy(alone)
 	text := interchangeFrom("9520001000010:14", "251020:1015", "REF1", message{number: "R-1"})

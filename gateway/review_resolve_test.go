@@ -13,6 +13,7 @@ import (
 )
 
 func TestHandOver(t *testing.T) {
+	t.Parallel()
 	text := interchange("REF1", message{number: "R-1"}, message{number: "R-2"})
 	effects := `select count(*) from effect e join outbox o on o.partner_id = e.partner_id and o.event_id = e.event_id and o.purge_month = e.event_month
 		where e.target = 'folder' and e.state = 1 and o.type = 'document.created'`
@@ -50,6 +51,7 @@ func TestHandOver(t *testing.T) {
 }
 
 func TestResolveEffect(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	r := newRig(t)
 	r.policy(func(p *partners.Policy) { p.HandOver = "folder" })

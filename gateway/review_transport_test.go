@@ -9,6 +9,7 @@ import (
 )
 
 func TestDecisionsOnTransportDrifts(t *testing.T) {
+	t.Parallel()
 	one, two := interchange("REF1", message{number: "R-1"}), interchange("REF2", message{number: "R-2"})
 	drifted := func(t *testing.T, change ...func(*partners.Policy)) *rig {
 		r := newRig(t)

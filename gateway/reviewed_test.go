@@ -16,6 +16,7 @@ import (
 
 // TestReviewed holds what a review found, each in its smallest form.
 func TestReviewed(t *testing.T) {
+	t.Parallel()
 	t.Run("a drift that leaves its group has its alert", func(t *testing.T) {
 		r := newRig(t)
 		everyone(t, 30, func(i int) error {

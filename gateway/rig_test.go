@@ -43,15 +43,12 @@ type rig struct {
 
 func newRig(t testing.TB) *rig {
 	t.Helper()
-	pool := pgtest.Pool(t, withMonths(t))
+	pool := pgtest.New(t)
 	return newRigOn(t, pool)
 }
 
 func newRigOn(t testing.TB, pool *pgxpool.Pool) *rig {
 	t.Helper()
-	if err := journal.EnsurePartitions(context.Background(), pool, "payload", "evidence", "acknowledgement", "delivery", "outbox"); err != nil {
-		t.Fatal(err)
-	}
 	r := &rig{t: t, by: map[string]*partners.Partner{}, now: time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC), conf: 1}
 	later := &journal.Batch{Pool: pool, Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Also: gateway.LastDeliveries}
 	people := &accounts.Store{Pool: pool}
@@ -235,7 +232,13 @@ func (r *rig) onlyKey() string {
 	return id
 }
 
-// withMonths gives a database that has the partitions of the coming months.
-var withMonths = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
-})
+// withPartitions creates the monthly partitions. Other tests leave all rows in the default partition, which makes
+// query planning ten times faster.
+func withPartitions(t testing.TB, pool *pgxpool.Pool) *pgxpool.Pool {
+	t.Helper()
+	err := journal.EnsurePartitions(t.Context(), pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return pool
+}

@@ -13,6 +13,7 @@ import (
 // TestDocumentsAreReadByTheirPartnersGuide posts an invoice twice, of which the second
 // comes when the partner's guide says that MOA 79 is what is due.
 func TestDocumentsAreReadByTheirPartnersGuide(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.must("", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")
 	set, ok := roles.New(roles.Automatic, roles.Settings{roles.Totals: {"79": "payable"}})

@@ -58,6 +58,7 @@ func (s *signed) receive(d *gateway.Delivery) *gateway.Receipt {
 }
 
 func TestAnswersAreTiedToWhatTheSenderSigned(t *testing.T) {
+	t.Parallel()
 	text := interchange("1", message{number: "R-1"})
 	for _, remembering := range []int64{0, 1 << 20} {
 		t.Run(fmt.Sprintf("with %d bytes for what was accepted lately", remembering), func(t *testing.T) {
@@ -141,6 +142,7 @@ func TestAnswersAreTiedToWhatTheSenderSigned(t *testing.T) {
 }
 
 func TestSignals(t *testing.T) {
+	t.Parallel()
 	item := func(a gateway.Answer, acknowledged bool) gateway.Item {
 		return gateway.Item{Answer: a, Acknowledged: acknowledged}
 	}
@@ -185,6 +187,7 @@ func TestSignals(t *testing.T) {
 }
 
 func TestEvidence(t *testing.T) {
+	t.Parallel()
 	text := interchange("1", message{number: "R-1"})
 	entity := "Content-Type: application/edifact\r\n\r\n" + text
 	exhibits := func(t *testing.T, body *edi.Payload) []gateway.Exhibit {
@@ -271,6 +274,7 @@ func TestEvidence(t *testing.T) {
 }
 
 func TestAnswersThatLeaveElsewhere(t *testing.T) {
+	t.Parallel()
 	text := interchange("1", message{number: "R-1"})
 	deliver := func(s *signed, id, mic, payload string) *gateway.Receipt {
 		d := s.delivery(id, mic, payload)
@@ -438,6 +442,7 @@ func TestAnswersThatLeaveElsewhere(t *testing.T) {
 }
 
 func TestNoInterchangeGoesOverAPart(t *testing.T) {
+	t.Parallel()
 	s := &signed{rig: newRig(t)}
 	one, two := interchange("1", message{number: "R-1"}), interchange("2", message{number: "R-2"})
 	cut := one[:strings.LastIndex(one, "UNZ")]

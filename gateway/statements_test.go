@@ -94,6 +94,7 @@ func (x *tracer) during(f func()) (sent int) {
 // TestStatementsCarryThePartner looks at every statement that receiving really
 // sends: a table that is distributed by partner_id must be told the partner by each.
 func TestStatementsCarryThePartner(t *testing.T) {
+	t.Parallel()
 	url := pgtest.URL(t)
 	config, err := pgxpool.ParseConfig(url)
 	if err != nil {
@@ -106,7 +107,7 @@ func TestStatementsCarryThePartner(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer pool.Close()
-	r := newRigOn(t, pool)
+	r := newRigOn(t, withPartitions(t, pool))
 	everyWay(t, r, x)
 
 	located := 0
@@ -396,6 +397,7 @@ func (l *locator) plan(t *testing.T, sql string, args []any) (faults []string) {
 }
 
 func TestAStatementWithoutPartnerIsSeen(t *testing.T) {
+	t.Parallel()
 	l := newLocator(t, pgtest.New(t))
 	key := []any{[]string{"acme"}, []string{"unb:1"}}
 	for _, c := range []struct {

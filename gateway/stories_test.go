@@ -26,6 +26,7 @@ func forty(prefix string, broken int) []message {
 }
 
 func TestStories(t *testing.T) {
+	t.Parallel()
 	t.Run("a: one of 40 refused, whole interchange: nothing posted; mended it is a correction", func(t *testing.T) {
 		r := newRig(t)
 		r.must("", interchange("REF1", forty("R", 7)...), gateway.First, gateway.ToldRejected, "I1b")
@@ -113,6 +114,7 @@ func TestStories(t *testing.T) {
 }
 
 func TestDocumentGuard(t *testing.T) {
+	t.Parallel()
 	t.Run("the same invoice in another interchange is absorbed", func(t *testing.T) {
 		r := newRig(t)
 		r.must("", interchange("REF1", message{number: "R-1"}), gateway.First, gateway.ToldAccepted, "I1b")
@@ -176,6 +178,7 @@ func TestDocumentGuard(t *testing.T) {
 }
 
 func TestTwoInterchangesInOnePayload(t *testing.T) {
+	t.Parallel()
 	t.Run("each has its key, answer and acknowledgement", func(t *testing.T) {
 		r := newRig(t)
 		rec := r.must("id", interchange("REF1", message{number: "R-1"})+"\r\n"+interchange("REF2", message{number: "R-2", bad: "count"}), gateway.First, gateway.ToldRejected, "T1 I1b,T1 I1b")
@@ -195,6 +198,7 @@ func TestTwoInterchangesInOnePayload(t *testing.T) {
 }
 
 func TestVAN(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.set("van", edi.Party{ID: "VAN"}, func(p *partners.Partner) { p.SpeaksFor = []string{"acme", "bolt"} })
 	payload := interchange("REF1", message{number: "R-1"}) + interchangeFrom("9520001000027:14", "261129:1015", "REF1", message{number: "R-1"})
@@ -219,6 +223,7 @@ func TestVAN(t *testing.T) {
 }
 
 func TestConcurrentCopies(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	second := newRigOn(t, r.Pool) // another process, as far as locks go
 	a := interchange("REF1", message{number: "R-1"})
@@ -288,6 +293,7 @@ func together(t *testing.T, fs ...func() error) {
 }
 
 func TestUnreadable(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	rec := r.must("", "this is no EDI at all", gateway.First, gateway.ToldUnreadable, "T1")
 	again := r.must("", "this is no EDI at all", gateway.Duplicate, gateway.ToldUnreadable, "T3")

@@ -100,6 +100,7 @@ func answerTo(t *testing.T, rec *gateway.Receipt) string {
 
 // What X12 is told beside what the outcome table says of both syntaxes.
 func TestAnswersInX12(t *testing.T) {
+	t.Parallel()
 	const ref = "REF1"
 	number := controlNumber(ref)
 	two := func(t *testing.T) (*rig, string) {

@@ -29,6 +29,7 @@ type pace struct{ length, times, perDay int }
 // what outcomes.md promises holds, by a ledger that is kept beside the database, and in the
 // end every table and index has reached a plateau.
 func TestYear(t *testing.T) {
+	t.Parallel()
 	p := yearShort
 	if *yearPlot != "" {
 		p = yearLong

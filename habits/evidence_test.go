@@ -37,6 +37,7 @@ func hundredDays() (list []arrival) {
 }
 
 func TestAdvice(t *testing.T) {
+	t.Parallel()
 	said := func(r *habits.Report) (list []string) {
 		for _, w := range r.Warnings {
 			list = append(list, "warning "+w.Setting)
@@ -99,6 +100,7 @@ func TestAdvice(t *testing.T) {
 
 // TestNothingCountsTwice breaks the reading off at every place and lets others go on.
 func TestNothingCountsTwice(t *testing.T) {
+	t.Parallel()
 	begin := func(t *testing.T) *rig {
 		r := newRig(t, "acme")
 		r.arrive(hundredDays()...)

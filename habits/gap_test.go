@@ -41,6 +41,7 @@ func without(list []int, gone ...int) (out []int) {
 }
 
 func TestAMissingNumberIsALostFile(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name string
 		list []arrival
@@ -99,6 +100,7 @@ func dated() (list []arrival) {
 }
 
 func TestAGapEnds(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "acme")
 	r.arrive(counted(monday, "%d", without(upTo(1, 30, 1), 20, 21, 25)...)...)
 

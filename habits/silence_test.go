@@ -88,6 +88,7 @@ func hours(list ...int) (out []time.Duration) {
 // TestRhythms simulates a quarter, looked at every six hours: no partner is silent in it,
 // and each is in time when nothing comes any more.
 func TestRhythms(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	last := map[string]time.Time{}
 	var pending []arrival
@@ -158,6 +159,7 @@ func daily(id string, n int) (list []arrival) {
 }
 
 func TestASilence(t *testing.T) {
+	t.Parallel()
 	r := newRig(t, "acme", "bolt", "cord")
 	for _, p := range r.list[:2] {
 		r.arrive(daily(p.ID, 30)...)

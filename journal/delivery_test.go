@@ -15,6 +15,7 @@ import (
 
 // Untrusted text is stored whatever bytes it contains, and cannot fail the other rows of its batch.
 func TestQueueDeliveriesCleansTexts(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	bad := "a\x00b\xFF" + strings.Repeat("ü", 2_000)
 	now := time.Now()

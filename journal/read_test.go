@@ -14,6 +14,7 @@ import (
 )
 
 func TestReaderLists(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	noon := time.Date(2026, 11, 28, 12, 0, 0, 0, time.UTC)
 	digest := make([]byte, 32)
@@ -79,6 +80,7 @@ func TestReaderLists(t *testing.T) {
 }
 
 func TestMissingPartitions(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	missing, err := journal.MissingPartitions(t.Context(), pool, "delivery", "payload")
 	if err != nil || len(missing) != 2*journal.Ahead {

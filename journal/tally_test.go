@@ -11,6 +11,7 @@ import (
 )
 
 func TestADayIsCountedOnce(t *testing.T) {
+	t.Parallel()
 	now := time.Date(2026, 12, 5, 9, 32, 0, 0, time.UTC)
 	clock := pgtest.NewClock(t, now)
 	arrives := func(ago time.Duration, transport, verdict, outcome string) {

@@ -41,6 +41,7 @@ func attached(text, index string) bool {
 // TestMigrationsOnlyAdd applies the files one by one, and holds each schema against
 // the one before it: while a release is rolled out, the program before runs on it.
 func TestMigrationsOnlyAdd(t *testing.T) {
+	t.Parallel()
 	files := os.DirFS(".")
 	names, err := fs.Glob(files, "0*.sql")
 	if err != nil || len(names) < 2 {
@@ -159,6 +160,7 @@ func looser(was, is string) bool {
 }
 
 func TestWhatIsTakenAwayIsSeen(t *testing.T) {
+	t.Parallel()
 	const base = `create table a (id text collate "C" primary key, n int not null, m int, d int not null default 1);`
 	for name, c := range map[string]struct {
 		sql  string

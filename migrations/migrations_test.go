@@ -15,6 +15,7 @@ import (
 )
 
 func TestSeveralStartAtOnce(t *testing.T) {
+	t.Parallel()
 	url := pgtest.EmptyURL(t)
 	const starters = 4
 	var logs [starters]bytes.Buffer
@@ -59,6 +60,7 @@ func TestSeveralStartAtOnce(t *testing.T) {
 }
 
 func TestStatusOfAnEmptyDatabase(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.Pool(t, pgtest.EmptyURL(t))
 	list, err := migrations.Status(t.Context(), pool)
 	if err != nil {
@@ -75,6 +77,7 @@ func TestStatusOfAnEmptyDatabase(t *testing.T) {
 }
 
 func TestOrder(t *testing.T) {
+	t.Parallel()
 	file := func(sql string) *fstest.MapFile { return &fstest.MapFile{Data: []byte("-- +goose Up\n" + sql)} }
 	first := fstest.MapFS{
 		"00001_a.sql": file(`create table a (n int);`),

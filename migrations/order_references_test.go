@@ -13,6 +13,7 @@ import (
 )
 
 func TestOrdersOfAReleaseBefore(t *testing.T) {
+	t.Parallel()
 	const last = "00029_order_references.sql"
 	files := os.DirFS(".")
 	names, err := fs.Glob(files, "0*.sql")

@@ -14,6 +14,7 @@ import (
 )
 
 func TestPartitionsThatWereThereGetTheOrder(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	for _, sql := range []string{
 		`drop index outbox_order`,
@@ -134,6 +135,7 @@ func TestPartitionsThatWereThereGetTheOrder(t *testing.T) {
 // TestIndexesThatWereBrokenOff: a start that ended while an index was made leaves one that
 // is written and not read, which the next one takes for the index.
 func TestIndexesThatWereBrokenOff(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	exec := func(sql string) {
 		t.Helper()
@@ -174,6 +176,7 @@ func TestIndexesThatWereBrokenOff(t *testing.T) {
 // TestAnIndexThatCannotBeMade: one that a person tried to make keeps none of ours from
 // being made anew, and is told of.
 func TestAnIndexThatCannotBeMade(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	for _, sql := range []string{`create table a_list (n int)`, `insert into a_list values (1), (1)`} {
 		if _, err := pool.Exec(t.Context(), sql); err != nil {
@@ -198,6 +201,7 @@ func TestAnIndexThatCannotBeMade(t *testing.T) {
 // TestMigrationsThatWereBrokenOff: the files that make indexes of tables that were there run
 // again after they ended within one.
 func TestMigrationsThatWereBrokenOff(t *testing.T) {
+	t.Parallel()
 	pool := pgtest.New(t)
 	indexes := []string{"inbox_payload_held", "variant_payload_held", "inbox_unfinished", "effect_done"}
 	for _, name := range indexes {

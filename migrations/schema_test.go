@@ -19,6 +19,7 @@ var write = flag.Bool("write", false, "write schema.sql instead of comparing it 
 // TestSchemaIsFresh compares schema.sql, which shows people the result of all
 // migrations, with what pg_dump says of a database that was just migrated.
 func TestSchemaIsFresh(t *testing.T) {
+	t.Parallel()
 	bin, err := embeddedpg.Bin()
 	if err != nil {
 		t.Fatal(err)

@@ -115,6 +115,7 @@ func (w *watcher) fresh() *pgx.Conn {
 const keepMarks, goBack = `create table kept as select * from node`, `with gone as (delete from node returning 1) insert into node select k.* from kept k, (select count(*) from gone) g`
 
 func TestADatabaseThatStandsIsLeftAlone(t *testing.T) {
+	t.Parallel()
 	w := newWatcher(t)
 	for range 3 {
 		w.close(w.open())
@@ -139,6 +140,7 @@ func TestADatabaseThatStandsIsLeftAlone(t *testing.T) {
 }
 
 func TestADatabaseThatWentBackIsHeldAtTheStart(t *testing.T) {
+	t.Parallel()
 	w := newWatcher(t)
 	if _, err := w.numbers.Next(t.Context(), "acme", "interchange"); err != nil {
 		t.Fatal(err)
@@ -176,6 +178,7 @@ func TestADatabaseThatWentBackIsHeldAtTheStart(t *testing.T) {
 }
 
 func TestADatabaseThatWentBackBeneathAGatewayIsHeldBeforeItIsUsed(t *testing.T) {
+	t.Parallel()
 	w := newWatcher(t)
 	w.exec(keepMarks) // before the first mark
 	m := w.open()
@@ -199,6 +202,7 @@ func TestADatabaseThatWentBackBeneathAGatewayIsHeldBeforeItIsUsed(t *testing.T) 
 }
 
 func TestWhatIsRememberedHoldsAsLongAsAConnectionStands(t *testing.T) {
+	t.Parallel()
 	w := newWatcher(t)
 	m := w.open()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -229,6 +233,7 @@ func TestWhatIsRememberedHoldsAsLongAsAConnectionStands(t *testing.T) {
 }
 
 func TestTheFolderOfAnEmbeddedDatabaseThatWasCopiedIsHeld(t *testing.T) {
+	t.Parallel()
 	w := newWatcher(t)
 	w.alone = true
 	w.close(w.open())
@@ -252,6 +257,7 @@ func TestTheFolderOfAnEmbeddedDatabaseThatWasCopiedIsHeld(t *testing.T) {
 }
 
 func TestACopiedDataFolderIsNoRestore(t *testing.T) {
+	t.Parallel()
 	w := newWatcher(t)
 	w.close(w.open())
 	copied := &watcher{t: t, pool: w.pool, dir: t.TempDir(), numbers: w.numbers}
@@ -272,6 +278,7 @@ func TestACopiedDataFolderIsNoRestore(t *testing.T) {
 }
 
 func TestAMarkThatCannotBeReadIsMadeAnew(t *testing.T) {
+	t.Parallel()
 	w := newWatcher(t)
 	w.close(w.open())
 	files, err := filepath.Glob(filepath.Join(w.dir, "*.json"))
@@ -297,6 +304,7 @@ func TestAMarkThatCannotBeReadIsMadeAnew(t *testing.T) {
 }
 
 func TestAnEmbeddedDatabaseThatWasOffForLongIsHeldOnlyIfItWentBack(t *testing.T) {
+	t.Parallel()
 	w := newWatcher(t)
 	w.alone = true
 	w.close(w.open())

@@ -57,6 +57,7 @@ func (n *notes) report(since *time.Time) *node.Report {
 }
 
 func TestAReportCountsTheInterchangesThatItDoesNotList(t *testing.T) {
+	t.Parallel()
 	n := newNotes(t)
 	for delivery := range 3 {
 		keys := make([]string, 10_000)
@@ -90,6 +91,7 @@ retention: {dedup_window: 40d, retry_window: 10d, payloads: 20d, acknowledgement
 `
 
 func TestAReportDoesNotAskForWhatWasPurged(t *testing.T) {
+	t.Parallel()
 	n := newNotes(t)
 	specs, err := partners.Reader{}.Read("acme.yaml", []byte(fortyDays))
 	if err != nil {
@@ -119,6 +121,7 @@ func TestAReportDoesNotAskForWhatWasPurged(t *testing.T) {
 }
 
 func TestAReportTellsWhenNothingCouldBeNoted(t *testing.T) {
+	t.Parallel()
 	n := newNotes(t)
 	if err := os.Remove(n.log.Dir); err != nil {
 		t.Fatal(err)

@@ -64,6 +64,7 @@ func (p *post) looks() bool {
 }
 
 func TestNothingLeavesARestoredDatabaseUntilItIsConfirmed(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	p := newPost(t, hook())
 	if p.looks() || p.held() {
@@ -124,6 +125,7 @@ func TestNothingLeavesARestoredDatabaseUntilItIsConfirmed(t *testing.T) {
 }
 
 func TestACopyOfADatabaseIsHeld(t *testing.T) {
+	t.Parallel()
 	p := newPost(t, hook())
 	p.looks()
 	// create database … template copies files: the row has the xmin that it was written with.
@@ -139,6 +141,7 @@ func TestACopyOfADatabaseIsHeld(t *testing.T) {
 }
 
 func TestADatabaseInAnotherClusterIsHeld(t *testing.T) {
+	t.Parallel()
 	p := newPost(t, hook())
 	p.looks()
 	// pg_upgrade copies files and keeps oids: only the cluster is another.
@@ -154,6 +157,7 @@ func TestADatabaseInAnotherClusterIsHeld(t *testing.T) {
 }
 
 func TestARoleThatMayNotReadTheClusterSeesADumpAllTheSame(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	server, _ := pgtest.Server(t) // of its own: roles and rights are changed
 	p := newPost(t, hook()).with(pgtest.Pool(t, server.URL()))
@@ -197,6 +201,7 @@ func TestARoleThatMayNotReadTheClusterSeesADumpAllTheSame(t *testing.T) {
 }
 
 func TestWhatLeavesIsHeldByHand(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	p := newPost(t, hook())
 	o := outbox.Outgoing{Pool: p.pool}

@@ -12,6 +12,7 @@ import (
 )
 
 func TestChecks(t *testing.T) {
+	t.Parallel()
 	read := func(t *testing.T, line string) partners.Checks {
 		t.Helper()
 		specs, err := reader.Read("", []byte("kind: Partner\nid: acme\norganisation: north\n"+line+"\n"))

@@ -43,6 +43,7 @@ func retention(t *testing.T, s *partners.Store, id string) string {
 }
 
 func TestRetentionClasses(t *testing.T) {
+	t.Parallel()
 	const day = 24 * time.Hour
 	s := &partners.Store{Pool: pgtest.New(t)} // by the clock that the database has, for the grace
 	windows := func(id string) partners.Retention {
@@ -200,6 +201,7 @@ func TestRetentionClasses(t *testing.T) {
 }
 
 func TestRetentionOfAnOrganisation(t *testing.T) {
+	t.Parallel()
 	const day = 24 * time.Hour
 	with := func(retention string) string { return north + "retention: " + retention + "\n" }
 	begin := func(t *testing.T) (*partners.Store, func(string) *partners.Retained) {
@@ -348,6 +350,7 @@ func TestRetentionOfAnOrganisation(t *testing.T) {
 }
 
 func TestGrace(t *testing.T) {
+	t.Parallel()
 	const day = 24 * time.Hour
 	type step struct {
 		after int // days since the first

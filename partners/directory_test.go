@@ -47,6 +47,7 @@ func whose(d *partners.Directory, plain string) string {
 }
 
 func TestTokens(t *testing.T) {
+	t.Parallel()
 	t.Run("an issued token is its partner's, at once after a reload", func(t *testing.T) {
 		s, _ := newStore(t)
 		apply(t, s, north+partner("acme")+partner("beta"))
@@ -182,6 +183,7 @@ func TestTokens(t *testing.T) {
 }
 
 func TestDeclaredTokens(t *testing.T) {
+	t.Parallel()
 	const one, two = "the first of two tokens", "the second of two tokens"
 	declare := func(lines ...string) string {
 		return partner("acme", "http: {tokens: ["+strings.Join(lines, ", ")+"]}")
@@ -277,6 +279,7 @@ test.yaml:2:1: http.tokens: token "x" is already used by partner beta; each part
 }
 
 func TestDirectory(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	apply(t, s, north+"identifiers: [{qualifier: \"14\", id: \"4012345000009\"}]\n---\nkind: Organisation\nid: open\n"+
 		partner("acme", `identifiers: [{qualifier: "14", id: "5412345000013"}, {id: ACME}]`)+
@@ -424,6 +427,7 @@ func TestWatch(t *testing.T) {
 
 // Reads go on, whole, while snapshots are swapped under them; run with -race.
 func TestReadsDuringReloads(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	apply(t, s, north+partner("acme", "identifiers: [{id: A}]"))
 	plain := issue(t, s, "acme", "erp", time.Time{})
@@ -452,6 +456,7 @@ func TestReadsDuringReloads(t *testing.T) {
 }
 
 func TestTokensInATransaction(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	apply(t, s, north+partner("acme"))
 	undone := errors.New("undone")

@@ -51,6 +51,7 @@ func keysOf(t *testing.T, text string) []string {
 }
 
 func TestReferenceOfPartners(t *testing.T) {
+	t.Parallel()
 	t.Run("every key the reader knows is documented, and no other", func(t *testing.T) {
 		for heading, mappings := range map[string]map[string]string{
 			"Organisation": {"": "kind: Organisation\n", "as2.": "kind: Organisation\nas2:\n  "},

@@ -11,6 +11,7 @@ import (
 )
 
 func TestEarlierKeySettings(t *testing.T) {
+	t.Parallel()
 	day := 24 * time.Hour
 	// settings gives the chain as text: what, and for how many days from start.
 	settings := func(p *partners.Partner, start time.Time) []string {

@@ -38,6 +38,7 @@ func told(list []partners.Revision) []string {
 }
 
 func TestHistory(t *testing.T) {
+	t.Parallel()
 	s, clock := newClock(t)
 	apply(t, s.As("anna"), north+"name: Nord\n"+partner("acme"))
 	clock.Set(clock.Now().Add(24 * time.Hour))
@@ -98,6 +99,7 @@ func TestHistory(t *testing.T) {
 }
 
 func TestRestore(t *testing.T) {
+	t.Parallel()
 	restore := func(t *testing.T, s *partners.Store, number int32, withCredentials bool) (changes []string, left partners.Left) {
 		t.Helper()
 		if err := inTx(t, s, func(tx pgx.Tx) error {

@@ -8,6 +8,7 @@ import (
 )
 
 func TestByAS2(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	apply(t, s, north+"as2: {names: [NORTH, \"North \\\"Port\\\"\"]}\n---\nkind: Organisation\nid: south\nas2: {names: [SOUTH]}\n"+
 		partner("acme", "as2: {names: [ACME, Acme Works], send: {url: 'https://acme.example', to: ACME, from: NORTH}}")+
@@ -39,6 +40,7 @@ func TestByAS2(t *testing.T) {
 }
 
 func TestByAS4(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	const ours = ", to: {id: north-ap, type: urn:t}}"
 	apply(t, s, north+partner("acme", "as4: {profile: edelivery-1.15, from: {id: acme-ap, type: urn:t}"+ours)+partner("bolt", "as4: {profile: edelivery-2.0, from: {id: bolt-ap, type: urn:t}"+ours)+partner("mute"))

@@ -12,6 +12,7 @@ import (
 )
 
 func TestApplyOnWhatItIs(t *testing.T) {
+	t.Parallel()
 	s, clock := newClock(t)
 	number := func() int64 {
 		t.Helper()
@@ -74,6 +75,7 @@ func TestApplyOnWhatItIs(t *testing.T) {
 }
 
 func TestAnExportSaysItsRevisions(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	apply(t, s, north+partner("acme")+partner("other"))
 	apply(t, s, partner("acme", "attempts: 3"))

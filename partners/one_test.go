@@ -3,6 +3,7 @@ package partners_test
 import "testing"
 
 func TestOnePartnerIsReadAlone(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	apply(t, s, north+partner("acme")+partner("other"))
 	if _, err := s.IssueToken(t.Context(), "acme", "a", s.Now().AddDate(1, 0, 0)); err != nil {

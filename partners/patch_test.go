@@ -12,6 +12,7 @@ import (
 )
 
 func TestPatch(t *testing.T) {
+	t.Parallel()
 	patch := func(t *testing.T, s *partners.Store, revision int32, text string) (changes partners.Changes, err error) {
 		t.Helper()
 		err = inTx(t, s, func(tx pgx.Tx) (err error) {

@@ -12,6 +12,7 @@ import (
 )
 
 func TestAnAddressThatNothingMayBeSentToIsRefusedWhereItStands(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	const text = `kind: Organisation
 id: north

@@ -88,6 +88,7 @@ func counter(t *testing.T, s *partners.Store) (n int64) {
 }
 
 func TestApply(t *testing.T) {
+	t.Parallel()
 	varied := string(readFile(t, "testdata/varied.yaml"))
 
 	t.Run("the first time everything is created", func(t *testing.T) {
@@ -311,6 +312,7 @@ func TestApply(t *testing.T) {
 // What was refused is judged again only under a new revision, so a partner's
 // moves with everything its deliveries are judged by.
 func TestRevisionMovesWith(t *testing.T) {
+	t.Parallel()
 	start := north + "identifiers: [{id: WE}]\n" + partner("sender", "identifiers: [{id: S}]") + partner("van", "speaks_for: [sender]") + partner("other")
 	for name, c := range map[string]struct{ text, want string }{
 		"our own address": {north + "identifiers: [{id: WE}, {id: US}]\n",
@@ -336,6 +338,7 @@ func TestRevisionMovesWith(t *testing.T) {
 }
 
 func TestApplyFaults(t *testing.T) {
+	t.Parallel()
 	const sum = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
 	for name, c := range map[string]struct{ before, text, want string }{
 		"an address of another partner": {
@@ -419,6 +422,7 @@ func TestApplyFaults(t *testing.T) {
 }
 
 func TestConcurrentApplies(t *testing.T) {
+	t.Parallel()
 	s, _ := newStore(t)
 	apply(t, s, north)
 	t.Run("two that claim the same address wait for each other, and one is told", func(t *testing.T) {

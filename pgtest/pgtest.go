@@ -9,6 +9,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -71,14 +72,14 @@ func createDatabase(t testing.TB, srv server, template string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	create := fmt.Sprintf(`create database %s template %s strategy %s`, quote(name), quote(template), srv.strategy)
-	if err := execute(ctx, srv.url, create); err != nil {
+	if err := srv.execute(ctx, create); err != nil {
 		t.Fatalf("pgtest: %v", err)
 	}
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
 		// force closes any connection that the test left open.
-		if err := execute(ctx, srv.url, `drop database `+quote(name)+` with (force)`); err != nil {
+		if err := srv.execute(ctx, `drop database `+quote(name)+` with (force)`); err != nil {
 			t.Errorf("pgtest: %v", err)
 		}
 	})
@@ -107,20 +108,28 @@ func databaseName(t testing.TB) string {
 	return "t_" + hex.EncodeToString(b) + "_" + short[:min(len(short), 40)]
 }
 
-// execute runs one statement on a new connection.
-func execute(ctx context.Context, url, sql string) error {
-	conn, err := pgx.Connect(ctx, url)
-	if err != nil {
-		return err
+// execute runs one administrative statement. It reuses connections, because starting a backend costs a good part of
+// what creating a database does. A pgxpool would leave a goroutine for the leak checks of the callers to find.
+func (s server) execute(ctx context.Context, sql string) (err error) {
+	var conn *pgx.Conn
+	select {
+	case conn = <-s.idle:
+	default:
 	}
-	_, err = conn.Exec(ctx, sql)
-	if err != nil {
-		err = fmt.Errorf("%s: %w", sql, err)
+	if conn == nil || conn.Ping(ctx) != nil { // a test may have terminated it
+		if conn, err = pgx.Connect(ctx, s.url); err != nil {
+			return err
+		}
 	}
-	if closeErr := conn.Close(ctx); err == nil {
-		err = closeErr
+	if _, err := conn.Exec(ctx, sql); err != nil {
+		return errors.Join(fmt.Errorf("%s: %w", sql, err), conn.Close(ctx))
 	}
-	return err
+	select {
+	case s.idle <- conn:
+		return nil
+	default:
+		return conn.Close(ctx)
+	}
 }
 
 func quote(name string) string { return pgx.Identifier{name}.Sanitize() }

@@ -51,7 +51,7 @@ func Prepared(prepare func(context.Context, *pgxpool.Pool) error) func(testing.T
 // derive creates a template from the migrated one and applies change to it.
 func (s server) derive(name string, change func(url string) error) error {
 	create := fmt.Sprintf(`create database %s template %s strategy %s`, quote(name), quote(s.template), s.strategy)
-	if err := execute(context.Background(), s.url, create); err != nil {
+	if err := s.execute(context.Background(), create); err != nil {
 		return err
 	}
 	url, err := withDatabase(s.url, name)

@@ -9,14 +9,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/edigw/edigw/embeddedpg"
 )
 
 // server is where this process creates its databases.
 type server struct {
-	url      string // of a database that is not the template
+	url      string // of the database for administrative statements
 	template string // a migrated database that nobody connects to
-	strategy string // of create database: file_copy is twice as fast where nothing is flushed
+	strategy string // of create database: file_copy is twice as fast without fsync
+
+	idle chan *pgx.Conn // administrative connections; nil keeps none
 }
 
 // shared is this process's server. The kernel stops it when the process exits, and removeAfterUs removes its files.
@@ -35,7 +39,7 @@ var shared = sync.OnceValues(func() (server, error) {
 		return server{}, fmt.Errorf("pgtest: %w", err)
 	}
 	url, err := withDatabase(pg.URL(), "template1")
-	return server{url: url, template: embeddedpg.Database, strategy: "file_copy"}, err
+	return server{url: url, template: embeddedpg.Database, strategy: "file_copy", idle: make(chan *pgx.Conn, 4)}, err
 })
 
 // Server starts a dedicated, migrated server with production settings, which t may stop, kill and restart in dir. Its

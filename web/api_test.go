@@ -41,6 +41,7 @@ func filled(t *testing.T) *rig {
 }
 
 func TestAnswersFitTheirSchemas(t *testing.T) {
+	t.Parallel()
 	operations, document := described(t)
 	r := filled(t)
 	var drift struct {
@@ -313,6 +314,7 @@ func checkAnswer(t *testing.T, document *document, op *operation, call string, a
 }
 
 func TestParametersAreStrict(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	for _, c := range []struct{ query, problem, detail string }{
 		{"partnr=acme", "unknown-parameter", `unknown parameter "partnr"; valid parameters are: partner, message_id, transport, verdict, outcome, document, reference, sha256, acknowledgement, after, before, cursor, limit`},

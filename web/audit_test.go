@@ -12,6 +12,7 @@ import (
 )
 
 func TestAuditList(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	if _, err := r.pool.Exec(t.Context(), `alter table audit_entry disable trigger user; delete from audit_entry`); err != nil {
 		t.Fatal(err)

@@ -33,6 +33,7 @@ func ownCertificate(t *testing.T) string {
 }
 
 func TestAPartnerIsTried(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	admin := r.tokens[accounts.Admin]
 	own := ownCertificate(t)
@@ -89,6 +90,7 @@ func TestAPartnerIsTried(t *testing.T) {
 }
 
 func TestTheConfigurationIsAppliedOnWhatItIs(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	admin := r.tokens[accounts.Admin]
 	put := func(text string, headers ...string) answer {
@@ -128,6 +130,7 @@ func TestTheConfigurationIsAppliedOnWhatItIs(t *testing.T) {
 }
 
 func TestAPartnerIsChangedOnWhatItIs(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	admin := r.tokens[accounts.Admin]
 	patch := func(body string, headers ...string) answer {

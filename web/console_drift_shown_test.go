@@ -78,6 +78,7 @@ func (r reviewer) twoEyes() {
 }
 
 func TestReviewComparesWithWhatStands(t *testing.T) {
+	t.Parallel()
 	r := newReviewer(t)
 	r.twoEyes()
 	second := r.drift("", billed("A", "RE-1", "119.00"), billed("B", "RE-1", "129.00"))
@@ -98,6 +99,7 @@ func TestReviewComparesWithWhatStands(t *testing.T) {
 }
 
 func TestReviewNamesFurtherInterchanges(t *testing.T) {
+	t.Parallel()
 	r := newReviewer(t)
 	r.twoEyes()
 	first := billed("A", "RE-1", "119.00")
@@ -116,6 +118,7 @@ func TestReviewNamesFurtherInterchanges(t *testing.T) {
 }
 
 func TestReviewFarDownTheList(t *testing.T) {
+	t.Parallel()
 	r := newReviewer(t)
 	older := r.drift("", billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00"))
 	path := r.drift("", billed("B", "RE-2", "1119.00"), billed("B", "RE-2", "1234567.00"))
@@ -135,6 +138,7 @@ func TestReviewFarDownTheList(t *testing.T) {
 }
 
 func TestReviewOfSeveralPayloads(t *testing.T) {
+	t.Parallel()
 	r := newReviewer(t)
 	first, dearer := billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00")
 	folded := strings.ReplaceAll(first, "'UNH", "'\nUNH")
@@ -153,6 +157,7 @@ func TestReviewOfSeveralPayloads(t *testing.T) {
 }
 
 func TestReviewProposesOnlyAsPreviewed(t *testing.T) {
+	t.Parallel()
 	r := newReviewer(t)
 	r.gateway.Numbers.Block = 1
 	dearer := billed("A", "RE-1", "129.00")
@@ -175,6 +180,7 @@ func TestReviewProposesOnlyAsPreviewed(t *testing.T) {
 }
 
 func TestReviewWithdrawsWhatWasShown(t *testing.T) {
+	t.Parallel()
 	r := newReviewer(t)
 	path := r.drift("", billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00"))
 	r.decide(path, "replace")
@@ -185,6 +191,7 @@ func TestReviewWithdrawsWhatWasShown(t *testing.T) {
 }
 
 func TestReviewOfALargeOriginal(t *testing.T) {
+	t.Parallel()
 	r := newReviewer(t)
 	path := r.drift("", billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00"))
 	r.one(`update inbox set payload_length = 40000000 returning ''`)
@@ -209,6 +216,7 @@ func TestReviewKeepsMoneyOnThePage(t *testing.T) {
 }
 
 func TestReviewOfTwoClassesUnderOneNumber(t *testing.T) {
+	t.Parallel()
 	r := newReviewer(t)
 	if _, err := r.apply(t.Context(), accounts.Identity{}, []byte(strings.Replace(configuration, "name: ACME", "name: ACME\nfour_eyes: \"off\"\nknown_document: {despatch: hold}", 1))); err != nil {
 		t.Fatal(err)

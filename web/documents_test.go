@@ -15,6 +15,7 @@ import (
 )
 
 func TestDocumentsAreSearched(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	order := func(i int, d *documents.Document) {
 		d.OrderReference, d.Supplier, d.Buyer = "PO-1", documents.Name{ID: "S-1", Name: "Muster & Söhne"}, documents.Name{Name: "Nord"}

@@ -33,6 +33,7 @@ func stuckEffect(t *testing.T, r *rig) string {
 }
 
 func TestEffects(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	id := stuckEffect(t, r)
 	stuck := func() []effect {
@@ -67,6 +68,7 @@ func TestEffects(t *testing.T) {
 }
 
 func TestAcknowledgementsAreSentAgain(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	caused := func(target string, state outbox.State) string {
 		t.Helper()
@@ -119,6 +121,7 @@ func TestAcknowledgementsAreSentAgain(t *testing.T) {
 }
 
 func TestWhatIsPendingIsShown(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	admin := r.tokens[accounts.Admin]
 	if a := r.ask(admin, "PUT", "/partners", strings.Replace(configuration, "id: acme\n", "id: acme\nprocessing: deferred\n", 1), "Content-Type", "application/yaml"); a.status != 200 {

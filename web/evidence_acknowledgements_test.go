@@ -16,6 +16,7 @@ import (
 )
 
 func TestEvidenceOfAcknowledgementsThatLeave(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	if _, err := r.apply(t.Context(), accounts.Identity{}, []byte(strings.Replace(configuration, "name: ACME\n",
 		"name: ACME\nacknowledge_by: webhook\nacknowledge_url: https://acme.example/edi?key=hidden\n", 1))); err != nil {

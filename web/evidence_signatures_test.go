@@ -17,6 +17,7 @@ import (
 )
 
 func TestEvidenceOfWhoSentIt(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	text := invoice{reference: "1", number: "RE-1", total: "119.00"}.text()
 	var id uuid.UUID

@@ -41,6 +41,7 @@ func unpacked(t *testing.T, text string) map[string]string {
 }
 
 func TestEvidence(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	path := "/messages/acme/" + url.PathEscape(keyOf1) + "/evidence"
 	text := invoice{reference: "1", number: "RE-1", total: "119.00"}.text()

@@ -85,6 +85,7 @@ func (r *rig) audited(action string) []accounts.Entry {
 }
 
 func TestExport(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	r.stock("bolt", 250, nil)
 	t.Run("JSON Lines has each document once, as the API gives it alone", func(t *testing.T) {
@@ -199,6 +200,7 @@ func ago(d time.Duration) string {
 
 // A document that cannot be read stands for a database that fails: nothing that is sent is NaN.
 func TestAnExportThatBreaksOffShowsIt(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	ids := r.stock("acme", 250, nil)
 	spoil := func(id string) {
@@ -244,6 +246,7 @@ func (p pipes) Close() error   { return nil }
 func (p pipes) Addr() net.Addr { return &net.TCPAddr{} }
 
 func TestAnExportIsNotHeldUp(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.stock("acme", 300, func(_ int, d *documents.Document) {
 		d.Detail.Texts = []documents.Text{{Text: strings.Repeat("x", 500)}}
@@ -288,6 +291,7 @@ func TestAnExportIsNotHeldUp(t *testing.T) {
 }
 
 func TestExportAsCSV(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	price, total := documents.Number{}, documents.Number{}
 	for text, into := range map[string]*documents.Number{"-0.50": &price, "12345678901234567890123456789.012300": &total} {
@@ -410,6 +414,7 @@ func FuzzGuardedCells(f *testing.F) {
 }
 
 func TestExportAsUBL(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	r.stock("acme", 1, func(_ int, d *documents.Document) { d.Number, d.Currency = "no/currency", "" })
 	r.stock("acme", 1, func(_ int, d *documents.Document) { d.Class = documents.ClassDespatch })
@@ -448,6 +453,7 @@ func TestExportAsUBL(t *testing.T) {
 
 // A zip that is full names the document behind which to go on, and nothing behind it is read.
 func TestUBLGoesOnBehindAFullZip(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	fit := func(i int, d *documents.Document) {
 		if i == 1 {

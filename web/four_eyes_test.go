@@ -13,6 +13,7 @@ import (
 )
 
 func TestFourEyesAskWhoGaveAccess(t *testing.T) {
+	t.Parallel()
 	r := newReviewer(t)
 	must := func(err error) {
 		t.Helper()

@@ -44,6 +44,7 @@ func learned(t *testing.T, r *rig) string {
 }
 
 func TestGaps(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	first, second := openGap(t, r), openGap(t, r)
 	var page struct {
@@ -84,6 +85,7 @@ func TestGaps(t *testing.T) {
 }
 
 func TestHabits(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	var report habits.Report
 	r.get(accounts.Viewer, "/partners/acme/habits", &report)

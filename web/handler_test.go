@@ -12,6 +12,7 @@ import (
 )
 
 func TestMethods(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	viewer := r.tokens[accounts.Viewer]
 	for _, c := range []struct{ path, allow string }{
@@ -71,6 +72,7 @@ func TestMethods(t *testing.T) {
 }
 
 func TestAccept(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	for _, c := range []struct {
 		accept string
@@ -96,6 +98,7 @@ func TestAccept(t *testing.T) {
 // A body is held against the schema that the document shows: what Go's reader of
 // JSON would let pass is told, with its place.
 func TestBodiesAreAsDescribed(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	for _, c := range []struct{ name, body, key, detail string }{
 		{"null is no value", `{"person":"p","role":null,"label":"l"}`, "role", "null is not one of viewer, consumer, operator, approver, admin"},

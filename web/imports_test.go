@@ -30,6 +30,7 @@ func newImport(file string) string {
 const importRow = `{"partner":"acme","kind":"transport","transport":"as2","to":"NORTH","id":"m-%d"}`
 
 func TestImportRows(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	post := func(t *testing.T, path, body string, status int) (done int64, answer string) {
 		t.Helper()

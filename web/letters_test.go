@@ -12,6 +12,7 @@ import (
 )
 
 func TestALetterThatFailsKeepsNoOtherFromBeingTold(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	if _, err := r.pool.Exec(context.Background(), `update payload set body = convert_to(replace(convert_from(body, 'UTF8'), 'RE-1', 'RE-9'), 'UTF8')
 		where payload_id = (select payload_id from inbox where message_id = $1)`, keyOf1); err != nil {

@@ -31,6 +31,7 @@ func (*statementCount) TraceBatchQuery(context.Context, *pgx.Conn, pgx.TraceBatc
 func (*statementCount) TraceBatchEnd(context.Context, *pgx.Conn, pgx.TraceBatchEndData)     {}
 
 func TestMessageStates(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	acknowledged(t, r)
 	if _, err := r.pool.Exec(t.Context(), `update functional_acknowledgement a set payload_sha256 = i.payload_sha256 from inbox i where i.message_id = a.message_id`); err != nil {

@@ -40,6 +40,7 @@ func (r *rig) findsLines(query string, want ...string) {
 }
 
 func TestMessagesAreFoundByWhatIsQuoted(t *testing.T) {
+	t.Parallel()
 	r := withVAN(t)
 	quarantined(t, r)
 	bare := invoice{reference: "410", number: "41", total: "119.00"}.text()
@@ -82,6 +83,7 @@ func TestMessagesOfAS4AndX12HaveCandidateKeys(t *testing.T) {
 }
 
 func TestMessagesOfAVANStandAsItsMDN(t *testing.T) {
+	t.Parallel()
 	r := withVAN(t)
 	r.receive("acme", "v:1", invoice{reference: "42", number: "RE-2", total: "119.00"}.text()) // the same id, but its own
 	for _, c := range []struct {

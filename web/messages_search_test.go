@@ -13,6 +13,7 @@ import (
 )
 
 func TestMessagesAreSearched(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	var digest []byte
 	if err := r.pool.QueryRow(t.Context(), `select payload_sha256 from delivery where message_id = $1 and verdict = 'first'`, keyOf1).Scan(&digest); err != nil {

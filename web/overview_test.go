@@ -16,6 +16,7 @@ func someExpiries(_ context.Context, now time.Time) ([]outbox.Expiry, error) {
 }
 
 func TestOverview(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	acknowledged(t, r)
 	acknowledged(t, r)

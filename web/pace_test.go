@@ -41,6 +41,7 @@ func raw(t *testing.T, server *httptest.Server, text string) (*http.Response, st
 }
 
 func TestBodiesThatDoNotCome(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.api.unread, r.api.pace = 50*time.Millisecond, 50*time.Millisecond
 	server := httptest.NewServer(r.api.Handler())

@@ -17,6 +17,7 @@ import (
 
 // What clients and the libraries under them do beside the API's own words.
 func TestProtocol(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	admin := r.tokens[accounts.Admin]
 	const body = `{"person":"p. viewer","role":"viewer","label":"l"}`

@@ -45,6 +45,7 @@ func (r *rig) messages(query string) (list []string, next string) {
 }
 
 func TestMessagesAreFiltered(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	all, next := r.messages("")
 	if next != "" || len(all) != 9 {
@@ -75,6 +76,7 @@ func TestMessagesAreFiltered(t *testing.T) {
 }
 
 func TestPagesJoinToTheWhole(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	for _, path := range []string{"/messages", "/drift", "/documents"} {
 		t.Run(path, func(t *testing.T) {
@@ -106,6 +108,7 @@ func TestPagesJoinToTheWhole(t *testing.T) {
 }
 
 func TestAMessageShowsAllThatIsKnown(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	var m struct {
 		Kind     string
@@ -156,6 +159,7 @@ func TestAMessageShowsAllThatIsKnown(t *testing.T) {
 }
 
 func TestRawPayloads(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	path := "/messages/acme/" + url.PathEscape(keyOf1) + "/raw"
 	text := invoice{reference: "1", number: "RE-1", total: "119.00"}.text()
@@ -221,6 +225,7 @@ func TestRawPayloads(t *testing.T) {
 }
 
 func TestDrift(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	ids := map[string]string{}
 	var list struct {
@@ -348,6 +353,7 @@ func TestDrift(t *testing.T) {
 }
 
 func TestApplyTellsEveryFault(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	admin := r.tokens[accounts.Admin]
 	t.Run("in the text", func(t *testing.T) {
@@ -445,6 +451,7 @@ func quarantined(t *testing.T, r *rig) string {
 }
 
 func TestRawDeliveries(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	path := "/deliveries/acme/" + quarantined(t, r) + "/raw"
 	t.Run("an operator gets what failed verification as it came, and the audit log says so", func(t *testing.T) {

@@ -36,6 +36,7 @@ func (r *rig) recovery() node.Recovery {
 }
 
 func TestWhatIsMissingIsTold(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	var rep node.Report
 	r.get(accounts.Viewer, "/recovery", &rep)

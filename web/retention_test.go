@@ -48,6 +48,7 @@ func stepOf(t *testing.T, steps []purge.Step, partner, kind, reason string) int6
 }
 
 func TestThePurgeOverTheAPI(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	before := due(t, r)
 	ask := func(as accounts.Role, path, body string) answer {
@@ -161,6 +162,7 @@ func TestThePurgeOverTheAPI(t *testing.T) {
 }
 
 func TestAChangeOfRetentionIsForeseen(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	due(t, r) // two keys of acme that are 500 days old, and one that is held
 	if _, err := r.pool.Exec(t.Context(), `update inbox set last_at = now() - interval '300 days', purge_on = (now() + interval '100 days')::date`); err != nil {

@@ -66,7 +66,7 @@ identifiers: [{qualifier: "14", id: "9520001000027"}]
 
 func newRig(t *testing.T) *rig {
 	t.Helper()
-	r := &rig{t: t, pool: pgtest.Pool(t, withMonths(t)), tokens: map[accounts.Role]string{}}
+	r := &rig{t: t, pool: pgtest.New(t), tokens: map[accounts.Role]string{}}
 	ctx := t.Context()
 	log := slog.New(slog.NewTextHandler(&r.log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	people, store := &accounts.Store{Pool: r.pool}, &partners.Store{Pool: r.pool}
@@ -356,8 +356,3 @@ func (a answer) problem(t *testing.T) told {
 	p.Type = strings.TrimPrefix(p.Type, ProblemBase)
 	return p
 }
-
-// withMonths gives a database that has the partitions of the coming months.
-var withMonths = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
-})

@@ -14,6 +14,7 @@ import (
 // The answers are held against the schema that the API gives, by somebody else's reading
 // of it.
 func TestDocumentsFitThePublishedSchema(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	a := r.ask("", http.MethodGet, "/schemas/document.json", "")
 	if a.status != http.StatusOK || a.header.Get("Content-Type") != "application/schema+json" {

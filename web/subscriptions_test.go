@@ -35,6 +35,7 @@ func setAside(t *testing.T, r *rig) (event, aside string) {
 }
 
 func TestASubscriptionIsChangedOnWhatItIs(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	admin := r.tokens[accounts.Admin]
 	put := func(url string, headers ...string) answer {
@@ -92,6 +93,7 @@ func acknowledged(t *testing.T, r *rig) {
 }
 
 func TestAcknowledgementsAreListed(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	acknowledged(t, r)
 	var list struct{ Items []sentAcknowledgement }
@@ -104,6 +106,7 @@ func TestAcknowledgementsAreListed(t *testing.T) {
 }
 
 func TestAMessageTellsWhatWasSentOfItAndWhatItAnswers(t *testing.T) {
+	t.Parallel()
 	r := filled(t)
 	acknowledged(t, r)
 	if _, err := r.pool.Exec(t.Context(), `update functional_answer set answer_id = $1`, keyOf2); err != nil {
@@ -132,6 +135,7 @@ func TestAMessageTellsWhatWasSentOfItAndWhatItAnswers(t *testing.T) {
 }
 
 func TestSubscriptions(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	_, refused := setAside(t, r)
 	ask := func(role accounts.Role, method, path, body string) answer {
@@ -189,6 +193,7 @@ func TestSubscriptions(t *testing.T) {
 }
 
 func TestTheFeedGoesOn(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	r.receive("acme", "", invoice{reference: "1", number: "RE-1", total: "119.00"}.text())
 	var page struct {

@@ -88,6 +88,7 @@ func TestWrongTokens(t *testing.T) {
 }
 
 func TestWhoGuessesHasToWait(t *testing.T) {
+	t.Parallel()
 	r := newRig(t)
 	for i := range maxTries {
 		if a := r.ask(fmt.Sprintf("%s%d", accounts.TokenPrefix, i), http.MethodGet, "/partners", ""); a.status != http.StatusUnauthorized {

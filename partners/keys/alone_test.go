@@ -14,6 +14,7 @@ import (
 // TestTwoChangesAtOnce holds the first change open until the second one waits for
 // it, or has ended without having waited.
 func TestTwoChangesAtOnce(t *testing.T) {
+	t.Parallel()
 	made := func(s *keys.Store, tx pgx.Tx, label string) error {
 		_, err := s.CreateTx(t.Context(), tx, keys.New{Organisation: "north", Label: label, Purposes: []string{keys.AS2Sign}, Algorithm: "ec-p256", Valid: day, By: label})
 		return err

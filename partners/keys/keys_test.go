@@ -82,6 +82,7 @@ func tryCreate(t *testing.T, s *keys.Store, label, algorithm string, purposes ..
 }
 
 func TestCreate(t *testing.T) {
+	t.Parallel()
 	s, clock := newStore(t)
 	for _, algorithm := range keys.Algorithms {
 		if algorithm == "x25519" { // it signs nothing
@@ -173,6 +174,7 @@ func TestCreate(t *testing.T) {
 }
 
 func TestSealing(t *testing.T) {
+	t.Parallel()
 	t.Run("what stands in the database is no key, and a key shows nothing of itself", func(t *testing.T) {
 		s, clock := newStore(t)
 		create(t, s, "a", "ed25519", keys.AS2Sign)

@@ -39,6 +39,7 @@ func openssl(t *testing.T, dir string, args ...string) string {
 }
 
 func TestImport(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	openssl(t, dir, "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "30", "-subj", "/CN=ca", "-keyout", "ca.key", "-out", "ca.pem")
 	openssl(t, dir, "req", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=own", "-keyout", "own.key", "-out", "own.csr")
@@ -233,6 +234,7 @@ func TestImport(t *testing.T) {
 }
 
 func TestOpensslReadsCreatedCertificates(t *testing.T) {
+	t.Parallel()
 	s, clock := newStore(t)
 	t.Run("openssl reads the certificate of each kind of key, and names the key by its identifier", func(t *testing.T) {
 		dir := t.TempDir()

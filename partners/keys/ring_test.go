@@ -67,6 +67,7 @@ func certify(t *testing.T, s *keys.Store, label string, chain []*x509.Certificat
 }
 
 func TestCertify(t *testing.T) {
+	t.Parallel()
 	s, clock := newStore(t)
 	made := create(t, s, "2026", "rsa-2048", keys.AS2Sign, keys.AS2Decrypt)
 	a := newAuthority(t, s)
@@ -176,6 +177,7 @@ func TestCertify(t *testing.T) {
 }
 
 func TestOpener(t *testing.T) {
+	t.Parallel()
 	s, clock := newStore(t)
 	made := create(t, s, "a", "rsa-2048", keys.AS2Decrypt)
 	create(t, s, "b", "ec-p256", keys.AS2Decrypt)
@@ -241,6 +243,7 @@ func TestOpener(t *testing.T) {
 }
 
 func TestRing(t *testing.T) {
+	t.Parallel()
 	t.Run("a running gateway follows what is done to keys", func(t *testing.T) {
 		s, clock := newStore(t)
 		r := &keys.Ring{Store: s, Every: time.Millisecond, Log: slog.New(slog.DiscardHandler)}
@@ -337,6 +340,7 @@ func TestRing(t *testing.T) {
 }
 
 func TestALostMasterKey(t *testing.T) {
+	t.Parallel()
 	s, clock := newStore(t)
 	create(t, s, "lost", "ec-p256", keys.AS2Sign)
 	s.Master = master(t, second)

@@ -41,6 +41,7 @@ func rotate(t *testing.T, s *keys.Store, r keys.Rotation) (k *keys.Key, err erro
 }
 
 func TestRotate(t *testing.T) {
+	t.Parallel()
 	s, clock := newStore(t)
 	create(t, s, "old", "ec-p256", keys.AS2Sign, keys.AS2Decrypt)
 	clock.Time = clock.Add(day)

@@ -58,6 +58,7 @@ const (
 // TestAS2Outcomes holds what partners are told over AS2 to outcomes.md, "What the
 // partner is told", each time, and again. Together they are told every answer there is.
 func TestAS2Outcomes(t *testing.T) {
+	t.Parallel()
 	broken := func(ref, number string) string {
 		return strings.Replace(invoic(ref, number, "100.00"), "UNT+17+1", "UNT+18+1", 1)
 	}

@@ -62,6 +62,7 @@ func table() []situation {
 }
 
 func TestCases(t *testing.T) {
+	t.Parallel()
 	for _, s := range table() {
 		for i, y := range s.tries {
 			name := fmt.Sprintf("%02d %s", s.number, s.words)

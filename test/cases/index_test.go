@@ -57,6 +57,7 @@ func (s *situation) leaves(file string) bool {
 }
 
 func TestEveryCaseIsHere(t *testing.T) {
+	t.Parallel()
 	all := map[int]*situation{}
 	for _, s := range table() {
 		if all[s.number] != nil {
@@ -98,6 +99,7 @@ func TestEveryCaseIsHere(t *testing.T) {
 }
 
 func TestATryThatSendsNothing(t *testing.T) {
+	t.Parallel()
 	for _, s := range table() {
 		for _, y := range s.tries {
 			if len(y.steps) == 0 && y.run == nil {
@@ -143,6 +145,7 @@ func doc() string {
 }
 
 func TestCasesDoc(t *testing.T) {
+	t.Parallel()
 	path := "README.md"
 	want := doc()
 	if *update {

@@ -102,12 +102,12 @@ func newRigFrom(t *testing.T, from, settings string) *rig {
 	t.Helper()
 	r := &rig{t: t, spool: t.TempDir()}
 	if from == "" {
-		r.pool = pgtest.Pool(t, withMonths(t))
+		r.pool = pgtest.New(t)
 	} else {
 		r.stand(from)
-	}
-	if err := journal.EnsurePartitions(t.Context(), r.pool, "payload", "evidence", "acknowledgement", "delivery", "outbox"); err != nil {
-		t.Fatal(err)
+		if err := journal.EnsurePartitions(t.Context(), r.pool, "payload", "evidence", "acknowledgement", "delivery", "outbox"); err != nil {
+			t.Fatal(err)
+		}
 	}
 	log := slog.New(slog.NewTextHandler(&lockedWriter{w: &r.log, mu: &r.mu}, nil))
 	r.directory = &partners.Directory{Store: &partners.Store{Pool: r.pool, Now: r.clock}, Log: log}
@@ -265,8 +265,3 @@ func (l *lockedWriter) Write(p []byte) (int, error) {
 	defer l.mu.Unlock()
 	return l.w.Write(p)
 }
-
-// withMonths gives a database that has the partitions of the coming months.
-var withMonths = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
-	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
-})

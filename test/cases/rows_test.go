@@ -32,6 +32,7 @@ func two(sound bool) string {
 // TestRows has a sender over each transport meet every row of the outcome table, at the
 // level of interchanges and of transport ids.
 func TestRows(t *testing.T) {
+	t.Parallel()
 	for _, over := range transports {
 		t.Run(over.name, func(t *testing.T) {
 			t.Parallel()

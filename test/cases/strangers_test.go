@@ -164,6 +164,7 @@ func (r *rig) atOnce(s *storm, senders, n int, request func(i int) []byte, told 
 // TestStrangers sends under names that are nobody's, over each transport: whatever it
 // is, they are told one thing and leave nothing.
 func TestStrangers(t *testing.T) {
+	t.Parallel()
 	for _, over := range storms {
 		s := over(t)
 		t.Run(s.name, func(t *testing.T) {
@@ -213,6 +214,7 @@ func TestAS2StrangersBy403(t *testing.T) {
 // transport. It fills the quarantine to its cap and no further, however many come at
 // once; makes no key; and the genuine message is First.
 func TestForged(t *testing.T) {
+	t.Parallel()
 	for _, over := range storms {
 		s := over(t)
 		t.Run(s.name+": 1,000 forged messages and more, by eight at a time", func(t *testing.T) {
