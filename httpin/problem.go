@@ -29,7 +29,7 @@ var Problems = []Problem{
 	{"invalid-content-digest", 400, "Invalid Content-Digest", "Format Content-Digest according to RFC 9530, or omit it."},
 	{"digest-mismatch", 400, "The body does not match Content-Digest",
 		"The body was modified in transit, or the digest is of other data. Nothing was processed."},
-	{"incomplete-body", 400, "Incomplete request body", "Nothing was processed. Resend the message."},
+	{"incomplete-body", 400, "Incomplete request body", nothingProcessed + " Resend the message."},
 	{"invalid-content-encoding", 400, "Invalid gzip data",
 		"The body cannot be decompressed. Resend it, or send it uncompressed without Content-Encoding."},
 	{"empty", 400, "The payload is empty", "The body is empty or only white space. " + sendRawBody},
@@ -38,7 +38,7 @@ var Problems = []Problem{
 			"client certificate. Wrong credentials and unknown partners get the same response."},
 	{"not-found", 404, "Not found", "Send interchanges with POST to /in/{partner}."},
 	{"method-not-allowed", 405, "Method not allowed", "Send the interchange as the body of a POST request."},
-	{"request-timeout", 408, "Timed out reading the request body", "Nothing was processed. Resend the message."},
+	{"request-timeout", 408, "Timed out reading the request body", nothingProcessed + " Resend the message."},
 	{"in-progress", 409, "An earlier copy is still being processed",
 		"Retry after the time in Retry-After to get the response to the earlier copy."},
 	{"content-too-large", 413, "The body is too large", "Split its interchanges across several requests."},
@@ -105,21 +105,24 @@ const (
 	sendRawBody = "Send the interchange as the raw request body. With curl, use --data-binary @file."
 )
 
+// nothingProcessed is replaced in the advice when other interchanges of the payload were accepted.
+const nothingProcessed = "Nothing was processed."
+
 // advice maps a problem of gateway.Answers to the remedy for the partner.
 var advice = map[string]string{
 	"digest-mismatch":             "Resend the complete message.",
 	problem(gateway.ToldUnproven): "Use your own partner name and its agreed credentials.",
-	problem(gateway.ToldRejected): "Nothing was processed. Fix the errors and resend. You may reuse the control reference.",
+	problem(gateway.ToldRejected): nothingProcessed + " Fix the errors and resend. You may reuse the control reference.",
 	problem(gateway.ToldUnreadable): "An interchange must start with UNA, UNB or ISA. Check that the file is EDI and was sent " +
 		"unmodified. With curl, use --data-binary @file.",
-	problem(gateway.ToldDrift): "Nothing was processed. If this is a new message, send it with a new ID and control reference. " +
+	problem(gateway.ToldDrift): nothingProcessed + " If this is a new message, send it with a new ID and control reference. " +
 		"If it is a retry, send the original bytes. Our operators have been notified.",
 	problem(gateway.ToldTryAgain): "This is a temporary gateway error. " + retryLater,
 	problem(gateway.ToldDeadRefused): "The message was stored, but a gateway error prevented processing. Our operators have been " +
 		"notified. Resending will not help; please contact us.",
 	problem(gateway.ToldSenderNotAllowed): "The interchange sender must be one of your identifiers, or one that you are authorised " +
 		"to send for. Correct it, or ask us to allow it.",
-	problem(gateway.ToldUnsupported): "Nothing was processed. Ask us to enable this message type, then resend.",
+	problem(gateway.ToldUnsupported): nothingProcessed + " Ask us to enable this message type, then resend.",
 	problem(gateway.ToldReplaced):    "No action is needed: its replacement was accepted.",
 	problem(gateway.ToldEmpty):       sendRawBody,
 }

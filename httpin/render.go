@@ -160,7 +160,7 @@ func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 	}
 	if r.Outcome() == gateway.ToldPartly.Told().Word {
 		p.Title = "The payload was only partly accepted"
-		p.Detail = join(p.Detail, gateway.PartialNotice)
+		p.Detail = join(strings.Replace(p.Detail, nothingProcessed, "That interchange was not processed.", 1), gateway.PartialNotice)
 	}
 	if len(r.Items) > 1 {
 		p.Detail = join(p.Detail, "See interchanges for the outcome of each interchange")
