@@ -219,7 +219,7 @@ func (h *Handler) refuse(w http.ResponseWriter, r *http.Request, o *opened, err 
 	var failed error
 	switch f := faultOf(err); {
 	case ours != nil && ours.unknownSender:
-		answer, failed = h.stranger(o)
+		answer, failed = h.renderUnknownSender(o)
 	case ours != nil:
 		answer = plainly(ours.status, ours.text)
 	case f != nil:
@@ -259,9 +259,9 @@ func (o *opened) refused(r *gateway.Rejection) int {
 	return (&Fault{Reason: reasonOfAnswer(r.Answer)}).status()
 }
 
-// stranger renders the response to an unknown sender. It does not reveal which name is unknown, and is never signed or
+// renderUnknownSender renders the response to an unknown sender. It does not reveal which name is unknown, and is never signed or
 // sent asynchronously.
-func (h *Handler) stranger(o *opened) (gateway.Rendered, error) {
+func (h *Handler) renderUnknownSender(o *opened) (gateway.Rendered, error) {
 	if h.UnknownBy403 || !o.wanted.MDN {
 		return plainly(http.StatusForbidden, "Unknown AS2-From/AS2-To pair."), nil
 	}

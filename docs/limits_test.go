@@ -291,7 +291,7 @@ func isFlag(t *testing.T, name, value string) {
 				continue
 			}
 			// A computed default is described in words.
-			if number := strings.Trim(value, "`"); strings.Contains(tag, "default:") && !strings.Contains(tag, `default:"`+number+`"`) || !strings.Contains(tag, "default:") && limitShown.MatchString(number) {
+			if number := strings.Trim(value, "`"); strings.Contains(tag, `default:"`) && !strings.Contains(tag, `default:"`+number+`"`) || !strings.Contains(tag, `default:"`) && limitShown.MatchString(number) {
 				t.Errorf("--%s: docs/reference/limits.md says %s, the program %s", name, value, tag)
 			}
 			return
