@@ -20,6 +20,9 @@ type Numbered struct {
 // NumberRef names the documents of a partner that have one number.
 type NumberRef struct{ Partner, Number string }
 
+const numberedColumns = `document_id, test, class, type_code, number, issue_date, function_code, issuer_id, issuer_scheme,
+	supplier_name, detail, currency, payable, tax_inclusive, tax_exclusive, message_id, message_index, message_sha256`
+
 // QueueNumbered queues a lookup of every document, live or not, that has one of the numbers, ignoring line breaks in
 // the stored number. It calls found with the index into refs and the document, in no particular order.
 func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered)) {
@@ -42,11 +45,11 @@ func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered
 			coalesce(d.currency, ''), d.payable, d.tax_inclusive, d.tax_exclusive, d.message_id, d.message_index, d.message_sha256
 		from unnest((select $1::text[]), (select $2::text[])) with ordinality as k (partner_id, number, place)
 		cross join lateral (
-			(select * from document d
+			(select `+numberedColumns+` from document d
 			where d.partner_id = k.partner_id collate "C" and d.number between (k.number collate "C") and (k.number collate "C")
 			order by d.number)
 			union all
-			select * from document w
+			select `+numberedColumns+` from document w
 			where w.partner_id = k.partner_id collate "C" and w.number <> translate(w.number, E'\r\n', '')
 				and translate(w.number, E'\r\n', '') = k.number collate "C"
 			offset 0) d`, &partner, &number,

@@ -390,3 +390,12 @@ func TestImportedNumbers(t *testing.T) {
 		t.Errorf("process_as_new on a match with an imported number: %+v", got)
 	}
 }
+
+func TestInterchangeFromBeforeTheWindowIsReportedAsTooOld(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	rec := r.must("", billed("R1", "N1", bill{sent: "250101:0900"}), gateway.Drift, gateway.ToldDrift, "I1")
+	if !strings.Contains(string(rec.Items[0].JSON), "too old to verify") {
+		t.Errorf("the response does not give the cause: %s", rec.Items[0].JSON)
+	}
+}
