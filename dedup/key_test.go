@@ -38,9 +38,9 @@ func TestSenderOf(t *testing.T) {
 		`unb:test:H\:1::US:ZZ:7`:    `H\:1`,
 		`isa:ZZ:H1:ZZ:US:7`:         "H1",
 		`isa:test:ZZ:H1:ZZ:US:7`:    "H1",
-		dedup.DigestKey([32]byte{}): "",
+		DigestKey([32]byte{}): "",
 	} {
-		if got := dedup.SenderOf(key); got != want {
+		if got := SenderOf(key); got != want {
 			t.Errorf("SenderOf(%q) = %q, want %q", key, got, want)
 		}
 	}

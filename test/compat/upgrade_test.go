@@ -126,19 +126,28 @@ func inputs(t *testing.T) (list []input) {
 	if err != nil || len(files) < 20 {
 		t.Fatalf("found %d inputs of changed mappings: %v", len(files), err)
 	}
-	var separator string
-	for _, file := range append(files, testkit.Root(t, "gateway/testdata/reading/19-separator-in-value.x12")) {
+	read := func(file string) string {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		separator = string(text)
-		add(filepath.Base(file), separator)
+		return string(text)
 	}
+	for _, file := range files {
+		add(filepath.Base(file), read(file))
+	}
+	reading := func(name string) string { return read(testkit.Root(t, "gateway/testdata/reading/"+name)) }
+	separator := reading("19-separator-in-value.x12")
+	add("19-separator-in-value.x12", separator)
+	// The previous release cuts all these numbers to 26, and would hold them as versions of one invoice.
+	add("52-caret.x12", strings.Replace(reading("52-caret.x12"), "26^118", "52^118", 1))
+	add("53-asterisk.edi", strings.Replace(reading("53-asterisk.edi"), "26*118", "53*118", 1))
+	colon := strings.Replace(reading("51-colon.edi"), "26:118", "51:118", 1)
+	list = append(list, input{name: "51-colon.edi", before: colon, after: []string{next(strings.ReplaceAll(colon, "+A:1'", "+1'"))}})
+	unwrapped := strings.NewReplacer("\r", "", "\n", "", "'", "'\n").Replace(reading("50-wrapped.edi"))
+	list = append(list, input{name: "50-wrapped.edi", before: reading("50-wrapped.edi"),
+		after: []string{next(unwrapped), wrapped(next(unwrapped), 80, "\n")}})
 	add("separator in an X12 supplier ID", strings.NewReplacer("26>118", "S1", "V10", "V>10").Replace(separator))
-	add("repetition separator in BIG02", strings.NewReplacer("26>118", "S2^7", "*U*00401*", "*^*00501*", "004010", "005010").Replace(separator))
-	add("component separator in BGM", invoic("S3:118"))
-	add("repetition separator in BGM", invoic("S4*1", "UNOC:3", "UNOC:4", "261222:", "20261222:"))
 	add("date with the day first", invoic("S5", "20261221:102", "21122026:4"))
 	add("date with a short year", invoic("S6", "20261221:102", "211226:2"))
 
