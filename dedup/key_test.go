@@ -34,11 +34,11 @@ func TestTransportKey(t *testing.T) {
 func TestSenderOf(t *testing.T) {
 	t.Parallel()
 	for key, want := range map[string]string{
-		`unb:H1:ZZ:US:ZZ:7`:         "H1",
-		`unb:test:H\:1::US:ZZ:7`:    `H\:1`,
-		`isa:ZZ:H1:ZZ:US:7`:         "H1",
-		`isa:test:ZZ:H1:ZZ:US:7`:    "H1",
-		DigestKey([32]byte{}): "",
+		`unb:H1:ZZ:US:ZZ:7`:      "H1",
+		`unb:test:H\:1::US:ZZ:7`: `H\:1`,
+		`isa:ZZ:H1:ZZ:US:7`:      "H1",
+		`isa:test:ZZ:H1:ZZ:US:7`: "H1",
+		DigestKey([32]byte{}):    "",
 	} {
 		if got := SenderOf(key); got != want {
 			t.Errorf("SenderOf(%q) = %q, want %q", key, got, want)
