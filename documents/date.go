@@ -24,8 +24,7 @@ func (d Date) Day() string {
 	return ""
 }
 
-// keyDay is Day as version 1 of the guard key has it. Keys are stored: a date that was
-// not read when they began has no year in them, and never gets one.
+// keyDay is Day as earlier releases put it into the document key; see Profile.FormerKey.
 func (d Date) keyDay() string {
 	switch d.Format {
 	case "", "101", "102", "201", "203", "204", "303", "304", "713", "718":
