@@ -19,8 +19,8 @@ const maxAdvised = 10_000
 // nameable returns the messages that an advice lists.
 func nameable(messages []int) []int { return messages[:min(len(messages), maxAdvised)] }
 
-// errReadOtherwise means that a stored payload now parses into fewer messages than it did on receipt.
-var errReadOtherwise = errors.New("the stored interchange now has fewer messages")
+// errFewerMessages means that a stored payload now parses into fewer messages than it did on receipt.
+var errFewerMessages = errors.New("the stored interchange now has fewer messages")
 
 // The texts of application advices. Where two documents or interchanges share a reference, the text says that the
 // earlier one remains valid.
@@ -32,11 +32,11 @@ const (
 		"This one was not processed"
 	adviseDrift = "An interchange with this reference was received earlier with different content and remains " +
 		"valid. The one prepared at the time given here was not processed"
-	adviseAbroad   = "The interchange reused the transport ID of a different payload and was not processed"
-	adviseOld      = "The interchange is too old to be checked for duplicates and was not processed"
-	adviseGivenUp  = "The message could not be processed and was discarded"
-	adviseInvalid  = "The message was not processed."
-	adviseWithRest = "The message was not processed because another message in its interchange was rejected."
+	adviseTransportDrift = "The interchange reused the transport ID of a different payload and was not processed"
+	adviseOld            = "The interchange is too old to be checked for duplicates and was not processed"
+	adviseGivenUp        = "The message could not be processed and was discarded"
+	adviseInvalid        = "The message was not processed."
+	adviseWithRest       = "The message was not processed because another message in its interchange was rejected."
 )
 
 // reasonsAdvised maps a decision's reason code to the end of the advice's sentence. An operator's note is never sent
@@ -88,14 +88,14 @@ func (g *Gateway) advise(p *part, now time.Time, a edi.Advice) (*outbox.Event, e
 	if b == nil {
 		return nil, nil
 	}
-	e := g.sentOn(p, now, p.owner.Policy.Advise, p.advice, functionalOf(kind, b))
+	e := g.acknowledgementEvent(p, now, p.owner.Policy.Advise, p.advice, functionalOf(kind, b))
 	return &e, nil
 }
 
 // adviseHeld adds one APERAK or 824 for each interchange with held documents. Control references cannot be leased
 // under locks, so a delivery that needs them restarts once for all its interchanges.
 func (g *Gateway) adviseHeld(pl *plan) error {
-	if pl.in.foreseen {
+	if pl.in.dryRun {
 		return nil
 	}
 	var due []*result
@@ -201,7 +201,7 @@ func (g *Gateway) storedEnvelope(ctx context.Context, ref dedup.Ref, v *dedup.Va
 	if p.ic, err = p.format.Split(body.Payload, 0, p.read); err == nil {
 		err = g.envelopeOf(ctx, p, body.Payload, named)
 	}
-	if fault := (*edi.Error)(nil); errors.As(err, &fault) || errors.Is(err, errReadOtherwise) {
+	if fault := (*edi.Error)(nil); errors.As(err, &fault) || errors.Is(err, errFewerMessages) {
 		return nil, nil
 	}
 	return p, err
@@ -227,7 +227,7 @@ func (g *Gateway) envelopeOf(ctx context.Context, p *part, payload *edi.Payload,
 	p.ic.Messages = make([]edi.Message, len(named))
 	for n, i := range named {
 		if i >= len(all) {
-			return errReadOtherwise
+			return errFewerMessages
 		}
 		p.ic.Messages[n] = all[i]
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// heard is one subject of an inbound acknowledgement, and the outbound acknowledgement that it matches, if any.
-type heard struct {
+// inboundAck is one subject of an inbound acknowledgement, and the outbound acknowledgement that it matches, if any.
+type inboundAck struct {
 	seq    int        // position among all subjects in the interchange
 	answer edi.Answer // truncated by bound
 	names  []string   // outbound control references that it may refer to
@@ -24,21 +24,21 @@ type heard struct {
 
 	omitted []int // number of objections dropped, parallel to answer.Judgements
 
-	sent  outbox.Sent
-	found bool
-	noted bool // already recorded by an earlier delivery of this interchange
-	says  edi.Acceptance
-	of    *edi.Judgement // the judgement that applies to sent; not nil if found
-	part  string         // see outbox.Answer.Part
+	sent      outbox.Sent
+	found     bool
+	recorded  bool // already recorded by an earlier delivery of this interchange
+	result    edi.Acceptance
+	judgement *edi.Judgement // the judgement that applies to sent; not nil if found
+	part      string         // see outbox.Answer.Part
 }
 
 // Limits on the inbound acknowledgements kept per interchange. Outbound interchanges are small, so genuine replies to
 // them are too.
 const (
-	maxHeard           = 1000 // subjects
-	maxHeardJudgements = 20   // per subject
-	maxHeardObjections = 20   // per judgement
-	maxHeardInAll      = 5000 // objections in total
+	maxAckSubjects        = 1000 // subjects
+	maxAckJudgements      = 20   // per subject
+	maxAckObjections      = 20   // per judgement
+	maxAckObjectionsTotal = 5000 // objections in total
 )
 
 // Codes of findings about inbound acknowledgements.
@@ -47,12 +47,12 @@ const (
 	answersOmitted  = "answers-omitted"
 )
 
-// errHeardEnough stops the reading of inbound acknowledgements at a limit.
-var errHeardEnough = errors.New("too many inbound acknowledgements")
+// errTooManyAcks stops the reading of inbound acknowledgements at a limit.
+var errTooManyAcks = errors.New("too many inbound acknowledgements")
 
 // readAnswers reads the inbound acknowledgements of p, ignoring those in rejected messages.
-func (p *part) readAnswers(in *intake) error {
-	p.heard = nil
+func (p *part) readAnswers(in *deliveryState) error {
+	p.inboundAcks = nil
 	if p.format.Answers == nil {
 		return nil
 	}
@@ -61,23 +61,23 @@ func (p *part) readAnswers(in *intake) error {
 		subjects := subjectsOf(&a)
 		from := seq
 		seq += len(subjects)
-		if a.Message >= 0 && (a.Message >= len(p.judged) || p.judged[a.Message].fate == dedup.RefusedMsg) {
+		if a.Message >= 0 && (a.Message >= len(p.results) || p.results[a.Message].status == dedup.RefusedMsg) {
 			return nil
 		}
-		p.doubt(&a)
+		p.reportAckDefects(&a)
 		for i := range subjects {
-			if len(p.heard) == maxHeard || objections > maxHeardInAll {
-				p.find(&a, edi.SeverityWarning, answersOmitted, fmt.Sprintf("The interchange acknowledges more than %d items, and the rest are ignored. Split it into several interchanges.", len(p.heard)))
-				return errHeardEnough
+			if len(p.inboundAcks) == maxAckSubjects || objections > maxAckObjectionsTotal {
+				p.find(&a, edi.SeverityWarning, answersOmitted, fmt.Sprintf("The interchange acknowledges more than %d items, and the rest are ignored. Split it into several interchanges.", len(p.inboundAcks)))
+				return errTooManyAcks
 			}
 			h := subjects[i]
 			h.seq = from + i
 			objections += h.bound()
-			p.heard = append(p.heard, h)
+			p.inboundAcks = append(p.inboundAcks, h)
 		}
 		return nil
 	})
-	if errors.Is(err, errHeardEnough) {
+	if errors.Is(err, errTooManyAcks) {
 		return nil
 	}
 	if err != nil {
@@ -88,28 +88,30 @@ func (p *part) readAnswers(in *intake) error {
 
 // subjectsOf returns the subjects of a, each with the outbound control references that it may refer to. CONTRL and TA1
 // name an interchange, 997 and 999 an FA or AG group, 824 a group or set in each OTI, and APERAK a previous message.
-func subjectsOf(a *edi.Answer) []*heard {
+func subjectsOf(a *edi.Answer) []*inboundAck {
 	if len(a.Judgements) == 0 {
 		return nil
 	}
-	whole := func(names []string, group string) []*heard { return []*heard{{answer: *a, names: names, group: group}} }
+	whole := func(names []string, group string) []*inboundAck {
+		return []*inboundAck{{answer: *a, names: names, group: group}}
+	}
 	first := &a.Judgements[0]
 	switch a.Kind {
 	case "CONTRL", "TA1":
-		return whole(ours(first.Interchange.ControlReference), "")
+		return whole(outboundReference(first.Interchange.ControlReference), "")
 	case "997", "999":
-		if first.Group == nil || !slices.Contains(ourGroups, first.Group.FunctionalID) { // it acknowledges business documents
+		if first.Group == nil || !slices.Contains(outboundGroupIDs, first.Group.FunctionalID) { // it acknowledges business documents
 			return whole(nil, "")
 		}
-		return whole(oursOfGroup(first.Group.Reference), first.Group.Reference)
+		return whole(outboundReferencesOfGroup(first.Group.Reference), first.Group.Reference)
 	case "824":
-		var list []*heard
+		var list []*inboundAck
 		for i := range a.Judgements {
 			j := a.Judgements[i]
-			h := &heard{answer: *a}
+			h := &inboundAck{answer: *a}
 			h.answer.Judgements = []edi.Judgement{j}
 			if j.Group != nil {
-				h.names, h.group = oursOfGroup(j.Group.Reference), j.Group.Reference
+				h.names, h.group = outboundReferencesOfGroup(j.Group.Reference), j.Group.Reference
 			}
 			list = append(list, h)
 		}
@@ -117,22 +119,22 @@ func subjectsOf(a *edi.Answer) []*heard {
 	}
 	var names []string
 	for _, d := range first.Documents {
-		if !d.Document && slices.Contains(formerMessage, d.Qualifier) && len(names) < maxHeardJudgements {
-			names = append(names, ours(d.Number)...)
+		if !d.Document && slices.Contains(formerMessage, d.Qualifier) && len(names) < maxAckJudgements {
+			names = append(names, outboundReference(d.Number)...)
 		}
 	}
 	return whole(names, "")
 }
 
-// ourGroups are the functional identifiers of outbound groups. A reply may omit the identifier.
-var ourGroups = []string{"", "FA", "AG"}
+// outboundGroupIDs are the functional identifiers of outbound groups. A reply may omit the identifier.
+var outboundGroupIDs = []string{"", "FA", "AG"}
 
 // formerMessage are the 1153 qualifiers that refer to a previous message.
 var formerMessage = []string{"ACW", "AGO"}
 
-// ours normalises reference to the form of outbound control references, a number without leading zeros. It returns nil
+// outboundReference normalises reference to the form of outbound control references, a number without leading zeros. It returns nil
 // if reference cannot be one.
-func ours(reference string) []string {
+func outboundReference(reference string) []string {
 	if n := strings.TrimLeft(reference, "0"); n != "" && len(n) <= maxCounted && edi.Digits(n) {
 		return []string{n}
 	}
@@ -141,35 +143,35 @@ func ours(reference string) []string {
 
 const maxCounted = 18 // digits
 
-// oursOfGroup returns the interchange references that an outbound GS06 may belong to. The first group has the
+// outboundReferencesOfGroup returns the interchange references that an outbound GS06 may belong to. The first group has the
 // interchange's number, and further groups put another digit before its last eight.
-func oursOfGroup(reference string) []string {
-	names := ours(reference)
+func outboundReferencesOfGroup(reference string) []string {
+	names := outboundReference(reference)
 	if len(names) == 1 && len(names[0]) == 9 {
-		names = append(names, ours(names[0][1:])...)
+		names = append(names, outboundReference(names[0][1:])...)
 	}
 	return names
 }
 
 // bound truncates h to the limits and returns the number of objections kept.
-func (h *heard) bound() (objections int) {
-	h.answer.Judgements = slices.Clone(h.answer.Judgements[:min(len(h.answer.Judgements), maxHeardJudgements)])
+func (h *inboundAck) bound() (objections int) {
+	h.answer.Judgements = slices.Clone(h.answer.Judgements[:min(len(h.answer.Judgements), maxAckJudgements)])
 	for i := range h.answer.Judgements {
 		j := &h.answer.Judgements[i]
-		j.Text = j.Text[:min(len(j.Text), maxToldText)]
-		n := min(len(j.Objections), maxHeardObjections)
+		j.Text = j.Text[:min(len(j.Text), maxAckText)]
+		n := min(len(j.Objections), maxAckObjections)
 		h.omitted = append(h.omitted, len(j.Objections)-n)
 		j.Objections, objections = slices.Clone(j.Objections[:n]), objections+n
 	}
 	return objections
 }
 
-const maxToldText = 1000 // bytes
+const maxAckText = 1000 // bytes
 
-// doubt reports the defects of an inbound acknowledgement, as warnings at most, because its message is syntactically
+// reportAckDefects reports the defects of an inbound acknowledgement, as warnings at most, because its message is syntactically
 // valid and is accepted.
-func (p *part) doubt(a *edi.Answer) {
-	for _, e := range a.Findings[:min(len(a.Findings), maxHeardObjections)] {
+func (p *part) reportAckDefects(a *edi.Answer) {
+	for _, e := range a.Findings[:min(len(a.Findings), maxAckObjections)] {
 		p.findAt(a, e.Location, min(e.Severity, edi.SeverityWarning), e.Code, e.Text)
 	}
 }
@@ -184,17 +186,17 @@ func (p *part) findAt(a *edi.Answer, at edi.Location, severity edi.Severity, cod
 		p.ic.Errors = append(p.ic.Errors, e)
 		return
 	}
-	p.remember(a.Message, append(p.errs[a.Message], e))
+	p.addFindings(a.Message, append(p.errs[a.Message], e))
 }
 
 // matchAnswers finds the outbound acknowledgements that p refers to. They were committed before they were sent, so no
 // lock is needed.
-func (g *Gateway) matchAnswers(ctx context.Context, in *intake, p *part) error {
-	if len(p.heard) == 0 || p.matched {
+func (g *Gateway) matchAnswers(ctx context.Context, in *deliveryState, p *part) error {
+	if len(p.inboundAcks) == 0 || p.matched {
 		return nil
 	}
 	names := map[string]bool{}
-	for _, h := range p.heard {
+	for _, h := range p.inboundAcks {
 		for _, n := range h.names {
 			names[n] = true
 		}
@@ -203,10 +205,10 @@ func (g *Gateway) matchAnswers(ctx context.Context, in *intake, p *part) error {
 	if err != nil {
 		return err
 	}
-	for _, h := range p.heard {
+	for _, h := range p.inboundAcks {
 		for _, n := range h.names {
-			if s, known := sent[n]; known && h.means(&s) {
-				h.sent, h.found, h.noted = s, true, noted[h.seq]
+			if s, known := sent[n]; known && h.matches(&s) {
+				h.sent, h.found, h.recorded = s, true, noted[h.seq]
 				break
 			}
 		}
@@ -218,7 +220,7 @@ func (g *Gateway) matchAnswers(ctx context.Context, in *intake, p *part) error {
 	return nil
 }
 
-func (g *Gateway) lookForSent(ctx context.Context, in *intake, p *part, names []string) (sent map[string]outbox.Sent, noted map[int]bool, err error) {
+func (g *Gateway) lookForSent(ctx context.Context, in *deliveryState, p *part, names []string) (sent map[string]outbox.Sent, noted map[int]bool, err error) {
 	if len(names) == 0 {
 		return nil, nil, nil
 	}
@@ -235,7 +237,7 @@ func (g *Gateway) lookForSent(ctx context.Context, in *intake, p *part, names []
 }
 
 // subject describes the subject for a finding.
-func (h *heard) subject() string {
+func (h *inboundAck) subject() string {
 	j := &h.answer.Judgements[0]
 	brief := func(s string) string { return strings.ToValidUTF8(s[:min(len(s), 35)], "") }
 	switch {
@@ -251,16 +253,16 @@ func (h *heard) subject() string {
 
 // answersOf returns the matched subjects that this delivery has to record: those in messages posted now, and the TA1
 // of an accepted interchange.
-func (r *result) answersOf() (list []*heard) {
+func (r *result) answersOf() (list []*inboundAck) {
 	if r.p == nil || r.key == nil || r.row == nil {
 		return nil
 	}
-	for _, h := range r.p.heard {
+	for _, h := range r.p.inboundAcks {
 		taken := r.row.Effect.works() && r.answer.positive()
 		if h.answer.Message >= 0 {
 			_, taken = slices.BinarySearch(r.posts, int32(h.answer.Message))
 		}
-		if h.found && !h.noted && taken {
+		if h.found && !h.recorded && taken {
 			list = append(list, h)
 		}
 	}
@@ -272,14 +274,14 @@ func queueAnswers(b *pgx.Batch, results []*result) error {
 	by := map[string][]outbox.Answer{}
 	for _, r := range results {
 		for _, h := range r.answersOf() {
-			a := outbox.Answer{Partner: r.key.Partner, Event: h.sent.Event, Kind: h.answer.Kind, Acceptance: h.says.String(), MessageID: r.key.ID, SHA256: r.p.ic.PayloadSHA256, Seq: h.seq, Part: h.part,
-				Told: outbox.Told{Number: h.answer.Number, Level: h.of.Level.String(), Action: h.of.Action, Text: h.of.Text, Objections: h.of.Objections}}
+			a := outbox.Answer{Partner: r.key.Partner, Event: h.sent.Event, Kind: h.answer.Kind, Acceptance: h.result.String(), MessageID: r.key.ID, SHA256: r.p.ic.PayloadSHA256, Seq: h.seq, Part: h.part,
+				Told: outbox.Told{Number: h.answer.Number, Level: h.judgement.Level.String(), Action: h.judgement.Action, Text: h.judgement.Text, Objections: h.judgement.Objections}}
 			for i := range h.omitted {
-				if h.of == &h.answer.Judgements[i] {
+				if h.judgement == &h.answer.Judgements[i] {
 					a.Told.Omitted = h.omitted[i]
 				}
 			}
-			for _, e := range h.answer.Findings[:min(len(h.answer.Findings), maxHeardObjections)] {
+			for _, e := range h.answer.Findings[:min(len(h.answer.Findings), maxAckObjections)] {
 				a.Told.Doubts = append(a.Told.Doubts, e.Code)
 			}
 			by[r.key.Partner] = append(by[r.key.Partner], a)
@@ -297,12 +299,12 @@ func queueAnswers(b *pgx.Batch, results []*result) error {
 func (g *Gateway) rejections(pl *plan) (events []outbox.Event) {
 	for _, r := range pl.results {
 		for _, h := range r.answersOf() {
-			if h.says != edi.Rejected || r.p.ic.Test {
+			if h.result != edi.Rejected || r.p.ic.Test {
 				continue
 			}
 			owner := r.p.owner
 			why := []string{}
-			for _, o := range h.of.Objections {
+			for _, o := range h.judgement.Objections {
 				why = append(why, strings.TrimSpace(o.List+" "+o.Code+" "+o.Meaning))
 			}
 			events = append(events, outbox.Event{Partner: owner.ID, ID: g.NewID(), Month: month(pl.in.now, owner, owner.Retention.Acknowledgements),

@@ -8,23 +8,23 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// means reports whether h refers to s, and if so sets the result. For CONTRL that is the result of the message, or
+// matches reports whether h refers to s, and if so sets the result. For CONTRL that is the result of the message, or
 // else of the interchange. For X12 it is the worst result of the named sets, or else that of their group.
-func (h *heard) means(s *outbox.Sent) bool {
-	h.of, h.part = nil, ""
+func (h *inboundAck) matches(s *outbox.Sent) bool {
+	h.judgement, h.part = nil, ""
 	switch h.answer.Kind {
 	case "CONTRL", "TA1":
 		if (h.answer.Kind == "CONTRL") != (s.Type == "CONTRL" || s.Type == "APERAK") { // the syntaxes must match
 			return false
 		}
-		h.says, h.of = h.answer.On(s.Group, s.Message)
+		h.result, h.judgement = h.answer.On(s.Group, s.Message)
 	case "997", "999":
 		g := sentGroup(s, h.group)
 		if g == nil {
 			return false
 		}
 		h.part = g.Reference
-		h.says, h.of = h.onSets(g)
+		h.result, h.judgement = h.onSets(g)
 	case "824":
 		j := &h.answer.Judgements[0]
 		g := sentGroup(s, h.group)
@@ -35,16 +35,16 @@ func (h *heard) means(s *outbox.Sent) bool {
 		if j.Reference != "" {
 			h.part += "/" + j.Reference
 		}
-		h.says, h.of = j.Acceptance, j
+		h.result, h.judgement = j.Acceptance, j
 	default:
-		h.of = &h.answer.Judgements[0]
-		h.says = h.of.Acceptance
+		h.judgement = &h.answer.Judgements[0]
+		h.result = h.judgement.Acceptance
 	}
-	if h.of == nil || h.part == "" && h.of.Type != nil && h.of.Type.Type != s.Type {
+	if h.judgement == nil || h.part == "" && h.judgement.Type != nil && h.judgement.Type.Type != s.Type {
 		return false
 	}
-	if edi.Worst(h.answer.Findings) >= edi.SeverityError && h.says != edi.Rejected { // unreliable
-		h.says = edi.AcceptanceUnknown
+	if edi.Worst(h.answer.Findings) >= edi.SeverityError && h.result != edi.Rejected { // unreliable
+		h.result = edi.AcceptanceUnknown
 	}
 	return true
 }
@@ -72,7 +72,7 @@ func ofSet(g *outbox.SentGroup, j *edi.Judgement) bool {
 
 // onSets returns the worst result for the sets of g, and its judgement. Unless all sets are named, the group's result
 // counts too. The judgement is nil if h names only sets that g does not have.
-func (h *heard) onSets(g *outbox.SentGroup) (says edi.Acceptance, of *edi.Judgement) {
+func (h *inboundAck) onSets(g *outbox.SentGroup) (says edi.Acceptance, of *edi.Judgement) {
 	var group *edi.Judgement
 	named, others := map[string]bool{}, false
 	for i := range h.answer.Judgements {

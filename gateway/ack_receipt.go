@@ -25,7 +25,7 @@ const (
 	alwaysNamed = 5
 )
 
-func (in *intake) share(most, all int) int {
+func (in *deliveryState) share(most, all int) int {
 	return min(most, max(alwaysNamed, all/max(len(in.parts), 1)))
 }
 
@@ -59,8 +59,8 @@ func (g *Gateway) receipt(pl *plan) (*Receipt, error) {
 	}
 	r.Answer = Overall(r.Items)
 	if pl.fromStore {
-		if ack := in.acks[pl.tvariant.Ack.ID]; ack != nil && ack.Receipt != nil {
-			r.Answer = Answer(pl.tvariant.Answer)
+		if ack := in.acks[pl.transportVariant.Ack.ID]; ack != nil && ack.Receipt != nil {
+			r.Answer = Answer(pl.transportVariant.Answer)
 			if bytes.Equal(ack.Binding, in.Binding) {
 				r.Rendered = Rendered{Status: int(ack.Status), ContentType: ack.ContentType, Fields: ack.Fields, Body: ack.Receipt}
 				return r, nil
@@ -163,7 +163,7 @@ type storedPart struct {
 
 // keptParts returns the items stored for a transport ID's payload, or nil if they were purged or the only response was
 // 503.
-func (in *intake) keptParts(t *dedup.Variant) []storedPart {
+func (in *deliveryState) keptParts(t *dedup.Variant) []storedPart {
 	if t == nil {
 		return nil
 	}
@@ -191,9 +191,9 @@ func (pl *plan) storedParts() ([]byte, error) {
 // listDocuments adds the interchange's documents and their states to out.
 func listDocuments(out *InterchangeReceipt, r *result, most int) {
 	p := r.p
-	for i := range p.judged {
+	for i := range p.results {
 		if len(out.Documents) == most {
-			out.DocumentsOmitted = len(p.judged) - i
+			out.DocumentsOmitted = len(p.results) - i
 			out.DocumentsAt = "/api/v1/documents?partner=" + url.QueryEscape(r.key.Partner) + "&message_id=" + url.QueryEscape(r.key.ID)
 			return
 		}
@@ -243,15 +243,15 @@ func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 	for i := range p.ic.Groups {
 		add(envelope, p.ic.Groups[i].Errors...)
 	}
-	for i := range p.judged {
+	for i := range p.results {
 		add(i, p.ic.MessageErrors[i]...)
 		add(i, p.errs[i]...)
 	}
 	out.FindingsOmitted += p.ic.DroppedErrors
 	for _, i := range r.posts {
-		add(int(i), p.elsewhere[int(i)]...)
+		add(int(i), p.duplicateSSCCs[int(i)]...)
 	}
-	for i := range p.judged {
+	for i := range p.results {
 		if e := r.keyFinding(i); e != nil {
 			add(i, e)
 		}
@@ -261,7 +261,7 @@ func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 		for _, x := range r.posts {
 			i := int(x)
 			if p.copyOf(i) == c.Content && c.Kind != dedup.KindTransport && c.MessageID != r.key.ID {
-				c.told = true
+				c.reported = true
 				add(i, &edi.Error{Code: "possible_copy", Severity: edi.SeverityWarning,
 					Text:     fmt.Sprintf("Document %s has the same content as one that is under review for drift.", numberOf(p, i)),
 					Location: edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1}})

@@ -20,13 +20,13 @@ func (g *Gateway) sentAcknowledgements(pl *plan) []outbox.Event {
 		if outbox.AcknowledgementTargets[by] == "" {
 			continue
 		}
-		list = append(list, g.sentOn(r.p, pl.in.now, by, r.p.number, r.functional))
+		list = append(list, g.acknowledgementEvent(r.p, pl.in.now, by, r.p.number, r.functional))
 	}
 	return list
 }
 
-// sentOn returns the outbox event that sends f by one of outbox.AcknowledgementTargets.
-func (g *Gateway) sentOn(p *part, now time.Time, by, reference string, f *FunctionalAcknowledgement) outbox.Event {
+// acknowledgementEvent returns the outbox event that sends f by one of outbox.AcknowledgementTargets.
+func (g *Gateway) acknowledgementEvent(p *part, now time.Time, by, reference string, f *FunctionalAcknowledgement) outbox.Event {
 	group, message, groups := p.format.numbersIn(f)
 	return outbox.Event{Partner: p.owner.ID, ID: g.NewID(), Month: month(now, p.owner, p.owner.Retention.Acknowledgements),
 		Kind: outbox.KindAcknowledgement, Type: outbox.AcknowledgementDue, Subject: p.owner.ID + "/" + p.key.ID, Targets: []string{outbox.AcknowledgementTargets[by]},

@@ -90,11 +90,11 @@ func (g *Gateway) Reserve(partner, key string) (release func(), ok bool) {
 }
 
 // lockKeys waits until no other delivery in this process holds any key of in, and locks them all.
-func (g *Gateway) lockKeys(in *intake) (unlock func(), ok bool) {
+func (g *Gateway) lockKeys(in *deliveryState) (unlock func(), ok bool) {
 	waiters := &g.limiters.partner(in.Partner.ID).keyWaiters
 	waiters.Add(1)
 	defer waiters.Add(-1)
-	return g.limiters.keys.Lock(in.refs(), in.mayWait)
+	return g.limiters.keys.Lock(in.refs(), in.waitBudget)
 }
 
 // connUse is what a delivery needs a database connection for.
@@ -115,12 +115,12 @@ func deliveryConns(poolSize int32) int64 {
 // it must not count against the partner's own share.
 func refusalAccount(partner string) string { return partner + "/refused" }
 
-// acquire waits until in may use a database connection, for at most in.mayWait. Operator actions are not limited.
+// acquire waits until in may use a database connection, for at most in.waitBudget. Operator actions are not limited.
 //
 // The last connection of each share, and of the total, is kept for lookups, so that a delivery with a free key can
 // pass those that are blocked on locked keys.
-func (g *Gateway) acquire(ctx context.Context, in *intake, use connUse) (release func(), err error) {
-	if in.mayWait == nil {
+func (g *Gateway) acquire(ctx context.Context, in *deliveryState, use connUse) (release func(), err error) {
+	if in.waitBudget == nil {
 		return func() {}, nil
 	}
 	l := &g.limiters
@@ -146,7 +146,7 @@ func (g *Gateway) acquire(ctx context.Context, in *intake, use connUse) (release
 		}
 	}
 	for ; use >= lookupConn; use-- {
-		request := admission.Request{Limits: levels[use].limits, Partner: account, N: 1, Wait: in.mayWait}
+		request := admission.Request{Limits: levels[use].limits, Partner: account, N: 1, Wait: in.waitBudget}
 		if levels[use].lease, err = levels[use].limiter.Acquire(ctx, request); err != nil {
 			release()
 			return nil, err
@@ -176,7 +176,7 @@ func (g *Gateway) withCPU(ctx context.Context, d *Delivery, limited bool, do fun
 }
 
 // splitWithCPU runs split in a CPU slot.
-func (g *Gateway) splitWithCPU(ctx context.Context, d *Delivery) (in *intake, err error) {
+func (g *Gateway) splitWithCPU(ctx context.Context, d *Delivery) (in *deliveryState, err error) {
 	err = g.withCPU(ctx, d, true, func() error {
 		in, err = g.split(d)
 		return err

@@ -20,7 +20,7 @@ const (
 )
 
 // estimateMemory returns the bytes needed to prepare and write parts.
-func (g *Gateway) estimateMemory(in *intake, parts []*part) int64 {
+func (g *Gateway) estimateMemory(in *deliveryState, parts []*part) int64 {
 	size := in.Payload.Size()
 	n := size * retainedFactor
 	if size > g.retained() {
@@ -40,22 +40,22 @@ func (g *Gateway) estimateMemory(in *intake, parts []*part) int64 {
 	return n + compared*compareFactor
 }
 
-// reserveMemory waits, for at most in.mayWait, until there is memory to prepare parts. The reservation is capped at
+// reserveMemory waits, for at most in.waitBudget, until there is memory to prepare parts. The reservation is capped at
 // the partner's share, so a delivery of any size can run alone. A restarted delivery that needs more, for example
 // because it has become a drift, gets it at once or fails with ErrCrowded. Operator actions are not limited.
-func (g *Gateway) reserveMemory(ctx context.Context, in *intake, parts []*part) (err error) {
-	if in.mayWait == nil || len(parts) == 0 {
+func (g *Gateway) reserveMemory(ctx context.Context, in *deliveryState, parts []*part) (err error) {
+	if in.waitBudget == nil || len(parts) == 0 {
 		return nil
 	}
 	total := cmp.Or(g.Memory, admission.ProcessBudget().Documents)
 	limits := admission.Limits{Total: total, Share: admission.Share(in.Partner, total), Light: total / 64}
 	n := min(g.estimateMemory(in, parts), limits.Share)
-	if in.room != nil {
-		return in.room.Resize(max(n, in.room.Size()), limits)
+	if in.memoryLease != nil {
+		return in.memoryLease.Resize(max(n, in.memoryLease.Size()), limits)
 	}
-	in.room, err = g.limiters.memory.Acquire(ctx, admission.Request{Limits: limits, Partner: in.Partner.ID, N: n, Wait: in.mayWait})
+	in.memoryLease, err = g.limiters.memory.Acquire(ctx, admission.Request{Limits: limits, Partner: in.Partner.ID, N: n, Wait: in.waitBudget})
 	return err
 }
 
 // releaseMemory returns the delivery's reservation, if it has one.
-func (g *Gateway) releaseMemory(in *intake) { in.room.Release() }
+func (g *Gateway) releaseMemory(in *deliveryState) { in.memoryLease.Release() }

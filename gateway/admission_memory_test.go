@@ -19,14 +19,14 @@ func reserved(g *Gateway) int64 {
 func withMemory(bytes int64) *Gateway { return &Gateway{Memory: bytes} }
 
 // deliveryOfSize is a delivery of size bytes that may not wait.
-func deliveryOfSize(partner string, size int64) (*intake, []*part) {
+func deliveryOfSize(partner string, size int64) (*deliveryState, []*part) {
 	p := &part{key: dedup.Ref{Partner: partner, ID: "K"}, ic: &edi.Interchange{Length: size}}
-	return &intake{Delivery: &Delivery{Partner: &partners.Partner{ID: partner}, Payload: edi.Bytes(make([]byte, size))}, parts: []*part{p}, mayWait: new(time.Duration)}, []*part{p}
+	return &deliveryState{Delivery: &Delivery{Partner: &partners.Partner{ID: partner}, Payload: edi.Bytes(make([]byte, size))}, parts: []*part{p}, waitBudget: new(time.Duration)}, []*part{p}
 }
 
 func TestMemoryReservations(t *testing.T) {
 	const mib = 1 << 20
-	enter := func(t *testing.T, g *Gateway, partner string, size int64) (in *intake, ok bool) {
+	enter := func(t *testing.T, g *Gateway, partner string, size int64) (in *deliveryState, ok bool) {
 		t.Helper()
 		in, parts := deliveryOfSize(partner, size)
 		return in, g.reserveMemory(t.Context(), in, parts) == nil
@@ -67,7 +67,7 @@ func TestMemoryReservations(t *testing.T) {
 	})
 	t.Run("what finds all of it full goes before what came later, unless that is small", func(t *testing.T) {
 		g := withMemory(64 * mib)
-		var first []*intake
+		var first []*deliveryState
 		for _, partner := range []string{"acme", "bolt"} {
 			for range 3 {
 				in, ok := enter(t, g, partner, mib)
@@ -81,7 +81,7 @@ func TestMemoryReservations(t *testing.T) {
 		wait := func(partner string, size int64) chan error {
 			in, parts := deliveryOfSize(partner, size)
 			long, done := time.Hour, make(chan error, 1)
-			in.mayWait = &long
+			in.waitBudget = &long
 			go func() { done <- g.reserveMemory(t.Context(), in, parts) }()
 			for g.limiters.memory.Usage(partner).Waiting == 0 && len(done) == 0 {
 				time.Sleep(time.Millisecond)

@@ -44,7 +44,7 @@ func (g *Gateway) begin(ctx context.Context) (*pgtx.Tx, error) {
 }
 
 // beginFor starts a transaction within the connection share of the delivery's partner.
-func (g *Gateway) beginFor(ctx context.Context, in *intake) (*pgtx.Tx, error) {
+func (g *Gateway) beginFor(ctx context.Context, in *deliveryState) (*pgtx.Tx, error) {
 	release, err := g.acquire(ctx, in, transactionConn)
 	if err != nil {
 		return nil, err
@@ -60,8 +60,8 @@ func (g *Gateway) beginFor(ctx context.Context, in *intake) (*pgtx.Tx, error) {
 
 // commitAlone stores one delivery in its own transaction: claim new keys, lock known keys, classify, check document keys,
 // write. With pgtx.ErrUnknownCommit it also returns the receipt that may have been committed.
-func (g *Gateway) commitAlone(ctx context.Context, in *intake) (*Receipt, error) {
-	pl, err := g.decide(in) // from the unlocked lookup, because a claim inserts the complete row of a new key
+func (g *Gateway) commitAlone(ctx context.Context, in *deliveryState) (*Receipt, error) {
+	pl, err := g.planDelivery(in) // from the unlocked lookup, because a claim inserts the complete row of a new key
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func (g *Gateway) commitAlone(ctx context.Context, in *intake) (*Receipt, error)
 	if err != nil {
 		return nil, err
 	}
-	if in.foreseen {
+	if in.dryRun {
 		return rows.receipt, nil
 	}
 	g.write(ctx, tx, rows)
@@ -96,7 +96,7 @@ func (g *Gateway) commitAlone(ctx context.Context, in *intake) (*Receipt, error)
 
 // replan classifies a delivery again, from the keys as read under their locks, and takes over the earlier plan's claims.
 func (g *Gateway) replan(tx *pgtx.Tx, claimed *plan) (*plan, error) {
-	pl, err := g.decide(claimed.in)
+	pl, err := g.planDelivery(claimed.in)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (g *Gateway) completePlan(ctx context.Context, tx *pgtx.Tx, pl *plan) (rows
 	if pl.closed, err = pl.closeTransportDrifts(); err != nil {
 		return nil, err
 	}
-	if err := g.guard(ctx, tx, pl); err != nil {
+	if err := g.checkDocumentKeys(ctx, tx, pl); err != nil {
 		return nil, err
 	}
 	r, err := g.receipt(pl)
@@ -123,7 +123,7 @@ const confirmTimeout = 3 * time.Second
 
 // confirmCommit returns r if a delivery whose COMMIT went unanswered turns out to be committed and durable. A missing
 // journal row proves nothing, because the COMMIT may still be running, so the partner has to retry in that case.
-func (g *Gateway) confirmCommit(ctx context.Context, in *intake, r *Receipt, lost error) (*Receipt, error) {
+func (g *Gateway) confirmCommit(ctx context.Context, in *deliveryState, r *Receipt, lost error) (*Receipt, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), confirmTimeout)
 	defer cancel()
 	committed, err := journal.Committed(ctx, g.Pool, in.Partner.ID, in.id)

@@ -64,14 +64,14 @@ func (pl *plan) conflicts() bool {
 const maxCopies = 1000
 
 // queueCopyLookup looks for drift alerts that hold an interchange or a document that the plans process, and stores the
-// matches in intake.copies. It queues one statement per partner.
+// matches in deliveryState.copies. It queues one statement per partner.
 func queueCopyLookup(tx *pgtx.Tx, plans ...*plan) {
-	wanted := map[string]map[[32]byte][]*intake{}
+	wanted := map[string]map[[32]byte][]*deliveryState{}
 	for _, pl := range plans {
 		pl.in.copies = nil
 		want := func(partner string, digest [32]byte) {
 			if wanted[partner] == nil {
-				wanted[partner] = map[[32]byte][]*intake{}
+				wanted[partner] = map[[32]byte][]*deliveryState{}
 			}
 			if !slices.Contains(wanted[partner][digest], pl.in) {
 				wanted[partner][digest] = append(wanted[partner][digest], pl.in)
@@ -119,7 +119,7 @@ func lockRows(ctx context.Context, tx *pgtx.Tx, refs []dedup.Ref) error {
 
 // lockAndRead locks sorted keys, then reads them with their variants, open alerts and stored acknowledgements. The
 // read is a separate statement, because the locking statement sees the snapshot from before its wait.
-func (in *intake) lockAndRead(ctx context.Context, tx *pgtx.Tx, refs ...dedup.Ref) error {
+func (in *deliveryState) lockAndRead(ctx context.Context, tx *pgtx.Tx, refs ...dedup.Ref) error {
 	if err := lockRows(ctx, tx, refs); err != nil {
 		return err
 	}

@@ -123,7 +123,7 @@ func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outb
 		return events
 	}
 	e := g.newEvent(d.pl.in.now, p.owner, outbox.KindEvent, outbox.DocumentCreated, d.MessageID, documentCreated{
-		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, classes[p.judged[i].class], hexOf(d.MessageSHA256)})
+		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, classes[p.results[i].class], hexOf(d.MessageSHA256)})
 	if to := p.owner.Policy.HandOver; to != "" && to != "none" {
 		e.Targets = []string{to}
 	}
@@ -132,8 +132,8 @@ func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outb
 
 // documentRow returns the row for the document of message i.
 func (pl *plan) documentRow(r *result, i int, d *documents.Document, rev revisionLinks) documents.Row {
-	if len(r.p.elsewhere) > 0 {
-		d.KeepElsewhere(r.p.elsewhere[i])
+	if len(r.p.duplicateSSCCs) > 0 {
+		d.KeepElsewhere(r.p.duplicateSSCCs[i])
 	}
 	row := documents.Row{
 		Document: r.withKeyFinding(i, d), State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
@@ -157,14 +157,14 @@ type revisionLinks struct {
 // revisions returns the links of the plan's new documents by document ID.
 func (pl *plan) revisions() map[uuid.UUID]revisionLinks {
 	links := map[uuid.UUID]revisionLinks{}
-	for _, x := range slices.Concat(pl.again, pl.supersede) {
+	for _, x := range slices.Concat(pl.reissued, pl.supersede) {
 		l := revisionLinks{number: x.number, supersedes: &x.old}
 		if x.cancel {
 			l.cancelledBy = &x.new // a cancellation is never live itself
 		}
 		links[x.new] = l
 	}
-	for _, x := range pl.stale {
+	for _, x := range pl.outdated {
 		links[x.old] = revisionLinks{number: x.number, supersededBy: &x.new}
 	}
 	return links

@@ -30,13 +30,13 @@ type committers struct {
 
 // member is a delivery in a group, with its result.
 type member struct {
-	in      *intake
+	in      *deliveryState
 	receipt *Receipt
 	err     error
 }
 
 // commitInGroupOrAlone commits a prepared delivery, together with others if it is eligible.
-func (g *Gateway) commitInGroupOrAlone(ctx context.Context, in *intake) (*Receipt, error) {
+func (g *Gateway) commitInGroupOrAlone(ctx context.Context, in *deliveryState) (*Receipt, error) {
 	if !in.groupable() {
 		return g.commitAlone(ctx, in)
 	}
@@ -60,7 +60,7 @@ func (g *Gateway) commitInGroupOrAlone(ctx context.Context, in *intake) (*Receip
 }
 
 // groupable reports whether a delivery is small, in memory, and had no known key at the lookup.
-func (in *intake) groupable() bool {
+func (in *deliveryState) groupable() bool {
 	_, inMemory := in.Payload.InMemory()
 	if !inMemory || len(in.keys)+len(in.alsoLock) > 0 || in.Payload.Size()+in.evidenceSize() > groupPayload {
 		return false
@@ -70,13 +70,13 @@ func (in *intake) groupable() bool {
 		if !p.prepared || !p.retained || p.owner.ID != in.Partner.ID {
 			return false
 		}
-		messages += len(p.judged)
+		messages += len(p.results)
 	}
 	return messages > 0 && messages <= groupMessages
 }
 
 // discardPlan discards the keys and alerts that planning added to a delivery with no known keys.
-func (in *intake) discardPlan() {
+func (in *deliveryState) discardPlan() {
 	clear(in.keys)
 	clear(in.alerts)
 }
@@ -92,7 +92,7 @@ func (g *Gateway) commitGroup(members []*member) {
 	var grouped []*member
 	var plans []*plan
 	for _, m := range members {
-		if pl, err := g.decide(m.in); err == nil && pl.onlyFirstDeliveries() {
+		if pl, err := g.planDelivery(m.in); err == nil && pl.onlyFirstDeliveries() {
 			grouped, plans = append(grouped, m), append(plans, pl)
 		}
 	}

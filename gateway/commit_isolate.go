@@ -79,11 +79,11 @@ func (g *Gateway) isolateFailure(ctx context.Context, pl *plan, cause error) int
 func (p *part) markUnstorable(i int, invalid bool) {
 	at := edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1}
 	if invalid {
-		p.judged[i] = p.refuse(i, &edi.Error{Code: "not-storable", Standard: "18", Severity: edi.SeverityError, Location: at,
+		p.results[i] = p.rejectMessage(i, &edi.Error{Code: "not-storable", Standard: "18", Severity: edi.SeverityError, Location: at,
 			Text: "The message contains a value that cannot be stored."})
 		return
 	}
-	p.judged[i] = judgement{fate: dedup.DeadMsg}
-	p.remember(i, []*edi.Error{{Code: "not-processed", Severity: edi.SeverityNote, Location: at,
+	p.results[i] = messageResult{status: dedup.DeadMsg}
+	p.addFindings(i, []*edi.Error{{Code: "not-processed", Severity: edi.SeverityNote, Location: at,
 		Text: "The message was stored, but an internal error prevented its processing."}})
 }

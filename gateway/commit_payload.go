@@ -54,12 +54,12 @@ func (pl *plan) placePayload() {
 			if keep = true; blocksPurge(r.variant) {
 				whole.Month = journal.Held
 			}
-		case r.variant == nil && !r.stored && !in.overQuarantine:
+		case r.variant == nil && !r.stored && !in.overRejectionQuota:
 			keep = true
 		}
 	}
-	newTransportVariant := pl.tvariant != nil && pl.tvariant.DeliveryID == in.id
-	if newTransportVariant && pl.tvariant.State == dedup.Quarantined {
+	newTransportVariant := pl.transportVariant != nil && pl.transportVariant.DeliveryID == in.id
+	if newTransportVariant && pl.transportVariant.State == dedup.Quarantined {
 		keep, whole.Month = true, journal.Held
 	}
 	if in.decided != nil && !in.isDecoded() { // stored when it drifted, but without any decoded text
@@ -68,7 +68,7 @@ func (pl *plan) placePayload() {
 	if keep {
 		pl.payloads = append(pl.payloads, storedPayload{partner: in.Partner.ID, ref: whole, length: in.Payload.Size()})
 		if newTransportVariant {
-			setPayload(pl.tkey, pl.tvariant, whole)
+			setPayload(pl.transportKey, pl.transportVariant, whole)
 		}
 	}
 	for _, r := range pl.results {

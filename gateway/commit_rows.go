@@ -33,7 +33,7 @@ func (g *Gateway) deliveryRows(pl *plan, r *Receipt) (*rowSet, error) {
 			s.redelivered = append(s.redelivered, k.Ref)
 		}
 	}
-	redelivered(pl.tkey)
+	redelivered(pl.transportKey)
 	for _, res := range pl.results {
 		redelivered(res.key)
 		if res.row != nil && res.row.Effect.works() && res.variant.State == dedup.Received {
@@ -49,7 +49,7 @@ func (g *Gateway) deliveryRows(pl *plan, r *Receipt) (*rowSet, error) {
 			return nil, wrap("encode the receipt", err)
 		}
 		s.acks = append(s.acks, &journal.Acknowledgement{
-			Partner: pl.in.Partner.ID, ID: pl.tvariant.Ack.ID, Month: pl.tvariant.Ack.Month,
+			Partner: pl.in.Partner.ID, ID: pl.transportVariant.Ack.ID, Month: pl.transportVariant.Ack.Month,
 			Status: int16(r.Rendered.Status), ContentType: r.Rendered.ContentType, Fields: r.Rendered.Fields,
 			Receipt: r.Rendered.Body, Answer: parts, Binding: pl.in.Binding,
 		})
@@ -147,7 +147,9 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 }
 
 // took returns the processing time so far, in microseconds.
-func (in *intake) took() int32 { return int32(min(time.Since(in.started).Microseconds(), 1<<31-1)) }
+func (in *deliveryState) took() int32 {
+	return int32(min(time.Since(in.started).Microseconds(), 1<<31-1))
+}
 
 // month returns the purge month, and thus the partition, of a row that is retained for keep. Rows of a partner under
 // legal hold go to the held partition, which is never purged.

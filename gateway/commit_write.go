@@ -33,9 +33,9 @@ func (g *Gateway) write(ctx context.Context, tx *pgtx.Tx, sets ...*rowSet) {
 		s.writeAlerts(ctx, tx)
 		events = append(events, g.events(s.plan)...) // after the documents, so that event IDs follow causal order
 		if s.receipt != nil && !s.answered {
-			tx.Check(g.sendElsewhere(ctx, tx, s.plan, s.receipt))
+			tx.Check(g.queueAsyncReceipt(ctx, tx, s.plan, s.receipt))
 		} else if s.receipt != nil {
-			events = appendEvent(events, g.receiptDue(s.in, s.receipt))
+			events = appendEvent(events, g.asyncReceiptEvent(s.in, s.receipt))
 		}
 		for _, d := range s.deliveries {
 			d.Took, all.deliveries = s.in.took(), append(all.deliveries, d)
@@ -94,7 +94,7 @@ func (pl *plan) writeAlerts(ctx context.Context, tx *pgtx.Tx) {
 		dedup.QueueAlertClose(tx.Batch, pl.in.Partner.ID, c.Alert, "resolved", "its interchange was processed with delivery "+pl.in.id.String())
 	}
 	for _, c := range pl.in.copies {
-		if c.told {
+		if c.reported {
 			dedup.QueueCopySeen(tx.Batch, c.partner, c.Alert, pl.in.messageID())
 		}
 	}
@@ -116,7 +116,7 @@ func (r *result) quarantinedDocuments() (digests [][]byte) {
 	if r.p == nil || r.drift.joined || r.row.Effect != Quarantine {
 		return nil
 	}
-	for i := range min(len(r.p.judged), maxCopies) {
+	for i := range min(len(r.p.results), maxCopies) {
 		if digest := r.p.copyOf(i); digest != ([32]byte{}) {
 			digests = append(digests, digest[:])
 		}

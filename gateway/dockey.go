@@ -12,12 +12,12 @@ import (
 	"github.com/edigw/edigw/internal/pgtx"
 )
 
-// guard runs the document key check, which keeps a business document from being posted twice when it arrives in
+// checkDocumentKeys runs the document key check, which keeps a business document from being posted twice when it arrives in
 // different interchanges. Each message that the plan would post is posted, absorbed or held for review; see
 // "Documents" in docs/reference/outcomes.md. The SSCCs of messages that are not absorbed are then checked.
-func (g *Gateway) guard(ctx context.Context, s *pgtx.Tx, pl *plan) error {
-	if !pl.unitsAsked { // sent with the claims
-		queueUnits(s.Batch, pl)
+func (g *Gateway) checkDocumentKeys(ctx context.Context, s *pgtx.Tx, pl *plan) error {
+	if !pl.ssccsQueued { // sent with the claims
+		queueSSCCLookup(s.Batch, pl)
 	}
 	if err := pl.claimDocumentKeys(ctx, s); err != nil {
 		return err
@@ -26,7 +26,7 @@ func (g *Gateway) guard(ctx context.Context, s *pgtx.Tx, pl *plan) error {
 	if err := g.matchDocuments(ctx, s, pl); err != nil {
 		return err
 	}
-	if err := pl.judgeUnits(); err != nil {
+	if err := pl.checkSSCCs(); err != nil {
 		return err
 	}
 	for _, r := range pl.results {
@@ -41,9 +41,9 @@ func (g *Gateway) guard(ctx context.Context, s *pgtx.Tx, pl *plan) error {
 	return g.adviseHeld(pl)
 }
 
-// guardPurge returns the earliest purge date of a document key. The key must outlive the interchange keys that
+// documentKeyPurgeDate returns the earliest purge date of a document key. The key must outlive the interchange keys that
 // refer to it. Duplicates extend those without touching the document key, hence twice the window.
-func guardPurge(now time.Time, window time.Duration) time.Time {
+func documentKeyPurgeDate(now time.Time, window time.Duration) time.Time {
 	return purgeOn(now, 2*window)
 }
 
@@ -53,7 +53,7 @@ type post struct {
 	i int // index in the interchange
 }
 
-func (p post) judged() *judgement { return &p.r.p.judged[p.i] }
+func (p post) judged() *messageResult { return &p.r.p.results[p.i] }
 
 func (p post) identity() (identity, error) { return p.r.p.ids.at(p.i) }
 
@@ -105,7 +105,7 @@ type supersession struct {
 func (pl *plan) apply(x *message, m match) *dedup.Guard {
 	p := x.post
 	if m.guard != nil {
-		m.guard.KeepUntil(guardPurge(pl.in.now, p.r.p.owner.Retention.DedupWindow))
+		m.guard.KeepUntil(documentKeyPurgeDate(pl.in.now, p.r.p.owner.Retention.DedupWindow))
 	}
 	switch {
 	case m.kind == matchNone:
@@ -236,7 +236,7 @@ func (pl *plan) replace(p post, gd *dedup.Guard, old uuid.UUID, stamp string) {
 // postAgain makes the message's document the next revision under a key that has no live document.
 func (pl *plan) postAgain(p post, gd *dedup.Guard) {
 	cancel := p.revision() == documents.RevisionCancel
-	pl.again = append(pl.again, supersession{partner: gd.Partner, old: gd.Latest(), new: p.documentID(),
+	pl.reissued = append(pl.reissued, supersession{partner: gd.Partner, old: gd.Latest(), new: p.documentID(),
 		number: len(gd.Documents) + 1, cancel: cancel})
 	if cancel {
 		p.note(noteAlreadyVoid)
@@ -245,7 +245,7 @@ func (pl *plan) postAgain(p post, gd *dedup.Guard) {
 
 // postOutdated stores a revision that arrived after a newer one, as already superseded.
 func (pl *plan) postOutdated(p post, gd *dedup.Guard, content [32]byte) {
-	pl.stale = append(pl.stale, supersession{partner: gd.Partner, old: p.documentID(), new: gd.Latest(), number: len(gd.Documents) + 1})
+	pl.outdated = append(pl.outdated, supersession{partner: gd.Partner, old: p.documentID(), new: gd.Latest(), number: len(gd.Documents) + 1})
 	gd.PostStale(content, p.documentID())
 	gd.Over(p.documentID(), dedup.End{Superseded: true, Cancellation: p.revision() == documents.RevisionCancel})
 	p.note(noteOutdated)

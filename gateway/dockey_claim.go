@@ -108,7 +108,7 @@ func (pl *plan) groupByNumber() error {
 // queueDocumentKeys queues the fast path, and the SSCC lookup, for plans that share a transaction. A plan with more
 // numbers than fit in one batch is left to Gateway.guard.
 func queueDocumentKeys(b *pgx.Batch, plans ...*plan) error {
-	queueUnits(b, plans...)
+	queueSSCCLookup(b, plans...)
 	var claims keyClaims
 	for _, pl := range plans {
 		if err := pl.groupByNumber(); err != nil {
@@ -257,5 +257,5 @@ func sameKind(a, b *documents.Profile) bool { return a.Class == b.Class && a.Tes
 func (pl *plan) newGuard(p post, key [32]byte) *dedup.Guard {
 	owner := p.r.p.owner
 	return &dedup.Guard{GuardRef: dedup.GuardRef{Partner: owner.ID, Key: key}, MessageID: p.r.key.ID,
-		PurgeOn: guardPurge(pl.in.now, owner.Retention.DedupWindow)}
+		PurgeOn: documentKeyPurgeDate(pl.in.now, owner.Retention.DedupWindow)}
 }

@@ -147,7 +147,7 @@ func (x *identities) close() {
 // It is zero if the message has no document. Copy detection is advisory: an unreadable record also yields zero, and
 // fails the delivery when the document key check reads it.
 func (p *part) copyOf(i int) [32]byte {
-	if i >= len(p.judged) {
+	if i >= len(p.results) {
 		return [32]byte{}
 	}
 	id, _ := p.ids.at(i)

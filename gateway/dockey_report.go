@@ -60,7 +60,7 @@ var keyFindings = [...]struct{ code, text string }{
 
 func (p post) note(n keyNote) {
 	if p.r.keyNotes == nil {
-		p.r.keyNotes = make([]keyNote, len(p.r.p.judged))
+		p.r.keyNotes = make([]keyNote, len(p.r.p.results))
 	}
 	p.r.keyNotes[p.i] = n
 }
@@ -108,7 +108,7 @@ func (r *result) withKeyFinding(i int, d *documents.Document) *documents.Documen
 func (g *Gateway) openHeldAlerts(pl *plan, r *result) error {
 	byClass := map[string][]int{}
 	for _, i := range r.held {
-		class := classes[r.p.judged[i].class]
+		class := classes[r.p.results[i].class]
 		byClass[class] = append(byClass[class], i)
 	}
 	for _, class := range slices.Sorted(maps.Keys(byClass)) {

@@ -14,12 +14,12 @@ import (
 
 // ruling holds what an operator's decision changes about the document key check.
 type ruling struct {
-	row     *DecisionRow
-	leave   map[uuid.UUID]*documents.Brought // documents of the superseded payloads; they do not count as duplicates
-	over    map[uuid.UUID]bool               // those of them that a posted message supersedes
-	why     map[int]string                   // by message index: why it cannot be posted
-	touched []string                         // the state of the document keys involved, compared again at approval
-	further int                              // documents posted in addition to one with the same number
+	row         *DecisionRow
+	superseding map[uuid.UUID]*documents.Brought // documents of the superseded payloads; they do not count as duplicates
+	superseded  map[uuid.UUID]bool               // those of them that a posted message supersedes
+	why         map[int]string                   // by message index: why it cannot be posted
+	touched     []string                         // the state of the document keys involved, compared again at approval
+	further     int                              // documents posted in addition to one with the same number
 }
 
 // applyDecision decides a message that an operator's decision posts and that matches a posted document. Like apply,
@@ -70,8 +70,8 @@ func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool 
 	for i, d := range gd.Documents {
 		end := gd.Ends[d]
 		switch same := gd.Contents[i] == content; {
-		case u.leave[d] != nil:
-			if !u.leave[d].Over {
+		case u.superseding[d] != nil:
+			if !u.superseding[d].Over {
 				gone = append(gone, d)
 			}
 			continue
@@ -117,7 +117,7 @@ func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool 
 		pl.postAgain(p, gd)
 	}
 	for _, d := range gone {
-		u.over[d] = true
+		u.superseded[d] = true
 		pl.replace(p, gd, d, stamp)
 	}
 	p.post(gd, content)
@@ -129,7 +129,7 @@ func (u *ruling) ends(number string) bool {
 	if u == nil {
 		return false
 	}
-	for _, d := range u.leave {
+	for _, d := range u.superseding {
 		if d.Class == documents.ClassDespatch && d.Number == number {
 			return true
 		}
@@ -161,7 +161,7 @@ func (u *ruling) passHeld(pl *plan, p post, content [32]byte, gd *dedup.Guard) b
 		u.further++
 	case stands:
 		pl.replace(p, gd, old, documents.StampOfDecision)
-		u.over[old] = true
+		u.superseded[old] = true
 	default:
 		pl.postAgain(p, gd)
 	}
@@ -169,8 +169,8 @@ func (u *ruling) passHeld(pl *plan, p post, content [32]byte, gd *dedup.Guard) b
 	return true
 }
 
-// inTheWay returns the reasons why messages cannot be posted, in message order.
-func (u *ruling) inTheWay() []string {
+// obstacles returns the reasons why messages cannot be posted, in message order.
+func (u *ruling) obstacles() []string {
 	var why []string
 	for _, i := range slices.Sorted(maps.Keys(u.why)) {
 		why = append(why, u.why[i])
@@ -178,11 +178,11 @@ func (u *ruling) inTheWay() []string {
 	return why
 }
 
-// lacking returns the live documents that the replacing payload omits, ordered by ID.
-func (u *ruling) lacking() []*documents.Brought {
+// omitted returns the live documents that the replacing payload omits, ordered by ID.
+func (u *ruling) omitted() []*documents.Brought {
 	var list []*documents.Brought
-	for id, d := range u.leave {
-		if !d.Over && !u.over[id] {
+	for id, d := range u.superseding {
+		if !d.Over && !u.superseded[id] {
 			list = append(list, d)
 		}
 	}

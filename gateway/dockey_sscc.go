@@ -24,12 +24,12 @@ type namedUnit struct {
 	number  string // of the despatch advice
 }
 
-// errElsewhere restarts a delivery after messages were rejected for duplicate SSCCs.
-var errElsewhere = fmt.Errorf("SSCCs are used in other despatch advices: %w", errRestart)
+// errDuplicateSSCC restarts a delivery after messages were rejected for duplicate SSCCs.
+var errDuplicateSSCC = fmt.Errorf("SSCCs are used in other despatch advices: %w", errRestart)
 
-// noteUnits records the SSCCs of message i for the duplicate check, unless the check is off or the message is a
+// noteSSCCs records the SSCCs of message i for the duplicate check, unless the check is off or the message is a
 // cancellation.
-func (p *part) noteUnits(i int, d *documents.Document) {
+func (p *part) noteSSCCs(i int, d *documents.Document) {
 	if d == nil || len(d.Units()) == 0 || d.Revision() == documents.RevisionCancel || checks.Of(p.owner.Policy.Checks, documents.CodeElsewhere) == checks.Off {
 		return
 	}
@@ -42,9 +42,9 @@ func (p *part) noteUnits(i int, d *documents.Document) {
 	}
 }
 
-// queueUnits looks for the SSCCs of the despatch advices to be posted in those already posted. It queues one statement
+// queueSSCCLookup looks for the SSCCs of the despatch advices to be posted in those already posted. It queues one statement
 // per partner, and none if there are no SSCCs. It takes no locks, so concurrent deliveries can miss each other.
-func queueUnits(b *pgx.Batch, plans ...*plan) {
+func queueSSCCLookup(b *pgx.Batch, plans ...*plan) {
 	type of struct {
 		partner string
 		test    bool
@@ -57,13 +57,13 @@ func queueUnits(b *pgx.Batch, plans ...*plan) {
 	var order []of
 	units := map[of][]named{}
 	for _, pl := range plans {
-		pl.unitsAsked = true
+		pl.ssccsQueued = true
 		for _, r := range pl.results {
 			p := r.p
 			if p == nil {
 				continue
 			}
-			p.elsewhere = nil
+			p.duplicateSSCCs = nil
 			k := of{p.owner.ID, p.ic.Test}
 			for i := range p.units {
 				if _, posted := slices.BinarySearch(r.posts, p.units[i].message); !posted {
@@ -88,7 +88,7 @@ func queueUnits(b *pgx.Batch, plans ...*plan) {
 				first[x.u.SSCC] = x
 				ssccs, numbers, asked = append(ssccs, x.u.SSCC), append(numbers, x.u.number), append(asked, x)
 			case before.u.number != x.u.number:
-				x.p.foundElsewhere(x.u, before.u.number, writtenDay(before.p.ic.Date))
+				x.p.addDuplicateSSCC(x.u, before.u.number, writtenDay(before.p.ic.Date))
 			}
 		}
 		documents.QueueCarried(b, k.partner, k.test, ssccs, numbers, func(c documents.Carried) {
@@ -96,17 +96,17 @@ func queueUnits(b *pgx.Batch, plans ...*plan) {
 			if x.pl.ruling.ends(c.Number) {
 				return
 			}
-			x.p.foundElsewhere(x.u, c.Number, c.Received.UTC().Format("2006-01-02"))
+			x.p.addDuplicateSSCC(x.u, c.Number, c.Received.UTC().Format("2006-01-02"))
 		})
 	}
 }
 
-func (p *part) foundElsewhere(u *namedUnit, number, day string) {
-	if p.elsewhere == nil {
-		p.elsewhere = map[int][]*edi.Error{}
+func (p *part) addDuplicateSSCC(u *namedUnit, number, day string) {
+	if p.duplicateSSCCs == nil {
+		p.duplicateSSCCs = map[int][]*edi.Error{}
 	}
 	i := int(u.message)
-	p.elsewhere[i] = append(p.elsewhere[i], documents.Elsewhere(u.Unit, number, day))
+	p.duplicateSSCCs[i] = append(p.duplicateSSCCs[i], documents.Elsewhere(u.Unit, number, day))
 }
 
 // writtenDay formats CCYYMMDD as CCYY-MM-DD.
@@ -117,33 +117,33 @@ func writtenDay(date string) string {
 	return date[:4] + "-" + date[4:6] + "-" + date[6:]
 }
 
-// judgeUnits rejects messages with duplicate SSCCs if the partner's checks say so, and then restarts the delivery. It
+// checkSSCCs rejects messages with duplicate SSCCs if the partner's checks say so, and then restarts the delivery. It
 // must follow the document key check, because an absorbed message merely repeats its own SSCCs. A message that an
 // operator decides to post gets the finding but is not rejected; a payload released after a transport drift is treated
 // as an ordinary delivery.
-func (pl *plan) judgeUnits() error {
+func (pl *plan) checkSSCCs() error {
 	refused := false
 	for _, r := range pl.results {
 		p := r.p
-		if p == nil || len(p.elsewhere) == 0 {
+		if p == nil || len(p.duplicateSSCCs) == 0 {
 			continue
 		}
-		maps.DeleteFunc(p.elsewhere, func(i int, _ []*edi.Error) bool { return r.variant.Messages[i].Fate == dedup.Absorbed })
+		maps.DeleteFunc(p.duplicateSSCCs, func(i int, _ []*edi.Error) bool { return r.variant.Messages[i].Fate == dedup.Absorbed })
 		if pl.ruling != nil || checks.Of(p.owner.Policy.Checks, documents.CodeElsewhere) != checks.Refuse {
 			continue
 		}
-		for i, found := range p.elsewhere {
+		for i, found := range p.duplicateSSCCs {
 			errs := slices.Clone(p.errs[i])
 			for _, e := range found {
 				errs = append(errs, documents.Refuse(p.ic.Syntax, e))
 			}
-			p.judged[i] = p.refuse(i, errs...)
+			p.results[i] = p.rejectMessage(i, errs...)
 			refused = true
 		}
-		p.elsewhere = nil
+		p.duplicateSSCCs = nil
 	}
 	if refused {
-		return errElsewhere
+		return errDuplicateSSCC
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// refuseElsewhere is the policy under which a unit of another despatch advice refuses.
+// rejectionMDNEvent is the policy under which a unit of another despatch advice refuses.
 func refuseElsewhere(p *partners.Policy) { p.Checks = partners.Checks{"sscc-elsewhere": "refuse"} }
 
 // shared has two despatch advices with one pallet stand, LS-1 and LS-2.

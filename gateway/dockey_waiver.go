@@ -20,15 +20,15 @@ import (
 // errRejectionReinstated restarts a delivery after a waived rejection has been reinstated.
 var errRejectionReinstated = fmt.Errorf("a rejected document is not a duplicate after all: %w", errRestart)
 
-// mayYield records that only the partner's checks reject message i, and the findings to report if that is waived.
-func (p *part) mayYield(i int, found []*edi.Error) {
+// noteWaivable records that only the partner's checks reject message i, and the findings to report if that is waived.
+func (p *part) noteWaivable(i int, found []*edi.Error) {
 	if p.errs[i] == nil { // the interchange is rejected as a whole
 		return
 	}
-	if p.yields == nil {
-		p.yields = map[int][]*edi.Error{}
+	if p.waivable == nil {
+		p.waivable = map[int][]*edi.Error{}
 	}
-	p.yields[i] = slices.DeleteFunc(slices.Clone(found), func(e *edi.Error) bool {
+	p.waivable[i] = slices.DeleteFunc(slices.Clone(found), func(e *edi.Error) bool {
 		return checks.Of(p.owner.Policy.Checks, e.Code) == checks.Off
 	})
 }
@@ -43,13 +43,13 @@ type waiver struct {
 	waive bool
 }
 
-// yield waives the rejection of messages that seem to repeat a posted document. It reads without locks, once for all
+// waiveRejections waives the rejection of messages that seem to repeat a posted document. It reads without locks, once for all
 // the given interchanges.
-func (g *Gateway) yield(ctx context.Context, in *intake, parts ...*part) error {
+func (g *Gateway) waiveRejections(ctx context.Context, in *deliveryState, parts ...*part) error {
 	var list []waiver
 	for _, p := range parts {
-		if !p.yielded {
-			for i := range p.yields {
+		if !p.waiversChecked {
+			for i := range p.waivable {
 				list = append(list, waiver{p: p, i: i})
 			}
 		}
@@ -65,14 +65,14 @@ func (g *Gateway) yield(ctx context.Context, in *intake, parts ...*part) error {
 		}
 	}
 	for _, p := range parts {
-		p.yielded = true
+		p.waiversChecked = true
 	}
 	return nil
 }
 
 // findRepeats sets waive for each message that its own key absorbs, and for each whose content may be known under
 // another key or digest because the reading rules have changed.
-func (g *Gateway) findRepeats(ctx context.Context, in *intake, list []waiver) (err error) {
+func (g *Gateway) findRepeats(ctx context.Context, in *deliveryState, list []waiver) (err error) {
 	ids, profiles := make([]identity, len(list)), make([]documents.Profile, len(list))
 	refs := make([]dedup.GuardRef, len(list))
 	var numbers []documents.NumberRef
@@ -125,7 +125,7 @@ func (g *Gateway) findRepeats(ctx context.Context, in *intake, list []waiver) (e
 	for k := range list {
 		w := &list[k]
 		if gd := guards[refs[k]]; gd != nil && (gd.Imported || slices.Contains(gd.Contents, ids[k].content)) {
-			_, w.waive = absorbs(gd, ids[k].content, documents.Stamp(w.p.ic, w.i), documents.Revision(w.p.judged[w.i].revision))
+			_, w.waive = absorbs(gd, ids[k].content, documents.Stamp(w.p.ic, w.i), documents.Revision(w.p.results[w.i].revision))
 		}
 	}
 	return nil
@@ -133,27 +133,27 @@ func (g *Gateway) findRepeats(ctx context.Context, in *intake, list []waiver) (e
 
 // swapFindings sets the status of message i, and switches between its findings as rejected and as waived.
 func (p *part) swapFindings(i int, status dedup.Fate) {
-	p.judged[i].fate = status
-	p.errs[i], p.yields[i] = p.yields[i], p.errs[i]
+	p.results[i].status = status
+	p.errs[i], p.waivable[i] = p.waivable[i], p.errs[i]
 }
 
 // waived reports whether the message is to be posted only because its rejection was waived.
 func (p post) waived() bool {
-	_, waived := p.r.p.yields[p.i]
+	_, waived := p.r.p.waivable[p.i]
 	return waived
 }
 
 // reinstateRejections rejects the waived messages that the document key check did not absorb. If there are any, the
 // delivery starts again.
 func (r *result) reinstateRejections() error {
-	if r.p == nil || len(r.p.yields) == 0 {
+	if r.p == nil || len(r.p.waivable) == 0 {
 		return nil
 	}
 	var err error
 	reinstate := func(i int) {
 		if (post{r, i}).waived() {
 			r.p.swapFindings(i, dedup.RefusedMsg)
-			delete(r.p.yields, i)
+			delete(r.p.waivable, i)
 			err = errRejectionReinstated
 		}
 	}

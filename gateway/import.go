@@ -151,7 +151,7 @@ func (c *importBatch) read(x rowReader, rows ImportRows) {
 			}
 			continue
 		}
-		purge := guardPurge(r.entry.at, r.entry.window)
+		purge := documentKeyPurgeDate(r.entry.at, r.entry.window)
 		if !purge.After(today) {
 			r.result = rowExpired
 			continue

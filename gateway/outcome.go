@@ -126,13 +126,13 @@ var Interchanges = []Row{
 			"or messages rejected under older settings or rules",
 		Then: "reprocess those messages; D becomes current", Answer: "by result",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
-			return unfinished(v) && v.Epoch == k.Epoch && fitsStanding(k, len(v.Messages), digestsOf(v)) && (deadLeft(a, v) || staleRefused(a, v))
+			return unfinished(v) && v.Epoch == k.Epoch && containsEffective(k, len(v.Messages), digestsOf(v)) && (deadLeft(a, v) || staleRefused(a, v))
 		}},
 	{Name: "I5", id: ruleAttemptsExhausted, Verdict: Duplicate, Effect: None, Reply: AsStored,
 		Found: "as I4, but only dead messages without attempts remain",
 		Then:  "none; the alert stays open", Answer: "stored: positive with `on_dead: hold`, otherwise negative",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
-			return unfinished(v) && v.Epoch == k.Epoch && fitsStanding(k, len(v.Messages), digestsOf(v)) && hasDead(v)
+			return unfinished(v) && v.Epoch == k.Epoch && containsEffective(k, len(v.Messages), digestsOf(v)) && hasDead(v)
 		}},
 	{Name: "I6", id: ruleFailedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
 		Found: "D is partly, rejected or dead", Then: "none", Answer: "stored; `replaced` if D only ever got 503",
@@ -153,14 +153,14 @@ var Interchanges = []Row{
 	{Name: "I9", id: ruleCorrection, Verdict: Correction, Effect: Process, Reply: ByOutcome,
 		Found: "D is unknown; K has no effective message", Then: "process; D becomes current", Answer: "by result",
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool {
-			return v == nil && k != nil && len(standing(k)) == 0
+			return v == nil && k != nil && len(effectiveMessages(k)) == 0
 		}},
 	{Name: "I10", id: ruleCompletion, Verdict: Completion, Effect: Complete, Reply: ByOutcome,
 		Found: "D is unknown, fits, and has as many messages as the current variant, which is partly; nothing is pending",
 		Then:  "absorb what was posted, absorbed or held; process the rest; D becomes current", Answer: "by result",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Current().State == dedup.Partly && !pending(k) &&
-				fitsStanding(k, len(a.Messages), a.digest) && len(a.Messages) == len(k.Current().Messages)
+				containsEffective(k, len(a.Messages), a.digest) && len(a.Messages) == len(k.Current().Messages)
 		}},
 	{Name: "I11", id: ruleEquivalentContent, Verdict: Drift, Effect: Absorb, Reply: Positive,
 		Found: "D is unknown but has the content digest of the accepted current variant; the drift class is in `absorb` (default: none)",
@@ -273,10 +273,10 @@ func digestsOf(v *dedup.Variant) func(i int) [32]byte {
 	return func(i int) [32]byte { return v.Messages[i].SHA256 }
 }
 
-// standing returns the digests of the effective messages under k: those of the current epoch, in variants that are not
+// effectiveMessages returns the digests of the effective messages under k: those of the current epoch, in variants that are not
 // superseded, that are posted, absorbed, held, pending, or dead but acknowledged positively. A variant whose messages
 // are unknown, such as an imported one, contributes its own digest, which no message matches.
-func standing(k *dedup.Key) map[[32]byte]bool {
+func effectiveMessages(k *dedup.Key) map[[32]byte]bool {
 	s := map[[32]byte]bool{}
 	for _, v := range k.Variants {
 		if v.Epoch != k.Epoch || v.State == dedup.Superseded || v.State == dedup.Quarantined || v.State == dedup.Refused {
@@ -295,9 +295,9 @@ func standing(k *dedup.Key) map[[32]byte]bool {
 	return s
 }
 
-// fitsStanding reports whether the n given digests include every effective message under k.
-func fitsStanding(k *dedup.Key, n int, digest func(i int) [32]byte) bool {
-	s := standing(k)
+// containsEffective reports whether the n given digests include every effective message under k.
+func containsEffective(k *dedup.Key, n int, digest func(i int) [32]byte) bool {
+	s := effectiveMessages(k)
 	for i := range n {
 		delete(s, digest(i))
 	}

@@ -14,8 +14,8 @@ import (
 // attempts left. A message that becomes Posted must still pass the document key check.
 func Settle(a *Arrival, k *dedup.Key, v *dedup.Variant, found []dedup.Fate, again bool) {
 	taken := make([]bool, len(v.Messages))
-	done := had(k, v)
-	here := seen{of: v.Messages} // messages that this call posts
+	done := processedMessages(k, v)
+	here := digestSet{of: v.Messages} // messages that this call posts
 	var attempts map[[32]byte]uint8
 	for i := range v.Messages {
 		m := &v.Messages[i]
@@ -70,16 +70,16 @@ func waitFor(a *Arrival, v *dedup.Variant, taken []bool) {
 	}
 }
 
-// seen is a set of message digests that takes four to eight bytes per message. It is an open-addressing table of
+// digestSet is a set of message digests that takes four to eight bytes per message. It is an open-addressing table of
 // indexes; the digest serves as its own hash.
-type seen struct {
+type digestSet struct {
 	of    []dedup.MessageState
 	slots []int32 // index + 1, or 0 if free
 	used  int
 }
 
 // add inserts message i. It returns false if another message has the same digest.
-func (x *seen) add(i int) bool {
+func (x *digestSet) add(i int) bool {
 	if x.used*4 >= len(x.slots)*3 {
 		old := x.slots
 		x.slots = make([]int32, max(16, 2*len(old)))
@@ -99,7 +99,7 @@ func (x *seen) add(i int) bool {
 }
 
 // slot returns the position of message i's digest, or the free position for it.
-func (x *seen) slot(i int) int {
+func (x *digestSet) slot(i int) int {
 	digest := &x.of[i].SHA256
 	at := int(binary.LittleEndian.Uint64(digest[:])) & (len(x.slots) - 1)
 	for {
@@ -111,8 +111,8 @@ func (x *seen) slot(i int) int {
 	}
 }
 
-// had returns the digests of the messages that have taken effect under k.
-func had(k *dedup.Key, v *dedup.Variant) map[[32]byte]bool {
+// processedMessages returns the digests of the messages that have taken effect under k.
+func processedMessages(k *dedup.Key, v *dedup.Variant) map[[32]byte]bool {
 	done := map[[32]byte]bool{}
 	for _, w := range k.Variants {
 		if w == v && len(k.Variants) == 1 && w.State == 0 {
@@ -186,8 +186,8 @@ func Tell(a *Arrival, v *dedup.Variant, unsupported bool) Answer {
 	return ToldRejected
 }
 
-// tellDrift returns the response to a drift for the given on_drift setting.
-func tellDrift(onDrift string) Answer {
+// driftResponse returns the response to a drift for the given on_drift setting.
+func driftResponse(onDrift string) Answer {
 	if onDrift == "hold" {
 		return ToldDriftHeld
 	}

@@ -16,28 +16,28 @@ import (
 // plan is everything that a delivery will write and respond, derived from its keys and the outcome tables. If any key
 // already exists, the plan is made twice: before the claim, and again under the locks.
 type plan struct {
-	in        *intake
-	transport *TransportRow
-	tkey      *dedup.Key     // the transport key
-	tvariant  *dedup.Variant // its variant for this payload
-	drift     *driftChange   // transport drift
-	noted     bool           // rule T5, or T6 with transport_id: unreliable
-	results   []*result
-	payloads  []storedPayload
-	claims    []*dedup.Key   // new keys, sorted
-	keyCheck  *keyCheck      // nil until the messages to be posted are grouped by number
-	advices   []outbox.Event // application advices for held documents
-	supersede []supersession
-	stale     []supersession // revisions that arrived after a newer one
-	again     []supersession // revisions under a key that has no live document
-	alerts    []*dedup.Alert // alerts on held documents
-	closed    []dedup.Copy   // transport drifts that close because their interchange arrived under another ID
-	kept      []storedPart   // the parts of the transport ID's stored receipt
-	fromStore bool           // the response is the one stored for the transport ID
-	answered  bool           // the transport ID gets a new stored response
-	ruling    *ruling        // set when an operator's decision posts documents
+	in               *deliveryState
+	transport        *TransportRow
+	transportKey     *dedup.Key     // the transport key
+	transportVariant *dedup.Variant // its variant for this payload
+	drift            *driftChange   // transport drift
+	noted            bool           // rule T5, or T6 with transport_id: unreliable
+	results          []*result
+	payloads         []storedPayload
+	claims           []*dedup.Key   // new keys, sorted
+	keyCheck         *keyCheck      // nil until the messages to be posted are grouped by number
+	advices          []outbox.Event // application advices for held documents
+	supersede        []supersession
+	outdated         []supersession // revisions that arrived after a newer one
+	reissued         []supersession // revisions under a key that has no live document
+	alerts           []*dedup.Alert // alerts on held documents
+	closed           []dedup.Copy   // transport drifts that close because their interchange arrived under another ID
+	kept             []storedPart   // the parts of the transport ID's stored receipt
+	fromStore        bool           // the response is the one stored for the transport ID
+	answered         bool           // the transport ID gets a new stored response
+	ruling           *ruling        // set when an operator's decision posts documents
 
-	unitsAsked bool // the SSCC lookup has been queued
+	ssccsQueued bool // the SSCC lookup has been queued
 }
 
 // result is the plan for one interchange.
@@ -76,28 +76,28 @@ type driftChange struct {
 // errUnprepared restarts a delivery whose keys changed so that an interchange now has to be parsed.
 var errUnprepared = fmt.Errorf("the interchange must be parsed first: %w", errRestart)
 
-// decide applies the outcome tables to the delivery and then to each interchange, in payload order, so that each sees
+// planDelivery applies the outcome tables to the delivery and then to each interchange, in payload order, so that each sees
 // the effect of those before it. It modifies in.keys, which must be read again before another call.
-func (g *Gateway) decide(in *intake) (*plan, error) {
+func (g *Gateway) planDelivery(in *deliveryState) (*plan, error) {
 	pl := &plan{in: in}
 	if in.key != (dedup.Ref{}) {
-		pl.tkey = in.keys[in.key]
-		if err := in.allCarried(pl.tkey); err != nil {
+		pl.transportKey = in.keys[in.key]
+		if err := in.allCarried(pl.transportKey); err != nil {
 			return nil, err
 		}
-		pl.transport = JudgeTransport(in.transportArrival(pl.tkey), pl.tkey)
-		if pl.tkey != nil {
-			pl.tvariant = pl.tkey.Find(in.SHA256)
-			pl.kept = in.keptParts(pl.tvariant)
+		pl.transport = JudgeTransport(in.transportArrival(pl.transportKey), pl.transportKey)
+		if pl.transportKey != nil {
+			pl.transportVariant = pl.transportKey.Find(in.SHA256)
+			pl.kept = in.keptParts(pl.transportVariant)
 		}
 		if in.decided != nil { // an operator releases the payload: treat the ID as unknown
 			pl.transport, pl.kept = transportRule(ruleNewTransportID), nil
 		}
 		switch pl.transport.Then {
 		case JoinTransport, StoredAnswer:
-			return pl, g.decideStored(pl)
+			return pl, g.planStoredResponse(pl)
 		case TransportDrift:
-			return pl, g.decideTransportDrift(pl)
+			return pl, g.planTransportDrift(pl)
 		case Noted:
 			pl.noted = true
 		case AdoptTransport:
@@ -105,20 +105,20 @@ func (g *Gateway) decide(in *intake) (*plan, error) {
 		}
 	}
 	for _, p := range in.parts {
-		r, err := g.decidePart(pl, p)
+		r, err := g.planInterchange(pl, p)
 		if err != nil {
 			return nil, err
 		}
 		pl.results = append(pl.results, r)
 	}
-	g.decideTransport(pl)
+	g.planTransportKey(pl)
 	pl.collect()
 	return pl, nil
 }
 
 // importUnknown marks the delivery's unknown interchanges as imported: a former gateway processed this transport ID,
 // and so everything in it.
-func (in *intake) importUnknown() {
+func (in *deliveryState) importUnknown() {
 	for _, p := range in.parts {
 		if p.key == (dedup.Ref{}) || in.keys[p.key] != nil {
 			continue
@@ -131,19 +131,19 @@ func (in *intake) importUnknown() {
 
 // allCarried checks that the lookup included every interchange that transport key t carried with other payloads. It
 // returns errRestart if t has gained one since.
-func (in *intake) allCarried(t *dedup.Key) error {
+func (in *deliveryState) allCarried(t *dedup.Key) error {
 	if t == nil || t.Find(in.SHA256) != nil {
 		return nil
 	}
 	for _, c := range t.Carried {
-		if !in.looked[c.Ref] {
+		if !in.lookedUp[c.Ref] {
 			return errRestart
 		}
 	}
 	return nil
 }
 
-func (in *intake) transportArrival(k *dedup.Key) *TransportArrival {
+func (in *deliveryState) transportArrival(k *dedup.Key) *TransportArrival {
 	a := &TransportArrival{SHA256: in.SHA256, Unreliable: in.Partner.Policy.TransportID == "unreliable"}
 	if k != nil {
 		a.Effect = effective(k, in.keys)
@@ -160,12 +160,12 @@ func (in *intake) transportArrival(k *dedup.Key) *TransportArrival {
 	return a
 }
 
-// decidePart applies the interchange rules to one interchange.
-func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
+// planInterchange applies the interchange rules to one interchange.
+func (g *Gateway) planInterchange(pl *plan, p *part) (*result, error) {
 	in, r := pl.in, &result{p: p}
 	again, known := in.carriedBefore(pl, p)
 	if p.key == (dedup.Ref{}) {
-		return r, g.decideUnkeyed(pl, r, known && !again)
+		return r, g.planUnkeyed(pl, r, known && !again)
 	}
 	k := in.keys[p.key]
 	a := &p.arrival
@@ -189,7 +189,7 @@ func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
 	case None:
 		r.stored = true
 		if r.variant == nil { // rule T3
-			if r.answer = pl.keptAnswer(Answer(pl.tvariant.Answer)); r.answer == ToldTryAgain { // as in I6; 503 would make the partner retry forever
+			if r.answer = pl.keptAnswer(Answer(pl.transportVariant.Answer)); r.answer == ToldTryAgain { // as in I6; 503 would make the partner retry forever
 				r.stored, r.answer = false, ToldReplaced
 			}
 			break
@@ -198,7 +198,7 @@ func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
 		if r.answer == ToldTryAgain { // it only ever got 503
 			r.stored = false
 			if r.row.is(ruleAttemptsExhausted) { // a retry would be pointless
-				g.answerAfresh(pl, r, Tell(a, r.variant, false))
+				g.setResponse(pl, r, Tell(a, r.variant, false))
 			} else {
 				r.answer = ToldReplaced
 			}
@@ -211,9 +211,9 @@ func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
 		r.variant.SHA256, r.variant.NoDigest, r.variant.State = a.SHA256, false, dedup.Accepted
 		r.variant.DeliveryID = in.id
 		k.Touch(r.variant)
-		g.answerAfresh(pl, r, ToldAccepted)
+		g.setResponse(pl, r, ToldAccepted)
 	case Process, Complete, Redo:
-		g.decideWork(pl, r)
+		g.planProcessing(pl, r)
 	case Absorb:
 		v := g.newVariant(pl, r)
 		v.State = dedup.Accepted
@@ -222,9 +222,9 @@ func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
 		}
 		r.drift = g.openDrift(pl, r, p.compared, "auto_resolved", "absorb: "+a.SameContentAs)
 		v.AlertID = r.drift.alert.ID
-		g.answerAfresh(pl, r, ToldAccepted)
+		g.setResponse(pl, r, ToldAccepted)
 	case Quarantine:
-		if err := g.decideDrift(pl, r); err != nil {
+		if err := g.planDrift(pl, r); err != nil {
 			return nil, err
 		}
 	}
@@ -234,8 +234,8 @@ func (g *Gateway) decidePart(pl *plan, p *part) (*result, error) {
 	return r, nil
 }
 
-// decideWork plans the processing of an interchange's messages.
-func (g *Gateway) decideWork(pl *plan, r *result) {
+// planProcessing plans the processing of an interchange's messages.
+func (g *Gateway) planProcessing(pl *plan, r *result) {
 	k := r.key
 	if r.row.Effect != Redo {
 		g.newVariant(pl, r)
@@ -247,16 +247,16 @@ func (g *Gateway) decideWork(pl *plan, r *result) {
 	} else if len(k.Variants) > 1 {
 		k.SetCurrent(v)
 	}
-	r.settle()
-	g.answerAfresh(pl, r, Tell(&r.p.arrival, v, r.p.onlyUnsupported()))
+	r.assignStatuses()
+	g.setResponse(pl, r, Tell(&r.p.arrival, v, r.p.onlyUnsupported()))
 }
 
-// settle assigns the message statuses and collects the messages to post.
-func (r *result) settle() {
+// assignStatuses assigns the message statuses and collects the messages to post.
+func (r *result) assignStatuses() {
 	k, v := r.key, r.variant
-	found := make([]dedup.Fate, len(r.p.judged))
-	for i := range r.p.judged {
-		found[i] = r.p.judged[i].fate
+	found := make([]dedup.Fate, len(r.p.results))
+	for i := range r.p.results {
+		found[i] = r.p.results[i].status
 	}
 	for _, i := range r.referenceTaken() {
 		found[i] = dedup.RefusedMsg
@@ -285,14 +285,14 @@ func (r *result) empty() dedup.State {
 // taken effect. Within an epoch, a reference identifies one content.
 func (r *result) referenceTaken() []int {
 	p, v := r.p, r.variant
-	for _, i := range p.taken { // undo the plan made before the keys were locked
+	for _, i := range p.referenceConflicts { // undo the plan made before the keys were locked
 		p.errs[i] = slices.DeleteFunc(p.errs[i], func(e *edi.Error) bool { return e.Code == referenceTaken })
 	}
-	p.taken = p.taken[:0]
+	p.referenceConflicts = p.referenceConflicts[:0]
 	if p.owner.Policy.MessageReference == "unreliable" || len(r.key.Variants) < 2 {
 		return nil
 	}
-	done := had(r.key, v)
+	done := processedMessages(r.key, v)
 	whose := map[string]int{}
 	for i := range v.Messages {
 		if done[v.Messages[i].SHA256] {
@@ -301,15 +301,15 @@ func (r *result) referenceTaken() []int {
 	}
 	for i := range v.Messages {
 		first, taken := whose[p.ic.MessageReference(i)]
-		if !taken || done[v.Messages[i].SHA256] || p.judged[i].fate != dedup.Posted && p.judged[i].fate != dedup.DeadMsg {
+		if !taken || done[v.Messages[i].SHA256] || p.results[i].status != dedup.Posted && p.results[i].status != dedup.DeadMsg {
 			continue
 		}
-		p.taken = append(p.taken, i)
-		p.remember(i, append(p.errs[i], &edi.Error{Code: referenceTaken, Standard: byX12(p.ic, "26", "23"), Severity: edi.SeverityError,
-			Location: edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1, Tag: byX12(p.ic, "", "ST")},
+		p.referenceConflicts = append(p.referenceConflicts, i)
+		p.addFindings(i, append(p.errs[i], &edi.Error{Code: referenceTaken, Standard: standardCode(p.ic, "26", "23"), Severity: edi.SeverityError,
+			Location: edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1, Tag: standardCode(p.ic, "", "ST")},
 			Text:     fmt.Sprintf("The message reference is already used by message %d of this interchange, which was processed earlier.", first+1)}))
 	}
-	return p.taken
+	return p.referenceConflicts
 }
 
 const referenceTaken = "message-reference-taken"
@@ -347,9 +347,9 @@ func contentVersion(p *part) int16 {
 	return edi.ContentVersion
 }
 
-// answerAfresh sets the response and stores it for the variant. A 503 is not an acknowledgement, so it never
+// setResponse sets the response and stores it for the variant. A 503 is not an acknowledgement, so it never
 // overwrites an earlier response.
-func (g *Gateway) answerAfresh(pl *plan, r *result, a Answer) {
+func (g *Gateway) setResponse(pl *plan, r *result, a Answer) {
 	r.answer = a
 	if a != ToldTryAgain || r.variant.Answer == 0 {
 		r.variant.Answer = int16(a)
@@ -361,9 +361,9 @@ func (g *Gateway) answerAfresh(pl *plan, r *result, a Answer) {
 	r.key.Touch(r.variant)
 }
 
-// decideUnkeyed responds to a part that has no key: unreadable text, or an interchange from a sender that the partner
+// planUnkeyed responds to a part that has no key: unreadable text, or an interchange from a sender that the partner
 // may not use. known says that the transport ID carried it before, under the same settings and rules.
-func (g *Gateway) decideUnkeyed(pl *plan, r *result, known bool) error {
+func (g *Gateway) planUnkeyed(pl *plan, r *result, known bool) error {
 	r.verdict, r.answer = First, ToldUnreadable
 	switch {
 	case r.p.reject != nil:
@@ -388,11 +388,11 @@ func (pl *plan) keptAnswer(otherwise Answer) Answer {
 
 // carriedBefore reports whether the transport ID has carried this payload (known, rule T3), and whether the part must
 // be evaluated again because it was rejected without a key under older settings or rules.
-func (in *intake) carriedBefore(pl *plan, p *part) (again, known bool) {
+func (in *deliveryState) carriedBefore(pl *plan, p *part) (again, known bool) {
 	if pl.transport == nil || pl.transport.Then != SameTransport {
 		return false, false
 	}
-	records := pl.tvariant.Messages
+	records := pl.transportVariant.Messages
 	for i := range records { // starting at the part's own position, where it nearly always is
 		if m := &records[(len(pl.results)+i)%len(records)]; m.SHA256 == p.ic.PayloadSHA256 {
 			return m.Fate == dedup.RefusedMsg && m.Revision.Before(in.unkeyed), true

@@ -21,15 +21,15 @@ type comparison struct {
 	numbers  []string // of the first documents that differ, sanitised for display
 }
 
-// numbersTold bounds the document numbers in an alert notification.
-const numbersTold = 5
+// maxNotifiedNumbers bounds the document numbers in an alert notification.
+const maxNotifiedNumbers = 5
 
 // compareLimit bounds the interchanges that are compared segment by segment while the partner waits. Larger ones are
 // classified by their digests, and compared in full when an operator opens the alert.
 const compareLimit = 8 << 20
 
-// compare sets p.compared if the interchange may be a drift, that is, if its key is known and its digest is not.
-func (g *Gateway) compare(ctx context.Context, in *intake, p *part, k *dedup.Key) error {
+// compareWithOriginal sets p.compared if the interchange may be a drift, that is, if its key is known and its digest is not.
+func (g *Gateway) compareWithOriginal(ctx context.Context, in *deliveryState, p *part, k *dedup.Key) error {
 	original := p.differsFrom(k)
 	if original == nil {
 		return nil
@@ -60,7 +60,7 @@ func (g *Gateway) compare(ctx context.Context, in *intake, p *part, k *dedup.Key
 		p.compared = nil
 		return err
 	}
-	return g.withCPU(ctx, in.Delivery, in.mayWait != nil, func() error {
+	return g.withCPU(ctx, in.Delivery, in.waitBudget != nil, func() error {
 		p.compared, err = g.difference(before, original.SHA256, p)
 		return err
 	})
@@ -101,7 +101,7 @@ func (g *Gateway) difference(before []byte, sha [32]byte, p *part) (*comparison,
 	d := compare.Diff(a, b, compare.Names{})
 	c := &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words()}
 	for _, m := range d.Messages {
-		if m.Number != "" && len(c.numbers) < numbersTold {
+		if m.Number != "" && len(c.numbers) < maxNotifiedNumbers {
 			c.numbers = append(c.numbers, compare.Clean(fmt.Sprintf("%.70s", m.Number)))
 		}
 	}
@@ -140,8 +140,8 @@ func (c *comparison) sameContent(k *dedup.Key) string {
 	return string(c.class)
 }
 
-// decideDrift quarantines an unknown digest under a known key.
-func (g *Gateway) decideDrift(pl *plan, r *result) error {
+// planDrift quarantines an unknown digest under a known key.
+func (g *Gateway) planDrift(pl *plan, r *result) error {
 	p := r.p
 	purged := r.row.is(ruleOutsideWindow)
 	c := p.compared
@@ -156,13 +156,13 @@ func (g *Gateway) decideDrift(pl *plan, r *result) error {
 	v.State, v.ViaPurge = dedup.Quarantined, purged
 	r.drift = g.openDrift(pl, r, c, "open", "")
 	v.AlertID = r.drift.alert.ID
-	g.answerAfresh(pl, r, tellDrift(p.owner.Policy.OnDrift))
+	g.setResponse(pl, r, driftResponse(p.owner.Policy.OnDrift))
 	return nil
 }
 
 // compareWithin compares p with an earlier interchange of the same delivery that has just become the current variant
 // of the key.
-func (g *Gateway) compareWithin(in *intake, p *part, k *dedup.Key) error {
+func (g *Gateway) compareWithin(in *deliveryState, p *part, k *dedup.Key) error {
 	original := p.differsFrom(k)
 	if original == nil || !p.prepared {
 		return nil

@@ -10,7 +10,7 @@ import (
 // recallAccepted lifts the rejection of an interchange whose sender the partner may no longer use, if exactly these
 // bytes were accepted while it could. The repeat then gets its stored response, instead of "rejected" for something
 // that was posted. It sends no statement unless an interchange was rejected for its sender.
-func (g *Gateway) recallAccepted(ctx context.Context, in *intake) error {
+func (g *Gateway) recallAccepted(ctx context.Context, in *deliveryState) error {
 	type claim struct {
 		p     *part
 		owner *partners.Partner

@@ -9,46 +9,46 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// decideTransport records the delivery under its transport ID. A new ID gets a row before it is acknowledged, and a
+// planTransportKey records the delivery under its transport ID. A new ID gets a row before it is acknowledged, and a
 // known one keeps every digest that it has carried.
-func (g *Gateway) decideTransport(pl *plan) {
+func (g *Gateway) planTransportKey(pl *plan) {
 	in := pl.in
 	if in.key.ID == "" {
 		return
 	}
 	answer := pl.overall()
-	if pl.tvariant != nil { // rule T3
+	if pl.transportVariant != nil { // rule T3
 		if pl.fromStore = pl.allStored() && pl.sameAnswers(); pl.fromStore {
 			return
 		}
-		pl.tvariant.Messages = in.partRecords()
-		pl.tkey.Touch(pl.tvariant)
+		pl.transportVariant.Messages = in.partRecords()
+		pl.transportKey.Touch(pl.transportVariant)
 	} else if pl.transport.Then == AdoptTransport {
-		v := pl.tkey.Imported()
+		v := pl.transportKey.Imported()
 		v.SHA256, v.NoDigest, v.State, v.DeliveryID = in.SHA256, false, dedup.Accepted, in.id
 		v.Messages, v.Length = in.partRecords(), in.receivedSize()
-		pl.tkey.Touch(v)
-		pl.tvariant = v
+		pl.transportKey.Touch(v)
+		pl.transportVariant = v
 	} else {
-		if pl.tkey == nil {
-			pl.tkey = dedup.NewKey(in.key, dedup.Transport, in.now, purgeOn(in.now, in.Partner.Retention.DedupWindow))
-			in.keys[in.key] = pl.tkey
+		if pl.transportKey == nil {
+			pl.transportKey = dedup.NewKey(in.key, dedup.Transport, in.now, purgeOn(in.now, in.Partner.Retention.DedupWindow))
+			in.keys[in.key] = pl.transportKey
 		}
-		pl.tvariant = pl.tkey.Add(&dedup.Variant{SHA256: in.SHA256, State: dedup.Accepted, DeliveryID: in.id,
+		pl.transportVariant = pl.transportKey.Add(&dedup.Variant{SHA256: in.SHA256, State: dedup.Accepted, DeliveryID: in.id,
 			Messages: in.partRecords(), Length: in.receivedSize()})
 	}
 	var carried []dedup.Carried
 	for _, r := range pl.results {
 		if r.key != nil {
 			carried = append(carried, dedup.Carried{Ref: r.key.Ref, SHA256: r.p.ic.PayloadSHA256})
-			if pl.tkey.PurgeOn.After(r.key.PurgeOn) { // it must not outlive the interchanges it carried
-				pl.tkey.PurgeOn = r.key.PurgeOn
+			if pl.transportKey.PurgeOn.After(r.key.PurgeOn) { // it must not outlive the interchanges it carried
+				pl.transportKey.PurgeOn = r.key.PurgeOn
 			}
 		}
 	}
-	pl.tkey.CarryAll(carried)
+	pl.transportKey.CarryAll(carried)
 	if in.decided != nil { // the next retry builds its response from those of the interchanges
-		pl.tvariant.State, pl.tvariant.Answer, pl.tvariant.Ack = dedup.Accepted, int16(answer), dedup.Stored{}
+		pl.transportVariant.State, pl.transportVariant.Answer, pl.transportVariant.Ack = dedup.Accepted, int16(answer), dedup.Stored{}
 		return
 	}
 	pl.answerTransport(g, answer)
@@ -56,26 +56,26 @@ func (g *Gateway) decideTransport(pl *plan) {
 		pl.drift = &driftChange{opened: true, alert: &dedup.Alert{Partner: in.Partner.ID, ID: g.NewID(), Kind: dedup.KindTransport, MessageID: in.key.ID,
 			State: "auto_resolved", Class: string(compare.DifferentDocument), Severity: string(compare.Info),
 			Headline: "transport ID reused with a different payload", Reason: "rule " + pl.transport.Name + ": decided by interchange key",
-			Original: pl.tkey.Variants[0].SHA256[:], Digests: [][]byte{slices.Clone(in.SHA256[:])}}}
+			Original: pl.transportKey.Variants[0].SHA256[:], Digests: [][]byte{slices.Clone(in.SHA256[:])}}}
 	}
 }
 
 // answerTransport stores a new response for the transport ID. A 503 never overwrites an earlier one.
 func (pl *plan) answerTransport(g *Gateway, answer Answer) {
 	if answer == ToldTryAgain {
-		if pl.tvariant.Answer == 0 {
-			pl.tvariant.Answer = int16(answer)
+		if pl.transportVariant.Answer == 0 {
+			pl.transportVariant.Answer = int16(answer)
 		}
 		return
 	}
 	pl.answered = true
-	pl.tvariant.Answer = int16(answer)
-	pl.tvariant.Ack = dedup.Stored{ID: g.NewID(), Month: month(pl.in.now, pl.in.Partner, pl.in.Partner.Retention.Acknowledgements)}
+	pl.transportVariant.Answer = int16(answer)
+	pl.transportVariant.Ack = dedup.Stored{ID: g.NewID(), Month: month(pl.in.now, pl.in.Partner, pl.in.Partner.Retention.Acknowledgements)}
 }
 
 // partRecords returns the records of a transport variant: one per part, with the configuration revision for each part
 // that was rejected without a key.
-func (in *intake) partRecords() []dedup.MessageState {
+func (in *deliveryState) partRecords() []dedup.MessageState {
 	ms := make([]dedup.MessageState, len(in.parts))
 	for i, p := range in.parts {
 		ms[i] = dedup.MessageState{SHA256: p.ic.PayloadSHA256, Fate: dedup.Posted}
@@ -86,12 +86,12 @@ func (in *intake) partRecords() []dedup.MessageState {
 	return ms
 }
 
-// decideStored plans rules T2 and T2b.
-func (g *Gateway) decideStored(pl *plan) error {
-	r := &result{verdict: Duplicate, answer: Answer(pl.tvariant.Answer), stored: true}
+// planStoredResponse plans rules T2 and T2b.
+func (g *Gateway) planStoredResponse(pl *plan) error {
+	r := &result{verdict: Duplicate, answer: Answer(pl.transportVariant.Answer), stored: true}
 	if pl.transport.Then == JoinTransport {
 		r.verdict = Drift
-		r.drift = &driftChange{alert: &dedup.Alert{Partner: pl.in.Partner.ID, ID: pl.tvariant.AlertID}, joined: true}
+		r.drift = &driftChange{alert: &dedup.Alert{Partner: pl.in.Partner.ID, ID: pl.transportVariant.AlertID}, joined: true}
 	}
 	pl.results = []*result{r}
 	pl.fromStore = true
@@ -99,13 +99,13 @@ func (g *Gateway) decideStored(pl *plan) error {
 	return nil
 }
 
-// decideTransportDrift quarantines a payload whose transport ID was used for a different one (rule T6).
-func (g *Gateway) decideTransportDrift(pl *plan) error {
+// planTransportDrift quarantines a payload whose transport ID was used for a different one (rule T6).
+func (g *Gateway) planTransportDrift(pl *plan) error {
 	in := pl.in
 	a := &dedup.Alert{Partner: in.Partner.ID, ID: g.NewID(), Kind: dedup.KindTransport, MessageID: in.key.ID, State: "open",
 		Class: string(compare.DifferentDocument), Severity: string(compare.High),
 		Headline: "transport ID already used for a different payload",
-		Original: pl.tkey.Variants[0].SHA256[:], Digests: [][]byte{slices.Clone(in.SHA256[:])}}
+		Original: pl.transportKey.Variants[0].SHA256[:], Digests: [][]byte{slices.Clone(in.SHA256[:])}}
 	a.Test = len(in.parts) > 0 && !slices.ContainsFunc(in.parts, func(p *part) bool { return !p.ic.Test })
 	pl.drift = &driftChange{alert: a, opened: true}
 	for _, known := range in.alerts[in.key] {
@@ -114,8 +114,8 @@ func (g *Gateway) decideTransportDrift(pl *plan) error {
 			pl.drift = &driftChange{alert: a, added: true}
 		}
 	}
-	answer := tellDrift(in.Partner.Policy.OnDrift)
-	pl.tvariant = pl.tkey.Add(&dedup.Variant{SHA256: in.SHA256, State: dedup.Quarantined, DeliveryID: in.id,
+	answer := driftResponse(in.Partner.Policy.OnDrift)
+	pl.transportVariant = pl.transportKey.Add(&dedup.Variant{SHA256: in.SHA256, State: dedup.Quarantined, DeliveryID: in.id,
 		Messages: in.partRecords(), Length: in.receivedSize(), AlertID: a.ID})
 	pl.answerTransport(g, answer)
 	pl.results = []*result{{verdict: Drift, answer: answer, drift: pl.drift}}
@@ -180,7 +180,7 @@ func (pl *plan) closeTransportDrifts() (closed []dedup.Copy, err error) {
 		open = append(open, c)
 		ref := dedup.Ref{Partner: in.Partner.ID, ID: c.MessageID}
 		if t := in.keys[ref]; t == nil || t.Partly() { // request all keys at once: restarts are limited
-			in.wholly, again = true, true
+			in.readAllVariants, again = true, true
 			in.alsoLock = dedup.SortRefs(append(in.alsoLock, ref))
 		}
 	}
@@ -215,8 +215,8 @@ func (pl *plan) closeTransportDrifts() (closed []dedup.Copy, err error) {
 // refers to it.
 type foundCopy struct {
 	dedup.Copy
-	partner string
-	told    bool
+	partner  string
+	reported bool
 }
 
 // alertOf returns the ID of the alert that a delivery opened or joined, or nil.

@@ -20,13 +20,13 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), g.timeout(d))
 	defer cancel()
 	if d.Fault != nil { // the transport could not verify or decode it
-		return nil, g.refuse(ctx, d)
+		return nil, g.recordRejection(ctx, d)
 	}
 
 	// Find the interchanges in the payload, with their keys and digests.
 	in, err := g.splitWithCPU(ctx, d)
 	if errors.As(err, &d.Fault) {
-		return nil, g.refuse(ctx, d)
+		return nil, g.recordRejection(ctx, d)
 	}
 	if err != nil {
 		return nil, err
@@ -35,7 +35,7 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	defer g.releaseMemory(in) // reserved while preparing
 
 	wait := g.wait()
-	in.mayWait = &wait
+	in.waitBudget = &wait
 	if err := g.resolveTransportID(ctx, in); err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 		}
 
 		// Parse, validate and map the messages. No connection is held during this work.
-		if err := g.prepare(ctx, in); err != nil {
+		if err := g.validateAndMap(ctx, in); err != nil {
 			return nil, g.recordWriteResult(err)
 		}
 

@@ -48,7 +48,7 @@ const (
 	cachedMessageSize = 44
 )
 
-func (in *intake) cacheKey() (key cacheKey, ok bool) {
+func (in *deliveryState) cacheKey() (key cacheKey, ok bool) {
 	if in.key.ID == "" && len(in.parts) == 1 {
 		return cacheKey{in.parts[0].key, in.SHA256}, in.parts[0].key.ID != ""
 	}
@@ -56,14 +56,14 @@ func (in *intake) cacheKey() (key cacheKey, ok bool) {
 }
 
 // answerDuplicateFromCache returns the receipt of a recently accepted duplicate, and nil for any other delivery.
-func (g *Gateway) answerDuplicateFromCache(ctx context.Context, in *intake) (*Receipt, error) {
+func (g *Gateway) answerDuplicateFromCache(ctx context.Context, in *deliveryState) (*Receipt, error) {
 	key, ok := in.cacheKey()
 	if g.Recent == 0 || !ok {
 		return nil, nil
 	}
 	var e *cacheEntry
 	if e, in.cacheGeneration = g.recent.get(key); e == nil || in.now.After(e.expires) ||
-		slices.ContainsFunc(in.parts, func(p *part) bool { return p.key.ID == "" || len(p.earlier(in.now)) > 0 }) {
+		slices.ContainsFunc(in.parts, func(p *part) bool { return p.key.ID == "" || len(p.earlierKeys(in.now)) > 0 }) {
 		return nil, nil
 	}
 	if in.keys, in.acks = e.keys, e.acks; !in.matchesFirstVariants() {
@@ -80,7 +80,7 @@ func (g *Gateway) answerDuplicateFromCache(ctx context.Context, in *intake) (*Re
 }
 
 // cacheResponse caches a delivery if it was accepted and all its acknowledgements are at hand.
-func (g *Gateway) cacheResponse(in *intake) {
+func (g *Gateway) cacheResponse(in *deliveryState) {
 	key, ok := in.cacheKey()
 	if g.Recent == 0 || !ok || !in.matchesFirstVariants() || len(in.keys) > 1+len(in.parts) {
 		return

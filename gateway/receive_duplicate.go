@@ -14,7 +14,7 @@ import (
 
 // answerDuplicate returns the stored receipt if every interchange of the delivery is accepted or superseded (rule I2),
 // and nil otherwise. This is the only rule that may be applied without locks, because acceptance is final.
-func (g *Gateway) answerDuplicate(ctx context.Context, in *intake) (*Receipt, error) {
+func (g *Gateway) answerDuplicate(ctx context.Context, in *deliveryState) (*Receipt, error) {
 	if len(in.alsoLock) > 0 || !in.isAcceptedDuplicate() {
 		return nil, nil
 	}
@@ -42,7 +42,7 @@ func (g *Gateway) answerDuplicate(ctx context.Context, in *intake) (*Receipt, er
 }
 
 // isAcceptedDuplicate reports whether rules T3 and I2 cover the whole delivery.
-func (in *intake) isAcceptedDuplicate() bool {
+func (in *deliveryState) isAcceptedDuplicate() bool {
 	if t := in.variant(in.key, in.SHA256); in.key.ID != "" && (t == nil || t.State != dedup.Accepted) {
 		return false
 	}
@@ -54,7 +54,7 @@ func (in *intake) isAcceptedDuplicate() bool {
 
 // matchesFirstVariants reports whether, under each of its keys, the delivery equals the first variant and that variant
 // was accepted. Further variants then make no difference and need not be read.
-func (in *intake) matchesFirstVariants() bool {
+func (in *deliveryState) matchesFirstVariants() bool {
 	matches := func(r dedup.Ref, digest [32]byte) bool {
 		v := in.variant(r, digest)
 		return v != nil && v == in.keys[r].Variants[0] && (v.State == dedup.Accepted || v.State == dedup.Superseded)
@@ -64,7 +64,7 @@ func (in *intake) matchesFirstVariants() bool {
 }
 
 // variant returns the variant with the given digest under a key that was read, or nil.
-func (in *intake) variant(r dedup.Ref, digest [32]byte) *dedup.Variant {
+func (in *deliveryState) variant(r dedup.Ref, digest [32]byte) *dedup.Variant {
 	if k := in.keys[r]; k != nil {
 		return k.Find(digest)
 	}
@@ -72,7 +72,7 @@ func (in *intake) variant(r dedup.Ref, digest [32]byte) *dedup.Variant {
 }
 
 // ackRefs returns the stored acknowledgements that the delivery may have to repeat.
-func (in *intake) ackRefs() (refs []journal.AckRef) {
+func (in *deliveryState) ackRefs() (refs []journal.AckRef) {
 	add := func(r dedup.Ref, digest [32]byte) {
 		if v := in.variant(r, digest); v != nil && v.Ack.ID != uuid.Nil {
 			refs = append(refs, journal.AckRef{Partner: r.Partner, ID: v.Ack.ID, Month: v.Ack.Month})
@@ -88,7 +88,7 @@ func (in *intake) ackRefs() (refs []journal.AckRef) {
 // repeatReceipt builds the receipt of an accepted duplicate from stored acknowledgements, and queues its journal rows
 // to be written after the response. It returns nil if an interchange got a newer response than the one in the transport
 // ID's stored receipt.
-func (g *Gateway) repeatReceipt(ctx context.Context, in *intake) (*Receipt, error) {
+func (g *Gateway) repeatReceipt(ctx context.Context, in *deliveryState) (*Receipt, error) {
 	pl := &plan{in: in}
 	for _, p := range in.parts {
 		k, v := in.keys[p.key], in.variant(p.key, p.ic.PayloadSHA256)
@@ -96,8 +96,8 @@ func (g *Gateway) repeatReceipt(ctx context.Context, in *intake) (*Receipt, erro
 			p: p, row: Judge(&p.arrival, k), verdict: Duplicate, key: k, variant: v, answer: Answer(v.Answer), stored: true})
 	}
 	if in.key.ID != "" {
-		pl.tkey, pl.tvariant, pl.transport = in.keys[in.key], in.variant(in.key, in.SHA256), transportRule(ruleKnownPayload)
-		pl.kept = in.keptParts(pl.tvariant)
+		pl.transportKey, pl.transportVariant, pl.transport = in.keys[in.key], in.variant(in.key, in.SHA256), transportRule(ruleKnownPayload)
+		pl.kept = in.keptParts(pl.transportVariant)
 		if pl.fromStore = pl.sameAnswers(); !pl.fromStore {
 			return nil, nil
 		}
@@ -106,7 +106,7 @@ func (g *Gateway) repeatReceipt(ctx context.Context, in *intake) (*Receipt, erro
 	if err != nil {
 		return nil, err
 	}
-	if err := g.repeatElsewhere(ctx, in, r); err != nil {
+	if err := g.resendAsyncReceipt(ctx, in, r); err != nil {
 		return nil, err
 	}
 	g.Later.Add(pl.journalRows(r)...)

@@ -15,7 +15,7 @@ import (
 
 // lookUpAndAnswerDuplicate reads the delivery's keys within the partner's connection share. It returns the stored
 // receipt of an accepted duplicate, and nil for any other delivery.
-func (g *Gateway) lookUpAndAnswerDuplicate(ctx context.Context, in *intake) (*Receipt, error) {
+func (g *Gateway) lookUpAndAnswerDuplicate(ctx context.Context, in *deliveryState) (*Receipt, error) {
 	release, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
 		return nil, err
@@ -35,21 +35,21 @@ func (g *Gateway) lookUpAndAnswerDuplicate(ctx context.Context, in *intake) (*Re
 
 // lookUp reads the delivery's keys without locks. That is enough to answer an accepted duplicate and to know which
 // interchanges need preparing.
-func (g *Gateway) lookUp(ctx context.Context, in *intake) error {
+func (g *Gateway) lookUp(ctx context.Context, in *deliveryState) error {
 	ctx, cancel := context.WithTimeout(ctx, pgtx.AcquireTimeout)
 	defer cancel()
 	var earlier []dedup.Ref
 	for _, p := range in.parts {
 		if p.key != (dedup.Ref{}) {
-			earlier = append(earlier, p.earlier(in.now)...)
+			earlier = append(earlier, p.earlierKeys(in.now)...)
 		}
 	}
 	refs := dedup.SortRefs(append(in.refs(), earlier...))
 	// A batch hands out each key once, so only keys that this delivery has locked in the process can be batched.
-	if err := g.readKeys(ctx, in, refs, in.mayWait != nil && len(earlier)+len(in.alsoLock) == 0); err != nil {
+	if err := g.readKeys(ctx, in, refs, in.waitBudget != nil && len(earlier)+len(in.alsoLock) == 0); err != nil {
 		return wrap("look up keys", err)
 	}
-	if in.purged, in.looked = nil, nil; len(in.keys) > 0 {
+	if in.purged, in.lookedUp = nil, nil; len(in.keys) > 0 {
 		if err := g.lookUpKnown(ctx, in, refs, len(earlier) > 0); err != nil {
 			return err
 		}
@@ -59,12 +59,12 @@ func (g *Gateway) lookUp(ctx context.Context, in *intake) error {
 		return nil
 	}
 	kept, err := journal.RefusedToday(ctx, g.Pool, in.Partner.ID, quarantineRows)
-	in.overQuarantine = kept.Rows >= quarantineRows || kept.Bytes+in.Payload.Size() > quarantineBytes
+	in.overRejectionQuota = kept.Rows >= quarantineRows || kept.Bytes+in.Payload.Size() > quarantineBytes
 	return err
 }
 
 // lookUpKnown completes a lookup that found some of refs.
-func (g *Gateway) lookUpKnown(ctx context.Context, in *intake, refs []dedup.Ref, hasEarlierKeys bool) error {
+func (g *Gateway) lookUpKnown(ctx context.Context, in *deliveryState, refs []dedup.Ref, hasEarlierKeys bool) error {
 	if hasEarlierKeys || !in.matchesFirstVariants() {
 		if err := g.query(ctx, func(b *pgx.Batch) { in.queueRead(b, refs) }); err != nil {
 			return wrap("look up keys", err)
@@ -72,15 +72,15 @@ func (g *Gateway) lookUpKnown(ctx context.Context, in *intake, refs []dedup.Ref,
 	}
 	in.useEarlierKeys()
 	err := g.lookUpCarried(ctx, in)
-	in.looked = map[dedup.Ref]bool{}
+	in.lookedUp = map[dedup.Ref]bool{}
 	for _, r := range append(refs, in.alsoLock...) {
-		in.looked[r] = true
+		in.lookedUp[r] = true
 	}
 	return err
 }
 
 // lookUpCarried reads the keys of the interchanges that a known transport ID carried earlier.
-func (g *Gateway) lookUpCarried(ctx context.Context, in *intake) error {
+func (g *Gateway) lookUpCarried(ctx context.Context, in *deliveryState) error {
 	var refs []dedup.Ref
 	var asked []dedup.Asked
 	if t := in.keys[in.key]; t != nil && t.Find(in.SHA256) == nil { // another payload: they decide rules T4 to T6
@@ -124,7 +124,7 @@ type lookup struct {
 }
 
 // readKeys replaces in.keys with the existing keys among refs, each with only its first variant.
-func (g *Gateway) readKeys(ctx context.Context, in *intake, refs []dedup.Ref, batched bool) error {
+func (g *Gateway) readKeys(ctx context.Context, in *deliveryState, refs []dedup.Ref, batched bool) error {
 	in.clearLookup()
 	l := &lookup{refs: refs}
 	item := &batchItem[*lookup]{partner: in.Partner.ID, value: l}
@@ -158,14 +158,14 @@ func (g *Gateway) readKeyBatch(lookups []*lookup) {
 
 // readMessages reads the message statuses of very large interchanges, which lookUp omits because duplicates do not need
 // them.
-func (g *Gateway) readMessages(ctx context.Context, in *intake) error {
+func (g *Gateway) readMessages(ctx context.Context, in *deliveryState) error {
 	return wrap("read message states", g.query(ctx, func(b *pgx.Batch) { dedup.QueueMessages(b, in.keys) }))
 }
 
 // queueRead reads keys with their variants. Unless in.wholly is set, it skips quarantined variants that this delivery
 // cannot match: a partner with a constant control reference adds one with every file.
-func (in *intake) queueRead(b *pgx.Batch, refs []dedup.Ref) {
-	if in.clearLookup(); in.wholly {
+func (in *deliveryState) queueRead(b *pgx.Batch, refs []dedup.Ref) {
+	if in.clearLookup(); in.readAllVariants {
 		dedup.QueueRead(b, refs, in.keys)
 	} else {
 		dedup.QueueReadFor(b, refs, in.digestsByKey(), in.keys)
@@ -173,7 +173,7 @@ func (in *intake) queueRead(b *pgx.Batch, refs []dedup.Ref) {
 }
 
 // digestsByKey returns the digests that the delivery could match under each of its keys.
-func (in *intake) digestsByKey() (asked []dedup.Asked) {
+func (in *deliveryState) digestsByKey() (asked []dedup.Asked) {
 	if in.key.ID != "" {
 		asked = append(asked, dedup.Asked{Ref: in.key, SHA256: in.SHA256})
 	}
@@ -181,7 +181,7 @@ func (in *intake) digestsByKey() (asked []dedup.Asked) {
 		if p.key.ID == "" {
 			continue
 		}
-		for _, r := range append(p.earlier(in.now), p.key) {
+		for _, r := range append(p.earlierKeys(in.now), p.key) {
 			asked = append(asked, dedup.Asked{Ref: r, SHA256: p.ic.PayloadSHA256})
 			if p.prepared {
 				asked = append(asked, dedup.Asked{Ref: r, SHA256: p.ic.ContentSHA256})
@@ -193,7 +193,7 @@ func (in *intake) digestsByKey() (asked []dedup.Asked) {
 
 // missingCarried returns the interchange keys that the transport ID carried with this payload but that were not found.
 // They were either purged or committed after the read, by the first copy or by an operator's decision.
-func (in *intake) missingCarried() (refs []dedup.Ref) {
+func (in *deliveryState) missingCarried() (refs []dedup.Ref) {
 	t := in.keys[in.key]
 	if in.key.ID == "" || t == nil || t.Find(in.SHA256) == nil {
 		return nil
@@ -207,18 +207,18 @@ func (in *intake) missingCarried() (refs []dedup.Ref) {
 }
 
 // clearLookup discards the keys, alerts and acknowledgements that were read earlier.
-func (in *intake) clearLookup() {
+func (in *deliveryState) clearLookup() {
 	in.keys, in.alerts, in.acks = map[dedup.Ref]*dedup.Key{}, map[dedup.Ref][]*dedup.Alert{}, map[uuid.UUID]*journal.Acknowledgement{}
 }
 
 // useEarlierKeys handles a change of the partner's key settings: an interchange whose digest is stored under its former
 // key keeps that key. Keys that remain unused are dropped, so that they are not locked.
-func (in *intake) useEarlierKeys() {
+func (in *deliveryState) useEarlierKeys() {
 	for _, p := range in.parts {
 		if p.key == (dedup.Ref{}) {
 			continue
 		}
-		for _, r := range p.earlier(in.now) {
+		for _, r := range p.earlierKeys(in.now) {
 			if k := in.keys[r]; k != nil && k.Find(p.ic.PayloadSHA256) != nil {
 				p.key = r
 				break
@@ -233,7 +233,7 @@ func (in *intake) useEarlierKeys() {
 }
 
 // knownRefs returns the sorted keys that existed before this delivery.
-func (in *intake) knownRefs() (refs []dedup.Ref) {
+func (in *deliveryState) knownRefs() (refs []dedup.Ref) {
 	for r, k := range in.keys {
 		if !k.FromClaim() {
 			refs = append(refs, r)

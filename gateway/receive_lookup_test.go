@@ -59,7 +59,7 @@ func TestLookupBatches(t *testing.T) {
 		t.Fatal(err)
 	}
 	read := func(g *Gateway, id string) (map[dedup.Ref]*dedup.Key, error) {
-		in := &intake{Delivery: &Delivery{Partner: &partners.Partner{ID: "acme"}}}
+		in := &deliveryState{Delivery: &Delivery{Partner: &partners.Partner{ID: "acme"}}}
 		err := g.readKeys(t.Context(), in, []dedup.Ref{ref(id)}, true)
 		return in.keys, err
 	}

@@ -14,10 +14,10 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// prepare does the CPU work that the expected verdicts need, without holding a database connection: it leases
+// validateAndMap does the CPU work that the expected verdicts need, without holding a database connection: it leases
 // acknowledgement numbers, parses, validates, maps, and compares drifts with their originals. A CPU slot is held only
 // while computing, never while waiting.
-func (g *Gateway) prepare(ctx context.Context, in *intake) error {
+func (g *Gateway) validateAndMap(ctx context.Context, in *deliveryState) error {
 	if err := g.readMessages(ctx, in); err != nil {
 		return err
 	}
@@ -42,34 +42,34 @@ func (g *Gateway) prepare(ctx context.Context, in *intake) error {
 	}
 	for _, p := range parts {
 		if !p.prepared {
-			if err := g.withCPU(ctx, in.Delivery, in.mayWait != nil, func() error { return g.judge(in, p) }); err != nil {
+			if err := g.withCPU(ctx, in.Delivery, in.waitBudget != nil, func() error { return g.parseInterchange(in, p) }); err != nil {
 				return err
 			}
 		}
 	}
-	if err := g.yield(ctx, in, parts...); err != nil {
+	if err := g.waiveRejections(ctx, in, parts...); err != nil {
 		return err
 	}
 	for _, p := range parts {
 		if err := g.matchAnswers(ctx, in, p); err != nil {
 			return err
 		}
-		if err := g.compare(ctx, in, p, in.keys[p.key]); err != nil {
+		if err := g.compareWithOriginal(ctx, in, p, in.keys[p.key]); err != nil {
 			return err
 		}
 	}
-	return g.draft(ctx, in)
+	return g.presignResponse(ctx, in)
 }
 
-// draft renders and signs the expected response to a new delivery ahead of the transaction. Signing takes longer than
+// presignResponse renders and signs the expected response to a new delivery ahead of the transaction. Signing takes longer than
 // all the statements, and would serialise a group commit. If the outcome differs, the response is rendered again.
-func (g *Gateway) draft(ctx context.Context, in *intake) error {
-	if !in.Signs || in.foreseen || len(in.keys) > 0 {
+func (g *Gateway) presignResponse(ctx context.Context, in *deliveryState) error {
+	if !in.Signs || in.dryRun || len(in.keys) > 0 {
 		return nil
 	}
 	defer in.discardPlan()
-	return g.withCPU(ctx, in.Delivery, in.mayWait != nil, func() error {
-		pl, err := g.decide(in)
+	return g.withCPU(ctx, in.Delivery, in.waitBudget != nil, func() error {
+		pl, err := g.planDelivery(in)
 		if err != nil {
 			return err
 		}
@@ -79,7 +79,7 @@ func (g *Gateway) draft(ctx context.Context, in *intake) error {
 }
 
 // toPrepare returns the parts whose expected verdict requires parsing.
-func (in *intake) toPrepare() (parts []*part) {
+func (in *deliveryState) toPrepare() (parts []*part) {
 	before := map[dedup.Ref]bool{}
 	for _, p := range in.parts {
 		if p.key.ID == "" || p.fault != nil {
@@ -104,11 +104,11 @@ func needsPreparing(p *part, k *dedup.Key) bool {
 	return Judge(&p.arrival, k).Effect.Prepared()
 }
 
-// judge scans one interchange and classifies each message as rejected, failed or valid, mapping the valid ones.
-func (g *Gateway) judge(in *intake, p *part) error {
+// parseInterchange scans one interchange and classifies each message as rejected, failed or valid, mapping the valid ones.
+func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	p.retained = in.Payload.Size() <= g.retained()
-	p.judged, p.docs, p.errs, p.listed, p.tooMany, p.units, p.elsewhere = p.judged[:0], nil, nil, nil, false, nil, nil
-	p.yields, p.yielded = nil, false
+	p.results, p.docs, p.errs, p.listed, p.tooMany, p.units, p.duplicateSSCCs = p.results[:0], nil, nil, nil, false, nil, nil
+	p.waivable, p.waiversChecked = nil, false
 	p.base = g.NewID()
 	p.ids.close()
 	if !p.retained {
@@ -120,7 +120,7 @@ func (g *Gateway) judge(in *intake, p *part) error {
 		if err := p.untilMessage(i); err != nil {
 			return err
 		}
-		j, doc := g.judgeMessage(p, i, b)
+		j, doc := g.classifyMessage(p, i, b)
 		return p.keep(j, doc)
 	})
 	if err != nil {
@@ -131,22 +131,22 @@ func (g *Gateway) judge(in *intake, p *part) error {
 	}
 	p.ic.Errors = append(p.ic.Errors, p.notes...)
 	if !g.IsOurs(p.owner.Organisation, p.ic.Recipient) {
-		p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: "recipient-unknown", Standard: byX12(p.ic, "7", "009"), Severity: edi.SeverityError,
+		p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: "recipient-unknown", Standard: standardCode(p.ic, "7", "009"), Severity: edi.SeverityError,
 			Text:     fmt.Sprintf("Unknown recipient %s: it is not an address of the receiving organisation.", address(p.ic.Recipient)),
 			Location: edi.Location{Offset: p.ic.Offset, Segment: 1, Tag: headerTag(p.ic), Element: recipientElement(p.ic)}})
 	}
 	if p.tooMany {
 		p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: "too-many-errors", Standard: "18", Severity: edi.SeverityError,
-			Text:     fmt.Sprintf("More than %d messages have findings, so the interchange is rejected as a whole.", maxRemembered),
+			Text:     fmt.Sprintf("More than %d messages have findings, so the interchange is rejected as a whole.", maxMessagesWithFindings),
 			Location: edi.Location{Offset: p.ic.Offset, Segment: 1, Tag: headerTag(p.ic)}})
 	}
-	for i := range p.judged {
+	for i := range p.results {
 		if p.ic.Refused(i) { // a syntax error takes precedence over a handler failure
-			if p.judged[i].fate == dedup.DeadMsg {
+			if p.results[i].status == dedup.DeadMsg {
 				delete(p.errs, i)
 			}
-			delete(p.yields, i)
-			p.judged[i] = judgement{fate: dedup.RefusedMsg}
+			delete(p.waivable, i)
+			p.results[i] = messageResult{status: dedup.RefusedMsg}
 		}
 	}
 	if err := p.readAnswers(in); err != nil {
@@ -158,8 +158,8 @@ func (g *Gateway) judge(in *intake, p *part) error {
 	return nil
 }
 
-// byX12 returns the error code for the syntax of ic.
-func byX12(ic *edi.Interchange, edifact, x12 string) string {
+// standardCode returns the error code for the syntax of ic.
+func standardCode(ic *edi.Interchange, edifact, x12 string) string {
 	if ic.Syntax == "x12" {
 		return x12
 	}
@@ -182,8 +182,8 @@ func recipientElement(ic *edi.Interchange) int {
 
 // untilMessage rejects the messages before i that Scan did not visit because they have no trailer.
 func (p *part) untilMessage(i int) error {
-	for len(p.judged) < i {
-		if err := p.keep(judgement{fate: dedup.RefusedMsg}, nil); err != nil {
+	for len(p.results) < i {
+		if err := p.keep(messageResult{status: dedup.RefusedMsg}, nil); err != nil {
 			return err
 		}
 	}
@@ -191,12 +191,12 @@ func (p *part) untilMessage(i int) error {
 }
 
 // keep records the result of the next message.
-func (p *part) keep(j judgement, doc *documents.Document) error {
-	if j.fate == dedup.Posted {
-		p.noteUnits(len(p.judged), doc)
+func (p *part) keep(j messageResult, doc *documents.Document) error {
+	if j.status == dedup.Posted {
+		p.noteSSCCs(len(p.results), doc)
 	}
-	p.judged = append(p.judged, j)
-	if len(p.judged) <= maxListed {
+	p.results = append(p.results, j)
+	if len(p.results) <= maxListed {
 		n := ""
 		if doc != nil {
 			n = doc.Number
@@ -209,33 +209,33 @@ func (p *part) keep(j judgement, doc *documents.Document) error {
 	return p.ids.add(doc)
 }
 
-// judgeMessage validates and maps message i. A panic in the handler is a permanent local failure, and makes the
+// classifyMessage validates and maps message i. A panic in the handler is a permanent local failure, and makes the
 // message a dead letter.
-func (g *Gateway) judgeMessage(p *part, i int, b *edi.Body) (judgement, *documents.Document) {
+func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *documents.Document) {
 	m := &p.ic.Messages[i]
 	if p.tooMany || edi.Worst(p.ic.MessageErrors[i]) >= edi.SeverityError { // tooMany rejects the whole interchange
-		return p.refuse(i), nil
+		return p.rejectMessage(i), nil
 	}
 	if !slices.Contains(p.owner.Types, m.Type.Type) {
-		return p.refuse(i, unsupported(p, m, b)), nil
+		return p.rejectMessage(i, unsupported(p, m, b)), nil
 	}
 	doc, found, err := g.mapMessage(p, i, b)
 	if err != nil {
 		g.Log.Error("handler failed", "partner", p.owner.ID, "message_id", p.key.ID, "message", m.Reference, "type", m.Type.Type, "err", err)
-		p.remember(i, []*edi.Error{{Code: "not-processed", Severity: edi.SeverityNote,
+		p.addFindings(i, []*edi.Error{{Code: "not-processed", Severity: edi.SeverityNote,
 			Text: "The message was stored, but an internal error prevented its processing.", Location: b.Segments[0].Location(0, 0)}})
-		return judgement{fate: dedup.DeadMsg}, nil
+		return messageResult{status: dedup.DeadMsg}, nil
 	}
 	sound, errs := documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
-	p.remember(i, errs)
+	p.addFindings(i, errs)
 	if edi.Worst(found) >= edi.SeverityError || doc == nil {
-		return judgement{fate: dedup.RefusedMsg}, nil
+		return messageResult{status: dedup.RefusedMsg}, nil
 	}
 	doc.ID = documentID(p.base, i)
-	j := judgement{fate: dedup.Posted, revision: uint8(doc.Revision()), class: uint8(max(0, slices.Index(classes[:], doc.Class)))}
+	j := messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: uint8(max(0, slices.Index(classes[:], doc.Class)))}
 	if sound == nil { // rejected by the partner's checks
-		j.fate = dedup.RefusedMsg
-		p.mayYield(i, found)
+		j.status = dedup.RefusedMsg
+		p.noteWaivable(i, found)
 	}
 	return j, doc
 }
@@ -245,7 +245,7 @@ func unsupported(p *part, m *edi.Message, b *edi.Body) *edi.Error {
 	if p.ic.Syntax == "x12" {
 		at = b.Segments[0].Location(1, 1)
 	}
-	return &edi.Error{Code: unsupportedType, Standard: byX12(p.ic, "14", "1"), Severity: edi.SeverityError,
+	return &edi.Error{Code: unsupportedType, Standard: standardCode(p.ic, "14", "1"), Severity: edi.SeverityError,
 		Text: fmt.Sprintf("Message type %s is not accepted from %s; the accepted types are %v.", m.Type.Type, p.owner.ID, p.owner.Types), Location: at}
 }
 
@@ -254,16 +254,16 @@ const unsupportedType = "unsupported-message-type"
 // onlyUnsupported reports whether the only errors are message types that the partner may not send.
 func (p *part) onlyUnsupported() bool {
 	n := 0
-	for i := range p.judged {
-		if p.judged[i].fate != dedup.RefusedMsg {
+	for i := range p.results {
+		if p.results[i].status != dedup.RefusedMsg {
 			continue
 		}
-		if !p.judged[i].unsupported {
+		if !p.results[i].unsupported {
 			return false
 		}
 		n++
 	}
-	return n > 0 && len(p.taken) == 0 && edi.Worst(p.ic.Errors) < edi.SeverityError
+	return n > 0 && len(p.referenceConflicts) == 0 && edi.Worst(p.ic.Errors) < edi.SeverityError
 }
 
 // mapMessage runs the handler for the message's type. The caller applies the partner's policy to the findings with

@@ -17,14 +17,14 @@ const (
 	quarantineBytes = 64 << 20
 )
 
-// refuse journals a delivery that could not be opened, within the partner's daily limit, and returns its fault. No key
+// recordRejection journals a delivery that could not be opened, within the partner's daily limit, and returns its fault. No key
 // is created, so the genuine message will still count as new.
 //
 // Anyone can send such deliveries in a partner's name. They all contend for one database row, so they queue here, one
 // at a time per partner, where they hold no resource that genuine deliveries need.
-func (g *Gateway) refuse(ctx context.Context, d *Delivery) error {
+func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
 	wait := g.wait()
-	in := &intake{Delivery: d, id: g.NewID(), payloadID: g.NewID(), now: g.Now(), mayWait: &wait}
+	in := &deliveryState{Delivery: d, id: g.NewID(), payloadID: g.NewID(), now: g.Now(), waitBudget: &wait}
 	if g.quarantine.isFull(d.Partner.ID, in.now) {
 		return d.beyondQuarantine()
 	}
@@ -38,7 +38,7 @@ func (g *Gateway) refuse(ctx context.Context, d *Delivery) error {
 	} else if full { // filled while waiting, or by another process
 		return d.beyondQuarantine()
 	}
-	elsewhere, err := g.refuseElsewhere(in)
+	elsewhere, err := g.rejectionMDNEvent(in)
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func (g *Gateway) refuse(ctx context.Context, d *Delivery) error {
 }
 
 // quarantineIsFull checks the daily limit without a lock, consulting the local cache first.
-func (g *Gateway) quarantineIsFull(ctx context.Context, in *intake) (bool, error) {
+func (g *Gateway) quarantineIsFull(ctx context.Context, in *deliveryState) (bool, error) {
 	if g.quarantine.isFull(in.Partner.ID, in.now) {
 		return true, nil
 	}
@@ -91,7 +91,7 @@ func (g *Gateway) quarantineIsFull(ctx context.Context, in *intake) (bool, error
 }
 
 // refusedRow returns the journal row of a delivery that could not be opened.
-func (in *intake) refusedRow() *journal.Delivery {
+func (in *deliveryState) refusedRow() *journal.Delivery {
 	d := in.Delivery
 	row := &journal.Delivery{Partner: d.Partner.ID, ID: in.id, Month: month(in.now, d.Partner, d.Partner.Retention.Quarantine), Received: in.now, Transport: d.Transport,
 		TransportID: d.TransportID, Verdict: "refused", Outcome: d.Fault.Reason, Status: d.refusedBy(),
@@ -145,9 +145,9 @@ func (d *Delivery) refusedBy() int16 {
 	return int16(d.Refusal(d.Fault))
 }
 
-// refuseElsewhere returns the outbox event for the asynchronous MDN of a rejected delivery, if one was requested. It
+// rejectionMDNEvent returns the outbox event for the asynchronous MDN of a rejected delivery, if one was requested. It
 // counts against the same daily limit.
-func (g *Gateway) refuseElsewhere(in *intake) ([]outbox.Event, error) {
+func (g *Gateway) rejectionMDNEvent(in *deliveryState) ([]outbox.Event, error) {
 	if in.Elsewhere == nil || in.Render == nil {
 		return nil, nil
 	}
@@ -156,7 +156,7 @@ func (g *Gateway) refuseElsewhere(in *intake) ([]outbox.Event, error) {
 	if r.Rendered, err = in.Render(r); err != nil {
 		return nil, fmt.Errorf("render the response to a rejected delivery: %w", err)
 	}
-	e := g.receiptDue(in, r)
+	e := g.asyncReceiptEvent(in, r)
 	if e == nil {
 		return nil, nil
 	}

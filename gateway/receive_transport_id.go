@@ -14,7 +14,7 @@ import (
 //
 // It needs no lock: this version never creates a former key other than the current one, so concurrent copies of a new
 // message all keep TransportID.
-func (g *Gateway) resolveTransportID(ctx context.Context, in *intake) error {
+func (g *Gateway) resolveTransportID(ctx context.Context, in *deliveryState) error {
 	if len(in.FormerTransportIDs) == 0 {
 		return nil
 	}

@@ -38,7 +38,7 @@ type reprocessing struct {
 
 	key *dedup.Key
 	v   *dedup.Variant
-	in  *intake // kept across restarts, so that the payload is mapped once
+	in  *deliveryState // kept across restarts, so that the payload is mapped once
 	pl  *plan
 }
 
@@ -134,7 +134,7 @@ func (x *reprocessing) addResult(row *Row, verdict Verdict) *result {
 
 // checkMessageCount refuses with code if the partner's current settings split the interchange differently.
 func (x *reprocessing) checkMessageCount(code RefusalCode) error {
-	if now := len(x.in.parts[0].judged); now != len(x.v.Messages) {
+	if now := len(x.in.parts[0].results); now != len(x.v.Messages) {
 		return refusal(code, "the interchange is now read as %d messages, but had %d when it was received", now, len(x.v.Messages))
 	}
 	return nil

@@ -30,7 +30,7 @@ func (g *Gateway) Deferred() lease.Source {
 }
 
 // wakeDeferredWorkers signals the workers of this process if a committed delivery left them a job.
-func (g *Gateway) wakeDeferredWorkers(in *intake) {
+func (g *Gateway) wakeDeferredWorkers(in *deliveryState) {
 	if g.Wake != nil && slices.ContainsFunc(in.parts, func(p *part) bool { return in.keys[p.key] != nil && pending(in.keys[p.key]) }) {
 		g.Wake()
 	}

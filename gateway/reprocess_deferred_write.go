@@ -27,12 +27,12 @@ func (x *deferredJob) apply(ctx context.Context, tx *pgtx.Tx) error {
 		return err
 	}
 	r := x.addResult(&deferredRow, First)
-	r.settle()
+	r.assignStatuses()
 	queueCopyLookup(tx, x.pl)
 	if err := tx.Flush(ctx); err != nil {
 		return fmt.Errorf("look for copies: %w", err)
 	}
-	if err := x.g.guard(ctx, tx, x.pl); err != nil {
+	if err := x.g.checkDocumentKeys(ctx, tx, x.pl); err != nil {
 		return err
 	}
 	listFindings(&InterchangeReceipt{}, x.pl, r) // marks the copies to record on their alerts

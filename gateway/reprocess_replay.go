@@ -46,7 +46,7 @@ func (g *Gateway) Judged(k *dedup.Key, v *dedup.Variant) (refused int, again boo
 	refused, owner := countRefused(v), g.Partner(k.Partner)
 	return refused, owner != nil && refused > 0 && unfinished(v) && v.Epoch == k.Epoch &&
 		staleRefused(&Arrival{Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()}}, v) &&
-		fitsStanding(k, len(v.Messages), digestsOf(v))
+		containsEffective(k, len(v.Messages), digestsOf(v))
 }
 
 // letterTask is the part that Replay and Discard share.
@@ -120,8 +120,8 @@ func (x *replayTask) apply(ctx context.Context, tx *pgtx.Tx) error {
 		return err
 	}
 	r := x.addResult(row, row.VerdictOf(arrival, x.key))
-	x.g.decideWork(x.pl, r)
-	if err := x.g.guard(ctx, tx, x.pl); err != nil {
+	x.g.planProcessing(x.pl, r)
+	if err := x.g.checkDocumentKeys(ctx, tx, x.pl); err != nil {
 		return err
 	}
 	x.summarize()
@@ -150,7 +150,7 @@ func (x *replayTask) explainRefusal() error {
 	switch {
 	case !unfinished(x.v):
 		return refusal(NothingToDo, "the payload is %s: it has no dead messages and none that were rejected under older settings", x.v.State)
-	case x.v.Epoch != x.key.Epoch || !fitsStanding(x.key, len(x.v.Messages), digestsOf(x.v)):
+	case x.v.Epoch != x.key.Epoch || !containsEffective(x.key, len(x.v.Messages), digestsOf(x.v)):
 		return refusal(NoLongerFits, "different content has since been accepted under this key, and this payload does not contain it")
 	}
 	return refusal(NothingToDo, "no message is dead, and the rejected ones were validated under the current settings")

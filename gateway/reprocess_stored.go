@@ -23,9 +23,9 @@ func (g *Gateway) readStored(ctx context.Context, partner string, v *dedup.Varia
 }
 
 // newIntake returns the delivery state for a stored payload that has not been read.
-func (x *reprocessing) newIntake(digest [32]byte) *intake {
-	return &intake{Delivery: &Delivery{Transport: "decision", Partner: x.owner, SHA256: digest},
-		id: x.g.NewID(), payloadID: x.g.NewID(), started: time.Now(), now: x.g.Now(), wholly: true}
+func (x *reprocessing) newIntake(digest [32]byte) *deliveryState {
+	return &deliveryState{Delivery: &Delivery{Transport: "decision", Partner: x.owner, SHA256: digest},
+		id: x.g.NewID(), payloadID: x.g.NewID(), started: time.Now(), now: x.g.Now(), readAllVariants: true}
 }
 
 // load sets x.in to the selected interchange, unless an earlier attempt did. With validate, it also reads the
@@ -48,7 +48,7 @@ func (x *reprocessing) load(ctx context.Context, validate bool) error {
 }
 
 // prepareStored does for a stored interchange what split and prepare do for a delivery.
-func (g *Gateway) prepareStored(ctx context.Context, in *intake, v *dedup.Variant) (err error) {
+func (g *Gateway) prepareStored(ctx context.Context, in *deliveryState, v *dedup.Variant) (err error) {
 	p, owner := in.parts[0], in.Partner
 	if in.spooled, err = g.readStored(ctx, owner.ID, v); err != nil {
 		return err
@@ -68,10 +68,10 @@ func (g *Gateway) prepareStored(ctx context.Context, in *intake, v *dedup.Varian
 	}
 	p.arrival = Arrival{SHA256: v.SHA256, Date: p.ic.Date, Policy: &owner.Policy, Window: owner.Retention.DedupWindow,
 		KnownSince: owner.KnownSince, Connected: owner.Connected, Now: in.now, Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()}}
-	if err := g.judge(in, p); err != nil {
+	if err := g.parseInterchange(in, p); err != nil {
 		return err
 	}
-	if err := g.yield(ctx, in, p); err != nil {
+	if err := g.waiveRejections(ctx, in, p); err != nil {
 		return err
 	}
 	if err := g.matchAnswers(ctx, in, p); err != nil {

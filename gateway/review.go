@@ -237,10 +237,10 @@ func (x *decisionTask) apply(ctx context.Context, tx *pgtx.Tx) (err error) {
 
 // checkDocuments checks the document keys of a decision that posts, and derives the payload's new state and response.
 func (x *decisionTask) checkDocuments(ctx context.Context, tx *pgtx.Tx) error {
-	if err := x.g.guard(ctx, tx, x.pl); err != nil {
+	if err := x.g.checkDocumentKeys(ctx, tx, x.pl); err != nil {
 		return err
 	}
-	if why := x.pl.ruling.inTheWay(); len(why) > 0 {
+	if why := x.pl.ruling.obstacles(); len(why) > 0 {
 		return &Refusal{Code: DoesNotPost, Why: why}
 	}
 	x.facts.touch(x.pl.ruling.touched)
@@ -251,7 +251,7 @@ func (x *decisionTask) checkDocuments(ctx context.Context, tx *pgtx.Tx) error {
 	if x.row.Kind == dedup.KindInterchange {
 		x.result.Absorbed = len(messagesWith(x.v, dedup.Absorbed))
 	}
-	x.g.answerAfresh(x.pl, r, Tell(&r.p.arrival, x.v, r.p.onlyUnsupported()))
+	x.g.setResponse(x.pl, r, Tell(&r.p.arrival, x.v, r.p.onlyUnsupported()))
 	tx.Check(x.g.item(x.pl, 0, r))
 	return x.checkERPStatus(ctx, tx)
 }
@@ -272,7 +272,7 @@ func (x *decisionTask) checkApproval() error {
 // affectsInvoice reports whether the decision posts, replaces or cancels an invoice.
 func (x *decisionTask) affectsInvoice() bool {
 	return slices.ContainsFunc(x.pl.results, func(r *result) bool {
-		return slices.ContainsFunc(r.posts, func(i int32) bool { return classes[r.p.judged[i].class] == documents.ClassInvoice })
+		return slices.ContainsFunc(r.posts, func(i int32) bool { return classes[r.p.results[i].class] == documents.ClassInvoice })
 	}) || slices.ContainsFunc(x.omitted(), func(d *documents.Brought) bool { return d.Class == documents.ClassInvoice })
 }
 
@@ -281,5 +281,5 @@ func (x *decisionTask) omitted() []*documents.Brought {
 	if x.pl.ruling == nil {
 		return nil
 	}
-	return x.pl.ruling.lacking()
+	return x.pl.ruling.omitted()
 }

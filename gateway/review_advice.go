@@ -66,7 +66,7 @@ func (x *decisionTask) advices(tx *pgtx.Tx) (events []outbox.Event) {
 	for _, v := range x.rejected {
 		text := adviseDrift
 		if x.row.Kind == dedup.KindTransport {
-			text = adviseAbroad
+			text = adviseTransportDrift
 		} else if v.ViaPurge {
 			text = adviseOld
 		}

@@ -83,7 +83,7 @@ func (g *Gateway) updateAlert(ctx context.Context, alert uuid.UUID, by Person, a
 		return nil, err
 	}
 	defer tx.End()
-	in, ref := &intake{Delivery: &Delivery{}, now: g.Now()}, dedup.Ref{Partner: a.Partner, ID: a.MessageID}
+	in, ref := &deliveryState{Delivery: &Delivery{}, now: g.Now()}, dedup.Ref{Partner: a.Partner, ID: a.MessageID}
 	if err = in.lockAndRead(ctx, tx, ref); errors.Is(err, errRestart) {
 		err = keyPurged(ref)
 	} else if err == nil {
@@ -102,7 +102,7 @@ func (g *Gateway) updateAlert(ctx context.Context, alert uuid.UUID, by Person, a
 }
 
 // openAlert returns an alert as it was read under the lock of its key. Only undecided alerts are read.
-func (in *intake) openAlert(ref dedup.Ref, id uuid.UUID) (*dedup.Alert, error) {
+func (in *deliveryState) openAlert(ref dedup.Ref, id uuid.UUID) (*dedup.Alert, error) {
 	if i := slices.IndexFunc(in.alerts[ref], func(a *dedup.Alert) bool { return a.ID == id }); i >= 0 {
 		return in.alerts[ref][i], nil
 	}

@@ -32,7 +32,7 @@ func (x *decisionTask) resolveHeld() error {
 			if d, ok := posted[x.v.Messages[i].SHA256]; ok {
 				r.link(i, d)
 			}
-		case r.p.judged[i].fate != dedup.Posted:
+		case r.p.results[i].status != dedup.Posted:
 			refused.quoting(errorTexts(r.p.ic.MessageErrors[i], r.p.errs[i]), "message %d is no longer valid", i+1)
 		default:
 			x.v.Messages[i].Fate, r.posts = dedup.Posted, append(r.posts, int32(i))
@@ -51,12 +51,12 @@ func (x *decisionTask) heldMessages() []int {
 			otherClasses = append(otherClasses, a.HeldClass())
 		}
 	}
-	if len(otherClasses) == 0 || len(p.judged) != len(x.v.Messages) {
+	if len(otherClasses) == 0 || len(p.results) != len(x.v.Messages) {
 		return all
 	}
-	if own := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return classes[p.judged[i].class] != x.alert.HeldClass() }); len(own) > 0 {
+	if own := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return classes[p.results[i].class] != x.alert.HeldClass() }); len(own) > 0 {
 		return own
 	}
 	// Under the partner's current settings, no message maps to the alert's class.
-	return slices.DeleteFunc(all, func(i int) bool { return slices.Contains(otherClasses, classes[p.judged[i].class]) })
+	return slices.DeleteFunc(all, func(i int) bool { return slices.Contains(otherClasses, classes[p.results[i].class]) })
 }

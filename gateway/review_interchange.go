@@ -25,14 +25,14 @@ func (x *decisionTask) resolveInterchange() error {
 		return nil
 	}
 	x.othersOpen, x.pl.ruling = len(x.undecided(x.key)) > 1, newRuling(x.row)
-	current, done := x.key.Current(), had(x.key, x.v)
+	current, done := x.key.Current(), processedMessages(x.key, x.v)
 	if x.row.Choice == Replace {
 		// The key's documents in this epoch are superseded, except those that the new payload repeats byte for byte.
 		done = x.effectiveMessages()
 		repeated := messageDigests(x.v)
 		for _, d := range x.documents {
 			if d.Epoch == x.key.Epoch && !(repeated[d.MessageSHA256] && done[d.MessageSHA256]) {
-				x.pl.ruling.leave[d.ID] = d
+				x.pl.ruling.superseding[d.ID] = d
 			}
 		}
 	}
@@ -50,7 +50,7 @@ func (x *decisionTask) resolveInterchange() error {
 }
 
 func newRuling(row *DecisionRow) *ruling {
-	return &ruling{row: row, leave: map[uuid.UUID]*documents.Brought{}, over: map[uuid.UUID]bool{}, why: map[int]string{}}
+	return &ruling{row: row, superseding: map[uuid.UUID]*documents.Brought{}, superseded: map[uuid.UUID]bool{}, why: map[int]string{}}
 }
 
 func messageDigests(v *dedup.Variant) map[[32]byte]bool {
@@ -88,14 +88,14 @@ func (x *decisionTask) documentsByMessage() map[[32]byte]uuid.UUID {
 // posted refuses the whole decision.
 func (x *decisionTask) accept(r *result, done map[[32]byte]bool) error {
 	p, v := r.p, r.variant
-	if len(p.judged) == 0 {
+	if len(p.results) == 0 {
 		return doesNotPost().quoting(errorTexts(p.ic.Errors), "the interchange contains no message")
 	}
 	v.Messages = v.Messages[:0]
 	seen, posted, refused := map[[32]byte]bool{}, x.documentsByMessage(), doesNotPost()
-	for i := range p.judged {
+	for i := range p.results {
 		m := dedup.MessageState{SHA256: p.ic.Messages[i].SHA256, Fate: dedup.Posted, Revision: p.arrival.Revision}
-		switch status := p.judged[i].fate; {
+		switch status := p.results[i].status; {
 		case done[m.SHA256], seen[m.SHA256]:
 			m.Fate = dedup.Absorbed
 			if d, ok := posted[m.SHA256]; ok {

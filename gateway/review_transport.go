@@ -31,11 +31,11 @@ func (x transportDecisionTask) prepare(ctx context.Context) (err error) {
 	if err := x.g.lookUp(ctx, x.in); err != nil {
 		return err
 	}
-	return x.g.prepare(ctx, x.in)
+	return x.g.validateAndMap(ctx, x.in)
 }
 
 // splitStored reads a quarantined payload and splits it like a delivery. The caller must close the result.
-func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant) (*intake, error) {
+func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant) (*deliveryState, error) {
 	body, err := x.g.readStored(ctx, x.ref.Partner, v)
 	if err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func (x transportDecisionTask) splitStored(ctx context.Context, v *dedup.Variant
 	if err != nil {
 		return nil, errors.Join(err, body.Close())
 	}
-	in.spooled, in.decided, in.stored, in.wholly = body, x.alert, v.Payload, true
+	in.spooled, in.decided, in.stored, in.readAllVariants = body, x.alert, v.Payload, true
 	return in, nil
 }
 
@@ -54,7 +54,7 @@ func (x transportDecisionTask) lock(ctx context.Context, tx *pgtx.Tx) (err error
 	if x.row.Choice == RejectPayload {
 		return x.lockAlert(ctx, tx, x.ref)
 	}
-	if x.pl, err = x.g.decide(x.in); err != nil {
+	if x.pl, err = x.g.planDelivery(x.in); err != nil {
 		return err
 	}
 	if err := x.pl.claimKeys(ctx, tx); err != nil {

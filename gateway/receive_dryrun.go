@@ -20,7 +20,7 @@ func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
 	defer in.close()
 	defer g.releaseMemory(in)
 	wait := g.wait()
-	in.mayWait, in.foreseen = &wait, true
+	in.waitBudget, in.dryRun = &wait, true
 	return restartOnConflict(func() (*Receipt, error) {
 		if err := g.recallAccepted(ctx, in); err != nil {
 			return nil, err
@@ -28,7 +28,7 @@ func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
 		if err := g.lookUp(ctx, in); err != nil {
 			return nil, err
 		}
-		if err := g.prepare(ctx, in); err != nil {
+		if err := g.validateAndMap(ctx, in); err != nil {
 			return nil, err
 		}
 		return g.commitAlone(ctx, in)

@@ -18,9 +18,9 @@ type Elsewhere struct {
 	Address string // the URL that the sender requested
 }
 
-// receiptDue returns the outbox event for an asynchronous receipt. It returns nil if the receipt is synchronous, or if
+// asyncReceiptEvent returns the outbox event for an asynchronous receipt. It returns nil if the receipt is synchronous, or if
 // the sender has to retry and gets none.
-func (g *Gateway) receiptDue(in *intake, r *Receipt) *outbox.Event {
+func (g *Gateway) asyncReceiptEvent(in *deliveryState, r *Receipt) *outbox.Event {
 	signal, _ := r.Signal()
 	if in.Elsewhere == nil || signal == SignalTryAgain {
 		return nil
@@ -34,10 +34,10 @@ func (g *Gateway) receiptDue(in *intake, r *Receipt) *outbox.Event {
 		Acknowledges: &outbox.Acknowledgement{Type: in.Elsewhere.Type, By: in.Transport, MessageID: r.MessageID, SHA256: in.SHA256, Binding: in.Binding}}
 }
 
-// sendElsewhere queues the asynchronous receipt. A retry shows that the sender has not got it, whatever its server
+// queueAsyncReceipt queues the asynchronous receipt. A retry shows that the sender has not got it, whatever its server
 // responded, so the matching receipt is sent again.
-func (g *Gateway) sendElsewhere(ctx context.Context, s *pgtx.Tx, pl *plan, r *Receipt) error {
-	e := g.receiptDue(pl.in, r)
+func (g *Gateway) queueAsyncReceipt(ctx context.Context, s *pgtx.Tx, pl *plan, r *Receipt) error {
+	e := g.asyncReceiptEvent(pl.in, r)
 	if e == nil {
 		return nil
 	}
@@ -50,9 +50,9 @@ func (g *Gateway) sendElsewhere(ctx context.Context, s *pgtx.Tx, pl *plan, r *Re
 	return outbox.SendReceiptAgain(ctx, s.Conn, *e)
 }
 
-// repeatElsewhere is sendElsewhere for a plain duplicate, which has no transaction of its own.
-func (g *Gateway) repeatElsewhere(ctx context.Context, in *intake, r *Receipt) error {
-	e := g.receiptDue(in, r)
+// resendAsyncReceipt is queueAsyncReceipt for a plain duplicate, which has no transaction of its own.
+func (g *Gateway) resendAsyncReceipt(ctx context.Context, in *deliveryState, r *Receipt) error {
+	e := g.asyncReceiptEvent(in, r)
 	if e == nil {
 		return nil
 	}

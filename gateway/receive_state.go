@@ -19,27 +19,27 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// intake is the state of one delivery during Receive.
-type intake struct {
+// deliveryState is the state of one delivery during Receive.
+type deliveryState struct {
 	*Delivery
-	id             uuid.UUID
-	payloadID      uuid.UUID
-	started        time.Time // local monotonic clock, for the processing time
-	now            time.Time // database time
-	key            dedup.Ref // the transport key, or the payload digest if there is no interchange; otherwise zero
-	parts          []*part
-	spooled        *Spooled           // a stored payload that was read back; nil if the transport owns the payload
-	decoded        *Spooled           // received bytes and decoded text; nil unless the payload is gzip or UTF-16
-	textStart      int64              // offset of the decoded text in Payload
-	alsoLock       []dedup.Ref        // further keys to lock, such as transport drifts that this delivery may close
-	unkeyed        dedup.Revision     // the revision recorded for parts without a key
-	overQuarantine bool               // the partner's daily quota of stored rejections is used up
-	looked         map[dedup.Ref]bool // keys that have been looked up
-	purged         []dedup.Ref        // keys that the transport ID carried but that no longer exist
-	written        []*journal.Acknowledgement
+	id                 uuid.UUID
+	payloadID          uuid.UUID
+	started            time.Time // local monotonic clock, for the processing time
+	now                time.Time // database time
+	key                dedup.Ref // the transport key, or the payload digest if there is no interchange; otherwise zero
+	parts              []*part
+	spooled            *Spooled           // a stored payload that was read back; nil if the transport owns the payload
+	decoded            *Spooled           // received bytes and decoded text; nil unless the payload is gzip or UTF-16
+	textStart          int64              // offset of the decoded text in Payload
+	alsoLock           []dedup.Ref        // further keys to lock, such as transport drifts that this delivery may close
+	unkeyed            dedup.Revision     // the revision recorded for parts without a key
+	overRejectionQuota bool               // the partner's daily quota of stored rejections is used up
+	lookedUp           map[dedup.Ref]bool // keys that have been looked up
+	purged             []dedup.Ref        // keys that the transport ID carried but that no longer exist
+	written            []*journal.Acknowledgement
 
-	mayWait *time.Duration   // remaining time to wait for local resources; nil for operator actions, which bypass admission
-	room    *admission.Lease // memory reservation, or nil
+	waitBudget  *time.Duration   // remaining time to wait for local resources; nil for operator actions, which bypass admission
+	memoryLease *admission.Lease // memory reservation, or nil
 
 	keys             map[dedup.Ref]*dedup.Key // read without locks during lookup, and again under lock
 	alerts           map[dedup.Ref][]*dedup.Alert
@@ -47,9 +47,9 @@ type intake struct {
 	copies           []foundCopy // drift alerts with the same content
 	metKnownDocument bool        // one of its documents matched an existing document key
 
-	foreseen bool // dry run: see Foresee
+	dryRun bool // dry run: see Foresee
 
-	wholly          bool         // read keys with all their drift variants, as decisions and closing a drift require
+	readAllVariants bool         // read keys with all their drift variants, as decisions and closing a drift require
 	decided         *dedup.Alert // the transport drift that an operator's decision is processing
 	stored          dedup.Stored // where that drift's payload is stored
 	cacheGeneration int          // generation of the response cache at lookup
@@ -67,60 +67,60 @@ type part struct {
 	reject  *Rejection        // why a readable interchange got no key
 	notes   []*edi.Error      // findings about the surrounding bytes
 
-	prepared bool
-	retained bool      // the mapped documents are kept in docs
-	base     uuid.UUID // seed of the document IDs
-	judged   []judgement
-	ids      identities            // parallel to judged
-	docs     []*documents.Document // parallel to judged, if retained
-	errs     map[int][]*edi.Error  // mapping findings by message, in addition to ic.MessageErrors
-	taken    []int                 // messages rejected because their reference is already used
-	units    []namedUnit           // SSCCs to check against other despatch advices
-	tooMany  bool                  // too many messages are rejected to keep their findings
-	listed   []string              // document numbers of the first messages
-	arrival  Arrival
-	number   string // control reference of the functional acknowledgement
-	advice   string // control reference of the application advice, once leased
-	advising bool   // an application advice is needed
-	compared *comparison
-	moved    bool // the original's payload has moved once, which caused a restart
+	prepared           bool
+	retained           bool      // the mapped documents are kept in docs
+	base               uuid.UUID // seed of the document IDs
+	results            []messageResult
+	ids                identities            // parallel to judged
+	docs               []*documents.Document // parallel to judged, if retained
+	errs               map[int][]*edi.Error  // mapping findings by message, in addition to ic.MessageErrors
+	referenceConflicts []int                 // messages rejected because their reference is already used
+	units              []namedUnit           // SSCCs to check against other despatch advices
+	tooMany            bool                  // too many messages are rejected to keep their findings
+	listed             []string              // document numbers of the first messages
+	arrival            Arrival
+	number             string // control reference of the functional acknowledgement
+	advice             string // control reference of the application advice, once leased
+	advising           bool   // an application advice is needed
+	compared           *comparison
+	moved              bool // the original's payload has moved once, which caused a restart
 
-	elsewhere map[int][]*edi.Error // duplicate-SSCC findings by message
+	duplicateSSCCs map[int][]*edi.Error // duplicate-SSCC findings by message
 
-	yields  map[int][]*edi.Error // messages rejected only by policy, with the findings to report if that is waived
-	yielded bool                 // the document keys of those messages have been checked
+	waivable       map[int][]*edi.Error // messages rejected only by policy, with the findings to report if that is waived
+	waiversChecked bool                 // the document keys of those messages have been checked
 
-	heard   []*heard // inbound acknowledgements that it contains
-	matched bool     // they have been matched against outbound ones
+	inboundAcks []*inboundAck // inbound acknowledgements that it contains
+	matched     bool          // they have been matched against outbound ones
 }
 
-// judgement is the result of validating and mapping one message. It is kept small because an interchange may hold
+// messageResult is the result of validating and mapping one message. It is kept small because an interchange may hold
 // 999,999 messages.
-type judgement struct {
-	fate     dedup.Fate // Posted means valid
+type messageResult struct {
+	status   dedup.Fate // Posted means valid
 	revision uint8      // documents.Revision
 	class    uint8      // index into classes
 
 	unsupported bool // the partner may not send this type
 }
 
-// classes lists the document classes that judgement.class indexes.
+// classes lists the document classes that messageResult.class indexes.
 var classes = [...]string{documents.ClassGeneric, documents.ClassInvoice, documents.ClassDespatch}
 
-func (p *part) refuse(i int, errs ...*edi.Error) judgement {
-	p.remember(i, errs)
-	return judgement{fate: dedup.RefusedMsg, unsupported: len(errs) == 1 && errs[0].Code == unsupportedType}
+func (p *part) rejectMessage(i int, errs ...*edi.Error) messageResult {
+	p.addFindings(i, errs)
+	return messageResult{status: dedup.RefusedMsg, unsupported: len(errs) == 1 && errs[0].Code == unsupportedType}
 }
 
-// maxRemembered limits the messages per interchange whose findings are kept; the rest are counted. An interchange with
+// maxMessagesWithFindings limits the messages per interchange whose findings are kept; the rest are counted. An interchange with
 // more rejected messages is rejected as a whole, so that no message is rejected without a reason.
-const maxRemembered = 10_000
+const maxMessagesWithFindings = 10_000
 
-func (p *part) remember(i int, errs []*edi.Error) {
+func (p *part) addFindings(i int, errs []*edi.Error) {
 	if len(errs) == 0 {
 		return
 	}
-	if len(p.errs) >= maxRemembered && p.errs[i] == nil {
+	if len(p.errs) >= maxMessagesWithFindings && p.errs[i] == nil {
 		p.ic.DroppedErrors += len(errs)
 		p.tooMany = p.tooMany || edi.Worst(errs) >= edi.SeverityError && errs[0].Code != unsupportedType
 		return
@@ -140,8 +140,8 @@ func (p *part) doc(i int) *documents.Document {
 }
 
 // split finds the interchanges of d with their keys and digests.
-func (g *Gateway) split(d *Delivery) (_ *intake, err error) {
-	in := &intake{Delivery: d, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
+func (g *Gateway) split(d *Delivery) (_ *deliveryState, err error) {
+	in := &deliveryState{Delivery: d, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
 		unkeyed: dedup.Revision{Partner: g.ConfigRevision(), Rules: g.rules()}}
 	stray, err := g.findParts(in)
 	if err == nil && slices.ContainsFunc(in.parts, func(p *part) bool { return decodable(p.fault) }) {
@@ -170,7 +170,7 @@ func (g *Gateway) split(d *Delivery) (_ *intake, err error) {
 }
 
 // findParts sets in.parts and returns the findings about harmless bytes around them.
-func (g *Gateway) findParts(in *intake) (stray []*edi.Error, err error) {
+func (g *Gateway) findParts(in *deliveryState) (stray []*edi.Error, err error) {
 	in.parts = nil
 	read := readingOf(in.Partner)
 	err = walkParts(in.Payload, in.textStart, in.Parts, g.Formats, read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
@@ -186,7 +186,7 @@ func (g *Gateway) findParts(in *intake) (stray []*edi.Error, err error) {
 
 // findDecodedParts is findParts for a payload that contains gzip or UTF-16 data. It replaces
 // in.Delivery by a copy whose payload has the decoded text behind the received bytes.
-func (g *Gateway) findDecodedParts(in *intake) (stray []*edi.Error, err error) {
+func (g *Gateway) findDecodedParts(in *deliveryState) (stray []*edi.Error, err error) {
 	size := in.Payload.Size()
 	d := decoder{formats: g.Formats, read: readingOf(in.Partner), spool: cmp.Or(g.Spool, &Spool{Dir: g.SpoolDir}),
 		limit: decodedLimit(size, in.MaxBody), keepReceived: true,
@@ -212,10 +212,10 @@ func (g *Gateway) findDecodedParts(in *intake) (stray []*edi.Error, err error) {
 }
 
 // isDecoded reports whether in.Payload has decoded text behind the bytes that were received.
-func (in *intake) isDecoded() bool { return in.textStart > 0 }
+func (in *deliveryState) isDecoded() bool { return in.textStart > 0 }
 
 // receivedSize returns the size of the payload as it was received.
-func (in *intake) receivedSize() int64 {
+func (in *deliveryState) receivedSize() int64 {
 	if in.isDecoded() {
 		return in.textStart
 	}
@@ -223,7 +223,7 @@ func (in *intake) receivedSize() int64 {
 }
 
 // close releases the delivery's spool files.
-func (in *intake) close() {
+func (in *deliveryState) close() {
 	if in == nil {
 		return
 	}
@@ -240,7 +240,7 @@ func (in *intake) close() {
 
 // attachStray adds each finding about bytes outside interchanges to the nearest interchange. If
 // there is none, the first finding rejects the whole payload.
-func (in *intake) attachStray(stray []*edi.Error) {
+func (in *deliveryState) attachStray(stray []*edi.Error) {
 	if len(stray) == 0 {
 		return
 	}
@@ -262,7 +262,7 @@ func (in *intake) attachStray(stray []*edi.Error) {
 // assignKeys gives each interchange its key. Bytes outside interchanges that are an error reject
 // the whole payload: no functional acknowledgement can name them, so a sender could not tell which
 // of its data was processed.
-func (g *Gateway) assignKeys(in *intake) {
+func (g *Gateway) assignKeys(in *deliveryState) {
 	stray := slices.IndexFunc(in.parts, func(p *part) bool { return p.fault != nil && p.fault.Stray() })
 	for _, p := range in.parts {
 		if stray < 0 || p.fault != nil {
@@ -276,7 +276,7 @@ func (g *Gateway) assignKeys(in *intake) {
 }
 
 // keyOf determines the owner of p and assigns its key, or records why it cannot have one.
-func (g *Gateway) keyOf(in *intake, p *part) {
+func (g *Gateway) keyOf(in *deliveryState, p *part) {
 	if p.fault != nil {
 		return
 	}
@@ -291,7 +291,7 @@ func (g *Gateway) keyOf(in *intake, p *part) {
 }
 
 // assignOwner gives p its key under the partner that owns its sender address.
-func (g *Gateway) assignOwner(in *intake, p *part, owner *partners.Partner) {
+func (g *Gateway) assignOwner(in *deliveryState, p *part, owner *partners.Partner) {
 	p.owner = owner
 	p.read = readingOf(owner)
 	p.key = dedup.Ref{Partner: owner.ID, ID: dedup.InterchangeKey(p.ic, shape(owner.Policy))}
@@ -303,8 +303,8 @@ func shape(p partners.Policy) dedup.Shape {
 	return dedup.Shape{ControlReference: p.ControlReference, IncludeApplication: p.KeyIncludesApplication}
 }
 
-// earlier returns the keys that p would have had under earlier key settings that are still in force, newest first.
-func (p *part) earlier(now time.Time) []dedup.Ref {
+// earlierKeys returns the keys that p would have had under earlier key settings that are still in force, newest first.
+func (p *part) earlierKeys(now time.Time) []dedup.Ref {
 	var refs []dedup.Ref
 	for prev := p.owner.Policy.Previous; prev != nil && now.Before(prev.Until); prev = prev.Before {
 		r := dedup.Ref{Partner: p.owner.ID, ID: dedup.InterchangeKey(p.ic, dedup.Shape{ControlReference: prev.ControlReference, IncludeApplication: prev.KeyIncludesApplication})}
@@ -337,7 +337,7 @@ func address(p edi.Party) string {
 }
 
 // refs returns all keys of the delivery, sorted.
-func (in *intake) refs() []dedup.Ref {
+func (in *deliveryState) refs() []dedup.Ref {
 	var refs []dedup.Ref
 	if in.key != (dedup.Ref{}) {
 		refs = append(refs, in.key)
@@ -351,7 +351,7 @@ func (in *intake) refs() []dedup.Ref {
 }
 
 // messageID returns the ID of the delivery in its receipt.
-func (in *intake) messageID() string {
+func (in *deliveryState) messageID() string {
 	if in.TransportID != "" {
 		return in.TransportID
 	}
