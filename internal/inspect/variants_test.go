@@ -70,7 +70,7 @@ func TestVariantsReadLikeTheCleanFile(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text := strings.NewReplacer("++Nordhandel", "++"+c.name, "N1*BT*", "N1*BT*"+c.name).Replace(string(raw))
+		text := strings.NewReplacer("++Nordhandel", "++"+c.name, "N1*SE*", "N1*SE*"+c.name, "N1*RI*", "N1*RI*"+c.name, "N1*ST*", "N1*ST*"+c.name).Replace(string(raw))
 		if !strings.Contains(text, c.name) {
 			t.Fatalf("%s has no party to rename", file)
 		}
