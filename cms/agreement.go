@@ -54,7 +54,7 @@ func (one *recipient) agree(k Key) ([]byte, error) {
 		return nil, fmt.Errorf("%w: the key agreement %s", ErrUnsupported, dotted(one.algorithm.id))
 	}
 	if one.algorithm.parameters == nil {
-		return nil, fmt.Errorf("%w: a key agreement without its key wrap", ErrMalformed)
+		return nil, fmt.Errorf("%w: the key agreement has no key wrap algorithm", ErrMalformed)
 	}
 	wrap, err := newReader(one.algorithm.parameters, partDepth).algorithm()
 	if err != nil {

@@ -215,7 +215,7 @@ func (r *reader) leave() error {
 	case f.indefinite && r.atEnd():
 		r.at += 2
 	case f.indefinite:
-		return r.malformed("the end of an element of indefinite length is missing")
+		return r.malformed("an indefinite-length element has no end-of-contents marker")
 	case r.at != f.end:
 		return r.malformed("unexpected data after the last element")
 	}

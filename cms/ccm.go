@@ -72,7 +72,7 @@ func (c *ccmMode) chain(state *[16]byte, text []byte) {
 // Seal encrypts and authenticates text and appends the result to dst, which must not overlap text.
 func (c *ccmMode) Seal(dst, nonce, text, data []byte) []byte {
 	if uint64(len(text)) > c.most() {
-		panic("cms: a text too long for the nonce of CCM") // as crypto/cipher's GCM does
+		panic("cms: the plaintext is too long for the CCM nonce size") // as crypto/cipher's GCM does
 	}
 	mac := c.mac(nonce, text, data)
 	at := len(dst)

@@ -110,7 +110,7 @@ func nameText(name []byte) string {
 	list := attributes(name)
 	switch {
 	case list == nil:
-		return "a name that cannot be read"
+		return "an unreadable name"
 	case len(list) == 0:
 		return "no name"
 	}

@@ -101,7 +101,7 @@ func (s *signing) parametersPSS(text []byte) error {
 			return err
 		}
 		if trailer, err := r.primitive(tagInteger); err != nil || !bytes.Equal(minimal(trailer), []byte{1}) {
-			return fmt.Errorf("%w: a trailer field of PSS that is not 1", ErrUnsupported)
+			return fmt.Errorf("%w: the PSS trailer field is not 1", ErrUnsupported)
 		}
 		if err := r.leave(); err != nil {
 			return err

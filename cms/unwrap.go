@@ -120,7 +120,7 @@ func readOAEP(o *rsa.OAEPOptions, text []byte) error {
 			return err
 		}
 		if !a.is(oidPSpecified) || a.parameters == nil {
-			return fmt.Errorf("%w: the source of the label %s", ErrUnsupported, dotted(a.id))
+			return fmt.Errorf("%w: OAEP label source %s", ErrUnsupported, dotted(a.id))
 		}
 		if o.Label, err = newReader(a.parameters, partDepth).key(tagOctetString); err != nil {
 			return err

@@ -242,7 +242,7 @@ type capped struct {
 func (c *capped) Write(p []byte) (int, error) {
 	room := c.most - c.buffer.Len()
 	if len(p) > room && !c.cut {
-		return 0, fmt.Errorf("%w: Ed25519 without signed attributes over more than %d bytes", ErrLimit, c.most)
+		return 0, fmt.Errorf("%w: an Ed25519 signature without signed attributes covers more than %d bytes", ErrLimit, c.most)
 	}
 	c.buffer.Write(p[:min(len(p), room)])
 	return len(p), nil
@@ -257,7 +257,7 @@ func (s *Signed) check(a attempt, d *digested) (*Verified, error) {
 	case a.attributes == nil && likeAttributes(d.start):
 		// What was signed as attributes can be shown as content that was signed without
 		// any: refused, as draft-ietf-lamps-cms-euf-cma-signeddata proposes.
-		return nil, fmt.Errorf("%w: content without signed attributes that looks like signed attributes", ErrForbidden)
+		return nil, fmt.Errorf("%w: the signature has no signed attributes, and the content could be mistaken for them", ErrForbidden)
 	case a.attributes == nil:
 		messages = [][]byte{d.whole}
 	default:
@@ -265,7 +265,7 @@ func (s *Signed) check(a attempt, d *digested) (*Verified, error) {
 			return nil, fmt.Errorf("%w: signed attributes without a message digest", ErrMalformed)
 		}
 		if a.contentType != nil && !bytes.Equal(a.contentType, s.typeID) {
-			return nil, fmt.Errorf("%w: the content type is %s, and %s was signed", ErrMalformed, typeText(s.typeID), typeText(a.contentType))
+			return nil, fmt.Errorf("%w: the content type is %s, but %s was signed", ErrMalformed, typeText(s.typeID), typeText(a.contentType))
 		}
 		var err error
 		if messages, err = signedForms(a.attributes); err != nil {

@@ -27,7 +27,7 @@ const (
 	Count     Facet = "count"   // control totals, line numbers
 	Control   Facet = "control" // UNH, UNT, ST, SE and the envelope
 
-	// sameWorth stands for an amount written differently; it is no facet of the API.
+	// sameWorth marks an equal amount in a different notation. It does not appear in the API.
 	sameWorth Facet = "same value"
 )
 

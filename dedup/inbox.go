@@ -175,7 +175,7 @@ func (k *Key) Delivered(at, purgeOn time.Time) {
 	}
 }
 
-// Quietly marks the pending changes as not being a delivery, so that they do not extend the key's windows.
+// Quietly records that no delivery caused the pending changes, so that they do not extend the key's windows.
 func (k *Key) Quietly() { k.notDelivery = true }
 
 // NextEpoch starts a new epoch with v as its current variant.

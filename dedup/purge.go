@@ -115,7 +115,7 @@ func PagesDue(ctx context.Context, tx pgx.Tx, today time.Time, page int, each fu
 	return months.Pages(ctx, tx, `select `+dueColumns+` from inbox i where i.purge_on < $1::date - 1`, []any{today}, page, scanKey, each)
 }
 
-// PagesOf is like PagesDue for all keys of a partner.
+// PagesOf is like PagesDue, but reads all keys of one partner.
 func PagesOf(ctx context.Context, tx pgx.Tx, partner string, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, `select `+dueColumns+` from inbox i where i.partner_id = $1`, []any{partner}, page, scanKey, each)
 }

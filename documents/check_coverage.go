@@ -31,7 +31,7 @@ func (m *mapping) checkCoverage() {
 		c.amounts(kind, d.Detail.Amounts, -1, "")
 		c.groups(v.AllowanceCharges, v.Taxes, -1)
 	} else if complete && len(d.Lines) == 0 {
-		m.warnAt("lines-missing", m.head, "the despatch advice has no lines (LIN); no setting maps goods from other segments")
+		m.warnAt("lines-missing", m.head, "the despatch advice has no lines (LIN); items in other segments cannot be mapped")
 	}
 	c.report()
 }
@@ -45,7 +45,7 @@ func (d *Document) hasTotal() bool {
 
 func (m *mapping) reportMissingTotal() {
 	if m.ic.Syntax == "x12" {
-		m.warnAt("total-missing", m.head, "the invoice has no total: TDS01 is missing, and no setting maps another element to it")
+		m.warnAt("total-missing", m.head, "the invoice has no total: TDS01 is missing, and no other element can be mapped to the total")
 		return
 	}
 	var unused []string
@@ -55,7 +55,7 @@ func (m *mapping) reportMissingTotal() {
 		}
 	}
 	if unused == nil {
-		m.warnAt("total-missing", m.head, "the invoice has no total (MOA+9, 77, 86, 39, 139 or 388 in the summary); documents.roles.totals maps other qualifiers")
+		m.warnAt("total-missing", m.head, "the invoice has no total (MOA+9, 77, 86, 39, 139 or 388 in the summary); map another qualifier in documents.roles.totals")
 		return
 	}
 	m.warnAt("total-missing", m.head, "the invoice has no total; if it is in %s, map that qualifier to payable or tax_inclusive in documents.roles.totals", strings.Join(unused, " or "))
@@ -189,7 +189,7 @@ func (c *coverage) report() {
 		}
 		setting := "documents.roles." + roles.Lists[u.kind].Name
 		if u.empty == "" {
-			m.noteAt(code, where, "%s is not mapped and is stored only in the detail; give it a role, or none, in %s", subject, setting)
+			m.noteAt(code, where, "%s is not mapped and is stored only in the detail; assign it a role in %s, or the role none to ignore it", subject, setting)
 			continue
 		}
 		m.warnAt(code, where, "%s is not mapped to the %s, which is empty; map it in %s", subject, wordsOf(u.empty), setting)

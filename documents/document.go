@@ -77,7 +77,7 @@ type Detail struct {
 	References    []Reference       `json:"references,omitempty"`
 	Dates         []Date            `json:"dates,omitempty"`
 	Texts         []Text            `json:"texts,omitempty"`
-	Amounts       []Amount          `json:"amounts,omitempty"` // document-level amounts that no total took
+	Amounts       []Amount          `json:"amounts,omitempty"` // document-level amounts that are not mapped to a total
 	Measures      []Measure         `json:"measures,omitempty"`
 	Locations     []NamedLocation   `json:"locations,omitempty"`      // LOC: ports and other places
 	DeliveryTerms []DeliveryTerms   `json:"delivery_terms,omitempty"` // TOD or FOB: who bears the cost and risk of transport

@@ -13,7 +13,7 @@ type Former struct {
 }
 
 // GuardKey returns the key that the document has when a partner sends it. With a zero Issuer it is a key that no
-// received document has, and that stands for the number under every issuer.
+// received document has, and that represents the number under every issuer.
 func (f Former) GuardKey() [32]byte {
 	return (&Document{Class: f.Class, TypeCode: f.TypeCode, Number: f.Number, IssueDate: f.IssueDate, Test: f.Test, Issuer: f.Issuer}).GuardKey()
 }

@@ -200,7 +200,7 @@ func TestOrdersWithLongReferences(t *testing.T) {
 					continue
 				}
 				f := Filter{Partner: partner, OrderReference: order}
-				if err := f.Wide(time.Now()); (err == nil) != indexed || err != nil && !strings.Contains(err.Error(), "no index serves order_reference of more than 140 bytes: ") {
+				if err := f.Wide(time.Now()); (err == nil) != indexed || err != nil && !strings.Contains(err.Error(), "searching by order_reference of more than 140 bytes needs a narrower filter: ") {
 					t.Errorf("%d bytes: %v", len(order), err)
 				}
 				f.ReceivedFrom = time.Now().Add(-time.Hour)

@@ -24,7 +24,7 @@ type Advice struct {
 
 // ErrNoneNamed is returned for an advice that omits all of its messages, because the partner would read it as an
 // advice on the whole interchange.
-var ErrNoneNamed = errors.New("an advice on messages must name at least one")
+var ErrNoneNamed = errors.New("an application advice about messages must list at least one message")
 
 // AdvisedMessage is a message that an advice names.
 type AdvisedMessage struct {

@@ -123,7 +123,7 @@ func difference(was, is sizes) string {
 		if size, ok := is[name]; !ok {
 			told = append(told, name+" is missing")
 		} else if size != was[name] {
-			told = append(told, fmt.Sprintf("%s has %d bytes and had %d", name, size, was[name]))
+			told = append(told, fmt.Sprintf("%s has %d bytes instead of %d", name, size, was[name]))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(is)) {

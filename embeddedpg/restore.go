@@ -228,5 +228,5 @@ func notCutOff(dir string) error {
 		return nil
 	}
 	return fmt.Errorf("no cluster found, but a restore is running or was interrupted (%s): restore again, "+
-		"or rename the directory to use into place; to start with an empty database, move these directories elsewhere", strings.Join(left, ", "))
+		"or move the cluster that you want back into place; to start with an empty database, move these directories elsewhere", strings.Join(left, ", "))
 }

@@ -18,7 +18,7 @@ import (
 // an unlocked read suggests a repeat, and reinstated if the document key check then does not absorb the message.
 
 // errRejectionReinstated restarts a delivery after a waived rejection has been reinstated.
-var errRejectionReinstated = fmt.Errorf("a rejected document is not a duplicate after all: %w", errRestart)
+var errRejectionReinstated = fmt.Errorf("a rejected document turned out not to be a duplicate: %w", errRestart)
 
 // noteWaivable records that only the partner's checks reject message i, and the findings to report if that is waived.
 func (p *part) noteWaivable(i int, found []*edi.Error) {

@@ -122,20 +122,20 @@ var Interchanges = []Row{
 		Found: "D is received", Then: "none", Answer: "stored",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil && v.State == dedup.Received }},
 	{Name: "I4", id: ruleRetry, Verdict: Retry, Effect: Redo, Reply: ByOutcome,
-		Found: "D is partly, rejected or dead in the current epoch and fits; it has dead messages with attempts left, " +
+		Found: "D is partly accepted, rejected or dead in the current epoch and fits; it has dead messages with attempts left, " +
 			"or messages rejected under older settings or rules",
 		Then: "reprocess those messages; D becomes current", Answer: "by result",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return unfinished(v) && v.Epoch == k.Epoch && containsEffective(k, len(v.Messages), digestsOf(v)) && (deadLeft(a, v) || staleRefused(a, v))
 		}},
 	{Name: "I5", id: ruleAttemptsExhausted, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "as I4, but only dead messages without attempts remain",
+		Found: "as I4, but only dead messages with no attempts left remain",
 		Then:  "none; the alert stays open", Answer: "stored: positive with `on_dead: hold`, otherwise negative",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return unfinished(v) && v.Epoch == k.Epoch && containsEffective(k, len(v.Messages), digestsOf(v)) && hasDead(v)
 		}},
 	{Name: "I6", id: ruleFailedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is partly, rejected or dead", Then: "none", Answer: "stored; `replaced` if D only ever got 503",
+		Found: "D is partly accepted, rejected or dead", Then: "none", Answer: "stored; `replaced` if D only ever got 503",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return unfinished(v) }},
 	{Name: "I7", id: ruleKnownDrift, Verdict: Drift, Effect: Join, Reply: AsStored,
 		Found: "D is quarantined", Then: "count it on the alert", Answer: "stored",
@@ -156,7 +156,7 @@ var Interchanges = []Row{
 			return v == nil && k != nil && len(effectiveMessages(k)) == 0
 		}},
 	{Name: "I10", id: ruleCompletion, Verdict: Completion, Effect: Complete, Reply: ByOutcome,
-		Found: "D is unknown, fits, and has as many messages as the current variant, which is partly; nothing is pending",
+		Found: "D is unknown, fits, and has as many messages as the current variant, which is partly accepted; nothing is pending",
 		Then:  "absorb what was posted, absorbed or held; process the rest; D becomes current", Answer: "by result",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Current().State == dedup.Partly && !pending(k) &&

@@ -19,7 +19,7 @@ type TransportThen int
 // The actions.
 const (
 	ToInterchanges TransportThen = iota // apply the interchange rules
-	SameTransport                       // apply the interchange rules, except I1 and I1b
+	SameTransport                       // apply the interchange rules, but never treat an interchange as new
 	Noted                               // apply the interchange rules, and record the difference in a resolved alert
 	JoinTransport                       // count the reception on the open alert and return the stored response
 	StoredAnswer                        // return the stored response

@@ -124,7 +124,7 @@ func (x *deferredJob) runRecovering(ctx context.Context) (err error) {
 		return fmt.Errorf("%w: partner %s", errNotConfigured, x.job.Partner)
 	}
 	if x.job.Lost >= maxLostLeases {
-		return fmt.Errorf("%d processes ended while working on this job", x.job.Lost)
+		return fmt.Errorf("%d processes exited while working on this job", x.job.Lost)
 	}
 	if err := x.run(ctx, x); !errors.Is(err, errNothingPending) {
 		return err

@@ -183,7 +183,7 @@ func (x *decisionTask) lock(ctx context.Context, tx *pgtx.Tx) error {
 	case err != nil:
 		return err
 	case x.key.Partly():
-		return fmt.Errorf("key %s was read without all its variants, which a decision needs", x.ref.ID)
+		return fmt.Errorf("a decision needs all variants of key %s, but only some were read", x.ref.ID)
 	case pending(x.key):
 		return errDeferredPending
 	}

@@ -47,7 +47,7 @@ var Decisions = []DecisionRow{
 		D: "refused; notice if it was acknowledged positively", Current: "unchanged", Copies: "stored (I8)"},
 	{Choice: Replace, Kind: dedup.KindInterchange, Posts: true,
 		D:       "accepted and current; identical messages are kept, changed ones become revisions, missing ones are cancelled",
-		Current: "superseded, like every accepted or partly variant", Copies: "stored (I2)"},
+		Current: "superseded, like every accepted or partly accepted variant", Copies: "stored (I2)"},
 	{Choice: ProcessAsNew, Kind: dedup.KindInterchange, Posts: true, WithoutOriginal: true,
 		D: "accepted in a new epoch; identical messages are absorbed", Current: "stays in its epoch", Copies: "stored (I2)"},
 	{Choice: CompleteWith, Kind: dedup.KindInterchange, Posts: true,

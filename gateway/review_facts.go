@@ -73,8 +73,8 @@ func (f *decisionFacts) checkUnchanged(p *dedup.Proposed) error {
 		report(known && before != f.Variants[d], "the payload "+d+" was decided or processed")
 	}
 	report(!slices.Equal(then.Digests, f.Digests), "the alert has different payloads")
-	report(then.Brought != f.Brought, "a document of this key was posted, replaced or cancelled")
-	report(!slices.Equal(then.Touched, f.Touched), "a document of the payload was posted or revised by another interchange")
+	report(then.Brought != f.Brought, "a document received under this key was posted, replaced or cancelled")
+	report(!slices.Equal(then.Touched, f.Touched), "a document in the payload was posted or revised by another interchange")
 	if len(refused.Why) == 1 {
 		return nil
 	}

@@ -76,7 +76,7 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 	}
 	repeat := float64(longest.Longest) / 86400
 	need := 0 // days that cover the longest repeat, with a margin
-	repeated := fmt.Sprintf("the latest duplicate arrived after %s (%s, on %s; %d duplicate transport IDs and %d "+
+	repeated := fmt.Sprintf("the longest delay before a duplicate was %s (%s, on %s; %d duplicate transport IDs and %d "+
 		"duplicate interchanges seen)",
 		days(repeat), seen, longest.At.Format(time.DateOnly), e.Transport.Count, e.Interchange.Count)
 	if longest.Count > 0 {

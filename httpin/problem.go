@@ -28,7 +28,7 @@ var Problems = []Problem{
 		"Send one ID of 1 to 255 printable ASCII characters in Idempotency-Key or EDI-Message-Id."},
 	{"invalid-content-digest", 400, "Invalid Content-Digest", "Format Content-Digest according to RFC 9530, or omit it."},
 	{"digest-mismatch", 400, "The body does not match Content-Digest",
-		"The body was modified in transit, or the digest is of other data. Nothing was processed."},
+		"The body was modified in transit, or the digest was computed over different data. Nothing was processed."},
 	{"incomplete-body", 400, "Incomplete request body", nothingProcessed + " Resend the message."},
 	{"invalid-content-encoding", 400, "Invalid gzip data",
 		"The body cannot be decompressed. Resend it, or send it uncompressed without Content-Encoding."},

@@ -163,7 +163,7 @@ func reason(backTo, seenAt *time.Time) string {
 	case seenAt != nil && backTo != nil:
 		where = fmt.Sprintf("the database was restored to an earlier state: from %s to %s", stamp(*seenAt), stamp(*backTo))
 	case seenAt != nil:
-		where = fmt.Sprintf("the database was restored to an earlier state: from %s to before this gateway's first checkpoint", stamp(*seenAt))
+		where = fmt.Sprintf("the database was restored to an earlier state: from %s to a time before this gateway's first checkpoint", stamp(*seenAt))
 	}
 	return where + "; acknowledged messages may be missing (run `edigw recover report`) and messages already " +
 		"sent may be sent again; confirm that this is the production database to resume outbound delivery"

@@ -90,7 +90,7 @@ func (w *run) settle(ctx context.Context) error {
 			return err
 		}
 	}
-	w.busy, w.waits = append(w.busy, "retention settings that keep changing"), true
+	w.busy, w.waits = append(w.busy, "frequently changing retention settings"), true
 	return nil
 }
 

@@ -66,8 +66,8 @@ func TestDocumentsAreSearched(t *testing.T) {
 		status int
 		detail string
 	}{
-		"currency=EUR&item=x":                         {http.StatusUnprocessableEntity, "no index serves item, currency: "},
-		"report=none&live=true":                       {http.StatusUnprocessableEntity, "no index serves report: "},
+		"currency=EUR&item=x":                         {http.StatusUnprocessableEntity, "searching by item, currency needs a narrower filter: "},
+		"report=none&live=true":                       {http.StatusUnprocessableEntity, "searching by report needs a narrower filter: "},
 		"number_prefix=RE&currency=EUR":               {http.StatusUnprocessableEntity, "add received_from"},
 		"amount_from=much":                            {http.StatusBadRequest, `parameter "amount_from" must be a number like 119.00, not "much"`},
 		"amount_from=1e9":                             {http.StatusBadRequest, `parameter "amount_from" must be a number like 119.00, not "1e9"`},
@@ -77,8 +77,8 @@ func TestDocumentsAreSearched(t *testing.T) {
 		"report=lost":                                 {http.StatusBadRequest, `parameter "report" must be one of none, taken, posted, paid, refused`},
 		"format=csv":                                  {http.StatusBadRequest, `unknown parameter "format"`},
 		"number_prefix=%ff%fe&live=true":              {http.StatusBadRequest, `is not valid text`},
-		"order_reference=" + strings.Repeat("7", 141): {http.StatusUnprocessableEntity, "no index serves order_reference of more than 140 bytes: "},
-		"received_from=0000-01-01T00:00:00Z&received_to=9999-12-31T23:59:59Z&state=held": {http.StatusUnprocessableEntity, "no index serves state"},
+		"order_reference=" + strings.Repeat("7", 141): {http.StatusUnprocessableEntity, "searching by order_reference of more than 140 bytes needs a narrower filter: "},
+		"received_from=0000-01-01T00:00:00Z&received_to=9999-12-31T23:59:59Z&state=held": {http.StatusUnprocessableEntity, "searching by state"},
 	} {
 		t.Run(query, func(t *testing.T) {
 			a := r.ask(r.tokens[accounts.Viewer], http.MethodGet, "/documents?"+query, "")

@@ -80,7 +80,7 @@ func (c *call) resolveEffect() error {
 		return err
 	}
 	if asked.As != "done" && asked.As != "repeat" {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "as must be done or repeat"}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: `the field "as" must be "done" or "repeat"`}
 	}
 	if asked.Target == "" && asked.As == "done" {
 		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "target is required"}
@@ -92,7 +92,7 @@ func (c *call) resolveEffect() error {
 	case errors.As(err, &no):
 		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: no.Error()}
 	case errors.Is(err, outbox.ErrNotStuck):
-		detail := "no such delivery task needs an operator: it does not exist, is finished, or is still being retried"
+		detail := "the delivery task cannot be resolved: it does not exist, is finished, or is still being retried"
 		if asked.Target == "" {
 			detail = "this partner has no separately delivered acknowledgement with this ID, or it is being sent right now"
 		}

@@ -152,8 +152,8 @@ func TestExport(t *testing.T) {
 	})
 	t.Run("what would do nothing, or read years, is refused", func(t *testing.T) {
 		for query, want := range map[string]string{
-			"rows=lines": `"rows" is for format=csv`, "format=ubl&cells=guarded": `"cells" is for format=csv`, "format=ubl&class=despatch": "format=ubl is for invoices",
-			"currency=EUR": "no index serves currency",
+			"rows=lines": `"rows" requires format=csv`, "format=ubl&cells=guarded": `"cells" requires format=csv`, "format=ubl&class=despatch": "format=ubl supports only invoices",
+			"currency=EUR": "searching by currency needs a narrower filter",
 		} {
 			if a := r.ask(r.tokens[accounts.Consumer], http.MethodGet, "/documents/export?"+query, ""); a.status != http.StatusUnprocessableEntity || !strings.Contains(a.problem(t).Detail, want) {
 				t.Errorf("%s: %d %s", query, a.status, a.body)

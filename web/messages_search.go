@@ -92,7 +92,7 @@ func (c *call) searchByAcknowledgement(f *journal.Filter, state string) error {
 		return err
 	}
 	if len(list) > maxOutstanding {
-		return unfitParameter("more than %d acknowledgements are undelivered, too many for a message search: choose "+
+		return unfitParameter("more than %d acknowledgements are undelivered, which is too many for a message search: choose "+
 			"one partner, or list the acknowledgements", maxOutstanding)
 	}
 	var receipts []dedup.Ref

@@ -186,7 +186,7 @@ paths:
       x-role: viewer
       responses:
         "200":
-          description: The observations and the amount of data behind them
+          description: The traffic baseline and the amount of data that it is based on
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Habits"}
@@ -368,7 +368,7 @@ paths:
       operationId: supplyKeys
       summary: Create the gateway keys that a partner's AS2 and AS4 settings need
       description: >-
-        Only purposes without a key get one. If an existing key does not fit the partner's AS4 profile, the
+        A key is created only for purposes that have none. If an existing key does not fit the partner's AS4 profile, the
         request is rejected and no key is created. Requires a master key. Private keys are never returned.
       x-role: admin
       responses:
@@ -406,7 +406,7 @@ paths:
     delete:
       operationId: revokePartnerToken
       summary: Revoke a partner token permanently
-      description: A file that still declares the token is rejected from then on.
+      description: Any partner YAML that still declares the token is rejected afterwards.
       x-role: admin
       responses:
         "204": {description: Revoked}
@@ -442,12 +442,12 @@ paths:
         - name: sha256
           in: query
           description: >-
-            Digest of the interchange as received (an item's payload_sha256), not of a file that contains more
+            Digest of the interchange as received (an item's payload_sha256), which differs from the file's digest if the file holds other data too
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - name: acknowledgement
           in: query
           description: >-
-            Whether the acknowledgement was delivered (also in the response), is still being retried, or failed or
+            Whether the acknowledgement was delivered (separately or in the response), is still being retried, or failed or
             has an unknown result. If there are several, the worst state applies
           schema: {enum: [delivered, pending, failed]}
         - name: after
@@ -1280,7 +1280,7 @@ paths:
           schema: {enum: [unknown, received, accepted, accepted with errors, partly accepted, rejected]}
         - name: answer_message_id
           in: query
-          description: Key of a partner interchange that responds to them
+          description: Key of the partner's interchange that responded to the acknowledgement
           schema: {type: string, minLength: 1}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -1674,7 +1674,7 @@ paths:
           in: query
           description: >-
             For CSV. guarded (the default) puts an apostrophe before text that a spreadsheet would treat as a
-            formula, at the start of a value and wherever it might split one
+            formula, both at the start of a value and wherever a spreadsheet might split the value
           schema: {enum: [guarded, as-sent]}
         - name: include_tests
           in: query
@@ -2382,7 +2382,7 @@ components:
         last_try_refused: {type: boolean, description: "The latest request in its name was refused or rejected, whether or not it was authenticated"}
         silent: {type: boolean}
         open_gaps: {type: integer}
-        certificates_end_at: {type: string, format: date-time, description: The time from which one purpose has no valid certificate}
+        certificates_end_at: {type: string, format: date-time, description: The earliest time at which some purpose will have no valid certificate}
         turned_away: {type: array, items: {$ref: "#/components/schemas/TurnedAway"}}
         strangers: {type: array, description: Rejected requests that match no partner; omitted in lists, items: {$ref: "#/components/schemas/TurnedAway"}}
     TurnedAway:
@@ -2668,7 +2668,7 @@ components:
             status: {type: integer, description: Status code on plain HTTP}
             verdict: {type: string}
             outcome: {type: string}
-            rules: {type: array, items: {type: string}, description: Rows of the outcome table}
+            rules: {type: array, items: {type: string}, description: The rules applied; see docs/reference/outcomes.md}
             detail: {type: string, description: Why it would be rejected before a key is recorded}
             receipt: {description: "The receipt that the partner would get, with placeholder IDs"}
             as2:
@@ -2733,7 +2733,7 @@ components:
         payload_sha256: {$ref: "#/components/schemas/SHA256"}
         verdict: {type: string}
         outcome: {type: string}
-        rule: {type: string, description: Row of the outcome table}
+        rule: {type: string, description: The rule applied; see docs/reference/outcomes.md}
         status: {type: integer, description: HTTP status of the response}
         bytes: {type: integer, description: Size of the whole payload}
         took_us: {type: integer, description: Microseconds}
@@ -2762,7 +2762,7 @@ components:
       required: [delivery]
       properties:
         delivery: {$ref: "#/components/schemas/Delivery"}
-        acknowledgement: {type: object, description: As in a variant; present if it is still stored and the user may view payloads}
+        acknowledgement: {type: object, description: The same structure as in a variant; present if it is still stored and the user may view payloads}
     MessageEvents:
       type: object
       additionalProperties: false
@@ -3139,9 +3139,9 @@ components:
           additionalProperties: false
           required: [within_a_week, later, shortest_seconds]
           properties:
-            within_a_week: {type: integer, description: Reused too soon to be a counter that wraps}
+            within_a_week: {type: integer, description: Reuses that came too soon to be explained by counter wraparound}
             later: {type: integer}
-            shortest_seconds: {type: integer, description: Shortest interval among the later reuses}
+            shortest_seconds: {type: integer, description: Shortest interval between uses among the remaining reuses}
             shortest_at: {type: string, format: date-time}
         series:
           type: array
@@ -3479,7 +3479,7 @@ components:
         paused_for: {type: string, description: Reason for the pause}
         clock_jumped_from: {type: string, format: date-time, description: Set while a database clock jump is unconfirmed}
         clock_jumped_to: {type: string, format: date-time}
-        oldest_due: {type: string, format: date-time, description: Purge date of the oldest due key}
+        oldest_due: {type: string, format: date-time, description: Purge date of the oldest expired key}
         refuses: {type: boolean, description: The purge is blocked until an operator acts; see last_run or clock_jumped_from}
         last_success_at: {type: string, format: date-time, description: End of the latest complete run}
         last_run: {$ref: "#/components/schemas/PurgeRun"}
@@ -3514,7 +3514,7 @@ components:
         kind: {type: string, description: "For example keys, payloads or deliveries"}
         reason: {type: string, description: Why these expired rows were kept; absent if they were deleted}
         rows: {type: integer}
-        bytes: {type: integer, description: Stored size of the columns}
+        bytes: {type: integer, description: Stored size of the column data in bytes}
     LegalHolds:
       type: object
       additionalProperties: false
@@ -3652,7 +3652,7 @@ components:
       properties:
         partner: {type: string}
         event_id: {$ref: "#/components/schemas/UUID"}
-        target: {type: string, description: "Optional when repeating an acknowledgement or MDN, in any state, since each has one target"}
+        target: {type: string, description: "May be omitted when resending an acknowledgement or MDN, which has only one target and can be resent in any state"}
         as: {enum: [done, repeat]}
         note: {type: string, minLength: 1, description: How the result was verified}
     AuditPage:
@@ -3804,12 +3804,12 @@ components:
       required: [decision, reason]
       properties:
         decision: {enum: [keep_original, replace, process_as_new, complete, reject_and_notify, process, reject]}
-        payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: The payload to decide; required if several are undecided and one is to be posted}
-        payloads: {type: integer, minimum: 1, maximum: 2147483647, description: "The number of undecided payloads that the caller has seen. Without payload_sha256, a decision that posts nothing applies to all of them if the number still matches"}
+        payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: The payload that the decision applies to; required to post one of several undecided payloads}
+        payloads: {type: integer, minimum: 1, maximum: 2147483647, description: "The number of undecided payloads that the caller has seen. If the number still matches and payload_sha256 is omitted, the decision covers all of them. Allowed only for decisions that post nothing"}
         reason: {enum: [sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault, other]}
         note: {type: string, description: Required if reason is other}
         dry_run: {type: boolean, description: Return the result without changing anything}
-        basis: {type: string, description: The basis from the dry run; the decision is rejected if the facts have changed}
+        basis: {type: string, description: The basis returned by the dry run; the decision is rejected if the state has changed since}
     Ruling:
       type: object
       additionalProperties: false
@@ -3826,7 +3826,7 @@ components:
         advices: {type: integer, description: APERAK or 824 to the partner}
         needs: {type: string, description: Who must act next}
         dry_run: {type: boolean, description: "Nothing was changed; the counts are those after any approval"}
-        basis: {type: string, description: "For a dry run, a digest of the facts that it found"}
+        basis: {type: string, description: "For a dry run, a digest of the state that the result is based on"}
     DeadLetterPage:
       type: object
       additionalProperties: false

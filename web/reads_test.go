@@ -429,7 +429,7 @@ func quarantined(t *testing.T, r *rig) string {
 	t.Helper()
 	text := []byte("sealed by somebody else")
 	d := &gateway.Delivery{Transport: "as2", Partner: r.directory.Partner("acme"), TransportID: "as2:NORTH:forged", Received: time.Now(), Remote: "203.0.113.5",
-		Payload: edi.Bytes(text), SHA256: sha256.Sum256(text), Evidence: []gateway.Exhibit{gateway.AsRequest([]byte("Content-Type: text/plain\r\n\r\n"), edi.Bytes(text))}, Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: "authentication-failed", Detail: "It is another's."}}
+		Payload: edi.Bytes(text), SHA256: sha256.Sum256(text), Evidence: []gateway.Exhibit{gateway.AsRequest([]byte("Content-Type: text/plain\r\n\r\n"), edi.Bytes(text))}, Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: "authentication-failed", Detail: "The message is signed with an unregistered certificate."}}
 	theirs := (*gateway.Rejection)(nil)
 	if _, err := r.gateway.Receive(t.Context(), d); !errors.As(err, &theirs) {
 		t.Fatal(err)

@@ -138,7 +138,7 @@ func (r *answering) ak5(s edi.Segment, list string) {
 	j.Acceptance = r.acceptance(s, j.Action)
 	r.codes(s, 2, 6, edi.Objection{List: list})
 	if j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
-		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(1, 1), "set %s is accepted (%s01 = A), yet errors are told of it", brief(j.Reference), s.Tag())
+		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(1, 1), "set %s is accepted (%s01 = A), but has errors", brief(j.Reference), s.Tag())
 	}
 }
 
@@ -244,7 +244,7 @@ func (r *answering) endAnswered(s edi.Segment) {
 	if silent == 0 {
 		return
 	}
-	r.Find(edi.SeverityWarning, edi.AnswerVerdictMissing, s.Location(0, 0), "set %s has no acknowledgement code in AK5; the group's applies unless it is P", brief(all[silent].Reference))
+	r.Find(edi.SeverityWarning, edi.AnswerVerdictMissing, s.Location(0, 0), "set %s has no acknowledgement code in AK5; the group's code applies unless it is P", brief(all[silent].Reference))
 	for i := silent; i < len(all); i++ {
 		if j := &all[i]; j.Action == "" && j.Acceptance == edi.AcceptanceUnknown && group.Acceptance != edi.PartlyAccepted {
 			j.Acceptance = group.Acceptance

@@ -18,7 +18,7 @@ type driftDecide struct {
 	Reason   string `required:"" placeholder:"CODE" help:"sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault or other."`
 	Note     string `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
 	Digest   string `placeholder:"DIGEST" help:"SHA-256 of the payload, if the alert has several."`
-	Payloads int    `placeholder:"N" help:"Apply a decision that posts nothing to all N undecided payloads. Fails if their number is no longer N."`
+	Payloads int    `placeholder:"N" help:"Decide all N undecided payloads at once; only for decisions that post nothing. Fails if their number is no longer N."`
 	actionFlags
 }
 

@@ -227,5 +227,5 @@ func TestERPStatusAtTheCommandLine(t *testing.T) {
 	o.expect("bert", exitFailed, "document RG-1 was reported as posted by erp", "drift", "approve", alert)
 	o.expect("erp", exitOK, "is: refused", "documents", "report", id, "refused")
 	o.expect("bert", exitOK, "resolved: 1 posted, 1 superseded", "drift", "approve", alert)
-	o.expect("erp", exitFailed, "does not stand any more", "documents", "report", id, "posted")
+	o.expect("erp", exitFailed, "is no longer live", "documents", "report", id, "posted")
 }

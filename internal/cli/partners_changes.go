@@ -191,7 +191,7 @@ func put(into map[string]any, path []string, value string) error {
 		below, ok := into[key].(map[string]any)
 		if !ok {
 			if _, taken := into[key]; taken {
-				return fmt.Errorf("%s is set both as a whole and in part", key)
+				return fmt.Errorf("%s cannot be set together with one of its nested keys", key)
 			}
 			below = map[string]any{}
 			into[key] = below

@@ -54,10 +54,10 @@ func TestPartnersFromTheCommandLine(t *testing.T) {
 		"acme attemps=3":                              "attemps: unknown key; did you mean attempts?",
 		"acme attempts":                               `invalid setting "attempts"`,
 		"acme types=[INVOIC":                          "types: a list must end with ]",
-		"acme retention=x retention.payloads=3d":      "retention.payloads: retention is set both as a whole and in part",
+		"acme retention=x retention.payloads=3d":      "retention.payloads: retention cannot be set together with one of its nested keys",
 		"acme attempts=3 attempts=4":                  "attempts: is set twice",
 		"nobody attempts=3":                           "Not found",
-		"acme processing=deferred processing.INVOIC=": "is set both as a whole and in part",
+		"acme processing=deferred processing.INVOIC=": "cannot be set together with one of its nested keys",
 	} {
 		t.Run("a fault says what: "+args, func(t *testing.T) {
 			r := g.do(append([]string{"partners", "set"}, strings.Fields(args)...)...)

@@ -271,7 +271,7 @@ func (c *subscriptionsResume) Run(a *app) error {
 type subscriptionsResend struct {
 	subscriptionNamed
 	Partner string `arg:"" optional:"" help:"Partner ID (default: all partners)."`
-	Event   string `arg:"" optional:"" help:"Event ID, whether or not it was delivered before (default: all events that were set aside)."`
+	Event   string `arg:"" optional:"" help:"Event ID, whether or not it was delivered before (default: all parked events)."`
 }
 
 func (c *subscriptionsResend) Run(a *app) error {

@@ -117,12 +117,12 @@ func actionOf(text string) (func(), error) {
 	case "exit":
 		return func() { os.Exit(1) }, nil
 	case "panic":
-		return func() { panic("a fault was asked for") }, nil
+		return func() { panic("injected fault") }, nil
 	case "stop":
 		d, err := time.ParseDuration(value)
 		return func() { time.Sleep(d) }, err
 	}
-	return nil, fmt.Errorf("%q is none of kill, exit, panic, stop:DURATION", text)
+	return nil, fmt.Errorf("unknown fault %q: expected kill, exit, panic or stop:DURATION", text)
 }
 
 func (f faults) reached(point string) {
@@ -140,7 +140,7 @@ func failing(handlers []documents.Handler, number string) []documents.Handler {
 		failing[i].Map = func(ic *edi.Interchange, n int, b *edi.Body, by *documents.Reading) (*documents.Document, []*edi.Error) {
 			d, errs := h.Map(ic, n, b, by)
 			if d != nil && (d.Number == number || many && strings.HasPrefix(d.Number, begins)) {
-				panic("a fault was asked for on " + d.Number)
+				panic("injected fault for document " + d.Number)
 			}
 			return d, errs
 		}

@@ -130,7 +130,7 @@ func TestImport(t *testing.T) {
 		openssl(t, dir, "pkey", "-in", "agree.key", "-pubout", "-out", "agree.pub")
 		openssl(t, dir, "x509", "-new", "-force_pubkey", "agree.pub", "-subj", "/CN=agree", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-days", "20", "-out", "agree.pem")
 		openssl(t, dir, "pkcs12", "-export", "-inkey", "agree.key", "-in", "agree.pem", "-passout", "pass:geheim", "-out", "agree.p12")
-		if _, err := keep("agree", file("agree.key", "agree.pem"), ""); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "an X25519 key can only be used for as4_decrypt alone, not for as2_sign") {
+		if _, err := keep("agree", file("agree.key", "agree.pem"), ""); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "an X25519 key can only be used for as4_decrypt, not for as2_sign") {
 			t.Errorf("to sign with: %v", err)
 		}
 		for label, c := range map[string]struct {

@@ -227,7 +227,7 @@ func partnersFromFiles(t *testing.T, s *site, b *browser) {
 	b.open("/partners/fjord/yaml")
 	b.lacks("kind: Organisation")
 	b.submit("#yaml", "yaml", "kind: Organisation\nid: nordhandel\n")
-	b.sees("nordhandel is applied from a file")
+	b.sees("nordhandel is managed in a file")
 
 	b.open("/partners/papierwerk")
 	b.submit("#state")

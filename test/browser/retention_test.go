@@ -54,7 +54,7 @@ func retentionTour(t *testing.T) {
 	b.lacks("Save the change")
 
 	b.open("/partners/muster-kaffee/retention")
-	b.sees("400 days Default The latest duplicate arrived after 24 days")
+	b.sees("400 days Default The longest delay before a duplicate was 24 days")
 	b.submit("#windows", "dedup_window", "a month", "documents.invoice", "45")
 	b.sees("“a month” is not a number of days")
 	b.submit("#windows", "dedup_window", "20")
@@ -101,7 +101,7 @@ func retentionTour(t *testing.T) {
 
 	b.open("/retention/holds")
 	b.errand("tbody", "The audit is over")
-	b.sees("No single message is held")
+	b.sees("No individual message is under a legal hold")
 	b.open("/partners/muster-kaffee/retention")
 	b.submit("#windows", "dedup_window", "", "documents.invoice", "", "legal_hold", "true")
 	b.submit("#confirm")

@@ -41,7 +41,7 @@ func (r *rig) breaks(begins string) (mend func()) {
 		h.Map = func(ic *edi.Interchange, n int, b *edi.Body, by *documents.Reading) (*documents.Document, []*edi.Error) {
 			d, errs := inner(ic, n, b, by)
 			if d != nil && strings.HasPrefix(d.Number, begins) {
-				panic("a fault was asked for")
+				panic("injected fault")
 			}
 			return d, errs
 		}

@@ -60,7 +60,7 @@ error.refused: That did not work
 error.home: Go to the overview
 error.nowhere: There is no page at this address.
 error.origin: This form was sent from another site, so nothing was done. Open the console and try again there.
-error.role: This needs the role {0}, and yours is {1}. An administrator can change that.
+error.role: This requires the {0} role, but your role is {1}. An administrator can change that.
 error.large: The form is larger than {0}. Send a smaller file.
 error.form: The request could not be read. Load the page again and repeat it.
 error.line: "Line {0}:"

@@ -7,7 +7,7 @@ drift.not_proposed_by: Not proposed by
 drift.test: Test
 drift.payloads: "{0} payloads"
 drift.payload: payload {0}
-drift.worst: "Another of them is more serious: {0}"
+drift.worst: "Another payload in this drift is more serious: {0}"
 drift.select: "Select: {0}"
 drift.decide_selected: Decide the selected
 drift.none: No drift is waiting for a decision.
@@ -55,7 +55,7 @@ drift.to_list: Back to the list
 drift.skip: Next drift
 drift.no_next: No other drift in this list is waiting for you.
 drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new one.
-drift.outdated: Another payload has taken the original's place since this drift was opened. The comparison is still with the first original.
+drift.outdated: Another payload has taken the original's place since this drift was opened. The comparison still uses the original payload.
 drift.setting: "This keeps happening. The partner may need this setting:"
 drift.several_payloads: "{0} different payloads came after the original; undecided: {1}. The comparison and the decision are about the one selected below."
 
@@ -93,7 +93,7 @@ drift.equal_messages.other: "{0} more messages are the same in both."
 drift.same_documents: The documents themselves are the same in both.
 drift.withheld: Only the locations of the changes are shown. To see values, ask an administrator for the right to view payloads.
 drift.cut: The comparison is too long to show in full. Towards the end it shows only changes to money, bank accounts and the payee. Download both payloads under Raw bytes and compare them with edigw diff.
-drift.raw_cut: Only the beginning is shown. The download has all of it.
+drift.raw_cut: Only the beginning is shown. Download the payload to see the rest.
 drift.download: Download ({0})
 drift.not_kept: Not kept.
 
@@ -156,7 +156,7 @@ drift.decision.reject: Reject the payload
 drift.means.interchange.keep_original: The new one is not processed.
 drift.means.interchange.replace: The new one takes its place.
 drift.means.interchange.process_as_new: Both are processed; the reference was reused.
-drift.means.interchange.complete: Adds the documents that it lacked.
+drift.means.interchange.complete: Adds the documents that the original lacked.
 drift.means.interchange.reject_and_notify: The original is kept. The preview shows who is notified.
 drift.means.document.keep_original: The new document is not posted.
 drift.means.document.replace: The new document becomes the next revision.
@@ -176,7 +176,7 @@ drift.reason.our_fault: Gateway failure
 drift.reason.other: Other, explained in the note
 drift.note_optional: Note for colleagues (optional)
 drift.for_all: For all {0} undecided payloads
-drift.for_all_hint: Only to keep the original or to reject.
+drift.for_all_hint: Available only when keeping the original or rejecting.
 drift.preview: Preview the effect
 drift.alike: Decide {0} similar drifts together
 drift.will: What this will do
@@ -185,7 +185,7 @@ drift.propose: Ask for approval
 drift.change: Change
 drift.by: By {0}
 drift.approved_by: Approved by {0}
-drift.needs_operator: Deciding needs the role Operator.
+drift.needs_operator: Making a decision requires the Operator role.
 drift.payload_decided: This payload has been decided.
 drift.payload_open: Go to an undecided one
 
@@ -223,7 +223,7 @@ drift.rule.make: Accept such drifts automatically from now on
 drift.rule.formatting: When this partner repeats an accepted interchange and only its formatting differs, it is acknowledged, not processed again, and needs no review.
 drift.rule.envelope: When this partner repeats an accepted interchange and only its envelope differs, it is acknowledged, not processed again, and needs no review.
 drift.rule.add: Add the rule
-drift.rule.in_file: "This partner is managed in a file. Put this line into it and apply it again:"
+drift.rule.in_file: "This partner is managed in a file. Add this line to the file and apply it again:"
 drift.rule.by_admin: An administrator can add the rule on the page of the decided drift.
 
 drift.several.title: Decide several drifts
@@ -249,7 +249,7 @@ drift.several.done.other: "{0} drifts were decided."
 drift.several.proposed.one: 1 waits for approval.
 drift.several.proposed.other: "{0} wait for approval."
 drift.several.untold: "These partners get no automatic notification: {0}. Contact them yourself, unless a subscription forwards notices."
-drift.several.left: Those below were left out.
+drift.several.left: The drifts below were skipped.
 
 drift.done.decided: "Decided: {0} ({1}: {2})."
 drift.done.proposed: "Waiting for approval: {0} ({1}: {2})."
@@ -266,21 +266,21 @@ drift.error.further: Another payload arrived after you opened this page. Look at
 drift.error.note: The reason “Other” needs a note that explains it.
 drift.error.person: There is no active user named {0}. Choose someone else.
 drift.error.many: At most {0} drifts can be decided together.
-drift.error.no_rule: No rule follows from this decision, or the partner already has it.
-drift.error.in_file: "This partner is managed in a file. Put this line into it: {0}"
+drift.error.no_rule: No rule can be created from this decision, or the partner already has the rule.
+drift.error.in_file: "This partner is managed in a file. Add this line to the file: {0}"
 
 # By the code of a refusal; {0} is the gateway's own account.
 drift.refused.not-applicable: That decision does not apply to this drift. Choose one of those offered.
 drift.refused.no-reason: Choose one of the reasons offered. “Other” needs a note.
 drift.refused.already-decided: This has been decided in the meantime, so nothing was changed. The drift's page shows its current state.
 drift.refused.awaits-approval: A decision has already been proposed. It has to be approved or withdrawn before another can be made.
-drift.refused.nothing-proposed: The proposal is no longer there. The drift needs a new decision.
+drift.refused.nothing-proposed: The proposal no longer exists. The drift needs a new decision.
 drift.refused.same-person: "You cannot approve this, because {0}."
 drift.refused.still-pending: An earlier message under this ID is still being processed. Decide when that has finished; the message's page shows its progress.
 drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can also reject the new payload."
 drift.refused.in-the-books: "This would change a document that your ERP system has already booked: {0}. Then decide again."
 drift.refused.facts-changed: "Nothing was done, because {0}."
-drift.refused.which-payload: Select one undecided payload and decide about that one. Several at once can only be left unprocessed, and only if no other has arrived since.
+drift.refused.which-payload: Select one undecided payload. A decision can cover several payloads only if it processes none of them and no new payload has arrived.
 drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner and its retention, or have the partner send it again."
 
 drift.keys.changes: Next and previous change

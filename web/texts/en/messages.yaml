@@ -6,8 +6,8 @@ messages.after: From (UTC)
 messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
-messages.none_by_number: Numbers of rejected or held documents are not searched, nor references that have been purged. Try the partner and the time.
-messages.none_by_digest: The digest searched is that of one interchange. A file with a line break at its end, or with several interchanges, has another. Try the control reference.
+messages.none_by_number: The search excludes purged references and the numbers of rejected or held documents. Try filtering by partner and time.
+messages.none_by_digest: The search matches the digest of a single interchange. A file with a trailing line break or several interchanges has a different digest. Try the control reference.
 messages.bad_digest: A SHA-256 has 64 characters, 0 to 9 and a to f. Paste the full digest.
 messages.bad_time: "“{0}” is not a time. Write it like 2026-11-27T14:30."
 messages.unknown: This partner has no message with this key. It may have been purged.
@@ -107,7 +107,7 @@ messages.in_all: "{0} in all"
 messages.kept: Key kept until
 messages.kept_longer: or longer while related work is unfinished
 messages.withheld: Values from the payload are hidden. An administrator can give you the right to see them.
-messages.more: There is more than this page shows. The evidence download has all of it.
+messages.more: This page is truncated. Download the evidence for the full record.
 messages.cut: This is only the beginning. The evidence download has the whole text.
 messages.keys: Next and previous finding in the content
 messages.tabs: Parts of the message
@@ -153,7 +153,7 @@ messages.no_content: No payload is kept under this key. It has been purged, or w
 messages.reception: Delivery
 messages.refused: Delivery that failed verification
 messages.refused_cause: Details to pass on to the partner
-messages.refused_agreed: See what is agreed with this partner
+messages.refused_agreed: View this partner's connection details
 messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can send it again under the same ID.
 messages.all_receptions: These are the latest. Show all deliveries
 messages.no_receptions: The journal has no delivery of this message.

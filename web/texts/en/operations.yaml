@@ -99,7 +99,7 @@ letters.message: Message
 letters.no_reason: Choose a reason for discarding. “Something else” also needs a note.
 letters.none_chosen: "Select between 1 and {0} dead letters first."
 letters.note: Note
-letters.notice: The partner received a positive receipt, so this raises a notice.
+letters.notice: The partner received a positive receipt, so a notice is sent to subscribers.
 letters.of: "{0} of {1}"
 letters.posted.one: "{0} document was posted."
 letters.posted.other: "{0} documents were posted."
@@ -184,10 +184,10 @@ outbox.state.unknown: May have arrived
 outbox.subscriptions: Event subscriptions
 outbox.target.acknowledgement-as2: Acknowledgement over AS2
 outbox.target.acknowledgement-as4: Acknowledgement over AS4
-outbox.target.acknowledgement-folder: Acknowledgement into the folder
+outbox.target.acknowledgement-folder: Acknowledgement file
 outbox.target.acknowledgement-webhook: Acknowledgement by webhook
 outbox.target.as2-mdn: MDN over AS2
-outbox.target.folder: Document into the folder
+outbox.target.folder: Document file
 outbox.waiting: "{0} waiting"
 
 subscription.all: All
@@ -243,7 +243,7 @@ settings.default: Default
 settings.flag: Command line
 settings.ingress: Partners deliver to
 settings.key: Setting
-settings.lead: What this gateway process runs with. To change a setting, change its flag, environment variable or file and restart.
+settings.lead: The settings of this gateway process. To change a setting, change its flag, environment variable or file and restart.
 settings.origin: From
 settings.programs: For programs
 settings.ready: Readiness

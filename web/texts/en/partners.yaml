@@ -9,11 +9,11 @@ partners.last: Last delivery
 partners.kept: Configuration
 partners.managed.file: From a file, read-only
 partners.managed.console: Managed here
-partners.in_file: This partner is applied from a file, so its settings are read-only here. Change the file and apply it again, or take the partner over on its Status tab. Pausing and tokens remain available to administrators.
-partners.read_only: The configuration of {0} is applied from a file and cannot be changed here. Change the file and apply it again.
+partners.in_file: This partner is managed in a file, so its settings are read-only here. Change the file and apply it again, or switch to managing the partner here on its Status tab. Pausing and tokens remain available to administrators.
+partners.read_only: The configuration of {0} is managed in a file and cannot be changed here. Change the file and apply it again.
 partners.take_over: Manage here instead of in a file
 partners.take_over.only_organisation: Manage its organisation here instead of in a file
-partners.take_over.means: The settings stay as they are and become editable here. Remove the entry from your file too, or the next apply takes it back and undoes the changes made here.
+partners.take_over.means: The settings stay as they are and become editable here. Remove the entry from your file too, or applying the file again will undo the changes made here.
 partners.take_over.partner: Manage this partner here
 partners.take_over.organisation: Manage the organisation {0} here
 partners.take_over.done: "{0} is now managed here. Remember to remove it from your file."
@@ -51,9 +51,9 @@ partners.http_certificate: Leave the certificate empty to get a token. Add one o
 partners.faults: "Nothing was changed. Please correct the following:"
 partners.needed: this is required
 partners.taken: "{0} already exists; choose another ID"
-partners.as2_name_in_file: "the organisation {0} is applied from a file, so a new AS2 name has to be added there. Its names now: {1}"
+partners.as2_name_in_file: "the organisation {0} is managed in a file, so a new AS2 name has to be added there. Its current names: {1}"
 partners.saved: The change is saved and in effect.
-partners.unchanged: Nothing differs from the current settings.
+partners.unchanged: No settings were changed.
 partners.moved: Someone changed this partner after you opened the page, so nothing was saved. Open the tab again and repeat your change.
 partners.raced: Someone changed the configuration at the same moment, so nothing was saved. Send the form again.
 partners.bad_day: "{0} is not a date like 2027-12-31."
@@ -112,7 +112,7 @@ partners.hint.four_eyes: Applies to decisions that post, replace or cancel an in
 partners.option.four_eyes.invoices: Required for invoices
 partners.option.four_eyes.off: Not required
 partners.field.acceptance: When one message is faulty
-partners.hint.acceptance: Matters for interchanges with several messages.
+partners.hint.acceptance: Applies to interchanges with several messages.
 partners.option.acceptance.interchange: The whole interchange is rejected
 partners.option.acceptance.message: The other messages are accepted
 partners.field.control_reference: Interchange references
@@ -138,7 +138,7 @@ partners.option.as2.encryption.optional: Optional
 partners.option.as2.encryption.required: Required
 partners.option.as2.encryption.authenticated: Required, with GCM or CCM
 partners.field.as2.mdn_hosts: Hosts for asynchronous MDNs
-partners.hint.as2.mdn_hosts: Separated by commas. Leave empty if they take the MDN in the response.
+partners.hint.as2.mdn_hosts: Separated by commas. Leave empty if the partner uses synchronous MDNs.
 partners.field.as4.profile: Profile
 partners.hint.as4.profile: Both sides must use the same one.
 partners.option.as4.profile.edelivery-1.15: eDelivery 1.15
@@ -171,7 +171,7 @@ partners.came: Transport
 partners.times: "{0} times"
 partners.open_message: Open the message
 partners.unseen: They say they sent something, but it is not here?
-partners.unseen.network: "A request that fails earlier cannot be shown: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask which URL they used and what response they got."
+partners.unseen.network: "Requests that fail before they reach the endpoint cannot be shown. Possible causes: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask which URL they used and what response they got."
 partners.unseen.names: AS2 and AS4 messages with unknown names, or from a paused partner, are not counted for any partner. Compare their names with the connection details.
 partners.unseen.process: Attempts that leave no record, such as a wrong token, are known only to the gateway process that refused them, until it restarts. If you run several, look in their logs.
 partners.connection: Connection
@@ -185,7 +185,7 @@ partners.other_keys: "Our AS4 keys were made for another profile: eDelivery 2.0 
 partners.no_way: This partner cannot connect by itself yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
 partners.pause.title: Pause and resume
 partners.pause.means: While a partner is paused, everything it sends is refused and not kept. It has to send those messages again afterwards.
-partners.pause.file: This works for a partner from a file too, but the next apply sets the state that the file has.
+partners.pause.file: This also works for a partner managed in a file, but applying the file again restores the state set there.
 partners.pause: Pause this partner
 partners.resume: Resume this partner
 partners.now.paused: "{0} is paused."
@@ -205,8 +205,8 @@ partners.cause.unknown-token: The token is wrong, expired or revoked. Check that
 partners.cause.other-partner: The token belongs to another partner.
 partners.cause.unknown-address: The URL ends in an unknown partner ID.
 partners.cause.paused: The partner was paused.
-partners.cause.token-needed: This partner must present a token, and no valid one came.
-partners.cause.certificate-needed: This partner must present a client certificate, and none came. A proxy may have dropped it.
+partners.cause.token-needed: This partner must present a token, but sent no valid one.
+partners.cause.certificate-needed: This partner must present a client certificate, but sent none. A proxy may have dropped it.
 partners.cause.unknown-certificate: The certificate is not configured for this partner and purpose.
 partners.cause.expired-certificate: The certificate has expired or was retired.
 partners.cause.certificate-not-yet-valid: The certificate is not valid yet.
@@ -216,19 +216,19 @@ partners.cause.content-too-large: The message is larger than the gateway accepts
 partners.cause.incomplete-body: The connection ended before the whole message had arrived.
 partners.cause.request-timeout: The message arrived too slowly.
 partners.cause.digest-mismatch: The body does not match its Content-Digest.
-partners.cause.rate-exceeded: The partner sent faster than its rate allows.
+partners.cause.rate-exceeded: The partner exceeded its rate limit.
 partners.cause.sender-not-allowed: The interchange's sender or recipient is not among the configured identifiers.
 partners.cause.no-as2-names: The header AS2-From or AS2-To is missing or malformed.
 partners.cause.unknown-trading-partner: No partner has this pair of AS2-From and AS2-To. Check the spelling, and that they are not swapped.
 partners.cause.authentication-failed: The sender could not be verified. Compare the fingerprint of their signing certificate.
-partners.cause.integrity-check-failed: The content does not match its signature. Something may have changed it on the way.
+partners.cause.integrity-check-failed: The content does not match its signature. It may have been modified in transit.
 partners.cause.decryption-failed: The message could not be decrypted. They need our certificate from the connection details.
 partners.cause.insufficient-message-security: The message is not signed or encrypted as agreed.
 partners.cause.unknown-sender: No active partner has this pair of AS4 party IDs and types.
 partners.cause.failed-authentication: The signature could not be verified. Compare the fingerprint of their signing certificate.
 partners.cause.failed-decryption: The message could not be decrypted. They need our certificate from the connection details.
 partners.cause.policy-noncompliance: The message is not signed or encrypted as agreed.
-partners.cause.processing-mode-mismatch: The message's header differs from what is agreed in the connection details.
+partners.cause.processing-mode-mismatch: The message header does not match the connection details.
 
 partners.purposes: Used for
 partners.purpose.tls_client: TLS client authentication
@@ -258,7 +258,7 @@ partners.certificate.first_day: First day (UTC)
 partners.certificate.when_valid: Leave empty to use it as soon as it is valid.
 partners.certificate.last_day: Last day (UTC)
 partners.certificate.at_once: Leave empty to retire it now. A retired certificate stays in this list; a removed one does not.
-partners.certificate.no_successor: No later certificate takes over from this one.
+partners.certificate.no_successor: This certificate has no successor.
 partners.certificate.retire_or_remove: Retire or remove
 partners.certificate.retire: Retire
 partners.certificate.remove: Remove
@@ -330,7 +330,7 @@ partners.yaml.hint: This is the format that “edigw partners apply” reads. If
 partners.yaml.preview: Preview the changes
 partners.yaml.changes: What would change
 partners.yaml.apply: Apply these changes
-partners.yaml.again: Nothing was applied, because the text or the configuration changed after the preview. Check this new one.
+partners.yaml.again: Nothing was applied, because the text or the configuration changed after the preview. Review the updated preview.
 partners.yaml.moved: Someone changed this partner after you opened the editor. Check that the list below does not undo their change.
 partners.yaml.retention: If a retention period is reduced or a legal hold lifted, the purge uses the old value until the grace period is over.
 partners.yaml.private_key: The text contained a private key. It has been removed, and nothing was saved. Supply only the certificate, and ask its owner to replace the key.
@@ -345,6 +345,6 @@ partners.revision: Revision {0}
 partners.revision.current: Current
 partners.revision.created: Created with these settings
 partners.revision.back: Go back to this revision
-partners.revision.again: Nothing was restored, because the configuration changed after the preview. Check this new one.
-partners.revision.back_means: This undoes every later change, pausing and retention included, as a new revision. Certificates and tokens stay as they are now.
+partners.revision.again: Nothing was restored, because the configuration changed after the preview. Review the updated preview.
+partners.revision.back_means: This undoes every later change, including pauses and retention changes, and creates a new revision. Certificates and tokens stay as they are now.
 partners.revision.restore: Restore revision {0}

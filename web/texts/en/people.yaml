@@ -20,7 +20,7 @@ password: Password
 password.old: Current password
 password.new: New password
 password.again: New password again
-password.hint: At least {0} characters. A few words make a good one.
+password.hint: At least {0} characters. A phrase of several words makes a good password.
 password.differs: The two new passwords differ. Type them again.
 password.wrong: The current password is wrong.
 password.change: Change password
@@ -80,7 +80,7 @@ users.enable_hint: Once enabled, the user needs a new password link and new toke
 
 tokens.lead: For programs and the command line. Partners' tokens are on each partner's page.
 tokens.label: Label
-tokens.label_hint: What will use it.
+tokens.label_hint: The program that will use the token.
 tokens.role_hint: Cannot exceed the user's role.
 tokens.expires: Expires
 tokens.used: Last used

@@ -14,10 +14,10 @@ retention.column.window: Period
 retention.days.one: "{0} day"
 retention.days.other: "{0} days"
 retention.for_good: Forever
-retention.from_file: This partner is applied from a file. A change can be previewed here, but has to be made in the file.
+retention.from_file: This partner is managed in a file. A change can be previewed here, but has to be made in the file.
 retention.grace.one: "The purge uses the old values for a grace period of at least {0} day. Until then the change can be undone without loss."
 retention.grace.other: "The purge uses the old values for a grace period of at least {0} days. Until then the change can be undone without loss."
-retention.held: "A legal hold is in force: nothing of this partner is purged."
+retention.held: "A legal hold is in force: none of this partner's data is purged."
 retention.hint: Leave a field empty to inherit its value. Type “off” to keep documents forever.
 retention.hours.one: "{0} hour"
 retention.hours.other: "{0} hours"
@@ -25,18 +25,18 @@ retention.in_grace: A change is in its grace period and can still be undone. It 
 retention.inherited: Inherited
 retention.lead: How long things are kept, and what the purge has removed. Unfinished work is never purged.
 retention.means.acknowledgements: The responses replayed for duplicates.
-retention.means.class: One that the organisation defines, or empty.
+retention.means.class: A retention class defined by the organisation, or empty for none.
 retention.means.dedup_window: How long duplicates are recognised.
 retention.means.deliveries: The record of each delivery.
 retention.means.documents.despatch: With their lines and packages.
 retention.means.documents.invoice: With credit notes and their lines.
 retention.means.documents.other: Documents of any other type.
 retention.means.grace: How long a reduced period keeps its old value.
-retention.means.legal_hold: Keeps everything of this partner.
+retention.means.legal_hold: Keeps all of this partner's data.
 retention.means.payloads: The bytes as received. A drift is compared with them.
 retention.means.quarantine: Rejected payloads, and requests that failed verification.
-retention.means.retry_window: The longest the partner may take to send again.
-retention.means.reuse_after: When a control reference may be used for something new.
+retention.means.retry_window: How long the partner may keep resending a message.
+retention.means.reuse_after: How soon a control reference may be reused for a new interchange.
 retention.minutes.one: "{0} minute"
 retention.minutes.other: "{0} minutes"
 retention.moved: Somebody changed this partner after your preview, so nothing was saved. Preview it again.
@@ -52,8 +52,8 @@ retention.rests: "Evidence: {0}."
 retention.save: Save the change
 retention.saved: The retention is saved.
 retention.seen.no_repeat: No duplicates seen.
-retention.seen.no_reuse: No cycle of references seen.
-retention.seen.repeat: "The latest duplicate arrived after {0}."
+retention.seen.no_reuse: No reuse of control references has been seen.
+retention.seen.repeat: "The longest delay before a duplicate was {0}."
 retention.seen.reuse: "The earliest reuse came after {0}."
 retention.then: "{0} after the grace period"
 retention.to_runs: Purge runs
@@ -82,7 +82,7 @@ purge.clock: Confirm the clock
 purge.clock.done: The clock is confirmed.
 purge.clock.why: How do you know it is right?
 purge.counted: Counted with the retention periods in force. Nothing has been removed.
-purge.due: Oldest key due since
+purge.due: Oldest key due for purging since
 purge.ended: Ended
 purge.excluded: Excluded, and why
 purge.final: Purged data cannot be recovered.
@@ -122,7 +122,7 @@ purge.reason.undelivered_acknowledgement: Its acknowledgement has not been deliv
 purge.reason.undelivered_effect: Still in the outbox
 purge.reason.undelivered_event: A subscriber refused the event
 purge.reason.unread_event: A subscriber has not been sent the event yet
-purge.reason.window_in_force: A retention period in force keeps it longer
+purge.reason.window_in_force: A longer retention period is in force
 purge.removed: Removed
 purge.resume: Resume the purge
 purge.resume.done: The purge may run again.
@@ -132,7 +132,7 @@ purge.run: Purge run
 purge.runs: Runs
 purge.schedule: Schedule
 purge.size: Size
-purge.stale: Nothing was purged, because your preview was out of date. Check this new one.
+purge.stale: Nothing was purged, because your preview was out of date. Review the updated preview.
 purge.started: Started
 purge.state.done: Complete
 purge.state.failed: Failed
@@ -151,7 +151,7 @@ purge.would: Would be removed
 
 holds.add: Hold a message
 holds.add.done: The message is under a legal hold.
-holds.empty: No single message is held. A hold on a whole partner is shown with its retention periods.
+holds.empty: No individual message is under a legal hold. A hold on a whole partner is shown with its retention periods.
 holds.end: Release
 holds.end.done: The hold is released. The message is purged when its retention period ends.
 holds.end.why: Why? The next purge may remove it.
