@@ -31,20 +31,32 @@ type identities struct {
 	kept []identity
 	docs []*documents.Document // parallel to kept
 
-	file   *os.File
-	writer *bufio.Writer
-	ends   []int64 // file offset of the end of each record
-	buf    []byte  // the record being written, and later the range that was last read
-	from   int64   // file offset of buf while reading
+	file  *identityFile
+	first int64   // file offset of the first record
+	ends  []int64 // file offset of the end of each record
 }
 
-// spooled makes x store its records in a file in dir.
-func (x *identities) spooled(dir string) error {
-	file, err := admission.TempFile(dir)
-	if err != nil {
-		return fmt.Errorf("create temporary file for document identities: %w", err)
+// identityFile is the unlinked file that all interchanges of a delivery append their identities to. One file each
+// would need 10,000 descriptors.
+type identityFile struct {
+	*os.File
+	writer *bufio.Writer
+	size   int64
+	record []byte // the record being written
+	buf    []byte // the range that was last read
+	from   int64  // file offset of buf
+}
+
+// spoolIdentities makes p store its identities in the delivery's file, which is created in dir if necessary.
+func (in *deliveryState) spoolIdentities(p *part, dir string) error {
+	if in.identityFile == nil {
+		file, err := admission.TempFile(dir)
+		if err != nil {
+			return fmt.Errorf("create temporary file for document identities: %w", err)
+		}
+		in.identityFile = &identityFile{File: file, writer: bufio.NewWriterSize(file, readAhead)}
 	}
-	*x = identities{file: file, writer: bufio.NewWriterSize(file, readAhead)}
+	p.ids = identities{file: in.identityFile, first: in.identityFile.size}
 	return nil
 }
 
@@ -58,14 +70,16 @@ func (x *identities) add(d *documents.Document) error {
 		x.kept, x.docs = append(x.kept, id), append(x.docs, d)
 		return nil
 	}
-	x.buf = append(append(append(x.buf[:0], id.key[:]...), id.content[:]...), id.copy[:]...)
-	x.buf = binary.BigEndian.AppendUint64(x.buf, id.number)
+	f := x.file
+	f.record = append(append(append(f.record[:0], id.key[:]...), id.content[:]...), id.copy[:]...)
+	f.record = binary.BigEndian.AppendUint64(f.record, id.number)
 	if d != nil {
 		profile := d.Profile()
-		x.buf = profile.Append(x.buf)
+		f.record = profile.Append(f.record)
 	}
-	x.ends = append(x.ends, x.start(len(x.ends))+int64(len(x.buf)))
-	if _, err := x.writer.Write(x.buf); err != nil {
+	f.size += int64(len(f.record))
+	x.ends = append(x.ends, f.size)
+	if _, err := f.writer.Write(f.record); err != nil {
 		return fmt.Errorf("write document identities: %w", err)
 	}
 	return nil
@@ -73,12 +87,10 @@ func (x *identities) add(d *documents.Document) error {
 
 // filled must be called after the last add.
 func (x *identities) filled() error {
-	if x.writer == nil {
+	if x.file == nil {
 		return nil
 	}
-	err := x.writer.Flush()
-	x.writer, x.buf = nil, x.buf[:0]
-	if err != nil {
+	if err := x.file.writer.Flush(); err != nil {
 		return fmt.Errorf("write document identities: %w", err)
 	}
 	return nil
@@ -110,37 +122,29 @@ func (x *identities) profile(i int) (documents.Profile, error) {
 
 func (x *identities) start(i int) int64 {
 	if i == 0 {
-		return 0
+		return x.first
 	}
 	return x.ends[i-1]
 }
 
 // record returns the encoded record of message i. It is valid until the next call.
 func (x *identities) record(i int) ([]byte, error) {
-	start, end := x.start(i), x.ends[i]
-	if buffered := x.from + int64(len(x.buf)); start < x.from || end > buffered {
+	f, start, end := x.file, x.start(i), x.ends[i]
+	if buffered := f.from + int64(len(f.buf)); start < f.from || end > buffered {
 		size := end - start
-		if start >= x.from && start <= buffered { // sequential
-			size = max(size, min(readAhead, x.ends[len(x.ends)-1]-start))
+		if start >= f.from && start <= buffered { // sequential
+			size = max(size, min(readAhead, f.size-start))
 		}
-		if int64(cap(x.buf)) < size {
-			x.buf = make([]byte, size)
+		if int64(cap(f.buf)) < size {
+			f.buf = make([]byte, size)
 		}
-		x.buf, x.from = x.buf[:size], start
-		if n, err := x.file.ReadAt(x.buf, start); n < len(x.buf) {
-			x.buf = x.buf[:0]
+		f.buf, f.from = f.buf[:size], start
+		if n, err := f.ReadAt(f.buf, start); n < len(f.buf) {
+			f.buf = f.buf[:0]
 			return nil, fmt.Errorf("read identity of message %d: %w", i+1, err)
 		}
 	}
-	return x.buf[start-x.from : end-x.from], nil
-}
-
-// close discards the records.
-func (x *identities) close() {
-	if x.file != nil {
-		_ = x.file.Close() // the file is unlinked, so a failed close loses nothing
-	}
-	*x = identities{}
+	return f.buf[start-f.from : end-f.from], nil
 }
 
 // copyOf returns the digest of message i's content without its number and dates, by which possible copies are found.

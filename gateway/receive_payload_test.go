@@ -366,6 +366,24 @@ func TestJoinedInterchangesAreAllAccountedFor(t *testing.T) {
 	}
 }
 
+func TestInterchangesOfALargePayloadKeepTheirOwnIdentities(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.Retained = 1 // every payload counts as large
+	r.receive("", interchange("REF0", message{number: "R-2"}))
+	receipt := r.receive("", interchange("REF1", message{number: "R-1"}, message{number: "R-2"})+
+		interchange("REF2", message{number: "R-1", amount: "7.00"}, message{number: "R-3"})+interchange("REF3", message{number: "R-3"}))
+	var states []string
+	for _, item := range receiptItems(t, receipt) {
+		for _, d := range item.Documents {
+			states = append(states, d.State)
+		}
+	}
+	if want := []string{"posted", "absorbed", "held", "posted", "absorbed"}; !slices.Equal(states, want) {
+		t.Errorf("got %v, want %v", states, want)
+	}
+}
+
 func TestTooManyMessagesAreRefusedUnread(t *testing.T) {
 	t.Parallel()
 	r := openRig(t)

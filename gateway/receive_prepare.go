@@ -110,9 +110,9 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	p.results, p.docs, p.errs, p.listed, p.tooMany, p.units, p.duplicateSSCCs = p.results[:0], nil, nil, nil, false, nil, nil
 	p.waivable, p.waiversChecked = nil, false
 	p.base = g.NewID()
-	p.ids.close()
+	p.ids = identities{}
 	if !p.retained {
-		if err := p.ids.spooled(g.SpoolDir); err != nil {
+		if err := in.spoolIdentities(p, g.SpoolDir); err != nil {
 			return err
 		}
 	}

@@ -30,6 +30,7 @@ type deliveryState struct {
 	parts              []*part
 	spooled            *Spooled           // a stored payload that was read back; nil if the transport owns the payload
 	decoded            *Spooled           // received bytes and decoded text; nil unless the payload is gzip or UTF-16
+	identityFile       *identityFile      // nil while documents are kept in memory
 	textStart          int64              // offset of the decoded text in Payload
 	alsoLock           []dedup.Ref        // further keys to lock, such as transport drifts that this delivery may close
 	unkeyed            dedup.Revision     // the revision recorded for parts without a key
@@ -227,8 +228,9 @@ func (in *deliveryState) close() {
 	if in == nil {
 		return
 	}
-	for _, p := range in.parts {
-		p.ids.close()
+	if in.identityFile != nil {
+		_ = in.identityFile.Close() // an unlinked file: there is nothing to recover
+		in.identityFile = nil
 	}
 	for _, s := range [...]**Spooled{&in.spooled, &in.decoded} {
 		if *s != nil {
