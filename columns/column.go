@@ -15,7 +15,7 @@ import (
 
 // ErrText is returned for text that PostgreSQL cannot store: invalid UTF-8 or a NUL. Parsers reject such text, so it
 // indicates a bug in the gateway.
-var ErrText = errors.New("text that PostgreSQL cannot store")
+var ErrText = errors.New("the text cannot be stored in PostgreSQL")
 
 // Column holds the values of one column for many rows. The zero value is empty. Add each value with the method that
 // matches the parameter's type, or with Null.

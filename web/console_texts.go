@@ -50,7 +50,7 @@ func textOf(key string, args ...any) (string, error) {
 	}
 	text, ok := all[key]
 	if !ok {
-		return key, fmt.Errorf("there is no text %q", key)
+		return key, fmt.Errorf("unknown console text key %q", key)
 	}
 	if len(args) == 0 {
 		return text, nil

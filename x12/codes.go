@@ -80,7 +80,7 @@ var verdicts = map[string]string{
 var interchangeErrors = map[string]string{ // I18
 	"000": "no error", "001": "control numbers differ", "002": "standard not supported", "003": "version not supported", "004": "segment terminator invalid",
 	"005": "sender ID qualifier invalid", "006": "sender invalid", "007": "recipient ID qualifier invalid", "008": "recipient invalid",
-	"009": "unknown recipient", "010": "authorisation qualifier invalid", "011": "authorisation invalid", "012": "security qualifier invalid", "013": "security invalid", "014": "date invalid", "015": "time invalid", "016": "standard invalid", "017": "version invalid",
+	"009": "unknown recipient", "010": "authorisation qualifier invalid", "011": "authorisation invalid", "012": "security qualifier invalid", "013": "security information invalid", "014": "date invalid", "015": "time invalid", "016": "standard invalid", "017": "version invalid",
 	"018": "control number invalid", "019": "acknowledgement request invalid", "020": "test indicator invalid", "021": "group count invalid",
 	"022": "control structure invalid", "023": "premature end of file", "024": "content invalid", "025": "duplicate", "026": "element separator invalid", "027": "component separator invalid",
 	"028": "deferred delivery date invalid", "029": "deferred delivery time invalid", "030": "deferred delivery time code invalid",
@@ -107,22 +107,22 @@ var setErrors = map[string]string{ // 718
 	"8": "unknown authentication key", "9": "unknown encryption key", "10": "security service not available", "11": "unknown security recipient",
 	"12": "encrypted length mismatch", "13": "authentication failed", "15": "unknown security originator", "16": "decrypted text cannot be read",
 	// 18 and 19 from 004050 on; up to 004010 19 is a missing end of a security S1S, as 20 to 22 are of S1E, S2S and S2E.
-	"17": "security not supported", "18": "not in this functional group", "19": "guide invalid",
-	"20": "security start for S1E missing", "21": "security end for S2S missing", "22": "security start for S2E missing",
-	"24": "security end for S3S missing", "25": "security start for S3E missing", "26": "security end for S4S missing", "27": "security start for S4E missing",
+	"17": "security not supported", "18": "not in this functional group", "19": "implementation guide reference invalid",
+	"20": "S1E has no matching S1S security header", "21": "S2S has no matching S2E security trailer", "22": "S2E has no matching S2S security header",
+	"24": "S3S has no matching S3E security trailer", "25": "S3E has no matching S3S security header", "26": "S4S has no matching S4E security trailer", "27": "S4E has no matching S4S security header",
 	"I5": "segments violate the guide", "I6": "guide not supported",
 }
 
 var groupErrors = map[string]string{ // 716
 	"1": "not supported", "2": "version not supported", "3": "trailer missing", "4": "control numbers differ", "5": "set count mismatch", "6": "control number invalid",
-	"7": "sender's application invalid", "8": "recipient's application invalid", "9": "agency invalid", // from 006050 on
+	"7": "application sender code invalid", "8": "application receiver code invalid", "9": "agency invalid", // from 006050 on
 	"10": "unknown authentication key", "11": "unknown encryption key", "12": "security service not available", "13": "unknown security recipient",
 	"14": "unknown security originator", "15": "decrypted text cannot be read", "16": "security not supported", "17": "encrypted length mismatch",
 	"18": "authentication failed",
 	// 19 from 004050 on; up to 004010 it is a missing end of a security S1S, as 20 to 22 are of S1E, S2S and S2E.
-	"19": "control number not unique in the interchange", "20": "security start for S1E missing", "21": "security end for S2S missing", "22": "security start for S2E missing",
-	"23": "security end for S3S missing", "24": "security start for S3E missing", "25": "security end for S4S missing", "26": "security start for S4E missing",
-	"30": "date invalid", "31": "time invalid", "32": "headers or trailers of sets invalid",
+	"19": "control number not unique in the interchange", "20": "S1E has no matching S1S security header", "21": "S2S has no matching S2E security trailer", "22": "S2E has no matching S2S security header",
+	"23": "S3S has no matching S3E security trailer", "24": "S3E has no matching S3S security header", "25": "S4S has no matching S4E security trailer", "26": "S4E has no matching S4S security header",
+	"30": "date invalid", "31": "time invalid", "32": "transaction set headers or trailers invalid",
 }
 
 var invoiceKinds = map[string]string{ // 640

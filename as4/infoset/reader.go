@@ -128,7 +128,7 @@ func (r *Reader) finish() error {
 	case len(r.open) > 0:
 		return r.fault("the document ends within the element %s", r.open[len(r.open)-1].name())
 	case !r.rootOpened:
-		return r.fault("there is no element")
+		return r.fault("the document has no root element")
 	}
 	return io.EOF
 }

@@ -98,8 +98,8 @@ func TestReader(t *testing.T) {
 
 func TestReaderRefuses(t *testing.T) {
 	for _, c := range []struct{ in, want string }{
-		{``, "line 1, byte 0: there is no element"},
-		{" \n", "line 2, byte 2: there is no element"},
+		{``, "line 1, byte 0: the document has no root element"},
+		{" \n", "line 2, byte 2: the document has no root element"},
 		{`<!DOCTYPE a><a/>`, "line 1, byte 0: a document type declaration is not allowed"},
 		{`<!DOCTYPE a [<!ENTITY x "y">]><a>&x;</a>`, "line 1, byte 0: a document type declaration is not allowed"},
 		{"<?xml version='1.0'?>\n<!doctype a><a/>", "line 2, byte 22: a markup declaration is not allowed"},

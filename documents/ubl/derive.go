@@ -130,7 +130,7 @@ func (o *out) deriveTotals() {
 	if !s.tax.Valid() {
 		if sum := o.sumTaxes(); sum.Valid() {
 			s.tax = sum
-			o.tell(Derived, "BT-110", "the total of tax, from its breakdown")
+			o.tell(Derived, "BT-110", "the tax total, from its breakdown")
 		} else {
 			o.tell(Missing, "BG-23", "the tax total and breakdown")
 		}

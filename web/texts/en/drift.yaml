@@ -229,7 +229,7 @@ drift.rule.by_admin: An administrator can add the rule on the page of the decide
 drift.several.title: Decide several drifts
 drift.several.none: No drift is selected. Tick some in the list.
 drift.several.unlike: These drifts are not alike. Untick some, so that the rest are of one kind and class.
-drift.several.go_on: Continue with the ticked ones
+drift.several.go_on: Continue with the selected drifts
 drift.several.picked.one: One decision for 1 drift
 drift.several.picked.other: One decision for {0} drifts
 drift.several.count: This applies to {0} of {1}
