@@ -136,6 +136,9 @@ func TestPartnerDialects(t *testing.T) {
 		{"net information price, contents as a sub-line, a charge as its total", "54", nil, "lines.0.price=3.00;totals.payable=19.00", ""},
 		{"only a retail price", "54", edit{"AAF:3.00:DI:NTP", "INV:4.00:CA:RTP"}, "lines.0.price=", "note amount-unmapped"},
 		{"bill-to party as buyer, with a misplaced code", "11", edit{"NAD+BY+B20::92++Harrowick Retail", "NAD+BT+B20+92"}, "buyer.id=B20;buyer.name=", ""},
+		{"tax rate as a fraction", "55", nil, "detail.invoice.taxes.0.rate=13", ""},
+		{"tax rate below one per cent", "55", edit{"11300", "10013", "13.00*", "0.13*"}, "detail.invoice.taxes.0.rate=0.13", ""},
+		{"line taxes with their total for information", "56", nil, "totals.tax=5.00;lines.0.detail.taxes.0.type=GST", ""},
 		{"currency only on the amounts", "45", nil, "currency=GBP;lines.0.detail=", ""},
 
 		{"line in another currency", "40", nil, "lines.1.net_amount=70.00;lines.1.detail.net_amount_currency=SEK", "note check-skipped,warning currency-mismatch"},

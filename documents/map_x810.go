@@ -18,8 +18,9 @@ type x810 struct {
 	party *Party
 
 	lineTax       lineTax
-	taxCharge     bool  // the previous segment was a SAC for one tax
-	chargeTaxes   []Tax // TXI segments under the SAC segments of the summary
+	taxCharge     bool   // the previous segment was a SAC for one tax
+	chargeTaxes   []Tax  // TXI segments under the SAC segments of the summary
+	statedTax     Number // the sum of the summary's SAC segments that state a tax for information
 	chargeTaxesAt []edi.Location
 
 	total total // TDS01
@@ -345,6 +346,7 @@ func (m *x810) finish() {
 	d.Supplier = m.invoiceSupplier()
 	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
 	m.setTaxTotal()
+	m.scaleRates()
 	if m.lines >= 0 && m.lines != m.items {
 		m.warn("line-count", m.count, "CTT01 states %d lines, but the transaction set has %d", m.lines, m.items)
 	}

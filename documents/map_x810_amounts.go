@@ -142,6 +142,11 @@ func (m *x810) pam(s *segment) {
 // implied decimals, SAC08 has not.
 func (m *x810) sac(s *segment) {
 	kind := s.get(1, 1)
+	if tax := taxOfCharge(s.get(2, 1)); kind == "N" && tax != "" && m.section == sectionSummary {
+		if amount, fault := parseNumber(s.get(5, 1)); fault == nil { // for information only, so it must not reject the message
+			m.statedTax = m.statedTax.plus(amount.times(hundredth))
+		}
+	}
 	if kind != "A" && kind != "C" || m.place == placeOther { // N neither, P promotion and others are no money of the invoice
 		m.other(s)
 		return
@@ -282,6 +287,36 @@ func (m *x810) setTaxTotal() {
 		v.Taxes, m.places.taxes = slices.Delete(v.Taxes, i, i+1), slices.Delete(m.places.taxes, i, i+1)
 	} else if len(v.Taxes) == 1 {
 		m.doc.Totals.Tax = v.Taxes[0].Amount
+	} else if len(v.Taxes) == 0 && m.statedTax.Valid() && near(m.statedTax, m.taxes().lines, m.tolerance(len(m.doc.Lines))) {
+		m.doc.Totals.Tax = m.statedTax
+	}
+}
+
+// scaleRates converts tax rates that were sent as fractions to per cent. Senders use both 13 and 0.13 in TXI03, and
+// only the tax amount shows which.
+func (m *x810) scaleRates() {
+	scale := func(taxes []Tax, base Number) {
+		for i := range taxes {
+			t, of := &taxes[i], base
+			if t.Basis.Valid() {
+				of = t.Basis
+			}
+			if t.Rate.Sign() <= 0 || t.Rate.minus(perOne).Sign() >= 0 || t.Amount.Sign() == 0 || of.Sign() == 0 {
+				continue
+			}
+			// The two readings differ by a factor of 100, so a factor of 10 separates them.
+			if t.Amount.Decimal().Abs().Shift(1).GreaterThan(of.times(t.Rate).Decimal().Abs()) {
+				t.Rate = NumberOf(t.Rate.Decimal().Shift(2))
+			}
+		}
+	}
+	if taxes := m.invoice.Taxes; len(taxes) > 0 {
+		scale(taxes, m.doc.Totals.TaxInclusive)
+	}
+	for i := range m.doc.Lines {
+		if l := &m.doc.Lines[i]; l.Detail != nil && len(l.Detail.Taxes) > 0 {
+			scale(l.Detail.Taxes, l.pricing().goods())
+		}
 	}
 }
 
