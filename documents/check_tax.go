@@ -115,12 +115,17 @@ func (m *mapping) checkTaxBases() {
 	}
 	sums := make([]Number, len(taxes))
 	rates := ratedOf(taxes)
+	var last ratedTax // consecutive lines usually have the same tax
+	found := false
 	add := func(category string, rate, amount Number) bool {
-		j, ok := rates.find(category, rate)
-		if ok {
-			sums[j] = sums[j].plus(amount)
+		if !found || rate != last.rate || category != last.category {
+			last = ratedTax{rate: rate, category: category}
+			last.at, found = rates.find(category, rate)
 		}
-		return ok
+		if found {
+			sums[last.at] = sums[last.at].plus(amount)
+		}
+		return found
 	}
 	for i := range m.doc.Lines {
 		l := &m.doc.Lines[i]
