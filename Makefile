@@ -138,13 +138,13 @@ interop: setup ## Run a sample of interop-as2 and interop-as4, and all of intero
 interop-edi: ## Compare the EDIFACT and X12 readers with other parsers
 	go run ./bench/interop $(ARGS)
 
-interop-as2: setup ## Exchange AS2 with pyas2lib, phase2, OpenAS2 and libas2 (ARGS=-peers-only: among the peers)
+interop-as2: setup ## Test AS2 against pyas2lib, phase2, OpenAS2 and libas2 (ARGS=-peers-only leaves edigw out)
 	go run ./bench/as2 $(ARGS)
 
-interop-as4: setup ## Exchange AS4 with phase4 (ARGS=-peers-only: phase4 with itself)
+interop-as4: setup ## Test AS4 against phase4 (ARGS=-peers-only tests phase4 against itself)
 	go run ./bench/as4 $(ARGS)
 
-interop-cms: ## Exchange CMS of every algorithm with Bouncy Castle
+interop-cms: ## Test every CMS algorithm against Bouncy Castle
 	go run ./bench/cms -interop -peers bin/peers
 
 outgoing: setup ## Kill Kafka, a webhook receiver, a mail server and the gateways during delivery (ARGS='-events 20000')

@@ -91,9 +91,9 @@ func (m *mapping) checkDates() {
 	if sent, ok := dayNumber(interchangeDay(m.ic.Date)); ok && known {
 		switch {
 		case issued > sent+farAhead:
-			m.warnAt("date-implausible", m.dayAt(d.IssueDate), "the document is dated %s, %d days after its interchange of %s", d.IssueDate, issued-sent, interchangeDay(m.ic.Date))
+			m.warnAt("date-implausible", m.dayAt(d.IssueDate), "the document is dated %s, %d days after the interchange date %s", d.IssueDate, issued-sent, interchangeDay(m.ic.Date))
 		case issued < sent-farBehind:
-			m.warnAt("date-implausible", m.dayAt(d.IssueDate), "the document is dated %s, %d days before its interchange of %s", d.IssueDate, sent-issued, interchangeDay(m.ic.Date))
+			m.warnAt("date-implausible", m.dayAt(d.IssueDate), "the document is dated %s, %d days before the interchange date %s", d.IssueDate, sent-issued, interchangeDay(m.ic.Date))
 		}
 	}
 	start, end := "", ""

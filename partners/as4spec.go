@@ -79,7 +79,7 @@ type AS4Profile struct {
 // AS4Profiles lists the profiles. Explicit YAML keys override a profile.
 var AS4Profiles = []AS4Profile{
 	{AS4None, "the partner does not use AS4", func(*AS4Spec) {}},
-	{"edelivery-1.15", "eDelivery AS4 1.15, Common Profile, and ENTSOG AS4 up to 3.6: RSA", func(*AS4Spec) {}},
+	{"edelivery-1.15", "eDelivery AS4 1.15 (Common Profile) and ENTSOG AS4 up to 3.6, with RSA keys", func(*AS4Spec) {}},
 	{"edelivery-2.0", "eDelivery AS4 2.0: Ed25519 or ECDSA, X25519 or ECDH; not compatible with 1.15", func(s *AS4Spec) {
 		s.Signatures = []string{"ecdsa-sha256", "ecdsa-sha384", "ecdsa-sha512", "ed25519"}
 	}},
