@@ -98,7 +98,7 @@ func (o *out) deriveTotals() {
 	t := o.d.Totals
 	s := sums{t.Lines, t.Allowances, t.Charges, t.TaxExclusive, t.Tax, t.TaxInclusive, t.Payable}
 	if o.mixedCurrencies() { // amounts in different currencies cannot be added
-		o.tell(Missing, "BT-5", "a single currency: amounts keep the currency they were sent in, and no total is derived from them")
+		o.tell(Missing, "BT-5", "a common currency for all amounts: each keeps its original currency, so no total is derived")
 		if !s.payable.Valid() && s.inclusive.Valid() &&
 			o.foreignTotal("payable") == nil && o.foreignTotal("prepaid") == nil && o.foreignTotal("rounding") == nil {
 			s.payable = documents.NumberOf(s.inclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))

@@ -126,11 +126,11 @@ func (o *out) fit() error {
 	}
 	switch d.Revision() {
 	case documents.RevisionReplace:
-		o.tell(LeftOut, "", "that it replaces an earlier document (function %s)", d.Function)
+		o.tell(LeftOut, "", "the replacement indicator (function %s)", d.Function)
 	case documents.RevisionCopy:
-		o.tell(LeftOut, "", "that it is a copy (function %s)", d.Function)
+		o.tell(LeftOut, "", "the copy indicator (function %s)", d.Function)
 	case documents.RevisionPartial:
-		o.tell(LeftOut, "", "that it is a partial document (function %s)", d.Function)
+		o.tell(LeftOut, "", "the partial-document indicator (function %s)", d.Function)
 	}
 	return nil
 }

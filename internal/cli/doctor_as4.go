@@ -60,7 +60,7 @@ func (d *doctor) as4(ctx context.Context, pool *pgxpool.Pool) {
 				"partner %s has no valid as4_sign certificate, so all its messages are rejected", p.ID)
 		}
 		if p.AS4.Unsigned == partners.AS4Accept {
-			d.fail("as4", "set as4.unsigned to refuse or certificate after testing", "unsigned messages are accepted, so "+
+			d.fail("as4", "after testing, set `as4.unsigned: refuse` or `as4.unsigned: certificate`", "unsigned messages are accepted, so "+
 				"anyone who knows its party IDs can impersonate partner %s", p.ID)
 		}
 	}

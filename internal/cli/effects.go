@@ -50,7 +50,7 @@ type effectsResolve struct {
 	Partner string `arg:"" help:"Partner ID."`
 	Event   string `arg:"" help:"Event ID, as shown by \"effects list\"."`
 	Target  string `default:"folder" placeholder:"NAME" help:"Target name."`
-	As      string `required:"" placeholder:"WORD" help:"done if the delivery happened, or repeat to try it again."`
+	As      string `required:"" placeholder:"WORD" help:"Use done if the delivery happened, or repeat to try it again."`
 	Note    string `required:"" help:"How you verified the outcome, recorded in the audit log."`
 	connection
 }

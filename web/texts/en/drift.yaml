@@ -220,8 +220,8 @@ drift.withdraw: Withdraw the proposal
 drift.withdraw_why: Reason to withdraw (optional)
 
 drift.rule.make: Accept such drifts automatically from now on
-drift.rule.formatting: When this partner repeats an accepted interchange and only its formatting differs, it is acknowledged, not processed again, and needs no review.
-drift.rule.envelope: When this partner repeats an accepted interchange and only its envelope differs, it is acknowledged, not processed again, and needs no review.
+drift.rule.formatting: If this partner resends an accepted interchange with only different formatting, the copy is acknowledged without processing or review.
+drift.rule.envelope: If this partner resends an accepted interchange with only a different envelope, the copy is acknowledged without processing or review.
 drift.rule.add: Add the rule
 drift.rule.in_file: "This partner is managed in a file. Add this line to the file and apply it again:"
 drift.rule.by_admin: An administrator can add the rule on the page of the decided drift.

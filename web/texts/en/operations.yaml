@@ -121,8 +121,8 @@ letters.result.discard: Result of discarding
 letters.result.re-evaluate: Result of the re-evaluation
 letters.result.replay: Result of the replay
 letters.select: "Select {0}"
-letters.still.one: "{0} message still fails. The gateway's log says why."
-letters.still.other: "{0} messages still fail. The gateway's log says why."
+letters.still.one: "{0} message still fails. See the gateway's log for the cause."
+letters.still.other: "{0} messages still fail. See the gateway's log for the cause."
 letters.told: Response to partner
 letters.try: Replay selected…
 letters.try_all: Replay all on this page…

@@ -84,10 +84,10 @@ partners.hint.identifiers: "The sender in UNB or ISA, one per line, qualifier fi
 partners.field.types: Message types
 partners.hint.types: Separated by commas. Other types are refused.
 partners.field.preset: Kind of partner
-partners.hint.preset: Sets the defaults for how strictly messages are read.
+partners.hint.preset: Sets the defaults for how strictly messages are parsed.
 partners.option.preset.standard: Standard, fits most partners
 partners.option.preset.strict: Strict, refuses any departure from the syntax
-partners.option.preset.lenient: Lenient, for old systems that reuse references
+partners.option.preset.lenient: Lenient, for legacy systems that reuse references
 partners.option.preset.edelivery: Access point of an eDelivery network
 partners.option.preset.van: Network (VAN) that delivers for others
 partners.field.organisation: Our organisation
@@ -163,7 +163,7 @@ partners.field.payload: Interchange
 partners.hint.payload: EDIFACT or X12. Pasted text is sent as UTF-8; a file keeps its exact bytes.
 
 partners.waiting: Waiting for the first message
-partners.waiting_means: Nothing has arrived under this partner's name. Attempts appear here as they happen, with the cause if they fail.
+partners.waiting_means: Nothing has arrived from this partner. Attempts appear here as they happen, with the cause if they fail.
 partners.arrived: Latest deliveries
 partners.strangers: Attempts that matched no active partner
 partners.strangers_means: Seen in the last hour. They may come from this partner or from anyone else.

@@ -56,7 +56,7 @@ users.active: Can sign in
 users.no_password: No password
 users.disabled: Disabled
 users.add: Add a user
-users.add_submit: Add and create a password link
+users.add_submit: Add the user and create a password link
 users.unknown: There is no user “{0}”.
 users.changed: Saved for {0}. It applies at once.
 users.tokens.one: "{0} API token"
