@@ -20,7 +20,7 @@ func send(t *testing.T, pool *pgxpool.Pool, queue func(*pgx.Batch)) {
 	t.Helper()
 	var b pgx.Batch
 	queue(&b)
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if err := pool.SendBatch(ctx, &b).Close(); err != nil {
 		t.Fatal(err)

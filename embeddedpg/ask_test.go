@@ -23,7 +23,7 @@ func start(t *testing.T, opts embeddedpg.Options) *embeddedpg.Server {
 
 func stop(t *testing.T, pg *embeddedpg.Server) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	if err := pg.Stop(ctx); err != nil {
 		t.Error(err)

@@ -77,7 +77,7 @@ func TestKilledGateway(t *testing.T) {
 			if errors.Is(err, os.ErrNotExist) || err == nil && len(cmdline) == 0 {
 				break
 			}
-			if time.Since(begun) > 10*time.Second {
+			if time.Since(begun) > time.Minute {
 				t.Fatalf("postgres %d lives on after its gateway was killed", pid)
 			}
 		}

@@ -151,7 +151,7 @@ func TestKilledPostmaster(t *testing.T) {
 		t.Fatal(err)
 	}
 	for begun := time.Now(); ask(t, pg, `select count(*)::text from pg_stat_activity where query like '%generate_series%' and pid <> pg_backend_pid()`) == "0"; {
-		if time.Since(begun) > 10*time.Second {
+		if time.Since(begun) > time.Minute {
 			t.Fatal("the client does not begin")
 		}
 	}

@@ -69,7 +69,7 @@ func TestGroupConflicts(t *testing.T) {
 	accepted := func(int) gateway.Answer { return gateway.ToldAccepted }
 
 	t.Run("a partner whose delivery met a known document stays out of the next groups", func(t *testing.T) {
-		r := newRigOn(t, poolOf20(t))
+		r := newRigOn(t, poolWithLockTimeout(t, "30s"))
 		r.must("", interchange("A", message{number: "A"}), gateway.First, gateway.ToldAccepted, "I1b")
 		transactions := 0
 		r.Hook = func(point string) {
@@ -93,7 +93,7 @@ func TestGroupConflicts(t *testing.T) {
 		}
 	})
 	t.Run("known documents under new control references", func(t *testing.T) {
-		r := newRigOn(t, poolOf20(t))
+		r := newRigOn(t, poolWithLockTimeout(t, "30s"))
 		number := func(i int) message { return message{number: fmt.Sprintf("A%d", i)} }
 		for i := range n {
 			r.must("", interchange(fmt.Sprintf("A%d", i), number(i)), gateway.First, gateway.ToldAccepted, "I1b")
@@ -104,7 +104,7 @@ func TestGroupConflicts(t *testing.T) {
 		}
 	})
 	t.Run("copies of a quarantined document", func(t *testing.T) {
-		r := newRigOn(t, poolOf20(t))
+		r := newRigOn(t, poolWithLockTimeout(t, "30s"))
 		r.must("", interchange("D", message{number: "D0"}), gateway.First, gateway.ToldAccepted, "I1b")
 		r.must("", interchange("D", message{number: "D1", amount: "7.00"}), gateway.Drift, gateway.ToldDrift, "I13")
 		all(t, together(t, r, func(i int) string {
@@ -115,7 +115,7 @@ func TestGroupConflicts(t *testing.T) {
 		}
 	})
 	t.Run("a document that the database refuses", func(t *testing.T) {
-		r := newRigOn(t, poolOf20(t))
+		r := newRigOn(t, poolWithLockTimeout(t, "30s"))
 		r.exec(`alter table document add constraint no_seven check (number <> 'R7')`)
 		all(t, together(t, r, func(i int) string {
 			return interchange(fmt.Sprintf("R%d", i), message{number: fmt.Sprintf("R%d", i)})

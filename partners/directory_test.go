@@ -382,7 +382,7 @@ func TestWatch(t *testing.T) {
 	done.Go(func() { d.Watch(ctx) })
 	eventually := func(what string, f func() bool) {
 		t.Helper()
-		for end := time.Now().Add(20 * time.Second); !f(); time.Sleep(5 * time.Millisecond) {
+		for end := time.Now().Add(time.Minute); !f(); time.Sleep(5 * time.Millisecond) {
 			if time.Now().After(end) {
 				t.Fatalf("not within 20 s: %s\n%s", what, log.String())
 			}

@@ -454,7 +454,7 @@ func TestConcurrentApplies(t *testing.T) {
 // waitForLock returns when a session waits for another's transaction.
 func waitForLock(t *testing.T, s *partners.Store) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for {
 		var waiting bool

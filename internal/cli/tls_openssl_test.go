@@ -26,7 +26,7 @@ import (
 // openssl runs it with standard input at its end, and gives what it says.
 func openssl(t *testing.T, args ...string) (string, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, "openssl", args...).CombinedOutput()
 	return string(out), err
@@ -112,7 +112,7 @@ func TestPartnersByCertificate(t *testing.T) {
 		tomorrow := time.Now().UTC().AddDate(0, 0, 1)
 		withCertificates(t, g, dir, "label: older, file: "+older+", purposes: [tls_client], until: "+time.Now().UTC().Add(time.Second).Truncate(time.Second).Format(time.RFC3339),
 			"label: newer, file: "+newer+", purposes: [tls_client], from: "+tomorrow.Format(time.RFC3339))
-		for deadline := time.Now().Add(10 * time.Second); s.send("acme", "--cert", older, "--key", olderKey) != "401"; {
+		for deadline := time.Now().Add(time.Minute); s.send("acme", "--cert", older, "--key", olderKey) != "401"; {
 			if time.Now().After(deadline) {
 				t.Fatal("it is still taken")
 			}

@@ -1,0 +1,163 @@
+//go:build integration
+
+package gateway_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/purge"
+)
+
+// What a person holds stays from the moment that he is told so.
+func TestHeldInTheMiddle(t *testing.T) {
+	t.Parallel()
+	t.Run("a hold waits for the transaction of a purge that is at work, and no other takes what it holds", func(t *testing.T) {
+		a := newAged(t, firstDay, short)
+		a.purger.Batch = 1
+		_, one := a.invoice("")
+		_, two := a.invoice("")
+		a.days(35) // of the documents' 30
+		held := map[string]chan error{one: make(chan error, 1), two: make(chan error, 1)}
+		a.purger.Hook = func(point string) {
+			if point != "batch" || a.count(`select count(*) from document where purge_on < now()`) != 2 {
+				return
+			}
+			a.purger.Hook = nil
+			for key, told := range held {
+				go func() { told <- a.hold(key) }()
+			}
+			for range 500 {
+				if a.count(`select count(*) from pg_stat_activity where wait_event_type = 'Lock' and datname = current_database()`) == 2 {
+					return
+				}
+				time.Sleep(10 * time.Millisecond)
+			}
+			t.Error("a hold did not wait for the purge")
+		}
+		r, err := a.purger.Run(t.Context(), "")
+		if err != nil || r.State != purge.Done || a.purger.Hook != nil {
+			t.Fatalf("%+v, %v", r, err)
+		}
+		for key, told := range held {
+			if err := <-told; err != nil {
+				t.Errorf("hold %s: %v", key, err)
+			}
+		}
+		// Who had told before another transaction began finds its document there.
+		if n := a.count(`select count(*) from document`); n != 1 && n != 2 {
+			t.Errorf("%d documents", n)
+		}
+	})
+	t.Run("of a message whose key has gone what is left can be held", func(t *testing.T) {
+		a := newAged(t, firstDay, strings.NewReplacer("invoice: 30d", "invoice: 200d", "payloads: 20d", "payloads: 150d", "deliveries: 40d", "deliveries: 150d").Replace(short))
+		_, key := a.invoice("")
+		a.days(60)
+		a.purge()
+		if a.has(key) || a.count(`select count(*) from document`) != 1 {
+			t.Fatal("no document without its key")
+		}
+		if err := a.hold(key); err != nil {
+			t.Fatal(err)
+		}
+		if err := a.hold("unb:nobody"); !errors.Is(err, dedup.ErrNoSuchKey) {
+			t.Errorf("a message that nobody knows: %v", err)
+		}
+		var payload string
+		if err := a.Pool.QueryRow(t.Context(), `select payload_id::text from payload`).Scan(&payload); err != nil {
+			t.Fatal(err)
+		}
+		for range 8 {
+			a.days(31)
+			a.purge()
+		}
+		for _, table := range []string{"document", "payload", "delivery"} {
+			if n := a.count(fmt.Sprintf(`select count(*) from %s where partner_id = 'acme'`, table)); n != 1 {
+				t.Errorf("%d rows of %s of a message that is held", n, table)
+			}
+		}
+		a.legally(key, false)
+		for range 7 {
+			a.days(31)
+			a.purge()
+		}
+		for _, table := range []string{"document", "payload", "delivery"} {
+			if n := a.count(fmt.Sprintf(`select count(*) from %s where partner_id = 'acme'`, table)); n != 0 {
+				t.Errorf("%d rows of %s that nobody holds", n, table)
+			}
+		}
+	})
+}
+
+// A window that is made longer while a run is at work keeps what that has not taken yet.
+func TestLongerWhileItRuns(t *testing.T) {
+	t.Parallel()
+	long := strings.Replace(short, "payloads: 20d", "payloads: 200d", 1)
+	t.Run("before a month is dropped", func(t *testing.T) {
+		a := newAged(t, firstDay, short)
+		_, key := a.invoice("")
+		a.days(29)
+		changed := false
+		a.purger.Hook = func(point string) {
+			if point == "drop" && !changed {
+				changed = true
+				a.configure("acme", "9520001000010", long)
+			}
+		}
+		if r, err := a.purger.Run(t.Context(), ""); err != nil || r.State != purge.Done || !changed {
+			t.Fatalf("%+v, %v", r, err)
+		}
+		if row, payload, _ := a.keeps(key); !row || !payload {
+			t.Errorf("row %v, payload %v", row, payload)
+		}
+		a.days(150)
+		a.purge()
+		if n := a.count(`select count(*) from payload`); n != 1 {
+			t.Errorf("%d payloads after 179 days of 200", n)
+		}
+	})
+	t.Run("before its months are come to", func(t *testing.T) {
+		a := newAged(t, firstDay, short)
+		_, key := a.invoice("")
+		a.days(29)
+		changed := false
+		a.purger.Hook = func(point string) {
+			if point == "committed" && !changed {
+				changed = true
+				a.configure("acme", "9520001000010", long)
+			}
+		}
+		if r, err := a.purger.Run(t.Context(), ""); err != nil || r.State != purge.Done || !changed {
+			t.Fatalf("%+v, %v", r, err)
+		}
+		if row, payload, _ := a.keeps(key); !row || !payload {
+			t.Errorf("row %v, payload %v", row, payload)
+		}
+	})
+	t.Run("and changed again while its rows are brought there, they come to where the last have them", func(t *testing.T) {
+		a := newAged(t, firstDay, short)
+		a.invoice("")
+		a.days(10)
+		a.configure("acme", "9520001000010", long)
+		times := 0
+		a.purger.Hook = func(point string) {
+			if point == "settle" && times < 2 {
+				times++
+				a.configure("acme", "9520001000010", strings.Replace(short, "payloads: 20d", fmt.Sprintf("payloads: %dd", 200+times), 1))
+			}
+		}
+		if r, err := a.purger.Run(t.Context(), ""); err != nil || r.State != purge.Done || times != 2 {
+			t.Fatalf("%+v, %v", r, err)
+		}
+		a.purger.Hook = nil
+		a.days(100)
+		a.purge()
+		if n := a.count(`select count(*) from payload`); n != 1 {
+			t.Errorf("%d payloads after 110 days of 200", n)
+		}
+	})
+}
