@@ -115,7 +115,7 @@ func (o *out) orderLine(l *documents.Line, i int) {
 	line := l.OrderLine
 	if line == "" && order != "" {
 		line = notAvailable
-		o.add(Derived, "BT-132", i, "NA as the order line, which the schema requires with an order reference")
+		o.add(Derived, "BT-132", i, "the order line, set to NA because the schema requires one with an order reference")
 	}
 	o.x.group("OrderLineReference", func() {
 		o.x.leaf("LineID", line)

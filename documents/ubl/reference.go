@@ -74,7 +74,7 @@ func (o *out) order() {
 	o.x.group("OrderReference", func() {
 		if order == "" && sales != "" {
 			order = notAvailable // the schema demands the buyer's number
-			o.tell(Derived, "BT-13", "NA as the order reference, which the schema requires with a sales order reference")
+			o.tell(Derived, "BT-13", "the order reference, set to NA because the schema requires one with a sales order reference")
 		}
 		o.x.leaf("ID", order)
 		o.x.leaf("SalesOrderID", sales)

@@ -146,9 +146,9 @@ func TestRemarks(t *testing.T) {
 		{"other amounts have no place", "", line + "UNS+S'MOA+52:1.90'", []string{"left_out: document-level amounts other than the totals"}},
 		{"an order that all lines name is the document's", "", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{"BT-13 derived: the order reference, which all lines share"}},
 		{"an order without its line is told", "RFF+ON:B1'", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{
-			"BT-132 derived: line 1: NA as the order line, which the schema requires with an order reference",
+			"BT-132 derived: line 1: the order line, set to NA because the schema requires one with an order reference",
 		}},
-		{"the seller's number of an order alone is told", "RFF+VN:A1'", line, []string{"BT-13 derived: NA as the order reference, which the schema requires with a sales order reference"}},
+		{"the seller's number of an order alone is told", "RFF+VN:A1'", line, []string{"BT-13 derived: the order reference, set to NA because the schema requires one with a sales order reference"}},
 		{"a line keeps its batch to itself", "", line + "GIN+BX+B7'", []string{"left_out: line 1: batches, best-before and expiry dates, and serial numbers"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
