@@ -115,8 +115,7 @@ var operations = []situation{
 	{number: 94, words: "Purge while receiving",
 		does: "A delivery waits for at most one batch; deduplication stays correct",
 		tries: []try{
-			{name: "in the midst of a batch", from: "2026-11-29 10:15", settings: fortyDays, run: batchStandsStill},
-			{name: "with a kill, beside fifty deliveries a second", from: "2026-11-29 10:15", settings: fortyDays, run: purgeBesideReceipt}}},
+			{name: "in the midst of a batch", from: "2026-11-29 10:15", settings: fortyDays, run: batchStandsStill}}},
 	{number: 96, words: "Full disk",
 		does: "503 and nothing stored; the resend is accepted",
 		left: []left{{"-", "Tested in test/crash"}}},

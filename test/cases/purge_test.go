@@ -3,15 +3,12 @@ package cases_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -198,108 +195,6 @@ func batchStandsStill(t *testing.T, r *rig) {
 		t.Fatal(a.lines(t))
 	}
 	r.onceEach(append(slices.Concat(old[:1], old[2:], live), other), "O", "LAT", "NEW", "LIV")
-}
-
-// purgeBesideReceipt purges thousands of keys while deliveries come, of which some have keys
-// that are just being purged; the purge is killed in the middle. bench-purge does so with
-// millions.
-func purgeBesideReceipt(t *testing.T, r *rig) {
-	const expired, alive, batch, resent, known = 4_000, 2_000, 200, 40, 20
-	old, _ := r.sendNew("OLD", resent, r.beforeConnected())
-	r.pass(100)
-	r.fillKeys("past", expired, 100)
-	r.fillKeys("alive", alive, 10)
-	live, liveKeys := r.sendNew("LIV", known, r.clock())
-
-	stop := make(chan struct{})
-	var wg sync.WaitGroup
-	var answered, longest atomic.Int64
-	wg.Go(func() { // no lock is waited for longer than a second
-		for {
-			select {
-			case <-stop:
-				return
-			case <-time.After(50 * time.Millisecond):
-			}
-			longest.Store(max(longest.Load(), int64(r.waits())))
-		}
-	})
-	wg.Go(func() {
-		tick := time.NewTicker(20 * time.Millisecond)
-		defer tick.Stop()
-		way := make(chan struct{}, 8) // who has so many on their way waits, however slow the machine is
-		for i := 0; ; i++ {
-			select {
-			case <-stop:
-				return
-			case <-tick.C:
-			}
-			way <- struct{}{}
-			wg.Go(func() {
-				defer func() { <-way }()
-				q, want := numbered(t, fmt.Sprintf("NEW%06d", i), r.clock()), []string{"201 first"}
-				switch i % 3 {
-				case 1:
-					q, want = live[i/3%known], []string{"200 duplicate"}
-				case 2: // its key is there, or is going, or has gone; or it came again already
-					q, want = old[i/3%resent], []string{"201 first", "200 duplicate"}
-				}
-				if a := send(t, r.url, q); !slices.Contains(want, a.lines(t)[0]) {
-					t.Errorf("beside a purge it was answered %v: %s", a.lines(t), a.body)
-				}
-				answered.Add(1)
-			})
-		}
-	})
-
-	// Each batch is committed by itself, and a kill leaves what was.
-	left := func() int { return r.count(`select count(*) from inbox where message_id like 'unb:past:%'`) }
-	ctx, kill := context.WithCancel(t.Context())
-	defer kill()
-	first, commits := r.purger(), 0
-	first.Rest, first.Batch = purge.Gently, batch
-	first.Hook = func(point string) {
-		if n := left(); point == "committed" && n < expired {
-			if commits++; commits == 10 {
-				kill()
-				runtime.Goexit() // as a process that is killed
-			}
-		}
-	}
-	killed := make(chan struct{})
-	go func() {
-		defer close(killed)
-		_, err := first.Run(ctx, "")
-		t.Errorf("it was not killed: %v", err)
-	}()
-	<-killed
-	after := left()
-	if after == 0 || after == expired {
-		t.Errorf("%d of %d keys are left: it was not killed in the middle", after, expired)
-	}
-	other := r.purger()
-	other.Node, other.Rest, other.Batch = "two", purge.Gently, batch
-	if _, err := other.Run(t.Context(), ""); !errors.Is(err, purge.ErrElsewhere) {
-		t.Errorf("the lease of a purge that was killed ended at once: %v", err)
-	}
-	r.database.Advance(3 * time.Minute)
-	report, err := other.Run(t.Context(), "")
-	close(stop)
-	wg.Wait()
-	if err != nil || report.State != purge.Done || report.Resumes == nil {
-		t.Fatalf("the next purge: %+v, %v", report, err)
-	}
-	if n := left(); n != 0 {
-		t.Errorf("%d keys are left whose day has passed", n)
-	}
-	if n := r.count(`select count(*) from inbox where message_id like 'unb:alive:%' or message_id = any ($1)`, liveKeys); n != alive+known {
-		t.Errorf("%d keys are there of %d that are known", n, alive+known)
-	}
-	if longest.Load() > 1000 {
-		t.Errorf("somebody waited %d ms for a lock", longest.Load())
-	}
-	t.Logf("%d deliveries beside it; no lock was waited for longer than %d ms", answered.Load(), longest.Load())
-	r.onceEach(append(old, live...), "OLD", "NEW", "LIV")
 }
 
 // waits is how many milliseconds somebody waits for a lock by now; 0 is nobody.
