@@ -127,6 +127,7 @@ func (g *Gateway) acquire(ctx context.Context, in *deliveryState, use connUse) (
 	l.countConns.Do(func() { l.totalConns = deliveryConns(g.Pool.Stat().MaxConns()) })
 	account, total, share := in.Partner.ID, l.totalConns, max(2, admission.Share(in.Partner, l.totalConns))
 	if use == refusalConn {
+		l.partner(account) // Collect reports only known partners, and a refusal never passes Admit.
 		account = refusalAccount(account)
 	}
 	// Queued refusals fill at most a quarter of the partner's pre-authentication slots.
