@@ -433,7 +433,7 @@ func (m *desadv) finish() {
 	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
 	d.Issuer = m.issuer("supplier", "ship_from", "consignor")
 	d.Supplier = m.short("supplier", "ship_from", "consignor")
-	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
+	d.Buyer = m.short("buyer", "invoicee")
 	if m.lines >= 0 && m.lines != len(d.Lines) {
 		m.warn("line-count", m.count, "CNT states %d lines, but the message has %d", m.lines, len(d.Lines))
 	}

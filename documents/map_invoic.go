@@ -467,7 +467,7 @@ func (m *invoic) finish() {
 	d.Issuer = m.issuer("issuer", "supplier")
 	m.adoptCorrespondents() // after the issuer, which is part of the business key and must not depend on it
 	d.Supplier = m.invoiceSupplier()
-	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
+	d.Buyer = m.short("buyer", "invoicee")
 	m.exempt()
 	m.setTotals()
 	if m.lines >= 0 && m.lines != len(d.Lines) {

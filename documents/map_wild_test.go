@@ -139,6 +139,7 @@ func TestPartnerDialects(t *testing.T) {
 		{"tax rate as a fraction", "55", nil, "detail.invoice.taxes.0.rate=13", ""},
 		{"tax rate below one per cent", "55", edit{"11300", "10013", "13.00*", "0.13*"}, "detail.invoice.taxes.0.rate=0.13", ""},
 		{"line taxes with their total for information", "56", nil, "totals.tax=5.00;lines.0.detail.taxes.0.type=GST", ""},
+		{"the ordering party is not the buyer", "53", edit{"N1*SO", "N1*OB"}, "buyer=", ""},
 		{"currency only on the amounts", "45", nil, "currency=GBP;lines.0.detail=", ""},
 
 		{"line in another currency", "40", nil, "lines.1.net_amount=70.00;lines.1.detail.net_amount_currency=SEK", "note check-skipped,warning currency-mismatch"},

@@ -344,7 +344,7 @@ func (m *x810) finish() {
 	d.LineCount = len(d.Lines)
 	d.Issuer = m.issuer("issuer", "supplier")
 	d.Supplier = m.invoiceSupplier()
-	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
+	d.Buyer = m.short("buyer", "invoicee")
 	m.setTaxTotal()
 	m.scaleRates()
 	if m.lines >= 0 && m.lines != m.items {

@@ -355,7 +355,7 @@ func (m *x856) finish() {
 	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
 	d.Issuer = m.issuer("supplier", "ship_from")
 	d.Supplier = m.short("supplier", "ship_from", "consignor")
-	d.Buyer = m.short("buyer", "invoicee", "ordered_by")
+	d.Buyer = m.short("buyer", "invoicee")
 	// QUIRK: CTT01 counts levels; many guides have it count items.
 	if m.lines >= 0 && m.lines != len(m.levels) && m.lines != len(d.Lines) {
 		m.warn("line-count", m.count, "CTT01 states %d, but the transaction set has %d HL segments and %d lines", m.lines, len(m.levels), len(d.Lines))
