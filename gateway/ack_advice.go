@@ -130,7 +130,7 @@ func (g *Gateway) adviseOn(p *part, now time.Time, messages []int, a edi.Advice)
 		return nil, nil
 	}
 	named := nameable(messages)
-	numbers, err := g.numbers(p, named)
+	numbers, err := g.documentNumbers(p, named)
 	if err != nil {
 		return nil, err
 	}

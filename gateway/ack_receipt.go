@@ -25,17 +25,17 @@ const (
 	alwaysNamed = 5
 )
 
-func (in *deliveryState) share(most, all int) int {
+func (in *deliveryState) listLimit(most, all int) int {
 	return min(most, max(alwaysNamed, all/max(len(in.parts), 1)))
 }
 
-// receipt builds the receipt of a delivery from stored or new items, and has the transport render it. A response
+// buildReceipt builds the receipt of a delivery from stored or new items, and has the transport render it. A response
 // stored for the transport ID is replayed byte for byte.
-func (g *Gateway) receipt(pl *plan) (*Receipt, error) {
+func (g *Gateway) buildReceipt(pl *plan) (*Receipt, error) {
 	in := pl.in
 	r := &Receipt{Partner: in.Partner.ID, MessageID: in.messageID(), SHA256: in.SHA256, Delivery: in.id, Repeat: pl.allStored()}
 	for i, res := range pl.results {
-		if err := g.item(pl, i, res); err != nil {
+		if err := g.buildItem(pl, i, res); err != nil {
 			return nil, err
 		}
 		res.item.Acknowledged = in.acknowledged(res.item.Answer, res.item.JSON)
@@ -75,8 +75,8 @@ func (g *Gateway) receipt(pl *plan) (*Receipt, error) {
 	return r, nil
 }
 
-// item builds the receipt item of one interchange.
-func (g *Gateway) item(pl *plan, n int, r *result) error {
+// buildItem builds the receipt item of one interchange.
+func (g *Gateway) buildItem(pl *plan, n int, r *result) error {
 	if r.stored {
 		if raw := pl.storedItem(n, r); raw != nil {
 			r.item = Item{Answer: r.answer, JSON: raw}
@@ -116,7 +116,7 @@ func (g *Gateway) item(pl *plan, n int, r *result) error {
 			listFindings(&out, pl, r)
 		}
 		if r.drift == nil || r.answer.positive() && r.row != nil && r.row.Effect == Absorb {
-			listDocuments(&out, r, pl.in.share(maxListed, allListed))
+			listDocuments(&out, r, pl.in.listLimit(maxListed, allListed))
 		}
 		ack, err := g.acknowledge(pl, r)
 		if err != nil {
@@ -213,7 +213,7 @@ func listDocuments(out *InterchangeReceipt, r *result, most int) {
 
 // listFindings adds the findings about the envelope, the messages and their documents to out.
 func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
-	most := pl.in.share(maxFindings, allFindings)
+	most := pl.in.listLimit(maxFindings, allFindings)
 	p := r.p
 	const envelope = -1
 	add := func(message int, errs ...*edi.Error) {

@@ -89,8 +89,8 @@ func (g *Gateway) Reserve(partner, key string) (release func(), ok bool) {
 	return g.limiters.keys.Reserve(dedup.Ref{Partner: partner, ID: key}, 1)
 }
 
-// lockKeys waits until no other delivery in this process holds any key of in, and locks them all.
-func (g *Gateway) lockKeys(in *deliveryState) (unlock func(), ok bool) {
+// lockKeysInProcess waits until no other delivery in this process holds any key of in, and locks them all.
+func (g *Gateway) lockKeysInProcess(in *deliveryState) (unlock func(), ok bool) {
 	waiters := &g.limiters.partner(in.Partner.ID).keyWaiters
 	waiters.Add(1)
 	defer waiters.Add(-1)
@@ -176,8 +176,8 @@ func (g *Gateway) withCPU(ctx context.Context, d *Delivery, limited bool, do fun
 	return do()
 }
 
-// splitWithCPU runs split in a CPU slot.
-func (g *Gateway) splitWithCPU(ctx context.Context, d *Delivery) (in *deliveryState, err error) {
+// splitPayload runs split in a CPU slot.
+func (g *Gateway) splitPayload(ctx context.Context, d *Delivery) (in *deliveryState, err error) {
 	err = g.withCPU(ctx, d, true, func() error {
 		in, err = g.split(d)
 		return err

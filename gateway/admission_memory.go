@@ -23,7 +23,7 @@ const (
 func (g *Gateway) estimateMemory(in *deliveryState, parts []*part) int64 {
 	size := in.Payload.Size()
 	n := size * retainedFactor
-	if size > g.retained() {
+	if size > g.maxRetained() {
 		n = streamedBase + size/streamedDivisor
 	}
 	compared, earlier := int64(0), map[dedup.Ref]int64{}

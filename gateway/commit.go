@@ -111,7 +111,7 @@ func (g *Gateway) completePlan(ctx context.Context, tx *pgtx.Tx, pl *plan) (rows
 	if err := g.checkDocumentKeys(ctx, tx, pl); err != nil {
 		return nil, err
 	}
-	r, err := g.receipt(pl)
+	r, err := g.buildReceipt(pl)
 	if err != nil {
 		return nil, err
 	}

@@ -56,7 +56,7 @@ func (g *Gateway) events(pl *plan) (events []outbox.Event) {
 				"documents": len(r.posts), "delivery_id": pl.in.id})
 		}
 	}
-	events = slices.Concat(events, g.sentAcknowledgements(pl), pl.advices, g.rejections(pl), g.alertNotices(pl))
+	events = slices.Concat(events, g.sentAcknowledgements(pl), pl.advices, g.ackRejectedEvents(pl), g.alertNotices(pl))
 	for _, x := range pl.supersede {
 		if !x.test {
 			publish(x.partner, outbox.DocumentSuperseded, x.old.String(), map[string]any{"document_id": x.old, "by": x.new, "cancelled": x.cancel})

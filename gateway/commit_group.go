@@ -43,8 +43,8 @@ func (g *Gateway) commitInGroupOrAlone(ctx context.Context, in *deliveryState) (
 	if until, ok := g.committers.excluded.Load(in.Partner.ID); !ok || time.Now().After(until.(time.Time)) {
 		m := &member{in: in, err: errAlone}
 		item := &batchItem[*member]{partner: in.Partner.ID, size: in.Payload.Size(), value: m}
-		_ = g.committers.do(ctx, item, committersAtOnce, g.wait(), g.commitGroup) // m.err has the result
-		<-item.done                                                               // a group has its own timeout
+		_ = g.committers.do(ctx, item, committersAtOnce, g.maxWait(), g.commitGroup) // m.err has the result
+		<-item.done                                                                  // a group has its own timeout
 		if !errors.Is(m.err, errAlone) {
 			return m.receipt, m.err
 		}

@@ -53,7 +53,7 @@ type post struct {
 	i int // index in the interchange
 }
 
-func (p post) judged() *messageResult { return &p.r.p.results[p.i] }
+func (p post) messageResult() *messageResult { return &p.r.p.results[p.i] }
 
 func (p post) identity() (identity, error) { return p.r.p.ids.at(p.i) }
 
@@ -64,7 +64,7 @@ func (p post) documentID() uuid.UUID { return documentID(p.r.p.base, p.i) }
 // stamp orders the revisions of a document.
 func (p post) stamp() string { return documents.Stamp(p.r.p.ic, p.i) }
 
-func (p post) revision() documents.Revision { return documents.Revision(p.judged().revision) }
+func (p post) revision() documents.Revision { return documents.Revision(p.messageResult().revision) }
 
 // revises reports whether the message replaces or cancels a document.
 func (p post) revises() bool {
@@ -170,7 +170,7 @@ func (pl *plan) applyUnderKey(p post, content [32]byte, m match) *dedup.Guard {
 // holdsKnown reports whether an original that matches a posted document is held. The partner's policy decides,
 // except that a message is always held if it may be a plain repeat of a document that can no longer be read again.
 func (p post) holdsKnown(m match) bool {
-	return p.r.p.owner.Policy.OnKnownDocument[classes[p.judged().class]] != "note" || m.with != nil && m.with.unverified
+	return p.r.p.owner.Policy.OnKnownDocument[classes[p.messageResult().class]] != "note" || m.with != nil && m.with.unverified
 }
 
 // absorbs reports whether a document of gd already has the content, and returns its index; the index is -1 if the

@@ -117,7 +117,7 @@ func (g *Gateway) openHeldAlerts(pl *plan, r *result) error {
 		if class == documents.ClassInvoice {
 			severity = compare.Critical
 		}
-		numbers, err := g.numbers(r.p, held[:min(len(held), dedup.NamedAtMost)])
+		numbers, err := g.documentNumbers(r.p, held[:min(len(held), dedup.NamedAtMost)])
 		if err != nil {
 			return err
 		}

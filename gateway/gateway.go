@@ -9,13 +9,14 @@
 //
 //	admission_  limits on concurrency, rate, memory and spool space
 //	receive_    splitting, key lookup and validation
-//	outcome_    the outcome table: first, duplicate, drift and their responses
-//	plan_       applying the table to one delivery
+//	outcome_    the outcome table, which decides between first, duplicate and drift
+//	plan_       carrying out the matching rule: new keys, variants and alerts
 //	dockey_     deduplication of documents by business key
 //	commit_     the transaction and group commit
-//	ack_        receipts and functional acknowledgements
+//	ack_        receipts and functional acknowledgements, outbound and inbound
 //	review_     operator decisions on held messages
 //	reprocess_  deferred processing and replay
+//	import_     import of keys from a previous gateway
 package gateway
 
 import (
@@ -117,12 +118,12 @@ type Gateway struct {
 
 	Rules int32 // overrides RulesVersion if positive
 
-	limiters    limiters
-	lastFailure atomic.Pointer[writeFailure]
-	recent      recent
-	lookers     lookers
-	committers  committers
-	quarantine  quarantine
+	limiters      limiters
+	lastFailure   atomic.Pointer[writeFailure]
+	recent        responseCache
+	lookupBatcher lookupBatcher
+	committers    committers
+	quarantine    quarantine
 }
 
 const (
@@ -137,18 +138,22 @@ const (
 	maxAttempts = 8
 )
 
-func (g *Gateway) wait() time.Duration { return cmp.Or(max(g.Wait, 0), defaultWait) }
-func (g *Gateway) retained() int64     { return cmp.Or(max(g.Retained, 0), defaultRetained) }
-func (g *Gateway) rules() int32        { return cmp.Or(max(g.Rules, 0), RulesVersion) }
+// maxWait returns the total time that one delivery may wait in this process.
+func (g *Gateway) maxWait() time.Duration { return cmp.Or(max(g.Wait, 0), defaultWait) }
+
+func (g *Gateway) maxRetained() int64 { return cmp.Or(max(g.Retained, 0), defaultRetained) }
+func (g *Gateway) rules() int32       { return cmp.Or(max(g.Rules, 0), RulesVersion) }
 
 // timeout returns the deadline for processing d.
 func (g *Gateway) timeout(d *Delivery) time.Duration {
 	timeout := cmp.Or(g.Patience, defaultTimeout)
 	if d.Payload != nil {
-		timeout += forSize(d.Payload.Size())
+		timeout += timeForSize(d.Payload.Size())
 	}
 	return timeout
 }
 
-// forSize returns the extra time allowed for length bytes of payload.
-func forSize(length int64) time.Duration { return time.Duration(length/minThroughput) * time.Second }
+// timeForSize returns the extra time allowed for length bytes of payload.
+func timeForSize(length int64) time.Duration {
+	return time.Duration(length/minThroughput) * time.Second
+}

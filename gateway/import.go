@@ -194,9 +194,9 @@ func (c *importBatch) write(ctx context.Context, tx pgx.Tx, dry bool) error {
 			return err
 		}
 	}
-	c.lookKeys(&look)
+	c.compareStoredKeys(&look)
 	if dry {
-		c.lookGuards(&look)
+		c.dropExistingDocumentKeys(&look)
 	} else if len(c.guards) > 0 {
 		dedup.QueueImportedGuards(&look, c.guards, c.firstAt, func(r dedup.GuardRef) { c.byGuard[r].result = rowAdded })
 	}
@@ -211,8 +211,8 @@ func (c *importBatch) write(ctx context.Context, tx pgx.Tx, dry bool) error {
 	return nil
 }
 
-// lookKeys compares the keys that were not added with the stored ones.
-func (c *importBatch) lookKeys(b *pgx.Batch) {
+// compareStoredKeys compares the keys that were not added with the stored ones.
+func (c *importBatch) compareStoredKeys(b *pgx.Batch) {
 	var asked []*dedup.Key
 	var rows []*pendingRow
 	for i := range c.rows {
@@ -231,8 +231,8 @@ func (c *importBatch) lookKeys(b *pgx.Batch) {
 	})
 }
 
-// lookGuards removes the business keys that already exist from c.byGuard.
-func (c *importBatch) lookGuards(b *pgx.Batch) {
+// dropExistingDocumentKeys removes the business keys that already exist from c.byGuard.
+func (c *importBatch) dropExistingDocumentKeys(b *pgx.Batch) {
 	if len(c.guards) > 0 {
 		dedup.QueueKnownGuards(b, c.guards, func(r dedup.GuardRef) { delete(c.byGuard, r) })
 	}

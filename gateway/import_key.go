@@ -13,7 +13,7 @@ import (
 // interchangeKey parses an interchange key in edigw's notation. It rejects a key that the partner's settings never
 // produce, because no delivery would match it.
 func (k *importEntry) interchangeKey(id string, p *partners.Partner, check envelopeCheck) error {
-	s := shape(p.Policy)
+	s := keyShape(p.Policy)
 	k.key = dedup.Ref{Partner: p.ID, ID: id}
 	if digest, ok := strings.CutPrefix(id, "sha256:"); ok {
 		b, err := hex.DecodeString(digest)

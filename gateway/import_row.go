@@ -236,7 +236,7 @@ func (k *importEntry) interchange(row *ImportRow, p *partners.Partner, check env
 	if err := check(p, &ic, "sender", "recipient"); err != nil {
 		return err
 	}
-	s := shape(p.Policy)
+	s := keyShape(p.Policy)
 	if s.ControlReference == "unique_per_day" && ic.Date == "" {
 		return rowFault("date", "is missing: with control_reference: unique_per_day, the interchange date is part of the key")
 	}

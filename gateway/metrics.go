@@ -55,7 +55,7 @@ func NewMetrics(r prometheus.Registerer, version string) (*Metrics, error) {
 	}
 	build := prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "edigw_build_info", Help: "Always 1. The labels identify the build.",
-		ConstLabels: prometheus.Labels{"version": version, "commit": commit(), "go": runtime.Version()},
+		ConstLabels: prometheus.Labels{"version": version, "commit": buildRevision(), "go": runtime.Version()},
 	})
 	build.Set(1)
 	for _, c := range []prometheus.Collector{m.Inflight, m.SpoolBytes, m.deliveries, m.verdicts, m.rejections, m.seconds, m.last, build} {
@@ -131,7 +131,7 @@ func (l *Line) reason() string {
 	return l.Reason
 }
 
-func commit() string {
+func buildRevision() string {
 	if b, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range b.Settings {
 			if s.Key == "vcs.revision" {

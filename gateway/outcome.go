@@ -108,7 +108,7 @@ var Interchanges = []Row{
 			"but not before the partner was created",
 		Then: "quarantine; alert `original_purged`", Answer: "per `on_drift`",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
-			return v == nil && (k == nil || onlyPurgeDrifts(k)) && a.old()
+			return v == nil && (k == nil || onlyPurgeDrifts(k)) && a.outsideWindow()
 		}},
 	{Name: "I1b", id: ruleFirst, Verdict: First, Effect: Process, Reply: ByOutcome,
 		Found: "K is unknown", Then: "process", Answer: "by result",
@@ -126,7 +126,7 @@ var Interchanges = []Row{
 			"or messages rejected under older settings or rules",
 		Then: "reprocess those messages; D becomes current", Answer: "by result",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
-			return unfinished(v) && v.Epoch == k.Epoch && containsEffective(k, len(v.Messages), digestsOf(v)) && (deadLeft(a, v) || staleRefused(a, v))
+			return unfinished(v) && v.Epoch == k.Epoch && containsEffective(k, len(v.Messages), digestsOf(v)) && (hasRetryableDead(a, v) || hasStaleRejection(a, v))
 		}},
 	{Name: "I5", id: ruleAttemptsExhausted, Verdict: Duplicate, Effect: None, Reply: AsStored,
 		Found: "as I4, but only dead messages with no attempts left remain",
@@ -209,7 +209,7 @@ func (r *Row) VerdictOf(a *Arrival, k *dedup.Key) Verdict {
 	return Reevaluation
 }
 
-func (a *Arrival) old() bool {
+func (a *Arrival) outsideWindow() bool {
 	d, err := time.Parse("20060102", a.Date)
 	return err == nil && (d.Before(a.Now.Add(-a.Window)) || d.Before(a.KnownSince)) && !d.Before(day(a.Connected))
 }
@@ -233,13 +233,13 @@ func hasDead(v *dedup.Variant) bool {
 	return slices.ContainsFunc(v.Messages, func(m dedup.MessageState) bool { return m.Fate.IsDead() })
 }
 
-func deadLeft(a *Arrival, v *dedup.Variant) bool {
+func hasRetryableDead(a *Arrival, v *dedup.Variant) bool {
 	return slices.ContainsFunc(v.Messages, func(m dedup.MessageState) bool {
 		return m.Fate == dedup.DeadMsg && (a.Replay || int(m.Attempts) < a.Policy.Attempts)
 	})
 }
 
-func staleRefused(a *Arrival, v *dedup.Variant) bool {
+func hasStaleRejection(a *Arrival, v *dedup.Variant) bool {
 	return slices.ContainsFunc(v.Messages, func(m dedup.MessageState) bool {
 		return (m.Fate == dedup.RefusedMsg || m.Fate == dedup.WithOthers) && m.Revision.Before(a.Revision)
 	})

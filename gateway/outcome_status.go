@@ -33,7 +33,7 @@ func Settle(a *Arrival, k *dedup.Key, v *dedup.Variant, found []dedup.Fate, agai
 			if attempts == nil {
 				attempts = k.Attempts()
 			}
-			m.Attempts, m.Fate = attempt(attempts[m.SHA256]), dedup.DeadMsg
+			m.Attempts, m.Fate = incrementAttempts(attempts[m.SHA256]), dedup.DeadMsg
 			if (a.Worker || a.defers(i)) && int(m.Attempts) < a.Policy.Attempts {
 				m.Fate = dedup.Pending
 			}
@@ -43,7 +43,7 @@ func Settle(a *Arrival, k *dedup.Key, v *dedup.Variant, found []dedup.Fate, agai
 			m.Fate = found[i]
 		}
 	}
-	waitFor(a, v, taken)
+	markPending(a, v, taken)
 	if a.Policy.Acceptance != "message" {
 		allOrNothing(v, taken)
 	}
@@ -54,9 +54,9 @@ func (a *Arrival) defers(i int) bool {
 	return !a.Replay && !a.Worker && a.Policy.Processing.Defers(a.Messages[i].Type.Type)
 }
 
-// waitFor marks valid, deferred messages as pending. With acceptance: interchange the others become pending too,
+// markPending marks valid, deferred messages as pending. With acceptance: interchange the others become pending too,
 // because the worker's result decides for all of them.
-func waitFor(a *Arrival, v *dedup.Variant, taken []bool) {
+func markPending(a *Arrival, v *dedup.Variant, taken []bool) {
 	all := false
 	for i := range v.Messages {
 		f := v.Messages[i].Fate
@@ -149,7 +149,7 @@ func allOrNothing(v *dedup.Variant, taken []bool) {
 	}
 }
 
-func attempt(n uint8) uint8 {
+func incrementAttempts(n uint8) uint8 {
 	if n == 255 {
 		return n
 	}

@@ -82,7 +82,7 @@ func (g *Gateway) planDelivery(in *deliveryState) (*plan, error) {
 	pl := &plan{in: in}
 	if in.key != (dedup.Ref{}) {
 		pl.transportKey = in.keys[in.key]
-		if err := in.allCarried(pl.transportKey); err != nil {
+		if err := in.checkCarriedLoaded(pl.transportKey); err != nil {
 			return nil, err
 		}
 		pl.transport = JudgeTransport(in.transportArrival(pl.transportKey), pl.transportKey)
@@ -101,7 +101,7 @@ func (g *Gateway) planDelivery(in *deliveryState) (*plan, error) {
 		case Noted:
 			pl.noted = true
 		case AdoptTransport:
-			in.importUnknown()
+			in.markUnknownAsImported()
 		}
 	}
 	for _, p := range in.parts {
@@ -116,9 +116,9 @@ func (g *Gateway) planDelivery(in *deliveryState) (*plan, error) {
 	return pl, nil
 }
 
-// importUnknown marks the delivery's unknown interchanges as imported: a former gateway processed this transport ID,
-// and so everything in it.
-func (in *deliveryState) importUnknown() {
+// markUnknownAsImported marks the delivery's unknown interchanges as imported: a former gateway processed this
+// transport ID, and so everything in it.
+func (in *deliveryState) markUnknownAsImported() {
 	for _, p := range in.parts {
 		if p.key == (dedup.Ref{}) || in.keys[p.key] != nil {
 			continue
@@ -129,9 +129,9 @@ func (in *deliveryState) importUnknown() {
 	}
 }
 
-// allCarried checks that the lookup included every interchange that transport key t carried with other payloads. It
-// returns errRestart if t has gained one since.
-func (in *deliveryState) allCarried(t *dedup.Key) error {
+// checkCarriedLoaded checks that the lookup included every interchange that transport key t carried with other
+// payloads. It returns errRestart if t has gained one since.
+func (in *deliveryState) checkCarriedLoaded(t *dedup.Key) error {
 	if t == nil || t.Find(in.SHA256) != nil {
 		return nil
 	}
@@ -173,7 +173,7 @@ func (g *Gateway) planInterchange(pl *plan, p *part) (*result, error) {
 	if err := g.compareWithin(in, p, k); err != nil {
 		return nil, err
 	}
-	a.SameContentAs = p.compared.sameContent(k)
+	a.SameContentAs = p.compared.classAgainst(k)
 	r.row = Judge(a, k)
 	if r.row.Effect.Prepared() && !p.prepared {
 		return nil, errUnprepared
@@ -258,12 +258,12 @@ func (r *result) assignStatuses() {
 	for i := range r.p.results {
 		found[i] = r.p.results[i].status
 	}
-	for _, i := range r.referenceTaken() {
+	for _, i := range r.rejectReusedReferences() {
 		found[i] = dedup.RefusedMsg
 	}
 	r.before = fates(v)
 	Settle(&r.p.arrival, k, v, found, r.row.Effect == Redo)
-	v.State = dedup.StateOf(v.Messages, r.empty())
+	v.State = dedup.StateOf(v.Messages, r.stateWithoutMessages())
 	k.Touch(v)
 	for i := range v.Messages {
 		if v.Messages[i].Fate == dedup.Posted && r.before[i] != dedup.Posted {
@@ -272,18 +272,18 @@ func (r *result) assignStatuses() {
 	}
 }
 
-// empty returns the state of an interchange without messages. It is accepted if its syntax allows that, as for one
-// that contains only a TA1.
-func (r *result) empty() dedup.State {
+// stateWithoutMessages returns the state of an interchange without messages. It is accepted if its syntax allows that,
+// as for one that contains only a TA1.
+func (r *result) stateWithoutMessages() dedup.State {
 	if r.p != nil && edi.Worst(r.p.ic.Errors) < edi.SeverityError {
 		return dedup.Accepted
 	}
 	return dedup.Rejected
 }
 
-// referenceTaken rejects and returns the valid messages whose reference belongs to another message that has already
-// taken effect. Within an epoch, a reference identifies one content.
-func (r *result) referenceTaken() []int {
+// rejectReusedReferences rejects and returns the valid messages whose reference belongs to another message that has
+// already taken effect. Within an epoch, a reference identifies one content.
+func (r *result) rejectReusedReferences() []int {
 	p, v := r.p, r.variant
 	for _, i := range p.referenceConflicts { // undo the plan made before the keys were locked
 		p.errs[i] = slices.DeleteFunc(p.errs[i], func(e *edi.Error) bool { return e.Code == referenceTaken })

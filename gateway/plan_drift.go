@@ -37,17 +37,17 @@ func (g *Gateway) compareWithOriginal(ctx context.Context, in *deliveryState, p 
 	c := &comparison{with: original.SHA256}
 	p.compared = c
 	if max(p.ic.Length, original.Length) > compareLimit {
-		c.tooLarge(p, original)
+		c.classifyByDigests(p, original)
 		return nil
 	}
 	g.faultPoint("original known")
-	leave, err := g.acquire(ctx, in, lookupConn)
+	release, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
 		p.compared = nil
 		return err
 	}
 	before, err := journal.ReadPayload(ctx, g.Pool, k.Partner, original.Payload.ID, original.Payload.Month, original.Offset, original.Length)
-	leave()
+	release()
 	switch {
 	case errors.Is(err, journal.ErrPurged) && original.Payload.Month.Equal(journal.Held) && !p.moved:
 		// The payload left the held partition after the key was read; a new lookup finds it.
@@ -61,7 +61,7 @@ func (g *Gateway) compareWithOriginal(ctx context.Context, in *deliveryState, p 
 		return err
 	}
 	return g.withCPU(ctx, in.Delivery, in.waitBudget != nil, func() error {
-		p.compared, err = g.difference(before, original.SHA256, p)
+		p.compared, err = g.compareBytes(before, original.SHA256, p)
 		return err
 	})
 }
@@ -76,25 +76,25 @@ func (p *part) differsFrom(k *dedup.Key) *dedup.Variant {
 	return k.Current()
 }
 
-// tooLarge classifies the difference by the digests alone.
-func (c *comparison) tooLarge(p *part, original *dedup.Variant) {
+// classifyByDigests classifies the difference by the digests alone.
+func (c *comparison) classifyByDigests(p *part, original *dedup.Variant) {
 	c.class, c.severity, c.words = compare.Business, compare.High, "too large to compare while receiving"
 	if sameContent(&p.arrival, original) {
 		c.class, c.severity = compare.Envelope, compare.Low
 	}
 }
 
-// difference compares p with the original's bytes.
-func (g *Gateway) difference(before []byte, sha [32]byte, p *part) (*comparison, error) {
-	a, err := g.side(edi.Bytes(before), p.read, nil)
+// compareBytes compares p with the original's bytes.
+func (g *Gateway) compareBytes(before []byte, sha [32]byte, p *part) (*comparison, error) {
+	a, err := g.parseForComparison(edi.Bytes(before), p.read, nil)
 	if err != nil {
 		return nil, err
 	}
-	after, err := p.whole()
+	after, err := p.rawBytes()
 	if err != nil {
 		return nil, err
 	}
-	b, err := g.side(edi.Bytes(after), p.read, a)
+	b, err := g.parseForComparison(edi.Bytes(after), p.read, a)
 	if err != nil {
 		return nil, err
 	}
@@ -108,8 +108,8 @@ func (g *Gateway) difference(before []byte, sha [32]byte, p *part) (*comparison,
 	return c, nil
 }
 
-// side parses one side of a comparison.
-func (g *Gateway) side(p *edi.Payload, o Reading, other *compare.Interchange) (*compare.Interchange, error) {
+// parseForComparison parses one side of a comparison.
+func (g *Gateway) parseForComparison(p *edi.Payload, o Reading, other *compare.Interchange) (*compare.Interchange, error) {
 	f, err := formatAt(p, g.Formats, 0)
 	if err != nil {
 		return nil, err
@@ -132,15 +132,15 @@ func (g *Gateway) side(p *edi.Payload, o Reading, other *compare.Interchange) (*
 	return b.Interchange(), nil
 }
 
-// sameContent returns the class of the difference from k's current variant, for rule I11.
-func (c *comparison) sameContent(k *dedup.Key) string {
+// classAgainst returns the class of the difference from k's current variant, for rule I11.
+func (c *comparison) classAgainst(k *dedup.Key) string {
 	if c == nil || k == nil || k.Current() == nil || c.with != k.Current().SHA256 {
 		return ""
 	}
 	return string(c.class)
 }
 
-// planDrift quarantines an unknown digest under a known key.
+// planDrift quarantines an interchange that the outcome table classified as a drift (see Interchanges in outcome.go).
 func (g *Gateway) planDrift(pl *plan, r *result) error {
 	p := r.p
 	purged := r.row.is(ruleOutsideWindow)
@@ -173,14 +173,14 @@ func (g *Gateway) compareWithin(in *deliveryState, p *part, k *dedup.Key) error 
 		}
 		if max(p.ic.Length, q.ic.Length) > compareLimit {
 			p.compared = &comparison{with: original.SHA256}
-			p.compared.tooLarge(p, original)
+			p.compared.classifyByDigests(p, original)
 			return nil
 		}
-		before, err := q.whole()
+		before, err := q.rawBytes()
 		if err != nil {
 			return err
 		}
-		p.compared, err = g.difference(before, original.SHA256, p)
+		p.compared, err = g.compareBytes(before, original.SHA256, p)
 		return err
 	}
 	return nil
@@ -216,8 +216,8 @@ func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason st
 	return &driftChange{alert: a, opened: true, numbers: c.numbers}
 }
 
-// whole returns the bytes of the interchange.
-func (p *part) whole() ([]byte, error) { return p.payload.Slice(p.ic.Offset, p.ic.Length) }
+// rawBytes returns the bytes of the interchange.
+func (p *part) rawBytes() ([]byte, error) { return p.payload.Slice(p.ic.Offset, p.ic.Length) }
 
 // tooOldToVerify is the detail in the response to an interchange that is quarantined by rule I1.
 const tooOldToVerify = "The interchange is dated before the deduplication window, so it is too old to verify whether it " +

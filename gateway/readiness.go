@@ -19,9 +19,9 @@ type writeFailure struct {
 	at  time.Time
 }
 
-// recordWriteResult updates readiness from the result of a write and returns err unchanged. SQLSTATE classes 53
+// updateReadiness updates readiness from the result of a write and returns err unchanged. SQLSTATE classes 53
 // (insufficient resources), 58 (system error) and XX (internal error) mark the gateway unready.
-func (g *Gateway) recordWriteResult(err error) error {
+func (g *Gateway) updateReadiness(err error) error {
 	switch state := pgtx.SQLState(err); {
 	case err == nil:
 		g.lastFailure.Store(nil)

@@ -24,7 +24,7 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	}
 
 	// Find the interchanges in the payload, with their keys and digests.
-	in, err := g.splitWithCPU(ctx, d)
+	in, err := g.splitPayload(ctx, d)
 	if errors.As(err, &d.Fault) {
 		return nil, g.recordRejection(ctx, d)
 	}
@@ -34,14 +34,14 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	defer in.close()
 	defer g.releaseMemory(in) // reserved while preparing
 
-	wait := g.wait()
+	wait := g.maxWait()
 	in.waitBudget = &wait
-	if err := g.resolveTransportID(ctx, in); err != nil {
+	if err := g.useFormerTransportID(ctx, in); err != nil {
 		return nil, err
 	}
 
 	// Copies of one message take turns in this process, so that they do not each hold a database connection.
-	unlock, ok := g.lockKeys(in)
+	unlock, ok := g.lockKeysInProcess(in)
 	if !ok {
 		return nil, ErrBusy
 	}
@@ -56,14 +56,14 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 			return r, err
 		}
 
-		// Parse, validate and map the messages. No connection is held during this work.
-		if err := g.validateAndMap(ctx, in); err != nil {
-			return nil, g.recordWriteResult(err)
+		// Parse, validate and map the messages, and compare possible drifts. No connection is held while computing.
+		if err := g.prepareInterchanges(ctx, in); err != nil {
+			return nil, g.updateReadiness(err)
 		}
 
 		// Claim the keys, classify each interchange, and store documents, receipt and events in one transaction.
 		r, err := g.commitInGroupOrAlone(ctx, in)
-		if errors.Is(g.recordWriteResult(err), pgtx.ErrUnknownCommit) {
+		if errors.Is(g.updateReadiness(err), pgtx.ErrUnknownCommit) {
 			return g.confirmCommit(ctx, in, r, err)
 		}
 		if err != nil {

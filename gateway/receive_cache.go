@@ -13,10 +13,10 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// recent caches the keys and acknowledgements of accepted deliveries, so that a flood of retries is answered without
-// the database. It holds only what rules T3 and I2 answer, which never changes. An interchange with a held message is
-// not cached, because a decision on that message changes its response.
-type recent struct {
+// responseCache caches the keys and acknowledgements of accepted deliveries, so that a flood of retries is answered
+// without the database. It holds only what rules T3 and I2 answer, which never changes. An interchange with a held
+// message is not cached, because a decision on that message changes its response.
+type responseCache struct {
 	mu      sync.Mutex
 	entries map[cacheKey]*cacheEntry
 	order   []cacheKey // oldest first
@@ -79,7 +79,7 @@ func (g *Gateway) answerDuplicateFromCache(ctx context.Context, in *deliveryStat
 	return g.repeatReceipt(ctx, in)
 }
 
-// cacheResponse caches a delivery if it was accepted and all its acknowledgements are at hand.
+// cacheResponse caches a delivery if it was accepted and all its acknowledgements are in memory.
 func (g *Gateway) cacheResponse(in *deliveryState) {
 	key, ok := in.cacheKey()
 	if g.Recent == 0 || !ok || !in.matchesFirstVariants() || len(in.keys) > 1+len(in.parts) {
@@ -121,7 +121,7 @@ func (g *Gateway) Trust() {
 
 // put adds an entry and evicts the oldest ones beyond limit bytes. It ignores an entry from an earlier generation, which
 // may describe a database state that no longer exists.
-func (c *recent) put(key cacheKey, e *cacheEntry, limit int64, generation int) {
+func (c *responseCache) put(key cacheKey, e *cacheEntry, limit int64, generation int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.disabled || generation != c.generation {
@@ -141,7 +141,7 @@ func (c *recent) put(key cacheKey, e *cacheEntry, limit int64, generation int) {
 	}
 }
 
-func (c *recent) get(key cacheKey) (e *cacheEntry, generation int) {
+func (c *responseCache) get(key cacheKey) (e *cacheEntry, generation int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.entries[key], c.generation

@@ -13,22 +13,22 @@ func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {
 	if d.Fault != nil {
 		return nil, d.Fault
 	}
-	in, err := g.splitWithCPU(ctx, d)
+	in, err := g.splitPayload(ctx, d)
 	if err != nil {
 		return nil, err
 	}
 	defer in.close()
 	defer g.releaseMemory(in)
-	wait := g.wait()
+	wait := g.maxWait()
 	in.waitBudget, in.dryRun = &wait, true
 	return restartOnConflict(func() (*Receipt, error) {
-		if err := g.recallAccepted(ctx, in); err != nil {
+		if err := g.allowAcceptedDuplicates(ctx, in); err != nil {
 			return nil, err
 		}
 		if err := g.lookUp(ctx, in); err != nil {
 			return nil, err
 		}
-		if err := g.validateAndMap(ctx, in); err != nil {
+		if err := g.prepareInterchanges(ctx, in); err != nil {
 			return nil, err
 		}
 		return g.commitAlone(ctx, in)

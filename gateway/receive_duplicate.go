@@ -102,7 +102,7 @@ func (g *Gateway) repeatReceipt(ctx context.Context, in *deliveryState) (*Receip
 			return nil, nil
 		}
 	}
-	r, err := g.receipt(pl)
+	r, err := g.buildReceipt(pl)
 	if err != nil {
 		return nil, err
 	}

@@ -21,7 +21,7 @@ func (g *Gateway) lookUpAndAnswerDuplicate(ctx context.Context, in *deliveryStat
 		return nil, err
 	}
 	defer release()
-	if err := g.recallAccepted(ctx, in); err != nil {
+	if err := g.allowAcceptedDuplicates(ctx, in); err != nil {
 		return nil, err
 	}
 	if err := g.lookUp(ctx, in); err != nil {
@@ -114,8 +114,8 @@ func (g *Gateway) query(ctx context.Context, queue func(*pgx.Batch)) error {
 	return g.Pool.SendBatch(ctx, &b).Close()
 }
 
-// lookers batches the key lookups of concurrent deliveries.
-type lookers = batcher[*lookup]
+// lookupBatcher batches the key lookups of concurrent deliveries.
+type lookupBatcher = batcher[*lookup]
 
 // lookup is a request for keys. found is shared by its batch, and is nil if the batch failed.
 type lookup struct {
@@ -129,7 +129,7 @@ func (g *Gateway) readKeys(ctx context.Context, in *deliveryState, refs []dedup.
 	l := &lookup{refs: refs}
 	item := &batchItem[*lookup]{partner: in.Partner.ID, value: l}
 	// The error of a batch may be caused by another delivery's key, so a failed lookup is repeated individually.
-	if !batched || g.lookers.do(ctx, item, 1, overdue, g.readKeyBatch) != nil || l.found == nil {
+	if !batched || g.lookupBatcher.do(ctx, item, 1, overdue, g.readKeyBatch) != nil || l.found == nil {
 		return g.query(ctx, func(b *pgx.Batch) { dedup.QueueKeys(b, refs, in.keys) })
 	}
 	for _, r := range refs {

@@ -116,7 +116,7 @@ func TestLookupBatches(t *testing.T) {
 	})
 	t.Run("a lookup that no worker takes is made individually", func(t *testing.T) {
 		g := &Gateway{Pool: pool}
-		g.lookers.running = 1 + relief
+		g.lookupBatcher.running = 1 + relief
 		if keys, err := read(g, "known"); err != nil || keys[ref("known")] == nil {
 			t.Errorf("got %v, %v", keys, err)
 		}

@@ -14,10 +14,10 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// validateAndMap does the CPU work that the expected verdicts need, without holding a database connection: it leases
-// acknowledgement numbers, parses, validates, maps, and compares drifts with their originals. A CPU slot is held only
-// while computing, never while waiting.
-func (g *Gateway) validateAndMap(ctx context.Context, in *deliveryState) error {
+// prepareInterchanges does the CPU work that the expected verdicts need, without holding a database connection: it
+// leases acknowledgement numbers, parses, validates, maps, and compares drifts with their originals. A CPU slot is held
+// only while computing, never while waiting.
+func (g *Gateway) prepareInterchanges(ctx context.Context, in *deliveryState) error {
 	if err := g.readMessages(ctx, in); err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (g *Gateway) presignResponse(ctx context.Context, in *deliveryState) error 
 		if err != nil {
 			return err
 		}
-		_, err = g.receipt(pl)
+		_, err = g.buildReceipt(pl)
 		return err
 	})
 }
@@ -106,7 +106,7 @@ func needsPreparing(p *part, k *dedup.Key) bool {
 
 // parseInterchange scans one interchange and classifies each message as rejected, failed or valid, mapping the valid ones.
 func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
-	p.retained = in.Payload.Size() <= g.retained()
+	p.retained = in.Payload.Size() <= g.maxRetained()
 	p.results, p.docs, p.errs, p.listed, p.tooMany, p.units, p.duplicateSSCCs = p.results[:0], nil, nil, nil, false, nil, nil
 	p.waivable, p.waiversChecked = nil, false
 	p.base = g.NewID()
@@ -117,7 +117,7 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 		}
 	}
 	err := p.format.Scan(in.Payload, p.ic, p.read, func(i int, b *edi.Body) error {
-		if err := p.untilMessage(i); err != nil {
+		if err := p.rejectUnterminatedBefore(i); err != nil {
 			return err
 		}
 		j, doc := g.classifyMessage(p, i, b)
@@ -126,7 +126,7 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	if err != nil {
 		return fmt.Errorf("scan %s: %w", p.key.ID, err)
 	}
-	if err := errors.Join(p.untilMessage(len(p.ic.Messages)), p.ids.filled()); err != nil {
+	if err := errors.Join(p.rejectUnterminatedBefore(len(p.ic.Messages)), p.ids.filled()); err != nil {
 		return err
 	}
 	p.ic.Errors = append(p.ic.Errors, p.notes...)
@@ -180,8 +180,8 @@ func recipientElement(ic *edi.Interchange) int {
 	return 3
 }
 
-// untilMessage rejects the messages before i that Scan did not visit because they have no trailer.
-func (p *part) untilMessage(i int) error {
+// rejectUnterminatedBefore rejects the messages before i that Scan did not visit because they have no trailer.
+func (p *part) rejectUnterminatedBefore(i int) error {
 	for len(p.results) < i {
 		if err := p.keep(messageResult{status: dedup.RefusedMsg}, nil); err != nil {
 			return err
@@ -314,8 +314,8 @@ func (g *Gateway) documentsOf(p *part, messages []int32, each func(i int, d *doc
 	return nil
 }
 
-// numbers returns the document numbers of mapped messages.
-func (g *Gateway) numbers(p *part, messages []int) ([]string, error) {
+// documentNumbers returns the document numbers of mapped messages.
+func (g *Gateway) documentNumbers(p *part, messages []int) ([]string, error) {
 	list := make([]string, 0, len(messages))
 	var unknown []int32
 	for _, i := range messages {

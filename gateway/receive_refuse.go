@@ -23,22 +23,22 @@ const (
 // Anyone can send such deliveries in a partner's name. They all contend for one database row, so they queue here, one
 // at a time per partner, where they hold no resource that genuine deliveries need.
 func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
-	wait := g.wait()
+	wait := g.maxWait()
 	in := &deliveryState{Delivery: d, id: g.NewID(), payloadID: g.NewID(), now: g.Now(), waitBudget: &wait}
 	if g.quarantine.isFull(d.Partner.ID, in.now) {
 		return d.beyondQuarantine()
 	}
-	leave, err := g.acquire(ctx, in, refusalConn)
+	release, err := g.acquire(ctx, in, refusalConn)
 	if err != nil {
 		return err
 	}
-	defer leave()
+	defer release()
 	if full, err := g.quarantineIsFull(ctx, in); err != nil {
 		return err
 	} else if full { // filled while waiting, or by another process
 		return d.beyondQuarantine()
 	}
-	elsewhere, err := g.rejectionMDNEvent(in)
+	mdnEvents, err := g.rejectionMDNEvent(in)
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
 		}
 	}
 	journal.QueueDeliveries(s.Batch, []*journal.Delivery{row})
-	if err := outbox.QueueEvents(s.Batch, elsewhere); err != nil {
+	if err := outbox.QueueEvents(s.Batch, mdnEvents); err != nil {
 		return err
 	}
 	if err := s.Commit(ctx); err != nil {

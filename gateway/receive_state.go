@@ -72,8 +72,8 @@ type part struct {
 	retained           bool      // the mapped documents are kept in docs
 	base               uuid.UUID // seed of the document IDs
 	results            []messageResult
-	ids                identities            // parallel to judged
-	docs               []*documents.Document // parallel to judged, if retained
+	ids                identities            // parallel to results
+	docs               []*documents.Document // parallel to results, if retained
 	errs               map[int][]*edi.Error  // mapping findings by message, in addition to ic.MessageErrors
 	referenceConflicts []int                 // messages rejected because their reference is already used
 	units              []namedUnit           // SSCCs to check against other despatch advices
@@ -296,12 +296,12 @@ func (g *Gateway) keyOf(in *deliveryState, p *part) {
 func (g *Gateway) assignOwner(in *deliveryState, p *part, owner *partners.Partner) {
 	p.owner = owner
 	p.read = readingOf(owner)
-	p.key = dedup.Ref{Partner: owner.ID, ID: dedup.InterchangeKey(p.ic, shape(owner.Policy))}
+	p.key = dedup.Ref{Partner: owner.ID, ID: dedup.InterchangeKey(p.ic, keyShape(owner.Policy))}
 	p.arrival = Arrival{SHA256: p.ic.PayloadSHA256, Date: p.ic.Date, Policy: &owner.Policy, Window: owner.Retention.DedupWindow, KnownSince: owner.KnownSince,
 		Connected: owner.Connected, Now: in.now, Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()}}
 }
 
-func shape(p partners.Policy) dedup.Shape {
+func keyShape(p partners.Policy) dedup.Shape {
 	return dedup.Shape{ControlReference: p.ControlReference, IncludeApplication: p.KeyIncludesApplication}
 }
 
@@ -320,7 +320,7 @@ func (p *part) earlierKeys(now time.Time) []dedup.Ref {
 		cut := *p.ic
 		cut.ControlReference, _, _ = strings.Cut(cut.ControlReference, d)
 		cut.ApplicationReference, _, _ = strings.Cut(cut.ApplicationReference, d)
-		if r := (dedup.Ref{Partner: p.owner.ID, ID: dedup.InterchangeKey(&cut, shape(p.owner.Policy))}); r != p.key {
+		if r := (dedup.Ref{Partner: p.owner.ID, ID: dedup.InterchangeKey(&cut, keyShape(p.owner.Policy))}); r != p.key {
 			refs = append(refs, r)
 		}
 	}

@@ -57,7 +57,7 @@ func (x *reprocessing) run(ctx context.Context, task reprocessTask) error {
 	if err == nil && x.dryRun {
 		return nil
 	}
-	if x.g.recordWriteResult(err) == nil {
+	if x.g.updateReadiness(err) == nil {
 		x.g.releasePayloadsOf(ctx, key)
 	}
 	return err
@@ -74,7 +74,7 @@ func (x *reprocessing) attempt(parent context.Context, task reprocessTask) error
 	if x.v, err = task.selectVariant(x.key); err != nil {
 		return err
 	}
-	ctx, cancel = context.WithTimeoutCause(parent, reprocessTimeout+forSize(x.v.Length), errReprocessTimeout)
+	ctx, cancel = context.WithTimeoutCause(parent, reprocessTimeout+timeForSize(x.v.Length), errReprocessTimeout)
 	defer cancel()
 	if err = task.prepare(ctx); err == nil {
 		err = x.transact(ctx, task, task.apply)

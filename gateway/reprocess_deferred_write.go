@@ -132,12 +132,12 @@ func (x *deferredJob) notifyRejected(tx *pgtx.Tx, r *result) (err error) {
 func (x *deferredJob) recordFailure(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
-	x.in = cmp.Or(x.in, x.newIntake(x.job.SHA256))
+	x.in = cmp.Or(x.in, x.newDeliveryState(x.job.SHA256))
 	return x.transact(ctx, x, func(ctx context.Context, tx *pgtx.Tx) error {
 		waiting, status := messagesWith(x.v, dedup.Pending), dedup.Pending
 		for _, i := range waiting {
 			m := &x.v.Messages[i]
-			if m.Attempts = attempt(m.Attempts); int(m.Attempts) >= x.owner.Policy.Attempts {
+			if m.Attempts = incrementAttempts(m.Attempts); int(m.Attempts) >= x.owner.Policy.Attempts {
 				status = dedup.DeadMsg
 			}
 		}

@@ -18,12 +18,12 @@ func (g *Gateway) Discard(ctx context.Context, l Letter, reason, note string, by
 	if err := checkReason(reason, note); err != nil {
 		return nil, err
 	}
-	x := &discardTask{letterTask: g.newLetterTask(l, by, dry), reason: reason, note: note}
+	x := &discardTask{deadLetterTask: g.newDeadLetterTask(l, by, dry), reason: reason, note: note}
 	return x.execute(ctx, x)
 }
 
 type discardTask struct {
-	letterTask
+	deadLetterTask
 	reason, note string
 
 	named    []int // messages that the application advice names; nil if none is sent
@@ -35,8 +35,8 @@ func unprocessed(v *dedup.Variant) []int {
 	return messagesWith(v, dedup.DeadMsg, dedup.DeadWithOne, dedup.Pending)
 }
 
-// toName returns the messages that an application advice has to name, or nil if the partner gets none.
-func (x *discardTask) toName() []int {
+// messagesToAdvise returns the messages that an application advice has to name, or nil if the partner gets none.
+func (x *discardTask) messagesToAdvise() []int {
 	if x.dryRun || adviseTarget(x.owner) == "" || !Answer(x.v.Answer).positive() {
 		return nil
 	}
@@ -44,7 +44,7 @@ func (x *discardTask) toName() []int {
 }
 
 func (x *discardTask) prepare(ctx context.Context) (err error) {
-	if x.named, x.envelope = x.toName(), nil; len(x.named) > 0 {
+	if x.named, x.envelope = x.messagesToAdvise(), nil; len(x.named) > 0 {
 		if x.envelope, err = x.g.storedEnvelope(ctx, x.ref, x.v, x.owner, x.named); err != nil {
 			return err
 		}
@@ -59,7 +59,7 @@ func (x *discardTask) apply(ctx context.Context, tx *pgtx.Tx) error {
 		return errDeferredPending
 	case len(discarded) == 0 || x.v.State == dedup.Superseded:
 		return refusal(NothingToDo, "the payload has no dead or pending messages")
-	case !slices.Equal(x.named, x.toName()): // a worker or a replay got the lock first
+	case !slices.Equal(x.named, x.messagesToAdvise()): // a worker or a replay got the lock first
 		return errRestart
 	case x.v.State == dedup.Received:
 		dedup.QueueJobLock(tx.Batch, x.ref, x.v.SHA256, func(*dedup.Job) {})

@@ -36,7 +36,7 @@ type Replayed struct {
 // settings. It applies rule I4, but neither checks nor counts attempts. With dry, it reports the result and changes
 // nothing. A *Refusal explains why the interchange cannot be replayed.
 func (g *Gateway) Replay(ctx context.Context, l Letter, by Person, dry bool) (*Replayed, error) {
-	x := &replayTask{g.newLetterTask(l, by, dry)}
+	x := &replayTask{g.newDeadLetterTask(l, by, dry)}
 	return x.execute(ctx, x)
 }
 
@@ -45,24 +45,24 @@ func (g *Gateway) Replay(ctx context.Context, l Letter, by Person, dry bool) (*R
 func (g *Gateway) Judged(k *dedup.Key, v *dedup.Variant) (refused int, again bool) {
 	refused, owner := countRefused(v), g.Partner(k.Partner)
 	return refused, owner != nil && refused > 0 && unfinished(v) && v.Epoch == k.Epoch &&
-		staleRefused(&Arrival{Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()}}, v) &&
+		hasStaleRejection(&Arrival{Revision: dedup.Revision{Partner: owner.Revision, Rules: g.rules()}}, v) &&
 		containsEffective(k, len(v.Messages), digestsOf(v))
 }
 
-// letterTask is the part that Replay and Discard share.
-type letterTask struct {
+// deadLetterTask is the part that Replay and Discard share.
+type deadLetterTask struct {
 	reprocessing
 	digest []byte
 	by     Person
 	result Replayed
 }
 
-func (g *Gateway) newLetterTask(l Letter, by Person, dry bool) letterTask {
-	return letterTask{digest: l.Digest, by: by,
+func (g *Gateway) newDeadLetterTask(l Letter, by Person, dry bool) deadLetterTask {
+	return deadLetterTask{digest: l.Digest, by: by,
 		reprocessing: reprocessing{g: g, ref: dedup.Ref{Partner: l.Partner, ID: l.MessageID}, owner: g.Partner(l.Partner), dryRun: dry}}
 }
 
-func (x *letterTask) execute(ctx context.Context, task reprocessTask) (*Replayed, error) {
+func (x *deadLetterTask) execute(ctx context.Context, task reprocessTask) (*Replayed, error) {
 	if x.owner == nil {
 		return nil, refusal(NoLongerKept, "partner %s is not configured", x.ref.Partner)
 	}
@@ -72,7 +72,7 @@ func (x *letterTask) execute(ctx context.Context, task reprocessTask) (*Replayed
 	return &x.result, nil
 }
 
-func (x *letterTask) selectVariant(k *dedup.Key) (*dedup.Variant, error) {
+func (x *deadLetterTask) selectVariant(k *dedup.Key) (*dedup.Variant, error) {
 	switch {
 	case k == nil || k.Kind != dedup.Interchange:
 		return nil, refusal(NoLongerKept, "partner %s has no message %s", x.ref.Partner, x.ref.ID)
@@ -87,7 +87,7 @@ func (x *letterTask) selectVariant(k *dedup.Key) (*dedup.Variant, error) {
 }
 
 // summarize sets the result from the state of the variant.
-func (x *letterTask) summarize() {
+func (x *deadLetterTask) summarize() {
 	x.result = Replayed{
 		Partner: x.ref.Partner, MessageID: x.ref.ID, SHA256: hexOf(x.v.SHA256), State: x.v.State.String(), Dry: x.dryRun,
 		Held: len(messagesWith(x.v, dedup.Held)), Refused: countRefused(x.v), Dead: countDead(x.v),
@@ -96,13 +96,13 @@ func (x *letterTask) summarize() {
 }
 
 // audit records the result in the audit log, with the given further details.
-func (x *letterTask) audit(ctx context.Context, tx *pgtx.Tx, action string, detail map[string]any) {
+func (x *deadLetterTask) audit(ctx context.Context, tx *pgtx.Tx, action string, detail map[string]any) {
 	detail["payload_sha256"], detail["state"], detail["at"] = x.result.SHA256, x.result.State, x.in.now.UTC().Format(time.RFC3339)
 	detail["posted"], detail["dead"] = x.result.Posted, x.result.Dead
 	x.g.audit(ctx, tx, Act{By: x.by, Action: action, Subject: x.ref.ID, Partner: x.ref.Partner, Detail: detail})
 }
 
-type replayTask struct{ letterTask }
+type replayTask struct{ deadLetterTask }
 
 func (x *replayTask) prepare(ctx context.Context) error { return x.load(ctx, true) }
 
@@ -135,7 +135,7 @@ func (x *replayTask) apply(ctx context.Context, tx *pgtx.Tx) error {
 		x.pl.payloads, x.v.Offset = []storedPayload{{partner: x.ref.Partner, ref: at, length: x.in.Payload.Size()}}, 0
 		setPayload(x.key, x.v, at)
 	}
-	tx.Check(x.g.item(x.pl, 0, r))
+	tx.Check(x.g.buildItem(x.pl, 0, r))
 	x.g.write(ctx, tx, &rowSet{plan: x.pl, acks: x.pl.interchangeAcks()})
 	action := "message.replayed"
 	if r.verdict == Reevaluation {

@@ -22,8 +22,8 @@ func (g *Gateway) readStored(ctx context.Context, partner string, v *dedup.Varia
 	return body, err
 }
 
-// newIntake returns the delivery state for a stored payload that has not been read.
-func (x *reprocessing) newIntake(digest [32]byte) *deliveryState {
+// newDeliveryState returns the delivery state for a stored payload that has not been read.
+func (x *reprocessing) newDeliveryState(digest [32]byte) *deliveryState {
 	return &deliveryState{Delivery: &Delivery{Transport: "decision", Partner: x.owner, SHA256: digest},
 		id: x.g.NewID(), payloadID: x.g.NewID(), started: time.Now(), now: x.g.Now(), readAllVariants: true}
 }
@@ -35,7 +35,7 @@ func (x *reprocessing) load(ctx context.Context, validate bool) error {
 		return nil
 	}
 	x.in.close()
-	in := x.newIntake(x.v.SHA256)
+	in := x.newDeliveryState(x.v.SHA256)
 	x.in, in.parts = nil, []*part{{owner: x.owner, read: readingOf(x.owner), key: x.ref, ic: &edi.Interchange{PayloadSHA256: x.v.SHA256}}}
 	if validate {
 		if err := x.g.prepareStored(ctx, in, x.v); err != nil {

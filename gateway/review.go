@@ -109,7 +109,7 @@ func (g *Gateway) applyDecision(ctx context.Context, a *dedup.Alert, d Decision,
 	case errors.Is(err, pgtx.ErrUnknownCommit):
 		return nil, fmt.Errorf("the decision may or may not have been applied; check the alert: %w", err)
 	case err != nil:
-		return nil, g.recordWriteResult(err)
+		return nil, g.updateReadiness(err)
 	case x.needsApproval:
 		x.result.State, x.result.Needs = awaitingApproval, errNeedsApproval.Error()
 	}
@@ -246,13 +246,13 @@ func (x *decisionTask) checkDocuments(ctx context.Context, tx *pgtx.Tx) error {
 	x.facts.touch(x.pl.ruling.touched)
 	r := x.pl.results[0]
 	if x.v.State != dedup.Superseded {
-		x.v.State = dedup.StateOf(x.v.Messages, r.empty())
+		x.v.State = dedup.StateOf(x.v.Messages, r.stateWithoutMessages())
 	}
 	if x.row.Kind == dedup.KindInterchange {
 		x.result.Absorbed = len(messagesWith(x.v, dedup.Absorbed))
 	}
 	x.g.setResponse(x.pl, r, Tell(&r.p.arrival, x.v, r.p.onlyUnsupported()))
-	tx.Check(x.g.item(x.pl, 0, r))
+	tx.Check(x.g.buildItem(x.pl, 0, r))
 	return x.checkERPStatus(ctx, tx)
 }
 

@@ -15,7 +15,7 @@ type transportDecisionTask struct{ *decisionTask }
 
 func (x transportDecisionTask) prepare(ctx context.Context) (err error) {
 	if x.row.Choice == RejectPayload {
-		x.in = x.newIntake(x.v.SHA256)
+		x.in = x.newDeliveryState(x.v.SHA256)
 		x.in.key = x.ref
 		return x.readEnvelopes(ctx, x.payloadEnvelopes)
 	}
@@ -31,7 +31,7 @@ func (x transportDecisionTask) prepare(ctx context.Context) (err error) {
 	if err := x.g.lookUp(ctx, x.in); err != nil {
 		return err
 	}
-	return x.g.validateAndMap(ctx, x.in)
+	return x.g.prepareInterchanges(ctx, x.in)
 }
 
 // splitStored reads a quarantined payload and splits it like a delivery. The caller must close the result.

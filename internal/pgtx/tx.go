@@ -75,7 +75,7 @@ func (tx *Tx) send(ctx context.Context) pgx.BatchResults {
 
 // Try runs the statements that queue adds inside a savepoint. If they fail, Try rolls back to the savepoint and
 // returns their error as failure, and the transaction remains usable. An error that the data did not cause, because
-// it is momentary or a statement could not even be prepared, is returned as err and ends the transaction.
+// it is transient or a statement could not even be prepared, is returned as err and ends the transaction.
 func (tx *Tx) Try(ctx context.Context, queue func()) (failure, err error) {
 	tx.Batch.Queue("savepoint attempt")
 	if err := tx.Flush(ctx); err != nil {

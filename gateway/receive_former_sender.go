@@ -7,10 +7,10 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// recallAccepted lifts the rejection of an interchange whose sender the partner may no longer use, if exactly these
-// bytes were accepted while it could. The repeat then gets its stored response, instead of "rejected" for something
-// that was posted. It sends no statement unless an interchange was rejected for its sender.
-func (g *Gateway) recallAccepted(ctx context.Context, in *deliveryState) error {
+// allowAcceptedDuplicates lifts the rejection of an interchange whose sender the partner may no longer use, if exactly
+// these bytes were accepted while it could. The repeat then gets its stored response, instead of "rejected" for
+// something that was posted. It sends no statement unless an interchange was rejected for its sender.
+func (g *Gateway) allowAcceptedDuplicates(ctx context.Context, in *deliveryState) error {
 	type claim struct {
 		p     *part
 		owner *partners.Partner
@@ -24,13 +24,13 @@ func (g *Gateway) recallAccepted(ctx context.Context, in *deliveryState) error {
 		}
 		owners := []*partners.Partner{in.Partner}
 		for _, id := range in.Partner.SpeaksFor {
-			if g.Partner != nil && len(claims) < maxRecalls {
+			if g.Partner != nil && len(claims) < maxFormerSenderKeys {
 				owners = append(owners, g.Partner(id))
 			}
 		}
 		for _, owner := range owners {
 			if owner != nil {
-				key := dedup.Ref{Partner: owner.ID, ID: dedup.InterchangeKey(p.ic, shape(owner.Policy))}
+				key := dedup.Ref{Partner: owner.ID, ID: dedup.InterchangeKey(p.ic, keyShape(owner.Policy))}
 				claims, refs = append(claims, claim{p, owner, key}), append(refs, key)
 			}
 		}
@@ -53,5 +53,5 @@ func (g *Gateway) recallAccepted(ctx context.Context, in *deliveryState) error {
 	return nil
 }
 
-// maxRecalls bounds the keys that are tried under the partners that a VAN speaks for.
-const maxRecalls = 10_000
+// maxFormerSenderKeys bounds the keys that are tried under the partners that a VAN speaks for.
+const maxFormerSenderKeys = 10_000

@@ -201,7 +201,7 @@ func (g *Gateway) matchAnswers(ctx context.Context, in *deliveryState, p *part) 
 			names[n] = true
 		}
 	}
-	sent, noted, err := g.lookForSent(ctx, in, p, slices.Sorted(maps.Keys(names)))
+	sent, noted, err := g.lookUpSentAcks(ctx, in, p, slices.Sorted(maps.Keys(names)))
 	if err != nil {
 		return err
 	}
@@ -220,15 +220,15 @@ func (g *Gateway) matchAnswers(ctx context.Context, in *deliveryState, p *part) 
 	return nil
 }
 
-func (g *Gateway) lookForSent(ctx context.Context, in *deliveryState, p *part, names []string) (sent map[string]outbox.Sent, noted map[int]bool, err error) {
+func (g *Gateway) lookUpSentAcks(ctx context.Context, in *deliveryState, p *part, names []string) (sent map[string]outbox.Sent, noted map[int]bool, err error) {
 	if len(names) == 0 {
 		return nil, nil, nil
 	}
-	leave, err := g.acquire(ctx, in, lookupConn)
+	release, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
 		return nil, nil, err
 	}
-	defer leave()
+	defer release()
 	if sent, err = outbox.SentAs(ctx, g.Pool, p.owner.ID, names); err != nil || len(sent) == 0 {
 		return nil, nil, err
 	}
@@ -295,8 +295,8 @@ func queueAnswers(b *pgx.Batch, results []*result) error {
 	return nil
 }
 
-// rejections returns an event for each outbound acknowledgement that the partner rejected.
-func (g *Gateway) rejections(pl *plan) (events []outbox.Event) {
+// ackRejectedEvents returns an event for each outbound acknowledgement that the partner rejected.
+func (g *Gateway) ackRejectedEvents(pl *plan) (events []outbox.Event) {
 	for _, r := range pl.results {
 		for _, h := range r.answersOf() {
 			if h.result != edi.Rejected || r.p.ic.Test {
