@@ -70,7 +70,7 @@ func (c *child) read(r io.ReadCloser, log *slog.Logger) {
 	for lines.Scan() {
 		line := lines.Text()
 		c.tail.add(line)
-		log.Log(context.Background(), level(line), "postgres: "+line)
+		log.Log(context.Background(), c.level(line), "postgres: "+line)
 	}
 	if err := errors.Join(lines.Err(), r.Close()); err != nil {
 		log.Warn("reading the postgres log failed", "error", err)
@@ -87,7 +87,14 @@ func (c *child) settle() {
 	}
 }
 
-func level(line string) slog.Level {
+// level returns the log level for a line. PostgreSQL reports every session that a shutdown ends as FATAL, which is
+// expected if the shutdown was requested.
+func (c *child) level(line string) slog.Level {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.asked && strings.HasSuffix(line, "due to administrator command") {
+		return slog.LevelDebug
+	}
 	severity, _, _ := strings.Cut(line, ":")
 	switch severity {
 	case "PANIC":
