@@ -19,8 +19,8 @@ var wrong = message{number: "R-2", amount: "90.00"}
 func TestPoliciesYield(t *testing.T) {
 	t.Parallel()
 	const (
-		noted   = "warning line-amount in 2: line 1: 10 at 10.00 gives 100.00, the line says 90.00"
-		refused = "error line-amount 12 in 2: line 1: 10 at 10.00 gives 100.00, the line says 90.00"
+		noted   = "warning line-amount in 2: line 1: 10 at 10.00 comes to 100.00, but the line amount is 90.00"
+		refused = "error line-amount 12 in 2: line 1: 10 at 10.00 comes to 100.00, but the line amount is 90.00"
 	)
 	refusing := func(p *partners.Policy) { p.Checks = partners.Checks{"line-amount": "refuse"} }
 	// stands has R-1 and the wrong R-2 stand, and then a policy that refuses R-2.
@@ -103,7 +103,7 @@ func TestPoliciesYield(t *testing.T) {
 	t.Run("a decision that would post it is refused", func(t *testing.T) {
 		r := stands(t)
 		r.must("", at("261129:1200", "REF1", message{number: "R-2", amount: "90.00", ref: "8"}), gateway.Drift, gateway.ToldDrift, "I13")
-		if why := r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.DoesNotPost); !strings.Contains(why.Error(), "the line says 90.00") {
+		if why := r.refused(gateway.Decision{Choice: gateway.Replace}, gateway.DoesNotPost); !strings.Contains(why.Error(), "the line amount is 90.00") {
 			t.Errorf("why: %s", why)
 		}
 	})

@@ -13,7 +13,7 @@ import (
 
 // What is on its way to somebody, or waits for somebody, stays until it has arrived.
 func TestWhatStaysUntilItArrived(t *testing.T) {
-	t.Parallel()
+	// Not parallel: an open transaction in any database of the cluster holds back events.
 	t.Run("a key whose message is still to be processed", func(t *testing.T) {
 		a := newAged(t, firstDay, short)
 		a.deferring()

@@ -13,7 +13,6 @@ import (
 )
 
 func TestAttemptsSayWhereTheyWent(t *testing.T) {
-	t.Parallel()
 	r := newRig(t)
 	at, fails := "https://old.example/edi", error(nil)
 	r.relay.Target.Send = func(_ context.Context, s *outbox.Step) error {

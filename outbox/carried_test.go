@@ -31,7 +31,6 @@ func (p *post) carried(former int64) (leaves bool) {
 }
 
 func TestWhatIsCarriedIntoAnotherClusterGoesOnLeaving(t *testing.T) {
-	t.Parallel()
 	p := newPost(t, hook())
 	p.looks()
 	if !p.carried(p.elsewhere()) {
@@ -46,7 +45,6 @@ func TestWhatIsCarriedIntoAnotherClusterGoesOnLeaving(t *testing.T) {
 }
 
 func TestWhatIsCarriedIsHeldWhereItWas(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	t.Run("by hand", func(t *testing.T) {
 		p := newPost(t, hook())

@@ -11,7 +11,6 @@ import (
 )
 
 func TestHealthOfSubscriptions(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	p := newPost(t, hook())
 	p.receiver.fails["1"] = errors.New("connection refused")

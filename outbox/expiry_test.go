@@ -15,7 +15,6 @@ import (
 )
 
 func TestAnEndIsToldOnceOnEachOfItsDays(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	pool := pgtest.New(t)
 	month := time.Date(2027, 6, 1, 0, 0, 0, 0, time.UTC)

@@ -19,7 +19,6 @@ import (
 
 // TestFeedMissesNothing has 8 writers commit out of order while a reader polls.
 func TestFeedMissesNothing(t *testing.T) {
-	t.Parallel()
 	pool := pgtest.New(t)
 	const writers, each = 8, 60
 	var writing sync.WaitGroup
@@ -89,7 +88,6 @@ func TestFeedMissesNothing(t *testing.T) {
 }
 
 func TestFeed(t *testing.T) {
-	t.Parallel()
 	pool := pgtest.New(t)
 	for i, partner := range []string{"acme", "bolt", "acme", "cord"} {
 		write(t, pool, partner, []string{outbox.DocumentCreated, outbox.DriftOpened}[i%2], fmt.Sprint(i))

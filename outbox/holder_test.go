@@ -11,7 +11,6 @@ import (
 )
 
 func TestWhoHoldsEventsBackIsNamed(t *testing.T) {
-	t.Parallel()
 	pool := pgtest.New(t)
 	conn, err := pool.Acquire(t.Context())
 	if err != nil {

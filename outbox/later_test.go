@@ -16,7 +16,6 @@ import (
 )
 
 func TestLater(t *testing.T) {
-	t.Parallel()
 	ctx := t.Context()
 	awaiting := func(t *testing.T) (*rig, outbox.Awaited, outbox.EffectRef) {
 		t.Helper()

@@ -14,7 +14,6 @@ import (
 // What is needed in a month is asked under the lock that drops it, for 300 ms at most: a
 // statement that reads the month keeps a large one from ever being dropped.
 func TestWhatIsNeededIsFoundWithoutReadingTheMonth(t *testing.T) {
-	t.Parallel()
 	pool, ctx := pgtest.New(t), t.Context()
 	if _, err := pool.Exec(ctx, `
 		create table outbox_202401 partition of outbox for values from ('2024-01-01') to ('2024-02-01');

@@ -64,7 +64,6 @@ func (p *post) looks() bool {
 }
 
 func TestNothingLeavesARestoredDatabaseUntilItIsConfirmed(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	p := newPost(t, hook())
 	if p.looks() || p.held() {
@@ -125,7 +124,6 @@ func TestNothingLeavesARestoredDatabaseUntilItIsConfirmed(t *testing.T) {
 }
 
 func TestACopyOfADatabaseIsHeld(t *testing.T) {
-	t.Parallel()
 	p := newPost(t, hook())
 	p.looks()
 	// create database … template copies files: the row has the xmin that it was written with.
@@ -141,7 +139,6 @@ func TestACopyOfADatabaseIsHeld(t *testing.T) {
 }
 
 func TestADatabaseInAnotherClusterIsHeld(t *testing.T) {
-	t.Parallel()
 	p := newPost(t, hook())
 	p.looks()
 	// pg_upgrade copies files and keeps oids: only the cluster is another.
@@ -157,7 +154,6 @@ func TestADatabaseInAnotherClusterIsHeld(t *testing.T) {
 }
 
 func TestARoleThatMayNotReadTheClusterSeesADumpAllTheSame(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	server, _ := pgtest.Server(t) // of its own: roles and rights are changed
 	p := newPost(t, hook()).with(pgtest.Pool(t, server.URL()))
@@ -201,7 +197,6 @@ func TestARoleThatMayNotReadTheClusterSeesADumpAllTheSame(t *testing.T) {
 }
 
 func TestWhatLeavesIsHeldByHand(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	p := newPost(t, hook())
 	o := outbox.Outgoing{Pool: p.pool}

@@ -135,7 +135,6 @@ func (r *rig) do(p lease.Piece) {
 }
 
 func TestRelay(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	t.Run("an effect is started, then done, and an event without targets has none", func(t *testing.T) {
 		r := newRig(t)
@@ -365,7 +364,6 @@ func (r *rig) resolveRef(ref outbox.EffectRef, repeat bool, was outbox.State) {
 }
 
 func TestAPartnerWhoFails(t *testing.T) {
-	t.Parallel()
 	r := newRig(t)
 	r.relay.Share = 2
 	other := &outbox.Relay{Pool: r.relay.Pool, NewID: r.relay.NewID, Log: r.relay.Log, Target: r.relay.Target, Share: 2} // another process

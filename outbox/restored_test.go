@@ -16,7 +16,6 @@ import (
 )
 
 func TestARestoredFeedLosesNoEvent(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	p := newPost(t, hook())
 	p.must(func(tx pgx.Tx) error { return outbox.DeleteTx(ctx, tx, "erp") })
@@ -47,7 +46,6 @@ func TestARestoredFeedLosesNoEvent(t *testing.T) {
 }
 
 func TestARestoredDatabaseLosesNoEvent(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	p := newPost(t, hook())
 	p.write("acme", "1", "2")
@@ -107,7 +105,6 @@ func (l lines) Handle(_ context.Context, r slog.Record) error {
 func (l lines) Enabled(context.Context, slog.Level) bool { return true }
 
 func TestNothingIsSentBeforeItIsKnownWhetherTheDatabaseWasRestored(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	p := newPost(t, hook())
 	rename := func(from, to string) {

@@ -187,7 +187,6 @@ func (p *post) stream(partner string) *outbox.Stream {
 }
 
 func TestStreams(t *testing.T) {
-	t.Parallel()
 	ctx := context.Background()
 	t.Run("each partner's events arrive in order, once", func(t *testing.T) {
 		p := newPost(t, hook())

@@ -35,7 +35,6 @@ func (r *rig) tries(n int) {
 }
 
 func TestRefusalsWithoutAReason(t *testing.T) {
-	t.Parallel()
 	t.Run("twelve of them give it up, and failures of another kind do not count", func(t *testing.T) {
 		r := repeatable(t)
 		r.cause("acme")
@@ -106,7 +105,6 @@ func TestRefusalsWithoutAReason(t *testing.T) {
 }
 
 func TestWhoRefusesIsTriedOneAtATime(t *testing.T) {
-	t.Parallel()
 	for name, how := range map[string]outbox.Ending{"for good": outbox.Refused, "without a reason": outbox.Unexplained} {
 		t.Run(name+", each later than the one before", func(t *testing.T) {
 			r := repeatable(t)
@@ -137,7 +135,6 @@ func TestWhoRefusesIsTriedOneAtATime(t *testing.T) {
 }
 
 func TestAwaitedRefusalsWithoutAReason(t *testing.T) {
-	t.Parallel()
 	ref := func(r *rig) outbox.EffectRef {
 		return outbox.EffectRef{Partner: "acme", Event: r.cause("acme"), Target: "ledger"}
 	}

@@ -41,7 +41,7 @@ func filled(t *testing.T) *rig {
 }
 
 func TestAnswersFitTheirSchemas(t *testing.T) {
-	t.Parallel()
+	// Not parallel: an open transaction in any database of the cluster holds back events.
 	operations, document := described(t)
 	r := filled(t)
 	var drift struct {

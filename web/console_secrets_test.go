@@ -19,7 +19,7 @@ import (
 )
 
 func TestValuesAreAuditedOrWithheld(t *testing.T) {
-	t.Parallel()
+	// Not parallel: an open transaction in any database of the cluster holds back events.
 	r := filled(t)
 	d, token := desk{r, r.sessionOf(accounts.Admin, 0, 0)}, r.tokens[accounts.Admin]
 	key, document, drift := at("messages", "acme", keyOf1), r.pathOf(Page{Path: "/documents/{document_id}"}), r.pathOf(Page{Path: "/drift/{alert_id}"})

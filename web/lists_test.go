@@ -49,7 +49,7 @@ func threeOfAll(t *testing.T) *rig {
 var threeOfEach = []string{"/partners", "/users", "/tokens", "/subscriptions", "/imports", "/partners/{partner}/revisions", "/organisations/{organisation}/revisions"}
 
 func TestEveryListIsPaged(t *testing.T) {
-	t.Parallel()
+	// Not parallel: an open transaction in any database of the cluster holds back events.
 	r := threeOfAll(t)
 	for _, rt := range Routes {
 		lists := rt.Method == http.MethodGet && slices.ContainsFunc(rt.Query, func(p Parameter) bool { return p.Kind == Limit })
@@ -101,7 +101,7 @@ func texts(items []json.RawMessage) []string {
 }
 
 func TestListsAreFiltered(t *testing.T) {
-	t.Parallel()
+	// Not parallel: an open transaction in any database of the cluster holds back events.
 	r := threeOfAll(t)
 	admin := r.tokens[accounts.Admin]
 	for _, do := range []struct{ path, body string }{{"/users/p.%20viewer/disable", ""}, {"/subscriptions/two/pause", "{}"}} {

@@ -12,7 +12,7 @@ import (
 )
 
 func TestWhatLeavesIsHeldAndConfirmed(t *testing.T) {
-	t.Parallel()
+	// Not parallel: an open transaction in any database of the cluster holds back events.
 	r := newRig(t)
 	stuck := stuckEffect(t, r)
 	if _, err := r.pool.Exec(t.Context(), `update effect set state = 1 where event_id = $1`, stuck); err != nil {

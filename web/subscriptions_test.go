@@ -135,7 +135,7 @@ func TestAMessageTellsWhatWasSentOfItAndWhatItAnswers(t *testing.T) {
 }
 
 func TestSubscriptions(t *testing.T) {
-	t.Parallel()
+	// Not parallel: an open transaction in any database of the cluster holds back events.
 	r := newRig(t)
 	_, refused := setAside(t, r)
 	ask := func(role accounts.Role, method, path, body string) answer {
@@ -193,7 +193,7 @@ func TestSubscriptions(t *testing.T) {
 }
 
 func TestTheFeedGoesOn(t *testing.T) {
-	t.Parallel()
+	// Not parallel: an open transaction in any database of the cluster holds back events.
 	r := newRig(t)
 	r.receive("acme", "", invoice{reference: "1", number: "RE-1", total: "119.00"}.text())
 	var page struct {

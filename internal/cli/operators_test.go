@@ -216,7 +216,7 @@ func TestERPStatusAtTheCommandLine(t *testing.T) {
 	o.expect("vera", exitFailed, "requires the role consumer", "documents", "report", id, "taken")
 	o.expect("erp", exitOK, "is: taken", "documents", "report", id, "taken")
 	o.expect("erp", exitOK, "is: posted", "documents", "report", id, "posted", "--note", "2026/4711")
-	o.expect("erp", exitFailed, "is posted already", "documents", "report", id, "taken")
+	o.expect("erp", exitFailed, "is already posted", "documents", "report", id, "taken")
 	o.send("422     drift", "REF1", "RG-1", "129.01")
 	alert := o.drift("open")
 	o.expect("erp", exitFailed, "requires the role operator", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")

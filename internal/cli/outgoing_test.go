@@ -8,7 +8,7 @@ import (
 )
 
 func TestHoldOutgoing(t *testing.T) {
-	t.Parallel()
+	// Not parallel: an open transaction in any database of the cluster holds back events.
 	g := serveGateway(t, "--hold-outgoing")
 	t.Run("a start with --hold-outgoing says everywhere that nothing leaves, and takes deliveries", func(t *testing.T) {
 		if _, text := g.get("/readyz"); !strings.Contains(text, "[!] outgoing: outbound delivery is held") {
