@@ -20,7 +20,6 @@ type reviewer struct {
 }
 
 func newReviewer(t *testing.T) reviewer {
-	t.Parallel()
 	r := newRig(t)
 	return reviewer{r, r.sessionOf(accounts.Admin, 0, 0)}
 }

@@ -276,7 +276,7 @@ func TestAnExportIsNotHeldUp(t *testing.T) {
 				t.Fatal(err)
 			}
 			<-ended
-			if !strings.Contains(r.log.String(), "does not take it any more") || strings.Contains(r.log.String(), "export interrupted") {
+			if !strings.Contains(r.log.String(), "stopped reading an export") || strings.Contains(r.log.String(), "export interrupted") {
 				t.Errorf("%s", r.log.String())
 			}
 			if len(r.audited("documents.exported")) != 0 {

@@ -354,7 +354,7 @@ func expiredIsTaken(t *testing.T, r *rig) {
 	m := r.raw("65-as2-expired-cert.http")
 	r.told(m, asSigned, "")
 	r.postedOnce("RG-34")
-	if !strings.Contains(r.logged(), `which has ended`) {
+	if !strings.Contains(r.logged(), `signed with expired certificate`) {
 		t.Error("the log does not say it")
 	}
 }

@@ -193,8 +193,8 @@ var envelopes = []situation{
 	{number: 27, words: "TA1 between ISA and GS",
 		does: "Accepted; a TA1 alone is not acknowledged",
 		tries: []try{
-			{name: "before a group", steps: []step{{send: "27-ta1-before-gs-a.edi", want: accepted810("000000211", "INV-20871", "note ta1-received, segment 2 TA1"), stored: invoice810("INV-20871", "10.00", "100.00")}}},
-			{name: "alone", steps: []step{{send: "27-ta1-before-gs-b.edi", want: []string{"201 first", "000000212 accepted", "note ta1-received, segment 2 TA1"}, stored: nothing}}}}},
+			{name: "before a group", steps: []step{{send: "27-ta1-before-gs-a.edi", want: accepted810("000000211", "INV-20871", "note ta1-received, segment 2 TA1", "note answer-unmatched, segment 2 TA1"), stored: invoice810("INV-20871", "10.00", "100.00")}}},
+			{name: "alone", steps: []step{{send: "27-ta1-before-gs-b.edi", want: []string{"201 first", "000000212 accepted", "note ta1-received, segment 2 TA1", "note answer-unmatched, segment 2 TA1"}, stored: nothing}}}}},
 }
 
 // characters are the situations of character sets.
