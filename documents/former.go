@@ -3,6 +3,7 @@ package documents
 import (
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // Former is a document that a former gateway processed, reduced to the fields of the document key.
@@ -28,6 +29,17 @@ func (f Former) MarkerKey() [32]byte {
 	return f.GuardKey()
 }
 
+// SpellingKey returns a key that is the same for every spelling of the issuer: it ignores the scheme, letter case,
+// punctuation and leading zeros.
+func (f Former) SpellingKey() [32]byte {
+	f.Issuer = anySpelling(f.Issuer.Value)
+	return f.GuardKey()
+}
+
+func anySpelling(id string) Identifier {
+	return Identifier{Value: strings.TrimLeft(fold(id), "0"), Scheme: "imported:spelling"}
+}
+
 // ImportProbes returns the keys of which at least one is an imported key if ImportedAs can find anything. qualifier
 // and id are the interchange sender's address, under which earlier releases imported a row without an issuer.
 func (p *Profile) ImportProbes(qualifier, id string) [][32]byte {
@@ -41,8 +53,9 @@ type ImportedKeys struct {
 	Probable  [][32]byte // it was imported under another identifier of the supplier, or is the document's original
 }
 
-// ImportedAs returns the keys under which the document may have been imported; see ImportProbes for the arguments.
-func (p *Profile) ImportedAs(qualifier, id string) ImportedKeys {
+// ImportedAs returns the keys under which the document may have been imported; see ImportProbes for qualifier and id.
+// aliases are other identifiers of the sender.
+func (p *Profile) ImportedAs(qualifier, id string, aliases ...string) ImportedKeys {
 	k := ImportedKeys{AnyIssuer: p.keyWith(Identifier{}, p.TypeCode, p.IssueDate)}
 	issuers := IssuerForms(qualifier, id)
 	for _, issuer := range issuers {
@@ -52,19 +65,28 @@ func (p *Profile) ImportedAs(qualifier, id string) ImportedKeys {
 	for _, scheme := range []string{"", "91", "92", "0088", "0060", "9", "ZZ", "ZZZ"} {
 		issuers = append(issuers, Identifier{Value: p.Issuer.Value, Scheme: scheme})
 	}
+	issuers = append(issuers, anySpelling(p.Issuer.Value), anySpelling(p.TaxID))
+	if p.Issuer.Value == id { // the sender is the supplier, not a hub
+		for _, alias := range aliases {
+			issuers = append(issuers, anySpelling(alias))
+		}
+	}
 	k.Probable = p.importKeys(issuers...)
 	return k
 }
 
 // importKeys returns the document's key under each issuer. For a document that refers back, it adds the keys that
-// its original could have: as a commercial invoice, and in the previous year.
+// its original could have: as a commercial invoice, in the previous year, and in the year that it names.
 func (p *Profile) importKeys(issuers ...Identifier) [][32]byte {
 	types, dates := []string{p.TypeCode}, []string{p.IssueDate}
-	if p.TypeCode == typeCorrected {
+	if IsCorrectedInvoice(p.TypeCode) {
 		types = append(types, "380")
 	}
 	if year, err := strconv.Atoi(yearOf(p.IssueDate)); err == nil && p.RefersBack() {
 		dates = append(dates, strconv.Itoa(year-1))
+	}
+	if p.datesOriginal() {
+		dates = append(dates, p.PrecedingDate)
 	}
 	keys := make([][32]byte, 0, len(issuers)*len(types)*len(dates))
 	for _, issuer := range issuers {

@@ -23,6 +23,10 @@ type Profile struct {
 	TaxID        string // the supplier's VAT identifier
 	Currency     string
 
+	// The number and date of the preceding invoice (RFF+IV and DTM+171), if the document names one. They are not
+	// read back from stored documents.
+	PrecedingNumber, PrecedingDate string
+
 	payable, taxInclusive, taxExclusive Number
 	formerDate                          string // the date in FormerKey
 }
@@ -37,6 +41,14 @@ func (d *Document) Profile() Profile {
 		if party := &d.Detail.Parties[i]; party.Role == "supplier" && party.TaxID != "" {
 			p.TaxID = party.TaxID
 			break
+		}
+	}
+	for _, r := range d.Detail.References {
+		if r.Role == "invoice" && (p.PrecedingNumber == "" || r.Number == d.Number) {
+			p.PrecedingNumber, p.PrecedingDate = r.Number, ""
+			if i := slices.IndexFunc(r.Dates, func(d Date) bool { return len(d.Value) >= len(time.DateOnly) }); i >= 0 {
+				p.PrecedingDate = r.Dates[i].Value[:len(time.DateOnly)]
+			}
 		}
 	}
 	return p
@@ -120,8 +132,8 @@ const (
 	probableDays = 270
 )
 
-// typeCorrected is UNTDID 1001 code 384, corrected invoice.
-const typeCorrected = "384"
+// IsCorrectedInvoice reports whether a type code is that of a corrected invoice: UNTDID 1001 code 384, or BIG07 CO.
+func IsCorrectedInvoice(typeCode string) bool { return typeCode == "384" || typeCode == "x12:CO" }
 
 // Match compares p with an earlier document of the same class and number.
 func (p *Profile) Match(earlier *Profile) Match {
@@ -134,9 +146,10 @@ func (p *Profile) Match(earlier *Profile) Match {
 	sameYear := yearOf(p.IssueDate) == yearOf(earlier.IssueDate)
 	near := sameYear || dated && days <= certainDays
 	switch {
-	case p.RefersBack() && supplier == supplierIdentical && near:
+	case p.RefersBack() && supplier == supplierIdentical && (near || p.Names(earlier)) && !p.NamesOtherThan(earlier):
 		return MatchOriginal
-	case p.RefersBack() && (sameYear || !dated || days <= probableDays),
+	case p.Names(earlier),
+		p.RefersBack() && (sameYear || !dated || days <= probableDays),
 		supplier != supplierUnknown && (sameYear || near && earlier.RefersBack()),
 		p.SameDayAndTotal(earlier):
 		return MatchProbable
@@ -148,7 +161,22 @@ func (p *Profile) Match(earlier *Profile) Match {
 // a corrected invoice.
 func (p *Profile) RefersBack() bool {
 	r := revisionOf(p.Function)
-	return r == RevisionReplace || r == RevisionCancel || r == RevisionCopy || p.TypeCode == typeCorrected
+	return r == RevisionReplace || r == RevisionCancel || r == RevisionCopy || IsCorrectedInvoice(p.TypeCode)
+}
+
+// Names reports whether p is a correction or copy that gives the number and date of o as those of its original.
+func (p *Profile) Names(o *Profile) bool {
+	return p.datesOriginal() && p.PrecedingDate == o.IssueDate
+}
+
+// NamesOtherThan reports whether p is a correction or copy whose original, by its own account, is from another year
+// than o. The date of a correction says nothing about its original, so the result is false if o is one.
+func (p *Profile) NamesOtherThan(o *Profile) bool {
+	return p.datesOriginal() && o.IssueDate != "" && yearOf(p.PrecedingDate) != yearOf(o.IssueDate) && !o.RefersBack()
+}
+
+func (p *Profile) datesOriginal() bool {
+	return p.PrecedingDate != "" && p.PrecedingNumber == p.Number && p.RefersBack()
 }
 
 // SameNumber reports whether both documents have the same number, ignoring line breaks.
@@ -223,7 +251,7 @@ func (p *Profile) sameTotal(o *Profile) bool {
 // a version of an invoice.
 func relatedTypes(a, b string) bool {
 	a, b = withoutLineBreaks(a), withoutLineBreaks(b)
-	open := func(code string) bool { return code == typeCorrected || code == "" }
+	open := func(code string) bool { return IsCorrectedInvoice(code) || code == "" }
 	return a == b || open(a) && !credits(b) || open(b) && !credits(a)
 }
 
@@ -335,9 +363,9 @@ func ParseProfile(b []byte) (p Profile, err error) {
 	return p, err
 }
 
-func (p *Profile) texts() [11]*string {
+func (p *Profile) texts() [13]*string {
 	return [...]*string{&p.Class, &p.TypeCode, &p.Number, &p.IssueDate, &p.Function, &p.Issuer.Value, &p.Issuer.Scheme,
-		&p.SupplierName, &p.TaxID, &p.Currency, &p.formerDate}
+		&p.SupplierName, &p.TaxID, &p.Currency, &p.PrecedingNumber, &p.PrecedingDate, &p.formerDate}
 }
 
 func (p *Profile) amounts() [3]*Number {

@@ -86,7 +86,14 @@ func (p post) numbers(profile *documents.Profile) []string {
 }
 
 func (x *message) importedAs() documents.ImportedKeys {
-	return x.ImportedAs(x.r.p.ic.Sender.Qualifier, x.r.p.ic.Sender.ID)
+	sender := x.r.p.ic.Sender
+	var aliases []string
+	for _, id := range x.r.p.owner.Identifiers {
+		if id.Qualifier != sender.Qualifier { // two identifiers of one kind may belong to two suppliers
+			aliases = append(aliases, id.ID)
+		}
+	}
+	return x.ImportedAs(sender.Qualifier, sender.ID, aliases...)
 }
 
 // supersession links a revision to the document that it replaces or cancels.

@@ -240,8 +240,8 @@ func (m *matcher) decide(x *message) error {
 	return nil
 }
 
-// find looks for the message among the posted documents. Equal content counts most, then the exact key, then an
-// imported number, then similarity.
+// find looks for the message among the posted documents. Equal content counts most, then the original that the
+// message names, then the exact key, then an imported number, then similarity.
 func (m *matcher) find(x *message) match {
 	own := m.guards[x.ownRef()]
 	if own == nil {
@@ -257,6 +257,11 @@ func (m *matcher) find(x *message) match {
 		}
 		if i, _ := gd.Find(x.content); gd.InForce(i) {
 			return match{kind: matchAbsorbed, own: own, guard: gd}
+		}
+	}
+	for _, c := range slices.Backward(m.candidates[x.group]) {
+		if x.Names(&c.Profile) && x.similarity(c) == documents.MatchOriginal {
+			return m.underKey(x, own, c.guard)
 		}
 	}
 	if len(own.Documents) > 0 {
@@ -296,7 +301,7 @@ func (m *matcher) withSameContent(x *message) *dedup.Guard {
 }
 
 // underKey matches the message with gd, which lists other content. A revision is only a probable match if the live
-// document may be another supplier's.
+// document may be another supplier's, or is not the one that the revision names.
 func (m *matcher) underKey(x *message, own, gd *dedup.Guard) match {
 	found := match{kind: matchKey, own: own, guard: gd}
 	id, live := gd.Standing()
@@ -308,7 +313,8 @@ func (m *matcher) underKey(x *message, own, gd *dedup.Guard) match {
 			continue
 		}
 		found.with = c
-		if live && x.revises() && x.MayBeOtherSupplier(&c.Profile, differentSenders(x.r.key.ID, c.MessageID)) {
+		otherSender := differentSenders(x.r.key.ID, c.MessageID)
+		if live && x.revises() && (x.MayBeOtherSupplier(&c.Profile, otherSender) || x.NamesOtherThan(&c.Profile)) {
 			found.kind = matchProbable
 		}
 		break

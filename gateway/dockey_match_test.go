@@ -25,6 +25,7 @@ type bill struct {
 	date            string // 2380:2379
 	supplier, total string // the rest of NAD+SU, or "-" for no such segment; MOA+77
 	sender, sent    string // UNB S002 and S004
+	original        string // DTM+171 after an RFF+IV with the invoice's own number
 }
 
 const hubA, hubB = "9520001000010:14", "9520001000041:14"
@@ -33,6 +34,9 @@ func (b bill) message(ref int, number string) string {
 	party := "NAD+SU+" + cmp.Or(b.supplier, "S1::92") + "'"
 	if b.supplier == "-" {
 		party = ""
+	}
+	if b.original != "" {
+		party = fmt.Sprintf("RFF+IV:%s'DTM+171:%s:102'%s", number, b.original, party)
 	}
 	text := fmt.Sprintf("UNH+%d+INVOIC:D:96A:UN'BGM+%s+%s+%s'DTM+137:%s'%sCUX+2:EUR:4'UNS+S'MOA+77:%s'", ref,
 		cmp.Or(b.kind, "380"), number, cmp.Or(b.function, "9"), cmp.Or(b.date, "20251230:102"), party, cmp.Or(b.total, "100.00"))
@@ -121,6 +125,11 @@ func TestSecondDocumentWithTheSameNumber(t *testing.T) {
 		{"replacement under another identifier", bill{}, bill{function: "5", supplier: "S1", total: "150", sent: later}, held, 1},
 		{"original after its replacement", bill{function: "5", date: january, sent: later}, bill{}, held, 1},
 		{"replacement a year later", bill{}, bill{function: "5", date: "20261230:102", sent: later}, "posted original-not-found", 2},
+		{"replacement a year later that names its original", bill{},
+			bill{function: "5", date: "20261230:102", original: "20251230", sent: later}, posted, 1},
+		{"type 384 a year later that names its original", bill{}, bill{kind: "384", date: "20261230:102", original: "20251230"}, held, 1},
+		{"cancellation that names an older invoice", bill{}, bill{function: "1", original: "20241230", sent: later}, held, 1},
+		{"type 384 without an original", bill{}, bill{kind: "384", date: "20261230:102"}, "posted original-not-found", 2},
 		{"cancellation of a credit note", bill{}, bill{kind: "381", function: "1", sent: later}, "posted original-not-found", 1},
 		{"copy from another supplier", bill{}, bill{function: "7", supplier: "S2::92"}, "posted original-not-found", 2},
 
@@ -165,6 +174,22 @@ func TestSecondDocumentWithTheSameNumber(t *testing.T) {
 				t.Errorf("%d lock rows were committed", n)
 			}
 		})
+	}
+}
+
+func TestCancellationEndsTheInvoiceThatItNames(t *testing.T) {
+	t.Parallel()
+	r := newHubRig(t)
+	r.keyOutcome("acme", billed("R1", "N1", bill{}))
+	r.keyOutcome("acme", billed("R2", "N1", bill{date: "20260210:102", total: "7"}))
+	cancellation := bill{function: "1", date: "20260212:102", original: "20251230", sent: "261129:1100"}
+	for i, want := range []string{"posted", "absorbed"} {
+		if got := r.keyOutcome("acme", billed(fmt.Sprint("C", i), "N1", cancellation)); got != want {
+			t.Errorf("delivery %d: %q, want %q", i+1, got, want)
+		}
+	}
+	if n := r.count(`select count(*) from document where cancelled_by is not null and issue_date = '2025-12-30'`); n != 1 || r.live("N1") != 1 {
+		t.Errorf("%d invoices of 2025 are cancelled and %d invoices are live, want one of each", n, r.live("N1"))
 	}
 }
 
@@ -341,6 +366,9 @@ func TestChangedReadingRules(t *testing.T) {
 func TestImportedNumbers(t *testing.T) {
 	t.Parallel()
 	r := newHubRig(t)
+	r.set("acme", noAddress, func(p *partners.Partner) {
+		p.Identifiers = append(p.Identifiers, partners.Identifier{ID: "ACME", Qualifier: "ZZ"})
+	})
 	const later = "261129:1100"
 	cases := []struct {
 		name, issuer string
@@ -357,12 +385,20 @@ func TestImportedNumbers(t *testing.T) {
 		{"its issuer, corrected invoice", "S1", bill{kind: "384"}, "held document-held"},
 		{"another supplier", "S1", bill{supplier: "S2::92"}, "posted"},
 		{"its issuer without scheme", "S1", bill{supplier: "S1"}, "held document-held"},
+		{"GLN under its UNB qualifier", "9520001000058:14", bill{supplier: "9520001000058::9"}, "held document-held"},
+		{"GLN by name", "9520001000058:gln", bill{supplier: "9520001000058::9"}, "absorbed"},
+		{"D-U-N-S without leading zeros", "4321519:60", bill{supplier: "004321519::16"}, "absorbed"},
+		{"vendor number without leading zeros", "471", bill{supplier: "000471::92"}, "held document-held"},
+		{"the sender's other address", "ACME:ZZ", bill{supplier: "9520001000010::9"}, "held document-held"},
+		{"the hub's other address", "ACME:ZZ", bill{}, "posted"},
+		{"the other GLN of a hub", "9520001000041:0088", bill{supplier: "9520001000010::9"}, "posted"},
 	}
 	var rows []gateway.ImportRow
 	for i, c := range cases {
 		row := gateway.ImportRow{Partner: "acme", Kind: "document", Class: "invoice", Type: "380", Number: fmt.Sprint("N", i), Date: "2025-12-30"}
 		if c.issuer != "" {
-			row.Issuer, row.IssuerScheme = c.issuer, "92"
+			issuer, scheme, _ := strings.Cut(c.issuer, ":")
+			row.Issuer, row.IssuerScheme = issuer, cmp.Or(scheme, "92")
 		}
 		rows = append(rows, row)
 	}

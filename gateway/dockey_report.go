@@ -55,7 +55,7 @@ var keyFindings = [...]struct{ code, text string }{
 	noteImported: {"correction-without-effect",
 		"Document %s was processed by a former gateway, so this correction has no effect. Contact the recipient to apply it."},
 	noteNoOriginal: {"original-not-found",
-		"Document %s replaces, cancels or copies an earlier document, but none was found with this number, supplier and type."},
+		"Document %s corrects, cancels or copies an earlier document, but none was found with this number, supplier and type."},
 }
 
 func (p post) note(n keyNote) {
@@ -75,7 +75,7 @@ func (r *result) keyNote(i int) keyNote {
 // keyFinding returns the finding of the document key check for message i, or nil.
 func (r *result) keyFinding(i int) *edi.Error {
 	note := r.keyNote(i)
-	if p := (post{r, i}); note == noteNone && (p.revises() || p.revision() == documents.RevisionCopy) {
+	if p := (post{r, i}); note == noteNone && (p.revises() || p.revision() == documents.RevisionCopy || p.messageResult().corrected) {
 		if _, posted := slices.BinarySearch(r.posts, int32(i)); posted {
 			note = noteNoOriginal
 		}
@@ -84,11 +84,14 @@ func (r *result) keyFinding(i int) *edi.Error {
 	if f.code == "" {
 		return nil
 	}
-	number := numberOf(r.p, i)
+	text := fmt.Sprintf(f.text, numberOf(r.p, i))
 	if profile, err := r.p.ids.profile(i); err == nil && profile.Number != "" {
-		number = profile.Number
+		text = fmt.Sprintf(f.text, profile.Number)
+		if other := profile.PrecedingNumber; note == noteNoOriginal && other != "" && other != profile.Number {
+			text += fmt.Sprintf(" Invoice %.35s, which it refers to, has a different number and was not changed.", other)
+		}
 	}
-	return &edi.Error{Code: f.code, Severity: edi.SeverityWarning, Text: fmt.Sprintf(f.text, number),
+	return &edi.Error{Code: f.code, Severity: edi.SeverityWarning, Text: text,
 		Location: edi.Location{Offset: r.p.ic.Messages[i].Offset, Segment: 1}}
 }
 

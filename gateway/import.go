@@ -156,10 +156,10 @@ func (c *importBatch) read(x rowReader, rows ImportRows) {
 			r.result = rowExpired
 			continue
 		}
-		for n, g := range append(r.entry.guards, r.entry.marker) {
+		for n, g := range slices.Concat(r.entry.guards, r.entry.markers) {
 			ref := dedup.GuardRef{Partner: rows.Rows[i].Partner, Key: g}
 			if c.byGuard[ref] == nil {
-				if c.byGuard[ref] = r; n == len(r.entry.guards) { // a new marker does not make the row count as added
+				if c.byGuard[ref] = r; n >= len(r.entry.guards) { // a new marker does not make the row count as added
 					c.byGuard[ref] = &pendingRow{}
 				}
 				guards = append(guards, guard{&dedup.Guard{GuardRef: ref, Imported: true, PurgeOn: purge}, r.entry.at})

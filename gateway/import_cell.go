@@ -8,6 +8,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/edigw/edigw/documents"
 )
 
@@ -29,7 +31,7 @@ var (
 func normaliseCells(row *ImportRow) error {
 	for _, c := range ImportColumns {
 		cell := c.Value(row)
-		v := strings.TrimSpace(*cell)
+		v := norm.NFC.String(strings.TrimSpace(*cell)) // some exports separate accents from their letters
 		if v == "" {
 			*cell = v
 			continue

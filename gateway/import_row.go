@@ -101,13 +101,13 @@ type ImportFault struct {
 
 // importEntry is a parsed row: an inbox key, or the business keys of a document.
 type importEntry struct {
-	kind   dedup.Kind // 0 for a document
-	key    dedup.Ref
-	digest *[32]byte
-	guards [][32]byte
-	marker [32]byte  // see documents.Former.MarkerKey
-	at     time.Time // when it was received
-	window time.Duration
+	kind    dedup.Kind // 0 for a document
+	key     dedup.Ref
+	digest  *[32]byte
+	guards  [][32]byte
+	markers [][32]byte // see documents.Former.MarkerKey and SpellingKey
+	at      time.Time  // when it was received
+	window  time.Duration
 }
 
 // rowReader validates and parses rows.
@@ -324,8 +324,11 @@ func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 		return err
 	}
 	f.IssueDate = year + "-"
-	if row.IssuerScheme == "88" || row.IssuerScheme == "60" { // ISO 6523 codes without their leading zeros
-		row.IssuerScheme = padded(row.IssuerScheme, 4)
+	switch strings.ToUpper(row.IssuerScheme) { // a spreadsheet drops leading zeros, from the code and from the identifier
+	case "0088", "88", "GLN":
+		row.Issuer, row.IssuerScheme = padded(row.Issuer, 13), "0088"
+	case "0060", "60", "DUNS", "D-U-N-S":
+		row.Issuer, row.IssuerScheme = padded(row.Issuer, 9), "0060"
 	}
 	issuers := []documents.Identifier{{Value: row.Issuer, Scheme: row.IssuerScheme}}
 	switch {
@@ -340,8 +343,11 @@ func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 			issuers = append(issuers, documents.IssuerForms(id.Qualifier, id.ID)...)
 		}
 	}
-	if k.marker = f.MarkerKey(); row.Issuer == "" {
+	if k.markers = [][32]byte{f.MarkerKey()}; row.Issuer == "" {
 		issuers = append(issuers, documents.Identifier{}) // any issuer; the other forms serve the previous release
+	} else {
+		f.Issuer = issuers[0]
+		k.markers = append(k.markers, f.SpellingKey())
 	}
 	for _, f.Issuer = range issuers {
 		k.guards = append(k.guards, f.GuardKey())

@@ -86,6 +86,7 @@ func TestImportRowKeys(t *testing.T) {
 		{"a value marked as text", nil, envelope(func(r *gateway.ImportRow) { r.Reference = "'901.0" }), "unb:9520001000010:14:9520002000019:14:901.0"},
 		{"a day-first date", func(p *partners.Partner) { p.Policy.ControlReference = "unique_per_day" },
 			envelope(func(r *gateway.ImportRow) { r.Date = "20/11/2026" }), "unb:9520001000010:14:9520002000019:14:REF1:20261120"},
+		{"a decomposed accent", nil, envelope(func(r *gateway.ImportRow) { r.Reference = "Mu\u0308" }), "unb:9520001000010:14:9520002000019:14:M\u00fc"},
 		{"blanks around values", nil, envelope(func(r *gateway.ImportRow) { r.Reference = " REF1 " }), "unb:9520001000010:14:9520002000019:14:REF1"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

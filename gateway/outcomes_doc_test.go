@@ -118,7 +118,7 @@ that order, are greater than those of the last revision or cancellation. The fir
 | same content, nothing live | newer original | posted as the next revision |
 | same key, or probable match | original | per ´known_document´: held (´document-held´) or posted (´document-known´) |
 | probable match | correction | held |
-| none | any | posted; a correction or copy gets ´original-not-found´ |
+| none | any | posted; a correction, copy or type 384 gets ´original-not-found´ |
 
 A duplicate is absorbed even if the partner's [´checks´](documents.md#findings) would now reject it. CONTRL and 997
 cannot report a held document. A partner that [accepts application advices](../partners/acknowledgements.md#application-advices)
@@ -133,7 +133,8 @@ of this partner's identifiers.
 |---|---|
 | identical content, unless only the envelope names the issuer and the sender differs | same key |
 | a correction, copy or type 384 from the same issuer, dated in the same year or within 92 days | same key |
-| the same within 270 days, or under another identifier or partner | probable match |
+| such a message that names the document's number and date (RFF+IV, DTM+171) | same key |
+| such a message within 270 days, under another identifier or partner, or naming an original from another year | probable match |
 | an original from the same supplier in the same year, or within 92 days of its correction | probable match |
 | same date and total, unless the supplier is different; a missing value counts as equal | probable match |
 | a correction from another sender or supplier name, if the supplier assigned its own identifier | probable match |
@@ -143,7 +144,8 @@ of this partner's identifiers.
 
 Suppliers are the same if their VAT identifiers, names or identifiers agree, ignoring case, punctuation, leading zeros
 and the identifier's scheme. Otherwise they are different if their VAT identifiers, their names, or their identifiers in
-one scheme differ. Type 384 matches every type except credit notes. Concurrent deliveries of one number are serialised.
+one scheme differ. Type 384 (in X12, ´CO´) matches every type except credit notes. Numbers are compared exactly, so a
+correction under a new number leaves its original live. Concurrent deliveries of one number are serialised.
 A document that has been purged is recognised only by its exact key.
 
 ### Changed parsing or mapping

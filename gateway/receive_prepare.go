@@ -232,7 +232,8 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *
 		return messageResult{status: dedup.RefusedMsg}, nil
 	}
 	doc.ID = documentID(p.base, i)
-	j := messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: uint8(max(0, slices.Index(classes[:], doc.Class)))}
+	j := messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: uint8(max(0, slices.Index(classes[:], doc.Class))),
+		corrected: documents.IsCorrectedInvoice(doc.TypeCode)}
 	if sound == nil { // rejected by the partner's checks
 		j.status = dedup.RefusedMsg
 		p.noteWaivable(i, found)

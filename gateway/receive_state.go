@@ -103,6 +103,7 @@ type messageResult struct {
 	class    uint8      // index into classes
 
 	unsupported bool // the partner may not send this type
+	corrected   bool // its type is "corrected invoice"
 }
 
 // classes lists the document classes that messageResult.class indexes.

@@ -177,6 +177,8 @@ func (f *rowFile) next() (row gateway.ImportRow, line int, err error) {
 			unread = fmt.Sprintf("has a value in column %d, which has no name in the header", i+1)
 		case !utf8.ValidString(v):
 			unread = fmt.Sprintf("%s is not valid UTF-8: save the file as UTF-8", f.columns[i].Name)
+		case strings.ContainsRune(v, 0): // the API refuses a whole request for it
+			unread = fmt.Sprintf("%s contains a NUL character: remove it", f.columns[i].Name)
 		default:
 			*f.columns[i].Value(&row) = v
 		}

@@ -171,6 +171,12 @@ func TestImportKeys(t *testing.T) {
 			t.Errorf("%+v", m)
 		}
 	})
+	t.Run("a NUL character is reported by line", func(t *testing.T) {
+		path := importFile(t, envelopes, envelope("NUL\x00", ""))
+		if _, stderr := imported(t, exitPartly, path, "--dry-run"); !strings.Contains(stderr, path+":2: reference contains a NUL") {
+			t.Errorf("%s", stderr)
+		}
+	})
 	t.Run("faulty rows are told and not taken; mended settings take them again", func(t *testing.T) {
 		path := importFile(t, envelopes, envelope("FORMER5", ""), strings.Replace(envelope("FORMER6", ""), "acme", "talquist", 1), "a,b,c,d,e,f,g,h,i,j,k,l")
 		im, stderr := imported(t, exitPartly, path)
