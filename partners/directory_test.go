@@ -148,7 +148,7 @@ func TestTokens(t *testing.T) {
 			{"acme", "a\nb", time.Time{}, "label: must be 1 to 60 printable characters on one line"},
 			{"acme", "erp", time.Time{}, `label: partner acme already has a token "erp"; use another label, or revoke that token`},
 			{"acme", "x", clock.Now(), "expires: is in the past: 2026-03-01T12:00:00Z"},
-			{"ghost", "x", time.Time{}, "partner ghost: unknown"},
+			{"ghost", "x", time.Time{}, "partner ghost: not found"},
 		} {
 			plain, err := s.IssueToken(t.Context(), c.partner, c.label, c.expires)
 			if err == nil || err.Error() != c.want || plain != "" {

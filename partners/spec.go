@@ -26,7 +26,7 @@ type Spec struct {
 	Applied  time.Time
 }
 
-// OrganisationSpec is a `kind: Organisation` document: a company for which the gateway receives.
+// OrganisationSpec is a `kind: Organisation` document: a company that receives documents through the gateway.
 type OrganisationSpec struct {
 	ID          string       `yaml:"id" json:"id"`
 	Name        string       `yaml:"name" json:"name"`

@@ -16,7 +16,7 @@ import (
 )
 
 // ErrUnknown is wrapped when a partner or token does not exist.
-var ErrUnknown = errors.New("unknown")
+var ErrUnknown = errors.New("not found")
 
 // Store keeps the configuration in PostgreSQL.
 type Store struct {

@@ -277,7 +277,7 @@ paths:
   /organisations:
     get:
       operationId: listOrganisations
-      summary: List the organisations for which the gateway receives, ordered by ID
+      summary: List receiving organisations, ordered by ID
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/cursor"}
@@ -1010,7 +1010,7 @@ paths:
       parameters:
         - name: since
           in: query
-          description: Check messages acknowledged from this time; the default is the restore points
+          description: Check messages acknowledged since this time; by default, since each restore point
           schema: {type: string, format: date-time}
       responses:
         "200":
@@ -2669,7 +2669,7 @@ components:
             verdict: {type: string}
             outcome: {type: string}
             rules: {type: array, items: {type: string}, description: The rules applied; see docs/reference/outcomes.md}
-            detail: {type: string, description: Why it would be rejected before a key is recorded}
+            detail: {type: string, description: The reason why the delivery would be rejected before deduplication}
             receipt: {description: "The receipt that the partner would get, with placeholder IDs"}
             as2:
               type: object
@@ -3072,7 +3072,7 @@ components:
         paused_at: {type: string, format: date-time}
         paused_by: {type: string}
         reason: {type: string}
-        failure: {type: string, description: Why its target cannot be opened}
+        failure: {type: string, description: The reason why its destination is unusable}
         created_at: {type: string, format: date-time}
         changed_at: {type: string, format: date-time}
         streams:

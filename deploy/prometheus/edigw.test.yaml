@@ -527,7 +527,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
-              summary: 'A document file needs confirmation'
+              summary: 'An operator must confirm whether the ERP received an exported file'
               description: 'Writing a document file failed, or its result is unknown.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverStuck.md
   - name: EdigwHandOverStuck, is quiet

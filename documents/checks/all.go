@@ -53,7 +53,7 @@ var All = []Check{
 	{"quantity-unmapped", "warning, note", "12", incorrect, "A quantity was not mapped to a field. A warning if the line has no quantity as a result."},
 	{"check-skipped", "note", "13", missing, "A line amount or total could not be verified. The message names the check and the missing value."},
 	{"line-amount", "warning", "12", unbalanced, "Quantity × price ÷ basis, with or without allowances and charges, differs from the net amount."},
-	{"line-total", "warning", "12", unbalanced, "The lines differ from their total."},
+	{"line-total", "warning", "12", unbalanced, "The line amounts do not add up to the stated total."},
 	{"allowance-total", "warning", "12", unbalanced, "The allowances differ from their total."},
 	{"charge-total", "warning", "12", unbalanced, "The charges differ from their total."},
 	{"tax-exclusive-total", "warning", "12", unbalanced, "Lines, allowances and charges differ from the total without tax."},

@@ -285,7 +285,7 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 		d.fail("subscriptions", "try again", "%v", err)
 	case h.Shut > 0:
 		d.fail("subscriptions", "run `edigw subscriptions list` for the reason",
-			"subscriptions whose target cannot be opened: %d", h.Shut)
+			"subscriptions with an unusable destination: %d", h.Shut)
 	case h.SetAside > 0:
 		d.fail("subscriptions", "list them with `edigw subscriptions aside NAME`, then resend or dismiss them",
 			"%d events were rejected and need attention", h.SetAside)

@@ -70,7 +70,7 @@ func (d delivery) key() string {
 	return "sha256:" + d.SHA256
 }
 
-var deliveryTitles = []string{"RECEIVED", "PARTNER", "VIA", "VERDICT", "OUTCOME", "ROW", "STATUS", "BYTES", "MESSAGE ID"}
+var deliveryTitles = []string{"RECEIVED", "PARTNER", "VIA", "VERDICT", "OUTCOME", "RULE", "STATUS", "BYTES", "MESSAGE ID"}
 
 func deliveryRow(d delivery) []string {
 	outcome := d.Outcome

@@ -48,7 +48,7 @@ func (s *connectionSheet) as2(line func(format string, args ...any)) {
 	line("| Endpoint | `POST %s` |", v.URL)
 	line("| Your AS2 IDs (AS2-From) | %s |", quotedNames(v.From))
 	line("| Our AS2 IDs (AS2-To) | %s |", quotedNames(v.To))
-	line("| Signature | %s, with one of your as2_sign certificates below. SHA-256, SHA-384, SHA-512%s. RSA (PKCS "+
+	line("| Signature | %s, with one of your AS2 signing certificates below. SHA-256, SHA-384, SHA-512%s. RSA (PKCS "+
 		"#1 v1.5 or PSS) with at least %d bits, or ECDSA%s |", v.Signature, still("sha1", "sha224", "md5"), v.RSABits, ended)
 	needed, modes := v.Encryption, "CBC or GCM"+still("3des")
 	if v.Encryption == "authenticated" {
@@ -173,7 +173,7 @@ func (s *connectionSheet) as4(line func(format string, args ...any)) {
 	if v.SHA1 {
 		old = "; SHA-1 is also accepted"
 	}
-	line("| Signature | with one of your as4_sign certificates below, covering eb:Messaging, the Body and every "+
+	line("| Signature | with one of your AS4 signing certificates below, covering eb:Messaging, the Body and every "+
 		"attachment: %s. RSA keys of at least %d bits, EC keys of at least 256%s |", strings.Join(v.Signatures, ", "), v.RSABits, old)
 	encrypted, by := "optional", "RSA-OAEP (SHA-256, MGF1 with SHA-256) for an RSA certificate, otherwise "+
 		"X25519 or ECDH-ES with HKDF and AES key wrap"

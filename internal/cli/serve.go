@@ -29,7 +29,7 @@ func (c *serveCommand) Run(a *app) error {
 		hangup = a.hangup()
 	}
 	if link := s.SetupLink(a.ctx); link != "" {
-		log.Warn("open this link to become the first administrator of the console", "link", link, "holds", accounts.LinkLife.String())
+		log.Warn("open this link to become the first administrator of the console", "link", link, "expires_in", accounts.LinkLife.String())
 	}
 	log.Info("ready", "ingress", s.Access.Ingress, "operations", s.Access.URL, "version", a.programVersion())
 	stopping := s.NotifySystemd(a.ctx)

@@ -28,7 +28,7 @@ import (
 // DatabaseConfig selects the database.
 type DatabaseConfig struct {
 	DatabaseURL         string `name:"database-url" setting:"" secret:"" placeholder:"URL" help:"URL of PostgreSQL 15 to 18, such as postgres://edigw@db.example/edigw. Without it, the gateway runs the locally installed PostgreSQL in --data-dir."`
-	DatabaseConnections int32  `setting:"" default:"20" help:"Maximum number of pooled database connections. One more monitors the database."`
+	DatabaseConnections int32  `setting:"" default:"20" help:"Maximum number of pooled database connections. One additional connection is used for monitoring."`
 }
 
 // The range of supported PostgreSQL major versions.

@@ -104,7 +104,7 @@ var (
 		"Events that a target rejected and that need an operator.", nil, nil)
 	eventsOldest = prometheus.NewDesc("edigw_events_oldest_seconds",
 		"Age of the oldest event that a subscription has not yet delivered, or 0 if there is none.", nil, nil)
-	subscriptionsShut   = prometheus.NewDesc("edigw_subscriptions_shut", "Subscriptions whose target cannot be opened.", nil, nil)
+	subscriptionsShut   = prometheus.NewDesc("edigw_subscriptions_shut", "Number of subscriptions with an unusable destination.", nil, nil)
 	subscriptionsPaused = prometheus.NewDesc("edigw_subscriptions_paused", "Paused subscriptions.", nil, nil)
 )
 

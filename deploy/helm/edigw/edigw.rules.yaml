@@ -243,7 +243,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: 'A document file needs confirmation'
+          summary: 'An operator must confirm whether the ERP received an exported file'
           description: 'Writing a document file failed, or its result is unknown.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverStuck.md
       - alert: EdigwHandOverLate

@@ -142,7 +142,7 @@ acks.by.as4: Over AS4
 acks.by.folder: Into the folder
 acks.by.webhook: By webhook
 acks.empty: No acknowledgements to show.
-acks.lead: "Acknowledgements sent separately by webhook, folder, AS2 or AS4. One returned in the response is shown with its message."
+acks.lead: "Acknowledgements sent separately by webhook, folder, AS2 or AS4. Acknowledgements returned in an HTTP response appear on the message's page."
 acks.named: "{0}, reference {1}"
 acks.one: Acknowledgement
 acks.reference: Our control reference
