@@ -15,10 +15,10 @@ import (
 
 // grammar defines the command line for kong.
 type grammar struct {
-	Config      string           `placeholder:"FILE" help:"YAML configuration file. Its keys are the flag names with _ instead of -."`
-	DataDir     string           `setting:"" placeholder:"DIR" help:"Directory for the embedded PostgreSQL, the receipt log and the local API token (default: ${data_dir})."`
-	Tables      string           `setting:"" placeholder:"PATH" help:"File or directory of *.txt files with additional message structure tables, for serve, inspect and validate."`
-	ShowVersion kong.VersionFlag `name:"version" help:"Print the version and exit."`
+	Config      string      `placeholder:"FILE" help:"YAML configuration file. Its keys are the flag names with _ instead of -."`
+	DataDir     string      `setting:"" placeholder:"DIR" help:"Directory for the embedded PostgreSQL, the receipt log and the local API token (default: ${data_dir})."`
+	Tables      string      `setting:"" placeholder:"PATH" help:"File or directory of *.txt files with additional message structure tables, for serve, inspect and validate."`
+	ShowVersion versionFlag `name:"version" help:"Print the version and exit."`
 
 	dataDirDefault bool // DataDir was not set
 
@@ -179,18 +179,51 @@ func (a *app) run(args []string) (err error) {
 }
 
 func (a *app) parser(settings *settings) (*kong.Kong, error) {
-	return kong.New(a.grammar,
+	var help map[*string]string
+	parser, err := kong.New(a.grammar,
 		kong.Name("edigw"),
 		kong.Description("edigw is an EDI gateway that processes each message exactly once."),
 		kong.Writers(a.stdout, a.stderr),
 		kong.Exit(func(code int) { panic(kongExit(code)) }),
-		kong.Vars{"data_dir": a.defaultDataDir(), "version": a.versionLine()},
+		kong.Bind(a),
 		kong.Resolvers(settings),
 		kong.ValueFormatter(helpOf),
 		kong.Help(printHelp),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, Summary: true, WrapUpperBound: 100}),
 		kong.PostBuild(func(k *kong.Kong) error {
+			help = detachHelp(k.Model)
 			return attachDetails(k.Model)
 		}),
 	)
+	dataDir := a.defaultDataDir()
+	for field, text := range help {
+		*field = strings.ReplaceAll(text, "${data_dir}", dataDir)
+	}
+	return parser, err
+}
+
+// detachHelp clears the help texts of the model and returns them by field. kong would run a regular expression over
+// each of them to expand variables, which takes most of the time that a command needs to start.
+func detachHelp(model *kong.Application) map[*string]string {
+	help := map[*string]string{}
+	_ = kong.Visit(model.Node, func(node kong.Visitable, next kong.Next) error { // the visitor returns no error
+		switch n := node.(type) {
+		case *kong.Node:
+			help[&n.Help], n.Help = n.Help, ""
+		case *kong.Value:
+			help[&n.Help], n.Help = n.Help, ""
+		}
+		return next(nil)
+	})
+	return help
+}
+
+// versionFlag prints the version and exits, whatever else the command line contains.
+type versionFlag bool
+
+// BeforeReset is a kong hook.
+func (versionFlag) BeforeReset(k *kong.Kong, a *app) error {
+	fmt.Fprintln(k.Stdout, a.versionLine())
+	k.Exit(0)
+	return nil
 }
