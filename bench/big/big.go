@@ -182,8 +182,8 @@ func (b *big) receive(ctx context.Context, path string) (err error) {
 		return err
 	}
 	b.tell("receive: body in, transaction open after", "%.1f s", time.Since(begun).Seconds())
-	copied := send(g.Address, path, "big-1")
-	b.hold("receive: a copy meanwhile", copied.status == 409 && copied.bytes < b.size/4, "%d after %s of its body", copied.status, mebibytes(copied.bytes))
+	copied := sendPart(g.Address, path, "big-1", b.size/8) // the response must not wait for the rest
+	b.hold("receive: a copy meanwhile", copied.status == 409, "%d after %s of its body", copied.status, mebibytes(copied.bytes))
 	a := <-answered
 	if a.err != nil {
 		return a.err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"os"
@@ -22,7 +23,10 @@ type sent struct {
 }
 
 // send posts a file, and reads the answer while it still sends.
-func send(address, path, key string) (s sent) {
+func send(address, path, key string) sent { return sendPart(address, path, key, math.MaxInt64) }
+
+// sendPart is send, but stops writing after limit bytes of the file and waits for the response.
+func sendPart(address, path, key string, limit int64) (s sent) {
 	f, err := os.Open(path)
 	if err != nil {
 		return sent{err: err}
@@ -46,7 +50,7 @@ func send(address, path, key string) (s sent) {
 		_, err := fmt.Fprintf(conn, "POST /in/%s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nIdempotency-Key: \"%s\"\r\nContent-Type: application/EDIFACT\r\nContent-Length: %d\r\n\r\n",
 			site.Partner, address, site.Token, key, st.Size())
 		if err == nil {
-			_, err = io.CopyBuffer(counted{conn, &written}, struct{ io.Reader }{f}, make([]byte, 64<<10))
+			_, err = io.CopyBuffer(counted{conn, &written}, io.LimitReader(f, limit), make([]byte, 64<<10))
 		}
 		writing <- err
 	}()
