@@ -55,7 +55,7 @@ func TestValuesAreAuditedOrWithheld(t *testing.T) {
 			t.Errorf("%s, a report: %d", right, a.status)
 		}
 		a := r.ask(token, "POST", faulty, `{"decision":"replace","reason":"corrected"}`, "Content-Type", "application/json")
-		if !strings.Contains(a.body, "message 1 is refused") || strings.Contains(a.body, "dozen") != sees {
+		if !strings.Contains(a.body, "message 1 is rejected") || strings.Contains(a.body, "dozen") != sees {
 			t.Errorf("%s: %d %s", right, a.status, a.body)
 		}
 	}

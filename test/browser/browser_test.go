@@ -191,7 +191,7 @@ func (b *browser) sees(texts ...string) {
 	shown := b.text("main")
 	for _, text := range texts {
 		if !strings.Contains(shown, text) {
-			b.t.Fatalf("%s does not show %q:\n%s", b.at(), text, shown)
+			b.t.Errorf("%s does not show %q:\n%s", b.at(), text, shown)
 		}
 	}
 }

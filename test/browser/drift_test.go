@@ -137,7 +137,7 @@ func driftTour(t *testing.T) {
 	check(t, err)
 	for _, view := range []string{"side", "raw"} {
 		b.open(earlier + "?view=" + view)
-		b.sees("no longer kept")
+		b.sees("has been purged")
 	}
 }
 
@@ -163,7 +163,7 @@ func TestDriftEvidence(t *testing.T) {
 
 	s.api("POST", "/users", `{"person": "emil", "role": "operator"}`, nil)
 	b.open(s.driftOfTransport("2"))
-	b.sees("first delivery", "answered 422")
+	b.sees("first delivery", "response 422")
 	b.click(".drift-assign summary")
 	b.submit("#assign", "person", "emil")
 	b.sees("Assigned to emil")

@@ -80,7 +80,7 @@ func messagesTour(t *testing.T) {
 	b.sees("64 characters")
 	b.look("messages-error")
 	b.open("/messages")
-	b.sees("New Valid Processed Delivered", "Duplicate Valid Already done", "Drift Not judged Held for review", "New Invalid Not processed", "Valid Processed Pending", "Not verified")
+	b.sees("New Valid Processed Delivered", "Duplicate Valid Already done", "Drift Not validated Held for review", "New Invalid Not processed", "Valid Processed Pending", "Not verified")
 	b.look("messages")
 
 	b.pressOn("j\r")

@@ -36,7 +36,7 @@ func operationsTour(t *testing.T) {
 	b.open("/")
 
 	badMorning(s, far)
-	for _, text := range []string{"1 critical drift", "2 dead letters", "1 undelivered acknowledgement", "1 stuck outbox item", "1 event set aside",
+	for _, text := range []string{"1 critical drift", "2 dead letters", "1 undelivered acknowledgement", "1 stuck outbox item", "1 parked event",
 		"1 certificate to renew", "1 silent partner", "1 gap in numbering", "Processing failed 2"} {
 		b.awaits(text) // the page is not loaded again
 	}

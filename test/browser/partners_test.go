@@ -33,7 +33,7 @@ func partnersFirstMessage(t *testing.T, s *site, b *browser) {
 	b.follow("#new")
 	b.submit("#partner", "name", "Muster Kaffee & Söhne", "id", "Muster Kaffee", "our.name", "Nordhandel AG", "our.identifiers", "14:9520002000019",
 		"certificates", "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----")
-	b.sees("Partner ID: ", "Identifiers: this is required", "Organisation id: this is required", "contains a private key")
+	b.sees("Partner ID: ", "Identifiers: this is required", "Organisation ID: this is required", "contains a private key")
 	b.lacks("c2VjcmV0")
 	b.look("partner-new-faults")
 	b.submit("#partner", "id", "muster-kaffee", "identifiers", "9520001000010:14\nZZ:MUSTER", "our.id", "nordhandel")
@@ -86,11 +86,11 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.open("/partners/_new")
 	b.submit("#partner", "name", "Papierwerk Lindau Verpackungs- und Wellpappenerzeugnisse GmbH & Co. KG <Werk Süd>", "id", "muster-kaffee",
 		"identifiers", "14:9520001000010", "transport", "as2", "as2.names", "PAPIERWERK", "as2.encryption", "required", "certificates", pasted)
-	b.sees("muster-kaffee exists already", "Our AS2 name: this is required")
+	b.sees("muster-kaffee already exists", "Our AS2 name: this is required")
 	b.submit("#partner", "id", "papierwerk", "our.as2.names", "NORDHANDEL")
 	b.sees("belongs to partner muster-kaffee")
 	b.submit("#partner", "identifiers", "14:9520001000027")
-	b.sees("Certificate ends in 12 days", "lacks a key")
+	b.sees("Certificate expires in 12 days", "lacks a key")
 	b.submit("#our-keys")
 	b.sees("restarted with a master key")
 	b.look("partner-no-key")
@@ -110,7 +110,7 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.submit("#add", "label", "successor", "from", "2999-01-01")
 	b.sees("would never be used")
 	b.submit("#add", "from", "") // the file need not be dropped again
-	b.sees("Ends in 12 days", "Overlaps with successor")
+	b.sees("Expires in 12 days", "Overlaps with successor")
 	b.click(".partners-certificate summary")
 	b.look("partner-certificates")
 	b.follow("[value=retire]")
@@ -233,7 +233,7 @@ func partnersFromFiles(t *testing.T, s *site, b *browser) {
 	b.submit("#state")
 	b.sees("is paused.", "From a file, read-only")
 	b.open("/partners")
-	b.sees("Receiving", "No messages yet", "Certificate ends in 12 days")
+	b.sees("Receiving", "No messages yet", "Certificate expires in 12 days")
 	b.look("partners")
 
 	before = s.count(revisions)

@@ -61,7 +61,7 @@ func retentionTour(t *testing.T) {
 	b.sees("Retry window: 30d is longer than dedup_window")
 	b.look("partner-retention")
 	b.submit("#windows", "dedup_window", "40", "retry_window", "10", "reuse_after", "35")
-	b.sees("400 days → 40 days", "For good → 45 days", "has repeated a message after 24 days", "Due without the change: nothing",
+	b.sees("400 days → 40 days", "Forever → 45 days", "has repeated a message after 24 days", "Due without the change: nothing",
 		"Message keys muster-kaffee 3", "A drift is undecided", "Under a legal hold", "at least 7 days")
 	b.look("retention-preview")
 	s.api("PATCH", "/partners/muster-kaffee", `{"name": "Muster Kaffee AG"}`, nil, "If-Match", `"1"`)
@@ -105,5 +105,5 @@ func retentionTour(t *testing.T) {
 	b.open("/partners/muster-kaffee/retention")
 	b.submit("#windows", "dedup_window", "", "documents.invoice", "", "legal_hold", "true")
 	b.submit("#confirm")
-	b.sees("as one. 400 days Default", "their lines. For good Default", "A legal hold is in force")
+	b.sees("are recognised. 400 days Default", "their lines. Forever Default", "A legal hold is in force")
 }

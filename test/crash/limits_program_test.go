@@ -109,7 +109,7 @@ func TestLimitsOfTheProgram(t *testing.T) {
 		{"5,000 fields of a header for an operator", get(gateway.operations+"/readyz", fields), 431, ""},
 		{"more interchanges than a delivery may hold", delivery(of(strings.Repeat("UNB+UNOC:3+A+B+261129:1015+1'UNZ+0+1'", 10_001))), 422, "more than 10000 interchanges"},
 		{"more segments than a message may have", delivery(within("REF2", "", "A'", 2_100_000)), 422, "more than 1000000 segments"},
-		{"an element of more than a message may have", delivery(within("REF3", "FTX+AAI+++", "x", 65<<20)), 422, "larger than 67108864 bytes"},
+		{"an element of more than a message may have", delivery(within("REF3", "FTX+AAI+++", "x", 65<<20)), 422, "limit of 67108864 bytes"},
 		{"4 MB of elements", as4(endless(soap, "<a/>", 4<<20, "</S12:Envelope>")), 0, "EBMS:0009"},
 		{"levels of nesting", as4(endless(soap, "<a>", 100<<10, "</S12:Envelope>")), 0, "EBMS:0009"},
 		{"a DTD", as4(of(`<!DOCTYPE x [<!ENTITY a "b">]>` + soap + `&a;</S12:Envelope>`)), 0, "EBMS:0009"},
