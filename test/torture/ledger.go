@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 )
@@ -77,6 +78,17 @@ type item struct {
 	Acknowledgement *struct {
 		Content string `json:"content"`
 	} `json:"acknowledgement"`
+}
+
+// tookEffect reports whether the response says that the interchange, or a document in it, was accepted.
+func (it item) tookEffect() bool {
+	accepted := func(d itemDocument) bool { return d.State == "posted" || d.State == "absorbed" || d.State == "held" }
+	return it.Problem == "" || it.Problem == "not-processed" && slices.ContainsFunc(it.Documents, accepted)
+}
+
+// partlyRejected reports whether some of the interchange's messages were rejected and the others were processed.
+func (it item) partlyRejected() bool {
+	return it.Outcome == "partly" && !slices.ContainsFunc(it.Documents, func(d itemDocument) bool { return d.State == "dead" })
 }
 
 // itemDocument is a document of an interchange.

@@ -138,7 +138,12 @@ func (o *online) see(d *delivery) {
 }
 
 func (l *legal) allows(d *delivery, problem string) bool {
-	if l.status != d.status || l.problem != problem || !slices.Contains(l.outcomes, d.receipt.Outcome) || !slices.Contains(l.verdicts, d.verdict) {
+	outcomes := l.outcomes
+	if d.status/100 == 4 && slices.ContainsFunc(d.receipt.items, item.tookEffect) ||
+		d.status == 202 && slices.ContainsFunc(d.receipt.items, item.partlyRejected) {
+		outcomes = []string{"partly"} // never "rejected" when something was posted
+	}
+	if l.status != d.status || l.problem != problem || !slices.Contains(outcomes, d.receipt.Outcome) || !slices.Contains(l.verdicts, d.verdict) {
 		return false
 	}
 	if l.when == nil || d.transportDrift() && l.when(d.sender) {
