@@ -4,10 +4,11 @@ info:
   version: "1"
   summary: Manage partners, and inspect messages, documents and drift.
   description: >-
-    Served on the operations listener under /api/v1. Every route except this document and the document schema
-    requires a bearer token. x-role gives the minimum role: viewer, consumer, operator, approver or admin, each of
-    which includes the earlier ones. Lists are paginated; "next", if present, is the cursor of the next page.
-    Unknown parameters are rejected. Errors are application/problem+json (RFC 9457).
+    The API is served on the operations listener under /api/v1. Every endpoint requires a bearer token, except those
+    that return this OpenAPI document and the document schema. x-role gives the minimum role for an endpoint:
+    viewer, consumer, operator, approver or admin. Each role includes the permissions of the roles before it. Lists
+    are paginated; "next", if present, is the cursor of the next page. Unknown parameters are rejected. Errors are
+    returned as application/problem+json (RFC 9457).
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -19,7 +20,7 @@ paths:
   /openapi.json:
     get:
       operationId: openAPI
-      summary: This document
+      summary: Get the OpenAPI document
       security: []
       responses:
         "200":
@@ -32,7 +33,9 @@ paths:
     get:
       operationId: documentSchema
       summary: JSON Schema of a document
-      description: Draft 2020-12. Each field has a description, and its EN 16931 business term as its title.
+      description: >-
+        The schema uses JSON Schema draft 2020-12. Each field has a description, and the field's title is its EN
+        16931 business term.
       security: []
       responses:
         "200":
@@ -55,11 +58,11 @@ paths:
           schema: {type: string, enum: [active, paused]}
         - name: identifier
           in: query
-          description: An interchange ID of the partner, with its qualifier (14:9520001000010) or without
+          description: Filter by interchange ID, with or without the qualifier (for example, 14:9520001000010)
           schema: {type: string, minLength: 1}
         - name: type
           in: query
-          description: A message type that the partner may send
+          description: Return only partners that are allowed to send this message type
           schema: {type: string, minLength: 1}
         - name: with
           in: query
@@ -81,16 +84,17 @@ paths:
       operationId: applyPartners
       summary: Create or update partners and organisations from YAML
       description: >-
-        Accepts one or more YAML documents, as described in docs/reference/partners.md. Partners that they do not
-        name are unchanged. If there is any error, nothing is applied. Tokens given as env or file are rejected;
-        the command line resolves those before sending. If-Match, with the ETag of GET /configuration or of a
-        diff, applies the YAML only if the configuration has not changed since. Otherwise the status is 412, and
-        errors lists the intervening changes.
+        Accepts one or more YAML documents, as described in docs/reference/partners.md. Partners that are not in the
+        YAML are left unchanged. If there is any error, nothing is applied. Tokens given as env or file references
+        are rejected; the CLI resolves these references before sending the request. To guard against concurrent
+        changes, set If-Match to the ETag from GET /configuration or POST /configuration/diff. If the configuration
+        has changed since then, the request fails with status 412 and the errors field lists the changes.
       x-role: admin
       parameters:
         - name: managed_by
           in: query
-          description: How these partners and organisations are managed from now on; the default is file
+          description: >-
+            Whether these partners and organisations will be managed in a file (the default) or in the console
           schema: {type: string, enum: [file, console]}
         - name: If-Match
           in: header
@@ -131,7 +135,7 @@ paths:
         "200":
           description: The partner
           headers:
-            ETag: {description: "Its revision, for If-Match", schema: {type: string}}
+            ETag: {description: "The partner's revision, for use in If-Match", schema: {type: string}}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Partner"}
@@ -141,8 +145,8 @@ paths:
       summary: Change individual settings of a partner
       description: >-
         Accepts a JSON merge patch (RFC 7396) of the partner's configuration. A null value resets a setting to its
-        default. If-Match must give the partner's ETag. The status is 428 if it is missing, and 412 if the partner
-        has changed since.
+        default. The If-Match header must contain the partner's ETag. Returns 428 if the header is missing, and 412
+        if the partner has changed since the ETag was retrieved.
       x-role: admin
       parameters:
         - name: If-Match
@@ -186,7 +190,7 @@ paths:
       x-role: viewer
       responses:
         "200":
-          description: The traffic baseline and the amount of data that it is based on
+          description: The traffic baseline and the amount of data used to calculate it
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Habits"}
@@ -198,8 +202,8 @@ paths:
       operationId: tryPartner
       summary: Test a payload or certificate in a dry run
       description: >-
-        The payload is evaluated as if the partner had just sent it over plain HTTP, including duplicate and drift
-        detection. Nothing is stored. The certificate is checked for every purpose.
+        Evaluates the payload as if the partner had just sent it over plain HTTP, including duplicate and drift
+        detection. Nothing is stored. A certificate is checked against every certificate purpose.
       x-role: operator
       requestBody:
         required: true
@@ -254,7 +258,8 @@ paths:
       operationId: restorePartner
       summary: Restore an earlier revision as a new revision
       description: >-
-        Current tokens and certificates are kept. The response lists the labels of those that were not restored.
+        The current tokens and certificates are kept. The response lists the labels of any tokens and certificates
+        that were not restored.
       x-role: admin
       parameters:
         - name: credentials
@@ -264,7 +269,8 @@ paths:
         - name: If-Match
           in: header
           required: false
-          description: The ETag of GET /configuration; nothing is restored if anything has changed since
+          description: >-
+            The ETag from GET /configuration. If the configuration has changed since then, nothing is restored
           schema: {type: string, pattern: '^"(0|[1-9][0-9]{0,17})"$'}
           example: '"3"'
       responses:
@@ -317,7 +323,8 @@ paths:
       operationId: exportConfiguration
       summary: Export partners and organisations as YAML
       description: >-
-        Applying the export changes nothing. It includes the digests of declared tokens, but not issued tokens.
+        The export can be applied again without causing any changes. It includes the digests of tokens declared in
+        YAML, but does not include issued tokens.
       x-role: admin
       parameters:
         - name: partner
@@ -327,14 +334,14 @@ paths:
         - name: revision
           in: query
           description: >-
-            With partner, export that partner at this revision, with its current tokens and certificates. Applying
-            the result restores the revision
+            The partner revision to export; use together with the partner parameter. The export contains the
+            partner's current tokens and certificates. Applying it restores the revision
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
           description: The YAML
           headers:
-            ETag: {description: "The version of the whole configuration, for If-Match", schema: {type: string}}
+            ETag: {description: "The version of the whole configuration, for use in If-Match", schema: {type: string}}
           content:
             application/yaml:
               schema: {type: string}
@@ -356,7 +363,7 @@ paths:
         "200":
           description: The changes that would be made
           headers:
-            ETag: {description: "The configuration version used for the comparison, for If-Match", schema: {type: string}}
+            ETag: {description: "The configuration version used for the comparison, for use in If-Match", schema: {type: string}}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Changes"}
@@ -366,10 +373,11 @@ paths:
       - {$ref: "#/components/parameters/partnerInPath"}
     post:
       operationId: supplyKeys
-      summary: Create the gateway keys that a partner's AS2 and AS4 settings need
+      summary: Create the gateway keys required by a partner's AS2 and AS4 settings
       description: >-
-        A key is created only for purposes that have none. If an existing key does not fit the partner's AS4 profile, the
-        request is rejected and no key is created. Requires a master key. Private keys are never returned.
+        Creates a key for each purpose that does not have one yet. If an existing key is incompatible with the
+        partner's AS4 profile, the request is rejected and no key is created. Requires a master key. Private keys
+        are never returned.
       x-role: admin
       responses:
         "204": {description: All keys exist; their certificates are in the partner's connection details}
@@ -406,7 +414,7 @@ paths:
     delete:
       operationId: revokePartnerToken
       summary: Revoke a partner token permanently
-      description: Any partner YAML that still declares the token is rejected afterwards.
+      description: After the token is revoked, any partner YAML that still declares it is rejected.
       x-role: admin
       responses:
         "204": {description: Revoked}
@@ -415,7 +423,7 @@ paths:
     get:
       operationId: listMessages
       summary: List journal entries, newest first
-      description: There is one item for each interchange of each delivery. A retry is a separate delivery.
+      description: Returns one item for each interchange in each delivery. A retry counts as a separate delivery.
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -425,7 +433,9 @@ paths:
           schema: {enum: [http, as2, as4, worker]}
         - name: verdict
           in: query
-          description: How the delivery was classified against earlier ones; refused if it failed verification
+          description: >-
+            Filter by how the delivery was classified in comparison with earlier deliveries. The value refused means
+            that the delivery failed verification
           schema: {enum: [first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, refused]}
         - name: outcome
           in: query
@@ -433,7 +443,7 @@ paths:
           schema: {enum: [accepted, partly, rejected, quarantined, received, dead]}
         - name: document
           in: query
-          description: Number of a document in the interchange
+          description: Return only interchanges that contain a document with this number
           schema: {type: string, minLength: 1}
         - name: reference
           in: query
@@ -442,13 +452,15 @@ paths:
         - name: sha256
           in: query
           description: >-
-            Digest of the interchange as received (an item's payload_sha256), which differs from the file's digest if the file holds other data too
+            Filter by the digest of the interchange as received (payload_sha256 in the response). This differs from
+            the digest of the file if the file also contains other data
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - name: acknowledgement
           in: query
           description: >-
-            Whether the acknowledgement was delivered (separately or in the response), is still being retried, or failed or
-            has an unknown result. If there are several, the worst state applies
+            Filter by acknowledgement state: delivered (separately or in the response), pending (still being
+            retried) or failed (delivery failed or its result is unknown). If an entry has several acknowledgements,
+            the worst state applies
           schema: {enum: [delivered, pending, failed]}
         - name: after
           in: query
@@ -493,12 +505,13 @@ paths:
       operationId: rawMessage
       summary: Download a payload as received
       description: >-
-        Always sent as an attachment. Requires the right to view payloads, and is recorded in the audit log.
+        The payload is always returned as an attachment. Requires permission to view payloads. The download is
+        recorded in the audit log.
       x-role: operator
       parameters:
         - name: sha256
           in: query
-          description: Digest of the variant; the default is the current one
+          description: The digest of the payload variant. Defaults to the current variant
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
       responses:
         "200":
@@ -515,12 +528,12 @@ paths:
       summary: Get part of a payload as parsed segments with their findings
       description: >-
         Returns up to 300 segments or 32 KiB, parsed with the partner's current settings. A payload over 8 MiB is
-        returned as text only. Requires the right to view payloads, and is recorded in the audit log.
+        returned as text only. Requires permission to view payloads. Access is recorded in the audit log.
       x-role: operator
       parameters:
         - name: sha256
           in: query
-          description: Digest of the variant; the default is the current one
+          description: The digest of the payload variant. Defaults to the current variant
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - name: offset
           in: query
@@ -541,8 +554,8 @@ paths:
       operationId: listMessageEvents
       summary: List the events and notices about a message, oldest first
       description: >-
-        Returns up to 200 events written within five seconds of one of the message's deliveries, drift alerts,
-        acknowledgements or audit entries.
+        Returns up to 200 events. An event is included if it was written within five seconds of a delivery, drift
+        alert, acknowledgement or audit entry for the message.
       x-role: viewer
       responses:
         "200":
@@ -565,7 +578,9 @@ paths:
       parameters:
         - name: seq
           in: query
-          description: Index of the interchange in the delivery; returns the partner's first entry at or after it
+          description: >-
+            The index of the interchange in the delivery. The partner's first journal entry at or after this index
+            is returned
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
@@ -585,15 +600,16 @@ paths:
       operationId: rawDelivery
       summary: Download a request that failed verification
       description: >-
-        Returns the request body of a refused delivery as received, still signed and encrypted, until it is
-        purged. Always sent as an attachment, and recorded in the audit log.
+        Returns the request body of a refused delivery exactly as received, still signed and encrypted. The body is
+        available until it is purged, and is always returned as an attachment. The download is recorded in the audit
+        log.
       x-role: operator
       parameters:
         - name: with
           in: query
           description: >-
-            header: prepend the request's MIME headers, so that openssl and other tools can verify and decrypt the
-            result
+            Set to header to prepend the request's MIME headers, so that openssl and other tools can verify and
+            decrypt the download
           schema: {enum: [header]}
       responses:
         "200":
@@ -631,7 +647,9 @@ paths:
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page, ordered by partner and key; limit counts the keys examined, so a page may be empty
+          description: >-
+            A page of payloads, ordered by partner and key. The limit applies to the number of keys examined, so a
+            page may be empty
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RefusedPage"}
@@ -667,7 +685,7 @@ paths:
         - {$ref: "#/components/parameters/messageID"}
         - name: state
           in: query
-          description: undecided means open, in_review or awaiting_approval
+          description: Filter by state. The value undecided matches open, in_review and awaiting_approval
           schema: {enum: [undecided, open, in_review, awaiting_approval, resolved, auto_resolved]}
         - name: kind
           in: query
@@ -687,7 +705,7 @@ paths:
           schema: {type: string, minLength: 1}
         - name: alert_id
           in: query
-          description: Return only this alert, without reading its payloads for a comparison
+          description: Return only the alert with this ID. Its payloads are not loaded or compared
           schema: {type: string, format: uuid}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -711,20 +729,21 @@ paths:
       operationId: showDrift
       summary: Get a drift alert with a segment-level comparison
       description: >-
-        Payload values are shown to operators and higher roles, and access is recorded in the audit log. A viewer
-        gets the class, severity, summary and counts, and the kind and location of each change; before, after,
-        item and segment text are omitted or empty.
+        Operators and higher roles can see payload values, and their access is recorded in the audit log. Viewers
+        see only the class, severity, summary and counts, and the kind and location of each change. For viewers, the
+        before, after and item fields and the segment text are omitted or empty.
       x-role: viewer
       parameters:
         - name: digest
           in: query
           description: >-
-            Which payload of the alert to compare. The default is that of the proposal, otherwise the latest
-            undecided one, otherwise the latest
+            The digest of the payload to compare. Defaults to the payload of the proposed decision. If there is no
+            proposal, defaults to the latest undecided payload or, failing that, the latest payload
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - name: interchange
           in: query
-          description: Which of the differing interchanges to compare, counted from 1; the default is the first
+          description: >-
+            The position of the interchange to compare among those that differ, starting at 1. Defaults to the first
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
@@ -756,7 +775,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Ruling"}
         "202":
-          description: A proposal is still pending
+          description: A proposed decision is still awaiting approval
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Ruling"}
@@ -769,7 +788,7 @@ paths:
         schema: {type: string, format: uuid}
     post:
       operationId: decideDrift
-      summary: Decide a drift alert
+      summary: Submit a decision on a drift alert
       x-role: operator
       requestBody:
         required: true
@@ -797,12 +816,14 @@ paths:
         schema: {type: string, format: uuid}
     post:
       operationId: approveDrift
-      summary: Approve another user's proposal
+      summary: Approve a decision proposed by another user
       x-role: approver
       parameters:
         - name: proposed_at
           in: query
-          description: The `at` value of the proposal to approve; a different proposal is not approved
+          description: >-
+            The `at` timestamp of the proposal to approve. If the current proposal has a different timestamp, it is
+            not approved
           schema: {type: string, format: date-time}
         - name: dry_run
           in: query
@@ -823,12 +844,14 @@ paths:
         schema: {type: string, format: uuid}
     post:
       operationId: withdrawDrift
-      summary: Withdraw a proposal
+      summary: Withdraw a proposed decision
       x-role: operator
       parameters:
         - name: proposed_at
           in: query
-          description: The `at` value of the proposal to withdraw; a different proposal is not withdrawn
+          description: >-
+            The `at` timestamp of the proposal to withdraw. If the current proposal has a different timestamp, it is
+            not withdrawn
           schema: {type: string, format: date-time}
       requestBody:
         required: true
@@ -902,7 +925,7 @@ paths:
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page; the state stuck means given_up or unknown
+          description: A page of delivery tasks. The filter state=stuck matches tasks in the given_up or unknown state
           content:
             application/json:
               schema: {$ref: "#/components/schemas/EffectPage"}
@@ -912,7 +935,7 @@ paths:
   /effects/resolve:
     post:
       operationId: resolveEffect
-      summary: Resolve a delivery task that was given up or has an unknown result
+      summary: Resolve a delivery task that failed permanently or has an unknown result
       x-role: operator
       requestBody:
         required: true
@@ -927,11 +950,11 @@ paths:
   /overview:
     get:
       operationId: showOverview
-      summary: Get open work, the last 24 hours of traffic, and process health
+      summary: Get an overview of outstanding work, traffic in the last 24 hours, and process health
       x-role: viewer
       responses:
         "200":
-          description: Drift counts are current; the others may be up to ten seconds old
+          description: The overview. Drift counts are current; other counts may be up to ten seconds old
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Overview"}
@@ -955,7 +978,7 @@ paths:
       x-role: viewer
       responses:
         "200":
-          description: The state, shared by all processes
+          description: The outbound delivery state, which is shared by all gateway processes
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Outgoing"}
@@ -963,7 +986,7 @@ paths:
   /outgoing/hold:
     post:
       operationId: holdOutgoing
-      summary: Hold outbound delivery; requests in progress complete
+      summary: Put outbound delivery on hold, allowing requests in progress to finish
       x-role: operator
       requestBody:
         required: true
@@ -983,8 +1006,8 @@ paths:
       operationId: confirmOutgoing
       summary: Resume outbound delivery
       description: >-
-        After a restore, this confirms that the database is the production one. The response and the audit log
-        record the backlog.
+        After a database restore, this request also confirms that the restored database is the production database.
+        The backlog is returned in the response and recorded in the audit log.
       x-role: admin
       requestBody:
         required: true
@@ -1004,8 +1027,9 @@ paths:
       operationId: showRecovery
       summary: List acknowledged messages that are missing after a restore
       description: >-
-        Reads the receipt log that the gateways of one data directory keep outside the database. Messages that
-        have been resent are omitted. If no restore was detected, nothing is checked unless `since` is given.
+        Checks the receipt log, which is stored outside the database and shared by all gateways that use the same
+        data directory. Messages that have been resent are omitted. If no restore was detected, the check runs only
+        when `since` is given.
       x-role: viewer
       parameters:
         - name: since
@@ -1022,7 +1046,7 @@ paths:
   /retention/status:
     get:
       operationId: showPurge
-      summary: Get the purge status and its latest run
+      summary: Get the purge status and the latest purge run
       x-role: viewer
       responses:
         "200":
@@ -1074,8 +1098,9 @@ paths:
       operationId: previewPurge
       summary: Preview what a purge would delete and keep
       description: >-
-        Counts are exact and use the purge's own rules on one snapshot. This reads all expired data. If it takes
-        more than five minutes, the status is 503; no estimate is returned.
+        Returns exact counts by applying the purge rules to a single database snapshot. The preview reads all
+        expired data. If it takes more than five minutes, the request fails with status 503 and no estimate is
+        returned.
       x-role: operator
       responses:
         "200":
@@ -1086,11 +1111,12 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: previewConfiguration
-      summary: Preview what a purge would delete if this YAML were applied
+      summary: Preview how a YAML configuration change would affect the purge
       description: >-
-        Lists each partner whose own or inherited retention periods would change, with a purge preview under the
-        current periods and one under the new periods after the grace period. Nothing is changed. Pass the ETag in
-        If-Match to PUT /partners to apply the YAML only if the configuration is unchanged.
+        Lists each partner whose own or inherited retention periods would change. Each partner has two purge
+        previews: one for the current periods, and one for the new periods once the grace period has ended. Nothing
+        is changed. To apply the YAML only if the configuration has not changed since the preview, pass the returned
+        ETag to PUT /partners in If-Match.
       x-role: operator
       requestBody:
         required: true
@@ -1105,7 +1131,7 @@ paths:
         "200":
           description: The preview
           headers:
-            ETag: {description: "The configuration version used for the preview, for If-Match", schema: {type: string}}
+            ETag: {description: "The configuration version used for the preview, for use in If-Match", schema: {type: string}}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RetentionChanges"}
@@ -1114,7 +1140,7 @@ paths:
     post:
       operationId: beginPurge
       summary: Start a purge run in this process
-      description: Returns the initial report. Follow progress with GET /retention/runs/{run_id}.
+      description: Returns the initial report of the run. Use GET /retention/runs/{run_id} to track its progress.
       x-role: admin
       responses:
         "202":
@@ -1243,7 +1269,7 @@ paths:
   /retention/confirm-clock:
     post:
       operationId: confirmClock
-      summary: Confirm the database clock after a jump
+      summary: Confirm that the database clock is correct after a time jump
       x-role: admin
       requestBody:
         required: true
@@ -1272,7 +1298,7 @@ paths:
           schema: {type: string, minLength: 1}
         - name: state
           in: query
-          description: Only those whose delivery is not confirmed
+          description: Return only acknowledgements whose delivery has not been confirmed
           schema: {enum: [undelivered]}
         - name: acceptance
           in: query
@@ -1280,7 +1306,7 @@ paths:
           schema: {enum: [unknown, received, accepted, accepted with errors, partly accepted, rejected]}
         - name: answer_message_id
           in: query
-          description: Key of the partner's interchange that responded to the acknowledgement
+          description: Filter by the key of the interchange in which the partner responded to the acknowledgement
           schema: {type: string, minLength: 1}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -1299,19 +1325,19 @@ paths:
       parameters:
         - name: after
           in: query
-          description: "\"next\" from the previous response; omit it to start at the oldest event"
+          description: The value of "next" from the previous response. Omit it to start at the oldest event
           schema: {type: string, minLength: 1, pattern: "^[A-Za-z0-9_-]+$"}
         - {$ref: "#/components/parameters/partner"}
         - name: type
           in: query
           description: >-
-            Comma-separated types such as document.created or document.*; notices such as alert.* must be listed
-            explicitly
+            A comma-separated list of event types, such as document.created or document.*. Notices, such as alert.*,
+            are returned only if you list them explicitly
           schema: {type: string, minLength: 1}
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page; continue with next, even if it is empty
+          description: A page of events. Use next to continue, even if the page is empty
           content:
             application/json:
               schema: {$ref: "#/components/schemas/EventPage"}
@@ -1352,8 +1378,8 @@ paths:
         - name: type
           in: query
           description: >-
-            Only subscriptions to a type such as document.created, or to any type matching a pattern such as
-            document.*
+            Return only subscriptions to this event type (such as document.created), or to any type that matches
+            this pattern (such as document.*)
           schema: {type: string, minLength: 1}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -1375,15 +1401,17 @@ paths:
         "200":
           description: The subscription
           headers:
-            ETag: {description: "Its revision, for If-Match", schema: {type: string}}
+            ETag: {description: "The subscription's revision, for use in If-Match", schema: {type: string}}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Subscription"}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putSubscription
-      summary: Create or update a subscription, keeping its position
-      description: With If-Match, the subscription is changed only if its ETag matches. Otherwise the status is 412.
+      summary: Create or update a subscription, keeping its position in the event stream
+      description: >-
+        If the If-Match header is set and does not match the subscription's ETag, the request fails with status 412
+        and nothing is changed.
       x-role: admin
       parameters:
         - name: If-Match
@@ -1401,7 +1429,7 @@ paths:
         "200":
           description: The updated subscription
           headers:
-            ETag: {description: "Its revision, for If-Match", schema: {type: string}}
+            ETag: {description: "The subscription's revision, for use in If-Match", schema: {type: string}}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Subscription"}
@@ -1409,7 +1437,7 @@ paths:
     delete:
       operationId: deleteSubscription
       summary: Delete a subscription and its state
-      description: With If-Match, the subscription is deleted only if its ETag matches.
+      description: If the If-Match header is set, the subscription is deleted only if the header matches its ETag.
       x-role: admin
       parameters:
         - name: If-Match
@@ -1446,7 +1474,7 @@ paths:
       - {$ref: "#/components/parameters/subscriptionInPath"}
     post:
       operationId: pauseSubscription
-      summary: Pause a subscription, or one partner's events
+      summary: Pause a subscription for all partners or for one partner
       x-role: operator
       requestBody:
         required: true
@@ -1533,7 +1561,8 @@ paths:
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page; limit counts keys, each of which may have several payloads
+          description: >-
+            A page of payloads. The limit applies to the number of keys, and each key may have several payloads
           content:
             application/json:
               schema: {$ref: "#/components/schemas/DeadLetterPage"}
@@ -1582,11 +1611,12 @@ paths:
       operationId: listDocuments
       summary: List invoices and despatch advices, newest first
       description: >-
-        Without a partner, each partner is searched in turn. number, number_prefix, message_id, order_reference
-        and sscc use an index, and class and live can be used alone. Any other filter also needs one of those, or
-        a received_from at most 366 days before received_to or now; otherwise the status is 422. If no index
-        applies, or very many documents match a prefix, order or SSCC, a page examines at most 50,000 documents
-        and may be short or empty while still having next.
+        If no partner is given, all partners are searched one after another. The filters number, number_prefix,
+        message_id, order_reference and sscc use an index. The filters class and live can also be used on their own.
+        Any other filter must be combined with one of the filters above, or with a received_from that is at most 366
+        days before received_to (by default, now); otherwise the request fails with status 422. If no index applies,
+        or if a very large number of documents match a prefix, order reference or SSCC, at most 50,000 documents are
+        examined per page. A page may then be short or empty and still include a next cursor.
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -1629,11 +1659,12 @@ paths:
       operationId: exportDocuments
       summary: Export all matching documents in one streamed response
       description: >-
-        Documents are ordered by partner, oldest first. Each one that exists at the start appears once; later
-        arrivals are omitted. If the export fails, the connection is closed without completing the response. The
-        export is recorded in the audit log before the first byte, and its totals before the last. The trailers
-        Edigw-Documents and Edigw-Left-Out give the number exported and the number omitted. If a zip file is full,
-        Edigw-Next gives the document after which to continue. HTTP/1.0 is not supported.
+        Documents are ordered by partner, oldest first. Each document that exists when the export starts appears
+        once; documents that arrive later are omitted. If the export fails, the connection is closed without
+        completing the response. The export is recorded in the audit log before the first byte is sent, and its
+        totals are recorded before the last byte is sent. The trailers Edigw-Documents and Edigw-Left-Out give the
+        number of documents exported and omitted. If a zip file reaches its limit, pass the Edigw-Next trailer in
+        the after parameter to continue. HTTP/1.0 is not supported.
       x-role: consumer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -1662,31 +1693,33 @@ paths:
         - name: format
           in: query
           description: >-
-            jsonl (the default) has one document per line, as described by /schemas/document.json. csv has a
-            header row (RFC 4180, UTF-8). ubl is a zip file with a UBL 2.1 file for each invoice, and
-            manifest.jsonl, which lists what UBL could not represent
+            The export format. jsonl (the default) has one document per line, as described by
+            /schemas/document.json. csv has a header row (RFC 4180, UTF-8). ubl is a zip file that contains a UBL
+            2.1 file for each invoice, and a manifest.jsonl file that lists the data that could not be represented
+            in UBL
           schema: {enum: [jsonl, csv, ubl]}
         - name: rows
           in: query
-          description: For CSV, one row per document (the default) or per line
+          description: Whether a CSV export has one row per document (the default) or one row per line item
           schema: {enum: [documents, lines]}
         - name: cells
           in: query
           description: >-
-            For CSV. guarded (the default) puts an apostrophe before text that a spreadsheet would treat as a
-            formula, both at the start of a value and wherever a spreadsheet might split the value
+            How CSV values are escaped. guarded (the default) inserts an apostrophe before text that a spreadsheet
+            would treat as a formula, both at the start of a value and wherever a spreadsheet might split the value
           schema: {enum: [guarded, as-sent]}
         - name: include_tests
           in: query
           description: >-
-            Also export test documents, which are omitted by default. They have test true in JSON,
-            the state test in CSV, and a note and the folder test/ in UBL.
+            Also export test documents, which are omitted by default. In JSON, their test field is true. In CSV,
+            their state is test. In UBL, they contain a note and are placed in the test/ folder.
           schema: {enum: ["true"]}
         - name: after
           in: query
           description: >-
-            Continue after this document, with the rest of its partner and then the following partners. An
-            incomplete export returns this value in the trailer Edigw-Next
+            Resume the export after the document with this ID. The export continues with the remaining documents of
+            the same partner, followed by the remaining partners. An incomplete export returns this ID in the
+            Edigw-Next trailer
           schema: {type: string, format: uuid}
       responses:
         "200":
@@ -1723,8 +1756,8 @@ paths:
       operationId: reportDocument
       summary: Report the ERP status of a document
       description: >-
-        A drift decision cannot replace or cancel a document reported as posted or paid until it is reported as
-        refused. Repeating a report is allowed.
+        Once a document is reported as posted or paid, a drift decision cannot replace or cancel it unless it is
+        later reported as refused. The same status can be reported more than once.
       x-role: consumer
       requestBody:
         required: true
@@ -1747,7 +1780,7 @@ paths:
       parameters:
         - name: person
           in: query
-          description: The user who started it
+          description: Filter by the user who started the import
           schema: {type: string, minLength: 1}
         - name: state
           in: query
@@ -1772,8 +1805,8 @@ paths:
       operationId: beginImport
       summary: Start or resume the import of a key file
       description: >-
-        A file is identified by its digest, so the same content resumes the same import after rows_done, whatever
-        its name. A dry run is always a new import and stores no keys.
+        Files are identified by digest, not by name. Submitting the same content again resumes the existing import
+        at row rows_done + 1. A dry run always starts a new import and stores no keys.
       x-role: admin
       requestBody:
         required: true
@@ -1814,8 +1847,9 @@ paths:
       operationId: importRows
       summary: Import the next rows of a file
       description: >-
-        The rows are imported in one transaction. If they are out of order, nothing is changed and the problem
-        not-the-next-row gives rows_done. After a lost response, continue from there.
+        The rows are imported in one transaction. If they are not the next rows expected, nothing is changed and the
+        request fails with a not-the-next-row error that includes rows_done. If a response is lost, use that value
+        to find where to continue.
       x-role: admin
       requestBody:
         required: true
@@ -1825,7 +1859,7 @@ paths:
             example: {first_row: 1, rows: [{partner: acme, kind: interchange, syntax: edifact, sender: "9520001000010", sender_qualifier: "14", recipient: "9520002000019", recipient_qualifier: "14", reference: "000708"}], last: true}
       responses:
         "200":
-          description: The progress and the faulty rows
+          description: The progress of the import and any invalid rows
           content:
             application/json:
               schema: {$ref: "#/components/schemas/ImportedRows"}
@@ -1841,7 +1875,7 @@ paths:
           schema: {type: string, minLength: 1}
         - name: action
           in: query
-          description: For example drift.decided
+          description: Filter by action, such as drift.decided
           schema: {type: string, minLength: 1}
         - name: subject
           in: query
@@ -1850,11 +1884,11 @@ paths:
         - {$ref: "#/components/parameters/partner"}
         - name: after
           in: query
-          description: At or after this time
+          description: Return only entries recorded at or after this time
           schema: {type: string, format: date-time}
         - name: before
           in: query
-          description: Before this time
+          description: Return only entries recorded before this time
           schema: {type: string, format: date-time}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -1933,7 +1967,7 @@ paths:
       - {$ref: "#/components/parameters/personInPath"}
     post:
       operationId: setUserPayloads
-      summary: Grant or withhold the right to view payloads
+      summary: Grant or deny a user permission to view payloads
       x-role: admin
       requestBody:
         required: true
@@ -1958,7 +1992,7 @@ paths:
       - {$ref: "#/components/parameters/personInPath"}
     post:
       operationId: createUserLink
-      summary: Create a link with which a user sets a console password
+      summary: Create a link for a user to set their console password
       description: The link is valid for one day and one use, and replaces any earlier link.
       x-role: admin
       responses:
@@ -2115,7 +2149,7 @@ components:
     documentNumberPrefix:
       name: number_prefix
       in: query
-      description: Prefix of the document number; uses an index from three bytes
+      description: Filter by document number prefix. An index is used if the prefix is at least three bytes long
       schema: {type: string, minLength: 1}
     documentClass:
       name: class
@@ -2124,17 +2158,18 @@ components:
     documentTypeCode:
       name: type_code
       in: query
-      description: UNTDID 1001, such as 380 or 381
+      description: Filter by UNTDID 1001 document type code, such as 380 or 381
       schema: {type: string, minLength: 1}
     documentOrderReference:
       name: order_reference
       in: query
-      description: Header-level order reference; uses an index up to 140 bytes
+      description: >-
+        Filter by the order reference in the document header. An index is used for references of up to 140 bytes
       schema: {type: string, minLength: 1}
     documentLineOrder:
       name: line_order
       in: query
-      description: Order reference of a line
+      description: Filter by the order reference of a line item
       schema: {type: string, minLength: 1}
     documentItem:
       name: item
@@ -2144,17 +2179,17 @@ components:
     documentSscc:
       name: sscc
       in: query
-      description: Despatch advices that contain this logistic unit
+      description: Return only despatch advices that contain the logistic unit with this SSCC
       schema: {type: string, minLength: 1}
     documentSupplier:
       name: supplier
       in: query
-      description: Supplier ID, or part of the name in any letter case
+      description: Filter by supplier ID or by part of the supplier name (case-insensitive)
       schema: {type: string, minLength: 1}
     documentBuyer:
       name: buyer
       in: query
-      description: Buyer ID, or part of the name in any letter case
+      description: Filter by buyer ID or by part of the buyer name (case-insensitive)
       schema: {type: string, minLength: 1}
     documentIssueFrom:
       name: issue_from
@@ -2183,12 +2218,12 @@ components:
     documentAmountFrom:
       name: amount_from
       in: query
-      description: Minimum amount due, or minimum total with tax if no amount due is given
+      description: The minimum amount due. For documents without an amount due, the total including tax is used
       schema: {type: string, pattern: "^-?[0-9]{1,20}(\\.[0-9]{1,15})?$"}
     documentAmountTo:
       name: amount_to
       in: query
-      description: Maximum of the same amount
+      description: The maximum amount due. For documents without an amount due, the total including tax is used
       schema: {type: string, pattern: "^-?[0-9]{1,20}(\\.[0-9]{1,15})?$"}
     documentState:
       name: state
@@ -2197,7 +2232,7 @@ components:
     documentLive:
       name: live
       in: query
-      description: "Only live documents: not replaced, cancelled, held or test"
+      description: Return only live documents, excluding replaced, cancelled, held and test documents
       schema: {enum: ["true"]}
     documentReport:
       name: report
@@ -2226,7 +2261,7 @@ components:
       schema: {type: integer, minimum: 1, maximum: 500, default: 50}
   responses:
     Problem:
-      description: An error; docs/reference/api.md lists the types
+      description: An error. See docs/reference/api.md for the error types
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Problem"}
@@ -2235,7 +2270,7 @@ components:
     Time: {type: string, format: date-time}
     Date: {type: string, format: date}
     UUID: {type: string, format: uuid}
-    Number: {type: string, pattern: "^-?[0-9]+(\\.[0-9]+)?$", description: "A decimal as text, with its scale preserved"}
+    Number: {type: string, pattern: "^-?[0-9]+(\\.[0-9]+)?$", description: "A decimal number encoded as a string, with its decimal places preserved"}
     Role: {enum: [viewer, consumer, operator, approver, admin]}
     Problem:
       type: object
@@ -2247,7 +2282,7 @@ components:
         status: {type: integer}
         detail: {type: string}
         request_id: {$ref: "#/components/schemas/UUID"}
-        rows_done: {type: integer, description: "For not-the-next-row, the number of rows already processed"}
+        rows_done: {type: integer, description: The number of rows already processed; present in not-the-next-row errors}
         errors:
           type: array
           items:
@@ -2267,7 +2302,7 @@ components:
         name: {type: string, minLength: 1, maxLength: 200, description: "File name, for display"}
         file_sha256: {$ref: "#/components/schemas/SHA256"}
         dry_run: {type: boolean, default: false, description: Validate and count the rows without importing them}
-        again: {type: boolean, default: false, description: Process a finished file again from the start}
+        again: {type: boolean, default: false, description: Whether to import the file again from the start if it has already been imported}
     ImportItem:
       type: object
       required: [import_id, name, file_sha256, person, dry_run, started_at, rows_done, added, known, differs, faulty, expired]
@@ -2281,10 +2316,10 @@ components:
         finished_at: {$ref: "#/components/schemas/Time"}
         rows_done: {type: integer, description: "Rows processed, from the start of the file"}
         added: {type: integer}
-        known: {type: integer, description: Keys that already existed}
-        differs: {type: integer, description: Keys that already existed with a different digest; left unchanged}
+        known: {type: integer, description: The number of keys that already existed}
+        differs: {type: integer, description: The number of keys that already existed with a different digest. These keys were left unchanged}
         faulty: {type: integer}
-        expired: {type: integer, description: Keys older than the deduplication window}
+        expired: {type: integer, description: The number of keys older than the deduplication window}
         faults: {type: array, items: {$ref: "#/components/schemas/ImportFault"}}
       additionalProperties: false
     Import:
@@ -2314,28 +2349,28 @@ components:
       additionalProperties: false
       required: [first_row, rows]
       properties:
-        first_row: {type: integer, minimum: 1, maximum: 999999999999, description: rows_done + 1}
+        first_row: {type: integer, minimum: 1, maximum: 999999999999, description: The number of the first row in this request. Must equal rows_done + 1}
         rows: {type: array, maxItems: 5000, items: {$ref: "#/components/schemas/ImportRow"}}
-        last: {type: boolean, default: false, description: The file ends with these rows}
+        last: {type: boolean, default: false, description: Whether these are the last rows of the file}
     ImportRow:
       type: object
-      description: One value for each column; see docs/partners/import-keys.md
+      description: A row of the key file, with one field per column. See docs/partners/import-keys.md
       additionalProperties: false
       properties:
         partner: {type: string}
-        kind: {type: string, description: "One of interchange, transport, document. Any other value makes the row faulty."}
+        kind: {type: string, description: "One of interchange, transport or document. Any other value makes the row invalid."}
         message_id: {type: string, description: The key in edigw's notation}
-        syntax: {type: string, description: "One of edifact, x12. Any other value makes the row faulty."}
+        syntax: {type: string, description: Either edifact or x12. Any other value makes the row invalid.}
         sender: {type: string}
         sender_qualifier: {type: string}
         recipient: {type: string}
         recipient_qualifier: {type: string}
         reference: {type: string}
         application: {type: string}
-        transport: {type: string, description: "One of as2, as4, http. Any other value makes the row faulty."}
+        transport: {type: string, description: "One of as2, as4 or http. Any other value makes the row invalid."}
         to: {type: string}
         id: {type: string}
-        class: {type: string, description: "One of invoice, despatch, generic. Any other value makes the row faulty."}
+        class: {type: string, description: "One of invoice, despatch or generic. Any other value makes the row invalid."}
         type: {type: string}
         number: {type: string}
         issuer: {type: string}
@@ -2344,13 +2379,13 @@ components:
         test: {type: string}
         payload_sha256: {type: string}
         received_at: {type: string}
-        unread: {type: string, description: Why the line could not be parsed; marks the row as faulty}
+        unread: {type: string, description: "The reason why the line could not be parsed. If set, the row is reported as invalid"}
     Identifier:
       type: object
       additionalProperties: false
       required: [qualifier, id]
       properties:
-        qualifier: {type: string, description: "0007, ISA05"}
+        qualifier: {type: string, description: The ID qualifier (EDIFACT 0007 or X12 ISA05)}
         id: {type: string, description: "0004, ISA06"}
     PartnerItem:
       type: object
@@ -2360,12 +2395,12 @@ components:
         name: {type: string}
         state: {enum: [active, paused]}
         organisation: {type: string}
-        managed_by: {enum: [file, console], description: How it is managed; one managed in a file is read-only in the console}
+        managed_by: {enum: [file, console], description: Where the partner is managed. Partners managed in a file are read-only in the console}
         revision: {type: integer, description: Incremented by each configuration change}
         connected_on: {$ref: "#/components/schemas/Date"}
         identifiers: {type: array, items: {$ref: "#/components/schemas/Identifier"}}
         types: {type: array, items: {type: string}}
-        configuration: {type: object, description: All settings under the keys of docs/reference/partners.md}
+        configuration: {type: object, description: "All settings, using the keys documented in docs/reference/partners.md"}
         tokens: {type: array, items: {$ref: "#/components/schemas/PartnerToken"}}
         health: {$ref: "#/components/schemas/PartnerHealth"}
       additionalProperties: false
@@ -2378,16 +2413,16 @@ components:
       additionalProperties: false
       required: [last_try_refused, silent, open_gaps]
       properties:
-        last_delivery_at: {type: string, format: date-time, description: Time of its latest journal entry}
-        last_try_refused: {type: boolean, description: "The latest request in its name was refused or rejected, whether or not it was authenticated"}
+        last_delivery_at: {type: string, format: date-time, description: The time of the partner's latest journal entry}
+        last_try_refused: {type: boolean, description: "Whether the latest request that claimed to be from this partner, authenticated or not, was refused or rejected"}
         silent: {type: boolean}
         open_gaps: {type: integer}
-        certificates_end_at: {type: string, format: date-time, description: The earliest time at which some purpose will have no valid certificate}
+        certificates_end_at: {type: string, format: date-time, description: The earliest time at which the partner will have no valid certificate for one of its certificate purposes}
         turned_away: {type: array, items: {$ref: "#/components/schemas/TurnedAway"}}
-        strangers: {type: array, description: Rejected requests that match no partner; omitted in lists, items: {$ref: "#/components/schemas/TurnedAway"}}
+        strangers: {type: array, description: Rejected requests that could not be matched to any partner. Omitted when listing partners, items: {$ref: "#/components/schemas/TurnedAway"}}
     TurnedAway:
       type: object
-      description: Requests that this process has rejected without a receipt since it started
+      description: Requests rejected without a receipt by this gateway process since the process started
       additionalProperties: false
       required: [transport, reason, count, last_at, remote]
       properties:
@@ -2395,7 +2430,7 @@ components:
         reason: {type: string}
         count: {type: integer}
         last_at: {type: string, format: date-time}
-        remote: {type: string, description: Client address of the latest one}
+        remote: {type: string, description: The client address of the latest request}
     OrganisationPage:
       type: object
       additionalProperties: false
@@ -2410,7 +2445,7 @@ components:
             properties:
               id: {type: string}
               managed_by: {enum: [file, console]}
-              configuration: {type: object, description: All settings under the keys of docs/reference/partners.md}
+              configuration: {type: object, description: "All settings, using the keys documented in docs/reference/partners.md"}
         next: {type: string}
     PartnerPage:
       type: object
@@ -2508,7 +2543,7 @@ components:
               items: {type: object, additionalProperties: false, required: [service, type, action], properties: {service: {type: string}, type: {type: string}, action: {type: string}}}
             signatures: {type: array, items: {type: string}}
             rsa_bits: {type: integer, description: Minimum size of an RSA signing key}
-            token: {enum: [bst, pkipath, ski, issuer-serial], description: How the gateway's signatures reference its certificate}
+            token: {enum: [bst, pkipath, ski, issuer-serial], description: How the gateway's signatures reference the signing certificate}
             encrypted: {type: boolean, description: Payload parts must be encrypted}
             mpc: {type: string}
             sha1: {type: boolean, description: SHA-1 signatures are accepted}
@@ -2580,7 +2615,7 @@ components:
             ta1: {type: string}
             receipt_action: {type: integer}
             acceptance: {type: string}
-            refusing: {type: array, items: {type: string}, description: Codes of the document findings that are configured to reject a message}
+            refusing: {type: array, items: {type: string}, description: The codes of the document findings that are configured to cause a message to be rejected}
         limits:
           type: object
           additionalProperties: false
@@ -2592,7 +2627,7 @@ components:
             share_percent: {type: integer}
         as2:
           type: object
-          description: Absent unless both sides have an AS2 name
+          description: AS2 settings; present only if both the partner and the organisation have an AS2 name
           additionalProperties: false
           required: [url, as2_from, as2_to, signature, encryption, mdn_hosts, old_algorithms, rsa_bits, expired_certificates_accepted, mic, compressed_mic, mdn_digest, rsa_pss]
           properties:
@@ -2645,7 +2680,7 @@ components:
           properties:
             subject: {type: string}
             sha256_fingerprint: {type: string}
-            key_sha256: {type: string, description: "Digest of its SubjectPublicKeyInfo, in base64"}
+            key_sha256: {type: string, description: The base64-encoded digest of the certificate's SubjectPublicKeyInfo}
             valid_from: {$ref: "#/components/schemas/Time"}
             valid_until: {$ref: "#/components/schemas/Time"}
             purposes:
@@ -2665,7 +2700,7 @@ components:
           additionalProperties: false
           required: [status, outcome]
           properties:
-            status: {type: integer, description: Status code on plain HTTP}
+            status: {type: integer, description: The status code that would be returned over plain HTTP}
             verdict: {type: string}
             outcome: {type: string}
             rules: {type: array, items: {type: string}, description: The rules applied; see docs/reference/outcomes.md}
@@ -2697,7 +2732,7 @@ components:
       properties:
         revision: {type: integer}
         cause: {type: string}
-        applied_by: {type: string, description: The user; absent if not recorded}
+        applied_by: {type: string, description: The user who applied the revision; absent if not recorded}
         applied_at: {$ref: "#/components/schemas/Time"}
         fields:
           type: array
@@ -2716,7 +2751,7 @@ components:
       properties:
         partner: {type: string}
         revision: {type: integer}
-        configuration: {type: object, description: All settings under the keys of docs/reference/partners.md}
+        configuration: {type: object, description: "All settings, using the keys documented in docs/reference/partners.md"}
     Delivery:
       type: object
       additionalProperties: false
@@ -2726,35 +2761,35 @@ components:
         delivery_id: {$ref: "#/components/schemas/UUID"}
         seq: {type: integer, description: "Index of the interchange in the delivery, from 0"}
         received_at: {$ref: "#/components/schemas/Time"}
-        transport: {type: string, description: "The transport, or worker for the completion of deferred processing"}
-        next_try: {type: string, format: date-time, description: "Next attempt, if processing is pending"}
+        transport: {type: string, description: "The transport used for the delivery, or worker if the entry records the completion of deferred processing"}
+        next_try: {type: string, format: date-time, description: "The time of the next attempt, if processing is pending"}
         transport_id: {type: string, description: The transport key}
-        message_id: {type: string, description: The interchange key; absent where no interchange was read}
+        message_id: {type: string, description: The interchange key; absent if no interchange could be read}
         payload_sha256: {$ref: "#/components/schemas/SHA256"}
         verdict: {type: string}
         outcome: {type: string}
         rule: {type: string, description: The rule applied; see docs/reference/outcomes.md}
         status: {type: integer, description: HTTP status of the response}
         bytes: {type: integer, description: Size of the whole payload}
-        took_us: {type: integer, description: Microseconds}
+        took_us: {type: integer, description: The processing time in microseconds}
         payload_id: {$ref: "#/components/schemas/UUID"}
         acknowledgement_id: {$ref: "#/components/schemas/UUID"}
         alert_id: {$ref: "#/components/schemas/UUID"}
         remote: {type: string}
         filename: {type: string}
         detail: {type: string}
-        signer: {type: string, description: Label of the partner certificate that signed it}
+        signer: {type: string, description: The label of the partner certificate used to sign the delivery}
         message: {type: string, description: URL of the message; absent if verification failed}
         states:
           type: object
-          description: Current state of its content
+          description: The current validation, processing and acknowledgement states of the delivered content
           additionalProperties: false
           required: [validation, processing, acknowledgement]
           properties:
             validation: {enum: [valid, partly, invalid, undecided, unverified]}
             processing: {enum: [processed, partly, pending, held, decided, dead, superseded, none]}
             acknowledgement: {enum: [delivered, pending, failed]}
-        document_numbers: {type: array, items: {type: string}, description: Numbers of up to three documents under its key}
+        document_numbers: {type: array, items: {type: string}, description: The numbers of up to three documents received under the same key}
         document_numbers_omitted: {type: boolean}
     Reception:
       type: object
@@ -2762,7 +2797,7 @@ components:
       required: [delivery]
       properties:
         delivery: {$ref: "#/components/schemas/Delivery"}
-        acknowledgement: {type: object, description: The same structure as in a variant; present if it is still stored and the user may view payloads}
+        acknowledgement: {type: object, description: "The acknowledgement, in the same format as in a payload variant. Present only if it is still stored and the user has permission to view payloads"}
     MessageEvents:
       type: object
       additionalProperties: false
@@ -2786,7 +2821,7 @@ components:
       properties:
         bytes: {type: integer, description: Size of the whole payload}
         parsed: {type: boolean}
-        next_offset: {type: integer, description: Absent at the end}
+        next_offset: {type: integer, description: The byte offset of the next page of segments; absent at the end of the payload}
         findings: {type: array, items: {type: object}, description: "Findings for the whole payload, in the format of a receipt"}
         findings_omitted: {type: integer}
         segments:
@@ -2797,14 +2832,14 @@ components:
             required: [offset, length, depth, text]
             properties:
               offset: {type: integer}
-              length: {type: integer, description: "Bytes, including trailing line ends"}
-              number: {type: integer, description: Position in its message}
+              length: {type: integer, description: "The length in bytes, including trailing line breaks"}
+              number: {type: integer, description: The position of the segment in its message}
               depth: {type: integer, description: Nesting depth; 0 for the envelope}
-              tag: {type: string, description: Absent for text outside a segment}
+              tag: {type: string, description: The segment tag; absent for text outside a segment}
               name: {type: string}
               text:
                 type: array
-                description: The raw text in pieces; those that a finding refers to are marked
+                description: The raw text, split into fragments. Fragments that a finding refers to are marked
                 items: {type: object, required: [text], properties: {text: {type: string}, marked: {type: boolean}}}
               values:
                 type: array
@@ -2855,8 +2890,8 @@ components:
         alerts: {type: array, items: {$ref: "#/components/schemas/Alert"}}
         documents: {type: array, items: {$ref: "#/components/schemas/DocumentItem"}}
         documents_continued: {type: string}
-        sent_acknowledgements: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: Its functional acknowledgements that are delivered separately from the response}
-        answers: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: "If the interchange is a response, the outgoing acknowledgements that it refers to"}
+        sent_acknowledgements: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: The functional acknowledgements for this message that are delivered separately from the response}
+        answers: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: "The outgoing acknowledgements that this interchange responds to, if it is a response"}
     Variant:
       type: object
       additionalProperties: false
@@ -2886,12 +2921,12 @@ components:
         pending:
           type: object
           additionalProperties: false
-          description: The deferred job of pending messages
+          description: The background job that processes the pending messages
           required: [since, next_try, running, failures, passing]
           properties:
             since: {type: string, format: date-time}
             next_try: {type: string, format: date-time}
-            running: {type: boolean, description: A worker is processing it; next_try is the lease expiry}
+            running: {type: boolean, description: "Whether a worker is running the job. If true, next_try is the time when the worker's lease expires"}
             failures: {type: integer}
             passing: {type: integer, description: "Consecutive transient failures, which do not count as attempts"}
             failure: {type: string, description: The latest error}
@@ -2902,7 +2937,7 @@ components:
             status: {type: integer}
             content_type: {type: string}
             receipt: {type: string, description: The receipt as sent}
-            answer: {type: [object, array], description: An interchange's part of the receipt}
+            answer: {type: [object, array], description: The part of the receipt that applies to this interchange}
             functional: {type: string}
     AcknowledgementPage:
       type: object
@@ -2933,11 +2968,13 @@ components:
         acceptance: {type: string, description: Result of the partner's response}
         answer_message_id: {type: string}
         answered_at: {type: string, format: date-time}
-        group_reference: {type: string, description: GS06 of its first group}
-        message_reference: {type: string, description: 0062 or ST02 of its first message}
+        group_reference: {type: string, description: The control number (GS06) of the acknowledgement's first group}
+        message_reference: {type: string, description: The reference (0062 or ST02) of the acknowledgement's first message}
         answers:
           type: array
-          description: Up to 20 responses from the partner, newest first; the preceding fields describe the newest
+          description: >-
+            Up to 20 responses from the partner, newest first. The response fields of the parent object describe the
+            newest response
           items:
             type: object
             additionalProperties: false
@@ -2946,7 +2983,7 @@ components:
               kind: {enum: [CONTRL, APERAK, TA1, "997", "999", "824"]}
               acceptance: {enum: [unknown, received, accepted, accepted with errors, partly accepted, rejected]}
               message_id: {type: string, description: Key of the interchange that contained the response}
-              part: {type: string, description: "The part that it refers to: GS06 for a group, GS06/ST02 for a set; absent for the whole interchange"}
+              part: {type: string, description: "The part of the interchange that the response refers to: GS06 for a group, or GS06/ST02 for a transaction set. Absent if the response refers to the whole interchange"}
               at: {type: string, format: date-time}
               told:
                 type: object
@@ -2955,11 +2992,11 @@ components:
                 properties:
                   number: {type: string, description: "Document number of the response: BGM 1004 or BGN02"}
                   level: {enum: [interchange, group, message, document]}
-                  action: {type: string, description: The code as sent}
+                  action: {type: string, description: The action code as sent by the partner}
                   text: {type: string}
                   objections: {type: array, items: {$ref: "#/components/schemas/Objection"}}
                   objections_omitted: {type: integer}
-                  doubts: {type: array, items: {type: string}, description: Finding codes for the response itself}
+                  doubts: {type: array, items: {type: string}, description: The codes of any findings in the response itself}
     EventPage:
       type: object
       additionalProperties: false
@@ -2967,14 +3004,14 @@ components:
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/CloudEvent"}}
         next: {type: string}
-        more: {type: boolean, description: More events may be available now}
+        more: {type: boolean, description: Whether more events may be available immediately}
     CloudEvent:
       type: object
       description: CloudEvents 1.0 in its JSON format
       required: [specversion, id, source, type, subject, time, partnerid, datacontenttype, data]
       properties:
         specversion: {enum: ["1.0"]}
-        id: {type: string, format: uuid, description: The same on every delivery of the event; use it as an idempotency key}
+        id: {type: string, format: uuid, description: "The event ID, which is the same each time the event is delivered. Use it as an idempotency key"}
         source: {type: string}
         type: {type: string}
         subject: {type: string}
@@ -2998,7 +3035,7 @@ components:
               subscription: {type: string}
               event_id: {$ref: "#/components/schemas/UUID"}
               at: {type: string, format: date-time}
-              status: {type: integer, description: Status returned by the target; 0 if there was no response}
+              status: {type: integer, description: "The status returned by the destination, or 0 if there was no response"}
               took_ms: {type: integer}
               failure: {type: string}
               answer: {type: string, description: The start of the response}
@@ -3026,7 +3063,7 @@ components:
             url: {type: string}
             secrets: {type: array, items: {type: string}, description: Secret names}
             timeout: {type: string}
-            ca: {type: string, description: PEM CA certificates that replace the system's}
+            ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
         kafka:
           type: object
           additionalProperties: false
@@ -3038,9 +3075,9 @@ components:
             mechanism: {type: string}
             user: {type: string}
             secret: {type: string}
-            ca: {type: string, description: PEM CA certificates that replace the system's}
+            ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
             certificate: {type: string, description: PEM client certificate}
-            key: {type: string, description: Name of the secret that holds its private key}
+            key: {type: string, description: The name of the secret that contains the client certificate's private key}
         mail:
           type: object
           additionalProperties: false
@@ -3053,7 +3090,7 @@ components:
             from: {type: string}
             to: {type: array, items: {type: string}}
             every: {type: string}
-            ca: {type: string, description: PEM CA certificates that replace the system's}
+            ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
     Subscription:
       type: object
       additionalProperties: false
@@ -3126,9 +3163,9 @@ components:
       required: [partner, rests_on, deliveries, days, transport_repeats, interchange_repeats, references_used_again, series, silence, advice, warnings]
       properties:
         partner: {type: string}
-        rests_on: {type: string, description: The data on which recommendations are based}
-        deliveries: {type: integer, description: Excluding those that failed verification}
-        days: {type: integer, description: Days with a delivery}
+        rests_on: {type: string, description: A description of the data used for the recommendations}
+        deliveries: {type: integer, description: "The number of deliveries, excluding those that failed verification"}
+        days: {type: integer, description: The number of days with at least one delivery}
         first_at: {type: string, format: date-time}
         last_at: {type: string, format: date-time}
         transport_repeats: {$ref: "#/components/schemas/HabitRepeats"}
@@ -3139,13 +3176,13 @@ components:
           additionalProperties: false
           required: [within_a_week, later, shortest_seconds]
           properties:
-            within_a_week: {type: integer, description: Reuses that came too soon to be explained by counter wraparound}
+            within_a_week: {type: integer, description: The number of reuses that occurred too soon to be explained by counter wraparound}
             later: {type: integer}
-            shortest_seconds: {type: integer, description: Shortest interval between uses among the remaining reuses}
+            shortest_seconds: {type: integer, description: "The shortest interval in seconds between two uses of a reference, excluding the reuses counted in within_a_week"}
             shortest_at: {type: string, format: date-time}
         series:
           type: array
-          description: Up to 50 series of control references, sequential ones first
+          description: Up to 50 series of control references, with sequential series listed first
           items:
             type: object
             additionalProperties: false
@@ -3156,8 +3193,8 @@ components:
               counts: {type: boolean, description: The references are sequential}
               last: {type: string, description: The highest reference}
               step: {type: integer}
-              numbers: {type: integer, description: References received}
-              settle_seconds: {type: integer, description: How long a number may be missing before a gap opens}
+              numbers: {type: integer, description: The number of references received}
+              settle_seconds: {type: integer, description: How many seconds a number may be missing before a gap is reported}
               last_at: {type: string, format: date-time}
               wraps:
                 type: array
@@ -3167,18 +3204,18 @@ components:
                   required: [at, numbers, days]
                   properties:
                     at: {type: string, format: date-time}
-                    numbers: {type: integer, description: The highest number before the restart}
-                    days: {type: number, description: Interval between two uses of a number}
+                    numbers: {type: integer, description: The highest number reached before the counter wrapped around}
+                    days: {type: number, description: The number of days between two uses of the same number}
         silence:
           type: object
           additionalProperties: false
           required: [setting, hours_known]
           properties:
-            setting: {type: string, description: "auto, off, hours like 72h, or paused"}
-            hours_known: {type: integer, description: "Hours with a delivery, from which the schedule is learned"}
+            setting: {type: string, description: "The silence detection setting: auto, off, a number of hours such as 72h, or paused"}
+            hours_known: {type: integer, description: The number of hours with at least one delivery. The partner's schedule is learned from these hours}
             heard_at: {type: string, format: date-time}
-            expected_at: {type: string, format: date-time, description: When the next delivery is usually due}
-            expected_by: {type: string, format: date-time, description: When the partner counts as silent}
+            expected_at: {type: string, format: date-time, description: The time when the next delivery is expected}
+            expected_by: {type: string, format: date-time, description: The time after which the partner is considered silent if no delivery has arrived}
             silent_since: {type: string, format: date-time}
         advice:
           type: array
@@ -3229,7 +3266,7 @@ components:
         missing: {type: array, items: {type: string}, description: References still missing}
         before: {type: string, description: The reference before the gap}
         after: {type: string, description: The reference after the gap}
-        since: {type: string, format: date-time, description: Arrival of the reference after the gap}
+        since: {type: string, format: date-time, description: The time when the first reference after the gap was received}
         opened_at: {type: string, format: date-time}
         closed_at: {type: string, format: date-time}
         cause: {enum: [arrived, dismissed]}
@@ -3240,7 +3277,7 @@ components:
       additionalProperties: false
       required: [reason]
       properties:
-        reason: {type: string, minLength: 1, description: What happened to the missing references}
+        reason: {type: string, minLength: 1, description: An explanation of why the references are missing}
     EffectPage:
       type: object
       additionalProperties: false
@@ -3275,17 +3312,17 @@ components:
           properties:
             undecided: {type: integer}
             critical: {type: integer}
-            assigned: {type: integer, description: Assigned to the caller}
-            to_approve: {type: integer, description: "Proposed by other users, if the caller may approve"}
+            assigned: {type: integer, description: The number of alerts assigned to the authenticated user}
+            to_approve: {type: integer, description: "The number of decisions proposed by other users, if the authenticated user has permission to approve them"}
         dead_letters: {type: integer, description: Keys with a dead letter}
         undelivered_acknowledgements: {type: integer}
         stuck_effects: {type: integer}
         events_set_aside: {type: integer}
-        failing_streams: {type: integer, description: "Streams whose next event failed, and targets that cannot be opened"}
+        failing_streams: {type: integer, description: "The number of event streams whose next event could not be delivered, plus the number of unusable destinations"}
         gaps: {type: integer, description: "Open gaps, excluding test interchanges"}
         certificates:
           type: array
-          description: Certificates that expire within 30 days without a successor
+          description: Certificates that expire within 30 days and have no replacement
           items:
             type: object
             additionalProperties: false
@@ -3317,12 +3354,12 @@ components:
             required: [from, outcomes, duplicates]
             properties:
               from: {type: string, format: date-time}
-              outcomes: {type: object, additionalProperties: {type: integer}, description: Interchanges by outcome; refused means failed verification}
-              duplicates: {type: integer, description: How many of them were duplicates}
+              outcomes: {type: object, additionalProperties: {type: integer}, description: The number of interchanges with each outcome. The outcome refused means that verification failed}
+              duplicates: {type: integer, description: The number of interchanges in this hour that were duplicates}
         hours_complete: {type: boolean, description: False while earlier hours are still being counted}
         checks:
           type: array
-          description: The checks of /readyz
+          description: The readiness checks reported by /readyz
           items:
             type: object
             additionalProperties: false
@@ -3330,7 +3367,7 @@ components:
             properties:
               name: {type: string}
               failure: {type: string}
-              vital: {type: boolean, description: A failure makes the process not ready}
+              vital: {type: boolean, description: Whether the process is reported as not ready when this check fails}
         purge: {enum: [none, running, done, refused, failed, stopped, paused]}
         purged_at: {type: string, format: date-time, description: End of the latest complete purge run}
         version: {type: string}
@@ -3344,15 +3381,15 @@ components:
         console_url: {type: string}
         settings:
           type: array
-          description: Ordered by key
+          description: The settings, ordered by key
           items:
             type: object
             additionalProperties: false
             required: [key, value, origin]
             properties:
               key: {type: string}
-              value: {type: string, description: "For a secret, only whether it is set"}
-              origin: {type: string, description: "flag, $NAME, the file, or default"}
+              value: {type: string, description: "The value of the setting. For a secret, shows only whether it is set"}
+              origin: {type: string, description: "The source of the value: flag, an environment variable ($NAME), the configuration file, or default"}
               secret: {type: boolean}
     Outgoing:
       type: object
@@ -3361,9 +3398,9 @@ components:
       properties:
         held: {type: boolean, description: Outbound delivery is on hold}
         held_since: {type: string, format: date-time}
-        held_by: {type: string, description: Absent if the gateway placed the hold}
+        held_by: {type: string, description: The user who placed the hold; absent if the gateway placed it automatically}
         reason: {type: string}
-        confirmed_at: {type: string, format: date-time, description: The most recent confirmation}
+        confirmed_at: {type: string, format: date-time, description: The time of the most recent confirmation}
         confirmed_by: {type: string}
         waiting:
           type: array
@@ -3373,12 +3410,12 @@ components:
             additionalProperties: false
             required: [count, oldest_seconds]
             properties:
-              target: {type: string, description: "For delivery tasks, such as folder"}
-              subscription: {type: string, description: For events}
+              target: {type: string, description: "The destination, such as folder, if this is a backlog of delivery tasks"}
+              subscription: {type: string, description: "The subscription name, if this is a backlog of events"}
               count: {type: integer}
-              more: {type: boolean, description: The count was cut off at a limit}
+              more: {type: boolean, description: "Whether counting stopped at a limit, so the backlog may be larger than count"}
               oldest_seconds: {type: number}
-              paused: {type: boolean, description: "The subscription is paused, and resuming outbound delivery does not change that"}
+              paused: {type: boolean, description: Whether the subscription is paused. Resuming outbound delivery does not resume a paused subscription}
     Recovery:
       type: object
       additionalProperties: false
@@ -3394,15 +3431,15 @@ components:
             required: [return_id, node_id, found_at]
             properties:
               return_id: {type: string, format: uuid}
-              node_id: {type: string, format: uuid, description: The gateway that detected it}
+              node_id: {type: string, format: uuid, description: The ID of the gateway that detected the restore}
               found_at: {type: string, format: date-time}
               back_to: {type: string, format: date-time, description: "Latest checkpoint found in the database, if any"}
               seen_at: {type: string, format: date-time, description: "Latest checkpoint in the data directory, if any"}
         other_nodes:
           type: array
           description: >-
-            Gateways that used this database in the last 90 days; those with other data directories have their own
-            receipt logs
+            Other gateways that used this database in the last 90 days. Gateways with a different data directory
+            have their own receipt logs
           items:
             type: object
             additionalProperties: false
@@ -3412,11 +3449,13 @@ components:
               marked_at: {type: string, format: date-time}
         since: {type: string, format: date-time, description: Start of the checked interval; absent if nothing was checked}
         until: {type: string, format: date-time}
-        log_begins: {type: string, format: date-time, description: Start of the receipt log; earlier acknowledgements are unknown}
+        log_begins: {type: string, format: date-time, description: The time when the receipt log begins. Acknowledgements sent before this time cannot be checked}
         log_off: {type: boolean, description: The receipt log is disabled}
         holes:
           type: array
-          description: Intervals in which the log is incomplete, so more messages may be missing than are listed
+          description: >-
+            Intervals for which the receipt log is incomplete. Messages from these intervals may be missing without
+            being listed
           items:
             type: object
             additionalProperties: false
@@ -3425,9 +3464,9 @@ components:
               from: {type: string, format: date-time}
               until: {type: string, format: date-time}
               answers: {type: integer}
-        looked: {type: integer, description: Acknowledged messages checked}
-        missing: {type: integer, description: How many of them are missing}
-        expired: {type: integer, description: How many are assumed purged after their dedup_window; not counted as missing}
+        looked: {type: integer, description: The number of acknowledged messages that were checked}
+        missing: {type: integer, description: The number of checked messages that are missing}
+        expired: {type: integer, description: The number of checked messages that are assumed to have been purged after their dedup_window. These are not counted as missing}
         partners:
           type: array
           items:
@@ -3440,7 +3479,7 @@ components:
               first_at: {type: string, format: date-time}
               last_at: {type: string, format: date-time}
               more: {type: integer, description: Number of messages not listed}
-              text: {type: string, description: A resend request to send to the partner}
+              text: {type: string, description: "Text to send to the partner, asking it to resend the missing messages"}
               messages:
                 type: array
                 items:
@@ -3453,8 +3492,8 @@ components:
                     message_id: {type: string}
                     payload_sha256: {type: string}
                     outcome: {type: string}
-                    more: {type: integer, description: Number of its missing interchanges not listed}
-                    replaced: {type: boolean, description: One of its IDs now has different content}
+                    more: {type: integer, description: The number of missing interchanges in this message that are not listed}
+                    replaced: {type: boolean, description: Whether one of the message's IDs is now associated with different content}
                     interchanges:
                       type: array
                       description: The missing IDs
@@ -3472,12 +3511,12 @@ components:
       required: [refuses]
       properties:
         run_id: {type: string, format: uuid, description: The run in progress}
-        node: {type: string, description: The process that is running it}
-        lease_until: {type: string, format: date-time, description: When another process may take over unless the lease is renewed}
+        node: {type: string, description: The process that is running the purge}
+        lease_until: {type: string, format: date-time, description: The time when another process may take over the purge unless the lease is renewed}
         paused_at: {type: string, format: date-time}
         paused_by: {type: string}
         paused_for: {type: string, description: Reason for the pause}
-        clock_jumped_from: {type: string, format: date-time, description: Set while a database clock jump is unconfirmed}
+        clock_jumped_from: {type: string, format: date-time, description: The time from which the database clock jumped; present until the jump is confirmed}
         clock_jumped_to: {type: string, format: date-time}
         oldest_due: {type: string, format: date-time, description: Purge date of the oldest expired key}
         refuses: {type: boolean, description: The purge is blocked until an operator acts; see last_run or clock_jumped_from}
@@ -3495,24 +3534,25 @@ components:
           type: string
           enum: [running, done, refused, failed, stopped]
           description: >-
-            refused: nothing was purged; see reason. stopped: interrupted by a pause, a shutdown, the end of the
-            purge hours or a crash; the next run continues it.
-        node: {type: string, description: The process that ran it}
-        started_by: {type: string, description: The user; absent for a scheduled run}
+            The state of the run. refused means that nothing was purged; the reason field explains why. stopped
+            means that the run was interrupted by a pause, a shutdown, the end of the purge hours or a crash; the
+            next run continues where it stopped.
+        node: {type: string, description: The process that ran the purge}
+        started_by: {type: string, description: The user who started the run; absent for a scheduled run}
         resumes: {type: string, format: uuid, description: The interrupted run that this one continues}
         reason: {type: string}
         steps:
           type: array
-          description: Rows deleted and kept, so far if the run is in progress
+          description: The rows deleted and kept. For a run in progress, these are the counts so far
           items: {$ref: "#/components/schemas/PurgeStep"}
     PurgeStep:
       type: object
       additionalProperties: false
       required: [kind, rows, bytes]
       properties:
-        partner: {type: string, description: Absent for a total over all partners}
-        kind: {type: string, description: "For example keys, payloads or deliveries"}
-        reason: {type: string, description: Why these expired rows were kept; absent if they were deleted}
+        partner: {type: string, description: The partner ID; absent for totals across all partners}
+        kind: {type: string, description: "The kind of data, such as keys, payloads or deliveries"}
+        reason: {type: string, description: The reason why these expired rows were kept; absent if they were deleted}
         rows: {type: integer}
         bytes: {type: integer, description: Stored size of the column data in bytes}
     LegalHolds:
@@ -3540,14 +3580,14 @@ components:
       properties:
         partner: {type: string, minLength: 1, maxLength: 200}
         message_id: {type: string, minLength: 1, maxLength: 200}
-        reason: {type: string, minLength: 1, maxLength: 500, description: Shown to operators and stored in the audit log}
+        reason: {type: string, minLength: 1, maxLength: 500, description: "The reason for placing or releasing the hold, which is shown to operators and stored in the audit log"}
     Windows:
       type: object
-      description: Retention periods in days, like 90d
+      description: Retention periods in days, such as 90d
       additionalProperties: false
       required: [dedup_window, retry_window, reuse_after, payloads, acknowledgements, quarantine, deliveries, documents, legal_hold]
       properties:
-        grace: {type: string, description: How long a reduced period keeps its old value}
+        grace: {type: string, description: How long the previous value stays in effect after a retention period is shortened}
         dedup_window: {type: string}
         retry_window: {type: string}
         reuse_after: {type: string}
@@ -3570,12 +3610,12 @@ components:
       required: [partner, set, in_force, origin]
       properties:
         partner: {type: string}
-        class: {type: string, description: "Its retention class, if any"}
+        class: {type: string, description: "The partner's retention class, if any"}
         set: {$ref: "#/components/schemas/Windows"}
         in_force: {$ref: "#/components/schemas/Windows"}
-        from: {type: string, format: date-time, description: When the configured periods take full effect; absent if they already have}
+        from: {type: string, format: date-time, description: The time when the configured periods take full effect; absent if they are already in effect}
         origin: {type: object, additionalProperties: {type: string, pattern: "^(default|organisation|partner|class [a-z0-9][a-z0-9._-]*)$"}}
-        grace: {type: string, description: How long a period reduced now would keep its old value}
+        grace: {type: string, description: How long the previous value would stay in effect if a retention period were shortened now}
     RetentionPreview:
       type: object
       additionalProperties: false
@@ -3626,7 +3666,7 @@ components:
       additionalProperties: false
       required: [reason]
       properties:
-        reason: {type: string, minLength: 1, maxLength: 500, description: Shown to operators and stored in the audit log}
+        reason: {type: string, minLength: 1, maxLength: 500, description: "The reason for the pause, which is shown to operators and stored in the audit log"}
     ClockConfirmation:
       type: object
       additionalProperties: false
@@ -3638,13 +3678,13 @@ components:
       additionalProperties: false
       required: [reason]
       properties:
-        reason: {type: string, minLength: 1, description: Shown to operators}
+        reason: {type: string, minLength: 1, description: "The reason for the hold, which is shown to operators"}
     OutgoingConfirmation:
       type: object
       additionalProperties: false
       required: [note]
       properties:
-        note: {type: string, minLength: 1, description: Why outbound delivery may resume}
+        note: {type: string, minLength: 1, description: The reason why outbound delivery can be resumed}
     EffectResolution:
       type: object
       additionalProperties: false
@@ -3652,7 +3692,7 @@ components:
       properties:
         partner: {type: string}
         event_id: {$ref: "#/components/schemas/UUID"}
-        target: {type: string, description: "May be omitted when resending an acknowledgement or MDN, which has only one target and can be resent in any state"}
+        target: {type: string, description: "The destination of the delivery task. Optional when resending an acknowledgement or MDN, because these have only one destination. They can be resent in any state"}
         as: {enum: [done, repeat]}
         note: {type: string, minLength: 1, description: How the result was verified}
     AuditPage:
@@ -3693,7 +3733,7 @@ components:
         digests_seen: {type: integer, description: Number of differing payloads}
         documents: {type: array, items: {type: string}}
         proposal: {type: string, description: A recommended setting}
-        reason: {type: string, description: Why it was closed}
+        reason: {type: string, description: The reason why the alert was closed}
         assignee: {type: string, description: The assigned user}
         proposed: {$ref: "#/components/schemas/Proposal"}
         decided: {$ref: "#/components/schemas/Decided"}
@@ -3728,7 +3768,7 @@ components:
         digests_seen: {type: integer, description: Number of differing payloads}
         documents: {type: array, items: {type: string}}
         proposal: {type: string, description: A recommended setting}
-        reason: {type: string, description: Why it was closed}
+        reason: {type: string, description: The reason why the alert was closed}
         assignee: {type: string, description: The assigned user}
         proposed: {$ref: "#/components/schemas/Proposal"}
         decided: {$ref: "#/components/schemas/Decided"}
@@ -3741,21 +3781,21 @@ components:
         compared_sha256: {$ref: "#/components/schemas/SHA256"}
         compared_with: {$ref: "#/components/schemas/Reference"}
         comparison: {$ref: "#/components/schemas/Comparison"}
-        comparison_note: {type: string, description: Why the comparison is missing or partial}
-        comparison_incomplete: {type: boolean, description: A decision covers more than was compared; see the note}
-        values_withheld: {type: boolean, description: "The caller may not view payloads, so the comparison has locations but no values"}
-        copies: {type: array, items: {$ref: "#/components/schemas/Delivery"}, description: "Every delivery under the key, newest first"}
+        comparison_note: {type: string, description: The reason why the comparison is missing or incomplete}
+        comparison_incomplete: {type: boolean, description: Whether a decision would also affect content that was not compared. See comparison_note for details}
+        values_withheld: {type: boolean, description: Whether values were omitted because the user lacks permission to view payloads. The comparison still includes the location of each change}
+        copies: {type: array, items: {$ref: "#/components/schemas/Delivery"}, description: "All deliveries with the same key, newest first"}
         copies_omitted: {type: boolean}
-        assignees: {type: array, items: {type: string}, description: Users who could decide it; shown to operators and higher roles while it is undecided}
+        assignees: {type: array, items: {type: string}, description: The users who can decide the alert. Shown to operators and higher roles while the alert is undecided}
         interchanges:
           type: object
-          description: Present if a payload under a transport ID has several interchanges
+          description: Present if the alert is for a transport ID and a payload contains several interchanges
           additionalProperties: false
           required: [differing, same, compared]
           properties:
             differing: {type: integer}
             same: {type: integer}
-            compared: {type: integer, description: "Which differing interchange is compared, from 1; 0 if none differs"}
+            compared: {type: integer, description: "The position of the compared interchange among those that differ, starting at 1, or 0 if none differ"}
             original: {$ref: "#/components/schemas/ByteRange"}
             later: {$ref: "#/components/schemas/ByteRange"}
     ByteRange:
@@ -3772,7 +3812,7 @@ components:
       required: [decision, by, at, reason]
       properties:
         decision: {type: string}
-        by: {type: string, description: The user}
+        by: {type: string, description: The user who proposed the decision}
         at: {$ref: "#/components/schemas/Time"}
         reason: {type: string}
         note: {type: string}
@@ -3782,8 +3822,8 @@ components:
       required: [decision, by, at, reason]
       properties:
         decision: {type: string}
-        by: {type: string, description: The user}
-        approved_by: {type: string, description: "The second user, if approval was required"}
+        by: {type: string, description: The user who made the decision}
+        approved_by: {type: string, description: "The user who approved the decision, if approval was required"}
         at: {$ref: "#/components/schemas/Time"}
         reason: {type: string}
         note: {type: string}
@@ -3792,7 +3832,7 @@ components:
       additionalProperties: false
       required: [person]
       properties:
-        person: {type: string, description: Empty to unassign}
+        person: {type: string, description: The user to assign the alert to. Pass an empty string to unassign the alert}
     Withdrawal:
       type: object
       additionalProperties: false
@@ -3804,12 +3844,12 @@ components:
       required: [decision, reason]
       properties:
         decision: {enum: [keep_original, replace, process_as_new, complete, reject_and_notify, process, reject]}
-        payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: The payload that the decision applies to; required to post one of several undecided payloads}
-        payloads: {type: integer, minimum: 1, maximum: 2147483647, description: "The number of undecided payloads that the caller has seen. If the number still matches and payload_sha256 is omitted, the decision covers all of them. Allowed only for decisions that post nothing"}
+        payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: The digest of the payload that the decision applies to. Required if the decision posts a payload and several payloads are undecided}
+        payloads: {type: integer, minimum: 1, maximum: 2147483647, description: "The number of undecided payloads that you reviewed. If this matches the current number and payload_sha256 is omitted, the decision applies to all undecided payloads. Allowed only for decisions that do not post any documents"}
         reason: {enum: [sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault, other]}
         note: {type: string, description: Required if reason is other}
         dry_run: {type: boolean, description: Return the result without changing anything}
-        basis: {type: string, description: The basis returned by the dry run; the decision is rejected if the state has changed since}
+        basis: {type: string, description: The basis value returned by a dry run. The decision is rejected if the state has changed since that dry run}
     Ruling:
       type: object
       additionalProperties: false
@@ -3821,11 +3861,11 @@ components:
         superseded: {type: integer, description: Documents}
         cancelled: {type: integer, description: Documents}
         absorbed: {type: integer, description: Messages}
-        notices: {type: integer, description: Notices to the partner}
+        notices: {type: integer, description: The number of notices queued for the partner}
         documents: {type: array, items: {$ref: "#/components/schemas/UUID"}}
-        advices: {type: integer, description: APERAK or 824 to the partner}
-        needs: {type: string, description: Who must act next}
-        dry_run: {type: boolean, description: "Nothing was changed; the counts are those after any approval"}
+        advices: {type: integer, description: The number of APERAK or 824 messages queued for the partner}
+        needs: {type: string, description: "A description of the next step required, such as approval by a second user"}
+        dry_run: {type: boolean, description: "Whether this was a dry run, in which nothing is changed. The counts assume that any required approval is given"}
         basis: {type: string, description: "For a dry run, a digest of the state that the result is based on"}
     DeadLetterPage:
       type: object
@@ -3846,7 +3886,7 @@ components:
               told: {type: string, description: The outcome reported to the partner}
               messages: {type: integer}
               dead: {type: integer}
-              attempts: {type: integer, description: Highest number of failed attempts among its messages}
+              attempts: {type: integer, description: The highest number of failed attempts for any message in the payload}
               last_at: {$ref: "#/components/schemas/Time"}
               message: {type: string, description: URL of the message}
         next: {type: string}
@@ -3887,8 +3927,8 @@ components:
             properties:
               partner: {type: string}
               message_id: {type: string}
-              payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: The payload; the default is the current one}
-        reason: {type: string, description: "Reason for discarding, with the same values as for a decision"}
+              payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: The digest of the payload. Defaults to the current payload}
+        reason: {type: string, description: The reason for discarding the dead letters. Accepts the same values as the reason for a drift decision}
         note: {type: string}
         dry_run: {type: boolean, description: Return the result without changing anything}
     Replayed:
@@ -3995,14 +4035,14 @@ components:
     Objection:
       type: object
       additionalProperties: false
-      description: One error that the partner reported in an outgoing message
+      description: An error that the partner reported in a message sent by the gateway
       required: [list, code, place, reported]
       properties:
         list: {type: string, description: "The data element that defines the code: 0085, 9321, I18, 723, …"}
         code: {type: string}
         meaning: {type: string, description: Description of the code}
         agency: {type: string, description: Agency responsible for the code list}
-        text: {type: string, description: The partner's own text}
+        text: {type: string, description: The error text provided by the partner}
         place: {$ref: "#/components/schemas/Location", description: Location in the outgoing message}
         loop: {type: string}
         element: {type: string, description: Number of the data element}
@@ -4021,7 +4061,7 @@ components:
         line: {type: string}
         version: {type: string}
         date: {type: string, description: CCYYMMDD}
-        document: {type: boolean, description: The qualifier denotes a document type}
+        document: {type: boolean, description: Whether the qualifier identifies a document type}
     Location:
       type: object
       additionalProperties: false
@@ -4052,13 +4092,13 @@ components:
         number: {type: string}
         issue_date: {$ref: "#/components/schemas/Date"}
         state: {enum: [live, held]}
-        live: {type: boolean, description: "Not replaced, cancelled, held or test"}
+        live: {type: boolean, description: "Whether the document is live. False for replaced, cancelled, held and test documents"}
         test: {type: boolean}
         revision: {type: integer}
         supplier: {$ref: "#/components/schemas/Name"}
         buyer: {$ref: "#/components/schemas/Name"}
         currency: {type: string}
-        amount: {$ref: "#/components/schemas/Number", description: "BT-115, or BT-112 if that is absent"}
+        amount: {$ref: "#/components/schemas/Number", description: "The amount due (BT-115) or, if that is absent, the total including tax (BT-112)"}
         line_count: {type: integer}
         package_count: {type: integer}
         message_id: {type: string}
@@ -4082,7 +4122,7 @@ components:
         type_code: {type: string, description: UNTDID 1001}
         number: {type: string, description: BT-1}
         issue_date: {$ref: "#/components/schemas/Date"}
-        function_code: {type: string, description: 1225 as sent}
+        function_code: {type: string, description: The message function code (data element 1225) as sent by the partner}
         test: {type: boolean}
         state: {enum: [live, held]}
         live: {type: boolean}
@@ -4090,7 +4130,7 @@ components:
         supersedes: {$ref: "#/components/schemas/UUID"}
         superseded_by: {$ref: "#/components/schemas/UUID"}
         cancelled_by: {$ref: "#/components/schemas/UUID"}
-        stamp: {type: string, description: Orders the revisions of a document}
+        stamp: {type: string, description: A value used to sort the revisions of a document}
         report:
           type: object
           additionalProperties: false
@@ -4098,7 +4138,7 @@ components:
           properties:
             is: {enum: [taken, posted, paid, refused]}
             at: {$ref: "#/components/schemas/Time"}
-            by: {type: string, description: The user who reported it}
+            by: {type: string, description: The user who reported the status}
             note: {type: string}
         message_type: {type: string}
         issuer:
@@ -4111,7 +4151,7 @@ components:
         supplier: {$ref: "#/components/schemas/Name"}
         buyer: {$ref: "#/components/schemas/Name"}
         order_reference: {type: string, description: BT-13}
-        currency: {type: string, description: "BT-5, ISO 4217"}
+        currency: {type: string, description: The ISO 4217 currency code (BT-5)}
         due_date: {$ref: "#/components/schemas/Date"}
         totals:
           type: object
@@ -4132,7 +4172,7 @@ components:
         packages: {type: array, items: {$ref: "#/components/schemas/Package"}}
         detail: {type: object, description: "Parties, references, dates, texts and other data without a dedicated field"}
         segments: {type: array, description: The segments of a document type that has no mapping}
-        message_id: {type: string, description: Key of the interchange that contained it}
+        message_id: {type: string, description: The key of the interchange that contained the document}
         epoch: {type: integer}
         message_sha256: {$ref: "#/components/schemas/SHA256"}
         message_reference: {type: string}
@@ -4205,7 +4245,7 @@ components:
       additionalProperties: false
       required: [person, role, created_at, tokens, payloads, has_password]
       properties:
-        person: {type: string, description: Case-insensitive}
+        person: {type: string, description: The user name (case-insensitive)}
         role: {$ref: "#/components/schemas/Role"}
         created_at: {$ref: "#/components/schemas/Time"}
         disabled_at: {$ref: "#/components/schemas/Time"}
@@ -4215,7 +4255,9 @@ components:
     PayloadRight:
       type: string
       enum: [by_role, granted, withheld]
-      description: Whether the user may view payloads; by_role allows operators and higher roles
+      description: >-
+        Whether the user may view payloads. With by_role, access is allowed if the user is an operator or has a
+        higher role
     UserPage:
       type: object
       additionalProperties: false
@@ -4238,14 +4280,14 @@ components:
       required: [token_id, person, role, label, created_at]
       properties:
         token_id: {$ref: "#/components/schemas/UUID"}
-        person: {type: string, description: The user; two tokens of one user do not count as two people}
+        person: {type: string, description: The user who owns the token. Tokens that belong to the same user count as one person}
         role: {$ref: "#/components/schemas/Role"}
         label: {type: string}
         created_at: {$ref: "#/components/schemas/Time"}
         expires_at: {$ref: "#/components/schemas/Time"}
         last_used_at: {$ref: "#/components/schemas/Time"}
         revoked_at: {$ref: "#/components/schemas/Time"}
-        token: {type: string, pattern: "^edigw_t_", description: Present only when the token is created}
+        token: {type: string, pattern: "^edigw_t_", description: "The secret token value, returned only when the token is created"}
     TokenPage:
       type: object
       additionalProperties: false
