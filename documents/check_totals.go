@@ -175,7 +175,7 @@ func (m *mapping) checkTotals() {
 	}
 }
 
-const payableText = "the other totals leave %s to pay, but the amount due is %s"
+const payableText = "the other totals imply that %s is payable, but the amount due is %s"
 
 // exclusive derives the total without tax from the lines and the document's allowances and charges. It has no sums if
 // the invoice has neither lines nor a line total.

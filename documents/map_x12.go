@@ -65,7 +65,7 @@ func (m *mapping) real(s *segment, e int) Number {
 	}
 	if exponent != 0 && n.Valid() {
 		if n = NumberOf(n.Decimal().Shift(int32(exponent))); n.digits() > maxDigits {
-			return m.notNumber(s, e, raw, fmt.Sprintf("the exponent gives more than %d digits", maxDigits))
+			return m.notNumber(s, e, raw, fmt.Sprintf("the exponent expands the number to more than %d digits", maxDigits))
 		}
 	}
 	return n

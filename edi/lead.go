@@ -186,7 +186,7 @@ func (s *skipped) describe(fault *Error, length int64, headers string) {
 		fault.Text = fmt.Sprintf("%d bytes cannot be read and could hold an interchange (%s); correct or remove them", length, reason)
 	case s.marks:
 		fault.Code = CodeEndMark
-		fault.Text = fmt.Sprintf("%d bytes of end-of-file marks (0x1A) belong to no interchange", length)
+		fault.Text = fmt.Sprintf("%d bytes of end-of-file marks (0x1A) are not part of an interchange", length)
 	case s.followed:
 		fault.Text = fmt.Sprintf("%d bytes before the interchange header are not part of an interchange", length)
 	default:

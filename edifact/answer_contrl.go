@@ -59,7 +59,7 @@ func (r *answering) uci(ic *edi.Interchange, s edi.Segment) {
 	case sender.ID == ic.Sender.ID && recipient.ID == ic.Recipient.ID:
 		// QUIRK: some swap the parties of UCI as they do those of UNB.
 		r.subject.Sender, r.subject.Recipient = recipient, sender
-		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI lists the parties in the order of its own UNB instead of the original's; they were swapped")
+		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI lists sender and recipient as in the CONTRL's UNB, not the original UNB; they were swapped")
 	default:
 		r.Find(edi.SeverityNote, edi.AnswerPartiesDiffer, s.Location(2, 1), "the parties in UCI differ from those in its UNB")
 	}

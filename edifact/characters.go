@@ -128,7 +128,7 @@ func (s *scan) detected(segments []edi.Segment) {
 			if !utf8.Valid(raw) {
 				set = "Windows-1252"
 			}
-			s.Report(-1, edi.SeverityNote, "charset-detected", "", seg.LocationIn(k), "byte 0x%02X is read as %s, by detection", raw[k], set)
+			s.Report(-1, edi.SeverityNote, "charset-detected", "", seg.LocationIn(k), "byte 0x%02X is read as %s, the detected character set", raw[k], set)
 		}
 	}
 }

@@ -88,7 +88,7 @@ func (s *scan) object(seg *edi.Segment) error {
 	p.to = p.from + p.length
 	end := s.IC.Offset + s.IC.Length
 	if p.to < p.from || p.to > end-3 {
-		s.lengthWrong(p, "the interchange ends earlier")
+		s.lengthWrong(p, "the interchange ends before the object does")
 		return nil
 	}
 	if p.to-s.Lex.Offset(s.Open) > s.reader.messageLimit() {

@@ -35,7 +35,7 @@ func (w *Watcher) silentEvent(p *partners.Partner, h *habit, id uuid.UUID) outbo
 }
 
 func (w *Watcher) heardEvent(p *partners.Partner, h *habit, at time.Time, because string) outbox.Event {
-	words := fmt.Sprintf("%s delivered again at %s, after being reported silent at %s", p.ID, stamp(at), stamp(*h.SilentSince))
+	words := fmt.Sprintf("%s resumed sending at %s, after being reported silent at %s", p.ID, stamp(at), stamp(*h.SilentSince))
 	if because != "" {
 		words = fmt.Sprintf("%s is no longer considered silent: %s", p.ID, because)
 	}

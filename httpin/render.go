@@ -163,7 +163,7 @@ func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 		p.Detail = join(strings.Replace(p.Detail, nothingProcessed, "That interchange was not processed.", 1), gateway.PartialNotice)
 	}
 	if len(r.Items) > 1 {
-		p.Detail = join(p.Detail, "See interchanges for the outcome of each interchange")
+		p.Detail = join(p.Detail, "See the interchanges field for the outcome of each interchange")
 	}
 	if r.AlertID != uuid.Nil {
 		p.Detail = join(p.Detail, "Support reference: "+r.AlertID.String())

@@ -33,7 +33,7 @@ func (h *Handler) journalAuthFailure(r *http.Request, remote string, refused err
 		Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason, Detail: journalDetails[reason]},
 	})
 	if err != nil && !errors.As(err, &theirs) {
-		h.log().WarnContext(r.Context(), "journalling a failed authentication failed", "claimed", p.ID, "reason", reason, "error", err)
+		h.log().WarnContext(r.Context(), "could not record an authentication failure in the journal", "claimed", p.ID, "reason", reason, "error", err)
 	}
 }
 

@@ -293,13 +293,13 @@ func textFor(p *Partner) string {
 	const form = "2006-01-02 15:04:05"
 	fmt.Fprintf(&b, "We had to restore our EDI gateway from a backup. Messages that you sent between %s and %s "+
 		"UTC were acknowledged but have been lost.\nPlease resend everything from that period, unchanged and "+
-		"with the same references: ", p.First.UTC().Truncate(time.Second).Format(form), p.Last.UTC().Add(time.Second).Truncate(time.Second).Format(form))
+		"with the same references. ", p.First.UTC().Truncate(time.Second).Format(form), p.Last.UTC().Add(time.Second).Truncate(time.Second).Format(form))
 	if p.Missing == 1 {
-		b.WriteString("1 message that we know of.\n")
+		b.WriteString("We know of 1 lost message.\n")
 	} else {
-		fmt.Fprintf(&b, "%d messages that we know of.\n", p.Missing)
+		fmt.Fprintf(&b, "We know of %d lost messages.\n", p.Missing)
 	}
-	b.WriteString("You can safely resend more. Messages that we still have are acknowledged as before and are not processed twice.\n")
+	b.WriteString("It is safe to resend other messages too. Messages that we still have are acknowledged as before and are not processed twice.\n")
 	for _, m := range p.Messages[:min(len(p.Messages), 100)] {
 		ids := []string{}
 		for _, i := range m.Interchanges {

@@ -56,7 +56,7 @@ func (e *Expiry) event(id uuid.UUID, days int) Event {
 	if e.Ours {
 		body.Of, whose = "organisation", "the certificate of key "+e.Label+" of "+e.Whose
 	}
-	body.Words = fmt.Sprintf("%s for %s expires at %s and has no successor", whose, strings.Join(e.Purposes, ", "), e.At.UTC().Format("2006-01-02 15:04:05Z"))
+	body.Words = fmt.Sprintf("%s (used for %s) expires at %s and has no replacement", whose, strings.Join(e.Purposes, ", "), e.At.UTC().Format("2006-01-02 15:04:05Z"))
 	return Event{Partner: e.Whose, ID: id, Month: e.Month, Kind: KindEvent, Type: CertificateExpiring, Subject: e.Whose + "/" + e.Label, Data: body}
 }
 
@@ -86,7 +86,7 @@ func TellExpiring(ctx context.Context, pool *pgxpool.Pool, list []Expiry, now ti
 			return tx.SendBatch(ctx, &b).Close()
 		})
 		if err != nil {
-			return n, fmt.Errorf("report the expiry of %s of %s: %w", e.Label, e.Whose, err)
+			return n, fmt.Errorf("report expiring certificate %s (owner %s): %w", e.Label, e.Whose, err)
 		}
 	}
 	if _, err := pool.Exec(ctx, `delete from expiry_told where not_after < $1`, now.AddDate(0, 0, -30)); err != nil {

@@ -212,7 +212,7 @@ func (c *call) patchPartner() error {
 		return err
 	}
 	if !given {
-		return &problem{Status: http.StatusPreconditionRequired, Type: "precondition-required", Detail: "send If-Match with the ETag from GET /partners/{partner} on which the change is based"}
+		return &problem{Status: http.StatusPreconditionRequired, Type: "precondition-required", Detail: "If-Match is required; set it to the ETag of the revision that you are editing"}
 	}
 	patch, err := c.body(partners.MaxText, "application/merge-patch+json", "application/json")
 	if err != nil {

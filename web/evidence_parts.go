@@ -235,7 +235,7 @@ func (e *evidence) drifts() error {
 		e.alerts = append(e.alerts, a.ID.String())
 	}
 	if len(list) == maxLimit {
-		e.gap("drift alerts under this ID other than the latest %d", maxLimit)
+		e.gap("drift alerts for this ID older than the latest %d", maxLimit)
 	}
 	return e.json("drifts.json", "different content received under this ID, and the decisions about it", list)
 }

@@ -42,7 +42,7 @@ type exportWriter interface {
 	close() error
 }
 
-var errFull = errors.New("the format's document limit is reached")
+var errFull = errors.New("the document limit for this format has been reached")
 
 // exportFormat gives the one asked for. A parameter that would do nothing is refused.
 func (c *call) exportFormat() (f exportFormat, err error) {
@@ -153,7 +153,7 @@ func (c *call) behind(partners []string) ([]string, string, error) {
 	var unknown *problem
 	switch {
 	case errors.As(err, &unknown):
-		return nil, "", unfitParameter("parameter \"after\": document %s is not within the filter; use received_from instead", id)
+		return nil, "", unfitParameter("parameter \"after\": document %s does not match the filter; use received_from instead", id)
 	case err != nil:
 		return nil, "", err
 	}

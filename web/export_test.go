@@ -542,7 +542,7 @@ func TestUBLGoesOnBehindAFullZip(t *testing.T) {
 		if a := r.ask(r.tokens[accounts.Consumer], http.MethodGet, "/documents/export?after=x", ""); a.status != http.StatusBadRequest || !strings.Contains(a.problem(t).Detail, "must be a UUID") {
 			t.Errorf("%d %s", a.status, a.body)
 		}
-		for query, want := range map[string]string{"after=" + uuid.NewString(): "is not within the filter", "partner=acme&after=" + all[4]: "is not within the filter"} {
+		for query, want := range map[string]string{"after=" + uuid.NewString(): "does not match the filter", "partner=acme&after=" + all[4]: "does not match the filter"} {
 			if a := r.ask(r.tokens[accounts.Consumer], http.MethodGet, "/documents/export?"+query, ""); a.status != http.StatusUnprocessableEntity || !strings.Contains(a.problem(t).Detail, want) {
 				t.Errorf("%s: %d %s", query, a.status, a.body)
 			}

@@ -90,7 +90,7 @@ var interchangeErrors = map[string]string{ // I18
 var segmentErrors = map[string]string{ // 720
 	"1": "unknown", "2": "unexpected", "3": "mandatory but missing", "4": "loop repeated too often", "5": "repeated too often",
 	"6": "not in this transaction set", "7": "out of order", "8": "its elements have errors",
-	"I4": "not used by the guide", "I6": "required by the guide but missing", "I7": "loop occurs less often than the guide requires", "I8": "occurs less often than the guide requires", "I9": "not used by the guide here",
+	"I4": "not used by the guide", "I6": "required by the guide but missing", "I7": "loop occurs less often than the guide requires", "I8": "occurs less often than the guide requires", "I9": "present, but excluded by a dependency rule of the guide",
 }
 
 var elementErrors = map[string]string{ // 723
@@ -98,7 +98,7 @@ var elementErrors = map[string]string{ // 723
 	"7": "invalid code", "8": "invalid date", "9": "invalid time", "10": "excluded by another element", "12": "too many repetitions", "13": "too many components",
 	"16": "separators at the end of a composite",
 	"I6": "code not used by the guide", "I9": "required by the guide but missing", "I10": "not used by the guide", "I11": "too few repetitions for the guide",
-	"I12": "not in the form the guide requires", "I13": "not used by the guide here",
+	"I12": "does not match the pattern in the guide", "I13": "present, but excluded by a dependency rule of the guide",
 }
 
 var setErrors = map[string]string{ // 718
