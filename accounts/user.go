@@ -260,7 +260,7 @@ func (s *Store) fits(ctx context.Context, tx pgx.Tx, n NewToken) (string, error)
 	case disabled != nil:
 		return "", unfitField("person", "%s is disabled; run `edigw users enable` first", u.Person)
 	case !u.Role.AtLeast(n.Role):
-		return "", unfitField("role", "%s has the role %s, and a token cannot have a higher one; change it with `edigw users role`", u.Person, u.Role)
+		return "", unfitField("role", "%s has the role %s, and a token cannot have a higher role than its user; change the user's role with `edigw users role`", u.Person, u.Role)
 	}
 	return u.Person, nil
 }

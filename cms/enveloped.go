@@ -240,7 +240,7 @@ func (e *Enveloped) checkTag(size int) error {
 		good = size >= 8 && size <= 16 && size%2 == 0 && nonce >= 7 && nonce <= 13
 	}
 	if !good {
-		return fmt.Errorf("%w: %s with a tag of %d bytes and a nonce of %d", ErrUnsupported, e.Encryption, size, nonce)
+		return fmt.Errorf("%w: %s with a tag of %d bytes and a nonce of %d bytes", ErrUnsupported, e.Encryption, size, nonce)
 	}
 	return nil
 }
@@ -254,7 +254,7 @@ func (e *Enveloped) tagInside() error {
 		return nil
 	}
 	if e.Size -= len(e.tag); e.Size < 0 {
-		return fmt.Errorf("%w: encrypted content without its tag", ErrMalformed)
+		return fmt.Errorf("%w: the encrypted content has no authentication tag", ErrMalformed)
 	}
 	e.tag = nil
 	return nil

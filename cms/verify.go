@@ -262,7 +262,7 @@ func (s *Signed) check(a attempt, d *digested) (*Verified, error) {
 		messages = [][]byte{d.whole}
 	default:
 		if a.messageDigest == nil {
-			return nil, fmt.Errorf("%w: signed attributes without a message digest", ErrMalformed)
+			return nil, fmt.Errorf("%w: the signed attributes contain no message digest", ErrMalformed)
 		}
 		if a.contentType != nil && !bytes.Equal(a.contentType, s.typeID) {
 			return nil, fmt.Errorf("%w: the content type is %s, but %s was signed", ErrMalformed, typeText(s.typeID), typeText(a.contentType))

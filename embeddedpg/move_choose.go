@@ -66,7 +66,7 @@ func (m *move) complete() error {
 	} {
 		for name := range strings.FieldsSeq(need.names) {
 			if _, err := os.Stat(filepath.Join(need.b.dir, name)); err != nil {
-				return fmt.Errorf("%s has no %s: install all of PostgreSQL %d (postgresql-%d and postgresql-client-%d)", need.b.dir, name, need.b.major, need.b.major, need.b.major)
+				return fmt.Errorf("%s has no %s: install the server and client programs of PostgreSQL %d (postgresql-%d and postgresql-client-%d)", need.b.dir, name, need.b.major, need.b.major, need.b.major)
 			}
 		}
 	}

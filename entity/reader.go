@@ -179,7 +179,7 @@ func (p *Part) header() error {
 			return misframed("the header of a part has an invalid line: %.40q", text)
 		}
 		if _, twice := p.fields[name]; twice && strings.HasPrefix(name, "content-") {
-			return misframed("the header of a part has the field %s twice", name)
+			return misframed("the field %s appears twice in the header of a part", name)
 		}
 		p.fields[name], words = "", append(words[:0], strings.Trim(value, blanks))
 	}

@@ -20,7 +20,7 @@ const maxAdvised = 10_000
 func nameable(messages []int) []int { return messages[:min(len(messages), maxAdvised)] }
 
 // errFewerMessages means that a stored payload now parses into fewer messages than it did on receipt.
-var errFewerMessages = errors.New("the stored interchange now has fewer messages")
+var errFewerMessages = errors.New("the stored interchange now parses into fewer messages than when it was received")
 
 // The texts of application advices. Where two documents or interchanges share a reference, the text says that the
 // earlier one remains valid.

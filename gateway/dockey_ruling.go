@@ -97,7 +97,7 @@ func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool 
 		p.absorb(gd, known) // the partner replaced or cancelled it after this payload was sent
 		return false
 	case len(left) == 0 && !p.revises():
-		u.why[p.i] = fmt.Sprintf("message %d: the partner cancelled %s later, after sending this payload", p.i+1, numberOf(p.r.p, p.i))
+		u.why[p.i] = fmt.Sprintf("message %d: the partner cancelled %s after sending this payload", p.i+1, numberOf(p.r.p, p.i))
 		return false
 	case !p.revises():
 		from, then := "interchange "+gd.MessageID, "ask the partner to send it as a replacement, or under a new number"

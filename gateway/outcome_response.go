@@ -8,22 +8,22 @@ type Answer int16
 
 // The responses; see "Responses" in docs/reference/outcomes.md.
 const (
-	ToldAccepted         Answer = iota + 1
-	ToldPartly                  // some messages were rejected, none is dead
-	ToldRejected                // the envelope is readable
-	ToldUnreadable              // the envelope is unreadable
-	ToldDrift                   // drift, with on_drift: reject
-	ToldDriftHeld               // drift, with on_drift: hold
-	ToldDeferred                // stored for deferred processing
-	ToldDead                    // a message is dead, with on_dead: hold
-	ToldTryAgain                // a message is dead, with on_dead: refuse and attempts left
-	ToldDeadRefused             // a message is dead, with on_dead: refuse and no attempts left
-	ToldSenderNotAllowed        // the authenticated partner may not use this sender address
-	ToldUnsupported             // the message type is not in the partner's types
-	ToldReplaced                // it only ever got 503, and other content was processed since (I6)
-	ToldEmpty                   // the payload is empty
-	ToldFaulty                  // a known partner's payload failed verification; journalled without a key
-	ToldUnproven                // the sender failed to authenticate as the partner it names; journalled without a key
+	ToldAccepted         Answer = iota + 1 // the interchange was accepted in full
+	ToldPartly                             // some messages were rejected, and none is dead
+	ToldRejected                           // the interchange was rejected, but its envelope could be parsed
+	ToldUnreadable                         // the payload was rejected because its envelope could not be parsed
+	ToldDrift                              // the payload was quarantined as drift and reported as an error (on_drift: reject)
+	ToldDriftHeld                          // the payload was quarantined as drift and its receipt confirmed (on_drift: hold)
+	ToldDeferred                           // the payload was stored for deferred processing
+	ToldDead                               // processing of a message failed, and it is held for an operator (on_dead: hold)
+	ToldTryAgain                           // processing of a message failed, and the partner should retry (on_dead: refuse)
+	ToldDeadRefused                        // processing of a message failed, and no attempts remain (on_dead: refuse)
+	ToldSenderNotAllowed                   // the authenticated partner may not use this sender address
+	ToldUnsupported                        // the message type is not enabled for the partner
+	ToldReplaced                           // the payload only ever received 503, and different content has since been processed (I6)
+	ToldEmpty                              // the payload is empty
+	ToldFaulty                             // a known partner's payload failed verification; journalled without a key
+	ToldUnproven                           // the sender failed to authenticate as the partner it names; journalled without a key
 )
 
 // Told describes how each transport expresses an Answer.

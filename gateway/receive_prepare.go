@@ -305,7 +305,7 @@ func (g *Gateway) documentsOf(p *part, messages []int32, each func(i int, d *doc
 		doc, found, err := g.mapMessage(p, i, b)
 		doc, _ = documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
 		if err != nil || doc == nil {
-			return errors.Join(fmt.Errorf("message %d of %s mapped differently on the second pass", i, p.key.ID), err)
+			return errors.Join(fmt.Errorf("mapping message %d of %s gave a different result on the second pass", i, p.key.ID), err)
 		}
 		doc.ID = documentID(p.base, i)
 		if err := each(i, doc); err != nil {

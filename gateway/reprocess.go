@@ -135,7 +135,7 @@ func (x *reprocessing) addResult(row *Row, verdict Verdict) *result {
 // checkMessageCount refuses with code if the partner's current settings split the interchange differently.
 func (x *reprocessing) checkMessageCount(code RefusalCode) error {
 	if now := len(x.in.parts[0].results); now != len(x.v.Messages) {
-		return refusal(code, "the interchange is now read as %d messages, but had %d when it was received", now, len(x.v.Messages))
+		return refusal(code, "the interchange now parses into %d messages, but had %d when it was received", now, len(x.v.Messages))
 	}
 	return nil
 }

@@ -66,13 +66,13 @@ func (f *decisionFacts) checkUnchanged(p *dedup.Proposed) error {
 			refused.Why = append(refused.Why, what)
 		}
 	}
-	report(then.Epoch != f.Epoch || then.Current != f.Current, "the key has a different current payload")
+	report(then.Epoch != f.Epoch || then.Current != f.Current, "the key's current payload has changed")
 	for _, d := range slices.Sorted(maps.Keys(f.Variants)) {
 		before, known := then.Variants[d]
 		report(!known, "the payload "+d+" arrived")
 		report(known && before != f.Variants[d], "the payload "+d+" was decided or processed")
 	}
-	report(!slices.Equal(then.Digests, f.Digests), "the alert has different payloads")
+	report(!slices.Equal(then.Digests, f.Digests), "the alert's list of payloads has changed")
 	report(then.Brought != f.Brought, "a document received under this key was posted, replaced or cancelled")
 	report(!slices.Equal(then.Touched, f.Touched), "a document in the payload was posted or revised by another interchange")
 	if len(refused.Why) == 1 {

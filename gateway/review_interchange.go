@@ -17,7 +17,7 @@ import (
 // its key. Document keys are checked afterwards.
 func (x *decisionTask) resolveInterchange() error {
 	if x.v.ViaPurge && !x.row.WithoutOriginal {
-		return refusal(NotApplicable, "%s needs an original, and this key has none; use %s, %s or %s",
+		return refusal(NotApplicable, "%s requires an original payload, but this key has none; use %s, %s or %s",
 			x.d.Choice, KeepOriginal, ProcessAsNew, RejectAndNotify)
 	}
 	if !x.row.Posts {

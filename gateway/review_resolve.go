@@ -13,7 +13,7 @@ import (
 // note records how the operator established the outcome. It returns outbox.ErrNotStuck if no operator action is due.
 func (g *Gateway) ResolveEffect(ctx context.Context, r outbox.EffectRef, repeat bool, note string, by Person) error {
 	if strings.TrimSpace(note) == "" {
-		return refusal(NoReason, "a note is required: say how you established the outcome")
+		return refusal(NoReason, "a note is required: describe how you verified the outcome")
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), defaultTimeout)
 	defer cancel()

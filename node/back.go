@@ -177,7 +177,7 @@ func (m *Mark) Identity() uuid.UUID { return m.known.Load().identity }
 // ID returns the ID of this gateway.
 func (m *Mark) ID() uuid.UUID { return m.known.Load().at.Node }
 
-var errMany = errors.New("16 gateways already use this data directory: give this one its own")
+var errMany = errors.New("16 gateways already use this data directory: use a separate directory for this gateway")
 
 // RestoredTx records that the database was restored from a backup that contains everything acknowledged before holds.
 // The record has a zero gateway ID.

@@ -207,7 +207,7 @@ func (m *Mark) beat(ctx context.Context) error {
 	m.known.Store(&known{next, k.identity, k.server})
 	m.tried = uuid.Nil
 	if err := writeMark(m.file(k.identity), next); err != nil { // the database stands: what was written before still holds
-		m.Log.Error("writing the local checkpoint failed; a restore to a point after the previous one will not be detected", "err", err)
+		m.Log.Error("writing the local checkpoint failed; a database restore to a point after the previous checkpoint will not be detected", "err", err)
 	}
 	return nil
 }

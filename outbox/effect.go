@@ -180,7 +180,7 @@ func (s Effects) Open(ctx context.Context) ([]Standing, error) {
 }
 
 // ErrNotStuck reports that a task does not exist or does not need an operator.
-var ErrNotStuck = errors.New("the delivery task does not exist or does not need an operator")
+var ErrNotStuck = errors.New("the delivery task does not exist or does not require operator action")
 
 // QueueResolve queues an operator's resolution of a task: mark it done, or repeat it from the start. An
 // acknowledgement or receipt can also be repeated after it was sent, or while it waits for a retry or for the

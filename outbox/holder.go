@@ -26,7 +26,7 @@ func (s Subscriptions) Holder(ctx context.Context) (holder string, err error) {
 		return "", nil
 	}
 	if err != nil {
-		return "", fmt.Errorf("find the transaction that holds back events: %w", err)
+		return "", fmt.Errorf("find the transaction that is blocking events: %w", err)
 	}
 	return holder, nil
 }

@@ -257,7 +257,7 @@ func (p *passage) Do(ctx context.Context) (err error) {
 // whether it is to be sent.
 func (p *passage) reconcile(ctx context.Context, s *Step) (again bool, err error) {
 	if p.relay.Target.Ask == nil {
-		return false, p.end(ctx, Unknown, errors.New("the delivery was started, and the target cannot be queried for the result"))
+		return false, p.end(ctx, Unknown, errors.New("the delivery was started, but the target cannot be queried for the result"))
 	}
 	if p.effect.Place != p.relay.Target.Place {
 		return false, p.end(ctx, Unknown, fmt.Errorf("the delivery was started at a different %s than this process "+
@@ -275,7 +275,7 @@ func (p *passage) reconcile(ctx context.Context, s *Step) (again bool, err error
 	case outcome == NotDone:
 		return true, nil
 	}
-	return false, p.end(ctx, Unknown, errors.New("the delivery was started, and the target does not know the result"))
+	return false, p.end(ctx, Unknown, errors.New("the delivery was started, but the target cannot confirm the result"))
 }
 
 // unsure leaves a step started whose outcome nobody knows: the next who takes it
@@ -335,7 +335,7 @@ func (p *passage) end(ctx context.Context, s State, why error) error {
 	failure := p.effect.Failure
 	if why != nil {
 		failure = firstLine(why)
-		p.relay.Log.Error("delivery task needs an operator", "effect", p, "state", s, "err", why)
+		p.relay.Log.Error("delivery task requires operator action", "effect", p, "state", s, "err", why)
 	}
 	return p.leave(ctx, `
 		update effect set state = $5::int2, failure = left($6, 1000), lease_id = null, ended_at = case when $5::int2 = 3 then now() end

@@ -146,7 +146,7 @@ func (r *Runner) open(ctx context.Context, s *Subscription) *runningSubscription
 			r.Log.Error("opening a subscription failed", "subscription", s.Name, "err", err)
 		}
 		if err := (Subscriptions{r.Pool}).note(ctx, s.Name, s.Revision, failure); err != nil && ctx.Err() == nil {
-			r.Log.Error("recording the subscription failure failed", "err", err)
+			r.Log.Error("could not record the subscription failure", "err", err)
 		}
 	}
 	if err != nil {

@@ -165,7 +165,7 @@ func (w *WebhookSpec) complete(fault faultOf) error {
 			return fault("webhook.secrets", "%q is not a secret name like erp-2026; do not put the secret itself here", shortened(name))
 		}
 	}
-	if err := trusted(w.CA, "webhook.ca", u.Scheme == "https", "write https:// in url", fault); err != nil {
+	if err := trusted(w.CA, "webhook.ca", u.Scheme == "https", "use an https:// URL", fault); err != nil {
 		return err
 	}
 	return duration(&w.Timeout, defaultTimeout, time.Second, 5*time.Minute, "webhook.timeout", fault)

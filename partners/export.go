@@ -33,7 +33,7 @@ func Write(specs []Spec) ([]byte, error) {
 				PartnerSpec `yaml:",inline"`
 			}{"Partner", s.Partner.lists()}
 		default:
-			return nil, fmt.Errorf("spec %d is neither organisation nor partner", i)
+			return nil, fmt.Errorf("spec %d is neither an organisation nor a partner", i)
 		}
 		text, err := yaml.MarshalWithOptions(document, yaml.IndentSequence(true), yaml.CustomMarshaler(quoted))
 		if err != nil {

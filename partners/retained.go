@@ -110,7 +110,7 @@ type Retentions struct {
 
 // ErrUnknownRetention reports a stored retention setting that this version does not understand, as a newer version may
 // write. Nothing can be purged safely in that case.
-var ErrUnknownRetention = errors.New("a stored retention setting is unknown to this version")
+var ErrUnknownRetention = errors.New("this version of edigw does not recognise a stored retention setting")
 
 // Retentions reads the retention periods. The error wraps ErrUnknownRetention if one contains an unknown setting.
 func (s *Store) Retentions(ctx context.Context) (*Retentions, error) {

@@ -11,7 +11,7 @@ import (
 )
 
 // ErrNoRun reports that a run does not exist or its report has expired.
-var ErrNoRun = errors.New("no such purge run")
+var ErrNoRun = errors.New("purge run not found")
 
 // Runs lists the runs that started before the given one, newest first. Their steps are summed over all partners.
 func (p *Purger) Runs(ctx context.Context, before uuid.UUID, limit int) ([]Report, error) {

@@ -130,7 +130,7 @@ func (p *Purger) Begin(ctx context.Context, by string) (*Report, error) {
 		case paused:
 			return ErrPaused
 		case from != nil:
-			r.State, r.Reason = Refused, fmt.Sprintf("the database clock jumped from %s to %s: check the clock and confirm it", from.UTC().Format(time.RFC3339), to.UTC().Format(time.RFC3339))
+			r.State, r.Reason = Refused, fmt.Sprintf("the database clock jumped from %s to %s: check the clock, then confirm the jump", from.UTC().Format(time.RFC3339), to.UTC().Format(time.RFC3339))
 		}
 		if last != nil {
 			var id uuid.UUID
@@ -179,7 +179,7 @@ func (p *Purger) keep(ctx context.Context, tx pgx.Tx, run uuid.UUID) error {
 	case paused:
 		return ErrPaused
 	case jumped:
-		return &Refusal{"the database clock jumped during the run: check the clock and confirm it"}
+		return &Refusal{"the database clock jumped during the run: check the clock, then confirm the jump"}
 	}
 	return nil
 }

@@ -145,7 +145,7 @@ func (l *Log) Append(e *Entry) {
 	}
 	l.mu.Unlock()
 	if tell {
-		l.Log.Error("writing the receipt log failed; a restore could lose these messages undetected", "err", err, "unlogged", l.Lost(),
+		l.Log.Error("writing the receipt log failed; if a restore loses these messages, the loss may go undetected", "err", err, "unlogged", l.Lost(),
 			"do", "check the disk of "+l.Dir)
 	}
 }

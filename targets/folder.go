@@ -72,13 +72,13 @@ func (f *Folder) same() error {
 	}
 	text, err := os.ReadFile(filepath.Join(f.Dir, identity))
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s is not the folder that was opened, because %s is missing: check that its volume is mounted", f.Dir, identity)
+		return fmt.Errorf("%s is no longer the original folder, because %s is missing: check that its volume is mounted", f.Dir, identity)
 	}
 	if err != nil {
 		return err
 	}
 	if id := strings.TrimSpace(string(text)); id != f.id {
-		return fmt.Errorf("%s is not the folder that was opened, because its ID changed from %s to %s: mount the "+
+		return fmt.Errorf("%s is no longer the original folder, because its ID changed from %s to %s: mount the "+
 			"original volume, or restart the gateway", f.Dir, f.id, id)
 	}
 	return nil

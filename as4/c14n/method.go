@@ -33,11 +33,11 @@ func New(identifier, prefixList string) (Method, error) {
 		comments:  identifier == ExclusiveWithComments || identifier == InclusiveWithComments,
 	}
 	if !m.exclusive && identifier != Inclusive && identifier != InclusiveWithComments {
-		return Method{}, fmt.Errorf("the canonicalization method %q is not known", identifier)
+		return Method{}, fmt.Errorf("unknown canonicalization method %q", identifier)
 	}
 	for _, prefix := range strings.Fields(prefixList) {
 		if !m.exclusive {
-			return Method{}, fmt.Errorf("the canonicalization method %q has no PrefixList", identifier)
+			return Method{}, fmt.Errorf("the canonicalization method %q does not accept a PrefixList", identifier)
 		}
 		if len(m.prefixes) == maxPrefixes {
 			return Method{}, fmt.Errorf("the PrefixList has more than %d prefixes", maxPrefixes)

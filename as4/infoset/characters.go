@@ -68,7 +68,7 @@ func (r *Reader) rune(within string) (c rune, size int, err error) {
 	}
 	c, size = utf8.DecodeRune(r.window[r.from:r.to])
 	if c == utf8.RuneError && size <= 1 {
-		return 0, 0, r.fault("the byte %#02x is not UTF-8", r.window[r.from])
+		return 0, 0, r.fault("the byte %#02x is not valid UTF-8", r.window[r.from])
 	}
 	if !isChar(c) {
 		return 0, 0, r.fault("the character %U is not allowed in XML", c)

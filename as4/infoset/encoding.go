@@ -134,7 +134,7 @@ type recoder struct {
 type misencoded struct{ encoding string }
 
 // Error names the expected encoding.
-func (m *misencoded) Error() string { return fmt.Sprintf("the text is not %s", m.encoding) }
+func (m *misencoded) Error() string { return fmt.Sprintf("the text is not valid %s", m.encoding) }
 
 // Read implements io.Reader.
 func (d *recoder) Read(p []byte) (int, error) {

@@ -245,10 +245,10 @@ func (e *Envelope) parseData(at *etree.Element, parts []Part, d Decryption) (x e
 	}
 	c, ok := ciphers[x.method]
 	if !ok || c.cbc && !d.CBC {
-		return x, nonCompliant("the encryption %q is not allowed; use %s", x.method, AES128GCM)
+		return x, nonCompliant("the encryption algorithm %q is not allowed; use %s", x.method, AES128GCM)
 	}
 	if c.cbc && len(infoset.Children(e.Security, ds("Signature"))) == 0 {
-		return x, nonCompliant("the encryption %q is allowed only in signed messages; sign the message, or use %s", x.method, AES128GCM)
+		return x, nonCompliant("the encryption algorithm %q is allowed only in signed messages; sign the message, or use %s", x.method, AES128GCM)
 	}
 	uri, err := cipherReference(at)
 	if err != nil {

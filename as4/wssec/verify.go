@@ -148,7 +148,7 @@ func (e *Envelope) authenticate(v Verification) (_ *signed, certificate *x509.Ce
 	}
 	var info bytes.Buffer
 	if err := s.canonical.Element(&info, s.info); err != nil {
-		return nil, nil, unauthenticated("ds:SignedInfo has no canonical form: %v", err)
+		return nil, nil, unauthenticated("ds:SignedInfo cannot be canonicalised: %v", err)
 	}
 	if err := verifyValue(s.method, certificate, cmp.Or(v.MinRSA, MinRSA), info.Bytes(), s.value); err != nil {
 		return nil, nil, unauthenticated("the signature does not verify with the %v: %v", Token{Certificate: certificate}, err)
@@ -391,7 +391,7 @@ func (t target) fits(r Reference) error {
 	} else {
 		h := hash.New()
 		if err := t.method.Element(h, t.element); err != nil {
-			return unauthenticated("%q has no canonical form: %v", r.URI, err)
+			return unauthenticated("%q cannot be canonicalised: %v", r.URI, err)
 		}
 		sums = [][]byte{h.Sum(nil)}
 	}

@@ -114,9 +114,9 @@ func (r *Ring) Watch(ctx context.Context) {
 		}
 		switch {
 		case err != nil && !r.failing.Load():
-			r.log().Error("private keys may be out of date", "error", err)
+			r.log().Error("cached private keys may be out of date", "error", err)
 		case err == nil && r.failing.Load():
-			r.log().Info("private keys are up to date again")
+			r.log().Info("cached private keys are up to date again")
 		}
 		r.failing.Store(err != nil)
 	})

@@ -298,7 +298,7 @@ func one(ctx context.Context, q querier, organisation, label, lock string) (*Key
 		return nil, nil, err
 	}
 	if len(list) == 0 {
-		return nil, nil, fmt.Errorf("%w: %s has no key %q that is not retired", ErrUnknown, organisation, label)
+		return nil, nil, fmt.Errorf("%w: %s has no key %q, or the key is retired", ErrUnknown, organisation, label)
 	}
 	return list[0], sealed[0], nil
 }
