@@ -49,7 +49,7 @@ test-integration: setup tools ## Run only the crash, browser, model, upgrade, do
 
 test-all: test test-integration interop ## Run the fast, integration and interoperability tests
 
-tools: ## Install the external tools of the integration tests
+tools: ## Install the external tools that the integration tests need
 	@test/install
 
 lint: bin/staticcheck-$(STATICCHECK) ## Check formatting and go.mod; run go vet and staticcheck on all code
@@ -106,7 +106,7 @@ drill-postgres: postgresql-next ## Upgrade the embedded PostgreSQL to a new majo
 	$(LONG_TEST) -run '^TestPostgresMoves$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
 	$(LONG_TEST) -run '^TestMove' ./embeddedpg -moves | grep -vE '^=== '
 
-drill-restore: setup ## Lose the database and restore it from a backup in each documented way
+drill-restore: setup ## Destroy a test database and restore it by each documented method
 	@$(LONG_TEST) ./test/crash -run '^TestRestore$$' -drill | grep -vE '^=== |^ *--- (PASS|CONT)|^PASS$$'
 
 import-keys: setup ## Import a million keys, kill the client and the gateway midway, and check deduplication
@@ -115,7 +115,7 @@ import-keys: setup ## Import a million keys, kill the client and the gateway mid
 torture: setup ## Inject concurrent random failures for SEEDS runs and check every invariant
 	go run ./test/torture -seeds $(SEEDS) $(ARGS)
 
-torture-planted: setup ## Check that the torture test finds each bug in test/torture/planted
+torture-planted: setup ## Check that the torture test detects each deliberate bug in test/torture/planted
 	go run ./test/torture -planted all $(ARGS)
 
 year: setup ## Simulate a year of retention and plot the table sizes to docs/images/year.svg

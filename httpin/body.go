@@ -147,8 +147,8 @@ func (b *body) verify() *refusal {
 	if name == "sha-512" {
 		got = sum512
 	}
-	return &refusal{problem: "digest-mismatch", detail: fmt.Sprintf("The %d bytes received have %s=:%s:, which "+
-		"does not match Content-Digest. Either they were modified in transit or the digest was not computed "+
+	return &refusal{problem: "digest-mismatch", detail: fmt.Sprintf("The digest of the %d bytes received is %s=:%s:, which "+
+		"does not match Content-Digest. Either the body was modified in transit or the digest was not computed "+
 		"over the body as sent. Nothing was processed.",
 		b.wire.Size(), name, base64.StdEncoding.EncodeToString(got))}
 }

@@ -54,7 +54,7 @@ func (e *Expiry) event(id uuid.UUID, days int) Event {
 	body := expiryTold{Of: "partner", Label: e.Label, Purposes: e.Purposes, Fingerprint: fmt.Sprintf("%x", e.Fingerprint), Ends: e.At.UTC(), Days: days}
 	whose := "certificate " + e.Label + " of " + e.Whose
 	if e.Ours {
-		body.Of, whose = "organisation", "the certificate of key "+e.Label+" of "+e.Whose
+		body.Of, whose = "organisation", "the certificate for key "+e.Label+" in organisation "+e.Whose
 	}
 	body.Words = fmt.Sprintf("%s (used for %s) expires at %s and has no replacement", whose, strings.Join(e.Purposes, ", "), e.At.UTC().Format("2006-01-02 15:04:05Z"))
 	return Event{Partner: e.Whose, ID: id, Month: e.Month, Kind: KindEvent, Type: CertificateExpiring, Subject: e.Whose + "/" + e.Label, Data: body}

@@ -17,9 +17,9 @@ type Outstanding struct {
 	Failed             bool // given up or unknown; otherwise it is still being retried
 }
 
-// Outstanding returns at most most failed acknowledgements of the partners, in no particular order. If tried is set,
+// Outstanding returns up to limit failed acknowledgements for the given partners, in no particular order. If tried is set,
 // it includes those that are still being retried.
-func (s Acknowledgements) Outstanding(ctx context.Context, partners []string, tried bool, most int) ([]Outstanding, error) {
+func (s Acknowledgements) Outstanding(ctx context.Context, partners []string, tried bool, limit int) ([]Outstanding, error) {
 	states := []State{GivenUp, Unknown}
 	if tried {
 		states = append(states, Pending, Started)
@@ -29,7 +29,7 @@ func (s Acknowledgements) Outstanding(ctx context.Context, partners []string, tr
 		from (select partner_id, event_id, target, state from effect e where e.state <> 3`+inStates(states)+` offset 0) as e,
 			lateral (select message_id, payload_sha256 from functional_acknowledgement where partner_id = e.partner_id and event_id = e.event_id offset 0) as a
 		where e.partner_id = any($1)
-		limit $2`, []any{partners, most, MDNTarget}, pgx.RowToStructByPos[Outstanding])
+		limit $2`, []any{partners, limit, MDNTarget}, pgx.RowToStructByPos[Outstanding])
 	if err != nil {
 		return nil, fmt.Errorf("list outstanding acknowledgements: %w", err)
 	}

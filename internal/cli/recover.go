@@ -64,7 +64,7 @@ func printRecovery(a *app, r *node.Report) error {
 	case r.LogOff:
 		b.WriteString("The receipt log is disabled (--receipt-log-days 0), so missing messages cannot be identified.\n")
 	default:
-		fmt.Fprintf(&b, "Acknowledged by the gateways of this data directory from %s to %s: %s, %d missing from the database.\n",
+		fmt.Fprintf(&b, "From %s to %s, gateways using this data directory acknowledged %s, with %d missing from the database.\n",
 			formatTime(*r.Since), formatTime(*r.Until), display.Plural(r.Looked, "message"), r.Missing)
 		if r.Expired > 0 {
 			fmt.Fprintf(&b, "Ignored because the dedup_window has passed and they were probably purged: %s.\n",

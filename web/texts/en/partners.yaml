@@ -280,7 +280,7 @@ partners.sheet.lead: "What the partner needs to connect. It contains no secrets:
 partners.sheet.title: Sending from {0} to {1}
 partners.sheet.sender: Your ID in UNB or ISA
 partners.sheet.recipient: Our ID in UNB or ISA
-partners.sheet.speaks_for: You may also send for
+partners.sheet.speaks_for: You may also send on behalf of
 partners.sheet.qualifier: with qualifier {0}
 partners.sheet.size: Largest message
 partners.sheet.acknowledgements: CONTRL, 997 or 999
