@@ -100,7 +100,7 @@ func TestReaderFaults(t *testing.T) {
 		{"a long preamble", "b", strings.Repeat("x", 2*maxPreamble), "no part found"},
 		{"a long header", "b", "--b\r\n" + strings.Repeat("X: "+strings.Repeat("y", 100)+"\r\n", 200) + "\r\nz\r\n--b--", "longer than"},
 		{"a long line in a header", "b", "--b\r\nX: " + strings.Repeat("y", 2*readAhead), "longer than"},
-		{"a Content-ID twice", "b", "--b\r\nContent-ID: <1>\r\ncontent-id: <2>\r\n\r\nx\r\n--b--", "content-id twice"},
+		{"a Content-ID twice", "b", "--b\r\nContent-ID: <1>\r\ncontent-id: <2>\r\n\r\nx\r\n--b--", "content-id appears twice"},
 		{"a line that is no field", "b", "--b\r\nno field\r\n\r\nx\r\n--b--", "invalid line"},
 		{"a header that begins folded", "b", "--b\r\n x: y\r\n\r\nx\r\n--b--", "folded"},
 		{"an unknown transfer encoding", "b", "--b\r\nContent-Transfer-Encoding: uuencode\r\n\r\nx\r\n--b--", "uuencode"},

@@ -13,7 +13,7 @@ import (
 // partner IDs, so a client cannot create time series.
 const UnknownPartner = "unknown"
 
-// Metrics holds the metrics of receiving. The methods of a nil *Metrics do nothing.
+// Metrics holds the Prometheus metrics for inbound deliveries. The methods of a nil *Metrics do nothing.
 type Metrics struct {
 	Inflight   *prometheus.GaugeVec // by transport
 	SpoolBytes prometheus.Gauge     // for Spool.Gauge

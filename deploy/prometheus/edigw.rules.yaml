@@ -74,7 +74,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Deliveries are slow'
-          description: 'The 99th percentile response time over {{ $labels.transport }} exceeds 10 seconds. Many partners time out after 30 to 60.'
+          description: 'The 99th percentile response time over {{ $labels.transport }} exceeds 10 seconds. Many partners time out after 30 to 60 seconds.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwReceiveSlow.md
       - alert: EdigwDatabaseConnectionsExhausted
         expr: 'edigw_database_connections{state="in_use"} >= on (instance, job) edigw_database_connections_max'

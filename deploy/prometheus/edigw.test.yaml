@@ -124,7 +124,7 @@ tests:
           - exp_labels: {transport: 'http', severity: 'warning'}
             exp_annotations:
               summary: 'Deliveries are slow'
-              description: 'The 99th percentile response time over http exceeds 10 seconds. Many partners time out after 30 to 60.'
+              description: 'The 99th percentile response time over http exceeds 10 seconds. Many partners time out after 30 to 60 seconds.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwReceiveSlow.md
   - name: EdigwReceiveSlow, is quiet
     interval: 1m

@@ -56,12 +56,12 @@ keys.off: Turn off keyboard shortcuts in this browser
 error.forbidden: Not allowed
 error.missing: Not found
 error.ours: Internal error
-error.refused: That did not work
+error.refused: The request failed
 error.home: Go to the overview
 error.nowhere: There is no page at this address.
 error.origin: This form was sent from another site, so nothing was done. Open the console and try again there.
 error.role: This requires the {0} role, but your role is {1}. An administrator can change that.
 error.large: The form is larger than {0}. Send a smaller file.
-error.form: The request could not be read. Load the page again and repeat it.
+error.form: The request could not be read. Reload the page and try again.
 error.line: "Line {0}:"
 error.request: "Request ID in the log:"

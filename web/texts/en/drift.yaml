@@ -48,7 +48,7 @@ drift.case.interchange: The partner reused a control reference with different co
 drift.case.transport: The partner reused a transport ID for a different payload.
 drift.case.document: A known document number arrived in a new interchange with different content.
 drift.case.old: This interchange is older than the deduplication window, so it may have been processed before.
-drift.held: The new one has not been processed.
+drift.held: The new payload has not been processed.
 drift.told.refused: The partner received a rejection.
 drift.told.received: The partner received a positive receipt.
 drift.to_list: Back to the list
@@ -56,7 +56,7 @@ drift.skip: Next drift
 drift.no_next: No other drift in this list is waiting for you.
 drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new one.
 drift.outdated: Another payload has taken the original's place since this drift was opened. The comparison still uses the original payload.
-drift.setting: "This keeps happening. The partner may need this setting:"
+drift.setting: "This drift recurs. The partner may need this setting:"
 drift.several_payloads: "{0} different payloads came after the original; undecided: {1}. The comparison and the decision are about the one selected below."
 
 drift.comparison: Comparison
@@ -87,7 +87,7 @@ drift.value_none: "{0}: empty"
 drift.row.added: Added
 drift.row.removed: Removed
 drift.row.moved: Moved
-drift.counts: "Segments: {0} changed, {1} added, {2} removed, {3} the same."
+drift.counts: "Segments: {0} changed, {1} added, {2} removed, {3} unchanged."
 drift.equal_messages.one: One more message is the same in both.
 drift.equal_messages.other: "{0} more messages are the same in both."
 drift.same_documents: The documents themselves are the same in both.
@@ -142,7 +142,7 @@ drift.assign: Assign
 drift.hint.business: Replace the original only if the change is genuine and you accept it. Otherwise keep it, or reject. If in doubt, ask the partner.
 drift.hint.formatting: The documents are the same, so keeping the original loses nothing.
 drift.hint.envelope: The documents are the same, so keeping the original loses nothing.
-drift.hint.different_document: This is another document. If it is genuine, process it as new.
+drift.hint.different_document: This is a different document. If it is genuine, process it as new.
 drift.hint.unparseable: The two cannot be compared. Look at the raw bytes, or ask the partner.
 drift.hint.original_purged: There is nothing to compare with. Check in your own system whether you already have it.
 drift.decision: Decision
@@ -153,8 +153,8 @@ drift.decision.complete: Complete the original
 drift.decision.reject_and_notify: Reject and notify
 drift.decision.process: Process the payload
 drift.decision.reject: Reject the payload
-drift.means.interchange.keep_original: The new one is not processed.
-drift.means.interchange.replace: The new one takes its place.
+drift.means.interchange.keep_original: The new payload is not processed.
+drift.means.interchange.replace: The new payload replaces the original.
 drift.means.interchange.process_as_new: Both are processed; the reference was reused.
 drift.means.interchange.complete: Adds the documents that the original lacked.
 drift.means.interchange.reject_and_notify: The original is kept. The preview shows who is notified.
@@ -171,7 +171,7 @@ drift.reason.corrected: Corrected by the partner
 drift.reason.number_reused: Number used for another message
 drift.reason.already_processed: Already processed
 drift.reason.wrong_content: Wrong content, or not agreed
-drift.reason.confirmed_with_partner: Partner was asked and confirmed it
+drift.reason.confirmed_with_partner: Confirmed with the partner
 drift.reason.our_fault: Gateway failure
 drift.reason.other: Other, explained in the note
 drift.note_optional: Note for colleagues (optional)
@@ -215,9 +215,9 @@ drift.if_approved: "If you approve:"
 drift.approve: Approve
 drift.needs_approver: Nothing has changed yet. An approver other than {0} has to approve it.
 drift.overtaken: Another payload arrived after this was proposed. Withdraw the proposal and decide again.
-drift.other_payload: The proposal is about another payload. Show that one
+drift.other_payload: The proposal concerns a different payload. Show that payload
 drift.withdraw: Withdraw the proposal
-drift.withdraw_why: Reason to withdraw (optional)
+drift.withdraw_why: Reason for withdrawing (optional)
 
 drift.rule.make: Accept such drifts automatically from now on
 drift.rule.formatting: If this partner resends an accepted interchange with only different formatting, the copy is acknowledged without processing or review.
@@ -227,7 +227,7 @@ drift.rule.in_file: "This partner is managed in a file. Add this line to the fil
 drift.rule.by_admin: An administrator can add the rule on the page of the decided drift.
 
 drift.several.title: Decide several drifts
-drift.several.none: No drift is selected. Tick some in the list.
+drift.several.none: No drift is selected. Select at least one in the list.
 drift.several.unlike: These drifts are not alike. Untick some, so that the rest are of one kind and class.
 drift.several.go_on: Continue with the selected drifts
 drift.several.picked.one: One decision for 1 drift

@@ -9,7 +9,7 @@ messages.none_found: No message matches. Document numbers, keys and digests must
 messages.none_by_number: The search excludes purged references and the numbers of rejected or held documents. Try filtering by partner and time.
 messages.none_by_digest: The search matches the digest of a single interchange. A file with a trailing line break or several interchanges has a different digest. Try the control reference.
 messages.bad_digest: A SHA-256 has 64 characters, 0 to 9 and a to f. Paste the full digest.
-messages.bad_time: "“{0}” is not a time. Write it like 2026-11-27T14:30."
+messages.bad_time: "“{0}” is not a valid time. Use the format 2026-11-27T14:30."
 messages.unknown: This partner has no message with this key. It may have been purged.
 
 messages.message: Message
@@ -97,7 +97,7 @@ messages.evidence: Download evidence
 messages.open: Open the message
 messages.drift: A drift of this message is waiting for a decision.
 messages.drift_review: Review the drift
-messages.stale: The settings have changed since this was rejected. You can have it checked again; you see a dry run first.
+messages.stale: The settings have changed since this message was rejected. You can re-evaluate it; a dry run is shown first.
 messages.re_evaluate: Re-evaluate…
 messages.dead: Processing failed in the gateway. The gateway's log has the cause, under this message's key. Once it is fixed, replay the message from
 messages.next_try: "Waiting to be processed. Next attempt:"
@@ -141,7 +141,7 @@ messages.severity.warning: Warning
 messages.severity.note: Note
 messages.place: Segment {0} {1}
 messages.byte: Byte {0}
-messages.content_lead: Read with the partner’s current settings. Viewing it is recorded in the audit log.
+messages.content_lead: The content is parsed with the partner’s current settings. Viewing it is recorded in the audit log.
 messages.unfold: Show all values
 messages.fold: Hide the values
 messages.parsed: Parsed
@@ -156,7 +156,7 @@ messages.refused_cause: Details to pass on to the partner
 messages.refused_agreed: View this partner's connection details
 messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can send it again under the same ID.
 messages.all_receptions: These are the latest. Show all deliveries
-messages.no_receptions: The journal has no delivery of this message.
+messages.no_receptions: The journal has no deliveries of this message.
 messages.receipt: Receipt as sent
 messages.receipt_part: Stored result for this interchange
 messages.queued: Queued
@@ -172,10 +172,10 @@ messages.to_acknowledgements: Open in Acknowledgements
 messages.no_acknowledgements: No acknowledgement is kept for this message.
 messages.event: Event
 messages.attempts: Deliveries to subscribers
-messages.no_attempts: No attempt is logged.
+messages.no_attempts: No attempts have been logged.
 messages.no_events: No events were found for this message.
 messages.more_events: These are the first {0} events. The event feed has the rest.
-messages.no_audit: The audit log has nothing about this message.
+messages.no_audit: The audit log has no entries for this message.
 messages.no_documents: No document is kept under this key.
 
 messages.class.invoice: Invoice

@@ -28,7 +28,7 @@ overview.first.message_how: Send the partner its connection details. This page c
 overview.first.partner: Set up a partner
 overview.first.partner_how: An administrator adds the sender and chooses HTTP, AS2 or AS4.
 overview.first.users: Invite a colleague
-overview.first.users_how: Posting a changed invoice takes a second person's approval.
+overview.first.users_how: Posting a changed invoice requires a second person's approval.
 overview.hour: Hour from
 overview.need.approve.one: decision awaiting your approval
 overview.need.approve.other: decisions awaiting your approval
@@ -55,7 +55,7 @@ overview.need.undecided.other: undecided drifts
 overview.need.undelivered.one: undelivered acknowledgement
 overview.need.undelivered.other: undelivered acknowledgements
 overview.needs: Needs attention
-overview.no_certificates: None expires within 30 days without a successor.
+overview.no_certificates: No certificate expires within 30 days without a replacement.
 overview.no_deliveries: Nothing has arrived in the last 24 hours.
 overview.no_silent: No partner is overdue.
 overview.our_key: "Our key for {0}"
@@ -88,7 +88,7 @@ letters.discard.other: "Discard {0} dead letters"
 letters.dry.discard: "Discard: dry run"
 letters.dry.re-evaluate: "Re-evaluation: dry run"
 letters.dry.replay: "Replay: dry run"
-letters.dry_first: You see a dry run first.
+letters.dry_first: A dry run is shown first.
 letters.empty: No dead letters.
 letters.failed: Failed messages
 letters.final: "Discarding cannot be undone: these messages will never be posted from this payload."
@@ -148,7 +148,7 @@ acks.one: Acknowledgement
 acks.reference: Our control reference
 acks.resend: Resend
 acks.resend.done: The acknowledgement is queued to be sent again.
-acks.resend.why: Why send it again?
+acks.resend.why: Reason for resending
 
 outbox.attempts.one: "{0} failed attempt"
 outbox.attempts.other: "{0} failed attempts"
@@ -161,7 +161,7 @@ outbox.events_for: "Events for {0}"
 outbox.held: Nothing is sent until an administrator resumes sending.
 outbox.hold: Hold all sending
 outbox.hold.done: Sending is on hold. Receiving continues.
-outbox.hold.why: Why? Only an administrator can resume it.
+outbox.hold.why: Reason for the hold. Only an administrator can resume sending.
 outbox.idle: Nothing is waiting to be sent.
 outbox.lead: "Everything that the gateway sends: documents, acknowledgements and events."
 outbox.mark: Mark as delivered

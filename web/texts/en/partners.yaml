@@ -1,5 +1,5 @@
 # Words of the pages about partners. field, hint and option go by the keys of the YAML.
-partners.lead: Who may send to this gateway, and how each connection is doing.
+partners.lead: The partners that may send to this gateway, and the status of each connection.
 partners.none: No partners yet. An administrator can add the first one in a single form.
 partners.none_match: No partner matches these filters.
 partners.unknown: There is no partner {0}.
@@ -46,7 +46,7 @@ partners.create: Create the partner
 partners.created: The partner was created. Send them the connection details once nothing is missing below.
 partners.created_without_token: The partner was created, but its token was not ({0}). Issue one below.
 partners.new_organisation: A new organisation…
-partners.first_organisation: This is the first partner, so name your own company too.
+partners.first_organisation: This is the first partner, so enter the details of your own company too.
 partners.http_certificate: Leave the certificate empty to get a token. Add one only if the partner uses a TLS client certificate instead.
 partners.faults: "Nothing was changed. Please correct the following:"
 partners.needed: this is required
@@ -55,7 +55,7 @@ partners.as2_name_in_file: "the organisation {0} is managed in a file, so a new 
 partners.saved: The change is saved and in effect.
 partners.unchanged: No settings were changed.
 partners.moved: Someone changed this partner after you opened the page, so nothing was saved. Open the tab again and repeat your change.
-partners.raced: Someone changed the configuration at the same moment, so nothing was saved. Send the form again.
+partners.raced: Someone changed the configuration at the same moment, so nothing was saved. Submit the form again.
 partners.bad_day: "{0} is not a date like 2027-12-31."
 partners.more_in_yaml: All other settings are on the YAML tab.
 partners.file: Or choose a file, or drop it here
@@ -82,11 +82,11 @@ partners.hint.id: Lower-case letters, digits and hyphens, like acme-foods. It is
 partners.field.identifiers: Identifiers
 partners.hint.identifiers: "The sender in UNB or ISA, one per line, qualifier first: 14:9520001000010 or ZZ:ACME."
 partners.field.types: Message types
-partners.hint.types: Separated by commas. Other types are refused.
+partners.hint.types: Separated by commas. Other types are rejected.
 partners.field.preset: Kind of partner
 partners.hint.preset: Sets the defaults for how strictly messages are parsed.
-partners.option.preset.standard: Standard, fits most partners
-partners.option.preset.strict: Strict, refuses any departure from the syntax
+partners.option.preset.standard: Standard, suitable for most partners
+partners.option.preset.strict: Strict, rejects any deviation from the syntax
 partners.option.preset.lenient: Lenient, for legacy systems that reuse references
 partners.option.preset.edelivery: Access point of an eDelivery network
 partners.option.preset.van: Network (VAN) that delivers for others
@@ -98,11 +98,11 @@ partners.hint.our.id: Lower-case letters, digits and hyphens.
 partners.field.our.identifiers: Our identifiers
 partners.hint.our.identifiers: The recipient in UNB or ISA, one per line, qualifier first. Leave empty to accept any.
 partners.field.our.as2.names: Our AS2 name
-partners.hint.our.as2.names: What they send as AS2-To. Leave empty if the organisation has one already.
+partners.hint.our.as2.names: The value that the partner sends as AS2-To. Leave empty if the organisation already has one.
 partners.field.silence: Report silence after
-partners.hint.silence: Hours like 72h, auto to follow the partner's usual rhythm, or off.
+partners.hint.silence: A duration such as 72h, auto to learn the partner's usual schedule, or off.
 partners.field.on_drift: When a known reference has new content
-partners.hint.on_drift: Either way it waits for review as a drift.
+partners.hint.on_drift: With either option, the message is held for drift review.
 partners.option.on_drift.reject: Tell the partner it is rejected
 partners.option.on_drift.hold: Tell the partner it was received
 partners.field.absorb: Drift accepted without review
@@ -111,7 +111,7 @@ partners.field.four_eyes: Approval by a second person
 partners.hint.four_eyes: Applies to decisions that post, replace or cancel an invoice.
 partners.option.four_eyes.invoices: Required for invoices
 partners.option.four_eyes.off: Not required
-partners.field.acceptance: When one message is faulty
+partners.field.acceptance: When one message is invalid
 partners.hint.acceptance: Applies to interchanges with several messages.
 partners.option.acceptance.interchange: The whole interchange is rejected
 partners.option.acceptance.message: The other messages are accepted
@@ -121,15 +121,15 @@ partners.option.control_reference.unique: Never reused
 partners.option.control_reference.unique_per_day: Unique within a day
 partners.option.control_reference.unreliable: Unreliable, compare the bytes instead
 partners.field.http.credentials: Authentication
-partners.hint.http.credentials: What a request over plain HTTP has to present.
+partners.hint.http.credentials: The credentials that a plain HTTP request must include.
 partners.option.http.credentials.any: Token or client certificate
 partners.option.http.credentials.token: Token only
 partners.option.http.credentials.certificate: Client certificate only
 partners.option.http.credentials.both: Token and client certificate
 partners.field.as2.names: Their AS2 names
-partners.hint.as2.names: What they send as AS2-From, one per line. AS2 is off without one.
+partners.hint.as2.names: The values that the partner sends as AS2-From, one per line. AS2 is disabled if this is empty.
 partners.field.as2.signature: Signature
-partners.hint.as2.signature: Without one, anyone who knows the AS2 names can send as this partner.
+partners.hint.as2.signature: Without a signature, anyone who knows the AS2 names can send as this partner.
 partners.option.as2.signature.required: Required
 partners.option.as2.signature.optional: Optional
 partners.field.as2.encryption: Encryption
@@ -153,12 +153,12 @@ partners.hint.as4.to.id: The PartyId in eb:To.
 partners.field.as4.to.type: Our party type
 partners.hint.as4.to.type: Leave empty for the profile's default.
 partners.field.certificates: Their certificate
-partners.hint.certificates: Paste PEM or base64; a file may also be DER. Never a private key.
+partners.hint.certificates: Paste PEM or base64; a file may also be DER. Do not include a private key.
 partners.field.label: Label
 partners.field.purposes: Used for
 partners.field.from: First day
 partners.field.until: Last day
-partners.hint.label: Optional. Tells certificates apart.
+partners.hint.label: Optional. A name that distinguishes this certificate from others.
 partners.field.payload: Interchange
 partners.hint.payload: EDIFACT or X12. Pasted text is sent as UTF-8; a file keeps its exact bytes.
 
@@ -170,7 +170,7 @@ partners.strangers_means: Seen in the last hour. They may come from this partner
 partners.came: Transport
 partners.times: "{0} times"
 partners.open_message: Open the message
-partners.unseen: They say they sent something, but it is not here?
+partners.unseen: Is a message missing that the partner says it sent?
 partners.unseen.network: "Requests that fail before they reach the endpoint cannot be shown. Possible causes: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask which URL they used and what response they got."
 partners.unseen.names: AS2 and AS4 messages with unknown names, or from a paused partner, are not counted for any partner. Compare their names with the connection details.
 partners.unseen.process: Attempts that leave no record, such as a wrong token, are known only to the gateway process that refused them, until it restarts. If you run several, look in their logs.
@@ -200,7 +200,7 @@ partners.outcome.dead: Processing failed
 partners.outcome.refused: Refused
 
 partners.cause.rejected: The connection works, but the content was rejected.
-partners.cause.no-credentials: The request had no token. It belongs in the header Authorization, after the word Bearer.
+partners.cause.no-credentials: The request had no token. Send it in the Authorization header, after the word Bearer.
 partners.cause.unknown-token: The token is wrong, expired or revoked. Check that it was copied whole, or issue a new one.
 partners.cause.other-partner: The token belongs to another partner.
 partners.cause.unknown-address: The URL ends in an unknown partner ID.
@@ -210,7 +210,7 @@ partners.cause.certificate-needed: This partner must present a client certificat
 partners.cause.unknown-certificate: The certificate is not configured for this partner and purpose.
 partners.cause.expired-certificate: The certificate has expired or was retired.
 partners.cause.certificate-not-yet-valid: The certificate is not valid yet.
-partners.cause.certificate-not-for-this: The certificate's key usage does not allow this.
+partners.cause.certificate-not-for-this: The certificate's key usage does not allow this purpose.
 partners.cause.key-too-short: The certificate's key is too short.
 partners.cause.content-too-large: The message is larger than the gateway accepts.
 partners.cause.incomplete-body: The connection ended before the whole message had arrived.
@@ -253,12 +253,12 @@ partners.certificate.horizon: In two years
 partners.certificate.window: In use
 partners.certificate.overlaps: Overlaps with {0}, so the partner can switch without interruption.
 partners.certificate.add: Add a certificate
-partners.certificate.add_means: Add the successor before the old certificate expires. Both are accepted while they overlap.
+partners.certificate.add_means: Add the replacement before the old certificate expires. Both are accepted while they overlap.
 partners.certificate.first_day: First day (UTC)
 partners.certificate.when_valid: Leave empty to use it as soon as it is valid.
 partners.certificate.last_day: Last day (UTC)
 partners.certificate.at_once: Leave empty to retire it now. A retired certificate stays in this list; a removed one does not.
-partners.certificate.no_successor: This certificate has no successor.
+partners.certificate.no_successor: This certificate has no replacement.
 partners.certificate.retire_or_remove: Retire or remove
 partners.certificate.retire: Retire
 partners.certificate.remove: Remove
@@ -268,10 +268,10 @@ partners.token.lead: A token lets the partner send over HTTP. To replace one, is
 partners.token.none: This partner has no tokens.
 partners.token.issue: Issue a token
 partners.token.issued: Issued
-partners.token.declared: Declared in YAML. If you revoke it, take it out of the file too.
+partners.token.declared: Declared in YAML. If you revoke it, remove it from the file too.
 partners.token.revoked: The token “{0}” is revoked.
 partners.token.title: Token for {0}
-partners.token.once: Copy the token now and pass it on securely. It is shown only this once.
+partners.token.once: Copy the token now and share it securely. It is not shown again.
 partners.token.try: How to send a message with it
 partners.token.command: "curl -H \"Authorization: Bearer {0}\" --data-binary @invoice.edi {1}"
 partners.token.watch: Watch for messages
@@ -290,7 +290,7 @@ partners.sheet.by.folder: Written to a folder
 partners.sheet.by.as2: Sent to you over AS2
 partners.sheet.by.as4: Sent to you over AS4
 partners.sheet.by.none: Not sent
-partners.sheet.refusing: Checks that refuse a message
+partners.sheet.refusing: Checks that cause a message to be rejected
 partners.sheet.retries: If you get no response
 partners.sheet.retries_mean: Send the same bytes again within {0} days. Duplicates are recognised for {1} days and are not processed twice.
 partners.sheet.server: Our TLS certificate
@@ -318,9 +318,9 @@ partners.sheet.ours: Our certificate “{0}”
 
 partners.test.lead: See what would happen if this partner sent an interchange or presented a certificate now. Nothing is stored or sent.
 partners.test.run: Run the test
-partners.test.nothing: Give an interchange, a certificate or both.
-partners.test.payload: What would happen with this interchange
-partners.test.certificate: What this certificate would be accepted for
+partners.test.nothing: Provide an interchange, a certificate or both.
+partners.test.payload: Expected result for this interchange
+partners.test.certificate: Accepted uses of this certificate
 partners.test.disposition: MDN disposition
 partners.test.status: HTTP status
 partners.test.answer: The response that the partner would get
@@ -344,7 +344,7 @@ partners.long_value: Show the value
 partners.revision: Revision {0}
 partners.revision.current: Current
 partners.revision.created: Created with these settings
-partners.revision.back: Go back to this revision
+partners.revision.back: Restore this revision
 partners.revision.again: Nothing was restored, because the configuration changed after the preview. Review the updated preview.
 partners.revision.back_means: This undoes every later change, including pauses and retention changes, and creates a new revision. Certificates and tokens stay as they are now.
 partners.revision.restore: Restore revision {0}

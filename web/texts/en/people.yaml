@@ -4,7 +4,7 @@ signin.wrong: The name or the password is wrong.
 signin.too_many: Too many attempts. Wait a minute, then try again.
 signin.not_done: Your session had ended, so nothing was changed. Sign in and repeat the last step.
 signin.out: You are signed out.
-signin.lost: No password, or forgot it?
+signin.lost: Forgot your password, or never set one?
 signin.lost_how: "An administrator can create a link for you to set one. The first start of the gateway prints the link for the first administrator. If that is gone, run this on the gateway's machine:"
 signin.lost_commands: "edigw users add NAME --role admin\nedigw users link NAME"
 
@@ -21,14 +21,14 @@ password.old: Current password
 password.new: New password
 password.again: New password again
 password.hint: At least {0} characters. A phrase of several words makes a good password.
-password.differs: The two new passwords differ. Type them again.
+password.differs: The two new passwords do not match. Type them again.
 password.wrong: The current password is wrong.
 password.change: Change password
-password.changed: Your password is changed, and your other sessions have ended.
+password.changed: Your password has been changed, and your other sessions have ended.
 
 account.title: Your account
 theme: Appearance
-theme.system: Same as this device
+theme.system: Use the device setting
 theme.light: Light
 theme.dark: Dark
 
@@ -58,7 +58,7 @@ users.disabled: Disabled
 users.add: Add a user
 users.add_submit: Add the user and create a password link
 users.unknown: There is no user “{0}”.
-users.changed: Saved for {0}. It applies at once.
+users.changed: The changes for {0} are saved and take effect immediately.
 users.tokens.one: "{0} API token"
 users.tokens.other: "{0} API tokens"
 users.rights: Role and rights
@@ -105,4 +105,4 @@ audit.subject: Subject
 audit.from: From (UTC)
 audit.to: To (UTC)
 audit.none: No entry matches.
-audit.bad_day: “{0}” is not a date. Write it like 2026-11-28.
+audit.bad_day: “{0}” is not a valid date. Use the format 2026-11-28.
