@@ -62,9 +62,9 @@ func TestEncodings(t *testing.T) {
 	})
 	for _, c := range []struct{ in, want string }{
 		{inUTF16("\ufeff"+`<?xml version="1.0" encoding="UTF-8"?><a/>`, true), "line 1, byte 40: the document is UTF-16BE, but declares the encoding \"UTF-8\""},
-		{"\xfe\xff\x00<\x00a\x00>\xd8\x3d\x00<", "line 1, byte 2: the text is not UTF-16BE"},
-		{"\xfe\xff\x00<\x00a\x00>\xd8", "line 1, byte 2: the text is not UTF-16BE"},
-		{`<?xml version="1.0" encoding="ISO-8859-7"?><a>` + "\xae</a>", "line 1, byte 46: the text is not ISO-8859-7"},
+		{"\xfe\xff\x00<\x00a\x00>\xd8\x3d\x00<", "line 1, byte 2: the text is not valid UTF-16BE"},
+		{"\xfe\xff\x00<\x00a\x00>\xd8", "line 1, byte 2: the text is not valid UTF-16BE"},
+		{`<?xml version="1.0" encoding="ISO-8859-7"?><a>` + "\xae</a>", "line 1, byte 46: the text is not valid ISO-8859-7"},
 		{`<?xml version="1.0" encoding="Shift_JIS"?><a/>`, "line 1, byte 42: the encoding \"Shift_JIS\" is not supported; use UTF-8, UTF-16 or a single-byte encoding"},
 		{`<?xml version="1.0" encoding="UTF-16"?><a/>`, "line 1, byte 39: the encoding \"UTF-16\" is declared, but the first bytes do not match it"},
 		{"\xff\xfe\x00\x00<\x00\x00\x00", "line 1, byte 0: the document is not in UTF-8, UTF-16 or an ASCII-compatible encoding"},
