@@ -31,7 +31,7 @@ func Of(t time.Time, keep time.Duration) time.Time {
 // Table is a partitioned table.
 type Table struct {
 	Name string
-	ID   string // the column that identifies a row together with partner_id
+	ID   string // the column that, together with partner_id, identifies a row
 }
 
 func (t Table) sanitized() string { return pgx.Identifier{t.Name}.Sanitize() }

@@ -37,7 +37,7 @@ type Target struct {
 	Most     time.Duration // maximum retry delay; 0 means an hour
 }
 
-// Errors with which Send classifies a failure.
+// Errors that Send returns to indicate the kind of failure.
 var (
 	// ErrNotDone means that the task certainly had no effect and can be retried.
 	ErrNotDone = errors.New("not done")

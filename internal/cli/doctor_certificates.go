@@ -79,7 +79,7 @@ func (d *doctor) partnersCertificates(ctx context.Context, pool *pgxpool.Pool) {
 			case !p.Active || e.At.After(now.Add(expiryWarning)):
 				continue
 			case e.At.After(now):
-				d.fail("certificates", "ask the partner for its next certificate and add it to the current one",
+				d.fail("certificates", "ask the partner for its next certificate and add it alongside the current one",
 					"partner %s has no %s certificate valid after %s", p.ID, e.Purpose, e.At.UTC().Format(time.RFC3339))
 			default:
 				d.fail("certificates", "ask the partner for a new certificate, or remove the purpose",

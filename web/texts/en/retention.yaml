@@ -33,7 +33,7 @@ retention.means.documents.invoice: With credit notes and their lines.
 retention.means.documents.other: Documents of any other type.
 retention.means.grace: How long a reduced period keeps its old value.
 retention.means.legal_hold: Keeps all of this partner's data.
-retention.means.payloads: The bytes as received. A drift is compared with them.
+retention.means.payloads: The bytes as received. They are needed to show what changed in a drift.
 retention.means.quarantine: Rejected payloads, and requests that failed verification.
 retention.means.retry_window: How long the partner may keep resending a message.
 retention.means.reuse_after: How soon a control reference may be reused for a new interchange.
