@@ -22,7 +22,7 @@ func peopleTour(t *testing.T) {
 	b.open(setup)
 	b.look("welcome")
 	b.submit("main form", "person", "ada", "password", password, "again", password+"s")
-	b.sees("differ")
+	b.sees("do not match")
 	b.choosePassword(password)
 	b.sees("you are signed in")
 	b.open(setup)
