@@ -111,7 +111,7 @@ func (m *x810) ctp(s *segment) {
 	l.detail().Prices = append(l.detail().Prices, p)
 }
 
-// qty reads QTY of a line. The billed quantity stands in for an empty IT102.
+// qty reads QTY of a line. The billed quantity is used if IT102 is empty.
 func (m *x810) qty(s *segment) {
 	q := Quantity{Role: m.role(roles.Quantities, s.get(1, 1)), Qualifier: s.get(1, 1), Quantity: m.real(s, 2), Unit: unitX12(s.get(3, 1))}
 	switch l := m.line; {

@@ -65,7 +65,7 @@ func TestAStormOfOnePartner(t *testing.T) {
 		first.wg.Wait()
 		r.must("", payload, gateway.Duplicate, gateway.ToldAccepted, "I2")
 	})
-	t.Run("different messages that another process holds wait within the share, and are told to come again", func(t *testing.T) {
+	t.Run("messages locked by another process wait within the share and are asked to retry", func(t *testing.T) {
 		pool := poolOf20(t)
 		r, other := newRigOn(t, pool), newRigOn(t, pool)
 		r.Wait = 300 * time.Millisecond
@@ -98,7 +98,7 @@ func TestAStormOfOnePartner(t *testing.T) {
 			r.must("", p, gateway.Duplicate, gateway.ToldAccepted, "I2")
 		}
 	})
-	t.Run("what is free goes past what is held", func(t *testing.T) {
+	t.Run("unlocked items overtake locked ones", func(t *testing.T) {
 		pool := poolOf20(t)
 		r, other := newRigOn(t, pool), newRigOn(t, pool)
 		gate := stopAt(t, other, "claim", 1)

@@ -337,7 +337,7 @@ func TestSpellingWaitsForAnUncommittedOne(t *testing.T) {
 	}
 }
 
-// TestChangedReadingRules stands in for a future release by altering what was stored of a document.
+// TestChangedReadingRules simulates a future release by altering a stored document.
 func TestChangedReadingRules(t *testing.T) {
 	t.Parallel()
 	r := newHubRig(t)

@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/purge"
 )
 
-// What a person holds stays from the moment that he is told so.
+// A legal hold protects data from the moment that it is confirmed.
 func TestHeldInTheMiddle(t *testing.T) {
 	t.Parallel()
 	t.Run("a hold waits for the transaction of a purge that is at work, and no other takes what it holds", func(t *testing.T) {

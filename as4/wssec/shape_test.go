@@ -243,11 +243,11 @@ func TestEncryptionShapes(t *testing.T) {
 		{"ConcatKDF with what is no whole byte", concat, swap(t, `PartyUInfo=""`, `PartyUInfo="0341"`), wssec.NonCompliant, "PartyUInfo of ConcatKDFParams is not a whole number of bytes"},
 		{"ConcatKDF with what is not hexadecimal", concat, swap(t, `PartyUInfo=""`, `PartyUInfo="x"`), wssec.NonCompliant, "PartyUInfo of ConcatKDFParams is not hexadecimal"},
 		{"ConcatKDF with SHA-1", concat, swap(t, wssec.SHA256, "http://www.w3.org/2000/09/xmldsig#sha1"), wssec.NonCompliant, "is not allowed in ConcatKDF"},
-		{"an originator on another curve of ours", sent, swap(t, originator, der(of(t, "another", "p384").certificate.RawSubjectPublicKeyInfo)), wssec.Undecryptable, "the originator's key is on a different curve"},
+		{"an originator on another supported curve", sent, swap(t, originator, der(of(t, "another", "p384").certificate.RawSubjectPublicKeyInfo)), wssec.Undecryptable, "the originator's key is on a different curve"},
 		{"an originator as DER", sent, swap(t, originator, der(of(t, "another", "p256").certificate.RawSubjectPublicKeyInfo)), wssec.Undecryptable, "the wrapped key is invalid"},
 		{"an originator of X25519 for ECDH-ES", sent, swap(t, originator, der(of(t, "another", "x25519").certificate.RawSubjectPublicKeyInfo)), wssec.NonCompliant, "does not match the curve of the originator's key"},
 		{"an originator that signs", sent, swap(t, originator, der(of(t, "another", "ed25519").certificate.RawSubjectPublicKeyInfo)), wssec.NonCompliant, "does not support key agreement"},
-		{"an originator on no curve of ours", sent, swap(t, "urn:oid:1.2.840.10045.3.1.7", "urn:oid:1.3.36.3.3.2.8.1.1.7"), wssec.NonCompliant, "is not supported; use P-256, P-384 or P-521"},
+		{"an originator on an unsupported curve", sent, swap(t, "urn:oid:1.2.840.10045.3.1.7", "urn:oid:1.3.36.3.3.2.8.1.1.7"), wssec.NonCompliant, "is not supported; use P-256, P-384 or P-521"},
 		{"an originator that is on no point", sent, swap(t, cut(t, originator, "<dsig11:PublicKey>", "</dsig11:PublicKey>"), "<dsig11:PublicKey>BAAA</dsig11:PublicKey>"), wssec.NonCompliant, "the originator's key cannot be used: "},
 		{"an originator by name", sent, swap(t, originator, "<xenc:OriginatorKeyInfo><ds:KeyName/></xenc:OriginatorKeyInfo>"), wssec.NonCompliant, "KeyName; use DEREncodedKeyValue or ECKeyValue"},
 	} {

@@ -8,7 +8,7 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 )
 
-// The samples are read where they are; nothing of ours may fail on one.
+// The samples are read in place; none of them may cause an internal error.
 func TestSamplesAreRead(t *testing.T) {
 	r := newRun(t)
 	r.samples = testkit.SamplePath(t, "edi")

@@ -40,7 +40,7 @@ func TestTerms(t *testing.T) {
 		{"a part of what is due is not all", "PAT+21'DTM+13:20261227:102'PCD+7:50'", "", "50 % of the invoice payable until 2026-12-27", []string{parts}},
 		{"all of what is due, said again, is due on its day", "PAT+1'DTM+13:20261227:102'MOA+9:11.90'", "2026-12-27", "11.90 EUR payable until 2026-12-27", nil},
 		{"a date of the header beside another of the terms is told", "DTM+13:20261227:102'PAT+1'DTM+13:20261231:102'", "", "payable until 2026-12-31", []string{parts}},
-		{"a second date of the header is told", "DTM+13:20261227:102'DTM+13:20261228:102'", "", "", []string{"BT-9: an additional due date", parts}},
+		{"a second header date is reported", "DTM+13:20261227:102'DTM+13:20261228:102'", "", "", []string{"BT-9: an additional due date", parts}},
 		{"a date says what days say", "PAT+1++5:3:D:30'DTM+13:20261227:102'", "2026-12-27", "", nil},
 		{"a term that says nothing leaves nothing out", "PAT+1'", "", "", nil},
 		{"a penalty is said", "PAT+20++5:3:D:30'PCD+15:9'", "", "9 % penalty if paid later than 30 days after the date of the invoice", nil},

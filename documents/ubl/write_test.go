@@ -131,7 +131,7 @@ func TestRemarks(t *testing.T) {
 			"left_out: a reference of type transport document",
 			"left_out: the party carrier",
 		}},
-		{"an allowance without a reason is told", "ALC+A'MOA+204:1.00'TAX+7+VAT+++:::19+S'", line, []string{"BT-97 missing: the reason for an allowance or charge"}},
+		{"an allowance without a reason is reported", "ALC+A'MOA+204:1.00'TAX+7+VAT+++:::19+S'", line, []string{"BT-97 missing: the reason for an allowance or charge"}},
 		{"when to pay and to whose tax office is missing", "", line, []string{
 			"BT-9 missing: the due date or payment terms",
 			"BT-31 missing: the VAT identifier of the seller",
@@ -148,7 +148,7 @@ func TestRemarks(t *testing.T) {
 		{"an order without its line is told", "RFF+ON:B1'", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{
 			"BT-132 derived: line 1: the order line, set to NA because the schema requires one with an order reference",
 		}},
-		{"the seller's number of an order alone is told", "RFF+VN:A1'", line, []string{"BT-13 derived: the order reference, set to NA because the schema requires one with a sales order reference"}},
+		{"a sales order number without a purchase order is reported", "RFF+VN:A1'", line, []string{"BT-13 derived: the order reference, set to NA because the schema requires one with a sales order reference"}},
 		{"a line keeps its batch to itself", "", line + "GIN+BX+B7'", []string{"left_out: line 1: batches, best-before and expiry dates, and serial numbers"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
