@@ -42,7 +42,7 @@ var (
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
-		"internal/faults",
+		"internal/faults", "internal/source", "internal/source/store",
 	}, core)
 	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
@@ -94,7 +94,9 @@ var importRules = []importRule{
 	{"as4/wssec", pure, []string{"as4/infoset", "as4/c14n"}},
 	{"as4", httpOnly, slices.Concat(core, []string{"entity", "proxy", "wire"})},
 	{"targets", httpOnly, core},
-	{"web", httpOnly, slices.Concat(core, []string{"documents/ubl", "habits", "node", "proxy", "wire"})},
+	{"internal/source/store", sqlOnly, []string{"internal/source"}},
+	{"internal/source", httpOnly, slices.Concat(core, []string{"httpin", "targets"})},
+	{"web", httpOnly, slices.Concat(core, []string{"documents/ubl", "habits", "internal/source", "node", "proxy", "wire"})},
 
 	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure"})},
 	{"internal/faults", httpOnly, core},

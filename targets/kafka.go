@@ -36,26 +36,35 @@ const kafkaBatch = 2000
 // is under way is waited for, since it may have arrived.
 const kafkaTime = 30 * time.Second
 
-// Open creates the client, which connects on first use.
-func (k *Kafka) Open() (outbox.Sink, error) {
-	opts := []kgo.Opt{
-		kgo.SeedBrokers(k.Spec.Brokers...), kgo.DefaultProduceTopic(k.Spec.Topic), kgo.ClientID("edigw"), kgo.Dialer(k.dial),
-		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProducerLinger(0), kgo.UnknownTopicRetries(2),
-		kgo.MaxBufferedRecords(16 * kafkaBatch), kgo.ProducerBatchCompression(kgo.Lz4Compression(), kgo.NoCompression()),
-	}
+// Options returns the client options for the brokers, TLS and SASL in k.Spec. It reads the secrets.
+func (k *Kafka) Options() (opts []kgo.Opt, err error) {
+	opts = []kgo.Opt{kgo.SeedBrokers(k.Spec.Brokers...), kgo.ClientID("edigw"), kgo.Dialer(k.dial)}
 	if k.Spec.TLS {
-		var err error
 		if k.secure, err = k.identity(); err != nil {
-			return outbox.Sink{}, err
+			return nil, err
 		}
 	}
 	if k.Spec.Mechanism != "" {
 		m, err := k.mechanism()
 		if err != nil {
-			return outbox.Sink{}, err
+			return nil, err
 		}
 		opts = append(opts, kgo.SASL(m))
 	}
+	return opts, nil
+}
+
+// Open creates the client, which connects on first use.
+func (k *Kafka) Open() (outbox.Sink, error) {
+	opts, err := k.Options()
+	if err != nil {
+		return outbox.Sink{}, err
+	}
+	opts = append(opts,
+		kgo.DefaultProduceTopic(k.Spec.Topic),
+		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProducerLinger(0), kgo.UnknownTopicRetries(2),
+		kgo.MaxBufferedRecords(16*kafkaBatch), kgo.ProducerBatchCompression(kgo.Lz4Compression(), kgo.NoCompression()),
+	)
 	client, err := kgo.NewClient(opts...)
 	if err != nil {
 		return outbox.Sink{}, err
