@@ -14,9 +14,9 @@ import (
 // Stretch is a time interval, inclusive at both ends.
 type Stretch struct{ From, To time.Time }
 
-// About returns a partner's events and notices with one of the given subjects that were written during one of the
-// intervals, oldest first. It uses the primary key, because event IDs begin with a timestamp (RFC 9562 §5.7); an
-// index on the subject would slow down every delivery.
+// About returns the events and notices of a partner that have one of the given subjects and were written during one of
+// the given intervals, oldest first. The query searches by primary key, which is possible because event IDs begin with
+// a timestamp (RFC 9562 §5.7). An index on the subject would slow down every delivery.
 func (f Feed) About(ctx context.Context, partner string, subjects []string, during []Stretch, limit int) ([]*Record, error) {
 	firstID := func(t time.Time) (id uuid.UUID) {
 		binary.BigEndian.PutUint64(id[:], uint64(t.UnixMilli())<<16)

@@ -13,8 +13,8 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// AcknowledgementDue is the type of an outbox row that holds a functional acknowledgement to be sent. It cannot be
-// subscribed to.
+// AcknowledgementDue is the type of an outbox row that holds a functional acknowledgement to be sent. Subscriptions
+// cannot select this type.
 const AcknowledgementDue = "acknowledgement.due"
 
 // Targets of functional acknowledgements, one for each acknowledge_by setting.
@@ -39,7 +39,7 @@ type AcknowledgementBody struct {
 	Base64    []byte `json:"content_base64,omitempty"` // used if the content is not UTF-8
 
 	Checks   []string `json:"checks,omitempty"`   // digests that the partner's receipt must return; see Awaited.Expect
-	Refusals int      `json:"refusals,omitempty"` // ErrUnexplained results since sending was last started
+	Refusals int      `json:"refusals,omitempty"` // number of ErrUnexplained results since sending began or was last restarted
 }
 
 // Bytes returns the content to send.
@@ -70,7 +70,7 @@ type Acknowledgement struct {
 	Acceptance string     `json:"acceptance,omitempty"`
 	AnswerID   string     `json:"answer_message_id,omitempty"`
 	Answered   *time.Time `json:"answered_at,omitempty"`
-	Answers    []Answer   `json:"answers,omitempty"` // newest first; the preceding fields describe the newest
+	Answers    []Answer   `json:"answers,omitempty"` // the partner's responses, newest first; the fields above describe the newest
 
 	Binding []byte `json:"-"` // for a transport receipt, identifies the request it answers
 
@@ -87,7 +87,8 @@ type SentGroup struct {
 	Sets      int    `json:"sets"`      // number of transaction sets, with ST02 counting from 0001
 }
 
-// QueueAcknowledgements queues the statement that records acknowledgements alongside the events that carry them.
+// QueueAcknowledgements queues the statement that records the acknowledgements. Their content is stored in the
+// corresponding events.
 func QueueAcknowledgements(b *pgx.Batch, list []Acknowledgement) {
 	if len(list) == 0 {
 		return
@@ -118,9 +119,9 @@ func QueueAcknowledgements(b *pgx.Batch, list []Acknowledgement) {
 // AcknowledgementFilter selects the results of Acknowledgements.List. Empty fields match everything.
 type AcknowledgementFilter struct {
 	Partner, MessageID, Reference, Acceptance string
-	AnswerID                                  string           // key of an interchange that responds to them
-	Undelivered                               bool             // only those whose delivery is not confirmed
-	Before                                    *Acknowledgement // cursor: return older ones
+	AnswerID                                  string           // key of an interchange in which the partner responded to the acknowledgements
+	Undelivered                               bool             // select only acknowledgements whose delivery is not confirmed
+	Before                                    *Acknowledgement // cursor: return only older acknowledgements
 	Limit                                     int
 }
 

@@ -25,7 +25,7 @@ type Answer struct {
 	MessageID  string    `json:"message_id"`     // key of the interchange that contained the response
 	SHA256     [32]byte  `json:"-"`              // digest of that interchange
 	Seq        int       `json:"-"`              // position among the responses in that interchange
-	Part       string    `json:"part,omitempty"` // subject: empty for the interchange, GS06 for a group, GS06/ST02 for a set
+	Part       string    `json:"part,omitempty"` // what the response refers to: empty (the interchange), GS06 (a group) or GS06/ST02 (a set)
 	At         time.Time `json:"at"`
 }
 
@@ -37,7 +37,7 @@ type Told struct {
 	Text       string          `json:"text,omitempty"`
 	Objections []edi.Objection `json:"objections,omitempty"`
 	Omitted    int             `json:"objections_omitted,omitempty"`
-	Doubts     []string        `json:"doubts,omitempty"` // finding codes for the response itself
+	Doubts     []string        `json:"doubts,omitempty"` // codes of the problems found in the response itself
 }
 
 // Sent describes a sent acknowledgement that a response may refer to.
@@ -102,9 +102,9 @@ func AnswersNoted(ctx context.Context, pool *pgxpool.Pool, partner, messageID st
 // QueueAnswers queues the statements that record a partner's responses, each once, and set each acknowledgement's
 // status to the worst current status of its parts.
 //
-// A response supersedes earlier ones about the same part or a part within it, and a response about a part supersedes
-// an earlier one about the whole. "received" is not a verdict and supersedes nothing. Acknowledgements are locked in
-// key order to avoid deadlocks.
+// A part is the interchange, a group or a transaction set. A response supersedes earlier responses about the same
+// part, about a part within it, or about the whole that contains it. The status "received" is not a verdict and
+// supersedes nothing. Acknowledgements are locked in key order to avoid deadlocks.
 func QueueAnswers(b *pgx.Batch, partner string, list []Answer) error {
 	if len(list) == 0 {
 		return nil

@@ -15,7 +15,8 @@ import (
 
 type commandTag = pgconn.CommandTag
 
-// AsideState is the state of a parked event, which is delivered outside the order of its stream.
+// AsideState is the state of a parked event: an event that has been taken out of its stream so that later events can
+// be delivered.
 type AsideState int16
 
 // The states of a parked event. The row is deleted when the event has been sent.
@@ -112,7 +113,7 @@ func (p *passing) sentAgain(ctx context.Context, id uuid.UUID, attempts int, log
 }
 
 // ResendTx schedules one delivery of an event to a subscription, whether or not it was sent before. It returns
-// ErrNoSubscription or ErrNoSuchEvent if either does not exist.
+// ErrNoSubscription if the subscription does not exist, and ErrNoSuchEvent if the event does not.
 func ResendTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.UUID) error {
 	var month time.Time
 	err := tx.QueryRow(ctx, `select purge_month from outbox where partner_id = $1 and event_id = $2`, partner, event).Scan(&month)
@@ -128,8 +129,8 @@ func ResendTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.U
 		on conflict (partner_id, subscription, event_id) do update set state = 1, attempts = 0, due_at = now()`, partner, event, month)
 }
 
-// ResendAllTx schedules a resend of a subscription's parked events, for one partner or for all if partner is empty,
-// and returns their number.
+// ResendAllTx schedules a resend of a subscription's parked events and returns the number of events scheduled. If
+// partner is not empty, only that partner's events are resent.
 func ResendAllTx(ctx context.Context, tx pgx.Tx, name, partner string) (int64, error) {
 	tag, err := tx.Exec(ctx, `
 		update subscription_event set state = 1, attempts = 0, due_at = now()
@@ -155,7 +156,7 @@ func DismissTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.
 // AsideFilter selects the results of Asides. Empty fields match everything.
 type AsideFilter struct {
 	Partner, Subscription string
-	Before                *Aside // cursor: return older ones
+	Before                *Aside // cursor: return only older events
 	Limit                 int
 }
 
@@ -211,7 +212,7 @@ type LoggedAttempt struct {
 // attemptsKept is how long the delivery log goes back.
 const attemptsKept = 30 * 24 * time.Hour
 
-// ForgetAttempts deletes expired entries from the delivery log in batches and returns their number.
+// ForgetAttempts deletes expired entries from the delivery log in batches and returns the number deleted.
 func (s Subscriptions) ForgetAttempts(ctx context.Context) (n int64, err error) {
 	for {
 		tag, err := s.Pool.Exec(ctx, `

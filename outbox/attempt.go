@@ -15,8 +15,8 @@ type EffectAttempt struct {
 	Failure string    `json:"failure,omitempty"` // empty on success
 }
 
-// Toward records the address that Send uses, so that the log stays correct after settings change. An attempt without
-// an address is not logged.
+// Toward records the address that Send uses, so that the delivery log shows the right address even if the settings
+// change later. An attempt without an address is not logged.
 func (s *Step) Toward(address string) { s.address = storable(address) }
 
 // note writes an attempt, where the target said where to. What cannot be written is no

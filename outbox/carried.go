@@ -7,9 +7,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// CarriedTx records that the database was moved offline and intact from the cluster with system identifier former into
-// the current one, as by pg_upgrade, so that it is not treated as restored. It reports whether outbound delivery is
-// allowed. A hold that applied before the move still applies.
+// CarriedTx records that the database was moved intact into the current cluster while offline, for example by
+// pg_upgrade, so that the move is not mistaken for a restore. former is the system identifier of the previous cluster.
+// CarriedTx reports whether outbound delivery is allowed; a hold that was in place before the move remains in place.
 func CarriedTx(ctx context.Context, tx pgx.Tx, former int64) (leaves bool, err error) {
 	system, err := systemIdentifier(ctx, tx)
 	if err != nil {

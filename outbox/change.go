@@ -13,7 +13,7 @@ import (
 // Change is an operator action. The caller runs it in the transaction that writes its audit entry.
 type Change func(ctx context.Context, tx pgx.Tx) error
 
-// Put creates or updates a subscription, and sets *changed if that changed anything.
+// Put returns a Change that creates or updates a subscription and sets *changed to report whether anything changed.
 func Put(spec Spec, changed *bool) Change {
 	return func(ctx context.Context, tx pgx.Tx) (err error) {
 		*changed, err = PutTx(ctx, tx, spec)
@@ -21,8 +21,8 @@ func Put(spec Spec, changed *bool) Change {
 	}
 }
 
-// On runs do only if the subscription is still at the given revision. Otherwise it returns a *MovedError or an error
-// that wraps ErrNoSubscription.
+// On returns a Change that runs do only if the subscription is still at the given revision. Otherwise the Change fails
+// with a *MovedError, or with an error that wraps ErrNoSubscription if the subscription does not exist.
 func On(name string, revision int64, do Change) Change {
 	return func(ctx context.Context, tx pgx.Tx) error {
 		var now int64
@@ -54,7 +54,7 @@ func Delete(name string) Change {
 	return func(ctx context.Context, tx pgx.Tx) error { return DeleteTx(ctx, tx, name) }
 }
 
-// Pause pauses a subscription, or only one partner's events if partner is set.
+// Pause pauses a subscription. If partner is not empty, only the delivery of that partner's events is paused.
 func Pause(name, partner, by, reason string) Change {
 	return func(ctx context.Context, tx pgx.Tx) error { return PauseTx(ctx, tx, name, partner, by, reason) }
 }
@@ -69,7 +69,7 @@ func Resend(name, partner string, event uuid.UUID) Change {
 	return func(ctx context.Context, tx pgx.Tx) error { return ResendTx(ctx, tx, name, partner, event) }
 }
 
-// ResendAll schedules a resend of all parked events and stores their number in *n.
+// ResendAll schedules a resend of all parked events and stores the number of events in *n.
 func ResendAll(name, partner string, n *int64) Change {
 	return func(ctx context.Context, tx pgx.Tx) (err error) {
 		*n, err = ResendAllTx(ctx, tx, name, partner)
@@ -85,7 +85,7 @@ func Dismiss(name, partner string, event uuid.UUID) Change {
 // Health summarises the state of all subscriptions.
 type Health struct {
 	Streams  int           // total number of streams
-	Failing  int           // streams whose next event failed
+	Failing  int           // streams whose next event could not be delivered
 	SetAside int           // parked events
 	Paused   int           // paused subscriptions
 	Shut     int           // subscriptions whose target cannot be opened

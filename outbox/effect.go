@@ -20,14 +20,14 @@ import (
 // State is the state of a delivery task.
 type State int16
 
-// The states of a delivery task. Started is committed before the target is contacted. A task found in that state later
-// is reconciled with the target before it is repeated.
+// The states of a delivery task. The Started state is committed before the target is contacted. If a task is later
+// found in that state, the target is asked for the result before the task is repeated.
 const (
 	Pending State = iota + 1
 	Started       // the target may have been reached
 	Done
-	GivenUp // certainly not delivered and out of attempts; needs an operator
-	Unknown // the result is unknown; needs an operator
+	GivenUp // all attempts failed and nothing was delivered; requires operator action
+	Unknown // the result is unknown; requires operator action
 )
 
 var stateNames = [...]string{"", "pending", "started", "done", "given_up", "unknown"}
@@ -57,9 +57,9 @@ type Effect struct {
 	Target   string     `json:"target"`
 	Month    time.Time  `json:"-"` // partition of the event
 	State    State      `json:"-"`
-	DueAt    time.Time  `json:"-"` // next attempt, or lease expiry while in progress
+	DueAt    time.Time  `json:"-"` // time of the next attempt, or of lease expiry while the task is in progress
 	Lease    uuid.UUID  `json:"-"`
-	Place    string     `json:"-"`        // Target.Place at which it was started; empty before that
+	Place    string     `json:"-"`        // Target.Place of the target where the task was started; empty until then
 	Attempts int        `json:"attempts"` // failed attempts
 	Failure  string     `json:"failure,omitempty"`
 	Created  time.Time  `json:"created_at"`
@@ -107,7 +107,7 @@ type Effects struct {
 type EffectFilter struct {
 	Partner, Target string
 	States          []State
-	Before          *EffectRef // cursor: return older ones
+	Before          *EffectRef // cursor: return only older tasks
 	Limit           int
 }
 
@@ -150,7 +150,7 @@ type Standing struct {
 	Oldest time.Duration // age of the oldest task
 }
 
-// NotBegun returns how long the oldest unstarted task of a target has been due, or 0 if there is none.
+// NotBegun returns how long a target's oldest unstarted task has been due, or 0 if there is no such task.
 func (s Effects) NotBegun(ctx context.Context, target string) (since time.Duration, err error) {
 	err = s.Pool.QueryRow(ctx, `
 		select coalesce(max(now() - due_at), interval '0')
@@ -182,10 +182,10 @@ func (s Effects) Open(ctx context.Context) ([]Standing, error) {
 // ErrNotStuck reports that a task does not exist or does not need an operator.
 var ErrNotStuck = errors.New("the delivery task does not exist or does not require operator action")
 
-// QueueResolve queues an operator's resolution of a task: mark it done, or repeat it from the start. An
-// acknowledgement or receipt can also be repeated after it was sent, or while it waits for a retry or for the
-// partner's response; for these the target may be omitted. resolved is called with the previous state and the target,
-// unless there was nothing to resolve.
+// QueueResolve queues the statement that applies an operator's decision to a task: the task is either marked as done
+// or repeated from the start. An acknowledgement or receipt can also be repeated after it has been sent, or while it
+// is waiting for a retry or for the partner's response. To repeat an acknowledgement or receipt, r.Target may be left
+// empty. If a task is changed, resolved is called with its previous state and its target.
 func QueueResolve(b *pgx.Batch, r EffectRef, repeat bool, resolved func(was State, target string)) {
 	b.Queue(`
 		update effect as e set state = case when $4 then 1 else 3 end, lease_id = null, attempts = 0, due_at = now(),

@@ -9,12 +9,13 @@ type Ending int
 const (
 	TryOn       Ending = iota // not accepted: the target is unreachable, misconfigured or temporarily failing
 	Lost                      // possibly accepted: the response was lost or is inconclusive
-	Unexplained               // rejected, without saying whether the content is the cause
+	Unexplained               // rejected, with no indication of whether the content was the cause
 	Refused                   // the content is permanently rejected
 )
 
-// End returns the error with which Send reports such a failure. If an earlier attempt may have been accepted, the
-// result stays unknown, because a later failure does not disprove it.
+// End wraps err in the error that Send should return for a failure of the given class. If an earlier attempt may have
+// been accepted, a TryOn failure is reported as an unknown result, because it does not prove that the earlier attempt
+// failed.
 func (s *Step) End(err error, how Ending) error {
 	switch {
 	case err == nil:

@@ -33,15 +33,16 @@ const (
 	DocumentSuperseded = "document.superseded"
 
 	AcknowledgementFailed = "acknowledgement.failed" // a functional acknowledgement did not reach the partner
-	CertificateExpiring   = "certificate.expiring"   // a partner certificate or gateway key expires without a successor
+	CertificateExpiring   = "certificate.expiring"   // a partner certificate or gateway key expires soon and has no replacement
 
-	PartnerSilent     = "partner.silent"      // no delivery for longer than usual
+	PartnerSilent     = "partner.silent"      // a partner has sent nothing for longer than usual
 	PartnerHeard      = "partner.heard"       // a partner reported as silent has delivered again
-	SequenceGap       = "sequence.gap"        // sequential control references are missing
-	SequenceGapClosed = "sequence.gap_closed" // they arrived, or an operator closed the gap
+	SequenceGap       = "sequence.gap"        // numbers are missing from a sequence of control references
+	SequenceGapClosed = "sequence.gap_closed" // the missing interchanges arrived, or an operator closed the gap
 )
 
-// Notices to partners. They report that a message will not be processed when no acknowledgement has said so.
+// Notices to partners. They tell a partner that a message will not be processed, in cases where no acknowledgement has
+// reported the rejection.
 const (
 	NoticeRefused   = "notice.refused"   // rejected by a drift decision
 	NoticeDiscarded = "notice.discarded" // a dead letter was discarded
@@ -50,7 +51,7 @@ const (
 // Notices to operators about drift alerts.
 const (
 	AlertOpened   = "alert.opened"
-	AlertJoined   = "alert.joined"   // another payload, new or repeated, joined the alert
+	AlertJoined   = "alert.joined"   // another payload, new or repeated, was added to the alert
 	AlertProposed = "alert.proposed" // a decision awaits a second approver
 	AlertDecided  = "alert.decided"
 	AlertClosed   = "alert.closed" // closed by a delivery or by a decision on another alert
@@ -67,12 +68,12 @@ var Types = []string{
 type Event struct {
 	Partner string
 	ID      uuid.UUID
-	Month   time.Time // partition: the month in which it is purged
+	Month   time.Time // partition: the month in which the event will be purged
 	Kind    string
 	Type    string
 	Subject string
 	Data    any      // marshalled as JSON; contains references, never payloads
-	Targets []string // each gets a delivery task
+	Targets []string // a delivery task is created for each target
 
 	Acknowledges *Acknowledgement // set if the event carries a functional acknowledgement
 }

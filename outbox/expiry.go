@@ -11,10 +11,10 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// ExpiryDays lists how many days before an expiry it is reported, in descending order.
+// ExpiryDays lists the warning thresholds, in days before a certificate expires, in descending order.
 var ExpiryDays = []int{30, 7, 1}
 
-// Expiry is the expiry of a certificate that has no successor for the given purposes.
+// Expiry describes an expiring certificate that has no replacement for the given purposes.
 type Expiry struct {
 	Whose       string // partner or organisation ID
 	Ours        bool   // the certificate belongs to a key of the organisation
@@ -60,9 +60,9 @@ func (e *Expiry) event(id uuid.UUID, days int) Event {
 	return Event{Partner: e.Whose, ID: id, Month: e.Month, Kind: KindEvent, Type: CertificateExpiring, Subject: e.Whose + "/" + e.Label, Data: body}
 }
 
-// TellExpiring writes an event for each expiry that has come within one of ExpiryDays, and returns the number written.
-// Each threshold is reported once across all processes. An expiry that was postponed is reported again when it
-// approaches.
+// TellExpiring writes an event for each expiry that has reached one of the thresholds in ExpiryDays, and returns the
+// number of events written. Each threshold is reported once across all processes. If an expiry is postponed, it is
+// reported again as the new date approaches.
 func TellExpiring(ctx context.Context, pool *pgxpool.Pool, list []Expiry, now time.Time, newID func() uuid.UUID) (n int, err error) {
 	for i := range list {
 		e := &list[i]

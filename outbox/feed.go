@@ -31,11 +31,11 @@ type FeedPage struct {
 }
 
 // Read returns the events after a cursor. An event is withheld while a running transaction could still commit an
-// earlier one, so a reader that follows the returned cursor misses nothing.
+// earlier event, so a reader that follows the returned cursor misses nothing.
 //
 // The list of partners is read in the same query, so that a process that has not yet loaded a new partner does not
-// skip its events. Each partner's events are read from its own index range and merged. If more partners have events
-// than the limit, the read stops at the first event of the limit-th partner, which bounds the work.
+// skip its events. Each partner's events are read from its own index range and merged. To bound the work, a query
+// reads the events of at most Limit partners: it stops at the first event of the last of them.
 func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 	rows, err := f.Pool.Query(ctx, `
 		with recursive whose as (
@@ -104,8 +104,8 @@ func (f Feed) known(ctx context.Context, p Place) error {
 	return nil
 }
 
-// EventTypes expands patterns such as document.* to event types. If a pattern matches nothing, it returns nil and that
-// pattern.
+// EventTypes expands patterns such as document.* to event types. If a pattern matches nothing, it returns nil types
+// and returns that pattern as unknown.
 func EventTypes(patterns ...string) (types []string, unknown string) {
 	for _, pattern := range patterns {
 		list := typesOf(strings.TrimPrefix(pattern, TypePrefix))

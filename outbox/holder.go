@@ -8,17 +8,18 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Holder describes the longest-running transaction in the cluster, which is holding back events, and how to end it. It
-// returns "" if there is none. Prepared transactions are included, although pg_stat_activity does not show them.
+// Holder returns a description of the oldest open transaction in the cluster, which may be delaying event delivery,
+// with instructions for ending it. It returns "" if there is no such transaction. Prepared transactions are included,
+// although pg_stat_activity does not show them.
 func (s Subscriptions) Holder(ctx context.Context) (holder string, err error) {
 	err = s.Pool.QueryRow(ctx, `
 		with oldest as (select pg_snapshot_xmin(pg_current_snapshot())::xid as xid)
-		select format('process %s of %s in database %s, %s: select pg_terminate_backend(%s) ends it', a.pid, coalesce(nullif(a.application_name, ''), a.usename, 'somebody'), a.datname,
-			coalesce('open since ' || date_trunc('second', a.xact_start) at time zone 'utc' || 'Z', 'of another role'), a.pid)
+		select format('process %s of %s in database %s, %s; to end it, run select pg_terminate_backend(%s)', a.pid, coalesce(nullif(a.application_name, ''), a.usename, 'an unknown application'), a.datname,
+			coalesce('open since ' || date_trunc('second', a.xact_start) at time zone 'utc' || 'Z', 'owned by another role'), a.pid)
 		from pg_stat_activity a join oldest o on o.xid = a.backend_xid
 		where a.pid <> pg_backend_pid()
 		union all
-		select format('the prepared transaction %L of %s in database %s, since %s: rollback prepared or commit prepared ends it', p.gid, p.owner, p.database,
+		select format('the prepared transaction %L of %s in database %s, open since %s; to end it, run rollback prepared or commit prepared', p.gid, p.owner, p.database,
 			date_trunc('second', p.prepared) at time zone 'utc' || 'Z')
 		from pg_prepared_xacts p join oldest o on o.xid = p.transaction
 		limit 1`).Scan(&holder)

@@ -11,7 +11,8 @@ import (
 )
 
 // Later is returned by Send when the target has received the message and will report the result separately, as with an
-// asynchronous MDN. The task stays Started. If no result arrives in time, it is reconciled or sent again.
+// asynchronous MDN. The task stays Started. If no result arrives in time, the target is asked for the result or the
+// message is sent again.
 type Later struct {
 	In  time.Duration
 	Why error
@@ -44,8 +45,8 @@ type Awaited struct {
 	Pool *pgxpool.Pool
 }
 
-// Expect stores the digests that the target's response must contain in the event body, under "checks". Call it before
-// sending, because the response can arrive before Send returns.
+// Expect records the digests that the target's response must contain. They are stored in the event body under
+// "checks". Call Expect before sending, because the response can arrive before Send returns.
 func (s Awaited) Expect(ctx context.Context, step *Step, checks []string) error {
 	tag, err := s.Pool.Exec(ctx, `
 		update outbox set body = jsonb_set(body, '{checks}', to_jsonb($4::text[]))
@@ -89,9 +90,10 @@ func (s Awaited) Find(ctx context.Context, r EffectRef) (*Step, error) {
 	return NewStep(*e, *caused, nil), nil
 }
 
-// Settle records the result that the target reported. A nil said marks the task done, and ErrFinal gives it up.
-// ErrUnexplained is retried a limited number of times. Any other error is recorded and the task keeps waiting. If the
-// task ends unsuccessfully and tell is not nil, that event is written. A finished task is never changed.
+// Settle records said, the result that the target reported. If said is nil, the task is marked as done. ErrFinal
+// abandons the task, and ErrUnexplained causes a limited number of retries. Any other error is recorded, and the task
+// keeps waiting. If the task ends unsuccessfully and tell is not nil, Settle writes the event tell. A finished task is
+// never changed.
 func (s Awaited) Settle(ctx context.Context, step *Step, said error, tell *Event) error {
 	err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		switch {

@@ -28,7 +28,8 @@ const (
 	here     = `(select d.oid from pg_database d where d.datname = current_database()), 'outgoing'::regclass::oid, pg_current_xact_id()::xid`
 )
 
-// Outgoing controls whether outbound delivery is allowed. After a restore it is held until an operator resumes it.
+// Outgoing controls whether outbound delivery is allowed. After a restore delivery is on hold until an operator
+// resumes it.
 type Outgoing struct {
 	Pool *pgxpool.Pool
 
@@ -66,7 +67,8 @@ func (o Outgoing) Standing(ctx context.Context) (h Hold, err error) {
 	return h, nil
 }
 
-// HoldTx stops outbound delivery until ConfirmTx. Requests in progress complete. An existing hold is left unchanged.
+// HoldTx stops outbound delivery until ConfirmTx is called. Requests in progress are allowed to finish. An existing
+// hold is left unchanged.
 func HoldTx(ctx context.Context, tx pgx.Tx, by, reason string) error {
 	_, err := tx.Exec(ctx, `
 		insert into outgoing as o (`+identity+`, held_since, held_by, reason)

@@ -14,11 +14,11 @@ type Outstanding struct {
 	Partner, MessageID string
 	SHA256             []byte
 	Receipt            bool // a transport receipt; MessageID is a transport key
-	Failed             bool // given up or unknown; otherwise it is still being retried
+	Failed             bool // abandoned or with an unknown result; if false, delivery is still being retried
 }
 
-// Outstanding returns up to limit failed acknowledgements for the given partners, in no particular order. If tried is set,
-// it includes those that are still being retried.
+// Outstanding returns up to limit failed acknowledgements for the given partners, in no particular order. If tried is
+// set, the result also includes acknowledgements that are still being retried.
 func (s Acknowledgements) Outstanding(ctx context.Context, partners []string, tried bool, limit int) ([]Outstanding, error) {
 	states := []State{GivenUp, Unknown}
 	if tried {

@@ -22,12 +22,12 @@ type Needed struct {
 	Bytes   int64
 }
 
-// NeededIn returns the events in a partition that cannot be purged, ordered by partner and ID after the given
-// position: those with an unfinished task, parked ones, and those that a subscription has not reached. configured
-// lists the partners that subscriptions read.
+// NeededIn returns the events in a partition that cannot be purged yet: events with an unfinished delivery task,
+// parked events, and events that a subscription has not yet read. The results are ordered by partner and ID, and start
+// after the given position. configured lists the partners whose events the subscriptions read.
 //
-// It runs under the lock that drops the partition and must be quick, so the outbox is read in lateral subqueries with
-// an order or limit, which the planner cannot turn into a join.
+// NeededIn runs while the lock for dropping the partition is held, so it must be quick. It therefore reads the outbox
+// in lateral subqueries with an ORDER BY or LIMIT clause, which the planner cannot turn into a join.
 func NeededIn(ctx context.Context, q months.Querier, month time.Time, configured []string, afterPartner string, after uuid.UUID, limit int) ([]Needed, error) {
 	rows, err := q.Query(ctx, `
 		with passed as materialized (
@@ -82,7 +82,7 @@ func MoveEvents(ctx context.Context, tx pgx.Tx, partner string, ids []uuid.UUID,
 	return n, nil
 }
 
-// NeededOf returns which of a partner's events, in any partition, cannot be purged.
+// NeededOf reports which of a partner's events, in any partition, cannot be purged.
 func NeededOf(ctx context.Context, q months.Querier, partner string, configured bool, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	rows, err := q.Query(ctx, `
 		select event_id from effect where partner_id = $1 and event_id = any($2) and state <> 3
@@ -111,7 +111,7 @@ func NeededOf(ctx context.Context, q months.Querier, partner string, configured 
 // Key identifies the interchange or transport message that an acknowledgement answers.
 type Key struct{ Partner, ID string }
 
-// Undelivered returns which of the keys have an acknowledgement that is still being sent or needs an operator.
+// Undelivered reports which of the keys have an acknowledgement that is still being sent or needs an operator.
 func Undelivered(ctx context.Context, q months.Querier, keys []Key) (map[Key]bool, error) {
 	partners, ids := splitKeys(keys)
 	rows, err := q.Query(ctx, `
@@ -141,13 +141,14 @@ func splitKeys(keys []Key) (partners, ids []string) {
 	return partners, ids
 }
 
-// OldAcknowledgement is a sent acknowledgement and the key it answers.
+// OldAcknowledgement is a sent acknowledgement and the key of the message that it acknowledges.
 type OldAcknowledgement struct {
 	Event     uuid.UUID
 	MessageID string
 }
 
-// OldAcknowledgements returns a partner's finished acknowledgements older than before, in ID order after the given ID.
+// OldAcknowledgements returns a partner's finished acknowledgements that are older than the given time. The results
+// are ordered by ID and start after the given ID.
 func OldAcknowledgements(ctx context.Context, q months.Querier, partner string, before time.Time, after uuid.UUID, limit int) ([]OldAcknowledgement, error) {
 	rows, err := q.Query(ctx, `
 		select f.event_id, f.message_id from functional_acknowledgement f
@@ -184,8 +185,9 @@ func ForgetSent(ctx context.Context, q months.Querier, partner string, events []
 	return acks, answers, nil
 }
 
-// ForgetAcknowledgements deletes the records of the acknowledgements of purged keys and of the responses to them, and
-// returns rows and bytes by partner. If dry is set, it only counts them.
+// ForgetAcknowledgements deletes the acknowledgement records that belong to purged keys, together with the partners'
+// responses. It returns the number of rows and bytes for each partner. If dry is set, it counts the records without
+// deleting them.
 func ForgetAcknowledgements(ctx context.Context, q months.Querier, keys []Key, dry bool) (acks, answers map[string]months.Has, err error) {
 	partners, ids := splitKeys(keys)
 	const of = `

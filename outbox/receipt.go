@@ -9,7 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// ReceiptDue is the type of an outbox row that holds a transport receipt to be sent. It cannot be subscribed to.
+// ReceiptDue is the type of an outbox row that holds a transport receipt to be sent. Subscriptions cannot select this
+// type.
 const ReceiptDue = "receipt.due"
 
 // MDNTarget is the target that sends asynchronous AS2 MDNs.
@@ -31,9 +32,10 @@ type Transaction interface {
 	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
 }
 
-// SendReceiptAgain resends the receipt with the same binding to the address now requested, or sends e if there is no
-// such receipt. A pending receipt with another binding is given up, since the sender no longer waits for it. The
-// request shows that the partner is reachable, so any backoff for its address is reset.
+// SendReceiptAgain handles a repeated request for a receipt. If a stored receipt answers the same request (it has the
+// same Binding as e), that receipt is resent to the address that is now requested; otherwise e is sent. A pending
+// receipt with a different Binding is abandoned, since the sender is no longer waiting for it. The request shows that
+// the partner is reachable, so any backoff for the partner's address is reset.
 func SendReceiptAgain(ctx context.Context, tx Transaction, e Event) error {
 	a := e.Acknowledges
 	body, ok := e.Data.(ReceiptBody)

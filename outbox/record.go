@@ -13,9 +13,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Place is the position of an event in the order of events: by writing transaction, then by ID. Readers see only
-// transactions that no running transaction can precede, so a later commit never appears before a position already
-// read.
+// Place is the position of an event in the feed. Events are ordered by the transaction that wrote them, then by ID.
+// Readers see a transaction's events only after all earlier transactions have ended, so a new event never appears
+// before a position that has already been read.
 type Place struct {
 	XID uint64
 	ID  uuid.UUID
@@ -41,7 +41,7 @@ type Record struct {
 	Partner string
 	ID      uuid.UUID
 	Place   Place
-	Month   time.Time // partition: the month in which it is purged
+	Month   time.Time // partition: the month in which the record will be purged
 	Kind    string
 	Type    string
 	Subject string

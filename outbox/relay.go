@@ -22,14 +22,15 @@ type Target struct {
 	// Place distinguishes instances of a target that do not share state, such as folders on different hosts. It is
 	// empty if there is only one.
 	Place string
-	// Send carries out a task and returns nil on success. ErrNotDone means that it certainly had no effect, and a
-	// *Later that the target will report the result. After any other error the result is unknown.
+	// Send carries out a task and returns nil on success. ErrNotDone means that the attempt definitely had no effect.
+	// A *Later means that the target will report the result asynchronously. After any other error the result is
+	// unknown.
 	Send func(ctx context.Context, s *Step) error
 	// Ask queries the result of a started task. It is nil if the target cannot be queried, in which case an operator
-	// must resolve the task. Once it has returned NotDone, no earlier attempt may take effect.
+	// must resolve the task. Once Ask has returned NotDone, no earlier attempt may take effect.
 	Ask func(ctx context.Context, s *Step) (Outcome, error)
 
-	// Failed, if not nil, returns the event to write when a task is given up or its result is unknown.
+	// Failed, if not nil, returns the event to write when a task is abandoned or its result is unknown.
 	Failed func(s *Step) *Event
 
 	Attempts int           // failures before giving up; 0 means 12
@@ -39,12 +40,12 @@ type Target struct {
 
 // Errors that Send returns to indicate the kind of failure.
 var (
-	// ErrNotDone means that the task certainly had no effect and can be retried.
+	// ErrNotDone means that the task definitely had no effect and can be retried.
 	ErrNotDone = errors.New("not done")
-	// ErrFinal means that the target rejected the content permanently. The task is given up at once.
+	// ErrFinal means that the target rejected the content permanently. The task is abandoned immediately.
 	ErrFinal = errors.New("permanently rejected")
-	// ErrUnexplained means that the target rejected the content without saying whether permanently. The task is given
-	// up after repeated rejections.
+	// ErrUnexplained means that the target rejected the content without saying whether the rejection is permanent. The
+	// task is abandoned after repeated rejections.
 	ErrUnexplained = errors.New("rejected without a reason")
 )
 
@@ -69,12 +70,13 @@ type Step struct {
 	address string // see Toward
 }
 
-// NewStep returns a step for calling Send outside a Relay. still implements Still; nil means that it always succeeds.
+// NewStep returns a step for calling Send outside a Relay. The step's Still method calls still; if still is nil, the
+// method always succeeds.
 func NewStep(e Effect, c Caused, still func(ctx context.Context) error) *Step {
 	return &Step{Effect: e, Caused: c, still: still}
 }
 
-// Still returns an error if another process has or may have taken over the task, for example while this one was
+// Still returns an error if another process may have taken over the task, for example while this process was
 // suspended. Call it immediately before an irreversible action.
 func (s *Step) Still(ctx context.Context) error {
 	if s.still == nil {
@@ -198,7 +200,8 @@ func (p *passage) String() string {
 	return fmt.Sprintf("%s/%s at %s", p.effect.Partner, p.effect.Event, p.effect.Target)
 }
 
-// Do reconciles an earlier attempt, then sends. The result is recorded in one statement that also checks the lease.
+// Do determines the result of any earlier attempt, then sends if necessary. The result is recorded in one statement
+// that also checks the lease.
 func (p *passage) Do(ctx context.Context) (err error) {
 	defer func() {
 		p.relay.sharing.end(p.effect.Partner)
@@ -260,7 +263,7 @@ func (p *passage) reconcile(ctx context.Context, s *Step) (again bool, err error
 		return false, p.end(ctx, Unknown, errors.New("the delivery was started, but the target cannot be queried for the result"))
 	}
 	if p.effect.Place != p.relay.Target.Place {
-		return false, p.end(ctx, Unknown, fmt.Errorf("the delivery was started at a different %s than this process "+
+		return false, p.end(ctx, Unknown, fmt.Errorf("the delivery was started at a different %s from the one that this process "+
 			"uses, so the result is unknown", p.effect.Target))
 	}
 	outcome, err := p.relay.Target.Ask(ctx, s)
@@ -410,7 +413,7 @@ func (p *passage) Renew(ctx context.Context, term time.Duration) (bool, error) {
 	return err == nil, err
 }
 
-// Return releases the lease and leaves the task started.
+// Return releases the lease and leaves the task in the Started state.
 func (p *passage) Return(ctx context.Context) error {
 	err := p.write(ctx, `
 		update effect set due_at = now(), lease_id = null

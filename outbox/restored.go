@@ -32,9 +32,9 @@ const ahead = `
 			where last.xid > pg_snapshot_xmax(pg_current_snapshot()))`
 
 // Look reports whether the database has been restored, copied or moved since the last check, and if so holds outbound
-// delivery until an operator resumes it. Events and cursors from another cluster are renumbered to precede all new
-// events, with each cursor kept before its first unsent event. Call it at start and periodically, since a database can
-// be replaced while the gateway runs.
+// delivery until an operator resumes it. Events and cursors that come from another cluster are renumbered so that they
+// precede all new events; each cursor stays before its first unsent event. Call Look at startup and periodically,
+// since a database can be replaced while the gateway runs.
 func (o Outgoing) Look(ctx context.Context) (was bool, err error) {
 	found, err := o.look(ctx, o.Pool)
 	if err != nil || found == sound {

@@ -17,7 +17,7 @@ import (
 )
 
 // Runner delivers events for all subscriptions and picks up configuration changes within seconds. Each subscription
-// has its own workers, so none delays another.
+// has its own workers, so subscriptions do not delay each other.
 type Runner struct {
 	Pool     *pgxpool.Pool
 	Open     func(Spec) (Sink, error) // opens the sink of a subscription

@@ -17,8 +17,9 @@ type Spec struct {
 	Name     string   `json:"name" yaml:"name"`
 	Types    []string `json:"types" yaml:"types"`                           // such as document.created or document.*; empty means all events
 	Partners []string `json:"partners,omitempty" yaml:"partners,omitempty"` // empty means all partners
-	From     string   `json:"from" yaml:"from"`                             // start of a new subscription: now or beginning
-	// Refusals is how many times the target may reject an event before it is parked and the next one is sent.
+	From     string   `json:"from" yaml:"from"`                             // where a new subscription starts: now or beginning
+	// Refusals is how many times the target may reject an event before the event is parked (set aside for an operator)
+	// and the next event is sent.
 	Refusals int `json:"refusals" yaml:"refusals"`
 
 	// Exactly one target must be set.
@@ -30,7 +31,8 @@ type Spec struct {
 // WebhookSpec configures a Standard Webhooks receiver.
 type WebhookSpec struct {
 	URL string `json:"url" yaml:"url"`
-	// Secrets names the signing secrets. Each adds a signature, so list two during a rotation.
+	// Secrets names the signing secrets. Requests carry one signature for each secret, so list both the old and the
+	// new secret during a rotation.
 	Secrets []string `json:"secrets" yaml:"secrets"`
 	Timeout string   `json:"timeout" yaml:"timeout"`           // per request
 	CA      string   `json:"ca,omitempty" yaml:"ca,omitempty"` // PEM; replaces the system's root certificates
@@ -97,7 +99,7 @@ func (s *Spec) Complete() error {
 		return &SpecFault{s.Name, key, fmt.Sprintf(format, args...)}
 	}
 	if !plainName.MatchString(s.Name) {
-		return fault("name", "must be a short name like erp: up to 40 of a-z, 0-9, dot, hyphen and underscore, not %q", s.Name)
+		return fault("name", "must be a short name like erp (up to 40 lower-case letters, digits, dots, hyphens and underscores), not %q", s.Name)
 	}
 	if len(s.Types) == 0 {
 		s.Types = []string{"*"}
@@ -196,7 +198,7 @@ func (k *KafkaSpec) complete(fault faultOf) error {
 		return fault("kafka.mechanism", "must be plain, scram-sha-256 or scram-sha-512, not %q", k.Mechanism)
 	}
 	if k.Mechanism == "plain" && !k.TLS {
-		return fault("kafka.mechanism", "plain would send the password unencrypted: set tls: true, or use scram-sha-512")
+		return fault("kafka.mechanism", "the plain mechanism would send the password unencrypted: set tls: true, or use scram-sha-512")
 	}
 	return login(k.User, k.Secret, "kafka", fault)
 }
@@ -227,7 +229,7 @@ func (m *MailSpec) complete(fault faultOf) error {
 	}
 	if m.User != "" || m.Secret != "" {
 		if m.TLS == "none" {
-			return fault("mail.tls", "none would send the password unencrypted: use starttls or tls, or remove user and secret")
+			return fault("mail.tls", "the value none would send the password unencrypted: use starttls or tls, or remove user and secret")
 		}
 		if err := login(m.User, m.Secret, "mail", fault); err != nil {
 			return err

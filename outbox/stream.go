@@ -19,13 +19,14 @@ import (
 
 // Sink receives the events of a subscription. Delivery is at least once; a repeated event has the same ID.
 type Sink struct {
-	// Send delivers one partner's events in order and returns the length of the prefix that certainly arrived.
-	// ErrRefused means that the target rejected the next event, which counts towards parking it. ErrGone pauses the
-	// subscription. Any other error is retried indefinitely.
+	// Send delivers one partner's events in order and returns how many events, counted from the start of the batch,
+	// are known to have arrived. ErrRefused means that the target rejected the next event; after repeated rejections,
+	// that event is parked. ErrGone pauses the subscription. Any other error is retried indefinitely.
 	Send func(ctx context.Context, batch []*Record) (sent int, log []Attempt, err error)
 	// Batch is the maximum number of events for one Send; 0 means 1.
 	Batch int
-	// Rest is the delay after a send during which a partner's events accumulate. There is no delay after a full batch.
+	// Rest is how long to wait after a send, so that a partner's events can accumulate. There is no delay after a full
+	// batch.
 	Rest time.Duration
 	// Close, if not nil, releases the sink's resources.
 	Close func()
@@ -59,8 +60,9 @@ type Attempt struct {
 	Answer  string        `json:"answer,omitempty"`  // the start of the response
 }
 
-// Streams delivers the events of one subscription. Each partner's events are sent in order, the next one only after
-// the previous one has arrived or been parked. Partners do not delay each other. Run its Source with lease.Workers.
+// Streams delivers the events of one subscription. Each partner's events are sent in order: an event is sent only
+// after the previous event has arrived or been parked. Partners do not delay each other. Run its Source with
+// lease.Workers.
 type Streams struct {
 	Pool     *pgxpool.Pool
 	Spec     Spec
@@ -167,7 +169,8 @@ func (p *passing) reached(point string) {
 	}
 }
 
-// Do sends the requested resends, then new events in order, until there are none or its time slice ends.
+// Do first sends the events for which a resend was requested, then sends new events in order until none are left or
+// its time slice ends.
 func (p *passing) Do(ctx context.Context) (err error) {
 	defer func() {
 		if e := recover(); e != nil {

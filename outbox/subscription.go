@@ -79,7 +79,7 @@ func (s Subscriptions) Get(ctx context.Context, name string) (*Subscription, err
 }
 
 // PutTx creates or updates a subscription and reports whether anything changed. A new subscription starts at From; an
-// existing one keeps its position. An invalid spec gives a *SpecFault.
+// existing one keeps its position. If the spec is invalid, the error is a *SpecFault.
 func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) {
 	if err := spec.Complete(); err != nil {
 		return false, err
@@ -100,7 +100,7 @@ func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) 
 }
 
 // DeleteTx deletes a subscription and its state, or returns ErrNoSubscription. The delivery log, which may have
-// millions of rows, is kept until it expires.
+// millions of rows, is kept until its entries expire.
 func DeleteTx(ctx context.Context, tx pgx.Tx, name string) error {
 	for _, sql := range []string{
 		`delete from subscription where name = $1`,
@@ -118,8 +118,8 @@ func DeleteTx(ctx context.Context, tx pgx.Tx, name string) error {
 	return nil
 }
 
-// PauseTx pauses a subscription, or only one partner's events if partner is set. Requests in progress complete. It
-// returns ErrNoSubscription for an unknown name.
+// PauseTx pauses a subscription. If partner is not empty, only the delivery of that partner's events is paused.
+// Requests in progress are allowed to finish. PauseTx returns ErrNoSubscription for an unknown name.
 func PauseTx(ctx context.Context, tx pgx.Tx, name, partner, by, reason string) error {
 	if partner == "" {
 		return onSubscription(ctx, tx, name, `update subscription set paused_at = coalesce(paused_at, now()), paused_by = $2, reason = $3 where name = $1`, by, reason)
@@ -192,7 +192,8 @@ type Stream struct {
 	OldestUnsent *time.Time `json:"oldest_unsent_at,omitempty"` // oldest unread event, of any type
 }
 
-// Streams returns the streams of a subscription, or of all if name is empty, ordered by partner.
+// Streams returns the streams of a subscription, ordered by partner. If name is empty, it returns the streams of all
+// subscriptions.
 func (s Subscriptions) Streams(ctx context.Context, name string) ([]*Stream, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select t.partner_id, t.subscription, t.sent, t.sent_at, t.attempts, t.failure, t.failing_since,

@@ -26,7 +26,7 @@ func Certificates(text string) (list []*x509.Certificate, err error) {
 		case block == nil:
 			return nil, errors.New("must be PEM certificates, starting with -----BEGIN CERTIFICATE-----")
 		case strings.Contains(block.Type, "PRIVATE KEY"):
-			return nil, errors.New("contains a private key: remove it, and replace the key, because it has been sent to the gateway")
+			return nil, errors.New("contains a private key: remove it, and generate a new key, because this key was exposed when it was sent to the gateway")
 		case block.Type != "CERTIFICATE":
 			return nil, fmt.Errorf("contains %s: only certificates are allowed", block.Type)
 		}

@@ -20,11 +20,11 @@ import (
 // appear atomically. The consumer should move a file into the adjacent "taken" folder; a file that is deleted instead
 // may be delivered again after a crash.
 //
-// A hidden file holds the folder's ID, which is recorded when a task starts. A process with a different folder
-// therefore does not conclude that the file was never written.
+// A hidden file holds the folder's ID, which is recorded when a task starts. This prevents a process that uses a
+// different folder from wrongly concluding that the file was never written.
 //
-// A file is first written under a hidden name that contains the lease, then hard-linked into place. Ask deletes such
-// hidden files before it checks, so a suspended process cannot complete the link later.
+// A file is first written under a hidden name that contains the lease ID, then hard-linked into place. Ask deletes
+// such hidden files before it looks for the delivered file, so a suspended process cannot complete the link later.
 type Folder struct {
 	Dir string
 	// Content returns the content of the file. An outbox.ErrNotDone counts as a failed attempt.

@@ -168,7 +168,7 @@ func kafkaFault(err error) error {
 	case errors.Is(err, kerr.MessageTooLarge), errors.Is(err, kerr.RecordListTooLarge), errors.Is(err, kerr.InvalidRecord), errors.Is(err, kerr.InvalidTimestamp):
 		return fmt.Errorf("%w: %w", outbox.ErrRefused, err)
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		return fmt.Errorf("%w; create the topic, with several partitions if you want to consume partners in parallel", err)
+		return fmt.Errorf("%w; create the topic, and give it several partitions if you want to consume different partners' events in parallel", err)
 	}
 	return err
 }

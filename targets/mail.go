@@ -19,8 +19,8 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Mail sends a partner's events by email, several in one message, grouped by type. Delivery is at least once, so each
-// message lists its event IDs.
+// Mail sends a partner's events by email, combining several events in one message and grouping them by type. Delivery
+// is at least once, so each message lists its event IDs.
 type Mail struct {
 	Spec   outbox.MailSpec
 	Every  time.Duration

@@ -11,8 +11,8 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// Refuse checks a URL at configuration time, and returns an error if it does not use HTTPS or is not public. Host
-// names are not resolved here, since the result can change; they are checked when dialled.
+// Refuse checks a URL at configuration time, and returns an error if the URL does not use HTTPS or its host is not
+// public. Host names are not resolved here, since the result can change; they are checked when dialled.
 func (g *Guard) Refuse(address string) error {
 	if err := g.Private(address); err != nil {
 		return err

@@ -37,5 +37,5 @@ func Signed(h http.Header, body []byte, secret string, now time.Time) error {
 			return nil
 		}
 	}
-	return errors.New("no signature matches this secret: check that the gateway has it under the name used in the subscription")
+	return errors.New("no signature matches this secret: check that the gateway has the same secret under the name used in the subscription")
 }

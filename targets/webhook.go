@@ -23,7 +23,7 @@ import (
 // (https://www.standardwebhooks.com). webhook-id is the event ID, which is the same on every attempt.
 type Webhook struct {
 	URL     string
-	Names   []string      // secret names; each adds a signature
+	Names   []string      // names of the secrets; requests carry one signature for each
 	Timeout time.Duration // per request
 	CA      string        // PEM; empty means the system's root certificates
 	Secret  func(name string) (string, error)
@@ -68,7 +68,7 @@ func (g *Guard) Private(address string) error {
 	return nil
 }
 
-// Client returns an HTTP client that obeys the guard and trusts the system's root certificates.
+// Client returns an HTTP client that enforces the egress policy and trusts the system's root certificates.
 func (g *Guard) Client(timeout time.Duration) *http.Client {
 	return g.client(timeout, &tls.Config{MinVersion: tls.VersionTLS12})
 }
@@ -191,7 +191,7 @@ func judged(resp *http.Response) error {
 	case outbox.ForGood(code):
 		return fmt.Errorf("%w: %s", outbox.ErrRefused, status)
 	case code/100 == 3:
-		return fmt.Errorf("%s, to %q: redirects are not followed; configure that URL instead", status, resp.Header.Get("Location"))
+		return fmt.Errorf("%s with a redirect to %q: redirects are not followed; configure that URL instead", status, resp.Header.Get("Location"))
 	}
 	if after := retryAfter(resp.Header.Get("Retry-After"), time.Now()); after > 0 {
 		return &outbox.RetryError{Err: errors.New(status), After: after}

@@ -13,7 +13,7 @@ tests:
           - exp_labels: {job: 'edigw', instance: 'a:8081', severity: 'critical'}
             exp_annotations:
               summary: 'A gateway process is unreachable'
-              description: 'Prometheus cannot scrape a:8081. If it is the only process, partners cannot deliver.'
+              description: 'Prometheus cannot scrape a:8081. If it is the only gateway process, partners cannot deliver messages.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDown.md
   - name: EdigwDown, is quiet
     interval: 1m
@@ -33,7 +33,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: 'edigw', instance: 'a:8081', severity: 'warning'}
             exp_annotations:
-              summary: 'A gateway process restarts repeatedly'
+              summary: 'A gateway process is restarting repeatedly'
               description: 'a:8081 restarted more than three times in the last hour.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwRestarts.md
   - name: EdigwRestarts, is quiet
@@ -56,7 +56,7 @@ tests:
           - exp_labels: {job: 'edigw', instance: 'a:8081', severity: 'warning'}
             exp_annotations:
               summary: 'A gateway process is running out of file descriptors'
-              description: 'a:8081 uses more than 80% of its file descriptors.'
+              description: 'a:8081 is using more than 80% of its file descriptors.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwFilesExhausted.md
   - name: EdigwFilesExhausted, is quiet
     interval: 1m
@@ -79,7 +79,7 @@ tests:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
               summary: 'Several versions are running'
-              description: 'An upgrade has been incomplete for an hour.'
+              description: 'Gateway processes have been running different versions for an hour. An upgrade may be incomplete.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwMixedVersions.md
   - name: EdigwMixedVersions, is quiet
     interval: 1m
@@ -101,7 +101,7 @@ tests:
           - exp_labels: {transport: 'as2', severity: 'critical'}
             exp_annotations:
               summary: 'Deliveries are failing with gateway errors'
-              description: 'Deliveries over as2 are getting 503. Partners must retry.'
+              description: 'Deliveries over as2 are failing with HTTP 503. Partners must retry them.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDeliveriesFailed.md
   - name: EdigwDeliveriesFailed, is quiet
     interval: 1m
@@ -190,8 +190,8 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
-              summary: 'A partner exceeds its share or rate limit'
-              description: 'Deliveries from acme got 503 with Retry-After.'
+              summary: 'A partner has exceeded its capacity share or rate limit'
+              description: 'Deliveries from acme were refused with HTTP 503 and a Retry-After header.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCrowded.md
   - name: EdigwPartnerCrowded, is quiet
     interval: 1m
@@ -212,7 +212,7 @@ tests:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
               summary: 'A partner''s messages are being rejected'
-              description: 'More than 10 deliveries from acme were rejected for their content in the last hour.'
+              description: 'More than 10 deliveries from acme were rejected in the last hour because of their content.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerRefused.md
   - name: EdigwPartnerRefused, is quiet
     interval: 1m
@@ -275,7 +275,7 @@ tests:
           - exp_labels: {partner: 'acme', reason: 'decryption-failed', severity: 'warning'}
             exp_annotations:
               summary: 'A partner''s messages cannot be decrypted'
-              description: 'acme may be encrypting to a wrong or retired certificate.'
+              description: 'acme may be encrypting messages with the wrong certificate or a retired one.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDecryptionFails.md
   - name: EdigwDecryptionFails, is quiet
     interval: 1m
@@ -295,7 +295,7 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', reason: 'policy-noncompliance', severity: 'warning'}
             exp_annotations:
-              summary: 'A partner violates the security policy'
+              summary: 'Messages from a partner do not meet the security policy'
               description: 'Messages from acme are being rejected: policy-noncompliance.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSecurityRefused.md
   - name: EdigwSecurityRefused, is quiet
@@ -317,7 +317,7 @@ tests:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
               summary: 'The spool is full'
-              description: 'A large payload from acme got 503 because the spool had no room.'
+              description: 'A large payload from acme was refused with HTTP 503 because the spool (temporary disk storage) had no room.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSpoolFull.md
   - name: EdigwSpoolFull, is quiet
     interval: 1m
@@ -338,7 +338,7 @@ tests:
           - exp_labels: {instance: 'a:8081', volume: 'database', severity: 'critical'}
             exp_annotations:
               summary: 'Disk space is low'
-              description: 'The database volume of a:8081 is nearly full. Deliveries are getting 503.'
+              description: 'The database volume of a:8081 is nearly full. Deliveries are being refused with HTTP 503.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwVolumeLow.md
   - name: EdigwVolumeLow, is quiet
     interval: 1m
@@ -358,8 +358,8 @@ tests:
         exp_alerts:
           - exp_labels: {class: 'business', severity: 'critical'}
             exp_annotations:
-              summary: 'A critical drift needs review'
-              description: 'A drift of class business changes amounts, quantities, bank account or payee.'
+              summary: 'A critical drift alert needs review'
+              description: 'A drift alert of class business reports a change to the amounts, quantities, bank account or payee.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftCritical.md
   - name: EdigwDriftCritical, is quiet
     interval: 1m
@@ -379,8 +379,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'A drift has been open for two days'
-              description: 'The oldest undecided drift is more than two days old.'
+              summary: 'A drift alert has been open for two days'
+              description: 'The oldest undecided drift alert is more than two days old.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftWaits.md
   - name: EdigwDriftWaits, is quiet
     interval: 1m
@@ -464,7 +464,7 @@ tests:
           - exp_labels: {by: 'as2', severity: 'critical'}
             exp_annotations:
               summary: 'Acknowledgement delivery has failed'
-              description: 'Functional acknowledgements sent by as2 have failed or have an unknown result.'
+              description: 'Functional acknowledgements sent by as2 could not be delivered, or their delivery could not be confirmed.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwAcknowledgementsStuck.md
   - name: EdigwAcknowledgementsStuck, is quiet
     interval: 1m
@@ -528,7 +528,7 @@ tests:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
               summary: 'An operator must confirm whether the ERP received an exported file'
-              description: 'Writing a document file failed, or its result is unknown.'
+              description: 'A document file could not be written, or the gateway cannot tell whether it was written.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverStuck.md
   - name: EdigwHandOverStuck, is quiet
     interval: 1m
@@ -613,7 +613,7 @@ tests:
           - exp_labels: {severity: 'info'}
             exp_annotations:
               summary: 'A subscription has been paused for six hours'
-              description: 'Its events stay queued until it is resumed.'
+              description: 'Events stay queued until the subscription is resumed.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSubscriptionPaused.md
   - name: EdigwSubscriptionPaused, is quiet
     interval: 1m
@@ -634,7 +634,7 @@ tests:
           - exp_labels: {partner: 'acme', purpose: 'as2_sign', severity: 'warning'}
             exp_annotations:
               summary: 'A partner certificate expires within two weeks'
-              description: 'acme has no successor certificate for as2_sign.'
+              description: 'acme has no replacement certificate for as2_sign.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCertificateExpires.md
   - name: EdigwPartnerCertificateExpires, is quiet
     interval: 1m
@@ -655,7 +655,7 @@ tests:
           - exp_labels: {partner: 'acme', purpose: 'as2_sign', severity: 'critical'}
             exp_annotations:
               summary: 'A partner certificate expires within two days'
-              description: 'acme has no successor certificate for as2_sign.'
+              description: 'acme has no replacement certificate for as2_sign.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCertificateEnds.md
   - name: EdigwPartnerCertificateEnds, is quiet
     interval: 1m
@@ -676,7 +676,7 @@ tests:
           - exp_labels: {organisation: 'we', purpose: 'as2_sign', severity: 'warning'}
             exp_annotations:
               summary: 'Your certificate expires within a month'
-              description: 'we has no successor key for as2_sign.'
+              description: 'we has no replacement key for as2_sign.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyExpires.md
   - name: EdigwKeyExpires, is quiet
     interval: 1m
@@ -697,7 +697,7 @@ tests:
           - exp_labels: {organisation: 'we', purpose: 'as2_sign', severity: 'critical'}
             exp_annotations:
               summary: 'Your certificate expires within three days'
-              description: 'we has no successor key for as2_sign.'
+              description: 'we has no replacement key for as2_sign.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyEnds.md
   - name: EdigwKeyEnds, is quiet
     interval: 1m
@@ -760,7 +760,7 @@ tests:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
               summary: 'The purge is blocked'
-              description: 'A safety check has stopped the purge. Run edigw retention status for the reason.'
+              description: 'A safety check has stopped the purge. Run "edigw retention status" to see the reason.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeRefused.md
   - name: EdigwPurgeRefused, is quiet
     interval: 1m
@@ -781,7 +781,7 @@ tests:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
               summary: 'The purge is failing'
-              description: 'No run has succeeded since a failure two hours ago.'
+              description: 'A purge run failed at least two hours ago, and no run has succeeded since.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeFails.md
   - name: EdigwPurgeFails, is quiet
     interval: 1m
@@ -803,7 +803,7 @@ tests:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
               summary: 'The purge is two days behind'
-              description: 'Expired keys are more than two days overdue, and no run has completed in that time.'
+              description: 'Expired deduplication keys should have been purged more than two days ago, and no purge run has completed in that time.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeLate.md
   - name: EdigwPurgeLate, is quiet
     interval: 1m
@@ -888,7 +888,7 @@ tests:
           - exp_labels: {severity: 'critical', instance: 'a:8081', check: 'database'}
             exp_annotations:
               summary: 'A gateway process is not ready'
-              description: 'The database check fails on a:8081. See /readyz for details.'
+              description: 'The database check is failing on a:8081. See /readyz for details.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwNotReady.md
   - name: EdigwNotReady, is quiet
     interval: 1m
@@ -930,7 +930,7 @@ tests:
           - exp_labels: {severity: 'warning', partner: 'acme'}
             exp_annotations:
               summary: 'A partner''s daily quarantine is full'
-              description: 'Further failed verifications for acme will not be stored today.'
+              description: 'For the rest of the day, messages from acme that fail verification will be rejected without being stored.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwQuarantineFull.md
   - name: EdigwQuarantineFull, is quiet
     interval: 1m

@@ -1,5 +1,5 @@
-# Alerts for edigw. Critical alerts should page someone, warnings can wait for working hours, and info alerts for a
-# weekly review. Each alert has a runbook in docs/runbook and test cases in edigw.test.yaml.
+# Alerts for edigw. Critical alerts should page someone, warnings can wait until working hours, and info alerts can wait
+# for a weekly review. Each alert has a runbook in docs/runbook and test cases in edigw.test.yaml.
 #
 # A labelled counter first appears with a non-zero value, which increase() misses. Rules that must fire on a single
 # event therefore also match series that did not exist earlier.
@@ -15,13 +15,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'A gateway process is unreachable'
-          description: 'Prometheus cannot scrape {{ $labels.instance }}. If it is the only process, partners cannot deliver.'
+          description: 'Prometheus cannot scrape {{ $labels.instance }}. If it is the only gateway process, partners cannot deliver messages.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDown.md
       - alert: EdigwRestarts
         expr: 'changes(process_start_time_seconds{job="edigw"}[1h]) > 3'
         labels: {severity: warning}
         annotations:
-          summary: 'A gateway process restarts repeatedly'
+          summary: 'A gateway process is restarting repeatedly'
           description: '{{ $labels.instance }} restarted more than three times in the last hour.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwRestarts.md
       - alert: EdigwFilesExhausted
@@ -30,7 +30,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'A gateway process is running out of file descriptors'
-          description: '{{ $labels.instance }} uses more than 80% of its file descriptors.'
+          description: '{{ $labels.instance }} is using more than 80% of its file descriptors.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwFilesExhausted.md
       - alert: EdigwMixedVersions
         expr: 'count(count by (version, commit) (edigw_build_info{job="edigw"})) > 1'
@@ -38,7 +38,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Several versions are running'
-          description: 'An upgrade has been incomplete for an hour.'
+          description: 'Gateway processes have been running different versions for an hour. An upgrade may be incomplete.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwMixedVersions.md
       - alert: EdigwNotReady
         expr: 'min by (instance, check) (edigw_ready) == 0'
@@ -46,7 +46,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'A gateway process is not ready'
-          description: 'The {{ $labels.check }} check fails on {{ $labels.instance }}. See /readyz for details.'
+          description: 'The {{ $labels.check }} check is failing on {{ $labels.instance }}. See /readyz for details.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwNotReady.md
       - alert: EdigwStale
         expr: 'max by (instance, of) (edigw_stale) > 0'
@@ -66,7 +66,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Deliveries are failing with gateway errors'
-          description: 'Deliveries over {{ $labels.transport }} are getting 503. Partners must retry.'
+          description: 'Deliveries over {{ $labels.transport }} are failing with HTTP 503. Partners must retry them.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDeliveriesFailed.md
       - alert: EdigwReceiveSlow
         expr: 'histogram_quantile(0.99, sum by (le, transport) (rate(edigw_receive_seconds_bucket[10m]))) > 10'
@@ -99,15 +99,15 @@ groups:
           sum by (partner) (edigw_deliveries_total{outcome="crowded"} unless edigw_deliveries_total{outcome="crowded"} offset 10m) > 0
         labels: {severity: warning}
         annotations:
-          summary: 'A partner exceeds its share or rate limit'
-          description: 'Deliveries from {{ $labels.partner }} got 503 with Retry-After.'
+          summary: 'A partner has exceeded its capacity share or rate limit'
+          description: 'Deliveries from {{ $labels.partner }} were refused with HTTP 503 and a Retry-After header.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCrowded.md
       - alert: EdigwPartnerRefused
         expr: 'sum by (partner) (increase(edigw_deliveries_total{outcome="rejected",partner!="unknown"}[1h])) > 10'
         labels: {severity: warning}
         annotations:
           summary: 'A partner''s messages are being rejected'
-          description: 'More than 10 deliveries from {{ $labels.partner }} were rejected for their content in the last hour.'
+          description: 'More than 10 deliveries from {{ $labels.partner }} were rejected in the last hour because of their content.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerRefused.md
       - alert: EdigwStrangers
         expr: 'sum(increase(edigw_deliveries_total{partner="unknown"}[10m])) > 100'
@@ -128,13 +128,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'A partner''s messages cannot be decrypted'
-          description: '{{ $labels.partner }} may be encrypting to a wrong or retired certificate.'
+          description: '{{ $labels.partner }} may be encrypting messages with the wrong certificate or a retired one.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDecryptionFails.md
       - alert: EdigwSecurityRefused
         expr: 'sum by (partner, reason) (increase(edigw_rejections_total{transport=~"as2|as4",reason=~"insufficient-message-security|policy-noncompliance"}[1h])) > 3'
         labels: {severity: warning}
         annotations:
-          summary: 'A partner violates the security policy'
+          summary: 'Messages from a partner do not meet the security policy'
           description: 'Messages from {{ $labels.partner }} are being rejected: {{ $labels.reason }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSecurityRefused.md
       - alert: EdigwSpoolFull
@@ -145,14 +145,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The spool is full'
-          description: 'A large payload from {{ $labels.partner }} got 503 because the spool had no room.'
+          description: 'A large payload from {{ $labels.partner }} was refused with HTTP 503 because the spool (temporary disk storage) had no room.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSpoolFull.md
       - alert: EdigwVolumeLow
         expr: 'max by (instance, volume) (edigw_volume_low) > 0'
         labels: {severity: critical}
         annotations:
           summary: 'Disk space is low'
-          description: 'The {{ $labels.volume }} volume of {{ $labels.instance }} is nearly full. Deliveries are getting 503.'
+          description: 'The {{ $labels.volume }} volume of {{ $labels.instance }} is nearly full. Deliveries are being refused with HTTP 503.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwVolumeLow.md
       - alert: EdigwReceiptsNotNoted
         expr: 'sum by (instance) (increase(edigw_receipt_log_lost_total[10m])) > 0'
@@ -166,7 +166,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'A partner''s daily quarantine is full'
-          description: 'Further failed verifications for {{ $labels.partner }} will not be stored today.'
+          description: 'For the rest of the day, messages from {{ $labels.partner }} that fail verification will be rejected without being stored.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwQuarantineFull.md
   - name: edigw-people
     rules:
@@ -174,16 +174,16 @@ groups:
         expr: 'sum by (class) (edigw_drift_open{severity="critical"}) > 0'
         labels: {severity: critical}
         annotations:
-          summary: 'A critical drift needs review'
-          description: 'A drift of class {{ $labels.class }} changes amounts, quantities, bank account or payee.'
+          summary: 'A critical drift alert needs review'
+          description: 'A drift alert of class {{ $labels.class }} reports a change to the amounts, quantities, bank account or payee.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftCritical.md
       - alert: EdigwDriftWaits
         expr: 'max(edigw_drift_oldest_seconds) > 2 * 86400'
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'A drift has been open for two days'
-          description: 'The oldest undecided drift is more than two days old.'
+          summary: 'A drift alert has been open for two days'
+          description: 'The oldest undecided drift alert is more than two days old.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftWaits.md
       - alert: EdigwDeadLetters
         expr: 'max(edigw_dead_letters) > 0'
@@ -217,7 +217,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Acknowledgement delivery has failed'
-          description: 'Functional acknowledgements sent by {{ $labels.by }} have failed or have an unknown result.'
+          description: 'Functional acknowledgements sent by {{ $labels.by }} could not be delivered, or their delivery could not be confirmed.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwAcknowledgementsStuck.md
       - alert: EdigwAcknowledgementsLate
         expr: 'max by (by) (edigw_acknowledgements_oldest_seconds) > 3600'
@@ -244,7 +244,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'An operator must confirm whether the ERP received an exported file'
-          description: 'Writing a document file failed, or its result is unknown.'
+          description: 'A document file could not be written, or the gateway cannot tell whether it was written.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverStuck.md
       - alert: EdigwHandOverLate
         expr: 'max(edigw_effects_oldest_seconds{target="folder"}) > 1800'
@@ -279,7 +279,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: 'A subscription has been paused for six hours'
-          description: 'Its events stay queued until it is resumed.'
+          description: 'Events stay queued until the subscription is resumed.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSubscriptionPaused.md
   - name: edigw-certificates
     rules:
@@ -289,7 +289,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'A partner certificate expires within two weeks'
-          description: '{{ $labels.partner }} has no successor certificate for {{ $labels.purpose }}.'
+          description: '{{ $labels.partner }} has no replacement certificate for {{ $labels.purpose }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCertificateExpires.md
       - alert: EdigwPartnerCertificateEnds
         expr: 'min by (partner, purpose) (edigw_certificate_expiry_timestamp_seconds) - time() < 2 * 86400'
@@ -297,7 +297,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'A partner certificate expires within two days'
-          description: '{{ $labels.partner }} has no successor certificate for {{ $labels.purpose }}.'
+          description: '{{ $labels.partner }} has no replacement certificate for {{ $labels.purpose }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCertificateEnds.md
       - alert: EdigwKeyExpires
         expr: 'min by (organisation, purpose) (edigw_key_expiry_timestamp_seconds) - time() < 30 * 86400'
@@ -305,7 +305,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Your certificate expires within a month'
-          description: '{{ $labels.organisation }} has no successor key for {{ $labels.purpose }}.'
+          description: '{{ $labels.organisation }} has no replacement key for {{ $labels.purpose }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyExpires.md
       - alert: EdigwKeyEnds
         expr: 'min by (organisation, purpose) (edigw_key_expiry_timestamp_seconds) - time() < 3 * 86400'
@@ -313,7 +313,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Your certificate expires within three days'
-          description: '{{ $labels.organisation }} has no successor key for {{ $labels.purpose }}.'
+          description: '{{ $labels.organisation }} has no replacement key for {{ $labels.purpose }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyEnds.md
   - name: edigw-watch
     rules:
@@ -344,7 +344,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The purge is blocked'
-          description: 'A safety check has stopped the purge. Run edigw retention status for the reason.'
+          description: 'A safety check has stopped the purge. Run "edigw retention status" to see the reason.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeRefused.md
       - alert: EdigwPurgeFails
         expr: 'max(edigw_purge_failed) > 0'
@@ -352,7 +352,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The purge is failing'
-          description: 'No run has succeeded since a failure two hours ago.'
+          description: 'A purge run failed at least two hours ago, and no run has succeeded since.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeFails.md
       - alert: EdigwPurgeLate
         expr: |
@@ -363,7 +363,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The purge is two days behind'
-          description: 'Expired keys are more than two days overdue, and no run has completed in that time.'
+          description: 'Expired deduplication keys should have been purged more than two days ago, and no purge run has completed in that time.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeLate.md
       - alert: EdigwPurgePaused
         expr: 'max(edigw_purge_paused) > 0'
