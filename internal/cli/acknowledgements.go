@@ -8,7 +8,7 @@ import (
 
 type acknowledgementsCommand struct {
 	List   acknowledgementsList   `cmd:"" help:"List outbound acknowledgements with their delivery state and the partner's response."`
-	Resend acknowledgementsResend `cmd:"" help:"Resend an acknowledgement or MDN unchanged, whatever its state."`
+	Resend acknowledgementsResend `cmd:"" help:"Resend an acknowledgement or MDN unchanged, regardless of its delivery state."`
 }
 
 type acknowledgementsList struct {

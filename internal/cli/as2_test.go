@@ -34,7 +34,7 @@ func TestAS2(t *testing.T) {
 	t.Run("doctor says what is missing", func(t *testing.T) {
 		must("partners", "apply", "-f", write("early.yaml", "kind: Partner\nid: south-company\norganisation: north\nas2: {names: [X]}\n"))
 		text := doctor()
-		for _, want := range []string{"partner south-company must sign but has no valid as2_sign certificate", "organisation north has no valid as2_sign key", "organisation north has no valid as2_decrypt key"} {
+		for _, want := range []string{"partner south-company must sign its messages but has no valid as2_sign certificate", "organisation north has no valid as2_sign key", "organisation north has no valid as2_decrypt key"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%q is not in\n%s", want, text)
 			}

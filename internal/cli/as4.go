@@ -44,21 +44,21 @@ type as4Send struct {
 	ServiceType string `placeholder:"TYPE" help:"Type of eb:Service."`
 	Action      string `placeholder:"ACTION" help:"eb:Action. Required with --service."`
 	Agreement   string `placeholder:"AGREEMENT" help:"eb:AgreementRef."`
-	Ping        bool   `help:"Send to the test service, which returns a receipt and delivers nothing."`
+	Ping        bool   `help:"Send to the AS4 test service, which returns a receipt without processing the message."`
 
 	MessageID    string `name:"message-id" placeholder:"ID" help:"eb:MessageId. Reusing an ID marks the message as a retry (default: a new ID)."`
 	Conversation string `placeholder:"ID" help:"eb:ConversationId (default: empty, or the message ID with --partner)."`
 	MimeType     string `placeholder:"TYPE" default:"application/edifact" help:"Media type of the payloads."`
 	Compress     bool   `default:"true" negatable:"" help:"Compress the payloads."`
 
-	Key       string `placeholder:"FILE" help:"Signing key and its certificate, in PEM or PKCS#12. Without it, the message is unsigned."`
+	Key       string `placeholder:"FILE" help:"Signing key and its certificate, in PEM or PKCS#12 format. If omitted, the message is not signed."`
 	KeyPass   string `name:"key-password-file" placeholder:"FILE" help:"File that contains the PKCS#12 password."`
 	Token     string `name:"token-reference" placeholder:"WORD" help:"How the signature refers to its certificate: bst (default), pkipath, ski or issuer-serial."`
-	EncryptTo string `placeholder:"FILE" help:"Encrypt for this certificate. Without it, the message is not encrypted."`
-	Signer    string `placeholder:"FILE" help:"Certificate that must have signed the receipt. Without it, the receipt's signature is not verified."`
+	EncryptTo string `placeholder:"FILE" help:"Encrypt the message with this certificate. If omitted, the message is not encrypted."`
+	Signer    string `placeholder:"FILE" help:"Certificate with which the receipt must be signed. If omitted, the receipt's signature is not verified."`
 
 	Patience time.Duration `default:"2m" placeholder:"TIME" help:"How long to wait for the response after sending."`
-	Retries  int           `default:"3" help:"Number of retries when the outcome is unknown."`
+	Retries  int           `default:"3" help:"Number of times to retry if it is unknown whether the message was received."`
 	Output   string        `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	keyFlags
 }

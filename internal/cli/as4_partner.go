@@ -21,7 +21,7 @@ import (
 // the agreed security policy cannot be met.
 func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 	if flag := c.conflictingFlag(); flag != "" {
-		return nil, usage.Errorf("%s cannot be used with --partner, whose settings supply the value", flag)
+		return nil, usage.Errorf("%s cannot be used with --partner, because the value comes from the partner's settings", flag)
 	}
 	if err := c.checkFlags(); err != nil {
 		return nil, err

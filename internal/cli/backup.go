@@ -23,7 +23,7 @@ import (
 
 // backupCommand copies the embedded PostgreSQL while it runs.
 type backupCommand struct {
-	Dir string `arg:"" help:"Backup directory. It must be empty or not exist."`
+	Dir string `arg:"" help:"Backup directory. If it already exists, it must be empty."`
 	server.DatabaseConfig
 }
 
@@ -151,7 +151,7 @@ func (a *app) prepareRestored(url string, note backupNote) error {
 		return err
 	}
 	if have > want {
-		return fmt.Errorf("the backup has schema version %d, but this program supports up to %d: restore it with edigw %s or later",
+		return fmt.Errorf("the backup has schema version %d, but this program supports only versions up to %d: restore it with edigw %s or later",
 			have, want, note.Program)
 	}
 	if err := migrations.Up(a.ctx, pool, log); err != nil {

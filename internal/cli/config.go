@@ -171,7 +171,7 @@ func (a *app) strayVariables(d *doctor) {
 	for _, line := range a.environ() {
 		name, _, _ := strings.Cut(line, "=")
 		if strings.HasPrefix(name, "EDIGW_") && !names[name] {
-			d.fail(name, "run `edigw config print` to list the settings; a variable is EDIGW_ plus the key in upper case",
+			d.fail(name, "run `edigw config print` to list the settings; a variable name is EDIGW_ followed by the setting's key in upper case",
 				"is set but is not a known setting")
 		}
 	}

@@ -95,7 +95,7 @@ func TestConfigCheck(t *testing.T) {
 		"EDIGW_LISTN        is set but is not a known setting": {[]string{"EDIGW_LISTN=x"}, nil},
 		"invalid address or network":                           {[]string{"EDIGW_TRUSTED_PROXIES=10.0.0"}, nil},
 		"ingress TLS        ":                                  {nil, []string{"--tls-cert", cert, "--tls-key", cert}},
-		"renew it":                                             {nil, []string{"--tls-cert", cert, "--tls-key", key}},
+		"renew the certificate":                                {nil, []string{"--tls-cert", cert, "--tls-key", key}},
 		"master_key         the master key must be":            {[]string{"EDIGW_MASTER_KEY=short"}, nil},
 		"token              environment: both":                 {[]string{"EDIGW_TOKEN=a", "EDIGW_TOKEN_FILE=b"}, nil},
 		"ops_listen         127.0.0.1:1 is also the value of":  {nil, []string{"--listen", "127.0.0.1:1", "--ops-listen", "127.0.0.1:1"}},

@@ -13,9 +13,9 @@ import (
 )
 
 type deadlettersCommand struct {
-	List    deadlettersList    `cmd:"" help:"List payloads with a message that failed in processing."`
+	List    deadlettersList    `cmd:"" help:"List payloads that contain a message that could not be processed."`
 	Replay  deadlettersReplay  `cmd:"" help:"Process dead letters again."`
-	Discard deadlettersDiscard `cmd:"" help:"Discard dead letters. Partners who received a positive response are notified."`
+	Discard deadlettersDiscard `cmd:"" help:"Discard dead letters. A partner that has already received a positive response is notified."`
 }
 
 type deadlettersList struct {
@@ -48,9 +48,9 @@ func (c *deadlettersList) Run(a *app) error {
 // messageSelection selects one message, all of a partner's messages, or all messages.
 type messageSelection struct {
 	Partner string `arg:"" optional:"" help:"Partner ID."`
-	Key     string `arg:"" optional:"" help:"Message ID (default: all of the partner's)."`
+	Key     string `arg:"" optional:"" help:"Message ID (default: all of the partner's messages)."`
 	All     bool   `help:"Select the messages of all partners."`
-	Digest  string `placeholder:"DIGEST" help:"SHA-256 of the payload, if the message ID has several (default: the current one)."`
+	Digest  string `placeholder:"DIGEST" help:"SHA-256 digest that selects a payload if the message ID has several (default: the current payload)."`
 	DryRun  bool   `help:"Show the result without changing anything."`
 	actionFlags
 }
@@ -150,7 +150,7 @@ func (c *messageSelection) selected(a *app, api *client.Client, list string) (le
 	case c.Key != "":
 		return []deadLetter{{Partner: c.Partner, MessageID: c.Key, SHA256: c.Digest}}, nil
 	case c.Partner == "" && !c.All:
-		return nil, usage.Errorf("specify a partner and a message ID, a partner alone for all of its messages, or --all")
+		return nil, usage.Errorf("specify a partner and a message ID, only a partner (to select all of its messages), or --all")
 	}
 	q := url.Values{"limit": {"500"}}
 	if c.Partner != "" {

@@ -32,8 +32,8 @@ var demoFiles embed.FS
 
 // demoCommand runs a temporary gateway and shows how it responds to sample deliveries.
 type demoCommand struct {
-	Once     bool   `help:"Exit after the samples, with status 0 only if every response was correct."`
-	Color    string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. NO_COLOR disables auto."`
+	Once     bool   `help:"Exit after sending the sample messages. The exit status is 0 only if every response was correct."`
+	Color    string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With auto, setting NO_COLOR turns colour off."`
 	LogLevel string `enum:"debug,info,warn,error" default:"error" help:"Log level of the gateway: debug, info, warn or error."`
 	server.ListenConfig
 }
@@ -374,7 +374,7 @@ func (d *demo) printNextSteps() {
 	d.line("  ingress     %s", ingress)
 	d.line("  operations  %s", d.Access.URL)
 	d.line("  console     %s", cmp.Or(d.SetupLink(d.ctx), d.ConsoleURL()))
-	d.line("\nTry it from another terminal (run curl twice, then change a byte and run it again):")
+	d.line("\nTry it from another terminal (run curl twice, then change a byte in the file and run curl again):")
 	d.line("  export EDIGW_DATA_DIR=%s INGRESS=%s TOKEN=%s", quoted(d.grammar.DataDir), ingress, d.tokens[demoPartner])
 	d.line("  curl -i -H \"Authorization: Bearer $TOKEN\" --data-binary @%s $INGRESS", quoted(sample))
 	d.line("  edigw drift list")

@@ -112,7 +112,7 @@ func (d *doctor) dataDir() {
 		d.fail("data folder", "give the gateway's user read and execute permission", "%v", err)
 		return
 	case !st.IsDir():
-		d.fail("data folder", "choose another with --data-dir", "%s is not a directory", dir)
+		d.fail("data folder", "choose another directory with --data-dir", "%s is not a directory", dir)
 		return
 	default:
 		d.pass("data folder", "%s", dir)
@@ -154,7 +154,7 @@ func (d *doctor) listeners(f server.ListenConfig) {
 		case running:
 			d.pass(l.what, "%s is in use; the gateway for this data directory is running", l.address)
 		default:
-			d.fail(l.what, "stop the process that uses the port, or choose another with "+l.flag, "%v", err)
+			d.fail(l.what, "stop the process that uses the port, or choose another address with "+l.flag, "%v", err)
 		}
 	}
 }
@@ -224,7 +224,7 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 	summary := fmt.Sprintf("fsync %s, full_page_writes %s, synchronous_commit %s (set by each session)", settings["fsync"],
 		settings["full_page_writes"], settings["synchronous_commit"])
 	if err := server.CheckDurability(ctx, db.Pool); err != nil {
-		d.fail("durability", "enable them in postgresql.conf, then run: select pg_reload_conf()", "%s", summary)
+		d.fail("durability", "enable fsync and full_page_writes in postgresql.conf, then run: select pg_reload_conf()", "%s", summary)
 	} else {
 		d.pass("durability", "%s", summary)
 	}
@@ -236,7 +236,7 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 		return
 	case have < want:
 		d.fail("schema", "run `edigw migrate`, or start `edigw serve`, which migrates automatically",
-			"version %d, this program needs %d", have, want)
+			"version %d, but this program needs %d", have, want)
 		return
 	case have > want:
 		d.pass("schema", "version %d, from a newer release; this program knows version %d", have, want)
@@ -256,7 +256,7 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 	case err != nil:
 		d.fail("partitions", "try again", "%v", err)
 	case len(missing) > 0:
-		d.fail("partitions", "run `edigw migrate`; a running gateway creates them daily",
+		d.fail("partitions", "run `edigw migrate`; a running gateway also creates missing partitions once a day",
 			"%d partitions are missing for the next %d months: %s …", len(missing), journal.Ahead, missing[0])
 	default:
 		d.pass("partitions", "exist for the next %d months", journal.Ahead)
@@ -271,7 +271,7 @@ func (d *doctor) handOver(ctx context.Context, pool *pgxpool.Pool) {
 		d.fail("hand-over", "try again", "%v", err)
 	case since > maxExportDelay:
 		d.fail("hand-over", "start a gateway with --hand-over-dir",
-			"documents have been waiting for %s, and no process exports them", since.Round(time.Second))
+			"documents have been waiting for %s, and no process is exporting them", since.Round(time.Second))
 	default:
 		d.pass("hand-over", "no documents are waiting")
 	}
@@ -284,13 +284,13 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 	case err != nil:
 		d.fail("subscriptions", "try again", "%v", err)
 	case h.Shut > 0:
-		d.fail("subscriptions", "run `edigw subscriptions list` for the reason",
+		d.fail("subscriptions", "run `edigw subscriptions list` to see the reason",
 			"subscriptions with an unusable destination: %d", h.Shut)
 	case h.SetAside > 0:
 		d.fail("subscriptions", "list them with `edigw subscriptions aside NAME`, then resend or dismiss them",
 			"%d events were rejected and need attention", h.SetAside)
 	case h.Failing > 0:
-		d.fail("subscriptions", "run `edigw subscriptions show NAME` for the error",
+		d.fail("subscriptions", "run `edigw subscriptions show NAME` to see the error",
 			"%d of %d partner event streams are failing, the oldest for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))
 	case h.Oldest > maxEventDelay:
 		do := "start a gateway with --event-workers above 0"
@@ -299,7 +299,7 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 		case err != nil:
 			do += "; a long transaction can also delay events: " + err.Error()
 		case holder != "":
-			do += "; a long transaction can also delay events, currently " + holder
+			do += "; a long transaction can also delay events; the oldest open one is " + holder
 		}
 		d.fail("subscriptions", do, "events have been waiting for %s", h.Oldest.Round(time.Second))
 	default:
@@ -323,8 +323,8 @@ func (d *doctor) clock(ctx context.Context, pool *pgxpool.Pool) {
 		return
 	}
 	if off := time.Since(at).Abs(); off > maxClockSkew {
-		d.fail("clock", "synchronise both with NTP; stored times always come from the database",
-			"this machine and the database differ by %s", off.Round(time.Second))
+		d.fail("clock", "synchronise both clocks with NTP; stored times always come from the database",
+			"the clocks of this machine and the database differ by %s", off.Round(time.Second))
 		return
 	}
 	d.pass("clock", "matches the database clock")

@@ -36,7 +36,7 @@ func (d *doctor) as2(ctx context.Context, pool *pgxpool.Pool) {
 		}
 		over[p.Organisation] = true
 		if p.AS2.SignatureRequired && len(p.CertificatesFor(partners.AS2Sign, now)) == 0 {
-			d.fail("AS2", "add the partner's certificate with purposes: [as2_sign]", "partner %s must sign but has no valid "+
+			d.fail("AS2", "add the partner's certificate with purposes: [as2_sign]", "partner %s must sign its messages but has no valid "+
 				"as2_sign certificate, so all its messages are rejected", p.ID)
 			ill++
 		}

@@ -61,7 +61,7 @@ func (d *doctor) as4(ctx context.Context, pool *pgxpool.Pool) {
 		}
 		if p.AS4.Unsigned == partners.AS4Accept {
 			d.fail("as4", "after testing, set `as4.unsigned: refuse` or `as4.unsigned: certificate`", "unsigned messages are accepted, so "+
-				"anyone who knows its party IDs can impersonate partner %s", p.ID)
+				"anyone who knows the party IDs can impersonate partner %s", p.ID)
 		}
 	}
 	if using > 0 && len(d.list) == before {

@@ -57,9 +57,9 @@ func (d *doctor) certificateValidity(what, where string, c *x509.Certificate, no
 	case now.Before(c.NotBefore):
 		d.fail(what, "wait, or use another certificate", "%s is not valid before %s", where, c.NotBefore.UTC().Format(time.RFC3339))
 	case left < 0:
-		d.fail(what, "replace it; partners will refuse to connect", "%s expired on %s", where, c.NotAfter.UTC().Format(time.DateOnly))
+		d.fail(what, "replace the certificate; until then, partners will refuse to connect", "%s expired on %s", where, c.NotAfter.UTC().Format(time.DateOnly))
 	case left < expiryWarning:
-		d.fail(what, "renew it; the files are reloaded when they change", "%s", validity)
+		d.fail(what, "renew the certificate; the files are reloaded when they change", "%s", validity)
 	default:
 		d.pass(what, "%s", validity)
 	}
@@ -82,7 +82,7 @@ func (d *doctor) partnersCertificates(ctx context.Context, pool *pgxpool.Pool) {
 				d.fail("certificates", "ask the partner for its next certificate and add it alongside the current one",
 					"partner %s has no %s certificate valid after %s", p.ID, e.Purpose, e.At.UTC().Format(time.RFC3339))
 			default:
-				d.fail("certificates", "ask the partner for a new certificate, or remove the purpose",
+				d.fail("certificates", "ask the partner for a new certificate, or remove this purpose from the partner's certificates",
 					"partner %s has no valid %s certificate; the last one was %q", p.ID, e.Purpose, e.Label)
 			}
 			ill++

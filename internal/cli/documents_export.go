@@ -19,8 +19,8 @@ type documentsExport struct {
 	documentSearch
 	Format string `enum:"jsonl,csv,ubl" default:"jsonl" help:"jsonl (one document per line), csv, or ubl (a zip of UBL 2.1 invoices)."`
 	Rows   string `placeholder:"WORD" help:"CSV row type: documents (default) or lines."`
-	Cells  string `placeholder:"WORD" help:"CSV escaping: guarded (default) prefixes an apostrophe to values that a spreadsheet would treat as formulas; as-sent does not."`
-	File   string `short:"o" placeholder:"FILE" help:"Output file, replaced only when the export is complete (default: standard output). Write a name such as json as ./json."`
+	Cells  string `placeholder:"WORD" help:"CSV escaping: guarded (default) adds an apostrophe before values that a spreadsheet would treat as formulas; as-sent leaves them unchanged."`
+	File   string `short:"o" placeholder:"FILE" help:"Output file, replaced only when the export is complete (default: standard output). If the file is named after a format, such as json, write ./json."`
 	After  string `placeholder:"ID" help:"Continue a truncated export after this document."`
 
 	IncludeTests bool `help:"Also export test documents, which are labelled as tests."`
@@ -148,7 +148,7 @@ func (c *documentsExport) check(f *os.File, size int64) (exportSummary, error) {
 func (c *documentsExport) done(a *app, file string, summary exportSummary) error {
 	switch {
 	case summary.count < 0 && c.Format == "ubl": // a stream cannot be read back
-		a.progress("%sdocument count unknown; see export.json in the archive for the count and whether more remain", file)
+		a.progress("%sdocument count unknown; export.json in the archive gives the count and shows whether more documents remain", file)
 		return &exit{exitPartly, nil}
 	case summary.count < 0:
 		a.progress("%sexport complete; document count unknown", file)

@@ -224,7 +224,7 @@ func TestFullArchiveReportsHowToContinue(t *testing.T) {
 		}
 	})
 	t.Run("in a stream it is not known then, and not taken for all", func(t *testing.T) {
-		if r := export(t, "-"); r.code != exitPartly || r.stderr != "document count unknown; see export.json in the archive for the count and whether more remain\n" {
+		if r := export(t, "-"); r.code != exitPartly || r.stderr != "document count unknown; export.json in the archive gives the count and shows whether more documents remain\n" {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})

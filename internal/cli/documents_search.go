@@ -17,10 +17,10 @@ type documentSearch struct {
 	SSCC           string `name:"sscc" placeholder:"NUMBER" help:"Filter despatch advices by logistic unit (SSCC)."`
 	Class          string `placeholder:"WORD" help:"Filter by class: invoice, despatch or generic."`
 	Live           bool   `help:"Exclude replaced, cancelled, held and test documents."`
-	ReceivedFrom   string `placeholder:"TIME" help:"Received on or after this UTC date or time, such as 2026-11-28 or 2026-11-28T09:14:00Z."`
-	ReceivedTo     string `placeholder:"TIME" help:"Received on or before this UTC date, or before this time."`
-	IssueFrom      string `placeholder:"DAY" help:"Issued on or after this date."`
-	IssueTo        string `placeholder:"DAY" help:"Issued on or before this date."`
+	ReceivedFrom   string `placeholder:"TIME" help:"Select documents received on or after this UTC date or time, such as 2026-11-28 or 2026-11-28T09:14:00Z."`
+	ReceivedTo     string `placeholder:"TIME" help:"Select documents received on or before this UTC date, or before this time."`
+	IssueFrom      string `placeholder:"DAY" help:"Select documents issued on or after this date."`
+	IssueTo        string `placeholder:"DAY" help:"Select documents issued on or before this date."`
 	TypeCode       string `placeholder:"CODE" help:"Filter by UNTDID 1001 type code, such as 380 or 381."`
 	Supplier       string `placeholder:"TEXT" help:"Filter by supplier ID or part of the supplier's name."`
 	Buyer          string `placeholder:"TEXT" help:"Filter by buyer ID or part of the buyer's name."`

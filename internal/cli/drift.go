@@ -17,8 +17,8 @@ type driftCommand struct {
 	List driftList `cmd:"" help:"List drift alerts, newest first."`
 	Show driftShow `cmd:"" help:"Show an alert with a segment-by-segment comparison."`
 
-	Assign   driftAssign   `cmd:"" help:"Assign an alert for review."`
-	Decide   driftDecide   `cmd:"" help:"Decide an alert."`
+	Assign   driftAssign   `cmd:"" help:"Assign an alert to a user for review."`
+	Decide   driftDecide   `cmd:"" help:"Decide how to resolve a drift alert."`
 	Approve  driftApprove  `cmd:"" help:"Approve and apply a decision that another user proposed."`
 	Withdraw driftWithdraw `cmd:"" help:"Withdraw a decision that is awaiting approval."`
 }
@@ -26,7 +26,7 @@ type driftCommand struct {
 type driftList struct {
 	Partner   string `placeholder:"ID" help:"Filter by partner."`
 	MessageID string `name:"message-id" placeholder:"KEY" help:"Filter by message ID."`
-	State     string `placeholder:"WORD" help:"Filter by state: open, in_review, awaiting_approval, resolved or auto_resolved. undecided matches the first three."`
+	State     string `placeholder:"WORD" help:"Filter by state: open, in_review, awaiting_approval, resolved or auto_resolved. Use undecided to match any of the first three."`
 	Kind      string `placeholder:"WORD" help:"Filter by kind: transport, interchange or document."`
 	Class     string `placeholder:"WORD" help:"Filter by class: formatting, envelope, business, different_document, unparseable or original_purged."`
 	Severity  string `placeholder:"WORD" help:"Filter by severity: info, low, medium, high or critical."`
@@ -93,10 +93,10 @@ func (c *driftList) Run(a *app) error {
 
 type driftShow struct {
 	Alert       string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
-	Digest      string `placeholder:"DIGEST" help:"SHA-256 of the payload to compare (default: the one with a pending decision, else the latest undecided, else the latest)."`
+	Digest      string `placeholder:"DIGEST" help:"SHA-256 digest of the payload to compare (default, in order of preference: the payload with a pending decision, the latest undecided payload, or the latest payload)."`
 	Interchange string `placeholder:"N" help:"Interchange to compare, if several differ (default: the first)."`
 	Output      string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
-	Color       string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. NO_COLOR disables auto."`
+	Color       string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With auto, setting NO_COLOR turns colour off."`
 	connection
 }
 

@@ -18,7 +18,7 @@ import (
 // evidenceCommand exports everything stored about one message.
 type evidenceCommand struct {
 	messageRef
-	File string `short:"o" required:"" placeholder:"FILE" help:"Zip file to create. It must not exist."`
+	File string `short:"o" required:"" placeholder:"FILE" help:"Zip file to create. It must not already exist."`
 	connection
 }
 
@@ -29,7 +29,7 @@ func (c *evidenceCommand) Run(a *app) (err error) {
 		return c.errExists()
 	}
 	if c.File == "-" {
-		return usage.Errorf("evidence must be written to a file, because it is verified before it is released")
+		return usage.Errorf("evidence must be written to a file, because the archive is verified after the download")
 	}
 	if _, err := resolveOutput(c.File); err != nil {
 		return err

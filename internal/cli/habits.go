@@ -130,7 +130,7 @@ func (c *gapsList) Run(a *app) error {
 type gapsDismiss struct {
 	Partner string `arg:"" help:"Partner ID."`
 	Gap     string `arg:"" help:"Gap ID, as shown by \"gaps list\"."`
-	Reason  string `required:"" placeholder:"TEXT" help:"Explanation of the missing numbers, recorded with the gap and in the audit log."`
+	Reason  string `required:"" placeholder:"TEXT" help:"Why the numbers are missing. The reason is recorded with the gap and in the audit log."`
 	connection
 }
 

@@ -136,7 +136,7 @@ func (f *rowFile) parseHeader(names []string) error {
 
 // read returns the next record, which may have at most maxRecord bytes, or io.EOF.
 func (f *rowFile) read() ([]string, error) {
-	const quoting = "enclose a value that contains a quote in quotes, and double its own quotes"
+	const quoting = "if a value contains a quotation mark, enclose the value in quotation marks and double each one inside it"
 	f.record.until = f.csv.InputOffset() + maxRecord
 	values, err := f.csv.Read()
 	if errors.Is(err, errLongRecord) {

@@ -148,7 +148,7 @@ func (s *importSender) send(c chunkOfRows) error {
 				return err
 			}
 			if s.at.Rows == end && (s.at.Finished != nil) == c.Last {
-				s.app.progress("rows %d to %d were imported, but the response was lost: their faults are counted and not shown", c.First, end)
+				s.app.progress("rows %d to %d were imported, but the response was lost: errors in those rows are counted but cannot be shown", c.First, end)
 				return nil
 			}
 			return fmt.Errorf("another run is importing this file and has reached row %d: wait for it to finish, then run this command again", s.at.Rows)

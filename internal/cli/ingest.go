@@ -22,7 +22,7 @@ type ingestCommand struct {
 	Partner      string `required:"" placeholder:"ID" help:"Sending partner."`
 	MessageID    string `name:"message-id" placeholder:"ID" help:"Idempotency-Key for a single file (default: the interchange's own reference)."`
 	Ingress      string `setting:"" placeholder:"URL" help:"URL of the gateway's ingress, such as http://127.0.0.1:8080 (default: the local gateway)."`
-	PartnerToken string `setting:"" secret:"" placeholder:"TOKEN" help:"The partner's token. Without it, a temporary token is issued through the API, which requires the admin role."`
+	PartnerToken string `setting:"" secret:"" placeholder:"TOKEN" help:"The partner's token. If omitted, a temporary token is issued through the API, which requires the admin role."`
 	Jobs         int    `default:"4" help:"Number of concurrent uploads."`
 	Retries      int    `default:"5" help:"Number of retries after a connection error, 409 or 503."`
 	Output       string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`

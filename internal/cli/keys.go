@@ -25,9 +25,9 @@ import (
 type keysCommand struct {
 	Create keysCreate `cmd:"" help:"Create a private key with a self-signed certificate."`
 	Import keysImport `cmd:"" help:"Import a private key and its certificate from PEM or PKCS#12."`
-	Rotate keysRotate `cmd:"" help:"Create a successor for a key."`
+	Rotate keysRotate `cmd:"" help:"Create a new key to succeed an existing one."`
 
-	SignFrom keysSignFrom `cmd:"" help:"Change the date from which a key signs."`
+	SignFrom keysSignFrom `cmd:"" help:"Change the date from which a key is used for signing."`
 
 	Retire  keysRetire  `cmd:"" help:"Retire a key permanently."`
 	Request keysRequest `cmd:"" help:"Print a certificate signing request for a key."`
@@ -117,7 +117,7 @@ func printKey(a *app, output string, k *keys.Key) error {
 
 // signFlags set when a key starts signing.
 type signFlags struct {
-	SignFrom string `placeholder:"DATE" help:"When the key starts signing: a UTC date, a time such as 2027-01-15T08:00:00Z, or now. Required if another key already signs for the same purpose."`
+	SignFrom string `placeholder:"DATE" help:"When to start signing with the key: a UTC date, a time such as 2027-01-15T08:00:00Z, or now. Required if another signing key already exists for the same purpose."`
 }
 
 func (f signFlags) at() (time.Time, error) { return dateOf("--sign-from", f.SignFrom) }
@@ -141,7 +141,7 @@ func dateOf(flag, text string) (time.Time, error) {
 type keysCreate struct {
 	keyRef
 	For       []string `required:"" placeholder:"PURPOSE" help:"Comma-separated purposes: as2_sign, as2_decrypt, as4_sign, as4_decrypt, tls_client, evidence_sign."`
-	Algorithm string   `enum:"rsa-2048,rsa-3072,rsa-4096,ec-p256,ec-p384,ec-p521,ed25519,x25519" default:"rsa-3072" help:"rsa-2048, rsa-3072, rsa-4096, ec-p256, ec-p384, ec-p521, ed25519, or x25519 for as4_decrypt."`
+	Algorithm string   `enum:"rsa-2048,rsa-3072,rsa-4096,ec-p256,ec-p384,ec-p521,ed25519,x25519" default:"rsa-3072" help:"Key algorithm: rsa-2048, rsa-3072, rsa-4096, ec-p256, ec-p384, ec-p521, ed25519 or x25519 (as4_decrypt only)."`
 	Name      string   `placeholder:"NAME" help:"Common name of the certificate (default: the label)."`
 	Days      int      `default:"730" help:"Validity of the certificate, in days."`
 	Output    string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`

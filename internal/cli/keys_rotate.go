@@ -13,8 +13,8 @@ import (
 
 type keysRotate struct {
 	keyRef
-	To      string `required:"" placeholder:"LABEL" help:"Label of the successor."`
-	Overlap int    `default:"30" placeholder:"DAYS" help:"Days after --sign-from during which the old key still decrypts."`
+	To      string `required:"" placeholder:"LABEL" help:"Label of the new key."`
+	Overlap int    `default:"30" placeholder:"DAYS" help:"Number of days after --sign-from during which the old key is still used for decryption."`
 	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	signFlags
 	keyFlags

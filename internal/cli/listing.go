@@ -14,7 +14,7 @@ import (
 type listing struct {
 	Limit  int    `default:"50" help:"Page size, from 1 to 500."`
 	Cursor string `placeholder:"CURSOR" help:"Continue from the cursor that the previous page returned."`
-	All    bool   `help:"Fetch all pages. As JSON, the result is one list without a cursor."`
+	All    bool   `help:"Fetch all pages. In JSON format, the result is a single list without a cursor."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }

@@ -17,8 +17,8 @@ import (
 )
 
 type messagesCommand struct {
-	List messagesList `cmd:"" help:"List the journal, newest first, with one line per interchange and delivery."`
-	Show messagesShow `cmd:"" help:"Show a message with its variants, deliveries, alerts, documents and acknowledgements."`
+	List messagesList `cmd:"" help:"List the journal, newest first, with one line for each interchange in each delivery."`
+	Show messagesShow `cmd:"" help:"Show a message with its payload variants, deliveries, alerts, documents and acknowledgements."`
 	Raw  messagesRaw  `cmd:"" help:"Write a payload to standard output exactly as it was received."`
 
 	ReEvaluate messagesReEvaluate `cmd:"" name:"re-evaluate" help:"Validate rejected messages again with the current settings."`
@@ -33,8 +33,8 @@ type messagesList struct {
 	Document  string    `placeholder:"NUMBER" help:"Filter by document number."`
 	SHA256    string    `name:"sha256" placeholder:"DIGEST" help:"Filter by payload SHA-256 (64 hex digits)."`
 	Ack       string    `name:"acknowledgement" placeholder:"WORD" help:"Filter by acknowledgement state: delivered, pending or failed."`
-	After     time.Time `placeholder:"TIME" help:"Received at or after this time, such as 2026-11-28T09:14:00Z."`
-	Before    time.Time `placeholder:"TIME" help:"Received before this time."`
+	After     time.Time `placeholder:"TIME" help:"Show only messages received at or after this time, such as 2026-11-28T09:14:00Z."`
+	Before    time.Time `placeholder:"TIME" help:"Show only messages received before this time."`
 	listing
 }
 
@@ -297,8 +297,8 @@ type messagesRaw struct {
 	Partner   string `arg:"" help:"Partner ID."`
 	MessageID string `arg:"" name:"message-id" help:"Message ID, or the ID of a delivery that failed verification."`
 
-	SHA256 string `name:"sha256" placeholder:"DIGEST" help:"SHA-256 of the variant (default: the current one)."`
-	Header bool   `name:"header" help:"For a delivery that failed verification, print the request headers before the body, so that openssl can read it as MIME."`
+	SHA256 string `name:"sha256" placeholder:"DIGEST" help:"SHA-256 digest of the payload variant to write (default: the current payload)."`
+	Header bool   `name:"header" help:"For a delivery that failed verification, print the request headers before the body, so that openssl can read the output as a MIME message."`
 	connection
 }
 

@@ -176,7 +176,7 @@ func TestUsage(t *testing.T) {
 		{"an API without a token", []string{"messages", "list", "--api", "http://127.0.0.1:1"}, nil, "edigw: --api requires a token"},
 		{"an API that is no address", []string{"messages", "list", "--api", "localhost", "--token", "x"}, nil, `edigw: --api must be a URL such as http://127.0.0.1:8081, not "localhost"`},
 		{"a secret twice", []string{"messages", "list"}, []string{"EDIGW_API=http://127.0.0.1:1", "EDIGW_TOKEN=a", "EDIGW_TOKEN_FILE=b"}, "edigw: --token: both EDIGW_TOKEN and EDIGW_TOKEN_FILE are set; unset one; see edigw --help"},
-		{"a settings file that is not there", []string{"version", "--config", "nowhere.yaml"}, nil, "edigw: read the configuration file: open nowhere.yaml: no such file or directory; specify another with --config"},
+		{"a settings file that is not there", []string{"version", "--config", "nowhere.yaml"}, nil, "edigw: read the configuration file: open nowhere.yaml: no such file or directory; specify another file with --config"},
 		{"a setting from the environment that is none", []string{"serve"}, []string{"EDIGW_LOG_LEVEL=loud"}, `edigw: --log-level must be one of "debug","info","warn","error" but got "loud"; see edigw --help`},
 		{"a token that ends before it begins", []string{"tokens", "create", "--role", "viewer", "--expires=-1h"}, nil, "edigw: --expires must be a positive duration such as 2160h, not -1h0m0s"},
 		{"a partner's, too", []string{"partners", "token", "acme", "--label", "x", "--expires=-1h", "--api", "http://127.0.0.1:1", "--token", "x"}, nil, "edigw: --expires must be a positive duration such as 2160h, not -1h0m0s"},

@@ -371,7 +371,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 	})
 	t.Run("doctor finds that nothing is flushed, and what to do", func(t *testing.T) {
 		r := edigw(t, "", []string{"EDIGW_DATABASE_URL=" + g.url, "EDIGW_DATA_DIR=" + g.dir}, "doctor", "--listen", strings.TrimPrefix(g.at.Ingress, "http://"), "--ops-listen", "127.0.0.1:0")
-		for _, want := range []string{"FAIL  durability         fsync off, full_page_writes off", "→ enable them in postgresql.conf", "ok    schema", "ok    partitions", "is in use; the gateway for this data directory is running"} {
+		for _, want := range []string{"FAIL  durability         fsync off, full_page_writes off", "→ enable fsync and full_page_writes in postgresql.conf", "ok    schema", "ok    partitions", "is in use; the gateway for this data directory is running"} {
 			if !strings.Contains(r.out, want) {
 				t.Errorf("%q is missing in\n%s", want, r.out)
 			}

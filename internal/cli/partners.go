@@ -33,7 +33,7 @@ type partnersCommand struct {
 	Sheet partnersSheet `cmd:"" help:"Print the connection details to send to a partner."`
 	Test  partnersTest  `cmd:"" help:"Test a partner's file or certificate without storing anything."`
 
-	Habits partnersHabits `cmd:"" help:"Show a partner's traffic baseline and suggest settings."`
+	Habits partnersHabits `cmd:"" help:"Show a partner's usual traffic pattern and suggest settings."`
 
 	List  partnersList  `cmd:"" help:"List partners."`
 	Show  partnersShow  `cmd:"" help:"Show a partner's settings and tokens."`
@@ -174,7 +174,7 @@ func faultsInFiles(p *client.Problem, specs []partners.Spec) error {
 type partnersList struct {
 	Organisation string `placeholder:"ID" help:"Filter by organisation."`
 	State        string `placeholder:"WORD" help:"Filter by state: active or paused."`
-	Identifier   string `placeholder:"ID" help:"Filter by interchange ID, with its qualifier (14:9520001000010) or without."`
+	Identifier   string `placeholder:"ID" help:"Filter by interchange ID, with or without its qualifier, such as 14:9520001000010."`
 	Type         string `placeholder:"TYPE" help:"Filter by permitted message type."`
 	fullListing
 }
@@ -215,7 +215,7 @@ func (c *partnersShow) Run(a *app) error {
 
 type partnersToken struct {
 	Partner string        `arg:"" help:"Partner ID."`
-	Label   string        `required:"" help:"Name that distinguishes the partner's tokens."`
+	Label   string        `required:"" help:"Name that distinguishes this token from the partner's other tokens."`
 	Expires time.Duration `placeholder:"DURATION" help:"Lifetime, such as 2160h (default: no expiry)."`
 	Output  string        `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection

@@ -143,7 +143,7 @@ func (c *partnersExport) Run(a *app) error {
 
 type partnersSet struct {
 	Partner  string   `arg:"" help:"Partner ID."`
-	Settings []string `arg:"" placeholder:"KEY=VALUE" help:"YAML keys joined by dots, such as retention.payloads=60d or types=[INVOIC]. KEY= restores the default."`
+	Settings []string `arg:"" placeholder:"KEY=VALUE" help:"Settings to change, such as retention.payloads=60d or types=[INVOIC]. Join nested YAML keys with dots. An empty value (KEY=) restores the default."`
 	Output   string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }

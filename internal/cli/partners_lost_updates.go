@@ -58,7 +58,7 @@ func (a *app) checkLostUpdates(c *client.Client, specs []partners.Spec, changes 
 	}
 	if len(undone) > 0 && !overwrite {
 		return errors.New("nothing was changed: the file would revert changes made after it was exported\n  " + display.PrintableLines(strings.Join(undone, "\n  ")) +
-			"\nexport it again and repeat your edit, or use --overwrite")
+			"\nexport the file again and repeat your edit, or use --overwrite")
 	}
 	for _, line := range append(undone, conflicts...) {
 		a.progress("overwritten: %s", display.Printable(line))

@@ -177,7 +177,7 @@ func (s *connectionSheet) markdown() string {
 	if s.usesHTTP() {
 		line("Status 200 or 201 means that the message is accepted, and 202 that it is stored for later processing. "+
 			"After 409, 503 or no response, resend the same bytes with the same ID, for up to %d days. Any other "+
-			"response explains what to correct.\n", s.Limits.RetryDays)
+			"response explains what needs to be corrected.\n", s.Limits.RetryDays)
 	}
 	line("Each message is processed once, however often it is sent, and a duplicate receives the original "+
 		"response. A control reference that is reused with different content within %d days is rejected or "+

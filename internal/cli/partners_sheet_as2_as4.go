@@ -40,7 +40,7 @@ func (s *connectionSheet) as2(line func(format string, args ...any)) {
 		}
 		return "; legacy algorithms accepted: " + strings.Join(taken, ", ")
 	}
-	ended := ". The certificate must be valid, so send us its successor before it expires"
+	ended := ". The certificate must be valid, so send us a new one before it expires"
 	if v.Expired {
 		ended = ". Expired certificates are accepted"
 	}
@@ -76,7 +76,7 @@ func (s *connectionSheet) as2(line func(format string, args ...any)) {
 	if len(v.MDNHosts) > 0 {
 		line("| Asynchronous MDN | allowed hosts: %s |", strings.Join(v.MDNHosts, ", "))
 	} else {
-		line("| Asynchronous MDN | not configured; tell us the host if you need it. Until then, the MDN is returned in the response |")
+		line("| Asynchronous MDN | not configured; tell us the host if you need it. Until a host is configured, the MDN is returned in the HTTP response |")
 	}
 	if w := v.Sends; w != nil {
 		line("| Messages from us | `POST %s` with AS2-From `%s` and AS2-To `%s`: %s |", w.URL, w.From, w.To, securedAS2(w, v.PSS))
@@ -192,7 +192,7 @@ func (s *connectionSheet) as4(line func(format string, args ...any)) {
 	} else {
 		line("| Errors | an eb:Error, status 200 |")
 	}
-	line("| Connection test | service `%s`, action `%s`: returns a receipt and delivers nothing |", as4.TestService, as4.TestAction)
+	line("| Connection test | service `%s`, action `%s`: returns a receipt without processing the message |", as4.TestService, as4.TestAction)
 	if w := v.Sends; w != nil {
 		how := "uncompressed"
 		if w.Compression {

@@ -67,7 +67,7 @@ func printRecovery(a *app, r *node.Report) error {
 		fmt.Fprintf(&b, "From %s to %s, gateways using this data directory acknowledged %s, with %d missing from the database.\n",
 			formatTime(*r.Since), formatTime(*r.Until), display.Plural(r.Looked, "message"), r.Missing)
 		if r.Expired > 0 {
-			fmt.Fprintf(&b, "Ignored because the dedup_window has passed and they were probably purged: %s.\n",
+			fmt.Fprintf(&b, "Ignored as probably purged, because the dedup_window has passed: %s.\n",
 				display.Plural(r.Expired, "message"))
 		}
 		if r.LogBegins == nil || r.LogBegins.After(*r.Since) {

@@ -51,7 +51,7 @@ func (s *purgeStatus) print(a *app) error {
 			display.Printable(s.PausedFor))
 	}
 	if s.OldestDue != nil {
-		text += "The oldest expired key was due on " + formatDate(s.OldestDue) + ".\n"
+		text += "The oldest expired key was due to be purged on " + formatDate(s.OldestDue) + ".\n"
 	}
 	if s.Success == nil {
 		text += "No run has completed yet.\n"
@@ -130,7 +130,7 @@ func (c *retentionStatus) Run(a *app) error {
 }
 
 type retentionRuns struct {
-	RunID string `arg:"" optional:"" name:"run" help:"Run ID. Shows that run by partner, kind and reason."`
+	RunID string `arg:"" optional:"" name:"run" help:"ID of a run to show in detail, broken down by partner, kind and reason."`
 	listing
 }
 
@@ -196,7 +196,7 @@ func (c *retentionPreview) Run(a *app) error {
 }
 
 type retentionPurge struct {
-	NoWait bool   `help:"Start the purge and return. Follow it with \"retention status\"."`
+	NoWait bool   `help:"Start the purge and return immediately. Check its progress with \"retention status\"."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
@@ -271,7 +271,7 @@ func (c *retentionResume) Run(a *app) error {
 }
 
 type retentionConfirmClock struct {
-	Note string `required:"" placeholder:"TEXT" help:"How you verified the clock, recorded in the audit log."`
+	Note string `required:"" placeholder:"TEXT" help:"How you verified the clock. The note is recorded in the audit log."`
 	connection
 }
 

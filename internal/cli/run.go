@@ -15,7 +15,7 @@ import (
 
 // grammar defines the command line for kong.
 type grammar struct {
-	Config      string      `placeholder:"FILE" help:"YAML configuration file. Its keys are the flag names with _ instead of -."`
+	Config      string      `placeholder:"FILE" help:"YAML configuration file. Its keys are the flag names, with underscores instead of hyphens."`
 	DataDir     string      `setting:"" placeholder:"DIR" help:"Directory for the embedded PostgreSQL, the receipt log and the local API token (default: ${data_dir})."`
 	Tables      string      `setting:"" placeholder:"PATH" help:"File or directory of *.txt files with additional message structure tables, for serve, inspect and validate."`
 	ShowVersion versionFlag `name:"version" help:"Print the version and exit."`
@@ -46,7 +46,7 @@ type grammar struct {
 	Messages    messagesCommand    `cmd:"" section:"Received messages" help:"Search and re-evaluate received messages."`
 	Documents   documentsCommand   `cmd:"" section:"Received messages" help:"Search and export invoices and despatch advices."`
 	Drift       driftCommand       `cmd:"" section:"Received messages" help:"Review known IDs that arrived with different content."`
-	Deadletters deadlettersCommand `cmd:"" section:"Received messages" help:"Replay or discard messages that failed in processing."`
+	Deadletters deadlettersCommand `cmd:"" section:"Received messages" help:"Replay or discard messages that could not be processed."`
 	Gaps        gapsCommand        `cmd:"" section:"Received messages" help:"Review missing control references."`
 	Evidence    evidenceCommand    `cmd:"" section:"Received messages" help:"Export the verifiable record of a message as a zip file."`
 
@@ -60,7 +60,7 @@ type grammar struct {
 	Retention retentionCommand `cmd:"" section:"Database" help:"Manage retention, purges and legal holds."`
 	Backup    backupCommand    `cmd:"" section:"Database" help:"Back up the embedded PostgreSQL."`
 	Restore   restoreCommand   `cmd:"" section:"Database" help:"Restore the embedded PostgreSQL from a backup."`
-	Recover   recoverCommand   `cmd:"" section:"Database" help:"Find acknowledged messages that a restore lost."`
+	Recover   recoverCommand   `cmd:"" section:"Database" help:"Find acknowledged messages that were lost in a restore."`
 
 	Completion completionCommand `cmd:"" section:"Other" help:"Print a shell completion script."`
 	Help       helpCommand       `cmd:"" section:"Other" help:"Show help for a command."`

@@ -56,7 +56,7 @@ func (a *app) settings(args []string) (*settings, error) {
 		return s, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the configuration file: %w; specify another with --config", err)
+		return nil, fmt.Errorf("read the configuration file: %w; specify another file with --config", err)
 	}
 	switch documents := partners.Documents(text); len(documents) {
 	case 0:
@@ -64,7 +64,7 @@ func (a *app) settings(args []string) (*settings, error) {
 	case 1:
 		text = documents[0]
 	default: // the others would be silently ignored
-		return nil, fmt.Errorf("%s: contains %d YAML documents; put all settings in one", s.file, len(documents))
+		return nil, fmt.Errorf("%s: contains %d YAML documents; put all settings in one document", s.file, len(documents))
 	}
 	if err := yaml.Unmarshal(text, &s.keys); err != nil {
 		return nil, fmt.Errorf("%s: expected YAML with one setting per line, such as `listen: 127.0.0.1:8080`: %w", s.file, err)

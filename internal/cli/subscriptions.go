@@ -58,8 +58,8 @@ func (s *subscriber) at() string {
 
 type subscriptionsList struct {
 	State   string `placeholder:"WORD" help:"Filter by state: active, paused, held or failing."`
-	Partner string `placeholder:"ID" help:"Only subscriptions that receive this partner's events."`
-	Type    string `placeholder:"TYPE" help:"Only subscriptions that receive this event type, such as document.created or document.*."`
+	Partner string `placeholder:"ID" help:"Show only subscriptions that receive this partner's events."`
+	Type    string `placeholder:"TYPE" help:"Show only subscriptions that receive this event type, such as document.created or document.*."`
 	fullListing
 }
 
@@ -174,7 +174,7 @@ func (c *subscriptionsApply) Run(a *app) error {
 			if err = fmt.Errorf("subscription %s: %w", spec.Name, err); i == 0 {
 				return err
 			}
-			return &exit{exitPartly, fmt.Errorf("%w; of the %d subscriptions in the file, only those before it were applied",
+			return &exit{exitPartly, fmt.Errorf("%w; of the %d subscriptions in the file, only those before this one were applied",
 				err, len(specs))}
 		}
 		if _, err := fmt.Fprintf(a.stdout, "%s: %s, to %s\n", s.Name, s.State, display.Printable(s.at())); err != nil {
@@ -271,7 +271,7 @@ func (c *subscriptionsResume) Run(a *app) error {
 type subscriptionsResend struct {
 	subscriptionNamed
 	Partner string `arg:"" optional:"" help:"Partner ID (default: all partners)."`
-	Event   string `arg:"" optional:"" help:"Event ID, whether or not it was delivered before (default: all parked events)."`
+	Event   string `arg:"" optional:"" help:"ID of the event to resend, even if it was already delivered (default: all events that the target rejected)."`
 }
 
 func (c *subscriptionsResend) Run(a *app) error {

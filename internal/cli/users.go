@@ -57,17 +57,17 @@ type userRef struct {
 
 type usersAdd struct {
 	userRef
-	Role string `required:"" enum:"viewer,consumer,operator,approver,admin" help:"viewer, consumer, operator, approver or admin."`
+	Role string `required:"" enum:"viewer,consumer,operator,approver,admin" help:"Role: viewer, consumer, operator, approver or admin."`
 }
 
 type usersRole struct {
 	userRef
-	Role string `arg:"" enum:"viewer,consumer,operator,approver,admin" help:"viewer, consumer, operator, approver or admin."`
+	Role string `arg:"" enum:"viewer,consumer,operator,approver,admin" help:"Role: viewer, consumer, operator, approver or admin."`
 }
 
 type usersPayloads struct {
 	userRef
-	Right string `arg:"" enum:"by_role,granted,withheld" help:"granted, withheld, or by_role (operator and above have access)."`
+	Right string `arg:"" enum:"by_role,granted,withheld" help:"Payload access: granted, withheld, or by_role (allowed for the operator role and higher roles)."`
 }
 
 type usersLink struct{ userRef }

@@ -20,13 +20,13 @@ type watchCommand struct {
 	Ready        bool          `help:"Send a file only when NAME.ready exists next to it."`
 	Poll         time.Duration `setting:"" default:"1s" help:"Interval between directory scans."`
 	Ingress      string        `setting:"" placeholder:"URL" help:"URL of the gateway's ingress, such as http://127.0.0.1:8080 (default: the local gateway)."`
-	PartnerToken string        `setting:"" secret:"" placeholder:"TOKEN" help:"The partner's token, with --partner. Without it, temporary tokens are issued through the API, which requires the admin role."`
+	PartnerToken string        `setting:"" secret:"" placeholder:"TOKEN" help:"The partner's token; requires --partner. If omitted, temporary tokens are issued through the API, which requires the admin role."`
 	Jobs         int           `default:"4" help:"Number of concurrent uploads per partner."`
 
 	MetricsListen string `setting:"" placeholder:"ADDR" help:"Serve Prometheus metrics at /metrics on this address, such as 127.0.0.1:8084, without authentication or TLS."`
 	MetricsFile   string `setting:"" placeholder:"FILE" help:"Write metrics to this file every 15 seconds and on exit, for node_exporter's textfile collector."`
 
-	Retries int `default:"5" help:"Number of retries per file with --once. Otherwise there is no limit."`
+	Retries int `default:"5" help:"Number of retries per file with --once. Without --once, files are retried indefinitely."`
 	logFlags
 	connection
 }

@@ -11,7 +11,7 @@ import (
 
 // MasterKeyConfig holds the keys that encrypt private keys at rest.
 type MasterKeyConfig struct {
-	MasterKey        string   `setting:"" secret:"" placeholder:"KEY" help:"Key that encrypts private keys at rest: 32 random bytes in base64 or hex, such as from \"openssl rand -base64 32\". Prefer a file."`
+	MasterKey        string   `setting:"" secret:"" placeholder:"KEY" help:"Key that encrypts private keys at rest: 32 random bytes in base64 or hex, such as the output of \"openssl rand -base64 32\". Preferably supply the key in a file, with EDIGW_MASTER_KEY_FILE."`
 	FormerMasterKeys []string `setting:"" secret:"" placeholder:"KEY" help:"Comma-separated previous master keys, needed until \"edigw keys reseal\" has run."`
 }
 
@@ -27,11 +27,11 @@ func (f MasterKeyConfig) Master() (*keys.Master, error) {
 // IntakeConfig limits payload size and disk use.
 type IntakeConfig struct {
 	MaxBody  int64  `setting:"" default:"2147483648" placeholder:"BYTES" help:"Maximum payload size after decompression."`
-	SpoolDir string `setting:"" placeholder:"DIR" help:"Directory for payloads over 1 MiB while they are received (default: the system's temporary directory)."`
+	SpoolDir string `setting:"" placeholder:"DIR" help:"Directory that holds payloads over 1 MiB while they are being received (default: the system's temporary directory)."`
 	SpoolCap int64  `setting:"" default:"8589934592" placeholder:"BYTES" help:"Maximum total size of the payloads in the spool."`
 
-	DiskLow        int64  `setting:"" default:"0" placeholder:"BYTES" help:"Free space below which deliveries are refused: all of them for the database volume, large ones for the spool volume. 0 means 5% of the volume, up to 1 GiB."`
-	DatabaseVolume string `setting:"" placeholder:"DIR" help:"A directory on the volume of an external PostgreSQL on this machine, for --disk-low."`
+	DiskLow        int64  `setting:"" default:"0" placeholder:"BYTES" help:"Minimum free disk space. If the database volume has less, all deliveries are refused; if the spool volume has less, large deliveries are refused. 0 means 5% of the volume, up to 1 GiB."`
+	DatabaseVolume string `setting:"" placeholder:"DIR" help:"If an external PostgreSQL server runs on this machine, a directory on its data volume, so that --disk-low applies to that volume."`
 }
 
 // Config holds the settings of a [Server]. The struct tags define the flags of "edigw serve" and their defaults.

@@ -27,7 +27,7 @@ import (
 
 // DatabaseConfig selects the database.
 type DatabaseConfig struct {
-	DatabaseURL         string `name:"database-url" setting:"" secret:"" placeholder:"URL" help:"URL of PostgreSQL 15 to 18, such as postgres://edigw@db.example/edigw. Without it, the gateway runs the locally installed PostgreSQL in --data-dir."`
+	DatabaseURL         string `name:"database-url" setting:"" secret:"" placeholder:"URL" help:"URL of PostgreSQL 15 to 18, such as postgres://edigw@db.example/edigw. If omitted, the gateway starts the locally installed PostgreSQL and keeps its data in --data-dir."`
 	DatabaseConnections int32  `setting:"" default:"20" help:"Maximum number of pooled database connections. One additional connection is used for monitoring."`
 }
 
@@ -179,7 +179,7 @@ func (db *Database) CheckSchema(ctx context.Context) error {
 		return err
 	}
 	if have < want {
-		return fmt.Errorf("the database has schema version %d, this program needs %d: run `edigw migrate`", have, want)
+		return fmt.Errorf("the database has schema version %d, but this program needs %d: run `edigw migrate`", have, want)
 	}
 	return nil
 }
@@ -232,7 +232,7 @@ func databaseChecks(db *Database) []web.Check {
 		{Name: "schema", Run: func(ctx context.Context) error {
 			have, want, err := migrations.Version(ctx, db.Pool)
 			if err == nil && have < want {
-				err = fmt.Errorf("version %d, this program needs %d: run `edigw migrate`", have, want)
+				err = fmt.Errorf("version %d, but this program needs %d: run `edigw migrate`", have, want)
 			}
 			return err
 		}},

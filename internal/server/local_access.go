@@ -78,7 +78,7 @@ func localLabel(dir string) (string, error) {
 		err = WritePrivateJSON(file, number)
 	}
 	if err != nil {
-		return "", fmt.Errorf("%s: %w; remove it, and the next start will create a new one", file, err)
+		return "", fmt.Errorf("%s: %w; remove the file, and the gateway will create a new one when it next starts", file, err)
 	}
 	if runes := []rune(display.Printable(host)); len(runes) > 24 {
 		host = string(runes[:24])

@@ -109,7 +109,7 @@ func TestADataFolderHasOneToken(t *testing.T) {
 		file := filepath.Join(dir, "folder")
 		for _, text := range []string{"", "xyz", "00"} {
 			testkit.WriteFile(t, file, []byte(text))
-			if _, err := localLabel(dir); err == nil || !strings.Contains(err.Error(), file+": expected an ID") || !strings.Contains(err.Error(), "remove it") {
+			if _, err := localLabel(dir); err == nil || !strings.Contains(err.Error(), file+": expected an ID") || !strings.Contains(err.Error(), "remove the file") {
 				t.Errorf("%q: %v", text, err)
 			}
 		}

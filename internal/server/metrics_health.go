@@ -30,7 +30,7 @@ func (c readyCollector) Collect(to chan<- prometheus.Metric) {
 type staleCollector struct{ s *Server }
 
 var stale = prometheus.NewDesc("edigw_stale",
-	"1 if reloading failed and this process is using an outdated version, otherwise 0.", []string{"of"}, nil)
+	"1 if reloading failed and this process is using outdated partners, keys or certificates, otherwise 0.", []string{"of"}, nil)
 
 // Describe implements prometheus.Collector.
 func (c staleCollector) Describe(to chan<- *prometheus.Desc) { to <- stale }

@@ -29,7 +29,7 @@ var (
 		"Age of the oldest payload awaiting deferred processing, or 0 if there is none.", nil, nil)
 	effectsWaiting = prometheus.NewDesc("edigw_effects_waiting", "Pending outbound delivery tasks, across all processes.",
 		[]string{"target"}, nil)
-	effectsStuck = prometheus.NewDesc("edigw_effects_stuck", "Outbound delivery tasks that need an operator.",
+	effectsStuck = prometheus.NewDesc("edigw_effects_stuck", "Outbound delivery tasks that need an operator's attention.",
 		[]string{"target"}, nil)
 	effectsOldest = prometheus.NewDesc("edigw_effects_oldest_seconds",
 		"Age of the oldest pending outbound delivery task, or 0 if there is none.", []string{"target"}, nil)

@@ -18,7 +18,7 @@ import (
 
 // OutboundConfig controls outbound delivery at startup.
 type OutboundConfig struct {
-	HoldOutgoing bool `setting:"" help:"Hold outbound delivery in all processes until \"edigw outgoing confirm\". Use it for one start after restoring a file-level backup, which cannot be detected."`
+	HoldOutgoing bool `setting:"" help:"Hold outbound delivery in all processes until \"edigw outgoing confirm\". Use this flag for the first start after restoring a file-level backup, because such a restore may not be detected."`
 }
 
 // restoreCheckInterval is how often a running process checks for a restore. The statements that claim outbound work
@@ -41,7 +41,7 @@ func (s *Server) prepareOutgoing(ctx context.Context) error {
 		return err
 	}
 	if !sees {
-		s.log.Warn("a file-level restore into another cluster cannot be detected, only a restored dump", "because",
+		s.log.Warn("a restored dump can be detected, but a file-level restore into another cluster cannot", "because",
 			"the database role may not execute pg_control_system()")
 	}
 	logIfHeld(ctx, s.log, o)

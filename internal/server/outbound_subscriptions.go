@@ -17,7 +17,7 @@ import (
 // SubscriptionConfig controls event delivery.
 type SubscriptionConfig struct {
 	EventWorkers int      `setting:"" default:"4" placeholder:"N" help:"Number of partners whose events are sent concurrently, per subscription. 0 leaves event delivery to other processes."`
-	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory with one file for each secret that a subscription names."`
+	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory that contains the secrets used by subscriptions, one file per secret."`
 	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may receive events and acknowledgements, such as erp.north.example,10.1.0.0/16."`
 }
 
@@ -101,7 +101,7 @@ var (
 	eventStreamsFailing = prometheus.NewDesc("edigw_event_streams_failing",
 		"Partner event streams whose delivery to a subscription is failing, across all processes.", nil, nil)
 	eventsSetAside = prometheus.NewDesc("edigw_events_set_aside",
-		"Events that a target rejected and that need an operator.", nil, nil)
+		"Events that a target rejected and that need an operator's attention.", nil, nil)
 	eventsOldest = prometheus.NewDesc("edigw_events_oldest_seconds",
 		"Age of the oldest event that a subscription has not yet delivered, or 0 if there is none.", nil, nil)
 	subscriptionsShut   = prometheus.NewDesc("edigw_subscriptions_shut", "Number of subscriptions with an unusable destination.", nil, nil)
