@@ -18,7 +18,7 @@ const (
 	KindDocument    = "document"
 )
 
-// Alert is a drift that an operator reviews.
+// Alert reports drift for an operator to review. Drift is the reuse of an identifier with different content.
 type Alert struct {
 	Partner    string          `json:"partner"`
 	ID         uuid.UUID       `json:"alert_id"`
@@ -52,15 +52,17 @@ type heldDetail struct {
 	Originals map[int]uuid.UUID `json:"originals,omitempty"`
 }
 
-// SetHeld records, for an alert of kind document, the class of the held documents and the posted document that each
-// held message (by index in its interchange) was matched with. Set Class first.
+// SetHeld records two things on an alert of kind document: the class of the held documents, and the posted document
+// that each held message was matched with. originals is keyed by the message's index in its interchange. Set a.Class
+// before calling SetHeld.
 func (a *Alert) SetHeld(class string, originals map[int]uuid.UUID) {
 	if b, err := json.Marshal(heldDetail{[]string{a.Class}, class, originals}); err == nil { // cannot fail
 		a.Detail = b
 	}
 }
 
-// HeldOriginal returns the document that the held message with the given index was matched with, if it was recorded.
+// HeldOriginal returns the posted document that was matched with the held message at the given index, if the match was
+// recorded.
 func (a *Alert) HeldOriginal(message int) (uuid.UUID, bool) {
 	var d heldDetail
 	if json.Unmarshal(a.Detail, &d) != nil {
@@ -70,8 +72,8 @@ func (a *Alert) HeldOriginal(message int) (uuid.UUID, bool) {
 	return id, ok
 }
 
-// HeldClass returns the class of the documents that an alert of kind document holds. The numbers alone are ambiguous:
-// an invoice and a despatch advice can share one.
+// HeldClass returns the class of the held documents in an alert of kind document. Document numbers alone are
+// ambiguous, because an invoice and a despatch advice can have the same number.
 func (a *Alert) HeldClass() string {
 	var d heldDetail
 	if json.Unmarshal(a.Detail, &d) == nil && d.HeldClass != "" {
@@ -100,15 +102,16 @@ func QueueAlert(b *pgx.Batch, a *Alert) {
 		a.Original, a.Digests, docs, a.Proposal, a.Reason, a.Test, detail)
 }
 
-// QueueAlertReception counts another reception of a known drift. The key must be locked. The returned query affects no
-// row if the alert does not exist, in which case the caller must start again.
+// QueueAlertReception counts another delivery of a payload that is already part of an alert. The key must be locked.
+// If the alert does not exist, the returned query affects no row, and the caller must restart its transaction.
 func QueueAlertReception(b *pgx.Batch, partner string, alert uuid.UUID) *pgx.QueuedQuery {
 	return b.Queue(`update drift_alert set receptions = receptions + 1, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert)
 }
 
-// QueueAlertDigest adds another payload to an undecided alert and reopens it. The alert keeps the severity, class and
-// headline of its most severe payload. Only the first and last 50 digests and classes are stored, with their total,
-// because a constant control reference adds one per file. The result is as for QueueAlertReception.
+// QueueAlertDigest adds another payload to an undecided alert and reopens the alert. The alert keeps the severity,
+// class and headline of its most severe payload. Only the first 50 and the last 50 digests and classes are stored,
+// along with the total count, because a partner that always uses the same control reference adds a digest with every
+// file. The result is as for QueueAlertReception.
 func QueueAlertDigest(b *pgx.Batch, partner string, alert uuid.UUID, digest []byte, class, severity, headline, proposal string) *pgx.QueuedQuery {
 	const milder = `array_position(array['info','low','medium','high','critical'], $5) < array_position(array['info','low','medium','high','critical'], severity)`
 	return b.Queue(`
@@ -129,7 +132,7 @@ func QueueAlertClose(b *pgx.Batch, partner string, alert uuid.UUID, state, reaso
 	b.Queue(`update drift_alert set state = $3, reason = $4, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert, state, reason)
 }
 
-// QueueCopy stores digests of a drift's contents, so that QueueCopies can find it.
+// QueueCopy stores the digests of the content in a drift alert, so that QueueCopies can find the alert.
 func QueueCopy(b *pgx.Batch, partner string, alert uuid.UUID, contents [][]byte) {
 	b.Queue(`
 		insert into drift_copy (partner_id, content, alert_id)
@@ -191,8 +194,8 @@ func QueueOpenDrifts(b *pgx.Batch, refs []Ref, open func(r Ref, a *Alert)) {
 	})
 }
 
-// Copy is a drift that contains a document that has since arrived under another number, or an interchange that has
-// since arrived under another transport ID.
+// Copy identifies a drift alert whose content has arrived again: either a document under another number, or an
+// interchange under another transport ID.
 type Copy struct {
 	Content   [32]byte
 	Alert     uuid.UUID
@@ -201,7 +204,7 @@ type Copy struct {
 	State     string
 }
 
-// QueueCopies finds the drifts of the last 90 days that contain one of the digests.
+// QueueCopies finds the drift alerts of the last 90 days that contain one of the given content digests.
 func QueueCopies(b *pgx.Batch, partner string, contents [][]byte, found func(Copy)) {
 	b.Queue(`
 		select c.content, c.alert_id, a.kind, a.message_id, a.state
@@ -220,8 +223,8 @@ func QueueCopies(b *pgx.Batch, partner string, contents [][]byte, found func(Cop
 	})
 }
 
-// QueueCopySeen records on a drift that its content arrived again under the given key, which got the finding
-// possible_copy. Only the first and last 50 keys are stored, with their total.
+// QueueCopySeen records on a drift alert that its content arrived again under the given key and was reported with the
+// finding possible_copy. Only the first 50 and the last 50 keys are stored, along with the total count.
 func QueueCopySeen(b *pgx.Batch, partner string, alert uuid.UUID, key string) {
 	b.Queue(`
 		update drift_alert set updated_at = now(), detail = detail || jsonb_build_object(
@@ -231,7 +234,7 @@ func QueueCopySeen(b *pgx.Batch, partner string, alert uuid.UUID, key string) {
 		where partner_id = $1 and alert_id = $2`, partner, alert, key)
 }
 
-// DigestsSeen returns the number of payloads in the drift. Digests lists only the first and last 50.
+// DigestsSeen returns the number of payloads in the alert. Digests lists only the first 50 and the last 50.
 func (a *Alert) DigestsSeen() int {
 	var d struct {
 		Seen int `json:"digests_seen"`

@@ -16,7 +16,7 @@ type Proposed struct {
 	At       time.Time       `json:"at"`
 	Reason   string          `json:"reason"`
 	Note     string          `json:"note,omitempty"`
-	Facts    json.RawMessage `json:"-"` // the state it was based on, which must be unchanged at approval
+	Facts    json.RawMessage `json:"-"` // the state that the proposal was based on; must be unchanged at approval
 }
 
 // Decided is the last decision applied to an alert.
@@ -29,8 +29,8 @@ type Decided struct {
 	Note       string    `json:"note,omitempty"`
 }
 
-// QueueAssign assigns an alert to a user, or unassigns it if person is empty. The alert's key must be locked, as for
-// every change to an alert.
+// QueueAssign assigns an alert to a user, or removes the assignment if person is empty. As for every change to an
+// alert, the alert's key must be locked.
 func QueueAssign(b *pgx.Batch, partner string, alert uuid.UUID, person, state string) {
 	b.Queue(`update drift_alert set assignee = $3, state = $4, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert, person, state)
 }
@@ -51,7 +51,8 @@ func QueueWithdrawal(b *pgx.Batch, partner string, alert uuid.UUID, state string
 		where partner_id = $1 and alert_id = $2`, partner, alert, state)
 }
 
-// QueueDecided records a decision that this transaction applies, with the alert's new state and the reason for it.
+// QueueDecided records a decision that this transaction applies, along with the alert's new state and the reason for
+// that state.
 func QueueDecided(b *pgx.Batch, partner string, alert uuid.UUID, state, why string, d *Decided) {
 	b.Queue(`
 		update drift_alert set state = $3, reason = $4, updated_at = now(), decision = $5, decided_by = $6, approved_by = $7,

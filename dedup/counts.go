@@ -13,10 +13,11 @@ import (
 type DriftStanding struct {
 	Class, Severity string
 	Count           int
-	Oldest          time.Duration // age of the oldest
+	Oldest          time.Duration // age of the oldest alert
 }
 
-// Undecided counts the undecided alerts of all partners. It omits test interchanges, which should not page anyone.
+// Undecided counts the undecided alerts of all partners. It omits alerts about test interchanges, because nobody
+// should be paged for those.
 func (a Alerts) Undecided(ctx context.Context) ([]DriftStanding, error) {
 	rows, err := a.Pool.Query(ctx, `
 		select class, severity, count(*), extract(epoch from now() - min(opened_at))

@@ -1,9 +1,12 @@
-// Package dedup stores the state behind deduplication: transport and interchange keys, the payload variants seen under
-// each key, message statuses, document keys, drift alerts, deferred jobs, imported keys and legal holds.
+// Package dedup stores the state needed for deduplication: transport and interchange keys, the different payloads
+// (variants) seen under each key, message statuses, document keys, drift alerts, deferred jobs, imported keys and
+// legal holds.
 //
-// It only reads and writes that state. The outcome tables in package gateway decide what a delivery means. Functions
-// named Queue… add statements to a pgx.Batch, so that a new delivery takes two round trips. Nothing in this package
-// begins or commits a transaction.
+// The package only reads and writes that state. The outcome tables in package gateway decide how a delivery is
+// handled, and docs/reference/outcomes.md defines the terms used here. Functions named Queue… add statements to a
+// pgx.Batch, so that a new delivery needs only two round trips to the database. Nothing in this package begins or
+// commits a transaction.
 //
-// Locks are taken in this order, sorted within each step: inbox keys, document numbers, document keys.
+// Locks are taken on inbox keys first, then on document numbers, then on document keys. Within each group they are
+// taken in sorted order.
 package dedup

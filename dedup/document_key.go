@@ -31,12 +31,12 @@ type Guard struct {
 	Contents  [][32]byte
 	Documents []uuid.UUID // parallel to Contents
 	MessageID string
-	Stamp     string // of the newest revision; see documents.Stamp
-	Imported  bool   // imported from a former gateway; it has no documents
+	Stamp     string // timestamp of the newest revision; see documents.Stamp
+	Imported  bool   // the key was imported from a former gateway and has no documents
 	PurgeOn   time.Time
 
-	// Ends has an entry for each of Documents that is not live: it is void, or is itself a cancellation. The caller
-	// fills it from the document table.
+	// Ends has an entry for each of Documents that is not live, because it was replaced or cancelled or is itself a
+	// cancellation. The caller fills Ends from the document table.
 	Ends map[uuid.UUID]End
 
 	dirty bool
@@ -47,11 +47,11 @@ type End struct {
 	Superseded, Cancelled bool
 	Decided               bool   // cancelled by an operator's decision, not by the partner
 	Cancellation          bool   // the document is itself a cancellation
-	Stamp                 string // of the interchange that cancelled it, if known
+	Stamp                 string // stamp of the interchange that cancelled the document, if known
 }
 
-// Find returns the index of the document with the given content. Of several, it prefers one that is in force, and
-// otherwise returns the last.
+// Find returns the index of the document with the given content. If several documents match, Find prefers one that is
+// in force (see InForce), and otherwise returns the last.
 func (g *Guard) Find(content [32]byte) (i int, ok bool) {
 	at := -1
 	for i, c := range g.Contents {
@@ -121,7 +121,7 @@ func (g *Guard) PostStale(content [32]byte, document uuid.UUID) {
 	g.dirty = true
 }
 
-// KeepUntil postpones the purge date to day. It never brings it forward.
+// KeepUntil postpones the purge date to day. It never makes the purge date earlier.
 func (g *Guard) KeepUntil(day time.Time) {
 	if day.After(g.PurgeOn) {
 		g.PurgeOn, g.dirty = day, true
@@ -167,7 +167,8 @@ func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 	}
 }
 
-// QueueGuardLock locks the existing rows among sorted refs. Read them with QueueGuardRead afterwards.
+// QueueGuardLock locks the rows of those refs that exist. refs must be sorted. Read the rows with QueueGuardRead
+// afterwards.
 func QueueGuardLock(b *pgx.Batch, refs []GuardRef) {
 	for part := range slices.Chunk(refs, guardBatch) {
 		partner, key := splitGuards(part)
@@ -180,7 +181,7 @@ func QueueGuardLock(b *pgx.Batch, refs []GuardRef) {
 	}
 }
 
-// QueueGuardRead reads the existing rows among refs into guards.
+// QueueGuardRead reads the rows of those refs that exist and stores them in guards.
 func QueueGuardRead(b *pgx.Batch, refs []GuardRef, guards map[GuardRef]*Guard) {
 	for part := range slices.Chunk(refs, guardBatch) {
 		partner, key := splitGuards(part)

@@ -9,8 +9,8 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// NumberLock names a document number of a partner. Transactions that post documents with the same number take its
-// lock, so that each sees the other's document even if their keys differ.
+// NumberLock identifies the lock on one of a partner's document numbers. Transactions that post documents with the
+// same number take this lock, so that each sees the other's document even if the document keys differ.
 type NumberLock struct {
 	Partner string
 	Hash    uint64 // see documents.Document.NumberHash
@@ -21,11 +21,12 @@ func (l NumberLock) Compare(o NumberLock) int {
 	return cmp.Or(cmp.Compare(l.Partner, o.Partner), cmp.Compare(l.Hash, o.Hash))
 }
 
-// QueueNumberLocks takes the locks until the transaction ends. It also looks up probes, and calls imported with the
-// index of each that is an imported key; the two share a statement because every delivery needs both.
+// QueueNumberLocks takes the locks and holds them until the transaction ends. It also looks up the keys in probes, and
+// calls imported with the index of each one that is an imported key. Locking and lookup share a statement because
+// every delivery needs both.
 //
-// A lock is a row that is inserted and deleted again: PostgreSQL makes a conflicting insert wait for the end of the
-// transaction, and then finds no conflict.
+// A lock is taken by inserting a row and deleting it again. PostgreSQL makes a conflicting insert wait until the
+// transaction ends, by which time there is no conflict.
 func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, imported func(i int)) {
 	slices.SortFunc(locks, NumberLock.Compare)
 	var partner, hash columns.Column
@@ -50,7 +51,7 @@ func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, impor
 	).Query(places(imported))
 }
 
-// QueueImported calls imported with the index of each of refs that is an imported key.
+// QueueImported calls imported with the index of each key in refs that was imported from a former gateway.
 func QueueImported(b *pgx.Batch, refs []GuardRef, imported func(i int)) {
 	if len(refs) > 0 {
 		partner, key := guardRefColumns(refs)

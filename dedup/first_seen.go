@@ -8,7 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// FirstSeen returns the time of first receipt for those of a partner's keys that exist.
+// FirstSeen returns the time at which each of the given keys of a partner was first received. Keys that do not exist
+// are omitted.
 func FirstSeen(ctx context.Context, q interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }, partner string, keys []string) (map[string]time.Time, error) {
@@ -29,8 +30,8 @@ func FirstSeen(ctx context.Context, q interface {
 	return seen, nil
 }
 
-// SeenSince returns those of a partner's interchange keys that were received at or after the given time. A key also
-// matches keys that extend it, since with unique_per_day a control reference has one key per day.
+// SeenSince reports which of the given interchange keys of a partner were received at or after the given time. A key
+// also matches longer keys that have further fields, because unique_per_day appends the date to the key.
 func SeenSince(ctx context.Context, q interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }, partner string, keys []string, since time.Time) (map[string]bool, error) {

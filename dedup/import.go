@@ -16,9 +16,9 @@ import (
 type Import struct {
 	ID         uuid.UUID
 	FileSHA256 [32]byte
-	Name       string // of the file
+	Name       string // name of the file
 	Person     string // who started the import
-	DryRun     bool   // only this row is written
+	DryRun     bool   // no keys are written, only this row
 	Started    time.Time
 	Finished   time.Time // zero while unfinished
 	Rows       int64     // rows of the file processed so far
@@ -29,7 +29,7 @@ type Import struct {
 type ImportCounts struct {
 	Added   int64 `json:"added"`
 	Known   int64 `json:"known"`   // the key already exists
-	Differs int64 `json:"differs"` // it exists with a different digest
+	Differs int64 `json:"differs"` // the key exists with a different digest
 	Faulty  int64 `json:"faulty"`
 	Expired int64 `json:"expired"` // older than the deduplication window
 }
@@ -151,8 +151,8 @@ func (s Inbox) GetImport(ctx context.Context, id uuid.UUID) (Import, error) {
 	return scanImport(s.Pool.QueryRow(ctx, selectImport+` where import_id = $1`, id))
 }
 
-// QueueImportedKeys is like QueueClaim for keys from a former gateway. It also stores FirstAt and LastAt, from which
-// their retention is counted.
+// QueueImportedKeys is like QueueClaim, but for keys from a former gateway. It also stores FirstAt and LastAt, from
+// which the keys' retention period is counted.
 func QueueImportedKeys(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	var c rowColumns
 	var firstAt, lastAt columns.Column
@@ -181,8 +181,8 @@ func QueueImportedKeys(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	})
 }
 
-// QueueKnown calls found with the index of each key that exists. differs is set if both sides have digests and no
-// stored variant has the digest of the key's first variant.
+// QueueKnown calls found with the index of each key that exists. differs is set if both the given key and the stored
+// key have digests, and no stored variant has the digest of the given key's first variant.
 func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
 	var partner, id, sha columns.Column
 	for _, k := range keys {
@@ -209,8 +209,8 @@ func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
 	})
 }
 
-// QueueImportedGuards inserts document keys from a former gateway. They must be sorted and distinct, and firstAt is
-// parallel to them. inserted is called for each key that did not exist.
+// QueueImportedGuards inserts document keys from a former gateway. The keys must be sorted and distinct, and firstAt
+// must have one entry for each of them. inserted is called for each key that did not exist.
 func QueueImportedGuards(b *pgx.Batch, guards []*Guard, firstAt []time.Time, inserted func(GuardRef)) {
 	for from := 0; from < len(guards); from += guardBatch {
 		var partner, key, purgeOn, at columns.Column

@@ -56,7 +56,7 @@ type Key struct {
 	FirstAt time.Time
 	LastAt  time.Time
 	PurgeOn time.Time
-	Carried []Carried // of a transport key: the interchanges it has carried
+	Carried []Carried // for a transport key, the interchanges that arrived under it
 	// Variants is in order of arrival. The first is stored in the inbox row itself.
 	Variants []*Variant
 	current  *Variant
@@ -67,12 +67,12 @@ type Key struct {
 	message           bool // a message was held when the key was read
 }
 
-// Partly reports whether the key was read by QueueReadFor, and so may lack quarantined and refused variants. A
-// delivery can add a variant to such a key, but closing a drift requires all of them.
+// Partly reports whether the key was read by QueueReadFor, in which case quarantined and refused variants may be
+// missing. A delivery can add a variant to such a key, but closing a drift alert requires all of the key's variants.
 func (k *Key) Partly() bool { return k.partly }
 
-// HoldsMessage reports whether a message under the key is held, or was when the key was read. It works without the
-// message records.
+// HoldsMessage reports whether a message under the key is held for review, or was held when the key was read. The
+// message records do not have to be loaded.
 func (k *Key) HoldsMessage() bool { return k.message || k.Hold()&HoldMessage != 0 }
 
 // NewKey returns a key that has no row yet.
@@ -89,7 +89,8 @@ func (k *Key) FromClaim() bool { return k.own }
 // Claimed marks a new key as inserted. Later changes are updates.
 func (k *Key) Claimed() { k.fresh, k.dirty = false, len(k.Variants) > 1 }
 
-// Adopted marks a new key whose row an earlier plan of the same transaction inserted. The row will be overwritten.
+// Adopted marks a new key as already inserted by an earlier attempt within the same transaction. Its row will be
+// overwritten.
 func (k *Key) Adopted() { k.fresh, k.dirty = false, true }
 
 // Changed reports whether the key's existing row has to be updated.
@@ -108,7 +109,7 @@ type Variant struct {
 	Messages       []MessageState
 	DeliveryID     uuid.UUID
 	Payload        Stored
-	Offset, Length int64 // of the interchange within Payload
+	Offset, Length int64 // location of the interchange within Payload
 	Ack            Stored
 	AlertID        uuid.UUID // zero if there is no alert
 
@@ -163,11 +164,11 @@ func (k *Key) Add(v *Variant) *Variant {
 	return v
 }
 
-// Touch marks v for writing.
+// Touch marks v as changed, so that it will be written.
 func (k *Key) Touch(v *Variant) { v.dirty, v.unwritten, k.dirty = true, true, true }
 
-// Delivered records another delivery, from which reuse_after and the retention are counted. It is saved along with
-// other changes; if there are none, use QueueLastDelivery.
+// Delivered records the time of another delivery. The reuse_after and retention periods are counted from that time.
+// The time is saved only along with other changes to the key; if there are none, use QueueLastDelivery.
 func (k *Key) Delivered(at, purgeOn time.Time) {
 	k.LastAt = at
 	if purgeOn.After(k.PurgeOn) {
@@ -175,7 +176,8 @@ func (k *Key) Delivered(at, purgeOn time.Time) {
 	}
 }
 
-// Quietly records that no delivery caused the pending changes, so that they do not extend the key's windows.
+// Quietly records that the pending changes were not caused by a delivery, so that they do not extend the key's
+// reuse_after and retention periods.
 func (k *Key) Quietly() { k.notDelivery = true }
 
 // NextEpoch starts a new epoch with v as its current variant.
@@ -200,7 +202,7 @@ func (k *Key) Carry(c Carried) {
 	}
 }
 
-// CarryAll is Carry for each of list, in linear time.
+// CarryAll is like calling Carry for each element of list, but runs in linear time.
 func (k *Key) CarryAll(list []Carried) {
 	if len(list) == 1 {
 		k.Carry(list[0])
@@ -241,8 +243,8 @@ func (k *Key) Hold() int16 {
 	return h
 }
 
-// Attempts returns, by message digest, how often the handler has failed in the current epoch, regardless of the
-// message's present status.
+// Attempts returns how often the handler has failed on each message in the current epoch, regardless of the message's
+// present status. The map is keyed by message digest.
 func (k *Key) Attempts() map[[32]byte]uint8 {
 	n := map[[32]byte]uint8{}
 	for _, v := range k.Variants {

@@ -128,8 +128,8 @@ func QueueClaim(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	})
 }
 
-// QueueLock locks the rows of sorted refs and calls found for each that exists. Read them in a later statement: this
-// one's snapshot predates the wait for the locks.
+// QueueLock locks the rows of refs, which must be sorted, and calls found for each row that exists. Read the rows in a
+// later statement, because the snapshot of this statement is taken before it waits for the locks.
 func QueueLock(b *pgx.Batch, refs []Ref, found func(Ref)) {
 	partners, ids := split(refs)
 	b.Queue(`
@@ -300,9 +300,9 @@ func QueueDelete(b *pgx.Batch, refs []Ref) {
 		where i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C"`, partners, ids)
 }
 
-// QueueLastDelivery extends the retention of keys that received a duplicate, at most once a day. It skips keys that
-// another transaction has locked; their next duplicate extends them. A transport key that carried interchanges keeps
-// its purge date, because it must not outlive them.
+// QueueLastDelivery extends the retention of keys under which a duplicate arrived, at most once a day. It skips keys
+// that another transaction has locked; the next duplicate extends their retention. The purge date of a transport key
+// that carried interchanges does not change, because that key must not outlive the interchanges.
 func QueueLastDelivery(b *pgx.Batch, refs []Ref) {
 	partners, ids := split(refs)
 	b.Queue(`

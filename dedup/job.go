@@ -17,7 +17,7 @@ type Job struct {
 	Ref
 	SHA256   [32]byte
 	Lease    uuid.UUID     // the current lease; zero if there is none
-	DueAt    time.Time     // the next attempt, or the end of the lease while it is running
+	DueAt    time.Time     // time of the next attempt, or of the lease's expiry while the job is running
 	DueIn    time.Duration // time until DueAt by the database clock; negative if overdue
 	Failures int           // failed runs
 	Passing  int           // consecutive transient failures, which do not count as attempts
@@ -43,7 +43,7 @@ func QueueJobs(b *pgx.Batch, jobs []Job) {
 }
 
 // QueueJobLock locks a job and calls found with it, if it exists. The key must be locked first. Take skips locked
-// rows, so this waits for a lease renewal at most.
+// rows, so at worst the statement waits for a lease renewal to finish.
 func QueueJobLock(b *pgx.Batch, r Ref, sha [32]byte, found func(*Job)) {
 	b.Queue(`
 		select `+jobColumns+` from job j
@@ -110,7 +110,7 @@ func (s Jobs) Due(ctx context.Context) ([]string, error) {
 	return list, nil
 }
 
-// Take leases the partner's longest-due job for term. It returns nil if none is due.
+// Take leases the partner's most overdue job for the duration term. It returns nil if no job is due.
 func (s Jobs) Take(ctx context.Context, partner string, lease uuid.UUID, term time.Duration) (*Job, error) {
 	rows, err := s.Pool.Query(ctx, `
 		with due as materialized ( -- once, whatever the plan: a subquery may be run again for each row
@@ -135,8 +135,8 @@ func (s Jobs) Take(ctx context.Context, partner string, lease uuid.UUID, term ti
 	return j, nil
 }
 
-// Renew extends j's lease to term from now, and reports whether the caller still holds it. A locked job is being
-// completed and needs no extension.
+// Renew extends j's lease so that it expires after term, counted from now, and reports whether the caller still holds
+// the lease. A job whose row is locked is being completed, so its lease needs no extension.
 func (s Jobs) Renew(ctx context.Context, j *Job, term time.Duration) (kept bool, err error) {
 	var b pgx.Batch
 	b.Queue(`
@@ -165,8 +165,8 @@ func (s Jobs) PutOff(ctx context.Context, j *Job, after time.Duration, failure s
 	return nil
 }
 
-// Return releases an unfinished job, due immediately, without counting a failure. It does nothing if the lease was
-// lost.
+// Return releases an unfinished job and makes it due immediately, without counting a failure. It does nothing if the
+// lease was lost.
 func (s Jobs) Return(ctx context.Context, j *Job) error {
 	_, err := s.Pool.Exec(ctx, `
 		update job set due_at = now(), lease_id = null
@@ -177,7 +177,8 @@ func (s Jobs) Return(ctx context.Context, j *Job) error {
 	return nil
 }
 
-// Drop deletes a job whose payload has no pending message. It reports whether the job existed with j's lease.
+// Drop deletes a job whose payload has no pending message. It reports whether the job still existed and was held under
+// j's lease.
 func (s Jobs) Drop(ctx context.Context, j *Job) (bool, error) {
 	tag, err := s.Pool.Exec(ctx, `delete from job where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and lease_id = $4`,
 		j.Partner, j.ID, j.SHA256[:], j.Lease)

@@ -11,8 +11,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// MaxKey is the maximum length of a key in bytes. A longer key is replaced by "sha256:" and its digest, never
-// truncated.
+// MaxKey is the maximum length of a key in bytes. A longer key is never truncated; it is replaced by "sha256:"
+// followed by its digest.
 const MaxKey = 200
 
 // Shape holds the partner settings that determine the form of its interchange keys.
@@ -26,8 +26,9 @@ type Shape struct {
 //	unb:[test:]<0004>:<0007>:<0010>:<0007>:<0020>
 //	isa:[test:]<ISA05>:<ISA06>:<ISA07>:<ISA08>:<ISA13>
 //
-// A backslash escapes separators inside values. IncludeApplication appends 0026, and unique_per_day then appends the
-// date as CCYYMMDD. With unreliable, the key is the DigestKey of the interchange's bytes.
+// A backslash escapes separators inside values. If s.IncludeApplication is set, UNB 0026 is appended. If
+// s.ControlReference is unique_per_day, the date is appended last, as CCYYMMDD. If it is unreliable, the whole key is
+// instead the DigestKey of the interchange's bytes.
 func InterchangeKey(ic *edi.Interchange, s Shape) string {
 	if s.ControlReference == "unreliable" {
 		return DigestKey(ic.PayloadSHA256)
@@ -102,8 +103,9 @@ func bounded(k string) string {
 	return DigestKey(sha256.Sum256([]byte(k)))
 }
 
-// PartsDigest returns the digest of a delivery. For a single part without labels that is the part's own SHA-256.
-// Otherwise it covers the length-prefixed part digests and labels (for AS4: Service, Action, From and To), in order.
+// PartsDigest returns the digest of a delivery. For a single part without labels, the result is the part's own
+// SHA-256. Otherwise it is computed over the length-prefixed part digests and labels (for AS4: Service, Action, From
+// and To), in order.
 func PartsDigest(parts [][32]byte, labels ...string) [32]byte {
 	if len(parts) == 1 && len(labels) == 0 {
 		return parts[0]

@@ -23,9 +23,10 @@ type LegalHold struct {
 // ErrNoSuchKey is returned when neither a message nor any of its data exists.
 var ErrNoSuchKey = errors.New("message not found")
 
-// HoldTx places a legal hold on a key. It returns false, and changes nothing, if there already is one. If the key does
-// not exist, left is asked whether any of its data remains; if not, the error wraps ErrNoSuchKey. The key's lock
-// excludes a concurrent purge of the key, and package purge protects the dependent data.
+// HoldTx places a legal hold on a key. It returns false, and changes nothing, if the key is already under legal hold.
+// If the key does not exist, HoldTx calls the function left to find out whether any of the key's data remains; if none
+// does, the error wraps ErrNoSuchKey. Locking the key prevents it from being purged concurrently, and package purge
+// protects the dependent data.
 func HoldTx(ctx context.Context, tx pgx.Tx, h LegalHold, left func(context.Context, pgx.Tx) (bool, error)) (bool, error) {
 	there, err := LockKey(ctx, tx, Ref{h.Partner, h.MessageID})
 	if err == nil && !there {
@@ -74,7 +75,7 @@ func (s Inbox) LegalHolds(ctx context.Context, partner string, after Ref, limit 
 	return list, nil
 }
 
-// HoldsMark summarises all legal holds. It changes whenever one is added.
+// HoldsMark summarises all legal holds. It changes whenever a hold is added.
 type HoldsMark struct {
 	Rows, Of int64
 }
@@ -89,14 +90,14 @@ func MarkHolds(ctx context.Context, q months.Querier) (m HoldsMark, err error) {
 	return m, nil
 }
 
-// Errors for placing or releasing a legal hold unnecessarily.
+// Errors returned when a legal hold is placed twice, or is released but does not exist.
 var (
 	ErrHeldAlready = errors.New("the message is already under legal hold")
 	ErrNotHeld     = errors.New("the message is not under legal hold")
 )
 
-// Release returns ReleaseTx as a function to run in an audited transaction. If there is no hold, its error wraps
-// ErrNotHeld.
+// Release returns a function that calls ReleaseTx, for use in an audited transaction. If there is no hold, the
+// function returns an error that wraps ErrNotHeld.
 func Release(r Ref) func(context.Context, pgx.Tx) error {
 	return func(ctx context.Context, tx pgx.Tx) error {
 		done, err := ReleaseTx(ctx, tx, r)

@@ -40,8 +40,8 @@ func (v *Variant) fromRow(b []byte) (err error) {
 	return err
 }
 
-// QueueMessages reads the records in message_state for the variants that were read without them, and reports whether
-// there are any. Until it has run, the Messages of such a variant are not valid.
+// QueueMessages reads the records in message_state for the variants that were loaded without them, and reports whether
+// there are any such variants. The Messages field of these variants is not valid until the batch has run.
 func QueueMessages(b *pgx.Batch, keys map[Ref]*Key) (queued bool) {
 	for _, k := range keys {
 		for _, v := range k.Variants {

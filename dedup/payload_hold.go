@@ -16,7 +16,8 @@ type HeldPayload struct {
 }
 
 // Released returns payloads in the held partition whose key no longer has a hold, ordered by partner and ID and
-// starting after the given one. Another key may still need such a payload; check with QueueHeldBy under the locks.
+// starting after the given payload. Another key may still need such a payload, so lock the keys and check with
+// QueueHeldBy.
 func (s Inbox) Released(ctx context.Context, after HeldPayload, limit int) ([]HeldPayload, error) {
 	// Each branch has its own limit, because all payloads of a partner under legal hold are in the index.
 	rows, err := s.Pool.Query(ctx, `
@@ -44,8 +45,8 @@ func (s Inbox) Released(ctx context.Context, after HeldPayload, limit int) ([]He
 	return list, nil
 }
 
-// QueueHeldBy calls found for each variant that is stored in payload p, with its key, delivery and state, and whether
-// the key has a hold. Call it once to learn the keys, and again after locking them.
+// QueueHeldBy calls found for each variant that is stored in payload p. It passes the variant's key, delivery and
+// state, and whether the key has a hold. Call QueueHeldBy once to find the keys, and again after locking them.
 func QueueHeldBy(b *pgx.Batch, p HeldPayload, found func(r Ref, delivery uuid.UUID, state State, holds bool)) {
 	b.Queue(`
 		select partner_id, message_id, delivery_id, state,
@@ -71,8 +72,8 @@ func QueueHeldBy(b *pgx.Batch, p HeldPayload, found func(r Ref, delivery uuid.UU
 	})
 }
 
-// QueuePayloadMonth records that a payload has moved to the partition of month to. The keys that QueueHeldBy finds
-// must be locked.
+// QueuePayloadMonth records that a payload has moved to the partition of the given month. The keys that QueueHeldBy
+// finds must be locked.
 func QueuePayloadMonth(b *pgx.Batch, p HeldPayload, to time.Time) {
 	b.Queue(`
 		update inbox set payload_month = $3

@@ -14,7 +14,8 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// Due is a key whose purge date has passed. The caller decides, from the retention in force, whether to delete it.
+// Due is a key whose purge date has passed. The caller decides whether to delete it, based on the current retention
+// settings.
 type Due struct {
 	Ref
 	Kind    Kind
@@ -22,7 +23,7 @@ type Due struct {
 	PurgeOn time.Time
 	Hold    int16 // the hold bits
 	Legal   bool  // it is under legal hold
-	Alert   bool  // it has an undecided alert that no hold bit reflects
+	Alert   bool  // it has an undecided alert that the hold bits do not show
 	Carried []Last
 	Lost    bool // an interchange that it carried has been purged
 }
@@ -75,10 +76,10 @@ func collectDue(rows pgx.Rows, err error, what string) ([]Due, error) {
 	return nil, fmt.Errorf("%s: %w", what, err)
 }
 
-// TakeDue locks and returns keys that are due on today and have no hold, except those of the given partners. It skips
-// locked rows, so its lock order does not matter. The keys are read in a second statement, which sees holds and alerts
-// committed during the first. today must be the date that the caller decides by, or the same keys are returned
-// forever.
+// TakeDue locks and returns keys that are due for purging and have no hold, except those of the given partners. It
+// skips locked rows, so its lock order does not matter. The keys are read in a second statement, which sees any holds
+// and alerts that were committed during the first. The argument today must be the same date that the caller uses to
+// decide whether to delete a key; otherwise the same keys are returned forever.
 func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, `
 		select i.partner_id, i.message_id
@@ -110,7 +111,8 @@ func locked(ctx context.Context, tx pgx.Tx, rows pgx.Rows, err error) ([]Due, er
 	return collectDue(rows, err, "read keys that are due")
 }
 
-// PagesDue calls each with pages of all due keys, with or without holds. All pages come from one snapshot.
+// PagesDue passes all due keys, with or without holds, to the function each, one page at a time. All pages come from
+// one snapshot.
 func PagesDue(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, `select `+dueColumns+` from inbox i where i.purge_on < $1::date - 1`, []any{today}, page, scanKey, each)
 }
@@ -218,7 +220,7 @@ type DueGuard struct {
 	First time.Time
 	Bytes int64
 	Legal bool        // its interchange is under legal hold
-	IDs   []uuid.UUID // of its documents
+	IDs   []uuid.UUID // IDs of its documents
 	Key   *Due        // the interchange that first contained the document; nil if purged
 }
 
@@ -254,7 +256,7 @@ func (g *DueGuard) scan(row interface{ Scan(...any) error }) error {
 	return nil
 }
 
-// Key32 returns the bytes of the document key, which alias g.
+// Key32 returns the bytes of the document key. The slice shares memory with g.
 func (g *DueGuard) Key32() []byte { return g.GuardRef.Key[:] }
 
 // TakeGuards locks and returns due document keys, skipping locked rows. Like TakeDue, it reads them in a second
@@ -294,7 +296,8 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 	return list, nil
 }
 
-// PagesOfGuards calls each with pages of all due document keys. All pages come from one snapshot.
+// PagesOfGuards passes all due document keys to the function each, one page at a time. All pages come from one
+// snapshot.
 func PagesOfGuards(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]DueGuard) error) error {
 	return months.Pages(ctx, tx, `select `+guardColumns+` from document_key g`+guardKey+` where g.purge_on < $1::date`, []any{today}, page, func(row pgx.CollectableRow) (g DueGuard, err error) { return g, g.scan(row) }, each)
 }
@@ -457,11 +460,11 @@ func Known(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]bool, err
 	return known, nil
 }
 
-// NamedAtMost is the most document numbers that an alert lists.
+// NamedAtMost is the maximum number of document numbers that an alert lists.
 const NamedAtMost = 1000
 
-// Reviewed is the set of a partner's document numbers in undecided alerts. Posted documents with these numbers are
-// needed for the comparison.
+// Reviewed is the set of a partner's document numbers that appear in undecided alerts. Posted documents with these
+// numbers must be kept, so that they can be compared with the held ones.
 type Reviewed struct {
 	Numbers map[string]bool
 	All     bool // an alert holds more documents than it lists
@@ -507,8 +510,8 @@ func LegallyHeld(ctx context.Context, q months.Querier, partner string) ([]strin
 	return nil, fmt.Errorf("list legal holds of %s: %w", partner, err)
 }
 
-// PointedAt returns those of a partner's payloads that a key records as being in the held partition. They are released
-// with their keys.
+// PointedAt reports which of the given payloads of a partner are in the held partition according to a key. Such a
+// payload is released together with its key.
 func PointedAt(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	rows, err := q.Query(ctx, `
 		select payload_id from inbox where partner_id = $1 and payload_id = any($2) and payload_month = '9999-01-01'

@@ -38,9 +38,9 @@ const misplacedPayloads = `
 	from variant v join inbox i on i.partner_id = v.partner_id and i.message_id = v.message_id
 	where v.payload_month <> '9999-01-01' and v.partner_id = any($2) and v.payload_month <> $1 and i.hold <> 0`
 
-// HeldIn returns keys that have a hold, starting after the given one, with their payloads that may be in the partition
-// of month. For the partners in moved, whose rows may not be where their keys say, it returns every payload outside
-// the held partition.
+// HeldIn returns keys that have a hold, starting after the given key. Each key comes with those of its payloads that
+// may be in the partition of month. The payloads of the partners listed in moved may not be in the partition that
+// their keys record, so for these partners HeldIn returns every payload outside the held partition.
 func HeldIn(ctx context.Context, q months.Querier, month time.Time, moved []string, after Ref, limit int) ([]Placed, error) {
 	rows, err := q.Query(ctx, `
 		select e.partner_id, e.message_id, i.hold,
@@ -84,8 +84,8 @@ func HeldLegally(ctx context.Context, q months.Querier, after Ref, limit int) ([
 	return list, nil
 }
 
-// HeldElsewhere returns, by partner, the payloads that HeldIn would return. After those have been moved, it finds the
-// ones whose keys gained a hold in the meantime.
+// HeldElsewhere returns the payloads that HeldIn would return, grouped by partner. Call it after moving those
+// payloads, to find any whose keys gained a hold in the meantime.
 func HeldElsewhere(ctx context.Context, q months.Querier, month time.Time, moved []string) (map[string][]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `select partner_id, payload_id from (`+misplacedPayloads+`) as e`, month, append([]string{}, moved...))
 	if err != nil {

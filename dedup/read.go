@@ -62,8 +62,8 @@ func (s Inbox) found(ctx context.Context, sql string, args ...any) (map[Ref]*Key
 	return keys, readAll(ctx, s.Pool, b, keys)
 }
 
-// Completed returns those of refs that exist and, for each ref, up to most keys that extend it with the further fields
-// that a Shape can add.
+// Completed returns the refs that exist as keys. For each ref, it also returns longer keys that consist of the ref and
+// the optional fields of a Shape. The argument most limits the number of longer keys for each ref.
 func (s Inbox) Completed(ctx context.Context, refs []Ref, most int) ([]Ref, error) {
 	partners, ids := split(refs)
 	// Most refs do not exist in any form, which one probe shows.

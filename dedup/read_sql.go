@@ -12,8 +12,8 @@ const variantColumns = `v.partner_id, v.message_id,
 			v.payload_sha256, v.content_sha256, v.content_version, v.state, v.variant_epoch, v.via, v.answer, v.messages,
 			v.delivery_id, v.payload_id, v.payload_month, v.payload_offset, v.payload_length, v.ack_id, v.ack_month, v.alert_id`
 
-// QueueRead reads the existing keys among refs into keys, with all their variants. Follow it with QueueMessages for
-// the message records of large variants.
+// QueueRead reads those refs that exist, with all their variants, and stores them in keys. Call QueueMessages
+// afterwards to read the message records of large variants.
 func QueueRead(b *pgx.Batch, refs []Ref, keys map[Ref]*Key) {
 	partners, ids := split(refs)
 	queueKeys(b, partners, ids, keys, false)
@@ -31,17 +31,18 @@ type Asked struct {
 	SHA256 [32]byte
 }
 
-// QueueReadFor is like QueueRead, but reads a quarantined or refused variant only if asked has its payload or content
-// digest. A constant control reference creates such a variant for every file, and the cost of a delivery must not grow
-// with their number. The current variant is always read: a drift becomes current only by a decision, which accepts it.
+// QueueReadFor is like QueueRead, but reads a quarantined or refused variant only if its payload digest or content
+// digest is listed in asked. A partner that always uses the same control reference creates such a variant with every
+// file, and the cost of a delivery must not grow with the number of those variants. The current variant is always
+// read, because a quarantined variant can become current only through a decision that accepts it.
 //
-// The outcome table gives the same result as after QueueRead:
-//   - the key's own row says whether a drift is open (Key.Hold);
-//   - if rule I1 quarantined the first variant and none is effective, then no variant came by another rule, because
-//     that would have been I9, whose variants are read.
+// The outcome table gives the same result as it would after QueueRead, for two reasons:
+//   - The key's own row records whether a drift alert is open (Key.Hold).
+//   - If rule I1 quarantined the first variant and no variant has taken effect, the only other rule that can have added
+//     a variant is I9, and variants added by I9 are always read.
 //
-// The second statement fixes its join order. With statistics from other keys, scanning all variants of a key looks
-// cheap to the planner.
+// The second statement forces its join order, because statistics from other keys could otherwise lead the planner to
+// scan all variants of a key.
 func QueueReadFor(b *pgx.Batch, refs []Ref, asked []Asked, keys map[Ref]*Key) {
 	partners, ids := split(refs)
 	var partner, id []string
@@ -76,7 +77,7 @@ func QueueReadFor(b *pgx.Batch, refs []Ref, asked []Asked, keys map[Ref]*Key) {
 // replans a join with an array every time, which costs more than executing it.
 const fewKeys = 8
 
-// QueueKeys reads the existing keys among refs, each with only its first variant. That is enough to recognise a new
+// QueueKeys reads those refs that exist, with only the first variant of each key. That is enough to recognise a new
 // key, or a duplicate of the first variant.
 func QueueKeys(b *pgx.Batch, refs []Ref, keys map[Ref]*Key) {
 	if len(refs) > fewKeys {
@@ -107,7 +108,8 @@ func queueKeys(b *pgx.Batch, partners, ids []string, keys map[Ref]*Key, partly b
 	).Query(func(rows pgx.Rows) error { return scanKeys(rows, keys, partly) })
 }
 
-// Load reads keys without locking them. The only outcome that may be decided from the result is rule I2.
+// Load reads keys without locking them. Rule I2 (a duplicate of an accepted payload) is the only rule that may be
+// applied to the result.
 func Load(ctx context.Context, q Querier, refs []Ref) (map[Ref]*Key, error) {
 	keys := make(map[Ref]*Key, len(refs))
 	if len(refs) == 0 {
@@ -118,7 +120,7 @@ func Load(ctx context.Context, q Querier, refs []Ref) (map[Ref]*Key, error) {
 	return keys, readAll(ctx, q, &b, keys)
 }
 
-// LoadFor is like Load, but reads the variants that QueueReadFor does.
+// LoadFor is like Load, but reads only the variants that QueueReadFor would read.
 func LoadFor(ctx context.Context, q Querier, refs []Ref, asked []Asked) (map[Ref]*Key, error) {
 	keys := make(map[Ref]*Key, len(refs))
 	if len(refs) == 0 {

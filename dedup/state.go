@@ -13,11 +13,11 @@ type State int16
 const (
 	Received    State = iota + 1 // a message is pending
 	Accepted                     // every message was posted, absorbed or held
-	Partly                       // some were, and others are rejected or dead
-	Rejected                     // none was, and none is dead
-	Dead                         // none was, and a message is dead
-	Quarantined                  // an undecided drift
-	Refused                      // a drift that an operator rejected
+	Partly                       // some messages were posted, absorbed or held; others are rejected or dead
+	Rejected                     // no message was posted, absorbed or held, and none is dead
+	Dead                         // no message was posted, absorbed or held, and at least one is dead
+	Quarantined                  // drift that awaits a decision
+	Refused                      // drift that an operator rejected
 	Superseded                   // replaced by an operator's decision
 	Imported                     // imported from a former gateway without a digest
 )
@@ -44,7 +44,7 @@ const (
 	DeadMsg                     // the handler failed on it
 	Pending                     // its processing is deferred
 	Discarded                   // discarded by an operator; never evaluated again
-	HeldClosed                  // held, and an operator decided not to post it
+	HeldClosed                  // it was held, and an operator decided not to post it
 	WithOthers                  // valid, but rejected with its interchange (acceptance: interchange)
 	DeadWithOne                 // valid, but not processed because another message is dead
 )
@@ -75,7 +75,8 @@ type Revision struct {
 	Partner, Rules int32
 }
 
-// Before reports whether either part of r is older than that of now.
+// Before reports whether the partner configuration or the rules version of r is older than the corresponding field of
+// now.
 func (r Revision) Before(now Revision) bool { return r.Partner < now.Partner || r.Rules < now.Rules }
 
 // MessageState is the record of one message in a variant. Records are in interchange order.
@@ -118,8 +119,8 @@ func UnpackMessages(b []byte) ([]MessageState, error) {
 	return ms, nil
 }
 
-// StateOf derives a variant's state from its messages. It returns empty if there are none, because only the caller
-// knows whether that is valid.
+// StateOf derives a variant's state from its messages. If there are no messages, it returns the argument empty,
+// because only the caller knows whether a variant without messages is valid.
 func StateOf(ms []MessageState, empty State) State {
 	var effect, refused, dead, pending int
 	for i := range ms {

@@ -28,10 +28,10 @@ const (
 	adviseHeld = "A document with this number was received earlier with different content. The earlier one " +
 		"remains valid, and this one is held for review."
 	adviseTaken = "The document that was held for review has been processed."
-	adviseKnown = "A document with this number was received earlier with different content and remains valid. " +
-		"This one was not processed"
-	adviseDrift = "An interchange with this reference was received earlier with different content and remains " +
-		"valid. The one prepared at the time given here was not processed"
+	adviseKnown = "A document with this number was received earlier with different content. The earlier one " +
+		"remains valid, and this one was not processed"
+	adviseDrift = "An interchange with this reference was received earlier with different content. The earlier one " +
+		"remains valid. The interchange with the date and time given here was not processed"
 	adviseTransportDrift = "The interchange reused the transport ID of a different payload and was not processed"
 	adviseOld            = "The interchange is too old to be checked for duplicates and was not processed"
 	adviseGivenUp        = "The message could not be processed and was discarded"

@@ -14,7 +14,7 @@ import (
 // delivery.
 type Elsewhere struct {
 	Type    string // receipt type: MDN
-	Target  string // the outbox target that sends it
+	Target  string // the outbox target that sends the MDN
 	Address string // the URL that the sender requested
 }
 

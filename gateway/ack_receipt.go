@@ -263,7 +263,7 @@ func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 			if p.copyOf(i) == c.Content && c.Kind != dedup.KindTransport && c.MessageID != r.key.ID {
 				c.reported = true
 				add(i, &edi.Error{Code: "possible_copy", Severity: edi.SeverityWarning,
-					Text:     fmt.Sprintf("Document %s has the same content as one that is under review for drift.", numberOf(p, i)),
+					Text:     fmt.Sprintf("Document %s has the same content as a document that is held for review.", numberOf(p, i)),
 					Location: edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1}})
 			}
 		}

@@ -54,7 +54,7 @@ func (l *limiters) partner(id string) *partnerState {
 }
 
 // Admit counts a delivery from the authenticated partner p as in flight until leave is called. It does not wait: ok is
-// false if p has used its share or the process is full.
+// false if p or the whole process has reached its limit of concurrent deliveries.
 func (g *Gateway) Admit(p *partners.Partner) (leave func(), ok bool) {
 	g.limiters.partner(p.ID) // lists it in the metrics
 	limits := admission.Limits{Total: maxDeliveries, Share: admission.Share(p, maxDeliveries)}
@@ -69,8 +69,8 @@ func (g *Gateway) Admit(p *partners.Partner) (leave func(), ok bool) {
 	return lease.Release, true
 }
 
-// Pace charges one delivery to the rate limit of the authenticated partner p. It returns a *TooFast if the limit is
-// exceeded or a *NoRoom if the database volume is low on space, and then charges nothing.
+// Pace counts one delivery against the rate limit of the authenticated partner p. It returns a *TooFast if the limit
+// is exceeded, or a *NoRoom if the database volume is low on space. In either case the delivery is not counted.
 func (g *Gateway) Pace(p *partners.Partner) error { return g.checkRate(p, 1) }
 
 func (g *Gateway) checkRate(p *partners.Partner, charge int) error {
@@ -83,8 +83,9 @@ func (g *Gateway) checkRate(p *partners.Partner, charge int) error {
 	return nil
 }
 
-// Reserve claims a transport key before a transport reads the body, so that a concurrent copy is refused unread. ok is
-// false while this process is reading or receiving another delivery under the key.
+// Reserve claims a transport key before the request body is read, so that a concurrent copy of the message can be
+// refused without reading its body. ok is false while this process is reading or processing another delivery with the
+// same key.
 func (g *Gateway) Reserve(partner, key string) (release func(), ok bool) {
 	return g.limiters.keys.Reserve(dedup.Ref{Partner: partner, ID: key}, 1)
 }

@@ -7,11 +7,12 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Crowd is a pool of a resource for requests whose sender is not yet authenticated.
+// Crowd shares a limited resource among requests whose senders are not yet authenticated.
 //
-// Anyone can claim any partner's name, so first come, first served would let a slow client lock the partner out.
-// Instead, a full pool evicts a request that is still uploading: from the client address that holds the most, the
-// largest request, and among equals the oldest. A fast sender finishes before it becomes the oldest.
+// Anyone can claim to be any partner, so serving requests in order of arrival would let a slow client lock that
+// partner out. Instead, when the pool is full, it evicts a request that is still uploading. It picks the client
+// address that uses the most of the resource and evicts that address's largest request, or the oldest if several are
+// the same size. A fast upload finishes before it becomes the oldest.
 //
 // The zero value is ready to use.
 type Crowd struct {
@@ -33,8 +34,9 @@ type Guest struct {
 	left   bool
 }
 
-// Enter returns an empty reservation for a request from address. All requests together may hold most units, and those
-// that claim to be from p may hold share. If p is nil, share is ignored.
+// Enter returns an empty reservation for a request from address. The argument most limits the units held by all
+// requests together, and share limits the units held by requests that claim to be from p. If p is nil, share is
+// ignored.
 func (c *Crowd) Enter(p *partners.Partner, address string, share, most int64) *Guest {
 	u := &Guest{crowd: c, share: share, total: most, address: address}
 	if p != nil {
@@ -46,8 +48,8 @@ func (c *Crowd) Enter(p *partners.Partner, address string, share, most int64) *G
 	return u
 }
 
-// Take adds n units to the reservation, evicting other requests if necessary. ok is false if they do not fit or the
-// reservation has ended.
+// Take adds n units to the reservation, evicting other requests if necessary. ok is false if there is no room for the
+// units or the reservation has ended.
 func (u *Guest) Take(n int64) (ok bool) {
 	c := u.crowd
 	c.mu.Lock()
@@ -103,7 +105,8 @@ func (c *Crowd) remove(u *Guest) {
 	c.guests = slices.DeleteFunc(c.guests, func(other *Guest) bool { return other == u })
 }
 
-// MayGo marks the request as uploading, and therefore evictable. On eviction cut is called once; it must not block.
+// MayGo marks the request as uploading, which allows it to be evicted. If the request is evicted, the function cut is
+// called once. That function must not block.
 func (u *Guest) MayGo(cut func()) {
 	u.crowd.mu.Lock()
 	defer u.crowd.mu.Unlock()

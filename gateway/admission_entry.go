@@ -18,7 +18,7 @@ const (
 )
 
 // Entry is a delivery that was admitted under a partner's name before its sender was authenticated. It does not count
-// against the partner's shares until Proved is called. A nil *Entry imposes no limits.
+// against the partner's limits until Proved is called. A nil *Entry imposes no limits.
 type Entry struct {
 	gateway *Gateway
 	partner *partners.Partner
@@ -31,7 +31,7 @@ type Entry struct {
 }
 
 // AdmitUnproved admits a delivery that claims to be from p, before its body is read. address is the client's network
-// address. It reports false if the pre-authentication pool is full and no upload can be evicted.
+// address. AdmitUnproved returns false if the pool for unauthenticated requests is full and no upload can be evicted.
 func (g *Gateway) AdmitUnproved(p *partners.Partner, address string) (*Entry, bool) {
 	g.limiters.partner(p.ID) // lists it in the metrics
 	slot := g.limiters.preAuth.Enter(p, address, admission.Share(p, maxUnauthenticated), maxUnauthenticated)
@@ -42,14 +42,15 @@ func (g *Gateway) AdmitUnproved(p *partners.Partner, address string) (*Entry, bo
 	return &Entry{gateway: g, partner: p, address: address, guests: []*Guest{slot}}, true
 }
 
-// ReserveUnproved is like Reserve for a sender that is not yet authenticated. It allows a few concurrent copies.
+// ReserveUnproved is like Reserve, but for a sender that is not yet authenticated. It allows a few concurrent copies
+// of a message.
 func (g *Gateway) ReserveUnproved(partner, key string) (release func(), ok bool) {
 	return g.limiters.keys.Reserve(dedup.Ref{Partner: partner, ID: key}, maxUnauthenticatedCopies)
 }
 
-// MayCome checks whether the body is worth reading. It returns a *NoRoom if the database volume is low on space and,
-// for a large body, a *TooFast if the partner's rate limit is exhausted. It does not charge the rate limit, because
-// anyone can claim the partner's name.
+// MayCome checks whether the request body should be read. It returns a *NoRoom if the database volume is low on space.
+// For a large body, it returns a *TooFast if the partner has reached its rate limit. The request is not counted
+// against that limit, because anyone can claim to be the partner.
 func (e *Entry) MayCome(large bool) error {
 	switch {
 	case e == nil:
@@ -60,7 +61,7 @@ func (e *Entry) MayCome(large bool) error {
 	return checkDisk(e.gateway.NoRoom)
 }
 
-// MayGo marks the delivery as uploading. cut aborts the upload if the delivery is evicted.
+// MayGo marks the delivery as uploading. If the delivery is evicted, the function cut is called to abort the upload.
 func (e *Entry) MayGo(cut func()) {
 	if e == nil {
 		return
@@ -74,8 +75,8 @@ func (e *Entry) MayGo(cut func()) {
 // Stays marks the upload as complete, so that the delivery is no longer evictable.
 func (e *Entry) Stays() { e.MayGo(nil) }
 
-// Take is s.Take for a body or attachment of this delivery. Until the sender is authenticated, the bytes are charged
-// to the half of the spool that unauthenticated senders share.
+// Take calls s.Take for a body or attachment of this delivery. Until the sender is authenticated, the bytes count
+// against the half of the spool that unauthenticated senders share.
 func (e *Entry) Take(s *Spool, p *partners.Partner, r io.Reader, expect, limit int64, beside ...*Spooled) (*Spooled, error) {
 	if e == nil || e.release != nil {
 		return s.Take(p, r, expect, limit, beside...)
@@ -93,8 +94,8 @@ func (e *Entry) Take(s *Spool, p *partners.Partner, r io.Reader, expect, limit i
 	return in, err
 }
 
-// Proved records that the sender is authenticated and charges the delivery to the partner. ok is false if the partner
-// has used its share of deliveries.
+// Proved records that the sender is authenticated and counts the delivery against the partner's limits. ok is false if
+// the partner has reached its limit of concurrent deliveries.
 func (e *Entry) Proved() (ok bool) {
 	if e == nil || e.release != nil {
 		return true
@@ -113,7 +114,7 @@ func (e *Entry) Proved() (ok bool) {
 	return true
 }
 
-// Pace is Gateway.Pace for the authenticated partner.
+// Pace calls Gateway.Pace for the authenticated partner.
 func (e *Entry) Pace() error {
 	if e == nil {
 		return nil

@@ -8,10 +8,10 @@ func partnerDesc(name, help string, labels ...string) *prometheus.Desc {
 
 var (
 	partnerConnections = partnerDesc("edigw_partner_connections", "Database connections held by the partner's deliveries.")
-	partnerDeliveries  = partnerDesc("edigw_partner_deliveries", "Authenticated deliveries of the partner in flight in this process.")
-	partnerPreAuth     = partnerDesc("edigw_partner_unproved", "Deliveries in flight under the partner's name whose sender is not yet authenticated.")
+	partnerDeliveries  = partnerDesc("edigw_partner_deliveries", "Authenticated deliveries from the partner that are in flight in this process.")
+	partnerPreAuth     = partnerDesc("edigw_partner_unproved", "Deliveries in flight that claim to be from the partner but are not yet authenticated.")
 	partnerMemory      = partnerDesc("edigw_partner_memory_bytes", "Memory reserved for the partner's documents and comparisons.")
-	partnerWaiting     = partnerDesc("edigw_partner_waiting", "Deliveries of the partner that are waiting for an earlier copy of "+
+	partnerWaiting     = partnerDesc("edigw_partner_waiting", "Deliveries from the partner that are waiting for an earlier copy of "+
 		"the message (copy), a CPU slot or connection (turn), memory (memory) or a group commit (commit).", "for")
 )
 

@@ -18,14 +18,14 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Errors of Spool.Take.
+// Errors returned by Spool.Take.
 var (
 	ErrTooLarge   = errors.New("payload exceeds the size limit")
 	ErrSpoolFull  = errors.New("the spool is full")
 	ErrSpoolShare = errors.New("the partner's share of the spool is full")
 )
 
-// Defaults of a Spool, in bytes.
+// Default limits of a Spool, in bytes.
 const (
 	DefaultSpoolThreshold = 1 << 20
 	DefaultSpoolCap       = 8 << 30
@@ -43,10 +43,10 @@ const (
 // files, which a crash cannot leave behind. One Spool serves all transports, and each partner has a share of its
 // memory and disk space. The zero value is ready to use.
 type Spool struct {
-	Dir       string           // directory for files; "" is the system's temporary directory
-	Threshold int64            // largest payload kept in memory, in bytes; 0 is 1 MiB
-	Cap       int64            // total bytes in files; 0 is 8 GiB
-	Gauge     prometheus.Gauge // reports the bytes in files; may be nil
+	Dir       string           // directory for spool files; "" means the system's temporary directory
+	Threshold int64            // largest payload kept in memory, in bytes; 0 means 1 MiB
+	Cap       int64            // limit on the total size of spool files, in bytes; 0 means 8 GiB
+	Gauge     prometheus.Gauge // reports the total size of spool files; may be nil
 	NoRoom    func() error     // returns a *NoRoom to refuse new files while Dir is low on space; may be nil
 
 	budget       admission.Budget // the zero value is the budget of the process
@@ -70,14 +70,16 @@ type Spooled struct {
 	memory, disk *admission.Lease
 }
 
-// Take reads r to its end and charges it to p, which may be nil. expect is the declared length, or -1 if it is
-// unknown; limit is the largest size accepted.
+// Take buffers all of r and counts the bytes against the share of partner p, which may be nil. expect is the declared
+// length, or -1 if the length is unknown; limit is the largest size accepted.
 //
-// It returns ErrTooLarge, ErrSpoolFull, ErrSpoolShare or a *NoRoom, before reading if expect is enough to tell. Errors
-// of r are returned unchanged; any other error comes from the disk.
+// If the payload cannot be accepted, Take returns ErrTooLarge, ErrSpoolFull, ErrSpoolShare or a *NoRoom. It does so
+// without reading r if expect already shows that the payload will not fit. Errors from r are returned unchanged; any
+// other error comes from the disk.
 //
-// A partner's only delivery may exceed the share and fill the spool, since it could otherwise never succeed. beside
-// lists the payloads already taken for the same delivery, such as its other attachments.
+// If a partner has only one delivery in the spool, that delivery may exceed the partner's share and fill the spool,
+// since it could otherwise never succeed. The argument beside lists the payloads already buffered for the same
+// delivery, such as its other attachments.
 func (s *Spool) Take(p *partners.Partner, r io.Reader, expect, limit int64, beside ...*Spooled) (*Spooled, error) {
 	return s.take(&Spooled{owner: p, siblings: beside}, r, expect, limit)
 }

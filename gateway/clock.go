@@ -12,8 +12,9 @@ import (
 	"github.com/edigw/edigw/internal/periodic"
 )
 
-// Clock provides the database's time without a query for each reading. It measures the offset periodically and
-// advances with the monotonic clock, so stored times are unaffected by clock steps and by skew between nodes.
+// Clock provides the database's time without running a query each time. It measures the offset from the database
+// periodically and uses the monotonic clock in between, so stored times are not affected by changes to the system
+// clock or by skew between nodes.
 type Clock struct {
 	at   atomic.Pointer[reading]
 	last atomic.Int64 // of NewID: milliseconds since 1970 with 12 more bits
@@ -35,14 +36,14 @@ func (c *Clock) Measure(ctx context.Context, pool *pgxpool.Pool) error {
 	return nil
 }
 
-// Now returns the database's time in UTC. Measure must have succeeded once.
+// Now returns the database's time in UTC. Measure must have succeeded at least once.
 func (c *Clock) Now() time.Time {
 	r := c.at.Load()
 	return r.database.Add(time.Since(r.mono)).UTC()
 }
 
-// NewID returns a UUIDv7 (RFC 9562 §5.7) based on the database's time, so IDs sort by arrival across nodes. Within a
-// process they increase strictly (§6.2, method 3).
+// NewID returns a UUIDv7 (RFC 9562 §5.7) based on the database's time, so IDs from different nodes sort in order of
+// arrival. Within a process, IDs are strictly increasing (§6.2, method 3).
 func (c *Clock) NewID() uuid.UUID {
 	now := c.Now().UnixNano()
 	at := now/1e6<<12 | now%1e6<<12/1e6

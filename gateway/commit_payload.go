@@ -10,15 +10,15 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// Exhibit is one piece of the evidence of who sent a delivery, such as a signed MIME entity. Its Stretches refer to
+// Exhibit is a piece of evidence that shows who sent a delivery, such as a signed MIME entity. Its Stretches refer to
 // ranges of the payload, so that those bytes are not buffered or stored twice.
 type Exhibit = journal.Exhibit
 
 // RequestExhibit is the name of the exhibit that holds a request that could not be verified or decoded.
 const RequestExhibit = "request.eml"
 
-// AsRequest returns the evidence for a Delivery with a Fault: the request header followed by the payload, which cannot
-// be interpreted without it.
+// AsRequest returns the evidence for a Delivery with a Fault: the request header followed by the payload. The header
+// is included because the payload cannot be interpreted without it.
 func AsRequest(header []byte, payload *edi.Payload) Exhibit {
 	return Exhibit{Name: RequestExhibit, MediaType: "message/rfc822", Body: edi.Bytes(header),
 		Stretches: []journal.Stretch{{At: int64(len(header)), Offset: 0, Length: payload.Size()}}}

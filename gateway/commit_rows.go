@@ -76,9 +76,9 @@ func (s *rowSet) queueDuplicateEffects(b *pgx.Batch) {
 	outbox.QueueAcknowledgeAgain(b, s.resend)
 }
 
-// LastDeliveries queues the effects of duplicates that were answered without a transaction: it extends the
-// deduplication window of their keys, and resends functional acknowledgements that are not confirmed as delivered.
-// Use it as journal.Batch.Also.
+// LastDeliveries queues the database updates for duplicates that were answered without a transaction. The updates
+// extend the deduplication window of their keys and resend any functional acknowledgements that are not confirmed as
+// delivered. Assign LastDeliveries to journal.Batch.Also.
 func LastDeliveries(b *pgx.Batch, ds []*journal.Delivery) {
 	var s rowSet
 	for _, d := range ds {

@@ -91,7 +91,7 @@ func (pl *plan) writeAlerts(ctx context.Context, tx *pgtx.Tx) {
 		dedup.QueueAlert(tx.Batch, a)
 	}
 	for _, c := range pl.closed {
-		dedup.QueueAlertClose(tx.Batch, pl.in.Partner.ID, c.Alert, "resolved", "its interchange was processed with delivery "+pl.in.id.String())
+		dedup.QueueAlertClose(tx.Batch, pl.in.Partner.ID, c.Alert, "resolved", "its interchange was processed as part of delivery "+pl.in.id.String())
 	}
 	for _, c := range pl.in.copies {
 		if c.reported {

@@ -29,21 +29,21 @@ type Delivery struct {
 	Payload  *edi.Payload
 	Parts    []int64  // end offsets of the parts of a multipart payload; an interchange cannot span parts
 	SHA256   [32]byte // digest of the payload; see dedup.PartsDigest
-	MaxBody  int64    // limit on the payload, which also applies after undeclared gzip is decoded; 0 means the default
+	MaxBody  int64    // payload size limit, also applied after undeclared gzip data is decompressed; 0 means the default
 	Received time.Time
 	Remote   string // client address, for the journal
 	Filename string // informational; never used as a path
 	Signer   string // label of the partner certificate that signed the message, if any
 
 	// Fault is set if the request names a known partner but could not be verified or decoded. The delivery is then
-	// journalled and refused, and no key is recorded.
+	// refused and recorded in the journal, and no key is stored.
 	Fault *Rejection
-	// Refusal returns the HTTP status that the transport sends for a Rejection, for the journal. If it is nil, the
-	// status of plain HTTP is recorded.
+	// Refusal returns the HTTP status that the transport sends for a Rejection, so that the status can be recorded in
+	// the journal. If Refusal is nil, the status that the plain HTTP transport would send is recorded.
 	Refusal func(*Rejection) int
 
-	// Evidence proves who sent the delivery. It is stored with the payload and has the same retention. With a Fault,
-	// use AsRequest.
+	// Evidence proves who sent the delivery. It is stored with the payload and has the same retention period. If Fault
+	// is set, build the evidence with AsRequest.
 	Evidence []Exhibit
 
 	// Render encodes the response. It is called before the commit, so that the exact bytes are stored.
@@ -51,15 +51,15 @@ type Delivery struct {
 	// Signs indicates that Render is expensive and caches its result. Render is then called early with the expected
 	// receipt, before a database connection is acquired.
 	Signs bool
-	// Binding identifies the properties of the request that the response bytes depend on, and that the sender checks
-	// them against. For AS2 these are the MIC, its algorithm and the requested receipt options; for AS4, the signature
-	// references; for both, our signing certificate. If a stored response has a different binding, the same outcome is
-	// rendered again. nil means that the response fits any request.
+	// Binding identifies the properties of the request that the response depends on; the sender verifies the response
+	// against them. For AS2 these are the MIC, its algorithm and the requested receipt options. For AS4 they are the
+	// signature references. Both also include our signing certificate. If a stored response has a different binding,
+	// the same outcome is rendered again. nil means that the response is valid for any request.
 	Binding []byte
-	// Elsewhere, if set, sends the response through the outbox, as for an asynchronous MDN. Receive clears it for a
-	// Fault beyond the partner's daily quarantine quota.
+	// Elsewhere, if set, causes the response to be sent through the outbox, as an asynchronous MDN is. Receive clears
+	// Elsewhere if the delivery has a Fault and the partner has exceeded its daily quarantine quota.
 	Elsewhere *Elsewhere
-	// WithAcknowledgement includes functional acknowledgements in the response.
+	// WithAcknowledgement specifies that functional acknowledgements are included in the response.
 	WithAcknowledgement bool
 }
 
@@ -79,12 +79,12 @@ type Receipt struct {
 	Partner   string
 	MessageID string // the transport key, or else the interchange key, or else "sha256:" and the payload digest
 	SHA256    [32]byte
-	Answer    Answer // Overall of the items
+	Answer    Answer // the result of Overall for the items
 	Items     []Item
 
 	// The remaining fields describe this delivery, for response headers, metrics and logs.
 	Verdict  Verdict // Mixed if the interchanges have different verdicts
-	Repeat   bool    // the response is a stored one
+	Repeat   bool    // a stored response is being sent again
 	Delivery uuid.UUID
 	Rendered Rendered
 	Keys     []string
@@ -109,7 +109,8 @@ func (r *Receipt) take(res *result) {
 	r.Taken = append(r.Taken, Taken{dedup.Ref{Partner: res.key.Partner, ID: res.key.ID}, res.p.ic.PayloadSHA256})
 }
 
-// Positive reports whether at least part of the delivery was acknowledged, so that the partner need not send it again.
+// Positive reports whether at least part of the delivery was acknowledged positively. The partner need not send that
+// part again.
 func (r *Receipt) Positive() bool { return r.Answer.positive() || len(r.Taken) > 0 }
 
 // PartialNotice is the sentence that every transport adds to a negative response for a Partial delivery.
@@ -134,8 +135,8 @@ func (it Item) tookEffect() bool {
 	})
 }
 
-// Outcome returns the outcome of the whole delivery: "partly" if it is Partial, and otherwise the
-// word of its Answer. So "accepted" means that everything was processed, and "rejected" that nothing was.
+// Outcome returns the outcome of the whole delivery: "partly" if Partial reports true, and otherwise the Told.Word of
+// its Answer. Thus "accepted" means that everything was processed, and "rejected" means that nothing was.
 func (r *Receipt) Outcome() string {
 	if r.Answer != ToldTryAgain && r.Partial() {
 		return ToldPartly.Told().Word
@@ -158,8 +159,8 @@ func (r *Receipt) status(d *Delivery) int16 {
 // Mixed is the verdict of a delivery whose interchanges have different verdicts.
 const Mixed Verdict = "mixed"
 
-// Item is one interchange's part of a receipt. JSON is an encoded InterchangeReceipt, which duplicates receive byte
-// for byte.
+// Item is the part of a receipt that concerns one interchange. JSON is an encoded InterchangeReceipt; the response to
+// a duplicate repeats it byte for byte.
 type Item struct {
 	Answer       Answer
 	JSON         json.RawMessage
@@ -193,11 +194,11 @@ type DocumentReceipt struct {
 	State    string     `json:"state"` // posted, absorbed, held, refused, dead
 }
 
-// FunctionalAcknowledgement is a CONTRL, or a TA1 with a 997 or 999. Content that is not valid UTF-8 is in Base64.
-// Both are empty if the acknowledgement is sent through another channel.
+// FunctionalAcknowledgement is a CONTRL, or a TA1 with a 997 or 999. Content that is not valid UTF-8 is returned in
+// the Base64 field instead. Content and Base64 are both empty if the acknowledgement is sent through another channel.
 type FunctionalAcknowledgement struct {
 	Type    string `json:"type"`
-	By      string `json:"by,omitempty"` // the acknowledge_by channel, unless it is the response
+	By      string `json:"by,omitempty"` // the acknowledge_by channel; empty if the response is used
 	Content string `json:"content,omitempty"`
 	Base64  []byte `json:"content_base64,omitempty"`
 }
@@ -225,7 +226,7 @@ func FindingOf(e *edi.Error) Finding {
 	return f
 }
 
-// Refuses reports whether the finding is an error, which rejects its message or interchange.
+// Refuses reports whether the finding is an error, which causes its message or interchange to be rejected.
 func (f Finding) Refuses() bool { return f.Severity == edi.SeverityError.String() }
 
 // Rejection is an error that the sender must correct. Other errors are internal failures.
@@ -238,8 +239,8 @@ type Rejection struct {
 // Error returns the reason and the detail.
 func (r *Rejection) Error() string { return fmt.Sprintf("%s: %s", r.Reason, r.Detail) }
 
-// ErrBusy means that another copy of the message was still being processed when the wait expired. The transport asks
-// the partner to retry (409 or 503).
+// ErrBusy means that the delivery timed out while waiting for another copy of the message to be processed. The
+// transport asks the partner to retry (409 or 503).
 var ErrBusy = errors.New("the first copy of this message is still being processed")
 
 // Format provides the operations for one EDI syntax. The gateway has no built-in syntax; see Gateway.Formats.
@@ -247,26 +248,27 @@ type Format struct {
 	Name string
 	// Leads reports whether head begins with this syntax's first service segment.
 	Leads func(head []byte) bool
-	// Split reads the envelope, extent and payload digest of the interchange at offset from, without parsing its
-	// messages. An *edi.Error means that the envelope is unreadable; the returned interchange then gives the bytes to
-	// skip.
+	// Split reads the envelope of the interchange that starts at the given offset, and determines its length and
+	// payload digest without parsing its messages. An *edi.Error means that the envelope is unreadable; the returned
+	// interchange then identifies the bytes to skip.
 	Split func(p *edi.Payload, from int64, o Reading) (*edi.Interchange, error)
 	// Scan parses the whole interchange, fills in its messages, content digest and errors, and calls visit for each
 	// message.
 	Scan func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(i int, b *edi.Body) error) error
 	// Again returns a function that parses individual messages of a scanned interchange a second time.
 	Again func(p *edi.Payload, ic *edi.Interchange, o Reading) func(i int) (*edi.Body, error)
-	// Charset returns the character set in which the values of an interchange are read. UTF-16
-	// text is converted to it. If Charset is nil, such text is converted to UTF-8.
+	// Charset returns the character set in which the values of an interchange are read. UTF-16 text is converted to
+	// that character set, or to UTF-8 if Charset is nil.
 	Charset func(ic *edi.Interchange, o Reading) edi.Charset
 	// Acknowledge returns the type and content of the functional acknowledgement. The content is nil if the syntax has
 	// nothing to report.
 	Acknowledge func(ic *edi.Interchange, a edi.Acknowledgement) (kind string, content []byte, err error)
-	// Advise returns the type and content of an application advice. The content is nil if there is nothing to refer
-	// to. If Advise itself is nil, no advices are sent.
+	// Advise returns the type and content of an application advice (APERAK or 824). The content is nil if the advice
+	// has nothing to refer to. If Advise itself is nil, no application advice is sent.
 	Advise func(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err error)
-	// Answers calls visit for each acknowledgement of our own interchanges that a scanned interchange contains: CONTRL
-	// and APERAK, or TA1, 997, 999 and 824. It reads nothing if there are none. It may be nil.
+	// Answers calls visit for each acknowledgement in a scanned interchange that responds to an interchange we sent:
+	// CONTRL or APERAK in EDIFACT, and TA1, 997, 999 or 824 in X12. It reads nothing if there are no such
+	// acknowledgements. Answers may be nil.
 	Answers func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(edi.Answer) error) error
 	// NeverAcknowledged lists the message types that are acknowledgements themselves.
 	NeverAcknowledged []string

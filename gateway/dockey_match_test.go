@@ -431,7 +431,7 @@ func TestInterchangeFromBeforeTheWindowIsReportedAsTooOld(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	rec := r.must("", billed("R1", "N1", bill{sent: "250101:0900"}), gateway.Drift, gateway.ToldDrift, "I1")
-	if !strings.Contains(string(rec.Items[0].JSON), "too old to verify") {
+	if !strings.Contains(string(rec.Items[0].JSON), "too old to be checked for duplicates") {
 		t.Errorf("the response does not give the cause: %s", rec.Items[0].JSON)
 	}
 }

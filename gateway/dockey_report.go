@@ -55,7 +55,7 @@ var keyFindings = [...]struct{ code, text string }{
 	noteImported: {"correction-without-effect",
 		"Document %s was processed by a former gateway, so this correction has no effect. Contact the recipient to apply it."},
 	noteNoOriginal: {"original-not-found",
-		"Document %s corrects, cancels or copies an earlier document, but none was found with this number, supplier and type."},
+		"Document %s corrects, cancels or copies an earlier document, but no document with this number, supplier and type was found."},
 }
 
 func (p post) note(n keyNote) {
@@ -88,7 +88,7 @@ func (r *result) keyFinding(i int) *edi.Error {
 	if profile, err := r.p.ids.profile(i); err == nil && profile.Number != "" {
 		text = fmt.Sprintf(f.text, profile.Number)
 		if other := profile.PrecedingNumber; note == noteNoOriginal && other != "" && other != profile.Number {
-			text += fmt.Sprintf(" Invoice %.35s, which it refers to, has a different number and was not changed.", other)
+			text += fmt.Sprintf(" It refers to invoice %.35s, which was not changed because the two numbers differ.", other)
 		}
 	}
 	return &edi.Error{Code: f.code, Severity: edi.SeverityWarning, Text: text,

@@ -34,8 +34,8 @@ func (pl *plan) applyDecision(x *message, m match) *dedup.Guard {
 	}
 	switch {
 	case foreign && !ofHeld:
-		u.why[p.i] = fmt.Sprintf("document %s may already have been posted, by a former gateway or under another partner: "+
-			"ask the partner to send it under a new control reference, and review it then", x.Number)
+		u.why[p.i] = fmt.Sprintf("document %s may already have been posted by a former gateway or under another partner: "+
+			"ask the partner to send it under a new control reference, and review it when it arrives", x.Number)
 		return nil
 	case ofHeld && u.row.Choice != Replace && m.guard != m.own && (!sameContent || m.kind != matchKey):
 		// The operator has declared it a separate document, so it gets its own key.
@@ -97,14 +97,14 @@ func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool 
 		p.absorb(gd, known) // the partner replaced or cancelled it after this payload was sent
 		return false
 	case len(left) == 0 && !p.revises():
-		u.why[p.i] = fmt.Sprintf("message %d: the partner cancelled %s after sending this payload", p.i+1, numberOf(p.r.p, p.i))
+		u.why[p.i] = fmt.Sprintf("message %d: the partner cancelled document %s after sending this payload", p.i+1, numberOf(p.r.p, p.i))
 		return false
 	case !p.revises():
 		from, then := "interchange "+gd.MessageID, "ask the partner to send it as a replacement, or under a new number"
 		if u.row.Choice != Replace && gd.MessageID == p.r.key.ID {
 			from, then = "the original", "if the new one is correct, replace the original"
 		}
-		u.why[p.i] = fmt.Sprintf("document %s was already posted with different content from %s, and would be posted twice: %s", numberOf(p.r.p, p.i), from, then)
+		u.why[p.i] = fmt.Sprintf("a different version of document %s was already posted from %s, so the document would be posted twice: %s", numberOf(p.r.p, p.i), from, then)
 		return false
 	case !newer:
 		pl.postOutdated(p, gd, content)

@@ -180,7 +180,7 @@ func TestVoidDocuments(t *testing.T) {
 		}
 		first(r, at("261129:0900", "REF7", message{number: "R-7"}))
 		r.must("", at("261129:0900", "REF7", message{number: "R-7"}, other), gateway.Drift, gateway.ToldDrift, "I13")
-		if no := r.refused(gateway.Decision{Choice: gateway.CompleteWith}, gateway.DoesNotPost); !strings.Contains(no.Error(), "cancelled R-1 after sending") {
+		if no := r.refused(gateway.Decision{Choice: gateway.CompleteWith}, gateway.DoesNotPost); !strings.Contains(no.Error(), "cancelled document R-1 after sending") {
 			t.Errorf("why: %s", no)
 		}
 	})

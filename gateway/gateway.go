@@ -10,8 +10,8 @@
 //	admission_  limits on concurrency, rate, memory and spool space
 //	receive_    splitting, key lookup and validation
 //	outcome_    the outcome table, which decides between first, duplicate and drift
-//	plan_       carrying out the matching rule: new keys, variants and alerts
-//	dockey_     deduplication of documents by business key
+//	plan_       applying the rule that matched: new keys, variants and alerts
+//	dockey_     deduplication of documents by document key
 //	commit_     the transaction and group commit
 //	ack_        receipts and functional acknowledgements, outbound and inbound
 //	review_     operator decisions on held messages
@@ -57,25 +57,27 @@ const RulesVersion int32 = 1
 // Gateway receives deliveries. It is safe for concurrent use; its fields must not change after the first delivery.
 type Gateway struct {
 	Pool     *pgxpool.Pool
-	Notices  *Notices // collects warnings on Pool's connections; may be nil without synchronous replication
+	Notices  *Notices // collects warnings on Pool's connections; may be nil unless replication is synchronous
 	Formats  []Format
 	Handlers []documents.Handler
 	Log      *slog.Logger
 
 	// Sender returns the partner that owns an interchange address, or nil.
 	Sender func(edi.Party) *partners.Partner
-	// MaySpeakFor reports whether the transport partner may deliver interchanges of owner.
+	// MaySpeakFor reports whether the partner that made a delivery (transport) may send interchanges on behalf of
+	// owner.
 	MaySpeakFor func(transport, owner *partners.Partner) bool
 	// IsOurs reports whether an address belongs to the organisation.
 	IsOurs func(organisation string, p edi.Party) bool
 
-	// ConfigRevision returns a counter of configuration changes. A payload that was rejected before it had a key is
-	// validated again once the counter has increased.
+	// ConfigRevision returns a counter of configuration changes. If a payload was rejected before its key could be
+	// determined, it is validated again when it is resent after the counter has increased.
 	ConfigRevision func() int32
 
-	// Partner returns the partner with an ID, or nil. Decisions and replays require it.
+	// Partner returns the partner with the given ID, or nil. Decisions and replays require this function.
 	Partner func(id string) *partners.Partner
-	// Audit writes an audit entry in the transaction of the action. Decisions and replays require it.
+	// Audit writes an audit entry in the same transaction as the audited action. Decisions and replays require this
+	// function.
 	Audit func(ctx context.Context, tx Execer, a Act) error
 
 	Numbers *journal.Numbers // allocates control references for outbound acknowledgements
@@ -83,25 +85,27 @@ type Gateway struct {
 	Now     func() time.Time // database time; see Clock
 	NewID   func() uuid.UUID // UUIDv7
 
-	// Wait bounds the total time that a delivery waits in this process for an earlier copy, a connection and memory.
-	// Between processes the database's lock_timeout applies. 0 is two seconds.
+	// Wait limits the total time that a delivery waits in this process for a connection, for memory and for an earlier
+	// copy of the message to finish. Waits for other processes are limited by the database's lock_timeout. 0 means two
+	// seconds.
 	Wait time.Duration
-	// Patience is the deadline for one delivery, so that a hung database does not keep the partner waiting. One second
-	// is added for each 128 KiB of payload. 0 is 30 seconds.
+	// Patience is the timeout for one delivery, so that a hung database does not keep the partner waiting. One second
+	// is added for each 128 KiB of payload. 0 means 30 seconds.
 	Patience time.Duration
 	// Retained is the largest payload, in bytes, whose documents stay in memory between validation and COMMIT. Larger
-	// payloads are parsed twice. 0 is 4 MiB.
+	// payloads are parsed twice. 0 means 4 MiB.
 	Retained int64
-	// Memory bounds the estimated bytes of documents and comparisons of all deliveries in flight. 0 is half of Go's
-	// memory limit (GOMEMLIMIT), or 96 MiB if there is none.
+	// Memory limits the estimated memory, in bytes, that all deliveries in flight use for documents and comparisons. 0
+	// means half of Go's memory limit (GOMEMLIMIT), or 96 MiB if no limit is set.
 	Memory int64
-	// Recent is the size in bytes of the cache of recent responses, which answers duplicates. 0 disables it.
+	// Recent is the size in bytes of the cache of recent responses, which is used to answer duplicates. 0 disables the
+	// cache.
 	Recent int64
-	// SpoolDir is the directory for unnamed temporary files of large deliveries. "" is the system's default.
+	// SpoolDir is the directory for the unnamed temporary files of large deliveries. "" means the system's default.
 	SpoolDir string
 
-	// Spool buffers stored payloads for deferred processing, decisions and replays. If it is nil, each uses its own
-	// Spool in SpoolDir.
+	// Spool buffers stored payloads for deferred processing, decisions and replays. If it is nil, each of these
+	// operations uses its own Spool in SpoolDir.
 	Spool *Spool
 
 	// NoRoom returns a *NoRoom to refuse deliveries while the database volume is low on space. It may be nil.

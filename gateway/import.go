@@ -19,8 +19,8 @@ import (
 // MaxImportRows is the maximum number of rows imported in one transaction.
 const MaxImportRows = 5000
 
-// NotTheNextRow is the error returned when a batch does not start at the next row of its import. Another run, or a
-// request whose response was lost, has advanced the import.
+// NotTheNextRow is the error returned when a batch does not start at the next row of its import. This happens when the
+// import was advanced by another run, or by a request whose response was lost.
 type NotTheNextRow struct {
 	Rows     int64 // rows of the file already processed
 	Finished bool
@@ -50,11 +50,11 @@ type Importer struct {
 	IsOurs func(organisation string, recipient edi.Party) bool
 }
 
-// ImportTx imports the next batch of an import. It locks the import, the inbox keys and the business keys, in that
-// order. Existing keys are left unchanged. Faulty rows are returned and not stored, and empty rows are skipped.
+// ImportTx imports the next batch of an import. It locks the import, the inbox keys and the document keys, in that
+// order. Existing keys are left unchanged. Invalid rows are reported and not stored, and empty rows are skipped.
 //
 // The error is a *NotTheNextRow if the batch is out of order, dedup.ErrNoImport if the import does not exist, and
-// ErrBusy if a delivery holds one of the keys beyond the lock timeout.
+// ErrBusy if a delivery keeps one of the keys locked for longer than the lock timeout.
 func (i Importer) ImportTx(ctx context.Context, tx pgx.Tx, id uuid.UUID, rows ImportRows) (dedup.Import, []ImportFault, error) {
 	im, err := dedup.LockImportTx(ctx, tx, id)
 	if err != nil {

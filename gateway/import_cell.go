@@ -52,7 +52,7 @@ func normaliseCells(row *ImportRow) error {
 			return rowFault(c.Name, "%s is a spreadsheet error, not a value: export the file again", v)
 		case slices.Contains(identifierColumns, c.Name) && reformattedNumber.MatchString(v) && v == strings.TrimSpace(*cell):
 			return rowFault(c.Name, `%s looks like a number reformatted by a spreadsheet: format the column as text `+
-				`and export it again, or write '%[1]s if the value is correct`, v)
+				`and export it again, or, if the value is correct, prefix it with an apostrophe: '%[1]s`, v)
 		case slices.Contains(keywordColumns, c.Name):
 			v = strings.ToLower(v)
 		}

@@ -29,11 +29,11 @@ func (k *importEntry) interchangeKey(id string, p *partners.Partner, check envel
 		return nil
 	}
 	if s.ControlReference == "unreliable" {
-		return rowFault("message_id", "keys of %s must be sha256: followed by the payload digest, because its "+
-			"control_reference is unreliable", p.ID)
+		return rowFault("message_id", "keys of partner %s must be \"sha256:\" followed by the payload digest, because its "+
+			"control_reference setting is unreliable", p.ID)
 	}
 	if len(id) > dedup.MaxKey {
-		return rowFault("message_id", "has %d bytes; write a key longer than %d bytes as sha256: followed by its digest", len(id), dedup.MaxKey)
+		return rowFault("message_id", "has %d bytes; a key longer than %d bytes must be written as \"sha256:\" followed by its digest", len(id), dedup.MaxKey)
 	}
 	parts, ok := splitKey(id)
 	if !ok {
@@ -109,7 +109,7 @@ func (k *importEntry) transportKey(id string, p *partners.Partner) error {
 		return nil
 	}
 	if len(id) > dedup.MaxKey {
-		return rowFault("message_id", "has %d bytes; write a key longer than %d bytes as sha256: followed by its digest", len(id), dedup.MaxKey)
+		return rowFault("message_id", "has %d bytes; a key longer than %d bytes must be written as \"sha256:\" followed by its digest", len(id), dedup.MaxKey)
 	}
 	parts, ok := splitKey(id)
 	if !ok || len(parts) != 3 || !slices.Contains(importTransports, parts[0]) || parts[1] == "" || parts[2] == "" {

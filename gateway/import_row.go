@@ -48,7 +48,7 @@ type ImportRow struct {
 	PayloadSHA256 string `json:"payload_sha256,omitempty"` // digest of the interchange or transport payload
 	ReceivedAt    string `json:"received_at,omitempty"`
 
-	// Unread is the reason why the line could not be parsed. If it is set, the row is reported as faulty.
+	// Unread is the reason why the line could not be parsed. If it is set, the row is reported as invalid.
 	Unread string `json:"unread,omitempty"`
 }
 
@@ -218,7 +218,7 @@ func (k *importEntry) interchange(row *ImportRow, p *partners.Partner, check env
 		{"recipient", row.Recipient, "UNB 0010 or ISA08"}, {"reference", row.Reference, "UNB 0020 or ISA13"},
 	} {
 		if needed.value == "" {
-			return rowFault(needed.column, "is missing: give %s, or message_id", needed.what)
+			return rowFault(needed.column, "is missing: expected %s; alternatively, give the whole key in message_id", needed.what)
 		}
 	}
 	switch row.Syntax {
@@ -238,11 +238,11 @@ func (k *importEntry) interchange(row *ImportRow, p *partners.Partner, check env
 	}
 	s := keyShape(p.Policy)
 	if s.ControlReference == "unique_per_day" && ic.Date == "" {
-		return rowFault("date", "is missing: with control_reference: unique_per_day, the interchange date is part of the key")
+		return rowFault("date", "is missing: the partner's control_reference setting is unique_per_day, so the interchange date is part of the key")
 	}
 	if s.ControlReference == "unreliable" {
 		if k.digest == nil {
-			return rowFault("payload_sha256", "is missing: with control_reference: unreliable, the digest is the key")
+			return rowFault("payload_sha256", "is missing: the partner's control_reference setting is unreliable, so the digest is the key")
 		}
 		ic.PayloadSHA256 = *k.digest
 	}

@@ -144,7 +144,7 @@ func TestImportRowFaults(t *testing.T) {
 		{envelope(func(r *gateway.ImportRow) { r.Partner, r.Sender, r.Date = "daily", "9520001000034", "20.11." }), "date", "must be a date like"},
 		{envelope(func(r *gateway.ImportRow) { r.Partner, r.Sender = "constant", "9520001000041" }), "payload_sha256", "the digest is the key"},
 		{in(key("unb:9520001000034:14:9520002000019:14:REF1"), func(r *gateway.ImportRow) { r.Partner = "daily" }), "message_id", "has 6 parts, but keys of daily have 7: unb:[test:]sender:qualifier:recipient:qualifier:reference:date as CCYYMMDD"},
-		{in(key("unb:9520001000041:14:9520002000019:14:REF1"), func(r *gateway.ImportRow) { r.Partner = "constant" }), "message_id", "keys of constant must be sha256:"},
+		{in(key("unb:9520001000041:14:9520002000019:14:REF1"), func(r *gateway.ImportRow) { r.Partner = "constant" }), "message_id", `keys of partner constant must be "sha256:"`},
 		{in(key("unb:9520001000034:14:9520002000019:14:REF1:today"), func(r *gateway.ImportRow) { r.Partner = "daily" }), "message_id", `ends in "today"`},
 		{key("isa:14:9520001000010:ZZ:NORTH:116"), "message_id", "ISA13 must have nine digits"},
 		{key("edifact:1"), "message_id", "must begin with unb:, isa: or sha256:"},

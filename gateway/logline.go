@@ -20,7 +20,7 @@ type Line struct {
 	Took      time.Duration
 	MessageID string // used if there is no receipt
 
-	Signer string   // label of the partner's certificate that signed it
+	Signer string   // label of the partner certificate that signed the message
 	Notes  []string // tolerated irregularities
 
 	Receipt *Receipt // nil if the delivery failed with Reason or Err
@@ -33,8 +33,8 @@ type Line struct {
 // maxLoggedKeys bounds the keys and rules listed in a log line.
 const maxLoggedKeys = 8
 
-// Outcome returns the outcome label: a word from Answers or, without a receipt, tested, busy, crowded, refused or
-// failed.
+// Outcome returns the outcome label. It is a Word from Answers if there is a receipt, and otherwise "tested", "busy",
+// "crowded", "refused" or "failed".
 func (l *Line) Outcome() string {
 	var r *Rejection
 	switch {
@@ -52,7 +52,7 @@ func (l *Line) Outcome() string {
 	return "failed"
 }
 
-// Write logs the line. Internal failures are errors, and rejections are warnings.
+// Write logs the line. Internal failures are logged as errors, and rejections as warnings.
 func (l *Line) Write(ctx context.Context, log *slog.Logger) {
 	level, outcome := slog.LevelInfo, l.Outcome()
 	switch {

@@ -76,7 +76,7 @@ func (m *Metrics) Enter(transport string) (leave func()) {
 	return g.Dec
 }
 
-// Count records a delivery whose response was sent at now.
+// Count records a delivery. now is the time at which its response was sent.
 func (m *Metrics) Count(l *Line, now time.Time) {
 	if m == nil {
 		return

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// TurnedAway counts the requests that this process refused, for one reason, without a receipt. Most are not
-// journalled, so that unauthenticated clients cannot load the database, but operators need them when connecting a
-// partner.
+// TurnedAway counts the requests that this process refused without a receipt for one particular reason. Most such
+// requests are not recorded in the journal, so that unauthenticated clients cannot put load on the database. Operators
+// still need to see them when setting up a partner's connection.
 type TurnedAway struct {
 	Transport string    `json:"transport"`
 	Reason    string    `json:"reason"`
@@ -38,8 +38,8 @@ func (t *refusalCounters) note(l *Line, reason string, now time.Time) {
 	t.by[l.attributedPartner()] = list
 }
 
-// TurnedAway returns the refusals under a partner's name since the process started, latest first. UnknownPartner
-// selects those that name no configured partner.
+// TurnedAway returns the refusals of requests that claimed to be from partner since the process started, latest first.
+// Pass UnknownPartner to select the requests that named no configured partner.
 func (m *Metrics) TurnedAway(partner string) []TurnedAway {
 	if m == nil {
 		return nil

@@ -31,12 +31,12 @@ type Effect int
 const (
 	None       Effect = iota // a duplicate: do nothing
 	Process                  // validate and post every message
-	Redo                     // process the dead and rejected messages again
-	Complete                 // absorb the messages that have taken effect, and process the rest
+	Redo                     // reprocess the dead and rejected messages
+	Complete                 // treat messages that have already taken effect as duplicates, and process the rest
 	Adopt                    // record the digest in the imported variant
-	Absorb                   // store the interchange as accepted, with every message absorbed
-	Quarantine               // store it unprocessed and open an alert
-	Join                     // count another reception of a known drift
+	Absorb                   // store the interchange as accepted, and treat every message as a duplicate
+	Quarantine               // store the interchange without processing it, and open an alert
+	Join                     // count another delivery of a known drift
 )
 
 // Prepared reports whether the effect needs the parsed interchange.
@@ -63,27 +63,29 @@ type Arrival struct {
 	ContentVersion int16
 	Date           string        // the interchange date, CCYYMMDD; empty if unknown
 	Messages       []edi.Message // in order; nil until the interchange is parsed
-	SameContentAs  string        // drift class (formatting or envelope) if the current variant has the same content
+	SameContentAs  string        // drift class (formatting or envelope) if the content matches the current variant
 
 	Policy     *partners.Policy
 	Window     time.Duration // the owner's dedup_window
-	KnownSince time.Time     // keys from before this time may have been purged under a shorter window
+	KnownSince time.Time     // keys older than this may have been purged while a shorter window applied
 	Connected  time.Time
 	Now        time.Time
 	Revision   dedup.Revision
 
-	// Replay marks an operator's replay, which neither counts as an attempt nor is limited by the attempts left.
+	// Replay marks a replay by an operator. A replay does not count as an attempt, and is allowed even if no attempts
+	// remain.
 	Replay bool
 
 	// Worker marks deferred processing, which touches only pending messages.
 	Worker bool
 
-	// KnownTransport is set if the delivery's transport ID has carried these bytes before. An unknown interchange is
-	// then a purged one, not a new one (rule T3).
+	// KnownTransport is set if these bytes have arrived under the same transport ID before. In that case an unknown
+	// interchange is not new, but has been purged (rule T3).
 	KnownTransport bool
 }
 
-// Row is a rule of the outcome table. Name labels it in the journal; Found, Then and Answer are its documentation.
+// Row is a rule of the outcome table. Name identifies the rule in the journal; Found, Then and Answer describe it in
+// the documentation.
 type Row struct {
 	Name    string
 	Found   string
@@ -97,15 +99,15 @@ type Row struct {
 }
 
 // Interchanges is the outcome table for an interchange with payload digest D that arrives under key K. The first rule
-// that matches applies. This is where drift is decided: I13 takes every unknown digest under a known key that no
-// earlier rule explains. In a rule's predicate, k is nil if the key is unknown and v is nil if D is.
+// that matches applies. This table detects drift: rule I13 matches every unknown digest under a known key, unless an
+// earlier rule has matched. In a rule's predicate, k is nil if the key is unknown, and v is nil if D is unknown.
 var Interchanges = []Row{
 	{Name: "T3", id: ruleCarriedBefore, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is unknown under K, but the transport ID has carried it", Then: "none", Answer: "stored for the transport ID",
+		Found: "D is unknown under K, but has arrived under the same transport ID before", Then: "none", Answer: "stored for the transport ID",
 		fits: func(a *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return a.KnownTransport && v == nil }},
 	{Name: "I1", id: ruleOutsideWindow, Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
-		Found: "D is unknown; K is unknown or has only variants that this rule quarantined; the interchange date is before `dedup_window` " +
-			"but not before the partner was created",
+		Found: "D is unknown; K is unknown or has only variants that this rule quarantined; the interchange date is older than `dedup_window` " +
+			"but not earlier than the partner's creation",
 		Then: "quarantine; alert `original_purged`", Answer: "per `on_drift`",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && (k == nil || onlyPurgeDrifts(k)) && a.outsideWindow()
@@ -135,10 +137,10 @@ var Interchanges = []Row{
 			return unfinished(v) && v.Epoch == k.Epoch && containsEffective(k, len(v.Messages), digestsOf(v)) && hasDead(v)
 		}},
 	{Name: "I6", id: ruleFailedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is partly accepted, rejected or dead", Then: "none", Answer: "stored; `replaced` if D only ever got 503",
+		Found: "D is partly accepted, rejected or dead", Then: "none", Answer: "stored; `replaced` if every response to D was 503",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return unfinished(v) }},
 	{Name: "I7", id: ruleKnownDrift, Verdict: Drift, Effect: Join, Reply: AsStored,
-		Found: "D is quarantined", Then: "count it on the alert", Answer: "stored",
+		Found: "D is quarantined", Then: "count the delivery on the alert", Answer: "stored",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Quarantined
 		}},
@@ -169,7 +171,7 @@ var Interchanges = []Row{
 			return v == nil && k != nil && k.Current().State == dedup.Accepted && sameContent(a, k.Current()) && slices.Contains(a.Policy.Absorb, a.SameContentAs)
 		}},
 	{Name: "I12", id: ruleReuse, Verdict: Reuse, Effect: Process, Reply: ByOutcome,
-		Found: "D and its content digest are unknown; K was last used before `reuse_after` (default: off); " +
+		Found: "D and its content digest are unknown; K has been unused for longer than `reuse_after` (default: off); " +
 			"nothing is quarantined, dead, pending or held",
 		Then: "start a new epoch; process", Answer: "by result",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
@@ -181,7 +183,7 @@ var Interchanges = []Row{
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool { return v == nil && k != nil }},
 }
 
-// Judge returns the rule that applies to a under key k, which is nil if the key is unknown.
+// Judge returns the rule that applies to arrival a under key k. Pass a nil k if the key is unknown.
 func Judge(a *Arrival, k *dedup.Key) *Row {
 	var v *dedup.Variant
 	if k != nil {

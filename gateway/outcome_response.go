@@ -9,7 +9,7 @@ type Answer int16
 // The responses; see "Responses" in docs/reference/outcomes.md.
 const (
 	ToldAccepted         Answer = iota + 1 // the interchange was accepted in full
-	ToldPartly                             // some messages were rejected, and none is dead
+	ToldPartly                             // some messages were rejected, but none failed in processing
 	ToldRejected                           // the interchange was rejected, but its envelope could be parsed
 	ToldUnreadable                         // the payload was rejected because its envelope could not be parsed
 	ToldDrift                              // the payload was quarantined as drift and reported as an error (on_drift: reject)
@@ -20,10 +20,10 @@ const (
 	ToldDeadRefused                        // processing of a message failed, and no attempts remain (on_dead: refuse)
 	ToldSenderNotAllowed                   // the authenticated partner may not use this sender address
 	ToldUnsupported                        // the message type is not enabled for the partner
-	ToldReplaced                           // the payload only ever received 503, and different content has since been processed (I6)
+	ToldReplaced                           // the payload was only ever answered with 503, and different content has since been processed (I6)
 	ToldEmpty                              // the payload is empty
-	ToldFaulty                             // a known partner's payload failed verification; journalled without a key
-	ToldUnproven                           // the sender failed to authenticate as the partner it names; journalled without a key
+	ToldFaulty                             // a known partner's payload failed verification; recorded in the journal without a key
+	ToldUnproven                           // the sender failed to authenticate as the partner it claimed to be; recorded without a key
 )
 
 // Told describes how each transport expresses an Answer.
@@ -74,8 +74,8 @@ func (a Answer) positive() bool {
 	return s >= 200 && s < 300
 }
 
-// Overall returns the HTTP response to a whole delivery: that of the first item with the highest-ranking status, in
-// the order 503, 422, 403, 202, 201.
+// Overall returns the HTTP response to a whole delivery. It is the response of the first item that has the
+// highest-ranking status. From highest to lowest, the statuses rank 503, 422, 403, 202, 201.
 func Overall(items []Item) Answer {
 	best, rank := ToldUnreadable, -1
 	for _, it := range items {

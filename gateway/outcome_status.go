@@ -7,11 +7,11 @@ import (
 )
 
 // Settle assigns a status to each message of v, which must already be a variant of k. found holds the result of
-// validating each message. If again is set, only the messages that rule I4 reprocesses change. A message that was
-// posted, absorbed or held under the key in any epoch is absorbed.
+// validating each message. If again is set, Settle changes only the messages that rule I4 reprocesses. A message that
+// was already posted, absorbed or held under the key, in any epoch, is absorbed as a duplicate.
 //
-// A valid message becomes Pending if its processing is deferred, as does one whose handler failed while a worker has
-// attempts left. A message that becomes Posted must still pass the document key check.
+// A valid message becomes Pending if its processing is deferred, or if its handler failed in a worker and attempts
+// remain. A message that becomes Posted must still pass the document key check.
 func Settle(a *Arrival, k *dedup.Key, v *dedup.Variant, found []dedup.Fate, again bool) {
 	taken := make([]bool, len(v.Messages))
 	done := processedMessages(k, v)
@@ -156,8 +156,8 @@ func incrementAttempts(n uint8) uint8 {
 	return n + 1
 }
 
-// Tell returns the response for a processed variant. unsupported says that every rejected message is of a type that
-// the partner may not send.
+// Tell returns the response for a processed variant. unsupported indicates that every rejected message is of a type
+// that the partner is not allowed to send.
 func Tell(a *Arrival, v *dedup.Variant, unsupported bool) Answer {
 	switch v.State {
 	case dedup.Accepted, dedup.Superseded, dedup.Imported:

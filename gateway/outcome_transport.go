@@ -21,7 +21,7 @@ const (
 	ToInterchanges TransportThen = iota // apply the interchange rules
 	SameTransport                       // apply the interchange rules, but never treat an interchange as new
 	Noted                               // apply the interchange rules, and record the difference in a resolved alert
-	JoinTransport                       // count the reception on the open alert and return the stored response
+	JoinTransport                       // count the delivery on the open alert and return the stored response
 	StoredAnswer                        // return the stored response
 	AdoptTransport                      // record the digest; unknown interchanges count as imported
 	TransportDrift                      // quarantine the payload without creating interchange keys
@@ -38,12 +38,12 @@ type TransportRow struct {
 }
 
 // Transports is the outcome table for a payload with digest D that arrives under transport ID T. The first rule that
-// matches applies. T remembers every digest that it has carried.
+// matches applies. Every digest that has arrived under T is recorded.
 var Transports = []TransportRow{
 	{Name: "T1", Found: "T is unknown", Then: ToInterchanges, Text: "interchange rules",
 		id:   ruleNewTransportID,
 		fits: func(_ *TransportArrival, k *dedup.Key, _ *dedup.Variant) bool { return k == nil }},
-	{Name: "T2", Found: "D is an open transport drift", Then: JoinTransport, Text: "count it on the alert; stored response",
+	{Name: "T2", Found: "D is an open transport drift", Then: JoinTransport, Text: "count the delivery on the alert; stored response",
 		id: ruleKnownTransportDrift,
 		fits: func(_ *TransportArrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Quarantined
@@ -53,7 +53,7 @@ var Transports = []TransportRow{
 		fits: func(_ *TransportArrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Refused
 		}},
-	{Name: "T3", Found: "T has carried D", Then: SameTransport,
+	{Name: "T3", Found: "D has arrived under T before", Then: SameTransport,
 		Text: "interchange rules except I1 and I1b: a purged interchange gets T's stored response, as in I6; " +
 			"a part rejected without a key is re-evaluated after settings or rules change",
 		id:   ruleKnownPayload,
@@ -80,7 +80,8 @@ var Transports = []TransportRow{
 		fits: func(_ *TransportArrival, _ *dedup.Key, _ *dedup.Variant) bool { return true }},
 }
 
-// JudgeTransport returns the rule that applies to a under transport key k, which is nil if the ID is unknown.
+// JudgeTransport returns the rule that applies to arrival a under transport key k. Pass a nil k if the transport ID is
+// unknown.
 func JudgeTransport(a *TransportArrival, k *dedup.Key) *TransportRow {
 	var v *dedup.Variant
 	if k != nil {

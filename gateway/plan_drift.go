@@ -148,7 +148,7 @@ func (g *Gateway) planDrift(pl *plan, r *result) error {
 	switch {
 	case purged:
 		c = &comparison{class: compare.OriginalPurged, severity: compare.Medium,
-			words: "dated " + p.ic.Date + ", before the deduplication window: too old to verify whether it was already processed"}
+			words: "dated " + p.ic.Date + ", before the deduplication window: too old to be checked for duplicates"}
 	case c == nil || r.key.Current().SHA256 != c.with:
 		return errRestart // the key changed after the comparison
 	}
@@ -220,5 +220,5 @@ func (g *Gateway) openDrift(pl *plan, r *result, c *comparison, state, reason st
 func (p *part) rawBytes() ([]byte, error) { return p.payload.Slice(p.ic.Offset, p.ic.Length) }
 
 // tooOldToVerify is the detail in the response to an interchange that is quarantined by rule I1.
-const tooOldToVerify = "The interchange is dated before the deduplication window, so it is too old to verify whether it " +
-	"was already processed. It is held for review."
+const tooOldToVerify = "The interchange is dated before the deduplication window, so it is too old to be checked " +
+	"for duplicates. It is held for review."

@@ -55,7 +55,7 @@ func (g *Gateway) planTransportKey(pl *plan) {
 	if pl.noted {
 		pl.drift = &driftChange{opened: true, alert: &dedup.Alert{Partner: in.Partner.ID, ID: g.NewID(), Kind: dedup.KindTransport, MessageID: in.key.ID,
 			State: "auto_resolved", Class: string(compare.DifferentDocument), Severity: string(compare.Info),
-			Headline: "transport ID reused with a different payload", Reason: "rule " + pl.transport.Name + ": decided by interchange key",
+			Headline: "transport ID reused with a different payload", Reason: "rule " + pl.transport.Name + ": the outcome was decided by the interchange key",
 			Original: pl.transportKey.Variants[0].SHA256[:], Digests: [][]byte{slices.Clone(in.SHA256[:])}}}
 	}
 }

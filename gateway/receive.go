@@ -10,9 +10,9 @@ import (
 // Receive processes one delivery and returns its receipt. The receipt is durable: it was committed by this call or,
 // for a duplicate, by the original delivery.
 //
-// Receive returns ErrBusy if another copy of the message is still in progress, ErrCrowded if the partner is over its
-// share of the gateway, and a *Rejection if the delivery was refused before any key was recorded. Any other error is
-// an internal failure, after which the partner can safely send the delivery again.
+// Receive returns ErrBusy if another copy of the message is still in progress, ErrCrowded if the partner has exceeded its
+// share of the gateway's resources, and a *Rejection if the delivery was refused before any key was recorded. Any other
+// error is an internal failure, after which the partner can safely send the delivery again.
 //
 // Cancelling ctx does not stop the work, so that a client that disconnects cannot interrupt a commit. The work is
 // bounded by Gateway.Patience instead.

@@ -103,8 +103,8 @@ func (g *Gateway) cacheResponse(in *deliveryState) {
 	}
 }
 
-// Doubt empties the response cache and disables it until Trust is called. Call it when the database may have been
-// restored to an earlier state, which may lack the cached deliveries.
+// Doubt empties the response cache and disables it until Trust is called. Call Doubt when the database may have been
+// restored to an earlier state, because the cached deliveries may then be missing from the database.
 func (g *Gateway) Doubt() {
 	c := &g.recent
 	c.mu.Lock()

@@ -273,7 +273,7 @@ func (g *Gateway) assignKeys(in *deliveryState) {
 			continue
 		}
 		fault := in.parts[stray].fault
-		p.reject = &Rejection{ToldUnreadable, fault.Code, fmt.Sprintf("Not processed, because the payload is rejected as a whole at byte %d: %s.",
+		p.reject = &Rejection{ToldUnreadable, fault.Code, fmt.Sprintf("The interchange was not processed because an error at byte %d caused the whole payload to be rejected: %s.",
 			fault.Offset-in.textStart, fault.Text)}
 	}
 }
@@ -287,7 +287,7 @@ func (g *Gateway) keyOf(in *deliveryState, p *part) {
 	if owner == nil || !g.MaySpeakFor(in.Partner, owner) {
 		p.reject = &Rejection{ToldSenderNotAllowed, "sender-not-allowed",
 			fmt.Sprintf("Partner %s is not authorised to send interchanges from sender %s. If the address is yours, "+
-				"ask for it to be added to your identifiers.", in.Partner.ID, address(p.ic.Sender))}
+				"ask us to add it to your identifiers.", in.Partner.ID, address(p.ic.Sender))}
 		return
 	}
 	g.assignOwner(in, p, owner)

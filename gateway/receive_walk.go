@@ -15,13 +15,13 @@ const maxInterchanges = 10_000
 // ErrTooMany is returned by Walk for a payload with more than 10,000 interchanges.
 var ErrTooMany = errors.New("too many interchanges")
 
-// Walk splits p into interchanges and calls do for each, in order. Bytes that are not a readable
-// interchange are passed with a fault. The fault is an error if they could hold an interchange, if
-// they are the whole payload, or if o refuses surrounding text. Otherwise it is a warning, or a note
-// for an end-of-file mark.
+// Walk splits p into interchanges and calls do for each, in order. Bytes that do not form a readable interchange are
+// passed to do with a non-nil fault. The fault has error severity if the bytes could contain an interchange, if they
+// make up the whole payload, or if o forbids text around interchanges. Otherwise it is a warning, or a note in the
+// case of an end-of-file mark.
 //
-// An error from do ends the walk and is returned unchanged. Any other error except ErrTooMany means
-// that p could not be read. Walk does not decode gzip or UTF-16; see Decode.
+// An error from do ends the walk and is returned unchanged. Any other error except ErrTooMany means that p could not
+// be read. Walk does not decode gzip or UTF-16; see Decode.
 func Walk(p *edi.Payload, formats []Format, o Reading, do func(f *Format, ic *edi.Interchange, fault *edi.Error) error) error {
 	return walkParts(p, 0, nil, formats, o, do)
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/edigw/edigw/lease"
 )
 
-// Deferred returns the queue of messages that were acknowledged before they were processed, for lease.Workers.
+// Deferred returns the queue of messages that have been acknowledged but not yet processed, for use with
+// lease.Workers.
 func (g *Gateway) Deferred() lease.Source {
 	jobs := dedup.Jobs{Pool: g.Pool}
 	take := func(ctx context.Context, partner string, term time.Duration) (lease.Piece, error) {
@@ -77,8 +78,9 @@ var (
 	errNothingPending = errors.New("the job has no pending messages")
 )
 
-// Do runs the job. A failure counts as an attempt for each pending message, and the last attempt makes them dead
-// letters. A transient error only reschedules the job, unless it persists while the database accepts other work.
+// Do runs the job. A failure counts as an attempt for each pending message, and when the last attempt fails, the
+// messages become dead letters. A transient error reschedules the job without counting an attempt, unless the error
+// persists while the database accepts other work.
 func (x *deferredJob) Do(ctx context.Context) error {
 	err := x.runRecovering(ctx)
 	switch {

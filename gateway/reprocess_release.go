@@ -19,8 +19,9 @@ const (
 	releaseBatch    = 100 // payloads per query
 )
 
-// KeepReleasing calls Release periodically until ctx ends. Decisions and replays release their payloads at once; this
-// catches holds that a partner's delivery ended, and work that a crashed process left behind.
+// KeepReleasing calls Release periodically until ctx ends. Decisions and replays release their payloads immediately.
+// KeepReleasing handles the remaining cases: payloads whose hold was ended by a partner's delivery, and payloads that
+// a crashed process did not release.
 func (g *Gateway) KeepReleasing(ctx context.Context) {
 	periodic.RunDelayed(ctx, releaseInterval, func() {
 		if _, err := g.Release(ctx); err != nil && ctx.Err() == nil {
@@ -29,8 +30,9 @@ func (g *Gateway) KeepReleasing(ctx context.Context) {
 	})
 }
 
-// Release moves payloads that are no longer needed from the held partition to a monthly one, and returns their number.
-// Their retention period starts now. Nothing moves for a partner under legal hold.
+// Release moves payloads that no longer need to be held from the held partition to a monthly partition, and returns
+// how many it moved. Their retention period starts at the time of the move. Payloads of a partner under legal hold are
+// not moved.
 func (g *Gateway) Release(ctx context.Context) (moved int, err error) {
 	var after dedup.HeldPayload
 	for {

@@ -16,14 +16,14 @@ type Letter struct {
 	Digest    []byte // SHA-256 of the payload; nil selects the key's current payload
 }
 
-// Replayed is the result of Replay or Discard. The counts are messages.
+// Replayed is the result of Replay or Discard. The counts are numbers of messages.
 type Replayed struct {
 	Partner   string `json:"partner"`
 	MessageID string `json:"message_id"`
 	SHA256    string `json:"payload_sha256"`
 	Verdict   string `json:"verdict,omitempty"` // retry or re-evaluation
 	State     string `json:"state"`
-	Posted    int    `json:"posted"` // by this call
+	Posted    int    `json:"posted"` // posted by this call
 	Held      int    `json:"held"`   // Held, Refused and Dead are totals after the call
 	Refused   int    `json:"refused"`
 	Dead      int    `json:"dead"`
@@ -32,9 +32,9 @@ type Replayed struct {
 	Dry       bool   `json:"dry_run,omitempty"` // nothing was changed
 }
 
-// Replay processes the dead messages of an interchange again, together with those that were rejected under older
-// settings. It applies rule I4, but neither checks nor counts attempts. With dry, it reports the result and changes
-// nothing. A *Refusal explains why the interchange cannot be replayed.
+// Replay reprocesses the dead messages of an interchange, together with those that were rejected under older settings.
+// It applies rule I4, but ignores the limit on attempts and does not count as an attempt. If dry is set, Replay
+// reports the result and changes nothing. A *Refusal explains why the interchange cannot be replayed.
 func (g *Gateway) Replay(ctx context.Context, l Letter, by Person, dry bool) (*Replayed, error) {
 	x := &replayTask{g.newDeadLetterTask(l, by, dry)}
 	return x.execute(ctx, x)
@@ -151,7 +151,7 @@ func (x *replayTask) explainRefusal() error {
 	case !unfinished(x.v):
 		return refusal(NothingToDo, "the payload is %s: it has no dead messages and none that were rejected under older settings", x.v.State)
 	case x.v.Epoch != x.key.Epoch || !containsEffective(x.key, len(x.v.Messages), digestsOf(x.v)):
-		return refusal(NoLongerFits, "different content has since been accepted under this key, and this payload does not contain it")
+		return refusal(NoLongerFits, "this payload lacks messages that have since been accepted under the same key")
 	}
 	return refusal(NothingToDo, "no message is dead, and the rejected ones were validated under the current settings")
 }

@@ -13,12 +13,13 @@ import (
 	"github.com/edigw/edigw/internal/pgtx"
 )
 
-// Decide applies an operator's decision on a drift alert, in one transaction under the lock of the alert's key. If the
-// decision posts, replaces or cancels an invoice and the partner's four_eyes setting requires dual approval, it is
-// stored as a proposal instead.
+// Decide applies an operator's decision on a drift alert. It runs in one transaction that locks the alert's key. If
+// the decision posts, replaces or cancels an invoice and the partner's four_eyes setting requires dual approval, the
+// decision is stored as a proposal instead.
 //
-// A *Refusal explains why the decision was not applied, and ErrBusy means that the key is in use. No error leaves a
-// change behind, unless the response to COMMIT was lost; the alert then shows whether the decision was applied.
+// A *Refusal explains why the decision was not applied, and ErrBusy means that the key is in use. If Decide returns an
+// error, nothing has changed, unless the response to COMMIT was lost. In that case the alert shows whether the
+// decision was applied.
 func (g *Gateway) Decide(ctx context.Context, d Decision) (*Ruling, error) {
 	if err := checkReason(d.Reason, d.Note); err != nil {
 		return nil, err
@@ -33,8 +34,8 @@ func (g *Gateway) Decide(ctx context.Context, d Decision) (*Ruling, error) {
 	return g.applyDecision(ctx, a, d, Person{})
 }
 
-// Approve applies the proposed decision on an alert, provided that the facts it was based on have not changed. The
-// proposer cannot approve, whatever their role.
+// Approve applies the proposed decision on an alert, provided that the facts it was based on have not changed. Users
+// cannot approve their own proposals, whatever their role.
 func (g *Gateway) Approve(ctx context.Context, alert uuid.UUID, by Person) (*Ruling, error) {
 	return g.ApproveSeen(ctx, Approval{Alert: alert, By: by})
 }
@@ -140,10 +141,10 @@ func (x *decisionTask) selectVariant(k *dedup.Key) (*dedup.Variant, error) {
 	case x.d.Digest != nil:
 		return nil, refusal(WhichPayload, "the alert has no undecided payload with digest %x", x.d.Digest)
 	case len(open) > 1 && (x.row.Kind == dedup.KindTransport || x.row.Posts):
-		return nil, refusal(WhichPayload, "the alert has %d undecided payloads: specify the digest of one", len(open))
+		return nil, refusal(WhichPayload, "the alert has %d undecided payloads: specify one of them by its digest", len(open))
 	case len(open) > 1 && x.d.Payloads != len(open): // never reject a payload that the operator has not seen
 		return nil, refusal(WhichPayload,
-			"the alert has %d undecided payloads: specify the digest of one, or confirm that the decision covers %[1]d payloads", len(open))
+			"the alert has %d undecided payloads: specify one of them by its digest, or confirm that the decision covers %[1]d payloads", len(open))
 	}
 	return open[0], nil
 }

@@ -17,7 +17,8 @@ import (
 
 const awaitingApproval = "awaiting_approval" // state of an alert with a proposal
 
-// Assign assigns an undecided drift alert to a person, which puts it in review. An empty name unassigns it.
+// Assign assigns an undecided drift alert to a person and marks the alert as in review. An empty name removes the
+// assignment.
 func (g *Gateway) Assign(ctx context.Context, alert uuid.UUID, to string, by Person) (*Ruling, error) {
 	return g.updateAlert(ctx, alert, by, "drift.assigned", func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
 		if a.Assignee = to; a.State != awaitingApproval {
@@ -29,12 +30,13 @@ func (g *Gateway) Assign(ctx context.Context, alert uuid.UUID, to string, by Per
 }
 
 // Withdraw removes the proposal that awaits approval, on behalf of its proposer or of someone who declines to approve
-// it. The note says why.
+// it. The note gives the reason.
 func (g *Gateway) Withdraw(ctx context.Context, alert uuid.UUID, note string, by Person) (*Ruling, error) {
 	return g.WithdrawSeen(ctx, alert, nil, note, by)
 }
 
-// WithdrawSeen is like Withdraw, but refuses unless the proposal was made at the given time. nil accepts any proposal.
+// WithdrawSeen is like Withdraw, but refuses unless the proposal was made at the given time. If proposed is nil, any
+// proposal is withdrawn.
 func (g *Gateway) WithdrawSeen(ctx context.Context, alert uuid.UUID, proposed *time.Time, note string, by Person) (*Ruling, error) {
 	return g.updateAlert(ctx, alert, by, "drift.withdrawn", func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
 		switch {
@@ -120,7 +122,7 @@ func undecidedState(a *dedup.Alert) string {
 func checkDecidable(a *dedup.Alert) error {
 	switch {
 	case a.State == awaitingApproval:
-		return refusal(AwaitsApproval, "%s has proposed %s; approve or withdraw that proposal first", a.Proposed.By, a.Proposed.Decision)
+		return refusal(AwaitsApproval, "%s has proposed the decision %s; approve or withdraw that proposal first", a.Proposed.By, a.Proposed.Decision)
 	case !a.Undecided():
 		return alreadyDecided(a)
 	}
@@ -141,7 +143,7 @@ func checkApprovable(a *dedup.Alert, by Person) error {
 
 func alreadyDecided(a *dedup.Alert) *Refusal {
 	if a.Decided != nil {
-		return refusal(AlreadyDecided, "%s has already decided %s", a.Decided.By, a.Decided.Decision)
+		return refusal(AlreadyDecided, "%s has already made the decision %s", a.Decided.By, a.Decided.Decision)
 	}
 	return refusal(AlreadyDecided, "the alert is closed: %s", a.Reason)
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// Maker is someone who took part in issuing the token or sign-in link that authenticated a person, and who could
-// therefore act as that person.
+// Maker is someone who took part in issuing a user's token or sign-in link, and who could therefore impersonate that
+// user.
 type Maker struct {
 	Name    string    `json:"name"`
 	At      time.Time `json:"at"`
@@ -38,11 +38,11 @@ func checkIndependentApprover(a *dedup.Alert, approver Person) error {
 	behind := func(name string, p Person) bool {
 		return slices.ContainsFunc(p.Makers, func(m Maker) bool { return sameName(m.Name, name) && !m.At.Before(a.Opened) })
 	}
-	const gave = "%s gave %s access (a token or a sign-in link) after this drift was opened, so one person could be behind both proposal and approval: %s"
+	const gave = "%s gave %s access (a token or a sign-in link) after this drift was opened, so one person could be acting as both proposer and approver: %s"
 	const otherAccess = "ask another approver, or get new access from another administrator"
 	switch {
 	case behind(proposer.Name, approver) && slices.ContainsFunc(approver.Makers, func(m Maker) bool { return m.Machine && sameName(m.Name, proposer.Name) }):
-		return refusal(SamePerson, gave, proposer.Name, approver.Name, "withdraw the proposal and have it made under a personal account")
+		return refusal(SamePerson, gave, proposer.Name, approver.Name, "withdraw the proposal and submit it again from a personal account")
 	case behind(proposer.Name, approver):
 		return refusal(SamePerson, gave, proposer.Name, approver.Name, otherAccess)
 	case behind(approver.Name, proposer):

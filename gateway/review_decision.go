@@ -36,8 +36,8 @@ type DecisionRow struct {
 	Current string // effect on the key's current variant
 	Copies  string // response to later duplicates
 
-	Posts           bool // allowed only if every message can be posted or deduplicated
-	Notifies        bool // always notifies the partner; otherwise only after a positive response
+	Posts           bool // allowed only if every message can be posted or is a duplicate
+	Notifies        bool // the partner is always notified; if false, only if it got a positive response
 	WithoutOriginal bool // also applies if the original has been purged (rule I1)
 }
 
@@ -127,22 +127,24 @@ type Decision struct {
 	Choice Choice
 	// Digest selects one of the alert's payloads. nil selects the only undecided one.
 	Digest []byte
-	// Payloads is the number of undecided payloads that the operator saw. A rejection without a Digest covers all of
-	// them, provided that the number still matches.
+	// Payloads is the number of undecided payloads that the operator saw. A rejection without a Digest applies to all
+	// of them, provided that the alert still has that number of undecided payloads.
 	Payloads int
 	Reason   string // a code from DecisionReasons
 	Note     string
 	By       Person
 	// DryRun performs the decision and rolls it back, even if it would need approval.
 	DryRun bool
-	// Basis is Ruling.Basis of an earlier dry run. If it is set, the decision is refused unless it has the same basis.
+	// Basis is the Ruling.Basis of an earlier dry run. If it is set, the decision is refused if the state has changed
+	// since that dry run.
 	Basis string
 }
 
 // Approval is a second person's approval of a proposed decision.
 type Approval struct {
 	Alert uuid.UUID
-	// Proposed is the time of the proposal that the approver saw; any other proposal is refused. nil accepts any.
+	// Proposed is the time of the proposal that the approver saw. The approval is refused if the current proposal has
+	// a different time. If Proposed is nil, any proposal is approved.
 	Proposed *time.Time
 	By       Person
 	DryRun   bool
@@ -151,17 +153,17 @@ type Approval struct {
 // Ruling is the result of a decision.
 type Ruling struct {
 	Alert     uuid.UUID   `json:"alert_id"`
-	State     string      `json:"state"`               // of the alert; awaiting_approval if the decision was only proposed
+	State     string      `json:"state"`               // the alert's state; awaiting_approval if the decision was only proposed
 	Posted    int         `json:"posted"`              // documents posted
 	Replaced  int         `json:"superseded"`          // documents superseded
 	Cancelled int         `json:"cancelled"`           // documents cancelled
-	Absorbed  int         `json:"absorbed"`            // messages deduplicated
+	Absorbed  int         `json:"absorbed"`            // messages recognised as duplicates
 	Notices   int         `json:"notices"`             // notices queued for the partner
 	Advices   int         `json:"advices,omitempty"`   // APERAK or 824 messages queued
 	Documents []uuid.UUID `json:"documents,omitempty"` // the first 100 posted documents
-	Needs     string      `json:"needs,omitempty"`     // the next step, for people to read
-	DryRun    bool        `json:"dry_run,omitempty"`   // nothing was changed; the counts assume any required approval
-	Basis     string      `json:"basis,omitempty"`     // of a dry run: a digest of the state it found
+	Needs     string      `json:"needs,omitempty"`     // a human-readable description of the next step
+	DryRun    bool        `json:"dry_run,omitempty"`   // nothing was changed; the counts assume that any required approval is given
+	Basis     string      `json:"basis,omitempty"`     // for a dry run, a digest of the state that it found
 }
 
 // RefusalCode classifies a Refusal.
@@ -204,7 +206,7 @@ func (r *Refusal) quoting(findings, format string, args ...any) *Refusal {
 	return r
 }
 
-// WithoutValues returns a copy without quoted findings, for users who may not see payload values.
+// WithoutValues returns a copy of r that quotes no findings, for users who are not allowed to see payload values.
 func (r *Refusal) WithoutValues() *Refusal {
 	out := &Refusal{Code: r.Code, Why: append([]string(nil), r.Why...)}
 	for i, why := range r.bare {
@@ -226,7 +228,7 @@ func (r *Refusal) orNil() error {
 // maxWhy bounds the reasons in the text of the error.
 const maxWhy = 10
 
-// Error returns the first reasons, separated by semicolons.
+// Error returns the first few reasons, separated by semicolons.
 func (r *Refusal) Error() string {
 	if n := len(r.Why); n > maxWhy {
 		return fmt.Sprintf("%s; and %d more", strings.Join(r.Why[:maxWhy], "; "), n-maxWhy)

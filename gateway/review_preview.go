@@ -61,7 +61,8 @@ type Carried struct {
 	Document           *documents.Document // nil if the message could not be mapped
 }
 
-// Carries reads a payload under the partner's current settings, as a decision would, and calls each for every message.
+// Carries reads a payload with the partner's current settings, as Decide would, and calls the function each for every
+// message.
 func (g *Gateway) Carries(partner string, text []byte, each func(Carried)) error {
 	owner := cmp.Or(g.Partner(partner), &partners.Partner{}) // defaults if it is no longer configured
 	payload, read, n := edi.Bytes(text), readingOf(owner), 0
@@ -84,8 +85,8 @@ func (g *Gateway) Carries(partner string, text []byte, each func(Carried)) error
 	})
 }
 
-// Interchanges returns the interchanges of a payload, numbered as by Carries. For an unreadable interchange, only its
-// position and digest are set.
+// Interchanges returns the interchanges of a payload, in the order in which Carries numbers them. For an unreadable
+// interchange, only its position and digest are set.
 func (g *Gateway) Interchanges(partner string, text []byte) (list []*edi.Interchange, err error) {
 	read := readingOf(cmp.Or(g.Partner(partner), &partners.Partner{}))
 	err = Walk(edi.Bytes(text), g.Formats, read, func(_ *Format, ic *edi.Interchange, fault *edi.Error) error {

@@ -81,7 +81,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.expect("anna as operator", exitOK, "open", "drift", "assign", alert)
 
 	o.expect("anna as operator", exitFailed, `reason: "because" is not one of sent_by_mistake`, "drift", "decide", alert, "--decision", "replace", "--reason", "because")
-	o.expect("anna as operator", exitFailed, "RG-1 was already posted with different content", "drift", "decide", alert, "--decision", "process_as_new", "--reason", "number_reused")
+	o.expect("anna as operator", exitFailed, "a different version of document RG-1 was already posted", "drift", "decide", alert, "--decision", "process_as_new", "--reason", "number_reused")
 	o.expect("anna as operator", exitOK, "awaiting_approval: 0 posted", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected", "--note", "by phone")
 	o.expect("bert", exitFailed, "approve or withdraw that proposal first", "drift", "decide", alert, "--decision", "keep_original", "--reason", "corrected")
 	o.expect("bert", exitOK, "open", "drift", "withdraw", alert, "--note", "not yet")
@@ -93,7 +93,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.tokens["anna as admin"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "ANNA", "--role", "admin", "--label", "third").out)
 	o.expect("anna as admin", exitFailed, "a different person must approve", "drift", "approve", alert)
 	o.expect("bert", exitOK, "resolved: 1 posted, 1 superseded, 0 cancelled, 0 absorbed, 0 notices", "drift", "approve", alert)
-	o.expect("bert", exitFailed, "anna has already decided replace", "drift", "approve", alert)
+	o.expect("bert", exitFailed, "anna has already made the decision replace", "drift", "approve", alert)
 
 	o.send("200     duplicate", "REF1", "RG-1", "129.01")
 	o.send("200     duplicate", "REF1", "RG-1", "119.01")
