@@ -23,8 +23,8 @@ type Acknowledgements struct {
 	Partner func(id string) *partners.Partner
 	Type    func(syntax string) string // media type of an EDI syntax; see targets.MediaType
 
-	// Expect, Find and Settle track asynchronous MDNs; see outbox.Awaited. Expect stores the acceptable MICs, Find
-	// returns the step that an MDN refers to, and Settle records its result.
+	// Expect, Find and Settle track asynchronous MDNs; see outbox.Awaited. Expect stores the MICs that the MDN may
+	// report, Find returns the outbox step that an MDN refers to, and Settle records the result of that step.
 	Expect func(ctx context.Context, s *outbox.Step, checks []string) error
 	Find   func(ctx context.Context, r outbox.EffectRef) (*outbox.Step, error)
 	Settle func(ctx context.Context, s *outbox.Step, said error) error
@@ -79,8 +79,8 @@ func (a *Acknowledgements) post(ctx context.Context, s *outbox.Step) error {
 // messageIDSuffix is the suffix of outbound Message-IDs.
 const messageIDSuffix = "@edigw"
 
-// Notify implements Handler.Notify. It verifies an asynchronous MDN against the message that was sent. Anyone can post
-// an MDN, so an unsigned one has no effect if a signed one was requested.
+// Notify implements Handler.Notify. It verifies an asynchronous MDN against the message that was sent. Because anyone
+// can post an MDN, an unsigned MDN has no effect if a signed MDN was requested.
 func (a *Acknowledgements) Notify(ctx context.Context, p *partners.Partner, n *Notification, m *Opened) (awaited bool, why, err error) {
 	id, _ := ParseMessageID(n.Original)
 	text, ours := strings.CutSuffix(id.Plain, messageIDSuffix)

@@ -43,8 +43,8 @@ type Wrapping struct {
 	Envelope      *cms.Envelope
 }
 
-// Wrap builds a message and returns the MIC that its MDN must report (RFC 4130 §7.3.1). For an unsigned message the
-// MIC uses the hash asked.
+// Wrap builds a message and returns the MIC that its MDN must report (RFC 4130 §7.3.1). If the message is unsigned, the
+// MIC is computed with the hash function given in the parameter asked.
 func (w Wrapping) Wrap(content Composed, asked crypto.Hash) (Composed, MIC, error) {
 	c, mics, err := w.wrap(content, asked)
 	if err != nil {

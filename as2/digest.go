@@ -53,8 +53,8 @@ func digestName(h crypto.Hash) string {
 	return ""
 }
 
-// MIC is a message integrity check (RFC 4130 §7.3.1): the digest of the received content, and the algorithm name as
-// the sender spells it.
+// MIC is a message integrity check (RFC 4130 §7.3.1): the digest of the received content, together with the name of the
+// digest algorithm in the sender's spelling.
 type MIC struct {
 	Digest    []byte
 	Algorithm string
@@ -68,14 +68,15 @@ func (m MIC) String() string {
 	return base64.StdEncoding.EncodeToString(m.Digest) + ", " + m.Algorithm
 }
 
-// Equal reports whether two MICs have the same digest and algorithm, however the algorithm is spelled.
+// Equal reports whether two MICs have the same digest and algorithm, regardless of how the algorithm name is spelled.
 func (m MIC) Equal(o MIC) bool {
 	return m.Digest != nil && string(m.Digest) == string(o.Digest) && digestNamed(m.Algorithm) == digestNamed(o.Algorithm)
 }
 
 // ParseMIC parses a Received-content-MIC value.
 //
-// QUIRK: it accepts a comma without a space, a folded or fragmented digest, and any spelling of the algorithm.
+// QUIRK: ParseMIC accepts a comma with no space after it, a digest that is broken up by line folding or spaces, and any
+// spelling of the algorithm name.
 func ParseMIC(value string) (MIC, error) {
 	text, algorithm, _ := strings.Cut(value, ",")
 	text = strings.TrimRight(strings.Join(strings.Fields(text), ""), "=")

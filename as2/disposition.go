@@ -31,7 +31,8 @@ func (d Disposition) Positive() bool {
 
 // ParseDisposition parses a Disposition value.
 //
-// QUIRK: it accepts any letter case and spacing, a missing action mode, and a modifier without its kind.
+// QUIRK: ParseDisposition accepts any letter case and spacing, a missing action mode, and a modifier that is not
+// preceded by a disposition type such as "processed".
 func ParseDisposition(value string) (Disposition, error) {
 	text := value
 	if _, after, ok := strings.Cut(value, ";"); ok {

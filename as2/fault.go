@@ -9,7 +9,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// Fault is a reason for rejecting a message that is reported in its MDN.
+// Fault describes why a message was rejected. It is reported to the partner in the MDN.
 type Fault struct {
 	Reason string // a name from Reasons; used in metrics, the journal and the MDN
 	Detail string // a sentence for the partner
@@ -37,7 +37,7 @@ func (f *Fault) Unwrap() error { return f.Cause }
 type Reason struct {
 	Name     string
 	Kind     string // processed, failed
-	Modifier string // the text after the slash
+	Modifier string // the text after the slash in the Disposition field
 }
 
 // Rejection reasons.

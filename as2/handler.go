@@ -28,43 +28,44 @@ type Handler struct {
 	Client func(*http.Request) (proxy.Client, error)
 	// Receive processes a delivery; see gateway.Gateway.Receive.
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
-	// Keys returns an organisation's keys for a purpose. The first is used for signing. An error is treated as a
-	// transient server error.
+	// Keys returns an organisation's keys for the given purpose. When signing, the handler uses the first key. An error
+	// is treated as a transient server error.
 	Keys func(ctx context.Context, organisation string, purpose Purpose) ([]Key, error)
 	// Leads reports whether text starts with an interchange. If it is nil, every part is treated as EDI.
 	Leads func(text []byte) bool
-	// Notify handles an asynchronous MDN. It reports whether the MDN was expected and, if it does not acknowledge the
-	// message, why. err is a server error. If Notify is nil, no MDN is expected.
+	// Notify handles an asynchronous MDN. The result awaited reports whether the MDN was expected. If the MDN does not
+	// acknowledge the message, the result why gives the reason. A non-nil err indicates a server error. If Notify is
+	// nil, no MDN is expected.
 	Notify func(context.Context, *partners.Partner, *Notification, *Opened) (awaited bool, why, err error)
 	// Admit and Reserve apply admission control; see gateway.Gateway.AdmitUnproved and ReserveUnproved. Either may be
 	// nil.
 	Admit   func(p *partners.Partner, address string) (*gateway.Entry, bool)
 	Reserve func(partner, transportKey string) (release func(), ok bool)
-	// UnknownBy403 answers unknown AS2 names with 403 instead of an unsigned MDN.
+	// UnknownBy403 makes the handler respond to unknown AS2 names with HTTP 403 instead of an unsigned MDN.
 	UnknownBy403 bool
 
 	Spool   *gateway.Spool
 	Limits  Limits
 	Metrics *gateway.Metrics // may be nil
-	Now     func() time.Time // nil is time.Now
-	Log     *slog.Logger     // nil is slog.Default
+	Now     func() time.Time // defaults to time.Now
+	Log     *slog.Logger     // defaults to slog.Default
 
 	memory admission.Limiter // bytes of large messages being decoded
 }
 
-// DefaultMemory is the default of Limits.Memory.
+// DefaultMemory is the default value of Limits.Memory.
 const DefaultMemory = admission.DefaultAS2Decoded
 
 // decodeFactor is the memory that a typical message needs, as a multiple of its size: the body and its decoded form.
 const decodeFactor = 2
 
-// Limits bounds the resources of a message. Zero values select the defaults.
+// Limits bounds the resources used to receive a message. Zero values select the defaults.
 type Limits struct {
-	MaxBody   int64         // body size in bytes; 0 is 2 GiB
-	MaxOpened int64         // size of a message that must be decoded in memory; 0 is 256 MiB, or less if Memory is small
-	Memory    int64         // total bytes for decoding large messages; 0 is 1 GiB
-	Wait      time.Duration // longest wait for Memory; 0 is 2 s
-	Pace      time.Duration // timeout for each 32 KiB of the body; 0 is 30 s
+	MaxBody   int64         // maximum body size in bytes; default 2 GiB
+	MaxOpened int64         // maximum size of a message decoded in memory; default 256 MiB, capped by Memory
+	Memory    int64         // total memory for decoding large messages, in bytes; default 1 GiB
+	Wait      time.Duration // how long a message may wait for memory to become available; default 2 s
+	Pace      time.Duration // timeout for each 32 KiB of the body; default 30 s
 }
 
 func (l Limits) withDefaults() Limits {
@@ -84,7 +85,7 @@ func (l Limits) withDefaults() Limits {
 	return l
 }
 
-// Purpose is the use of a private key, named as in package partners/keys.
+// Purpose identifies what a private key is used for. The values are the same as in package partners/keys.
 type Purpose string
 
 // Key purposes.

@@ -22,15 +22,15 @@ const features = "multiple-attachments, AS2-Reliability"
 // MDN is an outbound message disposition notification (RFC 4130 §7.4).
 type MDN struct {
 	From, To    Name   // AS2-From and AS2-To of the original message
-	Original    string // its Message-ID, byte for byte; empty if it had none
+	Original    string // the original message's Message-ID, byte for byte; empty if it had none
 	Disposition Disposition
 	MIC         MIC      // of the received content; zero if the message could not be decoded
 	Errors      []string // human-readable error sentences
 	Text        string   // human-readable text that precedes Errors
 }
 
-// Render returns the MDN with its header fields, signed with s unless that is nil (RFC 4130 §7.3). The same MDN and
-// signature always give the same bytes.
+// Render returns the MDN with its header fields. If s is not nil, the MDN is signed with it (RFC 4130 §7.3). Rendering
+// the same MDN with the same signature always produces the same bytes.
 func (m MDN) Render(s *cms.Signature) (gateway.Rendered, error) {
 	report := m.report()
 	c := report

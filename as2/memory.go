@@ -19,9 +19,10 @@ const (
 	memoryWait = 2 * time.Second
 )
 
-// Errors of Opener.Room.
+// Errors returned by Opener.Room.
 var (
-	// ErrNoRoom reports that other messages hold the memory that this one needs. A retry may succeed.
+	// ErrNoRoom reports that a message cannot be decoded because other messages are using the memory it needs. A retry
+	// may succeed.
 	ErrNoRoom = errors.New("AS2 decoding memory is in use by other messages")
 	// ErrTooMuch reports that the message needs more memory than a single message may use.
 	ErrTooMuch = errors.New("message exceeds the AS2 decoding memory limit")

@@ -5,16 +5,16 @@ import "strings"
 // longestID is the maximum length of a Message-ID (RFC 4130 §5.3.3).
 const longestID = 998
 
-// MessageID is the sender's ID of a message (RFC 4130 §5.3.3).
+// MessageID is the ID that the sender assigned to a message (RFC 4130 §5.3.3).
 type MessageID struct {
 	Plain string // without angle brackets; used in the transport key
 	Raw   string // as received; echoed in Original-Message-ID
 }
 
-// ParseMessageID parses a Message-ID value. ok is false if it is empty, too long or contains control characters.
+// ParseMessageID parses a Message-ID value. ok is false if the value is empty, too long or contains control characters.
 //
-// QUIRK: senders omit the brackets or the @, or include spaces. RFC 5322 §3.6.4 forbids this, but it is harmless
-// because IDs are only compared.
+// QUIRK: some senders omit the angle brackets or the @, or include spaces. RFC 5322 §3.6.4 forbids this, but it is
+// harmless because the gateway does not interpret IDs and only compares them.
 func ParseMessageID(raw string) (id MessageID, ok bool) {
 	id.Raw = strings.Trim(raw, " \t")
 	id.Plain = id.Raw

@@ -16,7 +16,8 @@ type Name struct {
 
 // ParseName parses an AS2 name. It fails if the name is empty, too long or contains control characters.
 //
-// QUIRK: it accepts unquoted names with spaces, and takes an unterminated quoted name literally.
+// QUIRK: ParseName accepts unquoted names that contain spaces. If a name has an opening quote but no closing quote, the
+// quote is treated as part of the name.
 func ParseName(raw string) (Name, error) {
 	n := Name{Raw: strings.Trim(raw, " \t")}
 	n.Plain = n.Raw
@@ -37,7 +38,7 @@ func ParseName(raw string) (Name, error) {
 	return n, nil
 }
 
-// NameOf returns the Name for plain, quoted only if necessary.
+// NameOf converts an unquoted name to a Name, adding quotes to the Raw form only if they are required.
 func NameOf(plain string) Name {
 	if !strings.ContainsAny(plain, " \"\\") {
 		return Name{plain, plain}

@@ -23,8 +23,8 @@ var errNoNotification = errors.New("the report has no message/disposition-notifi
 
 // ParseReport parses the multipart/report of an MDN (RFC 4130 §7.4.2).
 //
-// QUIRK: it accepts parts in any order, a blank line before the fields, folded or base64-encoded fields, and text
-// before the report.
+// QUIRK: ParseReport accepts parts in any order, a blank line before the fields, folded or base64-encoded fields, and
+// text before the report.
 func ParseReport(report *entity.Entity) (*Notification, error) {
 	m, err := report.Multipart()
 	if err != nil {

@@ -24,19 +24,19 @@ const (
 	defaultMaxBytes = 256 << 20
 )
 
-// Opener decodes one partner's messages and enforces its security policy.
+// Opener decodes messages from one partner and enforces the security policy configured for that partner.
 type Opener struct {
 	Partner *partners.Partner
 	Keys    func() ([]cms.Key, error) // returns the decryption keys; may be nil
-	Leads   func([]byte) bool         // reports whether text starts with an interchange; nil accepts any
+	Leads   func([]byte) bool         // reports whether text starts with an interchange; if nil, all text is accepted
 	Now     time.Time
-	Max     int64 // decompressed size limit in bytes; 0 is 256 MiB
-	// Room reserves n more bytes of memory for as long as the result is in use. Its error, ErrNoRoom or ErrTooMuch,
-	// aborts decoding. If it is nil, memory is unlimited.
+	Max     int64 // decompressed size limit in bytes; default 256 MiB
+	// Room reserves n more bytes of memory for as long as the decoded message is in use. If it returns an error
+	// (ErrNoRoom or ErrTooMuch), decoding is aborted. If Room is nil, memory use is not limited.
 	Room func(n int64) error
 }
 
-// Opened is a decoded message. After a fault it holds whatever was decoded up to that point.
+// Opened is a decoded message. If decoding fails, it holds whatever was decoded up to that point.
 type Opened struct {
 	Parts  []Part         // in order
 	Report *entity.Entity // set if the message is an MDN (RFC 4130 §7.4)
@@ -46,8 +46,8 @@ type Opened struct {
 	Compressed bool
 	Signed     bool
 	Signer     *partners.Certificate // the partner's certificate that verified the signature
-	Shown      []byte                // DER of the certificate in the signature, if it has Signer's key but is a different certificate
-	Hash       crypto.Hash           // of the signature
+	Shown      []byte                // the certificate in the signature (DER), if it differs from Signer but has the same key
+	Hash       crypto.Hash           // digest algorithm of the signature
 	Header     []byte                // MIME header of the signed entity (RFC 8551 §3.5), if it arrived as HTTP headers
 	Entity     []byte                // the signed entity, following Header
 	Opaque     bool                  // Entity is a SignedData with embedded content, in DER or BER
@@ -64,7 +64,7 @@ type Part struct {
 	Type     string // media type
 	Filename string // a label, never a path
 	Body     []byte // decoded
-	EDI      bool   // it starts with an interchange, or Opener.Leads is nil
+	EDI      bool   // the part starts with an interchange, or Opener.Leads is nil
 }
 
 // size returns the total bytes of all parts.
@@ -76,8 +76,8 @@ func (m *Opened) size() (n int64) {
 }
 
 // Open decodes a message. Encryption, compression and a signature may each occur once, in any order (RFC 4130 §5.2,
-// RFC 5402 §3). The error is a *Fault or comes from Keys or Room. Decryption is in place, so Open may overwrite the
-// body.
+// RFC 5402 §3). Any error is either a *Fault or an error returned by Keys or Room. The message is decrypted in place,
+// so Open may overwrite the body.
 func (o *Opener) Open(outer *entity.Entity, wanted Wanted) (*Opened, error) {
 	op := &opening{Opener: o, m: &Opened{}, left: o.Max}
 	if op.left == 0 {

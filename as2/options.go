@@ -15,13 +15,15 @@ type Wanted struct {
 	Async  string // the Receipt-Delivery-Option URL; empty for a synchronous MDN
 	Signed bool   // signed-receipt-protocol names pkcs7-signature
 
-	// MICs lists the supported algorithms of signed-receipt-micalg, in the sender's order and spelling.
+	// MICs lists the algorithms in signed-receipt-micalg that this package supports, in the order and spelling that the
+	// sender used.
 	MICs []string
 
 	// SignedRequired is set if pkcs7-signature is required rather than optional.
 	SignedRequired bool
 
-	// UnknownProtocol and UnknownMICs name required options that are not supported (RFC 4130 §7.5.3), or are empty.
+	// UnknownProtocol and UnknownMICs name any options that the sender requires but this package does not support
+	// (RFC 4130 §7.5.3). They are empty if there are no such options.
 	UnknownProtocol, UnknownMICs string
 }
 

@@ -26,7 +26,7 @@ type Sender struct {
 	Keys func(ctx context.Context, organisation string, purpose Purpose) ([]Key, error)
 	// Client should enforce an egress policy, because the URL is configurable; see targets.Guard.Client.
 	Client *http.Client
-	Now    func() time.Time // nil is time.Now
+	Now    func() time.Time // defaults to time.Now
 }
 
 // Outgoing is a message to send. Retries must use the same MessageID, so that the partner can detect duplicates (RFC
@@ -38,8 +38,8 @@ type Outgoing struct {
 	Subject   string
 	Content   []byte
 
-	// Expect is called with the acceptable MICs before sending a message whose MDN is asynchronous (mdn_to). If it is
-	// nil, a synchronous MDN is requested.
+	// Expect is called before a message that requests an asynchronous MDN (mdn_to) is sent. It receives the MICs that
+	// the MDN may report. If Expect is nil, a synchronous MDN is requested.
 	Expect func(checks []MIC) error
 }
 
@@ -53,13 +53,13 @@ type Sent struct {
 	Certificate  string        // label of that certificate
 }
 
-// Errors of Sender.Send, for use with errors.Is.
+// Errors returned by Sender.Send, for use with errors.Is.
 var (
-	// ErrRefused reports that the partner rejected the content or returned a different MIC. Retrying is pointless.
+	// ErrRefused reports that the partner rejected the content or returned a different MIC. A retry will not succeed.
 	ErrRefused = errors.New("the partner rejected the message")
-	// ErrUnexplained reports a rejection that does not say whether the content is at fault.
+	// ErrUnexplained reports that the partner rejected the message without saying whether its content was the cause.
 	ErrUnexplained = errors.New("the partner rejected the message without a specific reason")
-	// ErrShut reports a rejection that affects every message until one side fixes its configuration.
+	// ErrShut reports a rejection that will recur for every message until one side fixes its configuration.
 	ErrShut = errors.New("the partner rejects messages sent with this configuration")
 	// ErrLost reports that the message was sent but its outcome is unknown.
 	ErrLost = errors.New("the response was lost")

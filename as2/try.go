@@ -29,14 +29,15 @@ type Tried struct {
 	Disposition string   // of the MDN
 	Signed      bool
 	Errors      []string // of the MDN
-	Sound       bool     // the MDN is positive and its MIC matches
+	Sound       bool     // the MDN reports success and its MIC matches
 }
 
 // errNoNames reports that the partner or the organisation has no AS2 name.
 var errNoNames = errors.New("the partner or its organisation has no AS2 name")
 
 // Try simulates a delivery from p without using the network. It signs the payload with a temporary key, encrypts it to
-// the organisation's certificate, decodes it, passes it to receive and verifies the MDN. to is the AS2-To name.
+// the organisation's certificate, decodes it, passes it to the receive function and verifies the resulting MDN. The
+// parameter to gives the AS2-To name.
 func (h *Handler) Try(ctx context.Context, p *partners.Partner, to string, payload []byte, receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)) (*Tried, error) {
 	if len(p.AS2.Names) == 0 || to == "" {
 		return nil, errNoNames

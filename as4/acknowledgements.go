@@ -12,12 +12,12 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Acknowledgements sends functional acknowledgements to partners configured with acknowledge_by: as4. Each is a user
-// message that is retried under the same MessageId until a receipt arrives.
+// Acknowledgements sends functional acknowledgements to partners configured with acknowledge_by: as4. Each
+// acknowledgement is sent as a user message that is retried under the same MessageId until a receipt arrives.
 type Acknowledgements struct {
 	Partner func(id string) *partners.Partner
 	Type    func(syntax string) string // media type of an EDI syntax; see targets.MediaType
-	// Signers returns an organisation's signing keys, most recently activated first. There may be none.
+	// Signers returns an organisation's signing keys, most recently activated first. The list may be empty.
 	Signers func(ctx context.Context, organisation string) ([]*wssec.Signing, error)
 	// Private returns an error if the egress policy forbids a URL; see targets.Guard.Private.
 	Private func(address string) error

@@ -76,7 +76,7 @@ choice:
 	return &named
 }
 
-// TokenForm returns the token reference form for a name in partners.AS4Tokens.
+// TokenForm returns the token reference form that corresponds to name, which is one of partners.AS4Tokens.
 func TokenForm(name string) wssec.TokenForm {
 	switch name {
 	case "pkipath":

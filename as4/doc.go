@@ -3,10 +3,11 @@
 //
 // A message is a SOAP 1.2 envelope with payloads as multipart/related attachments. [Handler] parses the ebMS and
 // WS-Security headers, finds the partner and its P-Mode, decrypts, verifies and decompresses the payloads, passes them
-// to the gateway and returns a signed receipt or error. A duplicate gets the stored receipt if its signed references
-// are the same, and a new receipt otherwise. The MessageIds <x> and x identify the same message.
+// to the gateway and returns a signed receipt or error. A duplicate is answered with the stored receipt if its signed
+// references match those of the original message, and with a new receipt otherwise. Angle brackets around a MessageId
+// are ignored, so <x> and x identify the same message.
 //
 // [Compose] builds outbound messages, and [Sender] sends them and verifies their receipts.
 //
-// The package does not parse EDI or access the database. Pull and split/join are not supported.
+// The package does not parse EDI or access the database. Pull mode and message splitting and joining are not supported.
 package as4

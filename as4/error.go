@@ -9,7 +9,7 @@ import (
 type Error struct {
 	Code   string // for example EBMS:0009
 	Detail string // the problem and its remedy
-	// Reason optionally refines Code in metrics and the journal.
+	// Reason, if set, gives a more specific cause than Code. It is used in metrics and the journal.
 	Reason string
 	// Cause is logged, and never sent to the partner.
 	Cause error

@@ -24,28 +24,28 @@ const Transport = "as4"
 type Handler struct {
 	// ByParties returns the partner for an eb:From and eb:To pair, or nil; see partners.Directory.ByAS4.
 	ByParties func(from, fromType, to, toType string) *partners.Partner
-	// Signers returns an organisation's signing keys, most recently activated first. There may be none.
+	// Signers returns an organisation's signing keys, most recently activated first. The list may be empty.
 	Signers func(ctx context.Context, organisation string) ([]*wssec.Signing, error)
-	// Decrypters returns an organisation's decryption keys. If there are none, encrypted messages get a retryable
-	// error.
+	// Decrypters returns an organisation's decryption keys. If there are none, encrypted messages are answered with a
+	// retryable error.
 	Decrypters func(ctx context.Context, organisation string) ([]wssec.DecryptionKey, error)
 	// Client identifies the client of a request; see proxy.Rule.Of. If it is nil, no proxy is trusted.
 	Client func(*http.Request) (proxy.Client, error)
 	// Receive processes a delivery; see gateway.Gateway.Receive.
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
-	// Admit admits a delivery before its attachments are read; see gateway.Gateway.AdmitUnproved. The sender counts as
-	// unauthenticated at this point, because the envelope may be a replay. It may be nil.
+	// Admit applies admission control to a delivery before its attachments are read; see gateway.Gateway.AdmitUnproved.
+	// The sender counts as unauthenticated at this point, because the envelope may be a replay. Admit may be nil.
 	Admit func(p *partners.Partner, address string) (*gateway.Entry, bool)
-	// Reserve limits concurrent copies of a large message before its attachments are read; see
-	// gateway.Gateway.ReserveUnproved. It may be nil.
+	// Reserve limits how many copies of the same large message are received at once. It is called before the
+	// attachments are read; see gateway.Gateway.ReserveUnproved. Reserve may be nil.
 	Reserve func(partner, transportKey string) (release func(), ok bool)
 
 	Spool   *gateway.Spool
 	Limits  Limits
 	Metrics *gateway.Metrics // may be nil
-	Now     func() time.Time // nil is time.Now
-	NewID   func() uuid.UUID // nil generates UUIDv4
-	Log     *slog.Logger     // nil is slog.Default
+	Now     func() time.Time // defaults to time.Now
+	NewID   func() uuid.UUID // by default, a version 4 UUID is generated
+	Log     *slog.Logger     // defaults to slog.Default
 
 	preAuth  gateway.Crowd     // bytes of requests whose envelope is not yet authenticated
 	parsers  admission.Limiter // envelopes being parsed

@@ -45,7 +45,7 @@ type Property struct {
 	Name, Type, Value string
 }
 
-// PartInfo is eb:PartInfo (core §5.2.2.12) with the properties of AS4 profile §3.1.
+// PartInfo is eb:PartInfo (core §5.2.2.12) with the part properties defined in §3.1 of the AS4 profile.
 type PartInfo struct {
 	Href            string // as received
 	MimeType        string // of the payload before compression
@@ -64,8 +64,8 @@ const (
 	compressionTypeProperty = "CompressionType"
 )
 
-// IsTest reports whether the message addresses the test service (core §5.2.2.8). Test messages are acknowledged but
-// not processed.
+// IsTest reports whether the message is addressed to the test service (core §5.2.2.8). Test messages are acknowledged
+// but not processed.
 func (u *UserMessage) IsTest() bool {
 	return u.Collaboration.Service == TestService && u.Collaboration.Action == TestAction
 }

@@ -14,7 +14,7 @@ import (
 
 // Pusher builds outbound messages from a partner's settings and certificates and the organisation's signing keys.
 type Pusher struct {
-	// Signers returns an organisation's signing keys, most recently activated first. There may be none.
+	// Signers returns an organisation's signing keys, most recently activated first. The list may be empty.
 	Signers func(ctx context.Context, organisation string) ([]*wssec.Signing, error)
 	Now     func() time.Time
 }
@@ -31,9 +31,9 @@ type Outgoing struct {
 // ErrNotConfigured reports missing send settings, a missing certificate or a missing key.
 var ErrNotConfigured = errors.New("AS4 sending is not configured")
 
-// Compose builds a message to p, with the partner's inbound From and To swapped. It also returns the certificates that
-// may sign the receipt; if there are none, the receipt need not be signed. A configuration error wraps
-// ErrNotConfigured.
+// Compose builds a message to partner p. Its From and To parties are the reverse of those configured for messages from
+// p. It also returns the certificates that may sign the receipt; if there are none, the receipt need not be signed. A
+// configuration error wraps ErrNotConfigured.
 func (s Pusher) Compose(ctx context.Context, p *partners.Partner, o Outgoing) (*Composed, []*x509.Certificate, error) {
 	lacks := func(what string) error { return fmt.Errorf("%w: partner %s has no %s", ErrNotConfigured, p.ID, what) }
 	if p.AS4 == nil {

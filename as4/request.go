@@ -13,18 +13,18 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// Limits bounds the resources of a request. Zero values select the defaults.
+// Limits bounds the resources used to receive a request. Zero values select the defaults.
 type Limits struct {
-	MaxBody  int64         // bytes of the request, and of all decompressed payloads together; 0 is 2 GiB
-	MaxRatio int64         // largest compression ratio after the first 16 MiB of output; 0 is 200
-	Pace     time.Duration // timeout for reading up to the end of the envelope, then for each 32 KiB; 0 is 30 s
-	// MaxUnproved bounds the total bytes of requests whose envelope is not yet authenticated. When it is reached, the
-	// address that holds the most gets 503. 0 is a third of Go's memory limit, which is DefaultMaxUnproved if there is
-	// none.
+	MaxBody  int64         // maximum size of the request, and of its decompressed payloads in total; default 2 GiB
+	MaxRatio int64         // maximum compression ratio, enforced after the first 16 MiB of output; default 200
+	Pace     time.Duration // timeout for reading up to the end of the envelope, then for each 32 KiB; default 30 s
+	// MaxUnproved limits the total size in bytes of all requests whose envelope has not yet been authenticated. When
+	// the limit is reached, the client address that is using the most memory receives HTTP 503. The default is a third
+	// of the Go runtime's memory limit, or DefaultMaxUnproved if no memory limit is set.
 	MaxUnproved int64
 }
 
-// Defaults of Limits.
+// Default values for the fields of Limits.
 const (
 	DefaultMaxBody     = 2 << 30
 	DefaultMaxRatio    = 200

@@ -14,10 +14,10 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// Sender sends messages and verifies their receipts. Retry under the same MessageId until there is a response; the
-// receiver eliminates duplicates (AS4 profile §3.2).
+// Sender sends messages and verifies their receipts. The caller should retry with the same MessageId until it gets a
+// response; the receiver eliminates duplicates (AS4 profile §3.2).
 type Sender struct {
-	HTTP *http.Client // nil is a client without a timeout; redirects are never followed
+	HTTP *http.Client // defaults to a client without a timeout; redirects are never followed
 	SHA1 bool         // accept receipts signed with SHA-1
 }
 
@@ -34,7 +34,7 @@ type Answered struct {
 type Refused struct {
 	Errors []ErrorSignal
 	Again  bool // the partner asks for a later retry
-	Proven bool // the response refers to the message, and is signed if receipts must be
+	Proven bool // the response refers to the message, and is signed if signed receipts are required
 }
 
 // Error lists the partner's errors.
@@ -61,11 +61,11 @@ var ErrMissingReceipt = errors.New("EBMS:0301 MissingReceipt")
 // ErrLost reports that the connection ended after the message was sent and before the response arrived.
 var ErrLost = errors.New("the response was lost")
 
-// Send makes one attempt to push a message. signers are the certificates that may sign the receipt; if there are none,
-// it need not be signed.
+// Send makes one attempt to push a message. signers are the certificates that may sign the receipt; if the list is
+// empty, the receipt need not be signed.
 //
-// The error is a *Refused or a network error, or wraps ErrInvalidReceipt, ErrMissingReceipt or ErrLost. Retry after
-// every error except a *Refused without Again.
+// The error is a *Refused or a network error, or wraps ErrInvalidReceipt, ErrMissingReceipt or ErrLost. The caller
+// should retry after any error except a *Refused whose Again field is false.
 func (s Sender) Send(ctx context.Context, address string, c *Composed, signers []*x509.Certificate) (*Answered, error) {
 	body := c.Body()
 	ctx, left := wire.Left(ctx)

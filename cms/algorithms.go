@@ -32,7 +32,7 @@ const (
 var Encryptions = []Encryption{TripleDES, AES128CBC, AES192CBC, AES256CBC, AES128GCM, AES192GCM, AES256GCM, AES128CCM, AES192CCM, AES256CCM}
 
 // Authenticates reports whether the algorithm detects modified ciphertext. If it does not, errors about the decrypted
-// content can act as an oracle until an inner signature has been verified.
+// content can serve an attacker as a decryption oracle until an inner signature has been verified.
 func (e Encryption) Authenticates() bool {
 	for _, c := range ciphers {
 		if c.name == e {
@@ -86,7 +86,7 @@ const (
 	Ed25519  Scheme = "ed25519"
 )
 
-// KeyEncryption is the method that conveys the content key to a recipient.
+// KeyEncryption is the method used to encrypt the content key for a recipient.
 type KeyEncryption string
 
 // The key encryption methods (RFC 3370 §4.2.1, RFC 3560, RFC 5753 §3.1).

@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// Certificate is an X.509 certificate, parsed leniently. crypto/x509 rejects certificates that partners use, such as
-// those with an underscore in a PrintableString or a negative serial number. The certificate's signature is not
-// verified.
+// Certificate is an X.509 certificate, parsed leniently. Package crypto/x509 rejects some certificates that partners
+// use, such as those with a negative serial number or with an underscore in a PrintableString. The certificate's
+// signature is not verified.
 //
 // PublicKey is an *rsa.PublicKey, *ecdsa.PublicKey, *ecdh.PublicKey or ed25519.PublicKey. If the key is unsupported or
-// invalid, it is nil and KeyError gives the reason; the other fields are still set.
+// invalid, PublicKey is nil and KeyError gives the reason; the other fields are still set.
 type Certificate struct {
 	Raw          []byte // DER or BER, as received
 	Issuer       []byte // encoded Name (RFC 5280 §4.1.2.4)

@@ -2,17 +2,17 @@
 // AuthEnvelopedData and CompressedData (RFC 5652, 5083, 5084 and 3274; RFC 4130 and 5402).
 //
 // It accepts the BER that partners send, including indefinite lengths, heavily fragmented OCTET STRINGs and trailing
-// padding. Parsing, hashing and decryption work in place within [Limits], so a message needs about its own size in
-// memory.
+// padding. Parsing, hashing and decryption work in place within [Limits], so the memory needed is about the size of the
+// message.
 //
-// The package has its own [Certificate] type, because crypto/x509 rejects some certificates in real use. It builds no
-// chains and checks no dates; the caller decides which certificates to trust.
+// The package has its own [Certificate] type, because crypto/x509 rejects some certificates in real use. It does not
+// build certificate chains or check validity periods; the caller decides which certificates to trust.
 //
 // Every decryption failure returns [ErrDecrypt] through the same code path, to resist padding oracle attacks (RFC
 // 3218; Vaudenay's attack on CBC). No input causes a panic.
 //
-// DES, RC2, RC4, Camellia, DSA, password and symmetric-key recipients, CRLs, countersignatures and timestamps are not
-// supported.
+// The algorithms DES, RC2, RC4, Camellia and DSA are not supported. Neither are password-based and symmetric-key
+// recipients, CRLs, countersignatures or timestamps.
 package cms
 
 import (
@@ -43,7 +43,7 @@ var (
 	ErrUnsupported = errors.New("not supported")
 	// ErrForbidden reports an algorithm or key that the Policy does not allow.
 	ErrForbidden = errors.New("not allowed")
-	// ErrUnknownSigner reports a signature by a certificate that is not among the candidates.
+	// ErrUnknownSigner reports that the signer's certificate is not among the candidates passed to Verify.
 	ErrUnknownSigner = errors.New("signer unknown")
 	// ErrDigest reports content that differs from the signed content.
 	ErrDigest = errors.New("the content does not match the signed digest")
@@ -55,7 +55,7 @@ var (
 	ErrDecompress = errors.New("cannot be decompressed")
 )
 
-// Limits bounds the parsing of a message. Zero fields use the defaults.
+// Limits sets the limits that apply when a message is parsed. Zero fields use the defaults.
 type Limits struct {
 	Depth        int // nesting depth; default 32
 	Certificates int // in a SignedData; default 64
@@ -68,7 +68,8 @@ func (l Limits) certificates() int { return cmp.Or(l.Certificates, 64) }
 func (l Limits) signers() int      { return cmp.Or(l.Signers, 8) }
 func (l Limits) recipients() int   { return cmp.Or(l.Recipients, 64) }
 
-// KindOf returns the content type of a message, which takes precedence over its MIME type, or "" if it is unknown.
+// KindOf returns the CMS content type of a message, or "" if the type is unknown. This type takes precedence over the
+// message's MIME type.
 func KindOf(der []byte) Kind {
 	r := newReader(begun(der), 1)
 	if r.enter(tagSequence) != nil {

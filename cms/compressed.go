@@ -9,7 +9,7 @@ import (
 	"math"
 )
 
-// Compressed is a parsed CompressedData (RFC 3274, RFC 5402). It refers to the input bytes.
+// Compressed is a parsed CompressedData (RFC 3274, RFC 5402). It shares memory with the input.
 type Compressed struct {
 	Type Kind // inner content type; empty if unknown
 	Size int  // compressed, in bytes
@@ -67,8 +67,8 @@ func (c *Compressed) read(r *reader) error {
 // kept, so that it stands in memory once.
 const twice = 1 << 20
 
-// Measure returns the decompressed size, up to most bytes, without storing the content. It returns the errors of
-// Decompress.
+// Measure returns the decompressed size without storing the content. The parameter most is the size limit in bytes. It
+// returns the same errors as Decompress.
 func (c *Compressed) Measure(most int64) (size int64, err error) {
 	if size, err = c.inflate(io.Discard, most); err == nil {
 		c.measured = size
@@ -76,8 +76,9 @@ func (c *Compressed) Measure(most int64) (size int64, err error) {
 	return size, err
 }
 
-// Decompress returns the content. The error wraps ErrLimit if it is longer than most bytes, and ErrDecompress if it is
-// truncated or its checksum is wrong (RFC 1950 §2.2). Trailing data is ignored.
+// Decompress returns the decompressed content. The parameter most is the size limit in bytes. The error wraps ErrLimit
+// if the content exceeds that limit, and ErrDecompress if the compressed data is truncated or its checksum is wrong
+// (RFC 1950 §2.2). Trailing data is ignored.
 func (c *Compressed) Decompress(most int64) ([]byte, error) {
 	// A guess that the compressed bytes pay for: most EDI shrinks to a fifth or less.
 	size := max(0, min(int64(c.Size)*4, most))

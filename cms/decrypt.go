@@ -27,8 +27,8 @@ func (e *decryptError) Error() string    { return ErrDecrypt.Error() }
 func (e *decryptError) GoString() string { return ErrDecrypt.Error() }
 func (e *decryptError) Unwrap() error    { return ErrDecrypt }
 
-// Detail returns the cause of a decryption failure, or "" for other errors. Never show it to the sender, who could use
-// it as a decryption oracle.
+// Detail returns the cause of a decryption failure, or "" for other errors. Never reveal the cause to the sender, who
+// could use it as a decryption oracle.
 func Detail(err error) string {
 	if e, ok := errors.AsType[*decryptError](err); ok {
 		return e.detail
@@ -49,12 +49,13 @@ const mostPairs = 4
 // Decrypt decrypts the content in place. It overwrites the input bytes even if it fails, and a second call fails. The
 // error is always ErrDecrypt; see Detail.
 //
-// With CBC, a failure also returns the garbage output. Process it as usual and discard the result, so that the
-// response takes as long as for garbage with valid padding (RFC 3218 §2.3).
+// With CBC, Decrypt returns the garbled plaintext along with the error. The caller should process that plaintext as
+// usual and then discard the result, so that the response time does not reveal whether the padding was valid (RFC 3218
+// §2.3).
 //
-// A key that cannot be unwrapped is replaced by a random one and the whole content is still decrypted, so bad key
-// padding, a wrong key and bad content padding or tag all take the same time. Decrypt returns early only for reasons
-// that are visible in the message.
+// A key that cannot be unwrapped is replaced by a random one and the whole content is still decrypted, so a failure
+// takes the same time whether its cause is invalid key padding, a wrong key, invalid content padding or a wrong
+// authentication tag. Decrypt returns early only for reasons that anyone can see in the message without a key.
 func (e *Enveloped) Decrypt(keys []Key) (*Decrypted, error) {
 	if e.spent {
 		return nil, &decryptError{"the message was already decrypted"}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// Enveloped is a parsed EnvelopedData or AuthEnvelopedData (RFC 5652 §6, RFC 5083). It refers to the input bytes.
+// Enveloped is a parsed EnvelopedData or AuthEnvelopedData (RFC 5652 §6, RFC 5083). It shares memory with the input.
 type Enveloped struct {
 	Kind       Kind // EnvelopedData or AuthEnvelopedData
 	Type       Kind // inner content type; empty if unknown

@@ -5,8 +5,8 @@ import (
 	"iter"
 )
 
-// Octets is an OCTET STRING within a message, either primitive or split into nested fragments (X.690 §8.7). It refers
-// to the message's memory.
+// Octets is an OCTET STRING within a message, either primitive or split into nested fragments (X.690 §8.7). It shares
+// memory with the message.
 type Octets struct {
 	raw   []byte // content of the element: the bytes, or their pieces as elements
 	parts bool
@@ -64,7 +64,7 @@ func (p *pieces) Read(into []byte) (int, error) {
 	return n, nil
 }
 
-// ReadByte keeps zlib from reading ahead.
+// ReadByte implements io.ByteReader, which prevents package zlib from reading ahead.
 func (p *pieces) ReadByte() (byte, error) {
 	if !p.fill() {
 		return 0, io.EOF

@@ -38,8 +38,8 @@ func (s Signature) HashFunc() crypto.Hash {
 	return cmp.Or(s.Hash, crypto.SHA256)
 }
 
-// Sign creates a detached SignedData in DER (RFC 5652 §5), the .p7s part of S/MIME. It returns an error if reading
-// the content or signing fails, or the Signature is invalid.
+// Sign creates a detached SignedData in DER (RFC 5652 §5), which is the .p7s part of an S/MIME message. It returns an
+// error if s is invalid, if the content cannot be read, or if signing fails.
 func (s Signature) Sign(content Content) ([]byte, error) { return s.sign(content, nil) }
 
 // SignAttached creates a SignedData in DER that includes the content.

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// Content writes the signed bytes to w. Use Octets.Write for content within a message, or InMemory.
+// Content writes the signed bytes to w. Use Octets.Write for content embedded in a message, and InMemory for byte
+// slices.
 type Content func(w io.Writer) error
 
 // InMemory returns the Content that consists of the concatenated pieces.
@@ -22,7 +23,7 @@ func InMemory(pieces ...[]byte) Content {
 	}
 }
 
-// Signed is a parsed SignedData (RFC 5652 §5). It refers to the input bytes.
+// Signed is a parsed SignedData (RFC 5652 §5). It shares memory with the input.
 type Signed struct {
 	Type         Kind           // inner content type; empty if unknown
 	Content      *Octets        // nil if detached

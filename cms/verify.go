@@ -23,14 +23,14 @@ type Policy struct {
 	RSA int           // minimum RSA key size; 0 means 2048, and keys under 1024 bits are always rejected
 }
 
-// Match is how the signer's certificate was found.
+// Match describes how the signer was matched to one of the candidate certificates.
 type Match string
 
 const (
 	// ByIdentifier means that the signature names the candidate by issuer and serial number or by key identifier.
 	ByIdentifier Match = "identifier"
-	// ByKey means that the signature names a different certificate but verifies with the candidate's key, as after a
-	// renewal.
+	// ByKey means that the signature names a different certificate but verifies with the candidate's key, as happens
+	// when a certificate is renewed with the same key.
 	ByKey Match = "key"
 )
 
@@ -46,12 +46,13 @@ type Verified struct {
 	SigningTime time.Time   // as claimed by the signer, or zero; not trustworthy
 }
 
-// Verify checks that one of the candidates signed exactly this content. Pass nil for content that is included in the
-// message. If several signers are candidates, one valid signature suffices, and the strongest digest is tried first.
+// Verify checks that one of the candidates signed exactly this content. Pass a nil content if the content is embedded
+// in the message. If several signers match a candidate, one valid signature is enough, and the signature with the
+// strongest digest is tried first.
 //
-// The error wraps ErrUnknownSigner if no candidate matches, ErrForbidden if the policy forbids the algorithm,
-// ErrDigest if the content differs, ErrSignature if the signature is invalid, ErrUnsupported or ErrMalformed. Errors
-// from content are also returned.
+// The error wraps ErrUnknownSigner if no candidate matches, ErrForbidden if the policy forbids the algorithm, ErrDigest
+// if the content differs from what was signed, and ErrSignature if the signature is invalid. It may also wrap
+// ErrUnsupported, ErrMalformed or an error returned by the content function.
 func (s *Signed) Verify(content Content, candidates []*Certificate, p Policy) (*Verified, error) {
 	switch {
 	case content == nil && s.Content == nil:

@@ -13,12 +13,12 @@ import (
 	"github.com/google/uuid"
 )
 
-// ErrText is returned for text that PostgreSQL cannot store: invalid UTF-8 or a NUL. Parsers reject such text, so it
-// indicates a bug in the gateway.
+// ErrText is returned for text that PostgreSQL cannot store: invalid UTF-8 or a NUL byte. The parsers reject such text,
+// so this error indicates a bug in the gateway.
 var ErrText = errors.New("the text cannot be stored in PostgreSQL")
 
 // Column holds the values of one column for many rows. The zero value is empty. Add each value with the method that
-// matches the parameter's type, or with Null.
+// matches the type of the SQL parameter, or with Null.
 type Column struct {
 	cells []byte // each its length, -1 for null, and its bytes
 	rows  int32

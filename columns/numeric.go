@@ -6,7 +6,8 @@ import (
 	"fmt"
 )
 
-// Numeric adds a decimal in plain notation, keeping its scale: an optional minus sign, digits and at most one point.
+// Numeric adds a decimal number and preserves its scale. The number must be in plain notation: an optional minus sign
+// followed by digits, with at most one decimal point.
 func (c *Column) Numeric(plain []byte) {
 	const negative = 0x4000
 	sign, digits := uint16(0), plain

@@ -3,11 +3,11 @@
 //
 //	insert into t (partner_id, a, b) select $1::text, unnest($2::text[]), unnest($3::int4[])
 //
-// In the select list the server streams the rows; in FROM it would materialise each column first. Rows keep their
-// order. An all-null column is sent as an empty array, which the select list pads with nulls, so at least one column
-// must have a value in every row.
+// When unnest is in the select list, the server streams the rows; if it were in the FROM clause, the server would
+// materialise each column first. Rows keep their order. An all-null column is sent as an empty array, which the select
+// list pads with nulls, so at least one column must have a value in every row.
 //
-// The package also builds the conditions and plans of paginated lists; see [Search].
+// The package also builds the conditions of paginated list queries and controls how they are planned; see [Search].
 package columns
 
 import (
@@ -25,7 +25,7 @@ func Queue(b *pgx.Batch, sql string, args ...any) *pgx.QueuedQuery {
 	return b.Queue(sql, append(append(all, checked{}), args...)...)
 }
 
-// Err returns the first error of the columns in args.
+// Err returns the first error recorded by any column in args.
 func Err(args ...any) error {
 	for _, a := range args {
 		if c, ok := a.(*Column); ok && c.err != nil {
@@ -45,8 +45,8 @@ var elements = []uint32{
 	pgtype.UUIDOID, pgtype.DateOID, pgtype.TimestamptzOID, pgtype.JSONBOID, pgtype.NumericOID,
 }
 
-// RewriteQuery implements pgx.QueryRewriter, the only hook that sees the connection before arguments are encoded. It
-// leaves the query unchanged.
+// RewriteQuery implements pgx.QueryRewriter, the only pgx hook that has access to the connection before arguments are
+// encoded. It leaves the query unchanged.
 func (checked) RewriteQuery(_ context.Context, conn *pgx.Conn, sql string, args []any) (string, []any, error) {
 	if err := Err(args...); err != nil {
 		return "", nil, err

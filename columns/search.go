@@ -16,7 +16,7 @@ type Search struct {
 	Args  []any
 }
 
-// Bind replaces each ? in sql with a parameter for the next of args.
+// Bind replaces each ? in sql with a numbered parameter that is bound to the corresponding value in args.
 func (s *Search) Bind(sql string, args ...any) string {
 	for _, arg := range args {
 		s.Args = append(s.Args, arg)
@@ -25,7 +25,7 @@ func (s *Search) Bind(sql string, args ...any) string {
 	return sql
 }
 
-// If adds a condition if asked is true.
+// If adds the condition only when the parameter asked is true.
 func (s *Search) If(asked bool, condition string, args ...any) {
 	if asked {
 		s.where = append(s.where, s.Bind(condition, args...))
@@ -49,15 +49,15 @@ func (s *Search) Where() string {
 const asWritten = `select set_config('enable_sort', 'off', true), set_config('enable_incremental_sort', 'off', true),
 	set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true)`
 
-// AsWritten returns a batch whose statements use the planner settings of Page.
+// AsWritten returns a batch whose statements use the same planner settings as Page.
 func AsWritten() *pgx.Batch {
 	b := &pgx.Batch{}
 	b.Queue(asWritten)
 	return b
 }
 
-// Page reads one page of a list with a generic plan that scans the index matching the statement's order. To find a few
-// rows by another index and then sort them, put them in a subquery with "offset 0".
+// Page reads one page of a list using a generic plan that scans the index matching the statement's ORDER BY clause. To
+// find a few rows through another index and then sort them, select those rows in a subquery with "offset 0".
 func Page[T any](ctx context.Context, pool *pgxpool.Pool, sql string, args []any, scan pgx.RowToFunc[T]) (list []T, err error) {
 	b := AsWritten()
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) (err error) {

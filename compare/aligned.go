@@ -7,21 +7,21 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Aligned is a segment as it appears on both sides, with its name and changes. Its texts come from the partner; see
-// Clean.
+// Aligned pairs a segment of the original interchange with its counterpart in the later one, and gives the segment's
+// name and changes. Its strings contain untrusted text from the partner; see Clean.
 type Aligned struct {
 	Kind                 Kind // empty if both sides are equal
 	Tag, Name, Qualifier string
 	Before, After        string // empty if that side lacks the segment or values are withheld
-	Article              string // description of the item of the current line
+	Article              string // description of the article on the enclosing line item
 	Changes              []Change
 }
 
 // AlignedEnvelope returns the envelope segments that differ.
 func (r *Result) AlignedEnvelope() iter.Seq[Aligned] { return bySegment(r.Envelope) }
 
-// AlignedMessage returns the moved lines of m, then all its segments. After WithoutValues it returns only the segments
-// that differ.
+// AlignedMessage returns the line items that moved within m, followed by all segments of m. On a Result produced by
+// WithoutValues, it returns only the segments that differ.
 func (r *Result) AlignedMessage(m *MessageResult) iter.Seq[Aligned] {
 	if m.Rows == nil {
 		return bySegment(m.Changes)

@@ -10,7 +10,7 @@ import (
 )
 
 // Limits bounds the data that a Builder keeps for one interchange. Messages beyond the limits are compared by digest
-// only. Zero means the default.
+// only. A zero field selects the default.
 type Limits struct {
 	Segments int // default 200,000
 	Bytes    int // value bytes plus estimated overhead; default 64 MiB
@@ -26,8 +26,8 @@ const (
 	headerWindow = 4096 // a UNB or ISA is shorter
 )
 
-// Builder builds one side of a comparison from a scanned interchange. Pass Visit to the syntax's Scan, then call
-// Interchange:
+// Builder builds one side of a comparison from a scanned interchange. Pass Visit to the Scan method of the EDIFACT or
+// X12 reader, then call Interchange:
 //
 //	b := compare.Builder{Envelope: ic, Payload: p, Other: other}
 //	err := reader.Scan(p, ic, b.Visit)

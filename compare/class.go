@@ -1,9 +1,9 @@
 package compare
 
-// Class is the kind of difference in a drift.
+// Class categorises drift: the way in which a resent interchange differs from the original.
 type Class string
 
-// The classes of a drift. The zero Class means that there is no difference.
+// The classes of drift. The zero Class means that there is no difference.
 const (
 	Formatting        Class = "formatting"         // segments equal; separators, line breaks, character set or padding differ
 	Envelope          Class = "envelope"           // only envelope references, times or indicators differ
@@ -13,10 +13,11 @@ const (
 	OriginalPurged    Class = "original_purged"    // only the digests of the original remain
 )
 
-// Severity indicates how urgently a drift needs review.
+// Severity indicates how urgently a case of drift needs to be reviewed.
 type Severity string
 
-// The severities, from informational to a possible wrong payment.
+// The severities, in increasing order. The lowest is informational; the highest means that the change could cause an
+// incorrect payment.
 const (
 	Info     Severity = "info"
 	Low      Severity = "low"
@@ -29,8 +30,8 @@ const (
 // make a difference critical. INVOIC holds credit notes too (BGM 1001 = 381).
 var invoices = map[string]bool{"INVOIC": true, "810": true}
 
-// Classify returns the class and severity of b compared with the original a. a is nil if its payload has been purged,
-// and b is nil if it could not be parsed.
+// Classify returns the class and severity of the differences between the original interchange a and the later
+// interchange b. a is nil if its payload has been purged, and b is nil if it could not be parsed.
 func Classify(a, b *Interchange) (Class, Severity) {
 	r := Diff(a, b, Names{})
 	return r.Class, r.Severity

@@ -12,8 +12,8 @@ const (
 	maxContent = 200
 )
 
-// Diff compares the original a with b. a is nil if its payload has been purged, and b is nil if it could not be
-// parsed. Diff never fails; the Result reports anything that could not be compared.
+// Diff compares the original interchange a with the later interchange b. a is nil if its payload has been purged, and b
+// is nil if it could not be parsed. Diff never fails; the Result reports anything that could not be compared.
 func Diff(a, b *Interchange, names Names) *Result {
 	r := &Result{}
 	if !r.comparable(a, b) {

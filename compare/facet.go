@@ -37,7 +37,7 @@ var sensitive = map[Facet]bool{
 	Price: true, Quantity: true, Tax: true, Allowance: true, Amount: true,
 }
 
-// Sensitive reports whether the facet affects an amount or its recipient.
+// Sensitive reports whether the facet affects how much is paid or who is paid.
 func (f Facet) Sensitive() bool { return sensitive[f] }
 
 // place is where a segment stands, as far as its facet depends on it.

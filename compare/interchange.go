@@ -15,7 +15,7 @@ type Interchange struct {
 	header *Segment // UNB or ISA as sent, nil if unknown
 }
 
-// Message is one UNH…UNT or ST…SE.
+// Message is one EDIFACT message (UNH to UNT) or X12 transaction set (ST to SE).
 type Message struct {
 	Type      edi.MessageType
 	Reference string // as returned by edi.Interchange.MessageReference
@@ -66,7 +66,8 @@ func (v *Value) before(w *Value) bool {
 	return v.Component < w.Component
 }
 
-// Unreadable returns a side that could not be parsed, which gives the class Unparseable. fault is shown to the user.
+// Unreadable returns an Interchange that represents a payload that could not be parsed. Comparing it yields the class
+// Unparseable. The text in fault is shown to the user.
 func Unreadable(fault string) *Interchange {
 	if fault == "" {
 		fault = "no interchange was found"

@@ -27,8 +27,8 @@ type Result struct {
 // Words returns a one-line summary, with the most severe change first.
 func (r *Result) Words() string { return r.Headline }
 
-// WithoutValues returns r for users who may not view payloads: class, severity, summary, counts, and the kind and
-// location of each change.
+// WithoutValues returns a redacted copy of r for users who are not allowed to view payloads. The copy keeps the class,
+// severity, summary and counts, and the kind and location of each change.
 func (r *Result) WithoutValues() *Result {
 	out := *r
 	out.Envelope = places(r.Envelope)
@@ -72,13 +72,13 @@ type Counts struct {
 	SegmentsAdded   int           `json:"segments_added"`
 	SegmentsRemoved int           `json:"segments_removed"`
 	Facets          map[Facet]int `json:"facets,omitempty"`           // changed segments or whole lines per facet
-	ChangesLeftOut  int           `json:"changes_left_out,omitempty"` // counted and classified, not listed
+	ChangesLeftOut  int           `json:"changes_left_out,omitempty"` // changes that are counted and classified but not listed
 }
 
 // Kind is the kind of change to a segment, line or message.
 type Kind string
 
-// The kinds of a change.
+// The kinds of change.
 const (
 	Added   Kind = "added"
 	Removed Kind = "removed"
@@ -86,7 +86,7 @@ const (
 	Moved   Kind = "moved" // a line with the same content at a different position
 )
 
-// MessageResult is one message that differs.
+// MessageResult describes the differences in one message.
 type MessageResult struct {
 	Kind            Kind     `json:"kind"`
 	Type            string   `json:"type"`
@@ -94,7 +94,7 @@ type MessageResult struct {
 	Number          string   `json:"number,omitempty"` // document number
 	BeforeType      string   `json:"before_type,omitempty"`
 	BeforeReference string   `json:"before_reference,omitempty"`
-	BeforeNumber    string   `json:"before_number,omitempty"` // this and the next two fields are set only if they differ
+	BeforeNumber    string   `json:"before_number,omitempty"` // each Before field is set only if that value changed
 	Headline        string   `json:"words"`
 	Note            string   `json:"note,omitempty"`
 	Changes         []Change `json:"changes,omitempty"`
@@ -103,7 +103,7 @@ type MessageResult struct {
 	Rows []Row `json:"-"`
 }
 
-// Row is one row of a side-by-side view. A side is nil if it lacks the segment.
+// Row is one row of a side-by-side view. A side is nil if that interchange does not contain the segment.
 type Row struct {
 	Kind Kind // empty if both sides are equal
 	A, B *Segment

@@ -10,7 +10,7 @@ import (
 const maxText = 4096
 
 // Write formats s for display, with its syntax's default delimiters and no terminator, as in MOA+77:1670.76 or
-// IT1*1*10*EA*9.588. It does not escape for terminals; see Clean.
+// IT1*1*10*EA*9.588. It does not escape control characters for display in a terminal; see Clean.
 func (s *Segment) Write(syntax string) string {
 	element, component, repetition := byte('+'), byte(':'), byte('*')
 	if syntax == "x12" {
@@ -62,8 +62,8 @@ func release(b *strings.Builder, syntax, text string) {
 	}
 }
 
-// Clean makes partner text safe to display. Non-printable characters, terminal escape sequences and bidirectional
-// controls are written as \u escapes.
+// Clean makes text from a partner safe to display. Non-printable characters, terminal escape sequences and
+// bidirectional controls are written as \u escapes.
 func Clean(s string) string {
 	safe := true
 	for _, r := range s {

@@ -11,8 +11,8 @@ import (
 // Layout selects how Text displays changes.
 type Layout int
 
-// Unified shows the old value above the new one. SideBySide shows two columns, with counts of equal segments in
-// between.
+// Unified shows the old value above the new one. SideBySide shows two columns, and replaces each run of equal segments
+// with a count.
 const (
 	Unified Layout = iota
 	SideBySide
@@ -21,8 +21,8 @@ const (
 // columnWidth is the most characters of one column side by side.
 const columnWidth = 58
 
-// Text writes the result for a terminal, optionally in colour, with partner text escaped. It returns only errors from
-// w.
+// Text writes the result for a terminal, optionally in colour, and escapes any text that came from the partner. It
+// fails only if writing to w fails.
 func (r *Result) Text(w io.Writer, layout Layout, color bool) error {
 	p := printer{w: bufio.NewWriter(w), color: color}
 	if r.Class == "" {

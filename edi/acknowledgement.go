@@ -2,10 +2,11 @@ package edi
 
 import "time"
 
-// Action is the action code that an acknowledgement reports for one level (0083 in CONTRL).
+// Action is the action code that an acknowledgement reports for an interchange, group or message (data element 0083 in
+// CONTRL).
 type Action int
 
-// The actions, with the values of 0083. TA1, 997 and 999 have equivalent letter codes.
+// The actions. Their values are the codes of data element 0083. TA1, 997 and 999 have equivalent letter codes.
 const (
 	ActionRejected     Action = 4 // this level and all lower levels are rejected
 	ActionAcknowledged Action = 7 // acknowledged, including lower levels unless they are rejected explicitly
@@ -22,7 +23,7 @@ type Acknowledgement struct {
 	Messages  []MessageAnswer
 
 	// The partner's X12 settings.
-	Form string // "997" or "999"; "" selects by the group's version
+	Form string // "997" or "999"; if empty, the group's version determines the form
 	TA1  string // "always", "never", or "" for a TA1 only on request (ISA14) or rejection
 }
 

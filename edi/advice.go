@@ -11,8 +11,8 @@ type Advice struct {
 	Reference string    // control reference of the advice's interchange, and its document number (1004, BGN02)
 	Prepared  time.Time // time of preparation
 
-	// Acceptance applies to everything that the advice names: AcceptanceReceived (held for review), Accepted or
-	// Rejected.
+	// Acceptance is the status of everything that the advice refers to. It is AcceptanceReceived (held for review),
+	// Accepted or Rejected.
 	Acceptance Acceptance
 	Reason     AdviceReason
 	Text       string // explanation, used for messages that have none of their own
@@ -22,11 +22,11 @@ type Advice struct {
 	Omitted  int // number of further messages that are not listed
 }
 
-// ErrNoneNamed is returned for an advice that omits all of its messages, because the partner would read it as an
-// advice on the whole interchange.
+// ErrNoneNamed is returned if an advice concerns individual messages but lists none of them. The partner would take
+// such an advice to apply to the whole interchange.
 var ErrNoneNamed = errors.New("an application advice about messages must list at least one message")
 
-// AdvisedMessage is a message that an advice names.
+// AdvisedMessage is a message that is listed in an advice.
 type AdvisedMessage struct {
 	Index  int    // index into Interchange.Messages
 	Number string // document number as sent, or ""
@@ -40,10 +40,10 @@ type AdviceReason string
 
 // The reasons for an advice.
 const (
-	AdviceHeld    AdviceReason = "HELD"    // the document is known with different content and is held for review
+	AdviceHeld    AdviceReason = "HELD"    // the document was received before with different content and is held for review
 	AdviceTaken   AdviceReason = "TAKEN"   // a held document was processed
 	AdviceKnown   AdviceReason = "KNOWN"   // a held document was rejected
-	AdviceDrift   AdviceReason = "DRIFT"   // the interchange is known with different content and was not processed
+	AdviceDrift   AdviceReason = "DRIFT"   // the interchange was received before with different content and was not processed
 	AdviceInvalid AdviceReason = "INVALID" // processing found errors
 	AdviceGivenUp AdviceReason = "GIVENUP" // processing failed permanently
 )

@@ -8,9 +8,9 @@ import (
 // againChunk is how much of a spooled interchange is read at a time.
 const againChunk = 256 << 10
 
-// Texts returns a function that reads the raw text of message i of a scanned interchange. Ascending order is fastest.
-// The result is valid until the next call, and an error means that the payload cannot be read. The function is not
-// safe for concurrent use.
+// Texts returns a function that reads the raw text of message i of a scanned interchange. Reading the messages in
+// ascending order is fastest. The result is valid until the next call, and an error means that the payload cannot be
+// read. The function is not safe for concurrent use.
 func Texts(p *Payload, ic *Interchange) func(i int) ([]byte, error) {
 	mem, inMemory := p.InMemory()
 	var read []byte // of the spool
@@ -35,7 +35,7 @@ func Texts(p *Payload, ic *Interchange) func(i int) ([]byte, error) {
 	}
 }
 
-// Body ends the text, which must be a single message, and returns its segments numbered from 1.
+// Body marks the end of the input, which must be a single message, and returns the message's segments, numbered from 1.
 func (l *Lexer) Body() *Body {
 	l.End()
 	for n := range l.Segments {

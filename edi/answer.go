@@ -10,8 +10,8 @@ type Answer struct {
 	Location   Location    `json:"location"`   // of its UNH, ST or TA1
 	Judgements []Judgement `json:"judgements"` // in the order sent: interchange, group, messages
 
-	// Findings are defects of the acknowledgement itself, such as inconsistent counts or a missing action code. An
-	// error among them makes it unreliable.
+	// Findings are defects of the acknowledgement itself, such as inconsistent counts or a missing action code. If any
+	// of them is an error, the acknowledgement is unreliable.
 	Findings []*Error `json:"-"`
 }
 
@@ -31,8 +31,9 @@ type Judgement struct {
 	Objections []Objection `json:"objections,omitempty"`
 }
 
-// AnsweredInterchange identifies an outbound interchange, so Sender is the local party. If the acknowledgement does
-// not name the parties, they are taken from its own envelope and swapped.
+// AnsweredInterchange identifies the outbound interchange that is being acknowledged, so Sender is the local party. If
+// the acknowledgement does not name the parties, they are taken from the acknowledgement's own envelope, with sender
+// and recipient reversed.
 type AnsweredInterchange struct {
 	ControlReference string `json:"control_reference"` // UCI 0020, TA101 as nine digits; "" in 997, 999, 824 and APERAK
 	Sender           Party  `json:"sender"`
@@ -109,8 +110,8 @@ func (l Level) MarshalText() ([]byte, error) { return []byte(l.String()), nil }
 // Acceptance is the status that an acknowledgement reports.
 type Acceptance uint8
 
-// The statuses, in order of increasing severity. AcceptanceReceived implies nothing about content; it results from
-// CONTRL action 8 and from a TA1 that does not reject.
+// The statuses, in order of increasing severity. AcceptanceReceived confirms receipt but says nothing about the
+// content. It is reported for CONTRL action code 8 and for a TA1 that does not reject the interchange.
 const (
 	AcceptanceUnknown Acceptance = iota // the action code is missing or unknown
 	AcceptanceReceived
@@ -133,9 +134,10 @@ func (a Acceptance) String() string {
 // MarshalText implements encoding.TextMarshaler using String.
 func (a Acceptance) MarshalText() ([]byte, error) { return []byte(a.String()), nil }
 
-// On returns the status of the message with the given group and message references, and the judgement that determines
-// it: the message's own, or else its group's or its interchange's. group is "" if the message was not in a group. The
-// judgement is nil if the acknowledgement does not cover the message.
+// On returns the status of the message with the given group and message references, together with the judgement that
+// determines that status. This is the judgement on the message itself if there is one, and otherwise the judgement on
+// its group or interchange. group is "" if the message was not in a group. The judgement is nil if the acknowledgement
+// does not cover the message.
 //
 // The caller must check that the acknowledgement refers to the right interchange.
 func (a *Answer) On(group, reference string) (Acceptance, *Judgement) {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Subject describes the object of the judgement, for example "group 7 (IN)", "message 0001 (810 004010) in group 7" or
-// "document IV 4711".
+// Subject describes what the judgement applies to, for example "group 7 (IN)", "message 0001 (810 004010) in group 7"
+// or "document IV 4711".
 func (j *Judgement) Subject() string {
 	var b strings.Builder
 	b.WriteString(j.Level.String())

@@ -9,7 +9,8 @@ type Answering struct {
 	full       bool
 }
 
-// Limits on one Answer, which is held in memory. The excess is dropped and reported as AnswerTooLarge.
+// Limits on the size of one Answer, which is held in memory. Anything beyond them is dropped, and an AnswerTooLarge
+// finding is recorded.
 const (
 	MaxJudgements = 100_000
 	MaxObjections = 50_000

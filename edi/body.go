@@ -12,8 +12,9 @@ func (b *Body) Len() int { return len(b.Segments) }
 // Segment returns segment i, counting from 0.
 func (b *Body) Segment(i int) Segment { return b.Segments[i] }
 
-// NewBody parses raw, a sequence of segments that starts at payload offset base, and numbers the segments from number.
-// decode converts unescaped bytes to UTF-8; nil means that they already are.
+// NewBody parses raw, a sequence of segments that starts at payload offset base, and numbers the segments
+// consecutively, starting at the given number. decode converts unescaped bytes to UTF-8; it may be nil if the text is
+// already UTF-8.
 func NewBody(raw []byte, base int64, number int, d Delimiters, decode func([]byte) string) *Body {
 	l := NewLexer(d, decode)
 	l.Window(raw, base)
@@ -26,7 +27,8 @@ func NewBody(raw []byte, base int64, number int, d Delimiters, decode func([]byt
 	return &Body{Segments: l.Segments}
 }
 
-// Object returns the binary object of a package, or nil for a message. The caller must not retain or modify it.
+// Object returns the binary object of an EDIFACT package (UNO to UNP), or nil for a message. The caller must not retain
+// or modify it.
 func (b *Body) Object() []byte {
 	n := len(b.Segments)
 	if n < 2 || !b.Segments[0].Is(Package) {

@@ -9,7 +9,7 @@ import (
 )
 
 // Bounds finds the end of an interchange and hashes its bytes in the same pass. It examines only the start of each
-// segment, so a trailer's tag inside a value has no effect.
+// segment, so a trailer tag that appears inside a value is not mistaken for the trailer.
 type Bounds struct {
 	Payload    *Payload
 	Delimiters Delimiters
@@ -17,8 +17,8 @@ type Bounds struct {
 	Look       *[256]bool // first bytes of the segments that are passed to Segment
 	Undigested bool       // skip PayloadSHA256
 
-	// Segment examines b, the start of a segment at payload offset at, and may set Last, Skip, or End and Found.
-	// before is the end of the previous segment.
+	// Segment examines b, the start of a segment at payload offset at, and may set Last, Skip, or End and Found. The
+	// parameter before is the offset at which the previous segment ends.
 	Segment func(b []byte, before, at int64) error
 
 	Last  bool  // the current segment is the trailer, so its terminator ends the interchange
@@ -26,7 +26,7 @@ type Bounds struct {
 	End   int64
 	Found bool
 
-	Broken bool // FindWrapped met a line break inside a segment
+	Broken bool // FindWrapped found a line break inside a segment
 
 	watching   bool // stop at the first line break inside a segment
 	midSegment bool // the previous chunk ended inside a segment
@@ -45,8 +45,8 @@ const (
 	lookAhead   = 24 // bytes of a segment, enough to tell what it is
 )
 
-// Find sets the length and digest of ic, whose Offset is known and whose header ends at payload offset body. Without a
-// terminated trailer, the interchange extends to the last non-blank byte of the payload.
+// Find sets the length and digest of ic, whose Offset is known and whose header ends at payload offset body. If the
+// trailer or its terminator is missing, the interchange extends to the last non-blank byte of the payload.
 func (f *Bounds) Find(ic *Interchange, body int64) error {
 	f.begin(ic)
 	if err := f.digest(body); err != nil {

@@ -8,16 +8,17 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// Charset describes a character encoding. All supported encodings agree with ASCII below 0x80, so delimiters can be
-// found before the encoding is known.
+// Charset describes a character encoding. All supported encodings are identical to ASCII below 0x80, so delimiters can
+// be found before the encoding is known.
 type Charset struct {
 	Name  string
-	ASCII bool       // bytes ≥ 0x80 are invalid; High is their most likely meaning
-	UTF8  bool       // UTF-8; if High is also set, only for values that are valid UTF-8
+	ASCII bool       // bytes ≥ 0x80 are invalid; High gives their most likely interpretation
+	UTF8  bool       // values are UTF-8; if High is also set, it decodes values that are not valid UTF-8
 	High  *[128]rune // the characters for 0x80 to 0xFF; utf8.RuneError where undefined
 }
 
-// Detect names the character set that reads each value as UTF-8 if it is valid, and otherwise as Windows-1252.
+// Detect is the character set name that selects automatic detection: a value is read as UTF-8 if it is valid UTF-8, and
+// as Windows-1252 otherwise.
 const Detect = "DETECT"
 
 // namedCharsets are those that a setting may name, by IANA's names.
@@ -48,7 +49,8 @@ var namedCharsets = func() map[string]Charset {
 	return m
 }()
 
-// NamedCharset returns the character set with the given IANA name, or Detect. Case is ignored.
+// NamedCharset returns the character set with the given name, which is an IANA name or Detect. The name is not
+// case-sensitive.
 func NamedCharset(name string) (Charset, bool) {
 	c, ok := namedCharsets[strings.ToUpper(name)]
 	return c, ok

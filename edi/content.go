@@ -19,12 +19,12 @@ import (
 //     can therefore imitate a delimiter.
 //   - Values are unescaped and converted to UTF-8. Invalid bytes in a UTF-8 character set are kept.
 //   - Trailing spaces are removed from values. ISO 9735-1 §9 and X12.6 suppress them, but some senders pad.
-//   - Empty values at the end of an element, repetition or segment are omitted. Other empty values count.
+//   - Empty values at the end of an element, repetition or segment are omitted. Other empty values are included.
 //   - UNA, empty segments and white space between segments are omitted.
 //   - The envelope's timestamps and encoding count as empty. The caller names those elements: for EDIFACT, UNB
 //     0001, 0133 and S004, and UNG S004.
 //
-// The decimal mark is not normalised, because only the directory tells which values are numbers.
+// The decimal mark is not normalised, because numeric values cannot be identified without the message directory.
 type ContentDigest struct {
 	hash   hash.Hash
 	off    bool // nothing is digested
@@ -40,7 +40,7 @@ type span struct {
 	keep     bool
 }
 
-// Omission names a value that counts as empty. Component 0 means the whole element.
+// Omission identifies a value that the digest treats as empty. Component 0 means the whole element.
 type Omission struct{ Element, Component int }
 
 const (
@@ -50,7 +50,7 @@ const (
 )
 
 // NewContentDigest starts the digest of an interchange in the given syntax. decode converts unescaped bytes to UTF-8;
-// nil means that they already are.
+// it may be nil if the text is already UTF-8.
 func NewContentDigest(syntax string, decode func([]byte) string) *ContentDigest {
 	c := &ContentDigest{hash: sha256.New(), frame: make([]byte, 0, frameFlush+2*fastSegment)}
 	c.Reset(syntax, decode)
@@ -65,7 +65,7 @@ func (c *ContentDigest) Reset(syntax string, decode func([]byte) string) {
 	c.frame = append(c.frame[:0], "edigw content "+strconv.Itoa(ContentVersion)+" "+syntax+"\n"...)
 }
 
-// Add adds the next segment. high must be true if it may contain bytes ≥ 0x80.
+// Add adds the next segment. high must be true if the segment may contain bytes ≥ 0x80.
 func (c *ContentDigest) Add(s *Segment, high bool) {
 	if c.off {
 		return

@@ -8,7 +8,7 @@ import (
 // Location is a position in a payload.
 type Location struct {
 	Offset     int64  `json:"offset"`               // bytes from the start of the payload
-	Segment    int    `json:"segment"`              // from 1 at UNH or ST, or outside messages at the interchange header; 0 if in no segment
+	Segment    int    `json:"segment"`              // counted from 1 at UNH or ST (outside a message, at UNB or ISA); 0 if not in a segment
 	Tag        string `json:"tag,omitempty"`        // UNB, LIN, N1
 	Element    int    `json:"element,omitempty"`    // from 1, not counting the tag
 	Component  int    `json:"component,omitempty"`  // from 1
@@ -18,7 +18,8 @@ type Location struct {
 // Severity is the severity of a finding.
 type Severity int
 
-// The severities. Only an error rejects the message, group or interchange that contains it.
+// The severities. An error causes the affected message, group or interchange to be rejected; a warning or note does
+// not.
 const (
 	SeverityNote Severity = iota + 1
 	SeverityWarning
@@ -38,7 +39,8 @@ func (s Severity) String() string {
 	return "none"
 }
 
-// Error is a finding about the sender's data. It never represents a local failure.
+// Error is a finding: a note, warning or error about the sender's data. It never represents a failure of the gateway
+// itself.
 type Error struct {
 	Code     string // stable identifier, such as "unt-count-mismatch"
 	Standard string // 0085 for EDIFACT, I18/715/718/720/723 for X12; may be empty

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Limits on the findings that are kept; the rest are only counted. An interchange with more than MaxRefused rejected
-// messages is rejected as a whole, so that a dropped error cannot make a message look valid.
+// Limits on the number of findings that are kept. Further findings are counted but not stored. An interchange with more
+// than MaxRefused rejected messages is rejected as a whole, so that a dropped error cannot make a message look valid.
 const (
 	MaxRefused           = 10_000
 	maxInterchangeErrors = 100
@@ -35,7 +35,8 @@ func (f *Findings) Report(i int, severity Severity, code, standard string, at Lo
 	f.Add(i, &Error{Code: code, Standard: standard, Severity: severity, Text: fmt.Sprintf(text, args...), Location: at})
 }
 
-// Add is Report for an existing Error. An error for a group rejects all messages of that group.
+// Add is like Report, but takes an existing Error. An error reported for a group causes all messages in that group to
+// be rejected.
 func (f *Findings) Add(i int, e *Error) {
 	var dropped *Error
 	switch ic := f.IC; {
@@ -67,8 +68,9 @@ func keep(list []*Error, e *Error, limit int) (_ []*Error, dropped *Error) {
 	return Keep(list, e, limit, func(e *Error) bool { return e.Severity == SeverityError })
 }
 
-// Keep appends v to list, which may hold limit items, and returns the item that was dropped, if any. In a full list an
-// error replaces the last item that is not one, so errors are dropped only when the list holds nothing else.
+// Keep appends v to list, which may hold at most limit items, and returns the new list and the item that was dropped,
+// if any. If the list is full and v is an error, the last non-error item is dropped to make room. An error is therefore
+// dropped only when the list is full of errors.
 func Keep[T any](list []T, v T, limit int, isError func(T) bool) (_ []T, dropped T) {
 	if len(list) < limit {
 		return append(list, v), dropped

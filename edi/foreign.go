@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// Names of formats in Error.Value of a CodeFormat finding that a caller can decode.
+// Names of the formats that a caller can decode. They appear in the Value field of a CodeFormat finding.
 const (
 	FormatGzip  = "gzip"
 	FormatUTF16 = "UTF-16"

@@ -7,8 +7,8 @@ type Party struct {
 	Qualifier string `json:"qualifier"`
 }
 
-// Interchange describes UNB…UNZ or ISA…IEA. Split sets the envelope fields, the bounds and PayloadSHA256. Scan
-// adds the messages, the content digest and the findings.
+// Interchange describes an EDIFACT interchange (UNB to UNZ) or an X12 interchange (ISA to IEA). Split sets the envelope
+// fields, the bounds and PayloadSHA256. Scan adds the messages, the content digest and the findings.
 type Interchange struct {
 	Syntax        string // "edifact" or "x12"
 	SyntaxID      string // 0001: UNOA…UNOY; empty in X12
@@ -31,7 +31,7 @@ type Interchange struct {
 	PayloadSHA256  [32]byte
 
 	Wrap            Wrap // class of the line breaks inside segments
-	TooManyMessages bool // Split counted more messages than the limit, so Scan rejects it unread
+	TooManyMessages bool // Split counted more messages than the limit, so Scan rejects the interchange without reading it
 
 	// Set by Scan.
 	ContentSHA256 [32]byte // see ContentDigest
@@ -39,17 +39,18 @@ type Interchange struct {
 	Messages      []Message
 	Errors        []*Error // interchange-level findings; an error rejects every message
 	MessageErrors map[int][]*Error
-	DroppedErrors int // findings beyond the limits, which are only counted
+	DroppedErrors int // number of findings that were dropped because of the limits
 
 	DroppedRefusals int // how many of those are errors
 	Segments        int
 	Complete        bool // the trailer was found
 }
 
-// ContentVersion identifies the rules of ContentSHA256. Digests of different versions are not comparable.
+// ContentVersion is the version of the algorithm that computes ContentSHA256. Digests of different versions are not
+// comparable.
 const ContentVersion = 2
 
-// Group is UNG…UNE or GS…GE.
+// Group describes a functional group (UNG to UNE, or GS to GE).
 type Group struct {
 	FunctionalID      string // 0038, GS01
 	Sender, Recipient Party
@@ -63,8 +64,8 @@ type Group struct {
 	Errors []*Error // group-level findings; an error rejects the group's messages
 }
 
-// MessageType is UNH S009, or ST01 with GS08. Messages of the same type share one value. For a package, Version and
-// Release hold 0813 and 0802 of the first S020.
+// MessageType identifies the type of a message. It comes from UNH S009 in EDIFACT, and from ST01 and GS08 in X12.
+// Messages of the same type share one value. For a package, Version and Release hold 0813 and 0802 of the first S020.
 type MessageType struct {
 	Type            string `json:"type"`             // INVOIC, 810
 	Version         string `json:"version"`          // D, or empty
@@ -77,8 +78,9 @@ type MessageType struct {
 // Package is the message type of an EDIFACT package (UNO…UNP), which is counted and acknowledged like a message.
 const Package = "UNO"
 
-// Message describes UNH…UNT, ST…SE or a package. The Reference of a package is "UNO/" followed by 0800. The struct
-// is kept small because an interchange may hold 999,999 of them.
+// Message describes an EDIFACT message (UNH to UNT), an X12 transaction set (ST to SE) or an EDIFACT package. The
+// Reference of a package is "UNO/" followed by 0800. The struct is kept small because an interchange may hold 999,999
+// messages.
 type Message struct {
 	Type      *MessageType
 	Reference string // 0062, ST02

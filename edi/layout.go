@@ -2,10 +2,10 @@ package edi
 
 import "bytes"
 
-// Layout tells which separators of a segment with the given tag are data. Senders often
-// leave a component or repetition separator unescaped inside a value, and X12 has no
-// escape at all. Where the standard allows no such structure, splitting at the separator
-// would truncate the value, so Segment.Get returns it whole.
+// Layout reports which separator characters in a segment with the given tag should be treated as ordinary data. Senders
+// often leave a component or repetition separator unescaped inside a value, and X12 has no escape character at all. If
+// the standard does not allow the element to have components or repetitions, splitting at the separator would truncate
+// the value, so Segment.Get returns the whole value.
 //
 // A Layout affects only Get and GetRep. Digests, validation and locations see the segment
 // as it was sent.
@@ -26,8 +26,8 @@ type Shape struct {
 // until the next SetLayout or Reset. A nil layout splits at every separator.
 func (l *Lexer) SetLayout(layout Layout) { l.text.layout = layout }
 
-// Joined reports whether the segment contains a separator that its Layout treats as data,
-// so that Get may return more than the piece that Values yields.
+// Joined reports whether the segment contains a separator that its Layout treats as data, in which case Get may return
+// a longer value than Values yields for the same position.
 func (s *Segment) Joined() bool {
 	if s.text == nil || s.text.layout == nil {
 		return false

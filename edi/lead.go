@@ -29,8 +29,9 @@ func SkipLead(b []byte) []byte {
 	return b
 }
 
-// Lead returns the offset of the first byte at or after from that SkipLead would keep, and at least enough bytes from
-// there unless the payload ends first. It returns io.EOF if there is no such byte.
+// Lead starts at offset from and skips the bytes that SkipLead would remove. It returns the offset of the next byte and
+// the data that starts there. The parameter enough is the minimum length of that data, unless the payload ends first.
+// Lead returns io.EOF if nothing remains.
 func Lead(p *Payload, from int64, enough int) (at int64, head []byte, err error) {
 	for at = from; at < p.Size(); {
 		head, err = p.Slice(at, min(int64(2*enough), p.Size()-at))
@@ -194,9 +195,9 @@ func (s *skipped) describe(fault *Error, length int64, headers string) {
 	}
 }
 
-// SkipText extends ic to the next interchange header or the end of the payload, sets its digest
-// and returns fault. If the code of fault is CodeText, SkipText first refines code and text
-// according to what the skipped bytes contain. Any other error means that p cannot be read.
+// SkipText extends ic to the next interchange header or the end of the payload, sets its digest and returns fault. If
+// the code of fault is CodeText, SkipText first makes the fault's code and text more specific, according to what the
+// skipped bytes contain. Any other error means that p cannot be read.
 func SkipText(p *Payload, ic *Interchange, fault *Error, h Headers) error {
 	sum := sha256.New()
 	s := skipped{marks: true}
@@ -225,9 +226,9 @@ func SkipText(p *Payload, ic *Interchange, fault *Error, h Headers) error {
 	return fault
 }
 
-// MayHoldInterchange reports whether b, a MIME part that does not start with an interchange header,
-// could hold an interchange all the same: behind other text, damaged, compressed or in another
-// encoding. It is false for attachments such as PDF files, images and cover letters.
+// MayHoldInterchange reports whether b, a MIME part that does not start with an interchange header, might nevertheless
+// contain an interchange, for example one that follows other text, is damaged or compressed, or uses another encoding.
+// It returns false for attachments such as PDF files, images and cover letters.
 func MayHoldInterchange(b []byte) bool {
 	b = SkipLead(b)
 	s := skipped{format: formatAtStart(b)}
@@ -238,11 +239,11 @@ func MayHoldInterchange(b []byte) bool {
 	return s.followed || s.wide || s.format == xmlWrapper || !isBinary(s.sample) && (hasSegments(s.sample) || s.format == nil && formatWithin(s.sample) != nil)
 }
 
-// Outside reports whether e is about bytes that belong to no interchange and cannot hold one,
-// so that they may be ignored beside an interchange.
+// Outside reports whether e is about bytes that belong to no interchange and cannot contain one. Such bytes may be
+// ignored if the payload also contains an interchange.
 func (e *Error) Outside() bool {
 	return e.Code == CodeText || e.Code == CodeEndMark || e.Code == CodeFormat && attachmentFormat(e.Value)
 }
 
-// Stray reports whether e is about bytes that belong to no interchange, whatever they may hold.
+// Stray reports whether e is about bytes that belong to no interchange, regardless of what those bytes contain.
 func (e *Error) Stray() bool { return e.Outside() || e.Code == CodeFormat || e.Code == CodeUnreadable }

@@ -1,7 +1,7 @@
 package edi
 
-// Class is a set of flags for the kinds of bytes that the lexer has seen. They tell whether the characters need
-// validation.
+// Class is a set of flags for the kinds of bytes that the lexer has seen. The flags indicate whether the characters
+// need to be validated.
 type Class uint8
 
 // The classes. Delimiters set no flag.
@@ -46,8 +46,8 @@ type Lexer struct {
 	gap      gap    // blanks before from
 }
 
-// NewLexer returns a lexer for text with delimiters d. decode converts values to UTF-8; nil means that they already
-// are.
+// NewLexer returns a lexer for text with delimiters d. decode converts values to UTF-8; it may be nil if the text is
+// already UTF-8.
 func NewLexer(d Delimiters, decode func([]byte) string) *Lexer {
 	l := new(Lexer)
 	l.Reset(d, decode)
@@ -140,7 +140,7 @@ func (l *Lexer) Start(n int) (from, first int) {
 }
 
 // Lex reads up to n more bytes, appends the segments that end in them, and reports whether bytes remain in the window.
-// It reads less after Opaque or Skip, because more binary data is likely.
+// It reads fewer bytes after a call to Opaque or Skip, because more binary data is likely to follow.
 func (l *Lexer) Lex(n int) bool {
 	if l.step > 0 {
 		n = min(n, l.step)
@@ -392,8 +392,8 @@ var blank = [256]bool{'\r': true, '\n': true, ' ': true, '\t': true, 0: true}
 // Blank reports whether b is allowed before and between segments.
 func Blank(b byte) bool { return blank[b] }
 
-// End marks the end of the text. If the last segment has no terminator, End appends it without trailing blanks and
-// reports open. dangling reports a release character at the very end.
+// End marks the end of the text. If the last segment has no terminator, End appends it without trailing blanks and sets
+// the result open. The result dangling is true if the text ends with a release character.
 func (l *Lexer) End() (open, dangling bool) {
 	t := l.text
 	to := uint32(len(t.raw))

@@ -37,8 +37,8 @@ func (p *Pass) grow(seg *Segment) {
 // textChunk is how much text of references is allocated at once, in bytes.
 const textChunk = 16 << 10
 
-// Kept returns a copy of t in shared memory, so that a million references do not become a million objects for the
-// garbage collector.
+// Kept copies t into a shared buffer and returns the copy, so that the garbage collector does not have to track a
+// separate object for each message reference.
 func (p *Pass) Kept(t string) string {
 	if p.text.Cap()-p.text.Len() < len(t) {
 		p.text = strings.Builder{}
@@ -100,8 +100,8 @@ func (p *Pass) Measure(segments []Segment) {
 // CloseMessage closes the current message after its trailer.
 func (p *Pass) CloseMessage() { p.Open, p.Seen = -1, p.Lex.Seen }
 
-// CutMessage closes a message that has no trailer. It keeps Seen, because the segment that ends the message has not
-// been validated yet.
+// CutMessage closes a message that has no trailer. It leaves Seen unchanged, because the segment that ends the message
+// has not been validated yet.
 func (p *Pass) CutMessage() { p.Open = -1 }
 
 // Judge runs Check on message i and records its findings.

@@ -22,7 +22,7 @@ type Pass struct {
 	Open    int     // index of the open message's header in Lex.Segments, or -1
 	Before  int     // number of segments before that header
 	Group   int     // index of the open group, or -1
-	Seen    Class   // classes of the blocks that contain the open message
+	Seen    Class   // byte classes seen in the input blocks that contain the open message
 	Breaks  *Breaks // line breaks that were removed
 
 	Released bool // a release character was seen since the caller last cleared it
@@ -46,8 +46,8 @@ const (
 	segmentRoom = 1_000_000
 )
 
-// Begin prepares to scan ic, and must be paired with End. decode converts values to UTF-8, and digested does so for
-// the content digest; nil means that no conversion is needed.
+// Begin prepares to scan ic, and must be paired with End. The function decode converts values to UTF-8, and the
+// function digested does the same for the content digest. Either may be nil if no conversion is needed.
 func (p *Pass) Begin(ic *Interchange, d *Dialect, decode, digested func([]byte) string) {
 	ic.Groups, ic.Messages, ic.Errors, ic.MessageErrors = nil, nil, nil, nil
 	ic.DroppedErrors, ic.DroppedRefusals, ic.Segments, ic.Complete = 0, 0, 0, false
@@ -63,8 +63,9 @@ func (p *Pass) Begin(ic *Interchange, d *Dialect, decode, digested func([]byte) 
 // End releases the buffers taken by Begin.
 func (p *Pass) End() { p.buffers.giveBack() }
 
-// Read scans from payload offset from. It calls segments whenever the lexer has completed more, and finish at the end
-// of the text. If the scan is stopped, ContentSHA256 is derived from PayloadSHA256, so that it matches no other text.
+// Read scans the payload, starting at the given offset. It calls the segments function whenever the lexer has produced
+// more segments, and the finish function at the end of the text. If the scan is stopped, ContentSHA256 is derived from
+// PayloadSHA256, so that it matches no other text.
 func (p *Pass) Read(from int64, segments, finish func() error) error {
 	if err := p.lead(); err != nil {
 		return err
@@ -165,7 +166,7 @@ func (p *Pass) Fits() bool {
 	return !p.Stopped
 }
 
-// Count numbers the current segment and reports whether it may be read. A segment outside messages has the same size
+// Count numbers the current segment and reports whether it may be read. A segment outside any message has the same size
 // limit as a message.
 func (p *Pass) Count(seg *Segment) bool {
 	p.IC.Segments++

@@ -52,8 +52,8 @@ func (p *Payload) ReadAt(b []byte, off int64) (int, error) {
 	return bytes.NewReader(p.mem).ReadAt(b, off)
 }
 
-// Slice returns n bytes from offset off: a view if the payload is in memory, and otherwise a copy. An error is never
-// the sender's fault.
+// Slice returns n bytes from offset off: a view if the payload is in memory, and otherwise a copy. An error indicates a
+// local failure, never a problem with the sender's data.
 func (p *Payload) Slice(off, n int64) ([]byte, error) {
 	if off < 0 || n < 0 || off+n > p.size {
 		return nil, fmt.Errorf("payload slice %d+%d of %d bytes", off, n, p.size)

@@ -1,7 +1,7 @@
 package edi
 
-// Pieces iterates without copying over all values of a segment as they were sent, including empty values and
-// excluding the tag:
+// Pieces iterates over the values of a segment as they were sent, without copying them. It includes empty values but
+// not the tag:
 //
 //	for p := s.Pieces(); p.Next(); {
 //		use(p.Element, p.Raw())
@@ -71,9 +71,9 @@ const (
 	MarkKind       = markKind
 )
 
-// Marks exposes the delimiters of the segment for loops that cannot afford Pieces. Each mark is a delimiter's offset
-// in window, shifted left by MarkShift and combined with its kind. A value extends from one mark to the next, and the
-// last value to end. The caller must not retain or modify the slices.
+// Marks exposes the delimiters of the segment to performance-critical code for which Pieces is too slow. Each mark is a
+// delimiter's offset in window, shifted left by MarkShift and combined with its kind. A value extends from one mark to
+// the next, and the last value extends to the offset end. The caller must not retain or modify the slices.
 func (s *Segment) Marks() (window []byte, marks []uint32, end uint32) {
 	if s.text == nil {
 		return nil, nil, 0

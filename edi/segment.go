@@ -9,7 +9,7 @@ type Segment struct {
 	from, to uint32 // in text.raw, the terminator not included
 	first    uint32 // its first mark in text.marks
 	marks    uint32 // and how many it has
-	Number   int32  // from 1 at UNH or ST, or outside messages at the interchange header
+	Number   int32  // counted from 1 at UNH or ST; outside a message, counted from the interchange header
 	released bool   // a release character stands in it
 	open     bool   // the text ended before its terminator
 	user     bool   // its tag needs no look: see userTag and shortTag
@@ -87,7 +87,7 @@ func (s Segment) Raw() []byte {
 	return s.text.raw[s.from:s.to:s.to]
 }
 
-// Terminated reports whether the segment has a terminator. Only the last one can lack it.
+// Terminated reports whether the segment has a terminator. Only the last segment of a text can be unterminated.
 func (s Segment) Terminated() bool { return !s.open }
 
 // Released reports whether the segment contains a release character.
@@ -125,8 +125,8 @@ func (s Segment) Elements() int {
 	return n
 }
 
-// Repetitions returns the number of occurrences of element e. An empty element occurs once, and an absent one not at
-// all.
+// Repetitions returns the number of occurrences of element e. The result is 1 for an empty element and 0 for an absent
+// element.
 func (s Segment) Repetitions(e int) int { return s.count(e, 0, kindRepetition) }
 
 // Components returns the number of components in the first occurrence of element e, or 0 if it is absent.
@@ -162,7 +162,7 @@ func (s Segment) count(e, r, kind int) int {
 // and so are separators that the segment's Layout treats as data.
 func (s Segment) Get(e, c int) string { return s.GetRep(e, 1, c) }
 
-// GetRep is Get for occurrence r of element e.
+// GetRep is like Get, but reads occurrence r of element e.
 func (s Segment) GetRep(e, r, c int) string {
 	from, to, ok := s.findValue(e, r, c)
 	if !ok || from == to {
@@ -198,11 +198,11 @@ func (s Segment) RawElement(e int) []byte {
 	return s.text.raw[from:s.to]
 }
 
-// Location returns the location of component c of element e, or of the segment if both are 0. An absent value is
-// located at the start of its element or segment.
+// Location returns the location of component c of element e, or of the segment if both are 0. For an absent value, it
+// returns the start of its element or segment.
 func (s Segment) Location(e, c int) Location { return s.LocationRep(e, 0, c) }
 
-// LocationRep is Location for occurrence r of element e. An r of 0 leaves the occurrence unspecified.
+// LocationRep is like Location, but for occurrence r of element e. An r of 0 leaves the occurrence unspecified.
 func (s Segment) LocationRep(e, r, c int) Location {
 	at := s.Offset()
 	if e > 0 {

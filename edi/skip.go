@@ -1,8 +1,8 @@
 package edi
 
-// Skip discards segment n and everything after it, and resumes at payload offset to, which may be beyond the current
-// window. It is used to pass over the object of an EDIFACT package. n must be at least 1. Seen may include bytes of
-// the object.
+// Skip discards segment n and everything after it, and resumes at the given payload offset, which may be beyond the
+// current window. It is used to pass over the object of an EDIFACT package. n must be at least 1. Afterwards, Seen may
+// include the classes of bytes in the skipped object.
 func (l *Lexer) Skip(n int, to int64) {
 	t := l.text
 	_, first := l.Start(n)

@@ -3,12 +3,12 @@ package edi
 // Tolerance selects which common deviations from the standards are accepted. The zero value is the default. A
 // tolerated deviation is reported as a finding, and ambiguous text is always rejected.
 type Tolerance struct {
-	// Charset, one of CharsetNames, overrides the character set that the envelope declares. It is for senders that
-	// declare the wrong one, and for X12, which declares none.
+	// Charset, one of CharsetNames, overrides the character set that the envelope declares. Use it for senders that
+	// declare the wrong character set, and for X12, whose envelope does not declare one.
 	Charset string
 
-	// DefaultCharset applies if the declared character set is unknown or has no bytes ≥ 0x80. If it is empty, such
-	// bytes are errors.
+	// DefaultCharset applies if the declared character set is unknown or does not define bytes ≥ 0x80. If
+	// DefaultCharset is empty, such bytes are errors.
 	DefaultCharset string
 
 	RefuseByteOrderMark  bool // EF BB BF before the first header
@@ -28,16 +28,16 @@ type Tolerance struct {
 	LineWraps       bool // always remove them
 	RefuseLineWraps bool // reject an interchange that has any
 
-	// These restore how earlier releases read a text. They serve to recompute the keys under
-	// which documents were stored, and no partner setting selects them.
+	// These options restore the parsing behaviour of earlier releases. They are used to recompute the keys under which
+	// those releases stored documents, and cannot be selected in a partner's settings.
 	KeepLineBreaks      bool // do not detect wrapping
 	SplitSimpleElements bool // ignore the Layout, so that a separator ends any value
 }
 
-// Structure selects how a message that violates its directory is treated.
+// Structure selects how a message is treated if it violates the structure defined in its directory.
 type Structure uint8
 
-// Violations are warnings, are errors, or are not checked.
+// Structure violations can be reported as warnings, reported as errors, or not checked at all.
 const (
 	StructureNoted Structure = iota
 	StructureRefused

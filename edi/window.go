@@ -5,7 +5,8 @@ import (
 	"io"
 )
 
-// Window is a sliding view of a payload range. For a spooled payload it is a buffer that grows to the largest message.
+// Window is a sliding view of a payload range. For a spooled payload it is a buffer that grows to the size of the
+// largest message.
 type Window struct {
 	Raw []byte
 	At  int64 // payload offset of Raw[0]

@@ -10,12 +10,12 @@ type Wrap uint8
 
 // The classes of line breaks.
 const (
-	// NotWrapped means that there are none, or that they belong to multi-line text values.
+	// NotWrapped means that no segment contains a line break, or that the line breaks belong to multi-line text values.
 	NotWrapped Wrap = iota
-	// Wrapped means that they were inserted in transit. Removing them restores the text.
+	// Wrapped means that the line breaks were inserted in transit. Removing them restores the text.
 	Wrapped
-	// WrappedUnevenly means that they were inserted in transit, but spaces may have been lost
-	// with them, so the text cannot be restored.
+	// WrappedUnevenly means that the line breaks were inserted in transit, but spaces may have been lost with them, so
+	// the text cannot be restored.
 	WrappedUnevenly
 )
 
@@ -265,8 +265,8 @@ type Wraps struct {
 	InHeader bool
 }
 
-// FindWrapped is Find for a text that may be wrapped. It also sets ic.Wrap. Text without line
-// breaks inside segments takes the same single pass as in Find.
+// FindWrapped is like Find, but also handles text that is wrapped across lines, and sets ic.Wrap. If no segment
+// contains a line break, it needs only a single pass, as Find does.
 func (f *Bounds) FindWrapped(ic *Interchange, body int64, t Tolerance, w Wraps) error {
 	if !f.Delimiters.Wrappable() || t.KeepLineBreaks && !t.LineWraps {
 		return f.Find(ic, body)

@@ -2,9 +2,9 @@ package edifact
 
 import "github.com/edigw/edigw/edi"
 
-// Again returns a function that reparses message i of a scanned interchange without reading the others. Ascending
-// order is fastest. The Body is valid until the next call, and an error means that the payload cannot be read. The
-// function is not safe for concurrent use.
+// Again returns a function that reparses message i of a scanned interchange without reading the others. Reading the
+// messages in ascending order is fastest. The Body is valid until the next call, and an error means that the payload
+// cannot be read. The function is not safe for concurrent use.
 func (r Reader) Again(p *edi.Payload, ic *edi.Interchange) func(i int) (*edi.Body, error) {
 	cs, _ := r.charset(ic.SyntaxID, ic.Encoding)
 	lex := edi.NewLexer(ic.Delimiters, cs.Decode)

@@ -9,7 +9,7 @@ import (
 
 // Answers calls visit for each CONTRL and APERAK in a scanned interchange, in order. If the message or interchange was
 // rejected, the Answer has a finding that says so. An error from visit is returned unchanged; any other error means
-// that the payload cannot be read. Only those messages are read, with the same memory bound as Scan.
+// that the payload cannot be read. Only the CONTRL and APERAK messages are read, with the same memory bound as Scan.
 func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answer) error) error {
 	any := false
 	for i := range ic.Messages {
@@ -39,8 +39,8 @@ func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answ
 // answers reports whether messages of type t answer something.
 func answers(t string) bool { return t == "CONTRL" || t == "APERAK" }
 
-// Answer interprets b, message i of ic, as a CONTRL (version 2, 3 or 4) or an APERAK. It returns nil for any other
-// type. Content that cannot be interpreted is reported in the Answer's findings.
+// Answer interprets b, the body of message i of ic, as a CONTRL (version 2, 3 or 4) or an APERAK. It returns nil for
+// any other type. Content that cannot be interpreted is reported in the Answer's findings.
 func Answer(ic *edi.Interchange, i int, b *edi.Body) *edi.Answer {
 	t := ic.Messages[i].Type.Type
 	if !answers(t) || b.Len() == 0 {

@@ -18,11 +18,13 @@ const (
 	freeTextWidth = 70
 )
 
-// Advise writes an APERAK about a.Messages, or about the whole of ic if there are none. It uses D.96A, or D.01B if the
-// first message is of D.01B or later, and the EANCOM form for EANCOM messages.
+// Advise writes an APERAK about a.Messages, or about the whole of ic if that list is empty. The APERAK uses directory
+// D.01B if the first message uses D.01B or later, and D.96A otherwise. EANCOM messages are answered with the EANCOM
+// form of APERAK.
 //
 // RFF+ACW and its DTM identify the interchange. Each message gets an ERC with the reason (9321, with 3055 = 92), an
-// explanation and the document number. If the messages do not fit into one APERAK, the interchange contains several.
+// explanation and the document number. If the messages do not fit into one APERAK, several APERAK messages are written
+// in one interchange.
 func Advise(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err error) {
 	if ic.ControlReference == "" || ic.Sender.ID == "" || ic.Recipient.ID == "" {
 		return "", nil, errors.New("APERAK requires the control reference, sender and recipient of the interchange")

@@ -15,9 +15,9 @@ const (
 	maxUCD = 99
 )
 
-// Acknowledge writes the CONTRL for ic in its syntax version and character set, with the default service characters.
-// It has a UCI for the interchange, UCF and UCM for a.Messages, and UCS and UCD for errors in user segments. Each
-// level reports its first error that has a 0085 code; warnings and notes are omitted.
+// Acknowledge writes the CONTRL for ic, using the syntax version and character set of ic and the default service
+// characters. The CONTRL has a UCI for the interchange, UCF and UCM for a.Messages, and UCS and UCD for errors in user
+// segments. Each level reports its first error that has a 0085 code; warnings and notes are omitted.
 //
 // The caller must not acknowledge an interchange that contains only CONTRL messages.
 func Acknowledge(ic *edi.Interchange, a edi.Acknowledgement) (kind string, content []byte, err error) {

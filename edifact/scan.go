@@ -2,15 +2,16 @@ package edifact
 
 import "github.com/edigw/edigw/edi"
 
-// Scan parses an interchange found by Split in one pass. It sets Groups, Messages, ContentSHA256, Segments and
-// Complete, and records findings with their 0085 codes in Errors and MessageErrors.
+// Scan parses, in a single pass, an interchange that Split has located. It sets Groups, Messages, ContentSHA256,
+// Segments and Complete, and records findings with their 0085 codes in Errors and MessageErrors.
 //
-// visit, if not nil, is called in order for every message that has a UNT, valid or not. ic.MessageErrors[i] is
-// complete at that point, but ic.Errors only when Scan returns. The Body is valid until visit returns. An error from
+// visit, if not nil, is called in order for every message that has a UNT, valid or not. ic.MessageErrors[i] is complete
+// at that point, but ic.Errors is not complete until Scan returns. The Body is valid until visit returns. An error from
 // visit ends the scan and is returned unchanged; any other error means that the payload cannot be read.
 //
-// Memory use is bounded by the largest message, or by the interchange if it is wrapped. An interchange that exceeds a
-// limit is rejected and not read further. Its ContentSHA256 is then derived from PayloadSHA256.
+// Memory use is bounded by the size of the largest message, or by the size of the interchange if it is wrapped across
+// lines. An interchange that exceeds a limit is rejected and not read further. Its ContentSHA256 is then derived from
+// PayloadSHA256.
 func (r Reader) Scan(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *edi.Body) error) error {
 	s := r.pass(p, ic, visit)
 	defer s.End()

@@ -250,8 +250,8 @@ func (w *Writer) EndMessage() {
 	w.Segment("UNT", E(strconv.Itoa(w.segments+1)), E(w.message))
 }
 
-// Package writes UNO, a binary object and UNP (syntax version 4). about is the reference identification S020, and kind
-// the object type S021.
+// Package writes UNO, a binary object and UNP (syntax version 4). The parameter about is the reference identification
+// (S020), and kind is the object type (S021).
 func (w *Writer) Package(reference string, about, kind Element, object []byte) {
 	length := E(strconv.Itoa(len(object)))
 	end := w.LineEnd

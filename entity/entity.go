@@ -3,8 +3,8 @@
 // [Parse] and [Split] work in memory and return slices of the input, because S/MIME signatures and integrity checks
 // cover the bytes as sent. [Reader] streams a multipart body, for AS4 parts of any size.
 //
-// The package tolerates common deviations: LF line ends, unquoted parameters and arbitrary preambles. All input is
-// bounded. It does not write MIME or interpret entities; the transports do that.
+// The package tolerates common deviations: LF line ends, unquoted parameters and arbitrary preambles. Size limits apply
+// to all input. The package does not write MIME or interpret entities; the transport packages do that.
 package entity
 
 import (
@@ -27,7 +27,7 @@ var (
 	ErrEncoding = errors.New("invalid transfer encoding")
 )
 
-// Entity is a header and a body. Its slices refer to the input.
+// Entity is a header and a body. Its slices share memory with the input.
 type Entity struct {
 	Raw    []byte  // the whole entity, as covered by a signature
 	Fields []Field // header fields, in order
@@ -37,9 +37,9 @@ type Entity struct {
 // Field is an unfolded header field (RFC 5322 §2.2.3).
 type Field struct{ Name, Value string }
 
-// Parse parses a body part, or decrypted or decompressed content: a header, a blank line and a body. Without a blank
-// line, all lines that look like header fields are the header. An entity that starts with a blank line has no header
-// (RFC 2046 §5.1).
+// Parse parses an entity, which consists of a header, a blank line and a body. The input may be a body part, or content
+// that has been decrypted or decompressed. If there is no blank line, the header consists of the lines that look like
+// header fields. An entity that starts with a blank line has no header (RFC 2046 §5.1).
 func Parse(raw []byte) (*Entity, error) {
 	e := &Entity{Raw: raw}
 	var folded folds
@@ -76,8 +76,8 @@ func Parse(raw []byte) (*Entity, error) {
 
 // HasHeader reports whether text starts with a MIME header.
 //
-// Some senders encrypt the bare interchange, and UNA:+.? looks like a header field. A header is therefore recognised
-// by a Content-* or MIME-Version field.
+// Some senders encrypt the interchange without a MIME header, and its opening UNA:+.? looks like a header field. A
+// header is therefore recognised only if it has a Content-* or MIME-Version field.
 func HasHeader(text []byte) bool {
 	for rest := text[:min(len(text), maxHeader)]; len(rest) > 0; {
 		line, after := cutLine(rest)
@@ -121,7 +121,7 @@ func (f folds) into(e *Entity) {
 // Header returns the raw header, including the blank line.
 func (e *Entity) Header() []byte { return e.Raw[:max(0, len(e.Raw)-len(e.Body))] }
 
-// Get returns the value of the first field with the name, or "".
+// Get returns the value of the first field with the given name, or "".
 func (e *Entity) Get(name string) string {
 	for _, f := range e.Fields {
 		if strings.EqualFold(f.Name, name) {

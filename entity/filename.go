@@ -15,8 +15,8 @@ import (
 // longestLabel of a file name, in characters.
 const longestLabel = 200
 
-// Filename returns the sender's file name, from Content-Disposition or else the name parameter of Content-Type (RFC
-// 2183 §2.3). The result is printable and has no path. It is for display only; never use it as a path.
+// Filename returns the sender's file name, from Content-Disposition or else the name parameter of Content-Type
+// (RFC 2183 §2.3). The result is printable and has no directory part. It is for display only; never use it as a path.
 func Filename(disposition, contentType string) string {
 	name := ParseValue(disposition).Get("filename")
 	if name == "" {

@@ -18,7 +18,8 @@ type Multipart struct {
 // Split splits a multipart body at its boundary (RFC 2046 §5.1.1). Each part is the exact bytes between one boundary
 // line and the line end before the next. The preamble is ignored, and the epilogue is returned in Rest.
 //
-// It accepts text in the preamble (as mendelson writes), blank lines after the closing boundary, and LF line ends.
+// It accepts text in the preamble (which the mendelson AS2 software sends), blank lines after the closing boundary, and
+// LF line ends.
 func Split(body []byte, boundary string) (*Multipart, error) {
 	boundary = strings.TrimRight(boundary, " ") // RFC 2046 §5.1.1: no boundary ends in white space
 	if boundary == "" || len(boundary) > 998 {

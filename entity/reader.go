@@ -29,8 +29,8 @@ func (m *Misframed) Error() string { return m.Text }
 func misframed(format string, args ...any) error { return &Misframed{fmt.Sprintf(format, args...)} }
 
 // Reader streams the parts of a multipart body (RFC 2046 §5.1). Errors from the underlying reader are returned
-// unchanged, and EOF before the closing boundary is a *Misframed. Unlike Split, it rejects input that two parsers
-// could read differently.
+// unchanged, and EOF before the closing boundary is reported as a *Misframed error. Unlike Split, it rejects input that
+// two parsers could read differently.
 //
 // mime/multipart is not used because it allows 10 MB of headers per part, hides duplicate fields and rejects
 // boundaries that contain spaces.
@@ -41,7 +41,7 @@ type Reader struct {
 	closed    bool // the closing boundary was read
 }
 
-// NewReader returns a Reader for r. An invalid boundary gives a *Misframed.
+// NewReader returns a Reader for r. If the boundary is invalid, the error is a *Misframed.
 func NewReader(r io.Reader, boundary string) (*Reader, error) {
 	switch {
 	case boundary == "":
@@ -64,7 +64,7 @@ type Part struct {
 // Get returns an unfolded header field, or "".
 func (p *Part) Get(name string) string { return p.fields[strings.ToLower(name)] }
 
-// Decoded returns a reader that removes the transfer encoding. It returns the errors of Decoder.
+// Decoded returns a reader that removes the transfer encoding. It returns the same errors as Decoder.
 func (p *Part) Decoded() (io.Reader, error) {
 	return Decoder(p.Get("Content-Transfer-Encoding"), p)
 }

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// Decoded returns the body without its transfer encoding. The result is never longer than the body, and is the body
-// itself if it was not encoded.
+// Decoded returns the body with its transfer encoding removed. The result is never longer than the body, and is the
+// body itself if it was not encoded.
 func (e *Entity) Decoded() ([]byte, error) {
 	return Decode(e.Get("Content-Transfer-Encoding"), e.Body)
 }
@@ -36,8 +36,8 @@ func Decode(encoding string, body []byte) ([]byte, error) {
 	return text.Bytes(), nil
 }
 
-// Decoder returns a reader that removes a transfer encoding, using a few kilobytes of memory. Invalid input gives
-// ErrEncoding, and errors from the underlying reader are returned unchanged.
+// Decoder returns a reader that removes a transfer encoding, using a few kilobytes of memory. Invalid input is reported
+// as ErrEncoding, and errors from the underlying reader are returned unchanged.
 func Decoder(encoding string, from io.Reader) (io.Reader, error) {
 	switch codingOf(encoding) {
 	case identity:
@@ -138,7 +138,7 @@ func IsTextual(encoding string) bool {
 	return false
 }
 
-// IsBase64 reports whether text can only be lines of base64.
+// IsBase64 reports whether text consists only of base64 characters and white space, and is not blank.
 func IsBase64(text []byte) bool {
 	for _, c := range text {
 		switch {

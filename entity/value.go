@@ -16,8 +16,8 @@ const maxParameters = 50
 type Value struct {
 	Word       string            // in lower case: multipart/signed, attachment
 	Parameters map[string]string // names in lower case
-	// Doubt describes an ambiguity that two parsers could resolve differently, or is empty: a parameter with two
-	// values, or a quoted string that is unclosed or followed by text.
+	// Doubt describes an ambiguity that two parsers could resolve differently: a parameter with two values, or a quoted
+	// string that is unclosed or followed by text. It is empty if there is no ambiguity.
 	Doubt string
 }
 

@@ -7,8 +7,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// MaxFindings limits the findings of Check for one message. A message with that many is unlikely to be of its declared
-// type.
+// MaxFindings is the maximum number of findings that Check returns for one message. A message with that many findings
+// is unlikely to be of its declared type.
 const MaxFindings = 100
 
 // check is the state of one pass over one message.

@@ -5,5 +5,5 @@
 // DESADV, 810, 856 and their acknowledgements are built in, and others can be loaded.
 //
 // Validation is a single pass over one edi.Body. Envelopes are validated by packages edifact and x12, and the meaning
-// of values by package documents. Codes are checked only where a table lists them.
+// of values is checked by the documents package. A coded value is checked only if a table lists the allowed codes.
 package structure

@@ -12,9 +12,10 @@ type Place struct {
 	Opens  bool     // the segment starts the innermost group
 }
 
-// Outline returns the Place of every segment of b, message i of ic, including header and trailer. It returns nil if
-// there is no table for the message type. An unexpected segment is assigned to the group of its predecessor. An
-// out-of-order segment is assigned to its proper group, and the groups that it interrupts continue after it.
+// Outline returns the Place of every segment of b, the body of message i of ic, including the header and trailer. It
+// returns nil if there is no table for the message type. An unexpected segment is assigned to the group of its
+// predecessor. An out-of-order segment is assigned to its proper group, and the groups that it interrupts continue
+// after it.
 func (t *Tables) Outline(ic *edi.Interchange, i int, b *edi.Body, guide string) []Place {
 	m := t.message(ic.Syntax, ic.Messages[i].Type, guide)
 	if m == nil || b.Len() < 2 {

@@ -44,9 +44,9 @@ func BuiltIn() (*Tables, error) {
 	return t, nil
 }
 
-// With returns a copy of t extended by the table read from r. Its messages, segments, composites and elements replace
-// those of the same name in the same directory. file names the table in errors. The error is a *FormatError or wraps
-// an error of r.
+// With returns a copy of t extended by the table read from r. The new table's messages, segments, composites and
+// elements replace those of the same name in the same directory. The parameter file is the name used for the table in
+// error messages. Any error is a *FormatError or wraps an error from r.
 func (t *Tables) With(file string, r io.Reader) (*Tables, error) {
 	d, err := parse(file, r)
 	if err != nil {
@@ -111,8 +111,9 @@ func (t *Tables) message(syntax string, m *edi.MessageType, guide string) *messa
 	return nil
 }
 
-// Check validates b, message i of ic, and returns at most MaxFindings findings of the given severity, in text order.
-// guide, if not empty, overrides the message's association code. A type without a table has no findings.
+// Check validates b, the body of message i of ic, and returns at most MaxFindings findings of the given severity, in
+// text order. guide, if not empty, overrides the message's association code. If there is no table for the message type,
+// Check returns no findings.
 func (t *Tables) Check(ic *edi.Interchange, i int, b *edi.Body, severity edi.Severity, guide string) []*edi.Error {
 	return t.message(ic.Syntax, ic.Messages[i].Type, guide).check(b, severity)
 }
@@ -128,7 +129,8 @@ func (m *message) check(b *edi.Body, severity edi.Severity) []*edi.Error {
 	return c.run()
 }
 
-// Checker returns Check configured by o, for the Check field of a reader. It returns nil if validation is off.
+// Checker returns a function that calls Check with the settings in o. Assign it to the Check field of an EDIFACT or X12
+// Reader. It returns nil if validation is off.
 func (t *Tables) Checker(o edi.Tolerance) func(*edi.Interchange, int, *edi.Body) []*edi.Error {
 	if t == nil || o.Structure == edi.StructureIgnored {
 		return nil

@@ -16,9 +16,9 @@ const (
 	smallBody    = 64 << 10
 )
 
-// Send writes and flushes a response, adding Content-Length. For 409 and 503 it adds a randomised Retry-After unless
-// one is set, so that senders do not retry together. An error means that the response was not written to the
-// connection.
+// Send writes and flushes a response, adding Content-Length. For 409 and 503 it adds a randomised Retry-After header
+// unless one is already set, so that senders do not all retry at the same time. An error means that the response was
+// not written to the connection.
 func Send(w http.ResponseWriter, status int, body []byte) error {
 	header := w.Header()
 	if status != http.StatusNoContent {
@@ -49,7 +49,8 @@ func Send(w http.ResponseWriter, status int, body []byte) error {
 }
 
 // LeaveUnread prepares to respond without reading the body. net/http may drain a small body for a short time to reuse
-// the connection; otherwise the connection is closed. broken means that reading the body has already failed.
+// the connection; otherwise the connection is closed. The parameter broken indicates that reading the body has already
+// failed.
 func LeaveUnread(w http.ResponseWriter, r *http.Request, broken bool) {
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(drainTimeout)) // a closed connection fails the response instead
 	if broken || r.ContentLength < 0 || r.ContentLength > smallBody {

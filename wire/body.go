@@ -18,29 +18,31 @@ import (
 // DefaultPace is the default timeout for each PaceBytes of a body.
 const DefaultPace = 30 * time.Second
 
-// PaceBytes is the block size to which the pace applies.
+// PaceBytes is the number of bytes that must arrive within each timeout period; see Body.Pace.
 const PaceBytes = 32 << 10
 
-// Errors of Body.Read, for use with errors.Is.
+// Errors returned by Body.Read, for use with errors.Is.
 var (
 	ErrSlow       = errors.New("timed out reading the body")
 	ErrIncomplete = errors.New("the body is incomplete")
 	ErrLarge      = errors.New("the body exceeds the size limit")
 )
 
-// Body reads a request body and enforces a minimum throughput. The timeout applies to each 32 KiB: one for the whole
-// body would break large uploads, and one per read would let a client trickle single bytes.
+// Body reads a request body and enforces a minimum throughput. The timeout applies to each 32 KiB block, because a
+// single timeout for the whole body would break large uploads, and a timeout per read would let a client trickle single
+// bytes.
 type Body struct {
 	From   io.Reader
 	Limit  int64         // size in bytes beyond which Read returns ErrLarge
 	Pace   time.Duration // timeout for each PaceBytes; NewBody defaults it to DefaultPace
 	Hashes []hash.Hash   // receive the bytes as they are read
-	// Whole applies a single timeout to everything read until Paced is called. It is for unidentified clients.
+	// Whole applies a single timeout to everything read until Paced is called. It is intended for clients that have not
+	// yet been identified.
 	Whole bool
-	// Steady also requires, after a grace period of two timeouts, an average throughput of four times the minimum. It
-	// is for unauthenticated clients.
+	// Steady additionally requires an average throughput of four times the minimum, after an initial grace period of
+	// twice Pace. It is intended for unauthenticated clients.
 	Steady bool
-	// BestEffort reads on without deadlines if the connection does not support them.
+	// BestEffort makes Read continue without deadlines if the connection does not support them.
 	BestEffort bool
 
 	control *http.ResponseController
@@ -147,7 +149,7 @@ func (b *Body) Read(p []byte) (int, error) {
 	return n, fmt.Errorf("%w, after %d bytes: %w", ErrIncomplete, b.read, err)
 }
 
-// Paced ends the effect of Whole and starts pacing from the current offset.
+// Paced clears Whole, so that from the current offset onwards the timeout applies to each block.
 func (b *Body) Paced() { b.Whole, b.due, b.began = false, b.read, time.Time{} }
 
 // Release clears the read deadline, which would otherwise cancel the request's context during processing.

@@ -17,9 +17,9 @@ var readingFields = []string{
 // maxReadingHeader bounds a ReadingHeader, in bytes.
 const maxReadingHeader = 4 << 10
 
-// ReadingHeader formats the content and AS2 headers of a request as a MIME header (RFC 2045), including the final
-// blank line. Followed by the body, it forms a message that mail and S/MIME tools can read. Each field appears once,
-// and fields beyond the size limit are omitted.
+// ReadingHeader formats the content and AS2 headers of a request as a MIME header (RFC 2045), including the final blank
+// line. The result, followed by the request body, forms a message that mail and S/MIME tools can read. Each field
+// appears once, and fields beyond the size limit are omitted.
 func ReadingHeader(h http.Header) []byte {
 	var b strings.Builder
 	for _, name := range readingFields {

@@ -7,7 +7,7 @@ import (
 	"io"
 )
 
-// Errors of Unzip.Read, for use with errors.Is.
+// Errors returned by Unzip.Read, for use with errors.Is.
 var (
 	ErrNotGzip = errors.New("invalid or truncated gzip data")
 	ErrRatio   = errors.New("compression ratio exceeds the limit")
@@ -16,8 +16,8 @@ var (
 // freeRatio is the output, in bytes, that is exempt from the ratio limit.
 const freeRatio = 16 << 20
 
-// Unzip decompresses a gzip stream (RFC 1952) and stops if the compression ratio is too high. Errors of From are
-// returned unchanged.
+// Unzip decompresses a gzip stream (RFC 1952) and stops if the compression ratio is too high. Errors from the
+// underlying reader, From, are returned unchanged.
 type Unzip struct {
 	From  io.Reader
 	Ratio int64 // largest ratio of output to input after the first 16 MiB of output

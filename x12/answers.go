@@ -52,8 +52,8 @@ func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answ
 // answers reports whether transaction sets of type t answer something.
 func answers(t string) bool { return t == "997" || t == "999" || t == "824" }
 
-// Answer interprets b, transaction set i of ic, as a 997, 999 or 824 of any version. It returns nil for any other
-// type. Content that cannot be interpreted is reported in the Answer's findings.
+// Answer interprets b, the body of transaction set i of ic, as a 997, 999 or 824 of any version. It returns nil for any
+// other type. Content that cannot be interpreted is reported in the Answer's findings.
 func Answer(ic *edi.Interchange, i int, b *edi.Body) *edi.Answer {
 	t := ic.Messages[i].Type.Type
 	if !answers(t) || b.Len() == 0 {

@@ -17,8 +17,8 @@ func (r Reader) charset() (c edi.Charset, assumed bool) {
 	return c, true
 }
 
-// TextCharset returns the character set in which r reads values. X12 declares none, so the result
-// is the same for every interchange.
+// TextCharset returns the character set in which r reads values. An X12 interchange does not declare a character set,
+// so the result is the same for every interchange.
 func (r Reader) TextCharset(*edi.Interchange) edi.Charset {
 	c, _ := r.charset()
 	return c

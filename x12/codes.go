@@ -12,8 +12,8 @@ func CodeText(tag string, e, c int, code string) string {
 	return codeLists[tag][e][code]
 }
 
-// ErrorText describes an error code of the data element named by list: I18, 716, 718, 720 or 723, or their 999
-// counterparts 618, 620 and 621. It returns "" for an unknown code.
+// ErrorText describes an error code. The parameter list names the data element that defines the code: I18, 716, 718,
+// 720 or 723, or their 999 counterparts 618, 620 and 621. It returns "" for an unknown code.
 func ErrorText(list, code string) string {
 	switch list {
 	case "I18":

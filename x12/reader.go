@@ -2,14 +2,16 @@ package x12
 
 import "github.com/edigw/edigw/edi"
 
-// Reader parses interchanges. The zero value is ready to use, and applies a partner's default settings.
+// Reader parses interchanges. The zero value is ready to use, and applies the default partner settings.
 type Reader struct {
 	edi.Tolerance
 
-	// UnreliableMessageReferences permits duplicate set control numbers, for senders whose ST02 is constant.
+	// UnreliableMessageReferences permits duplicate set control numbers, for senders that use the same ST02 in every
+	// transaction set.
 	UnreliableMessageReferences bool
 
-	// Undigested skips all digests, which cost as much as parsing. Use it when only validating.
+	// Undigested disables the computation of digests, which takes as long as parsing. Use it if you only need to
+	// validate the input.
 	Undigested bool
 
 	// Check, if not nil, validates the content of transaction set i; see structure.Tables.Checker. Its findings are

@@ -2,17 +2,18 @@ package x12
 
 import "github.com/edigw/edigw/edi"
 
-// Scan parses an interchange found by Split in one pass. It sets Groups, Messages, ContentSHA256, Segments and
-// Complete, and records findings: in Errors with I18 codes, in each group with 716 codes, and in MessageErrors with
-// 718, 720 or 723 codes.
+// Scan parses, in a single pass, an interchange that Split has located. It sets Groups, Messages, ContentSHA256,
+// Segments and Complete, and records findings: in Errors with I18 codes, in each group with 716 codes, and in
+// MessageErrors with 718, 720 or 723 codes.
 //
 // visit, if not nil, is called in order for every transaction set that has an SE, valid or not. ic.MessageErrors[i] is
-// complete at that point, but the findings of the group and the interchange only when Scan returns. The Body is valid
-// until visit returns. An error from visit ends the scan and is returned unchanged; any other error means that the
-// payload cannot be read.
+// complete at that point, but the findings of the group and the interchange are not complete until Scan returns. The
+// Body is valid until visit returns. An error from visit ends the scan and is returned unchanged; any other error means
+// that the payload cannot be read.
 //
-// Memory use is bounded by the largest set, or by the interchange if it is wrapped. An interchange that exceeds a
-// limit is rejected and not read further. Its ContentSHA256 is then derived from PayloadSHA256.
+// Memory use is bounded by the size of the largest transaction set, or by the size of the interchange if it is wrapped
+// across lines. An interchange that exceeds a limit is rejected and not read further. Its ContentSHA256 is then derived
+// from PayloadSHA256.
 func (r Reader) Scan(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *edi.Body) error) error {
 	s := r.pass(p, ic, visit)
 	defer s.End()

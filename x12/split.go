@@ -6,9 +6,10 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Split locates the first interchange at or after offset from, skipping white space and a byte order mark. It reads
-// ISA and sets the delimiters, the bounds and PayloadSHA256. The interchange ends with IEA. If that is missing, it ends
-// before the next header or with the payload, and Scan reports the error. The next one starts at ic.Offset + ic.Length.
+// Split locates the first interchange at or after offset from, skipping white space and a byte order mark. It reads ISA
+// and sets the delimiters, the bounds and PayloadSHA256. The interchange ends with IEA. If IEA is missing, the
+// interchange ends before the next header or at the end of the payload, and Scan reports the error. The next
+// interchange starts at ic.Offset + ic.Length.
 //
 // The error is
 //

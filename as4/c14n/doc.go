@@ -2,5 +2,5 @@
 // the InclusiveNamespaces PrefixList. It reads a subtree or a stream of items and writes to any io.Writer, so a
 // document can be hashed without being held in memory.
 //
-// It supports only whole elements as node sets, and not Canonical XML 1.1.
+// A node set must be a whole element. Canonical XML 1.1 is not supported.
 package c14n

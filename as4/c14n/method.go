@@ -25,8 +25,8 @@ type Method struct {
 const maxPrefixes = 32
 
 // New returns the method with the given identifier. prefixList is the space-separated PrefixList of
-// ec:InclusiveNamespaces, in which #default is the default namespace (Exclusive XML Canonicalization §4). It must be
-// empty unless the method is exclusive.
+// ec:InclusiveNamespaces, in which #default stands for the default namespace (Exclusive XML Canonicalization §4). The
+// list must be empty unless the method is exclusive.
 func New(identifier, prefixList string) (Method, error) {
 	m := Method{
 		exclusive: identifier == Exclusive || identifier == ExclusiveWithComments,

@@ -12,8 +12,8 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// Element writes e and its content in the context of its ancestors (Canonical XML §2.4, Exclusive XML
-// Canonicalization §3). It fails if w does, or on a relative namespace URI (Canonical XML §1.3).
+// Element writes e and its content in the context of its ancestors (Canonical XML §2.4, Exclusive XML Canonicalization
+// §3). It returns an error if writing to w fails or if a namespace URI is relative (Canonical XML §1.3).
 func (m Method) Element(w io.Writer, e *etree.Element) error {
 	c := m.on(w)
 	c.context(e.Parent())
@@ -23,7 +23,8 @@ func (m Method) Element(w io.Writer, e *etree.Element) error {
 	return c.out.Flush()
 }
 
-// Stream writes the document that r reads. It returns errors from r, and those of Element.
+// Stream reads a document from r and writes its canonical form to w. It returns the same errors as Element, and any
+// error from r.
 func (m Method) Stream(w io.Writer, r *infoset.Reader) error {
 	c := m.on(w)
 	c.outside = true

@@ -2,7 +2,7 @@ package infoset
 
 import "math"
 
-// Limits bounds the size of a document. A zero field takes its value from Header.
+// Limits bounds the size of a document. A field that is zero defaults to the corresponding field of [Header].
 type Limits struct {
 	Bytes      int64 // size of the document
 	Depth      int   // nesting depth
@@ -14,7 +14,7 @@ type Limits struct {
 
 	// Instructions allows processing instructions, which SOAP forbids (SOAP 1.2 part 1 §5).
 	Instructions bool
-	// Encodings also allows UTF-16 and declared single-byte encodings (XML 1.0 §4.3.3).
+	// Encodings allows UTF-16 and declared single-byte encodings in addition to UTF-8 (XML 1.0 §4.3.3).
 	Encodings bool
 }
 
@@ -22,14 +22,16 @@ type Limits struct {
 // them.
 const maxBindings = 256
 
-// Header holds the limits for a SOAP part, whose payloads travel separately. A tree can take 30 times the size of its
-// text, so the item limit of 50,000 keeps it to about 12 MB. The depth limit also bounds namespace lookups.
+// Header holds the limits for the SOAP part of a message, which contains no payloads. A parsed tree can need 30 times
+// as much memory as the XML text; the limit of 50,000 items keeps the tree to about 12 MB. The depth limit also bounds
+// namespace lookups.
 var Header = Limits{
 	Bytes: 2 << 20, Depth: 32, Items: 50_000, Attributes: 64,
 	Names: 256, Values: 64 << 10, Notes: 16 << 10,
 }
 
-// Payload holds the limits for a signed XML part. It is streamed, so only the open elements are in memory.
+// Payload holds the limits for a signed XML part. Such a part is streamed, so only the currently open elements are held
+// in memory.
 var Payload = Limits{
 	Bytes: math.MaxInt64, Depth: 512, Items: math.MaxInt64, Attributes: 1_024,
 	Names: 1_024, Values: 1 << 20, Notes: 1 << 20, Instructions: true, Encodings: true,

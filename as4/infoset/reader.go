@@ -41,13 +41,13 @@ type opened struct {
 	bindings      int // how many namespaces were in scope outside it
 }
 
-// NewReader returns a Reader for r. It reads ahead.
+// NewReader returns a Reader for r. The Reader buffers its input, so it may read more from r than it has parsed.
 func NewReader(r io.Reader, limits Limits) *Reader {
 	return &Reader{in: r, limits: limits.orHeader(), seen: map[Name]struct{}{}, interned: map[string]string{}}
 }
 
-// Next returns the next item, or io.EOF after the document. Other errors are a *SyntaxError or come from the
-// underlying reader, and are permanent.
+// Next returns the next item, or io.EOF after the document. Any other error is either a *SyntaxError or an error from
+// the underlying reader. After an error, Next cannot continue.
 func (r *Reader) Next() (Item, error) {
 	if !r.begun {
 		if err := r.begin(); err != nil {

@@ -9,10 +9,10 @@ import (
 	"github.com/beevik/etree"
 )
 
-// XMLNamespace is bound to the prefix xml: Namespaces in XML 1.0 §3.
+// XMLNamespace is the namespace that is bound to the prefix xml (Namespaces in XML 1.0 §3).
 const XMLNamespace = "http://www.w3.org/XML/1998/namespace"
 
-// Name is an expanded name: Namespaces in XML 1.0 §2.1.
+// Name is an expanded name (Namespaces in XML 1.0 §2.1).
 type Name struct{ Space, Local string }
 
 func (n Name) String() string {
@@ -25,7 +25,7 @@ func (n Name) String() string {
 // NameOf returns the expanded name of e.
 func NameOf(e *etree.Element) Name { return Name{Namespace(e, e.Space), e.Tag} }
 
-// Is reports whether e has the expanded name.
+// Is reports whether e has the given expanded name.
 func Is(e *etree.Element, name Name) bool {
 	return e.Tag == name.Local && Namespace(e, e.Space) == name.Space
 }
@@ -56,7 +56,7 @@ func declares(a *etree.Attr) (prefix string, ok bool) {
 	return "", false
 }
 
-// Children returns the child elements of e with the expanded name. e may be nil.
+// Children returns the child elements of e that have the given expanded name. e may be nil.
 func Children(e *etree.Element, name Name) (found []*etree.Element) {
 	if e == nil {
 		return nil
@@ -69,7 +69,8 @@ func Children(e *etree.Element, name Name) (found []*etree.Element) {
 	return found
 }
 
-// Child returns the child element of e with the expanded name, nil if there is none, or an error if there are several.
+// Child returns the child element of e that has the given expanded name. It returns nil if there is no such child, and
+// an error if there are several.
 func Child(e *etree.Element, name Name) (*etree.Element, error) {
 	switch found := Children(e, name); len(found) {
 	case 0:
@@ -81,7 +82,8 @@ func Child(e *etree.Element, name Name) (*etree.Element, error) {
 	}
 }
 
-// Only returns the child element of e with the expanded name, or an error unless there is exactly one.
+// Only returns the child element of e that has the given expanded name. It returns an error unless there is exactly one
+// such child.
 func Only(e *etree.Element, name Name) (*etree.Element, error) {
 	c, err := Child(e, name)
 	if err == nil && c == nil {
@@ -90,7 +92,8 @@ func Only(e *etree.Element, name Name) (*etree.Element, error) {
 	return c, err
 }
 
-// Attr returns the value of the attribute with the expanded name. An attribute without a namespace has an empty Space.
+// Attr returns the value of the attribute with the given expanded name. An attribute without a namespace has an empty
+// Space.
 func Attr(e *etree.Element, name Name) (value string, ok bool) {
 	for i := range e.Attr {
 		a := &e.Attr[i]
@@ -108,8 +111,8 @@ func Attr(e *etree.Element, name Name) (value string, ok bool) {
 	return "", false
 }
 
-// Text returns all the text of e, ignoring comments. A child element is an error. etree's own Text stops at the first
-// comment, which would let an inserted comment change a signed value.
+// Text returns all the text of e, ignoring comments. It returns an error if e has a child element. The Text method of
+// package etree stops at the first comment, which would let an inserted comment change a signed value.
 func Text(e *etree.Element) (string, error) {
 	if len(e.Child) == 1 {
 		if c, ok := e.Child[0].(*etree.CharData); ok {

@@ -22,8 +22,8 @@ func CID(contentID string) string {
 	return b.String()
 }
 
-// ContentID returns the Content-ID in a cid: URL, without angle brackets, or false if uri is not such a URL. A plus
-// sign is literal (RFC 3986 §2.1).
+// ContentID returns the Content-ID in a cid: URL, without angle brackets. The second result is false if uri is not such
+// a URL. A plus sign is not decoded as a space (RFC 3986 §2.1).
 func ContentID(uri string) (string, bool) {
 	if len(uri) < 4 || !strings.EqualFold(uri[:4], "cid:") {
 		return "", false

@@ -45,8 +45,9 @@ type Decryption struct {
 	Keys     []DecryptionKey // all keys that senders may still use
 	Required bool            // every part must be encrypted
 
-	// CBC also accepts AES-CBC, but only in signed messages, since nothing else protects its integrity. If it is
-	// false, CBC is rejected before any private key is used, which prevents a downgrade attack on GCM ciphertext.
+	// CBC allows AES-CBC in addition to AES-GCM. It applies only to signed messages, because AES-CBC provides no
+	// integrity protection of its own. If the field is false, AES-CBC is rejected before any private key is used, which
+	// prevents a downgrade attack on GCM ciphertext.
 	CBC bool
 }
 
@@ -63,12 +64,14 @@ func (e *Envelope) Encrypted() bool {
 	return e.Security != nil && len(infoset.Children(e.Security, xenc("EncryptedData"))) > 0
 }
 
-// Decrypt returns the decrypted parts in the given order. A part without an xenc:EncryptedData is unchanged. The
-// others get the MimeType of their EncryptedData and an Open that decrypts while reading. Decrypt verifies every tag,
-// in one pass over the ciphertext, before it returns.
+// Decrypt returns the decrypted parts in the given order. A part without an xenc:EncryptedData is unchanged. Every
+// other part takes its MimeType from its EncryptedData, and its Open function decrypts the content as it is read.
+// Before returning, Decrypt verifies all authentication tags in one pass over the ciphertext.
 //
-// A rejection is a *Fault: Undecryptable, always with the same Detail; NonCompliant for an unlisted algorithm, a part
-// that should be encrypted, or encrypted data that is not a part; or Malformed. Other errors come from reading a part.
+// If the message is rejected, the error is a *Fault with the reason Undecryptable, NonCompliant or Malformed.
+// Undecryptable always has the same Detail. NonCompliant means that an algorithm is not allowed, that a part is
+// unencrypted although encryption is required, or that something other than a part is encrypted. Other errors come from
+// reading a part.
 func (e *Envelope) Decrypt(parts []Part, d Decryption) ([]Part, error) {
 	data, err := e.encryptedParts(parts, d)
 	if err != nil {

@@ -6,7 +6,8 @@
 // [Outgoing.Secure]. Parts are streamed in both directions; a decrypted part is a reader over the ciphertext, not a
 // copy.
 //
-// Algorithms, transforms and token references come from fixed lists, and anything else is rejected by name. SHA-1 and
-// CBC must be enabled for a partner; RSAES-PKCS1-v1_5 is never accepted. UsernameToken, Kerberos and SAML tokens, and
-// XPath and XSLT transforms, are not supported. The caller decides whom to trust, through Verification.Signer.
+// Algorithms, transforms and token references are checked against fixed lists; anything else is rejected with an error
+// that names it. SHA-1 and CBC are accepted only if they are enabled for the partner, and RSAES-PKCS1-v1_5 is never
+// accepted. UsernameToken, Kerberos and SAML tokens, and XPath and XSLT transforms, are not supported. The caller
+// decides whom to trust, through Verification.Signer.
 package wssec

@@ -20,12 +20,12 @@ import (
 
 // Encrypting holds the recipient and algorithms for encrypting parts.
 type Encrypting struct {
-	Recipient *x509.Certificate // RSA; P-256, P-384, P-521 or X25519 for key agreement
+	Recipient *x509.Certificate // has an RSA key, or a P-256, P-384, P-521 or X25519 key for key agreement
 	Chain     []*x509.Certificate
 	Token     TokenForm
 
 	// Method is the key transport or agreement method: RSAOAEP (SHA-256, MGF1 with SHA-256), RSAOAEPMGF1P (SHA-256,
-	// MGF1 with SHA-1), ECDHES or X25519. If it is empty, the recipient's key type decides.
+	// MGF1 with SHA-1), ECDHES or X25519. If it is empty, the method is chosen according to the recipient's key type.
 	Method string
 
 	ConcatKDF bool   // for key agreement, use ConcatKDF (as BDEW requires) instead of HKDF

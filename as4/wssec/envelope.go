@@ -8,8 +8,8 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// Envelope is a parsed SOAP envelope. Each significant element occurs exactly once. Nothing in it can be trusted
-// before Verify.
+// Envelope is a parsed SOAP envelope. Each of the elements below occurs at most once. Nothing in the envelope can be
+// trusted until Verify has succeeded.
 type Envelope struct {
 	SOAP      string         // envelope namespace: SOAP12, or SOAP11, which AS4 profile §2.1 does not allow
 	Root      *etree.Element // S12:Envelope
@@ -22,11 +22,12 @@ type Envelope struct {
 	proved *proved // by Authenticate
 }
 
-// Read parses the SOAP part of a message. It must be UTF-8, within the limits of infoset.Header, and without a DTD or
-// processing instructions (SOAP 1.2 part 1 §5). Every error is a *Fault with reason Malformed.
+// Read parses the SOAP part of a message. The text must be UTF-8, must be within the limits in infoset.Header, and must
+// not contain a DTD or processing instructions (SOAP 1.2 part 1 §5). Every error is a *Fault with reason Malformed.
 //
-// To prevent signature wrapping (McIntosh and Austel 2005), it rejects a second Header, Body, eb:Messaging or
-// wsse:Security anywhere in the document, and any ID that two elements share, whatever the attribute is called.
+// To prevent signature wrapping (McIntosh and Austel 2005), Read rejects a second Header, Body, eb:Messaging or
+// wsse:Security anywhere in the document, and any ID that two elements share, regardless of the name of the ID
+// attribute.
 func Read(text []byte) (*Envelope, error) {
 	doc, err := infoset.Parse(text, infoset.Header)
 	if err != nil {

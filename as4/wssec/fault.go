@@ -15,7 +15,7 @@ const (
 	Malformed       Reason = iota + 1 // EBMS:0009 InvalidHeader: the envelope cannot be parsed
 	Unauthenticated                   // EBMS:0101 FailedAuthentication: signature, digest or signer
 	Undecryptable                     // EBMS:0102 FailedDecryption: always with the same text
-	NonCompliant                      // EBMS:0103 PolicyNoncompliance: unsigned, not encrypted, not covered, algorithm not allowed
+	NonCompliant                      // EBMS:0103 PolicyNoncompliance: not fully signed, not encrypted, or algorithm not allowed
 )
 
 func (r Reason) String() string {

@@ -13,13 +13,13 @@ type Part struct {
 	SignedType string
 
 	// Open returns the content without transfer encoding. It is called several times and must return the same bytes
-	// each time. After decryption it returns the plaintext, whose tag has already been verified.
+	// each time. After decryption it returns the plaintext, whose authentication tag has already been verified.
 	Open func() (io.ReadCloser, error)
 
 	Encrypted bool // the part is encrypted in transit
 
-	// Canonical is set by Verify if Open now returns the canonical form that was digested instead of the received
-	// bytes, since the difference is not signed.
+	// Canonical reports that Open returns the canonical form of the content rather than the bytes as received. Verify
+	// makes this substitution when the signature covers only the canonical form.
 	Canonical bool
 
 	cbc bool // it was decrypted by AES-CBC

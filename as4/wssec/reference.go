@@ -197,8 +197,8 @@ func (r Reference) canonical() []byte {
 	return b
 }
 
-// Binding returns an order-independent digest of a set of references. Two signatures have the same binding if one
-// receipt answers both.
+// Binding returns an order-independent digest of a set of references. Two signatures have the same binding if the same
+// receipt is valid for both.
 func Binding(references []Reference) [sha256.Size]byte {
 	all := make([][]byte, len(references))
 	for i, r := range references {
@@ -209,7 +209,7 @@ func Binding(references []Reference) [sha256.Size]byte {
 	return sha256.Sum256(bytes.Join(all, nil))
 }
 
-// Compare returns an error unless a receipt has exactly the references that were sent, with the same URIs, digest
+// Compare returns an error unless a receipt lists exactly the references that were sent, with the same URIs, digest
 // methods and digests. Transforms are ignored, since some receivers omit them.
 func Compare(sent, received []Reference) error {
 	named := map[string]Reference{}

@@ -21,7 +21,7 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// TokenForm is the way an outbound message references a certificate.
+// TokenForm selects how an outbound message refers to a certificate.
 type TokenForm int
 
 // The token forms (WSS X.509 token profile 1.1 §3.2).

@@ -29,7 +29,7 @@ const (
 	typeEncryptedKey = security11 + "EncryptedKey"
 )
 
-// Token is a reference to a certificate in a message. Exactly one form is set.
+// Token is a reference to a certificate in a message. It identifies the certificate in exactly one of the ways below.
 type Token struct {
 	Certificate *x509.Certificate   // included as a BinarySecurityToken or ds:X509Certificate
 	Chain       []*x509.Certificate // the rest of a PKIPath, root first; not verified
@@ -41,7 +41,7 @@ type Token struct {
 	Serial *big.Int // with Issuer
 }
 
-// String describes the token, to help identify the certificate.
+// String returns a human-readable description of the certificate that the token refers to.
 func (t Token) String() string {
 	switch {
 	case t.Certificate != nil:

@@ -34,8 +34,8 @@ var masks = map[string]crypto.Hash{
 	XENC11 + "mgf1sha384": crypto.SHA384, XENC11 + "mgf1sha512": crypto.SHA512,
 }
 
-// DecryptionKey is a private key to which partners encrypt. For RSA it is a crypto.Decrypter. For key agreement it is
-// an *ecdsa.PrivateKey, an *ecdh.PrivateKey, or a type with the same Curve and ECDH methods.
+// DecryptionKey is a private key for decrypting messages from partners. For RSA, the key is a crypto.Decrypter. For key
+// agreement it is an *ecdsa.PrivateKey, an *ecdh.PrivateKey, or a type with the same Curve and ECDH methods.
 type DecryptionKey struct {
 	Certificate *x509.Certificate
 	Key         crypto.PrivateKey

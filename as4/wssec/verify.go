@@ -18,9 +18,9 @@ import (
 
 // Verification is the policy for verifying a signature.
 type Verification struct {
-	// Signer returns the certificate with which to verify, or an error if the token is not trusted. The error text
-	// becomes the Detail of an Unauthenticated Fault. Signer is called before any cryptographic operation. Pinned is
-	// the usual implementation.
+	// Signer returns the certificate to use for verifying the signature, or an error if the token is not trusted. The
+	// error text becomes the Detail of an Unauthenticated Fault. Signer is called before any cryptographic operation.
+	// Pinned is the usual implementation.
 	Signer func(Token) (*x509.Certificate, error)
 
 	SHA1         bool // the signature and its digests may use SHA-1
@@ -28,8 +28,8 @@ type Verification struct {
 	UnsignedBody bool // an empty Body need not be signed, as in BDEW and in signals from old peers
 }
 
-// Signature is a verified signature. Use its elements and parts instead of the envelope's: they are exactly the ones
-// whose digests were verified.
+// Signature is a verified signature. Callers should use the elements and parts in the Signature rather than those in
+// the Envelope, because only these have had their digests verified.
 type Signature struct {
 	Certificate *x509.Certificate
 	Method      string      // algorithm URI
@@ -53,8 +53,8 @@ type signed struct {
 	token      Token
 }
 
-// SignatureToken returns the unverified certificate reference of the signature, to identify the claimed signer. Errors
-// are *Fault.
+// SignatureToken returns the signature's certificate reference, which identifies the claimed signer. It does not verify
+// the signature. Any error is a *Fault.
 func (e *Envelope) SignatureToken() (Token, error) {
 	signature, err := e.signature()
 	if err != nil {
@@ -88,8 +88,8 @@ func (e *Envelope) signature() (*etree.Element, error) {
 
 // Authenticate verifies the signer and the digests of eb:Messaging and the Body, so that a signature copied from
 // another message is rejected. It ignores parts. Call it before spooling or decrypting parts, so that no work is done
-// for an unauthenticated sender. The envelope must not change between Authenticate and Verify. It returns the errors
-// of Verify.
+// for an unauthenticated sender. The envelope must not change between Authenticate and Verify. Authenticate returns the
+// same errors as Verify.
 func (e *Envelope) Authenticate(v Verification) error {
 	s, _, err := e.authenticate(v)
 	if err != nil {
@@ -166,13 +166,13 @@ type proved struct {
 	minRSA      int
 }
 
-// Verify verifies the envelope's single signature over the parts returned by Decrypt. It must cover eb:Messaging, the
-// Body and every part. The signature value is checked before the digests, so only the key holder can make the gateway
-// hash data.
+// Verify verifies the envelope's single signature over the parts returned by Decrypt. The signature must cover
+// eb:Messaging, the Body and every part. The signature value is checked before the digests, so only the key holder can
+// make the gateway hash data.
 //
-// A rejection is a *Fault: Unauthenticated for a wrong signer, digest or signature value; Undecryptable for a wrong
-// digest of a part encrypted with AES-CBC; NonCompliant for a missing or incomplete signature or an unlisted
-// algorithm. Other errors come from reading a part.
+// If the message is rejected, the error is a *Fault. Its reason is Unauthenticated for a wrong signer, digest or
+// signature value; Undecryptable for a wrong digest of a part encrypted with AES-CBC; and NonCompliant for a missing or
+// incomplete signature or an algorithm that is not allowed. Other errors come from reading a part.
 func (e *Envelope) Verify(parts []Part, v Verification) (*Signature, error) {
 	s, certificate, err := e.authenticate(v)
 	if err != nil {
