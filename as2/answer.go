@@ -73,7 +73,7 @@ func (o *opened) render(r *gateway.Receipt) (gateway.Rendered, error) {
 		m.Disposition.Modifier, m.Errors = told.AS2, errorTexts(r)
 		m.Text = "The message was received intact but was rejected:"
 		if r.Partial() {
-			m.Text = "The message was received intact and was only partly accepted:"
+			m.Text = "The message was received intact but was only partly accepted:"
 		}
 	}
 	key := fmt.Sprint(m.Disposition, m.Errors)

@@ -58,7 +58,7 @@ func (o *opened) elsewhere(d *gateway.Delivery) {
 		return
 	}
 	if _, why := o.wanted.asyncURL(o.partner.AS2.MDNHosts); why != "" {
-		o.asyncURLError = "The Receipt-Delivery-Option URL " + why + ". Contact us to have it allowed."
+		o.asyncURLError = "The Receipt-Delivery-Option URL " + why + ". Please contact us to agree on a URL for asynchronous MDNs."
 		if o.m == nil {
 			o.m = &Opened{}
 		}

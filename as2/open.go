@@ -250,7 +250,7 @@ func (h *Handler) message(r *http.Request, o *opened, limits Limits) error {
 	case o.wanted.UnknownMICs != "":
 		return fault(unsupportedMIC, nil, "The required signed-receipt-micalg %s is not supported. Use sha-256.", o.wanted.UnknownMICs)
 	case o.wanted.SignedRequired && o.signing == nil:
-		return fault(unsupportedFormat, nil, "A signed MDN is required, but no signing key is configured. Please contact us.")
+		return fault(unsupportedFormat, nil, "You require a signed MDN, but we have no signing key configured. Please contact us.")
 	}
 	return nil
 }

@@ -119,7 +119,7 @@ func (o *opening) layer(e *entity.Entity) error {
 	t := e.ContentType()
 	switch {
 	case o.among && (isCMS(t) || t.Word == "multipart/signed"):
-		return malformed(nil, "An individual attachment is encrypted, compressed or signed. Apply these to the whole message instead.")
+		return malformed(nil, "An individual attachment is encrypted, compressed or signed. Encrypt, compress or sign the whole message instead.")
 	case isCMS(t):
 		return o.cms(e)
 	case t.Word == "multipart/signed":

@@ -183,7 +183,7 @@ func (o *opening) recognise(c *partners.Certificate, v *cms.Verified) error {
 		switch shown := v.Shown; {
 		case !c.PinsKey:
 			return fault(authenticationFailed, nil, "The signing certificate has the same key as your registered "+
-				"certificate %q, but is not itself registered. Please send it to us.", c.Label)
+				"certificate %q, but is not itself registered. Please send us the new certificate.", c.Label)
 		case shown != nil && !shown.NotAfter.IsZero() && o.Now.After(shown.NotAfter.Add(time.Second)):
 			err = partners.ErrExpired
 		case shown != nil:
@@ -201,7 +201,7 @@ func (o *opening) recognise(c *partners.Certificate, v *cms.Verified) error {
 		o.note(fmt.Sprintf("signed with expired certificate %q", c.Label))
 		return nil
 	case errors.Is(err, partners.ErrExpired):
-		return fault(authenticationFailed, err, "Your signing certificate %q has expired. Send us its replacement, then sign with that.", c.Label)
+		return fault(authenticationFailed, err, "Your signing certificate %q has expired. Send us your new certificate, then use it to sign your messages.", c.Label)
 	}
 	return fault(authenticationFailed, err, "Your signing certificate %q cannot be used: %s.", c.Label, partners.WhyNot(err))
 }

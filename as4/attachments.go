@@ -236,7 +236,7 @@ func match(infos []PartInfo, parts []*attachment) ([]*attachment, error) {
 	for _, info := range infos {
 		a := referred(parts, info.Href)
 		if a == nil {
-			return nil, faulty(ExternalPayloadError, "no attachment has the Content-ID that href %.80q refers to", info.Href)
+			return nil, faulty(ExternalPayloadError, "href %.80q does not match the Content-ID of any attachment", info.Href)
 		}
 		for i, other := range list {
 			if other == a {

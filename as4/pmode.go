@@ -48,7 +48,7 @@ func agreed(a *partners.AS4, u *UserMessage) error {
 	}):
 		return faulty(ProcessingModeMismatch, "eb:Service %.120q (type %.80q) with eb:Action %.120q is not in the P-Mode", c.Service, c.ServiceType, c.Action)
 	case len(u.Parts) == 0:
-		return faulty(ProcessingModeMismatch, "the message has no payload; only test service messages may omit it")
+		return faulty(ProcessingModeMismatch, "the message has no payload; a payload is required except in messages to the test service")
 	}
 	return nil
 }

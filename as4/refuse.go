@@ -43,7 +43,7 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 	if errors.As(err, &e) || errors.As(err, &theirs) {
 		if err := o.withKey(ctx); err != nil {
 			// If signing is impossible, an unsigned error is still useful.
-			o.h.log().WarnContext(ctx, "sending an AS4 error unsigned", "error", err)
+			o.h.log().WarnContext(ctx, "sending an AS4 error without a signature", "error", err)
 		}
 	}
 	switch {
@@ -101,7 +101,7 @@ func (h *Handler) quarantine(ctx context.Context, o *opened, client proxy.Client
 	}
 	var theirs *gateway.Rejection
 	if _, err := h.Receive(context.WithoutCancel(ctx), d); err != nil && !errors.As(err, &theirs) {
-		return fmt.Errorf("journal the rejection %q: %w", e.Error(), err)
+		return fmt.Errorf("record the rejection %q in the journal: %w", e.Error(), err)
 	}
 	return refused
 }

@@ -111,7 +111,7 @@ func (a *Answered) read(answer *http.Response) error {
 		return err
 	}
 	if env.Messaging == nil {
-		return errors.New("the response has no eb:Messaging; it is a SOAP Fault or not AS4")
+		return errors.New("the response has no eb:Messaging; it is either a SOAP Fault or not an AS4 message")
 	}
 	head, err := readHeader(env.Messaging)
 	if err != nil {

@@ -132,7 +132,7 @@ func (r *reader) header() (header, error) {
 		h.length = int(length)
 	case length == 0x80:
 		if !h.constructed {
-			return header{}, r.malformed("a primitive element of indefinite length")
+			return header{}, r.malformed("a primitive element has an indefinite length")
 		}
 		h.indefinite = true
 	default:
@@ -190,7 +190,7 @@ func (r *reader) enter(t tag) error {
 		return err
 	}
 	if !h.constructed {
-		return r.malformed("a primitive %s", t)
+		return r.malformed("expected a constructed %s, but it is primitive", t)
 	}
 	return r.into(h)
 }
@@ -256,7 +256,7 @@ func (r *reader) primitive(t tag) ([]byte, error) {
 		return nil, err
 	}
 	if h.constructed {
-		return nil, r.malformed("a constructed %s", t)
+		return nil, r.malformed("expected a primitive %s, but it is constructed", t)
 	}
 	content := r.text[r.at+h.size : r.at+h.size+h.length]
 	r.at += h.size + h.length

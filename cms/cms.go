@@ -38,13 +38,13 @@ var (
 	// ErrMalformed reports input that is not CMS or is truncated.
 	ErrMalformed = errors.New("not well-formed CMS")
 	// ErrLimit reports input that exceeds Limits or a limit set by the caller.
-	ErrLimit = errors.New("over the limit")
+	ErrLimit = errors.New("limit exceeded")
 	// ErrUnsupported reports an unsupported algorithm or structure.
 	ErrUnsupported = errors.New("not supported")
 	// ErrForbidden reports an algorithm or key that the Policy does not allow.
 	ErrForbidden = errors.New("not allowed")
 	// ErrUnknownSigner reports that the signer's certificate is not among the candidates passed to Verify.
-	ErrUnknownSigner = errors.New("signer unknown")
+	ErrUnknownSigner = errors.New("unknown signer")
 	// ErrDigest reports content that differs from the signed content.
 	ErrDigest = errors.New("the content does not match the signed digest")
 	// ErrSignature reports a signature that does not verify with the signer's key.

@@ -120,7 +120,7 @@ func (c *Compressed) inflate(w io.Writer, most int64) (int64, error) {
 }
 
 func (c *Compressed) tooLong(most int64) error {
-	return fmt.Errorf("%w: %d bytes expand to more than %d", ErrLimit, c.Size, most)
+	return fmt.Errorf("%w: %d compressed bytes expand to more than %d bytes", ErrLimit, c.Size, most)
 }
 
 // Compress creates a CompressedData in DER.

@@ -81,7 +81,7 @@ func (e *Enveloped) Decrypt(keys []Key) (*Decrypted, error) {
 	var details []string
 	for i, p := range pairs {
 		if whys[i] != nil {
-			details = append(details, fmt.Sprintf("%s, by %s: %v", p.Certificate, p.how, whys[i]))
+			details = append(details, fmt.Sprintf("%s, using %s: %v", p.Certificate, p.how, whys[i]))
 		}
 	}
 	if err != nil {

@@ -83,7 +83,7 @@ func (r *reader) der() ([]byte, error) {
 	first := r.text[r.at]
 	switch {
 	case first&0x1f == 0x1f:
-		return nil, r.malformed("a tag number above 30")
+		return nil, r.malformed("a tag number is greater than 30")
 	case h.tag == tagOctetString:
 		o, err := r.octets(tagOctetString)
 		if err != nil {

@@ -155,10 +155,10 @@ func (e *Enveloped) algorithm(a algorithm) error {
 		return fmt.Errorf("%w: the content encryption %s", ErrUnsupported, cipherText(a.id))
 	}
 	if e.Kind == AuthEnvelopedData && !e.cipher.mode.authenticates() {
-		return fmt.Errorf("%w: an AuthEnvelopedData of %s", ErrUnsupported, e.Encryption)
+		return fmt.Errorf("%w: an AuthEnvelopedData encrypted with %s", ErrUnsupported, e.Encryption)
 	}
 	if a.parameters == nil {
-		return fmt.Errorf("%w: %s without its parameters", ErrMalformed, e.Encryption)
+		return fmt.Errorf("%w: the parameters for %s are missing", ErrMalformed, e.Encryption)
 	}
 	r := newReader(a.parameters, partDepth)
 	if e.cipher.mode.authenticates() {

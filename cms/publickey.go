@@ -50,7 +50,7 @@ func parsePublicKey(spki []byte) (crypto.PublicKey, error) {
 	}
 	key, err := x509.ParsePKIXPublicKey(inDER)
 	if err != nil {
-		return nil, fmt.Errorf("%w: a key of %s: %w", ErrUnsupported, dotted(a.id), err)
+		return nil, fmt.Errorf("%w: a key with algorithm %s: %w", ErrUnsupported, dotted(a.id), err)
 	}
 	return key, nil
 }

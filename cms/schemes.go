@@ -145,7 +145,7 @@ func (r *reader) maskGenerator(t tag, into *crypto.Hash) error {
 		return fmt.Errorf("%w: the mask generation function %s", ErrUnsupported, dotted(a.id))
 	}
 	if a.parameters == nil {
-		return r.malformed("MGF1 without its hash")
+		return r.malformed("MGF1 specifies no hash function")
 	}
 	inner := newReader(a.parameters, partDepth)
 	h, err := inner.algorithm()

@@ -207,7 +207,7 @@ func (s *signer) readAttributes() error {
 		switch {
 		case bytes.Equal(id, oidContentType):
 			if s.contentType != nil {
-				return r.malformed("two content types")
+				return r.malformed("duplicate content-type attribute")
 			}
 			if s.contentType, err = r.primitive(tagOID); err != nil {
 				return err
@@ -215,7 +215,7 @@ func (s *signer) readAttributes() error {
 			err = r.leave()
 		case bytes.Equal(id, oidMessageDigest):
 			if s.messageDigest != nil {
-				return r.malformed("two message digests")
+				return r.malformed("duplicate message-digest attribute")
 			}
 			var digest Octets
 			if digest, err = r.octets(tagOctetString); err != nil {

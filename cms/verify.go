@@ -64,7 +64,7 @@ func (s *Signed) Verify(content Content, candidates []*Certificate, p Policy) (*
 	}
 	attempts, err := s.attempts(candidates, p)
 	if len(attempts) == 0 {
-		return nil, cmp.Or(err, fmt.Errorf("%w: it has no signer", ErrUnknownSigner))
+		return nil, cmp.Or(err, fmt.Errorf("%w: the message has no signer", ErrUnknownSigner))
 	}
 	d, contentErr := digestsOf(content, attempts)
 	if contentErr != nil {
@@ -266,7 +266,7 @@ func (s *Signed) check(a attempt, d *digested) (*Verified, error) {
 			return nil, fmt.Errorf("%w: the signed attributes contain no message digest", ErrMalformed)
 		}
 		if a.contentType != nil && !bytes.Equal(a.contentType, s.typeID) {
-			return nil, fmt.Errorf("%w: the content type is %s, but %s was signed", ErrMalformed, typeText(s.typeID), typeText(a.contentType))
+			return nil, fmt.Errorf("%w: the content type is %s, but the signed attributes specify %s", ErrMalformed, typeText(s.typeID), typeText(a.contentType))
 		}
 		var err error
 		if messages, err = signedForms(a.attributes); err != nil {

@@ -24,7 +24,7 @@ type Advice struct {
 
 // ErrNoneNamed is returned if an advice concerns individual messages but lists none of them. The partner would take
 // such an advice to apply to the whole interchange.
-var ErrNoneNamed = errors.New("an application advice about messages must list at least one message")
+var ErrNoneNamed = errors.New("an application advice that concerns individual messages must list at least one message")
 
 // AdvisedMessage is a message that is listed in an advice.
 type AdvisedMessage struct {

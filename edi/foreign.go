@@ -45,7 +45,7 @@ var (
 		{name: "xz", what: "xz-compressed", remedy: sendPlain, magic: []string{"\xFD7zXZ"}},
 		{name: "zstd", what: "Zstandard-compressed", remedy: sendPlain, magic: []string{"\x28\xB5\x2F\xFD"}},
 		{name: "7z", what: "a 7z archive", remedy: sendPlain, magic: []string{"7z\xBC\xAF\x27\x1C"}},
-		{name: "PGP", what: "a PGP message", remedy: "send it decrypted", magic: []string{"-----BEGIN PGP MESSAGE"}},
+		{name: "PGP", what: "a PGP message", remedy: "decrypt it before sending", magic: []string{"-----BEGIN PGP MESSAGE"}},
 		{name: "EBCDIC", what: "EBCDIC text, whose code page is not declared", remedy: sendAsText, magic: []string{ebcdicISA, ebcdicUNA, ebcdicUNB}},
 		{name: "UTF-32", what: "UTF-32 text", remedy: sendAsText, magic: []string{"U\x00\x00\x00N\x00\x00\x00", "I\x00\x00\x00S\x00\x00\x00A"}},
 		{name: "PDF", what: "a PDF file", remedy: sendEDI, magic: []string{"%PDF-"}, attachment: true, trailer: "%%EOF"},
@@ -95,7 +95,7 @@ func formatWithin(b []byte) *foreignFormat {
 		}
 	}
 	if base64Start.Match(Flatten(b, len(b))) {
-		return &foreignFormat{name: "base64", what: "base64-encoded", remedy: "send it decoded"}
+		return &foreignFormat{name: "base64", what: "base64-encoded", remedy: "decode it before sending"}
 	}
 	return nil
 }

@@ -157,7 +157,7 @@ func (s *skipped) concealed() (_ *foreignFormat, reason string) {
 	case isBinary(s.sample):
 		return nil, "they contain binary data"
 	case len(s.sample) > maxIgnored && s.format != xmlFormat:
-		return nil, fmt.Sprintf("at most %d bytes of surrounding text are ignored", maxIgnored)
+		return nil, fmt.Sprintf("they exceed the limit of %d bytes for text outside an interchange", maxIgnored)
 	}
 	return nil, ""
 }
@@ -184,7 +184,7 @@ func (s *skipped) describe(fault *Error, length int64, headers string) {
 		fault.Text = fmt.Sprintf("the data is %s; %s", format.what, format.remedy)
 	case reason != "":
 		fault.Code = CodeUnreadable
-		fault.Text = fmt.Sprintf("%d bytes cannot be read and could hold an interchange (%s); correct or remove them", length, reason)
+		fault.Text = fmt.Sprintf("%d bytes are unreadable but might contain an interchange (%s); correct or remove them", length, reason)
 	case s.marks:
 		fault.Code = CodeEndMark
 		fault.Text = fmt.Sprintf("%d bytes of end-of-file marks (0x1A) are not part of an interchange", length)

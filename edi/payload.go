@@ -56,7 +56,7 @@ func (p *Payload) ReadAt(b []byte, off int64) (int, error) {
 // local failure, never a problem with the sender's data.
 func (p *Payload) Slice(off, n int64) ([]byte, error) {
 	if off < 0 || n < 0 || off+n > p.size {
-		return nil, fmt.Errorf("payload slice %d+%d of %d bytes", off, n, p.size)
+		return nil, fmt.Errorf("payload slice at offset %d with length %d is out of range for a payload of %d bytes", off, n, p.size)
 	}
 	if p.file == nil {
 		return p.mem[off : off+n : off+n], nil

@@ -52,7 +52,7 @@ func (p *Pass) window(from int64) (*Window, error) {
 		return spool(), nil
 	}
 	if ic.Length > p.Limit {
-		p.Stop("message-too-large", p.Dialect.TooLarge, Location{Offset: ic.Offset}, "a wrapped interchange exceeds the limit of %d bytes; send it unwrapped", p.Limit)
+		p.Stop("message-too-large", p.Dialect.TooLarge, Location{Offset: ic.Offset}, "a line-wrapped interchange exceeds the limit of %d bytes; send it without line wrapping", p.Limit)
 		return nil, nil
 	}
 	raw, err := p.Payload.Slice(ic.Offset, ic.Length)
@@ -71,7 +71,7 @@ func (p *Pass) window(from int64) (*Window, error) {
 			"segments are wrapped across lines, and reading.line_wraps is set to refuse; send each segment unbroken")
 	case ic.Wrap == WrappedUnevenly, ic.Wrap == NotWrapped && breaks.Uneven:
 		p.Report(-1, SeverityError, "lines-wrapped-unevenly", p.Dialect.Stray, Location{Offset: from},
-			"segments are wrapped at varying columns, so spaces may have been lost; send the file unwrapped, or keep trailing spaces")
+			"segments are wrapped at varying columns, so spaces may have been lost; send the file without line wrapping, or keep the spaces at the ends of lines")
 	case breaks.Count > 0:
 		p.Report(-1, SeverityNote, "lines-wrapped", p.Dialect.Wrapped, Location{Offset: from}, "removed %d line breaks inside segments", breaks.Count)
 	}

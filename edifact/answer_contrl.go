@@ -59,9 +59,9 @@ func (r *answering) uci(ic *edi.Interchange, s edi.Segment) {
 	case sender.ID == ic.Sender.ID && recipient.ID == ic.Recipient.ID:
 		// QUIRK: some swap the parties of UCI as they do those of UNB.
 		r.subject.Sender, r.subject.Recipient = recipient, sender
-		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI lists sender and recipient as in the CONTRL's UNB, not the original UNB; they were swapped")
+		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI lists the sender and recipient of the CONTRL instead of those of the original interchange; they are read in reverse order")
 	default:
-		r.Find(edi.SeverityNote, edi.AnswerPartiesDiffer, s.Location(2, 1), "the parties in UCI differ from those in its UNB")
+		r.Find(edi.SeverityNote, edi.AnswerPartiesDiffer, s.Location(2, 1), "the parties in UCI differ from those in the CONTRL's UNB")
 	}
 	r.judge(s, edi.Judgement{Level: edi.LevelInterchange}, 1, 4)
 }
@@ -163,7 +163,7 @@ func (r *answering) contradictions() {
 		case outer == edi.Rejected && (j.Acceptance == edi.Accepted || j.Acceptance == edi.AcceptedWithErrors):
 			r.Find(edi.SeverityError, edi.AnswerContradicts, r.Answer.Location, "%s %s is acknowledged (0083 = %s), but a higher level is rejected", j.Level, brief(name(j)), j.Action)
 		case outer == edi.AcceptanceReceived && j.Acceptance != edi.AcceptanceReceived:
-			r.Find(edi.SeverityNote, edi.AnswerContradicts, r.Answer.Location, "the interchange is only confirmed as received (0083 = 8), but %s %s has a result", j.Level, brief(name(j)))
+			r.Find(edi.SeverityNote, edi.AnswerContradicts, r.Answer.Location, "the CONTRL confirms only receipt of the interchange (0083 = 8), but also reports a result for %s %s", j.Level, brief(name(j)))
 		}
 		if j.Level == edi.LevelGroup {
 			group = j.Acceptance

@@ -100,10 +100,10 @@ func (s *scan) high(i int, segments []edi.Segment) {
 					k += n - 1
 					continue
 				}
-				s.invalid(i, seg, k, "byte 0x%02X is not valid UTF-8, which %s (0001) declares", raw[k], s.IC.SyntaxID)
+				s.invalid(i, seg, k, "byte 0x%02X is not valid UTF-8, the encoding declared by %s (0001)", raw[k], s.IC.SyntaxID)
 				return
 			case c.ASCII:
-				s.invalid(i, seg, k, "byte 0x%02X is not ASCII, which %s (0001) declares; declare UNOC or UNOW, or set reading.default_charset", raw[k], s.IC.SyntaxID)
+				s.invalid(i, seg, k, "byte 0x%02X is not ASCII, the character set declared by %s (0001); declare UNOC or UNOW, or set reading.default_charset", raw[k], s.IC.SyntaxID)
 				return
 			case c.High[raw[k]-0x80] == utf8.RuneError:
 				s.invalid(i, seg, k, "byte 0x%02X is undefined in %s", raw[k], c.Name)
@@ -111,7 +111,7 @@ func (s *scan) high(i int, segments []edi.Segment) {
 			case c.assumed && s.Once("charset-assumed"):
 				s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(), "%s (0001) does not include byte 0x%02X; read as %s, the partner's default character set", s.IC.SyntaxID, raw[k], c.Name)
 			case multibyte && s.Once("looks-like-utf-8"):
-				s.Report(-1, edi.SeverityWarning, "looks-like-utf-8", "", at(), "the text is read as %s but looks like UTF-8; if it is, set reading.charset", c.Name)
+				s.Report(-1, edi.SeverityWarning, "looks-like-utf-8", "", at(), "the text is read as %s but looks like UTF-8; if it is UTF-8, set reading.charset", c.Name)
 			case c.IsWindows() && c.Name != "WINDOWS-1252" && raw[k] < 0xA0 && s.Once("windows-1252"):
 				s.Report(-1, edi.SeverityWarning, "windows-1252", "21", at(), "byte 0x%02X is a control character in ISO 8859-1; read as Windows-1252", raw[k])
 			}

@@ -32,7 +32,7 @@ func (s *scan) uno(seg *edi.Segment) error {
 		s.Stop("package-not-supported", "15", at, "packages (UNO) require syntax version 4, but this is version %s", s.IC.SyntaxVersion)
 		return nil
 	case s.Breaks != nil:
-		s.Stop("package-in-wrapped-text", "15", at, "a package (UNO) cannot be restored from wrapped text; send it unwrapped")
+		s.Stop("package-in-wrapped-text", "15", at, "a package (UNO) cannot be restored from line-wrapped text; send the file without line wrapping")
 		return nil
 	case s.TooLong(seg) || s.Full(at):
 		return nil

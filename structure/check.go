@@ -254,7 +254,7 @@ func (c *check) misplaced(s *edi.Segment, t tag) *segment {
 			if it.group != nil {
 				in = it.group
 			}
-			c.findIn(in, lateSegment, at, "%s is out of order: %s it must precede %s", t, c.inside(f.g), f.g.items[f.at].tag)
+			c.findIn(in, lateSegment, at, "%s is out of order: %s, it must precede %s", t, c.inside(f.g), f.g.items[f.at].tag)
 			if it.group != nil {
 				c.aside(depth, it.group)
 				return it.group.items[0].segment

@@ -28,7 +28,7 @@ func parseCondition(note string, n int) (condition, error) {
 	for i := 1; i < len(note); i += 2 {
 		e, err := strconv.Atoi(note[i : i+2])
 		if err != nil || e < 1 || e > min(n, 63) {
-			return c, fmt.Errorf("condition %q refers to element %q, but the segment has %d", note, note[i:i+2], n)
+			return c, fmt.Errorf("condition %q refers to element %q, but the segment ends at element %d", note, note[i:i+2], n)
 		}
 		if c.elements = append(c.elements, e); len(c.elements) > 1 {
 			c.rest |= 1 << e

@@ -41,7 +41,7 @@ func TestFormatFaults(t *testing.T) {
 		{"repetitions", head + "segment BGM 1004*x\nelement 1004 an3\n", `t.txt:3: "1004*x": * must be followed by the maximum number of repetitions`},
 		{"a condition", head + "segment BGM 1004 : P01\nelement 1004 an3\n", `t.txt:3: invalid condition "P01": expected a letter and two digits for each of two or more elements, such as P0304`},
 		{"a condition's kind", head + "segment BGM 1004 : X0101\nelement 1004 an3\n", `t.txt:3: condition "X0101" must start with P, R, E, C or L`},
-		{"a condition's element", head + "segment BGM 1004 : P0102\nelement 1004 an3\n", `t.txt:3: condition "P0102" refers to element "02", but the segment has 1`},
+		{"a condition's element", head + "segment BGM 1004 : P0102\nelement 1004 an3\n", `t.txt:3: condition "P0102" refers to element "02", but the segment ends at element 1`},
 		{"X12's type", "syntax x12\ndirectory 004010\nsegment BIG 373\nelement 373 DATE 8\n", `t.txt:4: element 373 has invalid type "DATE": expected AN, ID, N0 to N9, R, DT, TM or B`},
 		{"X12's length", "syntax x12\ndirectory 004010\nsegment BIG 373\nelement 373 DT 8..6\n", `t.txt:4: element 373 has invalid length "8..6": expected a number or a range`},
 		{"X12's half", "syntax x12\ndirectory 004010\nsegment BIG 373\nelement 373 DT\n", `t.txt:4: element 373 needs a type and a length, such as ID 2..3`},

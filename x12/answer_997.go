@@ -244,7 +244,7 @@ func (r *answering) endAnswered(s edi.Segment) {
 	if silent == 0 {
 		return
 	}
-	r.Find(edi.SeverityWarning, edi.AnswerVerdictMissing, s.Location(0, 0), "set %s has no acknowledgement code in AK5; the group's code applies unless it is P", brief(all[silent].Reference))
+	r.Find(edi.SeverityWarning, edi.AnswerVerdictMissing, s.Location(0, 0), "set %s has no acknowledgement code in AK5; the group's code applies instead, unless that code is P (partly accepted)", brief(all[silent].Reference))
 	for i := silent; i < len(all); i++ {
 		if j := &all[i]; j.Action == "" && j.Acceptance == edi.AcceptanceUnknown && group.Acceptance != edi.PartlyAccepted {
 			j.Acceptance = group.Acceptance

@@ -43,7 +43,7 @@ func (r Reader) readISA(b []byte) (h isa, d edi.Delimiters, fault *edi.Error) {
 			"element separator %q is wrong", len(b), d.Element)
 	}
 	if at := bytes.IndexAny(b[:behind], "\r\n"); at >= 0 && d.Element != b[at] {
-		return h, d, refuse("022", 0, "ISA contains a line break and cannot be restored; send the file unwrapped")
+		return h, d, refuse("022", 0, "ISA contains a line break and cannot be restored; send the file without line wrapping")
 	}
 	if behind >= len(b) {
 		return h, d, refuse("027", 16, "ISA ends before its component separator (ISA16)")
@@ -61,7 +61,7 @@ func (r Reader) readISA(b []byte) (h isa, d edi.Delimiters, fault *edi.Error) {
 	h.length = len(b) - len(rest) + 1
 	switch t := d.Terminator; {
 	case edi.Alphanumeric(d.Component) || edi.Blank(d.Component) || d.Component == d.Element || d.Component >= 0x80:
-		return h, d, refuse("027", 16, "%q cannot be the component separator (ISA16); it may be missing", d.Component)
+		return h, d, refuse("027", 16, "%q cannot be the component separator (ISA16); ISA16 may be missing", d.Component)
 	case edi.Alphanumeric(t) || t == 0 || t == ' ' || t == '\t':
 		return h, d, refuse("004", 0, "%q cannot be the segment terminator; ISA16 or the terminator is missing", t)
 	case t == d.Element || t == d.Component:
@@ -177,7 +177,7 @@ func (h *isa) fill(ic *edi.Interchange) *edi.Error {
 	}{{5, "005"}, {6, "006"}, {7, "007"}, {8, "008"}, {13, "018"}} {
 		e := copied.element
 		if n := utf8.RuneCountInString(h.value(e)); n > isaWidths[e] {
-			return refuse(e, "isa-malformed", copied.standard, fmt.Sprintf("ISA%02d has %d characters, more than %d", e, n, isaWidths[e]))
+			return refuse(e, "isa-malformed", copied.standard, fmt.Sprintf("ISA%02d has %d characters; the maximum is %d", e, n, isaWidths[e]))
 		}
 	}
 	for e := 1; e < 16; e++ { // what it says goes into keys, answers and the database

@@ -85,7 +85,7 @@ func (r *Reader) ncname(of string) (string, error) {
 			return "", err
 		}
 		if len(r.scratch) == 0 && !isNameStart(c) {
-			return "", r.fault("a name is expected for %s, not %q", of, c)
+			return "", r.fault("expected the name of %s, but found %q", of, c)
 		}
 		if !isName(c) {
 			return r.intern(r.scratch), nil

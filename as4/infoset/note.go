@@ -40,7 +40,7 @@ func (r *Reader) declaration(text string) error {
 		case key == "encoding":
 			encoding = value
 		case key == "standalone" && value != "yes" && value != "no":
-			return r.fault("standalone is %q in the XML declaration, not yes or no", value)
+			return r.fault("standalone is %q in the XML declaration; expected yes or no", value)
 		}
 	}
 	if strings.Trim(rest, " \t\n") != "" {

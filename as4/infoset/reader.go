@@ -221,7 +221,7 @@ func (r *Reader) fault(format string, a ...any) error {
 // count is one item more.
 func (r *Reader) count(n int) error {
 	if r.items += int64(n); r.items > r.limits.Items {
-		return r.fault("the document has more than %d elements, attributes, comments and sections", r.limits.Items)
+		return r.fault("the document has more than %d elements, attributes, comments and CDATA sections", r.limits.Items)
 	}
 	return nil
 }

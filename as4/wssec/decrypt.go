@@ -240,7 +240,7 @@ func (e *Envelope) parseData(at *etree.Element, parts []Part, d Decryption) (x e
 		return x, malformed("%v", err)
 	}
 	if kind, _ := infoset.Attr(at, plain("Type")); kind != attachmentOnly {
-		return x, nonCompliant("an xenc:EncryptedData has the Type %q, only %s is allowed", kind, attachmentOnly)
+		return x, nonCompliant("an xenc:EncryptedData has the Type %q; only %s is allowed", kind, attachmentOnly)
 	}
 	x.mimeType, _ = infoset.Attr(at, plain("MimeType"))
 	if x.method, err = algorithm(at, xenc("EncryptionMethod")); err != nil {
@@ -291,7 +291,7 @@ func cipherReference(of *etree.Element) (string, error) {
 	if uri, err := algorithm(transforms, ds("Transform")); err != nil {
 		return "", err
 	} else if uri != attachmentCiphertext {
-		return "", fmt.Errorf("the CipherReference has the transform %q, only %s is allowed", uri, attachmentCiphertext)
+		return "", fmt.Errorf("the CipherReference has the transform %q; only %s is allowed", uri, attachmentCiphertext)
 	}
 	uri, _ := infoset.Attr(reference, plain("URI"))
 	return uri, nil
@@ -354,7 +354,7 @@ func (e *Envelope) keyListing(data *etree.Element) (*etree.Element, error) {
 		}
 	}
 	if found == nil {
-		return nil, fmt.Errorf("no xenc:EncryptedKey belongs to the xenc:EncryptedData %q", id)
+		return nil, fmt.Errorf("there is no xenc:EncryptedKey for the xenc:EncryptedData %q", id)
 	}
 	return found, nil
 }

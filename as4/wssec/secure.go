@@ -92,7 +92,7 @@ func (o Outgoing) envelope(secured bool) (*Envelope, error) {
 	ids := map[string]bool{"": true}
 	for _, p := range o.Parts {
 		if ids[p.ContentID] {
-			return nil, fmt.Errorf("each part needs a unique Content-ID, not %q", p.ContentID)
+			return nil, fmt.Errorf("the Content-ID %q is empty or duplicated; each part needs a unique Content-ID", p.ContentID)
 		}
 		ids[p.ContentID] = true
 	}

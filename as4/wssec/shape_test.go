@@ -220,7 +220,7 @@ func TestEncryptionShapes(t *testing.T) {
 		{"the recipient is not named", sent, swap(t, recipientInfo, ""), 0, ""},
 		{"no list names the data", sent, func(s string) string {
 			return swap(t, `DataReference URI="#part`, `DataReference URI="#other`)(swap(t, info, "")(s))
-		}, wssec.Malformed, `no xenc:EncryptedKey belongs to the xenc:EncryptedData "part-1"`},
+		}, wssec.Malformed, `there is no xenc:EncryptedKey for the xenc:EncryptedData "part-1"`},
 		{"two lists name the data", sent, func(s string) string {
 			return swap(t, key, key+strings.Replace(key, `Id="key"`, `Id="key2"`, 1))(swap(t, info, "")(s))
 		}, wssec.Malformed, "two xenc:EncryptedKey elements list the xenc:EncryptedData \"part-1\""},

@@ -51,7 +51,7 @@ func (t Token) String() string {
 	case t.Thumbprint != nil:
 		return fmt.Sprintf("certificate with SHA-1 thumbprint %x", t.Thumbprint)
 	case t.Serial != nil:
-		return fmt.Sprintf("certificate of issuer %.200q, serial number %d", t.Issuer, t.Serial)
+		return fmt.Sprintf("certificate issued by %.200q with serial number %d", t.Issuer, t.Serial)
 	}
 	return "no certificate"
 }

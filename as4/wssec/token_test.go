@@ -66,7 +66,7 @@ func TestTokensInWords(t *testing.T) {
 		{wssec.Token{Certificate: c}, `certificate of "CN=x", serial number 7`},
 		{wssec.Token{SubjectKeyID: []byte{1, 0xab}}, "certificate with subject key identifier 01ab"},
 		{wssec.Token{Thumbprint: []byte{1, 0xab}}, "certificate with SHA-1 thumbprint 01ab"},
-		{wssec.Token{Issuer: "CN=CA", Serial: big.NewInt(7)}, `certificate of issuer "CN=CA", serial number 7`},
+		{wssec.Token{Issuer: "CN=CA", Serial: big.NewInt(7)}, `certificate issued by "CN=CA" with serial number 7`},
 		{wssec.Token{}, "no certificate"},
 	} {
 		if got := x.token.String(); got != x.want {

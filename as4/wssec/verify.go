@@ -408,7 +408,7 @@ func (t target) fits(r Reference) error {
 		// As whatever else is wrong with ciphertext: it can be changed at will, and what
 		// comes out is nothing that anybody may learn of.
 		return undecryptable("the digest of the AES-CBC-encrypted part %q does not match the signature: it was "+
-			"modified in transit, or it is XML, which with AES-CBC must be compressed or canonical", r.URI)
+			"modified in transit, or it is XML that was neither compressed nor canonicalised before encryption", r.URI)
 	}
 	if t.part != nil && t.part.form() == xmlForm && len(sums) == 1 {
 		return unauthenticated("the digest of %q does not match the signature: its type is XML, but it cannot be "+

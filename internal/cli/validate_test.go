@@ -41,14 +41,14 @@ func TestValidate(t *testing.T) {
 	}{
 		{"a sound file", "", []string{sound}, 0, "DIR/sound.edi: valid, 1 message\n1 file, 0 rejected: 0 findings (0 errors)\n"},
 		{"a segment out of its place", "", []string{sound, late}, 3, "DIR/sound.edi: valid, 1 message\nDIR/late.edi: rejected, 1 message\n" +
-			"✗ error   segment 5 RFF, byte 93: RFF is out of order: in message DESADV it must precede CPS (segment-out-of-order)\n" +
+			"✗ error   segment 5 RFF, byte 93: RFF is out of order: in message DESADV, it must precede CPS (segment-out-of-order)\n" +
 			"2 files, 1 rejected: 1 finding (1 error)\n"},
 		{"only warned of", "", []string{late, "--structure", "note"}, 0, "DIR/late.edi: valid, 1 message\n" +
-			"⚠ warning segment 5 RFF, byte 93: RFF is out of order: in message DESADV it must precede CPS (segment-out-of-order)\n" +
+			"⚠ warning segment 5 RFF, byte 93: RFF is out of order: in message DESADV, it must precede CPS (segment-out-of-order)\n" +
 			"1 file, 0 rejected: 1 finding (0 errors)\n"},
 		{"not looked at", "", []string{late, "--structure", "off"}, 0, "DIR/late.edi: valid, 1 message\n1 file, 0 rejected: 0 findings (0 errors)\n"},
 		{"errors alone", "", []string{"-q", sound, late}, 3, "DIR/late.edi: rejected, 1 message\n" +
-			"✗ error   segment 5 RFF, byte 93: RFF is out of order: in message DESADV it must precede CPS (segment-out-of-order)\n" +
+			"✗ error   segment 5 RFF, byte 93: RFF is out of order: in message DESADV, it must precede CPS (segment-out-of-order)\n" +
 			"2 files, 1 rejected: 1 finding (1 error)\n"},
 		{"a directory that no table describes", strings.Replace(despatchNote, "D:96A", "D:07A", 1), []string{"-"}, 0, "-: valid, 1 message\n" +
 			"· note    segment 1 UNH, byte 29: there is no table for DESADV D 07A, so its structure was not validated (structure-unknown)\n" +
