@@ -30,7 +30,8 @@ type Execer interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 }
 
-// Audit adds an entry in tx, so that it commits together with the action. The database rejects changes to entries.
+// Audit writes an audit entry in tx, so that the entry commits together with the action. The database rejects changes
+// to entries.
 func (s *Store) Audit(ctx context.Context, tx Execer, e Entry) error {
 	if e.Who == "" || e.Action == "" {
 		return fmt.Errorf("audit %q of %q: user and action are required", e.Action, e.Subject)

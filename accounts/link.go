@@ -16,14 +16,14 @@ const LinkLife = 24 * time.Hour
 
 // Link is a single-use link for setting a password.
 type Link struct {
-	Person  string // empty for the setup link, whose user also chooses a name
+	Person  string // empty for the setup link, where the person who opens it chooses a user name
 	Secret  string // available only when the link is created
 	Expires time.Time
 }
 
 // SetupLink creates the link with which the first administrator signs up. The link is written to a log that many
-// people can read, so it is created only once per database, and only if there is no administrator other than machine.
-// Otherwise Secret is empty.
+// people can read, so it is created only once per database, and only if there is no administrator other than the user
+// named by the machine argument. Otherwise Secret is empty.
 func (s *Store) SetupLink(ctx context.Context, machine string) (Link, error) {
 	l := Link{Secret: rand.Text(), Expires: s.now().Add(LinkLife)}
 	tag, err := s.Pool.Exec(ctx, `
@@ -74,8 +74,8 @@ func (s *Store) NewLink(ctx context.Context, by Identity, person string) (Link, 
 	return l, nil
 }
 
-// LinkOf returns the user of a link without consuming it, since mail scanners open links. The error wraps
-// ErrNotAuthenticated if the link is unknown, used or expired.
+// LinkOf returns the user for whom a link was created. It does not use up the link, because mail scanners open links
+// automatically. The error wraps ErrNotAuthenticated if the link is unknown, used or expired.
 func (s *Store) LinkOf(ctx context.Context, secret string) (person string, err error) {
 	return s.linkOf(ctx, s.Pool, secret)
 }
@@ -93,8 +93,8 @@ func (s *Store) linkOf(ctx context.Context, q querier, secret string) (string, e
 }
 
 // UseLink sets the password of the link's user, ends their sessions and starts a new one. name is used only with the
-// setup link. It returns the errors of LinkOf, or ErrUnfit for an invalid name or password, in which case the link
-// stays valid.
+// setup link. UseLink returns the errors of LinkOf, or ErrUnfit for an invalid name or password, in which case the
+// link stays valid.
 func (s *Store) UseLink(ctx context.Context, secret, name, password, from string) (session string, err error) {
 	person, err := s.LinkOf(ctx, secret)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Password length limits, in characters. There are no composition rules.
+// Password length limits, in characters. Passwords need not contain any particular kinds of character.
 const (
 	ShortestPassword = 12
 	longestPassword  = 256

@@ -6,12 +6,13 @@ import (
 	"slices"
 )
 
-// Right overrides whether a user's role allows viewing payloads. The zero value means ByRole.
+// Right grants or denies a user access to payloads, overriding the default for the user's role. The zero value means
+// ByRole.
 type Right string
 
 // The values of a Right.
 const (
-	ByRole   Right = "by_role" // operators, approvers and administrators
+	ByRole   Right = "by_role" // the role decides: operators, approvers and administrators may view payloads
 	Granted  Right = "granted"
 	Withheld Right = "withheld"
 )

@@ -112,8 +112,9 @@ func (s *Store) beginSession(ctx context.Context, tx pgx.Tx, u User, from string
 	return session, s.auditUser(ctx, tx, Identity{Person: u.Person, Role: u.Role}, "user.signed_in", u.Person, map[string]any{"from": from})
 }
 
-// Session returns the user of a session, with their current role and rights. used resets the idle timeout; pass false
-// for automatic page refreshes. The error wraps ErrNotAuthenticated if the session does not exist or has expired.
+// Session returns the user of a session, with their current role and rights. If used is true, the idle timeout is
+// reset; pass false for automatic page refreshes. The error wraps ErrNotAuthenticated if the session does not exist or
+// has expired.
 func (s *Store) Session(ctx context.Context, session string, used bool) (who Identity, err error) {
 	now := s.now()
 	var last time.Time
@@ -150,9 +151,9 @@ func digest(secret string) []byte {
 	return sum[:]
 }
 
-// DeviceMark returns a cookie value that shows that a browser has signed in as the user before. It does not
-// authenticate. It is keyed by the password hash, so a new password invalidates it. It is empty if the user is unknown
-// or has no password.
+// DeviceMark returns a cookie value that marks a browser as one from which the user has signed in before. The value
+// does not authenticate the user. It is derived from the password hash, so changing the password invalidates it. The
+// result is empty if the user is unknown or has no password.
 func (s *Store) DeviceMark(ctx context.Context, person string) (string, error) {
 	u, err := s.User(ctx, person)
 	if err != nil && !errors.Is(err, ErrUnknown) {

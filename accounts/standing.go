@@ -12,9 +12,10 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// StandingToken returns the single token stored in a location such as a data directory, identified by its label. If
-// known, the token currently stored there, is still valid, it is extended to n.Expires and returned. Otherwise a new
-// one is created. All other tokens with that user and label are revoked. In other respects it behaves like FirstToken.
+// StandingToken maintains the single token that is stored in a location such as a data directory. The token's label
+// identifies the location, and the argument known is the token currently stored there. If that token is still valid,
+// it is extended to n.Expires and returned; otherwise a new token is created. All other tokens with the same user and
+// label are revoked. In other respects StandingToken behaves like FirstToken.
 func (s *Store) StandingToken(ctx context.Context, by Identity, n NewToken, known string) (plain string, id uuid.UUID, err error) {
 	if err := s.first(ctx, by, n); err != nil {
 		return "", id, err

@@ -21,7 +21,7 @@ import (
 const TokenPrefix = "edigw_t_"
 
 // ErrNotAuthenticated is wrapped by authentication failures. The wrapping error gives the reason for the log; clients
-// see only this one.
+// see only ErrNotAuthenticated.
 var ErrNotAuthenticated = errors.New("not authenticated")
 
 // ErrUnknown is wrapped when a user or token does not exist, or a token is already revoked.
@@ -50,7 +50,7 @@ type Identity struct {
 	Role     Role      // the lower of the token's and the user's role
 	TokenID  uuid.UUID // zero if no token was used
 	Payloads Right
-	Makers   Makers // who could know the token or password
+	Makers   Makers // the users who could know the token or password
 }
 
 // Token describes an API token. The secret itself is never stored.
@@ -73,11 +73,12 @@ type NewToken struct {
 	Expires time.Time // zero means never
 }
 
-// CreateToken creates a token of 32 random bytes on behalf of by, writes the audit entry and returns the secret, which
-// cannot be retrieved later.
+// CreateToken creates a token of 32 random bytes on behalf of the user identified by the by argument, writes the audit
+// entry and returns the secret, which cannot be retrieved later.
 //
-// The error wraps ErrUnfit if the request is invalid. The user must exist, so that a typo does not create a second
-// one. The label must be unused, so that a retry after a lost response does not leave an unknown valid token.
+// The error wraps ErrUnfit if the request is invalid. The user must exist, so that a typo does not create a new user.
+// The label must be unused, so that a retry after a lost response does not leave behind a valid token that nobody
+// knows about.
 func (s *Store) CreateToken(ctx context.Context, by Identity, n NewToken) (plain string, t Token, err error) {
 	return s.createToken(ctx, by, n, true)
 }

@@ -14,7 +14,8 @@ import (
 // ErrLastAdmin is wrapped when a change would leave no administrator.
 var ErrLastAdmin = errors.New("this is the last administrator")
 
-// User is a user account. Names are case-insensitive, so that a proposer cannot approve under another spelling.
+// User is a user account. Names are case-insensitive, so that users cannot approve their own proposals under a
+// differently capitalised name.
 type User struct {
 	Person   string     `json:"person"`
 	Role     Role       `json:"role"` // also limits the user's tokens
@@ -25,8 +26,8 @@ type User struct {
 	Password string     `json:"-"` // argon2id hash; empty if the user cannot sign in
 }
 
-// AddUser creates a user on behalf of by. The error wraps ErrUnfit if the role is unknown, or the name is invalid or
-// taken, even by a disabled user.
+// AddUser creates a user; the by argument identifies who is creating it. The error wraps ErrUnfit if the role is
+// unknown, or if the name is invalid or already taken (including by a disabled user).
 func (s *Store) AddUser(ctx context.Context, by Identity, person string, role Role) (u User, err error) {
 	err = s.people(ctx, func(tx pgx.Tx, all []User) error {
 		u, err = s.addUser(ctx, tx, all, by, person, role)
@@ -273,8 +274,9 @@ func least(a, b Role) Role {
 	return a
 }
 
-// FirstToken creates a token, and its user if necessary. It is for callers with direct database access. It returns the
-// errors of CreateToken, except that a label may be reused, so that a lost token can be replaced.
+// FirstToken creates a token, first creating the user if necessary. It is intended for callers with direct database
+// access. It returns the errors of CreateToken, except that a label may be reused, so that a lost token can be
+// replaced.
 func (s *Store) FirstToken(ctx context.Context, by Identity, n NewToken) (string, Token, error) {
 	if err := s.first(ctx, by, n); err != nil {
 		return "", Token{}, err

@@ -16,7 +16,8 @@ import (
 )
 
 // Backup copies the cluster of the server running in dataDir, with the write-ahead log needed to recover it, and
-// verifies the copy. The target directory must be empty or absent. The gateway keeps receiving.
+// verifies the copy. The target directory must be empty or absent. The gateway can continue to receive messages during
+// the backup.
 //
 // It uses pg_basebackup rather than pg_dump because a physical copy is faster, does not block dropping partitions, and
 // can be verified against checksums.

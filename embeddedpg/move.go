@@ -22,7 +22,7 @@ type MoveOptions struct {
 	Bin    string
 	Newest int
 
-	// CheckOnly reports whether the upgrade would succeed, without changing anything.
+	// CheckOnly makes Move check whether the upgrade would succeed, without changing anything.
 	CheckOnly bool
 
 	// Log receives the servers' log lines. Nil discards them.
@@ -67,9 +67,10 @@ type move struct {
 }
 
 // Move upgrades the cluster to a newer major version with pg_upgrade in copy mode. It holds the directory lock
-// throughout, builds the new cluster beside the old one, and finally swaps them atomically. A process killed before
-// the swap leaves the old cluster in place, and one killed after it leaves the new one; the next Start or Move cleans
-// up. The old cluster is kept. Like Start, Move can fail with *InUseError, *VersionError or *NotFoundError.
+// throughout, builds the new cluster beside the old one, and finally swaps them atomically. If the process is killed
+// before the swap, the old cluster stays in place; if it is killed after the swap, the new cluster is in place. In
+// either case, the next Start or Move cleans up. The old cluster is kept. Like Start, Move can fail with *InUseError,
+// *VersionError or *NotFoundError.
 func Move(ctx context.Context, opts MoveOptions) (Moved, error) {
 	dir, err := filepath.Abs(opts.DataDir)
 	if err != nil {

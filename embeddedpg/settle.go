@@ -136,8 +136,8 @@ func settle(ctx context.Context, dir string, log *slog.Logger) (found leftover, 
 			return found, err
 		}
 	case other == here:
-		return found, fmt.Errorf("%s and %s are both PostgreSQL %d clusters; nothing was changed: move away the one "+
-			"that is not the gateway's", data, next, here)
+		return found, fmt.Errorf("%s and %s are both PostgreSQL %d clusters; nothing was changed: move whichever one "+
+			"does not belong to the gateway to another location", data, next, here)
 	}
 	if found.kept != "" {
 		log.Warn("completed an interrupted PostgreSQL upgrade; the old cluster is kept", "folder", found.kept)

@@ -47,7 +47,7 @@ type AS2 struct {
 	Names             []string
 	SignatureRequired bool
 	EncryptionNeeded  bool
-	CBCRefused        bool     // encryption: authenticated
+	CBCRefused        bool     // set by encryption: authenticated
 	OldAlgorithms     []string // the allowed subset of OldAlgorithms
 	ExpiredAccepted   bool     // expired_certificates
 	MICRequested      bool     // mic: use the requested algorithm even if the signature uses another
@@ -58,8 +58,8 @@ type AS2 struct {
 	Send              AS2Send
 }
 
-// AS2Send is the resolved form of an AS2SendSpec. An empty URL disables sending, From and To are actual AS2 names, and
-// an empty MDNTo requests a synchronous MDN.
+// AS2Send is the resolved form of an AS2SendSpec. An empty URL disables sending. From and To hold the AS2 names to
+// use, with defaults already applied. An empty MDNTo requests a synchronous MDN.
 type AS2Send AS2SendSpec
 
 // The data over which the MIC of a compressed, unsigned message is computed.
@@ -75,8 +75,8 @@ var AS2CompressedMICs = []string{AS2MICOfEntity, AS2MICOfBody, AS2MICOfCompresse
 // AS2Requested is the MDNDigest value that signs each MDN with the algorithm that the message requests.
 const AS2Requested = requested
 
-// OldAlgorithms lists the legacy algorithms that must be allowed explicitly for a partner. A message that uses one is
-// processed with a finding.
+// OldAlgorithms lists the legacy algorithms that must be allowed explicitly for a partner. A message that uses an
+// allowed legacy algorithm is processed, and a finding is reported.
 var OldAlgorithms = []string{"3des", "md5", oldRSA, "sha1", "sha224"}
 
 // Words of as2.

@@ -31,7 +31,8 @@ func (s *AS4Spec) pair() as4Pair {
 	return as4Pair{unless(s.From.ID, AS4None), unless(s.From.Type, AS4None), unless(s.To.ID, AS4None), unless(s.To.Type, AS4None)}
 }
 
-// ByAS4 returns the partner with the given eb:From and eb:To party IDs and types, or nil. An absent type is empty.
+// ByAS4 returns the partner with the given eb:From and eb:To party IDs and types, or nil. Pass an empty string for a
+// party that has no type.
 func (d *Directory) ByAS4(from, fromType, to, toType string) *Partner {
 	if v := d.current.Load(); v != nil {
 		return v.byAS4[as4Pair{from, fromType, to, toType}]

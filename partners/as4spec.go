@@ -11,8 +11,8 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// AS4Spec holds a partner's AS4 settings, its P-Mode. From and To describe inbound messages and are swapped for
-// outbound ones.
+// AS4Spec holds a partner's AS4 settings (its processing mode, or P-Mode). From and To describe inbound messages and
+// are swapped for outbound ones.
 type AS4Spec struct {
 	Profile       string       `yaml:"profile" json:"profile"` // one of AS4Profiles; "none" disables AS4
 	From          AS4Party     `yaml:"from" json:"from"`       // the partner
@@ -89,7 +89,7 @@ var AS4Profiles = []AS4Profile{
 	}},
 }
 
-// AS4DefaultsOf returns the defaults of a profile. An unknown name gives those of the profile "none".
+// AS4DefaultsOf returns the defaults of a profile. For an unknown name, it returns the defaults of the profile "none".
 func AS4DefaultsOf(name string) AS4Spec {
 	s := AS4Spec{
 		Profile:   AS4None,

@@ -28,7 +28,8 @@ const (
 // Purposes lists every purpose.
 var Purposes = []string{TLSClient, AS2Sign, AS2Encrypt, AS4Sign, AS4Encrypt}
 
-// Certificate is a configured partner certificate. Several can share a purpose, so that they overlap during a renewal.
+// Certificate is a configured partner certificate. Several certificates can have the same purpose, so that the old and
+// the new one can overlap during a renewal.
 type Certificate struct {
 	Label    string
 	Purposes []string
@@ -48,8 +49,8 @@ var (
 	ErrUsage       = errors.New("its key usage does not allow the purpose")
 )
 
-// Window returns the interval in which the certificate is used, with an exclusive end: its validity period (RFC 5280
-// §4.1.2.5), narrowed by From and Until.
+// Window returns the interval in which the certificate is used: its validity period (RFC 5280 §4.1.2.5), narrowed by
+// From and Until. The end is exclusive.
 func (c *Certificate) Window() (from, until time.Time) {
 	if c.X509 == nil {
 		return time.Time{}, time.Time{}
@@ -113,7 +114,7 @@ type Use int
 // The uses that need different key usage extensions.
 const (
 	Signs       Use = iota // the owner signs
-	EncryptedTo            // others encrypt to it
+	EncryptedTo            // others encrypt messages for the owner
 	Connects               // the owner is a TLS client
 )
 
@@ -128,8 +129,8 @@ func useOf(purpose string) Use {
 	return Signs
 }
 
-// CheckUsage checks the key usage and extended key usage for a use. The error wraps ErrUsage and names purpose. An
-// absent extension allows every use (RFC 5280 §4.2.1.3, §4.2.1.12).
+// CheckUsage checks that a certificate's key usage and extended key usage permit the given use. The error wraps
+// ErrUsage and mentions the purpose. An absent extension allows every use (RFC 5280 §4.2.1.3, §4.2.1.12).
 func CheckUsage(c *x509.Certificate, use Use, purpose string) error {
 	if agrees(c) && (use != EncryptedTo || purpose == AS2Encrypt) {
 		return fmt.Errorf("%w: an X25519 key can only be used for %s, not for %s", ErrUsage, AS4Encrypt, purpose)
@@ -158,8 +159,8 @@ func CheckUsage(c *x509.Certificate, use Use, purpose string) error {
 	return nil
 }
 
-// CertificatesFor returns the partner's certificates that are usable for purpose at the given time, most recently
-// started first. Encrypt to the first, and accept signatures from any.
+// CertificatesFor returns the partner's certificates that are usable for purpose at the given time, ordered by start
+// time, latest first. Callers should encrypt with the first certificate and accept signatures made with any of them.
 func (p *Partner) CertificatesFor(purpose string, at time.Time) []*Certificate {
 	var list []*Certificate
 	for _, c := range p.Certificates {
@@ -176,7 +177,7 @@ func (p *Partner) CertificatesFor(purpose string, at time.Time) []*Certificate {
 }
 
 // Recognises returns the configured certificate that matches the one presented for purpose. If none is acceptable, the
-// error gives the reason of the closest match.
+// error gives the reason why the closest match was rejected.
 func (p *Partner) Recognises(shown *x509.Certificate, purpose string, at time.Time) (*Certificate, error) {
 	err := error(ErrNotPinned)
 	for _, c := range p.Certificates {
@@ -265,8 +266,9 @@ type End struct {
 	At      time.Time
 }
 
-// Ends returns, for each purpose in use, the end of the unbroken chain of certificates that starts now. If all have
-// expired, it is the latest expiry. If none has started, it is now.
+// Ends returns, for each purpose in use, the time until which the partner's certificates cover that purpose without a
+// gap, starting from now. If all certificates have expired, that time is the latest expiry. If none is valid yet, it
+// is the current time.
 func (p *Partner) Ends(now time.Time) []End {
 	var ends []End
 	for _, purpose := range Purposes {

@@ -139,8 +139,8 @@ func (d *document) decode(n ast.Node, path string, text []byte, into *Certificat
 // EncodeCertificate returns the DER encoding in base64, on one line.
 func EncodeCertificate(c *x509.Certificate) string { return base64.StdEncoding.EncodeToString(c.Raw) }
 
-// ParseCertificate parses a certificate in PEM, bare base64 or DER. Of a PEM chain it returns the first certificate.
-// It rejects input that contains a private key, which a partner must never share.
+// ParseCertificate parses a certificate in PEM, bare base64 or DER. Given a PEM chain, it returns the first
+// certificate. It rejects input that contains a private key, which a partner must never share.
 func ParseCertificate(text []byte) (*x509.Certificate, error) {
 	var der []byte
 	if bytes.Contains(text, []byte("-----BEGIN")) {
@@ -210,7 +210,7 @@ func (d *document) referenced(n ast.Node, path, instead string) ([]byte, bool) {
 		return nil, false
 	}
 	if d.reader.ReadFile == nil {
-		d.fault(n.GetToken(), path, "can only be resolved by the command line on the machine that has the file; %s", instead)
+		d.fault(n.GetToken(), path, "can be resolved only by the edigw command, run on the machine that has the file; %s", instead)
 		return nil, false
 	}
 	if !filepath.IsAbs(name) {

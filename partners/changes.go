@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Changes lists the results of an apply: organisations, then partners, each ordered by ID.
+// Changes lists the changes made by Apply: organisations, then partners, each ordered by ID.
 type Changes []Change
 
 // Change describes a changed organisation or partner.

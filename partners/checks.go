@@ -8,7 +8,8 @@ import (
 )
 
 // Checks maps a finding code to its effect: note (report and store it), refuse (reject the message) or off. The key
-// "default" applies to all other codes, and itself defaults to note. In YAML a single word applies to all codes.
+// "default" applies to all other codes, and its own default is note. In YAML, a single value can be given instead of a
+// mapping; it then applies to all codes.
 type Checks map[string]string
 
 // String returns the setting in YAML notation.
@@ -17,7 +18,7 @@ func (c Checks) String() string { return byKey(c).text(checks.Note) }
 // MarshalYAML writes a single word if all codes have the same effect.
 func (c Checks) MarshalYAML() (any, error) { return byKey(c).yaml(checks.Note), nil }
 
-// Refusing returns the codes that reject a message, in the order of package checks.
+// Refusing returns the codes that cause a message to be rejected, in the order defined by package checks.
 func (c Checks) Refusing() []string {
 	var codes []string
 	for _, code := range checks.Settable() {

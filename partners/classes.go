@@ -11,9 +11,9 @@ import (
 // that a program which does not know classes reads what names none.
 const noClass = "none"
 
-// RetentionClass holds retention periods shared by several partners of an organisation, and the legal minimums that
-// they cannot go below. A partner inherits from its class, then from its organisation. The keys are those of a
-// partner's retention setting, with dots for nested ones.
+// RetentionClass holds retention periods shared by several partners of an organisation, and the legal minimums for
+// those periods. A partner inherits from its class, then from its organisation. The keys are those of a partner's
+// retention setting, with dots for nested ones.
 type RetentionClass struct {
 	Windows map[string]Days `json:"windows"`
 	AtLeast map[string]Days `json:"at_least,omitempty"`
@@ -111,7 +111,7 @@ func (c RetentionClass) below(r RetentionSpec, name string) (key, text string) {
 			if least == 0 {
 				return key, fmt.Sprintf("is %s, but %s requires permanent retention: remove it, or set it to off", is, name)
 			}
-			return key, fmt.Sprintf("is %s, which is below at_least of %s (%s): set it to %s or more", is, name, least, least)
+			return key, fmt.Sprintf("is %s, which is below the at_least minimum of %s (%s): set it to %s or more", is, name, least, least)
 		}
 	}
 	return "", ""

@@ -150,16 +150,16 @@ func TestRetentionClasses(t *testing.T) {
 	t.Run("what cannot be is refused where it stands, and nothing is changed", func(t *testing.T) {
 		apply(t, s, partner("third", "retention: {class: short}"))
 		for text, want := range map[string]string{
-			partner("acme", "retention: {class: invoices-10y, payloads: 90d}"):                                                                                          "retention.payloads: is 90d, which is below at_least of class invoices-10y (200d): set it to 200d or more",
+			partner("acme", "retention: {class: invoices-10y, payloads: 90d}"):                                                                                          "retention.payloads: is 90d, which is below the at_least minimum of class invoices-10y (200d): set it to 200d or more",
 			partner("acme", "retention: {class: invoices-10y, documents: {despatch: 9d}}"):                                                                              "retention.documents.despatch: is 9d, but class invoices-10y requires permanent retention: remove it, or set it to off",
 			partner("acme", "retention: {class: invoices-10y, retry_window: 95d}"):                                                                                      "retention.retry_window: 95d is longer than acknowledgements (90d): a late retry would not get the original acknowledgement",
 			partner("acme", "retention: {class: invoices}"):                                                                                                             "retention.class: organisation north has no retention class invoices: it has invoices-10y, short",
 			"kind: Organisation\nid: south\n" + strings.ReplaceAll(member, "north", "south"):                                                                            "retention.class: organisation south has no retention class invoices-10y: it has none",
 			strings.Replace(classes, "short:", "brief:", 1):                                                                                                             "retention_classes.short: for partner third: organisation north has no retention class short: it has brief, invoices-10y",
-			strings.Replace(classes, "{payloads: 30d}", "{payloads: 30d, at_least: {quarantine: 181d}}", 1):                                                             "retention_classes.short.quarantine: is 180d, which is below at_least of the class (181d): set it to 181d or more",
-			strings.Replace(classes, "payloads: 200d", "quarantine: 301d", 1) + partner("acme", "retention: {class: invoices-10y}"):                                     "retention_classes.invoices-10y.quarantine: is 180d, which is below at_least of the class (301d): set it to 301d or more",
+			strings.Replace(classes, "{payloads: 30d}", "{payloads: 30d, at_least: {quarantine: 181d}}", 1):                                                             "retention_classes.short.quarantine: is 180d, which is below the at_least minimum of the class (181d): set it to 181d or more",
+			strings.Replace(classes, "payloads: 200d", "quarantine: 301d", 1) + partner("acme", "retention: {class: invoices-10y}"):                                     "retention_classes.invoices-10y.quarantine: is 180d, which is below the at_least minimum of the class (301d): set it to 301d or more",
 			strings.Replace(classes, "    payloads: 400d\n", "    payloads: 400d\n    quarantine: 301d\n", 1) + "# a stricter class\n":                                  "",
-			strings.Replace(strings.Replace(classes, "    payloads: 400d\n", "    payloads: 400d\n    quarantine: 301d\n", 1), "payloads: 200d", "quarantine: 301d", 1): "retention_classes.invoices-10y: for partner acme: quarantine is 300d, which is below at_least of class invoices-10y (301d): set it to 301d or more",
+			strings.Replace(strings.Replace(classes, "    payloads: 400d\n", "    payloads: 400d\n    quarantine: 301d\n", 1), "payloads: 200d", "quarantine: 301d", 1): "retention_classes.invoices-10y: for partner acme: quarantine is 300d, which is below the at_least minimum of class invoices-10y (301d): set it to 301d or more",
 			strings.Replace(classes, "payloads: 30d", "retry_window: 100d", 1):                                                                                          "retention_classes.short.retry_window: 100d is longer than acknowledgements (90d): a late retry would not get the original acknowledgement",
 			strings.Replace(classes, "payloads: 30d", "payloads: 0d", 1):                                                                                                "retention_classes.short.payloads: must be a number of days from 1d to 36500d, like 30d, not \"0d\"",
 			strings.Replace(classes, "payloads: 30d", "payloads: 3650000d", 1):                                                                                          "retention_classes.short.payloads: must be a number of days from 1d to 36500d, like 30d, not \"3650000d\"",
@@ -303,15 +303,15 @@ func TestRetentionOfAnOrganisation(t *testing.T) {
 	})
 	t.Run("what is below its floor is refused, and names who is", func(t *testing.T) {
 		for text, want := range map[string]string{
-			with("{at_least: {payloads: 61d}}"):                                                         "retention: for partner own: payloads is 60d, which is below at_least of organisation north (61d): set it to 61d or more",
+			with("{at_least: {payloads: 61d}}"):                                                         "retention: for partner own: payloads is 60d, which is below the at_least minimum of organisation north (61d): set it to 61d or more",
 			with("{at_least: {documents: {invoice: off}}, payloads: 30d}"):                              "",
-			with("{payloads: 30d, at_least: {payloads: 31d}}"):                                          "retention.payloads: is 30d, which is below at_least of the organisation (31d): set it to 31d or more",
-			with("{at_least: {payloads: 91d}}"):                                                         "retention.payloads: is 90d, which is below at_least of the organisation (91d): set it to 91d or more",
+			with("{payloads: 30d, at_least: {payloads: 31d}}"):                                          "retention.payloads: is 30d, which is below the at_least minimum of the organisation (31d): set it to 31d or more",
+			with("{at_least: {payloads: 91d}}"):                                                         "retention.payloads: is 90d, which is below the at_least minimum of the organisation (91d): set it to 91d or more",
 			with("{acknowledgements: 200d, retry_window: 150d}"):                                        "",
 			with("{acknowledgements: 200d}") + partner("own", "retention: {retry_window: 150d}"):        "",
 			partner("own", "retention: {retry_window: 150d}"):                                           "retention.retry_window: 150d is longer than acknowledgements (90d): a late retry would not get the original acknowledgement",
 			with("{dedup_window: 20d, retry_window: 5d}") + partner("own", "reuse_after: 20d"):          "reuse_after: 20d must be shorter than dedup_window (20d)",
-			with("{at_least: {deliveries: 350d}}") + "retention_classes: {short: {deliveries: 300d}}\n": "retention_classes.short.deliveries: is 300d, which is below at_least of organisation north (350d): set it to 350d or more",
+			with("{at_least: {deliveries: 350d}}") + "retention_classes: {short: {deliveries: 300d}}\n": "retention_classes.short.deliveries: is 300d, which is below the at_least minimum of organisation north (350d): set it to 350d or more",
 			with("{grace: 91d}"):       "retention.grace: must be 1d to 90d, not 91d",
 			with("{grace: 0d}"):        "retention.grace: must be a number of days",
 			with("{legal_hold: true}"): "retention.legal_hold: unknown key",

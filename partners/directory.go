@@ -18,10 +18,10 @@ import (
 	"github.com/edigw/edigw/internal/periodic"
 )
 
-// Directory is an in-memory snapshot of the partners for the receive path. It is read without locks and replaced
-// atomically, and is empty before the first Load.
+// Directory is an in-memory snapshot of the partners that is used when receiving messages. It is read without locks
+// and replaced atomically, and is empty before the first Load.
 //
-// Lookups also return paused partners, so that the response can say so. Callers that authenticate must check
+// Lookups also return paused partners, so that the response can report the pause. Callers that authenticate must check
 // Partner.Active.
 type Directory struct {
 	Store *Store
@@ -135,7 +135,7 @@ func (d *Directory) inForce(ctx context.Context, v *view) error {
 	return nil
 }
 
-// Reload loads the configuration immediately after an apply, without waiting for Watch.
+// Reload loads the configuration immediately, without waiting for Watch. Call it after applying a change.
 func (d *Directory) Reload(ctx context.Context) error { return d.Load(ctx) }
 
 // Watch reloads the configuration whenever it changes, until ctx ends. While the database is unreachable it keeps the
@@ -211,9 +211,9 @@ func (d *Directory) ByToken(plain string) (p *Partner, ok bool) {
 
 // BySender returns the partner with the given interchange address, or nil.
 //
-// The qualifier (0007, ISA05) is part of the address, so the same ID under 14 and ZZZ gives two addresses. Partners do
-// vary qualifiers between test and production, or between X12 and EDIFACT, but nothing is guessed: a partner must list
-// every address that it uses.
+// The qualifier (0007, ISA05) is part of the address, so the same ID with the qualifiers 14 and ZZZ forms two
+// different addresses. Some partners use different qualifiers for test and production, or for X12 and EDIFACT, but the
+// gateway does not guess: a partner must list every address that it uses.
 func (d *Directory) BySender(p edi.Party) *Partner {
 	if v := d.current.Load(); v != nil {
 		return v.bySender[Identifier{Qualifier: p.Qualifier, ID: p.ID}]
@@ -222,7 +222,7 @@ func (d *Directory) BySender(p edi.Party) *Partner {
 }
 
 // IsOurs reports whether p is an address of the organisation. An organisation without identifiers accepts every
-// recipient, and an unknown one accepts none.
+// recipient, and an unknown organisation accepts none.
 func (d *Directory) IsOurs(organisation string, p edi.Party) bool {
 	v := d.current.Load()
 	if v == nil {
@@ -232,8 +232,9 @@ func (d *Directory) IsOurs(organisation string, p edi.Party) bool {
 	return known && (len(ids) == 0 || ids[Identifier{Qualifier: p.Qualifier, ID: p.ID}])
 }
 
-// MaySpeakFor reports whether the authenticated partner transport may deliver interchanges sent by owner, which must
-// be itself or listed in its speaks_for. It is false if either is paused.
+// MaySpeakFor reports whether transport, the authenticated partner, may deliver interchanges whose sender is the
+// partner owner. That is allowed if both are the same partner, or if owner is listed in the speaks_for setting of
+// transport. The result is false if either partner is paused.
 func (d *Directory) MaySpeakFor(transport, owner *Partner) bool {
 	if transport == nil || owner == nil || !transport.Active || !owner.Active {
 		return false

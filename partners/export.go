@@ -9,8 +9,8 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// Write returns specs as YAML, one document each. It writes every key, so that a later version with different defaults
-// reads the same specs.
+// Write returns specs as YAML, with one document for each spec. It writes every key, so that a later version with
+// different defaults reads the same specs.
 func Write(specs []Spec) ([]byte, error) {
 	var out bytes.Buffer
 	for i, s := range specs {

@@ -33,7 +33,8 @@ func (f Fault) String() string {
 	return b.String()
 }
 
-// Faults lists all validation errors of a read or an apply. Other errors from this package are internal.
+// Faults lists all validation errors found while reading or applying a configuration. Other errors from this package
+// are internal.
 type Faults []Fault
 
 // Error returns one line for each fault.
@@ -45,7 +46,7 @@ func (fs Faults) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// Nearest returns the name of which word is most likely a misspelling, or "".
+// Nearest returns the name that most closely resembles the misspelled word, or "" if no name is close enough.
 func Nearest(word string, names []string) string { return nearest(word, names) }
 
 // nearest gives the name most like word, or "" if none is near: at most a third

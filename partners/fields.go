@@ -367,7 +367,7 @@ func (r RetentionSpec) broken() (list []contradiction) {
 	}
 	if r.ReuseAfter >= r.DedupWindow {
 		list = append(list, contradiction{"reuse_after", "dedup_window",
-			fmt.Sprintf("%s must be shorter than dedup_window (%s), after which a reference is purged anyway", r.ReuseAfter, r.DedupWindow)})
+			fmt.Sprintf("%s must be shorter than dedup_window (%s), because references are purged after that period anyway", r.ReuseAfter, r.DedupWindow)})
 	}
 	return list
 }

@@ -20,8 +20,9 @@ type Revision struct {
 	Fields  []FieldChange `json:"fields,omitempty"`
 }
 
-// History returns at most limit revisions of a partner, newest first, older than the revision before. Zero means no
-// bound. The error wraps ErrUnknown if the partner does not exist.
+// History returns a partner's revisions, newest first. It returns at most limit revisions, and only those whose number
+// is lower than before. A zero value for either argument removes that restriction. The error wraps ErrUnknown if the
+// partner does not exist.
 func (s *Store) History(ctx context.Context, partner string, before int32, limit int) ([]Revision, error) {
 	return s.history(ctx, partner, `
 		select revision, cause, applied_by, applied_at, spec
@@ -29,8 +30,8 @@ func (s *Store) History(ctx context.Context, partner string, before int32, limit
 		order by revision desc limit nullif($3, 0)`, before, limit, func(spec []byte) (any, error) { return partnerSpec(spec) })
 }
 
-// OrganisationHistory is History for an organisation. One that has not changed since revisions were introduced has
-// none.
+// OrganisationHistory is like History, but for an organisation. An organisation that has not changed since revisions
+// were introduced has no history.
 func (s *Store) OrganisationHistory(ctx context.Context, organisation string, before int32, limit int) ([]Revision, error) {
 	return s.history(ctx, organisation, `
 		select revision, cause, applied_by, applied_at, spec
@@ -130,8 +131,8 @@ type Left struct {
 }
 
 // RestoreTx restores a partner's configuration from an earlier revision, as a new revision. It keeps the current
-// tokens and certificates, since a removed one may be compromised. withCredentials restores those too, except tokens
-// that have been revoked or now belong to another partner.
+// tokens and certificates, since a credential that was removed may have been compromised. If withCredentials is set,
+// tokens and certificates are restored too, except for tokens that have been revoked or now belong to another partner.
 func (s *Store) RestoreTx(ctx context.Context, tx pgx.Tx, partner string, number int32, withCredentials bool) (changes Changes, left Left, err error) {
 	spec, err := revisionOf(ctx, tx, partner, number)
 	if err != nil {

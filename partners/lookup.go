@@ -5,9 +5,9 @@ import (
 	"errors"
 )
 
-// ByCertificate returns the partner with the given ID if shown is one of its TLSClient certificates. TLS, or the proxy
-// that terminates it, must have verified possession of the private key. The ID is needed because two partners may
-// share a certificate.
+// ByCertificate returns the partner with the given ID if shown, the certificate that the client presented, is one of
+// that partner's TLSClient certificates. TLS, or the proxy that terminates it, must have verified possession of the
+// private key. The ID is needed because two partners may share a certificate.
 //
 // The error gives the reason for a rejection. An unknown ID and an unknown certificate both give ErrNotPinned.
 func (d *Directory) ByCertificate(shown *x509.Certificate, id string) (*Partner, *Certificate, error) {

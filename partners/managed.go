@@ -7,8 +7,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// How a partner or organisation is managed. The console does not edit one that is managed in a file, since the next
-// apply would undo the change. This does not affect deliveries, so it is not part of a spec and creates no revision.
+// How a partner or organisation is managed. The console does not edit an entry that is managed in a file, since
+// applying the file again would undo the change. This setting does not affect deliveries, so it is not part of a spec
+// and creates no revision.
 const (
 	ByFile    = "file"
 	ByConsole = "console"
@@ -30,8 +31,8 @@ func (s *Store) Managed(ctx context.Context) (m Managed, err error) {
 	return m, nil
 }
 
-// ManageTx records how the entries in specs are managed. Call it after Apply, in the same transaction. It returns
-// those that changed, such as "partner acme".
+// ManageTx records how the entries in specs are managed. Call it after Apply, in the same transaction. It returns the
+// entries whose setting changed, such as "partner acme".
 func (s *Store) ManageTx(ctx context.Context, tx pgx.Tx, specs []Spec, by string) (marked []string, err error) {
 	ids := map[string][]string{}
 	for _, spec := range specs {

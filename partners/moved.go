@@ -53,8 +53,8 @@ func (e *MovedError) Unwrap() error { return ErrMoved }
 // mostMoved revisions are told of those that came between.
 const mostMoved = 20
 
-// Number returns the version of the whole configuration: the sum of all revisions. It changes exactly when an export
-// would.
+// Number returns the version of the whole configuration: the sum of all revision numbers. It changes whenever the
+// exported configuration changes, and only then.
 func (s *Store) Number(ctx context.Context) (int64, error) { return number(ctx, s.Pool) }
 
 func number(ctx context.Context, q rowQuerier) (n int64, err error) {
@@ -65,8 +65,8 @@ func number(ctx context.Context, q rowQuerier) (n int64, err error) {
 	return n, nil
 }
 
-// ApplyOn runs Apply if the configuration is still at version on. Otherwise it writes nothing and returns a
-// *MovedError.
+// ApplyOn runs Apply if the configuration is still at the version given by the on argument. Otherwise it writes
+// nothing and returns a *MovedError.
 func (s *Store) ApplyOn(ctx context.Context, tx pgx.Tx, on int64, specs []Spec) (Changes, error) {
 	if err := s.StillAt(ctx, tx, on); err != nil {
 		return nil, err
@@ -74,7 +74,8 @@ func (s *Store) ApplyOn(ctx context.Context, tx pgx.Tx, on int64, specs []Spec) 
 	return s.Apply(ctx, tx, specs)
 }
 
-// StillAt locks the configuration, and returns a *MovedError unless it is at version on.
+// StillAt locks the configuration, and returns a *MovedError unless the configuration is at the version given by the
+// on argument.
 func (s *Store) StillAt(ctx context.Context, tx pgx.Tx, on int64) error {
 	if _, err := tx.Exec(ctx, `select counter from configuration for update`); err != nil {
 		return fmt.Errorf("lock configuration: %w", err)

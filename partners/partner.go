@@ -15,24 +15,24 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Partner is a configured sender. It is immutable: an apply creates a new value with the next revision.
+// Partner is a configured sender. It is immutable: applying a change creates a new value with the next revision.
 type Partner struct {
 	ID           string // short name, [a-z0-9][a-z0-9._-]{0,39}; partner_id in every table
 	Name         string
 	Active       bool
-	Revision     int32     // incremented by each change; messages rejected under an older one can be validated again
-	Connected    time.Time // date of the first apply, UTC
+	Revision     int32     // incremented by each change; messages rejected under an older revision can be validated again
+	Connected    time.Time // date on which the partner was created, UTC
 	Organisation string    // the organisation that receives its plain HTTP deliveries
 	Identifiers  []Identifier
 	SpeaksFor    []string // partners whose interchanges it may deliver, as a VAN does
-	Predecessors []string // ids of partners that once had one of Identifiers; their documents count as duplicates
+	Predecessors []string // IDs of partners that previously had one of Identifiers; their documents are included in duplicate detection
 	Types        []string // message types accepted: INVOIC, DESADV, …
 	Share        int      // percentage of a process's capacity that it may use, 1 to 100; 0 means DefaultShare
 	Rate         Rate     // delivery rate limit per process
 	Policy       Policy
-	Retention    Retention      // in force; a reduction takes effect after its grace period
+	Retention    Retention      // the periods in force; a reduction takes effect after its grace period
 	KnownSince   time.Time      // older messages may have been purged under a shorter dedup_window
-	Credentials  string         // required on plain HTTP, such as AnyCredential
+	Credentials  string         // the credentials required on plain HTTP, such as AnyCredential
 	Certificates []*Certificate // ordered by label; see CertificatesFor and Recognises
 	AS2          AS2
 	AS4          *AS4 // nil if AS4 is not used
@@ -46,7 +46,7 @@ const (
 	BothCredentials  = "both"        // a token and a certificate of the same partner
 )
 
-// DefaultShare leaves half of each process's capacity to other partners.
+// DefaultShare is the default Share. It leaves half of each process's capacity for other partners.
 const DefaultShare = 50
 
 // Identifier is an interchange address of a partner or organisation. An empty Qualifier matches only an address sent
@@ -67,7 +67,7 @@ type Policy struct {
 	ReceiptAction          edi.Action        // 7 or 8
 	AcceptsUCI8            bool              // accepts_uci8
 	Absorb                 []string          // drift classes: formatting, envelope
-	Attempts               int               // attempts of a failing handler; the default is 5
+	Attempts               int               // maximum number of attempts if a handler fails; the default is 5
 	ControlReference       string            // "unique", "unique_per_day" or "unreliable"
 	MessageReference       string            // "unique" or "unreliable"
 	TransportID            string            // "unique" or "unreliable"
@@ -77,7 +77,7 @@ type Policy struct {
 	Checks                 Checks            // the effect of each document finding
 	Roles                  *roles.Set        // documents: the roles of qualifiers
 	Form                   string            // functional_acknowledgement: "997", "999", or "" to choose by group version
-	TA1                    string            // ta1: "always", "never", or "" if requested or the envelope is rejected
+	TA1                    string            // ta1: "always", "never", or "" to send a TA1 only on request or when the envelope is rejected
 	Acknowledge            string            // acknowledge_by: "response", "webhook", "folder", "as2", "as4" or "none"
 	Advise                 string            // advise_by: channel for APERAK and 824, as for Acknowledge; "", "response" and "none" disable them
 	AcknowledgeURL         string            // for "webhook"
@@ -94,15 +94,15 @@ func (p *Policy) AnswersInResponse() bool {
 	return p.Acknowledge == "" || p.Acknowledge == "response"
 }
 
-// HoldsDead reports whether a message that becomes a dead letter is acknowledged positively and left to the operators.
-// This is always so if any processing is deferred, because the acknowledgement precedes processing.
+// HoldsDead reports whether a message that becomes a dead letter is acknowledged positively and left for an operator
+// to resolve. This is always the case if any processing is deferred, because the acknowledgement precedes processing.
 func (p *Policy) HoldsDead() bool { return p.OnDead != "refuse" || p.Processing.Any() }
 
 // KeySettings holds the settings that determine an interchange key.
 type KeySettings struct {
 	ControlReference       string       `json:"control_reference"`
 	KeyIncludesApplication bool         `json:"key_includes_application"`
-	Until                  time.Time    `json:"until"` // keys of this form are looked up until then
+	Until                  time.Time    `json:"until"` // keys built with these settings are looked up until this time
 	Before                 *KeySettings `json:"-"`     // still earlier settings whose keys may exist
 }
 

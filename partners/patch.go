@@ -16,8 +16,8 @@ import (
 var ErrMoved = errors.New("the configuration has changed since it was read")
 
 // PatchTx applies a JSON merge patch (RFC 7396) to a partner's configuration, if it is still at the given revision. A
-// null value resets a key to its default. The error wraps ErrUnknown or ErrMoved, or is Faults if the result is
-// invalid.
+// null value resets a key to its default. The error wraps ErrUnknown or ErrMoved, or is of type Faults if the result
+// is invalid.
 func (s *Store) PatchTx(ctx context.Context, tx pgx.Tx, partner string, revision int32, patch []byte) (Changes, error) {
 	if _, err := tx.Exec(ctx, `select counter from configuration for update`); err != nil {
 		return nil, fmt.Errorf("lock configuration: %w", err)
@@ -48,7 +48,7 @@ func (s PartnerSpec) patched(patch []byte) (*PartnerSpec, error) {
 		return nil, err
 	}
 	if id, ok := changes["id"]; ok && id != any(s.ID) {
-		return nil, Faults{{Key: "id", Text: "a partner's ID cannot be changed, because it is part of every key"}}
+		return nil, Faults{{Key: "id", Text: "a partner's ID cannot be changed, because it is part of every deduplication key"}}
 	}
 	text, err := json.Marshal(s.lists())
 	if err != nil {

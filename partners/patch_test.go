@@ -85,7 +85,7 @@ func TestPatch(t *testing.T) {
 	for text, want := range map[string]string{
 		`{"attempts": 0}`:                `attempts: must be a number, 1 to 100, not "0"`,
 		`{"attemps": 4}`:                 "attemps: unknown key; did you mean attempts?",
-		`{"id": "other"}`:                "id: a partner's ID cannot be changed, because it is part of every key",
+		`{"id": "other"}`:                "id: a partner's ID cannot be changed, because it is part of every deduplication key",
 		`{"organisation": "south"}`:      "Partner acme: organisation: there is no organisation south: apply `kind: Organisation` with that id first, or in the same file",
 		`{"attempts": 3, "attempts": 4}`: "attempts: duplicate key",
 		`{"retention": {"payloads": "60d", "payloads": "70d"}}`:  "retention.payloads: duplicate key",

@@ -23,7 +23,7 @@ var Presets = []Preset{
 		s.Acceptance, s.OnDrift = "message", "hold"
 		s.Reading.LineWraps, s.Reading.Structure = "accept", "off"
 	}},
-	{"edelivery", "an eDelivery access point, which retries by itself after an error", func(s *PartnerSpec) {
+	{"edelivery", "an eDelivery access point, which retries automatically after an error", func(s *PartnerSpec) {
 		s.OnDead, s.AcknowledgeBy = "refuse", "none"
 	}},
 	{"van", "a value-added network, which delivers for many senders and cannot correct their messages", func(s *PartnerSpec) {
@@ -38,7 +38,7 @@ type Preset struct {
 	apply func(*PartnerSpec)
 }
 
-// DefaultsOf returns the defaults of a preset. An unknown name gives Defaults.
+// DefaultsOf returns the defaults of a preset. For an unknown name, it returns Defaults.
 func DefaultsOf(name string) PartnerSpec {
 	s := Defaults()
 	if i := slices.IndexFunc(Presets, func(p Preset) bool { return p.Name == name }); i >= 0 {

@@ -8,9 +8,9 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// Processing maps a message type to its processing mode: inline, before the response, or deferred to a worker after
-// the acknowledgement. The key "default" applies to all other types, and itself defaults to inline. In YAML a single
-// word applies to all types.
+// Processing maps a message type to its processing mode: inline (before the response is sent) or deferred (by a
+// worker, after the acknowledgement). The key "default" applies to all other types, and its own default is inline. In
+// YAML, a single value can be given instead of a mapping; it then applies to all types.
 type Processing map[string]string
 
 // The processing modes.

@@ -16,7 +16,8 @@ import (
 	"github.com/edigw/edigw/internal/textfile"
 )
 
-// MaxText is the size limit of a configuration file. Ten thousand partners with every key written out take 12 MB.
+// MaxText is the size limit of a configuration file. For comparison, a file with 10,000 partners and all their
+// settings is 12 MB.
 const MaxText = 16 << 20
 
 // maxDocument bounds one document, since the YAML parser takes time that grows

@@ -49,8 +49,9 @@ type dated struct {
 	Retention
 }
 
-// KnownSince returns the time since which every delivery is still known for its whole deduplication window. Extending
-// the window does not bring back purged keys, so an older message may have been received and purged.
+// KnownSince returns the time from which duplicate detection is reliable for the whole deduplication window. Extending
+// the window does not bring back purged keys, so a message older than this may already have been received, and its key
+// purged.
 func (r *Retained) KnownSince() (since time.Time) {
 	for i := 1; i < len(r.history); i++ {
 		before := Retained{history: r.history[:i]}
@@ -65,7 +66,7 @@ func (r *Retained) KnownSince() (since time.Time) {
 }
 
 // Ever returns each distinct set of periods that has ever been in force for the partner, including during grace
-// periods. Every stored row was placed according to one of them.
+// periods. Every stored row was assigned its purge date according to one of these sets.
 func (r *Retained) Ever() []Retention {
 	list := []Retention{r.InForce}
 	for _, d := range r.history {
@@ -76,7 +77,8 @@ func (r *Retained) Ever() []Retention {
 	return list
 }
 
-// With returns the retention that would be in force with other periods, after their grace period.
+// With returns the retention that would be in force if the given periods were configured and their grace period had
+// ended.
 func (r *Retained) With(set Retention) *Retained {
 	return &Retained{Set: set, InForce: set, history: r.history}
 }
@@ -108,11 +110,12 @@ type Retentions struct {
 	Partners map[string]*Retained
 }
 
-// ErrUnknownRetention reports a stored retention setting that this version does not understand, as a newer version may
-// write. Nothing can be purged safely in that case.
+// ErrUnknownRetention reports a stored retention setting that this version does not understand, such as one written by
+// a newer version. Nothing can be purged safely in that case.
 var ErrUnknownRetention = errors.New("this version of edigw does not recognise a stored retention setting")
 
-// Retentions reads the retention periods. The error wraps ErrUnknownRetention if one contains an unknown setting.
+// Retentions reads the retention periods. The error wraps ErrUnknownRetention if the stored configuration contains an
+// unknown setting.
 func (s *Store) Retentions(ctx context.Context) (*Retentions, error) {
 	r := &Retentions{Partners: map[string]*Retained{}}
 	err := s.atOnce(ctx, func(tx pgx.Tx) error {
@@ -282,7 +285,7 @@ func Counter(ctx context.Context, q rowQuerier) (n int64, err error) {
 	return n, nil
 }
 
-// CounterLocked is like Counter, and blocks configuration changes until tx ends.
+// CounterLocked is like Counter, but also blocks configuration changes until tx ends.
 func CounterLocked(ctx context.Context, tx pgx.Tx) (n int64, err error) {
 	if err := tx.QueryRow(ctx, `select counter from configuration for share`).Scan(&n); err != nil {
 		return 0, fmt.Errorf("read configuration counter: %w", err)
@@ -334,7 +337,8 @@ func (r *Retained) Specs() (set, inForce RetentionSpec) {
 func (r *Retained) Class() string { return r.spec.Class }
 
 // RetentionWith validates a merge patch of a partner's retention setting and returns the resulting periods, without
-// changing anything. The error wraps ErrUnknown, or is Faults.
+// changing anything. The error wraps ErrUnknown if the partner does not exist, and is of type Faults if the patch is
+// invalid.
 func (s *Store) RetentionWith(ctx context.Context, partner string, patch []byte) (Retention, error) {
 	c, err := s.snapshotOf(ctx, partner)
 	if err != nil {

@@ -39,7 +39,7 @@ type OrganisationSpec struct {
 }
 
 // PartnerSpec is a `kind: Partner` document; docs/reference/partners.md describes every key. It is stored as JSON with
-// the same names and read over Defaults, so keys added later get their default values.
+// the same names and decoded on top of Defaults, so keys that are added in later versions get their default values.
 type PartnerSpec struct {
 	ID           string       `yaml:"id" json:"id"`
 	Name         string       `yaml:"name" json:"name"`
@@ -89,7 +89,8 @@ type PartnerSpec struct {
 	AS4          AS4Spec           `yaml:"as4" json:"as4"`
 }
 
-// KnownDocument sets, for each document class, the effect of different content under a known document number.
+// KnownDocument sets, for each document class, what happens when a known document number arrives with different
+// content.
 type KnownDocument struct {
 	Invoice  string `yaml:"invoice" json:"invoice"`
 	Despatch string `yaml:"despatch" json:"despatch"`
@@ -209,13 +210,13 @@ func (d *Days) UnmarshalText(text []byte) error {
 	digits, found := strings.CutSuffix(s, "d")
 	n, err := strconv.Atoi(digits)
 	if !found || err != nil || n < 1 || n > 36500 || strconv.Itoa(n) != digits {
-		return fmt.Errorf("%q is not a number of days like 30d", s)
+		return fmt.Errorf("invalid period %q: expected a number of days, such as 30d", s)
 	}
 	*d = Days(n)
 	return nil
 }
 
-// Duration returns d with 24 hours to a day, since retention is counted in UTC.
+// Duration converts d to a time.Duration. A day is always 24 hours, since retention is counted in UTC.
 func (d Days) Duration() time.Duration { return time.Duration(d) * 24 * time.Hour }
 
 // Words for what X12 is answered with where nothing is set.

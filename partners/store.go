@@ -63,7 +63,7 @@ func (s *Store) List(ctx context.Context) ([]*Partner, error) {
 	return list, nil
 }
 
-// IDs returns the IDs of List without reading the configuration.
+// IDs returns the IDs of all partners without reading their configuration.
 func (s *Store) IDs(ctx context.Context) (ids []string, err error) {
 	if err := s.Pool.QueryRow(ctx, `select array(select partner_id from partner order by partner_id)`).Scan(&ids); err != nil {
 		return nil, fmt.Errorf("list partners: %w", err)

@@ -22,11 +22,12 @@ const (
 // have certificates that are ten years old, and run for ten more.
 const oldRSA = "rsa-1024"
 
-// ErrWeak is wrapped where a certificate's key is too short for a purpose.
+// ErrWeak is wrapped when a certificate's key is too short for a purpose.
 var ErrWeak = errors.New("its key is too short for the purpose")
 
-// FewestRSA returns the minimum RSA key size, in bits, that the partner may use for a purpose. For TLS clients it is
-// the minimum of crypto/tls, since the certificate is pinned and signs nothing that is kept.
+// FewestRSA returns the minimum RSA key size, in bits, that the partner may use for a purpose. For TLS clients this is
+// the smallest size that crypto/tls accepts, since the certificate is pinned and its signatures are not kept as
+// evidence.
 func (p *Partner) FewestRSA(purpose string) int { return fewestRSA(purpose, p.AS2.OldAlgorithms) }
 
 func fewestRSA(purpose string, old []string) int {

@@ -47,8 +47,8 @@ func (s *Store) IssueToken(ctx context.Context, partner, label string, expires t
 }
 
 // IssueTokenTx creates a token of 32 random bytes for a partner and returns the secret, which cannot be retrieved
-// later. A zero expires means never. The error wraps ErrUnknown if the partner does not exist, and is Faults if the
-// label is invalid or in use.
+// later. If expires is zero, the token never expires. The error wraps ErrUnknown if the partner does not exist, and is
+// Faults if the label is invalid or in use.
 func (s *Store) IssueTokenTx(ctx context.Context, tx pgx.Tx, partner, label string, expires time.Time) (plain string, err error) {
 	if label == "" || utf8.RuneCountInString(label) > 60 || !printable(label) {
 		return "", Faults{{Key: "label", Text: "must be 1 to 60 printable characters on one line"}}

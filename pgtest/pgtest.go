@@ -47,7 +47,7 @@ func EmptyURL(t testing.TB) string {
 	return createDatabase(t, srv, "template0")
 }
 
-// Pool opens a pool on any database, as New does, and closes it with t.
+// Pool opens a pool on any database, as New does, and closes it when t ends.
 func Pool(t testing.TB, url string) *pgxpool.Pool {
 	t.Helper()
 	config, err := pgxpool.ParseConfig(url)

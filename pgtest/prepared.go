@@ -11,7 +11,7 @@ import (
 )
 
 // Prepared returns a function like URL whose databases have been set up by prepare. prepare runs once, on a template
-// that is then copied. On an external server, where the template would be left behind, it runs for each database.
+// that is then copied. On an external server, where the template would be left behind, prepare runs for each database.
 func Prepared(prepare func(context.Context, *pgxpool.Pool) error) func(testing.TB) string {
 	on := func(url string) error {
 		pool, err := pgxpool.New(context.Background(), url)

@@ -80,8 +80,8 @@ func Stop(t testing.TB, pg *embeddedpg.Server) {
 	}
 }
 
-// Dir creates a temporary directory that the server's user can traverse. Under root, t.TempDir is closed to that
-// user.
+// Dir creates a temporary directory that the server's user can traverse. When tests run as root, that user cannot
+// access t.TempDir.
 func Dir(t testing.TB) string {
 	t.Helper()
 	dir, err := freshDir()

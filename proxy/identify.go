@@ -11,8 +11,9 @@ const (
 	ReasonDoubtful = "doubtful-certificate-header"
 )
 
-// Identify resolves the client of r with of, which is normally [Rule.Of]. If of is nil, no proxy is trusted. With an
-// error it returns ReasonForged or ReasonDoubtful, and still the client's address.
+// Identify determines the client of r by calling the function of, which is normally [Rule.Of]. If that function is
+// nil, no proxy is trusted. On error, Identify still returns the client's address, together with ReasonForged or
+// ReasonDoubtful.
 func Identify(of func(*http.Request) (Client, error), r *http.Request) (c Client, reason string, err error) {
 	if of == nil {
 		of = Rule{}.Of

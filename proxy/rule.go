@@ -1,9 +1,9 @@
-// Package proxy determines the address and TLS client certificate of a request's client, whether TLS ends at the
+// Package proxy determines the address and TLS client certificate of a request's client, whether TLS terminates at the
 // gateway or at a reverse proxy.
 //
 // A proxy is trusted only if its address is in Rule.Trusted. It passes the client's address in X-Forwarded-For, and
-// the certificate in the header named by Rule.Header, as RFC 9440, Envoy's X-Forwarded-Client-Cert, escaped PEM or
-// base64. That header from any other peer is treated as forged.
+// the certificate in the header named by Rule.Header. The supported formats are RFC 9440, Envoy's
+// X-Forwarded-Client-Cert, escaped PEM and base64. If any other peer sends that header, it is treated as forged.
 //
 // Package partners maps the certificate to a partner and validates it.
 package proxy
@@ -37,8 +37,8 @@ var (
 	ErrDoubtful = errors.New("the proxy's header does not contain exactly one certificate")
 )
 
-// Of returns the client of r. With an error, the request should be rejected; the Client then has an address but no
-// certificate.
+// Of returns the client of r. If there is an error, the request should be rejected; the Client then has an address but
+// no certificate.
 func (rule Rule) Of(r *http.Request) (Client, error) {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	c := Client{Address: r.RemoteAddr}

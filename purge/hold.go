@@ -12,8 +12,9 @@ import (
 )
 
 // Hold returns the change that places a legal hold on a message and its dependent data. If the key has been purged,
-// the hold covers the remaining documents and deliveries. It waits for a running purge transaction, so anything that
-// exists when it commits is kept. The error wraps dedup.ErrHeldAlready or dedup.ErrNoSuchKey.
+// the hold covers the remaining documents and deliveries. The change waits for any running purge transaction to end,
+// so all data that exists when the hold is committed is kept. The error wraps dedup.ErrHeldAlready or
+// dedup.ErrNoSuchKey.
 func Hold(h dedup.LegalHold) func(context.Context, pgx.Tx) error {
 	return func(ctx context.Context, tx pgx.Tx) error {
 		// Every transaction of a run writes this row first of all.

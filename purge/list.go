@@ -79,7 +79,7 @@ type Standing struct {
 	LastWas time.Time     // start of the latest run
 	Took    time.Duration // duration of the latest finished run
 	Success time.Time     // end of the latest complete run; zero if there is none
-	Late    time.Duration // how long the oldest due key is overdue
+	Late    time.Duration // how long ago the oldest expired key became due for purging
 	Now     time.Time     // database time
 }
 

@@ -25,8 +25,9 @@ type Foreseen struct {
 // PreviewEnds is the timeout of a preview.
 const PreviewEnds = 5 * time.Minute
 
-// Preview counts what Run would delete now, and what it would keep and why, from one snapshot. It uses the retention
-// periods in force, except for the partners in set, for which it uses the given periods without a grace period.
+// Preview counts the data that Run would delete now and the data that it would keep, with the reasons. All counts come
+// from one database snapshot. Preview uses the retention periods in force, except for partners listed in the set
+// argument, whose given periods are applied without a grace period.
 func (p *Purger) Preview(ctx context.Context, set map[string]partners.Retention) (*Foreseen, error) {
 	ctx, cancel := context.WithTimeout(ctx, PreviewEnds)
 	defer cancel()

@@ -107,8 +107,8 @@ func ResumeTx(ctx context.Context, tx pgx.Tx) (bool, error) {
 	return tag.RowsAffected() == 1, nil
 }
 
-// Begin takes the lease and opens the report of a run, which resumes any interrupted run. ErrElsewhere and ErrPaused
-// open no report. After a clock jump, the run is recorded as refused.
+// Begin takes the lease and creates the report for a new run, which resumes any interrupted run. If the error is
+// ErrElsewhere or ErrPaused, no report is created. After a clock jump, the run is recorded as refused.
 func (p *Purger) Begin(ctx context.Context, by string) (*Report, error) {
 	if err := p.Look(ctx); err != nil {
 		return nil, err

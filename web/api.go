@@ -1,12 +1,12 @@
 // Package web serves the operations listener: the console, the API under /api/v1, metrics and health checks. It
-// contains no SQL. It calls the packages that own the tables, and receives operations that span several of them as
-// functions.
+// contains no SQL. It calls the packages that own the tables, and operations that span several packages are passed to
+// it as functions.
 //
 // The API is described by openapi.yaml (OpenAPI 3.1), which is maintained by hand and tested against the routes,
 // parameters, roles and real responses. Errors are application/problem+json (RFC 9457).
 //
-// The console (console*.go, templates, texts, assets) is an in-process client of the API. A page can only call routes,
-// as the signed-in user.
+// The console (console*.go, templates, texts, assets) is an in-process client of the API. A page can access data only
+// by calling API routes, with the permissions of the signed-in user.
 package web
 
 import (
@@ -49,8 +49,8 @@ type API struct {
 	Gateway          *gateway.Gateway // applies drift decisions, replays and discards
 	Purger           *purge.Purger    // reports purge status and previews
 
-	// Apply applies partner YAML and writes the audit entry in one transaction, and marks its entries as managedBy
-	// partners.ByFile or partners.ByConsole. The error is partners.Faults if the YAML is invalid, and a
+	// Apply applies partner YAML and writes the audit entry in one transaction, and records managedBy (partners.ByFile
+	// or partners.ByConsole) for each entry in the YAML. The error is partners.Faults if the YAML is invalid, and a
 	// *partners.MovedError if on is not nil and differs from the configuration version.
 	Apply func(ctx context.Context, by accounts.Identity, text []byte, on *int64, managedBy string) (partners.Changes, error)
 	Front Front // the ingress as partners see it
@@ -60,7 +60,7 @@ type API struct {
 	// same transaction.
 	PatchPartner func(ctx context.Context, by accounts.Identity, partner string, revision int32, patch []byte) (partners.Changes, error)
 	// RestorePartner restores an earlier revision as a new one and writes the audit entry in the same transaction. It
-	// returns the credentials that were not restored. on is as for Apply.
+	// returns the credentials that were not restored. The on argument has the same meaning as for Apply.
 	RestorePartner func(ctx context.Context, by accounts.Identity, partner string, revision int32, withCredentials bool, on *int64) (partners.Changes, partners.Left, error)
 	// Foresee performs a dry run of a plain HTTP delivery from the partner, with an optional Idempotency-Key, and
 	// returns the receipt.
@@ -79,11 +79,11 @@ type API struct {
 	// Report records the ERP status of a document and writes the audit entry in one transaction. The error wraps
 	// documents.ErrReport if the report is invalid.
 	Report func(ctx context.Context, by accounts.Identity, partner string, document uuid.UUID, r documents.Report) error
-	// BeginImport starts the import of a key file, or returns the existing import of that file. opened reports that it
-	// starts at the first row, in which case the audit entry is written in the same transaction.
+	// BeginImport starts the import of a key file, or returns the existing import of that file. opened reports whether
+	// the import starts at the first row, in which case the audit entry is written in the same transaction.
 	BeginImport func(ctx context.Context, by accounts.Identity, im dedup.Import, again bool) (begun dedup.Import, opened bool, err error)
-	// ImportRows imports the next rows of a file in one transaction, which for the last rows includes the audit entry.
-	// The error is a *gateway.NotTheNextRow if they are out of order.
+	// ImportRows imports the next rows of a file in one transaction. With the last rows of the file, it also writes
+	// the audit entry. The error is a *gateway.NotTheNextRow if the rows are out of order.
 	ImportRows func(ctx context.Context, by accounts.Identity, id uuid.UUID, rows gateway.ImportRows) (dedup.Import, []gateway.ImportFault, error)
 	// Change runs do and writes the audit entry in one transaction. The error is an *outbox.SpecFault if a
 	// subscription is invalid.
@@ -92,7 +92,8 @@ type API struct {
 	DismissGap func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change
 	// RefuseTarget returns an *outbox.SpecFault if the egress policy forbids a subscription's target.
 	RefuseTarget func(*outbox.Spec) error
-	// SignEvidence signs a manifest for an organisation. The error wraps ErrUnsigned if it has no suitable key.
+	// SignEvidence signs a manifest for an organisation. The error wraps ErrUnsigned if the organisation has no
+	// suitable key.
 	SignEvidence func(ctx context.Context, organisation string, manifest []byte) (*Signature, error)
 	// Purge writes the audit entry and starts a purge run in the background. The error wraps purge.ErrElsewhere or
 	// purge.ErrPaused if no run was started.
@@ -100,12 +101,12 @@ type API struct {
 	// Recover finds messages that were acknowledged since the given time, or since the last restore, and are missing
 	// from the database.
 	Recover func(ctx context.Context, since *time.Time) (*node.Report, error)
-	// Expiries returns the expiries of active partners' certificates and gateway keys that have no successor.
+	// Expiries returns the expiries of active partners' certificates and gateway keys that have no replacement.
 	Expiries func(ctx context.Context, now time.Time) ([]outbox.Expiry, error)
 	// Settings returns the settings of the process, without secret values.
 	Settings func() []Setting
-	// Outline splits text into segments from an offset, using the partner's reading settings. Without a partner it
-	// splits into lines.
+	// Outline splits text into segments starting at an offset, using the partner's reading settings. Without a partner
+	// it splits the text into lines.
 	Outline func(p *partners.Partner, text []byte, from int64) (*Outline, error)
 	// Record writes an audit entry in its own transaction.
 	Record func(ctx context.Context, e accounts.Entry) error

@@ -16,7 +16,7 @@ import (
 // Page is a console page or form action.
 type Page struct {
 	Method, Path string
-	Role         accounts.Role // minimum role; empty needs no session. The API routes that it calls check their own roles
+	Role         accounts.Role // minimum role; if empty, no session is needed. The API routes that the page calls check roles separately
 	Live         bool          // its "live" template is pushed again whenever it changes
 
 	do    func(*visit) error

@@ -63,7 +63,8 @@ func unbroken(text string) string {
 // Key returns the message key, escaped for display.
 func (d driftItem) Key() string { return compare.Clean(d.MessageID) }
 
-// Pick identifies the alert and its latest payload, so that a payload that arrives later is not decided unseen.
+// Pick identifies the alert and its latest payload, so that a payload that arrives later is not covered by a decision
+// before the user has seen it.
 func (d driftItem) Pick() string {
 	if len(d.Digests) == 0 {
 		return d.ID.String()

@@ -68,8 +68,8 @@ func (d *driftView) To(below ...any) string {
 // List returns the URL of the list that the user came from.
 func (d *driftView) List() string { return d.v.driftAlong("/drift") }
 
-// Shown returns the alert with the class, severity and headline of the displayed payload instead of its most severe
-// one.
+// Shown returns the alert with the class, severity and headline of the displayed payload instead of those of its most
+// severe payload.
 func (d *driftView) Shown() dedup.Alert {
 	a := *d.Alert
 	if d.Seen == 1 || d.Kind != dedup.KindInterchange {

@@ -168,7 +168,7 @@ func TestReviewProposesOnlyAsPreviewed(t *testing.T) {
 	if after := r.one(numbers); after != before {
 		t.Errorf("previews took control numbers: %s, then %s", before, after)
 	}
-	r.shows(r.send(several, "/drift/several", "decision", "reject_and_notify"), "no automatic notification: acme.")
+	r.shows(r.send(several, "/drift/several", "decision", "reject_and_notify"), "not notified automatically: acme.")
 	r.twoEyes()
 	r.shows(r.send(one, path+"/decide", "step", "confirm"), "changed since the preview")
 	r.shows(r.send(several, "/drift/several", "step", "confirm"), "changed since the preview")

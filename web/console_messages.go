@@ -148,8 +148,8 @@ func (s messageStates) Badges() (list []messageBadge) {
 	return list
 }
 
-// Badges returns the delivery's states, worded so that a duplicate does not look processed twice and a rejection does
-// not look like a receipt.
+// Badges returns the delivery's states, worded so that users do not think that a duplicate was processed twice, or
+// mistake a rejection for a receipt.
 func (d delivery) Badges() []messageBadge {
 	s := d.States
 	switch {

@@ -51,7 +51,8 @@ func partnersOptions(name string) (options []string) {
 	return options
 }
 
-// PartnerField returns the data of the templates "partners-field" and "partners-drop". See Field for otherwise.
+// PartnerField returns the data of the templates "partners-field" and "partners-drop". See Field for the meaning of
+// the otherwise argument.
 func (s screen) PartnerField(name string, otherwise ...any) partnersField {
 	f := partnersField{Name: name, Value: s.Field(name, otherwise...), Options: partnersOptions(name), Invalid: s.Invalid(name),
 		Lines: strings.HasSuffix(name, "identifiers") || name == "as2.names"}

@@ -108,8 +108,9 @@ func (s screen) May(least accounts.Role) bool { return s.Who.Role.AtLeast(least)
 // Asked returns a filter or another parameter that a link may set.
 func (s screen) Asked(name string) string { return s.visit.r.Form.Get(name) }
 
-// Field returns the posted value of a field, or else the first of otherwise. It ignores the query string, since a link
-// could otherwise present its own values as the stored ones and have them saved.
+// Field returns the posted value of a field. If the field was not posted, it returns the first element of otherwise.
+// The query string is ignored, so that a crafted link cannot make its own values look like the stored ones and trick
+// the user into saving them.
 func (s screen) Field(name string, otherwise ...any) string {
 	if form := s.visit.r.PostForm; form.Has(name) || len(otherwise) == 0 {
 		return form.Get(name)

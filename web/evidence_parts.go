@@ -45,7 +45,7 @@ func (e *evidence) payloads() error {
 	for _, v := range e.key.Variants {
 		switch {
 		case v.NoDigest:
-			e.gap("a payload processed by a previous gateway: its content and digest are unknown")
+			e.gap("a payload was processed by a previous gateway, so its content and digest are unknown")
 			continue
 		case v.Payload.ID == uuid.Nil:
 			e.gap("payload %s was not stored under this ID", hexOf(v.SHA256))
@@ -276,7 +276,7 @@ Contents
 	}
 	b.WriteString(`
 Verifying the archive
-  Unpack it, and run in its directory:
+  Unpack the archive and run this command in its directory:
 
     sha256sum -c SHA256SUMS
 

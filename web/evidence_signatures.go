@@ -64,10 +64,11 @@ func signedReadme(files []evidenceFile) string {
 	}
 	if as2.Len() > 0 {
 		return `
-  AS2: signed-entity.eml is a signed MIME entity. Instead there may be signed-data.p7m,
-  a SignedData with its content, or signature.p7s, a detached signature of
-  signed-content. -noverify skips the issuer check, since partners exchange their
-  certificates directly. -binary -crlfeol preserves line ends.
+  AS2: signed-entity.eml is a signed MIME entity. In its place, the directory may contain
+  signed-data.p7m (a SignedData structure that includes its content) or signature.p7s (a
+  detached signature of the file signed-content). The option -noverify skips the issuer
+  check, since partners exchange their certificates directly. The options -binary and
+  -crlfeol preserve line ends.
 
 ` + as2.String() + as4.String()
 	}

@@ -68,7 +68,7 @@ func (c *call) dismissGap() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Reason) == "" {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason is required: explain the missing references; it is stored with the gap and in the audit log"}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "reason is required: explain why the references are missing; the reason is stored with the gap and in the audit log"}
 	}
 	p, err := c.api.Partners.Get(c.ctx(), partner)
 	if err != nil {

@@ -71,7 +71,7 @@ func (c *call) attachRequest(subject string, p stored) error {
 	}
 	i := slices.IndexFunc(list, func(x journal.ExhibitReader) bool { return x.Name == gateway.RequestExhibit })
 	if i < 0 {
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "the headers were not stored; request only the body"}
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "the headers were not stored; request the body without headers instead"}
 	}
 	text, err := io.ReadAll(list[i])
 	if err != nil {
@@ -163,7 +163,7 @@ func chosen(k *dedup.Key, digest []byte) (*dedup.Variant, error) {
 		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("%s has no payload with that digest", k.ID)}
 	}
 	if v.Payload.ID == uuid.Nil {
-		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this key; request the interchanges that it contained"}
+		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this key; request the individual interchanges of the delivery instead"}
 	}
 	return v, nil
 }

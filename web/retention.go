@@ -134,7 +134,7 @@ func (c *call) confirmClock() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Note) == "" {
-		return notAsAsked("note is required: explain how you verified the database clock; it is stored in the audit log")
+		return notAsAsked("note is required: explain how you verified the database clock; the note is stored in the audit log")
 	}
 	s, err := c.api.Purger.State(c.ctx())
 	if err != nil {

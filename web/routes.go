@@ -12,7 +12,7 @@ const Prefix = "/api/v1"
 // Route is one API operation.
 type Route struct {
 	Method, Path string
-	Role         accounts.Role // minimum role; empty needs no token
+	Role         accounts.Role // minimum role; if empty, no token is needed
 	Query        []Parameter   // accepted parameters; others are rejected
 	do           func(*call) error
 }

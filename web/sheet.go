@@ -18,8 +18,8 @@ type Front struct {
 	Keys        func(ctx context.Context, organisation string) ([]SheetKey, error)
 }
 
-// SheetKey is a gateway certificate for partners, whose key is in use or scheduled to start signing. Partners can
-// encrypt to it immediately.
+// SheetKey is a gateway certificate to be given to partners. Its key is either in use or scheduled to start signing.
+// Partners can encrypt messages with the certificate immediately.
 type SheetKey struct {
 	Label       string    `json:"label"`
 	Purposes    []string  `json:"purposes"`

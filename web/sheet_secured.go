@@ -2,7 +2,8 @@ package web
 
 import "github.com/edigw/edigw/partners"
 
-// SheetAS2 holds the AS2 settings that a partner needs: all those that can make a message fail or change its MDN.
+// SheetAS2 holds the AS2 settings that a partner needs: every setting that can cause a message to fail or change its
+// MDN.
 type SheetAS2 struct {
 	URL        string   `json:"url"`
 	From       []string `json:"as2_from"`

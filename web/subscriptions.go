@@ -218,7 +218,7 @@ func (c *call) resendEvents() error {
 func (c *call) dismissEvent() error {
 	return c.onSubscription("event.dismissed", func(name string, a askedOfSubscription) (outbox.Change, error) {
 		if a.Event == uuid.Nil || a.Partner == "" || strings.TrimSpace(a.Reason) == "" {
-			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "partner, event_id and reason are required, since the event will not be sent"}
+			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "partner, event_id and reason are required, because a dismissed event is never sent"}
 		}
 		return outbox.Dismiss(name, a.Partner, a.Event), nil
 	})

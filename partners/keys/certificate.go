@@ -34,7 +34,8 @@ func (c Certificate) Window() (from, until time.Time) {
 	return from, until
 }
 
-// Shown returns the certificate in use at the given time, which is the valid one that started last, or nil.
+// Shown returns the certificate in use at the given time, or nil if there is none. If several certificates are valid,
+// the one with the latest start time is in use.
 func (k *Key) Shown(at time.Time) *Certificate {
 	for i := len(k.Certificates) - 1; i >= 0; i-- {
 		if from, until := k.Certificates[i].Window(); !at.Before(from) && at.Before(until) {

@@ -14,8 +14,9 @@ type End struct {
 	At           time.Time
 }
 
-// Ends returns, for each purpose of the keys in list, the end of the unbroken chain of certificates that starts now.
-// If all have expired, it is the latest expiry. If none has started, it is now.
+// Ends returns, for each purpose of the keys in list, the time until which their certificates cover that purpose
+// without a gap, starting from now. If all certificates have expired, that time is the latest expiry. If none is valid
+// yet, it is the current time.
 func Ends(list []*Key, now time.Time) (ends []End) {
 	for _, k := range list {
 		for _, p := range k.Purposes {

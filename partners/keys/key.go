@@ -4,8 +4,8 @@
 //
 // Several keys can share a purpose, so that they overlap during a rotation, and a key can have several certificates
 // over time. A running gateway uses a [Ring]: [Ring.Signer] returns the signing key and certificate for a given time,
-// and [Ring.Opener] finds a decryption key by any certificate that it has had. A key decrypts from its creation and
-// signs from a chosen date, so that partners can install its certificate first.
+// and [Ring.Opener] finds a decryption key by any certificate that it has had. A key can decrypt as soon as it is
+// created, but starts signing only on a chosen date, so that partners can install its certificate first.
 //
 // The package owns the tables private_key and private_key_certificate.
 package keys
@@ -73,22 +73,22 @@ type Key struct {
 	SPKI         [32]byte      // SHA-256 of its SubjectPublicKeyInfo
 	Under        []byte        // ID of the master key that seals it
 	Certificates []Certificate // all its certificates, in order of use
-	From         time.Time     // when it starts signing or connecting; it decrypts from its creation
-	Until        *time.Time    // when all use ends; nil if not set
+	From         time.Time     // when the key starts to be used for signing or TLS; it can decrypt as soon as it is created
+	Until        *time.Time    // when the key stops being used for any purpose; nil if not set
 	SuccessorOf  *uuid.UUID    // the key that it replaces
 	By           string
 	Created      time.Time
 	Retired      *time.Time
 }
 
-// Signs reports whether the key can sign or connect for purpose at the given time: it is active and has a valid
-// certificate.
+// Signs reports whether the key can be used for the given signing or TLS purpose at the given time. The key must be
+// active and have a valid certificate.
 func (k *Key) Signs(purpose string, at time.Time) bool {
 	return signs(purpose) && k.used(purpose, at) && !at.Before(k.From) && k.Shown(at) != nil
 }
 
-// Opens reports whether the key decrypts for purpose at the given time. An expired certificate does not prevent this,
-// since the message may have been in transit.
+// Opens reports whether the key can be used for the given decryption purpose at the given time. An expired certificate
+// does not prevent this, since the message may have been in transit when the certificate expired.
 func (k *Key) Opens(purpose string, at time.Time) bool {
 	return !signs(purpose) && k.used(purpose, at)
 }

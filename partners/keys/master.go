@@ -13,8 +13,8 @@ import (
 	"strings"
 )
 
-// Master encrypts private keys at rest. The current master key seals; former ones only open keys that were sealed
-// earlier.
+// Master encrypts private keys at rest. New keys are sealed (encrypted) with the current master key. Former master
+// keys are used only to open (decrypt) keys that were sealed earlier.
 type Master struct {
 	keys []masterKey
 }
@@ -28,7 +28,7 @@ type masterKey struct {
 var ErrNoMaster = errors.New("the master key is missing")
 
 // ParseMaster parses the current and former master keys, each 32 bytes in base64 or hex. If current is empty, the
-// Master can neither seal nor open.
+// Master can neither seal nor open keys.
 func ParseMaster(current string, former ...string) (*Master, error) {
 	m := &Master{}
 	if strings.TrimSpace(current) == "" {

@@ -19,11 +19,11 @@ import (
 	"github.com/edigw/edigw/internal/periodic"
 )
 
-// Ring holds the decrypted, unretired keys of a running gateway in memory. It is read without locks and replaced
-// atomically, and is empty before the first Load. Watch keeps it up to date.
+// Ring holds a running gateway's decrypted keys in memory, except for retired keys. It is read without locks and
+// replaced atomically, and is empty before the first Load. Watch keeps it up to date.
 //
 // A key that has been opened stays usable until the process exits, even if it is resealed under a master key that this
-// process lacks.
+// process does not have.
 type Ring struct {
 	Store *Store
 	Every time.Duration // polling interval of Watch; 0 means a second
@@ -159,9 +159,9 @@ type Signing struct {
 	Chain []*x509.Certificate // the leaf, then its issuers
 }
 
-// Signer returns the organisation's key for signing or connecting at the given time: the active one that started last.
-// The error wraps ErrUnknown if there is none, and ErrNoMaster if it cannot be opened. There is no fallback to an
-// older key, since partners may have removed its certificate.
+// Signer returns the organisation's key for signing or TLS at the given time: the active key with the latest start
+// time. The error wraps ErrUnknown if there is no such key, and ErrNoMaster if the key cannot be opened. There is no
+// fallback to an older key, since partners may have removed its certificate.
 func (r *Ring) Signer(organisation, purpose string, at time.Time) (*Signing, error) {
 	if !signs(purpose) {
 		return nil, fmt.Errorf("%s is not a signing or TLS purpose", purpose)
@@ -185,8 +185,9 @@ func (r *Ring) Signer(organisation, purpose string, at time.Time) (*Signing, err
 	return nil, fmt.Errorf("%w: %s has no key for %s; create one with `edigw keys create`", ErrUnknown, organisation, purpose)
 }
 
-// Signers returns all active signing keys, most recently started first, for callers that choose by the partner's
-// capabilities. It returns the errors of Signer, also if only one of the keys cannot be opened.
+// Signers returns all active signing keys, ordered by start time, latest first. It is for callers that choose a key
+// according to the partner's capabilities. It returns the same errors as Signer, and fails if any one of the keys
+// cannot be opened.
 func (r *Ring) Signers(organisation, purpose string, at time.Time) (list []*Signing, err error) {
 	if _, err := r.Signer(organisation, purpose, at); err != nil {
 		return nil, err
@@ -212,11 +213,11 @@ func (k *Key) why(at time.Time) string {
 		from, _ := c.Window()
 		return "has no valid certificate before " + told(from)
 	}
-	return "has a certificate that expired at " + told(k.Present(at).Leaf().NotAfter) + "; add another with `edigw keys certify`, or create a successor with `edigw keys rotate`"
+	return "has a certificate that expired at " + told(k.Present(at).Leaf().NotAfter) + "; add another with `edigw keys certify`, or create a replacement key with `edigw keys rotate`"
 }
 
-// Opening is a decryption key. Its Signer is an *rsa.PrivateKey, which is a crypto.Decrypter, or a key for key
-// agreement.
+// Opening is a decryption key. Its Signer is either an *rsa.PrivateKey, which implements crypto.Decrypter, or a key
+// agreement key.
 type Opening struct {
 	*Key
 	crypto.Signer
@@ -235,9 +236,9 @@ func (r *Ring) Decrypters(organisation, purpose string, at time.Time) []*Opening
 	return list
 }
 
-// Opener finds the key to which a message is encrypted, by any certificate that it has had. The error wraps ErrUnknown
-// if no active key matches, which is the sender's fault, and ErrNoMaster if the key cannot be opened here, in which
-// case the sender should retry.
+// Opener finds the key for which a message was encrypted, matching the recipient against the key's current and former
+// certificates. If no active key matches, the error wraps ErrUnknown, and the sender is at fault. If this process
+// cannot open the key, the error wraps ErrNoMaster, and the sender should retry.
 func (r *Ring) Opener(organisation, purpose string, to Recipient, at time.Time) (*Opening, error) {
 	for _, h := range r.hanging() {
 		if h.Organisation != organisation || signs(purpose) || !slices.Contains(h.Purposes, purpose) {

@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Rotation describes the replacement of a key by a successor.
+// Rotation describes the replacement of a key by a new key, called its successor.
 type Rotation struct {
 	Organisation string
 	Label        string    // label of the old key
@@ -21,8 +21,8 @@ type Rotation struct {
 }
 
 // RotateTx creates a successor with the same purposes and algorithm, and a self-signed certificate with the same name
-// and lifetime. It decrypts immediately and signs from SignFrom, by which partners must have its certificate. The old
-// key keeps decrypting for Overlap after that.
+// and lifetime. The new key can decrypt immediately and starts signing at SignFrom; partners must have its certificate
+// by then. The old key can still decrypt for the Overlap period after SignFrom.
 func (s *Store) RotateTx(ctx context.Context, tx pgx.Tx, r Rotation) (*Key, error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err
@@ -44,7 +44,7 @@ func (s *Store) RotateTx(ctx context.Context, tx pgx.Tx, r Rotation) (*Key, erro
 		}
 	}
 	if !slices.Contains(Algorithms, old.Algorithm) { // imported
-		return nil, unfit("%s keys can only be imported; import the successor, and retire this key", old.Algorithm)
+		return nil, unfit("%s keys cannot be generated; import a replacement key, and retire this key", old.Algorithm)
 	}
 	now := s.now()
 	for _, p := range old.Purposes {
@@ -80,8 +80,8 @@ func endKey(ctx context.Context, tx pgx.Tx, k *Key, until time.Time) error {
 	return nil
 }
 
-// SignFromTx changes the time from which a key signs; zero means now. The end of its predecessor moves by the same
-// amount. The time can be postponed even after it has passed, if another key can sign until then.
+// SignFromTx changes the time from which a key signs; zero means now. The end date of the key that it replaces moves
+// by the same amount. The time can be postponed even after it has passed, if another key can sign until then.
 func (s *Store) SignFromTx(ctx context.Context, tx pgx.Tx, organisation, label string, at time.Time) (*Key, error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (s *Store) SignFromTx(ctx context.Context, tx pgx.Tx, organisation, label s
 		at = now
 	}
 	if !slices.ContainsFunc(k.Purposes, signs) {
-		return nil, unfit("%s does not sign: it only decrypts, from its creation", k)
+		return nil, unfit("%s is not a signing key: it is used only for decryption, and can decrypt as soon as it is created", k)
 	}
 	if k.Shown(at) == nil {
 		return nil, unfit("its certificate is not valid at %s, when it would start signing", told(at))
@@ -132,7 +132,8 @@ func (s *Store) SignFromTx(ctx context.Context, tx pgx.Tx, organisation, label s
 }
 
 // RetireTx retires a key permanently and keeps its certificates as evidence. It needs no master key, so it also works
-// if that is lost. If the key was a successor, its predecessor's end date is removed.
+// if the master key has been lost. If the key was created to replace another key, the end date of that older key is
+// removed.
 func (s *Store) RetireTx(ctx context.Context, tx pgx.Tx, organisation, label string) (*Key, error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err

@@ -176,7 +176,7 @@ func TestRotate(t *testing.T) {
 			_, err := s.SignFromTx(t.Context(), tx, "north", "opens", signs)
 			return err
 		})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "does not sign") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "is not a signing key") {
 			t.Errorf("got %v", err)
 		}
 	})

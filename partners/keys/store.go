@@ -43,7 +43,7 @@ type New struct {
 	Algorithm    string
 	CommonName   string        // of the self-signed certificate; empty means the label
 	Valid        time.Duration // lifetime of that certificate
-	SignFrom     time.Time     // when it starts signing; zero means now, and is allowed only if no other key signs for its purposes
+	SignFrom     time.Time     // when the key starts signing; zero means now, which is allowed only if no other key signs for its purposes
 	AnyUsage     bool          // skip the key usage check
 	By           string        // the user who creates it
 
@@ -60,8 +60,9 @@ func alone(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-// CreateTx generates a key with a self-signed certificate. An X25519 key cannot sign, so its certificate comes from a
-// single-use issuer. The error wraps ErrUnfit for an invalid request and ErrNoMaster if there is no master key.
+// CreateTx generates a key with a self-signed certificate. An X25519 key cannot sign, so its certificate is signed by
+// a temporary key that is used only once. The error wraps ErrUnfit for an invalid request and ErrNoMaster if there is
+// no master key.
 func (s *Store) CreateTx(ctx context.Context, tx pgx.Tx, n New) (*Key, error) {
 	key, err := generate(n.Algorithm)
 	if err != nil {
@@ -213,7 +214,7 @@ func begins(k *Key, said time.Time, others []*Key, now time.Time) (time.Time, er
 	for _, o := range others {
 		for _, p := range k.Purposes {
 			if said.IsZero() && o.ID != k.ID && o.Signs(p, now) {
-				return from, unfit("%s already signs for %s: choose when %q takes over, after partners have its "+
+				return from, unfit("%s already signs for %s: choose when %q takes over, allowing time for partners to install its "+
 					"certificate, with --sign-from %s or --sign-from now",
 					o, p, k.Label, now.AddDate(0, 1, 0).Format(time.DateOnly))
 			}

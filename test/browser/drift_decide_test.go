@@ -109,7 +109,7 @@ func TestDriftFourEyes(t *testing.T) {
 		t.Fatalf("%d documents before the approval", n)
 	}
 	second.pressOn("gy")
-	second.sees("Approved and applied", "another payload to decide", "Hafenweg", "has taken the original's place")
+	second.sees("Approved and applied", "another payload that needs a decision", "Hafenweg", "has taken the original's place")
 	if n := s.count(`select count(*) from document, drift_alert where decided_by = 'ada' and approved_by = 'emil' and decided_note = 'in writing'`); n != 2 {
 		t.Errorf("%d documents after it", n)
 	}
@@ -118,7 +118,7 @@ func TestDriftFourEyes(t *testing.T) {
 	second.open(page)
 	second.click("[name=payloads]")
 	second.submit("#decide", "decision", "keep_original", "reason", "sent_by_mistake")
-	second.sees("For all 2 undecided payloads")
+	second.sees("Apply to all 2 undecided payloads")
 	second.submit("#confirm")
 	second.sees("No drift is waiting")
 }
@@ -174,13 +174,13 @@ func TestDriftSeveralAtOnceAndARule(t *testing.T) {
 	b := s.signedIn("ada", "admin")
 	b.open("/drift")
 	b.pressOn("jxjxd")
-	b.sees("not alike")
+	b.sees("only if they are of the same kind and class")
 	b.open(page)
 	b.follow("#alike")
 	b.submit("#several", "decision", "keep_original", "reason", "other")
 	b.sees("needs a note", "One decision for 3 drifts")
 	b.submit("#several", "note", "their system stamps every retry")
-	b.sees("This applies to 3 of 3")
+	b.sees("The decision applies to 3 of 3")
 
 	// What arrives after the count is not decided unseen.
 	s.driftOf("papierwerk", "despatch.edi", "5", driftLater...)
@@ -224,7 +224,7 @@ func TestDriftFromTheAlertMail(t *testing.T) {
 	s.api("PUT", "/subscriptions/purchasing", `{"types": ["notice.*"], "mail": {"server": "127.0.0.1:1", "tls": "none", "from": "a@b.example", "to": ["c@b.example"]}}`, nil)
 	b.submit("#confirm")
 	b.sees("Decided: Reject and notify", "RE-20931", "No drift is waiting")
-	if left := eval[string](b, `() => document.querySelector(".note.warn")?.textContent ?? ""`); !strings.HasPrefix(left, "The rejection notice goes to: purchasing.") {
+	if left := eval[string](b, `() => document.querySelector(".note.warn")?.textContent ?? ""`); !strings.HasPrefix(left, "The rejection notice is sent to these subscriptions: purchasing.") {
 		t.Errorf("left to do: %q", left)
 	}
 	t.Logf("from the link to the decision: %v", time.Since(began))

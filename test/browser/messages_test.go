@@ -77,7 +77,7 @@ func messagesTour(t *testing.T) {
 	b.look("messages-empty")
 	invoice := s.messagesDay()
 	b.submit("#search", "sha256", "abc")
-	b.sees("64 characters")
+	b.sees("64 hexadecimal digits")
 	b.look("messages-error")
 	b.open("/messages")
 	b.sees("New Valid Processed Delivered", "Duplicate Valid Already done", "Drift Not validated Held for review", "New Invalid Not processed", "Valid Processed Pending", "Not verified")

@@ -80,7 +80,7 @@ func replaysDeadLetters(b *browser) {
 	}
 	b.open("/deadletters")
 	b.follow("[value=replay]")
-	b.sees("Select between 1 and 100", "log has the cause")
+	b.sees("Select between 1 and 100", "To find the cause, search the gateway's log")
 	b.look("deadletters")
 	b.pressOn("jxr")
 	b.sees("dry run", "Would be posted: 1")
@@ -108,7 +108,7 @@ func replaysDeadLetters(b *browser) {
 func resendsAcknowledgement(b *browser, far *farEnd) {
 	b.sees("Given up")
 	b.errand("tbody", " ")
-	b.sees("Give a reason")
+	b.sees("Enter a reason")
 	b.look("acknowledgements")
 	b.submit("details[open] form", "why", "Their firewall is open again")
 	b.sees("queued to be sent again")

@@ -90,7 +90,7 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.submit("#partner", "id", "papierwerk", "our.as2.names", "NORDHANDEL")
 	b.sees("belongs to partner muster-kaffee")
 	b.submit("#partner", "identifiers", "14:9520001000027")
-	b.sees("Certificate expires in 12 days", "lacks a key")
+	b.sees("Certificate expires in 12 days", "is missing a key")
 	b.submit("#our-keys")
 	b.sees("restarted with a master key")
 	b.look("partner-no-key")
@@ -124,14 +124,14 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.lacks("Ended")
 	b.open("/partners/papierwerk/sheet")
 	b.sees(s.ingress+"/as2", "(AS2-To) NORDHANDEL", "Your certificate “successor”", "BEGIN CERTIFICATE")
-	b.lacks("lacks a key")
+	b.lacks("is missing a key")
 	b.look("partner-sheet")
 
 	b.open("/partners/_new")
 	b.submit("#partner", "name", "Fjord Access Point", "id", "fjord", "identifiers", "ZZ:FJORD", "transport", "as4", "as4.profile", "peppol",
 		"as4.from.id", "PNO000101", "as4.to.id", "PDE000202", "certificates", pasted)
 	b.open("/partners/fjord/sheet")
-	b.sees("PNO000101 Type: urn:fdc:peppol.eu", "AS4 signatures", "only certificates that it issued")
+	b.sees("PNO000101 Type: urn:fdc:peppol.eu", "AS4 signatures", "only certificates that it has issued")
 
 	s.apply(`{kind: Partner, id: curves, organisation: nordhandel, as4: {profile: edelivery-2.0, from: {id: "urn:a"}, to: {id: "urn:b"}}}`)
 	for _, partner := range []string{"curves", "curves", "papierwerk"} { // only the first lacks any
@@ -144,7 +144,7 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 		t.Errorf("%d keys of %d kinds, want one each of RSA, Ed25519 and X25519", made, kinds)
 	}
 	b.open("/partners/fjord/sheet")
-	b.sees("made for another profile")
+	b.sees("created for a different profile")
 }
 
 // partnersSendSecured has OpenSSL sign as papierwerk, and encrypt to the certificate ours.

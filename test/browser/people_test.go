@@ -36,7 +36,7 @@ func peopleTour(t *testing.T) {
 	b.sees("ada", "Administrator")
 	b.look("account")
 	b.pressOn("gu")
-	b.sees("needs two people")
+	b.sees("requires two people")
 	b.submit("#add", "person", long, "role", "approver")
 	b.look("user-link")
 	other := s.browser()
@@ -48,7 +48,7 @@ func peopleTour(t *testing.T) {
 	b.open("/users")
 	b.submit("#add", "person", "ADA")
 	b.sees("user named ada already exists")
-	b.lacks("needs two people")
+	b.lacks("requires two people")
 	b.look("users")
 	b.keepsWhole("Administrator", wide)
 

@@ -50,18 +50,18 @@ func retentionTour(t *testing.T) {
 	b.look("retention-partners")
 	b.follow("[href='/partners/papierwerk/retention']")
 	b.submit("#windows", "payloads", "30")
-	b.sees("90 days → 30 days", "has to be made in the file")
+	b.sees("90 days → 30 days", "you must make it in the file")
 	b.lacks("Save the change")
 
 	b.open("/partners/muster-kaffee/retention")
-	b.sees("400 days Default The longest delay before a duplicate was 24 days")
+	b.sees("400 days Default The longest time between a message and its duplicate was 24 days")
 	b.submit("#windows", "dedup_window", "a month", "documents.invoice", "45")
 	b.sees("“a month” is not a number of days")
 	b.submit("#windows", "dedup_window", "20")
 	b.sees("Retry window: 30d is longer than dedup_window")
 	b.look("partner-retention")
 	b.submit("#windows", "dedup_window", "40", "retry_window", "10", "reuse_after", "35")
-	b.sees("400 days → 40 days", "Forever → 45 days", "has repeated a message after 24 days", "Due without the change: nothing",
+	b.sees("400 days → 40 days", "Forever → 45 days", "has resent a message as much as 24 days after the original", "Due for removal even without the change: nothing",
 		"Message keys muster-kaffee 3", "A drift is undecided", "Under a legal hold", "at least 7 days")
 	b.look("retention-preview")
 	s.api("PATCH", "/partners/muster-kaffee", `{"name": "Muster Kaffee AG"}`, nil, "If-Match", `"1"`)

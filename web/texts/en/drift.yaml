@@ -1,5 +1,5 @@
 # The list of drifts, the review of one, and a decision on several.
-drift.lead: A partner reused a known ID with different content. The new payload is held here for your decision.
+drift.lead: A drift occurs when a partner reuses a known ID with different content. The new payload is held here until you make a decision.
 drift.mine: Assigned to me
 drift.what: What changed
 drift.assignee: Assignee
@@ -9,11 +9,11 @@ drift.payloads: "{0} payloads"
 drift.payload: payload {0}
 drift.worst: "Another payload in this drift is more serious: {0}"
 drift.select: "Select: {0}"
-drift.decide_selected: Decide the selected
+drift.decide_selected: Decide on the selected drifts
 drift.none: No drift is waiting for a decision.
 drift.none_matches: No drift matches these filters.
-drift.show_undecided: Show all undecided
-drift.show_decided: Show the decided ones
+drift.show_undecided: Show all undecided drifts
+drift.show_decided: Show decided drifts
 drift.age: Age
 drift.age.now: < 1 min
 drift.age.minutes: "{0} min"
@@ -56,8 +56,8 @@ drift.skip: Next drift
 drift.no_next: No other drift in this list is waiting for you.
 drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new one.
 drift.outdated: Another payload has taken the original's place since this drift was opened. The comparison still uses the original payload.
-drift.setting: "This drift recurs. The partner may need this setting:"
-drift.several_payloads: "{0} different payloads came after the original; undecided: {1}. The comparison and the decision are about the one selected below."
+drift.setting: "This drift keeps recurring. You may need this setting for the partner:"
+drift.several_payloads: "{0} different payloads arrived after the original (still undecided: {1}). The comparison and the decision apply to the payload selected below."
 
 drift.comparison: Comparison
 drift.interchanges: "There are several interchanges: {0} with differences, {1} unchanged."
@@ -88,11 +88,11 @@ drift.row.added: Added
 drift.row.removed: Removed
 drift.row.moved: Moved
 drift.counts: "Segments: {0} changed, {1} added, {2} removed, {3} unchanged."
-drift.equal_messages.one: One more message is the same in both.
-drift.equal_messages.other: "{0} more messages are the same in both."
-drift.same_documents: The documents themselves are the same in both.
+drift.equal_messages.one: One other message is the same in both payloads.
+drift.equal_messages.other: "{0} other messages are the same in both payloads."
+drift.same_documents: The documents themselves are the same in both payloads.
 drift.withheld: Only the locations of the changes are shown. To see values, ask an administrator for the right to view payloads.
-drift.cut: The comparison is too long to show in full. Towards the end it shows only changes to money, bank accounts and the payee. Download both payloads under Raw bytes and compare them with edigw diff.
+drift.cut: The comparison is too long to show in full, so its last part shows only changes to amounts, bank accounts and the payee. To see everything, download both payloads from the “Raw bytes” view and compare them with “edigw diff”.
 drift.raw_cut: Only the beginning is shown. Download the payload to see the rest.
 drift.download: Download ({0})
 drift.not_kept: Not kept.
@@ -127,9 +127,9 @@ drift.variant.quarantined: Held
 drift.variant.refused: Refused by a decision
 drift.variant.rejected: Rejected
 drift.variant.superseded: Superseded
-drift.earlier: Earlier drifts of this partner
+drift.earlier: Earlier drifts for this partner
 drift.no_earlier: There are none.
-drift.all_of_partner: All drifts of this partner
+drift.all_of_partner: All drifts for this partner
 
 drift.unassigned: Not assigned
 drift.assigned_to: Assigned to {0}
@@ -139,12 +139,12 @@ drift.assign_other: Assign to someone else
 drift.assign_name: User
 drift.assign: Assign
 
-drift.hint.business: Replace the original only if the change is genuine and you accept it. Otherwise keep it, or reject. If in doubt, ask the partner.
-drift.hint.formatting: The documents are the same, so keeping the original loses nothing.
-drift.hint.envelope: The documents are the same, so keeping the original loses nothing.
+drift.hint.business: Replace the original only if the change is genuine and you accept it. Otherwise keep the original or reject the new payload. If in doubt, ask the partner.
+drift.hint.formatting: The documents are the same, so nothing is lost if you keep the original.
+drift.hint.envelope: The documents are the same, so nothing is lost if you keep the original.
 drift.hint.different_document: This is a different document. If it is genuine, process it as new.
-drift.hint.unparseable: The two cannot be compared. Look at the raw bytes, or ask the partner.
-drift.hint.original_purged: There is nothing to compare with. Check in your own system whether you already have it.
+drift.hint.unparseable: The two payloads cannot be compared. Look at the raw bytes, or ask the partner.
+drift.hint.original_purged: There is no original to compare with. Check whether your own system already has this document.
 drift.decision: Decision
 drift.decision.keep_original: Keep the original
 drift.decision.replace: Replace the original
@@ -155,15 +155,15 @@ drift.decision.process: Process the payload
 drift.decision.reject: Reject the payload
 drift.means.interchange.keep_original: The new payload is not processed.
 drift.means.interchange.replace: The new payload replaces the original.
-drift.means.interchange.process_as_new: Both are processed; the reference was reused.
-drift.means.interchange.complete: Adds the documents that the original lacked.
+drift.means.interchange.process_as_new: Both payloads are processed. Choose this if the reference was reused.
+drift.means.interchange.complete: Adds the documents that were missing from the original.
 drift.means.interchange.reject_and_notify: The original is kept. The preview shows who is notified.
 drift.means.document.keep_original: The new document is not posted.
 drift.means.document.replace: The new document becomes the next revision.
-drift.means.document.process_as_new: Both documents are live, under the same number.
+drift.means.document.process_as_new: Both documents remain in effect, with the same number.
 drift.means.document.reject_and_notify: The original is kept. The preview shows who is notified.
-drift.means.transport.process: Treat it as if it had arrived under a new ID.
-drift.means.transport.reject: It is not processed.
+drift.means.transport.process: The payload is treated as if it had arrived with a new ID.
+drift.means.transport.reject: The payload is not processed.
 drift.reason: Reason
 drift.reason_choose: – choose –
 drift.reason.sent_by_mistake: Sent by mistake
@@ -175,7 +175,7 @@ drift.reason.confirmed_with_partner: Confirmed with the partner
 drift.reason.our_fault: Gateway failure
 drift.reason.other: Other, explained in the note
 drift.note_optional: Note for colleagues (optional)
-drift.for_all: For all {0} undecided payloads
+drift.for_all: Apply to all {0} undecided payloads
 drift.for_all_hint: Available only when keeping the original or rejecting.
 drift.preview: Preview the effect
 drift.alike: Decide {0} similar drifts together
@@ -186,83 +186,83 @@ drift.change: Change
 drift.by: By {0}
 drift.approved_by: Approved by {0}
 drift.needs_operator: Making a decision requires the Operator role.
-drift.payload_decided: This payload has been decided.
-drift.payload_open: Go to an undecided one
+drift.payload_decided: A decision has been made on this payload.
+drift.payload_open: Go to an undecided payload
 
 drift.effect.nothing: No document is posted or changed.
 drift.effect.posted.one: 1 document is posted.
 drift.effect.posted.other: "{0} documents are posted."
 drift.effect.superseded.one: 1 earlier document is superseded.
 drift.effect.superseded.other: "{0} earlier documents are superseded."
-drift.effect.cancelled.one: 1 document is cancelled, because the new payload lacks it.
-drift.effect.cancelled.other: "{0} documents are cancelled, because the new payload lacks them."
+drift.effect.cancelled.one: 1 document is cancelled because it is not in the new payload.
+drift.effect.cancelled.other: "{0} documents are cancelled because they are not in the new payload."
 drift.effect.absorbed.one: 1 message is already known and is not posted again.
 drift.effect.absorbed.other: "{0} messages are already known and are not posted again."
 drift.effect.notices.one: 1 rejection notice is recorded.
 drift.effect.notices.other: "{0} rejection notices are recorded."
 drift.effect.advices.one: The partner is notified by APERAK or 824.
 drift.effect.advices.other: "{0} APERAK or 824 messages are sent."
-drift.effect.no_advice: The partner gets no automatic notification. Contact them yourself, unless a subscription forwards notices.
+drift.effect.no_advice: The partner is not notified automatically. Contact the partner yourself, unless a subscription forwards rejection notices.
 drift.effect.untold: No subscription forwards the rejection to this partner, so contact them yourself.
-drift.effect.subscribed: "The rejection notice goes to: {0}. Unless that reaches the partner, contact them yourself."
+drift.effect.subscribed: "The rejection notice is sent to these subscriptions: {0}. If none of them reaches the partner, contact the partner yourself."
 drift.effect.state.resolved: The drift is closed. This cannot be undone.
 drift.effect.state.awaiting_approval: An invoice is affected, so nothing happens until a second person approves.
-drift.effect.state.open: The drift stays open for its other payloads.
-drift.effect.state.in_review: The drift stays in review for its other payloads.
+drift.effect.state.open: The drift stays open because it has other undecided payloads.
+drift.effect.state.in_review: The drift stays in review because it has other undecided payloads.
 
 drift.proposed: Proposed decision
 drift.if_approved: "If you approve:"
 drift.approve: Approve
-drift.needs_approver: Nothing has changed yet. An approver other than {0} has to approve it.
-drift.overtaken: Another payload arrived after this was proposed. Withdraw the proposal and decide again.
+drift.needs_approver: Nothing has changed yet. An approver other than {0} has to approve the decision.
+drift.overtaken: Another payload arrived after this decision was proposed. Withdraw the proposal and make a new decision.
 drift.other_payload: The proposal concerns a different payload. Show that payload
 drift.withdraw: Withdraw the proposal
 drift.withdraw_why: Reason for withdrawing (optional)
 
 drift.rule.make: Accept such drifts automatically from now on
-drift.rule.formatting: If this partner resends an accepted interchange with only different formatting, the copy is acknowledged without processing or review.
-drift.rule.envelope: If this partner resends an accepted interchange with only a different envelope, the copy is acknowledged without processing or review.
+drift.rule.formatting: If this partner resends an accepted interchange and only the formatting differs, the copy is acknowledged without being processed or reviewed.
+drift.rule.envelope: If this partner resends an accepted interchange and only the envelope differs, the copy is acknowledged without being processed or reviewed.
 drift.rule.add: Add the rule
 drift.rule.in_file: "This partner is managed in a file. Add this line to the file and apply it again:"
-drift.rule.by_admin: An administrator can add the rule on the page of the decided drift.
+drift.rule.by_admin: After the decision, an administrator can add the rule on this drift's page.
 
 drift.several.title: Decide several drifts
 drift.several.none: No drift is selected. Select at least one in the list.
-drift.several.unlike: These drifts are not alike. Untick some, so that the rest are of one kind and class.
+drift.several.unlike: Drifts can be decided together only if they are of the same kind and class. Deselect the ones that differ.
 drift.several.go_on: Continue with the selected drifts
 drift.several.picked.one: One decision for 1 drift
 drift.several.picked.other: One decision for {0} drifts
-drift.several.count: This applies to {0} of {1}
+drift.several.count: The decision applies to {0} of {1}
 drift.several.confirm.one: Decide 1 drift
 drift.several.confirm.other: Decide {0} drifts
 drift.several.left_out: Left out
 drift.several.alone: it has several payloads; review it on its own
 drift.several.further: another payload arrived after you selected it
-drift.several.waits.one: 1 of them affects an invoice and waits for a second person first.
-drift.several.waits.other: "{0} of them affect an invoice and wait for a second person first."
+drift.several.waits.one: 1 of them affects an invoice and must first be approved by a second person.
+drift.several.waits.other: "{0} of them affect an invoice and must first be approved by a second person."
 drift.several.closes.one: 1 drift will be closed. This cannot be undone.
 drift.several.closes.other: "{0} drifts will be closed. This cannot be undone."
-drift.several.stays.one: 1 of them stays open for its other payloads.
-drift.several.stays.other: "{0} of them stay open for their other payloads."
+drift.several.stays.one: 1 of them stays open because it has other undecided payloads.
+drift.several.stays.other: "{0} of them stay open because they have other undecided payloads."
 drift.several.done.one: 1 drift was decided.
 drift.several.done.other: "{0} drifts were decided."
-drift.several.proposed.one: 1 waits for approval.
-drift.several.proposed.other: "{0} wait for approval."
-drift.several.untold: "These partners get no automatic notification: {0}. Contact them yourself, unless a subscription forwards notices."
+drift.several.proposed.one: 1 is awaiting approval.
+drift.several.proposed.other: "{0} are awaiting approval."
+drift.several.untold: "These partners are not notified automatically: {0}. Contact them yourself, unless a subscription forwards rejection notices."
 drift.several.left: The drifts below were skipped.
 
 drift.done.decided: "Decided: {0} ({1}: {2})."
 drift.done.proposed: "Waiting for approval: {0} ({1}: {2})."
 drift.done.approved: "Approved and applied ({0}: {1})."
 drift.done.next: Below is another drift, which is still undecided.
-drift.done.more: This drift has another payload to decide.
+drift.done.more: This drift has another payload that needs a decision.
 drift.done.withdrawn: The proposal was withdrawn.
 drift.done.assigned: Assigned to {0}.
-drift.done.unassigned: It is no longer assigned.
-drift.done.rule: "{0} drifts of {1} are accepted automatically from now on."
+drift.done.unassigned: The drift is no longer assigned to anyone.
+drift.done.rule: "{0} drifts from {1} are accepted automatically from now on."
 drift.done.no_rule: "The rule was not added: {0}"
 drift.error.unchosen: Choose a decision and a reason.
-drift.error.further: Another payload arrived after you opened this page. Look at it before you decide for all of them.
+drift.error.further: Another payload arrived after you opened this page. Review it before you apply a decision to all payloads.
 drift.error.note: The reason “Other” needs a note that explains it.
 drift.error.person: There is no active user named {0}. Choose someone else.
 drift.error.many: At most {0} drifts can be decided together.
@@ -272,16 +272,16 @@ drift.error.in_file: "This partner is managed in a file. Add this line to the fi
 # By the code of a refusal; {0} is the gateway's own account.
 drift.refused.not-applicable: That decision does not apply to this drift. Choose one of those offered.
 drift.refused.no-reason: Choose one of the reasons offered. “Other” needs a note.
-drift.refused.already-decided: This has been decided in the meantime, so nothing was changed. The drift's page shows its current state.
+drift.refused.already-decided: A decision has been made in the meantime, so nothing was changed. The drift's page shows its current state.
 drift.refused.awaits-approval: A decision has already been proposed. It has to be approved or withdrawn before another can be made.
 drift.refused.nothing-proposed: The proposal no longer exists. The drift needs a new decision.
 drift.refused.same-person: "You cannot approve this, because {0}."
-drift.refused.still-pending: An earlier message under this ID is still being processed. Decide when that has finished; the message's page shows its progress.
+drift.refused.still-pending: An earlier message with this ID is still being processed. Wait until it has finished before you decide. The message's page shows its progress.
 drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can also reject the new payload."
 drift.refused.in-the-books: "This would change a document that your ERP system has already booked: {0}. Then decide again."
 drift.refused.facts-changed: "Nothing was done, because {0}."
 drift.refused.which-payload: Select one undecided payload. A decision can cover several payloads only if it processes none of them and no new payload has arrived.
-drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner and its retention, or have the partner send it again."
+drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner's configuration and retention periods, or ask the partner to resend the message."
 
 drift.keys.changes: Next and previous change
 drift.keys.views: Side by side, unified, raw bytes

@@ -6,9 +6,9 @@ messages.after: From (UTC)
 messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
-messages.none_by_number: The search excludes purged references and the numbers of rejected or held documents. Try filtering by partner and time.
+messages.none_by_number: The search does not find references that have been purged, or the numbers of rejected or held documents. Try filtering by partner and time.
 messages.none_by_digest: The search matches the digest of a single interchange. A file with a trailing line break or several interchanges has a different digest. Try the control reference.
-messages.bad_digest: A SHA-256 has 64 characters, 0 to 9 and a to f. Paste the full digest.
+messages.bad_digest: A SHA-256 digest has 64 hexadecimal digits (0 to 9 and a to f). Paste the full digest.
 messages.bad_time: "“{0}” is not a valid time. Use the format 2026-11-27T14:30."
 messages.unknown: This partner has no message with this key. It may have been purged.
 
@@ -57,7 +57,7 @@ messages.outcome.accepted: Accepted
 messages.outcome.partly: Partly accepted
 messages.outcome.rejected: Rejected
 messages.outcome.quarantined: Quarantined
-messages.outcome.received: Received for later
+messages.outcome.received: Received for later processing
 messages.outcome.dead: Dead letter
 messages.outcome.refused: Refused
 messages.outcome.superseded: Replaced
@@ -95,20 +95,20 @@ messages.raw: Download raw bytes
 messages.request: Download with headers
 messages.evidence: Download evidence
 messages.open: Open the message
-messages.drift: A drift of this message is waiting for a decision.
+messages.drift: This message has a drift that is waiting for a decision.
 messages.drift_review: Review the drift
 messages.stale: The settings have changed since this message was rejected. You can re-evaluate it; a dry run is shown first.
 messages.re_evaluate: Re-evaluate…
-messages.dead: Processing failed in the gateway. The gateway's log has the cause, under this message's key. Once it is fixed, replay the message from
+messages.dead: Processing failed in the gateway. To find the cause, search the gateway's log for this message's key. Once the cause is fixed, replay the message from
 messages.next_try: "Waiting to be processed. Next attempt:"
 messages.variants: Contents
 messages.carried: Interchanges
 messages.in_all: "{0} in all"
 messages.kept: Key kept until
 messages.kept_longer: or longer while related work is unfinished
-messages.withheld: Values from the payload are hidden. An administrator can give you the right to see them.
+messages.withheld: Values from the payload are hidden. An administrator can give you permission to see them.
 messages.more: This page is truncated. Download the evidence for the full record.
-messages.cut: This is only the beginning. The evidence download has the whole text.
+messages.cut: Only the beginning is shown. Download the evidence for the full text.
 messages.keys: Next and previous finding in the content
 messages.tabs: Parts of the message
 messages.tab.timeline: Timeline
@@ -129,7 +129,7 @@ messages.step.drift: Drift found
 messages.step.decided: Drift decided by {0}
 messages.step.queued: "{0} queued"
 messages.step.sent: "{0} delivered"
-messages.step.unsent: Attempts to deliver the {0} ended
+messages.step.unsent: Stopped trying to deliver the {0}
 messages.step.answered: "The partner answered the {0}: {1}"
 
 messages.findings: Findings
@@ -146,7 +146,7 @@ messages.unfold: Show all values
 messages.fold: Hide the values
 messages.parsed: Parsed
 messages.text: Raw text
-messages.unparsed: At {0} this payload is too large to parse here, so it is shown as text. Download it and use “edigw inspect” for the tree.
+messages.unparsed: This payload ({0}) is too large to parse here, so it is shown as text. To see its structure, download it and run “edigw inspect”.
 messages.so_far: Up to {0} of {1}
 messages.no_content: No payload is kept under this key. It has been purged, or was never stored here.
 
@@ -154,8 +154,8 @@ messages.reception: Delivery
 messages.refused: Delivery that failed verification
 messages.refused_cause: Details to pass on to the partner
 messages.refused_agreed: View this partner's connection details
-messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can send it again under the same ID.
-messages.all_receptions: These are the latest. Show all deliveries
+messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can resend the message with the same ID.
+messages.all_receptions: Only the latest deliveries are listed. Show all deliveries
 messages.no_receptions: The journal has no deliveries of this message.
 messages.receipt: Receipt as sent
 messages.receipt_part: Stored result for this interchange
@@ -174,7 +174,7 @@ messages.event: Event
 messages.attempts: Deliveries to subscribers
 messages.no_attempts: No attempts have been logged.
 messages.no_events: No events were found for this message.
-messages.more_events: These are the first {0} events. The event feed has the rest.
+messages.more_events: Only the first {0} events are shown. The rest are available from the event feed.
 messages.no_audit: The audit log has no entries for this message.
 messages.no_documents: No document is kept under this key.
 
@@ -204,7 +204,7 @@ messages.document.price: Price
 messages.document.amount: Amount
 messages.document.packages: Packages
 messages.document.sscc: SSCC
-messages.document.more: These are the first {0} of {1}. The message’s evidence download has all of them.
+messages.document.more: Only the first {0} of {1} are shown. Download the message’s evidence to see all of them.
 messages.report.taken: Taken
 messages.report.posted: Posted
 messages.report.paid: Paid

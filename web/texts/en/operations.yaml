@@ -1,5 +1,5 @@
 # The overview, dead letters, outbound delivery, gaps and settings.
-errand.no_reason: Give a reason. It goes into the audit log.
+errand.no_reason: Enter a reason. It is recorded in the audit log.
 
 overview.calm: Nothing is waiting for you.
 overview.certificates: Certificates
@@ -16,20 +16,20 @@ overview.check.writes: Writes
 overview.clear: "None at present:"
 overview.counting: Earlier hours are still being counted.
 overview.day: Deliveries in the last 24 hours
-overview.duplicates.one: "{0} was a duplicate and not processed again"
-overview.duplicates.other: "{0} were duplicates and not processed again"
+overview.duplicates.one: "{0} was a duplicate and was not processed again"
+overview.duplicates.other: "{0} were duplicates and were not processed again"
 overview.ended: Expired
 overview.ends: Expires
 overview.expected: A delivery was expected by
 overview.first: First steps
 overview.first.done: Done
 overview.first.message: Receive the first message
-overview.first.message_how: Send the partner its connection details. This page changes when something arrives.
+overview.first.message_how: Send the partner its connection details. This page is updated when a message arrives.
 overview.first.partner: Set up a partner
 overview.first.partner_how: An administrator adds the sender and chooses HTTP, AS2 or AS4.
 overview.first.users: Invite a colleague
 overview.first.users_how: Posting a changed invoice requires a second person's approval.
-overview.hour: Hour from
+overview.hour: Hour starting
 overview.need.approve.one: decision awaiting your approval
 overview.need.approve.other: decisions awaiting your approval
 overview.need.aside.one: parked event
@@ -57,7 +57,7 @@ overview.need.undelivered.other: undelivered acknowledgements
 overview.needs: Needs attention
 overview.no_certificates: No certificate expires within 30 days without a replacement.
 overview.no_deliveries: Nothing has arrived in the last 24 hours.
-overview.no_silent: No partner is overdue.
+overview.no_silent: No partner has been silent for longer than expected.
 overview.our_key: "Our key for {0}"
 overview.outcome.accepted: Accepted
 overview.outcome.dead: Processing failed
@@ -94,7 +94,7 @@ letters.failed: Failed messages
 letters.final: "Discarding cannot be undone: these messages will never be posted from this payload."
 letters.instead: Discard instead
 letters.last: Last received
-letters.lead: Messages that were received and stored, but could not be processed. The gateway's log has the cause, under each message's key. Fix it, then replay them; nothing is posted twice.
+letters.lead: Dead letters are messages that were received and stored but could not be processed. To find the cause, search the gateway's log for the message's key. Fix the cause, then replay the messages; nothing is posted twice.
 letters.message: Message
 letters.no_reason: Choose a reason for discarding. “Something else” also needs a note.
 letters.none_chosen: "Select between 1 and {0} dead letters first."
@@ -154,7 +154,7 @@ outbox.attempts.one: "{0} failed attempt"
 outbox.attempts.other: "{0} failed attempts"
 outbox.confirm: Resume sending
 outbox.confirm.done: Sending has resumed.
-outbox.confirm.why: How did you verify that this database may send its backlog?
+outbox.confirm.why: How did you verify that it is safe to send the backlog from this database?
 outbox.effects: Documents and acknowledgements
 outbox.empty: Nothing is in this state.
 outbox.events_for: "Events for {0}"
@@ -192,12 +192,12 @@ outbox.waiting: "{0} waiting"
 
 subscription.all: All
 subscription.aside: Parked
-subscription.aside_lead: Events that the target repeatedly rejected. Later events do not wait for them.
+subscription.aside_lead: Events that the target repeatedly rejected. They have been set aside so that later events can be sent.
 subscription.current: Up to date
 subscription.dismiss: Dismiss
-subscription.dismiss.why: Why should it never be sent?
+subscription.dismiss.why: Why should this event never be sent?
 subscription.done.dismiss: The event is dismissed and will not be sent.
-subscription.done.pause: Paused. Events are kept until it is resumed.
+subscription.done.pause: The subscription is paused. Events are kept until it is resumed.
 subscription.done.resend: Queued to be sent again.
 subscription.done.resume: Resumed.
 subscription.event: Event
@@ -209,7 +209,7 @@ subscription.name: Subscription
 subscription.no_aside: There are no parked events.
 subscription.no_streams: No event has been sent yet.
 subscription.pause: Pause
-subscription.pause.why: Why pause it?
+subscription.pause.why: Reason for pausing
 subscription.resend_all: Send all of them again
 subscription.resume: Resume
 subscription.sent: Sent
@@ -227,7 +227,7 @@ gaps.dismiss: Dismiss
 gaps.dismiss.done: The gap is dismissed.
 gaps.dismiss.why: What happened to these references?
 gaps.empty: No gaps to show.
-gaps.lead: Control references that a partner skipped, which may be lost files. A gap closes by itself when they arrive.
+gaps.lead: Control references that are missing from a partner's sequence, which may mean that files were lost. A gap closes automatically when the missing interchanges arrive.
 gaps.missing: Missing
 gaps.since: Since
 gaps.state.arrived: Arrived later
@@ -243,7 +243,7 @@ settings.default: Default
 settings.flag: Command line
 settings.ingress: Partners deliver to
 settings.key: Setting
-settings.lead: The settings of this gateway process. To change a setting, change its flag, environment variable or file and restart.
+settings.lead: The settings of this gateway process. To change a setting, edit its flag, environment variable or configuration file entry, then restart the gateway.
 settings.origin: From
 settings.programs: For programs
 settings.ready: Readiness

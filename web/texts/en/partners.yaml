@@ -9,11 +9,11 @@ partners.last: Last delivery
 partners.kept: Configuration
 partners.managed.file: From a file, read-only
 partners.managed.console: Managed here
-partners.in_file: This partner is managed in a file, so its settings are read-only here. Change the file and apply it again, or switch to managing the partner here on its Status tab. Pausing and tokens remain available to administrators.
+partners.in_file: This partner is managed in a file, so its settings are read-only here. Change the file and apply it again, or use the Status tab to manage the partner in the console instead. Administrators can still pause the partner and manage its tokens here.
 partners.read_only: The configuration of {0} is managed in a file and cannot be changed here. Change the file and apply it again.
 partners.take_over: Manage here instead of in a file
 partners.take_over.only_organisation: Manage its organisation here instead of in a file
-partners.take_over.means: The settings stay as they are and become editable here. Remove the entry from your file too, or applying the file again will undo the changes made here.
+partners.take_over.means: The settings stay as they are and become editable here. Also remove the entry from your file; otherwise, applying the file again will undo the changes made here.
 partners.take_over.partner: Manage this partner here
 partners.take_over.organisation: Manage the organisation {0} here
 partners.take_over.done: "{0} is now managed here. Remember to remove it from your file."
@@ -43,11 +43,11 @@ partners.tab.revisions: Revisions
 partners.add: Add a partner
 partners.add_lead: Everything except the partner ID and the organisation ID can be changed later.
 partners.create: Create the partner
-partners.created: The partner was created. Send them the connection details once nothing is missing below.
-partners.created_without_token: The partner was created, but its token was not ({0}). Issue one below.
+partners.created: The partner was created. Complete any missing items listed below, then send the partner its connection details.
+partners.created_without_token: The partner was created, but its token could not be issued ({0}). Issue a token below.
 partners.new_organisation: A new organisation…
 partners.first_organisation: This is the first partner, so enter the details of your own company too.
-partners.http_certificate: Leave the certificate empty to get a token. Add one only if the partner uses a TLS client certificate instead.
+partners.http_certificate: Leave the certificate empty to have a token issued. Add a certificate only if the partner authenticates with a TLS client certificate instead.
 partners.faults: "Nothing was changed. Please correct the following:"
 partners.needed: this is required
 partners.taken: "{0} already exists; choose another ID"
@@ -59,7 +59,7 @@ partners.raced: Someone changed the configuration at the same moment, so nothing
 partners.bad_day: "{0} is not a date like 2027-12-31."
 partners.more_in_yaml: All other settings are on the YAML tab.
 partners.file: Or choose a file, or drop it here
-partners.file_hint: A file is used instead of the text above.
+partners.file_hint: If you choose a file, the text above is ignored.
 partners.group.who: Who sends
 partners.group.ours: Who receives
 partners.group.how: How messages arrive
@@ -100,7 +100,7 @@ partners.hint.our.identifiers: The recipient in UNB or ISA, one per line, qualif
 partners.field.our.as2.names: Our AS2 name
 partners.hint.our.as2.names: The value that the partner sends as AS2-To. Leave empty if the organisation already has one.
 partners.field.silence: Report silence after
-partners.hint.silence: A duration such as 72h, auto to learn the partner's usual schedule, or off.
+partners.hint.silence: Enter a duration such as 72h, “auto” to learn the partner's usual schedule, or “off”.
 partners.field.on_drift: When a known reference has new content
 partners.hint.on_drift: With either option, the message is held for drift review.
 partners.option.on_drift.reject: Tell the partner it is rejected
@@ -133,14 +133,14 @@ partners.hint.as2.signature: Without a signature, anyone who knows the AS2 names
 partners.option.as2.signature.required: Required
 partners.option.as2.signature.optional: Optional
 partners.field.as2.encryption: Encryption
-partners.hint.as2.encryption: Whether they must encrypt to our certificate.
+partners.hint.as2.encryption: Whether the partner must encrypt its messages with our certificate.
 partners.option.as2.encryption.optional: Optional
 partners.option.as2.encryption.required: Required
 partners.option.as2.encryption.authenticated: Required, with GCM or CCM
 partners.field.as2.mdn_hosts: Hosts for asynchronous MDNs
 partners.hint.as2.mdn_hosts: Separated by commas. Leave empty if the partner uses synchronous MDNs.
 partners.field.as4.profile: Profile
-partners.hint.as4.profile: Both sides must use the same one.
+partners.hint.as4.profile: Both sides must use the same profile.
 partners.option.as4.profile.edelivery-1.15: eDelivery 1.15
 partners.option.as4.profile.edelivery-2.0: eDelivery 2.0
 partners.option.as4.profile.peppol: Peppol
@@ -153,7 +153,7 @@ partners.hint.as4.to.id: The PartyId in eb:To.
 partners.field.as4.to.type: Our party type
 partners.hint.as4.to.type: Leave empty for the profile's default.
 partners.field.certificates: Their certificate
-partners.hint.certificates: Paste PEM or base64; a file may also be DER. Do not include a private key.
+partners.hint.certificates: Paste the certificate as PEM or base64, or upload a file, which may also be in DER format. Do not include a private key.
 partners.field.label: Label
 partners.field.purposes: Used for
 partners.field.from: First day
@@ -163,29 +163,29 @@ partners.field.payload: Interchange
 partners.hint.payload: EDIFACT or X12. Pasted text is sent as UTF-8; a file keeps its exact bytes.
 
 partners.waiting: Waiting for the first message
-partners.waiting_means: Nothing has arrived from this partner. Attempts appear here as they happen, with the cause if they fail.
+partners.waiting_means: Nothing has arrived from this partner yet. Delivery attempts appear here as they happen, and failed attempts show the cause.
 partners.arrived: Latest deliveries
 partners.strangers: Attempts that matched no active partner
 partners.strangers_means: Seen in the last hour. They may come from this partner or from anyone else.
 partners.came: Transport
 partners.times: "{0} times"
 partners.open_message: Open the message
-partners.unseen: Is a message missing that the partner says it sent?
+partners.unseen: Missing a message that the partner says it sent?
 partners.unseen.network: "Requests that fail before they reach the endpoint cannot be shown. Possible causes: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask which URL they used and what response they got."
-partners.unseen.names: AS2 and AS4 messages with unknown names, or from a paused partner, are not counted for any partner. Compare their names with the connection details.
-partners.unseen.process: Attempts that leave no record, such as a wrong token, are known only to the gateway process that refused them, until it restarts. If you run several, look in their logs.
+partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient, or that come from a paused partner, are not listed under any partner. Compare the AS2 names or party IDs that the partner uses with the connection details.
+partners.unseen.process: Some failed attempts, such as those with a wrong token, are not stored in the database. Only the gateway process that refused them can show them, and only until it restarts. If you run several processes, check the log of each one.
 partners.connection: Connection
 partners.since: Added on
-partners.no_key: "{0} lacks a key to sign receipts or decrypt this partner's messages. An administrator can create it here; its self-signed certificate, valid for two years, then appears in the connection details."
-partners.no_key_import: If your partners already know a certificate of yours, import its key with “edigw keys import” instead.
-partners.no_key_peppol: The Peppol network accepts only certificates that it issued. Import yours with “edigw keys import”, or create a key here and have it certified with “edigw keys request”.
+partners.no_key: "{0} is missing a key that it needs to sign receipts or to decrypt this partner's messages. An administrator can create the key here. Its self-signed certificate, which is valid for two years, then appears in the connection details."
+partners.no_key_import: If your partners already use one of your certificates, import its private key with “edigw keys import” instead.
+partners.no_key_peppol: The Peppol network accepts only certificates that it has issued. Import yours with “edigw keys import”, or create a key here and generate a certificate request for it with “edigw keys request”.
 partners.make_key: Create our key
 partners.key_made: Our key is ready, and its certificate is shown here. Send these details to the partner next.
-partners.other_keys: "Our AS4 keys were made for another profile: eDelivery 2.0 uses elliptic curves, the others use RSA. Add keys of the right kind with “edigw keys create”."
-partners.no_way: This partner cannot connect by itself yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
+partners.other_keys: "Our AS4 keys were created for a different profile: eDelivery 2.0 uses elliptic curve keys, and the other profiles use RSA keys. Add keys of the right type with “edigw keys create”."
+partners.no_way: This partner has no way to connect yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
 partners.pause.title: Pause and resume
-partners.pause.means: While a partner is paused, everything it sends is refused and not kept. It has to send those messages again afterwards.
-partners.pause.file: This also works for a partner managed in a file, but applying the file again restores the state set there.
+partners.pause.means: While a partner is paused, the gateway refuses its messages and does not store them. The partner must resend those messages after you resume it.
+partners.pause.file: You can also pause a partner that is managed in a file, but applying the file again restores the state set in the file.
 partners.pause: Pause this partner
 partners.resume: Resume this partner
 partners.now.paused: "{0} is paused."
@@ -201,12 +201,12 @@ partners.outcome.refused: Refused
 
 partners.cause.rejected: The connection works, but the content was rejected.
 partners.cause.no-credentials: The request had no token. Send it in the Authorization header, after the word Bearer.
-partners.cause.unknown-token: The token is wrong, expired or revoked. Check that it was copied whole, or issue a new one.
+partners.cause.unknown-token: The token is wrong, has expired or has been revoked. Check that it was copied in full, or issue a new one.
 partners.cause.other-partner: The token belongs to another partner.
 partners.cause.unknown-address: The URL ends in an unknown partner ID.
 partners.cause.paused: The partner was paused.
-partners.cause.token-needed: This partner must present a token, but sent no valid one.
-partners.cause.certificate-needed: This partner must present a client certificate, but sent none. A proxy may have dropped it.
+partners.cause.token-needed: This partner must present a token, but did not send a valid one.
+partners.cause.certificate-needed: This partner must present a client certificate, but none was received. A proxy may have removed it.
 partners.cause.unknown-certificate: The certificate is not configured for this partner and purpose.
 partners.cause.expired-certificate: The certificate has expired or was retired.
 partners.cause.certificate-not-yet-valid: The certificate is not valid yet.
@@ -240,9 +240,9 @@ partners.purpose.as4_encrypt: AS4 encryption
 partners.purpose.as4_decrypt: AS4 encryption
 partners.subject: Subject
 partners.fingerprint: SHA-256
-partners.certificate.none: This partner has no certificates. It needs none to send over HTTP with a token.
-partners.certificate.covered: Every use below is covered without a gap until
-partners.certificate.uncovered: At least one use below has no valid certificate now. Ask the partner for a new one.
+partners.certificate.none: This partner has no certificates. It does not need one to send over HTTP with a token.
+partners.certificate.covered: Every purpose listed below has a valid certificate, without a gap, until
+partners.certificate.uncovered: At least one purpose listed below currently has no valid certificate. Ask the partner for a new certificate.
 partners.certificate.valid: Valid
 partners.certificate.coming: Not in use yet
 partners.certificate.ended: Ended
@@ -255,16 +255,16 @@ partners.certificate.overlaps: Overlaps with {0}, so the partner can switch with
 partners.certificate.add: Add a certificate
 partners.certificate.add_means: Add the replacement before the old certificate expires. Both are accepted while they overlap.
 partners.certificate.first_day: First day (UTC)
-partners.certificate.when_valid: Leave empty to use it as soon as it is valid.
+partners.certificate.when_valid: Leave empty to use the certificate as soon as it is valid.
 partners.certificate.last_day: Last day (UTC)
-partners.certificate.at_once: Leave empty to retire it now. A retired certificate stays in this list; a removed one does not.
+partners.certificate.at_once: Leave empty to retire the certificate now. A retired certificate stays in this list; a removed one does not.
 partners.certificate.no_successor: This certificate has no replacement.
 partners.certificate.retire_or_remove: Retire or remove
 partners.certificate.retire: Retire
 partners.certificate.remove: Remove
 partners.certificate.remove_now: Remove now
 
-partners.token.lead: A token lets the partner send over HTTP. To replace one, issue the new token first and revoke the old one once they have switched.
+partners.token.lead: A token lets the partner send over HTTP. To replace a token, issue the new one first, and revoke the old one after the partner has switched.
 partners.token.none: This partner has no tokens.
 partners.token.issue: Issue a token
 partners.token.issued: Issued
@@ -276,7 +276,7 @@ partners.token.try: How to send a message with it
 partners.token.command: "curl -H \"Authorization: Bearer {0}\" --data-binary @invoice.edi {1}"
 partners.token.watch: Watch for messages
 
-partners.sheet.lead: "What the partner needs to connect. It contains no secrets: copy it into an email, or print this page to PDF."
+partners.sheet.lead: "The details that the partner needs in order to connect. They contain no secrets, so you can copy them into an email or print this page to PDF."
 partners.sheet.title: Sending from {0} to {1}
 partners.sheet.sender: Your ID in UNB or ISA
 partners.sheet.recipient: Our ID in UNB or ISA
@@ -331,7 +331,7 @@ partners.yaml.preview: Preview the changes
 partners.yaml.changes: What would change
 partners.yaml.apply: Apply these changes
 partners.yaml.again: Nothing was applied, because the text or the configuration changed after the preview. Review the updated preview.
-partners.yaml.moved: Someone changed this partner after you opened the editor. Check that the list below does not undo their change.
+partners.yaml.moved: Someone changed this partner after you opened the editor. Check that the changes listed below do not undo theirs.
 partners.yaml.retention: If a retention period is reduced or a legal hold lifted, the purge uses the old value until the grace period is over.
 partners.yaml.private_key: The text contained a private key. It has been removed, and nothing was saved. Supply only the certificate, and ask its owner to replace the key.
 partners.yaml.other: This editor changes only the partner {0} and its organisation {1}. Their IDs must stay as they are.

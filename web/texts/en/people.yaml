@@ -5,13 +5,13 @@ signin.too_many: Too many attempts. Wait a minute, then try again.
 signin.not_done: Your session had ended, so nothing was changed. Sign in and repeat the last step.
 signin.out: You are signed out.
 signin.lost: Forgot your password, or never set one?
-signin.lost_how: "An administrator can create a link for you to set one. The first start of the gateway prints the link for the first administrator. If that is gone, run this on the gateway's machine:"
+signin.lost_how: "An administrator can create a link that lets you set a password. The link for the first administrator is printed when the gateway starts for the first time. If you no longer have that link, run these commands on the gateway's machine:"
 signin.lost_commands: "edigw users add NAME --role admin\nedigw users link NAME"
 
 welcome.title: Choose your password
 welcome.first: Set up the console
-welcome.first_lead: You become the first administrator. This link works once.
-welcome.name_hint: You sign in with it, and the audit log shows it.
+welcome.first_lead: You will be the first administrator. This link can be used only once.
+welcome.name_hint: You sign in with this name, and it appears in the audit log.
 welcome.submit: Save and sign in
 welcome.done: Your password is saved, and you are signed in.
 welcome.gone: This link has been used or has expired. Ask an administrator for a new one, or run “edigw users link NAME” on the gateway's machine.
@@ -37,17 +37,17 @@ role.consumer: Consumer
 role.operator: Operator
 role.approver: Approver
 role.admin: Administrator
-role_means.viewer: Views messages, documents and drift. Changes nothing.
-role_means.consumer: A viewer who also exports documents and reports on them. Meant for an ERP's token.
-role_means.operator: A consumer who also reads payloads, decides drift and replays dead letters.
-role_means.approver: An operator who also approves what another person proposed.
-role_means.admin: An approver who also changes partners, retention, users and tokens.
+role_means.viewer: Can view messages, documents and drift, but cannot change anything.
+role_means.consumer: A viewer who can also export documents and report their status. Intended for the API token of an ERP system.
+role_means.operator: A consumer who can also read payloads, make decisions on drift and replay dead letters.
+role_means.approver: An operator who can also approve decisions proposed by another user.
+role_means.admin: An approver who can also manage partners, retention, users and tokens.
 right.by_role: By role
 right.granted: Granted
 right.withheld: Withheld
 
-users.lead: People who may use the console and the API. “local” is the command line on the gateway's own machine.
-users.alone: A decision that posts an invoice needs two people, one of them an approver or administrator. There is no second user who can approve yet.
+users.lead: People who may use the console and the API. The user “local” represents commands run on the gateway's own machine.
+users.alone: A decision that posts an invoice requires two people, one of whom must be an approver or administrator. There is not yet a second user who can approve decisions.
 users.name: Name
 users.role: Role
 users.payloads: Sees payloads
@@ -62,23 +62,23 @@ users.changed: The changes for {0} are saved and take effect immediately.
 users.tokens.one: "{0} API token"
 users.tokens.other: "{0} API tokens"
 users.rights: Role and rights
-users.rights_hint: With “By role”, operators, approvers and administrators see payloads. Opening or downloading one here is audited.
+users.rights_hint: With “By role”, operators, approvers and administrators can view payloads. Opening or downloading a payload here is recorded in the audit log.
 users.save_role: Save role
 users.save_right: Save right
 users.access: Access
 users.link: Create a password link
 users.link_hint: The user opens the link to set or reset their password.
 users.link_title: Password link for {0}
-users.link_once: Give this link only to this user. It works once, and is not shown again.
+users.link_once: Give this link to this user and no one else. It can be used only once and is not shown again.
 users.link_url: Link
 users.back: Back to users
 users.disable: Disable this user
-users.disable_hint: Sessions, password and API tokens are revoked immediately and permanently. The name stays in the audit log.
+users.disable_hint: The user's sessions, password and API tokens are revoked immediately and permanently. Their name stays in the audit log.
 users.disable_now: Disable now
 users.enable: Enable
 users.enable_hint: Once enabled, the user needs a new password link and new tokens.
 
-tokens.lead: For programs and the command line. Partners' tokens are on each partner's page.
+tokens.lead: API tokens give programs and the command line access to the API. Partner tokens are managed on each partner's page.
 tokens.label: Label
 tokens.label_hint: The program that will use the token.
 tokens.role_hint: Cannot exceed the user's role.

@@ -1,45 +1,45 @@
 # Partners' windows, the purge and legal holds.
 retention.admin_only: Only an administrator can save this change.
 retention.advice: "Suggested: {0}, because {1}."
-retention.anyway: Due without the change
+retention.anyway: Due for removal even without the change
 retention.bad_days: "{0}: “{1}” is not a number of days from 1 to 36500."
 retention.by_partner: Retention by partner
 retention.change: "Change retention for {0}"
 retention.choose: Choose a partner to see how long its data is kept, or to preview a change.
 retention.column.in_force: In force
 retention.column.origin: Set by
-retention.column.own: Own value, in days
-retention.column.seen: Evidence
+retention.column.own: Partner's value, in days
+retention.column.seen: Observed traffic
 retention.column.window: Period
 retention.days.one: "{0} day"
 retention.days.other: "{0} days"
 retention.for_good: Forever
-retention.from_file: This partner is managed in a file. A change can be previewed here, but has to be made in the file.
-retention.grace.one: "The purge uses the old values for a grace period of at least {0} day. Until then the change can be undone without loss."
-retention.grace.other: "The purge uses the old values for a grace period of at least {0} days. Until then the change can be undone without loss."
+retention.from_file: This partner is managed in a file. You can preview a change here, but you must make it in the file.
+retention.grace.one: "The purge continues to use the old values for a grace period of at least {0} day. During that time, you can undo the change without losing data."
+retention.grace.other: "The purge continues to use the old values for a grace period of at least {0} days. During that time, you can undo the change without losing data."
 retention.held: "A legal hold is in force: none of this partner's data is purged."
 retention.hint: Leave a field empty to inherit its value. Type “off” to keep documents forever.
 retention.hours.one: "{0} hour"
 retention.hours.other: "{0} hours"
 retention.in_grace: A change is in its grace period and can still be undone. It takes full effect on
 retention.inherited: Inherited
-retention.lead: How long things are kept, and what the purge has removed. Unfinished work is never purged.
-retention.means.acknowledgements: The responses replayed for duplicates.
-retention.means.class: A retention class defined by the organisation, or empty for none.
-retention.means.dedup_window: How long duplicates are recognised.
+retention.lead: How long data is kept, and what the purge has removed. Data that is still waiting to be processed, reviewed or delivered is never purged.
+retention.means.acknowledgements: The stored responses that are sent again when a duplicate arrives.
+retention.means.class: A named set of retention periods defined by the organisation. Leave empty to use no class.
+retention.means.dedup_window: How long after a message arrives a duplicate of it is still recognised.
 retention.means.deliveries: The record of each delivery.
-retention.means.documents.despatch: With their lines and packages.
-retention.means.documents.invoice: With credit notes and their lines.
+retention.means.documents.despatch: Despatch advices, including their lines and packages.
+retention.means.documents.invoice: Invoices and credit notes, including their lines.
 retention.means.documents.other: Documents of any other type.
-retention.means.grace: How long a reduced period keeps its old value.
-retention.means.legal_hold: Keeps all of this partner's data.
-retention.means.payloads: The bytes as received. They are needed to show what changed in a drift.
+retention.means.grace: How long the old value still applies after a retention period is shortened.
+retention.means.legal_hold: Prevents any of this partner's data from being purged.
+retention.means.payloads: The messages exactly as they were received. They are needed to show what changed in a drift.
 retention.means.quarantine: Rejected payloads, and requests that failed verification.
 retention.means.retry_window: How long the partner may keep resending a message.
 retention.means.reuse_after: How soon a control reference may be reused for a new interchange.
 retention.minutes.one: "{0} minute"
 retention.minutes.other: "{0} minutes"
-retention.moved: Somebody changed this partner after your preview, so nothing was saved. Preview it again.
+retention.moved: Someone changed this partner after your preview, so nothing was saved. Preview your change again.
 retention.no_partners: There are no partners yet.
 retention.of: "Retention for {0}"
 retention.origin.class: "Class {0}"
@@ -48,17 +48,17 @@ retention.origin.organisation: Organisation
 retention.origin.partner: This partner
 retention.other: Try other values
 retention.preview: Preview the change
-retention.rests: "Evidence: {0}."
+retention.rests: "Suggestions are based on this traffic: {0}."
 retention.save: Save the change
-retention.saved: The retention is saved.
-retention.seen.no_repeat: No duplicates seen.
+retention.saved: The retention settings have been saved.
+retention.seen.no_repeat: No duplicates have been seen.
 retention.seen.no_reuse: No reuse of control references has been seen.
-retention.seen.repeat: "The longest delay before a duplicate was {0}."
-retention.seen.reuse: "The earliest reuse came after {0}."
+retention.seen.repeat: "The longest time between a message and its duplicate was {0}."
+retention.seen.reuse: "The shortest time before a control reference was reused was {0}."
 retention.then: "{0} after the grace period"
 retention.to_runs: Purge runs
-retention.too_short: "{0} would be {1}, but this partner has repeated a message after {2}."
-retention.unchanged: These are the present values. Change one to see a preview.
+retention.too_short: "{0} would be set to {1}, but this partner has resent a message as much as {2} after the original."
+retention.unchanged: These are the current values. Change a value to see a preview.
 retention.window.acknowledgements: Stored responses
 retention.window.class: Retention class
 retention.window.dedup_window: Duplicate detection
@@ -80,13 +80,13 @@ purge.blind: Purge without a preview
 purge.by: Started by
 purge.clock: Confirm the clock
 purge.clock.done: The clock is confirmed.
-purge.clock.why: How do you know it is right?
-purge.counted: Counted with the retention periods in force. Nothing has been removed.
-purge.due: Oldest key due for purging since
+purge.clock.why: How did you verify that the database clock is correct?
+purge.counted: These counts are based on the retention periods currently in force. Nothing has been removed.
+purge.due: Oldest expired key has been due since
 purge.ended: Ended
-purge.excluded: Excluded, and why
+purge.excluded: Expired data that is kept, and why
 purge.final: Purged data cannot be recovered.
-purge.jumped: The database's clock has jumped, or no gateway ran for a long time. Nothing is purged until an administrator confirms the clock.
+purge.jumped: The database clock has jumped, or no gateway has been running for a long time. Nothing is purged until an administrator confirms that the clock is correct.
 purge.kind.acknowledgements: Stored responses
 purge.kind.alerts: Decided drifts
 purge.kind.answers: Partners' answers
@@ -109,19 +109,19 @@ purge.nothing: nothing
 purge.now: Purge now
 purge.pause: Pause the purge
 purge.pause.done: The purge is paused.
-purge.pause.why: Why? Only an administrator can resume it.
+purge.pause.why: Reason for pausing. Only an administrator can resume the purge.
 purge.preview: Preview a purge
 purge.previewed: Preview of a purge
-purge.reason.dead_message: A dead letter waits to be replayed or discarded
+purge.reason.dead_message: A dead letter is waiting to be replayed or discarded
 purge.reason.held_message: A message is held for review
-purge.reason.key_stands: Its message key is still kept
+purge.reason.key_stands: Its message key has not been purged yet
 purge.reason.legal_hold: Under a legal hold
 purge.reason.open_drift: A drift is undecided
 purge.reason.pending: Still to be processed
 purge.reason.undelivered_acknowledgement: Its acknowledgement has not been delivered
 purge.reason.undelivered_effect: Still in the outbox
-purge.reason.undelivered_event: A subscriber refused the event
-purge.reason.unread_event: A subscriber has not been sent the event yet
+purge.reason.undelivered_event: A subscriber rejected the event
+purge.reason.unread_event: The event has not yet been sent to a subscriber
 purge.reason.window_in_force: A longer retention period is in force
 purge.removed: Removed
 purge.resume: Resume the purge
@@ -149,14 +149,14 @@ purge.what: What
 purge.why: Reason for keeping
 purge.would: Would be removed
 
-holds.add: Hold a message
+holds.add: Place a legal hold on a message
 holds.add.done: The message is under a legal hold.
-holds.empty: No individual message is under a legal hold. A hold on a whole partner is shown with its retention periods.
+holds.empty: No individual message is under a legal hold. A hold on all of a partner's data is shown with that partner's retention periods.
 holds.end: Release
 holds.end.done: The hold is released. The message is purged when its retention period ends.
-holds.end.why: Why? The next purge may remove it.
+holds.end.why: Reason for releasing the hold. The next purge may remove the message.
 holds.key: Message key
 holds.key_hint: Copy it from the message's page.
 holds.submit: Place the hold
-holds.unfilled: Give the key of the message and a reason.
+holds.unfilled: Enter the message key and a reason.
 holds.title: Legal holds
