@@ -79,7 +79,7 @@ bin/apidiff-$(APIDIFF):
 schema: setup ## Regenerate migrations/schema.sql
 	go test -count=1 -run '^TestSchemaIsFresh$$' ./migrations -write
 
-screenshots: setup chromium ## Save every console page, light and dark, wide and narrow, to bin/screenshots
+screenshots: setup chromium ## Save screenshots of every console page, in both themes and two widths, to bin/screenshots
 	$(LONG_TEST) -run '^TestEveryPage$$' ./test/browser -screenshots $(CURDIR)/bin/screenshots
 
 ##@ Long tests
@@ -93,7 +93,7 @@ fuzz: xmlsec ## Run each fuzz target for FUZZTIME
 model: setup ## Compare the gateway with its reference model on MODEL_RUNS random histories
 	EDIGW_MODEL_RUNS=$(MODEL_RUNS) $(LONG_TEST) -run '^TestModel$$' ./gateway
 
-promela: checker ## Model-check the receive protocol with Spin, and each mutation of it
+promela: checker ## Model-check the receive protocol and each mutation of it with Spin
 	$(LONG_TEST) ./test/model | grep -v '^=== '
 
 crash: setup postgresql-next ## Kill the gateway, cut its connections and stop its database, RUNS times per case
@@ -168,10 +168,10 @@ bench-as4: setup ## AS4 receive rate, compared with its upper bound and phase4 (
 bench-cms: ## CPU and memory to decrypt and verify 100 MB, compared with OpenSSL (ARGS='-mb 8 -rounds 1')
 	go run ./bench/cms $(ARGS)
 
-bench-outgoing: setup ## Kafka event rate relative to a bare producer, and the cost of relays to receiving
+bench-outgoing: setup ## Kafka event rate relative to a bare producer, and the effect of event delivery on the receive rate
 	go run ./bench/outgoing -what rate,receive -dir bin/peers $(ARGS)
 
-bench-keys: setup ## Receive rate with 10 million keys relative to none; needs 15 GB (ARGS='-keys 1000000')
+bench-keys: setup ## Receive rate with 10 million stored keys relative to an empty database; needs 15 GB (ARGS='-keys 1000000')
 	go run ./bench/receive -what keys $(ARGS)
 
 bench-search: setup ## Lists and searches over 5 million messages; needs 10 GB (ARGS='-keep DIR' reuses the data)

@@ -404,9 +404,9 @@ func fieldsPage() []byte {
 	var b bytes.Buffer
 	b.WriteString(`# Document fields
 
-The source of each [document](documents.md) field, by its JSON name and EN 16931 business term. A profile in parentheses
-is required for that row. Fields of a list apply to each element. References, dates, texts and further amounts are
-identified by their [role](#roles).
+This page gives the source of each [document](documents.md) field. Fields are listed by JSON name and EN 16931 business
+term. A row with a profile name in parentheses applies only under that profile. A field of a list applies to each
+element of the list. References, dates, texts and further amounts are identified by their [role](#roles).
 `)
 	for _, part := range []struct {
 		heading string
@@ -422,7 +422,7 @@ identified by their [role](#roles).
 	b.WriteString(`
 ## Dates
 
-Dates are stored as ISO 8601 in the sender's local time, with the zone beside them if one was sent. Other formats are
+Dates are stored as ISO 8601 in the sender's local time, together with the time zone if one was sent. Other formats are
 [stored as sent](documents.md#findings).
 
 | Kind | Formats (2379; X12 1250) |
@@ -436,7 +436,7 @@ Dates are stored as ISO 8601 in the sender's local time, with the zone beside th
 
 ## Profiles
 
-A profile adapts the roles to an implementation guide. It is selected from the message, unless the
+A profile adapts the roles to an implementation guide. edigw selects the profile from the message header, unless the
 [partner's settings](partners.md) name one.
 
 | Profile | Guide | Selected by | Differences from the base table |

@@ -166,7 +166,7 @@ var Interchanges = []Row{
 		}},
 	{Name: "I11", id: ruleEquivalentContent, Verdict: Drift, Effect: Absorb, Reply: Positive,
 		Found: "D is unknown but has the content digest of the accepted current variant; the drift class is in `absorb` (default: none)",
-		Then:  "accept D, absorb its messages; the alert resolves itself", Answer: "positive",
+		Then:  "accept D, absorb its messages; the alert is resolved automatically", Answer: "positive",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Current().State == dedup.Accepted && sameContent(a, k.Current()) && slices.Contains(a.Policy.Absorb, a.SameContentAs)
 		}},

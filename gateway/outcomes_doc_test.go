@@ -65,22 +65,24 @@ var outcomesHead = markdown(`# Outcomes
 This page lists the effect of every delivery and the response to it. It is generated from the tables in package
 ´gateway´; after changing them, run ´go test ./gateway -run TestOutcomesDoc -update´.
 
-- A **key** is a partner and a transport ID or interchange identifier. Reusing a control reference starts a new **epoch**.
-- A **variant** is one payload under a key, identified by its [digest](digests.md). It is received (something is
-  pending), accepted, partly (accepted), rejected, dead, quarantined (undecided drift), refused (rejected drift),
-  superseded or imported.
-- A **message** (UNH to UNT, or ST to SE) is posted, absorbed (a duplicate), held (for review), refused (invalid), dead
-  (its handler failed) or pending.
+- A **key** combines a partner with a transport ID or interchange identifier. Each permitted reuse of a control
+  reference starts a new **epoch** of the key.
+- A **variant** is one payload under a key, identified by its [digest](digests.md). Its state is received (processing
+  is pending), accepted, partly (partly accepted), rejected, dead, quarantined (undecided drift), refused
+  (rejected drift), superseded or imported.
+- The state of a **message** (UNH to UNT, or ST to SE) is posted, absorbed (a duplicate), held (for review), refused
+  (invalid), dead (its handler failed) or pending.
 - A message is **effective** if it is posted, absorbed, held, pending, or dead but acknowledged positively, in a variant
   of the current epoch that is not superseded. A payload **fits** if it contains every effective message byte for byte.
 
 A message that was posted, absorbed or held under a key, in any epoch, is never posted again. With
 ´acceptance: interchange´ (the default), one refused or dead message prevents all others from being posted. With
-´acceptance: message´, the valid ones are posted.
+´acceptance: message´, the valid messages are posted.
 
 ## Interchanges
 
-An interchange with digest D arrives under key K. The first matching rule applies. Only I2 is decided without a lock.
+In this table, an interchange with digest D arrives under key K. The first matching rule applies, and only I2 is
+applied without a lock.
 I2 also applies after the sender's identifier has been removed from the partner.
 
 | Rule | Condition | Verdict | Effect | Response |
@@ -90,8 +92,8 @@ I2 also applies after the sender's identifier has been removed from the partner.
 var transportsHead = markdown(`
 ## Transport IDs
 
-A payload with digest D arrives under transport ID T. The first matching rule applies. A delivery with neither a
-transport ID nor an interchange uses its digest as T.
+In this table, a payload with digest D arrives under transport ID T. The first matching rule applies. If a delivery has
+neither a transport ID nor an interchange, its digest is used as T.
 
 | Rule | Condition | Effect |
 |---|---|---|
@@ -114,7 +116,7 @@ that order, are greater than those of the last revision or cancellation. The fir
 | same content, no longer live | not newer, or a copy (7, 31) | absorbed; ´document-void´ unless it is a cancellation |
 | same key | correction with the same date and time, not newer | held |
 | same key | correction, not newer | posted as a superseded revision; ´correction-without-effect´ |
-| same key | newer correction | posted as the next revision, ending the live document; cancelling nothing gets ´correction-without-effect´ |
+| same key | newer correction | posted as the next revision, ending the live document; a cancellation with no live document gets ´correction-without-effect´ |
 | same content, nothing live | newer original | posted as the next revision |
 | same key, or probable match | original | per ´known_document´: held (´document-held´) or posted (´document-known´) |
 | probable match | correction | held |
@@ -150,10 +152,10 @@ A document that has been purged is recognised only by its exact key.
 
 ### Changed parsing or mapping
 
-An upgrade or a partner setting can change how a payload is read. If a message has the number of a stored document and
-could be the same, the stored payload is read again with the current rules before they are compared, so a resend remains
-a duplicate. At most 16 documents are reread per message. If the payload has been purged, a possible resend is held,
-whatever ´known_document´ says.
+An upgrade or a partner setting can change how a payload is read. If a message has the same number as a stored document
+and could be a copy of it, the stored payload is read again with the current rules before the two are compared. A resend
+is therefore still recognised as a duplicate. At most 16 documents are reread per message. If the payload has been
+purged, a possible resend is held, whatever ´known_document´ says.
 `)
 
 var responsesHead = markdown(`
@@ -170,9 +172,10 @@ var decisionsHead = markdown(`
 
 An operator's decision on a drift is applied once, in one transaction under the key's lock. It is refused while a
 message under the key is pending. A decision that posts messages under an interchange or document alert is refused
-unless each can be posted or absorbed. One that posts, replaces or cancels an invoice needs a second user's approval,
-unless the partner has ´four_eyes: off´. After rule I1 only ´keep_original´, ´process_as_new´ and ´reject_and_notify´
-apply. A *notice* is an event, and an APERAK or 824 if the partner accepts them.
+unless every message can be posted or absorbed. A decision that posts, replaces or cancels an invoice needs a second
+user's approval, unless the partner has ´four_eyes: off´. For a drift raised by rule I1, the only possible decisions are
+´keep_original´, ´process_as_new´ and ´reject_and_notify´. A *notice* consists of an event and, if the partner accepts
+application advices, an APERAK or 824.
 
 | Drift | Decision | Drifted payload or held message | Current variant | Response to duplicates |
 |---|---|---|---|---|
