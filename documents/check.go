@@ -82,8 +82,9 @@ func Findings(errs []*edi.Error) []Finding {
 	return list
 }
 
-// Judge applies a partner's policy, keyed by finding code, to the findings of a document. It returns the document, or
-// nil if a finding rejects it, and the findings to report. An empty policy changes nothing.
+// Judge applies a partner's policy, which maps finding codes to actions, to the findings of a document. It returns the
+// document and the findings to report. The returned document is nil if a finding causes it to be rejected. An empty
+// policy changes nothing.
 func Judge(policy map[string]string, syntax string, d *Document, errs []*edi.Error) (*Document, []*edi.Error) {
 	if len(policy) == 0 || len(errs) == 0 {
 		return d, errs
@@ -106,7 +107,8 @@ func Judge(policy map[string]string, syntax string, d *Document, errs []*edi.Err
 	return d, told
 }
 
-// Refuse returns a copy of a finding with severity error and the code that CONTRL or a 997 reports for it.
+// Refuse returns a copy of a finding with its severity raised to error, and with the error code that a CONTRL or 997
+// reports for it.
 func Refuse(syntax string, e *edi.Error) *edi.Error {
 	x := *e
 	x.Severity = edi.SeverityError

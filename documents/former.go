@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// Former is a document that a former gateway processed, reduced to the fields of the document key.
+// Former is a document that was processed by a former gateway. It has only the fields that make up the document key.
 type Former struct {
 	Class, TypeCode, Number, IssueDate string // IssueDate begins with the year
 	Test                               bool
-	Issuer                             Identifier // zero: any issuer
+	Issuer                             Identifier // the zero value matches any issuer
 }
 
-// GuardKey returns the key that the document has when a partner sends it. With a zero Issuer it is a key that no
-// received document has, and that represents the number under every issuer.
+// GuardKey returns the key that the document would have if a partner sent it. If Issuer is zero, the key represents
+// the document number for every issuer, and never equals the key of a received document.
 func (f Former) GuardKey() [32]byte {
 	return (&Document{Class: f.Class, TypeCode: f.TypeCode, Number: f.Number, IssueDate: f.IssueDate, Test: f.Test, Issuer: f.Issuer}).GuardKey()
 }
@@ -22,8 +22,8 @@ func (f Former) GuardKey() [32]byte {
 // importMarker takes the place of the issuer in a marker key.
 var importMarker = Identifier{Scheme: "imported"}
 
-// MarkerKey returns a key that records only that the number was imported, for whichever issuer. Probing it spares
-// a delivery from probing every spelling of its issuer.
+// MarkerKey returns a key that records only that the number was imported, regardless of the issuer. A delivery looks
+// up this key first, and needs to try the possible spellings of the issuer only if it exists.
 func (f Former) MarkerKey() [32]byte {
 	f.Issuer = importMarker
 	return f.GuardKey()
@@ -40,17 +40,18 @@ func anySpelling(id string) Identifier {
 	return Identifier{Value: strings.TrimLeft(fold(id), "0"), Scheme: "imported:spelling"}
 }
 
-// ImportProbes returns the keys of which at least one is an imported key if ImportedAs can find anything. qualifier
-// and id are the interchange sender's address, under which earlier releases imported a row without an issuer.
+// ImportProbes returns a few keys to look up before calling ImportedAs. If none of them is an imported key, none of
+// the keys from ImportedAs can exist either. qualifier and id are the interchange sender's address, which earlier
+// releases used as the issuer of an imported row that had none.
 func (p *Profile) ImportProbes(qualifier, id string) [][32]byte {
 	return p.importKeys(importMarker, Identifier{Value: id, Scheme: "unb:" + qualifier})
 }
 
-// ImportedKeys lists the imported keys that relate to a document although they are not its key.
+// ImportedKeys lists the keys, other than a document's own key, under which the document may have been imported.
 type ImportedKeys struct {
-	AnyIssuer [32]byte   // the number was imported without an issuer
-	BySender  [][32]byte // the same as imported by earlier releases, if all of these exist
-	Probable  [][32]byte // it was imported under another identifier of the supplier, or is the document's original
+	AnyIssuer [32]byte   // exists if the number was imported without an issuer
+	BySender  [][32]byte // all of these exist if an earlier release imported the number without an issuer
+	Probable  [][32]byte // keys under another identifier of the supplier, and keys of the document's original
 }
 
 // ImportedAs returns the keys under which the document may have been imported; see ImportProbes for qualifier and id.
@@ -99,9 +100,9 @@ func (p *Profile) importKeys(issuers ...Identifier) [][32]byte {
 	return keys
 }
 
-// IssuerForms returns the identifiers by which a document may name the partner with the given interchange address
-// as its issuer: the address itself, used when the message names no issuer, and the same code in NAD or N1 under each
-// scheme that corresponds to the qualifier.
+// IssuerForms returns the issuer identifiers that a document may have if it was issued by the partner with the given
+// interchange address. These are the address itself, which is used when the message names no issuer, and the same ID
+// as it would appear in NAD or N1, under each scheme that corresponds to the qualifier.
 func IssuerForms(qualifier, id string) []Identifier {
 	schemes := []string{"unb:" + qualifier, "", "91", "92"} // NAD without 3055; assigned by the seller, by the buyer
 	if len(qualifier) == 2 {                                // I05 has two characters

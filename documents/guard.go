@@ -53,12 +53,12 @@ func (m *mapping) issuedOn(date Date) {
 	}
 }
 
-// GuardContent returns the digest of the document's content. It ignores delimiters, character set, message
-// references and whether the message calls itself an original or a copy. It is zero unless a mapper built d.
+// GuardContent returns the digest of the document's content. The digest ignores delimiters, the character set, message
+// references and whether the message is marked as an original or a copy. It is zero unless d was built by a mapper.
 func (d *Document) GuardContent() [32]byte { return d.content }
 
-// ContentWithoutNumberAndDate is like GuardContent but also ignores the document number and the header dates. Two
-// documents with different numbers that agree in it are reported as possible_copy.
+// ContentWithoutNumberAndDate is like GuardContent but also ignores the document number and the header dates. If two
+// documents have different numbers but the same such digest, the finding possible_copy is reported.
 func (d *Document) ContentWithoutNumberAndDate() [32]byte { return d.contentOnly }
 
 // issuer returns the party that numbers the document: the first party in one of the roles that has an identifier,
@@ -127,17 +127,17 @@ func (r Revision) String() string {
 	return [...]string{"original", "replace", "cancel", "copy", "partial"}[r]
 }
 
-// SameTime reports whether two stamps have the same interchange date and time. Only the control reference then
-// orders them, and references wrap around or are not counters at all.
+// SameTime reports whether two stamps have the same interchange date and time. If they do, only the control reference
+// determines their order, and that is unreliable: references can wrap around, and some are not counters at all.
 func SameTime(a, b string) bool {
 	a, _, _ = strings.Cut(a, "/")
 	b, _, _ = strings.Cut(b, "/")
 	return a == b
 }
 
-// Stamp returns a string that orders the revisions of a document as the partner sent them: by interchange date and
-// time, then control reference, then index i of the message. Stamps compare bytewise, in Go and under COLLATE "C".
-// Numeric references compare by value, and otherwise a shorter reference sorts first.
+// Stamp returns a string that sorts the revisions of a document into the order in which the partner sent them: by
+// interchange date and time, then by control reference, then by the message's index i. Stamps are compared bytewise,
+// both in Go and under COLLATE "C". Numeric references sort by value; among other references, shorter ones sort first.
 func Stamp(ic *edi.Interchange, i int) string {
 	b := make([]byte, 0, 48)
 	b = appendPadded(b, ic.Date, 8, '0')

@@ -13,18 +13,19 @@ type Numbered struct {
 	Partner       string
 	ID            uuid.UUID
 	MessageID     string // key of the interchange that contained it
-	MessageIndex  int    // in that interchange, from 0
+	MessageIndex  int    // index in that interchange, counted from 0
 	MessageSHA256 [32]byte
 }
 
-// NumberRef names the documents of a partner that have one number.
+// NumberRef identifies all of a partner's documents that have a given number.
 type NumberRef struct{ Partner, Number string }
 
 const numberedColumns = `document_id, test, class, type_code, number, issue_date, function_code, issuer_id, issuer_scheme,
 	supplier_name, detail, currency, payable, tax_inclusive, tax_exclusive, message_id, message_index, message_sha256`
 
-// QueueNumbered queues a lookup of every document, live or not, that has one of the numbers, ignoring line breaks in
-// the stored number. It calls found with the index into refs and the document, in no particular order.
+// QueueNumbered queues a lookup of every document, live or not, that has one of the given numbers. Line breaks in
+// stored numbers are ignored. It calls found for each document, in no particular order, with the index of the matching
+// element of refs.
 func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered)) {
 	if len(refs) == 0 {
 		return

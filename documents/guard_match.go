@@ -10,7 +10,7 @@ import (
 	"unicode"
 )
 
-// Profile holds the values by which two documents with the same number are compared when their keys differ.
+// Profile holds the values that are used to compare two documents that have the same number but different keys.
 type Profile struct {
 	Test         bool
 	Class        string
@@ -57,8 +57,8 @@ func (d *Document) Profile() Profile {
 // Key returns the document key (see [Document.GuardKey]) of a document that has a number.
 func (p *Profile) Key() [32]byte { return p.keyWith(p.Issuer, p.TypeCode, p.IssueDate) }
 
-// FormerKey returns the key that earlier releases computed, and whether it differs from Key. They left out the year
-// of a date in one of the less common formats.
+// FormerKey returns the key that earlier releases computed, and whether it differs from Key. Those releases omitted
+// the year from the key if the date was in one of the less common formats.
 func (p *Profile) FormerKey() ([32]byte, bool) {
 	if p.Number == "" || yearOf(p.formerDate) == yearOf(p.IssueDate) {
 		return [32]byte{}, false
@@ -87,9 +87,9 @@ func (d *Document) NumberHash() uint64 {
 	return h.Sum64()
 }
 
-// Numbers returns the numbers under which the document may be stored: its own and, if that contains a character
-// that may have been a separator, the part before it. Earlier releases cut a number there. separators are the
-// component and repetition separators of the interchange.
+// Numbers returns the numbers under which the document may be stored. The first is its own number. If that contains a
+// character that may have been a separator, the part before that character is also returned, because earlier releases
+// truncated the number there. separators are the component and repetition separators of the interchange.
 func (p *Profile) Numbers(separators ...byte) []string {
 	number := withoutLineBreaks(p.Number)
 	if cut := beforeSeparator(number, separators); cut != number && cut != "" {
@@ -115,7 +115,7 @@ func withoutLineBreaks(s string) string {
 	return strings.NewReplacer("\r", "", "\n", "").Replace(s)
 }
 
-// Match is how a document relates to an earlier one that has the same number and a different key.
+// Match describes how a document relates to an earlier one that has the same number and a different key.
 type Match uint8
 
 // The matches, from weakest to strongest.
@@ -157,20 +157,21 @@ func (p *Profile) Match(earlier *Profile) Match {
 	return MatchNone
 }
 
-// RefersBack reports whether the document presupposes an earlier one: it is a replacement, a cancellation, a copy or
-// a corrected invoice.
+// RefersBack reports whether the document refers to an earlier one, that is, whether it is a replacement, a
+// cancellation, a copy or a corrected invoice.
 func (p *Profile) RefersBack() bool {
 	r := revisionOf(p.Function)
 	return r == RevisionReplace || r == RevisionCancel || r == RevisionCopy || IsCorrectedInvoice(p.TypeCode)
 }
 
-// Names reports whether p is a correction or copy that gives the number and date of o as those of its original.
+// Names reports whether p is a correction or copy that identifies o as its original, by number and date.
 func (p *Profile) Names(o *Profile) bool {
 	return p.datesOriginal() && p.PrecedingDate == o.IssueDate
 }
 
-// NamesOtherThan reports whether p is a correction or copy whose original, by its own account, is from another year
-// than o. The date of a correction says nothing about its original, so the result is false if o is one.
+// NamesOtherThan reports whether p is a correction or copy that states that its original is from a different year than
+// o. The result is false if o is itself a correction or copy, because its date says nothing about the date of the
+// original.
 func (p *Profile) NamesOtherThan(o *Profile) bool {
 	return p.datesOriginal() && o.IssueDate != "" && yearOf(p.PrecedingDate) != yearOf(o.IssueDate) && !o.RefersBack()
 }
@@ -184,15 +185,15 @@ func (p *Profile) SameNumber(o *Profile) bool {
 	return withoutLineBreaks(p.Number) == withoutLineBreaks(o.Number)
 }
 
-// SameDayAndTotal reports whether neither the date nor the total tells the documents apart. A value that one of
-// them lacks counts as equal.
+// SameDayAndTotal reports whether the documents have the same date and the same total. A value that is missing from
+// either document counts as equal.
 func (p *Profile) SameDayAndTotal(o *Profile) bool {
 	days, _ := p.DaysFrom(o)
 	return days == 0 && p.sameTotal(o)
 }
 
-// MayBeReadAlike reports whether the stored document could turn out to be p, or the original of p, if its payload
-// were read again with the current rules.
+// MayBeReadAlike reports whether the stored document could turn out to be p, or the original of p, if its payload were
+// parsed again under the current rules.
 func (p *Profile) MayBeReadAlike(stored *Profile) bool {
 	days, _ := p.DaysFrom(stored)
 	if p.RefersBack() {
@@ -201,8 +202,9 @@ func (p *Profile) MayBeReadAlike(stored *Profile) bool {
 	return days == 0 && (p.sameTotal(stored) || p.supplierRelation(stored) != supplierDifferent)
 }
 
-// ContentIdentifies reports whether equal content makes the two documents the same. It does not when only the
-// envelope names their issuers and these differ, or when their years differ: the content digest omits BSN03.
+// ContentIdentifies reports whether the two documents are the same document if their content is equal. They are not if
+// their issuers differ and are named only in the envelope. Nor are they if their years differ, which is possible
+// because the content digest omits BSN03.
 func (p *Profile) ContentIdentifies(o *Profile) bool {
 	if p.IssueDate != "" && o.IssueDate != "" && yearOf(p.IssueDate) != yearOf(o.IssueDate) {
 		return false
@@ -210,8 +212,9 @@ func (p *Profile) ContentIdentifies(o *Profile) bool {
 	return !isEnvelope(p.Issuer) || !isEnvelope(o.Issuer) || withoutLineBreaks(p.Issuer.Value) == withoutLineBreaks(o.Issuer.Value)
 }
 
-// MayBeOtherSupplier reports whether two documents with the same key may still come from different suppliers. An
-// identifier that the supplier chose itself is not unique among the senders behind a hub.
+// MayBeOtherSupplier reports whether two documents with the same key may still come from different suppliers. This can
+// happen when several suppliers send through one hub, because identifiers that suppliers choose for themselves need
+// not be unique.
 func (p *Profile) MayBeOtherSupplier(o *Profile, otherSender bool) bool {
 	switch names := compareNames(p.SupplierName, o.SupplierName); p.Issuer.Scheme {
 	case "91": // assigned by the seller
@@ -222,7 +225,7 @@ func (p *Profile) MayBeOtherSupplier(o *Profile, otherSender bool) bool {
 	return false
 }
 
-// DaysFrom returns the distance between the two issue dates, or 0 and false if either is unknown.
+// DaysFrom returns the number of days between the two issue dates, or 0 and false if either date is unknown.
 func (p *Profile) DaysFrom(o *Profile) (days int, dated bool) {
 	a, errA := time.Parse(time.DateOnly, p.IssueDate)
 	b, errB := time.Parse(time.DateOnly, o.IssueDate)
@@ -329,7 +332,8 @@ func yearOf(date string) string {
 	return year
 }
 
-// Append appends a compact encoding of p that [ParseProfile] reads. It is for temporary files only.
+// Append appends a compact encoding of p to b. [ParseProfile] decodes it. The encoding is meant only for temporary
+// files.
 func (p *Profile) Append(b []byte) []byte {
 	if p.Test {
 		b = append(b, 't')

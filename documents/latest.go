@@ -16,8 +16,8 @@ func (f Filter) Plain() bool {
 	return !f.sifts()
 }
 
-// Latest returns at most most documents of the given partners that match a plain filter, newest first. A non-zero
-// before is a cursor: only older documents are returned.
+// Latest returns the given partners' documents that match a plain filter (see Filter.Plain), newest first. The
+// argument most limits the number of results. If before is not zero, only documents older than that ID are returned.
 func (s Store) Latest(ctx context.Context, partners []string, f Filter, before uuid.UUID, most int) ([]Stored, error) {
 	var q columns.Search
 	order := latestOf(&q, partners, f.Number)

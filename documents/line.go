@@ -117,7 +117,7 @@ func (l *Line) Currencies() (netAmount, price string) {
 }
 
 // PricedQuantity returns the line's quantity in the unit that its price refers to. The result is absent if the price
-// refers to another unit than Quantity and the line states no quantity in that unit.
+// refers to a different unit from Quantity and the line states no quantity in that unit.
 func (l *Line) PricedQuantity() Number { return l.quantityIn(l.PriceUnit) }
 
 func (l *Line) quantityIn(unit string) Number {

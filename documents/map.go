@@ -213,7 +213,7 @@ func (m *mapping) date(s *segment) (Date, bool) {
 	case dateFormat:
 		m.note("date-format", s.Location(1, 3), "date format %s is not supported; the value is stored as sent", shorten(d.Format))
 	case dateMismatch:
-		m.warn("date-format", s.Location(1, 2), "%s does not match date format %s and was interpreted by its length", shorten(d.Raw), d.Format)
+		m.warn("date-format", s.Location(1, 2), "%s does not match date format %s, so its format was inferred from its length", shorten(d.Raw), d.Format)
 	case dateUnlike:
 		m.note("date-format", s.Location(1, 2), "%q does not match date format %s and is stored as sent", shorten(d.Raw), d.Format)
 	case dateImpossible:

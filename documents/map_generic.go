@@ -5,8 +5,9 @@ import "github.com/edigw/edigw/edi"
 // maxIndexed bounds, in bytes, what goes into an index.
 const maxIndexed = 140
 
-// Generic stores a message that has no handler: its number, if BGM has one, and its segments, each as an array of tag
-// and elements. It rejects the message only if its text is not valid in its character set.
+// Generic maps a message that has no handler to a document. The document holds the number from BGM, if there is one,
+// and the message's segments, each as an array of its tag and elements. Generic rejects a message only if the text is
+// not valid in the declared character set.
 func Generic(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) {
 	m := begin(ic, i, ClassGeneric, nil)
 	d := m.doc

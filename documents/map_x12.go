@@ -162,7 +162,7 @@ func (m *mapping) dtmX12(s *segment) (Date, bool) {
 			return d, false
 		default:
 			if fault == dateMismatch {
-				m.warn("date-format", s.Location(6, 1), "%s does not match date format %s and was interpreted by its length", shorten(d.Raw), d.Format)
+				m.warn("date-format", s.Location(6, 1), "%s does not match date format %s, so its format was inferred from its length", shorten(d.Raw), d.Format)
 			}
 			d.Value, d.End = read.Value, read.End
 		}

@@ -139,7 +139,7 @@ func (m *x856) sn1(s *segment) {
 		return
 	case l == nil || m.lot || l.Quantity.Valid():
 		if m.other(s); shipped.Valid() {
-			m.note("quantity-unmapped", s.Location(2, 1), "SN102 quantity %s belongs to no line, or its line already has a quantity; the segment cannot be mapped and is stored in the field named other", shipped)
+			m.note("quantity-unmapped", s.Location(2, 1), "SN102 quantity %s does not belong to a line, or its line already has a quantity; the segment cannot be mapped and is stored in the field \"other\"", shipped)
 		}
 		return
 	}

@@ -114,22 +114,22 @@ func (m *x856) openLevel(s *segment) {
 		m.note("level-order", s.Location(2, 1), "parent level %s occurs after this level", shorten(parentID))
 	case tieMissing:
 		l.parent = m.above(l.kind)
-		m.warn("level-parent", s.Location(2, 1), "parent level %s does not exist; this level was placed by its level code %s", shorten(parentID), shorten(l.kind))
+		m.warn("level-parent", s.Location(2, 1), "parent level %s does not exist; the position of this level was inferred from its level code %s", shorten(parentID), shorten(l.kind))
 	case tieLoop:
 		l.parent = m.above(l.kind)
-		m.warn("level-parent", s.Location(2, 1), "parent level %s is this level or is below it; this level was placed by its level code %s", shorten(parentID), shorten(l.kind))
+		m.warn("level-parent", s.Location(2, 1), "parent level %s is this level or is below it; the position of this level was inferred from its level code %s", shorten(parentID), shorten(l.kind))
 	case tieNone:
 		if len(m.levels) > 0 && m.rankOf(l.kind) != 1 {
 			// QUIRK: HL02 is left out by senders whose order of levels says it all.
 			l.parent = m.above(l.kind)
-			m.warn("level-parent", s.Location(2, 1), "HL02 is missing; this level was placed by its level code %s", shorten(l.kind))
+			m.warn("level-parent", s.Location(2, 1), "HL02 is missing; the position of this level was inferred from its level code %s", shorten(l.kind))
 		}
 	}
 	switch {
 	case l.kind == "":
 		m.warn("level-kind", s.Location(3, 1), "HL03 has no level code")
 	case kindAt(l.kind) == len(levelKinds) && (m.uses == nil || !m.uses[len(m.levels)].isLine && !m.uses[len(m.levels)].isBatch):
-		m.note("level-kind", s.Location(3, 1), "level code %s is unknown; the level only groups the levels below it", shorten(l.kind))
+		m.note("level-kind", s.Location(3, 1), "level code %s is unknown; the level is used only to group the levels below it", shorten(l.kind))
 	}
 	if l.parent > 0 && l.parent <= len(m.levels) {
 		l.nearest = m.levels[l.parent-1].nearest

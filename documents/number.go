@@ -49,7 +49,7 @@ func numberOf(coefficient *big.Int, scale uint8) Number {
 // Valid reports whether n has a value.
 func (n Number) Valid() bool { return n.valid }
 
-// IsZero reports whether n is absent, for the omitzero option of encoding/json.
+// IsZero reports whether n is absent. It exists for the omitzero option of encoding/json.
 func (n Number) IsZero() bool { return !n.valid }
 
 // Decimal returns the value, or zero if n is absent.
@@ -309,8 +309,8 @@ func (n *Number) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// ScanNumeric implements pgtype.NumericScanner. It is used on connections without Register, where a zero loses its
-// scale.
+// ScanNumeric implements pgtype.NumericScanner. It is used on connections for which Register was not called. On those
+// connections a zero value loses its scale.
 func (n *Number) ScanNumeric(v pgtype.Numeric) error {
 	*n = Number{}
 	switch {

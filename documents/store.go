@@ -84,8 +84,8 @@ func (o orEmpty) ScanText(v pgtype.Text) error {
 	return nil
 }
 
-// List returns documents, newest first. If no index narrows the search, a page scans at most f.Look documents, so it
-// can be short or empty and still have a next page.
+// List returns documents, newest first. If no index narrows the search, List scans at most f.Look documents for each
+// page, so a page can be short or empty even though more pages follow.
 func (s Store) List(ctx context.Context, f Filter) (Page, error) {
 	page, err := s.list(ctx, f)
 	if err != nil {

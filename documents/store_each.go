@@ -17,14 +17,14 @@ const (
 	eachLook      = 20_000
 )
 
-// Each passes the documents that f selects to visit in small batches, oldest first. If whole is true they include
-// detail, lines and packages; otherwise the detail has only the foreign totals. No connection is held while visit
-// runs, and visit may receive an empty batch during a long scan. f.After is the ID to continue from, and f.Limit is
-// ignored.
+// Each calls visit with the documents that f selects, in small batches, oldest first. If whole is true, the documents
+// include their detail, lines and packages; otherwise the detail has only the totals in foreign currencies. No
+// connection is held while visit runs, and visit may receive an empty batch during a long scan. f.After is the ID to
+// continue from, and f.Limit is ignored.
 //
-// Each document that existed at the start is visited once, if it matches f at that moment. Documents received later
-// are not visited, and a document that they replace or cancel still counts as live, since otherwise neither would be
-// seen.
+// Each document that existed when the scan began is visited once, if it matches f when the scan reaches it. Documents
+// received later are not visited. A document that they replace or cancel still counts as live, since otherwise neither
+// version would be visited.
 func (s Store) Each(ctx context.Context, f Filter, whole bool, visit func([]Stored) error) error {
 	e := &each{s: s, f: f}
 	if f.After != "" {

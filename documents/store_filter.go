@@ -14,18 +14,18 @@ import (
 type Filter struct {
 	Partner string
 
-	// Indexed conditions. If many documents match NumberPrefix, OrderReference or SSCC, a page still scans at most
-	// Look documents.
+	// Indexed conditions. Even if many documents match NumberPrefix, OrderReference or SSCC, at most Look documents
+	// are scanned for each page.
 	Number         string
 	MessageID      string // the interchange key
 	NumberPrefix   string // a prefix of the number
-	OrderReference string // of the header; indexed up to 140 bytes
+	OrderReference string // the order reference in the header; indexed up to 140 bytes
 	SSCC           string // a logistic unit of a despatch advice
 
 	// ReceivedFrom is inclusive and ReceivedTo exclusive. IDs are ordered by time, so the range limits the scan.
 	ReceivedFrom, ReceivedTo time.Time
 
-	// Unselective conditions.
+	// Conditions that typically match many documents.
 	Class        string
 	WithoutTests bool // omit test documents
 	Live         bool // only posted documents that are not replaced, cancelled, cancellations or tests
@@ -35,7 +35,7 @@ type Filter struct {
 	IssueFrom, IssueTo   string // CCYY-MM-DD, inclusive
 	Supplier, Buyer      string // the ID, or a case-insensitive part of the name
 	LineOrder            string // order reference of a line
-	Item                 string // the GTIN, supplier's or buyer's item number of a line
+	Item                 string // a line's GTIN, supplier item number or buyer item number
 	Currency             string
 	AmountFrom, AmountTo Number // the amount due, or else the total with tax; inclusive
 	State                State
@@ -44,7 +44,7 @@ type Filter struct {
 
 	After string // Page.Next of the previous page
 	Limit int    // 1 to 500; 0 means 50
-	Look  int    // the most documents that a page scans; 0 means 50,000
+	Look  int    // maximum number of documents scanned for a page; 0 means 50,000
 
 	known       uuid.UUID // what replaces or cancels and is later than this one is not known yet; zero: all is
 	first, last uuid.UUID // no others are looked at, both are; zero: no such bound
@@ -53,7 +53,7 @@ type Filter struct {
 // NoReport is the value of Filter.Report that selects documents without a status report.
 const NoReport = "none"
 
-// MaxWindow is the longest range of ReceivedFrom and ReceivedTo that may be scanned without an index.
+// MaxWindow is the longest interval between ReceivedFrom and ReceivedTo that may be scanned without an index.
 const MaxWindow = 366 * 24 * time.Hour
 
 // WideError indicates that a filter would scan an unbounded range of documents.
@@ -61,14 +61,15 @@ type WideError struct {
 	Conditions []string // the API names of the unindexed conditions
 }
 
-// Error names the conditions and how to narrow the search.
+// Error names the conditions and explains how to narrow the search.
 func (e *WideError) Error() string {
 	return fmt.Sprintf("searching by %s needs a narrower filter: add received_from (and received_to, for a range "+
 		"of at most %d days), or one of number, number_prefix, message_id, order_reference and sscc",
 		strings.Join(e.Conditions, ", "), MaxWindow/(24*time.Hour))
 }
 
-// Wide returns a *WideError if f would scan more than MaxWindow. now ends a range without ReceivedTo.
+// Wide returns a *WideError if f would scan an interval longer than MaxWindow. If ReceivedTo is not set, the interval
+// ends at now.
 func (f *Filter) Wide(now time.Time) error {
 	to := f.ReceivedTo
 	if to.IsZero() {

@@ -13,8 +13,9 @@ type Origin struct {
 	Epoch              int32
 }
 
-// Numbers returns up to most document numbers for each origin, in one statement. The selection is arbitrary, because
-// sorting would read all documents of the origin.
+// Numbers returns document numbers for each origin, in one statement. The argument most limits the count for each
+// origin. Which numbers are returned is arbitrary, because sorting them would require reading all of the origin's
+// documents.
 func (s Store) Numbers(ctx context.Context, origins []Origin, most int) ([][]string, error) {
 	var partners, ids []string
 	var epochs []int32

@@ -45,12 +45,13 @@ func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, l
 	return list, nil
 }
 
-// PagesDue passes all documents whose purge date has passed to each, in pages of one query.
+// PagesDue passes all documents whose purge date has passed to the function each, one page at a time. All pages come
+// from one query.
 func PagesDue(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, dueDocument, []any{today}, page, scanDue, each)
 }
 
-// PagesOf passes all documents of a partner to each, in pages.
+// PagesOf passes all of a partner's documents to the function each, one page at a time.
 func PagesOf(ctx context.Context, tx pgx.Tx, partner string, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, `
 		select `+dueColumns+` from document d where d.partner_id = $1`, []any{partner}, page, scanDue, each)
@@ -61,8 +62,8 @@ var parts = []struct{ kind, table string }{
 	{"document_lines", "document_line"}, {"document_packages", "document_package"}, {"documents", "document"},
 }
 
-// Goes returns the rows and bytes that purging the documents frees, by partner and kind. If remove is true, it also
-// deletes them.
+// Goes returns the rows and bytes that purging the documents would free, by partner and kind. If remove is true, it
+// also deletes the documents.
 func Goes(ctx context.Context, q months.Querier, ids []Due, remove bool) (map[string]map[string]months.Has, error) {
 	var partners []string
 	var documents []uuid.UUID
@@ -103,7 +104,7 @@ func Goes(ctx context.Context, q months.Querier, ids []Due, remove bool) (map[st
 	return has, nil
 }
 
-// PurgeOn sets the purge dates of a partner's documents. A nil date keeps the document.
+// PurgeOn sets the purge dates of a partner's documents. A nil date means that the document is kept indefinitely.
 func PurgeOn(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID, days []*time.Time) error {
 	if len(ids) == 0 {
 		return nil

@@ -28,9 +28,9 @@ type Row struct {
 	Epoch            int
 	MessageSHA256    [32]byte
 	MessageReference string
-	MessageIndex     int        // in the interchange, from 0
+	MessageIndex     int        // index in the interchange, counted from 0
 	Stamp            string     // Stamp of the interchange and message
-	Revision         int        // 1 for the first document with its business key
+	Revision         int        // 1 for the first document with its document key
 	Supersedes       *uuid.UUID // the document that it replaces
 	SupersededBy     *uuid.UUID // a newer revision that arrived first
 	CancelledBy      *uuid.UUID
@@ -42,7 +42,7 @@ type Row struct {
 const linesAtOnce = 20_000
 
 // Queue adds three statements to b that insert one partner's documents, lines and packages. Every Document must have
-// an ID that is unique in rows. On error it queues nothing.
+// an ID that is unique among rows. If Queue returns an error, nothing was queued.
 func Queue(b *pgx.Batch, partnerID string, rows []Row) error {
 	if len(rows) == 0 {
 		return nil

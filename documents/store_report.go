@@ -27,7 +27,8 @@ const (
 // Reports lists the statuses in their normal order.
 var Reports = []Reported{Taken, Posted, Paid, Refused}
 
-// InBooks reports whether the document is booked, so that replacing or cancelling it would leave the books wrong.
+// InBooks reports whether the document has been booked, in which case replacing or cancelling it would make the
+// accounts incorrect.
 func (r Reported) InBooks() bool { return r == Posted || r == Paid }
 
 // Report is the latest status report of a document.
@@ -44,9 +45,10 @@ var ErrReport = errors.New("invalid status report")
 
 const maxNote = 500 // characters
 
-// ReportTx records the status of a document in tx. Repeating the current status succeeds with changed false. A
-// backward step is rejected, as is any status but Refused for a replaced or cancelled document, since the reporter has
-// not seen that change. Those errors wrap ErrReport; an unknown document gives ErrNotFound.
+// ReportTx records the status of a document in tx. Reporting the current status again succeeds, and changed is false.
+// Returning to an earlier status is an error. So is any status except Refused for a replaced or cancelled document,
+// because the consumer has evidently not seen that change. These errors wrap ErrReport. If the document does not
+// exist, the error wraps ErrNotFound.
 func ReportTx(ctx context.Context, tx pgx.Tx, partner string, id uuid.UUID, r Report) (changed bool, err error) {
 	if !slices.Contains(Reports, r.Is) {
 		return false, fmt.Errorf("%w: %q is not one of %s", ErrReport, r.Is, joined(Reports))
@@ -92,8 +94,8 @@ func joined(list []Reported) string {
 	return strings.Join(names, ", ")
 }
 
-// QueueInBooks locks the documents in ID order and calls each for those that are reported as booked. The locks block
-// other reports until the transaction ends.
+// QueueInBooks locks the documents in ID order and calls the function each for every one that has been reported as
+// booked. The locks block other reports until the transaction ends.
 func QueueInBooks(b *pgx.Batch, partner string, ids []uuid.UUID, each func(id uuid.UUID, number string, r Report)) {
 	b.Queue(`
 select document_id, number, report, coalesce(reported_at, now()), reported_by

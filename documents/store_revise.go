@@ -9,7 +9,7 @@ import (
 // applies regardless of arrival order.
 const StampOfDecision = "~"
 
-// Brought describes a document for a decision about its interchange.
+// Brought describes a document that came from an interchange, for use in a decision about that interchange.
 type Brought struct {
 	ID            uuid.UUID
 	Class, Number string
@@ -36,9 +36,9 @@ order by document_id`, partnerID, messageID).Query(func(rows pgx.Rows) error {
 	})
 }
 
-// QueueSupersede marks as replaced by newID those documents that are older than stamp and not yet replaced. If the
-// query affects fewer rows than oldIDs has, the others are newer, and the caller must insert the new document as
-// superseded.
+// QueueSupersede marks the documents in oldIDs as replaced by newID, provided that they are not newer than stamp and
+// have not been replaced yet. If the query affects fewer than len(oldIDs) rows, the remaining documents are newer, and
+// the caller must insert the new document as already superseded.
 func QueueSupersede(b *pgx.Batch, partnerID string, oldIDs []uuid.UUID, newID uuid.UUID, stamp string) *pgx.QueuedQuery {
 	return b.Queue(`
 update document set superseded_by = $3
@@ -46,9 +46,9 @@ where partner_id = $1 and document_id = any($2) and document_id <> $3 and supers
 		partnerID, oldIDs, newID, stamp)
 }
 
-// QueueCancel marks documents as cancelled by byID, a document or the drift alert of a decision, under the conditions
-// of QueueSupersede. sent is the stamp of the interchange that cancels or displaces them; only a newer interchange can
-// reinstate them.
+// QueueCancel marks documents as cancelled, under the same conditions as QueueSupersede. byID identifies the
+// cancelling document or, for an operator's decision, the drift alert. sent is the stamp of the interchange that
+// cancels or displaces the documents; only a newer interchange can reinstate them.
 func QueueCancel(b *pgx.Batch, partnerID string, ids []uuid.UUID, byID uuid.UUID, stamp, sent string) *pgx.QueuedQuery {
 	return b.Queue(`
 update document set cancelled_by = $3, cancelled_stamp = $5
@@ -61,7 +61,7 @@ type Ended struct {
 	ID           uuid.UUID
 	Superseded   bool
 	CancelledBy  *uuid.UUID // a document, or the drift alert of a decision
-	Stamp        string     // of the interchange that cancelled it; empty if there is none or it was not recorded
+	Stamp        string     // stamp of the interchange that cancelled it; empty if there is none or it was not recorded
 	Cancellation bool
 }
 

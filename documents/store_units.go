@@ -35,12 +35,12 @@ type Carried struct {
 	Received time.Time
 }
 
-// QueueCarried calls each with the partner's latest despatch advice for each SSCC. It considers live documents of the
-// last year with the same test flag, and skips those whose number is numbers[i], which are revisions of the same
-// despatch.
+// QueueCarried finds the partner's latest despatch advice for each SSCC and passes it to the function each. It
+// considers live documents from the past year that have the same test flag. For ssccs[i], it skips documents whose
+// number is numbers[i], because they are revisions of the same despatch advice.
 //
-// It examines only the latest maxCarried packages of an SSCC, using the index alone, so that a placeholder SSCC that
-// occurs everywhere has a bounded cost.
+// It examines only the latest maxCarried packages with each SSCC, using the index alone. This limits the cost of a
+// placeholder SSCC that occurs in every document.
 func QueueCarried(b *pgx.Batch, partnerID string, test bool, ssccs, numbers []string, each func(Carried)) {
 	b.Queue(`
 select k.at - 1, d.number, d.received_at
@@ -70,8 +70,8 @@ cross join lateral (
 // CodeElsewhere is the finding code for an SSCC that also occurs in another despatch advice.
 const CodeElsewhere = "sscc-elsewhere"
 
-// Elsewhere returns the CodeElsewhere finding for u, which also occurs in the despatch advice with that number and
-// day.
+// Elsewhere returns the CodeElsewhere finding for u, which also occurs in the despatch advice with the given number
+// and date.
 func Elsewhere(u Unit, number, day string) *edi.Error {
 	return &edi.Error{Code: CodeElsewhere, Severity: edi.SeverityNote, Location: u.At,
 		Text: fmt.Sprintf("SSCC %s also occurs in despatch advice %s of %s", u.SSCC, shorten(number), day)}

@@ -8,7 +8,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Advice is a setting recommended by the observed traffic.
+// Advice is a setting that is recommended on the basis of the observed traffic.
 type Advice struct {
 	Setting string `json:"setting"`
 	Now     string `json:"now"`
@@ -46,7 +46,7 @@ func cycleOf(e *Evidence, series map[string]*Series) (c cycle, ok bool) {
 		for _, w := range s.Wraps {
 			if !ok || w.Days < c.days {
 				c.days = w.Days
-				c.because = fmt.Sprintf("control references restarted after %d on %s, so each is reused after %s", w.Numbers, w.At.Format(time.DateOnly), days(c.days))
+				c.because = fmt.Sprintf("control references restarted after %d on %s, so each reference is reused after %s", w.Numbers, w.At.Format(time.DateOnly), days(c.days))
 				ok = true
 			}
 		}
@@ -95,12 +95,12 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 			warn("retry_window", "is %s, but %s", window(retry), repeated)
 		}
 		if float64(dedup) < repeat {
-			warn("dedup_window", "is %s, but %s: a duplicate that late would be processed again", window(dedup), repeated)
+			warn("dedup_window", "is %s, but %s: a duplicate that arrives this late would be processed again", window(dedup), repeated)
 		} else if dedup < need {
 			warn("dedup_window", "is %s, but %s: the margin is too small", window(dedup), repeated)
 		}
 		if reuse > 0 && float64(reuse) < repeat {
-			warn("reuse_after", "is %s, but %s: changed content that late would be treated as a new interchange", window(reuse), repeated)
+			warn("reuse_after", "is %s, but %s: changed content that arrives this late would be treated as a new interchange", window(reuse), repeated)
 		}
 	}
 	switch {
@@ -109,7 +109,7 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 	case again:
 		within := int(math.Floor(c.days * 0.8))
 		if reuse > 0 && float64(reuse) > c.days {
-			warn("reuse_after", "is %s, but %s: earlier reuse is reported as drift", window(reuse), c.because)
+			warn("reuse_after", "is %s, but %s: a reference that is reused sooner than reuse_after is reported as drift", window(reuse), c.because)
 		}
 		if reuse == 0 && float64(dedup) > c.days && p.Policy.ControlReference == "unique" {
 			warn("dedup_window", "is %s and reuse_after is off, but %s: reused references will match stored keys and be reported as drift", window(dedup), c.because)
@@ -119,12 +119,12 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 				suggest("reuse_after", reuse, within, c.because)
 			}
 		} else if p.Policy.ControlReference == "unique" && within <= need {
-			advice = append(advice, Advice{"control_reference", p.Policy.ControlReference, "unique_per_day", c.because + ", and " + repeated + ": the date is needed to distinguish them"})
+			advice = append(advice, Advice{"control_reference", p.Policy.ControlReference, "unique_per_day", c.because + ", and " + repeated + ": the date is needed to distinguish a reused reference from a duplicate"})
 		}
 	}
 	if r := e.Reused; r.Soon >= 5 && r.Soon*5 > e.Deliveries && p.Policy.ControlReference != "unreliable" {
 		advice = append(advice, Advice{"control_reference", p.Policy.ControlReference, "unreliable",
-			fmt.Sprintf("%d of %d deliveries reused a control reference within a week with different content, so it "+
+			fmt.Sprintf("%d of %d deliveries reused a control reference within a week with different content, so the reference "+
 				"does not identify an interchange", r.Soon, e.Deliveries)})
 	}
 	return advice, warnings
@@ -137,7 +137,7 @@ func rests(e *Evidence) string {
 	}
 	text := fmt.Sprintf("%d deliveries on %d days, from %s to %s", e.Deliveries, e.Days, e.First.Format(time.DateOnly), e.Last.Format(time.DateOnly))
 	if e.Deliveries < fewestDeliveries || e.Days < fewestDays {
-		text += fmt.Sprintf(": too few for recommendations, which need %d deliveries on %d days", fewestDeliveries, fewestDays)
+		text += fmt.Sprintf(": too few for recommendations, which require at least %d deliveries on %d days", fewestDeliveries, fewestDays)
 	}
 	return text
 }

@@ -1,7 +1,7 @@
-// Package habits derives traffic baselines from the journal: how late each partner resends, how it numbers its
-// interchanges, and when it delivers. From these it recommends retention settings and detects sequence gaps and silent
-// partners.
+// Package habits derives traffic baselines from the journal: how long after the original each partner resends a
+// message, how it numbers its interchanges, and when it delivers. The package uses these baselines to recommend
+// retention settings, and to detect sequence gaps and partners that have stopped sending.
 //
 // It runs in the background and adds no work to a delivery. It owns the tables habit, habit_series, habit_pass,
-// habit_outage and sequence_gap, and stores only aggregates, so the baselines outlive the purge.
+// habit_outage and sequence_gap. It stores only aggregates, so the baselines remain after the journal has been purged.
 package habits

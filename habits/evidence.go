@@ -9,8 +9,8 @@ type Evidence struct {
 	First      time.Time `json:"first"`
 	Last       time.Time `json:"last"`
 
-	Transport   Repeats `json:"transport"`   // with the same transport ID
-	Interchange Repeats `json:"interchange"` // of the same interchange
+	Transport   Repeats `json:"transport"`   // duplicates with the same transport ID
+	Interchange Repeats `json:"interchange"` // duplicates of the same interchange
 	Reused      Reuse   `json:"reused"`      // control references reused with different content
 	Rhythm      Rhythm  `json:"rhythm,omitempty"`
 }
@@ -19,7 +19,7 @@ type Evidence struct {
 type Repeats struct {
 	Count   int64     `json:"count"`
 	Longest int64     `json:"longest"` // longest delay between a first delivery and its duplicate, in seconds
-	At      time.Time `json:"at"`      // arrival of that duplicate
+	At      time.Time `json:"at"`      // arrival time of that duplicate
 }
 
 func (r *Repeats) add(gap time.Duration, at time.Time) {
@@ -33,11 +33,11 @@ func (r *Repeats) add(gap time.Duration, at time.Time) {
 }
 
 // Reuse summarises control references that were reused with different content. Reuse within a week indicates a
-// mistake, a correction or a meaningless reference, not a counter that wraps.
+// mistake, a correction or a reference that is not meant to be unique, rather than a counter that wraps around.
 type Reuse struct {
-	Soon     int64     `json:"soon"`     // within a week
-	Count    int64     `json:"count"`    // after more than a week
-	Shortest int64     `json:"shortest"` // shortest interval among Count, in seconds
+	Soon     int64     `json:"soon"`     // references reused within a week
+	Count    int64     `json:"count"`    // references reused after more than a week
+	Shortest int64     `json:"shortest"` // shortest interval among the reuses in Count, in seconds
 	At       time.Time `json:"at"`
 }
 

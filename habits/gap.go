@@ -23,11 +23,11 @@ type Gap struct {
 	ID         uuid.UUID  `json:"gap_id"`
 	Series     string     `json:"series"`
 	Test       bool       `json:"test"`
-	References []string   `json:"references"` // all that were originally missing
+	References []string   `json:"references"` // all references that were originally missing
 	Missing    []string   `json:"missing"`    // those still missing
-	Before     string     `json:"before"`     // the references on either side
+	Before     string     `json:"before"`     // Before and After are the references on either side of the gap
 	After      string     `json:"after"`
-	Since      time.Time  `json:"since"` // arrival of the reference after the gap
+	Since      time.Time  `json:"since"` // arrival time of the reference that follows the gap
 	Opened     time.Time  `json:"opened_at"`
 	Closed     *time.Time `json:"closed_at,omitempty"`
 	Cause      string     `json:"cause,omitempty"` // arrived or dismissed
@@ -231,7 +231,8 @@ func (s Store) Gaps(ctx context.Context, f GapFilter) ([]*Gap, error) {
 	return list, nil
 }
 
-// Dismiss returns the change with which an operator closes an open gap. It fails with ErrNoGap if there is none.
+// Dismiss returns a change that closes an open gap on behalf of an operator. The change fails with ErrNoGap if the gap
+// does not exist or is already closed.
 func Dismiss(p *partners.Partner, id uuid.UUID, person, reason string, now time.Time, event uuid.UUID) outbox.Change {
 	return func(ctx context.Context, tx pgx.Tx) error {
 		rows, err := tx.Query(ctx, `

@@ -129,7 +129,7 @@ func orNone(t time.Time) *time.Time {
 	return utc(&t)
 }
 
-// Standing holds a partner's silence and gap figures, for metrics.
+// Standing holds the values of a partner's silence and gap metrics.
 type Standing struct {
 	Partner    string
 	Silent     bool
@@ -137,7 +137,7 @@ type Standing struct {
 	Gaps       int // open gaps, excluding test interchanges
 }
 
-// Standings returns the figures of every partner with a baseline.
+// Standings returns the Standing of every partner that has a baseline.
 func (s Store) Standings(ctx context.Context) ([]Standing, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select h.partner_id, h.silent_since is not null, h.expected_by, coalesce(g.count, 0)

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Rhythm lists the hours since 1970 in which a delivery arrived, in ascending order. A burst counts once.
+// Rhythm lists the hours in which a delivery arrived, in ascending order. Hours are counted from the Unix epoch.
+// Several deliveries in the same hour count once.
 type Rhythm []int64
 
 // Span is an outage, during which no delivery could have arrived.
@@ -34,8 +35,8 @@ func (r *Rhythm) hear(at time.Time) {
 
 // Usual predicts the next delivery.
 type Usual struct {
-	At time.Time // when it is usually due
-	By time.Time // when the partner counts as silent
+	At time.Time // when the delivery would normally arrive
+	By time.Time // when the partner counts as silent if nothing has arrived
 }
 
 // expect says when the next arrival is due after from; false where too little is known.

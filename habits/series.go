@@ -24,10 +24,12 @@ var (
 )
 
 // ReferenceOf parses an interchange key (see dedup.InterchangeKey). It returns false if the key has no sequence
-// number: a digest, a file without an interchange, or a reference that does not end in a digit.
+// number, which is the case for a digest, for a file without an interchange, and for a reference that does not end in
+// a digit.
 //
-// UNB 0026 is part of the series, since a partner with key_includes_application counts per application. A trailing
-// date is not: whether numbers continue or restart each day is detected from the traffic.
+// The application reference (UNB 0026) is part of the series, because a partner with key_includes_application numbers
+// each application's interchanges separately. A trailing date is not part of the series; the traffic itself shows
+// whether numbers continue or restart each day.
 func ReferenceOf(key string) (Reference, bool) {
 	fields := splitKey(key)
 	syntax := fields[0]

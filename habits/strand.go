@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// Series holds the observations of one series of references: its sequential runs (strands) and the numbers that fit
-// none.
+// Series holds the observations of one series of references: its sequential runs (strands) and the numbers that belong
+// to no strand.
 //
-// A sender may use several counters in one series, for example one per sub-address, or restart each year. Each counter
-// is a strand. Random numbers form no strand.
+// A sender may use several counters in one series, for example one per sub-address, or may restart its counter each
+// year. Each counter is a strand. Random numbers do not form a strand.
 type Series struct {
 	Strands []*Strand `json:"strands,omitempty"`
 	Loose   []Seen    `json:"loose,omitempty"` // recent numbers that fit no strand
@@ -24,10 +24,10 @@ type Series struct {
 // Strand is a run of consecutive numbers.
 type Strand struct {
 	Low   int64     `json:"low"`  // first number seen since the last restart
-	Head  int64     `json:"head"` // the highest
+	Head  int64     `json:"head"` // highest number seen
 	Step  int64     `json:"step"`
-	Since time.Time `json:"since"` // arrival of Low
-	Last  time.Time `json:"last"`  // latest arrival
+	Since time.Time `json:"since"` // arrival time of Low
+	Last  time.Time `json:"last"`  // time of the latest arrival
 	Wait  []Missing `json:"wait,omitempty"`
 }
 
@@ -40,7 +40,7 @@ type Seen struct {
 // Missing is a skipped number that may still arrive.
 type Missing struct {
 	N      int64     `json:"n"`
-	At     time.Time `json:"at"` // arrival of the next higher number
+	At     time.Time `json:"at"` // arrival time of the next higher number
 	Before int64     `json:"before"`
 	After  int64     `json:"after"`
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Watcher updates the baselines from the journal and writes gap and silence events. Every process may run one; a lease
-// ensures that only one is active.
+// Watcher updates the baselines from the journal and writes gap and silence events. Every process may run a Watcher; a
+// lease ensures that only one is active at a time.
 type Watcher struct {
 	Pool     *pgxpool.Pool
 	Partners func() []*partners.Partner

@@ -17,14 +17,14 @@ import (
 	"github.com/edigw/edigw/wire"
 )
 
-// Limits bounds the resources of a request. Zero values select the defaults.
+// Limits restricts the resources that a request may use. Zero values select the defaults.
 type Limits struct {
-	MaxBody  int64         // decompressed payload size in bytes; 0 is 2 GiB
-	MaxRatio int64         // largest compression ratio after the first 16 MiB of output; 0 is 200
-	Pace     time.Duration // timeout for each 32 KiB of the body; 0 is 30 s
+	MaxBody  int64         // largest payload after decompression, in bytes; 0 means 2 GiB
+	MaxRatio int64         // largest compression ratio after the first 16 MiB of output; 0 means 200
+	Pace     time.Duration // timeout for each 32 KiB of the body; 0 means 30 seconds
 }
 
-// Defaults of Limits.
+// Default values for Limits.
 const (
 	DefaultMaxBody  = 2 << 30
 	DefaultMaxRatio = 200

@@ -1,7 +1,7 @@
 // Package httpin receives interchanges over plain HTTP as POST /in/{partner}. docs/reference/http.md describes the
 // protocol for partners.
 //
-// It authenticates by token or client certificate, takes the message ID from Idempotency-Key
+// It authenticates the partner by token or client certificate, takes the message ID from Idempotency-Key
 // (draft-ietf-httpapi-idempotency-key-header-07) or EDI-Message-Id, and verifies Content-Digest (RFC 9530). The
 // response is a JSON receipt or problem details (RFC 9457). A duplicate gets the original response with status 200
 // instead of 201.
@@ -32,13 +32,14 @@ const Transport = "http"
 type Handler struct {
 	// ByToken returns the partner that owns a token; see partners.Directory.ByToken.
 	ByToken func(plain string) (*partners.Partner, bool)
-	// ByCertificate authenticates the partner id by a client certificate; see partners.Directory.ByCertificate. If it
-	// is nil, certificates are not accepted.
+	// ByCertificate authenticates the partner with the given ID by its client certificate; see
+	// partners.Directory.ByCertificate. If ByCertificate is nil, certificates are not accepted.
 	ByCertificate func(shown *x509.Certificate, id string) (*partners.Partner, *partners.Certificate, error)
 	// Client identifies the client of a request; see proxy.Rule.Of. If it is nil, no proxy is trusted.
 	Client func(*http.Request) (proxy.Client, error)
 	// Partner returns a partner by ID, so that a failed authentication can be logged under the claimed name. It is
-	// called only after the response, so timing does not reveal which partners exist. It may be nil.
+	// called only after the response has been sent, so response times do not reveal which partners exist. It may be
+	// nil.
 	Partner func(id string) *partners.Partner
 	// Receive processes a delivery; see gateway.Gateway.Receive.
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
@@ -54,8 +55,8 @@ type Handler struct {
 	Spool   *gateway.Spool
 	Limits  Limits
 	Metrics *gateway.Metrics // may be nil
-	Now     func() time.Time // nil is time.Now
-	Log     *slog.Logger     // nil is slog.Default
+	Now     func() time.Time // nil means time.Now
+	Log     *slog.Logger     // nil means slog.Default
 }
 
 // Routes returns a router with POST /in/{partner}. Callers may add routes. All unknown paths get the same response.

@@ -10,8 +10,8 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// ProblemBase is the prefix of every problem type (RFC 9457 §3.1.1). The problem's name follows it and is documented
-// in docs/reference/problems.md.
+// ProblemBase is the prefix of every problem type URI (RFC 9457 §3.1.1). It is followed by the name of the problem.
+// The names are documented in docs/reference/problems.md.
 const ProblemBase = "https://edigw.dev/problems/"
 
 // Problem is a type of error response.

@@ -21,7 +21,7 @@ type Acknowledgement struct {
 	ContentType string
 	Fields      Fields // header fields of the rendered receipt, except Content-Type
 	Receipt     []byte
-	Binding     []byte // identifies the request that the receipt is valid for; nil means any
+	Binding     []byte // identifies the request that the receipt is valid for; nil means any request
 	Answer      []byte // JSON: an interchange's gateway.InterchangeReceipt, or a list of them by position
 	Functional  []byte // CONTRL, TA1 or 997, if it is sent separately from the receipt
 }
@@ -58,15 +58,16 @@ type AckRef struct {
 	Month   time.Time
 }
 
-// QueueReadAcknowledgements reads the acknowledgements among refs that still exist into acks.
+// QueueReadAcknowledgements reads the acknowledgements listed in refs and stores them in acks. Those that no longer
+// exist are skipped.
 func QueueReadAcknowledgements(b *pgx.Batch, refs []AckRef, acks map[uuid.UUID]*Acknowledgement) {
 	for _, r := range refs {
 		b.Queue(readAcknowledgement+` and purge_month = $3`, r.Partner, r.ID, r.Month).Query(into(acks))
 	}
 }
 
-// QueueReadMoved searches all partitions for the refs that are not in acks yet. A change of retention or a legal hold
-// moves rows to another partition. It queues nothing if none is missing.
+// QueueReadMoved searches all partitions for the refs that are not yet in acks. This is necessary because a change of
+// retention or a legal hold moves rows to another partition. If no acknowledgement is missing, nothing is queued.
 func QueueReadMoved(b *pgx.Batch, refs []AckRef, acks map[uuid.UUID]*Acknowledgement) {
 	for _, r := range refs {
 		if acks[r.ID] == nil {

@@ -27,8 +27,8 @@ type Mark struct {
 	Seq     int32
 }
 
-// Fresh returns the partners that have rows after their mark that were received before the given time. Deliveries that
-// failed verification are ignored, because they may be forged.
+// Fresh returns the partners that have new journal rows: rows that follow the partner's mark and were received before
+// the given time. Deliveries that failed verification are ignored, because they may be forged.
 func Fresh(ctx context.Context, q rowsQueryer, marks []Mark, before time.Time) ([]string, error) {
 	partners, ids, seqs := make([]string, len(marks)), make([]uuid.UUID, len(marks)), make([]int32, len(marks))
 	for i, m := range marks {
@@ -51,8 +51,8 @@ func Fresh(ctx context.Context, q rowsQueryer, marks []Mark, before time.Time) (
 	return list, nil
 }
 
-// Behind returns at most most rows after a mark that were received before the given time, in order of arrival.
-// Deliveries that failed verification are left out.
+// Behind returns the rows that follow mark m and were received before the given time, in order of arrival. The
+// argument most limits the number of rows. Deliveries that failed verification are omitted.
 func Behind(ctx context.Context, q rowsQueryer, m Mark, before time.Time, most int) ([]Arrival, error) {
 	rows, err := q.Query(ctx, `
 		select delivery_id, seq, received_at, coalesce(transport_id, ''), coalesce(message_id, ''), payload_sha256, verdict
@@ -74,8 +74,9 @@ func Behind(ctx context.Context, q rowsQueryer, m Mark, before time.Time, most i
 	return list, nil
 }
 
-// Earlier looks at the deliveries of an interchange key that precede a. It returns when the same digest was first
-// received and when any payload was last received, or zero times if there are no such rows.
+// Earlier examines the deliveries that arrived before a under the same interchange key. It returns the time at which
+// a's payload digest was first received and the time at which any payload was last received. A time is zero if there
+// is no such delivery.
 func Earlier(ctx context.Context, q rowsQueryer, partner string, a Arrival) (first, last time.Time, err error) {
 	rows, err := q.Query(ctx, `
 		select min(received_at) filter (where payload_sha256 = $4), max(received_at)

@@ -14,15 +14,15 @@ import (
 	"github.com/edigw/edigw/internal/pgtx"
 )
 
-// Batch writes the journal rows of duplicates in the background, after their responses have been sent. After a
-// database error it keeps the rows and retries. Rows are lost only if the process crashes before writing them, or if
-// more than 20,000 accumulate.
+// Batch writes the journal rows for duplicate deliveries in the background, after their responses have been sent.
+// After a database error it keeps the rows and retries. Rows are lost only if the process crashes before writing them,
+// or if more than 20,000 accumulate.
 type Batch struct {
 	Pool  Batcher
 	Log   *slog.Logger
-	Every time.Duration // flush interval; 0 is one second
-	// Also, if set, queues further statements in the transaction that inserts the rows. They must be idempotent, because
-	// a transaction with an unknown outcome is repeated.
+	Every time.Duration // flush interval; 0 means one second
+	// Also, if set, is called to queue further statements in the transaction that inserts the rows. The statements
+	// must be idempotent, because a transaction with an unknown outcome is repeated.
 	Also func(*pgx.Batch, []*Delivery)
 
 	flushing sync.Mutex // held for a whole Flush
@@ -49,7 +49,7 @@ func (w *Batch) Start() {
 		periodic.RunDelayed(ctx, cmp.Or(w.Every, time.Second), func() { w.Flush(flushing) })
 		for left := w.flush(flushing); left > 0; left = w.flush(flushing) {
 			if flushing.Err() != nil {
-				w.Log.Error("journal rows of duplicates were lost at shutdown", "rows", left)
+				w.Log.Error("journal rows for duplicate deliveries were lost at shutdown", "rows", left)
 				return
 			}
 			time.Sleep(stopRetry)
@@ -88,7 +88,7 @@ func (w *Batch) flush(ctx context.Context) int {
 	w.dropped = 0
 	w.mu.Unlock()
 	if dropped > 0 {
-		w.Log.Warn("journal rows of duplicates were dropped because the queue was full", "rows", dropped)
+		w.Log.Warn("journal rows for duplicate deliveries were dropped because the queue was full", "rows", dropped)
 	}
 	if len(ds) == 0 {
 		return 0
@@ -97,7 +97,7 @@ func (w *Batch) flush(ctx context.Context) int {
 	defer cancel()
 	done, err := w.write(ctx, ds)
 	if err != nil {
-		w.Log.Warn("writing journal rows of duplicates failed; they will be retried", "rows", len(ds)-done, "err", err)
+		w.Log.Warn("writing journal rows for duplicate deliveries failed; the write will be retried", "rows", len(ds)-done, "err", err)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

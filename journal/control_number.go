@@ -16,7 +16,7 @@ import (
 // requires only uniqueness.
 type Numbers struct {
 	Pool  *pgxpool.Pool
-	Block int64 // numbers leased at once; 0 is 100
+	Block int64 // how many numbers are leased at a time; 0 means 100
 
 	mu     sync.Mutex
 	leased map[string]*block
@@ -62,7 +62,7 @@ type Lease struct {
 	Next    int64  `json:"next"` // the first number that was not leased
 }
 
-// Leased returns how far this process has leased each counter.
+// Leased returns the upper end of the numbers that this process has leased from each counter.
 func (n *Numbers) Leased() []Lease {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -80,8 +80,8 @@ func (n *Numbers) Leased() []Lease {
 // recorded lease and a data loss.
 const restoreGap = 100_000
 
-// SkipTx advances every counter after the database was restored, past the known leases, so that no control number is
-// used twice.
+// SkipTx advances every counter past the known leases, so that no control number is used twice. Call it after the
+// database has been restored.
 func SkipTx(ctx context.Context, tx pgx.Tx, leased []Lease) error {
 	if _, err := tx.Exec(ctx, `update control_number set next = next + $1`, restoreGap); err != nil {
 		return fmt.Errorf("skip control numbers: %w", err)

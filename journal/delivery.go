@@ -36,7 +36,7 @@ type Delivery struct {
 	Remote      string     `json:"remote,omitempty"`
 	Filename    string     `json:"filename,omitempty"`
 	Detail      string     `json:"detail,omitempty"`
-	Signer      string     `json:"signer,omitempty"` // label of the partner's certificate that signed it
+	Signer      string     `json:"signer,omitempty"` // label of the partner certificate that signed the message
 }
 
 // QueueDeliveries inserts journal rows in one statement. Text fields are sanitised and truncated.
@@ -97,8 +97,8 @@ func Committed(ctx context.Context, q interface {
 	return there, nil
 }
 
-// Refused counts a partner's deliveries of one day that were refused without a key, because they failed verification
-// or their sender was not allowed.
+// Refused counts a partner's deliveries on one day that were refused before a key was recorded, because they failed
+// verification or their sender was not allowed.
 type Refused struct {
 	Day   time.Time // the database's current date in UTC
 	Rows  int       // capped at the requested maximum
@@ -117,15 +117,17 @@ const countRefusedToday = `
 		select (now() at time zone 'utc')::date, count(*), coalesce(sum(r.bytes) filter (where r.payload_id is not null), 0)
 		from (select bytes, payload_id` + refusedToday + ` limit $2) r`
 
-// RefusedToday counts today's deliveries of a partner that were refused without a key, up to most.
+// RefusedToday counts the partner's deliveries today that were refused before a key was recorded. Counting stops at
+// the limit given by most.
 func RefusedToday(ctx context.Context, q interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 }, partner string, most int) (Refused, error) {
 	return scanRefused(q.QueryRow(ctx, countRefusedToday, partner, most))
 }
 
-// QueueRefusedToday is like RefusedToday, for a transaction that adds such a delivery. It serialises those
-// transactions by locking the day's first row; before that row exists, the count is far below any limit.
+// QueueRefusedToday is like RefusedToday, but for a transaction that is about to record a refused delivery. It
+// serialises such transactions by locking the day's first row. No lock is needed before that row exists, because the
+// count is then far below any limit.
 func QueueRefusedToday(b *pgx.Batch, partner string, most int, found func(Refused)) {
 	b.Queue(`
 		select delivery_id`+refusedToday+` limit 1

@@ -15,14 +15,15 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Stretch is a range of the payload that belongs in an exhibit and is not stored with it a second time.
+// Stretch is a range of the payload that is also part of an exhibit. The exhibit refers to the range instead of
+// storing its bytes a second time.
 type Stretch struct {
 	At     int64 `json:"at"`     // insertion point in the stored bytes of the exhibit
-	Offset int64 `json:"offset"` // in the payload
+	Offset int64 `json:"offset"` // start of the range in the payload
 	Length int64 `json:"length"`
 }
 
-// Exhibit is one piece of the evidence of who sent a payload, such as a signed MIME entity.
+// Exhibit is a piece of evidence that shows who sent a payload, such as a signed MIME entity.
 type Exhibit struct {
 	Name      string
 	MediaType string
@@ -74,7 +75,7 @@ func (r *exhibitRows) queue(b *pgx.Batch) {
 	}
 }
 
-// QueueEvidence inserts evidence in one statement. All of it is read into memory.
+// QueueEvidence inserts evidence in one statement. It reads all of the evidence into memory.
 func QueueEvidence(b *pgx.Batch, list []*Evidence) error {
 	var rows exhibitRows
 	for _, e := range list {
@@ -129,7 +130,7 @@ func WriteEvidence(ctx context.Context, tx EvidenceSender, e *Evidence) error {
 	return nil
 }
 
-// ExhibitReader reads a complete stored exhibit, with its ranges of the payload inserted.
+// ExhibitReader reads a complete stored exhibit, including the ranges of the payload that the exhibit refers to.
 type ExhibitReader struct {
 	Name      string
 	MediaType string

@@ -8,7 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Line returns the partner's first journal row of a delivery at or after the position, or nil if there is none.
+// Line returns the first journal row of a partner's delivery that is at or after the given position, or nil if there
+// is none.
 func (r Reader) Line(ctx context.Context, partner string, at Position) (*Delivery, error) {
 	rows, err := r.Pool.Query(ctx, `
 		select `+deliveryColumns+`

@@ -19,8 +19,8 @@ type Position struct {
 	Seq int32
 }
 
-// Key selects a partner's rows with that interchange key, and rows with that transport key and no interchange key. An
-// empty ID selects the rows of Filter.Unkeyed.
+// Key selects a partner's rows whose interchange key is ID, as well as rows that have no interchange key and whose
+// transport key is ID. An empty ID selects the rows described by Filter.Unkeyed.
 type Key struct{ Partner, ID string }
 
 // Subject is the scope of an acknowledgement: all deliveries under a transport key, or one payload under an
@@ -28,11 +28,11 @@ type Key struct{ Partner, ID string }
 type Subject struct {
 	Partner, ID string
 	SHA256      []byte
-	Carried     string // if ID is another partner's transport key: Partner's interchange key that it carried
+	Carried     string // if ID is another partner's transport key, the interchange key of Partner that arrived under it
 }
 
-// Filter selects rows for List. A zero field does not restrict the result, except that only rows of Partners are
-// returned.
+// Filter selects rows for List. Only rows that belong to one of Partners are returned. Any other field is ignored if
+// it is zero.
 type Filter struct {
 	Partners   []string
 	Keys       []Key     // rows under these keys
@@ -41,7 +41,7 @@ type Filter struct {
 	Named      []string  // rows whose interchange or transport key is one of these; requires Keys
 	Unkeyed    [][]byte  // with MessageIDs: also rows with these payload digests and no key
 	SHA256     []byte    // digest of the row's payload
-	Of, NotOf  []Subject // rows of a subject in Of and of none in NotOf; Of requires Keys
+	Of, NotOf  []Subject // rows that match a subject in Of and no subject in NotOf; Of requires Keys
 	Transport  string    // http, as2, as4, worker
 	Verdict    string    // a gateway.Verdict
 	Outcome    string    // a gateway.Told.Word

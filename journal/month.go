@@ -14,8 +14,8 @@ import (
 // Held is the purge month of rows that must not be purged.
 var Held = months.Held
 
-// Month returns the purge month of a row that is retained for keep from now: the first day of the month in which it
-// expires.
+// Month returns the purge month of a row that is written at the time now and retained for the duration keep. The
+// result is the first day of the month in which the row expires.
 func Month(now time.Time, keep time.Duration) time.Time { return months.Of(now, keep) }
 
 // The journal's tables that are partitioned by purge month.
@@ -26,8 +26,8 @@ var (
 	DeliveryTable        = months.Table{Name: "delivery", ID: "delivery_id"}
 )
 
-// Ahead is the number of monthly partitions created in advance. EnsureMonths creates those that a longer retention
-// needs.
+// Ahead is the number of monthly partitions that are created in advance. If a longer retention period needs more,
+// EnsureMonths creates them.
 const Ahead = 16
 
 // EnsurePartitions creates the missing monthly partitions of the tables, starting with the current month. Several
@@ -49,9 +49,9 @@ func EnsurePartitions(ctx context.Context, pool *pgxpool.Pool, tables ...string)
 	return nil
 }
 
-// EnsureMonths creates a table's partitions for the given months, each identified by its first day. A month that has
-// rows in the default partition is left to the purge. That is checked first, because PostgreSQL would check it under a
-// lock that blocks deliveries.
+// EnsureMonths creates a table's partitions for the given months, each identified by its first day. It skips a month
+// that already has rows in the default partition; the purge deletes those rows when they expire. EnsureMonths checks
+// for such rows itself, because PostgreSQL would do so while holding a lock that blocks deliveries.
 func EnsureMonths(ctx context.Context, pool *pgxpool.Pool, table string, list []time.Time) error {
 	rows, err := pool.Query(ctx, `
 		select month from unnest($2::date[]) as month

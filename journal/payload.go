@@ -78,8 +78,8 @@ func WritePayload(ctx context.Context, tx Execer, partner string, payload uuid.U
 	return nil
 }
 
-// QueueRelease moves a payload and its evidence from the held partition to a purge month, and updates the journal rows
-// of the deliveries that refer to it. Moving a chunk costs as much as writing it.
+// QueueRelease moves a payload and its evidence from the held partition to a monthly partition, and updates the
+// journal rows of the deliveries that refer to the payload. Moving a chunk costs as much as writing it.
 func QueueRelease(b *pgx.Batch, partner string, payload uuid.UUID, to time.Time, deliveries []uuid.UUID) {
 	b.Queue(`update payload set purge_month = $4 where partner_id = $1 and payload_id = $2 and purge_month = $3`, partner, payload, Held, to)
 	b.Queue(`update evidence set purge_month = $4 where partner_id = $1 and payload_id = $2 and purge_month = $3`, partner, payload, Held, to)
@@ -96,9 +96,9 @@ type Rower interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }
 
-// ReadPayload returns length bytes of a stored payload, starting at offset. It reads the partition of month first, and
-// then the others, because a change of retention or a legal hold moves rows. It returns ErrPurged if the payload no
-// longer exists.
+// ReadPayload returns length bytes of a stored payload, starting at offset. It looks in the partition of the given
+// month first and then in the others, because a change of retention or a legal hold can move rows. It returns
+// ErrPurged if the payload no longer exists.
 func ReadPayload(ctx context.Context, q Rower, partner string, payload uuid.UUID, month time.Time, offset, length int64) ([]byte, error) {
 	body, err := readPayload(ctx, q, partner, payload, month, offset, length)
 	if !errors.Is(err, ErrPurged) {

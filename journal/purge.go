@@ -25,7 +25,7 @@ func DeliveriesOf(ctx context.Context, q months.Querier, partner, messageID stri
 	return ids, nil
 }
 
-// OfMessages returns those deliveries in among that carried one of the partner's messages.
+// OfMessages filters the given deliveries, and returns those that carried one of the given messages of the partner.
 func OfMessages(ctx context.Context, q months.Querier, partner string, messages []string, among []uuid.UUID) ([]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `
 		select distinct delivery_id from delivery where partner_id = $1 and delivery_id = any($2) and message_id = any($3)`, partner, among, messages)

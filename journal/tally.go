@@ -18,8 +18,8 @@ type Hour struct {
 	Duplicates int            `json:"duplicates"` // also included in Outcomes
 }
 
-// Tally counts the last 24 hours of the journal. It caches its counts, so that a later call reads only the last few
-// minutes. It is not safe for concurrent use.
+// Tally counts the deliveries in the last 24 hours of the journal. It caches its counts, so that a later call reads
+// only the last few minutes. It is not safe for concurrent use.
 type Tally struct {
 	spans map[time.Time]*span // by start time
 }
@@ -45,8 +45,9 @@ func (s *span) due(now time.Time) bool {
 	return s.counted.Before(end) || now.Before(s.counted) || now.Sub(end) > 8*s.counted.Sub(end)
 }
 
-// Day returns the current hour and the 23 before it, oldest first. It counts backwards from now and starts no further
-// hour once patience has elapsed. complete reports whether every hour was counted.
+// Day returns the counts for the current hour and the 23 hours before it, oldest first. It counts the most recent hour
+// first, and does not start on another hour once the timeout given by patience has elapsed. complete reports whether
+// every hour was counted.
 func (t *Tally) Day(ctx context.Context, r Reader, partners []string, now time.Time, patience time.Duration) (hours []Hour, complete bool, err error) {
 	if t.spans == nil {
 		t.spans = map[time.Time]*span{}

@@ -16,16 +16,17 @@ type Source struct {
 	Name string // used in logs
 	// Due returns the distinct partners that have a job due, in a stable order.
 	Due func(ctx context.Context) ([]string, error)
-	// Take leases the partner's longest-due job for term. It returns nil if there is none.
+	// Take leases the partner's most overdue job for the duration term. It returns nil if no job is due.
 	Take func(ctx context.Context, partner string, term time.Duration) (Piece, error)
 }
 
 // Piece is a leased job.
 type Piece interface {
-	// Do runs the job, and finishes or reschedules it. If ctx ends first, it leaves the job unchanged. Do logs its own
-	// errors; the result is for tests.
+	// Do runs the job, and finishes or reschedules it. If ctx ends first, Do leaves the job unchanged. Do logs its own
+	// errors; the returned error is only for tests.
 	Do(ctx context.Context) error
-	// Renew extends the lease to term from now, and reports whether the lease is still held.
+	// Renew extends the lease so that it expires after term, counted from now, and reports whether the lease is still
+	// held.
 	Renew(ctx context.Context, term time.Duration) (kept bool, err error)
 	// Return releases the lease of an unfinished job, so that it can be taken immediately.
 	Return(ctx context.Context) error
@@ -33,8 +34,9 @@ type Piece interface {
 	String() string
 }
 
-// Backoff returns the delay after the n-th failure: first, doubled each time, up to most. Half of the delay is random,
-// so that jobs that failed together are not retried together.
+// Backoff returns the delay after the nth failure. The delay starts at the value of first and doubles with each
+// failure, up to the limit given by most. Half of the delay is random, so that jobs that failed together are not
+// retried together.
 func Backoff(n int, first, most time.Duration) time.Duration {
 	d := first
 	for range n - 1 {

@@ -16,7 +16,7 @@ type Workers struct {
 	Source Source
 	Count  int           // number of workers
 	Term   time.Duration // lease duration; 0 means 30 seconds
-	Poll   time.Duration // polling interval without a Wake; 0 means a second
+	Poll   time.Duration // polling interval if Wake is not called; 0 means one second
 	Log    *slog.Logger
 
 	turns turns
@@ -63,8 +63,8 @@ func (w *Workers) Wake() {
 	}
 }
 
-// Stop stops taking jobs and waits for the running ones. If ctx ends first, they are cancelled and their leases
-// released.
+// Stop stops taking jobs and waits for the running ones to finish. If ctx ends first, the running jobs are cancelled
+// and their leases are released.
 func (w *Workers) Stop(ctx context.Context) {
 	if w.stop == nil {
 		return
@@ -182,7 +182,7 @@ func (w *Workers) do(p Piece) {
 		back, cancel := context.WithTimeout(context.Background(), returnTime)
 		defer cancel()
 		if err := p.Return(back); err != nil {
-			w.Log.Error("releasing a lease failed; the job resumes when it expires", "work", w.Source.Name, "piece", p, "err", err)
+			w.Log.Error("releasing a lease failed; the job will resume when the lease expires", "work", w.Source.Name, "piece", p, "err", err)
 		}
 	}
 }

@@ -1,7 +1,7 @@
 // Package migrations embeds the schema as numbered SQL files and applies them.
 //
-// Migrations only add, so the previous release keeps running on the new schema during a rolling upgrade. There are no
-// down migrations. schema.sql shows the resulting schema; `make schema` regenerates it.
+// Migrations only ever add to the schema, so the previous release keeps running on the new schema during a rolling
+// upgrade. There are no down migrations. schema.sql shows the resulting schema; `make schema` regenerates it.
 package migrations
 
 import (
@@ -80,8 +80,8 @@ func Status(ctx context.Context, pool *pgxpool.Pool) (list []Migration, err erro
 	return list, nil
 }
 
-// Version returns the newest applied version (0 for an empty database) and the newest embedded one. The database is
-// ahead after a newer release has migrated it, which is not an error.
+// Version returns the newest applied version (0 for an empty database) and the newest embedded version. The applied
+// version is the higher one if a newer release has migrated the database; that is not an error.
 func Version(ctx context.Context, pool *pgxpool.Pool) (database, program int64, err error) {
 	p, db, err := provider(pool, files)
 	if err != nil {

@@ -9,12 +9,12 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// IndexPartitions builds the indexes of partitioned tables on partitions that predate them, and rebuilds invalid
-// indexes. A migration cannot do this: it does not know the partition names, and PostgreSQL cannot index a
-// partitioned table concurrently.
+// IndexPartitions builds the indexes of partitioned tables on any partitions that were created before those indexes,
+// and rebuilds invalid indexes. A migration cannot do this, because it does not know the partition names and
+// PostgreSQL cannot index a partitioned table concurrently.
 //
-// It does not block deliveries and is safe to interrupt. A large partition can take minutes, so timeouts are
-// disabled. Tables that another process is indexing are skipped.
+// IndexPartitions does not block deliveries and is safe to interrupt. Indexing a large partition can take minutes, so
+// timeouts are disabled. Tables that another process is indexing are skipped.
 func IndexPartitions(ctx context.Context, pool *pgxpool.Pool) error {
 	conn, err := pool.Acquire(ctx)
 	if err != nil {

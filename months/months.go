@@ -21,8 +21,8 @@ import (
 // Held is the purge month of rows that must not be purged.
 var Held = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// Of returns the purge month of a row created at t and retained for keep, as the first day of that month. The
-// partition is dropped once the month has ended.
+// Of returns the purge month of a row that is created at t and retained for the duration keep. The result is the first
+// day of that month. The partition is dropped once the month has ended.
 func Of(t time.Time, keep time.Duration) time.Time {
 	y, m, _ := t.UTC().Add(keep).Date()
 	return time.Date(y, m, 1, 0, 0, 0, 0, time.UTC)
@@ -50,8 +50,8 @@ type Querier interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 }
 
-// Passed returns the partitions whose month ended before now, oldest first. Months whose rows are in the default
-// partition are included under its name.
+// Passed returns the partitions whose month ended before now, oldest first. If a month's rows are in the default
+// partition, that month is included with the name of the default partition.
 func Passed(ctx context.Context, q Querier, t Table, now time.Time) (list []Partition, err error) {
 	this := Of(now, 0)
 	rows, err := q.Query(ctx, `
@@ -141,9 +141,9 @@ const lockPatience = 200 * time.Millisecond
 // for all of them.
 const underLock = 300 * time.Millisecond
 
-// Drop drops the partition. It calls check in the same transaction, under an exclusive lock; an error from check
-// cancels the drop. If another session, such as a dump, keeps the table locked, Drop gives up after tries attempts
-// with an error for which Busy is true.
+// Drop drops the partition. It first calls check in the same transaction, under an exclusive lock; an error from check
+// cancels the drop. If another session, such as a dump, keeps the table locked, Drop gives up after the given number
+// of tries and returns an error for which Busy reports true.
 func (p Partition) Drop(ctx context.Context, pool *pgxpool.Pool, tries int, check func(tx pgx.Tx) error) error {
 	for try := 1; ; try++ {
 		err := pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
@@ -200,8 +200,8 @@ type Row struct {
 	Has
 }
 
-// Page returns a partner's IDs after the given one, in order, with their purge months. A non-zero month restricts it
-// to that partition.
+// Page returns a partner's IDs that follow the given ID, in order, with their purge months. If month is not zero, only
+// that month's partition is read.
 func (t Table) Page(ctx context.Context, q Querier, partner string, month time.Time, after uuid.UUID, limit int) ([]Row, error) {
 	where, args := `partner_id = $1 and `+t.ID+` > $2`, []any{partner, after, limit}
 	if !month.IsZero() {
@@ -224,7 +224,7 @@ func (t Table) Page(ctx context.Context, q Querier, partner string, month time.T
 	return list, nil
 }
 
-// Move moves a partner's rows to another partition, which rewrites them.
+// Move moves a partner's rows to another partition. Moving a row rewrites it.
 func (t Table) Move(ctx context.Context, q Querier, partner string, ids []uuid.UUID, from, to time.Time) (int64, error) {
 	tag, err := q.Exec(ctx, `update `+t.sanitized()+` set purge_month = $4 where partner_id = $1 and `+t.ID+` = any($2) and purge_month = $3`, partner, ids, from, to)
 	if err != nil {
@@ -271,8 +271,8 @@ func (t Table) CountOf(ctx context.Context, q Querier, partner string, ids []uui
 	return h, nil
 }
 
-// Pages passes the rows of a query to each in pages, using a cursor in tx, so that each can run other statements on
-// the same connection.
+// Pages passes the rows of a query to the function each, one page at a time. It uses a cursor in tx, so that the
+// function can run other statements on the same connection.
 func Pages[T any](ctx context.Context, tx pgx.Tx, query string, args []any, page int, scan pgx.RowToFunc[T], each func([]T) error) error {
 	if _, err := tx.Exec(ctx, `declare pages no scroll cursor for `+query, args...); err != nil {
 		return fmt.Errorf("read in pages: %w", err)
@@ -299,7 +299,8 @@ func Pages[T any](ctx context.Context, tx pgx.Tx, query string, args []any, page
 	return nil
 }
 
-// In returns which of a partner's IDs are in the given month's partition, or in any except Held if month is zero.
+// In reports which of a partner's IDs are in the given month's partition. If month is zero, it searches every
+// partition except the held one.
 func (t Table) In(ctx context.Context, q Querier, partner string, ids []uuid.UUID, month time.Time) ([]Row, error) {
 	where, args := `purge_month = $3`, []any{partner, ids, month}
 	if month.IsZero() {

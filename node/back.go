@@ -15,8 +15,9 @@ import (
 	"github.com/edigw/edigw/receiptlog"
 )
 
-// Check tests, on a new connection, whether the database has been restored to a state before the last checkpoint. If
-// so, it holds outbound delivery before the connection is used. It does nothing on a nil Mark.
+// Check uses a newly opened connection to test whether the database has been restored to a state before the last
+// checkpoint. If it has, Check puts outbound delivery on hold before the connection is used. Check does nothing if m
+// is nil.
 func (m *Mark) Check(ctx context.Context, conn *pgx.Conn) error {
 	if m == nil {
 		return nil
@@ -159,7 +160,7 @@ func reason(backTo, seenAt *time.Time) string {
 	where := "the database was copied, moved or replaced"
 	switch {
 	case seenAt != nil && backTo != nil && backTo.Equal(*seenAt):
-		where = fmt.Sprintf("the database was restored to an earlier state: it lacks messages acknowledged after %s", stamp(*seenAt))
+		where = fmt.Sprintf("the database was restored to an earlier state: it is missing messages that were acknowledged after %s", stamp(*seenAt))
 	case seenAt != nil && backTo != nil:
 		where = fmt.Sprintf("the database was restored to an earlier state: from %s to %s", stamp(*seenAt), stamp(*backTo))
 	case seenAt != nil:
@@ -179,8 +180,8 @@ func (m *Mark) ID() uuid.UUID { return m.known.Load().at.Node }
 
 var errMany = errors.New("16 gateways already use this data directory: use a separate directory for this gateway")
 
-// RestoredTx records that the database was restored from a backup that contains everything acknowledged before holds.
-// The record has a zero gateway ID.
+// RestoredTx records that the database was restored from a backup. The backup contains everything that was
+// acknowledged before the time given by the argument holds. The record has a zero gateway ID.
 func RestoredTx(ctx context.Context, tx pgx.Tx, holds time.Time) error {
 	_, err := tx.Exec(ctx, `
 		insert into node_return (return_id, node_id, found_at, back_to, seen_at) values (gen_random_uuid(), $1, clock_timestamp(), $2, null)`, uuid.Nil, holds)

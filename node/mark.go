@@ -1,7 +1,7 @@
 // Package node detects that the database has been restored to an earlier state. Each gateway writes a checkpoint (a
-// mark) both to the database and to its data directory. A row older than the file means that a backup or snapshot was
-// restored, or that a lagging standby was promoted. Outbound delivery is then held, acknowledgement control numbers
-// skip ahead, and the gateway's caches are cleared.
+// mark) both to a row in the database and to a file in its data directory. If the row is older than the file, a backup
+// or snapshot was restored, or a lagging standby was promoted. The gateway then puts outbound delivery on hold, skips
+// ahead in its acknowledgement control numbers, and clears its caches.
 //
 // The file is written only after the row's commit is durable, so failover to a synchronous standby is not mistaken for
 // a restore. The package owns the tables node, node_return and database_identity.
@@ -28,7 +28,7 @@ import (
 type Options struct {
 	Dir   string          // directory of the checkpoint files
 	Alone bool            // the database is embedded and used by no other gateway
-	Conn  *pgx.ConnConfig // for the dedicated checkpoint connection
+	Conn  *pgx.ConnConfig // settings of the dedicated checkpoint connection
 	Log   *slog.Logger
 
 	// Receipts is the directory of the receipt log, or empty. If it is set, acknowledgements sent after the last
@@ -36,8 +36,8 @@ type Options struct {
 	Receipts string
 	// Numbers returns the control numbers leased by this process, which are saved in the checkpoint file.
 	Numbers func() []journal.Lease
-	// Stands is called with true while the checkpoint connection is established, and with false when it is lost, after
-	// which cached database state cannot be trusted.
+	// Stands is called with true when the checkpoint connection is established, and with false when it is lost. Once
+	// the connection is lost, cached database state cannot be trusted.
 	Stands func(stands bool)
 	NewID  func() uuid.UUID
 
@@ -227,7 +227,8 @@ func (m *Mark) displaced(ctx context.Context, k *known) error {
 	return m.anew(ctx, k.identity)
 }
 
-// Run writes checkpoints until ctx ends. The database cannot have been restored while its connection stays open.
+// Run writes checkpoints until ctx ends. As long as the checkpoint connection stays open, the database cannot have
+// been restored.
 func (m *Mark) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		err := m.stay(ctx)

@@ -25,12 +25,13 @@ type Recovery struct {
 	Own  *receiptlog.Log // this process's log; may be nil
 }
 
-// Report lists the missing messages that the gateways of one data directory acknowledged.
+// Report lists the messages that were acknowledged by the gateways sharing one data directory, but are missing from
+// the database.
 type Report struct {
 	Node    uuid.UUID `json:"node_id"`
 	Returns []Return  `json:"returns"` // restores in the last 90 days, newest first
 	Others  []Other   `json:"other_nodes"`
-	// Since and Until bound the interval that was checked. They are nil if nothing was.
+	// Since and Until bound the interval that was checked. They are nil if nothing was checked.
 	Since *time.Time `json:"since,omitempty"`
 	Until *time.Time `json:"until,omitempty"`
 	// LogBegins is the start of the receipt log. Earlier acknowledgements are unknown.
@@ -70,7 +71,7 @@ type Partner struct {
 	Last     time.Time `json:"last_at"`
 	Messages []Message `json:"messages"`
 	More     int       `json:"more,omitempty"` // number of messages not listed
-	Text     string    `json:"text"`           // a resend request to send to the partner
+	Text     string    `json:"text"`           // text to send to the partner to request a resend
 }
 
 // Message is an acknowledged message that is missing from the database.
@@ -98,8 +99,9 @@ const (
 	alwaysListed       = 50
 )
 
-// Report finds the messages acknowledged since the given time, or since the restore points if since is nil, that are
-// missing now. Messages that have been resent are not missing.
+// Report finds the messages that were acknowledged since the given time but are now missing from the database. If
+// since is nil, it checks from the times to which the database was restored. Messages that have been resent do not
+// count as missing.
 func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error) {
 	rep := &Report{Node: r.Node(), Returns: []Return{}, Others: []Other{}, Partners: []Partner{}, LogOff: r.Dir == ""}
 	if err := r.returns(ctx, rep); err != nil {

@@ -23,7 +23,7 @@ type Hole struct {
 // since a disk that is full mostly has room for a name.
 const holeName = "hole_%d_%d_%d_%s"
 
-// Widen adds an unlogged acknowledgement to the interval.
+// Widen extends the interval to include an acknowledgement that could not be logged.
 func (h *Hole) Widen(at time.Time) {
 	if h.Answers == 0 || at.Before(h.From) {
 		h.From = at
@@ -60,8 +60,8 @@ func (l *Log) saveHole() {
 	}
 }
 
-// Holes returns the holes recorded in dir that overlap an interval, oldest first. own, if not nil, is this process's
-// log, which may know of a hole that could not be written to dir.
+// Holes returns the holes recorded in dir that overlap the given interval, oldest first. If own is not nil, it must be
+// this process's log; Holes then also includes any hole that the log could not record in dir.
 func Holes(dir string, own *Log, since, until time.Time) (list []Hole, err error) {
 	if own != nil {
 		own.mu.Lock()

@@ -1,9 +1,10 @@
 // Package receiptlog records acknowledgements outside the database, so that messages lost in a restore can be
 // identified. It appends one line of JSON for each positive acknowledgement, after the commit and before the response.
 //
-// A line reaches the operating system before the response is sent, and the disk within a second. Killing the process
-// loses no lines; a power failure loses up to a second. A write error never blocks a response. Files are rotated by
-// size, and the oldest are deleted by age and total size.
+// Each line is passed to the operating system before the response is sent, and is synced to disk within a second.
+// Killing the process loses no lines; a power failure loses at most the last second of lines. A write error never
+// blocks a response. Files are rotated by size, and the oldest files are deleted when they exceed the age limit or the
+// total size limit.
 package receiptlog
 
 import (
@@ -78,7 +79,7 @@ const (
 // Log is the receipt log of one process. Several processes can share a directory.
 type Log struct {
 	Dir  string
-	Days int   // retention after a file's last line
+	Days int   // days to keep a file after its last line was written
 	Cap  int64 // maximum total bytes in Dir
 	Log  *slog.Logger
 
@@ -145,7 +146,7 @@ func (l *Log) Append(e *Entry) {
 	}
 	l.mu.Unlock()
 	if tell {
-		l.Log.Error("writing the receipt log failed; if a restore loses these messages, the loss may go undetected", "err", err, "unlogged", l.Lost(),
+		l.Log.Error("writing the receipt log failed; if these messages are lost in a database restore, the loss may go undetected", "err", err, "unlogged", l.Lost(),
 			"do", "check the disk of "+l.Dir)
 	}
 }

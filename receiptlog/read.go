@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// Read calls each for the entries in dir within an interval, in write order within each file. begins is the time of
-// the oldest entry in dir, or zero if there is none; earlier acknowledgements are unknown. Truncated lines are
-// skipped.
+// Read calls the function each for every entry in dir that falls within the given interval. Within a file, entries are
+// read in the order in which they were written. begins is the time of the oldest entry in dir, or zero if there is
+// none; nothing is known about acknowledgements before that time. Truncated lines are skipped.
 func Read(dir string, since, until time.Time, each func(*Entry) error) (begins time.Time, err error) {
 	files, err := list(dir)
 	if err != nil {
@@ -79,7 +79,8 @@ const (
 	lastSlack = 10 * time.Minute
 )
 
-// Last calls each for the entries since a recent time. It decodes only the end of each file.
+// Last calls the function each for every entry written since the given time, which should be recent. It decodes only
+// the end of each file.
 func Last(dir string, since time.Time, each func(*Entry)) error {
 	files, err := list(dir)
 	if err != nil {

@@ -12,26 +12,26 @@ const (
 	incorrect   = "848"
 )
 
-// All lists every finding: mapping faults first, then consistency checks. In X12, the equivalent code of element 723
-// or 720 replaces the code of element 0085.
+// All lists every kind of finding: mapping faults first, then consistency checks. Each entry gives the EDIFACT error
+// code (element 0085); X12 acknowledgements use the equivalent code of element 723 or 720.
 var All = []Check{
 	{"bgm-missing", "error", "13", missing, "No BGM."},
 	{"big-missing", "error", "13", missing, "No BIG."},
 	{"bsn-missing", "error", "13", missing, "No BSN."},
 	{"document-number-missing", "error", "13", missing, "1004, BIG02 or BSN02 is empty."},
-	{"document-number-too-long", "error, warning", "39", outOfRange, "More than 35 characters. A warning for unmapped message types."},
-	{"invalid-number", "error, warning", "37, 19, 39", incorrect, "Letters, two decimal marks or more than 35 digits; an exponent in EDIFACT; in X12 a comma, or a point in type N2. A warning for a plus sign or a missing digit before or after the decimal mark."},
+	{"document-number-too-long", "error, warning", "39", outOfRange, "The document number has more than 35 characters. For unmapped message types, this is only a warning."},
+	{"invalid-number", "error, warning", "37, 19, 39", incorrect, "A number contains letters, two decimal marks or more than 35 digits. EDIFACT also forbids an exponent. X12 forbids a comma, and type N2 forbids a decimal point. A plus sign, or a missing digit before or after the decimal mark, is only a warning."},
 	{"invalid-date", "error", "12", invalidDate, "An impossible date or time, or a malformed value in format 101, 102, 201-204, 303, 304, 602, 610, 616, 713, 718 or RD8."},
-	{"invalid-characters", "error", "21", incorrect, "Text is invalid in its character set."},
+	{"invalid-characters", "error", "21", incorrect, "The text is not valid in the declared character set."},
 	{"bgm-repeated", "warning", "35", duplicate, "BGM occurs more than once; the first is used."},
 	{"big-repeated", "warning", "35", duplicate, "BIG occurs more than once; the first is used."},
 	{"bsn-repeated", "warning", "35", duplicate, "BSN occurs more than once; the first is used."},
 	{"type-unknown", "warning", "12", incorrect, "BIG07 is not a known invoice, credit or debit type, such as RA. Review before paying."},
-	{"function-unknown", "warning", "12", incorrect, "BIG08 or BSN01 is unknown; treated as an original."},
+	{"function-unknown", "warning", "12", incorrect, "BIG08 or BSN01 is unknown, so the document is treated as an original."},
 	{"type-missing", "warning", "13", missing, "1001 is empty."},
 	{"partial-function", "warning", "12", incorrect, "The function indicates a partial document."},
 	{"date-empty", "warning", "13", missing, "DTM is empty or all zeros."},
-	{"date-format", "warning, note", "12", invalidDate, "The date format was inferred from the length of the value, or a required century is missing. A note if the date cannot be interpreted and is stored as sent."},
+	{"date-format", "warning, note", "12", invalidDate, "The date format was inferred from the length of the value, or a required century is missing. If the value cannot be interpreted and is stored as sent, this is a note."},
 	{"invalid-time", "warning", "12", invalidDate, "Invalid X12 time; the date is kept."},
 	{"issue-date-missing", "warning", "13", missing, "No document date."},
 	{"invalid-rate", "warning", "37", incorrect, "The tax rate is not a number."},
@@ -49,8 +49,8 @@ var All = []Check{
 	{"currency-mismatch", "warning", "12", notMatching, "A line, total, allowance, charge or tax is stated only in a currency other than the invoice currency."},
 	{"total-missing", "warning", "13", missing, "The invoice has neither a total with tax nor an amount due. Cancellations are exempt."},
 	{"lines-missing", "warning", "13", missing, "The despatch advice has no lines. Cancellations are exempt."},
-	{"amount-unmapped", "warning, note", "12", incorrect, "An amount or price was not mapped to a field. A warning if the field is empty as a result."},
-	{"quantity-unmapped", "warning, note", "12", incorrect, "A quantity was not mapped to a field. A warning if the line has no quantity as a result."},
+	{"amount-unmapped", "warning, note", "12", incorrect, "An amount or price was not mapped to a field. This is a warning if the field is empty as a result, and otherwise a note."},
+	{"quantity-unmapped", "warning, note", "12", incorrect, "A quantity was not mapped to a field. This is a warning if the line has no quantity as a result, and otherwise a note."},
 	{"check-skipped", "note", "13", missing, "A line amount or total could not be verified. The message names the check and the missing value."},
 	{"line-amount", "warning", "12", unbalanced, "Quantity × price ÷ basis, with or without allowances and charges, differs from the net amount."},
 	{"line-total", "warning", "12", unbalanced, "The line amounts do not add up to the stated total."},
@@ -64,10 +64,10 @@ var All = []Check{
 	{"invoice-total", "warning", "12", unbalanced, "Lines, allowances, charges and taxes do not add up to the only stated total, such as TDS01."},
 	{"payable-total", "warning", "12", unbalanced, "The amount due does not match the other totals."},
 	{"sign-mismatch", "warning", "12", combination, "An amount would be correct with the opposite sign."},
-	{"negative-total", "note, warning", "12", outOfRange, "A negative total. A warning on a credit note, where it is ambiguous."},
+	{"negative-total", "note, warning", "12", outOfRange, "The total is negative. On a credit note this is a warning, because the sign is ambiguous."},
 	{"negative-price", "warning", "12", outOfRange, "A negative price (BR-27)."},
 	{"line-repeated", "note", "26", duplicate, "Two lines differ only in their line number."},
-	{"date-implausible", "warning", "12", invalidDate, "The document is dated more than 31 days after, or 2 years before, its interchange. Also reported if a despatch, delivery or due date is more than 2 years from the document date."},
+	{"date-implausible", "warning", "12", invalidDate, "The document date is more than 31 days after the interchange date, or more than 2 years before it. This is also reported if a despatch, delivery or due date is more than 2 years from the document date."},
 	{"due-before-issue", "warning", "12", combination, "The due date precedes the document date."},
 	{"period-reversed", "warning", "12", combination, "A period ends before it begins."},
 	{"delivery-before-despatch", "warning", "12", combination, "The delivery date precedes the despatch date."},
@@ -76,8 +76,8 @@ var All = []Check{
 	{"negative-quantity", "warning", "12", outOfRange, "A despatched quantity is negative."},
 	{"line-unpacked", "note", "13", notMatching, "A line is not in any package, although other lines are."},
 	{"package-empty", "note", "13", missing, "A package is empty, although other packages contain lines."},
-	{"sscc-check-digit", "warning", "12", incorrect, "Not 18 digits, a wrong check digit, or all zeros."},
+	{"sscc-check-digit", "warning", "12", incorrect, "An SSCC does not have 18 digits, has a wrong check digit, or is all zeros."},
 	{"sscc-repeated", "warning", "26", duplicate, "An SSCC occurs twice."},
 	{"sscc-elsewhere", "note", "26", duplicate, "The SSCC also occurs in another live despatch advice from the past year."},
-	{More, "note", "", "", "Gives the number of findings omitted after the first 50 errors and 50 other findings. The first finding with each code is always listed."},
+	{More, "note", "", "", "At most 50 errors and 50 other findings are listed, and this note counts the rest. The first finding with each code is always listed."},
 }

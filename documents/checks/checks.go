@@ -1,8 +1,9 @@
-// Package checks lists the findings that a document can have and resolves a partner's policy for them.
+// Package checks lists the findings that a document can have, and determines the action that a partner's policy
+// assigns to each.
 //
-// All covers both mapping faults, such as an invalid value or a missing segment, and failed consistency checks. The
-// reference documentation is generated from it, and policies are validated against it. Package documents runs the
-// checks.
+// The list [All] covers both mapping faults, such as an invalid value or a missing segment, and failed consistency
+// checks. The reference documentation is generated from that list, and policies are validated against it. Package
+// documents runs the checks.
 package checks
 
 import "slices"
@@ -11,7 +12,7 @@ import "slices"
 const (
 	Off    = "off"    // not reported, stored or counted
 	Note   = "note"   // reported and stored with its listed severity
-	Refuse = "refuse" // rejects the message
+	Refuse = "refuse" // the message is rejected
 )
 
 // Consequences lists the actions from the mildest to the strictest.
@@ -23,7 +24,7 @@ const Default = "default"
 // Check describes one finding code.
 type Check struct {
 	Code     string
-	Severity string // error, warning or note; a list if it depends on the case
+	Severity string // error, warning or note; a list if the severity varies
 	EDIFACT  string // the code of element 0085 that CONTRL reports on rejection
 	Advice   string // the code of X12 element 647 that an 824 reports
 	Meaning  string

@@ -11,7 +11,7 @@ import (
 // because some senders use it for the goods before allowances and others for the amount due.
 var edifactD96A = Profile{
 	Name: "edifact-d96a",
-	For:  "Plain D.93A to D.99B; equals the base table",
+	For:  "Plain D.93A to D.99B; identical to the base table",
 	By:   "Those directories, without an association code",
 	says: func(syntax string, t *edi.MessageType) bool {
 		return syntax != "x12" && t.AssociationCode == "" && strings.HasPrefix(t.Release, "9")

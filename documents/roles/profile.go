@@ -18,7 +18,7 @@ type Profile struct {
 	edifact, x12 *[kinds]index
 }
 
-// Profiles lists the built-in profiles. A message uses the first that matches it.
+// Profiles lists the built-in profiles. The first profile that matches a message is used.
 var Profiles = []*Profile{
 	made(&eancom),
 	made(&en16931),

@@ -1,9 +1,9 @@
-// Package roles maps the qualifiers of business documents to roles: NAD+DP is the delivery party, for example, and
-// MOA+77 the total with tax. UN/EDIFACT and X12 leave much of this to implementation guides, so there are three
-// layers: a base table for each syntax, a Profile for each guide, and the partner's settings.
+// Package roles maps the qualifiers of business documents to roles: for example, NAD+DP is the delivery party and
+// MOA+77 is the total with tax. UN/EDIFACT and X12 leave the meaning of many qualifiers to implementation guides, so
+// there are three layers: a base table for each syntax, a Profile for each guide, and the partner's settings.
 //
-// Role names are the same for both syntaxes; Lists enumerates them. Mappers query a Guide, which does not allocate.
-// Package documents decides what a role is used for.
+// Role names are the same for both syntaxes; Lists enumerates them. Mappers look up roles through a Guide, which does
+// not allocate. Package documents decides what a role is used for.
 package roles
 
 import "github.com/edigw/edigw/edi"
@@ -34,25 +34,26 @@ type Entry struct {
 // Entries holds the entries of each kind.
 type Entries [kinds][]Entry
 
-// RankUnlessAdjusted is the rank of an amount that normally excludes the line's allowances and charges (MOA+66). It is
-// the net amount only if the line has none, or if the arithmetic shows that it includes them.
+// RankUnlessAdjusted is the rank of an amount that normally excludes the line's allowances and charges (MOA+66). Such
+// an amount is used as the net amount only if the line has no allowances or charges, or if the arithmetic shows that
+// the amount includes them.
 const RankUnlessAdjusted = 1
 
 // RankOfSettings is the rank of a partner's settings, which outrank every table.
 const RankOfSettings = 255
 
-// A Set holds a partner's profile and role settings. It is immutable and may be shared. A nil Set is Automatic without
-// settings.
+// A Set holds a partner's profile and role settings. It is immutable and may be shared. A nil Set uses the Automatic
+// profile with no settings.
 type Set struct {
 	profile *Profile      // nil: by what each message says of itself
 	own     *[kinds]index // of the settings; nil: there are none
 }
 
-// Automatic selects a profile for each message from its association code or directory, and falls back to the base
-// table.
+// Automatic is the profile name that selects a profile for each message, based on the message's association code or
+// directory. If no profile matches, the base table is used.
 const Automatic = "automatic"
 
-// Settings maps qualifiers to role names, for each kind. None removes a role.
+// Settings maps qualifiers to role names, for each kind. Mapping a qualifier to [None] removes its role.
 type Settings [kinds]map[string]string
 
 // New returns the Set for a profile, overridden by settings. ok is false if the profile does not exist.
@@ -127,7 +128,7 @@ func (s *Set) For(syntax string, t *edi.MessageType) Guide {
 	return g
 }
 
-// Role returns the role of a qualifier and its rank. The role is empty if it has none.
+// Role returns the role of a qualifier and its rank. The result is empty if the qualifier has no role.
 func (g *Guide) Role(k Kind, qualifier string) (role string, rank uint8) {
 	if g.own != nil {
 		if e := g.own[k].find(qualifier); e != nil {

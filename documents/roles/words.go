@@ -165,7 +165,7 @@ var Lists = [kinds]List{
 // None is the setting that removes a qualifier's role.
 const None = "none"
 
-// Has reports whether word is a role of the list or None.
+// Has reports whether word is either one of the list's roles or the constant None.
 func (l *List) Has(word string) bool {
 	if word == None {
 		return true

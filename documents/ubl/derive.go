@@ -20,12 +20,12 @@ func (o *out) derive() error {
 		return err
 	}
 	if o.tree != nil && o.countsAll() {
-		o.tell(LeftOut, "", "the sub-line hierarchy: the line total includes the sub-lines, so each is written as a line")
+		o.tell(LeftOut, "", "the sub-line hierarchy: the line total includes the sub-lines, so each sub-line is written as an ordinary line")
 		o.tree = nil
 	}
 	o.deriveTotals()
 	if !o.sums.payable.Valid() && o.foreignPayable() == nil {
-		return &Unfit{"it has no amount due, and none can be derived from amounts in different currencies"}
+		return &Unfit{"it has no amount due, and none can be derived because its amounts are in different currencies"}
 	}
 	return nil
 }
@@ -52,7 +52,7 @@ func (o *out) deriveLines() error {
 		switch {
 		case l.PricedQuantity().Valid() && l.Price.Valid():
 			o.nets[i] = documents.NumberOf(netOf(l).Round(2))
-			o.add(Derived, "BT-131", i, "the amount, from quantity, price, allowances and charges")
+			o.add(Derived, "BT-131", i, "the line amount, calculated from the quantity, price, allowances and charges")
 		case o.tree.detail(i):
 			o.nets[i] = documents.NumberOf(decimal.Zero)
 			o.add(Derived, "BT-131", i, "an amount of 0 for a sub-line without an amount")
@@ -98,11 +98,11 @@ func (o *out) deriveTotals() {
 	t := o.d.Totals
 	s := sums{t.Lines, t.Allowances, t.Charges, t.TaxExclusive, t.Tax, t.TaxInclusive, t.Payable}
 	if o.mixedCurrencies() { // amounts in different currencies cannot be added
-		o.tell(Missing, "BT-5", "a common currency for all amounts: each keeps its original currency, so no total is derived")
+		o.tell(Missing, "BT-5", "a common currency for all amounts: each amount keeps its original currency, so no total is derived")
 		if !s.payable.Valid() && s.inclusive.Valid() &&
 			o.foreignTotal("payable") == nil && o.foreignTotal("prepaid") == nil && o.foreignTotal("rounding") == nil {
 			s.payable = documents.NumberOf(s.inclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))
-			o.tell(Derived, "BT-115", "the amount due, from total, prepaid and rounding")
+			o.tell(Derived, "BT-115", "the amount due, calculated from the total, the prepaid amount and the rounding amount")
 		}
 		if !s.tax.Valid() && o.foreignTotal("tax") == nil {
 			s.tax = o.sumTaxes()
@@ -125,12 +125,12 @@ func (o *out) deriveTotals() {
 	}
 	if !s.exclusive.Valid() {
 		s.exclusive = documents.NumberOf(s.lines.Decimal().Sub(s.allowances.Decimal()).Add(s.charges.Decimal()))
-		o.tell(Derived, "BT-109", "the total without tax, from lines, allowances and charges")
+		o.tell(Derived, "BT-109", "the total without tax, calculated from the lines, allowances and charges")
 	}
 	if !s.tax.Valid() {
 		if sum := o.sumTaxes(); sum.Valid() {
 			s.tax = sum
-			o.tell(Derived, "BT-110", "the tax total, from its breakdown")
+			o.tell(Derived, "BT-110", "the tax total, calculated from the tax breakdown")
 		} else {
 			o.tell(Missing, "BG-23", "the tax total and breakdown")
 		}
@@ -141,7 +141,7 @@ func (o *out) deriveTotals() {
 	}
 	if !s.payable.Valid() {
 		s.payable = documents.NumberOf(s.inclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))
-		o.tell(Derived, "BT-115", "the amount due, from total, prepaid and rounding")
+		o.tell(Derived, "BT-115", "the amount due, calculated from the total, the prepaid amount and the rounding amount")
 	}
 	o.sums = s
 }

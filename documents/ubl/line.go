@@ -79,7 +79,7 @@ func (o *out) lineNo(i int) string {
 	if no := o.d.Lines[i].No; strings.TrimSpace(no) != "" {
 		return no
 	}
-	o.add(Derived, "BT-126", i, "the line number, from its position")
+	o.add(Derived, "BT-126", i, "the line number, taken from the position of the line in the document")
 	return strconv.Itoa(i + 1)
 }
 
@@ -115,7 +115,7 @@ func (o *out) orderLine(l *documents.Line, i int) {
 	line := l.OrderLine
 	if line == "" && order != "" {
 		line = notAvailable
-		o.add(Derived, "BT-132", i, "the order line, set to NA because the schema requires one with an order reference")
+		o.add(Derived, "BT-132", i, "the order line number, set to NA because the schema requires a line number in an order reference")
 	}
 	o.x.group("OrderLineReference", func() {
 		o.x.leaf("LineID", line)
@@ -131,7 +131,7 @@ func (o *out) item(l *documents.Line, rest *documents.LineDetail, i int) {
 		for _, id := range []string{l.GTIN, l.SupplierItem, l.BuyerItem} {
 			if name == "" && id != "" {
 				name = id
-				o.add(Derived, "BT-153", i, "the name of the item, from its number")
+				o.add(Derived, "BT-153", i, "the name of the item, taken from the item number")
 			}
 		}
 	}
@@ -245,7 +245,7 @@ func (o *out) grossPrice(l *documents.Line, rest *documents.LineDetail, i int) (
 			o.add(LeftOut, "BT-148", i, "the gross price: it is below the net price")
 			return documents.Number{}, documents.Number{}
 		}
-		o.add(Derived, "BT-147", i, "the price discount, from the gross and net prices")
+		o.add(Derived, "BT-147", i, "the price discount, calculated from the gross and net prices")
 	}
 	return less, gross
 }

@@ -21,7 +21,7 @@ func (o *out) allowance(a *documents.AllowanceCharge, line int) {
 		o.add(LeftOut, "BG-20", line, "an allowance or charge without an amount")
 		return
 	case derived:
-		o.add(Derived, "BT-92", line, "an allowance or charge, from its percentage and basis")
+		o.add(Derived, "BT-92", line, "the amount of an allowance or charge, calculated from its percentage and base amount")
 	}
 	code, reason := a.Code, a.Reason
 	if !a.Charge && !slices.Contains(allowanceCodes, code) || a.Charge && !chargeLike(code) {
@@ -83,7 +83,7 @@ func (o *out) taxes() {
 				continue
 			}
 			if derived {
-				o.tell(Derived, "BT-117", "the amount of a tax, from its basis and rate")
+				o.tell(Derived, "BT-117", "the amount of a tax, calculated from its taxable amount and rate")
 			}
 			x.group("TaxSubtotal", func() {
 				if !t.Basis.Valid() {
@@ -115,13 +115,13 @@ func (o *out) category(name, category string, rate documents.Number, term string
 	if category == "" && !rate.Valid() {
 		if only := o.onlyTax(); only != nil {
 			category, rate = only.Category, only.Rate
-			o.add(Derived, term, line, "the tax category and rate, from the document's only tax")
+			o.add(Derived, term, line, "the tax category and rate, taken from the only tax in the document")
 		}
 	}
 	if category == "" {
 		if rate.Sign() > 0 {
 			category = "S" // UNTDID 5305: standard rate, of which EN 16931 has any number
-			o.add(Derived, term, line, "the tax category S, from a rate above zero")
+			o.add(Derived, term, line, "the tax category, set to S because the rate is above zero")
 		} else {
 			o.add(Missing, term, line, "the tax category")
 		}

@@ -251,7 +251,7 @@ func (o *out) contact(p *documents.Party, who string) (contact *documents.Contac
 		case contact == nil:
 			contact = c
 		default:
-			o.tell(LeftOut, "", "additional contacts of the %s: EN 16931 allows one", who)
+			o.tell(LeftOut, "", "additional contacts of the %s: EN 16931 allows only one", who)
 		}
 	}
 	return contact, endpoint

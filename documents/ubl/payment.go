@@ -60,7 +60,7 @@ func (o *out) paymentCode() string {
 		case code == "":
 			code = means
 		case means != code:
-			o.tell(LeftOut, "BT-81", "additional payment means: EN 16931 allows one")
+			o.tell(LeftOut, "BT-81", "additional payment means: EN 16931 allows only one")
 		}
 	}
 	return code
@@ -85,10 +85,10 @@ func (o *out) accounts() (paid []documents.Account, debited *documents.Account) 
 	case len(paid) == 0 && len(sellers) == 0:
 	case len(paid) == 0 && o.guide == guideEN16931:
 		paid = sellers
-		o.tell(Derived, "BT-84", "the payee's account, from the seller's NAD group, as the EN 16931 binding of INVOIC specifies")
+		o.tell(Derived, "BT-84", "the payee's account, taken from the seller's NAD group, as the EN 16931 binding of INVOIC specifies")
 	case len(paid) == 0:
 		o.tell(LeftOut, "BG-17", "the seller's account: the payee is another party and has no account")
-		o.tell(Missing, "BT-84", "the payee's account: only the seller has one")
+		o.tell(Missing, "BT-84", "the payee's account: the document gives only the seller's account")
 	case len(merged(paid, sellers)) > len(paid):
 		paid = merged(paid, sellers)[:len(paid)]
 		o.tell(LeftOut, "BG-17", "the seller's account: payment goes to the payee's account")
@@ -107,11 +107,11 @@ func (o *out) accounts() (paid []documents.Account, debited *documents.Account) 
 	for i := range buyer.Accounts {
 		switch a := &buyer.Accounts[i]; {
 		case strings.TrimSpace(a.Account) == "":
-			o.tell(LeftOut, "BT-91", "the buyer's bank, given without an account")
+			o.tell(LeftOut, "BT-91", "the buyer's bank: the document gives no account for it")
 		case debited == nil:
 			debited = a
 		case a.Account != debited.Account:
-			o.tell(LeftOut, "BT-91", "an additional account of the buyer: EN 16931 allows one")
+			o.tell(LeftOut, "BT-91", "an additional account of the buyer: EN 16931 allows only one")
 		}
 	}
 	return paid, debited

@@ -46,7 +46,7 @@ func (o *out) reference(term string, roles ...string) string {
 			case number == "":
 				number = r.Number
 			case r.Number != number:
-				o.tell(LeftOut, term, "additional %s references: EN 16931 allows one", role)
+				o.tell(LeftOut, term, "additional %s references: EN 16931 allows only one", role)
 			}
 		}
 		if number != "" {
@@ -62,19 +62,19 @@ func (o *out) order() {
 	order, sales := o.d.OrderReference, o.reference("BT-14", "supplier_order")
 	if order == "" {
 		if order = o.orderOfLines(); order != "" {
-			o.tell(Derived, "BT-13", "the order reference, which all lines share")
+			o.tell(Derived, "BT-13", "the order reference, taken from the lines because they all have the same one")
 		}
 	}
 	o.ordered = order
 	for i := range o.d.Detail.References {
 		if r := &o.d.Detail.References[i]; r.Role == "order" && r.Number != "" && r.Number != order {
-			o.tell(LeftOut, "BT-13", "additional document-level order references: EN 16931 allows one; line-level ones are written")
+			o.tell(LeftOut, "BT-13", "additional document-level order references: EN 16931 allows only one; line-level order references are still written")
 		}
 	}
 	o.x.group("OrderReference", func() {
 		if order == "" && sales != "" {
 			order = notAvailable // the schema demands the buyer's number
-			o.tell(Derived, "BT-13", "the order reference, set to NA because the schema requires one with a sales order reference")
+			o.tell(Derived, "BT-13", "the purchase order reference, set to NA because the schema requires it whenever there is a sales order reference")
 		}
 		o.x.leaf("ID", order)
 		o.x.leaf("SalesOrderID", sales)
@@ -130,7 +130,7 @@ func (o *out) supporting() {
 	for i := range o.invoice.Supporting {
 		s := &o.invoice.Supporting[i]
 		if s.ID == "" {
-			o.tell(Missing, "BT-122", "the reference of a supporting document, which is left out")
+			o.tell(Missing, "BT-122", "the reference of a supporting document; that document is therefore left out")
 			continue
 		}
 		o.x.group("AdditionalDocumentReference", func() {

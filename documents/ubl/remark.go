@@ -12,10 +12,10 @@ const (
 // Remark describes a difference between a document and its UBL file.
 type Remark struct {
 	Kind  string `json:"kind"`            // Missing, Derived or LeftOut
-	Term  string `json:"term,omitempty"`  // of EN 16931: BT-131, BG-23
+	Term  string `json:"term,omitempty"`  // the EN 16931 business term or group, such as BT-131 or BG-23
 	Line  int    `json:"line,omitempty"`  // the first affected line, from 1; 0 for the document
 	Count int    `json:"count,omitempty"` // the number of affected lines
-	Text  string `json:"text"`            // a description for people
+	Text  string `json:"text"`            // a human-readable description
 }
 
 func (r Remark) String() string {
@@ -28,7 +28,7 @@ func (r Remark) String() string {
 	return r.Kind + ": " + r.Text
 }
 
-// Unfit is the error for a document that cannot be written as valid UBL. Reason explains why to an operator.
+// Unfit is the error for a document that cannot be written as valid UBL. Reason is an explanation for the operator.
 type Unfit struct{ Reason string }
 
 func (e *Unfit) Error() string { return "cannot write the document as UBL: " + e.Reason }

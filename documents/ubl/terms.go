@@ -49,7 +49,7 @@ func (o *out) dueDate() string {
 	}
 	switch due := o.d.DueDate; {
 	case due != "" && len(days) == 0 && lesser:
-		o.tell(LeftOut, "BT-9", "%s as the due date: it belongs only to a discount or penalty", due)
+		o.tell(LeftOut, "BT-9", "%s as the due date: this date applies only to a discount or penalty", due)
 		return ""
 	case due == "" || len(days) < 2 && !parts:
 		if len(days) == 1 && due != "" {
@@ -97,7 +97,7 @@ func (o *out) terms(due string) string {
 		w := &wording{out: o, term: t, due: due}
 		if said := w.words(); said != "" {
 			lines = append(lines, said)
-			o.tell(Derived, "BT-20", "the payment terms text, from the coded terms")
+			o.tell(Derived, "BT-20", "the payment terms text, generated from the coded terms")
 		}
 		w.rest()
 	}

@@ -1,10 +1,10 @@
 // Package ubl writes invoices and credit notes as UBL 2.1 (ISO/IEC 19845), following the EN 16931 binding in CEN/TS
 // 16931-3-2.
 //
-// Amounts, quantities and prices keep the digits they were sent with. A value that UBL or EN 16931 requires and the
-// document lacks, such as the line amount of an 810, is derived where possible and reported as a Remark. Every file is
-// valid against the UBL 2.1 schema; a document for which that is impossible gets no file. Conformance to the EN 16931
-// business rules depends on the sender's data.
+// Amounts, quantities and prices keep the digits they were sent with. If the document lacks a value that UBL or EN
+// 16931 requires, such as the line amount of an 810, the value is derived where possible and reported in a Remark. The
+// output is always valid against the UBL 2.1 schema; if a document cannot be expressed as valid UBL, nothing is
+// written. Conformance to the EN 16931 business rules depends on the sender's data.
 //
 // The package does not read UBL or write despatch advices.
 package ubl
@@ -22,8 +22,9 @@ const ContentType = "application/xml"
 // customization is BT-24: the core of EN 16931, without extensions.
 const customization = "urn:cen.eu:en16931:2017"
 
-// Write writes d, an invoice, credit note or debit note with its lines, to w as UBL 2.1 in UTF-8. It returns remarks
-// on missing, derived and omitted values; one remark covers all lines that it applies to.
+// Write writes d to w as UBL 2.1 in UTF-8. d must be an invoice, credit note or debit note, including its lines. Write
+// returns remarks on missing, derived and omitted values. A remark that applies to several lines is returned only
+// once.
 //
 // If d cannot be written as UBL, the error is an *Unfit and nothing was written. Any other error comes from w, and the
 // output is incomplete.
@@ -106,7 +107,7 @@ func (o *out) fit() error {
 	case d.Class != documents.ClassInvoice:
 		return &Unfit{"it is not an invoice or credit note"}
 	case d.Revision() == documents.RevisionCancel:
-		return &Unfit{"it is a cancellation, which UBL cannot express; as an invoice it would request payment again"}
+		return &Unfit{"it is a cancellation, which UBL cannot express; if written as an invoice, it would request payment again"}
 	case !known(d.TypeCode):
 		return &Unfit{fmt.Sprintf("its type %q does not identify it as an invoice or a credit note", d.TypeCode)}
 	case d.Number == "":
@@ -114,7 +115,7 @@ func (o *out) fit() error {
 	case d.IssueDate == "":
 		return &Unfit{"it has no document date"}
 	case d.Currency == "":
-		return &Unfit{"it has no currency; X12 omits CUR if the partners have agreed on one"}
+		return &Unfit{"it has no currency; X12 messages omit CUR if the partners have agreed on a currency"}
 	case len(d.Lines) == 0:
 		return &Unfit{"it has no lines"}
 	}
@@ -122,7 +123,7 @@ func (o *out) fit() error {
 		return err
 	}
 	if d.Test {
-		o.tell(LeftOut, "", "the test indicator: UBL has none, so only a note marks the document as a test")
+		o.tell(LeftOut, "", "the test indicator: UBL has no such field, so the document is marked as a test only in a note")
 	}
 	switch d.Revision() {
 	case documents.RevisionReplace:

@@ -256,5 +256,5 @@ func (w *wording) rest() {
 }
 
 func (w *wording) leave(format string, args ...any) {
-	w.tell(LeftOut, "BT-20", "from a payment term (UNTDID 4279 %q), "+format, append([]any{w.term.Type}, args...)...)
+	w.tell(LeftOut, "BT-20", "part of a payment term of type %q (UNTDID 4279): "+format, append([]any{w.term.Type}, args...)...)
 }

@@ -123,8 +123,8 @@ func TestRemarks(t *testing.T) {
 		want                []string
 	}{
 		{"what every line lacks is told once", "", "LIN++'IMD+F++:::Nail'QTY+47:2:PCE'PRI+AAA:5.00'LIN++'IMD+F++:::Nail'QTY+47:2:PCE'PRI+AAA:5.00'", []string{
-			"BT-131 derived: line 1 and 1 more: the amount, from quantity, price, allowances and charges",
-			"BT-126 derived: line 1 and 1 more: the line number, from its position",
+			"BT-131 derived: line 1 and 1 more: the line amount, calculated from the quantity, price, allowances and charges",
+			"BT-126 derived: line 1 and 1 more: the line number, taken from the position of the line in the document",
 			"BT-151 missing: line 1 and 1 more: the tax category",
 		}},
 		{"parties and references without a place are told", "RFF+AAS:T1'NAD+CA+++Carrier'RFF+ON:1'RFF+ON:2'", line, []string{
@@ -144,11 +144,11 @@ func TestRemarks(t *testing.T) {
 		{"the tax breakdown is missing", "", line + "UNS+S'MOA+176:1.90'", []string{"BG-23 missing: the tax breakdown"}},
 		{"how goods come has no place", "TOD+3++CIF'", line, []string{"left_out: delivery terms, transport and locations"}},
 		{"other amounts have no place", "", line + "UNS+S'MOA+52:1.90'", []string{"left_out: document-level amounts other than the totals"}},
-		{"an order that all lines name is the document's", "", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{"BT-13 derived: the order reference, which all lines share"}},
+		{"an order that all lines name is the document's", "", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{"BT-13 derived: the order reference, taken from the lines because they all have the same one"}},
 		{"an order without its line is told", "RFF+ON:B1'", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{
-			"BT-132 derived: line 1: the order line, set to NA because the schema requires one with an order reference",
+			"BT-132 derived: line 1: the order line number, set to NA because the schema requires a line number in an order reference",
 		}},
-		{"a sales order number without a purchase order is reported", "RFF+VN:A1'", line, []string{"BT-13 derived: the order reference, set to NA because the schema requires one with a sales order reference"}},
+		{"a sales order number without a purchase order is reported", "RFF+VN:A1'", line, []string{"BT-13 derived: the purchase order reference, set to NA because the schema requires it whenever there is a sales order reference"}},
 		{"a line keeps its batch to itself", "", line + "GIN+BX+B7'", []string{"left_out: line 1: batches, best-before and expiry dates, and serial numbers"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
