@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -129,7 +128,11 @@ func prometheus(t *testing.T, g running) (url string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, at := t.TempDir(), freeAddress(t)
+	dir := t.TempDir()
+	at, err := testkit.ReserveAddress()
+	if err != nil {
+		t.Fatal(err)
+	}
 	config := fmt.Sprintf("global: {scrape_interval: 1s, evaluation_interval: 1s}\nrule_files: [%q]\nscrape_configs:\n  - job_name: edigw\n    static_configs: [{targets: [%q]}]\n",
 		rules, strings.TrimPrefix(g.ops, "http://"))
 	if err := os.WriteFile(filepath.Join(dir, "prometheus.yml"), []byte(config), 0o600); err != nil {
@@ -139,18 +142,6 @@ func prometheus(t *testing.T, g running) (url string) {
 		"--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+at))
 	told.wait(t, "Server is ready to receive web requests", time.Minute)
 	return "http://" + at
-}
-
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := l.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return l.Addr().String()
 }
 
 // sample is one series of an answer of Prometheus.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"math/rand/v2"
 	"net"
 	"os"
 	"path/filepath"
@@ -101,16 +100,14 @@ func newSandbox(t *testing.T, url string, exportURL bool) *sandbox {
 	return s
 }
 
-// port returns the free port that replaces a documented one. It is below the ephemeral range.
+// port returns the reserved port that replaces a documented one.
 func (s *sandbox) port(shown string) string {
-	for s.ports[shown] == "" {
-		p := strconv.Itoa(20_000 + rand.IntN(12_000))
-		if ln, err := net.Listen("tcp", "127.0.0.1:"+p); err == nil {
-			s.ports[shown] = p
-			if err := ln.Close(); err != nil {
-				s.t.Fatal(err)
-			}
+	if s.ports[shown] == "" {
+		address, err := testkit.ReserveAddress()
+		if err != nil {
+			s.t.Fatal(err)
 		}
+		_, s.ports[shown], _ = strings.Cut(address, ":")
 	}
 	return s.ports[shown]
 }
