@@ -95,7 +95,8 @@ type cost struct {
 
 func newMeter(t *testing.T) *meter {
 	m := &meter{t: t}
-	config, err := pgxpool.ParseConfig(pgtest.URL(t))
+	server, _ := pgtest.Server(t) // not the shared one, because the WAL position counts the writes of every database
+	config, err := pgxpool.ParseConfig(server.URL())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,8 +114,7 @@ func newMeter(t *testing.T) *meter {
 	return m
 }
 
-// least runs each and gives the cost of the cheapest: what other tests, a
-// checkpoint or a page split cost is no delivery's.
+// least runs each function and returns the lowest cost, which excludes background writes and page splits.
 func (m *meter) least(each ...func()) cost {
 	m.t.Helper()
 	var all []cost
