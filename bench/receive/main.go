@@ -9,6 +9,7 @@
 //	go run ./bench/receive -what stalled
 //	go run ./bench/receive -what keys [-keys 10000000]
 //	go run ./bench/receive -what purge [-keys 1000000]
+//	go run ./bench/receive -what compare -against PATH
 //
 // Beside the rates it measures what a partner's storm leaves of another one's rate
 // (storm.go), and what an inbox of many keys leaves of that of an empty one
@@ -56,7 +57,8 @@ func run(ctx context.Context, args []string) error {
 	rounds := flags.Float64("rounds", fromEnv("BENCH_ROUNDS", 5), "rounds of which the medians are shown (BENCH_ROUNDS)")
 	clients := flags.String("clients", "1,8,32,128", "numbers of clients")
 	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
-	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, keys, purge")
+	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, keys, purge, compare")
+	against := flags.String("against", "", "the other edigw binary for -what compare")
 	flags.Int64Var(&b.keys, "keys", 10_000_000, "keys that stand in the inbox")
 	flags.StringVar(&b.program, "program", "", "the gateway to measure; empty: built from here")
 	if err := flags.Parse(args); errors.Is(err, flag.ErrHelp) {
@@ -85,8 +87,10 @@ func run(ctx context.Context, args []string) error {
 			err = b.manyKeys(ctx)
 		case "purge":
 			err = b.purges(ctx)
+		case "compare":
+			err = b.compare(ctx, *against)
 		default:
-			err = fmt.Errorf("-what %q: there are rates, storm, stalled, keys and purge", one)
+			err = fmt.Errorf("-what %q: expected rates, storm, stalled, keys, purge or compare", one)
 		}
 		if err != nil {
 			return err
