@@ -16,6 +16,10 @@ const (
 	maxBatchBytes = 1 << 20 // a batch closes once its items reach this size
 	minBatchShare = 16      // items that one partner may put into a batch while others are waiting
 
+	// minBacklog is the number of waiting items that justifies more than one worker. Most of the cost of a small batch is
+	// fixed, so two workers that split a short queue do less than one.
+	minBacklog = 8
+
 	// A batch that runs longer than overdue is probably waiting for a lock. A relief worker replaces its worker, so that
 	// one stuck delivery does not stall other partners. Each worker holds a connection, hence the small limit.
 	overdue = 250 * time.Millisecond
@@ -68,10 +72,18 @@ func (b *batcher[T]) do(ctx context.Context, item *batchItem[T], workers int, ma
 func (b *batcher[T]) update(workers int, process func([]T), change func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if change(); b.waiting.Len() > 0 && b.running < workers+min(b.stalled, relief) {
+	if change(); b.waiting.Len() > 0 && b.running < b.needed(workers)+min(b.stalled, relief) {
 		b.running++
 		go b.work(workers, process)
 	}
+}
+
+// needed returns the number of workers, out of limit, that the queue justifies. The caller holds b.mu.
+func (b *batcher[T]) needed(limit int) int {
+	if b.waiting.Items() < minBacklog {
+		return 1
+	}
+	return limit
 }
 
 func (b *batcher[T]) work(workers int, process func([]T)) {
@@ -90,7 +102,7 @@ func (b *batcher[T]) work(workers int, process func([]T)) {
 	}
 }
 
-// take returns the next batch. If there is none, or a relief worker has made the caller redundant, the caller must exit.
+// take returns the next batch. If there is none, or the other workers are enough, the caller must exit.
 func (b *batcher[T]) take(workers int) (items []*batchItem[T]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -99,7 +111,8 @@ func (b *batcher[T]) take(workers int) (items []*batchItem[T]) {
 	if b.waiting.Len() > 1 {
 		share = max(minBatchShare, slices.Min(slices.Collect(maps.Values(b.waiting.Lengths()))))
 	}
-	for size := int64(0); b.running <= workers+b.stalled && len(items) < maxBatchItems && size < maxBatchBytes; {
+	redundant := b.running > b.needed(workers)+b.stalled
+	for size := int64(0); !redundant && len(items) < maxBatchItems && size < maxBatchBytes; {
 		item, ok := b.waiting.Next(func(item *batchItem[T]) bool { return taken[item.partner] < share })
 		if !ok {
 			break

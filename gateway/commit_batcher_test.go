@@ -45,6 +45,32 @@ func TestBatchesAreFair(t *testing.T) {
 	}
 }
 
+func TestSecondWorkerStartsOnlyForABacklog(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var b batcher[int]
+		sizes, finish := make(chan int, minBacklog+1), make(chan struct{})
+		var wg sync.WaitGroup
+		for range 1 + minBacklog {
+			wg.Go(func() {
+				err := b.do(t.Context(), &batchItem[int]{partner: "acme"}, 2, time.Minute, func(batch []int) {
+					sizes <- len(batch)
+					<-finish
+				})
+				if err != nil {
+					t.Error(err)
+				}
+			})
+			synctest.Wait()
+		}
+		close(finish)
+		wg.Wait()
+		if got := [2]int{<-sizes, <-sizes}; got != [2]int{1, minBacklog} {
+			t.Errorf("batch sizes %v, want the first item at once and then the whole backlog", got)
+		}
+	})
+}
+
 func TestBatcherWithStuckWorkers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

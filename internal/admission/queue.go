@@ -12,6 +12,14 @@ type Queue[T comparable] struct {
 // Len returns the number of non-empty lanes.
 func (q *Queue[T]) Len() int { return len(q.order) }
 
+// Items returns the number of items in all lanes.
+func (q *Queue[T]) Items() (n int) {
+	for _, items := range q.lanes {
+		n += len(items)
+	}
+	return n
+}
+
 // Lengths returns the number of items in each non-empty lane.
 func (q *Queue[T]) Lengths() map[string]int {
 	lengths := make(map[string]int, len(q.lanes))
