@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// Content writes the signed bytes to w. Use Octets.Write for content within a message, or InMemory.
+// Content writes the signed bytes to w. Use Octets.Write for content embedded in a message, and InMemory for byte
+// slices.
 type Content func(w io.Writer) error
 
 // InMemory returns the Content that consists of the concatenated pieces.
@@ -22,7 +23,7 @@ func InMemory(pieces ...[]byte) Content {
 	}
 }
 
-// Signed is a parsed SignedData (RFC 5652 §5). It refers to the input bytes.
+// Signed is a parsed SignedData (RFC 5652 §5). It shares memory with the input.
 type Signed struct {
 	Type         Kind           // inner content type; empty if unknown
 	Content      *Octets        // nil if detached
@@ -206,7 +207,7 @@ func (s *signer) readAttributes() error {
 		switch {
 		case bytes.Equal(id, oidContentType):
 			if s.contentType != nil {
-				return r.malformed("two content types")
+				return r.malformed("duplicate content-type attribute")
 			}
 			if s.contentType, err = r.primitive(tagOID); err != nil {
 				return err
@@ -214,7 +215,7 @@ func (s *signer) readAttributes() error {
 			err = r.leave()
 		case bytes.Equal(id, oidMessageDigest):
 			if s.messageDigest != nil {
-				return r.malformed("two message digests")
+				return r.malformed("duplicate message-digest attribute")
 			}
 			var digest Octets
 			if digest, err = r.octets(tagOctetString); err != nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// MaxFindings limits the findings of Check for one message. A message with that many is unlikely to be of its declared
-// type.
+// MaxFindings is the maximum number of findings that Check returns for one message. A message with that many findings
+// is unlikely to be of its declared type.
 const MaxFindings = 100
 
 // check is the state of one pass over one message.
@@ -254,7 +254,7 @@ func (c *check) misplaced(s *edi.Segment, t tag) *segment {
 			if it.group != nil {
 				in = it.group
 			}
-			c.findIn(in, lateSegment, at, "%s is out of order: %s it must precede %s", t, c.inside(f.g), f.g.items[f.at].tag)
+			c.findIn(in, lateSegment, at, "%s is out of order: %s, it must precede %s", t, c.inside(f.g), f.g.items[f.at].tag)
 			if it.group != nil {
 				c.aside(depth, it.group)
 				return it.group.items[0].segment

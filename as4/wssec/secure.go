@@ -36,8 +36,9 @@ const (
 	partIDs     = "part-%d"   // xenc:EncryptedData, from 1
 )
 
-// Secure builds the envelope, signs eb:Messaging, the Body and every part, and encrypts every part. A nil signing or
-// encrypting skips that step. Signed parts are read twice: here and when they are sent.
+// Secure builds the envelope, signs eb:Messaging, the Body and every part, and encrypts every part. If signing or
+// encrypting is nil, the corresponding step is skipped. Signed parts are read twice: once by Secure and again when they
+// are sent.
 //
 // wsse:Security lists its children in processing order, as WSS4J expects: key, encrypted parts, signature (WSS 1.1
 // §5). The envelope is written as canonical XML.
@@ -91,7 +92,7 @@ func (o Outgoing) envelope(secured bool) (*Envelope, error) {
 	ids := map[string]bool{"": true}
 	for _, p := range o.Parts {
 		if ids[p.ContentID] {
-			return nil, fmt.Errorf("each part needs a unique Content-ID, not %q", p.ContentID)
+			return nil, fmt.Errorf("the Content-ID %q is empty or duplicated; each part needs a unique Content-ID", p.ContentID)
 		}
 		ids[p.ContentID] = true
 	}
