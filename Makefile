@@ -147,8 +147,8 @@ interop-as4: setup ## Test AS4 against phase4 (ARGS=-peers-only tests phase4 aga
 interop-cms: ## Test every CMS algorithm against Bouncy Castle
 	go run ./bench/cms -interop -peers bin/peers
 
-outgoing: setup ## Kill Kafka, a webhook receiver, a mail server and the gateways during delivery (ARGS='-events 20000')
-	go run ./bench/outgoing -dir bin/peers $(ARGS)
+outgoing: setup kafka ## Kill Kafka, a webhook receiver, a mail server and the gateways during delivery (ARGS='-events 20000')
+	go run ./bench/outgoing $(ARGS)
 
 ##@ Benchmarks
 
@@ -168,8 +168,8 @@ bench-as4: setup ## AS4 receive rate, compared with its upper bound and phase4 (
 bench-cms: ## CPU and memory to decrypt and verify 100 MB, compared with OpenSSL (ARGS='-mb 8 -rounds 1')
 	go run ./bench/cms $(ARGS)
 
-bench-outgoing: setup ## Kafka event rate relative to a bare producer, and the effect of event delivery on the receive rate
-	go run ./bench/outgoing -what rate,receive -dir bin/peers $(ARGS)
+bench-outgoing: setup kafka ## Kafka event rate relative to a bare producer, and the effect of event delivery on the receive rate
+	go run ./bench/outgoing -what rate,receive $(ARGS)
 
 bench-keys: setup ## Receive rate with 10 million stored keys relative to an empty database; needs 15 GB (ARGS='-keys 1000000')
 	go run ./bench/receive -what keys $(ARGS)
@@ -195,7 +195,7 @@ help: ## Show this list
 		 /^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # Single tools.
-chromium phive postgresql-next xmlsec:
+chromium kafka phive postgresql-next rabbitmq xmlsec:
 	@test/install $@
 checker:
 	@test/install spin
@@ -203,4 +203,4 @@ rules:
 	@test/install prometheus helm
 
 # Every target outside bin/ is a command.
-.PHONY: chromium phive postgresql-next xmlsec checker rules $(shell sed -nE 's/^([a-z0-9-]+):.*\#\# .*/\1/p' $(MAKEFILE_LIST))
+.PHONY: chromium kafka phive postgresql-next rabbitmq xmlsec checker rules $(shell sed -nE 's/^([a-z0-9-]+):.*\#\# .*/\1/p' $(MAKEFILE_LIST))
