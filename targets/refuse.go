@@ -57,6 +57,8 @@ func (g *Guard) RefuseSpec(s *outbox.Spec) error {
 				return fault("kafka.brokers["+strconv.Itoa(i+1)+"]", err)
 			}
 		}
+	case s.RabbitMQ != nil:
+		return fault(g.RefuseRabbitMQ(&s.RabbitMQ.RabbitMQBroker))
 	case s.Mail != nil:
 		return fault("mail.server", g.refuseServer(s.Mail.Server))
 	}

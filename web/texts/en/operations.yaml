@@ -168,7 +168,7 @@ outbox.mark: Mark as delivered
 outbox.mark.why: How do you know it arrived?
 outbox.more: "More than {0} waiting"
 outbox.next: Next attempt
-outbox.no_subscriptions: There are no subscriptions. An administrator can add a webhook, email or Kafka subscription with “edigw subscriptions apply”.
+outbox.no_subscriptions: There are no subscriptions. An administrator can add a webhook, email, Kafka or RabbitMQ subscription with “edigw subscriptions apply”.
 outbox.repeat: Send again
 outbox.repeat.why: How do you know it did not arrive?
 outbox.resolved.done: Marked as delivered.
@@ -203,6 +203,8 @@ subscription.done.resume: Resumed.
 subscription.event: Event
 subscription.events: Events
 subscription.kafka: "Kafka topic {0}"
+subscription.rabbitmq_queue: "RabbitMQ queue {0}"
+subscription.rabbitmq_exchange: "RabbitMQ exchange {0}"
 subscription.last: Last sent
 subscription.mail: "Mail to {0}"
 subscription.name: Subscription
