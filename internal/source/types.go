@@ -8,13 +8,15 @@ import (
 
 // Blocks holds the type-specific settings of a source. Exactly one field is set.
 type Blocks struct {
-	Kafka *KafkaSpec `json:"kafka,omitempty" yaml:"kafka,omitempty"`
+	Kafka    *KafkaSpec    `json:"kafka,omitempty" yaml:"kafka,omitempty"`
+	RabbitMQ *RabbitMQSpec `json:"rabbitmq,omitempty" yaml:"rabbitmq,omitempty"`
 }
 
 // types lists the source types.
 func (b *Blocks) types() []sourceType {
 	return []sourceType{
 		{"kafka", b.Kafka != nil, b.Kafka},
+		{"rabbitmq", b.RabbitMQ != nil, b.RabbitMQ},
 	}
 }
 
