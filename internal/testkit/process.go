@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"syscall"
 )
 
 // Process is a child process. On Linux it is killed when its parent ends.
@@ -22,7 +23,11 @@ func StartProcess(cmd *exec.Cmd, log string) (*Process, error) {
 		return nil, err
 	}
 	defer func() { _ = out.Close() }() // only the child writes to it
-	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = out, out, killWithParent()
+	cmd.Stdout, cmd.Stderr = out, out
+	if cmd.SysProcAttr == nil {
+		cmd.SysProcAttr = &syscall.SysProcAttr{}
+	}
+	killWithParent(cmd.SysProcAttr)
 	started := make(chan error)
 	go func() {
 		runtime.LockOSThread() // Linux sends Pdeathsig when the forking thread ends

@@ -5,4 +5,4 @@ package testkit
 import "syscall"
 
 // killWithParent does nothing, because only Linux has Pdeathsig.
-func killWithParent() *syscall.SysProcAttr { return nil }
+func killWithParent(*syscall.SysProcAttr) {}
