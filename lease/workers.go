@@ -19,25 +19,24 @@ type Workers struct {
 	Poll   time.Duration // polling interval if Wake is not called; 0 means one second
 	Log    *slog.Logger
 
-	turns turns
-	blind atomic.Bool // what is due could not be asked the last time: told once, not by each worker each second
-	wake  chan struct{}
-	stop  chan struct{} // closed: nothing more is taken
-	ended sync.WaitGroup
-	ctx   context.Context
-	abort context.CancelCauseFunc
+	turns       turns
+	pollFailing atomic.Bool // so that a polling error is logged once, not by every worker on every poll
+	wake        chan struct{}
+	group       *periodic.Group // stopping it ends polling
+	ctx         context.Context // of the running jobs, which outlast polling during a shutdown
+	abort       context.CancelCauseFunc
 }
 
 const (
 	defaultTerm = 30 * time.Second
 	defaultPoll = time.Second
-	returnTime  = 5 * time.Second // for giving a piece back when the process stops
+	returnTime  = 5 * time.Second // timeout for releasing a lease at shutdown
 )
 
 // ErrLost reports that a lease expired and another worker took the job.
 var ErrLost = errors.New("the lease was lost")
 
-// errStopping ends what is being done when the process may wait no longer.
+// errStopping cancels the running jobs when the shutdown timeout expires.
 var errStopping = errors.New("the process is shutting down")
 
 // Start starts the workers.
@@ -48,10 +47,10 @@ func (w *Workers) Start() {
 	if w.Poll == 0 {
 		w.Poll = defaultPoll
 	}
-	w.wake, w.stop = make(chan struct{}, 1), make(chan struct{})
+	w.wake, w.group = make(chan struct{}, 1), periodic.NewGroup(context.Background())
 	w.ctx, w.abort = context.WithCancelCause(context.Background())
 	for range w.Count {
-		w.ended.Go(w.run)
+		w.group.Go(w.run)
 	}
 }
 
@@ -66,59 +65,30 @@ func (w *Workers) Wake() {
 // Stop stops taking jobs and waits for the running ones to finish. If ctx ends first, the running jobs are cancelled
 // and their leases are released.
 func (w *Workers) Stop(ctx context.Context) {
-	if w.stop == nil {
+	if w.group == nil {
 		return
 	}
-	close(w.stop)
-	done := make(chan struct{})
-	go func() {
-		w.ended.Wait()
-		close(done)
-	}()
-	select {
-	case <-done:
-	case <-ctx.Done():
-		w.abort(errStopping)
-		<-done
-	}
-	w.abort(nil)
+	defer w.abort(nil)
+	defer context.AfterFunc(ctx, func() { w.abort(errStopping) })()
+	w.group.Stop()
 }
 
-func (w *Workers) run() {
-	for {
-		if w.stopped() {
-			return
+// run is one worker. It runs due jobs until polling is cancelled.
+func (w *Workers) run(polling context.Context) {
+	periodic.Poll(polling, w.Poll, w.wake, func(woken bool) {
+		if woken {
+			w.turns.forget()
 		}
-		piece, partner := w.take()
-		if piece == nil {
-			if !w.wait() {
-				return
-			}
-			continue
+		for piece, partner := w.take(polling); piece != nil; piece, partner = w.take(polling) {
+			w.do(piece)
+			w.turns.done(partner, false)
 		}
-		w.do(piece)
-		w.turns.done(partner, false)
-	}
+	})
 }
 
-// wait until something may be due; false: no more.
-func (w *Workers) wait() bool {
-	t := time.NewTimer(w.Poll)
-	defer t.Stop()
-	select {
-	case <-w.stop:
-		return false
-	case <-t.C:
-	case <-w.wake:
-		w.turns.forget()
-	}
-	return true
-}
-
-// take takes a piece of the partner whose turn it is; nil where nothing can be
-// taken. It asks once what is due: a piece may be due and yet be nobody's to take,
-// while a transaction that ends it lasts beyond its lease.
-func (w *Workers) take() (Piece, string) {
+// take leases a job of the next partner in turn, or returns nil if there is none. It polls at most once, because a job
+// can be due and yet impossible to lease while the transaction that completes it outlasts its lease.
+func (w *Workers) take(polling context.Context) (Piece, string) {
 	ask := w.Source.Due
 	once := func(ctx context.Context) ([]string, error) {
 		began := time.Now()
@@ -126,16 +96,16 @@ func (w *Workers) take() (Piece, string) {
 		ask = func(context.Context) ([]string, error) { return nil, nil }
 		if err == nil {
 			w.turns.took(time.Since(began))
-			if w.blind.Swap(false) {
+			if w.pollFailing.Swap(false) {
 				w.Log.Info("polling for due jobs has recovered", "work", w.Source.Name)
 			}
 		}
 		return due, err
 	}
-	for !w.stopped() {
+	for polling.Err() == nil {
 		partner, err := w.turns.next(w.ctx, w.Poll, once)
 		if err != nil {
-			if !w.blind.Swap(true) {
+			if !w.pollFailing.Swap(true) {
 				w.Log.Error("polling for due jobs failed", "work", w.Source.Name, "err", err)
 			}
 			return nil, ""
@@ -156,16 +126,7 @@ func (w *Workers) take() (Piece, string) {
 	return nil, ""
 }
 
-func (w *Workers) stopped() bool {
-	select {
-	case <-w.stop:
-		return true
-	default:
-		return w.ctx.Err() != nil
-	}
-}
-
-// do does a piece, renewing its lease meanwhile.
+// do runs a job and renews its lease meanwhile.
 func (w *Workers) do(p Piece) {
 	ctx, cancel := context.WithCancelCause(w.ctx)
 	var renewing sync.WaitGroup
@@ -187,8 +148,8 @@ func (w *Workers) do(p Piece) {
 	}
 }
 
-// renew makes the lease last until ctx ends. Where that fails the work goes on:
-// whether the lease was kept is asked again when it ends.
+// renew extends the lease until ctx ends. If a renewal fails, the job continues, because the lease is checked again
+// when the job completes.
 func (w *Workers) renew(ctx context.Context, p Piece, cancel context.CancelCauseFunc) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()

@@ -1,5 +1,5 @@
-// Package periodic runs and stops background jobs. [Run] and [RunDelayed] repeat a job at a fixed interval, and a
-// [Group] starts goroutines and waits for them at shutdown.
+// Package periodic runs and stops background jobs. [Run] and [RunDelayed] repeat a job at a fixed interval, [Poll]
+// also runs it on demand, and a [Group] starts goroutines and waits for them at shutdown.
 package periodic
 
 import (
@@ -35,6 +35,21 @@ func repeat(ctx context.Context, interval time.Duration, job func(), immediately
 			return
 		}
 		job()
+	}
+}
+
+// Poll calls job immediately, and again whenever wake receives or the job has been idle for interval. It tells job
+// whether wake was the cause. It returns when ctx is done and job has returned.
+func Poll(ctx context.Context, interval time.Duration, wake <-chan struct{}, job func(woken bool)) {
+	for woken := false; ctx.Err() == nil; {
+		job(woken)
+		select {
+		case <-ctx.Done():
+		case <-time.After(interval):
+			woken = false
+		case <-wake:
+			woken = true
+		}
 	}
 }
 

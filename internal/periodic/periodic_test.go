@@ -2,6 +2,7 @@ package periodic_test
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -38,6 +39,22 @@ func TestSchedule(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestPollRunsOnWakeAndAfterIdling(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		defer cancel()
+		wake := make(chan struct{})
+		time.AfterFunc(4*time.Second, func() { wake <- struct{}{} })
+		start := time.Now()
+		var got []string
+		periodic.Poll(ctx, 10*time.Second, wake, func(woken bool) { got = append(got, fmt.Sprint(time.Since(start), woken)) })
+		if want := []string{"0s false", "4s true", "14s false"}; !slices.Equal(got, want) {
+			t.Errorf("calls %q, want %q", got, want)
+		}
+	})
 }
 
 func TestGroupOutlivesItsParentAndStopWaits(t *testing.T) {

@@ -40,7 +40,7 @@ func TestLongRetentionGetsPartitions(t *testing.T) {
 	now := time.Now()
 	p := &partners.Partner{Connected: now.Add(-100 * day), Retention: partners.Retention{Payloads: 3650 * day, Acknowledgements: 90 * day}}
 	far.prepare(t.Context(), []*partners.Partner{p})
-	far.create(t.Context(), <-far.changed, func(p *partners.Partner) time.Time { return p.Connected })
+	far.create(t.Context(), *far.latest.Load(), func(p *partners.Partner) time.Time { return p.Connected })
 	for _, c := range []struct {
 		what, table string
 		came        time.Time

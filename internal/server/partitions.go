@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -22,11 +23,12 @@ type partitionPlanner struct {
 	pool    *pgxpool.Pool
 	now     func() time.Time
 	log     *slog.Logger
-	changed chan []*partners.Partner // the latest settings that run has not yet seen
+	latest  atomic.Pointer[[]*partners.Partner]
+	changed chan struct{}
 }
 
 func newPartitionPlanner(pool *pgxpool.Pool, now func() time.Time, log *slog.Logger) *partitionPlanner {
-	return &partitionPlanner{pool, now, log, make(chan []*partners.Partner, 1)}
+	return &partitionPlanner{pool: pool, now: now, log: log, changed: make(chan struct{}, 1)}
 }
 
 // partitionTimeout bounds how long new settings, which may revoke a token, wait for their partitions.
@@ -37,26 +39,21 @@ func (f *partitionPlanner) prepare(ctx context.Context, list []*partners.Partner
 	ctx, cancel := context.WithTimeout(ctx, partitionTimeout)
 	defer cancel()
 	f.create(ctx, list, func(*partners.Partner) time.Time { return f.now() })
+	f.latest.Store(&list)
 	select {
-	case <-f.changed:
+	case f.changed <- struct{}{}:
 	default:
 	}
-	f.changed <- list
 }
 
 // run creates the partitions that existing rows move to when retention grows, and those needed as time passes, until
 // ctx is cancelled.
 func (f *partitionPlanner) run(ctx context.Context) {
-	var list []*partners.Partner
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case list = <-f.changed:
-		case <-time.After(maintenanceInterval):
+	periodic.Poll(ctx, maintenanceInterval, f.changed, func(bool) {
+		if list := f.latest.Load(); list != nil {
+			f.create(ctx, *list, func(p *partners.Partner) time.Time { return p.Connected })
 		}
-		f.create(ctx, list, func(p *partners.Partner) time.Time { return p.Connected })
-	}
+	})
 }
 
 // create creates the partitions for rows received between since and one month from now.
