@@ -465,7 +465,7 @@ func (m *invoic) finish() {
 	m.settleDue()
 	d.LineCount = len(d.Lines)
 	d.Issuer = m.issuer("issuer", "supplier")
-	m.adoptCorrespondents() // after the issuer, which is part of the business key and must not depend on it
+	m.adoptCorrespondents() // after the issuer, which is part of the document key and must not depend on it
 	d.Supplier = m.invoiceSupplier()
 	d.Buyer = m.short("buyer", "invoicee")
 	m.exempt()

@@ -185,7 +185,7 @@ func (c *importBatch) key(r *pendingRow) *dedup.Key {
 	return k
 }
 
-// write claims the inbox keys, then the business keys. A dry run only looks them up.
+// write claims the inbox keys, then the document keys. A dry run only looks them up.
 func (c *importBatch) write(ctx context.Context, tx pgx.Tx, dry bool) error {
 	var claim, look pgx.Batch
 	if !dry && len(c.keys) > 0 {
@@ -231,7 +231,7 @@ func (c *importBatch) compareStoredKeys(b *pgx.Batch) {
 	})
 }
 
-// dropExistingDocumentKeys removes the business keys that already exist from c.byGuard.
+// dropExistingDocumentKeys removes the document keys that already exist from c.byGuard.
 func (c *importBatch) dropExistingDocumentKeys(b *pgx.Batch) {
 	if len(c.guards) > 0 {
 		dedup.QueueKnownGuards(b, c.guards, func(r dedup.GuardRef) { delete(c.byGuard, r) })

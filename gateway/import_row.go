@@ -99,7 +99,7 @@ type ImportFault struct {
 	Detail string `json:"detail"`
 }
 
-// importEntry is a parsed row: an inbox key, or the business keys of a document.
+// importEntry is a parsed row: an inbox key, or the document keys of a document.
 type importEntry struct {
 	kind    dedup.Kind // 0 for a document
 	key     dedup.Ref
@@ -300,7 +300,7 @@ func (k *importEntry) transport(row *ImportRow, p *partners.Partner) error {
 
 var importTransports = []string{"as2", "as4", "http"}
 
-// document builds the business keys of a document: one if the row names the issuer, otherwise one for each form in
+// document builds the document keys of a document: one if the row names the issuer, otherwise one for each form in
 // which a document can identify the partner.
 func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 	f := documents.Former{Class: row.Class, TypeCode: row.Type, Number: row.Number}

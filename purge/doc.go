@@ -1,7 +1,7 @@
 // Package purge deletes data whose retention period has expired.
 //
 // A run has five steps, each made of short transactions. It moves rows that are in the wrong partition after a
-// retention change. It deletes expired inbox keys with their dependent rows, then business keys, then documents.
+// retention change. It deletes expired inbox keys with their dependent rows, then document keys, then documents.
 // Finally it drops expired monthly partitions of payloads, evidence, acknowledgements, deliveries and events, after
 // moving out any rows that must be kept. The SQL is in the packages that own the tables. This package decides what may
 // be deleted, based on the retention periods currently in force; a row's purge date determines only when the row is

@@ -13,7 +13,7 @@ const (
 	InForce     = "window_in_force" // the retention period was extended, or a reduction is still in its grace period
 	OpenDrift   = "open_drift"
 	Undelivered = "undelivered_acknowledgement"
-	KeyStands   = "key_stands" // a business key is never purged before its inbox key
+	KeyStands   = "key_stands" // a document key is never purged before its inbox key
 )
 
 // When what stays is looked at again, in days.
