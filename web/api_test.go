@@ -319,22 +319,22 @@ func TestParametersAreStrict(t *testing.T) {
 	for _, c := range []struct{ query, problem, detail string }{
 		{"partnr=acme", "unknown-parameter", `unknown parameter "partnr"; valid parameters are: partner, message_id, transport, verdict, outcome, document, reference, sha256, acknowledgement, after, before, cursor, limit`},
 		{"partner=", "bad-parameter", `parameter "partner" is empty; omit it or give it a value`},
-		{"partner=a&partner=b", "bad-parameter", `parameter "partner" is given 2 times; give it once`},
+		{"partner=a&partner=b", "bad-parameter", `parameter "partner" appears 2 times; specify it only once`},
 		{"verdict=second", "bad-parameter", `parameter "verdict" must be one of first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, refused, not "second"`},
 		{"after=yesterday", "bad-parameter", `parameter "after" must be a time like 2026-11-28T09:14:00Z, not "yesterday"`},
 		{"limit=501", "bad-parameter", `parameter "limit" must be a number from 1 to 500, not "501"`},
 		{"limit=0", "bad-parameter", `parameter "limit" must be a number from 1 to 500, not "0"`},
 		{"cursor=%25", "bad-parameter", `parameter "cursor" is not a valid cursor: use "next" from the previous page, or omit it`},
-		{"cursor=YQ", "bad-parameter", "parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it"},
-		{"cursor=0w", "bad-parameter", "parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it"}, // a byte that is no UTF-8
-		{"cursor=AA", "bad-parameter", "parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it"}, // a NUL
+		{"cursor=YQ", "bad-parameter", "parameter \"cursor\" is not valid for this list: use \"next\" from the previous page, or omit it"},
+		{"cursor=0w", "bad-parameter", "parameter \"cursor\" is not valid for this list: use \"next\" from the previous page, or omit it"}, // a byte that is no UTF-8
+		{"cursor=AA", "bad-parameter", "parameter \"cursor\" is not valid for this list: use \"next\" from the previous page, or omit it"}, // a NUL
 		{"partner=%00", "bad-parameter", `parameter "partner" is not valid text`},
 		{"a;b", "bad-parameter", "invalid query string: invalid semicolon separator in query"},
 	} {
 		t.Run(c.query, func(t *testing.T) {
 			a := r.ask(r.tokens[accounts.Viewer], http.MethodGet, "/messages?"+c.query, "")
 			want := http.StatusBadRequest
-			if strings.Contains(c.detail, "is not a cursor of this list") {
+			if strings.Contains(c.detail, "is not valid for this list") {
 				want = http.StatusUnprocessableEntity // it is as described
 			}
 			if p := a.problem(t); a.status != want || p.Type != c.problem || p.Detail != c.detail {

@@ -146,7 +146,7 @@ func TestReviewOfSeveralPayloads(t *testing.T) {
 	form := r.open(path)
 	r.shows(form, `"badge">Formatting`, "more serious")
 	r.shows(r.send(form, path+"/decide", "decision", "keep_original", "digest", hexOf(sha(dearer))), `"badge">Business content`, "What this will do", "!Accept such")
-	r.shows(r.send(answer{}, "/drift/several", "decision", "keep_original", "pick", strings.TrimPrefix(path, "/drift/")+"."+hexOf(sha(folded))), "review it on its own")
+	r.shows(r.send(answer{}, "/drift/several", "decision", "keep_original", "pick", strings.TrimPrefix(path, "/drift/")+"."+hexOf(sha(folded))), "review it separately")
 
 	preview := r.send(form, path+"/decide", "decision", "keep_original", "payloads", "2")
 	r.decide(path, "keep_original", "digest", hexOf(sha(folded)))

@@ -60,7 +60,7 @@ func TestValuesAreAuditedOrWithheld(t *testing.T) {
 		}
 	}
 
-	if a := r.ask(token, "GET", drift, ""); !strings.Contains(a.body, "requires the right to view payloads") {
+	if a := r.ask(token, "GET", drift, ""); !strings.Contains(a.body, "requires permission to view payloads") {
 		t.Errorf("an administrator is not told what is lacking: %s", a.body)
 	}
 	if _, err := r.pool.Exec(t.Context(), `delete from payload where payload_id = (select payload_id from inbox where message_id = $1)`, keyOf1); err != nil {

@@ -5,10 +5,10 @@ info:
   summary: Manage partners, and inspect messages, documents and drift.
   description: >-
     The API is served on the operations listener under /api/v1. Every endpoint requires a bearer token, except those
-    that return this OpenAPI document and the document schema. x-role gives the minimum role for an endpoint:
-    viewer, consumer, operator, approver or admin. Each role includes the permissions of the roles before it. Lists
-    are paginated; "next", if present, is the cursor of the next page. Unknown parameters are rejected. Errors are
-    returned as application/problem+json (RFC 9457).
+    that return this OpenAPI document and the document schema. x-role gives the minimum role for an endpoint: viewer,
+    consumer, operator, approver or admin. Each role includes the permissions of the roles before it. Lists are
+    paginated. If a response has a "next" field, its value is the cursor for the next page. Unknown parameters are
+    rejected. Errors are returned as application/problem+json (RFC 9457).
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -306,7 +306,7 @@ paths:
     get:
       operationId: listOrganisationRevisions
       summary: List an organisation's configuration revisions, newest first
-      description: Returns 404 for an organisation that has not changed since revisions were introduced.
+      description: Returns 404 if no revisions have been recorded for the organisation.
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/cursor"}
@@ -434,8 +434,8 @@ paths:
         - name: verdict
           in: query
           description: >-
-            Filter by how the delivery was classified in comparison with earlier deliveries. The value refused means
-            that the delivery failed verification
+            Filter by how the delivery was classified, for example as a duplicate. The value "refused" means that the
+            delivery failed verification
           schema: {enum: [first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, refused]}
         - name: outcome
           in: query
@@ -579,8 +579,8 @@ paths:
         - name: seq
           in: query
           description: >-
-            The index of the interchange in the delivery. The partner's first journal entry at or after this index
-            is returned
+            The index of the interchange in the delivery. If the partner has no journal entry at this index, its next
+            entry in the delivery is returned
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
@@ -608,7 +608,7 @@ paths:
         - name: with
           in: query
           description: >-
-            Set to header to prepend the request's MIME headers, so that openssl and other tools can verify and
+            Set to "header" to prepend the request's MIME headers, so that OpenSSL and other tools can verify and
             decrypt the download
           schema: {enum: [header]}
       responses:
@@ -685,7 +685,7 @@ paths:
         - {$ref: "#/components/parameters/messageID"}
         - name: state
           in: query
-          description: Filter by state. The value undecided matches open, in_review and awaiting_approval
+          description: Filter by state. The value "undecided" matches "open", "in_review" and "awaiting_approval"
           schema: {enum: [undecided, open, in_review, awaiting_approval, resolved, auto_resolved]}
         - name: kind
           in: query
@@ -701,7 +701,7 @@ paths:
           schema: {type: string, minLength: 1}
         - name: not_proposed_by
           in: query
-          description: Omit alerts with a pending proposal by this user
+          description: Omit alerts for which this user has proposed a decision that is awaiting approval
           schema: {type: string, minLength: 1}
         - name: alert_id
           in: query
@@ -743,7 +743,7 @@ paths:
         - name: interchange
           in: query
           description: >-
-            The position of the interchange to compare among those that differ, starting at 1. Defaults to the first
+            Selects which of the differing interchanges to compare. They are numbered from 1, and the default is 1
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
@@ -1034,7 +1034,7 @@ paths:
       parameters:
         - name: since
           in: query
-          description: Check messages acknowledged since this time; by default, since each restore point
+          description: Check messages acknowledged since this time. By default, the check starts at each restore point
           schema: {type: string, format: date-time}
       responses:
         "200":
@@ -1337,7 +1337,7 @@ paths:
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page of events. Use next to continue, even if the page is empty
+          description: A page of events. Use the "next" cursor to continue, even if the page is empty
           content:
             application/json:
               schema: {$ref: "#/components/schemas/EventPage"}
@@ -1373,7 +1373,7 @@ paths:
           schema: {type: string, enum: [active, paused, held, failing]}
         - name: partner
           in: query
-          description: Only subscriptions to this partner's events
+          description: Return only subscriptions to this partner's events
           schema: {type: string, minLength: 1}
         - name: type
           in: query
@@ -1462,7 +1462,7 @@ paths:
         - {$ref: "#/components/parameters/limit"}
       responses:
         "200":
-          description: A page, newest event first
+          description: A page of events, newest first
           content:
             application/json:
               schema: {$ref: "#/components/schemas/AsidePage"}
@@ -1591,7 +1591,7 @@ paths:
   /deadletters/discard:
     post:
       operationId: discardDeadLetters
-      summary: Discard dead letters, giving a reason
+      summary: Discard dead letters and record the reason
       x-role: operator
       requestBody:
         required: true
@@ -1693,8 +1693,8 @@ paths:
         - name: format
           in: query
           description: >-
-            The export format. jsonl (the default) has one document per line, as described by
-            /schemas/document.json. csv has a header row (RFC 4180, UTF-8). ubl is a zip file that contains a UBL
+            The export format. "jsonl" (the default) has one document per line, as described by
+            /schemas/document.json. "csv" has a header row (RFC 4180, UTF-8). "ubl" is a zip file that contains a UBL
             2.1 file for each invoice, and a manifest.jsonl file that lists the data that could not be represented
             in UBL
           schema: {enum: [jsonl, csv, ubl]}
@@ -1705,14 +1705,15 @@ paths:
         - name: cells
           in: query
           description: >-
-            How CSV values are escaped. guarded (the default) inserts an apostrophe before text that a spreadsheet
-            would treat as a formula, both at the start of a value and wherever a spreadsheet might split the value
+            How CSV values are escaped. With "guarded" (the default), an apostrophe is inserted before text that a
+            spreadsheet would treat as a formula. This applies at the start of a value and wherever a spreadsheet
+            might split the value
           schema: {enum: [guarded, as-sent]}
         - name: include_tests
           in: query
           description: >-
-            Also export test documents, which are omitted by default. In JSON, their test field is true. In CSV,
-            their state is test. In UBL, they contain a note and are placed in the test/ folder.
+            Also export test documents, which are omitted by default. In JSON, their test field is true. In CSV, their
+            state is "test". In UBL, they contain a note and are placed in the test/ folder.
           schema: {enum: ["true"]}
         - name: after
           in: query
@@ -1756,8 +1757,8 @@ paths:
       operationId: reportDocument
       summary: Report the ERP status of a document
       description: >-
-        Once a document is reported as posted or paid, a drift decision cannot replace or cancel it unless it is
-        later reported as refused. The same status can be reported more than once.
+        A drift decision cannot replace or cancel a document that has been reported as "posted" or "paid", unless the
+        document is later reported as "refused". The same status can be reported more than once.
       x-role: consumer
       requestBody:
         required: true
@@ -1993,7 +1994,7 @@ paths:
     post:
       operationId: createUserLink
       summary: Create a link for a user to set their console password
-      description: The link is valid for one day and one use, and replaces any earlier link.
+      description: The link expires after one day and can be used only once. It replaces any earlier link.
       x-role: admin
       responses:
         "201":
@@ -2252,7 +2253,7 @@ components:
     cursor:
       name: cursor
       in: query
-      description: "\"next\" from the previous page"
+      description: "The value of \"next\" from the previous page"
       schema: {type: string, minLength: 1, pattern: "^[A-Za-z0-9_-]+$"}
     limit:
       name: limit
@@ -2341,7 +2342,7 @@ components:
       additionalProperties: false
       required: [row, detail]
       properties:
-        row: {type: integer, description: "Data row, counted from 1 after the header"}
+        row: {type: integer, description: "The row number, where 1 is the first row after the header"}
         column: {type: string}
         detail: {type: string, description: The error and how to fix it}
     ImportRows:
@@ -2414,7 +2415,7 @@ components:
       required: [last_try_refused, silent, open_gaps]
       properties:
         last_delivery_at: {type: string, format: date-time, description: The time of the partner's latest journal entry}
-        last_try_refused: {type: boolean, description: "Whether the latest request that claimed to be from this partner, authenticated or not, was refused or rejected"}
+        last_try_refused: {type: boolean, description: "Whether the latest request from this partner was refused or rejected. Unauthenticated requests that claim to be from the partner are included"}
         silent: {type: boolean}
         open_gaps: {type: integer}
         certificates_end_at: {type: string, format: date-time, description: The earliest time at which the partner will have no valid certificate for one of its certificate purposes}
@@ -2422,7 +2423,7 @@ components:
         strangers: {type: array, description: Rejected requests that could not be matched to any partner. Omitted when listing partners, items: {$ref: "#/components/schemas/TurnedAway"}}
     TurnedAway:
       type: object
-      description: Requests rejected without a receipt by this gateway process since the process started
+      description: Requests that this gateway process has rejected without a receipt since it started
       additionalProperties: false
       required: [transport, reason, count, last_at, remote]
       properties:
@@ -2461,7 +2462,7 @@ components:
       properties:
         token_id: {$ref: "#/components/schemas/UUID"}
         label: {type: string}
-        declared: {type: boolean, description: Declared in the partner's YAML}
+        declared: {type: boolean, description: Whether the token is declared in the partner's YAML}
         created_at: {$ref: "#/components/schemas/Time"}
         expires_at: {$ref: "#/components/schemas/Time"}
         revoked_at: {$ref: "#/components/schemas/Time"}
@@ -2544,10 +2545,10 @@ components:
             signatures: {type: array, items: {type: string}}
             rsa_bits: {type: integer, description: Minimum size of an RSA signing key}
             token: {enum: [bst, pkipath, ski, issuer-serial], description: How the gateway's signatures reference the signing certificate}
-            encrypted: {type: boolean, description: Payload parts must be encrypted}
+            encrypted: {type: boolean, description: Whether payload parts must be encrypted}
             mpc: {type: string}
             sha1: {type: boolean, description: SHA-1 signatures are accepted}
-            cbc: {type: boolean, description: CBC encryption is accepted}
+            cbc: {type: boolean, description: Whether CBC encryption is accepted}
             errors: {enum: [signal, fault], description: "How errors are returned: as an error signal only, or with a SOAP Fault"}
             we_send:
               type: object
@@ -2615,7 +2616,7 @@ components:
             ta1: {type: string}
             receipt_action: {type: integer}
             acceptance: {type: string}
-            refusing: {type: array, items: {type: string}, description: The codes of the document findings that are configured to cause a message to be rejected}
+            refusing: {type: array, items: {type: string}, description: The codes of the document findings that cause a message to be rejected}
         limits:
           type: object
           additionalProperties: false
@@ -2639,9 +2640,9 @@ components:
             mdn_hosts: {type: array, items: {type: string}, description: Hosts allowed as asynchronous MDN destinations}
             old_algorithms: {type: array, items: {type: string}, description: Accepted legacy algorithms}
             rsa_bits: {type: integer, description: Minimum size of an RSA signing key}
-            expired_certificates_accepted: {type: boolean, description: Signatures made with an expired partner certificate are accepted}
+            expired_certificates_accepted: {type: boolean, description: Whether signatures made with an expired partner certificate are accepted}
             compressed_mic: {enum: [entity, body, compressed], description: "The data over which the MIC of a compressed, unsigned message is computed"}
-            rsa_pss: {type: boolean, description: The gateway's RSA keys sign MDNs and messages with RSASSA-PSS}
+            rsa_pss: {type: boolean, description: Whether the gateway uses RSASSA-PSS when it signs MDNs and messages with an RSA key}
             mic: {enum: [signature, requested], description: Whether the MIC of a signed message uses the signature's algorithm or the requested one}
             mdn_digest: {enum: [requested, sha256, sha384, sha512, sha1], description: Digest algorithm of MDN signatures}
             we_send:
@@ -2664,8 +2665,8 @@ components:
       additionalProperties: false
       properties:
         payload: {type: string, pattern: "^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$", description: The payload in base64}
-        message_id: {type: string, description: The Idempotency-Key to test with}
-        certificate: {type: string, description: "PEM, or DER in base64"}
+        message_id: {type: string, description: The Idempotency-Key value to use in the test}
+        certificate: {type: string, description: "The certificate in PEM format or as base64-encoded DER"}
     Tried:
       type: object
       additionalProperties: false
@@ -2716,7 +2717,7 @@ components:
                 disposition: {type: string, description: MDN disposition}
                 mdn_signed: {type: boolean}
                 errors: {type: array, items: {type: string}, description: MDN error fields}
-                sound: {type: boolean, description: The MDN is positive and its MIC matches}
+                sound: {type: boolean, description: Whether the MDN is positive and its MIC matches}
                 failure: {type: string}
     RevisionPage:
       type: object
@@ -2813,7 +2814,7 @@ components:
               event_id: {$ref: "#/components/schemas/UUID"}
               type: {type: string}
               at: {$ref: "#/components/schemas/Time"}
-        omitted: {type: boolean, description: Later events were omitted}
+        omitted: {type: boolean, description: Whether later events were omitted}
     Outline:
       type: object
       additionalProperties: false
@@ -2839,7 +2840,7 @@ components:
               name: {type: string}
               text:
                 type: array
-                description: The raw text, split into fragments. Fragments that a finding refers to are marked
+                description: The raw text, split into fragments. A fragment is marked if a finding refers to it
                 items: {type: object, required: [text], properties: {text: {type: string}, marked: {type: boolean}}}
               values:
                 type: array
@@ -2891,7 +2892,7 @@ components:
         documents: {type: array, items: {$ref: "#/components/schemas/DocumentItem"}}
         documents_continued: {type: string}
         sent_acknowledgements: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: The functional acknowledgements for this message that are delivered separately from the response}
-        answers: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: "The outgoing acknowledgements that this interchange responds to, if it is a response"}
+        answers: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: "If this interchange is a response, the outgoing acknowledgements to which it responds"}
     Variant:
       type: object
       additionalProperties: false
@@ -2928,7 +2929,7 @@ components:
             next_try: {type: string, format: date-time}
             running: {type: boolean, description: "Whether a worker is running the job. If true, next_try is the time when the worker's lease expires"}
             failures: {type: integer}
-            passing: {type: integer, description: "Consecutive transient failures, which do not count as attempts"}
+            passing: {type: integer, description: "The number of consecutive transient failures. These do not count as attempts"}
             failure: {type: string, description: The latest error}
         acknowledgement:
           type: object
@@ -3109,7 +3110,7 @@ components:
         paused_at: {type: string, format: date-time}
         paused_by: {type: string}
         reason: {type: string}
-        failure: {type: string, description: The reason why its destination is unusable}
+        failure: {type: string, description: The reason why the subscription's destination is unusable}
         created_at: {type: string, format: date-time}
         changed_at: {type: string, format: date-time}
         streams:
@@ -3190,7 +3191,7 @@ components:
             properties:
               series: {type: string, description: "The interchange key with # in place of the number"}
               test: {type: boolean}
-              counts: {type: boolean, description: The references are sequential}
+              counts: {type: boolean, description: Whether the references are sequential}
               last: {type: string, description: The highest reference}
               step: {type: integer}
               numbers: {type: integer, description: The number of references received}
@@ -3314,12 +3315,12 @@ components:
             critical: {type: integer}
             assigned: {type: integer, description: The number of alerts assigned to the authenticated user}
             to_approve: {type: integer, description: "The number of decisions proposed by other users, if the authenticated user has permission to approve them"}
-        dead_letters: {type: integer, description: Keys with a dead letter}
+        dead_letters: {type: integer, description: The number of keys that have a dead letter}
         undelivered_acknowledgements: {type: integer}
         stuck_effects: {type: integer}
         events_set_aside: {type: integer}
         failing_streams: {type: integer, description: "The number of event streams whose next event could not be delivered, plus the number of unusable destinations"}
-        gaps: {type: integer, description: "Open gaps, excluding test interchanges"}
+        gaps: {type: integer, description: "The number of open gaps, excluding gaps in test interchanges"}
         certificates:
           type: array
           description: Certificates that expire within 30 days and have no replacement
@@ -3354,7 +3355,7 @@ components:
             required: [from, outcomes, duplicates]
             properties:
               from: {type: string, format: date-time}
-              outcomes: {type: object, additionalProperties: {type: integer}, description: The number of interchanges with each outcome. The outcome refused means that verification failed}
+              outcomes: {type: object, additionalProperties: {type: integer}, description: The number of interchanges with each outcome. The outcome "refused" means that verification failed}
               duplicates: {type: integer, description: The number of interchanges in this hour that were duplicates}
         hours_complete: {type: boolean, description: False while earlier hours are still being counted}
         checks:
@@ -3396,7 +3397,7 @@ components:
       additionalProperties: false
       required: [held, waiting]
       properties:
-        held: {type: boolean, description: Outbound delivery is on hold}
+        held: {type: boolean, description: Whether outbound delivery is on hold}
         held_since: {type: string, format: date-time}
         held_by: {type: string, description: The user who placed the hold; absent if the gateway placed it automatically}
         reason: {type: string}
@@ -3413,7 +3414,7 @@ components:
               target: {type: string, description: "The destination, such as folder, if this is a backlog of delivery tasks"}
               subscription: {type: string, description: "The subscription name, if this is a backlog of events"}
               count: {type: integer}
-              more: {type: boolean, description: "Whether counting stopped at a limit, so the backlog may be larger than count"}
+              more: {type: boolean, description: "Whether counting stopped at a limit. If true, the backlog may be larger than the count field indicates"}
               oldest_seconds: {type: number}
               paused: {type: boolean, description: Whether the subscription is paused. Resuming outbound delivery does not resume a paused subscription}
     Recovery:
@@ -3450,12 +3451,11 @@ components:
         since: {type: string, format: date-time, description: Start of the checked interval; absent if nothing was checked}
         until: {type: string, format: date-time}
         log_begins: {type: string, format: date-time, description: The time when the receipt log begins. Acknowledgements sent before this time cannot be checked}
-        log_off: {type: boolean, description: The receipt log is disabled}
+        log_off: {type: boolean, description: Whether the receipt log is disabled}
         holes:
           type: array
           description: >-
-            Intervals for which the receipt log is incomplete. Messages from these intervals may be missing without
-            being listed
+            Intervals for which the receipt log is incomplete. Messages lost during these intervals might not be listed
           items:
             type: object
             additionalProperties: false
@@ -3516,10 +3516,10 @@ components:
         paused_at: {type: string, format: date-time}
         paused_by: {type: string}
         paused_for: {type: string, description: Reason for the pause}
-        clock_jumped_from: {type: string, format: date-time, description: The time from which the database clock jumped; present until the jump is confirmed}
+        clock_jumped_from: {type: string, format: date-time, description: The time on the database clock before it jumped; present until the jump is confirmed}
         clock_jumped_to: {type: string, format: date-time}
-        oldest_due: {type: string, format: date-time, description: Purge date of the oldest expired key}
-        refuses: {type: boolean, description: The purge is blocked until an operator acts; see last_run or clock_jumped_from}
+        oldest_due: {type: string, format: date-time, description: The time when the oldest expired key became due for purging}
+        refuses: {type: boolean, description: Whether the purge is blocked until an operator intervenes; see last_run or clock_jumped_from}
         last_success_at: {type: string, format: date-time, description: End of the latest complete run}
         last_run: {$ref: "#/components/schemas/PurgeRun"}
     PurgeRun:
@@ -3534,9 +3534,9 @@ components:
           type: string
           enum: [running, done, refused, failed, stopped]
           description: >-
-            The state of the run. refused means that nothing was purged; the reason field explains why. stopped
-            means that the run was interrupted by a pause, a shutdown, the end of the purge hours or a crash; the
-            next run continues where it stopped.
+            The state of the run. "refused" means that nothing was purged; the reason field explains why. "stopped"
+            means that the run was interrupted by a pause, a shutdown, the end of the purge hours or a crash; the next
+            run continues where it stopped.
         node: {type: string, description: The process that ran the purge}
         started_by: {type: string, description: The user who started the run; absent for a scheduled run}
         resumes: {type: string, format: uuid, description: The interrupted run that this one continues}
@@ -3684,7 +3684,7 @@ components:
       additionalProperties: false
       required: [note]
       properties:
-        note: {type: string, minLength: 1, description: The reason why outbound delivery can be resumed}
+        note: {type: string, minLength: 1, description: An explanation of why it is safe to resume outbound delivery}
     EffectResolution:
       type: object
       additionalProperties: false
@@ -3692,7 +3692,7 @@ components:
       properties:
         partner: {type: string}
         event_id: {$ref: "#/components/schemas/UUID"}
-        target: {type: string, description: "The destination of the delivery task. Optional when resending an acknowledgement or MDN, because these have only one destination. They can be resent in any state"}
+        target: {type: string, description: "The destination of the delivery task. Optional when resending an acknowledgement or MDN, because these have only one destination. Acknowledgements and MDNs can be resent in any state"}
         as: {enum: [done, repeat]}
         note: {type: string, minLength: 1, description: How the result was verified}
     AuditPage:
@@ -3795,7 +3795,7 @@ components:
           properties:
             differing: {type: integer}
             same: {type: integer}
-            compared: {type: integer, description: "The position of the compared interchange among those that differ, starting at 1, or 0 if none differ"}
+            compared: {type: integer, description: "Indicates which of the differing interchanges was compared. They are numbered from 1; 0 means that none differ"}
             original: {$ref: "#/components/schemas/ByteRange"}
             later: {$ref: "#/components/schemas/ByteRange"}
     ByteRange:
@@ -3847,7 +3847,7 @@ components:
         payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: The digest of the payload that the decision applies to. Required if the decision posts a payload and several payloads are undecided}
         payloads: {type: integer, minimum: 1, maximum: 2147483647, description: "The number of undecided payloads that you reviewed. If this matches the current number and payload_sha256 is omitted, the decision applies to all undecided payloads. Allowed only for decisions that do not post any documents"}
         reason: {enum: [sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault, other]}
-        note: {type: string, description: Required if reason is other}
+        note: {type: string, description: Required if reason is "other"}
         dry_run: {type: boolean, description: Return the result without changing anything}
         basis: {type: string, description: The basis value returned by a dry run. The decision is rejected if the state has changed since that dry run}
     Ruling:
@@ -4171,7 +4171,7 @@ components:
         lines: {type: array, items: {$ref: "#/components/schemas/Line"}}
         packages: {type: array, items: {$ref: "#/components/schemas/Package"}}
         detail: {type: object, description: "Parties, references, dates, texts and other data without a dedicated field"}
-        segments: {type: array, description: The segments of a document type that has no mapping}
+        segments: {type: array, description: The document's segments if there is no mapping for its type}
         message_id: {type: string, description: The key of the interchange that contained the document}
         epoch: {type: integer}
         message_sha256: {$ref: "#/components/schemas/SHA256"}
@@ -4251,12 +4251,12 @@ components:
         disabled_at: {$ref: "#/components/schemas/Time"}
         tokens: {type: integer, minimum: 0, description: Number of valid tokens}
         payloads: {$ref: "#/components/schemas/PayloadRight"}
-        has_password: {type: boolean, description: The user can sign in to the console}
+        has_password: {type: boolean, description: Whether the user can sign in to the console}
     PayloadRight:
       type: string
       enum: [by_role, granted, withheld]
       description: >-
-        Whether the user may view payloads. With by_role, access is allowed if the user is an operator or has a
+        Whether the user may view payloads. With "by_role", access is allowed if the user is an operator or has a
         higher role
     UserPage:
       type: object

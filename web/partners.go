@@ -196,7 +196,7 @@ func (c *call) madeOn() (*int64, error) {
 // toldMoved says what came between, where that is the error.
 func toldMoved(err error) error {
 	if moved := (*partners.MovedError)(nil); errors.As(err, &moved) {
-		p := &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + err.Error() + "; read it again and repeat the change"}
+		p := &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + err.Error() + "; fetch the current version and try again"}
 		for _, m := range moved.Since {
 			m.Fields = withoutDigests(m.Fields)
 			p.Faults = append(p.Faults, fault{Key: m.Kind + " " + m.ID, Detail: m.String()})

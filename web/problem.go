@@ -100,7 +100,7 @@ func asProblem(err error) *problem {
 	case errors.As(err, &row):
 		return &problem{Status: http.StatusConflict, Type: "not-the-next-row", Detail: row.Error(), RowsDone: &row.Rows}
 	case errors.Is(err, gateway.ErrBusy):
-		return &problem{Status: http.StatusConflict, Type: "busy", Detail: "a copy of the message is being received, or another decision on it is in progress; try again"}
+		return &problem{Status: http.StatusConflict, Type: "busy", Detail: "a copy of the message is being received, or another decision on the message is in progress; try again"}
 	case errors.As(err, &faults):
 		p := &problem{Status: http.StatusUnprocessableEntity, Type: "invalid-configuration", Detail: "nothing was changed: " + faults.Error()}
 		for _, f := range faults {

@@ -74,7 +74,7 @@ func parseQuery(path, raw string, known []Parameter) (query, error) {
 		case i < 0:
 			return q, unknownParameter(name, known)
 		case len(sent) > 1:
-			return q, badParameter("parameter %q is given %d times; give it once", name, len(sent))
+			return q, badParameter("parameter %q appears %d times; specify it only once", name, len(sent))
 		case sent[0] == "":
 			return q, badParameter("parameter %q is empty; omit it or give it a value", name)
 		}
@@ -190,7 +190,7 @@ func unfitParameter(format string, args ...any) error {
 
 // badCursor refuses one that looks like a cursor and is none of this list's.
 func badCursor() error {
-	return unfitParameter("parameter \"cursor\" is not a cursor of this list: use \"next\" from the previous page, or omit it")
+	return unfitParameter("parameter \"cursor\" is not valid for this list: use \"next\" from the previous page, or omit it")
 }
 
 // mark begins the cursors of a list: one that another list gave would be a place in

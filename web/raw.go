@@ -163,7 +163,7 @@ func chosen(k *dedup.Key, digest []byte) (*dedup.Variant, error) {
 		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("%s has no payload with that digest", k.ID)}
 	}
 	if v.Payload.ID == uuid.Nil {
-		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this key; request the individual interchanges of the delivery instead"}
+		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this key; request each interchange in the delivery separately"}
 	}
 	return v, nil
 }

@@ -209,7 +209,7 @@ func (c *call) resendEvents() error {
 			return outbox.ResendAll(name, a.Partner, &n), nil
 		}
 		if a.Partner == "" {
-			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "give both partner and event_id, or omit both to resend all parked events"}
+			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "specify both partner and event_id, or omit both to resend all parked events"}
 		}
 		return outbox.Resend(name, a.Partner, a.Event), nil
 	})
@@ -218,7 +218,7 @@ func (c *call) resendEvents() error {
 func (c *call) dismissEvent() error {
 	return c.onSubscription("event.dismissed", func(name string, a askedOfSubscription) (outbox.Change, error) {
 		if a.Event == uuid.Nil || a.Partner == "" || strings.TrimSpace(a.Reason) == "" {
-			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "partner, event_id and reason are required, because a dismissed event is never sent"}
+			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "partner, event_id and reason are required to dismiss an event"}
 		}
 		return outbox.Dismiss(name, a.Partner, a.Event), nil
 	})
@@ -235,7 +235,7 @@ func subscriptionProblem(err error) error {
 		return &problem{Status: http.StatusUnprocessableEntity, Type: "invalid-configuration", Detail: wrong.Error(), Faults: []fault{{Key: wrong.Key, Detail: wrong.Text}}}
 	}
 	if moved, ok := errors.AsType[*outbox.MovedError](err); ok {
-		return &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + moved.Error() + "; read it again and repeat the change"}
+		return &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + moved.Error() + "; fetch the current version and try again"}
 	}
 	for _, e := range []error{outbox.ErrNoSubscription, outbox.ErrNoSuchEvent, outbox.ErrNotSetAside} {
 		if errors.Is(err, e) {

@@ -52,7 +52,7 @@ func Advise(ic *edi.Interchange, a edi.Advice) (kind string, advice []byte, err 
 func advised(ic *edi.Interchange, a edi.Advice) (groups []int, err error) {
 	for _, m := range a.Messages {
 		if m.Index < 0 || m.Index >= len(ic.Messages) || ic.Messages[m.Index].Group < 0 {
-			return nil, errors.New("824 names a transaction set that is not in the interchange")
+			return nil, errors.New("the 824 refers to a transaction set that is not in the interchange")
 		}
 		groups = append(groups, int(ic.Messages[m.Index].Group))
 	}

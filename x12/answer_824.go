@@ -40,7 +40,7 @@ func (r *answering) application(b *edi.Body) {
 		}
 	}
 	if len(r.Answer.Judgements) == 0 {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "824 has no OTI, so its subject is unknown")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "the 824 has no OTI segment, so it does not identify the data that it refers to")
 	}
 	for i := range r.Answer.Judgements {
 		if j := &r.Answer.Judgements[i]; j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
@@ -92,7 +92,7 @@ func (r *answering) oti(s edi.Segment) {
 		r.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(1, 1), "unknown acknowledgement code %q (OTI01)", brief(j.Action))
 	}
 	if j.Level == edi.LevelDocument && len(j.Documents) == 0 && j.Reference == "" {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(3, 1), "OTI has neither a reference (OTI03) nor a transaction set (OTI09), so its subject is unknown")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(3, 1), "OTI has neither a reference (OTI03) nor a transaction set (OTI09), so the document cannot be identified")
 	}
 	r.Judge(j, s.Location(0, 0))
 }

@@ -27,7 +27,7 @@ func (r *answering) functional(b *edi.Body) {
 			r.ak3(s, list(guide, "720", "620"))
 		case "AK4", "IK4":
 			if r.place.Segment == 0 && r.place.Tag == "" {
-				r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s does not follow %s3, so its segment is unknown", s.Tag(), s.Tag()[:2])
+				r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s does not follow %s3, so the segment it refers to cannot be identified", s.Tag(), s.Tag()[:2])
 			}
 			r.object(edi.Objection{List: list(guide, "723", "621"), Code: trim(s.Get(3, 1)), Place: r.position(s, 1, r.place), Loop: r.loop,
 				Element: trim(s.Get(2, 1)), Value: s.Get(4, 1), Reported: s.Location(3, 1)})
@@ -42,7 +42,7 @@ func (r *answering) functional(b *edi.Body) {
 		}
 	}
 	if r.groupAt < 0 {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "%s has no AK1, so its subject is unknown", r.Answer.Kind)
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "%s has no AK1, so the acknowledged group cannot be identified", r.Answer.Kind)
 		return
 	}
 	r.endAnswered(b.Segment(b.Len() - 1))
@@ -73,13 +73,13 @@ func context(s edi.Segment) string {
 // ak1 begins the answer to a group: GS01, GS06 and, from 005010 on, GS08.
 func (r *answering) ak1(s edi.Segment) {
 	if r.groupAt >= 0 {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "duplicate AK1: a %s acknowledges one group", r.Answer.Kind)
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "duplicate AK1: a %s can acknowledge only one group", r.Answer.Kind)
 		r.endAnswered(s)
 	}
 	r.group = &edi.AnsweredGroup{FunctionalID: trim(s.Get(1, 1)), Reference: trim(s.Get(2, 1)), Version: trim(s.Get(3, 1)),
 		Sender: r.around.Recipient, Recipient: r.around.Sender, Included: -1, Received: -1, Accepted: -1}
 	if r.group.Reference == "" {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(2, 1), "AK1 has no group control number (AK102), so its subject is unknown")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(2, 1), "AK1 has no group control number (AK102), so the acknowledged group cannot be identified")
 	}
 	r.groupAt, r.ended, r.open = len(r.Answer.Judgements), false, false
 	r.Judge(edi.Judgement{Level: edi.LevelGroup, Interchange: r.subject, Group: r.group}, s.Location(0, 0))
@@ -88,7 +88,7 @@ func (r *answering) ak1(s edi.Segment) {
 // ak2 begins the answer to a transaction set: ST01, ST02 and, from 005010 on, ST03.
 func (r *answering) ak2(s edi.Segment) {
 	if r.groupAt < 0 {
-		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "AK2 precedes AK1, so its group is unknown")
+		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "AK2 precedes AK1, so the acknowledged group cannot be identified")
 	}
 	r.open, r.place, r.loop = true, edi.Location{}, ""
 	version := trim(s.Get(3, 1))
@@ -98,14 +98,14 @@ func (r *answering) ak2(s edi.Segment) {
 	r.Judge(edi.Judgement{Level: edi.LevelMessage, Interchange: r.subject, Group: r.group, Reference: trim(s.Get(2, 1)),
 		Type: r.messageType(trim(s.Get(1, 1)), version)}, s.Location(0, 0))
 	if trim(s.Get(2, 1)) == "" {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(2, 1), "AK2 has no control number (AK202), so its transaction set is unknown")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(2, 1), "AK2 has no control number (AK202), so the acknowledged transaction set cannot be identified")
 	}
 }
 
 // ak3 tells a segment of our set. It has one code, in old versions up to five.
 func (r *answering) ak3(s edi.Segment, list string) {
 	if !r.open {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s does not follow AK2, so its transaction set is unknown", s.Tag())
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s does not follow AK2, so the transaction set it refers to cannot be identified", s.Tag())
 	}
 	n := whole(trim(s.Get(2, 1)))
 	if n < 1 {
@@ -127,7 +127,7 @@ func (r *answering) codes(s edi.Segment, from, to int, o edi.Objection) {
 
 func (r *answering) ak5(s edi.Segment, list string) {
 	if !r.open {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s does not follow AK2, so its transaction set is unknown", s.Tag())
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "%s does not follow AK2, so the transaction set it refers to cannot be identified", s.Tag())
 		return
 	}
 	if r.open = false; r.Last() == nil {

@@ -23,7 +23,7 @@ func ta1Answer(ic *edi.Interchange, s edi.Segment) *edi.Answer {
 		a.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(4, 1), "unknown acknowledgement code %q (TA104): expected A, E or R", brief(j.Action))
 	}
 	if j.Interchange.ControlReference == "" {
-		a.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(1, 1), "TA1 has no control number (TA101), so its subject is unknown")
+		a.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(1, 1), "TA1 has no control number (TA101), so the acknowledged interchange cannot be identified")
 	}
 	a.Judge(j, a.Answer.Location)
 	note := trim(s.Get(5, 1))
@@ -34,7 +34,7 @@ func ta1Answer(ic *edi.Interchange, s edi.Segment) *edi.Answer {
 	case j.Acceptance == edi.Accepted && note != "" && note != "000":
 		a.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "TA1 accepts the interchange (TA104 = A), but reports an error (TA105 = %s)", brief(note))
 	case note == "000" && (j.Acceptance == edi.Rejected || j.Acceptance == edi.AcceptedWithErrors):
-		a.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "TA1 indicates an error (TA104 = %s), but reports none (TA105 = 000)", j.Action)
+		a.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "TA1 indicates an error (TA104 = %s), but its note code means no error (TA105 = 000)", j.Action)
 	}
 	return &a.Answer
 }

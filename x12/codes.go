@@ -94,7 +94,7 @@ var segmentErrors = map[string]string{ // 720
 }
 
 var elementErrors = map[string]string{ // 723
-	"1": "mandatory but missing", "2": "another element requires it", "3": "too many elements", "4": "too short", "5": "too long", "6": "invalid character",
+	"1": "mandatory but missing", "2": "required by another element", "3": "too many elements", "4": "too short", "5": "too long", "6": "invalid character",
 	"7": "invalid code", "8": "invalid date", "9": "invalid time", "10": "excluded by another element", "12": "too many repetitions", "13": "too many components",
 	"16": "separators at the end of a composite",
 	"I6": "code not used by the guide", "I9": "required by the guide but missing", "I10": "not used by the guide", "I11": "too few repetitions for the guide",

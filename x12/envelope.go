@@ -99,7 +99,7 @@ func (s *scan) isaValues(h *isa, at func(int) edi.Location) {
 		s.Report(-1, edi.SeverityError, "isa-version-unsupported", "017", at(12), "unsupported control version %q (ISA12): expected 00200 to 00801", edi.Clip([]byte(version)))
 	case version >= "00402" && ic.Delimiters.Repetition == 0:
 		s.Report(-1, edi.SeverityWarning, "repetition-separator-unusable", "026", at(11),
-			"%q (ISA11) is not a usable repetition separator for control version %s; no element is read as repeated", h.value(11), version)
+			"%q (ISA11) is not a usable repetition separator for control version %s; elements are not split into repetitions", h.value(11), version)
 	}
 	if v := h.value(13); !edi.Digits(v) || len(v) > 9 {
 		s.Report(-1, edi.SeverityError, "isa-control-number-invalid", "018", at(13), "control number %q (ISA13) is not nine digits", edi.Clip([]byte(v)))
@@ -190,7 +190,7 @@ func (s *scan) iea(seg *edi.Segment) {
 	}
 	// QUIRK: an interchange of TA1 alone has no group, and some count the TA1.
 	if n == 0 && s.answers > 0 && trim(seg.Get(1, 1)) == "1" {
-		report(edi.SeverityNote, "iea-count-mismatch", "", 1, "IEA01 counts the TA1, which is not a group")
+		report(edi.SeverityNote, "iea-count-mismatch", "", 1, "the group count (IEA01) includes the TA1, which is not a group")
 	} else {
 		s.count(seg, 1, n, "iea-count-mismatch", "021", "IEA01", "groups", "the interchange", report)
 	}

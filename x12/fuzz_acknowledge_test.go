@@ -91,7 +91,7 @@ func FuzzAdvise(f *testing.F) {
 		}
 		_, advice, err := x12.Advise(ic, a)
 		if advice == nil || err != nil {
-			if len(ic.Groups) > 0 && !strings.Contains(err.Error(), "does not fit into ISA") {
+			if len(ic.Groups) > 0 && !strings.Contains(err.Error(), "is too long for ISA") {
 				t.Fatalf("no advice: %v", err)
 			}
 			return

@@ -43,7 +43,7 @@ func (r Reader) readISA(b []byte) (h isa, d edi.Delimiters, fault *edi.Error) {
 			"element separator %q is wrong", len(b), d.Element)
 	}
 	if at := bytes.IndexAny(b[:behind], "\r\n"); at >= 0 && d.Element != b[at] {
-		return h, d, refuse("022", 0, "ISA contains a line break and cannot be restored; send the file without line wrapping")
+		return h, d, refuse("022", 0, "ISA contains a line break that cannot be removed safely; send the file without line wrapping")
 	}
 	if behind >= len(b) {
 		return h, d, refuse("027", 16, "ISA ends before its component separator (ISA16)")

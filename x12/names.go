@@ -89,7 +89,7 @@ var elementNames = map[string][]string{
 	"N3":  {"street", "street, line 2"},
 	"N4":  {"city", "state", "postcode", "country"},
 	"ITD": {"terms type", "reference date", "discount per cent", "discount due date", "discount days", "net due date", "net days", "discount amount",
-		"deferred due date", "deferred amount", "per cent of the invoice", "description", "day of the month"},
+		"deferred due date", "deferred amount", "percentage of the invoice", "description", "day of the month"},
 	"DTM": {"date type", "date", "time", "zone", "date format", "period"},
 	"FOB": {"freight payment method", "place type", "place", "terms type", "terms"},
 	"PID": {"format", "characteristic", "agency", "description code", "description"},

@@ -84,7 +84,7 @@ func (w *Writer) isa() error {
 		e.Prepared.Format("060102"), e.Prepared.Format("1504"), standards, e.Version, fmt.Sprintf("%09s", e.Reference), flag(e.AckRequested), usage(e.Test)} {
 		pad := isaWidths[i] - utf8.RuneCountInString(v)
 		if pad < 0 {
-			return fmt.Errorf("%q does not fit into ISA%02d, which has %d characters", v, i, isaWidths[i])
+			return fmt.Errorf("%q is too long for ISA%02d, which is limited to %d characters", v, i, isaWidths[i])
 		}
 		pad = max(0, isaWidths[i]-len(v)) // in bytes: by them its separators are looked for
 		if i == 11 {

@@ -109,7 +109,7 @@ func TestDriftFourEyes(t *testing.T) {
 		t.Fatalf("%d documents before the approval", n)
 	}
 	second.pressOn("gy")
-	second.sees("Approved and applied", "another payload that needs a decision", "Hafenweg", "has taken the original's place")
+	second.sees("Approved and applied", "another payload that needs a decision", "Hafenweg", "has replaced the original")
 	if n := s.count(`select count(*) from document, drift_alert where decided_by = 'ada' and approved_by = 'emil' and decided_note = 'in writing'`); n != 2 {
 		t.Errorf("%d documents after it", n)
 	}
@@ -178,7 +178,7 @@ func TestDriftSeveralAtOnceAndARule(t *testing.T) {
 	b.open(page)
 	b.follow("#alike")
 	b.submit("#several", "decision", "keep_original", "reason", "other")
-	b.sees("needs a note", "One decision for 3 drifts")
+	b.sees("add a note to explain", "One decision for 3 drifts")
 	b.submit("#several", "note", "their system stamps every retry")
 	b.sees("The decision applies to 3 of 3")
 

@@ -125,7 +125,7 @@ func steersOutbox(b *browser, far *farEnd) {
 	b.sees("On hold", "ada: The ERP is being restored")
 	b.look("outbox")
 	b.errand("tbody details:last-child", "They confirmed it by phone")
-	b.sees("Marked as delivered", "Nothing is in this state")
+	b.sees("Marked as delivered", "There are no items in this state")
 	b.errand("#sending", "The ERP is back")
 	b.lacks("On hold")
 

@@ -15,7 +15,7 @@ func peopleTour(t *testing.T) {
 	b, setup := s.browser(), s.setup
 	b.open("/")
 	b.submit("main form", "person", "admin", "password", "admin")
-	b.sees("The name or the password is wrong")
+	b.sees("The name or password is incorrect")
 	b.click("summary")
 	b.look("sign-in")
 

@@ -105,5 +105,5 @@ func retentionTour(t *testing.T) {
 	b.open("/partners/muster-kaffee/retention")
 	b.submit("#windows", "dedup_window", "", "documents.invoice", "", "legal_hold", "true")
 	b.submit("#confirm")
-	b.sees("are recognised. 400 days Default", "their lines. Forever Default", "A legal hold is in force")
+	b.sees("original message arrives. 400 days Default", "their lines. Forever Default", "A legal hold is in force")
 }

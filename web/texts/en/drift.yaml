@@ -54,16 +54,16 @@ drift.told.received: The partner received a positive receipt.
 drift.to_list: Back to the list
 drift.skip: Next drift
 drift.no_next: No other drift in this list is waiting for you.
-drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new one.
-drift.outdated: Another payload has taken the original's place since this drift was opened. The comparison still uses the original payload.
-drift.setting: "This drift keeps recurring. You may need this setting for the partner:"
+drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new payload.
+drift.outdated: Another payload has replaced the original since this drift was opened. The comparison still uses the original payload.
+drift.setting: "This drift occurs repeatedly. Consider using this setting for the partner:"
 drift.several_payloads: "{0} different payloads arrived after the original (still undecided: {1}). The comparison and the decision apply to the payload selected below."
 
 drift.comparison: Comparison
 drift.interchanges: "There are several interchanges: {0} with differences, {1} unchanged."
 drift.interchanges_differing: Interchanges with differences
 drift.interchange: "{0} of {1}"
-drift.no_counterpart: Nothing to compare with.
+drift.no_counterpart: There is nothing to compare with.
 drift.view.side: Side by side
 drift.view.unified: Unified
 drift.view.raw: Raw bytes
@@ -91,7 +91,7 @@ drift.counts: "Segments: {0} changed, {1} added, {2} removed, {3} unchanged."
 drift.equal_messages.one: One other message is the same in both payloads.
 drift.equal_messages.other: "{0} other messages are the same in both payloads."
 drift.same_documents: The documents themselves are the same in both payloads.
-drift.withheld: Only the locations of the changes are shown. To see values, ask an administrator for the right to view payloads.
+drift.withheld: Only the locations of the changes are shown. To see values, ask an administrator for permission to view payloads.
 drift.cut: The comparison is too long to show in full, so its last part shows only changes to amounts, bank accounts and the payee. To see everything, download both payloads from the “Raw bytes” view and compare them with “edigw diff”.
 drift.raw_cut: Only the beginning is shown. Download the payload to see the rest.
 drift.download: Download ({0})
@@ -156,7 +156,7 @@ drift.decision.reject: Reject the payload
 drift.means.interchange.keep_original: The new payload is not processed.
 drift.means.interchange.replace: The new payload replaces the original.
 drift.means.interchange.process_as_new: Both payloads are processed. Choose this if the reference was reused.
-drift.means.interchange.complete: Adds the documents that were missing from the original.
+drift.means.interchange.complete: The documents that were missing from the original are added.
 drift.means.interchange.reject_and_notify: The original is kept. The preview shows who is notified.
 drift.means.document.keep_original: The new document is not posted.
 drift.means.document.replace: The new document becomes the next revision.
@@ -176,7 +176,7 @@ drift.reason.our_fault: Gateway failure
 drift.reason.other: Other, explained in the note
 drift.note_optional: Note for colleagues (optional)
 drift.for_all: Apply to all {0} undecided payloads
-drift.for_all_hint: Available only when keeping the original or rejecting.
+drift.for_all_hint: Available only if you keep the original or reject the new payloads.
 drift.preview: Preview the effect
 drift.alike: Decide {0} similar drifts together
 drift.will: What this will do
@@ -203,10 +203,10 @@ drift.effect.notices.other: "{0} rejection notices are recorded."
 drift.effect.advices.one: The partner is notified by APERAK or 824.
 drift.effect.advices.other: "{0} APERAK or 824 messages are sent."
 drift.effect.no_advice: The partner is not notified automatically. Contact the partner yourself, unless a subscription forwards rejection notices.
-drift.effect.untold: No subscription forwards the rejection to this partner, so contact them yourself.
+drift.effect.untold: No subscription forwards the rejection to this partner, so contact the partner yourself.
 drift.effect.subscribed: "The rejection notice is sent to these subscriptions: {0}. If none of them reaches the partner, contact the partner yourself."
 drift.effect.state.resolved: The drift is closed. This cannot be undone.
-drift.effect.state.awaiting_approval: An invoice is affected, so nothing happens until a second person approves.
+drift.effect.state.awaiting_approval: An invoice is affected, so nothing happens until a second person approves the decision.
 drift.effect.state.open: The drift stays open because it has other undecided payloads.
 drift.effect.state.in_review: The drift stays in review because it has other undecided payloads.
 
@@ -236,8 +236,8 @@ drift.several.count: The decision applies to {0} of {1}
 drift.several.confirm.one: Decide 1 drift
 drift.several.confirm.other: Decide {0} drifts
 drift.several.left_out: Left out
-drift.several.alone: it has several payloads; review it on its own
-drift.several.further: another payload arrived after you selected it
+drift.several.alone: this drift has several payloads; review it separately
+drift.several.further: another payload arrived after you selected this drift
 drift.several.waits.one: 1 of them affects an invoice and must first be approved by a second person.
 drift.several.waits.other: "{0} of them affect an invoice and must first be approved by a second person."
 drift.several.closes.one: 1 drift will be closed. This cannot be undone.
@@ -254,7 +254,7 @@ drift.several.left: The drifts below were skipped.
 drift.done.decided: "Decided: {0} ({1}: {2})."
 drift.done.proposed: "Waiting for approval: {0} ({1}: {2})."
 drift.done.approved: "Approved and applied ({0}: {1})."
-drift.done.next: Below is another drift, which is still undecided.
+drift.done.next: Another undecided drift is shown below.
 drift.done.more: This drift has another payload that needs a decision.
 drift.done.withdrawn: The proposal was withdrawn.
 drift.done.assigned: Assigned to {0}.
@@ -263,29 +263,29 @@ drift.done.rule: "{0} drifts from {1} are accepted automatically from now on."
 drift.done.no_rule: "The rule was not added: {0}"
 drift.error.unchosen: Choose a decision and a reason.
 drift.error.further: Another payload arrived after you opened this page. Review it before you apply a decision to all payloads.
-drift.error.note: The reason “Other” needs a note that explains it.
+drift.error.note: If you choose “Other” as the reason, add a note to explain.
 drift.error.person: There is no active user named {0}. Choose someone else.
 drift.error.many: At most {0} drifts can be decided together.
 drift.error.no_rule: No rule can be created from this decision, or the partner already has the rule.
 drift.error.in_file: "This partner is managed in a file. Add this line to the file: {0}"
 
 # By the code of a refusal; {0} is the gateway's own account.
-drift.refused.not-applicable: That decision does not apply to this drift. Choose one of those offered.
-drift.refused.no-reason: Choose one of the reasons offered. “Other” needs a note.
+drift.refused.not-applicable: That decision does not apply to this drift. Choose one of the listed decisions.
+drift.refused.no-reason: Choose one of the listed reasons. If you choose “Other”, add a note.
 drift.refused.already-decided: A decision has been made in the meantime, so nothing was changed. The drift's page shows its current state.
 drift.refused.awaits-approval: A decision has already been proposed. It has to be approved or withdrawn before another can be made.
 drift.refused.nothing-proposed: The proposal no longer exists. The drift needs a new decision.
-drift.refused.same-person: "You cannot approve this, because {0}."
-drift.refused.still-pending: An earlier message with this ID is still being processed. Wait until it has finished before you decide. The message's page shows its progress.
-drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can also reject the new payload."
-drift.refused.in-the-books: "This would change a document that your ERP system has already booked: {0}. Then decide again."
+drift.refused.same-person: "You cannot approve this decision, because {0}."
+drift.refused.still-pending: An earlier message with this ID is still being processed. Wait for processing to finish before you make a decision. The message's page shows its progress.
+drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can reject the new payload instead."
+drift.refused.in-the-books: "This would change a document that your ERP system has already booked: {0}. After that, make the decision again."
 drift.refused.facts-changed: "Nothing was done, because {0}."
-drift.refused.which-payload: Select one undecided payload. A decision can cover several payloads only if it processes none of them and no new payload has arrived.
+drift.refused.which-payload: Select one undecided payload. A decision can apply to several payloads only if none of them will be processed and no new payload has arrived in the meantime.
 drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner's configuration and retention periods, or ask the partner to resend the message."
 
-drift.keys.changes: Next and previous change
-drift.keys.views: Side by side, unified, raw bytes
-drift.keys.all: All segments, or changes only
+drift.keys.changes: Go to the next or previous change
+drift.keys.views: Switch to the side-by-side, unified or raw view
+drift.keys.all: Show all segments or only the changes
 drift.keys.decide: Choose a decision, then a reason
 drift.keys.confirm: Confirm the preview, or change the decision
-drift.keys.on: Next drift; back to the list
+drift.keys.on: Go to the next drift, or return to the list

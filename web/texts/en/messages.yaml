@@ -7,7 +7,7 @@ messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
 messages.none_by_number: The search does not find references that have been purged, or the numbers of rejected or held documents. Try filtering by partner and time.
-messages.none_by_digest: The search matches the digest of a single interchange. A file with a trailing line break or several interchanges has a different digest. Try the control reference.
+messages.none_by_digest: The search matches the digest of a single interchange. A file with a trailing line break or several interchanges has a different digest. Try searching by control reference.
 messages.bad_digest: A SHA-256 digest has 64 hexadecimal digits (0 to 9 and a to f). Paste the full digest.
 messages.bad_time: "“{0}” is not a valid time. Use the format 2026-11-27T14:30."
 messages.unknown: This partner has no message with this key. It may have been purged.
@@ -95,9 +95,9 @@ messages.raw: Download raw bytes
 messages.request: Download with headers
 messages.evidence: Download evidence
 messages.open: Open the message
-messages.drift: This message has a drift that is waiting for a decision.
+messages.drift: A drift on this message is waiting for a decision.
 messages.drift_review: Review the drift
-messages.stale: The settings have changed since this message was rejected. You can re-evaluate it; a dry run is shown first.
+messages.stale: The settings have changed since this message was rejected. You can re-evaluate the message; the result of a dry run is shown first.
 messages.re_evaluate: Re-evaluate…
 messages.dead: Processing failed in the gateway. To find the cause, search the gateway's log for this message's key. Once the cause is fixed, replay the message from
 messages.next_try: "Waiting to be processed. Next attempt:"
@@ -109,7 +109,7 @@ messages.kept_longer: or longer while related work is unfinished
 messages.withheld: Values from the payload are hidden. An administrator can give you permission to see them.
 messages.more: This page is truncated. Download the evidence for the full record.
 messages.cut: Only the beginning is shown. Download the evidence for the full text.
-messages.keys: Next and previous finding in the content
+messages.keys: Go to the next or previous finding in the content
 messages.tabs: Parts of the message
 messages.tab.timeline: Timeline
 messages.tab.content: Content
@@ -134,21 +134,21 @@ messages.step.answered: "The partner answered the {0}: {1}"
 
 messages.findings: Findings
 messages.findings_told: Findings in the response
-messages.findings_show: Show them in the content
+messages.findings_show: Show the findings in the content
 messages.findings_more: And {0} more.
 messages.severity.error: Error
 messages.severity.warning: Warning
 messages.severity.note: Note
 messages.place: Segment {0} {1}
 messages.byte: Byte {0}
-messages.content_lead: The content is parsed with the partner’s current settings. Viewing it is recorded in the audit log.
+messages.content_lead: The content is parsed with the partner’s current settings. Each view is recorded in the audit log.
 messages.unfold: Show all values
 messages.fold: Hide the values
 messages.parsed: Parsed
 messages.text: Raw text
 messages.unparsed: This payload ({0}) is too large to parse here, so it is shown as text. To see its structure, download it and run “edigw inspect”.
 messages.so_far: Up to {0} of {1}
-messages.no_content: No payload is kept under this key. It has been purged, or was never stored here.
+messages.no_content: No payload is stored under this key. The payload has been purged or was never stored here.
 
 messages.reception: Delivery
 messages.refused: Delivery that failed verification
@@ -169,14 +169,14 @@ messages.leaving.done: Delivered
 messages.leaving.given_up: Failed
 messages.leaving.unknown: Delivery uncertain
 messages.to_acknowledgements: Open in Acknowledgements
-messages.no_acknowledgements: No acknowledgement is kept for this message.
+messages.no_acknowledgements: No acknowledgement is stored for this message.
 messages.event: Event
 messages.attempts: Deliveries to subscribers
 messages.no_attempts: No attempts have been logged.
 messages.no_events: No events were found for this message.
 messages.more_events: Only the first {0} events are shown. The rest are available from the event feed.
 messages.no_audit: The audit log has no entries for this message.
-messages.no_documents: No document is kept under this key.
+messages.no_documents: No document is stored under this key.
 
 messages.class.invoice: Invoice
 messages.class.despatch: Despatch advice

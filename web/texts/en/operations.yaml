@@ -1,9 +1,9 @@
 # The overview, dead letters, outbound delivery, gaps and settings.
-errand.no_reason: Enter a reason. It is recorded in the audit log.
+errand.no_reason: Enter a reason. It will be recorded in the audit log.
 
 overview.calm: Nothing is waiting for you.
 overview.certificates: Certificates
-overview.chart: Bar chart of deliveries per hour, by outcome. The same numbers follow as a table.
+overview.chart: Bar chart of deliveries per hour, by outcome. The same data is shown in the table below.
 overview.check.database: Database
 overview.check.durability: Durable commits
 overview.check.outgoing: Sending
@@ -55,7 +55,7 @@ overview.need.undecided.other: undecided drifts
 overview.need.undelivered.one: undelivered acknowledgement
 overview.need.undelivered.other: undelivered acknowledgements
 overview.needs: Needs attention
-overview.no_certificates: No certificate expires within 30 days without a replacement.
+overview.no_certificates: No certificates need to be renewed in the next 30 days.
 overview.no_deliveries: Nothing has arrived in the last 24 hours.
 overview.no_silent: No partner has been silent for longer than expected.
 overview.our_key: "Our key for {0}"
@@ -88,7 +88,7 @@ letters.discard.other: "Discard {0} dead letters"
 letters.dry.discard: "Discard: dry run"
 letters.dry.re-evaluate: "Re-evaluation: dry run"
 letters.dry.replay: "Replay: dry run"
-letters.dry_first: A dry run is shown first.
+letters.dry_first: The result of a dry run is shown first.
 letters.empty: No dead letters.
 letters.failed: Failed messages
 letters.final: "Discarding cannot be undone: these messages will never be posted from this payload."
@@ -96,7 +96,7 @@ letters.instead: Discard instead
 letters.last: Last received
 letters.lead: Dead letters are messages that were received and stored but could not be processed. To find the cause, search the gateway's log for the message's key. Fix the cause, then replay the messages; nothing is posted twice.
 letters.message: Message
-letters.no_reason: Choose a reason for discarding. “Something else” also needs a note.
+letters.no_reason: Choose a reason for discarding. If you choose “Something else”, also add a note.
 letters.none_chosen: "Select between 1 and {0} dead letters first."
 letters.note: Note
 letters.notice: The partner received a positive receipt, so a notice is sent to subscribers.
@@ -156,7 +156,7 @@ outbox.confirm: Resume sending
 outbox.confirm.done: Sending has resumed.
 outbox.confirm.why: How did you verify that it is safe to send the backlog from this database?
 outbox.effects: Documents and acknowledgements
-outbox.empty: Nothing is in this state.
+outbox.empty: There are no items in this state.
 outbox.events_for: "Events for {0}"
 outbox.held: Nothing is sent until an administrator resumes sending.
 outbox.hold: Hold all sending
@@ -165,14 +165,14 @@ outbox.hold.why: Reason for the hold. Only an administrator can resume sending.
 outbox.idle: Nothing is waiting to be sent.
 outbox.lead: "Everything that the gateway sends: documents, acknowledgements and events."
 outbox.mark: Mark as delivered
-outbox.mark.why: How do you know it arrived?
+outbox.mark.why: How did you confirm that this item was delivered?
 outbox.more: "More than {0} waiting"
 outbox.next: Next attempt
 outbox.no_subscriptions: There are no subscriptions. An administrator can add a webhook, email or Kafka subscription with “edigw subscriptions apply”.
 outbox.repeat: Send again
-outbox.repeat.why: How do you know it did not arrive?
+outbox.repeat.why: How did you confirm that this item was not delivered?
 outbox.resolved.done: Marked as delivered.
-outbox.resolved.repeat: It is queued to be sent again.
+outbox.resolved.repeat: The item is queued to be sent again.
 outbox.sending: Sending
 outbox.state.done: Delivered
 outbox.state.given_up: Given up
@@ -192,11 +192,11 @@ outbox.waiting: "{0} waiting"
 
 subscription.all: All
 subscription.aside: Parked
-subscription.aside_lead: Events that the target repeatedly rejected. They have been set aside so that later events can be sent.
+subscription.aside_lead: Events that the destination repeatedly rejected. They have been set aside so that later events can be sent.
 subscription.current: Up to date
 subscription.dismiss: Dismiss
-subscription.dismiss.why: Why should this event never be sent?
-subscription.done.dismiss: The event is dismissed and will not be sent.
+subscription.dismiss.why: Why are you dismissing this event?
+subscription.done.dismiss: The event has been dismissed and will not be sent.
 subscription.done.pause: The subscription is paused. Events are kept until it is resumed.
 subscription.done.resend: Queued to be sent again.
 subscription.done.resume: Resumed.
@@ -210,7 +210,7 @@ subscription.no_aside: There are no parked events.
 subscription.no_streams: No event has been sent yet.
 subscription.pause: Pause
 subscription.pause.why: Reason for pausing
-subscription.resend_all: Send all of them again
+subscription.resend_all: Resend all parked events
 subscription.resume: Resume
 subscription.sent: Sent
 subscription.state.active: Active
@@ -224,7 +224,7 @@ subscription.webhook: "Webhook {0}"
 
 gaps.between: "between {0} and {1}"
 gaps.dismiss: Dismiss
-gaps.dismiss.done: The gap is dismissed.
+gaps.dismiss.done: The gap has been dismissed.
 gaps.dismiss.why: What happened to these references?
 gaps.empty: No gaps to show.
 gaps.lead: Control references that are missing from a partner's sequence, which may mean that files were lost. A gap closes automatically when the missing interchanges arrive.

@@ -1,6 +1,6 @@
 # Words of the pages about partners. field, hint and option go by the keys of the YAML.
 partners.lead: The partners that may send to this gateway, and the status of each connection.
-partners.none: No partners yet. An administrator can add the first one in a single form.
+partners.none: No partners yet. An administrator can add one by completing a single form.
 partners.none_match: No partner matches these filters.
 partners.unknown: There is no partner {0}.
 partners.identifier: Identifier
@@ -47,16 +47,16 @@ partners.created: The partner was created. Complete any missing items listed bel
 partners.created_without_token: The partner was created, but its token could not be issued ({0}). Issue a token below.
 partners.new_organisation: A new organisation…
 partners.first_organisation: This is the first partner, so enter the details of your own company too.
-partners.http_certificate: Leave the certificate empty to have a token issued. Add a certificate only if the partner authenticates with a TLS client certificate instead.
+partners.http_certificate: If you leave the certificate field empty, a token will be issued. Add a certificate only if the partner authenticates with a TLS client certificate instead.
 partners.faults: "Nothing was changed. Please correct the following:"
 partners.needed: this is required
 partners.taken: "{0} already exists; choose another ID"
 partners.as2_name_in_file: "the organisation {0} is managed in a file, so a new AS2 name has to be added there. Its current names: {1}"
-partners.saved: The change is saved and in effect.
+partners.saved: The change has been saved and is now in effect.
 partners.unchanged: No settings were changed.
 partners.moved: Someone changed this partner after you opened the page, so nothing was saved. Open the tab again and repeat your change.
 partners.raced: Someone changed the configuration at the same moment, so nothing was saved. Submit the form again.
-partners.bad_day: "{0} is not a date like 2027-12-31."
+partners.bad_day: "{0} is not a valid date. Use the format 2027-12-31."
 partners.more_in_yaml: All other settings are on the YAML tab.
 partners.file: Or choose a file, or drop it here
 partners.file_hint: If you choose a file, the text above is ignored.
@@ -72,15 +72,15 @@ partners.transport.as2: AS2
 partners.transport.as4: AS4
 partners.transport.worker: Deferred processing
 partners.transport_means.http: A plain POST with a token.
-partners.transport_means.as2: Signed, answered with an MDN.
+partners.transport_means.as2: Messages are signed, and are acknowledged with an MDN.
 partners.transport_means.as4: Signed and encrypted, with an eDelivery or Peppol message profile.
 
 partners.field.name: Name
-partners.hint.name: The company's usual name.
+partners.hint.name: The name by which the company is commonly known.
 partners.field.id: Partner ID
-partners.hint.id: Lower-case letters, digits and hyphens, like acme-foods. It is part of the URL.
+partners.hint.id: Lower-case letters, digits and hyphens, for example acme-foods. The ID is part of the URL.
 partners.field.identifiers: Identifiers
-partners.hint.identifiers: "The sender in UNB or ISA, one per line, qualifier first: 14:9520001000010 or ZZ:ACME."
+partners.hint.identifiers: "The sender IDs used in UNB or ISA, one per line. Put the qualifier first, for example 14:9520001000010 or ZZ:ACME."
 partners.field.types: Message types
 partners.hint.types: Separated by commas. Other types are rejected.
 partners.field.preset: Kind of partner
@@ -89,22 +89,22 @@ partners.option.preset.standard: Standard, suitable for most partners
 partners.option.preset.strict: Strict, rejects any deviation from the syntax
 partners.option.preset.lenient: Lenient, for legacy systems that reuse references
 partners.option.preset.edelivery: Access point of an eDelivery network
-partners.option.preset.van: Network (VAN) that delivers for others
+partners.option.preset.van: Network (VAN) that delivers on behalf of other senders
 partners.field.organisation: Our organisation
 partners.field.our.name: Our company's name
 partners.hint.our.name: Shown in the connection details.
 partners.field.our.id: Organisation ID
 partners.hint.our.id: Lower-case letters, digits and hyphens.
 partners.field.our.identifiers: Our identifiers
-partners.hint.our.identifiers: The recipient in UNB or ISA, one per line, qualifier first. Leave empty to accept any.
+partners.hint.our.identifiers: The recipient IDs used in UNB or ISA, one per line. Put the qualifier first. Leave empty to accept any recipient.
 partners.field.our.as2.names: Our AS2 name
-partners.hint.our.as2.names: The value that the partner sends as AS2-To. Leave empty if the organisation already has one.
+partners.hint.our.as2.names: The value that the partner sends as AS2-To. Leave empty if the organisation already has an AS2 name.
 partners.field.silence: Report silence after
 partners.hint.silence: Enter a duration such as 72h, “auto” to learn the partner's usual schedule, or “off”.
 partners.field.on_drift: When a known reference has new content
 partners.hint.on_drift: With either option, the message is held for drift review.
-partners.option.on_drift.reject: Tell the partner it is rejected
-partners.option.on_drift.hold: Tell the partner it was received
+partners.option.on_drift.reject: Tell the partner that the message was rejected
+partners.option.on_drift.hold: Tell the partner that the message was received
 partners.field.absorb: Drift accepted without review
 partners.hint.absorb: Enter “formatting”, “envelope” or “formatting, envelope”. Leave empty to review every drift.
 partners.field.four_eyes: Approval by a second person
@@ -116,10 +116,10 @@ partners.hint.acceptance: Applies to interchanges with several messages.
 partners.option.acceptance.interchange: The whole interchange is rejected
 partners.option.acceptance.message: The other messages are accepted
 partners.field.control_reference: Interchange references
-partners.hint.control_reference: Decides how a repeated interchange is recognised.
+partners.hint.control_reference: Determines how a duplicate interchange is recognised.
 partners.option.control_reference.unique: Never reused
 partners.option.control_reference.unique_per_day: Unique within a day
-partners.option.control_reference.unreliable: Unreliable, compare the bytes instead
+partners.option.control_reference.unreliable: Unreliable (compare the bytes instead)
 partners.field.http.credentials: Authentication
 partners.hint.http.credentials: The credentials that a plain HTTP request must include.
 partners.option.http.credentials.any: Token or client certificate
@@ -153,7 +153,7 @@ partners.hint.as4.to.id: The PartyId in eb:To.
 partners.field.as4.to.type: Our party type
 partners.hint.as4.to.type: Leave empty for the profile's default.
 partners.field.certificates: Their certificate
-partners.hint.certificates: Paste the certificate as PEM or base64, or upload a file, which may also be in DER format. Do not include a private key.
+partners.hint.certificates: Paste the certificate as PEM or base64, or upload a PEM, base64 or DER file. Do not include a private key.
 partners.field.label: Label
 partners.field.purposes: Used for
 partners.field.from: First day
@@ -166,21 +166,21 @@ partners.waiting: Waiting for the first message
 partners.waiting_means: Nothing has arrived from this partner yet. Delivery attempts appear here as they happen, and failed attempts show the cause.
 partners.arrived: Latest deliveries
 partners.strangers: Attempts that matched no active partner
-partners.strangers_means: Seen in the last hour. They may come from this partner or from anyone else.
+partners.strangers_means: These attempts were made in the last hour. They may have come from this partner or from anyone else.
 partners.came: Transport
 partners.times: "{0} times"
 partners.open_message: Open the message
 partners.unseen: Missing a message that the partner says it sent?
-partners.unseen.network: "Requests that fail before they reach the endpoint cannot be shown. Possible causes: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask which URL they used and what response they got."
-partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient, or that come from a paused partner, are not listed under any partner. Compare the AS2 names or party IDs that the partner uses with the connection details.
+partners.unseen.network: "Requests that fail before they reach the endpoint cannot be shown. Possible causes: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask the partner which URL it used and what response it received."
+partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient, or that come from a paused partner, are not listed under any partner. Check that the partner's AS2 names or party IDs match the connection details.
 partners.unseen.process: Some failed attempts, such as those with a wrong token, are not stored in the database. Only the gateway process that refused them can show them, and only until it restarts. If you run several processes, check the log of each one.
 partners.connection: Connection
 partners.since: Added on
-partners.no_key: "{0} is missing a key that it needs to sign receipts or to decrypt this partner's messages. An administrator can create the key here. Its self-signed certificate, which is valid for two years, then appears in the connection details."
+partners.no_key: "{0} is missing a key that it needs to sign receipts or to decrypt this partner's messages. An administrator can create the key here. A self-signed certificate for the key, valid for two years, will then appear in the connection details."
 partners.no_key_import: If your partners already use one of your certificates, import its private key with “edigw keys import” instead.
-partners.no_key_peppol: The Peppol network accepts only certificates that it has issued. Import yours with “edigw keys import”, or create a key here and generate a certificate request for it with “edigw keys request”.
+partners.no_key_peppol: The Peppol network accepts only certificates that it has issued. Import your certificate with “edigw keys import”, or create a key here and generate a certificate request for it with “edigw keys request”.
 partners.make_key: Create our key
-partners.key_made: Our key is ready, and its certificate is shown here. Send these details to the partner next.
+partners.key_made: Our key is ready, and its certificate is shown here. Next, send these details to the partner.
 partners.other_keys: "Our AS4 keys were created for a different profile: eDelivery 2.0 uses elliptic curve keys, and the other profiles use RSA keys. Add keys of the right type with “edigw keys create”."
 partners.no_way: This partner has no way to connect yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
 partners.pause.title: Pause and resume
@@ -200,7 +200,7 @@ partners.outcome.dead: Processing failed
 partners.outcome.refused: Refused
 
 partners.cause.rejected: The connection works, but the content was rejected.
-partners.cause.no-credentials: The request had no token. Send it in the Authorization header, after the word Bearer.
+partners.cause.no-credentials: The request had no token. The partner must send its token in the Authorization header, after the word “Bearer”.
 partners.cause.unknown-token: The token is wrong, has expired or has been revoked. Check that it was copied in full, or issue a new one.
 partners.cause.other-partner: The token belongs to another partner.
 partners.cause.unknown-address: The URL ends in an unknown partner ID.
@@ -218,15 +218,15 @@ partners.cause.request-timeout: The message arrived too slowly.
 partners.cause.digest-mismatch: The body does not match its Content-Digest.
 partners.cause.rate-exceeded: The partner exceeded its rate limit.
 partners.cause.sender-not-allowed: The interchange's sender or recipient is not among the configured identifiers.
-partners.cause.no-as2-names: The header AS2-From or AS2-To is missing or malformed.
-partners.cause.unknown-trading-partner: No partner has this pair of AS2-From and AS2-To. Check the spelling, and that they are not swapped.
-partners.cause.authentication-failed: The sender could not be verified. Compare the fingerprint of their signing certificate.
+partners.cause.no-as2-names: The AS2-From or AS2-To header is missing or malformed.
+partners.cause.unknown-trading-partner: No partner has this pair of AS2-From and AS2-To values. Check that the values are spelled correctly and are not swapped.
+partners.cause.authentication-failed: The sender could not be verified. Check that the fingerprint of the partner's signing certificate matches the one configured here.
 partners.cause.integrity-check-failed: The content does not match its signature. It may have been modified in transit.
-partners.cause.decryption-failed: The message could not be decrypted. They need our certificate from the connection details.
+partners.cause.decryption-failed: The message could not be decrypted. The partner must encrypt messages with our certificate, which is in the connection details.
 partners.cause.insufficient-message-security: The message is not signed or encrypted as agreed.
 partners.cause.unknown-sender: No active partner has this pair of AS4 party IDs and types.
-partners.cause.failed-authentication: The signature could not be verified. Compare the fingerprint of their signing certificate.
-partners.cause.failed-decryption: The message could not be decrypted. They need our certificate from the connection details.
+partners.cause.failed-authentication: The signature could not be verified. Check that the fingerprint of the partner's signing certificate matches the one configured here.
+partners.cause.failed-decryption: The message could not be decrypted. The partner must encrypt messages with our certificate, which is in the connection details.
 partners.cause.policy-noncompliance: The message is not signed or encrypted as agreed.
 partners.cause.processing-mode-mismatch: The message header does not match the connection details.
 
@@ -240,8 +240,8 @@ partners.purpose.as4_encrypt: AS4 encryption
 partners.purpose.as4_decrypt: AS4 encryption
 partners.subject: Subject
 partners.fingerprint: SHA-256
-partners.certificate.none: This partner has no certificates. It does not need one to send over HTTP with a token.
-partners.certificate.covered: Every purpose listed below has a valid certificate, without a gap, until
+partners.certificate.none: This partner has no certificates. No certificate is needed to send messages over HTTP with a token.
+partners.certificate.covered: Every purpose listed below is continuously covered by a valid certificate until
 partners.certificate.uncovered: At least one purpose listed below currently has no valid certificate. Ask the partner for a new certificate.
 partners.certificate.valid: Valid
 partners.certificate.coming: Not in use yet
@@ -253,7 +253,7 @@ partners.certificate.horizon: In two years
 partners.certificate.window: In use
 partners.certificate.overlaps: Overlaps with {0}, so the partner can switch without interruption.
 partners.certificate.add: Add a certificate
-partners.certificate.add_means: Add the replacement before the old certificate expires. Both are accepted while they overlap.
+partners.certificate.add_means: Add the replacement before the old certificate expires. Both are accepted while their validity periods overlap.
 partners.certificate.first_day: First day (UTC)
 partners.certificate.when_valid: Leave empty to use the certificate as soon as it is valid.
 partners.certificate.last_day: Last day (UTC)
@@ -264,15 +264,15 @@ partners.certificate.retire: Retire
 partners.certificate.remove: Remove
 partners.certificate.remove_now: Remove now
 
-partners.token.lead: A token lets the partner send over HTTP. To replace a token, issue the new one first, and revoke the old one after the partner has switched.
+partners.token.lead: A token lets the partner send messages over HTTP. To replace a token, issue the new one first, and revoke the old one after the partner has switched.
 partners.token.none: This partner has no tokens.
 partners.token.issue: Issue a token
 partners.token.issued: Issued
-partners.token.declared: Declared in YAML. If you revoke it, remove it from the file too.
-partners.token.revoked: The token “{0}” is revoked.
+partners.token.declared: This token is declared in a YAML file. If you revoke it, remove it from the file too.
+partners.token.revoked: The token “{0}” has been revoked.
 partners.token.title: Token for {0}
-partners.token.once: Copy the token now and share it securely. It is not shown again.
-partners.token.try: How to send a message with it
+partners.token.once: Copy the token now and share it securely. It will not be shown again.
+partners.token.try: How to send a message with this token
 partners.token.command: "curl -H \"Authorization: Bearer {0}\" --data-binary @invoice.edi {1}"
 partners.token.watch: Watch for messages
 
@@ -296,10 +296,10 @@ partners.sheet.retries_mean: Send the same bytes again within {0} days. Duplicat
 partners.sheet.server: Our TLS certificate
 partners.sheet.url: URL
 partners.sheet.example: Example
-partners.sheet.token: You receive the token separately.
+partners.sheet.token: You will receive the token separately.
 partners.sheet.as2_from: Your AS2 ID (AS2-From)
 partners.sheet.as2_to: Our AS2 ID (AS2-To)
-partners.sheet.rsa: RSA keys need at least {0} bits.
+partners.sheet.rsa: RSA keys must be at least {0} bits long.
 partners.sheet.old: Old algorithms accepted
 partners.sheet.mdn: MDN
 partners.sheet.mdn_sync: Synchronous
@@ -331,10 +331,10 @@ partners.yaml.preview: Preview the changes
 partners.yaml.changes: What would change
 partners.yaml.apply: Apply these changes
 partners.yaml.again: Nothing was applied, because the text or the configuration changed after the preview. Review the updated preview.
-partners.yaml.moved: Someone changed this partner after you opened the editor. Check that the changes listed below do not undo theirs.
-partners.yaml.retention: If a retention period is reduced or a legal hold lifted, the purge uses the old value until the grace period is over.
-partners.yaml.private_key: The text contained a private key. It has been removed, and nothing was saved. Supply only the certificate, and ask its owner to replace the key.
-partners.yaml.other: This editor changes only the partner {0} and its organisation {1}. Their IDs must stay as they are.
+partners.yaml.moved: Someone changed this partner after you opened the editor. Check that the changes listed below do not undo that person's changes.
+partners.yaml.retention: If a retention period is shortened or a legal hold is released, the purge uses the old value until the grace period is over.
+partners.yaml.private_key: The text contained a private key, which has been removed. Nothing was saved. Supply only the certificate, and ask its owner to replace the key.
+partners.yaml.other: This editor changes only the partner {0} and its organisation {1}. Their IDs must not be changed.
 partners.kind.Partner: Partner
 partners.kind.Organisation: Organisation
 partners.setting: Setting

@@ -1,6 +1,6 @@
 # Signing in, users, tokens and the audit log.
 signin.title: Sign in
-signin.wrong: The name or the password is wrong.
+signin.wrong: The name or password is incorrect.
 signin.too_many: Too many attempts. Wait a minute, then try again.
 signin.not_done: Your session had ended, so nothing was changed. Sign in and repeat the last step.
 signin.out: You are signed out.
@@ -13,7 +13,7 @@ welcome.first: Set up the console
 welcome.first_lead: You will be the first administrator. This link can be used only once.
 welcome.name_hint: You sign in with this name, and it appears in the audit log.
 welcome.submit: Save and sign in
-welcome.done: Your password is saved, and you are signed in.
+welcome.done: Your password has been saved, and you are signed in.
 welcome.gone: This link has been used or has expired. Ask an administrator for a new one, or run “edigw users link NAME” on the gateway's machine.
 
 password: Password
@@ -22,7 +22,7 @@ password.new: New password
 password.again: New password again
 password.hint: At least {0} characters. A phrase of several words makes a good password.
 password.differs: The two new passwords do not match. Type them again.
-password.wrong: The current password is wrong.
+password.wrong: The current password is incorrect.
 password.change: Change password
 password.changed: Your password has been changed, and your other sessions have ended.
 
@@ -58,7 +58,7 @@ users.disabled: Disabled
 users.add: Add a user
 users.add_submit: Add the user and create a password link
 users.unknown: There is no user “{0}”.
-users.changed: The changes for {0} are saved and take effect immediately.
+users.changed: The changes for {0} have been saved and take effect immediately.
 users.tokens.one: "{0} API token"
 users.tokens.other: "{0} API tokens"
 users.rights: Role and rights
@@ -69,27 +69,27 @@ users.access: Access
 users.link: Create a password link
 users.link_hint: The user opens the link to set or reset their password.
 users.link_title: Password link for {0}
-users.link_once: Give this link to this user and no one else. It can be used only once and is not shown again.
+users.link_once: Give this link to this user and no one else. It can be used only once and will not be shown again.
 users.link_url: Link
 users.back: Back to users
 users.disable: Disable this user
 users.disable_hint: The user's sessions, password and API tokens are revoked immediately and permanently. Their name stays in the audit log.
 users.disable_now: Disable now
 users.enable: Enable
-users.enable_hint: Once enabled, the user needs a new password link and new tokens.
+users.enable_hint: After you enable the user, they will need a new password link and new tokens.
 
 tokens.lead: API tokens give programs and the command line access to the API. Partner tokens are managed on each partner's page.
 tokens.label: Label
 tokens.label_hint: The program that will use the token.
-tokens.role_hint: Cannot exceed the user's role.
+tokens.role_hint: The token's role must not be higher than the user's role.
 tokens.expires: Expires
 tokens.used: Last used
 tokens.create: Create a token
-tokens.once: Copy the token now. It is not shown again.
+tokens.once: Copy the token now. It will not be shown again.
 tokens.none: No token matches.
 tokens.revoke: Revoke
 tokens.revoke_now: Revoke permanently
-tokens.revoked: The token is revoked.
+tokens.revoked: The token has been revoked.
 token_state.valid: Valid
 token_state.expired: Expired
 token_state.revoked: Revoked

@@ -25,8 +25,8 @@ retention.in_grace: A change is in its grace period and can still be undone. It 
 retention.inherited: Inherited
 retention.lead: How long data is kept, and what the purge has removed. Data that is still waiting to be processed, reviewed or delivered is never purged.
 retention.means.acknowledgements: The stored responses that are sent again when a duplicate arrives.
-retention.means.class: A named set of retention periods defined by the organisation. Leave empty to use no class.
-retention.means.dedup_window: How long after a message arrives a duplicate of it is still recognised.
+retention.means.class: A named set of retention periods defined by the organisation. Leave empty if no class applies.
+retention.means.dedup_window: How long duplicates are recognised after the original message arrives.
 retention.means.deliveries: The record of each delivery.
 retention.means.documents.despatch: Despatch advices, including their lines and packages.
 retention.means.documents.invoice: Invoices and credit notes, including their lines.
@@ -48,7 +48,7 @@ retention.origin.organisation: Organisation
 retention.origin.partner: This partner
 retention.other: Try other values
 retention.preview: Preview the change
-retention.rests: "Suggestions are based on this traffic: {0}."
+retention.rests: "Suggestions are based on the following traffic: {0}."
 retention.save: Save the change
 retention.saved: The retention settings have been saved.
 retention.seen.no_repeat: No duplicates have been seen.
@@ -79,10 +79,10 @@ purge.back: Back to retention
 purge.blind: Purge without a preview
 purge.by: Started by
 purge.clock: Confirm the clock
-purge.clock.done: The clock is confirmed.
+purge.clock.done: The clock has been confirmed as correct.
 purge.clock.why: How did you verify that the database clock is correct?
 purge.counted: These counts are based on the retention periods currently in force. Nothing has been removed.
-purge.due: Oldest expired key has been due since
+purge.due: Oldest expired key became due for purging on
 purge.ended: Ended
 purge.excluded: Expired data that is kept, and why
 purge.final: Purged data cannot be recovered.
@@ -125,7 +125,7 @@ purge.reason.unread_event: The event has not yet been sent to a subscriber
 purge.reason.window_in_force: A longer retention period is in force
 purge.removed: Removed
 purge.resume: Resume the purge
-purge.resume.done: The purge may run again.
+purge.resume.done: The purge has been resumed.
 purge.resumes: continues an interrupted run
 purge.rows: Rows
 purge.run: Purge run
@@ -153,10 +153,10 @@ holds.add: Place a legal hold on a message
 holds.add.done: The message is under a legal hold.
 holds.empty: No individual message is under a legal hold. A hold on all of a partner's data is shown with that partner's retention periods.
 holds.end: Release
-holds.end.done: The hold is released. The message is purged when its retention period ends.
+holds.end.done: The hold has been released. The message will be purged when its retention period ends.
 holds.end.why: Reason for releasing the hold. The next purge may remove the message.
 holds.key: Message key
-holds.key_hint: Copy it from the message's page.
+holds.key_hint: Copy the key from the message's page.
 holds.submit: Place the hold
 holds.unfilled: Enter the message key and a reason.
 holds.title: Legal holds
