@@ -115,7 +115,7 @@ func (w *Batch) write(ctx context.Context, ds []*Delivery) (done int, err error)
 		return 0, err
 	}
 	if len(ds) == 1 {
-		w.Log.Error("the database rejected the journal row of a duplicate", "partner", ds[0].Partner, "delivery_id", ds[0].ID, "err", err)
+		w.Log.Error("the database rejected the journal row for a duplicate delivery", "partner", ds[0].Partner, "delivery_id", ds[0].ID, "err", err)
 		if err = w.send(ctx, nil, ds); err != nil && !pgtx.IsDataError(err) {
 			return 0, err
 		}

@@ -167,7 +167,7 @@ func reason(backTo, seenAt *time.Time) string {
 		where = fmt.Sprintf("the database was restored to an earlier state: from %s to a time before this gateway's first checkpoint", stamp(*seenAt))
 	}
 	return where + "; acknowledged messages may be missing (run `edigw recover report`) and messages already " +
-		"sent may be sent again; confirm that this is the production database to resume outbound delivery"
+		"sent may be sent again; to resume outbound delivery, confirm that this is the production database"
 }
 
 func stamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05Z") }

@@ -40,7 +40,7 @@ func SendReceiptAgain(ctx context.Context, tx Transaction, e Event) error {
 	a := e.Acknowledges
 	body, ok := e.Data.(ReceiptBody)
 	if !ok {
-		return fmt.Errorf("the receipt of %s has no body", a.MessageID)
+		return fmt.Errorf("the receipt for %s has no body", a.MessageID)
 	}
 	var event uuid.UUID
 	var month time.Time
@@ -52,7 +52,7 @@ func SendReceiptAgain(ctx context.Context, tx Transaction, e Event) error {
 		where a.partner_id = $1 and a.message_id = $2 and a.payload_sha256 = $3 and a.type = $4 and a.binding is not distinct from $5
 		order by a.created_at desc, a.event_id desc limit 1`, e.Partner, a.MessageID, a.SHA256[:], a.Type, a.Binding).Scan(&event, &month)
 	if err != nil && err != pgx.ErrNoRows {
-		return fmt.Errorf("look up the receipt of %s: %w", a.MessageID, err)
+		return fmt.Errorf("look up the receipt for %s: %w", a.MessageID, err)
 	}
 	var b pgx.Batch
 	if err == nil {
@@ -87,7 +87,7 @@ func SendReceiptAgain(ctx context.Context, tx Transaction, e Event) error {
 	}
 	b.Queue(`delete from effect_pause where partner_id = $1 and target = any($2)`, e.Partner, e.Targets) // last: a relay locks it behind its effect
 	if err := tx.SendBatch(ctx, &b).Close(); err != nil {
-		return fmt.Errorf("resend the receipt of %s: %w", a.MessageID, err)
+		return fmt.Errorf("resend the receipt for %s: %w", a.MessageID, err)
 	}
 	return nil
 }

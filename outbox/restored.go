@@ -10,7 +10,7 @@ import (
 
 // RestoredReason is the reason given for the hold on outbound delivery after a restore.
 const RestoredReason = "the database was restored from a backup, copied or moved, so messages already sent " +
-	"may be sent again; confirm that this is the production database to resume outbound delivery"
+	"may be sent again; to resume outbound delivery, confirm that this is the production database"
 
 // earlier is the transaction id that events of a former cluster get: lower than any that
 // this one gives.

@@ -99,7 +99,7 @@ func (s *Spec) Complete() error {
 		return &SpecFault{s.Name, key, fmt.Sprintf(format, args...)}
 	}
 	if !plainName.MatchString(s.Name) {
-		return fault("name", "must be a short name like erp (up to 40 lower-case letters, digits, dots, hyphens and underscores), not %q", s.Name)
+		return fault("name", "must be a short name such as \"erp\" (up to 40 lower-case letters, digits, dots, hyphens and underscores), not %q", s.Name)
 	}
 	if len(s.Types) == 0 {
 		s.Types = []string{"*"}
@@ -122,13 +122,13 @@ func (s *Spec) Complete() error {
 		s.From = FromNow
 	}
 	if s.From != FromNow && s.From != FromBeginning {
-		return fault("from", "must be now or beginning, not %q", s.From)
+		return fault("from", "must be \"now\" or \"beginning\", not %q", s.From)
 	}
 	if s.Refusals == 0 {
 		s.Refusals = defaultRefusals
 	}
 	if s.Refusals < 1 || s.Refusals > 100 {
-		return fault("refusals", "must be 1 to 100, not %d", s.Refusals)
+		return fault("refusals", "must be between 1 and 100, not %d", s.Refusals)
 	}
 	n := 0
 	for _, given := range []bool{s.Webhook != nil, s.Kafka != nil, s.Mail != nil} {
@@ -137,7 +137,7 @@ func (s *Spec) Complete() error {
 		}
 	}
 	if n != 1 {
-		return fault("webhook", "exactly one of webhook, kafka and mail must be given, not %d", n)
+		return fault("webhook", "exactly one of \"webhook\", \"kafka\" and \"mail\" must be set; found %d", n)
 	}
 	switch {
 	case s.Webhook != nil:
@@ -158,13 +158,13 @@ func (w *WebhookSpec) complete(fault faultOf) error {
 	case u.User != nil:
 		return fault("webhook.url", "must not contain a user name or password: requests are authenticated by their signature")
 	case u.Fragment != "":
-		return fault("webhook.url", "must not have a fragment (#…), which is never sent")
+		return fault("webhook.url", "must not have a fragment (#…), because fragments are not sent to the server")
 	case len(w.Secrets) == 0 || len(w.Secrets) > 5:
 		return fault("webhook.secrets", "must name 1 to 5 secrets, not %d; create one with `edigw subscriptions secret`", len(w.Secrets))
 	}
 	for _, name := range w.Secrets {
 		if !plainName.MatchString(name) {
-			return fault("webhook.secrets", "%q is not a secret name like erp-2026; do not put the secret itself here", shortened(name))
+			return fault("webhook.secrets", "%q is not a valid secret name, such as \"erp-2026\"; do not put the secret itself here", shortened(name))
 		}
 	}
 	if err := trusted(w.CA, "webhook.ca", u.Scheme == "https", "use an https:// URL", fault); err != nil {
@@ -175,11 +175,11 @@ func (w *WebhookSpec) complete(fault faultOf) error {
 
 func (k *KafkaSpec) complete(fault faultOf) error {
 	if len(k.Brokers) == 0 {
-		return fault("kafka.brokers", "must name at least one broker like kafka.example:9092")
+		return fault("kafka.brokers", "must name at least one broker, such as kafka.example:9092")
 	}
 	for _, b := range k.Brokers {
 		if !hostAndPort(b) {
-			return fault("kafka.brokers", "must be host:port like kafka.example:9092, not %q", b)
+			return fault("kafka.brokers", "must be a host and port, such as kafka.example:9092, not %q", b)
 		}
 	}
 	if !kafkaTopic.MatchString(k.Topic) || k.Topic == "." || k.Topic == ".." {
@@ -195,10 +195,10 @@ func (k *KafkaSpec) complete(fault faultOf) error {
 		return nil
 	}
 	if !slices.Contains([]string{"plain", "scram-sha-256", "scram-sha-512"}, k.Mechanism) {
-		return fault("kafka.mechanism", "must be plain, scram-sha-256 or scram-sha-512, not %q", k.Mechanism)
+		return fault("kafka.mechanism", "must be \"plain\", \"scram-sha-256\" or \"scram-sha-512\", not %q", k.Mechanism)
 	}
 	if k.Mechanism == "plain" && !k.TLS {
-		return fault("kafka.mechanism", "the plain mechanism would send the password unencrypted: set tls: true, or use scram-sha-512")
+		return fault("kafka.mechanism", "the \"plain\" mechanism would send the password unencrypted; set `tls: true`, or use \"scram-sha-512\"")
 	}
 	return login(k.User, k.Secret, "kafka", fault)
 }
@@ -212,30 +212,30 @@ func (k *KafkaSpec) identified(fault faultOf) error {
 		return err
 	}
 	if (k.Certificate == "") != (k.Key == "") || k.Key != "" && !plainName.MatchString(k.Key) {
-		return fault("kafka.key", "certificate and key (the name of the secret that holds the private key) must be set together")
+		return fault("kafka.key", "\"certificate\" and \"key\" (the name of the secret that holds the private key) must be set together")
 	}
 	return nil
 }
 
 func (m *MailSpec) complete(fault faultOf) error {
 	if !hostAndPort(m.Server) {
-		return fault("mail.server", "must be host:port like mail.example:587, not %q", m.Server)
+		return fault("mail.server", "must be a host and port, such as mail.example:587, not %q", m.Server)
 	}
 	if m.TLS == "" {
 		m.TLS = "starttls"
 	}
 	if !slices.Contains([]string{"starttls", "tls", "none"}, m.TLS) {
-		return fault("mail.tls", "must be starttls, tls or none, not %q", m.TLS)
+		return fault("mail.tls", "must be \"starttls\", \"tls\" or \"none\", not %q", m.TLS)
 	}
 	if m.User != "" || m.Secret != "" {
 		if m.TLS == "none" {
-			return fault("mail.tls", "the value none would send the password unencrypted: use starttls or tls, or remove user and secret")
+			return fault("mail.tls", "\"none\" would send the password unencrypted; use \"starttls\" or \"tls\", or remove \"user\" and \"secret\"")
 		}
 		if err := login(m.User, m.Secret, "mail", fault); err != nil {
 			return err
 		}
 	}
-	if err := trusted(m.CA, "mail.ca", m.TLS != "none", "set tls to starttls or tls", fault); err != nil {
+	if err := trusted(m.CA, "mail.ca", m.TLS != "none", "set tls to \"starttls\" or \"tls\"", fault); err != nil {
 		return err
 	}
 	if _, err := mail.ParseAddress(m.From); err != nil {
@@ -246,7 +246,7 @@ func (m *MailSpec) complete(fault faultOf) error {
 	}
 	for _, to := range m.To {
 		if _, err := mail.ParseAddress(to); err != nil {
-			return fault("mail.to", "must be addresses like edi@north.example, not %q", to)
+			return fault("mail.to", "each entry must be an address such as edi@north.example, not %q", to)
 		}
 	}
 	return duration(&m.Every, defaultEvery, time.Second, 24*time.Hour, "mail.every", fault)
@@ -254,7 +254,7 @@ func (m *MailSpec) complete(fault faultOf) error {
 
 func login(user, secret, where string, fault faultOf) error {
 	if user == "" || !plainName.MatchString(secret) {
-		return fault(where+".secret", "user and secret (the name of the secret that holds the password) must be set together")
+		return fault(where+".secret", "\"user\" and \"secret\" (the name of the secret that holds the password) must be set together")
 	}
 	if len(user) > 200 || strings.ContainsFunc(user, unicode.IsControl) {
 		return fault(where+".user", "must be a name of up to 200 characters on one line")

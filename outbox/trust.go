@@ -24,7 +24,7 @@ func Certificates(text string) (list []*x509.Certificate, err error) {
 		var block *pem.Block
 		switch block, rest = pem.Decode(rest); {
 		case block == nil:
-			return nil, errors.New("must be PEM certificates, starting with -----BEGIN CERTIFICATE-----")
+			return nil, errors.New("must contain PEM certificates, starting with -----BEGIN CERTIFICATE-----")
 		case strings.Contains(block.Type, "PRIVATE KEY"):
 			return nil, errors.New("contains a private key: remove it, and generate a new key, because this key was exposed when it was sent to the gateway")
 		case block.Type != "CERTIFICATE":

@@ -33,7 +33,7 @@ func TestSpecsSayWhoIsTrusted(t *testing.T) {
 		spec outbox.Spec
 		want string
 	}{
-		{"text that is no PEM", webhook("https://erp.example/", "ca.pem"), "webhook.ca: must be PEM certificates"},
+		{"text that is no PEM", webhook("https://erp.example/", "ca.pem"), "webhook.ca: must contain PEM certificates"},
 		{"a certificate that is none", webhook("https://erp.example/", issuer), "webhook.ca: certificate 1 cannot be read"},
 		{"a private key", webhook("https://erp.example/", block("EC PRIVATE KEY", "x")), "webhook.ca: contains a private key"},
 		{"a request", webhook("https://erp.example/", block("CERTIFICATE REQUEST", "x")), "webhook.ca: contains CERTIFICATE REQUEST"},
@@ -44,7 +44,7 @@ func TestSpecsSayWhoIsTrusted(t *testing.T) {
 		{"an issuer without TLS", webhook("http://erp.example/", issuer), "webhook.ca: has no effect without TLS"},
 		{"brokers' issuer without TLS", kafka(outbox.KafkaSpec{CA: issuer}), "kafka.ca: has no effect without TLS: set tls: true"},
 		{"a certificate that is none of ours", kafka(outbox.KafkaSpec{TLS: true, Certificate: issuer, Key: "kafka"}), "kafka.certificate: certificate 1 cannot be read"},
-		{"a key without a certificate", kafka(outbox.KafkaSpec{TLS: true, Key: "kafka"}), "kafka.key: certificate and key"},
+		{"a key without a certificate", kafka(outbox.KafkaSpec{TLS: true, Key: "kafka"}), "kafka.key: \"certificate\" and \"key\""},
 		{"a mail server's issuer without TLS", outbox.Spec{Name: "erp", Mail: &outbox.MailSpec{Server: "mail.example:25", TLS: "none", From: "a@b.example", To: []string{"c@d.example"}, CA: issuer}}, "mail.ca: has no effect without TLS"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

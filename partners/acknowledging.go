@@ -33,21 +33,21 @@ func (d *document) acknowledged(s *PartnerSpec, seen map[string]*token.Token) {
 	for _, way := range []struct{ key, by string }{{"acknowledge_by", s.AcknowledgeBy}, {"advise_by", s.AdviseBy}} {
 		switch {
 		case way.by == "as4" && (s.AS4.Profile == AS4None || s.AS4.URL == AS4None || s.AS4.Reply.Service == AS4None):
-			d.fault(seen[way.key], way.key, "as4 requires as4.profile, as4.url and as4.reply")
+			d.fault(seen[way.key], way.key, "the value \"as4\" requires as4.profile, as4.url and as4.reply")
 		case way.by == "as2" && s.AS2.Send.URL == nowhere:
-			d.fault(seen[way.key], way.key, "as2 requires as2.send.url, the partner's AS2 URL")
+			d.fault(seen[way.key], way.key, "the value \"as2\" requires as2.send.url, the partner's AS2 URL")
 		case way.by == "webhook" && !given:
-			d.fault(seen[way.key], way.key, "webhook requires acknowledge_url, the partner's URL for acknowledgements")
+			d.fault(seen[way.key], way.key, "the value \"webhook\" requires acknowledge_url, the partner's URL for acknowledgements")
 		}
 		webhook = webhook || way.by == "webhook"
 	}
 	u, err := url.Parse(s.AcknowledgeURL)
 	switch {
 	case !webhook && given:
-		d.fault(seen["acknowledge_url"], "acknowledge_url", "has no effect with acknowledge_by: %s; set acknowledge_by to webhook, or remove this key", s.AcknowledgeBy)
+		d.fault(seen["acknowledge_url"], "acknowledge_url", "has no effect when acknowledge_by is \"%s\"; set acknowledge_by to \"webhook\", or remove this key", s.AcknowledgeBy)
 	case webhook && given && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || u.User != nil):
 		d.fault(seen["acknowledge_url"], "acknowledge_url", "must be a URL like https://partner.example/edi, without a user name or password")
 	case !webhook && s.AcknowledgeSecret != nowhere:
-		d.fault(seen["acknowledge_secret"], "acknowledge_secret", "has no effect with acknowledge_by: %s", s.AcknowledgeBy)
+		d.fault(seen["acknowledge_secret"], "acknowledge_secret", "has no effect when acknowledge_by is \"%s\"", s.AcknowledgeBy)
 	}
 }

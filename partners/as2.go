@@ -174,9 +174,9 @@ func (d *document) overAS2(s *AS2Spec, at map[string]*token.Token) {
 	switch {
 	case send.MDNTo == response:
 	case backErr != nil || back.Host == "" || back.Scheme != "https" && back.Scheme != "http" || back.User != nil:
-		d.fault(place("send.mdn_to"), "as2.send.mdn_to", "must be response, or the gateway's public AS2 URL, like https://edi.north.example/as2")
+		d.fault(place("send.mdn_to"), "as2.send.mdn_to", "must be \"response\" or the gateway's public AS2 URL, such as https://edi.north.example/as2")
 	case send.MDN == "none":
-		d.fault(place("send.mdn_to"), "as2.send.mdn_to", "has no effect with mdn: none")
+		d.fault(place("send.mdn_to"), "as2.send.mdn_to", "has no effect when mdn is \"none\"")
 	}
 }
 
@@ -225,7 +225,7 @@ func (c *configuration) checkAS2(spec Spec) (faults Faults) {
 	switch {
 	case send.URL == nowhere:
 	case len(o.AS2.Names) == 0:
-		faults = append(faults, spec.fault("as2.send.url", "organisation %s has no AS2 name to send from: add as2: {names: […]} to it", o.ID))
+		faults = append(faults, spec.fault("as2.send.url", "organisation %s has no AS2 name to send from: add `as2: {names: […]}` to its configuration", o.ID))
 	case send.From == onlyName && len(o.AS2.Names) > 1:
 		faults = append(faults, spec.fault("as2.send.from", "is missing: choose one of the organisation's AS2 names %v", o.AS2.Names))
 	case send.From != onlyName && !slices.Contains(o.AS2.Names, send.From):

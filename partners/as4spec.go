@@ -256,7 +256,7 @@ func (d *document) agreedOnAS4(s *AS4Spec, mapping *token.Token, at map[string]*
 		d.fault(mapping, "as4.to.id", "is missing: expected your eb:PartyId, which the partner sends in eb:To")
 	}
 	if (s.Reply.Service == AS4None) != (s.Reply.Action == AS4None) {
-		d.fault(at["reply"], "as4.reply", "requires both service and action")
+		d.fault(at["reply"], "as4.reply", "requires both \"service\" and \"action\"")
 	}
 	if u, err := url.Parse(s.URL); s.URL != AS4None && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || u.User != nil) {
 		d.fault(at["url"], "as4.url", "must be a URL like https://partner.example/as4, without a user name or password")

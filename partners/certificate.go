@@ -46,7 +46,7 @@ var (
 	ErrNotPinned   = errors.New("it is not configured for this partner and purpose")
 	ErrExpired     = errors.New("it is no longer valid")
 	ErrNotYetValid = errors.New("it is not valid yet")
-	ErrUsage       = errors.New("its key usage does not allow the purpose")
+	ErrUsage       = errors.New("its key usage does not allow this purpose")
 )
 
 // Window returns the interval in which the certificate is used: its validity period (RFC 5280 §4.1.2.5), narrowed by
@@ -84,7 +84,7 @@ func (c *Certificate) accepts(shown *x509.Certificate, purpose string, at time.T
 	case !slices.Contains(c.Purposes, purpose):
 		return fmt.Errorf("certificate %q for %s: %w", c.Label, purpose, ErrNotPinned)
 	case at.Before(from):
-		return fmt.Errorf("certificate %q: %w: it starts at %s", c.Label, ErrNotYetValid, from.UTC().Format(time.RFC3339))
+		return fmt.Errorf("certificate %q: %w: it becomes valid at %s", c.Label, ErrNotYetValid, from.UTC().Format(time.RFC3339))
 	case !at.Before(until):
 		return fmt.Errorf("certificate %q: %w: it expired at %s", c.Label, ErrExpired, until.UTC().Format(time.RFC3339))
 	case c.AnyUsage:

@@ -70,7 +70,7 @@ func (d *document) certificate(item ast.Node, path string, into *[]CertificateSp
 	}
 	switch {
 	case (seen["certificate"] == nil) == (seen["file"] == nil):
-		d.fault(item.GetToken(), path, "requires exactly one of certificate and file")
+		d.fault(item.GetToken(), path, "requires exactly one of \"certificate\" and \"file\"")
 	case c.Label == "":
 		d.fault(item.GetToken(), join(path, "label"), "is missing: expected a name for the certificate, like `label: acme-2026`")
 	case len(c.Purposes) == 0:
@@ -78,7 +78,7 @@ func (d *document) certificate(item ast.Node, path string, into *[]CertificateSp
 	case slices.ContainsFunc(*into, func(o CertificateSpec) bool { return o.Label == c.Label }):
 		d.fault(item.GetToken(), join(path, "label"), "%q is used twice", c.Label)
 	case c.From != nil && c.Until != nil && !c.From.Before(*c.Until):
-		d.fault(seen["until"], join(path, "until"), "must be later than from")
+		d.fault(seen["until"], join(path, "until"), "must be later than \"from\"")
 	default:
 		d.fits(c, path, seen)
 		*into = append(*into, c)
@@ -94,7 +94,7 @@ func (d *document) fits(c CertificateSpec, path string, seen map[string]*token.T
 	}
 	if _, err := x509.ParseCertificate(value.X509.Raw); err != nil && slices.Contains(c.Purposes, TLSClient) {
 		d.fault(seen["purposes"], join(path, "purposes"), "this certificate can be used for signing and encryption, "+
-			"but not for TLS: %v; ask the partner for another certificate for tls_client", err)
+			"but not for TLS: %v; ask the partner for a separate tls_client certificate", err)
 	}
 	for _, purpose := range c.Purposes {
 		if err := incapable(value.X509, useOf(purpose)); err != nil {
@@ -106,7 +106,7 @@ func (d *document) fits(c CertificateSpec, path string, seen map[string]*token.T
 	}
 	for _, purpose := range c.Purposes {
 		if err := CheckUsage(value.X509, useOf(purpose), purpose); err != nil {
-			d.fault(seen["purposes"], join(path, "purposes"), "%v; ask the partner for another certificate, or set key_usage: ignore", err)
+			d.fault(seen["purposes"], join(path, "purposes"), "%v; ask the partner for another certificate, or set `key_usage: ignore`", err)
 		}
 	}
 	if from, until := value.Window(); !from.Before(until) {
@@ -162,7 +162,7 @@ func ParseCertificate(text []byte) (*x509.Certificate, error) {
 	} else if packed := bytes.Join(bytes.Fields(text), nil); len(packed) > 0 && packed[0] == 'M' {
 		plain, err := base64.StdEncoding.DecodeString(string(packed))
 		if err != nil {
-			return nil, errors.New("is not a certificate in base64")
+			return nil, errors.New("is not a base64-encoded certificate")
 		}
 		der = plain
 	} else {

@@ -109,7 +109,7 @@ func (c RetentionClass) below(r RetentionSpec, name string) (key, text string) {
 		least, ok := c.AtLeast[key]
 		if is := r.value(key); ok && is != 0 && (least == 0 || is < least) {
 			if least == 0 {
-				return key, fmt.Sprintf("is %s, but %s requires permanent retention: remove it, or set it to off", is, name)
+				return key, fmt.Sprintf("is %s, but %s requires permanent retention: remove it, or set it to \"off\"", is, name)
 			}
 			return key, fmt.Sprintf("is %s, which is below the at_least minimum of %s (%s): set it to %s or more", is, name, least, least)
 		}

@@ -61,7 +61,7 @@ func (d *document) retentionClasses(into *map[string]RetentionClass, read *[]cla
 				d.fault(at, join(path, name), "duplicate key")
 			} else if !shortName.MatchString(name) || name == noClass {
 				d.fault(at, path, "a class name must be 1 to 40 characters from a-z, 0-9, dot, hyphen and underscore, "+
-					"start with a letter or digit, and not be none; got %q", name)
+					"start with a letter or digit, and not be \"none\"; got %q", name)
 			} else {
 				c := d.retentionClass(e.Value, join(path, name))
 				(*into)[name] = c.class

@@ -85,7 +85,7 @@ func (c *configuration) conflicts(specs []Spec) (faults Faults) {
 func (c *configuration) checkReferences(spec Spec) (faults Faults) {
 	p := spec.Partner
 	if c.organisations[p.Organisation] == nil {
-		faults = append(faults, spec.fault("organisation", "there is no organisation %s: apply `kind: Organisation` with that id first, or in the same file", p.Organisation))
+		faults = append(faults, spec.fault("organisation", "there is no organisation %s: create the organisation first, or define it in the same file with `kind: Organisation`", p.Organisation))
 	}
 	for _, id := range p.SpeaksFor {
 		if c.partners[id] == nil {
@@ -103,7 +103,7 @@ func (u uniqueValues) checkAddresses(spec Spec) (faults Faults) {
 		}
 	}
 	if id, ok := u.as4Pairs.other(p.AS4.pair(), p.ID); ok && p.AS4.Profile != AS4None {
-		faults = append(faults, spec.fault("as4.from", "%s to %s is already used by partner %s; each partner needs its own eb:PartyId", p.AS4.From.ID, p.AS4.To.ID, id))
+		faults = append(faults, spec.fault("as4.from", "the party pair from %s to %s is already used by partner %s; each partner needs its own eb:PartyId", p.AS4.From.ID, p.AS4.To.ID, id))
 	}
 	for _, name := range p.AS2.Names {
 		if id, ok := u.as2Names.other([2]string{p.Organisation, name}, p.ID); ok {
@@ -119,12 +119,12 @@ func (u uniqueValues) checkTokens(spec Spec) (faults Faults) {
 	for _, t := range p.HTTP.Tokens {
 		stored, isStored := u.storedTokens[t.SHA256]
 		if id, ok := u.declaredTokens.other(t.SHA256, p.ID); ok {
-			fault("token %q is already used by partner %s; each partner needs its own", t.Label, id)
+			fault("token %q is already used by partner %s; each partner needs its own token", t.Label, id)
 		}
 		if isStored && stored.Revoked != nil {
 			fault("token %q was revoked on %s; remove it", t.Label, stored.Revoked.Format(time.DateOnly))
 		} else if isStored && stored.Partner != p.ID && !stored.Declared {
-			fault("token %q is already used by partner %s; each partner needs its own", t.Label, stored.Partner)
+			fault("token %q is already used by partner %s; each partner needs its own token", t.Label, stored.Partner)
 		}
 		if issued, ok := u.issuedLabels[[2]string{p.ID, t.Label}]; ok && issued.hex() != t.SHA256 {
 			fault("label %q belongs to an issued token; use another label, or revoke that token", t.Label)

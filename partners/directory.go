@@ -152,9 +152,9 @@ func (d *Directory) Watch(ctx context.Context) {
 		}
 		switch {
 		case err != nil && !d.failing.Load():
-			log.Error("partners may be out of date", "error", err)
+			log.Error("the cached partner configuration may be out of date", "error", err)
 		case err == nil && d.failing.Load():
-			log.Info("partners are up to date again")
+			log.Info("the cached partner configuration is up to date again")
 		}
 		d.failing.Store(err != nil)
 	})

@@ -249,7 +249,7 @@ func TestDeclaredTokens(t *testing.T) {
 		betas := issue(t, s, "beta", "b", time.Time{})
 		_, err := tryApply(t, s, declare(token("a", one), token("x", betas)))
 		want := `test.yaml:2:1: http.tokens: label "a" belongs to an issued token; use another label, or revoke that token
-test.yaml:2:1: http.tokens: token "x" is already used by partner beta; each partner needs its own`
+test.yaml:2:1: http.tokens: token "x" is already used by partner beta; each partner needs its own token`
 		if err == nil || err.Error() != want {
 			t.Errorf("got %v", err)
 		}
@@ -402,9 +402,11 @@ func TestWatch(t *testing.T) {
 	if _, err := pool.Exec(t.Context(), `alter table configuration rename to away`); err != nil {
 		t.Fatal(err)
 	}
-	eventually("a fault is logged", func() bool { return strings.Contains(log.String(), "partners may be out of date") })
+	eventually("a fault is logged", func() bool {
+		return strings.Contains(log.String(), "the cached partner configuration may be out of date")
+	})
 	time.Sleep(100 * time.Millisecond)
-	if n := strings.Count(log.String(), "partners may be out of date"); n != 1 {
+	if n := strings.Count(log.String(), "the cached partner configuration may be out of date"); n != 1 {
 		t.Errorf("logged %d times", n)
 	}
 	if d.Partner("acme") == nil {
@@ -416,7 +418,9 @@ func TestWatch(t *testing.T) {
 	if _, err := pool.Exec(t.Context(), `alter table away rename to configuration`); err != nil {
 		t.Fatal(err)
 	}
-	eventually("so is its end", func() bool { return strings.Contains(log.String(), "partners are up to date again") })
+	eventually("so is its end", func() bool {
+		return strings.Contains(log.String(), "the cached partner configuration is up to date again")
+	})
 	eventually("it is stale no more", func() bool { return !d.Stale() })
 
 	stop()

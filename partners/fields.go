@@ -201,7 +201,7 @@ func (d *document) number(into *int, least, most int) func(ast.Node, string) {
 			if most-least == 1 {
 				between = "or"
 			}
-			d.fault(n.GetToken(), path, "must be a number, %d %s %d, not %q", least, between, most, s)
+			d.fault(n.GetToken(), path, "must be a number (%d %s %d), not %q", least, between, most, s)
 		}
 		*into = v
 	}
@@ -248,7 +248,7 @@ func (d *document) types(into *[]string) func(ast.Node, string) {
 		before := len(d.faults)
 		read(n, path)
 		if len(*into) == 0 && len(d.faults) == before {
-			d.fault(n.GetToken(), path, "must list at least one type; to reject all messages, set state: paused")
+			d.fault(n.GetToken(), path, "must list at least one type; to reject all messages, set `state: paused`")
 		}
 	}
 }

@@ -83,10 +83,10 @@ func TestPatch(t *testing.T) {
 		}
 	})
 	for text, want := range map[string]string{
-		`{"attempts": 0}`:                `attempts: must be a number, 1 to 100, not "0"`,
+		`{"attempts": 0}`:                `attempts: must be a number (1 to 100), not "0"`,
 		`{"attemps": 4}`:                 "attemps: unknown key; did you mean attempts?",
 		`{"id": "other"}`:                "id: a partner's ID cannot be changed, because it is part of every deduplication key",
-		`{"organisation": "south"}`:      "Partner acme: organisation: there is no organisation south: apply `kind: Organisation` with that id first, or in the same file",
+		`{"organisation": "south"}`:      "Partner acme: organisation: there is no organisation south: create the organisation first, or define it in the same file with `kind: Organisation`",
 		`{"attempts": 3, "attempts": 4}`: "attempts: duplicate key",
 		`{"retention": {"payloads": "60d", "payloads": "70d"}}`:  "retention.payloads: duplicate key",
 		`{"identifiers": [{"id": "A"}, {"id": "B", "id": "C"}]}`: "identifiers[2].id: duplicate key",
@@ -95,7 +95,7 @@ func TestPatch(t *testing.T) {
 		`[]`:                         "the change must be a JSON object with the keys to change",
 		`null`:                       "the change must be a JSON object with the keys to change",
 		`{"retention": "short"}`:     "retention: must be a mapping with the keys class, grace, dedup_window, retry_window, reuse_after, payloads, acknowledgements, quarantine, deliveries, documents, legal_hold",
-		`{"http": {"tokens": [{}]}}`: "http.tokens[1]: requires exactly one of sha256, env and file",
+		`{"http": {"tokens": [{}]}}`: "http.tokens[1]: requires exactly one of \"sha256\", \"env\" and \"file\"",
 		`{"kind": "Organisation"}`:   "",
 	} {
 		t.Run("a fault names the key: "+text[:min(len(text), 60)], func(t *testing.T) {

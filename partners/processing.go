@@ -69,7 +69,7 @@ func (d *document) processing(into *Processing, at map[string]*token.Token) func
 			case at[key] != nil:
 				d.fault(tok, full, "duplicate key; the first is on line %d", d.before+at[key].Position.Line)
 			case key != otherKeys && !messageType.MatchString(key):
-				d.fault(tok, full, "must be default or an upper-case message type like INVOIC or 810")
+				d.fault(tok, full, "must be \"default\" or an upper-case message type like INVOIC or 810")
 			default:
 				at[key] = tok
 				word(key)(e.Value, full)

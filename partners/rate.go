@@ -48,7 +48,7 @@ func ParseRate(word string) (Rate, error) {
 			return Rate{n, u.within}, nil
 		}
 	}
-	return Rate{}, fmt.Errorf("invalid rate %q: expected off or a rate like 600/min", word)
+	return Rate{}, fmt.Errorf("invalid rate %q: expected \"off\" or a rate like 600/min", word)
 }
 
 func (d *document) rate(into *string) func(ast.Node, string) {
@@ -58,7 +58,7 @@ func (d *document) rate(into *string) func(ast.Node, string) {
 			return
 		}
 		if _, err := ParseRate(s); err != nil {
-			d.fault(n.GetToken(), path, "must be off, or 1 to %d deliveries per second, minute or hour, like 10/s, 600/min or 5000/h, not %q", mostRate, s)
+			d.fault(n.GetToken(), path, "must be \"off\", or 1 to %d deliveries per second, minute or hour, like 10/s, 600/min or 5000/h, not %q", mostRate, s)
 		}
 		*into = s
 	}

@@ -185,7 +185,7 @@ func (d *document) spec(body ast.Node) *Spec {
 	case kind == "" && len(d.faults) == 0:
 		d.fault(tok, "kind", "is missing: write `kind: Partner` or `kind: Organisation`")
 	case kind != "":
-		d.fault(tok, "kind", "must be Partner or Organisation, not %q", kind)
+		d.fault(tok, "kind", "must be \"Partner\" or \"Organisation\", not %q", kind)
 	}
 	return spec
 }

@@ -69,7 +69,7 @@ func (d *document) guide(into *string) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
 		if ok && !guideName.MatchString(s) {
-			d.fault(n.GetToken(), path, "must be own, or a guide name of up to 12 letters, digits and hyphens, not %q", s)
+			d.fault(n.GetToken(), path, "must be \"own\" or a guide name of up to 12 letters, digits and hyphens, not %q", s)
 		}
 		*into = s
 	}

@@ -49,7 +49,7 @@ func (s *Silence) UnmarshalText(text []byte) error {
 		digits, found := strings.CutSuffix(word, "h")
 		n, err := strconv.Atoi(digits)
 		if !found || err != nil || n < 1 || n > mostSilence || strconv.Itoa(n) != digits {
-			return fmt.Errorf("invalid value %q: expected auto, off or hours like 72h", word)
+			return fmt.Errorf("invalid value %q: expected \"auto\", \"off\" or a number of hours, such as 72h", word)
 		}
 		*s = Silence(n)
 	}
@@ -60,7 +60,7 @@ func (d *document) silence(into *Silence) func(ast.Node, string) {
 	return func(n ast.Node, path string) {
 		s, ok := d.scalar(n, path)
 		if ok && into.UnmarshalText([]byte(s)) != nil {
-			d.fault(n.GetToken(), path, "must be auto, off, or a number of hours from 1h to %dh, like 72h, not %q", mostSilence, s)
+			d.fault(n.GetToken(), path, "must be \"auto\", \"off\" or a number of hours from 1h to %dh, like 72h, not %q", mostSilence, s)
 		}
 	}
 }

@@ -350,7 +350,7 @@ func TestApplyFaults(t *testing.T) {
 			"test.yaml:2:1: identifiers: A belongs to partner beta\ntest.yaml:7:1: identifiers: A belongs to partner acme"},
 		"an organisation that is not there": {
 			"", partner("acme"),
-			"test.yaml:2:1: organisation: there is no organisation north: apply `kind: Organisation` with that id first, or in the same file"},
+			"test.yaml:2:1: organisation: there is no organisation north: create the organisation first, or define it in the same file with `kind: Organisation`"},
 		"speaking for nobody": {
 			north, partner("acme", "speaks_for: [ghost]"), "test.yaml:2:1: speaks_for: there is no partner ghost"},
 		"a partner twice": {
@@ -358,7 +358,7 @@ func TestApplyFaults(t *testing.T) {
 		"a token of another partner": {
 			north + partner("acme", "http: {tokens: [{label: x, sha256: "+sum+"}]}"),
 			partner("beta", "http: {tokens: [{label: y, sha256: "+sum+"}]}"),
-			`test.yaml:2:1: http.tokens: token "y" is already used by partner acme; each partner needs its own`},
+			`test.yaml:2:1: http.tokens: token "y" is already used by partner acme; each partner needs its own token`},
 		"an AS2 name of a partner who sends to the same organisation": {
 			north + partner("acme", "as2: {names: [A, B]}"), partner("beta", "as2: {names: [B]}"),
 			`test.yaml:2:1: as2.names: "B" is already an AS2 name of partner acme in organisation north`},
@@ -367,7 +367,7 @@ func TestApplyFaults(t *testing.T) {
 			`test.yaml:1:1: as2.names: "N" is already an AS2 name of organisation north`},
 		"sending over AS2 under no name": {
 			north, partner("acme", "as2: {names: [A], send: {url: 'https://acme.example'}}"),
-			`test.yaml:2:1: as2.send.url: organisation north has no AS2 name to send from: add as2: {names: […]} to it`},
+			`test.yaml:2:1: as2.send.url: organisation north has no AS2 name to send from: add ` + "`as2: {names: […]}` to its configuration"},
 		"sending over AS2 under one of two names": {
 			north + "as2: {names: [N, M]}\n", partner("acme", "as2: {names: [A], send: {url: 'https://acme.example'}}"),
 			`test.yaml:2:1: as2.send.from: is missing: choose one of the organisation's AS2 names [M N]`},

@@ -23,7 +23,7 @@ const (
 const oldRSA = "rsa-1024"
 
 // ErrWeak is wrapped when a certificate's key is too short for a purpose.
-var ErrWeak = errors.New("its key is too short for the purpose")
+var ErrWeak = errors.New("its key is too short for this purpose")
 
 // FewestRSA returns the minimum RSA key size, in bits, that the partner may use for a purpose. For TLS clients this is
 // the smallest size that crypto/tls accepts, since the certificate is pinned and its signatures are not kept as
@@ -48,11 +48,11 @@ func short(c *x509.Certificate, purpose string, old []string) error {
 	switch key := c.PublicKey.(type) {
 	case *rsa.PublicKey:
 		if fewest := fewestRSA(purpose, old); key.N.BitLen() < fewest {
-			return fmt.Errorf("%w: %s requires an RSA key of at least %d bits, but it has %d", ErrWeak, purpose, fewest, key.N.BitLen())
+			return fmt.Errorf("%w: %s requires an RSA key of at least %d bits, but the key has %d", ErrWeak, purpose, fewest, key.N.BitLen())
 		}
 	case *ecdsa.PublicKey:
 		if bits := key.Curve.Params().BitSize; bits < goodEC && (purpose == AS4Sign || purpose == AS4Encrypt) {
-			return fmt.Errorf("%w: %s requires an EC key of at least %d bits, but it has %d", ErrWeak, purpose, goodEC, bits)
+			return fmt.Errorf("%w: %s requires an EC key of at least %d bits, but the key has %d", ErrWeak, purpose, goodEC, bits)
 		}
 	}
 	return nil
@@ -77,7 +77,7 @@ func (d *document) longEnough(s *PartnerSpec, purposes map[string]place) {
 			switch {
 			case err == nil:
 			case short(value.X509, purpose, []string{oldRSA}) == nil:
-				d.fault(at.at, at.path, "%v; ask the partner for another certificate, or add %s to as2.old_algorithms until it has one", err, oldRSA)
+				d.fault(at.at, at.path, "%v; ask the partner for another certificate, or add %s to as2.old_algorithms in the meantime", err, oldRSA)
 			default:
 				d.fault(at.at, at.path, "%v; ask the partner for another certificate", err)
 			}

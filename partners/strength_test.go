@@ -31,15 +31,15 @@ func TestShortKeys(t *testing.T) {
 		key, err := ecdsa.GenerateKey(curve, rand.Reader)
 		keys[curve.Params().Name] = made(key, err)
 	}
-	const lengthened = "ask the partner for another certificate, or add rsa-1024 to as2.old_algorithms until it has one"
+	const lengthened = "ask the partner for another certificate, or add rsa-1024 to as2.old_algorithms in the meantime"
 	for name, c := range map[string]struct {
 		// What configuration says of it for each purpose: "" takes it.
 		as2, as2Allowed, as4 string
 	}{
-		"RSA 1024": {lengthened, "", "as4_sign requires an RSA key of at least 2048 bits, but it has 1024; ask the partner for another certificate"},
-		"RSA 2047": {lengthened, "", "as4_sign requires an RSA key of at least 2048 bits, but it has 2047"},
+		"RSA 1024": {lengthened, "", "as4_sign requires an RSA key of at least 2048 bits, but the key has 1024; ask the partner for another certificate"},
+		"RSA 2047": {lengthened, "", "as4_sign requires an RSA key of at least 2048 bits, but the key has 2047"},
 		"RSA 2048": {},
-		"P-224":    {"", "", "as4_sign requires an EC key of at least 256 bits, but it has 224"},
+		"P-224":    {"", "", "as4_sign requires an EC key of at least 256 bits, but the key has 224"},
 		"P-256":    {},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -66,7 +66,7 @@ func TestShortKeys(t *testing.T) {
 					}
 					continue
 				}
-				if err == nil || !strings.Contains(err.Error(), "certificates[1].purposes: its key is too short for the purpose: "+try.purpose) || !strings.Contains(err.Error(), try.want) {
+				if err == nil || !strings.Contains(err.Error(), "certificates[1].purposes: its key is too short for this purpose: "+try.purpose) || !strings.Contains(err.Error(), try.want) {
 					t.Errorf("%s %s: %v", try.purpose, try.settings, err)
 				}
 			}

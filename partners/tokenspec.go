@@ -80,7 +80,7 @@ func (d *document) token(item ast.Node, path string, into *HTTPSpec) {
 	}
 	switch {
 	case given != 1:
-		d.fault(item.GetToken(), path, "requires exactly one of sha256, env and file")
+		d.fault(item.GetToken(), path, "requires exactly one of \"sha256\", \"env\" and \"file\"")
 	case t.Label == "":
 		d.fault(item.GetToken(), join(path, "label"), "is missing: expected a name for the token, like `label: erp-2026`")
 	case slices.ContainsFunc(into.Tokens, func(o TokenSpec) bool { return o.Label == t.Label }):

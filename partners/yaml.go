@@ -66,7 +66,7 @@ func (d *document) unknown(at *token.Token, path, key string, fields []field) {
 	home, known := misplaced[key]
 	switch near := nearest(key, names); {
 	case known && home != path && slices.Contains(names, home):
-		d.fault(at, join(path, key), "unknown key here; it belongs under %s", home)
+		d.fault(at, join(path, key), "unknown key at this level; it belongs under %s", home)
 	case near != "":
 		d.fault(at, join(path, key), "unknown key; did you mean %s?", near)
 	default:

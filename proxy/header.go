@@ -128,7 +128,7 @@ func encodedIn(value string) (*x509.Certificate, error) {
 			return nil, errors.New("PEM has no END line")
 		}
 		if strings.Contains(behind, begin) {
-			return nil, errors.New("more than one certificate; configure the proxy to send only the client's")
+			return nil, errors.New("more than one certificate; configure the proxy to send only the client's certificate")
 		}
 		body = inner
 	} else {

@@ -226,14 +226,14 @@ func (c *check) overfull(s *edi.Segment, depth, i int) *segment {
 	first := f.count == it.max+1 // one finding, however many there are
 	if it.group != nil {
 		if first {
-			c.findIn(it.group, groupRepeats, s.Location(0, 0), "%s %s occurs more than %d times, the maximum %s",
+			c.findIn(it.group, groupRepeats, s.Location(0, 0), "%s %s occurs more than %d times, which is the maximum %s",
 				c.m.dir.syntax.group(), it.group.name, it.max, c.inside(f.g))
 		}
 		c.stack = append(c.stack, frame{g: it.group, count: 1, under: -1})
 		return it.group.items[0].segment
 	}
 	if first {
-		c.findIn(f.g, segmentRepeats, s.Location(0, 0), "%s occurs more than %d times, the maximum %s", it.tag, it.max, c.inside(f.g))
+		c.findIn(f.g, segmentRepeats, s.Location(0, 0), "%s occurs more than %d times, which is the maximum %s", it.tag, it.max, c.inside(f.g))
 	}
 	return it.segment
 }

@@ -55,7 +55,7 @@ func (c *check) walk(s *edi.Segment, table *segment) {
 		if p.Component > len(def.components) {
 			if !extra {
 				c.findElement(surplusComponent, s.LocationRep(e, told(def, rep), p.Component), def.id, p.Text(),
-					"element %s of %s allows %s, but contains a further component separator", name(table, e), table.tag, plural(len(def.components), "component"))
+					"element %s of %s allows %s, but contains an extra component separator", name(table, e), table.tag, plural(len(def.components), "component"))
 			}
 			extra = true
 			continue

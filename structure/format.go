@@ -121,7 +121,7 @@ func (p *parser) statement(words []string) error {
 	switch keyword {
 	case "syntax":
 		if len(rest) != 1 || rest[0] != "edifact" && rest[0] != "x12" {
-			return p.fault("syntax must be edifact or x12, not %q", strings.Join(rest, " "))
+			return p.fault("syntax must be \"edifact\" or \"x12\", not %q", strings.Join(rest, " "))
 		}
 		if p.d.syntax != "" {
 			return p.fault("duplicate line \"syntax\"")
@@ -157,7 +157,7 @@ func (p *parser) statement(words []string) error {
 		return p.fault("unknown keyword %q: expected syntax, directory, message, segment, composite, element or codes", keyword)
 	}
 	if into[rest[0]] != nil {
-		return p.fault("%s %s is already defined in line %d", keyword, rest[0], into[rest[0]].line)
+		return p.fault("%s %s is already defined on line %d", keyword, rest[0], into[rest[0]].line)
 	}
 	into[rest[0]] = &definition{line: p.line, words: rest[1:]}
 	return nil
@@ -166,7 +166,7 @@ func (p *parser) statement(words []string) error {
 // message reads the rows of a message through its end.
 func (p *parser) message(name string) error {
 	if was := p.d.messages[name]; was != nil {
-		return p.fault("message %s is already defined in line %d", name, was.line)
+		return p.fault("message %s is already defined on line %d", name, was.line)
 	}
 	m := &definition{line: p.line}
 	p.d.messages[name] = m

@@ -101,7 +101,7 @@ func (edifact) format(v *component, words []string) error {
 	case strings.HasPrefix(rest, "n"):
 		v.kind, rest = number, rest[1:]
 	default:
-		return fmt.Errorf("element %s has invalid format %q: expected a, n or an with a length", v.id, words[0])
+		return fmt.Errorf("element %s has invalid format %q: expected \"a\", \"n\" or \"an\" followed by a length", v.id, words[0])
 	}
 	length, upTo := strings.CutPrefix(rest, "..")
 	n, err := strconv.Atoi(length)

@@ -92,7 +92,7 @@ func TestAcknowledgementsOverAWebhook(t *testing.T) {
 		s := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { arrived = true }))
 		defer s.Close()
 		err := open(strings.Replace(s.URL, "127.0.0.1", "localhost", 1), "", nil).Send(t.Context(), step)
-		if !errors.Is(err, outbox.ErrNotDone) || !strings.Contains(err.Error(), "is not https") || arrived {
+		if !errors.Is(err, outbox.ErrNotDone) || !strings.Contains(err.Error(), "is not an https URL") || arrived {
 			t.Error(err, arrived)
 		}
 	})

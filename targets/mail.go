@@ -154,8 +154,8 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message 
 	}
 	if m.Spec.TLS == "starttls" {
 		if ok, _ := c.Extension("STARTTLS"); !ok {
-			return nil, nil, fmt.Errorf("%s offers no STARTTLS, so the mail would be unencrypted: use a port with "+
-				"implicit TLS and tls: tls, or set tls: none", m.Spec.Server)
+			return nil, nil, fmt.Errorf("%s does not offer STARTTLS, so the mail would be unencrypted; use a port with "+
+				"implicit TLS and set `tls: tls`, or set `tls: none`", m.Spec.Server)
 		}
 		if err := c.StartTLS(secure); err != nil {
 			return nil, nil, err

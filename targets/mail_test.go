@@ -310,7 +310,7 @@ func TestMail(t *testing.T) {
 		{"a server that is full is asked again", map[string]string{"END": "452 full"}, nil, false, "full"},
 		{"an address that is not there may be tomorrow", map[string]string{"RCPT": "550 unknown"}, nil, false, "unknown"},
 		{"one who may get it later keeps it for all", map[string]string{"RCPT": "451 greylisted"}, nil, false, "greylisted"},
-		{"a server that offers no TLS gets nothing", nil, func(m *Mail) { m.Spec.TLS = "starttls" }, false, "offers no STARTTLS"},
+		{"a server that offers no TLS gets nothing", nil, func(m *Mail) { m.Spec.TLS = "starttls" }, false, "does not offer STARTTLS"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			address, _ := mailServer(t, c.at)

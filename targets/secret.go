@@ -40,7 +40,7 @@ func (s *Secrets) Secret(name string) (string, error) {
 	if v, ok := s.Env(variable); ok && v != "" {
 		return v, nil
 	}
-	where := "set --secrets-dir and create a file of that name there"
+	where := "set --secrets-dir and create a file with the secret's name in that directory"
 	if s.Dir != "" {
 		where = "put it in " + filepath.Join(s.Dir, name)
 	}

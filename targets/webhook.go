@@ -63,7 +63,7 @@ func (g *Guard) Private(address string) error {
 		return err
 	}
 	if u.Scheme != "https" && !g.Allows(u.Hostname()) {
-		return fmt.Errorf("%s is not https, so requests would be unencrypted: use https, or list the host in --allow-targets", address)
+		return fmt.Errorf("%s is not an https URL, so requests would be unencrypted: use https, or list the host in --allow-targets", address)
 	}
 	return nil
 }

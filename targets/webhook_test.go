@@ -163,7 +163,7 @@ func TestWebhook(t *testing.T) {
 			"whsec_":                 {URL: "https://erp.example", Secret: func(string) (string, error) { return "secret", nil }},
 			"24 to 64 bytes":         {URL: "https://erp.example", Secret: func(string) (string, error) { return "whsec_AAAA", nil }},
 			ErrNoSecret.Error():      {URL: "https://erp.example", Secret: func(string) (string, error) { return "", ErrNoSecret }},
-			"not https":              {URL: "http://erp.example", Secret: func(string) (string, error) { return NewWebhookSecret(), nil }},
+			"not an https URL":       {URL: "http://erp.example", Secret: func(string) (string, error) { return NewWebhookSecret(), nil }},
 			"list the host in --all": {URL: "http://127.0.0.1:1", Secret: func(string) (string, error) { return NewWebhookSecret(), nil }},
 		} {
 			w.Names, w.Guard, w.Now = []string{"erp"}, guard, time.Now

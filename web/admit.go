@@ -30,7 +30,7 @@ func (c *call) admit() error {
 		}
 	}
 	if c.who.Payloads == accounts.Withheld && slices.Contains(ofDocuments, rt.Path) {
-		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this user may not view payloads, which includes full documents and events; an administrator can grant that right"}
+		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this user is not allowed to view payloads, including full documents and events; an administrator can grant that right"}
 	}
 	if err := c.acceptable(); err != nil {
 		return err
@@ -59,9 +59,9 @@ func (c *call) allowed() error {
 	switch reads := slices.Contains(ofPayloads, rt.Path); {
 	case reads && c.who.SeesPayloads():
 	case rt.Role != "" && !c.who.Role.AtLeast(rt.Role):
-		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this requires the role %s; the token has the role %s", rt.Role, c.who.Role)}
+		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this operation requires the role %s; the token has the role %s", rt.Role, c.who.Role)}
 	case reads:
-		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this requires the right to view payloads, which an administrator can grant"}
+		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this operation requires the right to view payloads, which an administrator can grant"}
 	}
 	return nil
 }

@@ -94,7 +94,7 @@ func (c *call) resolveEffect() error {
 	case errors.Is(err, outbox.ErrNotStuck):
 		detail := "the delivery task cannot be resolved: it does not exist, is finished, or is still being retried"
 		if asked.Target == "" {
-			detail = "this partner has no separately delivered acknowledgement with this ID, or it is being sent right now"
+			detail = "this partner has no separately delivered acknowledgement with this ID, or the acknowledgement is currently being sent"
 		}
 		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: detail}
 	case err != nil:

@@ -105,8 +105,8 @@ func TestAcknowledgementsAreSentAgain(t *testing.T) {
 			})
 		}
 	}
-	t.Run("one that is being sent right now is not touched", func(t *testing.T) {
-		if a := again(caused(outbox.AcknowledgementAS2, outbox.Started), "repeat"); a.status != http.StatusNotFound || !strings.Contains(string(a.body), "being sent right now") {
+	t.Run("one that is currently being sent is not touched", func(t *testing.T) {
+		if a := again(caused(outbox.AcknowledgementAS2, outbox.Started), "repeat"); a.status != http.StatusNotFound || !strings.Contains(string(a.body), "currently being sent") {
 			t.Errorf("%d %s", a.status, a.body)
 		}
 	})

@@ -127,7 +127,7 @@ func (e *evidence) journal() error {
 			return err
 		}
 		if k == nil {
-			e.gap("the receipt of transport ID %s has been purged, or belongs to the partner that delivered it", ref.ID)
+			e.gap("the receipt for transport ID %s has been purged, or belongs to the partner that delivered it", ref.ID)
 			continue
 		}
 		acks = append(acks, acknowledgementsOf(k)...)
@@ -235,7 +235,7 @@ func (e *evidence) drifts() error {
 		e.alerts = append(e.alerts, a.ID.String())
 	}
 	if len(list) == maxLimit {
-		e.gap("drift alerts for this ID older than the latest %d", maxLimit)
+		e.gap("only the latest %d drift alerts for this ID are included", maxLimit)
 	}
 	return e.json("drifts.json", "different content received under this ID, and the decisions about it", list)
 }

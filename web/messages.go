@@ -173,7 +173,7 @@ func (c *call) key() (*dedup.Key, error) {
 	}
 	if k == nil {
 		return nil, &problem{Status: http.StatusNotFound, Type: "not-found",
-			Detail: fmt.Sprintf("partner %s has no message %q; use a message_id from the list, URL-escaped", partner, id)}
+			Detail: fmt.Sprintf("partner %s has no message %q; use a URL-escaped message_id from the message list", partner, id)}
 	}
 	return k, nil
 }

@@ -39,7 +39,7 @@ func TestKeys(t *testing.T) {
 		t.Errorf("%s", out)
 	}
 	t.Run("a successor signs from the day that is said, and not without one", func(t *testing.T) {
-		if r := do("rotate", "north", "2026", "--to", "2027"); r.code != exitFailed || !strings.Contains(r.stderr, `key "2026" of north (ec-p256) already signs for as2_sign`) {
+		if r := do("rotate", "north", "2026", "--to", "2027"); r.code != exitFailed || !strings.Contains(r.stderr, `key "2026" of north (ec-p256) is already the signing key for as2_sign`) {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
 		if r := do("rotate", "north", "2026", "--to", "2027", "--sign-from", "soon"); r.code != exitUsage {
@@ -62,7 +62,7 @@ func TestKeys(t *testing.T) {
 		must("sign-from", "north", "2027", "now")
 	})
 	t.Run("a running gateway without the master key says that it cannot use what was made, and is ready", func(t *testing.T) {
-		for patience, status, text := 1000, 0, ""; !strings.Contains(text, "[!] private keys: 2 of 2 private keys cannot be opened (the master key does not open them)"); patience-- {
+		for patience, status, text := 1000, 0, ""; !strings.Contains(text, "[!] private keys: 2 of 2 private keys cannot be opened (the master key cannot decrypt them)"); patience-- {
 			if status, text = g.get("/readyz"); strings.Contains(text, "[-] private keys") || patience == 0 {
 				t.Fatalf("%d %s", status, text)
 			}
@@ -150,7 +150,7 @@ func TestKeys(t *testing.T) {
 			t.Errorf("%v %s", err, detail)
 		}
 	})
-	t.Run("that the master key does not open them is told by list and doctor, and a retired one is no matter", func(t *testing.T) {
+	t.Run("that the master key cannot decrypt them is told by list and doctor, and a retired one is no matter", func(t *testing.T) {
 		other := filepath.Join(dir, "other")
 		testkit.WriteFile(t, other, []byte(strings.Repeat("cd", 32)))
 		env := []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_MASTER_KEY_FILE=" + other}

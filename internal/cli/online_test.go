@@ -261,7 +261,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if r := g.do(append([]string{"messages", "list"}, as...)...); r.code != 0 {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
-		if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "this requires the role operator; the token has the role viewer") {
+		if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "this operation requires the role operator; the token has the role viewer") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 		g.must(nil, "tokens", "revoke", made.ID)
@@ -330,7 +330,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 	})
 	t.Run("partners token and revoke", func(t *testing.T) {
 		g.must(nil, "partners", "token", "acme", "--label", "lent out")
-		if r := g.must(nil, "partners", "revoke", "acme", "lent out"); r.stderr != "token lent out of acme is revoked\n" {
+		if r := g.must(nil, "partners", "revoke", "acme", "lent out"); r.stderr != "token lent out of acme has been revoked\n" {
 			t.Errorf("%s", r.stderr)
 		}
 		if r := g.do("partners", "revoke", "acme", "lent out"); r.code != exitFailed || !strings.Contains(r.stderr, "Not found") {

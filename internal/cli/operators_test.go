@@ -73,7 +73,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	alert := o.drift("open")
 
 	o.expect("vera", exitFailed, "requires the role operator", "drift", "assign", alert, "anna")
-	o.expect("anna as operator", exitFailed, `there is no user "nobody"`, "drift", "assign", alert, "nobody")
+	o.expect("anna as operator", exitFailed, `there is no active user "nobody"`, "drift", "assign", alert, "nobody")
 	o.expect("anna as operator", exitOK, "in_review", "drift", "assign", alert, "Anna")
 	if r := o.must(nil, "drift", "show", alert); !strings.Contains(r.out, "anna") {
 		t.Errorf("nobody is assigned:\n%s", r.out)

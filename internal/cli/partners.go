@@ -37,7 +37,7 @@ type partnersCommand struct {
 
 	List  partnersList  `cmd:"" help:"List partners."`
 	Show  partnersShow  `cmd:"" help:"Show a partner's settings and tokens."`
-	Token partnersToken `cmd:"" help:"Issue a token for the HTTP ingress. It is shown only once."`
+	Token partnersToken `cmd:"" help:"Issue a token for the HTTP ingress. The token will be shown only once."`
 
 	Revoke partnersRevoke `cmd:"" help:"Revoke a partner's token."`
 }
@@ -74,7 +74,7 @@ func (c *partnersApply) Run(a *app) error {
 		return s.Partner != nil &&
 			s.Partner.HandOver == targets.FolderName
 	}) {
-		a.progress("hand_over: folder requires a gateway started with --hand-over-dir; `edigw doctor` reports waiting documents")
+		a.progress("the setting `hand_over: folder` requires a gateway started with --hand-over-dir; `edigw doctor` reports documents that are waiting to be exported")
 	}
 	return nil
 }
@@ -256,6 +256,6 @@ func (c *partnersRevoke) Run(a *app) error {
 	if _, err := api.Call(a.ctx, http.MethodDelete, path, nil, nil, nil); err != nil {
 		return err
 	}
-	a.progress("token %s of %s is revoked", display.Printable(c.Label), display.Printable(c.Partner))
+	a.progress("token %s of %s has been revoked", display.Printable(c.Label), display.Printable(c.Partner))
 	return nil
 }

@@ -25,7 +25,7 @@ type partnersTest struct {
 	Partner     string `arg:"" help:"Partner ID."`
 	File        string `arg:"" optional:"" help:"File to test, or - for standard input."`
 	Certificate string `placeholder:"FILE" help:"TLS, signing or encryption certificate to test, in PEM or DER."`
-	MessageID   string `name:"message-id" placeholder:"ID" help:"Idempotency-Key to test the file with."`
+	MessageID   string `name:"message-id" placeholder:"ID" help:"Idempotency-Key to use when testing the file."`
 	Output      string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }

@@ -175,8 +175,8 @@ func (s *connectionSheet) markdown() string {
 	}
 	line("\n## Responses and acknowledgements\n")
 	if s.usesHTTP() {
-		line("Status 200 or 201 means that the message is accepted, and 202 that it is stored for later processing. "+
-			"After 409, 503 or no response, resend the same bytes with the same ID, for up to %d days. Any other "+
+		line("Status 200 or 201 means that the message is accepted, and 202 means that it is stored for later processing. "+
+			"If you receive 409, 503 or no response, resend the same bytes with the same ID, for up to %d days. Any other "+
 			"response explains what needs to be corrected.\n", s.Limits.RetryDays)
 	}
 	line("Each message is processed once, however often it is sent, and a duplicate receives the original "+

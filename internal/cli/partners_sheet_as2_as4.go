@@ -71,7 +71,7 @@ func (s *connectionSheet) as2(line func(format string, args ...any)) {
 	if v.MIC != "signature" {
 		check = "the first algorithm in signed-receipt-micalg that we support"
 	}
-	line("| Received-content-MIC | for signed messages, uses %s; for compressed unsigned messages, covers %s |", check,
+	line("| Received-content-MIC | for signed messages, the MIC uses %s; for compressed unsigned messages, it covers %s |", check,
 		compressedMICs[v.CompressedMIC])
 	if len(v.MDNHosts) > 0 {
 		line("| Asynchronous MDN | allowed hosts: %s |", strings.Join(v.MDNHosts, ", "))
@@ -174,7 +174,7 @@ func (s *connectionSheet) as4(line func(format string, args ...any)) {
 		old = "; SHA-1 is also accepted"
 	}
 	line("| Signature | with one of your AS4 signing certificates below, covering eb:Messaging, the Body and every "+
-		"attachment: %s. RSA keys of at least %d bits, EC keys of at least 256%s |", strings.Join(v.Signatures, ", "), v.RSABits, old)
+		"attachment: %s. RSA keys of at least %d bits, EC keys of at least 256 bits%s |", strings.Join(v.Signatures, ", "), v.RSABits, old)
 	encrypted, by := "optional", "RSA-OAEP (SHA-256, MGF1 with SHA-256) for an RSA certificate, otherwise "+
 		"X25519 or ECDH-ES with HKDF and AES key wrap"
 	if v.Encrypted {

@@ -56,7 +56,7 @@ func printRecovery(a *app, r *node.Report) error {
 	var b strings.Builder
 	for _, t := range r.Returns {
 		fmt.Fprintf(&b, "%s: detected a restore to %s; the database was last seen at %s.\n", formatTime(t.FoundAt),
-			timeOr(t.BackTo, "a point before the first marker"), timeOr(t.SeenAt, "an unknown time"))
+			timeOr(t.BackTo, "a point before the first checkpoint"), timeOr(t.SeenAt, "an unknown time"))
 	}
 	switch {
 	case len(r.Returns) == 0 && r.Since == nil:
@@ -64,10 +64,10 @@ func printRecovery(a *app, r *node.Report) error {
 	case r.LogOff:
 		b.WriteString("The receipt log is disabled (--receipt-log-days 0), so missing messages cannot be identified.\n")
 	default:
-		fmt.Fprintf(&b, "From %s to %s, gateways using this data directory acknowledged %s, with %d missing from the database.\n",
+		fmt.Fprintf(&b, "From %s to %s, gateways using this data directory acknowledged %s; the database is missing %d.\n",
 			formatTime(*r.Since), formatTime(*r.Until), display.Plural(r.Looked, "message"), r.Missing)
 		if r.Expired > 0 {
-			fmt.Fprintf(&b, "Ignored as probably purged, because the dedup_window has passed: %s.\n",
+			fmt.Fprintf(&b, "Ignored %s older than dedup_window and therefore probably purged.\n",
 				display.Plural(r.Expired, "message"))
 		}
 		if r.LogBegins == nil || r.LogBegins.After(*r.Since) {
@@ -75,13 +75,13 @@ func printRecovery(a *app, r *node.Report) error {
 		}
 	}
 	for _, h := range r.Holes {
-		fmt.Fprintf(&b, "The receipt log is incomplete from %s to %s (%s). More may be missing: ask all partners to "+
+		fmt.Fprintf(&b, "The receipt log is incomplete from %s to %s (%s). More messages may be missing: ask all partners to "+
 			"resend what they sent in that period.\n",
 			formatTime(h.From), formatTime(h.Until), display.Plural(h.Answers, "response"))
 	}
 	if r.Since != nil && len(r.Others) > 0 {
 		fmt.Fprintf(&b,
-			"Other gateways using this database: %d. Each has its own receipt log, so run this command there too.\n",
+			"Other gateways using this database: %d. Each has its own receipt log, so run this command on each of them too.\n",
 			len(r.Others))
 	}
 	if _, err := fmt.Fprint(a.stdout, b.String()); err != nil || len(r.Partners) == 0 {

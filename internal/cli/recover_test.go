@@ -38,7 +38,7 @@ func TestRecoverReport(t *testing.T) {
 	}
 	t.Run("what was acknowledged and does not stand is listed, with what to send to the partner", func(t *testing.T) {
 		told := g.do("recover", "report", "--since", "2020-01-01T00:00:00Z")
-		if told.code != exitFindings || !strings.Contains(told.out, "1 message, with 1 missing from the database") || !strings.Contains(told.out, "To acme:\n\n  We had to restore") || !strings.Contains(told.out, key) {
+		if told.code != exitFindings || !strings.Contains(told.out, "1 message; the database is missing 1") || !strings.Contains(told.out, "To acme:\n\n  We had to restore") || !strings.Contains(told.out, key) {
 			t.Errorf("exit %d\n%s%s", told.code, told.out, told.stderr)
 		}
 	})

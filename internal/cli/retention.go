@@ -56,7 +56,7 @@ func (s *purgeStatus) print(a *app) error {
 	if s.Success == nil {
 		text += "No run has completed yet.\n"
 	} else {
-		text += "The last complete run ended " + formatTime(*s.Success) + ".\n"
+		text += "The last complete run ended at " + formatTime(*s.Success) + ".\n"
 	}
 	if _, err := fmt.Fprint(a.stdout, text); err != nil || s.Last == nil {
 		return err
@@ -166,7 +166,7 @@ func (c *retentionRuns) Run(a *app) error {
 }
 
 type retentionPreview struct {
-	File   []string `short:"f" placeholder:"FILE" help:"Preview the effect of this partner YAML: a file, a directory, or - for standard input. Repeatable."`
+	File   []string `short:"f" placeholder:"FILE" help:"Partner configuration to preview: a YAML file, a directory, or - for standard input. Repeatable."`
 	Output string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }

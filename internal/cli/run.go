@@ -45,12 +45,12 @@ type grammar struct {
 
 	Messages    messagesCommand    `cmd:"" section:"Received messages" help:"Search and re-evaluate received messages."`
 	Documents   documentsCommand   `cmd:"" section:"Received messages" help:"Search and export invoices and despatch advices."`
-	Drift       driftCommand       `cmd:"" section:"Received messages" help:"Review known IDs that arrived with different content."`
+	Drift       driftCommand       `cmd:"" section:"Received messages" help:"Review messages that reuse an ID with different content."`
 	Deadletters deadlettersCommand `cmd:"" section:"Received messages" help:"Replay or discard messages that could not be processed."`
 	Gaps        gapsCommand        `cmd:"" section:"Received messages" help:"Review missing control references."`
 	Evidence    evidenceCommand    `cmd:"" section:"Received messages" help:"Export the verifiable record of a message as a zip file."`
 
-	Acknowledgements acknowledgementsCommand `cmd:"" section:"Outbound delivery" help:"List and resend CONTRL, TA1, 997, 999, APERAK and 824."`
+	Acknowledgements acknowledgementsCommand `cmd:"" section:"Outbound delivery" help:"List and resend acknowledgements such as CONTRL and 997."`
 	Events           eventsCommand           `cmd:"" section:"Outbound delivery" help:"Read the event feed."`
 	Subscriptions    subscriptionsCommand    `cmd:"" section:"Outbound delivery" help:"Manage webhook, Kafka and email subscriptions."`
 	Effects          effectsCommand          `cmd:"" section:"Outbound delivery" help:"Inspect and resolve outbound delivery tasks."`

@@ -17,14 +17,14 @@ import (
 )
 
 type tokensCommand struct {
-	Create tokensCreate `cmd:"" help:"Create an API token for a user. It is shown only once."`
+	Create tokensCreate `cmd:"" help:"Create an API token for a user. The token will be shown only once."`
 	List   tokensList   `cmd:"" help:"List tokens, newest first, including revoked ones."`
 	Revoke tokensRevoke `cmd:"" help:"Revoke a token."`
 }
 
 // tokensCreate normally uses the API. If no gateway is available, it creates the first token in the database.
 type tokensCreate struct {
-	Role    string        `required:"" enum:"viewer,consumer,operator,approver,admin" help:"Role of the token: viewer, consumer, operator, approver or admin. It cannot be higher than the user's role."`
+	Role    string        `required:"" enum:"viewer,consumer,operator,approver,admin" help:"Role of the token: viewer, consumer, operator, approver or admin. It must not be higher than the user's role."`
 	Person  string        `placeholder:"NAME" help:"User who owns the token (default: the operating system user)."`
 	Label   string        `default:"command line" help:"Name that distinguishes this token from the user's other tokens."`
 	Expires time.Duration `placeholder:"DURATION" help:"Lifetime, such as 2160h (default: no expiry)."`
@@ -133,7 +133,7 @@ func (c *tokensCreate) first(a *app, expires time.Time) (err error) {
 type tokensList struct {
 	Person string `placeholder:"NAME" help:"Filter by user."`
 	Role   string `placeholder:"ROLE" help:"Filter by role."`
-	State  string `placeholder:"WORD" help:"Filter by state: valid, expired or revoked. A revoked token never counts as expired."`
+	State  string `placeholder:"WORD" help:"Filter by state: valid, expired or revoked. A revoked token is listed as revoked even after it expires."`
 	fullListing
 }
 

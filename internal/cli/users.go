@@ -67,7 +67,7 @@ type usersRole struct {
 
 type usersPayloads struct {
 	userRef
-	Right string `arg:"" enum:"by_role,granted,withheld" help:"Payload access: granted, withheld, or by_role (allowed for the operator role and higher roles)."`
+	Right string `arg:"" enum:"by_role,granted,withheld" help:"Payload access: granted, withheld, or by_role (granted to operators and higher roles)."`
 }
 
 type usersLink struct{ userRef }

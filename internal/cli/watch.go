@@ -13,7 +13,7 @@ import (
 
 // watchCommand submits the files that appear in a directory.
 type watchCommand struct {
-	Dir          string        `arg:"" help:"Directory with one subdirectory per partner ID, or a single partner's directory with --partner."`
+	Dir          string        `arg:"" help:"Directory that has one subdirectory per partner ID or, if --partner is set, that partner's files."`
 	Partner      string        `placeholder:"ID" help:"Treat all files as coming from this partner."`
 	Once         bool          `help:"Send the files that are present and exit, for use with cron."`
 	Settle       time.Duration `setting:"" default:"2s" help:"How long a file's size and modification time must stay unchanged before it is sent."`
@@ -26,7 +26,7 @@ type watchCommand struct {
 	MetricsListen string `setting:"" placeholder:"ADDR" help:"Serve Prometheus metrics at /metrics on this address, such as 127.0.0.1:8084, without authentication or TLS."`
 	MetricsFile   string `setting:"" placeholder:"FILE" help:"Write metrics to this file every 15 seconds and on exit, for node_exporter's textfile collector."`
 
-	Retries int `default:"5" help:"Number of retries per file with --once. Without --once, files are retried indefinitely."`
+	Retries int `default:"5" help:"Number of retries per file when --once is set. Without --once, files are retried indefinitely."`
 	logFlags
 	connection
 }

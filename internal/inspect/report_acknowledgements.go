@@ -26,7 +26,7 @@ func (t *tableReporter) answer(a edi.Answer) error {
 	left := maxListed
 	for i := range a.Judgements {
 		if left <= 0 {
-			fmt.Fprintf(&b, "    … and %s more; -o json lists all\n", display.Plural(len(a.Judgements)-i, "verdict"))
+			fmt.Fprintf(&b, "    … and %s more; use -o json to list them all\n", display.Plural(len(a.Judgements)-i, "verdict"))
 			break
 		}
 		left -= 1 + writeResult(&b, &a.Judgements[i], left-1)

@@ -58,7 +58,7 @@ func (t *tableReporter) message(m Message) error {
 
 func (t *tableReporter) end(ic *edi.Interchange) error {
 	if t.unlisted > 0 {
-		if _, err := fmt.Fprintf(t.w, "  … and %d more messages with %d segments; -o json lists all\n", t.unlisted,
+		if _, err := fmt.Fprintf(t.w, "  … and %d more messages with %d segments; use -o json to list them all\n", t.unlisted,
 			t.unlistedSegments); err != nil {
 			return err
 		}

@@ -124,7 +124,7 @@ func (tx *Tx) Commit(ctx context.Context) error {
 	}
 	tx.open = false
 	if tag.String() != "COMMIT" {
-		return fmt.Errorf("the database answered %s to COMMIT", tag)
+		return fmt.Errorf("the database responded to COMMIT with %s", tag)
 	}
 	if tx.notices.takeWarning(tx.Conn.Conn().PgConn()) {
 		return ErrNotDurable

@@ -13,7 +13,7 @@ import (
 
 // AS2Config holds the AS2 settings that apply to all partners.
 type AS2Config struct {
-	UnknownAS2 string `setting:"" name:"unknown-as2" enum:"mdn,403" default:"mdn" help:"Response to unknown AS2 IDs: mdn (an unsigned unknown-trading-partner MDN if one is requested) or 403. Nothing is stored."`
+	UnknownAS2 string `setting:"" name:"unknown-as2" enum:"mdn,403" default:"mdn" help:"Response to unknown AS2 IDs: \"mdn\" (an unsigned unknown-trading-partner MDN, if an MDN is requested) or \"403\". Nothing is stored."`
 	AS2Memory  int64  `setting:"" name:"as2-memory" placeholder:"BYTES" help:"Memory for decoding large AS2 messages (default: a quarter of GOMEMLIMIT, or 1 GiB if GOMEMLIMIT is not set). Decoding a message takes at least twice its size in memory."`
 }
 

@@ -11,7 +11,7 @@ import (
 
 // MasterKeyConfig holds the keys that encrypt private keys at rest.
 type MasterKeyConfig struct {
-	MasterKey        string   `setting:"" secret:"" placeholder:"KEY" help:"Key that encrypts private keys at rest: 32 random bytes in base64 or hex, such as the output of \"openssl rand -base64 32\". Preferably supply the key in a file, with EDIGW_MASTER_KEY_FILE."`
+	MasterKey        string   `setting:"" secret:"" placeholder:"KEY" help:"Key that encrypts private keys at rest: 32 random bytes in base64 or hex, such as the output of \"openssl rand -base64 32\". It is safer to put the key in a file and set EDIGW_MASTER_KEY_FILE."`
 	FormerMasterKeys []string `setting:"" secret:"" placeholder:"KEY" help:"Comma-separated previous master keys, needed until \"edigw keys reseal\" has run."`
 }
 
@@ -31,7 +31,7 @@ type IntakeConfig struct {
 	SpoolCap int64  `setting:"" default:"8589934592" placeholder:"BYTES" help:"Maximum total size of the payloads in the spool."`
 
 	DiskLow        int64  `setting:"" default:"0" placeholder:"BYTES" help:"Minimum free disk space. If the database volume has less, all deliveries are refused; if the spool volume has less, large deliveries are refused. 0 means 5% of the volume, up to 1 GiB."`
-	DatabaseVolume string `setting:"" placeholder:"DIR" help:"If an external PostgreSQL server runs on this machine, a directory on its data volume, so that --disk-low applies to that volume."`
+	DatabaseVolume string `setting:"" placeholder:"DIR" help:"Directory on the data volume of an external PostgreSQL server that runs on this machine. If set, --disk-low also applies to that volume."`
 }
 
 // Config holds the settings of a [Server]. The struct tags define the flags of "edigw serve" and their defaults.

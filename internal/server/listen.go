@@ -34,7 +34,7 @@ type ListenConfig struct {
 	TLSKey           string   `setting:"" placeholder:"FILE" help:"PEM private key for --tls-cert."`
 	TLSSuites        string   `setting:"" name:"tls-suites" enum:"modern,compatible" default:"modern" help:"TLS 1.2 cipher suites for --listen: modern (ECDHE with GCM or ChaCha20), or compatible, which adds CBC for Windows Server 2012."`
 	TrustedProxies   []string `setting:"" placeholder:"NETWORK" help:"Comma-separated addresses and networks of the proxies whose X-Forwarded-For header is trusted, such as 10.0.0.0/24."`
-	ClientCertHeader string   `setting:"" placeholder:"NAME" help:"Header in which trusted proxies forward the client certificate, such as X-Forwarded-Client-Cert. Requests with this header from any other address are rejected."`
+	ClientCertHeader string   `setting:"" placeholder:"NAME" help:"Header in which trusted proxies forward the client certificate, such as X-Forwarded-Client-Cert. Requests that contain this header are rejected unless they come from a trusted proxy."`
 	OpsListen        string   `setting:"" default:"127.0.0.1:8081" placeholder:"ADDRESS" help:"Listen address for the console, API, metrics and health checks."`
 	OpsTLSCert       string   `setting:"" name:"ops-tls-cert" placeholder:"FILE" help:"PEM certificate chain for --ops-listen."`
 	OpsTLSKey        string   `setting:"" name:"ops-tls-key" placeholder:"FILE" help:"PEM private key for --ops-tls-cert."`
@@ -54,7 +54,7 @@ func (f ListenConfig) Proxies() (proxy.Rule, error) {
 	case len(trusted) == 0:
 		return proxy.Rule{}, usage.Errorf("--client-cert-header %s requires --trusted-proxies", f.ClientCertHeader)
 	case !fieldName.MatchString(f.ClientCertHeader):
-		return proxy.Rule{}, usage.Errorf("--client-cert-header: %q is not a valid header name; use one such as X-Forwarded-Client-Cert", f.ClientCertHeader)
+		return proxy.Rule{}, usage.Errorf("--client-cert-header: %q is not a valid header name; use a name such as X-Forwarded-Client-Cert", f.ClientCertHeader)
 	}
 	return proxy.Rule{Trusted: trusted, Header: f.ClientCertHeader}, nil
 }

@@ -19,7 +19,7 @@ type certificateCollector struct {
 }
 
 var certificateExpiry = prometheus.NewDesc("edigw_certificate_expiry_timestamp_seconds",
-	"Unix time after which the partner has no valid certificate for the purpose.", []string{"partner", "purpose"}, nil)
+	"Unix time after which the partner has no valid certificate for the given purpose.", []string{"partner", "purpose"}, nil)
 
 // Describe implements prometheus.Collector.
 func (c certificateCollector) Describe(to chan<- *prometheus.Desc) { to <- certificateExpiry }
@@ -46,7 +46,7 @@ type keyCollector struct {
 }
 
 var keyExpiry = prometheus.NewDesc("edigw_key_expiry_timestamp_seconds",
-	"Unix time after which the organisation has no key with a valid certificate for the purpose.", []string{"organisation",
+	"Unix time after which the organisation has no key with a valid certificate for the given purpose.", []string{"organisation",
 		"purpose"}, nil)
 
 // Describe implements prometheus.Collector.

@@ -38,7 +38,7 @@ var (
 		[]string{"class", "severity"}, nil)
 	driftOldest = prometheus.NewDesc("edigw_drift_oldest_seconds",
 		"Age of the oldest undecided drift alert, or 0 if there is none.", nil, nil)
-	deadLetters = prometheus.NewDesc("edigw_dead_letters", "Message IDs with a dead letter, across all processes.", nil, nil)
+	deadLetters = prometheus.NewDesc("edigw_dead_letters", "Message IDs that have a dead letter, across all processes.", nil, nil)
 
 	acknowledgementsWaiting = prometheus.NewDesc("edigw_acknowledgements_waiting",
 		"Functional acknowledgements awaiting delivery, across all processes.", []string{"by"}, nil)

@@ -18,7 +18,7 @@ import (
 
 // OutboundConfig controls outbound delivery at startup.
 type OutboundConfig struct {
-	HoldOutgoing bool `setting:"" help:"Hold outbound delivery in all processes until \"edigw outgoing confirm\". Use this flag for the first start after restoring a file-level backup, because such a restore may not be detected."`
+	HoldOutgoing bool `setting:"" help:"Hold outbound delivery in all processes until \"edigw outgoing confirm\" is run. Use this flag for the first start after restoring a file-level backup, because such a restore may not be detected."`
 }
 
 // restoreCheckInterval is how often a running process checks for a restore. The statements that claim outbound work
@@ -41,8 +41,8 @@ func (s *Server) prepareOutgoing(ctx context.Context) error {
 		return err
 	}
 	if !sees {
-		s.log.Warn("a restored dump can be detected, but a file-level restore into another cluster cannot", "because",
-			"the database role may not execute pg_control_system()")
+		s.log.Warn("a file-level restore into another cluster cannot be detected; restoring a dump is still detected", "because",
+			"the database role lacks permission to execute pg_control_system()")
 	}
 	logIfHeld(ctx, s.log, o)
 	return nil

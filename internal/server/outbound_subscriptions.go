@@ -34,7 +34,7 @@ func (c SubscriptionConfig) guard() (*targets.Guard, error) {
 func (s *Server) prepareSubscriptions() error {
 	c, pool := &s.config, s.database.Pool
 	if c.EventWorkers < 0 {
-		return usage.Errorf("--event-workers must be 0 or more")
+		return usage.Errorf("--event-workers must not be negative")
 	}
 	sent := prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "edigw_events_sent_total", Help: "Events and notifications that this process delivered to subscriptions.",
@@ -103,7 +103,7 @@ var (
 	eventsSetAside = prometheus.NewDesc("edigw_events_set_aside",
 		"Events that a target rejected and that need an operator's attention.", nil, nil)
 	eventsOldest = prometheus.NewDesc("edigw_events_oldest_seconds",
-		"Age of the oldest event that a subscription has not yet delivered, or 0 if there is none.", nil, nil)
+		"Age of the oldest event not yet delivered to a subscription, or 0 if there is none.", nil, nil)
 	subscriptionsShut   = prometheus.NewDesc("edigw_subscriptions_shut", "Number of subscriptions with an unusable destination.", nil, nil)
 	subscriptionsPaused = prometheus.NewDesc("edigw_subscriptions_paused", "Paused subscriptions.", nil, nil)
 )

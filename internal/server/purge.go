@@ -18,7 +18,7 @@ import (
 // PurgeConfig schedules automatic purges.
 type PurgeConfig struct {
 	PurgeEvery time.Duration `setting:"" default:"24h" placeholder:"TIME" help:"Interval between automatic purges, at least 1m. 0 disables them in this process."`
-	PurgeHours string        `setting:"" placeholder:"HH:MM-HH:MM" help:"Daily UTC window for automatic purges, such as 22:00-05:00. An unfinished purge continues in the next window (default: any time)."`
+	PurgeHours string        `setting:"" placeholder:"HH:MM-HH:MM" help:"Daily UTC window for automatic purges, such as 22:00-05:00. An unfinished purge continues in the next window. By default, purges can run at any time."`
 }
 
 const (
@@ -31,7 +31,7 @@ const (
 
 var (
 	errShuttingDown = errors.New("the process is shutting down")
-	errPurgeHours   = errors.New("the --purge-hours window has ended; the next run will continue")
+	errPurgeHours   = errors.New("the --purge-hours window has ended; purging will continue in the next window")
 )
 
 // dailyWindow is a period of each day, in UTC. The zero value is the whole day.
@@ -90,7 +90,7 @@ type purgeScheduler struct {
 func (s *Server) preparePurge() error {
 	c := &s.config
 	if c.PurgeEvery != 0 && c.PurgeEvery < minPurgeInterval {
-		return usage.Errorf("--purge-every must be %v or more, or 0", minPurgeInterval)
+		return usage.Errorf("--purge-every must be at least %v, or 0 to disable automatic purges", minPurgeInterval)
 	}
 	day, err := parseDailyWindow(c.PurgeHours)
 	if err != nil {

@@ -23,7 +23,7 @@ type ReceiptLogConfig struct {
 func (s *Server) openReceiptLog() (receiveFunc, error) {
 	f, g := &s.config, s.gateway
 	if f.ReceiptLogDays < 0 || f.ReceiptLogDays > 0 && f.ReceiptLogCap < 1 {
-		return nil, usage.Errorf("--receipt-log-days must be 0 or more and --receipt-log-cap 1 or more")
+		return nil, usage.Errorf("--receipt-log-days must not be negative, and --receipt-log-cap must be positive")
 	}
 	lost := func() float64 { return 0 }
 	receive := g.Receive

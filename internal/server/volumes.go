@@ -91,7 +91,7 @@ func (v *volume) watch(ctx context.Context, log *slog.Logger) {
 // volumes returns the monitors for the spool and the database. The latter is nil for a remote database.
 func (c *IntakeConfig) volumes(embedded string, log *slog.Logger) (spool, database *volume, err error) {
 	if c.DiskLow < 0 {
-		return nil, nil, errors.New("--disk-low must be 0 or more bytes")
+		return nil, nil, errors.New("--disk-low must not be negative")
 	}
 	spool = &volume{name: "spool", dir: cmp.Or(c.SpoolDir, os.TempDir()), low: uint64(c.DiskLow)}
 	if dir := cmp.Or(c.DatabaseVolume, embedded); dir != "" {

@@ -21,8 +21,8 @@ import (
 type WorkerConfig struct {
 	Workers            int           `setting:"" default:"2" placeholder:"N" help:"Number of deferred messages to process concurrently. 0 leaves them to other processes."`
 	WorkLease          time.Duration `setting:"" default:"30s" placeholder:"TIME" help:"How long to wait before another process takes over the task of a process that has stopped responding."`
-	AcknowledgementDir string        `setting:"" placeholder:"DIR" help:"Directory for the functional acknowledgements of partners with acknowledge_by: folder."`
-	HandOverDir        string        `setting:"" placeholder:"DIR" help:"Directory to which posted documents are exported as JSON, for partners with hand_over: folder."`
+	AcknowledgementDir string        `setting:"" placeholder:"DIR" help:"Directory for the functional acknowledgements of partners with \"acknowledge_by: folder\"."`
+	HandOverDir        string        `setting:"" placeholder:"DIR" help:"Directory to which posted documents are exported as JSON, for partners with \"hand_over: folder\"."`
 }
 
 const minLease = time.Second
@@ -31,7 +31,7 @@ const minLease = time.Second
 func (s *Server) prepareWork() error {
 	c, g := &s.config, s.gateway
 	if c.Workers < 0 || c.WorkLease != 0 && c.WorkLease < minLease {
-		return usage.Errorf("--workers must be 0 or more and --work-lease %v or more", minLease)
+		return usage.Errorf("--workers must not be negative, and --work-lease must be at least %v", minLease)
 	}
 	if c.Workers > 0 {
 		w := &lease.Workers{Source: g.Deferred(), Count: c.Workers, Term: c.WorkLease, Log: s.log}

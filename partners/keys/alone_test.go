@@ -36,7 +36,7 @@ func TestTwoChangesAtOnce(t *testing.T) {
 	t.Run("of two keys for one purpose the second does not take over without a word", func(t *testing.T) {
 		s, _ := newStore(t)
 		err := atOnce(t, s, func(tx pgx.Tx) error { return made(s, tx, "anna") }, func(tx pgx.Tx) error { return made(s, tx, "bert") })
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), `key "anna" of north (ec-p256) already signs for as2_sign`) {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), `key "anna" of north (ec-p256) is already the signing key for as2_sign`) {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -90,7 +90,7 @@ func (s *Store) CertifyTx(ctx context.Context, tx pgx.Tx, c Certification) (*Key
 // lasts refuses a certificate that has ended.
 func lasts(c *x509.Certificate, now time.Time) error {
 	if !now.Before(c.NotAfter.Add(time.Second)) {
-		return unfit("the certificate of %s expired at %s; have a new one issued", c.Subject, told(c.NotAfter))
+		return unfit("the certificate of %s expired at %s; obtain a new certificate", c.Subject, told(c.NotAfter))
 	}
 	return nil
 }
@@ -99,7 +99,7 @@ func lasts(c *x509.Certificate, now time.Time) error {
 func fits(c *x509.Certificate, purposes []string, anyUsage bool) error {
 	for _, p := range purposes {
 		if err := partners.CheckUsage(c, useOf(p), p); err != nil && !anyUsage {
-			return unfit("the certificate of %s: %w; partners may reject it. Have another one issued, or pass --key-usage ignore", c.Subject, err)
+			return unfit("the certificate of %s: %w; partners may reject it, so obtain another certificate or pass --key-usage ignore", c.Subject, err)
 		}
 	}
 	return nil

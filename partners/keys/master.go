@@ -33,7 +33,7 @@ func ParseMaster(current string, former ...string) (*Master, error) {
 	m := &Master{}
 	if strings.TrimSpace(current) == "" {
 		if len(former) > 0 {
-			return nil, errors.New("former master keys are set, but the current master key is not")
+			return nil, errors.New("previous master keys are set, but the current master key is not")
 		}
 		return m, nil
 	}

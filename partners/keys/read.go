@@ -138,7 +138,7 @@ func entire(text []byte, read int) error {
 		}
 	}
 	if begun > read {
-		return unfit("%d of its %d PEM blocks are truncated or damaged: get the file again", begun-read, begun)
+		return unfit("%d of its %d PEM blocks are truncated or damaged: obtain a new copy of the file", begun-read, begun)
 	}
 	return nil
 }

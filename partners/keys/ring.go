@@ -207,7 +207,7 @@ func (r *Ring) Signers(organisation, purpose string, at time.Time) (list []*Sign
 // why says why a key does not sign.
 func (k *Key) why(at time.Time) string {
 	if at.Before(k.From) {
-		return "signs from " + told(k.From) + "; change the date with `edigw keys sign-from`"
+		return "does not start signing until " + told(k.From) + "; change the date with `edigw keys sign-from`"
 	}
 	if c := k.Next(at); c != nil {
 		from, _ := c.Window()
@@ -283,7 +283,7 @@ func (r *Ring) Check(context.Context) error {
 	if len(closed) == 0 {
 		return nil
 	}
-	text := "the master key does not open them"
+	text := "the master key cannot decrypt them"
 	if !slices.ContainsFunc(closed, func(c Closed) bool { return errors.Is(c.Err, ErrNoMaster) }) {
 		text = "they were changed in the database"
 	}

@@ -314,7 +314,7 @@ func TestRing(t *testing.T) {
 		if _, err := r.Signer("north", keys.AS2Sign, clock.Time); !errors.Is(err, keys.ErrNoMaster) {
 			t.Errorf("got %v", err)
 		}
-		if err := r.Check(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "1 of 2 private keys cannot be opened (the master key does not open them)") || strings.Contains(err.Error(), "new") {
+		if err := r.Check(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "1 of 2 private keys cannot be opened (the master key cannot decrypt them)") || strings.Contains(err.Error(), "new") {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -32,7 +32,7 @@ func (s *Store) RotateTx(ctx context.Context, tx pgx.Tx, r Rotation) (*Key, erro
 		return nil, err
 	}
 	if r.Overlap < 0 {
-		return nil, unfit("the overlap cannot be negative")
+		return nil, unfit("the overlap must not be negative")
 	}
 	list, _, err := query(ctx, tx, `where organisation_id = $1 and retired_at is null order by key_id`, r.Organisation)
 	if err != nil {
@@ -49,7 +49,7 @@ func (s *Store) RotateTx(ctx context.Context, tx pgx.Tx, r Rotation) (*Key, erro
 	now := s.now()
 	for _, p := range old.Purposes {
 		if r.SignFrom.After(now) && old.Signs(p, now) && !old.Signs(p, r.SignFrom.Add(-time.Second)) {
-			return nil, unfit("no key would sign for %s before %s: key %q signs only until %s; choose an earlier date, "+
+			return nil, unfit("there would be no signing key for %s until %s: key %q signs only until %s; choose an earlier date, "+
 				"or renew its certificate first",
 				p, told(r.SignFrom), r.Label, told(old.End()))
 		}
@@ -121,7 +121,7 @@ func (s *Store) SignFromTx(ctx context.Context, tx pgx.Tx, organisation, label s
 		if at.After(now) && k.Signs(p, now) && !slices.ContainsFunc(list, func(o *Key) bool {
 			return o.ID != k.ID && o.Signs(p, now) && o.Signs(p, at.Add(-time.Second))
 		}) {
-			return nil, unfit("no other key signs for %s until %s; create or import one first", p, told(at))
+			return nil, unfit("there is no other signing key for %s until %s; create or import one first", p, told(at))
 		}
 	}
 	k.From = at

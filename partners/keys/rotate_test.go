@@ -49,7 +49,7 @@ func TestRotate(t *testing.T) {
 	signs := rotated.Add(14 * day)
 	t.Run("where a key signs, from when on its successor does has to be said", func(t *testing.T) {
 		_, err := rotate(t, s, keys.Rotation{Label: "old", Successor: "new"})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "key \"old\" of north (ec-p256) already signs for as2_sign: choose when \"new\" takes over") || !strings.Contains(err.Error(), "--sign-from now") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "key \"old\" of north (ec-p256) is already the signing key for as2_sign: choose when \"new\" takes over") || !strings.Contains(err.Error(), "--sign-from now") {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -64,7 +64,7 @@ func TestRotate(t *testing.T) {
 	})
 	t.Run("no day is taken by which nobody signs any more", func(t *testing.T) {
 		_, err := rotate(t, s, keys.Rotation{Label: "old", Successor: "new", SignFrom: rotated.Add(364*day + time.Hour)})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "no key would sign for as2_sign before") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "there would be no signing key for as2_sign until") {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -138,7 +138,7 @@ func TestRotate(t *testing.T) {
 			t.Fatal(err)
 		}
 		hold(t, signs.Add(9*day))
-		if err := move(signs.Add(360 * day)); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "is not valid at") && !strings.Contains(err.Error(), "no other key signs") {
+		if err := move(signs.Add(360 * day)); !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "is not valid at") && !strings.Contains(err.Error(), "no other signing key") {
 			t.Errorf("got %v", err)
 		}
 		hold(t, signs.Add(9*day))
@@ -186,7 +186,7 @@ func TestRotate(t *testing.T) {
 		}
 	})
 	t.Run("one that is not used yet says from when on it is", func(t *testing.T) {
-		if _, err := ring(t, s).Signer("north", keys.AS2Sign, rotated); !errors.Is(err, keys.ErrUnknown) || !strings.Contains(err.Error(), "signs from ") {
+		if _, err := ring(t, s).Signer("north", keys.AS2Sign, rotated); !errors.Is(err, keys.ErrUnknown) || !strings.Contains(err.Error(), "does not start signing until ") {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -109,7 +109,7 @@ func (s *Store) ImportTx(ctx context.Context, tx pgx.Tx, n New, key crypto.Signe
 // belongs holds a chain against a key: each certificate has issued the one before.
 func belongs(key crypto.PublicKey, chain []*x509.Certificate) error {
 	if len(chain) == 0 {
-		return unfit("a key needs its certificate")
+		return unfit("the key's certificate is required")
 	}
 	spki, err := x509.MarshalPKIXPublicKey(key)
 	if err != nil {
@@ -176,7 +176,7 @@ func (s *Store) keep(ctx context.Context, tx pgx.Tx, n New, key crypto.Signer, c
 		case "private_key_label":
 			return nil, unfit("%s already has a key %q; use another label, or rotate that key", k.Organisation, k.Label)
 		case "private_key_organisation_id_fkey":
-			return nil, unfit("there is no organisation %s: apply it first", k.Organisation)
+			return nil, unfit("there is no organisation %s: create it first", k.Organisation)
 		}
 	}
 	if err != nil {
@@ -214,7 +214,7 @@ func begins(k *Key, said time.Time, others []*Key, now time.Time) (time.Time, er
 	for _, o := range others {
 		for _, p := range k.Purposes {
 			if said.IsZero() && o.ID != k.ID && o.Signs(p, now) {
-				return from, unfit("%s already signs for %s: choose when %q takes over, allowing time for partners to install its "+
+				return from, unfit("%s is already the signing key for %s: choose when %q takes over, allowing time for partners to install its "+
 					"certificate, with --sign-from %s or --sign-from now",
 					o, p, k.Label, now.AddDate(0, 1, 0).Format(time.DateOnly))
 			}
@@ -336,7 +336,7 @@ func (s *Store) Request(ctx context.Context, organisation, label string, subject
 		return nil, err
 	}
 	if _, agrees := key.(Agreement); agrees {
-		return nil, unfit("key %q is an X25519 key, which cannot sign a request: send partners its existing "+
+		return nil, unfit("key %q is an X25519 key, which cannot sign a certificate request: send partners its existing "+
 			"certificate, or import a key with an issued certificate", label)
 	}
 	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: subject}, key)
