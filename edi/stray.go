@@ -68,7 +68,7 @@ func (p *Pass) window(from int64) (*Window, error) {
 	switch {
 	case p.Tolerance.RefuseLineWraps && (breaks.Count > 0 || ic.Wrap != NotWrapped):
 		p.Report(-1, SeverityError, "lines-wrapped", p.Dialect.Stray, Location{Offset: from},
-			"segments are wrapped across lines, and reading.line_wraps is set to refuse; send each segment unbroken")
+			"segments are wrapped across lines, and reading.line_wraps is set to \"refuse\"; send the file without line wrapping")
 	case ic.Wrap == WrappedUnevenly, ic.Wrap == NotWrapped && breaks.Uneven:
 		p.Report(-1, SeverityError, "lines-wrapped-unevenly", p.Dialect.Stray, Location{Offset: from},
 			"segments are wrapped at varying columns, so spaces may have been lost; send the file without line wrapping, or keep the spaces at the ends of lines")

@@ -74,7 +74,7 @@ func (r *answering) aperak(b *edi.Body) {
 		j.Documents = about(j.Objections)
 	}
 	if len(j.Documents) == 0 {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "APERAK has neither DOC nor RFF, so its subject is unknown")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "APERAK has neither DOC nor RFF, so it does not identify the document that it refers to")
 	}
 }
 
@@ -115,7 +115,7 @@ func (r *answering) verdict(bgm edi.Segment, j *edi.Judgement) {
 	case byResponse != edi.AcceptanceUnknown:
 		j.Acceptance, j.Action = byResponse, response
 		if (byFunction == edi.Rejected) != (byResponse == edi.Rejected) && byFunction != edi.AcceptanceUnknown {
-			r.Find(edi.SeverityError, edi.AnswerContradicts, bgm.Location(3, 1), "BGM is inconsistent: %s by response type (4343 = %s), but %s by message function (1225 = %s)",
+			r.Find(edi.SeverityError, edi.AnswerContradicts, bgm.Location(3, 1), "BGM is inconsistent: %s according to the response type (4343 = %s), but %s according to the message function (1225 = %s)",
 				byResponse, response, byFunction, function)
 		}
 	case byFunction != edi.AcceptanceUnknown:

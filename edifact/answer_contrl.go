@@ -40,7 +40,7 @@ func (r *answering) contrl(ic *edi.Interchange, b *edi.Body) {
 		}
 	}
 	if len(r.Answer.Judgements) == 0 {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "CONTRL has no UCI, so its subject is unknown")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, r.Answer.Location, "CONTRL has no UCI, so it does not identify the interchange that it refers to")
 		return
 	}
 	r.contradictions()
@@ -59,7 +59,7 @@ func (r *answering) uci(ic *edi.Interchange, s edi.Segment) {
 	case sender.ID == ic.Sender.ID && recipient.ID == ic.Recipient.ID:
 		// QUIRK: some swap the parties of UCI as they do those of UNB.
 		r.subject.Sender, r.subject.Recipient = recipient, sender
-		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI lists the sender and recipient of the CONTRL instead of those of the original interchange; they are read in reverse order")
+		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI lists the sender and recipient of the CONTRL instead of those of the original interchange; the two are treated as swapped")
 	default:
 		r.Find(edi.SeverityNote, edi.AnswerPartiesDiffer, s.Location(2, 1), "the parties in UCI differ from those in the CONTRL's UNB")
 	}
@@ -81,7 +81,7 @@ func (r *answering) ucm(s edi.Segment) {
 // segment and S011. name is the element with the reference.
 func (r *answering) judge(s edi.Segment, j edi.Judgement, name, act int) {
 	if j.Level != edi.LevelInterchange && len(r.Answer.Judgements) == 0 {
-		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "%s precedes UCI, so its interchange is unknown", s.Tag())
+		r.Find(edi.SeverityError, edi.AnswerOutOfOrder, s.Location(0, 0), "%s precedes UCI, so the interchange that it refers to is unknown", s.Tag())
 	}
 	j.Interchange, j.Group = r.subject, r.group
 	j.Action = trim(s.Get(act, 1))
@@ -93,7 +93,7 @@ func (r *answering) judge(s edi.Segment, j edi.Judgement, name, act int) {
 		r.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(act, 1), "unknown action code %q (0083) in %s", brief(j.Action), s.Tag())
 	}
 	if s.RawValue(name, 1, 1) == nil && j.Reference == "" {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(name, 1), "%s has no reference, so its subject is unknown", s.Tag())
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(name, 1), "%s has no reference, so the item that it acknowledges is unknown", s.Tag())
 	}
 	r.Judge(j, s.Location(0, 0))
 	r.place, r.coded, r.inside = edi.Location{}, false, false
@@ -112,7 +112,7 @@ func (r *answering) judge(s edi.Segment, j edi.Judgement, name, act int) {
 // where UCD follow.
 func (r *answering) ucs(s edi.Segment) {
 	if j := r.Last(); j == nil || j.Level != edi.LevelMessage {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "UCS does not follow a UCM, so its message is unknown")
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "UCS does not follow a UCM, so the message that it refers to is unknown")
 	}
 	n := whole(s.Get(1, 1))
 	if n < 1 {
@@ -128,7 +128,7 @@ func (r *answering) ucs(s edi.Segment) {
 
 func (r *answering) ucd(s edi.Segment) {
 	if !r.inside {
-		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "UCD does not follow a UCS, so its segment is unknown")
+		r.Find(edi.SeverityWarning, edi.AnswerOutOfOrder, s.Location(0, 0), "UCD does not follow a UCS, so the segment that it refers to is unknown")
 	}
 	o := edi.Objection{Code: trim(s.Get(1, 1)), Place: r.place, Reported: s.Location(1, 1)}
 	r.element(s, 2, &o)

@@ -37,7 +37,7 @@ func Advise(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err
 	}
 	for i := range a.Messages {
 		if n := a.Messages[i].Index; n < 0 || n >= len(ic.Messages) {
-			return "", nil, errors.New("APERAK names a message that is not in the interchange")
+			return "", nil, errors.New("APERAK refers to a message that is not in the interchange")
 		}
 	}
 	version, _ := contrlType(ic.SyntaxVersion)

@@ -54,7 +54,7 @@ func (w *Writer) answers(ic *edi.Interchange, a edi.Acknowledgement) error {
 	}
 	for _, m := range a.Messages {
 		if m.Index < 0 || m.Index >= len(ic.Messages) {
-			return errors.New("CONTRL names a message that is not in the interchange")
+			return errors.New("CONTRL refers to a message that is not in the interchange")
 		}
 		if g := ic.Messages[m.Index].Group; g >= 0 {
 			if g > told {

@@ -100,7 +100,7 @@ func (s *scan) object(seg *edi.Segment) error {
 		return err
 	}
 	if string(b) != "UNP" {
-		s.lengthWrong(p, "UNP does not follow")
+		s.lengthWrong(p, "UNP does not follow at that offset")
 		return nil
 	}
 	s.Lex.Skip(s.Next+1, p.to)

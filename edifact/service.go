@@ -125,8 +125,8 @@ func (s *scan) repetition() error {
 	d, _ := acceptedUNA(una, s.IC)
 	if _, sound := settleRepetition(d, s.IC.SyntaxVersion); !sound {
 		s.Report(-1, edi.SeverityError, "una-invalid", "20", edi.Location{Offset: s.IC.Offset, Segment: 1, Tag: "UNA"},
-			"invalid repetition separator %q in UNA: it must differ from the other service characters, and cannot be a "+
-				"line break, letter or digit; use *, or a space for none", d.Repetition)
+			"invalid repetition separator %q in UNA: it must differ from the other service characters, and must not be a "+
+				"line break, letter or digit; use \"*\", or a space if there is no repetition separator", d.Repetition)
 	}
 	return nil
 }

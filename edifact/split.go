@@ -88,7 +88,7 @@ func (r Reader) header(ic *edi.Interchange, head []byte) (behind int64, fault *e
 	if end < 0 {
 		text := fmt.Sprintf("UNB does not end within %d bytes: its terminator %q is missing", len(unb), ic.Delimiters.Terminator)
 		if line := bytes.IndexAny(unb, "\r\n"); line > 0 && bytes.HasPrefix(bytes.TrimLeft(unb[line:], "\r\n"), []byte("UN")) {
-			text += "; if line breaks terminate the segments, UNA must declare that"
+			text += "; to end segments with a line break, declare it as the terminator in UNA"
 		}
 		return behind + 3, refuse("unb-malformed", "13", "UNB", text)
 	}

@@ -40,8 +40,8 @@ func accountFor(euid int) (account, error) {
 		}
 		return account{name: name, uid: uid, gid: gid, drop: true}, nil
 	}
-	return account{}, errors.New("PostgreSQL cannot run as root, and neither the user postgres nor nobody " +
-		"exists: run the gateway as another user")
+	return account{}, errors.New("PostgreSQL cannot run as root, and there is no user named \"postgres\" or " +
+		"\"nobody\": run the gateway as another user")
 }
 
 // attributes runs a child as the account, in its own process group. Ctrl-C then reaches only the gateway, which stops
@@ -74,7 +74,7 @@ func (a account) makeHome(dir string) error {
 		}
 		if !a.enters(st) {
 			return fmt.Errorf("PostgreSQL runs as user %s, which cannot enter %s (mode %04o): "+
-				"choose another data directory, such as /var/lib/edigw, or run chmod o+x on that directory", a.name, d, st.Mode().Perm())
+				"run chmod o+x on that directory, or choose another data directory, such as /var/lib/edigw", a.name, d, st.Mode().Perm())
 		}
 		if d == filepath.Dir(d) {
 			return nil

@@ -44,13 +44,13 @@ func (m *move) choose(major int) error {
 		return have
 	case m.to.dir == "" && m.Bin != "":
 		newest, _ := majorOf(m.Bin) // checked above
-		return fmt.Errorf("%s has PostgreSQL %d, but this release is tested up to %d: choose a supported version with --bin", m.Bin, newest, m.Newest)
+		return fmt.Errorf("%s contains PostgreSQL %d, but this release has been tested only up to version %d: choose a supported version with --bin", m.Bin, newest, m.Newest)
 	case m.to.dir == "":
 		return fmt.Errorf("no supported PostgreSQL version is installed: install postgresql-%d", m.Newest)
 	case m.to.major < major:
 		return fmt.Errorf("%s was created by PostgreSQL %d and cannot be downgraded to %d: choose a newer version with --bin", m.data, major, m.to.major)
 	case m.to.major == major:
-		return fmt.Errorf("%s is on PostgreSQL %d and no newer version was found: install one, such as postgresql-%d, or use --bin", m.data, major, major+1)
+		return fmt.Errorf("%s uses PostgreSQL %d, and no newer version was found: install one, such as postgresql-%d, or use --bin", m.data, major, major+1)
 	}
 	return m.complete()
 }

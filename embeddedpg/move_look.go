@@ -50,7 +50,7 @@ func (m *move) new(ctx context.Context, was sizes) error {
 			return err
 		}
 		if !maps.Equal(was, is) {
-			return fmt.Errorf("tables or indexes differ from the old cluster: %s", difference(was, is))
+			return fmt.Errorf("tables or indexes differ from those in the old cluster: %s", difference(was, is))
 		}
 		// pg_upgrade carries no statistics before PostgreSQL 18, and not all since.
 		if _, err := conn.Exec(ctx, `analyze`); err != nil {

@@ -55,7 +55,7 @@ func TestMoveRefused(t *testing.T) {
 		refused(t, embeddedpg.MoveOptions{Bin: bin, Free: little}, "MB are needed in "+dir, "100 MB are free", "nothing was changed")
 	})
 	t.Run("this release is not tested with it", func(t *testing.T) {
-		refused(t, embeddedpg.MoveOptions{Bin: bin, Newest: 16}, "has PostgreSQL 17", "tested up to 16")
+		refused(t, embeddedpg.MoveOptions{Bin: bin, Newest: 16}, "contains PostgreSQL 17", "tested only up to version 16")
 	})
 	t.Run("there is nothing in the folder that was given", func(t *testing.T) {
 		refused(t, embeddedpg.MoveOptions{Bin: pgtest.Dir(t)}, "no such file")
@@ -90,7 +90,7 @@ func TestMoveRefused(t *testing.T) {
 		if err := os.WriteFile(conf, append(was, "old_snapshot_threshold = 60\n"...), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		refused(t, embeddedpg.MoveOptions{Bin: bin}, "rejects the settings", "old_snapshot_threshold", "is intact")
+		refused(t, embeddedpg.MoveOptions{Bin: bin}, "rejected the gateway's settings", "old_snapshot_threshold", "is intact")
 		if err := os.WriteFile(conf, was, 0o600); err != nil {
 			t.Fatal(err)
 		}

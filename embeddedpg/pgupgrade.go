@@ -48,7 +48,7 @@ func (m *move) readControl(ctx context.Context, bin binaries, cluster string) (c
 	c.sums = sums != "0"
 	bytes, err := strconv.Atoi(segment)
 	if err != nil || c.system == 0 || sums == "" {
-		return c, fmt.Errorf("pg_controldata reported no system identifier or sizes for %s", cluster)
+		return c, fmt.Errorf("pg_controldata did not report the system identifier or sizes for %s", cluster)
 	}
 	c.segment = bytes >> 20
 	return c, nil
@@ -102,7 +102,7 @@ func (m *move) settingsFit(ctx context.Context) error {
 		args := append([]string{"-C", "server_version", "-D", m.next}, settings(Options{})...)
 		args = append(args, "-c", "config_file="+filepath.Join(m.data, name))
 		if err := m.tool(ctx, m.to, "postgres", args, nil, nil); err != nil {
-			return fmt.Errorf("PostgreSQL %d rejects the settings of the gateway or of %s: %w", m.to.major, name, err)
+			return fmt.Errorf("PostgreSQL %d rejected the gateway's settings or those in %s: %w", m.to.major, name, err)
 		}
 	}
 	return nil

@@ -47,7 +47,7 @@ func NewReader(r io.Reader, boundary string) (*Reader, error) {
 	case boundary == "":
 		return nil, misframed("the Content-Type multipart/related has no boundary parameter")
 	case len(boundary) > maxBoundary || strings.ContainsAny(boundary, "\r\n") || strings.HasSuffix(boundary, " "):
-		return nil, misframed("the boundary is longer than %d characters, contains a line end or ends in a space (RFC 2046 §5.1.1)", maxBoundary)
+		return nil, misframed("the boundary is longer than %d characters, contains a line break or ends in a space (RFC 2046 §5.1.1)", maxBoundary)
 	}
 	return &Reader{r: bufio.NewReaderSize(r, readAhead), delimiter: []byte("\n--" + boundary)}, nil
 }

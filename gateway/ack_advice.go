@@ -77,7 +77,7 @@ func (g *Gateway) advise(p *part, now time.Time, a edi.Advice) (*outbox.Event, e
 		return nil, nil
 	}
 	if p.advice == "" {
-		return nil, fmt.Errorf("advise on %s: no control reference was leased", p.key.ID)
+		return nil, fmt.Errorf("create the application advice for %s: no control reference was leased", p.key.ID)
 	}
 	a.Reference, a.Prepared = p.advice, now
 	kind, b, err := p.format.Advise(p.ic, a)

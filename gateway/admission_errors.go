@@ -39,7 +39,7 @@ type NoRoom struct {
 
 // Error implements error. The text also appears in /readyz.
 func (e *NoRoom) Error() string {
-	return fmt.Sprintf("the %s volume has only %d bytes free; deliveries resume when %d bytes are free; free some space or lower --disk-low",
+	return fmt.Sprintf("the %s volume has only %d bytes free, and deliveries will resume when %d bytes are free: free some space or lower --disk-low",
 		e.Volume, e.Free, e.Until)
 }
 

@@ -114,7 +114,7 @@ func (r *Receipt) take(res *result) {
 func (r *Receipt) Positive() bool { return r.Answer.positive() || len(r.Taken) > 0 }
 
 // PartialNotice is the sentence that every transport adds to a negative response for a Partial delivery.
-const PartialNotice = "Part of the payload was accepted; that part is not processed twice if it is sent again."
+const PartialNotice = "Part of the payload was accepted; that part will not be processed twice if it is sent again."
 
 // Partial reports whether some of the delivery was processed and some was not. A negative response
 // must then say so, because the sender may otherwise assume that nothing took effect.

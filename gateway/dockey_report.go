@@ -45,7 +45,7 @@ var keyFindings = [...]struct{ code, text string }{
 	noteProbablePosted: {"document-known",
 		"Document %s may be the same as an earlier document with that number. It was posted as an additional document."},
 	noteUnordered: {"document-held",
-		"This correction of document %s has the same interchange time as the current version, so their order is unknown. " +
+		"This correction of document %s has the same interchange time as the current version, so it is unclear which is newer. " +
 			"It is held for review."},
 	noteOutdated: {"correction-without-effect",
 		"This correction of document %s is older than the current version and has no effect. " +

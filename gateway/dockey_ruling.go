@@ -102,7 +102,7 @@ func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool 
 	case !p.revises():
 		from, then := "interchange "+gd.MessageID, "ask the partner to send it as a replacement, or under a new number"
 		if u.row.Choice != Replace && gd.MessageID == p.r.key.ID {
-			from, then = "the original", "if the new one is correct, replace the original"
+			from, then = "the original", "if the new version is correct, replace the original"
 		}
 		u.why[p.i] = fmt.Sprintf("a different version of document %s was already posted from %s, so the document would be posted twice: %s", numberOf(p.r.p, p.i), from, then)
 		return false

@@ -98,7 +98,7 @@ func readings(s string) (times []time.Time) {
 func parseTimeCell(column, s string) (time.Time, error) {
 	switch times := readings(s); len(times) {
 	case 0:
-		return time.Time{}, rowFault(column, "must be a date like 2026-01-31 or 2026-01-31T14:05:06Z, not %q", s)
+		return time.Time{}, rowFault(column, "must be a date such as 2026-01-31 or 2026-01-31T14:05:06Z, not %q", s)
 	case 1:
 		return times[0], nil
 	default:
@@ -120,7 +120,7 @@ func yearOf(s string) (string, error) {
 	}
 	times := readings(s)
 	if len(times) == 0 {
-		return "", rowFault("date", "must be the document date like 2026-01-31, or its year, not %q: "+
+		return "", rowFault("date", "must be the document's date, such as 2026-01-31, or its year, not %q: "+
 			"document numbers are unique per year", s)
 	}
 	return times[0].Format("2006"), nil
@@ -133,7 +133,7 @@ func isTest(s string) (bool, error) {
 	case "1", "true", "yes", "y", "t":
 		return true, nil
 	}
-	return false, rowFault("test", "must be true or false, not %q", s)
+	return false, rowFault("test", "must be \"true\" or \"false\", not %q", s)
 }
 
 var (

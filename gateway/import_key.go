@@ -19,18 +19,18 @@ func (k *importEntry) interchangeKey(id string, p *partners.Partner, check envel
 		b, err := hex.DecodeString(digest)
 		switch {
 		case err != nil || len(b) != 32 || digest != strings.ToLower(digest):
-			return rowFault("message_id", "sha256: must be followed by 64 lower-case hex digits")
+			return rowFault("message_id", "\"sha256:\" must be followed by 64 lower-case hex digits")
 		case s.ControlReference != "unreliable": // the digest of an overlong key
 			return nil
 		case k.digest != nil && *k.digest != [32]byte(b):
-			return rowFault("payload_sha256", "differs from the key, which is the payload digest when control_reference is unreliable")
+			return rowFault("payload_sha256", "differs from the key, which is the payload digest when control_reference is \"unreliable\"")
 		}
 		k.digest = (*[32]byte)(b)
 		return nil
 	}
 	if s.ControlReference == "unreliable" {
 		return rowFault("message_id", "keys of partner %s must be \"sha256:\" followed by the payload digest, because its "+
-			"control_reference setting is unreliable", p.ID)
+			"control_reference setting is \"unreliable\"", p.ID)
 	}
 	if len(id) > dedup.MaxKey {
 		return rowFault("message_id", "has %d bytes; a key longer than %d bytes must be written as \"sha256:\" followed by its digest", len(id), dedup.MaxKey)
@@ -52,7 +52,7 @@ func (k *importEntry) interchangeKey(id string, p *partners.Partner, check envel
 	case "isa":
 		ic.Syntax = "x12"
 	default:
-		return rowFault("message_id", "an interchange key must begin with unb:, isa: or sha256:, not %q", parts[0])
+		return rowFault("message_id", "an interchange key must begin with \"unb:\", \"isa:\" or \"sha256:\", not %q", parts[0])
 	}
 	if len(parts) == want+1 && parts[1] == "test" {
 		ic.Test, parts = true, slices.Delete(parts, 1, 2)
@@ -104,7 +104,7 @@ func (k *importEntry) transportKey(id string, p *partners.Partner) error {
 	k.key = dedup.Ref{Partner: p.ID, ID: id}
 	if digest, ok := strings.CutPrefix(id, "sha256:"); ok {
 		if b, err := hex.DecodeString(digest); err != nil || len(b) != 32 || digest != strings.ToLower(digest) {
-			return rowFault("message_id", "sha256: must be followed by 64 lower-case hex digits")
+			return rowFault("message_id", "\"sha256:\" must be followed by 64 lower-case hex digits")
 		}
 		return nil
 	}

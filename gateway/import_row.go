@@ -137,9 +137,9 @@ func (x rowReader) read(row *ImportRow) (importEntry, error) {
 	switch row.Kind {
 	case importInterchange, importTransport, importDocument:
 	case "":
-		return importEntry{}, rowFault("kind", "is missing: expected interchange, transport or document")
+		return importEntry{}, rowFault("kind", "is missing: expected \"interchange\", \"transport\" or \"document\"")
 	default:
-		return importEntry{}, rowFault("kind", "must be interchange, transport or document, not %q", row.Kind)
+		return importEntry{}, rowFault("kind", "must be \"interchange\", \"transport\" or \"document\", not %q", row.Kind)
 	}
 	p := x.partner(row.Partner)
 	if row.Partner == "" {
@@ -231,18 +231,18 @@ func (k *importEntry) interchange(row *ImportRow, p *partners.Partner, check env
 		}
 	case "edifact":
 	default:
-		return rowFault("syntax", "must be edifact or x12, not %q", row.Syntax)
+		return rowFault("syntax", "must be \"edifact\" or \"x12\", not %q", row.Syntax)
 	}
 	if err := check(p, &ic, "sender", "recipient"); err != nil {
 		return err
 	}
 	s := keyShape(p.Policy)
 	if s.ControlReference == "unique_per_day" && ic.Date == "" {
-		return rowFault("date", "is missing: the partner's control_reference setting is unique_per_day, so the interchange date is part of the key")
+		return rowFault("date", "is missing: the partner's control_reference setting is \"unique_per_day\", so the interchange date is part of the key")
 	}
 	if s.ControlReference == "unreliable" {
 		if k.digest == nil {
-			return rowFault("payload_sha256", "is missing: the partner's control_reference setting is unreliable, so the digest is the key")
+			return rowFault("payload_sha256", "is missing: the partner's control_reference setting is \"unreliable\", so the digest is the key")
 		}
 		ic.PayloadSHA256 = *k.digest
 	}
@@ -270,12 +270,12 @@ func (k *importEntry) transport(row *ImportRow, p *partners.Partner) error {
 	k.kind = dedup.Transport
 	if row.MessageID != "" {
 		if row.Transport+row.To+row.ID != "" {
-			return rowFault("message_id", "conflicts with transport, to and id: give one form or the other")
+			return rowFault("message_id", "conflicts with the columns transport, to and id: use either this column or those three")
 		}
 		return k.transportKey(row.MessageID, p)
 	}
 	if !slices.Contains(importTransports, row.Transport) {
-		return rowFault("transport", "must be as2, as4 or http, not %q; alternatively give message_id", row.Transport)
+		return rowFault("transport", "must be \"as2\", \"as4\" or \"http\", not %q; alternatively, give message_id", row.Transport)
 	}
 	id := row.ID
 	if row.Transport != "http" { // keys omit the angle brackets of an RFC 5322 msg-id
@@ -307,7 +307,7 @@ func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 	switch row.Class {
 	case documents.ClassInvoice, documents.ClassDespatch, documents.ClassGeneric:
 	default:
-		return rowFault("class", "must be invoice, despatch or generic, not %q", row.Class)
+		return rowFault("class", "must be \"invoice\", \"despatch\" or \"generic\", not %q", row.Class)
 	}
 	if row.Number == "" {
 		return rowFault("number", "is missing: expected BGM 1004, BIG02 or BSN02")

@@ -36,8 +36,8 @@ func NewMetrics(r prometheus.Registerer, version string) (*Metrics, error) {
 			Name: "edigw_spool_bytes", Help: "Bytes currently in spool files.",
 		}),
 		deliveries: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "edigw_deliveries_total", Help: "Deliveries by outcome. The outcomes tested, busy, crowded, refused " +
-				"and failed have no receipt.",
+			Name: "edigw_deliveries_total", Help: "Deliveries by outcome. No receipt is stored for the outcomes " +
+				"tested, busy, crowded, refused and failed.",
 		}, []string{"transport", "partner", "outcome"}),
 		verdicts: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "edigw_verdicts_total", Help: "Deliveries with a receipt, by verdict (first, duplicate, drift and so on).",

@@ -103,84 +103,114 @@ type Row struct {
 // earlier rule has matched. In a rule's predicate, k is nil if the key is unknown, and v is nil if D is unknown.
 var Interchanges = []Row{
 	{Name: "T3", id: ruleCarriedBefore, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is unknown under K, but has arrived under the same transport ID before", Then: "none", Answer: "stored for the transport ID",
-		fits: func(a *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return a.KnownTransport && v == nil }},
+		Found:  "D is unknown under K, but has arrived under the same transport ID before",
+		Then:   "do nothing",
+		Answer: "return the response stored for the transport ID",
+		fits:   func(a *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return a.KnownTransport && v == nil }},
 	{Name: "I1", id: ruleOutsideWindow, Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
-		Found: "D is unknown; K is unknown or has only variants that this rule quarantined; the interchange date is older than `dedup_window` " +
-			"but not earlier than the partner's creation",
-		Then: "quarantine; alert `original_purged`", Answer: "per `on_drift`",
+		Found: "D is unknown; K is unknown or has only variants that this rule quarantined; the interchange is dated " +
+			"before the start of `dedup_window`, but not before the partner was created",
+		Then:   "quarantine the interchange and open an alert of class `original_purged`",
+		Answer: "respond as specified by `on_drift`",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && (k == nil || onlyPurgeDrifts(k)) && a.outsideWindow()
 		}},
 	{Name: "I1b", id: ruleFirst, Verdict: First, Effect: Process, Reply: ByOutcome,
-		Found: "K is unknown", Then: "process", Answer: "by result",
-		fits: func(a *Arrival, k *dedup.Key, _ *dedup.Variant) bool { return k == nil }},
+		Found:  "K is unknown",
+		Then:   "process the interchange",
+		Answer: "report the result of processing",
+		fits:   func(a *Arrival, k *dedup.Key, _ *dedup.Variant) bool { return k == nil }},
 	{Name: "I2", id: ruleAcceptedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is accepted or superseded, in any epoch", Then: "none", Answer: "stored, as in I6",
+		Found:  "D has been accepted or superseded, in any epoch",
+		Then:   "do nothing",
+		Answer: "respond as in rule I6",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && (v.State == dedup.Accepted || v.State == dedup.Superseded)
 		}},
 	{Name: "I3", id: rulePendingDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is received", Then: "none", Answer: "stored",
-		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil && v.State == dedup.Received }},
+		Found:  "D has been received and is waiting to be processed",
+		Then:   "do nothing",
+		Answer: "return the stored response",
+		fits:   func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil && v.State == dedup.Received }},
 	{Name: "I4", id: ruleRetry, Verdict: Retry, Effect: Redo, Reply: ByOutcome,
-		Found: "D is partly accepted, rejected or dead in the current epoch and fits; it has dead messages with attempts left, " +
-			"or messages rejected under older settings or rules",
-		Then: "reprocess those messages; D becomes current", Answer: "by result",
+		Found: "D is partly accepted, rejected or dead in the current epoch; it contains every effective message; " +
+			"and it has dead messages with attempts left, or messages that were rejected under older settings or " +
+			"rules",
+		Then:   "reprocess the dead or rejected messages, and make D the current variant",
+		Answer: "report the result of processing",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return unfinished(v) && v.Epoch == k.Epoch && containsEffective(k, len(v.Messages), digestsOf(v)) && (hasRetryableDead(a, v) || hasStaleRejection(a, v))
 		}},
 	{Name: "I5", id: ruleAttemptsExhausted, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "as I4, but only dead messages with no attempts left remain",
-		Then:  "none; the alert stays open", Answer: "stored: positive with `on_dead: hold`, otherwise negative",
+		Found:  "D would match rule I4, except that its dead messages have no attempts left",
+		Then:   "do nothing; the alert stays open",
+		Answer: "return the stored response, which is positive if `on_dead` is `hold` and negative otherwise",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return unfinished(v) && v.Epoch == k.Epoch && containsEffective(k, len(v.Messages), digestsOf(v)) && hasDead(v)
 		}},
 	{Name: "I6", id: ruleFailedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is partly accepted, rejected or dead", Then: "none", Answer: "stored; `replaced` if every response to D was 503",
-		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return unfinished(v) }},
+		Found:  "D is partly accepted, rejected or dead",
+		Then:   "do nothing",
+		Answer: "return the stored response, or the problem `replaced` if every earlier response to D had status 503",
+		fits:   func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return unfinished(v) }},
 	{Name: "I7", id: ruleKnownDrift, Verdict: Drift, Effect: Join, Reply: AsStored,
-		Found: "D is quarantined", Then: "count the delivery on the alert", Answer: "stored",
+		Found:  "D is quarantined",
+		Then:   "add the delivery to the existing alert",
+		Answer: "return the stored response",
 		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool {
 			return v != nil && v.State == dedup.Quarantined
 		}},
 	{Name: "I8", id: ruleRefusedDuplicate, Verdict: Duplicate, Effect: None, Reply: AsStored,
-		Found: "D is refused", Then: "none", Answer: "stored",
-		fits: func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil && v.State == dedup.Refused }},
+		Found:  "D was refused by an operator",
+		Then:   "do nothing",
+		Answer: "return the stored response",
+		fits:   func(_ *Arrival, _ *dedup.Key, v *dedup.Variant) bool { return v != nil && v.State == dedup.Refused }},
 	{Name: "I8b", id: ruleImported, Verdict: Duplicate, Effect: Adopt, Reply: Positive,
-		Found: "K was imported without a digest", Then: "record D", Answer: "positive",
+		Found:  "K was imported without a digest",
+		Then:   "record D as the digest of K",
+		Answer: "return a positive response",
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Imported() != nil
 		}},
 	{Name: "I9", id: ruleCorrection, Verdict: Correction, Effect: Process, Reply: ByOutcome,
-		Found: "D is unknown; K has no effective message", Then: "process; D becomes current", Answer: "by result",
+		Found:  "D is unknown, and K has no effective message",
+		Then:   "process the interchange, and make D the current variant",
+		Answer: "report the result of processing",
 		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && len(effectiveMessages(k)) == 0
 		}},
 	{Name: "I10", id: ruleCompletion, Verdict: Completion, Effect: Complete, Reply: ByOutcome,
-		Found: "D is unknown, fits, and has as many messages as the current variant, which is partly accepted; nothing is pending",
-		Then:  "absorb what was posted, absorbed or held; process the rest; D becomes current", Answer: "by result",
+		Found: "the current variant is partly accepted; D is unknown, has the same number of messages and contains " +
+			"every effective message; and no message is pending",
+		Then: "treat messages that are already posted, absorbed or held as duplicates, process the rest, and make D " +
+			"the current variant",
+		Answer: "report the result of processing",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Current().State == dedup.Partly && !pending(k) &&
 				containsEffective(k, len(a.Messages), a.digest) && len(a.Messages) == len(k.Current().Messages)
 		}},
 	{Name: "I11", id: ruleEquivalentContent, Verdict: Drift, Effect: Absorb, Reply: Positive,
-		Found: "D is unknown but has the content digest of the accepted current variant; the drift class is in `absorb` (default: none)",
-		Then:  "accept D, absorb its messages; the alert is resolved automatically", Answer: "positive",
+		Found: "D is unknown but has the same content digest as the current variant, which is accepted; the drift " +
+			"class is listed in the `absorb` setting (empty by default)",
+		Then:   "accept D, treat its messages as duplicates, and resolve the alert automatically",
+		Answer: "return a positive response",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && k.Current().State == dedup.Accepted && sameContent(a, k.Current()) && slices.Contains(a.Policy.Absorb, a.SameContentAs)
 		}},
 	{Name: "I12", id: ruleReuse, Verdict: Reuse, Effect: Process, Reply: ByOutcome,
-		Found: "D and its content digest are unknown; K has been unused for longer than `reuse_after` (default: off); " +
-			"nothing is quarantined, dead, pending or held",
-		Then: "start a new epoch; process", Answer: "by result",
+		Found: "D and its content digest are unknown; K has been unused for longer than `reuse_after` (off by " +
+			"default); and nothing under K is quarantined, dead, pending or held",
+		Then:   "start a new epoch and process the interchange",
+		Answer: "report the result of processing",
 		fits: func(a *Arrival, k *dedup.Key, v *dedup.Variant) bool {
 			return v == nil && k != nil && a.Policy.ReuseAfter > 0 && a.Now.Sub(k.LastAt) > a.Policy.ReuseAfter &&
 				k.Hold() == 0 && !slices.ContainsFunc(k.Variants, func(w *dedup.Variant) bool { return sameContent(a, w) })
 		}},
 	{Name: "I13", id: ruleDrift, Verdict: Drift, Effect: Quarantine, Reply: OnDrift,
-		Found: "D is unknown", Then: "quarantine; alert", Answer: "per `on_drift`",
-		fits: func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool { return v == nil && k != nil }},
+		Found:  "D is unknown",
+		Then:   "quarantine the interchange and open an alert",
+		Answer: "respond as specified by `on_drift`",
+		fits:   func(_ *Arrival, k *dedup.Key, v *dedup.Variant) bool { return v == nil && k != nil }},
 }
 
 // Judge returns the rule that applies to arrival a under key k. Pass a nil k if the key is unknown.

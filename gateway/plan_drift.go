@@ -78,7 +78,7 @@ func (p *part) differsFrom(k *dedup.Key) *dedup.Variant {
 
 // classifyByDigests classifies the difference by the digests alone.
 func (c *comparison) classifyByDigests(p *part, original *dedup.Variant) {
-	c.class, c.severity, c.words = compare.Business, compare.High, "too large to compare while receiving"
+	c.class, c.severity, c.words = compare.Business, compare.High, "too large to compare during delivery"
 	if sameContent(&p.arrival, original) {
 		c.class, c.severity = compare.Envelope, compare.Low
 	}

@@ -153,5 +153,5 @@ func (x *replayTask) explainRefusal() error {
 	case x.v.Epoch != x.key.Epoch || !containsEffective(x.key, len(x.v.Messages), digestsOf(x.v)):
 		return refusal(NoLongerFits, "this payload lacks messages that have since been accepted under the same key")
 	}
-	return refusal(NothingToDo, "no message is dead, and the rejected ones were validated under the current settings")
+	return refusal(NothingToDo, "no message is dead, and the rejected messages were validated under the current settings")
 }

@@ -32,7 +32,7 @@ func checkIndependentApprover(a *dedup.Alert, approver Person) error {
 	}
 	var kept proposalFacts
 	if err := json.Unmarshal(a.Proposed.Facts, &kept); err != nil {
-		return fmt.Errorf("decode the facts of the proposal: %w", err)
+		return fmt.Errorf("decode the state recorded with the proposal: %w", err)
 	}
 	proposer := Person{Name: a.Proposed.By, Makers: kept.Makers}
 	behind := func(name string, p Person) bool {

@@ -44,30 +44,53 @@ type DecisionRow struct {
 // Decisions lists the valid combinations of choice and kind of drift. It is published in docs/reference/outcomes.md.
 var Decisions = []DecisionRow{
 	{Choice: KeepOriginal, Kind: dedup.KindInterchange, WithoutOriginal: true,
-		D: "refused; notice if it was acknowledged positively", Current: "unchanged", Copies: "stored (I8)"},
+		D:       "is refused; a notice is sent if the payload was acknowledged positively",
+		Current: "remains unchanged",
+		Copies:  "they get the stored response (rule I8)"},
 	{Choice: Replace, Kind: dedup.KindInterchange, Posts: true,
-		D:       "accepted and current; identical messages are kept, changed ones become revisions, missing ones are cancelled",
-		Current: "superseded, like every accepted or partly accepted variant", Copies: "stored (I2)"},
+		D: "is accepted and becomes the current variant; identical messages are kept, changed messages become " +
+			"revisions, and missing messages are cancelled",
+		Current: "is superseded, as is every other accepted or partly accepted variant",
+		Copies:  "they get the stored response (rule I2)"},
 	{Choice: ProcessAsNew, Kind: dedup.KindInterchange, Posts: true, WithoutOriginal: true,
-		D: "accepted in a new epoch; identical messages are absorbed", Current: "stays in its epoch", Copies: "stored (I2)"},
+		D:       "is accepted in a new epoch; identical messages are treated as duplicates",
+		Current: "remains in its original epoch",
+		Copies:  "they get the stored response (rule I2)"},
 	{Choice: CompleteWith, Kind: dedup.KindInterchange, Posts: true,
-		D: "accepted and current; known documents are absorbed, the rest posted", Current: "superseded", Copies: "stored (I2)"},
+		D: "is accepted and becomes the current variant; known documents are treated as duplicates, and the rest " +
+			"are posted",
+		Current: "is superseded",
+		Copies:  "they get the stored response (rule I2)"},
 	{Choice: RejectAndNotify, Kind: dedup.KindInterchange, Notifies: true, WithoutOriginal: true,
-		D: "refused; notice", Current: "unchanged", Copies: "stored (I8)"},
+		D:       "is refused, and a notice is sent",
+		Current: "remains unchanged",
+		Copies:  "they get the stored response (rule I8)"},
 
 	{Choice: ProcessPayload, Kind: dedup.KindTransport,
-		D: "processed as if T were unknown", Current: "unchanged", Copies: "those of its interchanges (T3)"},
+		D:       "is processed as if its transport ID were new",
+		Current: "remains unchanged",
+		Copies:  "they get the responses to the payload's interchanges (rule T3)"},
 	{Choice: RejectPayload, Kind: dedup.KindTransport,
-		D: "rejected; notice if it was acknowledged positively", Current: "unchanged", Copies: "stored (T2b)"},
+		D:       "is rejected; a notice is sent if the payload was acknowledged positively",
+		Current: "remains unchanged",
+		Copies:  "they get the stored response (rule T2b)"},
 
 	{Choice: Replace, Kind: dedup.KindDocument, Posts: true,
-		D: "posted as the next revision; supersedes or cancels the matched document", Current: "unchanged", Copies: "updated"},
+		D:       "is posted as the next revision, which supersedes or cancels the matching document",
+		Current: "remains unchanged",
+		Copies:  "they get an updated response"},
 	{Choice: ProcessAsNew, Kind: dedup.KindDocument, Posts: true,
-		D: "posted as an additional document", Current: "unchanged", Copies: "updated"},
+		D:       "is posted as an additional document",
+		Current: "remains unchanged",
+		Copies:  "they get an updated response"},
 	{Choice: KeepOriginal, Kind: dedup.KindDocument, Notifies: true,
-		D: "never posted, and may be purged; notice", Current: "unchanged", Copies: "stored"},
+		D:       "is never posted and may be purged; a notice is sent",
+		Current: "remains unchanged",
+		Copies:  "they get the stored response"},
 	{Choice: RejectAndNotify, Kind: dedup.KindDocument, Notifies: true,
-		D: "as `keep_original`", Current: "unchanged", Copies: "stored"},
+		D:       "is handled in the same way as for `keep_original`",
+		Current: "remains unchanged",
+		Copies:  "they get the stored response"},
 }
 
 // decisionRow looks up a choice for a kind of drift in Decisions.
@@ -90,14 +113,14 @@ type DecisionReason struct{ Code, Text string }
 
 // DecisionReasons lists the valid reason codes. "other" requires a note.
 var DecisionReasons = []DecisionReason{
-	{"sent_by_mistake", "the partner sent it by mistake"},
+	{"sent_by_mistake", "the partner sent the message by mistake"},
 	{"corrected", "the partner corrected an earlier message"},
 	{"number_reused", "the partner reused a number for a different message"},
-	{"already_processed", "it was already processed, here or elsewhere"},
-	{"wrong_content", "its content is wrong"},
-	{"confirmed_with_partner", "the partner confirmed it"},
-	{"our_fault", "processing it failed on our side"},
-	{"other", "another reason, given in the note"},
+	{"already_processed", "the message was already processed, by this gateway or another system"},
+	{"wrong_content", "the content of the message is wrong"},
+	{"confirmed_with_partner", "the decision was agreed with the partner"},
+	{"our_fault", "processing failed because of an error at the recipient"},
+	{"other", "the reason is given in the note"},
 }
 
 func checkReason(code, note string) error {

@@ -58,9 +58,9 @@ func (f *decisionFacts) touch(guards []string) {
 func (f *decisionFacts) checkUnchanged(p *dedup.Proposed) error {
 	var then decisionFacts
 	if err := json.Unmarshal(p.Facts, &then); err != nil {
-		return fmt.Errorf("decode the facts of the proposal: %w", err)
+		return fmt.Errorf("decode the state recorded with the proposal: %w", err)
 	}
-	refused := refusal(FactsChanged, "the facts have changed since %s proposed this decision; withdraw it and decide again", p.By)
+	refused := refusal(FactsChanged, "the data has changed since %s proposed this decision; withdraw it and decide again", p.By)
 	report := func(changed bool, what string) {
 		if changed {
 			refused.Why = append(refused.Why, what)

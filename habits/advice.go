@@ -97,7 +97,7 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 		if float64(dedup) < repeat {
 			warn("dedup_window", "is %s, but %s: a duplicate that arrives this late would be processed again", window(dedup), repeated)
 		} else if dedup < need {
-			warn("dedup_window", "is %s, but %s: the margin is too small", window(dedup), repeated)
+			warn("dedup_window", "is %s, but %s: the safety margin is too small", window(dedup), repeated)
 		}
 		if reuse > 0 && float64(reuse) < repeat {
 			warn("reuse_after", "is %s, but %s: changed content that arrives this late would be treated as a new interchange", window(reuse), repeated)

@@ -25,7 +25,7 @@ type silentTold struct {
 }
 
 func (w *Watcher) silentEvent(p *partners.Partner, h *habit, id uuid.UUID) outbox.Event {
-	heard := "the partner has never delivered anything"
+	heard := "nothing has ever been received from the partner"
 	if h.Heard != nil {
 		heard = "the last one arrived at " + stamp(*h.Heard)
 	}

@@ -71,7 +71,7 @@ func (h *Handler) body(w http.ResponseWriter, r *http.Request, wants digests) (*
 	case "gzip", "x-gzip": // RFC 9110 §8.4.1.3: the two are one
 		b.gzipped = true
 	default:
-		return nil, &refusal{problem: "unsupported-content-encoding", detail: "Only gzip is supported as Content-Encoding. Send the body uncompressed or with gzip."}
+		return nil, &refusal{problem: "unsupported-content-encoding", detail: "The only supported Content-Encoding is gzip. Send the body uncompressed or gzip-compressed."}
 	}
 	_, trailer := r.Trailer["Content-Digest"]
 	if trailer || wants.sha512 != nil {

@@ -32,10 +32,10 @@ var Problems = []Problem{
 	{"incomplete-body", 400, "Incomplete request body", nothingProcessed + " Resend the message."},
 	{"invalid-content-encoding", 400, "Invalid gzip data",
 		"The body cannot be decompressed. Resend it, or send it uncompressed without Content-Encoding."},
-	{"empty", 400, "The payload is empty", "The body is empty or only white space. " + sendRawBody},
+	{"empty", 400, "The payload is empty", "The body is empty or contains only white space. " + sendRawBody},
 	{"unauthorized", 401, "Authentication required",
-		"Send the token of the partner named in the path as a Bearer token or Basic password, or connect with its " +
-			"client certificate. Wrong credentials and unknown partners get the same response."},
+		"Authenticate as the partner named in the path, using a Bearer token, a Basic password or a " +
+			"client certificate. The response is the same for wrong credentials and for an unknown partner."},
 	{"not-found", 404, "Not found", "Send interchanges with POST to /in/{partner}."},
 	{"method-not-allowed", 405, "Method not allowed", "Send the interchange as the body of a POST request."},
 	{"request-timeout", 408, "Timed out reading the request body", nothingProcessed + " Resend the message."},
@@ -43,7 +43,7 @@ var Problems = []Problem{
 		"Wait for the Retry-After interval, then retry to get the response to the earlier copy."},
 	{"content-too-large", 413, "The body is too large", "Split its interchanges across several requests."},
 	{"unsupported-content-type", 415, "Unsupported Content-Type", "Send the interchange as the raw request body."},
-	{"unsupported-content-encoding", 415, "Unsupported Content-Encoding", "Send the body uncompressed or with gzip."},
+	{"unsupported-content-encoding", 415, "Unsupported Content-Encoding", "Send the body uncompressed or gzip-compressed."},
 	{"too-many-at-once", 503, "Too many concurrent deliveries",
 		"Nothing was stored. " + retryLater + " Use fewer concurrent requests."},
 	{"rate-exceeded", 503, "Rate limit exceeded", "Nothing was stored. " + retryLater},
@@ -101,7 +101,7 @@ func capital(s string) string {
 
 // Remedies that several problems share.
 const (
-	retryLater  = "Resend the same message with the same ID after the time in Retry-After."
+	retryLater  = "Resend the same message with the same ID after the Retry-After interval."
 	sendRawBody = "Send the interchange as the raw request body. With curl, use --data-binary @file."
 )
 
@@ -123,7 +123,7 @@ var advice = map[string]string{
 	problem(gateway.ToldSenderNotAllowed): "The interchange sender must be one of your identifiers, or one that you are authorised " +
 		"to send for. Correct it, or ask us to allow it.",
 	problem(gateway.ToldUnsupported): nothingProcessed + " Ask us to enable this message type, then resend.",
-	problem(gateway.ToldReplaced):    "No action is needed: its replacement was accepted.",
+	problem(gateway.ToldReplaced):    "No action is needed: a replacement for this message was accepted.",
 	problem(gateway.ToldEmpty):       sendRawBody,
 }
 

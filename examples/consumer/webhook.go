@@ -62,7 +62,7 @@ func (h *webhook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if err := h.consumer.consume(r.Context(), e, nil); err != nil {
-		slog.Warn("consuming an event failed; edigw will retry", "err", err)
+		slog.Warn("could not process an event; edigw will retry", "err", err)
 		http.Error(w, "try again", http.StatusServiceUnavailable)
 		return
 	}

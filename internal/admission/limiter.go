@@ -14,8 +14,8 @@ import (
 // Errors of a Limiter. ErrShare and ErrFull wrap ErrOverloaded.
 var (
 	ErrOverloaded = errors.New("too many concurrent deliveries")
-	ErrShare      = fmt.Errorf("%w: the partner's share is in use", ErrOverloaded)
-	ErrFull       = fmt.Errorf("%w: total capacity is in use", ErrOverloaded)
+	ErrShare      = fmt.Errorf("%w: the partner is using its full share of the capacity", ErrOverloaded)
+	ErrFull       = fmt.Errorf("%w: the gateway is at full capacity", ErrOverloaded)
 )
 
 // Share returns p's share of total, rounded up and at least 1. A nil partner has the default share.

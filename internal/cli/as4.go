@@ -30,7 +30,7 @@ type as4Command struct {
 type as4Send struct {
 	Files []string `arg:"" optional:"" help:"Payload files, in order, or - for standard input. Omit with --ping."`
 
-	Partner      string   `placeholder:"ID" help:"Send to this partner with its configured settings and the gateway's keys."`
+	Partner      string   `placeholder:"ID" help:"Send to this partner, using its configured settings and the gateway's keys."`
 	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"With --partner: private hosts, addresses and networks that may be contacted, such as as4.south.example,10.1.0.0/16."`
 
 	URL         string `placeholder:"URL" help:"Endpoint URL, such as https://edi.example/as4 (default with --partner: as4.url)."`
@@ -47,7 +47,7 @@ type as4Send struct {
 	Ping        bool   `help:"Send to the AS4 test service, which returns a receipt without processing the message."`
 
 	MessageID    string `name:"message-id" placeholder:"ID" help:"eb:MessageId. Reusing an ID marks the message as a retry (default: a new ID)."`
-	Conversation string `placeholder:"ID" help:"eb:ConversationId (default: empty, or the message ID with --partner)."`
+	Conversation string `placeholder:"ID" help:"eb:ConversationId (default: the message ID if --partner is set, otherwise empty)."`
 	MimeType     string `placeholder:"TYPE" default:"application/edifact" help:"Media type of the payloads."`
 	Compress     bool   `default:"true" negatable:"" help:"Compress the payloads."`
 
@@ -151,7 +151,7 @@ func (c *as4Send) print(a *app, result as4Result) error {
 		if result.Signer != "" {
 			by = "signed by " + result.Signer
 		}
-		return say("%s was received: receipt with %d references, %s", display.Printable(result.MessageID), result.References, by)
+		return say("%s was received: the receipt has %d references, %s", display.Printable(result.MessageID), result.References, by)
 	}
 	for _, e := range result.Errors {
 		if err := say("%s: %s: %s", display.Printable(result.MessageID), result.Outcome, display.Printable(e)); err != nil {

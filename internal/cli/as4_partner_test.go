@@ -47,7 +47,7 @@ as4:
 	}
 	invoice := write("invoice.edi", fmt.Sprintf(as2Invoice, 1, 1, 1))
 	t.Run("a ping says whether all is as agreed, and delivers nothing", func(t *testing.T) {
-		if r := send("--ping", "--message-id", "p-1@north"); r.code != 0 || !strings.Contains(r.out, "p-1@north was received: receipt with 2 references, signed by ") {
+		if r := send("--ping", "--message-id", "p-1@north"); r.code != 0 || !strings.Contains(r.out, "p-1@north was received: the receipt has 2 references, signed by ") {
 			t.Errorf("%d %s %s", r.code, r.out, r.stderr)
 		}
 		if r := must("messages", "list", "--partner", "north-company", "-o", "json"); strings.Contains(r.out, `"first"`) {
@@ -56,7 +56,7 @@ as4:
 	})
 	t.Run("what is sent is signed and encrypted with the keys that were made, and received once", func(t *testing.T) {
 		for range 2 {
-			if r := send("--message-id", "m-1@north", invoice); r.code != 0 || !strings.Contains(r.out, "receipt with 3 references") {
+			if r := send("--message-id", "m-1@north", invoice); r.code != 0 || !strings.Contains(r.out, "the receipt has 3 references") {
 				t.Fatalf("%d %s %s\n%s", r.code, r.out, r.stderr, g.log)
 			}
 		}

@@ -38,7 +38,7 @@ func TestAS4(t *testing.T) {
 	}
 	t.Run("the doctor says what is missing, and that nobody is proved", func(t *testing.T) {
 		as4Partner(t, g, dir, "", "")
-		if text := doctor(); !strings.Contains(text, "north has no valid as4_sign key") || !strings.Contains(text, "north has no valid as4_decrypt key; partner ap is asked to retry encrypted messages") || !strings.Contains(text, "partner ap has no valid as4_sign certificate") {
+		if text := doctor(); !strings.Contains(text, "north has no valid as4_sign key") || !strings.Contains(text, "north has no valid as4_decrypt key; encrypted messages from partner ap get a temporary error") || !strings.Contains(text, "partner ap has no valid as4_sign certificate") {
 			t.Error(text)
 		}
 		as4Partner(t, g, dir, cert, "  unsigned: accept\n")

@@ -165,8 +165,8 @@ func (a *app) prepareRestored(url string, note backupNote) error {
 			return err
 		}
 		return outbox.HoldTx(a.ctx, tx, "", "the database was restored from a backup. "+note.recoveryPoint()+
-			" Run edigw recover report to list missing messages. Outbound messages may be sent a second time; confirm "+
-			"once this is the only active copy of the database")
+			" Run `edigw recover report` to list missing messages. Outbound messages may be sent a second time; resume "+
+			"delivery only when this is the only active copy of the database")
 	})
 }
 

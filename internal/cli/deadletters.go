@@ -50,7 +50,7 @@ type messageSelection struct {
 	Partner string `arg:"" optional:"" help:"Partner ID."`
 	Key     string `arg:"" optional:"" help:"Message ID (default: all of the partner's messages)."`
 	All     bool   `help:"Select the messages of all partners."`
-	Digest  string `placeholder:"DIGEST" help:"SHA-256 digest that selects a payload if the message ID has several (default: the current payload)."`
+	Digest  string `placeholder:"DIGEST" help:"SHA-256 digest of the payload, if the message has several payloads (default: the current payload)."`
 	DryRun  bool   `help:"Show the result without changing anything."`
 	actionFlags
 }

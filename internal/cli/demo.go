@@ -33,7 +33,7 @@ var demoFiles embed.FS
 // demoCommand runs a temporary gateway and shows how it responds to sample deliveries.
 type demoCommand struct {
 	Once     bool   `help:"Exit after sending the sample messages. The exit status is 0 only if every response was correct."`
-	Color    string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With auto, setting NO_COLOR turns colour off."`
+	Color    string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With \"auto\", setting NO_COLOR turns colour off."`
 	LogLevel string `enum:"debug,info,warn,error" default:"error" help:"Log level of the gateway: debug, info, warn or error."`
 	server.ListenConfig
 }

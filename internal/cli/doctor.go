@@ -239,7 +239,7 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 			"version %d, but this program needs %d", have, want)
 		return
 	case have > want:
-		d.pass("schema", "version %d, from a newer release; this program knows version %d", have, want)
+		d.pass("schema", "version %d, from a newer release; this program expects version %d", have, want)
 	default:
 		d.pass("schema", "version %d", have)
 	}
@@ -293,7 +293,7 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 		d.fail("subscriptions", "run `edigw subscriptions show NAME` to see the error",
 			"%d of %d partner event streams are failing, the oldest for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))
 	case h.Oldest > maxEventDelay:
-		do := "start a gateway with --event-workers above 0"
+		do := "start a gateway with --event-workers set to 1 or more"
 		holder, err := outbox.Subscriptions{Pool: pool}.Holder(ctx)
 		switch {
 		case err != nil:

@@ -27,8 +27,8 @@ func (d *doctor) as4(ctx context.Context, pool *pgxpool.Pool) {
 	before, using, now := len(d.list), 0, time.Now()
 	missing := map[[2]string]bool{}
 	without := map[string]string{
-		keys.AS4Sign:    "partner %s is asked to retry",
-		keys.AS4Decrypt: "partner %s is asked to retry encrypted messages",
+		keys.AS4Sign:    "messages from partner %s get a temporary error",
+		keys.AS4Decrypt: "encrypted messages from partner %s get a temporary error",
 	}
 	for _, p := range list {
 		if p.AS4 == nil || !p.Active {

@@ -51,6 +51,6 @@ func (d *doctor) privateKeys(ctx context.Context, pool *pgxpool.Pool, f server.M
 		ill++
 	}
 	if ill == 0 && len(list) > 0 {
-		d.pass("private keys", "%d usable, valid for at least %d days", len(list), expiryWarning/(24*time.Hour))
+		d.pass("private keys", "%d usable and valid for at least %d days", len(list), expiryWarning/(24*time.Hour))
 	}
 }

@@ -20,7 +20,7 @@ type documentsExport struct {
 	Format string `enum:"jsonl,csv,ubl" default:"jsonl" help:"jsonl (one document per line), csv, or ubl (a zip of UBL 2.1 invoices)."`
 	Rows   string `placeholder:"WORD" help:"CSV row type: documents (default) or lines."`
 	Cells  string `placeholder:"WORD" help:"CSV escaping: guarded (default) adds an apostrophe before values that a spreadsheet would treat as formulas; as-sent leaves them unchanged."`
-	File   string `short:"o" placeholder:"FILE" help:"Output file, replaced only when the export is complete (default: standard output). If the file is named after a format, such as json, write ./json."`
+	File   string `short:"o" placeholder:"FILE" help:"Output file, replaced only when the export is complete (default: standard output). To use a format name such as json as the file name, write ./json."`
 	After  string `placeholder:"ID" help:"Continue a truncated export after this document."`
 
 	IncludeTests bool `help:"Also export test documents, which are labelled as tests."`
@@ -156,7 +156,7 @@ func (c *documentsExport) done(a *app, file string, summary exportSummary) error
 	case summary.left == 0:
 		a.progress("%s%s", file, display.Plural(summary.count, "document"))
 	default:
-		a.progress("%s%s; %d more could not be converted to UBL, see manifest.jsonl in the archive", file,
+		a.progress("%s%s; %d more could not be converted to UBL (see manifest.jsonl in the archive)", file,
 			display.Plural(summary.count, "document"), summary.left)
 	}
 	if summary.next != "" {

@@ -26,7 +26,7 @@ type driftCommand struct {
 type driftList struct {
 	Partner   string `placeholder:"ID" help:"Filter by partner."`
 	MessageID string `name:"message-id" placeholder:"KEY" help:"Filter by message ID."`
-	State     string `placeholder:"WORD" help:"Filter by state: open, in_review, awaiting_approval, resolved or auto_resolved. Use undecided to match any of the first three."`
+	State     string `placeholder:"WORD" help:"Filter by state: open, in_review, awaiting_approval, resolved or auto_resolved. Use \"undecided\" to match any of the first three."`
 	Kind      string `placeholder:"WORD" help:"Filter by kind: transport, interchange or document."`
 	Class     string `placeholder:"WORD" help:"Filter by class: formatting, envelope, business, different_document, unparseable or original_purged."`
 	Severity  string `placeholder:"WORD" help:"Filter by severity: info, low, medium, high or critical."`
@@ -96,7 +96,7 @@ type driftShow struct {
 	Digest      string `placeholder:"DIGEST" help:"SHA-256 digest of the payload to compare (default, in order of preference: the payload with a pending decision, the latest undecided payload, or the latest payload)."`
 	Interchange string `placeholder:"N" help:"Interchange to compare, if several differ (default: the first)."`
 	Output      string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
-	Color       string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With auto, setting NO_COLOR turns colour off."`
+	Color       string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With \"auto\", setting NO_COLOR turns colour off."`
 	connection
 }
 

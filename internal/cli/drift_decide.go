@@ -17,8 +17,8 @@ type driftDecide struct {
 	Decision string `required:"" placeholder:"WORD" help:"Decision: keep_original, replace, process_as_new, complete or reject_and_notify. For a reused transport ID, use process or reject."`
 	Reason   string `required:"" placeholder:"CODE" help:"Reason code: sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault or other."`
 	Note     string `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
-	Digest   string `placeholder:"DIGEST" help:"SHA-256 digest that selects a payload if the alert has several."`
-	Payloads int    `placeholder:"N" help:"Apply the decision to all N undecided payloads. Allowed only for decisions that post no documents. Fails if the number of undecided payloads is no longer N."`
+	Digest   string `placeholder:"DIGEST" help:"SHA-256 digest of the payload, if the alert has several payloads."`
+	Payloads int    `placeholder:"N" help:"Apply the decision to all N undecided payloads. Allowed only for decisions that do not post documents. Fails if the number of undecided payloads is no longer N."`
 	actionFlags
 }
 

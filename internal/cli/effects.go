@@ -14,7 +14,7 @@ type effectsCommand struct {
 type effectsList struct {
 	Partner string `placeholder:"ID" help:"Filter by partner."`
 	Target  string `placeholder:"NAME" help:"Filter by target, such as folder."`
-	State   string `placeholder:"WORD" help:"Filter by state: pending, started, done, given_up or unknown. Use stuck to match either given_up or unknown."`
+	State   string `placeholder:"WORD" help:"Filter by state: pending, started, done, given_up or unknown. Use \"stuck\" to match either given_up or unknown."`
 	listing
 }
 
@@ -50,7 +50,7 @@ type effectsResolve struct {
 	Partner string `arg:"" help:"Partner ID."`
 	Event   string `arg:"" help:"Event ID, as shown by \"effects list\"."`
 	Target  string `default:"folder" placeholder:"NAME" help:"Target name."`
-	As      string `required:"" placeholder:"WORD" help:"Use done if the delivery happened, or repeat to try it again."`
+	As      string `required:"" placeholder:"WORD" help:"Use \"done\" if the delivery succeeded, or \"repeat\" to try it again."`
 	Note    string `required:"" help:"How you verified the outcome. The note is recorded in the audit log."`
 	connection
 }

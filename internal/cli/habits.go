@@ -72,7 +72,7 @@ func habitRows(r *habits.Report) [][]string {
 	if r.Reused.Soon+r.Reused.Later > 0 {
 		again = fmt.Sprintf("%d within a week, %d later", r.Reused.Soon, r.Reused.Later)
 		if r.Reused.Later > 0 {
-			again += fmt.Sprintf(", the earliest of those after %s", time.Duration(r.Reused.Shortest)*time.Second)
+			again += fmt.Sprintf(", the soonest after %s", time.Duration(r.Reused.Shortest)*time.Second)
 		}
 	}
 	rows := [][]string{

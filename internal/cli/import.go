@@ -107,7 +107,7 @@ func (c *importKeys) print(a *app, im importState) error {
 		return err
 	}
 	if im.Faulty > 0 && !c.DryRun {
-		a.progress("correct the faulty rows and import the file again; if you change only partner settings, add --again")
+		a.progress("correct the invalid rows and import the file again; if you change only partner settings, add --again")
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func readRows(name string, r io.Reader) (*rowFile, error) {
 	}
 	separator, ok := separatorOf(header)
 	if !ok {
-		return nil, fmt.Errorf("%s:%d: expected a header with column names separated by comma, semicolon or tab, not %q",
+		return nil, fmt.Errorf("%s:%d: expected a header with column names separated by commas, semicolons or tabs, not %q",
 			name, f.line+1, short(strings.TrimSpace(header)))
 	}
 	f.csv = csv.NewReader(f.record)
@@ -136,7 +136,7 @@ func (f *rowFile) parseHeader(names []string) error {
 
 // read returns the next record, which may have at most maxRecord bytes, or io.EOF.
 func (f *rowFile) read() ([]string, error) {
-	const quoting = "if a value contains a quotation mark, enclose the value in quotation marks and double each one inside it"
+	const quoting = "if a value contains a quotation mark, enclose the value in quotation marks and double each quotation mark inside it"
 	f.record.until = f.csv.InputOffset() + maxRecord
 	values, err := f.csv.Read()
 	if errors.Is(err, errLongRecord) {

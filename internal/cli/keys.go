@@ -117,7 +117,7 @@ func printKey(a *app, output string, k *keys.Key) error {
 
 // signFlags set when a key starts signing.
 type signFlags struct {
-	SignFrom string `placeholder:"DATE" help:"When to start signing with the key: a UTC date, a time such as 2027-01-15T08:00:00Z, or now. Required if another signing key already exists for the same purpose."`
+	SignFrom string `placeholder:"DATE" help:"When to start signing with the key: a UTC date, a time such as 2027-01-15T08:00:00Z, or \"now\". Required if another signing key already exists for the same purpose."`
 }
 
 func (f signFlags) at() (time.Time, error) { return dateOf("--sign-from", f.SignFrom) }
@@ -135,7 +135,7 @@ func dateOf(flag, text string) (time.Time, error) {
 			return t.UTC(), nil
 		}
 	}
-	return time.Time{}, usage.Errorf("%s must be a date such as 2027-01-15, a time such as 2027-01-15T08:00:00Z, or now, not %q", flag, text)
+	return time.Time{}, usage.Errorf("%s must be a date such as 2027-01-15, a time such as 2027-01-15T08:00:00Z, or \"now\", not %q", flag, text)
 }
 
 type keysCreate struct {
@@ -143,7 +143,7 @@ type keysCreate struct {
 	For       []string `required:"" placeholder:"PURPOSE" help:"Comma-separated purposes: as2_sign, as2_decrypt, as4_sign, as4_decrypt, tls_client, evidence_sign."`
 	Algorithm string   `enum:"rsa-2048,rsa-3072,rsa-4096,ec-p256,ec-p384,ec-p521,ed25519,x25519" default:"rsa-3072" help:"Key algorithm: rsa-2048, rsa-3072, rsa-4096, ec-p256, ec-p384, ec-p521, ed25519 or x25519 (as4_decrypt only)."`
 	Name      string   `placeholder:"NAME" help:"Common name of the certificate (default: the label)."`
-	Days      int      `default:"730" help:"Validity of the certificate, in days."`
+	Days      int      `default:"730" help:"Validity period of the certificate, in days."`
 	Output    string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	signFlags
 	keyFlags

@@ -34,7 +34,7 @@ func (c *keysRequest) Run(a *app) error {
 type keysCertify struct {
 	keyRef
 	File     string `arg:"" help:"PEM file with the certificate chain."`
-	UseFrom  string `placeholder:"DATE" help:"When to start presenting the certificate: a UTC date, a time, or now (default: as soon as it is valid)."`
+	UseFrom  string `placeholder:"DATE" help:"When to start presenting the certificate: a UTC date, a time, or \"now\" (default: as soon as it is valid)."`
 	KeyUsage string `enum:"enforce,ignore" default:"enforce" help:"Whether to enforce or ignore the certificate's key usage extension."`
 	Output   string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	keyFlags

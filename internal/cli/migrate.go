@@ -14,7 +14,7 @@ type migrateCommand struct {
 }
 
 type migrateSchema struct {
-	Status bool   `help:"Only list the migrations. Exit with status 3 if any is pending."`
+	Status bool   `help:"List the migrations without applying them. Exit with status 3 if any are pending."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	server.DatabaseConfig
 }

@@ -42,7 +42,7 @@ func (c *migratePostgres) Run(a *app) error {
 			moved.To)
 	case moved.Finished:
 		_, err = fmt.Fprintf(a.stdout, "An interrupted upgrade had already finished: the cluster runs PostgreSQL "+
-			"%d. The old version %d cluster is kept in %s.\n", moved.To, moved.From, moved.Kept)
+			"%d. The old PostgreSQL %d cluster is kept in %s.\n", moved.To, moved.From, moved.Kept)
 	default:
 		_, err = fmt.Fprintf(a.stdout, "Upgraded from PostgreSQL %d to %d. The old cluster is kept in %s; delete it "+
 			"once the gateway has run for a while.\n", moved.From, moved.To, moved.Kept)
