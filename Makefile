@@ -79,7 +79,7 @@ bin/apidiff-$(APIDIFF):
 schema: setup ## Regenerate migrations/schema.sql
 	go test -count=1 -run '^TestSchemaIsFresh$$' ./migrations -write
 
-screenshots: setup chromium ## Save screenshots of every console page, in both themes and two widths, to bin/screenshots
+screenshots: setup chromium ## Save screenshots of every console page, in both themes and at two widths, to bin/screenshots
 	$(LONG_TEST) -run '^TestEveryPage$$' ./test/browser -screenshots $(CURDIR)/bin/screenshots
 
 ##@ Long tests
@@ -112,7 +112,7 @@ drill-restore: setup ## Destroy a test database and restore it by each documente
 import-keys: setup ## Import a million keys, kill the client and the gateway midway, and check deduplication
 	$(LONG_TEST) -run '^TestImport$$' ./test/crash -keys 1000000 | grep -vE '^=== |^ *--- PASS'
 
-torture: setup ## Inject concurrent random failures for SEEDS runs and check every invariant
+torture: setup ## Inject concurrent random failures and check every invariant (SEEDS sets the number of runs)
 	go run ./test/torture -seeds $(SEEDS) $(ARGS)
 
 torture-planted: setup ## Check that the torture test detects each deliberate bug in test/torture/planted
@@ -121,7 +121,7 @@ torture-planted: setup ## Check that the torture test detects each deliberate bu
 year: setup ## Simulate a year of retention and plot the table sizes to docs/images/year.svg
 	$(LONG_TEST) -run '^TestYear$$' ./gateway -year-plot $(CURDIR)/docs/images/year.svg
 
-api-fuzz: setup ## Test the API against its OpenAPI document with API_FUZZ generated requests per operation
+api-fuzz: setup ## Test the API against its OpenAPI document, generating API_FUZZ requests per operation
 	@test/install schemathesis
 	$(LONG_TEST) -run '^TestTheDocumentAgainstSchemathesis$$' ./internal/cli -api-fuzz $(API_FUZZ)
 
@@ -130,7 +130,7 @@ dist-check: ## Build the release archive twice from scratch and compare the byte
 
 ##@ Interoperability
 
-interop: setup ## Run a sample of interop-as2 and interop-as4, and all of interop-cms
+interop: setup ## Run a subset of the interop-as2 and interop-as4 tests, and all interop-cms tests
 	go run ./bench/as2 -short
 	go run ./bench/as4 -short
 	go run ./bench/cms -interop -peers bin/peers
@@ -138,7 +138,7 @@ interop: setup ## Run a sample of interop-as2 and interop-as4, and all of intero
 interop-edi: ## Compare the EDIFACT and X12 readers with other parsers
 	go run ./bench/interop $(ARGS)
 
-interop-as2: setup ## Test AS2 against pyas2lib, phase2, OpenAS2 and libas2 (ARGS=-peers-only leaves edigw out)
+interop-as2: setup ## Test AS2 against pyas2lib, phase2, OpenAS2 and libas2 (ARGS=-peers-only excludes edigw)
 	go run ./bench/as2 $(ARGS)
 
 interop-as4: setup ## Test AS4 against phase4 (ARGS=-peers-only tests phase4 against itself)
@@ -152,41 +152,41 @@ outgoing: setup ## Kill Kafka, a webhook receiver, a mail server and the gateway
 
 ##@ Benchmarks
 
-bench: setup ## Lexer speed, receive rate relative to the database limit, and a retry storm (ARGS='-seconds 1 -rounds 1')
+bench: setup ## Measure lexer speed, receive rate relative to the database limit, and a retry storm (ARGS='-seconds 1 -rounds 1')
 	go test -run '^$$' -bench '^BenchmarkRatios$$' ./edi ./edifact
 	go run ./bench/receive $(ARGS)
 
-bench-syntax: ## Lexing, parsing, validation and mapping in MB/s per core, compared with other parsers
+bench-syntax: ## Compare lexing, parsing, validation and mapping speed (MB/s per core) with other parsers
 	go run ./bench/syntax -peers bin/peers $(ARGS)
 
-bench-as2: setup ## AS2 receive rate, compared with its upper bound, phase2 and pyas2lib (ARGS='-rounds 1')
+bench-as2: setup ## Compare the AS2 receive rate with its upper bound and with phase2 and pyas2lib (ARGS='-rounds 1')
 	go run ./bench/as2 -rate $(ARGS)
 
-bench-as4: setup ## AS4 receive rate, compared with its upper bound and phase4 (ARGS='-rounds 1')
+bench-as4: setup ## Compare the AS4 receive rate with its upper bound and with phase4 (ARGS='-rounds 1')
 	go run ./bench/as4 -rate $(ARGS)
 
-bench-cms: ## CPU and memory to decrypt and verify 100 MB, compared with OpenSSL (ARGS='-mb 8 -rounds 1')
+bench-cms: ## Measure the CPU and memory used to decrypt and verify 100 MB, compared with OpenSSL (ARGS='-mb 8 -rounds 1')
 	go run ./bench/cms $(ARGS)
 
-bench-outgoing: setup ## Kafka event rate relative to a bare producer, and the effect of event delivery on the receive rate
+bench-outgoing: setup ## Compare the Kafka event rate with a plain producer, and measure the effect on the receive rate
 	go run ./bench/outgoing -what rate,receive -dir bin/peers $(ARGS)
 
-bench-keys: setup ## Receive rate with 10 million stored keys relative to an empty database; needs 15 GB (ARGS='-keys 1000000')
+bench-keys: setup ## Compare the receive rates with 10 million stored keys and with none; needs 15 GB (ARGS='-keys 1000000')
 	go run ./bench/receive -what keys $(ARGS)
 
-bench-search: setup ## Lists and searches over 5 million messages; needs 10 GB (ARGS='-keep DIR' reuses the data)
+bench-search: setup ## Time list and search queries on 5 million messages; needs 10 GB (ARGS='-keep DIR' reuses the data)
 	go run ./bench/search $(ARGS)
 
-bench-purge: setup ## Receive rate while a million keys are purged (ARGS='-keys 20000 -seconds 1')
+bench-purge: setup ## Measure the receive rate while a million keys are being purged (ARGS='-keys 20000 -seconds 1')
 	go run ./bench/receive -what purge -keys 1000000 $(ARGS)
 
-big: setup ## Peak memory for a 1 GiB payload over HTTP
+big: setup ## Measure peak memory for a 1 GiB payload over HTTP
 	go run ./bench/big $(ARGS)
 
-big-as4: setup ## Peak memory for a 1 GiB payload over AS4, signed and encrypted
+big-as4: setup ## Measure peak memory for a signed and encrypted 1 GiB payload over AS4
 	go run ./bench/big -as4 $(ARGS)
 
-big-invoices: setup ## Peak memory for one interchange of 10,000 invoices
+big-invoices: setup ## Measure peak memory for one interchange of 10,000 invoices
 	go run ./bench/big -invoices 10000 $(ARGS)
 
 help: ## Show this list

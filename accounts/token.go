@@ -155,7 +155,7 @@ func (s *Store) onlyOne(ctx context.Context, tx pgx.Tx, t Token) error {
 	if err != nil {
 		return err
 	}
-	return unfitField("label", "%s already has a token %q with role %s, created %s; its secret cannot be shown "+
+	return unfitField("label", "%s already has a token %q with role %s, created at %s; its secret cannot be shown "+
 		"again: revoke it with `edigw tokens revoke %s`, or use another label", t.Person, t.Label, t.Role, made.UTC().Format(time.RFC3339), id)
 }
 

@@ -111,7 +111,7 @@ func (s *Store) change(ctx context.Context, by Identity, person, action string, 
 			return nil
 		}
 		if before.mayAdd() && !anyAdmin(all) {
-			return fmt.Errorf("%s: %w; add another one first", u.Person, ErrLastAdmin)
+			return fmt.Errorf("%s: %w; add another administrator first", u.Person, ErrLastAdmin)
 		}
 		if _, err := tx.Exec(ctx, `update account set role = $2, disabled_at = $3, payloads = $4 where person = $1`, u.Person, string(u.Role), u.Disabled, string(u.Payloads)); err != nil {
 			return err

@@ -167,7 +167,7 @@ func (h *Handler) take(w http.ResponseWriter, r *http.Request, o *opened, limits
 	}
 	large := &refusal{status: http.StatusRequestEntityTooLarge, reason: "content-too-large", text: fmt.Sprintf("The message exceeds %d bytes. Split its interchanges across several messages.", limit)}
 	if coding := strings.ToLower(strings.TrimSpace(r.Header.Get("Content-Encoding"))); coding != "" && coding != "identity" {
-		return &refusal{status: http.StatusUnsupportedMediaType, reason: "unsupported-content-encoding", text: "Content-Encoding is not supported for AS2. Use AS2 compression (RFC 5402) or none."}
+		return &refusal{status: http.StatusUnsupportedMediaType, reason: "unsupported-content-encoding", text: "Content-Encoding is not supported for AS2. Use AS2 compression (RFC 5402) or send the message uncompressed."}
 	}
 	if r.ContentLength > limit {
 		return large

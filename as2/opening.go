@@ -232,7 +232,7 @@ func (o *opening) reserve(n int) error {
 // tooMuch returns the fault for a message that exceeds the memory limit while it is decoded.
 func tooMuch(err error) *Fault {
 	return malformed(err, "Decoding the message would exceed the memory limit. Use binary transfer encoding, or "+
-		"split its interchanges across several messages.")
+		"split the interchanges across several messages.")
 }
 
 // isMemoryError reports whether err is a memory error rather than a content error.

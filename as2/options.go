@@ -130,7 +130,7 @@ func (w Wanted) asyncURL(hosts []string) (*url.URL, string) {
 	case !slices.ContainsFunc(hosts, func(h string) bool {
 		return strings.EqualFold(h, u.Host) || strings.EqualFold(h+usualPort[u.Scheme], u.Host)
 	}):
-		return nil, "has a host that is not in the partner's mdn_hosts"
+		return nil, "has a host that is not listed in the partner's mdn_hosts setting"
 	}
 	return u, ""
 }

@@ -149,7 +149,7 @@ func acknowledges(p *partners.Partner, n *Notification, signed bool, id string, 
 	case n.Original != "" && !n.Is(id):
 		return fmt.Errorf("%w: the MDN refers to message %.80q", ErrUnproven, n.Original)
 	case p.AS2.Send.MDN == "signed" && !signed:
-		return fmt.Errorf("%w: the MDN (%.200s) is not signed; set mdn: unsigned under as2.send if the partner cannot sign", ErrUnproven, n.Disposition)
+		return fmt.Errorf("%w: the MDN (%.200s) is not signed; if the partner cannot sign MDNs, set as2.send.mdn to \"unsigned\"", ErrUnproven, n.Disposition)
 	case !positive && n.Original == "":
 		return fmt.Errorf("%w: the MDN (%.200s) has no Original-Message-ID", ErrUnproven, n.Disposition)
 	case !positive:

@@ -382,7 +382,7 @@ func (r *reader) errorSignal(e *etree.Element) ErrorSignal {
 	s := ErrorSignal{Code: r.attribute(e, "errorCode"), Severity: strings.ToLower(r.attribute(e, "severity")), Category: r.attribute(e, "category"),
 		Origin: r.attribute(e, "origin"), Short: r.attribute(e, "shortDescription"), RefToMessage: r.attribute(e, "refToMessageInError")}
 	if s.Code == "" || s.Severity != "failure" && s.Severity != "warning" {
-		r.fail(InvalidHeader, "an eb:Error has no errorCode, or a severity other than failure or warning")
+		r.fail(InvalidHeader, `an eb:Error must have an errorCode and a severity of "failure" or "warning"`)
 	}
 	// The texts are informational, so an unreadable one is ignored.
 	for name, into := range map[string]*string{"Description": &s.Description, "ErrorDetail": &s.Detail} {

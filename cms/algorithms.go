@@ -157,7 +157,7 @@ func (r *reader) algorithmAs(t tag) (a algorithm, err error) {
 			return a, err
 		}
 		if len(a.parameters) > mostParameters {
-			return a, fmt.Errorf("%w: parameters of %d bytes for %s; the limit is %d", ErrLimit, len(a.parameters), dotted(a.id), mostParameters)
+			return a, fmt.Errorf("%w: there are %d bytes of parameters for algorithm %s; the limit is %d", ErrLimit, len(a.parameters), dotted(a.id), mostParameters)
 		}
 	}
 	return a, r.leave()

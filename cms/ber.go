@@ -190,7 +190,7 @@ func (r *reader) enter(t tag) error {
 		return err
 	}
 	if !h.constructed {
-		return r.malformed("expected a constructed %s, but it is primitive", t)
+		return r.malformed("expected a constructed %s, but found a primitive one", t)
 	}
 	return r.into(h)
 }
@@ -256,7 +256,7 @@ func (r *reader) primitive(t tag) ([]byte, error) {
 		return nil, err
 	}
 	if h.constructed {
-		return nil, r.malformed("expected a primitive %s, but it is constructed", t)
+		return nil, r.malformed("expected a primitive %s, but found a constructed one", t)
 	}
 	content := r.text[r.at+h.size : r.at+h.size+h.length]
 	r.at += h.size + h.length

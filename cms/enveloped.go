@@ -88,7 +88,7 @@ func (e *Enveloped) read(r *reader, l Limits) error {
 			return err
 		}
 		if len(raw) > mostAttributeBytes {
-			return fmt.Errorf("%w: attributes of %d bytes; the limit is %d", ErrLimit, len(raw), mostAttributeBytes)
+			return fmt.Errorf("%w: the attributes are %d bytes long; the limit is %d", ErrLimit, len(raw), mostAttributeBytes)
 		}
 		if e.attributes, err = derOf(asSet(raw)); err != nil {
 			return fmt.Errorf("attributes: %w", err)
@@ -169,7 +169,7 @@ func (e *Enveloped) algorithm(a algorithm) error {
 		return err
 	}
 	if iv.Size() != e.cipher.block() {
-		return fmt.Errorf("%w: an initialisation vector of %d bytes for %s", ErrMalformed, iv.Size(), e.Encryption)
+		return fmt.Errorf("%w: an initialisation vector of %d bytes is not valid for %s", ErrMalformed, iv.Size(), e.Encryption)
 	}
 	e.iv = bytes.Clone(iv.Bytes())
 	return nil

@@ -19,7 +19,7 @@ const mostKeyInfo = 8 << 10
 // such a key restricts is not looked at: the signature says how it was made.
 func parsePublicKey(spki []byte) (crypto.PublicKey, error) {
 	if len(spki) > mostKeyInfo {
-		return nil, fmt.Errorf("%w: a key of %d bytes; the limit is %d", ErrUnsupported, len(spki), mostKeyInfo)
+		return nil, fmt.Errorf("%w: the key is %d bytes long; the limit is %d", ErrUnsupported, len(spki), mostKeyInfo)
 	}
 	r := newReader(spki, partDepth)
 	if err := r.enter(tagSequence); err != nil {
@@ -36,7 +36,7 @@ func parsePublicKey(spki []byte) (crypto.PublicKey, error) {
 	switch {
 	case bytes.Equal(a.id, oidRSA), bytes.Equal(a.id, oidPSS), bytes.Equal(a.id, oidOAEP):
 		if len(bits) < 1 || bits[0] != 0 {
-			return nil, fmt.Errorf("%w: an RSA key with unused bits", ErrMalformed)
+			return nil, fmt.Errorf("%w: the bit string of the RSA key is empty or has unused bits", ErrMalformed)
 		}
 		key, err := parseRSA(bits[1:])
 		if err != nil {
@@ -76,7 +76,7 @@ func parseRSA(text []byte) (*rsa.PublicKey, error) {
 		return nil, err
 	}
 	if len(n) > mostRSA/8+16 {
-		return nil, fmt.Errorf("%w: an RSA key of %d bits; the limit is %d", ErrUnsupported, 8*len(n), mostRSA)
+		return nil, fmt.Errorf("%w: the RSA key has %d bits; the limit is %d", ErrUnsupported, 8*len(n), mostRSA)
 	}
 	e = bytes.TrimLeft(e, "\x00")
 	if len(e) == 0 || len(e) > 4 || len(e) == 4 && e[0]&0x80 != 0 {
@@ -87,10 +87,10 @@ func parseRSA(text []byte) (*rsa.PublicKey, error) {
 		key.E = key.E<<8 | int(b)
 	}
 	if bits := key.N.BitLen(); bits > mostRSA {
-		return nil, fmt.Errorf("%w: an RSA key of %d bits; the limit is %d", ErrUnsupported, bits, mostRSA)
+		return nil, fmt.Errorf("%w: the RSA key has %d bits; the limit is %d", ErrUnsupported, bits, mostRSA)
 	}
 	if key.E < 3 || key.E&1 == 0 || key.N.Bit(0) == 0 {
-		return nil, fmt.Errorf("%w: an RSA key with an even modulus or exponent", ErrMalformed)
+		return nil, fmt.Errorf("%w: the RSA key has an even modulus or an invalid exponent", ErrMalformed)
 	}
 	return key, nil
 }

@@ -59,7 +59,7 @@ func (r *reader) key(t tag) ([]byte, error) {
 		return nil, err
 	}
 	if o.Size() > mostKeyBytes {
-		return nil, fmt.Errorf("%w: an encrypted key of %d bytes; the limit is %d", ErrLimit, o.Size(), mostKeyBytes)
+		return nil, fmt.Errorf("%w: the encrypted key is %d bytes long; the limit is %d", ErrLimit, o.Size(), mostKeyBytes)
 	}
 	return o.Bytes(), nil
 }

@@ -166,7 +166,7 @@ func readSigner(r *reader) (*signer, error) {
 			return nil, err
 		}
 		if len(s.attributes) > mostAttributeBytes {
-			return nil, fmt.Errorf("%w: signed attributes of %d bytes; the limit is %d", ErrLimit, len(s.attributes), mostAttributeBytes)
+			return nil, fmt.Errorf("%w: the signed attributes are %d bytes long; the limit is %d", ErrLimit, len(s.attributes), mostAttributeBytes)
 		}
 		if err := s.readAttributes(); err != nil {
 			return nil, fmt.Errorf("signed attributes: %w", err)

@@ -258,7 +258,7 @@ func (s *Signed) check(a attempt, d *digested) (*Verified, error) {
 	case a.attributes == nil && likeAttributes(d.start):
 		// What was signed as attributes can be shown as content that was signed without
 		// any: refused, as draft-ietf-lamps-cms-euf-cma-signeddata proposes.
-		return nil, fmt.Errorf("%w: the signature has no signed attributes, and the content could be mistaken for them", ErrForbidden)
+		return nil, fmt.Errorf("%w: the signature has no signed attributes, and the content could be mistaken for signed attributes", ErrForbidden)
 	case a.attributes == nil:
 		messages = [][]byte{d.whole}
 	default:

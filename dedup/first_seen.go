@@ -16,7 +16,7 @@ func FirstSeen(ctx context.Context, q interface {
 	rows, err := q.Query(ctx, `
 		select message_id, first_at from inbox where partner_id = $1 and message_id = any($2)`, partner, keys)
 	if err != nil {
-		return nil, fmt.Errorf("read first receipt of keys: %w", err)
+		return nil, fmt.Errorf("read the times when keys were first received: %w", err)
 	}
 	seen := map[string]time.Time{}
 	var key string
@@ -25,7 +25,7 @@ func FirstSeen(ctx context.Context, q interface {
 		seen[key] = at.UTC()
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read first receipt of keys: %w", err)
+		return nil, fmt.Errorf("read the times when keys were first received: %w", err)
 	}
 	return seen, nil
 }

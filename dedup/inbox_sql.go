@@ -224,7 +224,7 @@ func scanVariants(rows pgx.Rows, keys map[Ref]*Key) error {
 		}
 		v, err := row.variant()
 		if err != nil {
-			return fmt.Errorf("variant of key %s of %s: %w", r.ID, r.Partner, err)
+			return fmt.Errorf("decode a variant of key %s for partner %s: %w", r.ID, r.Partner, err)
 		}
 		if n := len(k.Variants); n > 0 && k.Variants[n-1].SHA256 == v.SHA256 && k.partly { // it matched two requested digests
 			continue

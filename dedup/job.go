@@ -149,7 +149,7 @@ func (s Jobs) Renew(ctx context.Context, j *Job, term time.Duration) (kept bool,
 		select exists (select from job where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and lease_id = $4)`,
 		j.Partner, j.ID, j.SHA256[:], j.Lease).QueryRow(func(row pgx.Row) error { return row.Scan(&kept) })
 	if err := s.Pool.SendBatch(ctx, &b).Close(); err != nil {
-		return false, fmt.Errorf("renew the lease of %s: %w", j.ID, err)
+		return false, fmt.Errorf("renew the lease on job %s: %w", j.ID, err)
 	}
 	return kept, nil
 }

@@ -62,7 +62,7 @@ func QueueMessages(b *pgx.Batch, keys map[Ref]*Key) (queued bool) {
 					return err
 				})
 				if err == nil && len(ms) != v.external {
-					err = fmt.Errorf("key %s of %s: %d message records, want %d", k.ID, k.Partner, len(ms), v.external)
+					err = fmt.Errorf("key %s for partner %s has %d message records; expected %d", k.ID, k.Partner, len(ms), v.external)
 				}
 				v.Messages = ms
 				return err
@@ -87,7 +87,7 @@ func WriteMessages(ctx context.Context, tx Execer, keys map[Ref]*Key) error {
 					on conflict (partner_id, message_id, payload_sha256, seq) do update set records = excluded.records
 					where message_state.records <> excluded.records`, k.Partner, k.ID, v.SHA256[:], seq, PackMessages(piece))
 				if err != nil {
-					return fmt.Errorf("write message states of %s: %w", k.ID, err)
+					return fmt.Errorf("write message states for %s: %w", k.ID, err)
 				}
 				seq++
 			}

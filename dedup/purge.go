@@ -93,11 +93,11 @@ func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, l
 // locked reads the keys that rows has locked.
 func locked(ctx context.Context, tx pgx.Tx, rows pgx.Rows, err error) ([]Due, error) {
 	if err != nil {
-		return nil, fmt.Errorf("lock due keys: %w", err)
+		return nil, fmt.Errorf("lock keys due for purging: %w", err)
 	}
 	refs, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r Ref, err error) { return r, row.Scan(&r.Partner, &r.ID) })
 	if err != nil {
-		return nil, fmt.Errorf("lock due keys: %w", err)
+		return nil, fmt.Errorf("lock keys due for purging: %w", err)
 	}
 	if len(refs) == 0 {
 		return nil, nil
@@ -108,7 +108,7 @@ func locked(ctx context.Context, tx pgx.Tx, rows pgx.Rows, err error) ([]Due, er
 		from unnest($1::text[], $2::text[]) with ordinality as k (partner_id, message_id, n)
 			join inbox i on i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C"
 		order by k.n`, partners, ids)
-	return collectDue(rows, err, "read keys that are due")
+	return collectDue(rows, err, "read keys due for purging")
 }
 
 // PagesDue passes all due keys, with or without holds, to the function each, one page at a time. All pages come from
@@ -267,7 +267,7 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 		where g.purge_on < $1::date
 		order by g.purge_on limit $2 for update of g skip locked`, today, limit)
 	if err != nil {
-		return nil, fmt.Errorf("lock due document keys: %w", err)
+		return nil, fmt.Errorf("lock document keys due for purging: %w", err)
 	}
 	var partners []string
 	var keys [][]byte
@@ -277,7 +277,7 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 		partners, keys = append(partners, partner), append(keys, bytes.Clone(key))
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("lock due document keys: %w", err)
+		return nil, fmt.Errorf("lock document keys due for purging: %w", err)
 	}
 	if len(keys) == 0 {
 		return nil, nil
@@ -287,11 +287,11 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 		from unnest($1::text[], $2::bytea[]) as k (partner_id, document_key)
 			join document_key g on g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key`+guardKey, partners, keys)
 	if err != nil {
-		return nil, fmt.Errorf("read due document keys: %w", err)
+		return nil, fmt.Errorf("read document keys due for purging: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (g DueGuard, err error) { return g, g.scan(row) })
 	if err != nil {
-		return nil, fmt.Errorf("read due document keys: %w", err)
+		return nil, fmt.Errorf("read document keys due for purging: %w", err)
 	}
 	return list, nil
 }
@@ -402,7 +402,7 @@ func HeldDue(ctx context.Context, q months.Querier, today time.Time) ([]HeldRows
 func OldestDue(ctx context.Context, q months.Querier) (day *time.Time, err error) {
 	if err := q.QueryRow(ctx, `
 		select min(purge_on) from inbox where hold = 0 and purge_on < `+dueDay).Scan(&day); err != nil {
-		return nil, fmt.Errorf("find oldest due key: %w", err)
+		return nil, fmt.Errorf("find the oldest key due for purging: %w", err)
 	}
 	return day, nil
 }
@@ -424,7 +424,7 @@ func KeptOf(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]Kept, er
 			from unnest($1::text[], $2::text[]) as k (partner_id, message_id)) as kept
 		where hold <> 0 or legal`, partners, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read holds of keys: %w", err)
+		return nil, fmt.Errorf("read the holds on keys: %w", err)
 	}
 	kept := map[Ref]Kept{}
 	var r Ref
@@ -433,7 +433,7 @@ func KeptOf(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]Kept, er
 		kept[r] = k
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read holds of keys: %w", err)
+		return nil, fmt.Errorf("read the holds on keys: %w", err)
 	}
 	return kept, nil
 }
@@ -482,7 +482,7 @@ func InReview(ctx context.Context, q months.Querier, partner string) (r Reviewed
 		select documents from drift_alert
 		where partner_id = $1 and kind = 'document' and state in ('open', 'in_review', 'awaiting_approval')`, partner)
 	if err != nil {
-		return r, fmt.Errorf("read documents of %s under review: %w", partner, err)
+		return r, fmt.Errorf("list documents under review for partner %s: %w", partner, err)
 	}
 	r.Numbers = map[string]bool{}
 	var numbers []string
@@ -493,7 +493,7 @@ func InReview(ctx context.Context, q months.Querier, partner string) (r Reviewed
 		}
 		return nil
 	}); err != nil {
-		return r, fmt.Errorf("read documents of %s under review: %w", partner, err)
+		return r, fmt.Errorf("list documents under review for partner %s: %w", partner, err)
 	}
 	return r, nil
 }
@@ -507,7 +507,7 @@ func LegallyHeld(ctx context.Context, q months.Querier, partner string) ([]strin
 			return ids, nil
 		}
 	}
-	return nil, fmt.Errorf("list legal holds of %s: %w", partner, err)
+	return nil, fmt.Errorf("list legal holds for partner %s: %w", partner, err)
 }
 
 // PointedAt reports which of the given payloads of a partner are in the held partition according to a key. Such a
@@ -518,7 +518,7 @@ func PointedAt(ctx context.Context, q months.Querier, partner string, ids []uuid
 		union
 		select payload_id from variant where partner_id = $1 and payload_id = any($2) and payload_month = '9999-01-01'`, partner, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read held payloads of %s: %w", partner, err)
+		return nil, fmt.Errorf("read held payloads for partner %s: %w", partner, err)
 	}
 	found := map[uuid.UUID]bool{}
 	var id uuid.UUID
@@ -526,7 +526,7 @@ func PointedAt(ctx context.Context, q months.Querier, partner string, ids []uuid
 		found[id] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read held payloads of %s: %w", partner, err)
+		return nil, fmt.Errorf("read held payloads for partner %s: %w", partner, err)
 	}
 	return found, nil
 }

@@ -89,7 +89,7 @@ func HeldLegally(ctx context.Context, q months.Querier, after Ref, limit int) ([
 func HeldElsewhere(ctx context.Context, q months.Querier, month time.Time, moved []string) (map[string][]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `select partner_id, payload_id from (`+misplacedPayloads+`) as e`, month, append([]string{}, moved...))
 	if err != nil {
-		return nil, fmt.Errorf("read payloads of keys with holds: %w", err)
+		return nil, fmt.Errorf("read payloads for keys that have holds: %w", err)
 	}
 	held := map[string][]uuid.UUID{}
 	var partner string
@@ -98,7 +98,7 @@ func HeldElsewhere(ctx context.Context, q months.Querier, month time.Time, moved
 		held[partner] = append(held[partner], id)
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read payloads of keys with holds: %w", err)
+		return nil, fmt.Errorf("read payloads for keys that have holds: %w", err)
 	}
 	return held, nil
 }
@@ -146,7 +146,7 @@ func Keeps(ctx context.Context, tx pgx.Tx, partner string, keys []string, payloa
 				ack_month = case when ack_id = any($4) then $5 else ack_month end
 			where partner_id = $1 and message_id = any($2) and (payload_id = any($3) and payload_month <> $5 or ack_id = any($4) and ack_month <> $5)`,
 			partner, keys, append([]uuid.UUID{}, payloads...), append([]uuid.UUID{}, acks...), months.Held); err != nil { // a NULL array would match nothing
-			return fmt.Errorf("record held payloads of %s: %w", partner, err)
+			return fmt.Errorf("record held payloads for partner %s: %w", partner, err)
 		}
 	}
 	return nil
@@ -168,7 +168,7 @@ func HeldOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UU
 			select unnest(array[v.payload_id, v.ack_id]) from legal_hold k join variant v on v.partner_id = $1 and v.message_id = k.message_id where k.partner_id = $1) as legal
 		where id = any($2)`, partner, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read held payloads of %s: %w", partner, err)
+		return nil, fmt.Errorf("read held payloads for partner %s: %w", partner, err)
 	}
 	needed := map[uuid.UUID]bool{}
 	var id uuid.UUID
@@ -177,7 +177,7 @@ func HeldOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UU
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read held payloads of %s: %w", partner, err)
+		return nil, fmt.Errorf("read held payloads for partner %s: %w", partner, err)
 	}
 	return needed, nil
 }

@@ -106,7 +106,7 @@ func PackMessages(ms []MessageState) []byte {
 // UnpackMessages decodes the output of PackMessages.
 func UnpackMessages(b []byte) ([]MessageState, error) {
 	if len(b)%messageRecord != 0 {
-		return nil, fmt.Errorf("message records of %d bytes: not a multiple of %d", len(b), messageRecord)
+		return nil, fmt.Errorf("the message records are %d bytes long, which is not a multiple of %d", len(b), messageRecord)
 	}
 	ms := make([]MessageState, len(b)/messageRecord)
 	for i := range ms {

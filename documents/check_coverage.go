@@ -189,7 +189,7 @@ func (c *coverage) report() {
 		}
 		setting := "documents.roles." + roles.Lists[u.kind].Name
 		if u.empty == "" {
-			m.noteAt(code, where, "%s is not mapped and is stored only in the detail; assign it a role in %s, or assign the role none to ignore it", subject, setting)
+			m.noteAt(code, where, "%s is not mapped and is stored only in the \"detail\" field; assign it a role in %s, or assign the role \"none\" to ignore it", subject, setting)
 			continue
 		}
 		m.warnAt(code, where, "%s is not mapped to the %s, which is empty; map it in %s", subject, wordsOf(u.empty), setting)
@@ -212,7 +212,7 @@ func (m *mapping) checkCurrencies() {
 		for i := range list {
 			if a := &list[i]; !reported && !own.Valid() && a.Role == role && m.isForeign(a) && a.Currency != except {
 				reported = true
-				m.warnAt("currency-mismatch", m.inMessage([]spot{{"MOA", a.Qualifier, 1, 3}}), "MOA+%s is %s %s, but the invoice currency is %s; the amount is stored only in the list of amounts of its segment group",
+				m.warnAt("currency-mismatch", m.inMessage([]spot{{"MOA", a.Qualifier, 1, 3}}), "MOA+%s is %s %s, but the invoice currency is %s; the amount is stored only in the \"amounts\" list for its segment group",
 					shorten(a.Qualifier), a.Amount, shorten(a.Currency), shorten(d.Currency))
 			}
 		}

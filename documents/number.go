@@ -317,7 +317,7 @@ func (n *Number) ScanNumeric(v pgtype.Numeric) error {
 	case !v.Valid:
 		return nil
 	case v.NaN || v.InfinityModifier != pgtype.Finite || v.Exp > math.MaxInt16 || v.Exp < -math.MaxUint8:
-		return fmt.Errorf("numeric %v is not a valid amount", v)
+		return fmt.Errorf("the numeric value %v is not a valid amount", v)
 	case v.Exp > 0:
 		*n = NumberOf(decimal.NewFromBigInt(v.Int, v.Exp))
 		return nil

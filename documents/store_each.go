@@ -30,7 +30,7 @@ func (s Store) Each(ctx context.Context, f Filter, whole bool, visit func([]Stor
 	if f.After != "" {
 		id, err := uuid.Parse(f.After)
 		if err != nil {
-			return fmt.Errorf("documents of %s: invalid cursor %q", f.Partner, f.After)
+			return fmt.Errorf("list documents for partner %s: invalid cursor %q", f.Partner, f.After)
 		}
 		e.after = id
 	}

@@ -64,7 +64,7 @@ type WideError struct {
 // Error names the conditions and explains how to narrow the search.
 func (e *WideError) Error() string {
 	return fmt.Sprintf("searching by %s needs a narrower filter: add received_from (and received_to, for a range "+
-		"of at most %d days), or one of number, number_prefix, message_id, order_reference and sscc",
+		"of at most %d days), or one of number, number_prefix, message_id, order_reference or sscc",
 		strings.Join(e.Conditions, ", "), MaxWindow/(24*time.Hour))
 }
 

@@ -49,7 +49,7 @@ func Queue(b *pgx.Batch, partnerID string, rows []Row) error {
 	}
 	for i := range rows {
 		if rows[i].Document == nil || rows[i].Document.ID == uuid.Nil {
-			return fmt.Errorf("queue documents: row %d has no document or no id", i)
+			return fmt.Errorf("queue documents: row %d has no document or no document ID", i)
 		}
 	}
 	var next pgx.Batch // so that an error leaves b as it was

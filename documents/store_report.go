@@ -75,7 +75,7 @@ for update`, partner, id).Scan(&was, &state, &over)
 	case state != StateLive || over:
 		return false, fmt.Errorf("%w: document %s is no longer live; fetch it again, and report it as refused if it was already imported", ErrReport, id)
 	case was != Refused && slices.Index(Reports, r.Is) < slices.Index(Reports, was):
-		return false, fmt.Errorf("%w: document %s is already %s; to reverse that, report it as refused first", ErrReport, id, was)
+		return false, fmt.Errorf("%w: document %s is already %s; to set an earlier status, first report the document as \"refused\"", ErrReport, id, was)
 	}
 	_, err = tx.Exec(ctx, `
 update document set report = $3, reported_at = now(), reported_by = $4, report_note = $5

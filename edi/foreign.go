@@ -46,7 +46,7 @@ var (
 		{name: "zstd", what: "Zstandard-compressed", remedy: sendPlain, magic: []string{"\x28\xB5\x2F\xFD"}},
 		{name: "7z", what: "a 7z archive", remedy: sendPlain, magic: []string{"7z\xBC\xAF\x27\x1C"}},
 		{name: "PGP", what: "a PGP message", remedy: "decrypt it before sending", magic: []string{"-----BEGIN PGP MESSAGE"}},
-		{name: "EBCDIC", what: "EBCDIC text, whose code page is not declared", remedy: sendAsText, magic: []string{ebcdicISA, ebcdicUNA, ebcdicUNB}},
+		{name: "EBCDIC", what: "EBCDIC text with no declared code page", remedy: sendAsText, magic: []string{ebcdicISA, ebcdicUNA, ebcdicUNB}},
 		{name: "UTF-32", what: "UTF-32 text", remedy: sendAsText, magic: []string{"U\x00\x00\x00N\x00\x00\x00", "I\x00\x00\x00S\x00\x00\x00A"}},
 		{name: "PDF", what: "a PDF file", remedy: sendEDI, magic: []string{"%PDF-"}, attachment: true, trailer: "%%EOF"},
 		{name: "PNG", what: "a PNG image", remedy: sendEDI, magic: []string{"\x89PNG"}, attachment: true, trailer: "IEND"},

@@ -116,7 +116,7 @@ func (c *writer) tree(e *etree.Element) error {
 		case *etree.ProcInst:
 			c.instruction(t.Target, t.Inst)
 		default:
-			err = errors.New("a directive cannot be canonicalised")
+			err = errors.New("an XML directive cannot be canonicalised")
 		}
 		if err != nil {
 			return err

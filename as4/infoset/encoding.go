@@ -93,7 +93,7 @@ func (r *Reader) declared(name string) error {
 	case r.encoding != "" && (upper == "UTF-16" || upper == r.encoding):
 		return nil
 	case r.encoding != "":
-		return r.fault("the document is %s, but declares the encoding %q", r.encoding, name)
+		return r.fault("the document is encoded in %s, but declares the encoding %q", r.encoding, name)
 	case upper == "UTF-8", upper == "US-ASCII":
 		return nil
 	case strings.HasPrefix(upper, "UTF-16") && r.limits.Encodings:

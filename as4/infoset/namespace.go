@@ -51,7 +51,7 @@ func (r *Reader) declare(prefix, space string) error {
 	case space == xmlnsNamespace:
 		return r.fault("the namespace of xmlns cannot be bound to a prefix")
 	case (prefix == "xml") != (space == XMLNamespace):
-		return r.fault("the prefix xml and its namespace can only be bound to each other")
+		return r.fault(`the prefix "xml" and its namespace can only be bound to each other`)
 	case prefix != "" && space == "":
 		return r.fault("the prefix %s is declared without a namespace", prefix)
 	case len(r.bindings) >= maxBindings:

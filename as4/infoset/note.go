@@ -40,7 +40,7 @@ func (r *Reader) declaration(text string) error {
 		case key == "encoding":
 			encoding = value
 		case key == "standalone" && value != "yes" && value != "no":
-			return r.fault("standalone is %q in the XML declaration; expected yes or no", value)
+			return r.fault(`standalone is %q in the XML declaration; expected "yes" or "no"`, value)
 		}
 	}
 	if strings.Trim(rest, " \t\n") != "" {
@@ -101,7 +101,7 @@ func (r *Reader) comment() (Item, error) {
 		return Item{}, err
 	}
 	if !r.take(">") {
-		return Item{}, r.fault("-- is not allowed within a comment")
+		return Item{}, r.fault(`"--" is not allowed within a comment`)
 	}
 	return Item{Kind: Comment, Text: r.text}, nil
 }
@@ -123,7 +123,7 @@ func (r *Reader) instruction() (Item, error) {
 		return Item{}, r.fault("an XML declaration is allowed only at the start of a document")
 	}
 	if !r.space() && !r.has("?>") {
-		return Item{}, r.fault("white space is expected after the target of a processing instruction")
+		return Item{}, r.fault("expected white space after the target of a processing instruction")
 	}
 	if err := r.note("a processing instruction", "?>"); err != nil {
 		return Item{}, err

@@ -42,12 +42,12 @@ func (r *Reader) attributes() error {
 			return nil
 		case b == '/':
 			if !r.take("/>") {
-				return r.fault("/ is not followed by > in a tag")
+				return r.fault(`expected ">" after "/" in a tag`)
 			}
 			r.endPending = true
 			return nil
 		case !apart:
-			return r.fault("white space is expected before an attribute")
+			return r.fault("expected white space before an attribute")
 		case len(r.attrs) >= r.limits.Attributes:
 			return r.fault("an element has more than %d attributes", r.limits.Attributes)
 		}
@@ -67,7 +67,7 @@ func (r *Reader) attribute() error {
 	}
 	r.space()
 	if !r.take("=") {
-		return r.fault("= is expected after the name of an attribute")
+		return r.fault(`expected "=" after an attribute name`)
 	}
 	r.space()
 	quote, err := r.peek("an attribute")
@@ -103,7 +103,7 @@ func (r *Reader) value(quote byte) (string, error) {
 			}
 			return string(r.text), nil
 		case b == '<':
-			return "", r.fault("< is not allowed in the value of an attribute")
+			return "", r.fault(`"<" is not allowed in the value of an attribute`)
 		case b == '&':
 			if r.text, err = r.reference(r.text); err != nil {
 				return "", err
@@ -142,7 +142,7 @@ func (r *Reader) endTag() (Item, error) {
 	}
 	r.space()
 	if !r.take(">") {
-		return Item{}, r.fault("> is expected in the end tag of %s", local)
+		return Item{}, r.fault(`expected ">" in the end tag of %s`, local)
 	}
 	return r.end(), nil
 }

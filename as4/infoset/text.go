@@ -28,7 +28,7 @@ func (r *Reader) characters() error {
 			r.lineEnd()
 		case ']':
 			if r.has("]]>") {
-				return r.fault("]]> is not allowed in text")
+				return r.fault(`"]]>" is not allowed in text`)
 			}
 			r.text = append(r.text, ']')
 			r.from++
@@ -101,7 +101,7 @@ func (r *Reader) reference(to []byte) ([]byte, error) {
 		if b := r.window[r.from+n-1]; b == '#' || isName(rune(b)) {
 			continue
 		} else if b != ';' {
-			return nil, r.fault("a reference does not end with ;")
+			return nil, r.fault("a reference does not end with a semicolon")
 		}
 		name := r.window[r.from : r.from+n-1]
 		c, ok := referred(name)

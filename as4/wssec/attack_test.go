@@ -180,7 +180,7 @@ func TestForgery(t *testing.T) {
 	exclusive := `<ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#"></ds:Transform></ds:Transforms>`
 	for _, a := range []attack{
 		{what: "the header is changed", soap: swap(t, "1@example", "2@example"),
-			reason: wssec.Unauthenticated, want: `the digest of "#messaging" does not match the signature: it was changed after signing`},
+			reason: wssec.Unauthenticated, want: `the digest of "#messaging" does not match the signature: the content was changed after signing`},
 		{what: "something is put into the Body", soap: swap(t, `wsu:Id="body">`, `wsu:Id="body"><x/>`),
 			reason: wssec.Unauthenticated, want: `the digest of "#body" does not match`},
 		{what: "a part is changed", parts: func(p []wssec.Part) []wssec.Part { p[2] = part("text@example", "text/plain", []byte("UNA")); return p },

@@ -225,7 +225,7 @@ func Compare(sent, received []Reference) error {
 		case !ok:
 			return fmt.Errorf("the receipt does not list %q", s.URI)
 		case r.DigestMethod != s.DigestMethod || !bytes.Equal(r.DigestValue, s.DigestValue):
-			return fmt.Errorf("the receipt lists %q with a different digest than was sent", s.URI)
+			return fmt.Errorf("the receipt lists %q with a digest that differs from the one that was sent", s.URI)
 		}
 		delete(named, s.URI)
 	}

@@ -87,7 +87,7 @@ func canonical(e *etree.Element, method string) ([]byte, error) {
 // envelope builds what is to be secured.
 func (o Outgoing) envelope(secured bool) (*Envelope, error) {
 	if o.Messaging == nil {
-		return nil, errors.New("there is no eb:Messaging to send")
+		return nil, errors.New("there is no eb:Messaging element to send")
 	}
 	ids := map[string]bool{"": true}
 	for _, p := range o.Parts {

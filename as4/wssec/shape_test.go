@@ -82,8 +82,8 @@ func TestReferencesInReceipts(t *testing.T) {
 			"":                                   append(append([]wssec.Reference{}, listed[1:]...), listed[0]),
 			"the receipt does not list \"#a&b\"": listed[1:],
 			"the receipt lists \"#a&b\" twice":   append(append([]wssec.Reference{}, listed...), listed[0]),
-			"the receipt lists \"#messaging\" with a different digest than was sent": other,
-			"the receipt lists \"#more\", which was not sent":                        append(append([]wssec.Reference{}, listed...), wssec.Reference{URI: "#more"}),
+			"the receipt lists \"#messaging\" with a digest that differs from the one that was sent": other,
+			"the receipt lists \"#more\", which was not sent":                                        append(append([]wssec.Reference{}, listed...), wssec.Reference{URI: "#more"}),
 		} {
 			if err := wssec.Compare(listed, received); (err == nil) != (want == "") || err != nil && err.Error() != want {
 				t.Errorf("got %v, want %s", err, want)

@@ -277,7 +277,7 @@ func originatorKey(agreement *etree.Element) (*ecdh.PublicKey, error) {
 		}
 		return c.NewPublicKey(point)
 	}
-	return nil, fmt.Errorf("it is given as %s; use DEREncodedKeyValue or ECKeyValue", infoset.NameOf(at))
+	return nil, fmt.Errorf("the key is given as %s; use DEREncodedKeyValue or ECKeyValue", infoset.NameOf(at))
 }
 
 func dsig11(local string) infoset.Name { return infoset.Name{Space: DSIG11, Local: local} }

@@ -407,13 +407,13 @@ func (t target) fits(r Reference) error {
 	if t.part != nil && t.part.cbc {
 		// As whatever else is wrong with ciphertext: it can be changed at will, and what
 		// comes out is nothing that anybody may learn of.
-		return undecryptable("the digest of the AES-CBC-encrypted part %q does not match the signature: it was "+
+		return undecryptable("the digest of the AES-CBC-encrypted part %q does not match the signature: the part was "+
 			"modified in transit, or it is XML that was neither compressed nor canonicalised before encryption", r.URI)
 	}
 	if t.part != nil && t.part.form() == xmlForm && len(sums) == 1 {
-		return unauthenticated("the digest of %q does not match the signature: its type is XML, but it cannot be "+
+		return unauthenticated("the digest of %q does not match the signature: the part has an XML media type but cannot be "+
 			"canonicalised; send XML 1.0 without a DTD, in UTF-8, UTF-16 or a single-byte encoding", r.URI)
 	}
-	return unauthenticated("the digest of %q does not match the signature: it was changed after signing, or the "+
+	return unauthenticated("the digest of %q does not match the signature: the content was changed after signing, or the "+
 		"sender did not compress, sign and encrypt in that order", r.URI)
 }

@@ -107,7 +107,7 @@ func (o *out) accounts() (paid []documents.Account, debited *documents.Account) 
 	for i := range buyer.Accounts {
 		switch a := &buyer.Accounts[i]; {
 		case strings.TrimSpace(a.Account) == "":
-			o.tell(LeftOut, "BT-91", "the buyer's bank: the document gives no account for it")
+			o.tell(LeftOut, "BT-91", "the buyer's bank: the document gives no account number at that bank")
 		case debited == nil:
 			debited = a
 		case a.Account != debited.Account:

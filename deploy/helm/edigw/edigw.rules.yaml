@@ -363,7 +363,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The purge is two days behind'
-          description: 'Expired deduplication keys should have been purged more than two days ago, and no purge run has completed in that time.'
+          description: 'Some deduplication keys were due to be purged more than two days ago, and no purge run has completed in the last two days.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeLate.md
       - alert: EdigwPurgePaused
         expr: 'max(edigw_purge_paused) > 0'
