@@ -14,7 +14,7 @@ type Outstanding struct {
 	Partner, MessageID string
 	SHA256             []byte
 	Receipt            bool // a transport receipt; MessageID is a transport key
-	Failed             bool // abandoned or with an unknown result; if false, delivery is still being retried
+	Failed             bool // delivery was abandoned or its result is unknown; if false, it is still being retried
 }
 
 // Outstanding returns up to limit failed acknowledgements for the given partners, in no particular order. If tried is

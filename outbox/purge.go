@@ -24,7 +24,7 @@ type Needed struct {
 
 // NeededIn returns the events in a partition that cannot be purged yet: events with an unfinished delivery task,
 // parked events, and events that a subscription has not yet read. The results are ordered by partner and ID, and start
-// after the given position. configured lists the partners whose events the subscriptions read.
+// after the given position. The configured argument lists the partners whose events the subscriptions read.
 //
 // NeededIn runs while the lock for dropping the partition is held, so it must be quick. It therefore reads the outbox
 // in lateral subqueries with an ORDER BY or LIMIT clause, which the planner cannot turn into a join.
@@ -166,8 +166,8 @@ func OldAcknowledgements(ctx context.Context, q months.Querier, partner string, 
 	return nil, fmt.Errorf("list old acknowledgements of %s: %w", partner, err)
 }
 
-// ForgetSent deletes the records of a partner's acknowledgements and of the responses to them. If dry is set, it only
-// counts them.
+// ForgetSent deletes the records of a partner's acknowledgements and of the responses to them. If dry is set, it
+// counts the records without deleting them.
 func ForgetSent(ctx context.Context, q months.Querier, partner string, events []uuid.UUID, dry bool) (acks, answers months.Has, err error) {
 	for _, t := range []struct {
 		table string

@@ -33,7 +33,7 @@ type Transaction interface {
 }
 
 // SendReceiptAgain handles a repeated request for a receipt. If a stored receipt answers the same request (it has the
-// same Binding as e), that receipt is resent to the address that is now requested; otherwise e is sent. A pending
+// same Binding as e), that receipt is resent to the address given in the new request; otherwise e is sent. A pending
 // receipt with a different Binding is abandoned, since the sender is no longer waiting for it. The request shows that
 // the partner is reachable, so any backoff for the partner's address is reset.
 func SendReceiptAgain(ctx context.Context, tx Transaction, e Event) error {

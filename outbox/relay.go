@@ -20,7 +20,7 @@ import (
 type Target struct {
 	Name string
 	// Place distinguishes instances of a target that do not share state, such as folders on different hosts. It is
-	// empty if there is only one.
+	// empty if the target has only one instance.
 	Place string
 	// Send carries out a task and returns nil on success. ErrNotDone means that the attempt definitely had no effect.
 	// A *Later means that the target will report the result asynchronously. After any other error the result is
@@ -63,7 +63,7 @@ const (
 type Step struct {
 	Effect
 	Caused
-	// Doubtful is set if an earlier attempt has an unknown result.
+	// Doubtful is set if the result of an earlier attempt is unknown.
 	Doubtful bool
 
 	still   func(ctx context.Context) error
@@ -85,8 +85,8 @@ func (s *Step) Still(ctx context.Context) error {
 	return s.still(ctx)
 }
 
-// Relay carries out the tasks of one target, moving each from pending through started to done. Run its Source with
-// lease.Workers.
+// Relay carries out the tasks of one target. Each task is first pending, then started, then done. To run a Relay, pass
+// the work queue returned by its Source method to lease.Workers.
 type Relay struct {
 	Pool   *pgxpool.Pool
 	Target Target
@@ -200,8 +200,8 @@ func (p *passage) String() string {
 	return fmt.Sprintf("%s/%s at %s", p.effect.Partner, p.effect.Event, p.effect.Target)
 }
 
-// Do determines the result of any earlier attempt, then sends if necessary. The result is recorded in one statement
-// that also checks the lease.
+// Do determines the result of any earlier attempt, then carries out the task if necessary. The result is recorded in
+// one statement that also checks the lease.
 func (p *passage) Do(ctx context.Context) (err error) {
 	defer func() {
 		p.relay.sharing.end(p.effect.Partner)

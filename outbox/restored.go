@@ -45,7 +45,7 @@ func (o Outgoing) Look(ctx context.Context) (was bool, err error) {
 		if _, err := tx.Exec(ctx, `set local statement_timeout = 0; set local lock_timeout = 0`); err != nil {
 			return err
 		}
-		if _, err := tx.Exec(ctx, `lock table subscription in exclusive mode`); err != nil { // one process does it
+		if _, err := tx.Exec(ctx, `lock table subscription in exclusive mode`); err != nil { // only one process may handle the restore
 			return err
 		}
 		if found, err = o.look(ctx, tx); err != nil {

@@ -17,7 +17,7 @@ type Spec struct {
 	Name     string   `json:"name" yaml:"name"`
 	Types    []string `json:"types" yaml:"types"`                           // such as document.created or document.*; empty means all events
 	Partners []string `json:"partners,omitempty" yaml:"partners,omitempty"` // empty means all partners
-	From     string   `json:"from" yaml:"from"`                             // where a new subscription starts: now or beginning
+	From     string   `json:"from" yaml:"from"`                             // where a new subscription starts: "now" or "beginning"
 	// Refusals is how many times the target may reject an event before the event is parked (set aside for an operator)
 	// and the next event is sent.
 	Refusals int `json:"refusals" yaml:"refusals"`
@@ -55,7 +55,7 @@ type KafkaSpec struct {
 // MailSpec configures email delivery, which combines several events in one message.
 type MailSpec struct {
 	Server string   `json:"server" yaml:"server"` // host:port
-	TLS    string   `json:"tls" yaml:"tls"`       // starttls, tls or none
+	TLS    string   `json:"tls" yaml:"tls"`       // "starttls", "tls" or "none"
 	User   string   `json:"user,omitempty" yaml:"user,omitempty"`
 	Secret string   `json:"secret,omitempty" yaml:"secret,omitempty"` // name of the secret that holds the password
 	From   string   `json:"from" yaml:"from"`

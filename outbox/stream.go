@@ -61,8 +61,8 @@ type Attempt struct {
 }
 
 // Streams delivers the events of one subscription. Each partner's events are sent in order: an event is sent only
-// after the previous event has arrived or been parked. Partners do not delay each other. Run its Source with
-// lease.Workers.
+// after the previous event has arrived or been parked. Partners do not delay each other. To start delivery, pass the
+// work queue returned by the Source method to lease.Workers.
 type Streams struct {
 	Pool     *pgxpool.Pool
 	Spec     Spec
@@ -74,7 +74,7 @@ type Streams struct {
 
 	First time.Duration // first retry delay, doubled each time; 0 means a second
 	Most  time.Duration // maximum retry delay; 0 means five minutes
-	Hold  time.Duration // how long one stream keeps a worker; 0 means five seconds
+	Hold  time.Duration // how long one stream may occupy a worker; 0 means five seconds
 
 	Sent func(partner string, n int) // optional metrics callback
 }

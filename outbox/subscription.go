@@ -16,9 +16,9 @@ type Subscription struct {
 	Spec
 	Revision int        `json:"revision"` // incremented when the spec changes
 	Paused   *time.Time `json:"paused_at,omitempty"`
-	PausedBy string     `json:"paused_by,omitempty"` // empty if the gateway paused it
+	PausedBy string     `json:"paused_by,omitempty"` // empty if the gateway paused the subscription
 	Reason   string     `json:"reason,omitempty"`
-	Failure  string     `json:"failure,omitempty"` // why its target cannot be opened
+	Failure  string     `json:"failure,omitempty"` // why the subscription's target cannot be opened
 	Created  time.Time  `json:"created_at"`
 	Changed  time.Time  `json:"changed_at"`
 }
@@ -78,8 +78,9 @@ func (s Subscriptions) Get(ctx context.Context, name string) (*Subscription, err
 	return sub, nil
 }
 
-// PutTx creates or updates a subscription and reports whether anything changed. A new subscription starts at From; an
-// existing one keeps its position. If the spec is invalid, the error is a *SpecFault.
+// PutTx creates or updates a subscription and reports whether anything changed. A new subscription starts at the
+// position given by spec.From; an existing subscription keeps its position. If the spec is invalid, the error is a
+// *SpecFault.
 func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) {
 	if err := spec.Complete(); err != nil {
 		return false, err

@@ -22,8 +22,8 @@ type Waiting struct {
 // countMost is how many of one partner's events are counted for a subscription.
 const countMost = 10_000
 
-// Waiting counts the outbound backlog: delivery tasks by target and events by subscription. partners lists all
-// configured partners.
+// Waiting counts the outbound backlog: delivery tasks by target and events by subscription. The partners argument must
+// list all configured partners.
 func (o Outgoing) Waiting(ctx context.Context, partners []string) ([]Waiting, error) {
 	standings, err := Effects{o.Pool}.Open(ctx)
 	if err != nil {

@@ -11,9 +11,10 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Apply creates or updates the organisations and partners in specs. tx must be READ COMMITTED; concurrent calls are
-// serialised. Partners not in specs are left unchanged; a partner can be paused but never deleted. An unchanged spec
-// creates no revision. If the result would be invalid, nothing is written and the error is Faults.
+// Apply creates or updates the organisations and partners in specs. The transaction must use the READ COMMITTED
+// isolation level; concurrent calls are serialised. Partners not in specs are left unchanged; a partner can be paused
+// but never deleted. An unchanged spec creates no revision. If the result would be invalid, nothing is written and the
+// error is of type Faults.
 //
 // Call Directory.Reload after the commit. Other processes notice the change within a second.
 func (s *Store) Apply(ctx context.Context, tx pgx.Tx, specs []Spec) (Changes, error) {

@@ -47,10 +47,10 @@ type AS2 struct {
 	Names             []string
 	SignatureRequired bool
 	EncryptionNeeded  bool
-	CBCRefused        bool     // set by encryption: authenticated
+	CBCRefused        bool     // true if the encryption setting is "authenticated"
 	OldAlgorithms     []string // the allowed subset of OldAlgorithms
 	ExpiredAccepted   bool     // expired_certificates
-	MICRequested      bool     // mic: use the requested algorithm even if the signature uses another
+	MICRequested      bool     // compute the MIC with the requested algorithm even if the signature uses another
 	CompressedMIC     string   // MIC input for a compressed, unsigned message; one of AS2CompressedMICs
 	MDNDigest         string   // digest algorithm of the MDN signature, or AS2Requested
 	PSS               bool     // signature_scheme: sign with RSASSA-PSS
@@ -62,14 +62,14 @@ type AS2 struct {
 // use, with defaults already applied. An empty MDNTo requests a synchronous MDN.
 type AS2Send AS2SendSpec
 
-// The data over which the MIC of a compressed, unsigned message is computed.
+// These constants select the data over which the MIC of a compressed, unsigned message is computed.
 const (
 	AS2MICOfEntity     = "entity"     // the uncompressed entity with its headers (RFC 5402 §4.2)
 	AS2MICOfBody       = "body"       // the uncompressed body without headers
 	AS2MICOfCompressed = "compressed" // the compressed part
 )
 
-// AS2CompressedMICs lists these choices, with the default first.
+// AS2CompressedMICs lists the possible MIC inputs for a compressed, unsigned message, with the default first.
 var AS2CompressedMICs = []string{AS2MICOfEntity, AS2MICOfBody, AS2MICOfCompressed}
 
 // AS2Requested is the MDNDigest value that signs each MDN with the algorithm that the message requests.

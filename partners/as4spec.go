@@ -36,7 +36,8 @@ type AS4Spec struct {
 	Reply       AS4Service `yaml:"reply" json:"reply"` // service and action of outbound messages
 }
 
-// AS4Party is an eb:From or eb:To (ebMS 3.0 core §5.2.2.3). The value "none" means absent.
+// AS4Party is an eb:From or eb:To element (ebMS 3.0 core §5.2.2.3). A field with the value "none" is treated as
+// absent.
 type AS4Party struct {
 	ID   string `yaml:"id" json:"id"`
 	Type string `yaml:"type" json:"type"`

@@ -111,11 +111,11 @@ func (c *Certificate) pins(shown *x509.Certificate) bool {
 // Use is an operation performed with a certificate's key.
 type Use int
 
-// The uses that need different key usage extensions.
+// The operations for which CheckUsage checks a certificate's key usage extensions.
 const (
 	Signs       Use = iota // the owner signs
-	EncryptedTo            // others encrypt messages for the owner
-	Connects               // the owner is a TLS client
+	EncryptedTo            // messages are encrypted for the certificate's owner
+	Connects               // the certificate's owner connects as a TLS client
 )
 
 // useOf is the use that a partner's purpose comes to.
@@ -267,8 +267,8 @@ type End struct {
 }
 
 // Ends returns, for each purpose in use, the time until which the partner's certificates cover that purpose without a
-// gap, starting from now. If all certificates have expired, that time is the latest expiry. If none is valid yet, it
-// is the current time.
+// gap, starting from now. If all certificates have expired, the result is the latest expiry time. If no certificate is
+// valid yet, the result is the current time.
 func (p *Partner) Ends(now time.Time) []End {
 	var ends []End
 	for _, purpose := range Purposes {

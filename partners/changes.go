@@ -18,7 +18,7 @@ type Change struct {
 	Kind     string        `json:"kind"` // Organisation or Partner
 	ID       string        `json:"id"`
 	Revision int32         `json:"revision,omitempty"` // the new revision
-	Cause    string        `json:"cause"`              // created, changed, or a related change that affects validation
+	Cause    string        `json:"cause"`              // "created", "changed", or a description of a related change that affects validation
 	Fields   []FieldChange `json:"fields,omitempty"`   // empty if the partner's own settings are unchanged
 }
 

@@ -7,15 +7,15 @@ import (
 	"github.com/edigw/edigw/documents/checks"
 )
 
-// Checks maps a finding code to its effect: note (report and store it), refuse (reject the message) or off. The key
-// "default" applies to all other codes, and its own default is note. In YAML, a single value can be given instead of a
-// mapping; it then applies to all codes.
+// Checks maps a finding code to its effect: "note" (report and store the finding), "refuse" (reject the message) or
+// "off". The key "default" applies to all other codes; if that key is absent, their effect is "note". In YAML, a
+// single value can be given instead of a mapping; it then applies to all codes.
 type Checks map[string]string
 
 // String returns the setting in YAML notation.
 func (c Checks) String() string { return byKey(c).text(checks.Note) }
 
-// MarshalYAML writes a single word if all codes have the same effect.
+// MarshalYAML writes a single value instead of a mapping if all codes have the same effect.
 func (c Checks) MarshalYAML() (any, error) { return byKey(c).yaml(checks.Note), nil }
 
 // Refusing returns the codes that cause a message to be rejected, in the order defined by package checks.

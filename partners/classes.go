@@ -12,8 +12,8 @@ import (
 const noClass = "none"
 
 // RetentionClass holds retention periods shared by several partners of an organisation, and the legal minimums for
-// those periods. A partner inherits from its class, then from its organisation. The keys are those of a partner's
-// retention setting, with dots for nested ones.
+// those periods. A partner inherits from its class, then from its organisation. The keys are the same as in a
+// partner's retention setting; nested keys are joined with dots.
 type RetentionClass struct {
 	Windows map[string]Days `json:"windows"`
 	AtLeast map[string]Days `json:"at_least,omitempty"`

@@ -27,7 +27,7 @@ type Directory struct {
 	Store *Store
 	Every time.Duration // polling interval of Watch; 0 means a second
 	Log   *slog.Logger  // nil means slog.Default
-	// Prepare, if not nil, is called with the partners of a Load before their settings take effect.
+	// Prepare, if not nil, is called with the newly loaded partners before their settings take effect.
 	Prepare func(context.Context, []*Partner)
 
 	loading sync.Mutex // of loads: an older one never replaces a newer
@@ -138,8 +138,8 @@ func (d *Directory) inForce(ctx context.Context, v *view) error {
 // Reload loads the configuration immediately, without waiting for Watch. Call it after applying a change.
 func (d *Directory) Reload(ctx context.Context) error { return d.Load(ctx) }
 
-// Watch reloads the configuration whenever it changes, until ctx ends. While the database is unreachable it keeps the
-// last snapshot, and logs once at the start and at the end of the outage.
+// Watch reloads the configuration whenever it changes, until ctx ends. While the database is unreachable, Watch keeps
+// the last snapshot. It logs one message when the outage starts and another when it ends.
 func (d *Directory) Watch(ctx context.Context) {
 	periodic.RunDelayed(ctx, cmp.Or(d.Every, time.Second), func() {
 		err := d.look(ctx)
@@ -232,9 +232,10 @@ func (d *Directory) IsOurs(organisation string, p edi.Party) bool {
 	return known && (len(ids) == 0 || ids[Identifier{Qualifier: p.Qualifier, ID: p.ID}])
 }
 
-// MaySpeakFor reports whether transport, the authenticated partner, may deliver interchanges whose sender is the
-// partner owner. That is allowed if both are the same partner, or if owner is listed in the speaks_for setting of
-// transport. The result is false if either partner is paused.
+// MaySpeakFor reports whether one partner may deliver interchanges on behalf of another. The transport argument is the
+// authenticated partner, and owner is the sender of the interchanges. Delivery is allowed if they are the same
+// partner, or if the authenticated partner lists the sender in its speaks_for setting. The result is false if either
+// partner is paused.
 func (d *Directory) MaySpeakFor(transport, owner *Partner) bool {
 	if transport == nil || owner == nil || !transport.Active || !owner.Active {
 		return false

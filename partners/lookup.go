@@ -5,11 +5,11 @@ import (
 	"errors"
 )
 
-// ByCertificate returns the partner with the given ID if shown, the certificate that the client presented, is one of
-// that partner's TLSClient certificates. TLS, or the proxy that terminates it, must have verified possession of the
-// private key. The ID is needed because two partners may share a certificate.
+// ByCertificate returns the partner with the given ID if the certificate that the client presented is one of that
+// partner's TLSClient certificates. The TLS server, or the proxy that terminates TLS, must have verified that the
+// client holds the private key. The ID is needed because two partners may share a certificate.
 //
-// The error gives the reason for a rejection. An unknown ID and an unknown certificate both give ErrNotPinned.
+// The error gives the reason for a rejection. An unknown ID and an unknown certificate both result in ErrNotPinned.
 func (d *Directory) ByCertificate(shown *x509.Certificate, id string) (*Partner, *Certificate, error) {
 	p := d.Partner(id)
 	if p == nil || shown == nil {

@@ -7,9 +7,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// How a partner or organisation is managed. The console does not edit an entry that is managed in a file, since
-// applying the file again would undo the change. This setting does not affect deliveries, so it is not part of a spec
-// and creates no revision.
+// These constants specify how a partner or organisation is managed. The console does not edit an entry that is managed
+// in a file, since applying the file again would undo the change. This setting does not affect deliveries, so it is
+// not part of a spec and creates no revision.
 const (
 	ByFile    = "file"
 	ByConsole = "console"

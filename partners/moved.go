@@ -65,8 +65,8 @@ func number(ctx context.Context, q rowQuerier) (n int64, err error) {
 	return n, nil
 }
 
-// ApplyOn runs Apply if the configuration is still at the version given by the on argument. Otherwise it writes
-// nothing and returns a *MovedError.
+// ApplyOn runs Apply if the configuration is still at the given version. Otherwise it writes nothing and returns a
+// *MovedError.
 func (s *Store) ApplyOn(ctx context.Context, tx pgx.Tx, on int64, specs []Spec) (Changes, error) {
 	if err := s.StillAt(ctx, tx, on); err != nil {
 		return nil, err
@@ -74,8 +74,7 @@ func (s *Store) ApplyOn(ctx context.Context, tx pgx.Tx, on int64, specs []Spec) 
 	return s.Apply(ctx, tx, specs)
 }
 
-// StillAt locks the configuration, and returns a *MovedError unless the configuration is at the version given by the
-// on argument.
+// StillAt locks the configuration and returns a *MovedError if the configuration is no longer at the given version.
 func (s *Store) StillAt(ctx context.Context, tx pgx.Tx, on int64) error {
 	if _, err := tx.Exec(ctx, `select counter from configuration for update`); err != nil {
 		return fmt.Errorf("lock configuration: %w", err)

@@ -103,7 +103,7 @@ type KeySettings struct {
 	ControlReference       string       `json:"control_reference"`
 	KeyIncludesApplication bool         `json:"key_includes_application"`
 	Until                  time.Time    `json:"until"` // keys built with these settings are looked up until this time
-	Before                 *KeySettings `json:"-"`     // still earlier settings whose keys may exist
+	Before                 *KeySettings `json:"-"`     // the preceding settings, if keys built with them may still exist
 }
 
 // Retention holds a partner's retention periods, in whole days.

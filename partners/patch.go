@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/jsontext"
 )
 
-// ErrMoved is wrapped when a change is based on an outdated configuration.
+// ErrMoved indicates that a change is based on an outdated configuration.
 var ErrMoved = errors.New("the configuration has changed since it was read")
 
 // PatchTx applies a JSON merge patch (RFC 7396) to a partner's configuration, if it is still at the given revision. A

@@ -8,9 +8,9 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// Processing maps a message type to its processing mode: inline (before the response is sent) or deferred (by a
-// worker, after the acknowledgement). The key "default" applies to all other types, and its own default is inline. In
-// YAML, a single value can be given instead of a mapping; it then applies to all types.
+// Processing maps a message type to its processing mode: "inline" (before the response is sent) or "deferred" (by a
+// worker, after the acknowledgement). The key "default" applies to all other types; if that key is absent, they are
+// processed inline. In YAML, a single value can be given instead of a mapping; it then applies to all types.
 type Processing map[string]string
 
 // The processing modes.
@@ -40,7 +40,7 @@ func (p Processing) Any() bool {
 // String returns the setting in YAML notation.
 func (p Processing) String() string { return byKey(p).text(Inline) }
 
-// MarshalYAML writes a single word if all types have the same mode.
+// MarshalYAML writes a single value instead of a mapping if all types have the same mode.
 func (p Processing) MarshalYAML() (any, error) { return byKey(p).yaml(Inline), nil }
 
 // normalise leaves out what says what is so anyway.

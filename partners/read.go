@@ -42,8 +42,9 @@ type Reader struct {
 	ReadFile func(path string) ([]byte, error)
 }
 
-// Read returns the specs in text, in order. If there are errors, it returns all of them as Faults, and no specs. name
-// is the file name, used in errors and as the base of `file:` references.
+// Read parses text and returns its specs in order. If the text has errors, Read returns no specs and a Faults value
+// that lists every error. The name argument is the file name, which is used in error messages and to resolve `file:`
+// references.
 func (r Reader) Read(name string, text []byte) ([]Spec, error) {
 	if len(text) > MaxText {
 		return nil, Faults{{File: name, Text: fmt.Sprintf("the file is larger than %d bytes; split it", MaxText)}}
@@ -101,8 +102,8 @@ func documentsOf(text []byte) []part {
 	return append(parts, current)
 }
 
-// Documents splits a YAML stream into its non-empty documents, for use with another parser. Each is preceded by empty
-// lines, so that line numbers match the original.
+// Documents splits a YAML stream into its non-empty documents, for use with another parser. Each document is padded
+// with leading empty lines, so that its line numbers match those in the original stream.
 func Documents(text []byte) (list [][]byte) {
 	for _, p := range documentsOf(text) {
 		if !blank(p.text) {

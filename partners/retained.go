@@ -32,7 +32,7 @@ func (s RetentionSpec) windows() Retention {
 type Retained struct {
 	Set     Retention // as currently configured
 	InForce Retention // for each period, the longest value still within its grace period
-	From    time.Time // when Set takes full effect; zero if it already has
+	From    time.Time // when Set takes full effect; zero if it is already in effect
 
 	// Grace is how long a reduced period keeps its old value, so that a mistake can be undone before data is purged.
 	Grace time.Duration
@@ -50,7 +50,7 @@ type dated struct {
 }
 
 // KnownSince returns the time from which duplicate detection is reliable for the whole deduplication window. Extending
-// the window does not bring back purged keys, so a message older than this may already have been received, and its key
+// the window does not restore purged keys, so a message from before that time may be a duplicate whose key has been
 // purged.
 func (r *Retained) KnownSince() (since time.Time) {
 	for i := 1; i < len(r.history); i++ {
@@ -277,7 +277,7 @@ func (p *Retained) graceAt(i int, at time.Time) time.Duration {
 	return grace
 }
 
-// Counter returns the counter that every configuration change increments.
+// Counter returns the value of a counter that is incremented by every configuration change.
 func Counter(ctx context.Context, q rowQuerier) (n int64, err error) {
 	if err := q.QueryRow(ctx, `select counter from configuration`).Scan(&n); err != nil {
 		return 0, fmt.Errorf("read configuration counter: %w", err)
@@ -368,7 +368,7 @@ type RetentionChange struct {
 }
 
 // RetentionsWith returns the partners whose own or inherited retention periods would change if specs were applied. It
-// changes nothing, and omits new partners, which have no data. The error is Faults if specs are invalid.
+// changes nothing, and omits new partners, which have no data. If the specs are invalid, the error is of type Faults.
 func (s *Store) RetentionsWith(ctx context.Context, specs []Spec) ([]RetentionChange, error) {
 	before, err := s.snapshot(ctx)
 	if err != nil {

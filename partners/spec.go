@@ -21,7 +21,7 @@ type Spec struct {
 	File         string
 	Line         int
 
-	// The revision from which the text was exported, taken from its header comment; zero if unknown.
+	// Revision is the revision from which the text was exported, according to its header comment, or zero if unknown.
 	Revision int32
 	Applied  time.Time
 }
@@ -182,7 +182,7 @@ type HTTPSpec struct {
 // read.
 type TokenSpec struct {
 	Label   string     `yaml:"label" json:"label"`
-	SHA256  string     `yaml:"sha256" json:"sha256"`                       // of the token's bytes, 64 lower-case hex digits
+	SHA256  string     `yaml:"sha256" json:"sha256"`                       // digest of the token, as 64 lower-case hex digits
 	Expires *time.Time `yaml:"expires,omitempty" json:"expires,omitempty"` // exclusive, UTC; nil means never
 }
 

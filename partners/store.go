@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// ErrUnknown is wrapped when a partner or token does not exist.
+// ErrUnknown indicates that a partner or token does not exist.
 var ErrUnknown = errors.New("not found")
 
 // Store keeps the configuration in PostgreSQL.

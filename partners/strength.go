@@ -22,7 +22,7 @@ const (
 // have certificates that are ten years old, and run for ten more.
 const oldRSA = "rsa-1024"
 
-// ErrWeak is wrapped when a certificate's key is too short for a purpose.
+// ErrWeak indicates that a certificate's key is too short for its purpose.
 var ErrWeak = errors.New("its key is too short for this purpose")
 
 // FewestRSA returns the minimum RSA key size, in bits, that the partner may use for a purpose. For TLS clients this is

@@ -26,7 +26,7 @@ type Token struct {
 	Partner  string
 	Label    string
 	SHA256   [32]byte
-	Declared bool       // it is declared in the partner's YAML
+	Declared bool       // the token is declared in the partner's YAML
 	Created  time.Time  // UTC
 	Expires  *time.Time // exclusive; nil means never
 	Revoked  *time.Time
@@ -48,7 +48,7 @@ func (s *Store) IssueToken(ctx context.Context, partner, label string, expires t
 
 // IssueTokenTx creates a token of 32 random bytes for a partner and returns the secret, which cannot be retrieved
 // later. If expires is zero, the token never expires. The error wraps ErrUnknown if the partner does not exist, and is
-// Faults if the label is invalid or in use.
+// of type Faults if the label is invalid or in use.
 func (s *Store) IssueTokenTx(ctx context.Context, tx pgx.Tx, partner, label string, expires time.Time) (plain string, err error) {
 	if label == "" || utf8.RuneCountInString(label) > 60 || !printable(label) {
 		return "", Faults{{Key: "label", Text: "must be 1 to 60 printable characters on one line"}}

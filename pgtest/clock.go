@@ -12,8 +12,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Clock is a database whose time the test controls. now() and clock_timestamp() return that time on every connection,
-// also in column defaults. Other sources, such as current_date and 'now', are not affected.
+// Clock is a database whose time the test controls. The SQL functions now() and clock_timestamp() return that time on
+// every connection, including in column defaults. Other time sources, such as current_date and 'now', are not
+// affected.
 type Clock struct {
 	Pool *pgxpool.Pool
 	URL  string
@@ -89,7 +90,7 @@ func (c *Clock) Now() time.Time {
 	return c.at
 }
 
-// NewID returns a UUIDv7 with the clock's time. IDs of the same millisecond sort in creation order.
+// NewID returns a UUIDv7 with the clock's time. IDs created in the same millisecond sort in creation order.
 func (c *Clock) NewID() uuid.UUID {
 	c.mu.Lock()
 	defer c.mu.Unlock()

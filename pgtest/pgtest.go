@@ -47,7 +47,7 @@ func EmptyURL(t testing.TB) string {
 	return createDatabase(t, srv, "template0")
 }
 
-// Pool opens a pool on any database, as New does, and closes it when t ends.
+// Pool opens a pool on the database at url, configured in the same way as by New. The pool is closed when t ends.
 func Pool(t testing.TB, url string) *pgxpool.Pool {
 	t.Helper()
 	config, err := pgxpool.ParseConfig(url)

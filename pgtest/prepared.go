@@ -10,8 +10,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Prepared returns a function like URL whose databases have been set up by prepare. prepare runs once, on a template
-// that is then copied. On an external server, where the template would be left behind, prepare runs for each database.
+// Prepared returns a function that works like URL, except that each database has been set up by the prepare function.
+// That function runs once, on a template database that is then copied. On an external server it runs for each database
+// instead, because a template would be left behind.
 func Prepared(prepare func(context.Context, *pgxpool.Pool) error) func(testing.TB) string {
 	on := func(url string) error {
 		pool, err := pgxpool.New(context.Background(), url)

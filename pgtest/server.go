@@ -42,8 +42,8 @@ var shared = sync.OnceValues(func() (server, error) {
 	return server{url: url, template: embeddedpg.Database, strategy: "file_copy", idle: make(chan *pgx.Conn, 4)}, err
 })
 
-// Server starts a dedicated, migrated server with production settings, which t may stop, kill and restart in dir. Its
-// files are in memory, so it is unsuitable for measuring disk performance.
+// Server starts a dedicated, migrated server with production settings, and returns it with its directory. The test may
+// stop, kill and restart the server. Its files are in memory, so it is unsuitable for measuring disk performance.
 func Server(t testing.TB) (pg *embeddedpg.Server, dir string) {
 	t.Helper()
 	dir = Cluster(t)

@@ -11,7 +11,7 @@ const (
 	ReasonDoubtful = "doubtful-certificate-header"
 )
 
-// Identify determines the client of r by calling the function of, which is normally [Rule.Of]. If that function is
+// Identify determines the client of r by calling the given function, which is normally [Rule.Of]. If that function is
 // nil, no proxy is trusted. On error, Identify still returns the client's address, together with ReasonForged or
 // ReasonDoubtful.
 func Identify(of func(*http.Request) (Client, error), r *http.Request) (c Client, reason string, err error) {

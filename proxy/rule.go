@@ -31,7 +31,7 @@ type Client struct {
 	Proxy       string            // address of the proxy that forwarded the request, if any
 }
 
-// Errors of Rule.Of, for use with errors.Is.
+// Errors returned by Rule.Of, for use with errors.Is.
 var (
 	ErrForged   = errors.New("client certificate header from an untrusted peer")
 	ErrDoubtful = errors.New("the proxy's header does not contain exactly one certificate")

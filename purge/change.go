@@ -16,15 +16,18 @@ var (
 	ErrNotJumped     = errors.New("no database clock jump is awaiting confirmation")
 )
 
-// Pause returns PauseTx as an audited change. Its error wraps ErrPausedAlready if the purge is already paused.
+// Pause returns an audited change that calls PauseTx. The change fails with an error that wraps ErrPausedAlready if
+// the purge is already paused.
 func Pause(by, why string) outbox.Change {
 	return orElse(ErrPausedAlready, func(ctx context.Context, tx pgx.Tx) (bool, error) { return PauseTx(ctx, tx, by, why) })
 }
 
-// Resume returns ResumeTx as an audited change. Its error wraps ErrNotPaused if the purge is not paused.
+// Resume returns an audited change that calls ResumeTx. The change fails with an error that wraps ErrNotPaused if the
+// purge is not paused.
 func Resume() outbox.Change { return orElse(ErrNotPaused, ResumeTx) }
 
-// Confirm returns ConfirmTx as an audited change. Its error wraps ErrNotJumped if there is nothing to confirm.
+// Confirm returns an audited change that calls ConfirmTx. The change fails with an error that wraps ErrNotJumped if
+// there is no clock jump to confirm.
 func Confirm() outbox.Change { return orElse(ErrNotJumped, ConfirmTx) }
 
 func orElse(not error, do func(context.Context, pgx.Tx) (bool, error)) outbox.Change {

@@ -13,7 +13,8 @@ import (
 // ErrNoRun reports that a run does not exist or its report has expired.
 var ErrNoRun = errors.New("purge run not found")
 
-// Runs lists the runs that started before the given one, newest first. Their steps are summed over all partners.
+// Runs lists the runs that started before the given run, newest first. The counts for each step are summed over all
+// partners.
 func (p *Purger) Runs(ctx context.Context, before uuid.UUID, limit int) ([]Report, error) {
 	rows, err := p.Pool.Query(ctx, `
 		select run_id, started_at, ended_at, state, node, started_by, resumes, reason

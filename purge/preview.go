@@ -26,8 +26,8 @@ type Foreseen struct {
 const PreviewEnds = 5 * time.Minute
 
 // Preview counts the data that Run would delete now and the data that it would keep, with the reasons. All counts come
-// from one database snapshot. Preview uses the retention periods in force, except for partners listed in the set
-// argument, whose given periods are applied without a grace period.
+// from one database snapshot. Preview uses the retention periods in force. The set argument overrides the periods of
+// individual partners, with no grace period.
 func (p *Purger) Preview(ctx context.Context, set map[string]partners.Retention) (*Foreseen, error) {
 	ctx, cancel := context.WithTimeout(ctx, PreviewEnds)
 	defer cancel()

@@ -33,8 +33,8 @@ type Purger struct {
 	Hook     func(point string) // fault injection in tests; otherwise nil
 }
 
-// Gently is the value of Rest for a gateway that is receiving messages. The purge is then idle two thirds of the time,
-// which leaves CPU and disk capacity for deliveries.
+// Gently is the value of Rest for a gateway that is receiving messages. With this value the purge is idle two thirds
+// of the time, which leaves CPU and disk capacity for deliveries.
 const Gently = 2
 
 func (p *Purger) batch() int {

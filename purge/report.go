@@ -14,7 +14,8 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// Step counts one partner's rows of one kind that were deleted, or kept for one reason.
+// Step counts the rows that were deleted or kept, for one partner and one kind of data. Kept rows are counted
+// separately for each reason.
 type Step struct {
 	Partner string `json:"partner,omitempty"`
 	Kind    string `json:"kind"`             // keys, variants, guards, payloads, …
@@ -35,7 +36,7 @@ const (
 	Done    = "done"
 	Refused = "refused" // nothing was done; see Report.Reason
 	Failed  = "failed"
-	Stopped = "stopped" // by a pause, a shutdown or the loss of the lease
+	Stopped = "stopped" // interrupted by a pause, a shutdown or the loss of the lease
 )
 
 // Report is the result of a run.

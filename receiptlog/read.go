@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// Read calls the function each for every entry in dir that falls within the given interval. Within a file, entries are
-// read in the order in which they were written. begins is the time of the oldest entry in dir, or zero if there is
-// none; nothing is known about acknowledgements before that time. Truncated lines are skipped.
+// Read calls the given function for every entry in dir that falls within the given interval. Within a file, entries
+// are read in the order in which they were written. Read returns the time of the oldest entry in dir, or zero if there
+// is none; nothing is known about acknowledgements before that time. Truncated lines are skipped.
 func Read(dir string, since, until time.Time, each func(*Entry) error) (begins time.Time, err error) {
 	files, err := list(dir)
 	if err != nil {
@@ -79,7 +79,7 @@ const (
 	lastSlack = 10 * time.Minute
 )
 
-// Last calls the function each for every entry written since the given time, which should be recent. It decodes only
+// Last calls the given function for every entry written since the given time, which should be recent. It decodes only
 // the end of each file.
 func Last(dir string, since time.Time, each func(*Entry)) error {
 	files, err := list(dir)

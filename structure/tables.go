@@ -111,9 +111,9 @@ func (t *Tables) message(syntax string, m *edi.MessageType, guide string) *messa
 	return nil
 }
 
-// Check validates b, the body of message i of ic, and returns at most MaxFindings findings of the given severity, in
-// text order. guide, if not empty, overrides the message's association code. If there is no table for the message type,
-// Check returns no findings.
+// Check validates b, the body of message i of ic, and returns at most MaxFindings findings of the given severity,
+// ordered by their position in the message. If guide is not empty, it overrides the message's association code. If
+// there is no table for the message type, Check returns no findings.
 func (t *Tables) Check(ic *edi.Interchange, i int, b *edi.Body, severity edi.Severity, guide string) []*edi.Error {
 	return t.message(ic.Syntax, ic.Messages[i].Type, guide).check(b, severity)
 }

@@ -15,8 +15,8 @@ import (
 // Acknowledgements posts functional acknowledgements to partner URLs. The body is the interchange itself, with the
 // media type of RFC 1767. Delivery is at least once, and webhook-id is the same on every attempt.
 type Acknowledgements struct {
-	// Address returns the partner's URL and the name of its signing secret, which is empty for unsigned requests. It
-	// returns an error if the partner no longer accepts acknowledgements this way.
+	// Address returns the partner's URL and the name of its signing secret. The name is empty if requests are not
+	// signed. Address returns an error if the partner no longer accepts acknowledgements by webhook.
 	Address func(partner string) (url, secret string, err error)
 	Secret  func(name string) (string, error)
 	Guard   *Guard

@@ -15,7 +15,7 @@ type bounded struct {
 // errEndless: the peer says more than anybody has to.
 var errEndless = errors.New("the server's response is too long: check that it is an SMTP server")
 
-// Read reads up to the remaining limit.
+// Read implements io.Reader and enforces the size limit.
 func (b *bounded) Read(p []byte) (int, error) {
 	if b.left == 0 {
 		return 0, errEndless

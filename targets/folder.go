@@ -27,7 +27,7 @@ import (
 // such hidden files before it looks for the delivered file, so a suspended process cannot complete the link later.
 type Folder struct {
 	Dir string
-	// Content returns the content of the file. An outbox.ErrNotDone counts as a failed attempt.
+	// Content returns the content of the file. If it returns outbox.ErrNotDone, the attempt is counted as failed.
 	Content func(ctx context.Context, s *outbox.Step) ([]byte, error)
 	Hook    func(point string) // fault injection in tests; otherwise nil
 	Name    string             // target name; empty means FolderName

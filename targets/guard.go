@@ -13,8 +13,8 @@ import (
 )
 
 // Guard is the egress policy. It prevents server-side request forgery by refusing connections to non-public addresses,
-// such as a database or a cloud metadata service. It checks the address that is actually dialled, so DNS rebinding
-// does not bypass it.
+// such as that of a database or a cloud metadata service. It checks the address that is actually dialled, so DNS
+// rebinding does not bypass it.
 type Guard struct {
 	hosts    []string // allowed by name, lower case
 	prefixes []netip.Prefix

@@ -14,8 +14,8 @@ import (
 // proposes: an old request that somebody kept is not taken again.
 const signatureHolds = 5 * time.Minute
 
-// Signed verifies the signature and timestamp of a webhook request (Standard Webhooks 1.0.0). secret has the format of
-// NewWebhookSecret.
+// Signed verifies the signature and timestamp of a webhook request (Standard Webhooks 1.0.0). The secret must be in
+// the format that NewWebhookSecret returns.
 func Signed(h http.Header, body []byte, secret string, now time.Time) error {
 	key, err := webhookKey("of the webhook", strings.TrimSpace(secret))
 	if err != nil {

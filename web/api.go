@@ -49,9 +49,10 @@ type API struct {
 	Gateway          *gateway.Gateway // applies drift decisions, replays and discards
 	Purger           *purge.Purger    // reports purge status and previews
 
-	// Apply applies partner YAML and writes the audit entry in one transaction, and records managedBy (partners.ByFile
-	// or partners.ByConsole) for each entry in the YAML. The error is partners.Faults if the YAML is invalid, and a
-	// *partners.MovedError if on is not nil and differs from the configuration version.
+	// Apply applies partner YAML and writes the audit entry in one transaction. It records managedBy (partners.ByFile
+	// or partners.ByConsole) for each partner and organisation in the YAML. If the YAML is invalid, the error is of
+	// type partners.Faults. If the on argument is not nil and differs from the current configuration version, the
+	// error is a *partners.MovedError.
 	Apply func(ctx context.Context, by accounts.Identity, text []byte, on *int64, managedBy string) (partners.Changes, error)
 	Front Front // the ingress as partners see it
 	// Receiving counts the requests that this process rejected without a receipt.
@@ -79,14 +80,15 @@ type API struct {
 	// Report records the ERP status of a document and writes the audit entry in one transaction. The error wraps
 	// documents.ErrReport if the report is invalid.
 	Report func(ctx context.Context, by accounts.Identity, partner string, document uuid.UUID, r documents.Report) error
-	// BeginImport starts the import of a key file, or returns the existing import of that file. opened reports whether
-	// the import starts at the first row, in which case the audit entry is written in the same transaction.
+	// BeginImport starts the import of a key file, or returns the existing import of that file. The opened result
+	// reports whether the import starts at the first row, in which case the audit entry is written in the same
+	// transaction.
 	BeginImport func(ctx context.Context, by accounts.Identity, im dedup.Import, again bool) (begun dedup.Import, opened bool, err error)
-	// ImportRows imports the next rows of a file in one transaction. With the last rows of the file, it also writes
-	// the audit entry. The error is a *gateway.NotTheNextRow if the rows are out of order.
+	// ImportRows imports the next rows of a file in one transaction. If they are the last rows of the file, it also
+	// writes the audit entry. The error is a *gateway.NotTheNextRow if the rows are out of order.
 	ImportRows func(ctx context.Context, by accounts.Identity, id uuid.UUID, rows gateway.ImportRows) (dedup.Import, []gateway.ImportFault, error)
-	// Change runs do and writes the audit entry in one transaction. The error is an *outbox.SpecFault if a
-	// subscription is invalid.
+	// Change runs the given change and writes the audit entry in one transaction. The error is an *outbox.SpecFault if
+	// a subscription is invalid.
 	Change func(ctx context.Context, by accounts.Identity, e accounts.Entry, detail any, do outbox.Change) error
 	// DismissGap returns the change that closes a gap in a partner's control references.
 	DismissGap func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change
@@ -101,12 +103,13 @@ type API struct {
 	// Recover finds messages that were acknowledged since the given time, or since the last restore, and are missing
 	// from the database.
 	Recover func(ctx context.Context, since *time.Time) (*node.Report, error)
-	// Expiries returns the expiries of active partners' certificates and gateway keys that have no replacement.
+	// Expiries returns the expiry times of gateway keys and of active partners' certificates, omitting those that have
+	// a replacement.
 	Expiries func(ctx context.Context, now time.Time) ([]outbox.Expiry, error)
 	// Settings returns the settings of the process, without secret values.
 	Settings func() []Setting
-	// Outline splits text into segments starting at an offset, using the partner's reading settings. Without a partner
-	// it splits the text into lines.
+	// Outline splits text into segments starting at an offset, using the partner's reading settings. If p is nil, it
+	// splits the text into lines.
 	Outline func(p *partners.Partner, text []byte, from int64) (*Outline, error)
 	// Record writes an audit entry in its own transaction.
 	Record func(ctx context.Context, e accounts.Entry) error

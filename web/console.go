@@ -17,7 +17,7 @@ import (
 type Page struct {
 	Method, Path string
 	Role         accounts.Role // minimum role; if empty, no session is needed. The API routes that the page calls check roles separately
-	Live         bool          // its "live" template is pushed again whenever it changes
+	Live         bool          // the page's "live" template is pushed to the browser whenever its output changes
 
 	do    func(*visit) error
 	again func(*visit) error // of a form: shows it once more, with what was typed and why it was refused

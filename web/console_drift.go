@@ -63,8 +63,8 @@ func unbroken(text string) string {
 // Key returns the message key, escaped for display.
 func (d driftItem) Key() string { return compare.Clean(d.MessageID) }
 
-// Pick identifies the alert and its latest payload, so that a payload that arrives later is not covered by a decision
-// before the user has seen it.
+// Pick identifies the alert and its latest payload, so that a decision does not apply to a newer payload that the user
+// has not seen.
 func (d driftItem) Pick() string {
 	if len(d.Digests) == 0 {
 		return d.ID.String()
@@ -75,7 +75,7 @@ func (d driftItem) Pick() string {
 // Decidable reports whether a decision can be made or proposed.
 func (d driftItem) Decidable() bool { return d.Undecided() && d.State != "awaiting_approval" }
 
-// Pickable reports whether the alert can be decided from the list, which shows only one payload.
+// Pickable reports whether the alert can be decided from the list, which shows only one payload per alert.
 func (d driftItem) Pickable() bool { return d.Decidable() && d.Seen == 1 }
 
 // Age returns the approximate time since the alert was opened.

@@ -252,7 +252,8 @@ func (d *driftView) narrow() {
 	}
 }
 
-// Tabs returns the numbers of the first and last interchange and of those near the current one.
+// Tabs returns the numbers of the interchanges to show as tabs: the first, the last, and those near the current
+// interchange.
 func (in *driftInterchanges) Tabs() (numbers []int) {
 	for n := 1; n <= in.Differing; n++ {
 		if n == 1 || n == in.Differing || max(n-in.Compared, in.Compared-n) <= 5 {

@@ -60,7 +60,7 @@ func (s driftSide) First() *delivery {
 	return &s.Receptions[len(s.Receptions)-1]
 }
 
-// To returns the URL of the review, or of a page below it, for the displayed payload.
+// To returns the URL of the review page for the displayed payload, or of one of its subpages.
 func (d *driftView) To(below ...any) string {
 	return link(d.v.driftAlong(at("drift", d.ID)+at(below...), "view", "show", "interchange"), "digest", d.Drift.Compared)
 }
@@ -68,8 +68,8 @@ func (d *driftView) To(below ...any) string {
 // List returns the URL of the list that the user came from.
 func (d *driftView) List() string { return d.v.driftAlong("/drift") }
 
-// Shown returns the alert with the class, severity and headline of the displayed payload instead of those of its most
-// severe payload.
+// Shown returns the alert with its class, severity and headline taken from the displayed payload rather than from the
+// most severe payload.
 func (d *driftView) Shown() dedup.Alert {
 	a := *d.Alert
 	if d.Seen == 1 || d.Kind != dedup.KindInterchange {
@@ -116,7 +116,7 @@ func (d *driftView) Told() string {
 	return ""
 }
 
-// Hint returns a guiding question for the class of the displayed payload, or "".
+// Hint returns a question that helps the operator review the displayed payload's class of drift, or "".
 func (d *driftView) Hint() string {
 	original := d.Sides[0].Variant
 	if d.Drift.Comparison == nil || d.Kind == dedup.KindTransport || original != nil && original.State != dedup.Accepted.String() {

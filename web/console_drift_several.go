@@ -125,7 +125,7 @@ func (v *visit) driftDecideSeveral() (err error) {
 	}
 	s.Done += " " + v.driftAbsorbToo(first) + caution + left
 	if s.Items = slices.DeleteFunc(s.Items, func(d driftPicked) bool { return d.Obstacle == "" }); len(s.Items) > 0 {
-		s.Done = strings.ReplaceAll(s.Done, caution, " ") // all of it is a warning
+		s.Done = strings.ReplaceAll(s.Done, caution, " ") // the whole text is shown as a warning
 		return v.show("drift_several", s)
 	}
 	return v.done("/drift", s.Done)

@@ -12,8 +12,8 @@ func (p *problem) about(fields ...string) *problem {
 	return p
 }
 
-// Invalid returns the attributes that mark a form field as invalid, if the error concerns one of names: the field's
-// own name or its name in the API.
+// Invalid returns the HTML attributes that mark a form field as invalid, if the current error refers to any of the
+// given names. Pass the field's name in the form and its name in the API.
 func (s screen) Invalid(names ...string) template.HTMLAttr {
 	if s.Problem == nil {
 		return ""

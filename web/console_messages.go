@@ -148,8 +148,8 @@ func (s messageStates) Badges() (list []messageBadge) {
 	return list
 }
 
-// Badges returns the delivery's states, worded so that users do not think that a duplicate was processed twice, or
-// mistake a rejection for a receipt.
+// Badges returns the delivery's status labels. They are worded to make clear that a duplicate was not processed again
+// and that a rejected delivery was not accepted.
 func (d delivery) Badges() []messageBadge {
 	s := d.States
 	switch {

@@ -41,7 +41,7 @@ const partnersSoon = 30 * 24 * time.Hour
 // partnersSign is a badge.
 type partnersSign struct{ Tone, Text string }
 
-// Signs returns the status indicators of a partner that was read with its health.
+// Signs returns the status indicators of a partner. The partner must have been loaded with its health data.
 func (p partnerItem) Signs() []partnersSign {
 	h, first := p.Health, partnersSign{"good", say("partners.health.receiving")}
 	switch {

@@ -173,7 +173,7 @@ func (v *visit) partnersChangeCertificates() error {
 	return err
 }
 
-// State returns valid, expired or revoked.
+// State returns "valid", "expired" or "revoked".
 func (t partnerToken) State() string {
 	var as tokenItem
 	as.Expires, as.Revoked = t.Expires, t.Revoked

@@ -147,7 +147,7 @@ type partnersGroup struct {
 	Keys []string
 }
 
-// Groups returns the settings shown in the form. The others are available in YAML.
+// Groups returns the settings shown in the form. All other settings can be edited as YAML.
 func (p partnersView) Groups() []partnersGroup {
 	return slices.DeleteFunc([]partnersGroup{
 		{"who", []string{"name", "identifiers", "types", "silence"}},

@@ -36,7 +36,7 @@ func (u usersView) FourEyes() bool {
 	return deciders > 1 && approves
 }
 
-// SeesPayloads reports whether the user's role and right allow viewing payloads.
+// SeesPayloads reports whether the user's role and permissions allow them to view payloads.
 func (u userItem) SeesPayloads() bool {
 	return accounts.Identity{Role: u.Role, Payloads: u.Payloads}.SeesPayloads()
 }
@@ -105,7 +105,7 @@ func (v *visit) changeUser() error {
 	return v.done(to, say("users.changed", u.Person))
 }
 
-// State returns valid, expired or revoked.
+// State returns "valid", "expired" or "revoked".
 func (t tokenItem) State() string {
 	switch {
 	case t.Revoked != nil:

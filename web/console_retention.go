@@ -38,7 +38,7 @@ func retentionWindows(s partners.RetentionSpec) []retentionWindow {
 	}
 }
 
-// Words formats a value of this retention period.
+// Words formats d for display as the length of this retention period.
 func (w retentionWindow) Words(d partners.Days) string {
 	switch {
 	case d > 0:

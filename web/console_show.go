@@ -105,7 +105,7 @@ type screen struct {
 // May reports whether the user has at least the given role.
 func (s screen) May(least accounts.Role) bool { return s.Who.Role.AtLeast(least) }
 
-// Asked returns a filter or another parameter that a link may set.
+// Asked returns the value of a request parameter that may be set by a link, such as a filter.
 func (s screen) Asked(name string) string { return s.visit.r.Form.Get(name) }
 
 // Field returns the posted value of a field. If the field was not posted, it returns the first element of otherwise.
@@ -129,7 +129,7 @@ func (s screen) With(pairs ...any) string {
 // pager leads through a list.
 type pager struct{ First, Next string }
 
-// Pager returns the data of the template "pager". next is the list's cursor.
+// Pager returns the data for the template "pager". The next argument is the cursor of the list's next page.
 func (s screen) Pager(next string) (p pager) {
 	if s.Asked("cursor") != "" {
 		p.First = s.With("cursor", "")
@@ -143,7 +143,7 @@ func (s screen) Pager(next string) (p pager) {
 // Live reports whether the page updates itself.
 func (s screen) Live() bool { return s.visit.page.Live && s.Problem == nil }
 
-// Theme returns light or dark, if the user has chosen one.
+// Theme returns "light" or "dark" if the user has chosen a theme.
 func (s screen) Theme() string { return s.visit.cookie(themeCookie) }
 
 // section is an entry of the navigation; g and its key lead there.

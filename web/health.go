@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Check is a readiness check. Its Run returns the problem and the remedy.
+// Check is a readiness check. If the check fails, its Run function returns the problem and the remedy.
 type Check struct {
 	Name string
 	Run  func(ctx context.Context) error

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// OutlineBytes is how much of a payload is shown at a time, extended to the end of a segment.
+	// OutlineBytes is the number of payload bytes shown at a time. Each portion is extended to the end of a segment.
 	OutlineBytes = 32 << 10
 	// maxOutlined bytes are parsed for a person: all of it is read for each stretch that is shown.
 	maxOutlined = 8 << 20
@@ -40,13 +40,13 @@ type OutlineSegment struct {
 // OutlineText is raw text, with control characters replaced by their Unicode symbols.
 type OutlineText struct {
 	Text   string `json:"text"`
-	Marked bool   `json:"marked,omitempty"` // a finding refers to it
+	Marked bool   `json:"marked,omitempty"` // a finding refers to this text
 }
 
 // OutlineValue is a non-empty value.
 type OutlineValue struct {
 	Element    int    `json:"element"`
-	Repetition int    `json:"repetition,omitempty"` // set from the second repetition
+	Repetition int    `json:"repetition,omitempty"` // set for the second and later repetitions
 	Component  int    `json:"component,omitempty"`  // set if the element has several components
 	Name       string `json:"name,omitempty"`
 	Value      string `json:"value"`

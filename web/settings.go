@@ -6,7 +6,7 @@ import "net/http"
 type Setting struct {
 	Key    string `json:"key"`
 	Value  string `json:"value"`  // for a secret, only whether it is set
-	Origin string `json:"origin"` // flag, $NAME, the file, or default
+	Origin string `json:"origin"` // "flag", an environment variable ($NAME), the configuration file, or "default"
 	Secret bool   `json:"secret,omitempty"`
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Front describes the ingress for a partner's connection details.
+// Front describes the ingress as it appears in the connection details given to a partner.
 type Front struct {
 	URL         func() string            // public URL of the ingress
 	Certificate func() *x509.Certificate // server certificate; nil without TLS or if a proxy terminates it

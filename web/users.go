@@ -92,7 +92,7 @@ type userLink struct {
 	Expires time.Time `json:"expires_at"`
 }
 
-// LinkURL returns the URL of a link's page in the console.
+// LinkURL returns the console URL at which a user opens the given account link.
 func LinkURL(console string, l accounts.Link) string {
 	return console + link("/welcome", "link", l.Secret)
 }

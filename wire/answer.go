@@ -48,9 +48,9 @@ func Send(w http.ResponseWriter, status int, body []byte) error {
 	return control.SetWriteDeadline(time.Time{})
 }
 
-// LeaveUnread prepares to respond without reading the body. net/http may drain a small body for a short time to reuse
-// the connection; otherwise the connection is closed. The parameter broken indicates that reading the body has already
-// failed.
+// LeaveUnread prepares to respond without reading the body. If the body is small, net/http may drain it for a short
+// time so that the connection can be reused; otherwise the connection is closed. The broken argument indicates that
+// reading the body has already failed.
 func LeaveUnread(w http.ResponseWriter, r *http.Request, broken bool) {
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(drainTimeout)) // a closed connection fails the response instead
 	if broken || r.ContentLength < 0 || r.ContentLength > smallBody {

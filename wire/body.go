@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// DefaultPace is the default timeout for each PaceBytes of a body.
+// DefaultPace is the default time allowed for receiving each block of PaceBytes bytes.
 const DefaultPace = 30 * time.Second
 
 // PaceBytes is the number of bytes that must arrive within each timeout period; see Body.Pace.
@@ -35,7 +35,7 @@ type Body struct {
 	From   io.Reader
 	Limit  int64         // size in bytes beyond which Read returns ErrLarge
 	Pace   time.Duration // timeout for each PaceBytes; NewBody defaults it to DefaultPace
-	Hashes []hash.Hash   // receive the bytes as they are read
+	Hashes []hash.Hash   // all bytes read are written to these hashes
 	// Whole applies a single timeout to everything read until Paced is called. It is intended for clients that have not
 	// yet been identified.
 	Whole bool

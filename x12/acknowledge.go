@@ -13,15 +13,15 @@ import (
 // beyond it only those that were refused are.
 const maxAnswers = 1000
 
-// Acknowledge writes the acknowledgement for ic. kind is "997" or "999", or "TA1" if the acknowledgement consists of a
-// TA1 alone. The result is nil if there is nothing to acknowledge.
+// Acknowledge writes the acknowledgement for ic. The returned kind is "997" or "999", or "TA1" if the acknowledgement
+// consists of a TA1 alone. The result is nil if there is nothing to acknowledge.
 //
-// A TA1 is included if a.TA1 or ISA14 requests it, or if the interchange is rejected. If the interchange is rejected or
-// the action is ActionReceived, the TA1 is sent without a 997 or 999. Envelope warnings set TA104 to E.
+// A TA1 is included if a.TA1 or ISA14 requests it, or if the interchange is rejected. If the interchange is rejected
+// or the action is ActionReceived, the TA1 is sent without a 997 or 999. If the envelope has warnings, TA104 is "E".
 //
 // A 997 or 999 acknowledges each functional group, with one FA group for each combination of application sender,
 // application receiver and version. A transaction set that is not listed in a.Messages is given the same result as the
-// interchange. Only errors with an X12 code are reported. Inbound 997, 999 and TA1 are never acknowledged, but other
+// interchange. Only errors with an X12 code are reported. An inbound 997, 999 or TA1 is never acknowledged, but other
 // transaction sets in the same interchange are.
 func Acknowledge(ic *edi.Interchange, a edi.Acknowledgement) (kind string, answer []byte, err error) {
 	if !edi.Digits(a.Reference) {

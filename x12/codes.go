@@ -1,7 +1,7 @@
 package x12
 
-// CodeText describes a code in element e of a segment, for example "replacement" for BIG, 8, 05. It returns "" for an
-// unknown code.
+// CodeText describes a code in element e of a segment. For example, it returns "replacement" for code 05 in BIG08. It
+// returns "" for an unknown code.
 func CodeText(tag string, e, c int, code string) string {
 	if c > 1 {
 		return ""
@@ -12,8 +12,8 @@ func CodeText(tag string, e, c int, code string) string {
 	return codeLists[tag][e][code]
 }
 
-// ErrorText describes an error code. The parameter list names the data element that defines the code: I18, 716, 718,
-// 720 or 723, or their 999 counterparts 618, 620 and 621. It returns "" for an unknown code.
+// ErrorText describes an error code. The list argument names the data element that defines the code: I18, 716, 718,
+// 720 or 723, or one of the 999 counterparts 618, 620 and 621. ErrorText returns "" for an unknown code.
 func ErrorText(list, code string) string {
 	switch list {
 	case "I18":

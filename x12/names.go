@@ -10,8 +10,8 @@ func SegmentName(tag string) string {
 	return tag
 }
 
-// ElementName describes element e of a segment, for example "invoice number" for BIG, 2. Components are identified by
-// number rather than by name. For an unknown position it returns "element 2".
+// ElementName describes element e of a segment. For example, it returns "invoice number" for BIG02. Components are
+// identified by number rather than by name. For an unknown position it returns text such as "element 2".
 func ElementName(tag string, e, c int) string {
 	n := fmt.Sprintf("element %d", e)
 	if list := elementNames[tag]; e >= 1 && e <= len(list) && list[e-1] != "" {

@@ -10,8 +10,8 @@ type Reader struct {
 	// transaction set.
 	UnreliableMessageReferences bool
 
-	// Undigested disables the computation of digests, which takes as long as parsing. Use it if you only need to
-	// validate the input.
+	// Undigested disables the computation of digests. Computing them takes as long as parsing, so set this field if
+	// you only need to validate the input.
 	Undigested bool
 
 	// Check, if not nil, validates the content of transaction set i; see structure.Tables.Checker. Its findings are
@@ -25,7 +25,7 @@ type Reader struct {
 // Size limits. Each transaction set is held in memory as a whole.
 const (
 	MaxMessage  = 64 << 20  // bytes per transaction set
-	MaxSegments = 1_000_000 // per set, including ST and SE; each needs 32 bytes of memory
+	MaxSegments = 1_000_000 // per set, including ST and SE; each segment needs 32 bytes of memory
 	MaxMessages = 999_999   // per interchange: GE01 is n..6
 	MaxGroups   = 99_999    // per interchange: IEA01 is n..5
 	MaxTypes    = 1_000     // distinct combinations of ST01, ST03 and GS08 per interchange

@@ -38,13 +38,13 @@ type Writer struct {
 type Envelope struct {
 	Version           string // ISA12, 00401 if empty
 	Sender, Recipient edi.Party
-	Prepared          time.Time // ISA09, ISA10, GS04 and GS05, formatted in its own time zone
+	Prepared          time.Time // written to ISA09, ISA10, GS04 and GS05 without time zone conversion
 	Reference         string    // ISA13, up to nine digits
 	AckRequested      bool      // ISA14
 	Test              bool      // ISA15
 
-	LineEnd    string         // written after each terminator; the standard has none
-	Delimiters edi.Delimiters // zero selects DefaultDelimiters; the repetition separator applies from 00402
+	LineEnd    string         // written after each segment terminator; the standard does not use line ends
+	Delimiters edi.Delimiters // zero selects DefaultDelimiters; the repetition separator requires version 00402 or later
 }
 
 // DefaultDelimiters are used when an Envelope specifies none.

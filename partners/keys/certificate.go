@@ -16,7 +16,7 @@ import (
 // Certificate is a certificate of a gateway key, with its issuer chain.
 type Certificate struct {
 	Chain []*x509.Certificate // the leaf, then its issuers
-	From  time.Time           // when it comes into use
+	From  time.Time           // when the certificate comes into use
 	By    string              // the user who added it, if recorded
 	Added time.Time
 }

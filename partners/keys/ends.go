@@ -15,8 +15,8 @@ type End struct {
 }
 
 // Ends returns, for each purpose of the keys in list, the time until which their certificates cover that purpose
-// without a gap, starting from now. If all certificates have expired, that time is the latest expiry. If none is valid
-// yet, it is the current time.
+// without a gap, starting from now. If all certificates have expired, the result is the latest expiry time. If no
+// certificate is valid yet, the result is the current time.
 func Ends(list []*Key, now time.Time) (ends []End) {
 	for _, k := range list {
 		for _, p := range k.Purposes {

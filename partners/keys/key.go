@@ -111,10 +111,10 @@ func (k *Key) End() time.Time {
 	return end
 }
 
-// ErrUnfit is wrapped when a request about a key is invalid.
+// ErrUnfit indicates that a requested key operation is invalid.
 var ErrUnfit = errors.New("invalid request")
 
-// ErrUnknown is wrapped when a key does not exist.
+// ErrUnknown indicates that a key does not exist.
 var ErrUnknown = errors.New("unknown key")
 
 func unfit(format string, args ...any) error {

@@ -24,7 +24,7 @@ type masterKey struct {
 	aead cipher.AEAD
 }
 
-// ErrNoMaster is wrapped when a key cannot be sealed or opened because its master key is not configured.
+// ErrNoMaster indicates that a key cannot be encrypted or decrypted because its master key is not configured.
 var ErrNoMaster = errors.New("the master key is missing")
 
 // ParseMaster parses the current and former master keys, each 32 bytes in base64 or hex. If current is empty, the

@@ -104,8 +104,8 @@ func (s *Store) stamp(ctx context.Context) (stamp string, err error) {
 	return stamp, nil
 }
 
-// Watch reloads the ring whenever a key changes, until ctx ends. While the database is unreachable it keeps the
-// current keys, and logs once at the start and at the end of the outage.
+// Watch reloads the ring whenever a key changes, until ctx ends. While the database is unreachable, Watch keeps the
+// current keys. It logs one message when the outage starts and another when it ends.
 func (r *Ring) Watch(ctx context.Context) {
 	periodic.RunDelayed(ctx, cmp.Or(r.Every, time.Second), func() {
 		err := r.Refresh(ctx)
@@ -258,14 +258,14 @@ func (r *Ring) Opener(organisation, purpose string, to Recipient, at time.Time) 
 	return nil, fmt.Errorf("%w: %s has no key for %s that matches the message's recipient", ErrUnknown, organisation, purpose)
 }
 
-// Closed is a key that cannot be opened.
+// Closed is a key that cannot be decrypted.
 type Closed struct {
 	*Key
 	Err       error
-	StillOpen bool // it was opened earlier and stays in use until the process exits
+	StillOpen bool // the key was decrypted earlier and stays in use until the process exits
 }
 
-// Closed returns the keys that this process's master keys cannot open.
+// Closed returns the keys that cannot be decrypted with this process's master keys.
 func (r *Ring) Closed() []Closed {
 	var list []Closed
 	for _, h := range r.hanging() {

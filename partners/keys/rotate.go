@@ -14,7 +14,7 @@ import (
 type Rotation struct {
 	Organisation string
 	Label        string    // label of the old key
-	Successor    string    // label of the new one
+	Successor    string    // label of the new key
 	SignFrom     time.Time // when signing switches to the successor; required if the old key signs
 	Overlap      time.Duration
 	By           string
@@ -80,8 +80,9 @@ func endKey(ctx context.Context, tx pgx.Tx, k *Key, until time.Time) error {
 	return nil
 }
 
-// SignFromTx changes the time from which a key signs; zero means now. The end date of the key that it replaces moves
-// by the same amount. The time can be postponed even after it has passed, if another key can sign until then.
+// SignFromTx changes the time at which a key starts signing; a zero time means now. If the key replaces an older key,
+// the older key's end date moves by the same amount. The start can be postponed even after it has passed, provided
+// that another key can sign until the new start time.
 func (s *Store) SignFromTx(ctx context.Context, tx pgx.Tx, organisation, label string, at time.Time) (*Key, error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err
@@ -155,8 +156,9 @@ func (s *Store) RetireTx(ctx context.Context, tx pgx.Tx, organisation, label str
 	return k, nil
 }
 
-// ResealTx re-encrypts all keys under the current master key, atomically, and returns how many it changed. Retired
-// keys whose master key is lost are left unchanged and counted in lost.
+// ResealTx atomically re-encrypts all keys under the current master key and returns the number of keys changed.
+// Retired keys whose master key is no longer available are left unchanged; their number is returned as the second
+// result.
 func (s *Store) ResealTx(ctx context.Context, tx pgx.Tx) (n, lost int, err error) {
 	if err := alone(ctx, tx); err != nil {
 		return 0, 0, err

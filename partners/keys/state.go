@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// State describes a key at the given time: when it signs, whether it decrypts, and any scheduled certificate. list
-// holds all keys of its organisation.
+// State describes a key at the given time: when it signs, whether it decrypts, and any scheduled certificate. The list
+// argument must hold all keys of the same organisation.
 func State(list []*Key, k *Key, at time.Time) string {
 	if k.Retired != nil {
 		return "retired " + date(*k.Retired)
@@ -86,7 +86,7 @@ func later(a, b *Key) bool {
 
 func date(t time.Time) string { return t.UTC().Format(time.DateOnly) }
 
-// LeftTx returns the purposes of a key for which its organisation now has no other key.
+// LeftTx returns those purposes of k that no other key in its organisation currently serves.
 func (s *Store) LeftTx(ctx context.Context, tx pgx.Tx, k *Key) ([]string, error) {
 	list, _, err := query(ctx, tx, `where organisation_id = $1 and retired_at is null`, k.Organisation)
 	if err != nil {

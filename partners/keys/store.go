@@ -41,8 +41,8 @@ type New struct {
 	Label        string // unique within the organisation
 	Purposes     []string
 	Algorithm    string
-	CommonName   string        // of the self-signed certificate; empty means the label
-	Valid        time.Duration // lifetime of that certificate
+	CommonName   string        // common name of the self-signed certificate; if empty, the label is used
+	Valid        time.Duration // lifetime of the self-signed certificate
 	SignFrom     time.Time     // when the key starts signing; zero means now, which is allowed only if no other key signs for its purposes
 	AnyUsage     bool          // skip the key usage check
 	By           string        // the user who creates it
