@@ -16,7 +16,7 @@ import (
 // Entry is an entry in the audit log.
 type Entry struct {
 	ID      uuid.UUID       `json:"id"`                // set by Audit
-	At      time.Time       `json:"at"`                // set by the database, UTC
+	At      time.Time       `json:"at"`                // set by the database; in UTC
 	Who     string          `json:"who"`               // the user, or "command line" if unknown
 	Role    Role            `json:"role"`              // the role in which the user acted
 	Action  string          `json:"action"`            // noun.verb: partner.applied, drift.decided, token.created
@@ -54,7 +54,7 @@ func (s *Store) Audit(ctx context.Context, tx Execer, e Entry) error {
 	return nil
 }
 
-// AuditFilter selects the results of ListAudit. Zero fields match everything.
+// AuditFilter selects the results of ListAudit. A field with its zero value matches all entries.
 type AuditFilter struct {
 	Who, Action, Subject, Partner string
 	Since, Until                  time.Time // Until is exclusive
@@ -104,7 +104,7 @@ func (f AuditFilter) statement(s *columns.Search, limit int) string {
 	if f.Partner == "" {
 		return entries + `audit_entry` + s.Where() + s.Bind(` order by `+latest, limit)
 	}
-	s.If(true, `partner_id is not null and partner_id = any(array[?])`, f.Partner) // whose index ends with the time
+	s.If(true, `partner_id is not null and partner_id = any(array[?])`, f.Partner) // the partner index has the time as its last column
 	return entries + `(select * from audit_entry` + s.Where() + s.Bind(` order by partner_id desc, at desc fetch first ? rows with ties) e order by `+latest, limit, limit)
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// LinkLife is how long an unused link is valid.
+// LinkLife is how long an unused link remains valid.
 const LinkLife = 24 * time.Hour
 
 // Link is a single-use link for setting a password.
@@ -21,9 +21,9 @@ type Link struct {
 	Expires time.Time
 }
 
-// SetupLink creates the link with which the first administrator signs up. The link is written to a log that many
-// people can read, so it is created only once per database, and only if there is no administrator other than the user
-// named by the machine argument. Otherwise Secret is empty.
+// SetupLink creates the link with which the first administrator signs up. The link is written to a log that many people
+// can read, so it is created only once per database, and only if there is no administrator other than the user named by
+// the machine parameter. If no link is created, the result's Secret field is empty.
 func (s *Store) SetupLink(ctx context.Context, machine string) (Link, error) {
 	l := Link{Secret: rand.Text(), Expires: s.now().Add(LinkLife)}
 	tag, err := s.Pool.Exec(ctx, `
@@ -92,9 +92,9 @@ func (s *Store) linkOf(ctx context.Context, q querier, secret string) (string, e
 	return person, err
 }
 
-// UseLink sets the password of the link's user, ends their sessions and starts a new one. name is used only with the
-// setup link. UseLink returns the errors of LinkOf, or ErrUnfit for an invalid name or password, in which case the
-// link stays valid.
+// UseLink sets the password of the link's user, ends the user's sessions and starts a new session. The name parameter
+// is used only with the setup link. UseLink returns the same errors as LinkOf. If the name or password is invalid, the
+// error wraps ErrUnfit and the link remains valid.
 func (s *Store) UseLink(ctx context.Context, secret, name, password, from string) (session string, err error) {
 	person, err := s.LinkOf(ctx, secret)
 	if err != nil {

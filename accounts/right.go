@@ -20,7 +20,7 @@ const (
 // Rights lists every value of a Right.
 var Rights = []Right{ByRole, Granted, Withheld}
 
-// SeesPayloads reports whether the user may view payloads and their values.
+// SeesPayloads reports whether the user may view payloads and the values taken from them.
 func (i Identity) SeesPayloads() bool {
 	return i.Payloads == Granted || i.Payloads != Withheld && i.Role.AtLeast(Operator)
 }

@@ -11,7 +11,8 @@ import (
 	"strings"
 )
 
-// Role determines what a user may do. Each role includes the permissions of the lower roles. The zero Role has none.
+// Role determines what a user may do. Each role includes the permissions of the lower roles. The zero Role has no
+// permissions.
 type Role string
 
 // The roles, from least to most privileged.

@@ -18,9 +18,9 @@ const (
 	SessionLife = 12 * time.Hour
 )
 
-// SignIn verifies a password and returns the secret of a new session. from is the client address, for the audit log.
-// The error wraps ErrNotAuthenticated if the user is unknown, disabled or has no password, or if the password is
-// wrong.
+// SignIn verifies a password and returns the secret of a new session. The client address, from, is recorded in the
+// audit log. The error wraps ErrNotAuthenticated if the user is unknown, is disabled or has no password, or if the
+// password is wrong.
 func (s *Store) SignIn(ctx context.Context, person, password, from string) (session string, err error) {
 	u, err := s.proved(ctx, person, password)
 	if err != nil {
@@ -37,7 +37,7 @@ func (s *Store) SignIn(ctx context.Context, person, password, from string) (sess
 }
 
 // ChangePassword verifies the old password, sets the new one, ends all of the user's sessions and starts a new one. It
-// returns the errors of SignIn, or ErrUnfit for an invalid new password.
+// returns the same errors as SignIn, or ErrUnfit if the new password is invalid.
 func (s *Store) ChangePassword(ctx context.Context, person, old, password, from string) (session string, err error) {
 	u, err := s.proved(ctx, person, old)
 	if err != nil {
@@ -112,7 +112,7 @@ func (s *Store) beginSession(ctx context.Context, tx pgx.Tx, u User, from string
 	return session, s.auditUser(ctx, tx, Identity{Person: u.Person, Role: u.Role}, "user.signed_in", u.Person, map[string]any{"from": from})
 }
 
-// Session returns the user of a session, with their current role and rights. If used is true, the idle timeout is
+// Session returns the user who owns a session, with their current role and rights. If used is true, the idle timeout is
 // reset; pass false for automatic page refreshes. The error wraps ErrNotAuthenticated if the session does not exist or
 // has expired.
 func (s *Store) Session(ctx context.Context, session string, used bool) (who Identity, err error) {

@@ -13,9 +13,9 @@ import (
 )
 
 // StandingToken maintains the single token that is stored in a location such as a data directory. The token's label
-// identifies the location, and the argument known is the token currently stored there. If that token is still valid,
-// it is extended to n.Expires and returned; otherwise a new token is created. All other tokens with the same user and
-// label are revoked. In other respects StandingToken behaves like FirstToken.
+// identifies the location, and known holds the token currently stored there. If that token is still valid, its expiry
+// is extended to n.Expires and the token is returned; otherwise a new token is created. All other tokens with the same
+// user and label are revoked. In other respects StandingToken behaves like FirstToken.
 func (s *Store) StandingToken(ctx context.Context, by Identity, n NewToken, known string) (plain string, id uuid.UUID, err error) {
 	if err := s.first(ctx, by, n); err != nil {
 		return "", id, err

@@ -17,20 +17,20 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// TokenPrefix starts every API token, so that secret scanners can recognise it.
+// TokenPrefix is the prefix of every API token. It allows secret scanners to recognise the tokens.
 const TokenPrefix = "edigw_t_"
 
-// ErrNotAuthenticated is wrapped by authentication failures. The wrapping error gives the reason for the log; clients
-// see only ErrNotAuthenticated.
+// ErrNotAuthenticated reports that authentication failed. The error that wraps it gives the reason, which is only
+// logged; clients see only ErrNotAuthenticated.
 var ErrNotAuthenticated = errors.New("not authenticated")
 
-// ErrUnknown is wrapped when a user or token does not exist, or a token is already revoked.
+// ErrUnknown reports that a user or token does not exist, or that a token is already revoked.
 var ErrUnknown = errors.New("unknown")
 
-// ErrUnfit is wrapped when the requested user or token is invalid. The message gives the reason.
+// ErrUnfit reports that the requested user or token is invalid. The error that wraps it gives the reason.
 var ErrUnfit = errors.New("invalid request")
 
-// FieldError is an ErrUnfit caused by one field.
+// FieldError is an ErrUnfit error that is caused by a single invalid field.
 type FieldError struct {
 	Field string // person, role, label or password
 	Text  string
@@ -47,7 +47,7 @@ func unfitField(field, format string, args ...any) error {
 // Identity is an authenticated user.
 type Identity struct {
 	Person   string
-	Role     Role      // the lower of the token's and the user's role
+	Role     Role      // the token's role or the user's role, whichever is lower
 	TokenID  uuid.UUID // zero if no token was used
 	Payloads Right
 	Makers   Makers // the users who could know the token or password
@@ -60,7 +60,7 @@ type Token struct {
 	Role     Role       `json:"role"`
 	Label    string     `json:"label"`
 	Created  time.Time  `json:"created"`
-	Expires  *time.Time `json:"expires,omitempty"`   // exclusive; nil means never
+	Expires  *time.Time `json:"expires,omitempty"`   // when the token ceases to be valid; nil means never
 	LastUsed *time.Time `json:"last_used,omitempty"` // to the minute
 	Revoked  *time.Time `json:"revoked,omitempty"`
 }
@@ -73,8 +73,8 @@ type NewToken struct {
 	Expires time.Time // zero means never
 }
 
-// CreateToken creates a token of 32 random bytes on behalf of the user identified by the by argument, writes the audit
-// entry and returns the secret, which cannot be retrieved later.
+// CreateToken creates a token of 32 random bytes and returns its secret, which cannot be retrieved later. The audit log
+// attributes the action to the user passed as by.
 //
 // The error wraps ErrUnfit if the request is invalid. The user must exist, so that a typo does not create a new user.
 // The label must be unused, so that a retry after a lost response does not leave behind a valid token that nobody
@@ -241,8 +241,8 @@ func (s *Store) ListTokens(ctx context.Context, f TokenFilter) ([]Token, error) 
 	return tokens, nil
 }
 
-// Authenticate returns the user of a token. The error wraps ErrNotAuthenticated if the token is invalid; any other
-// error is internal.
+// Authenticate returns the user who owns a token. The error wraps ErrNotAuthenticated if the token is invalid; any
+// other error is internal.
 func (s *Store) Authenticate(ctx context.Context, plain string) (Identity, error) {
 	// No token of ours is longer: do not digest megabytes for a stranger.
 	if !strings.HasPrefix(plain, TokenPrefix) || len(plain) > 200 {

@@ -11,14 +11,14 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// ErrLastAdmin is wrapped when a change would leave no administrator.
+// ErrLastAdmin reports that a change would leave no administrator.
 var ErrLastAdmin = errors.New("this is the last administrator")
 
 // User is a user account. Names are case-insensitive, so that users cannot approve their own proposals under a
 // differently capitalised name.
 type User struct {
 	Person   string     `json:"person"`
-	Role     Role       `json:"role"` // also limits the user's tokens
+	Role     Role       `json:"role"` // also the highest role that the user's tokens can have
 	Created  time.Time  `json:"created"`
 	Disabled *time.Time `json:"disabled,omitempty"`
 	Tokens   int        `json:"tokens"` // number of valid tokens
@@ -26,8 +26,8 @@ type User struct {
 	Password string     `json:"-"` // argon2id hash; empty if the user cannot sign in
 }
 
-// AddUser creates a user; the by argument identifies who is creating it. The error wraps ErrUnfit if the role is
-// unknown, or if the name is invalid or already taken (including by a disabled user).
+// AddUser creates a user. The audit log attributes the action to the user passed as by. The error wraps ErrUnfit if the
+// role is unknown, or if the name is invalid or already taken (including by a disabled user).
 func (s *Store) AddUser(ctx context.Context, by Identity, person string, role Role) (u User, err error) {
 	err = s.people(ctx, func(tx pgx.Tx, all []User) error {
 		u, err = s.addUser(ctx, tx, all, by, person, role)
@@ -76,7 +76,7 @@ func (s *Store) SetRole(ctx context.Context, by Identity, person string, role Ro
 }
 
 // Disable disables a user immediately and revokes their tokens and password, so a re-enabled user needs new ones. It
-// returns the errors of SetRole.
+// returns the same errors as SetRole.
 func (s *Store) Disable(ctx context.Context, by Identity, person string) (User, error) {
 	return s.change(ctx, by, person, "user.disabled", func(u *User) map[string]any {
 		if u.Disabled == nil {
@@ -89,7 +89,7 @@ func (s *Store) Disable(ctx context.Context, by Identity, person string) (User, 
 	})
 }
 
-// Enable re-enables a disabled user. It returns the errors of SetRole.
+// Enable re-enables a disabled user. It returns the same errors as SetRole.
 func (s *Store) Enable(ctx context.Context, by Identity, person string) (User, error) {
 	return s.change(ctx, by, person, "user.enabled", func(u *User) map[string]any {
 		u.Disabled = nil
@@ -275,7 +275,7 @@ func least(a, b Role) Role {
 }
 
 // FirstToken creates a token, first creating the user if necessary. It is intended for callers with direct database
-// access. It returns the errors of CreateToken, except that a label may be reused, so that a lost token can be
+// access. It returns the same errors as CreateToken, but it allows a label to be reused so that a lost token can be
 // replaced.
 func (s *Store) FirstToken(ctx context.Context, by Identity, n NewToken) (string, Token, error) {
 	if err := s.first(ctx, by, n); err != nil {

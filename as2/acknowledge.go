@@ -21,7 +21,7 @@ const acknowledgementAttempts = 200
 type Acknowledgements struct {
 	Sender  *Sender
 	Partner func(id string) *partners.Partner
-	Type    func(syntax string) string // media type of an EDI syntax; see targets.MediaType
+	Type    func(syntax string) string // returns the media type of an EDI syntax; see targets.MediaType
 
 	// Expect, Find and Settle track asynchronous MDNs; see outbox.Awaited. Expect stores the MICs that the MDN may
 	// report, Find returns the outbox step that an MDN refers to, and Settle records the result of that step.

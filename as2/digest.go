@@ -54,7 +54,7 @@ func digestName(h crypto.Hash) string {
 }
 
 // MIC is a message integrity check (RFC 4130 §7.3.1): the digest of the received content, together with the name of the
-// digest algorithm in the sender's spelling.
+// digest algorithm as the sender spelled it.
 type MIC struct {
 	Digest    []byte
 	Algorithm string

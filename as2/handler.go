@@ -31,11 +31,11 @@ type Handler struct {
 	// Keys returns an organisation's keys for the given purpose. When signing, the handler uses the first key. An error
 	// is treated as a transient server error.
 	Keys func(ctx context.Context, organisation string, purpose Purpose) ([]Key, error)
-	// Leads reports whether text starts with an interchange. If it is nil, every part is treated as EDI.
+	// Leads reports whether text starts with an interchange. If Leads is nil, every part is treated as EDI.
 	Leads func(text []byte) bool
-	// Notify handles an asynchronous MDN. The result awaited reports whether the MDN was expected. If the MDN does not
-	// acknowledge the message, the result why gives the reason. A non-nil err indicates a server error. If Notify is
-	// nil, no MDN is expected.
+	// Notify handles an asynchronous MDN. The first result reports whether the MDN was expected. If the MDN does not
+	// acknowledge the message, the second result gives the reason. The third result, if it is not nil, indicates a
+	// server error. If Notify is nil, no MDN is expected.
 	Notify func(context.Context, *partners.Partner, *Notification, *Opened) (awaited bool, why, err error)
 	// Admit and Reserve apply admission control; see gateway.Gateway.AdmitUnproved and ReserveUnproved. Either may be
 	// nil.

@@ -24,7 +24,7 @@ type MDN struct {
 	From, To    Name   // AS2-From and AS2-To of the original message
 	Original    string // the original message's Message-ID, byte for byte; empty if it had none
 	Disposition Disposition
-	MIC         MIC      // of the received content; zero if the message could not be decoded
+	MIC         MIC      // MIC of the received content; zero if the message could not be decoded
 	Errors      []string // human-readable error sentences
 	Text        string   // human-readable text that precedes Errors
 }

@@ -75,7 +75,7 @@ func (n *Notification) read(fields *entity.Entity) (err error) {
 	return err
 }
 
-// Is reports whether the MDN refers to the message with this ID, ignoring angle brackets.
+// Is reports whether the MDN refers to the message with the given ID, ignoring angle brackets.
 func (n *Notification) Is(id string) bool {
 	a, ok := ParseMessageID(n.Original)
 	b, known := ParseMessageID(id)

@@ -40,7 +40,7 @@ type Opener struct {
 type Opened struct {
 	Parts  []Part         // in order
 	Report *entity.Entity // set if the message is an MDN (RFC 4130 §7.4)
-	MIC    MIC            // for the MDN; zero if it could not be computed
+	MIC    MIC            // the MIC to report in the MDN; zero if it could not be computed
 
 	Encrypted  bool
 	Compressed bool
@@ -49,10 +49,10 @@ type Opened struct {
 	Shown      []byte                // the certificate in the signature (DER), if it differs from Signer but has the same key
 	Hash       crypto.Hash           // digest algorithm of the signature
 	Header     []byte                // MIME header of the signed entity (RFC 8551 §3.5), if it arrived as HTTP headers
-	Entity     []byte                // the signed entity, following Header
+	Entity     []byte                // the part of the signed entity that follows Header
 	Opaque     bool                  // Entity is a SignedData with embedded content, in DER or BER
 	Detached   []byte                // a detached SignedData over Entity, in DER or BER
-	Notes      []string              // tolerated irregularities, for the log
+	Notes      []string              // irregularities that were tolerated and should be logged
 
 	checked []byte // the bytes that the MIC covers; nil means the body
 	digest  []byte // of checked, using Hash, if the message is signed
@@ -75,9 +75,9 @@ func (m *Opened) size() (n int64) {
 	return n
 }
 
-// Open decodes a message. Encryption, compression and a signature may each occur once, in any order (RFC 4130 §5.2,
-// RFC 5402 §3). Any error is either a *Fault or an error returned by Keys or Room. The message is decrypted in place,
-// so Open may overwrite the body.
+// Open decodes a message. The message may be encrypted, compressed and signed, at most once each and in any order (RFC
+// 4130 §5.2, RFC 5402 §3). Any error is either a *Fault or an error returned by Keys or Room. The message is decrypted
+// in place, so Open may overwrite the body.
 func (o *Opener) Open(outer *entity.Entity, wanted Wanted) (*Opened, error) {
 	op := &opening{Opener: o, m: &Opened{}, left: o.Max}
 	if op.left == 0 {

@@ -38,7 +38,7 @@ type Outgoing struct {
 	Subject   string
 	Content   []byte
 
-	// Expect is called before a message that requests an asynchronous MDN (mdn_to) is sent. It receives the MICs that
+	// Expect is called before sending a message that requests an asynchronous MDN (mdn_to). It receives the MICs that
 	// the MDN may report. If Expect is nil, a synchronous MDN is requested.
 	Expect func(checks []MIC) error
 }
@@ -46,8 +46,8 @@ type Outgoing struct {
 // Sent is the partner's response to a message.
 type Sent struct {
 	Status       int
-	MIC          MIC           // of the sent content
-	Checks       []MIC         // MIC and the alternatives that are also accepted
+	MIC          MIC           // MIC of the content that was sent
+	Checks       []MIC         // all acceptable MICs: the MIC field and its alternatives
 	Notification *Notification // nil if no MDN was requested
 	Signed       bool          // the MDN is signed with one of the partner's certificates
 	Certificate  string        // label of that certificate

@@ -11,7 +11,7 @@ type Error struct {
 	Detail string // the problem and its remedy
 	// Reason, if set, gives a more specific cause than Code. It is used in metrics and the journal.
 	Reason string
-	// Cause is logged, and never sent to the partner.
+	// Cause is logged but never sent to the partner.
 	Cause error
 }
 

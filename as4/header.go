@@ -48,7 +48,7 @@ type Property struct {
 // PartInfo is eb:PartInfo (core §5.2.2.12) with the part properties defined in §3.1 of the AS4 profile.
 type PartInfo struct {
 	Href            string // as received
-	MimeType        string // of the payload before compression
+	MimeType        string // media type of the payload before compression
 	CharacterSet    string
 	CompressionType string // "" or GZIP
 	Properties      []Property

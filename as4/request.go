@@ -15,12 +15,12 @@ import (
 
 // Limits bounds the resources used to receive a request. Zero values select the defaults.
 type Limits struct {
-	MaxBody  int64         // maximum size of the request, and of its decompressed payloads in total; default 2 GiB
+	MaxBody  int64         // maximum size of the request, and maximum total size of its decompressed payloads; default 2 GiB
 	MaxRatio int64         // maximum compression ratio, enforced after the first 16 MiB of output; default 200
-	Pace     time.Duration // timeout for reading up to the end of the envelope, then for each 32 KiB; default 30 s
+	Pace     time.Duration // timeout for reading the envelope, and for each subsequent 32 KiB; default 30 s
 	// MaxUnproved limits the total size in bytes of all requests whose envelope has not yet been authenticated. When
-	// the limit is reached, the client address that is using the most memory receives HTTP 503. The default is a third
-	// of the Go runtime's memory limit, or DefaultMaxUnproved if no memory limit is set.
+	// the limit is reached, requests from the client address that is using the most memory are rejected with HTTP 503.
+	// The default is a third of the Go runtime's memory limit, or DefaultMaxUnproved if no memory limit is set.
 	MaxUnproved int64
 }
 

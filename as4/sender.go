@@ -61,8 +61,8 @@ var ErrMissingReceipt = errors.New("EBMS:0301 MissingReceipt")
 // ErrLost reports that the connection ended after the message was sent and before the response arrived.
 var ErrLost = errors.New("the response was lost")
 
-// Send makes one attempt to push a message. signers are the certificates that may sign the receipt; if the list is
-// empty, the receipt need not be signed.
+// Send makes one attempt to push a message. The receipt must be signed with one of the certificates in signers; if
+// signers is empty, the receipt need not be signed.
 //
 // The error is a *Refused or a network error, or wraps ErrInvalidReceipt, ErrMissingReceipt or ErrLost. The caller
 // should retry after any error except a *Refused whose Again field is false.

@@ -31,8 +31,8 @@ const (
 // Encryptions lists all content encryption algorithms.
 var Encryptions = []Encryption{TripleDES, AES128CBC, AES192CBC, AES256CBC, AES128GCM, AES192GCM, AES256GCM, AES128CCM, AES192CCM, AES256CCM}
 
-// Authenticates reports whether the algorithm detects modified ciphertext. If it does not, errors about the decrypted
-// content can serve an attacker as a decryption oracle until an inner signature has been verified.
+// Authenticates reports whether the algorithm detects modified ciphertext. If it does not, an attacker can use errors
+// about the decrypted content as a decryption oracle, unless an inner signature has been verified first.
 func (e Encryption) Authenticates() bool {
 	for _, c := range ciphers {
 		if c.name == e {

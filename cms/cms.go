@@ -5,8 +5,8 @@
 // padding. Parsing, hashing and decryption work in place within [Limits], so the memory needed is about the size of the
 // message.
 //
-// The package has its own [Certificate] type, because crypto/x509 rejects some certificates in real use. It does not
-// build certificate chains or check validity periods; the caller decides which certificates to trust.
+// The package has its own [Certificate] type, because crypto/x509 rejects some certificates that are used in practice.
+// It does not build certificate chains or check validity periods; the caller decides which certificates to trust.
 //
 // Every decryption failure returns [ErrDecrypt] through the same code path, to resist padding oracle attacks (RFC
 // 3218; Vaudenay's attack on CBC). No input causes a panic.
@@ -55,12 +55,12 @@ var (
 	ErrDecompress = errors.New("cannot be decompressed")
 )
 
-// Limits sets the limits that apply when a message is parsed. Zero fields use the defaults.
+// Limits holds the limits that apply when a message is parsed. Zero values select the defaults.
 type Limits struct {
 	Depth        int // nesting depth; default 32
 	Certificates int // in a SignedData; default 64
 	Signers      int // in a SignedData; default 8
-	Recipients   int // in an EnvelopedData; default 64
+	Recipients   int // maximum number of recipients in an EnvelopedData; default 64
 }
 
 func (l Limits) depth() int        { return cmp.Or(l.Depth, 32) }

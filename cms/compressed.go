@@ -67,8 +67,8 @@ func (c *Compressed) read(r *reader) error {
 // kept, so that it stands in memory once.
 const twice = 1 << 20
 
-// Measure returns the decompressed size without storing the content. The parameter most is the size limit in bytes. It
-// returns the same errors as Decompress.
+// Measure returns the decompressed size without storing the content. The size is limited to the given number of bytes.
+// Measure returns the same errors as Decompress.
 func (c *Compressed) Measure(most int64) (size int64, err error) {
 	if size, err = c.inflate(io.Discard, most); err == nil {
 		c.measured = size
@@ -76,7 +76,7 @@ func (c *Compressed) Measure(most int64) (size int64, err error) {
 	return size, err
 }
 
-// Decompress returns the decompressed content. The parameter most is the size limit in bytes. The error wraps ErrLimit
+// Decompress returns the decompressed content, which is limited to the given number of bytes. The error wraps ErrLimit
 // if the content exceeds that limit, and ErrDecompress if the compressed data is truncated or its checksum is wrong
 // (RFC 1950 §2.2). Trailing data is ignored.
 func (c *Compressed) Decompress(most int64) ([]byte, error) {

@@ -10,7 +10,7 @@ type Enveloped struct {
 	Kind       Kind // EnvelopedData or AuthEnvelopedData
 	Type       Kind // inner content type; empty if unknown
 	Encryption Encryption
-	Size       int // bytes of encrypted content
+	Size       int // size of the encrypted content in bytes
 
 	cipher     cipherOf
 	iv         []byte // or the nonce of GCM and CCM

@@ -21,7 +21,7 @@ type Signature struct {
 	Issuers     []*Certificate
 	Hash        crypto.Hash // 0 means SHA256; Ed25519 always uses SHA512 (RFC 8419 §2.3)
 	PSS         bool        // for RSA keys, use RSASSA-PSS instead of PKCS #1 v1.5
-	Time        time.Time   // signing time attribute, in whole seconds; zero omits it
+	Time        time.Time   // signing time attribute, in whole seconds; omitted if zero
 
 	KeyIdentifier  bool // identify the signer by key identifier instead of issuer and serial number
 	NoCertificates bool // omit the certificates

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Content writes the signed bytes to w. Use Octets.Write for content embedded in a message, and InMemory for byte
-// slices.
+// Content is a function that writes the signed bytes to w. Use Octets.Write for content embedded in a message, and
+// InMemory for byte slices.
 type Content func(w io.Writer) error
 
 // InMemory returns the Content that consists of the concatenated pieces.

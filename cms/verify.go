@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// Policy sets the accepted signature algorithms. The zero Policy allows SHA-256, SHA-384, SHA-512, SHA-512/256,
+// Policy specifies the accepted signature algorithms. The zero Policy allows SHA-256, SHA-384, SHA-512, SHA-512/256,
 // SHA3-256, SHA3-384 and SHA3-512, and RSA keys of 2048 bits or more.
 type Policy struct {
 	Old []crypto.Hash // additional digests to allow: MD5, SHA1, SHA224, SHA512_224, SHA3_224
@@ -43,12 +43,12 @@ type Verified struct {
 	Hash        crypto.Hash // content digest algorithm, used for the MIC (RFC 4130 §7.4.3)
 	Digest      []byte      // content digest
 	SignedHash  crypto.Hash // digest algorithm of the signature itself, usually equal to Hash
-	SigningTime time.Time   // as claimed by the signer, or zero; not trustworthy
+	SigningTime time.Time   // the time claimed by the signer, or zero if absent; not trustworthy
 }
 
-// Verify checks that one of the candidates signed exactly this content. Pass a nil content if the content is embedded
-// in the message. If several signers match a candidate, one valid signature is enough, and the signature with the
-// strongest digest is tried first.
+// Verify checks that one of the candidates signed exactly the given content. Pass nil if the content is embedded in the
+// message. If several signers match a candidate, one valid signature is enough, and the signature with the strongest
+// digest is tried first.
 //
 // The error wraps ErrUnknownSigner if no candidate matches, ErrForbidden if the policy forbids the algorithm, ErrDigest
 // if the content differs from what was signed, and ErrSignature if the signature is invalid. It may also wrap

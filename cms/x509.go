@@ -12,8 +12,8 @@ import (
 	"strings"
 )
 
-// X509 returns a crypto/x509 certificate with only the names, key, validity period and key usages set. It has no other
-// extensions and cannot be used to verify anything.
+// X509 returns a crypto/x509 certificate with only the names, key, validity period and key usages set. The returned
+// certificate has no other extensions and cannot be used to verify anything.
 func (c *Certificate) X509() *x509.Certificate {
 	x := &x509.Certificate{
 		Raw:                     c.Raw,

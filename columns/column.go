@@ -67,7 +67,7 @@ func (c *Column) Text(s string) {
 	c.cells = append(c.cells, s...)
 }
 
-// TextOrNull adds s, or null if it is empty.
+// TextOrNull adds s, or null if s is empty.
 func (c *Column) TextOrNull(s string) {
 	if s == "" {
 		c.Null()
@@ -76,7 +76,7 @@ func (c *Column) TextOrNull(s string) {
 	c.Text(s)
 }
 
-// Bytes adds b as bytea, or null if it is nil.
+// Bytes adds b as bytea, or null if b is nil.
 func (c *Column) Bytes(b []byte) {
 	if b == nil {
 		c.Null()
@@ -114,7 +114,7 @@ func (c *Column) Bool(v bool) {
 	}
 }
 
-// UUID adds u, or null if it is zero.
+// UUID adds u, or null if u is zero.
 func (c *Column) UUID(u uuid.UUID) {
 	if u == uuid.Nil {
 		c.Null()
@@ -127,7 +127,7 @@ func (c *Column) UUID(u uuid.UUID) {
 // epoch is PostgreSQL's, from which dates and times are counted.
 var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// Date adds the date of t in t's zone, or null if t is zero.
+// Date adds the date of t in t's time zone, or null if t is zero.
 func (c *Column) Date(t time.Time) {
 	if t.IsZero() {
 		c.Null()
@@ -158,7 +158,7 @@ func (c *Column) Day(s string) {
 // Time adds t as timestamptz, in microseconds.
 func (c *Column) Time(t time.Time) { c.Int8(t.UnixMicro() - epoch.UnixMicro()) }
 
-// JSON adds raw as jsonb, or null if it is empty.
+// JSON adds raw as jsonb, or null if raw is empty.
 func (c *Column) JSON(raw []byte) {
 	if len(raw) == 0 {
 		c.Null()

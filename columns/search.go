@@ -25,7 +25,7 @@ func (s *Search) Bind(sql string, args ...any) string {
 	return sql
 }
 
-// If adds the condition only when the parameter asked is true.
+// If adds the condition only when its first argument is true.
 func (s *Search) If(asked bool, condition string, args ...any) {
 	if asked {
 		s.where = append(s.where, s.Bind(condition, args...))

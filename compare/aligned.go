@@ -20,8 +20,8 @@ type Aligned struct {
 // AlignedEnvelope returns the envelope segments that differ.
 func (r *Result) AlignedEnvelope() iter.Seq[Aligned] { return bySegment(r.Envelope) }
 
-// AlignedMessage returns the line items that moved within m, followed by all segments of m. On a Result produced by
-// WithoutValues, it returns only the segments that differ.
+// AlignedMessage returns the line items that moved within m, followed by all segments of m. If r was produced by
+// WithoutValues, AlignedMessage returns only the segments that differ.
 func (r *Result) AlignedMessage(m *MessageResult) iter.Seq[Aligned] {
 	if m.Rows == nil {
 		return bySegment(m.Changes)

@@ -13,7 +13,7 @@ import (
 // only. A zero field selects the default.
 type Limits struct {
 	Segments int // default 200,000
-	Bytes    int // value bytes plus estimated overhead; default 64 MiB
+	Bytes    int // total size of the values plus estimated overhead, in bytes; default 64 MiB
 }
 
 const (
@@ -35,7 +35,7 @@ const (
 type Builder struct {
 	Envelope *edi.Interchange
 	Payload  *edi.Payload     // source of the header as sent; if nil, Envelope is used
-	Other    *edi.Interchange // the other side, if already scanned; byte-identical messages are then not stored
+	Other    *edi.Interchange // the other side, if already scanned; messages that are byte-identical to it are not stored
 	Limits   Limits
 
 	messages []Message

@@ -17,8 +17,8 @@ const (
 	Tax       Facet = "tax"       // rates and categories
 	Allowance Facet = "allowance" // ALC group, SAC
 	Date      Facet = "date"
-	Line      Facet = "line"    // added, removed or moved as a whole
-	Package   Facet = "package" // CPS, HL: added, removed or moved as a whole
+	Line      Facet = "line"    // a whole line was added, removed or moved
+	Package   Facet = "package" // a whole package (CPS, HL) was added, removed or moved
 	Item      Facet = "item"
 	Party     Facet = "party"
 	Reference Facet = "reference"

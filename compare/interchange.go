@@ -9,7 +9,7 @@ import (
 type Interchange struct {
 	Envelope *edi.Interchange
 	Messages []Message // in the order of Envelope.Messages
-	Fault    string    // why it could not be parsed, or empty
+	Fault    string    // why the interchange could not be parsed; otherwise empty
 	Withheld int       // messages beyond the Limits, compared by digest only
 
 	header *Segment // UNB or ISA as sent, nil if unknown
@@ -23,11 +23,11 @@ type Message struct {
 	SHA256    [32]byte
 	Location  edi.Location
 	Segments  []Segment // nil if Withheld or Same
-	Withheld  bool      // beyond the Limits; only the digest is compared
-	Same      bool      // byte-identical to the other side
+	Withheld  bool      // the message exceeds the Limits, so only its digest is compared
+	Same      bool      // the message is byte-identical on both sides
 }
 
-// Segment is a tag with its non-empty values, in order. Trailing spaces are padding and are removed (ISO 9735-1
+// Segment is a tag with its non-empty values, in order. Trailing spaces are treated as padding and removed (ISO 9735-1
 // §10.1, X12.6 §3.5.1.4).
 type Segment struct {
 	Tag      string

@@ -13,7 +13,7 @@ type Result struct {
 	Headline   string          `json:"words"`
 	Identical  bool            `json:"identical"`            // the bytes are equal
 	Fault      string          `json:"fault,omitempty"`      // why a side cannot be parsed
-	Partial    string          `json:"partial,omitempty"`    // describes any part compared by digest only
+	Partial    string          `json:"partial,omitempty"`    // describes any part that was compared only by its digest
 	Formatting []string        `json:"formatting,omitempty"` // formatting differences
 	Envelope   []Change        `json:"envelope,omitempty"`
 	Messages   []MessageResult `json:"messages,omitempty"` // the messages that differ
@@ -71,7 +71,7 @@ type Counts struct {
 	SegmentsChanged int           `json:"segments_changed"`
 	SegmentsAdded   int           `json:"segments_added"`
 	SegmentsRemoved int           `json:"segments_removed"`
-	Facets          map[Facet]int `json:"facets,omitempty"`           // changed segments or whole lines per facet
+	Facets          map[Facet]int `json:"facets,omitempty"`           // number of changed segments or whole lines for each facet
 	ChangesLeftOut  int           `json:"changes_left_out,omitempty"` // changes that are counted and classified but not listed
 }
 
@@ -118,11 +118,11 @@ type Change struct {
 	Name  string `json:"name,omitempty"` // segment name
 
 	Package string `json:"package,omitempty"` // number of the enclosing package or level
-	Line    string `json:"line,omitempty"`    // number of the enclosing line, from the later payload if both have it
-	Item    string `json:"item,omitempty"`    // of an added, removed or moved line
-	Group   string `json:"group,omitempty"`   // segment group: NAD+PE
+	Line    string `json:"line,omitempty"`    // number of the enclosing line; the later payload takes precedence
+	Item    string `json:"item,omitempty"`    // item number of an added, removed or moved line
+	Group   string `json:"group,omitempty"`   // segment group, such as NAD+PE
 
-	Element     int    `json:"element,omitempty"` // from 1; zero for a whole segment
+	Element     int    `json:"element,omitempty"` // counted from 1; zero for a whole segment
 	Component   int    `json:"component,omitempty"`
 	Repetition  int    `json:"repetition,omitempty"`
 	ElementName string `json:"element_name,omitempty"`
@@ -136,7 +136,7 @@ type Change struct {
 
 	BeforeSegment *SegmentText  `json:"before_segment,omitempty"`
 	AfterSegment  *SegmentText  `json:"after_segment,omitempty"`
-	Segments      int           `json:"segments,omitempty"` // how many were added, removed or moved
+	Segments      int           `json:"segments,omitempty"` // number of segments added, removed or moved
 	Content       []SegmentText `json:"content,omitempty"`  // the first of those segments
 }
 
@@ -146,8 +146,8 @@ type SegmentText struct {
 	Location edi.Location `json:"location"`
 }
 
-// Names supplies descriptions of segments, elements and codes, such as edifact.SegmentName, ElementName and CodeText.
-// Any function may be nil.
+// Names holds functions that describe segments, elements and codes, such as edifact.SegmentName, ElementName and
+// CodeText. Any of the functions may be nil.
 type Names struct {
 	Segment func(tag string) string
 	// Element names an element or component.

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// The kinds of drift: which identifier was reused with different content.
+// The kinds of drift. Each kind names the identifier that was reused with different content.
 const (
 	KindTransport   = "transport"
 	KindInterchange = "interchange"
@@ -53,8 +53,8 @@ type heldDetail struct {
 }
 
 // SetHeld records two things on an alert of kind document: the class of the held documents, and the posted document
-// that each held message was matched with. originals is keyed by the message's index in its interchange. Set a.Class
-// before calling SetHeld.
+// that each held message was matched with. The originals map is keyed by the message's index in its interchange. Set
+// a.Class before calling SetHeld.
 func (a *Alert) SetHeld(class string, originals map[int]uuid.UUID) {
 	if b, err := json.Marshal(heldDetail{[]string{a.Class}, class, originals}); err == nil { // cannot fail
 		a.Detail = b
@@ -111,7 +111,7 @@ func QueueAlertReception(b *pgx.Batch, partner string, alert uuid.UUID) *pgx.Que
 // QueueAlertDigest adds another payload to an undecided alert and reopens the alert. The alert keeps the severity,
 // class and headline of its most severe payload. Only the first 50 and the last 50 digests and classes are stored,
 // along with the total count, because a partner that always uses the same control reference adds a digest with every
-// file. The result is as for QueueAlertReception.
+// file. The result has the same meaning as for QueueAlertReception.
 func QueueAlertDigest(b *pgx.Batch, partner string, alert uuid.UUID, digest []byte, class, severity, headline, proposal string) *pgx.QueuedQuery {
 	const milder = `array_position(array['info','low','medium','high','critical'], $5) < array_position(array['info','low','medium','high','critical'], severity)`
 	return b.Queue(`
@@ -132,7 +132,7 @@ func QueueAlertClose(b *pgx.Batch, partner string, alert uuid.UUID, state, reaso
 	b.Queue(`update drift_alert set state = $3, reason = $4, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert, state, reason)
 }
 
-// QueueCopy stores the digests of the content in a drift alert, so that QueueCopies can find the alert.
+// QueueCopy stores the content digests of a drift alert, so that QueueCopies can find the alert.
 func QueueCopy(b *pgx.Batch, partner string, alert uuid.UUID, contents [][]byte) {
 	b.Queue(`
 		insert into drift_copy (partner_id, content, alert_id)
@@ -172,7 +172,7 @@ func scanAlert(row pgx.CollectableRow) (*Alert, error) {
 	return &a, err
 }
 
-// QueueOpenDrifts reads the undecided alerts of locked keys, oldest first.
+// QueueOpenDrifts reads the undecided alerts of the given keys, oldest first. The keys must be locked.
 func QueueOpenDrifts(b *pgx.Batch, refs []Ref, open func(r Ref, a *Alert)) {
 	partners, ids := split(refs)
 	b.Queue(`
@@ -194,8 +194,8 @@ func QueueOpenDrifts(b *pgx.Batch, refs []Ref, open func(r Ref, a *Alert)) {
 	})
 }
 
-// Copy identifies a drift alert whose content has arrived again: either a document under another number, or an
-// interchange under another transport ID.
+// Copy identifies a drift alert whose content has arrived again: either as a document with another number or as an
+// interchange with another transport ID.
 type Copy struct {
 	Content   [32]byte
 	Alert     uuid.UUID

@@ -11,7 +11,7 @@ import (
 // Proposed is a decision that awaits approval by a second user.
 type Proposed struct {
 	Decision string          `json:"decision"`
-	Digest   []byte          `json:"-"` // the payload it applies to; nil for all payloads of the alert
+	Digest   []byte          `json:"-"` // the payload that the decision applies to; nil means all of the alert's payloads
 	By       string          `json:"by"`
 	At       time.Time       `json:"at"`
 	Reason   string          `json:"reason"`
@@ -29,7 +29,7 @@ type Decided struct {
 	Note       string    `json:"note,omitempty"`
 }
 
-// QueueAssign assigns an alert to a user, or removes the assignment if person is empty. As for every change to an
+// QueueAssign assigns an alert to a user, or removes the assignment if person is empty. As with every change to an
 // alert, the alert's key must be locked.
 func QueueAssign(b *pgx.Batch, partner string, alert uuid.UUID, person, state string) {
 	b.Queue(`update drift_alert set assignee = $3, state = $4, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert, person, state)

@@ -22,7 +22,7 @@ type AlertFilter struct {
 	Limit  int
 }
 
-// Get returns an alert, or ErrNoAlert. partner may be empty.
+// Get returns the alert with the given ID, or ErrNoAlert if there is none. The partner parameter may be empty.
 func (s Alerts) Get(ctx context.Context, partner string, alert uuid.UUID) (*Alert, error) {
 	list, err := s.List(ctx, AlertFilter{Partner: partner, ID: &alert, Limit: 1})
 	if err != nil {

@@ -40,12 +40,12 @@ func (a Alerts) Undecided(ctx context.Context) ([]DriftStanding, error) {
 	return list, nil
 }
 
-// Desk counts undecided alerts from one user's point of view.
+// Desk holds the counts of undecided alerts that are shown to one user.
 type Desk struct {
 	Undecided int `json:"undecided"`
 	Critical  int `json:"critical"`
 	Assigned  int `json:"assigned"`   // assigned to the user
-	ToApprove int `json:"to_approve"` // proposed by other users
+	ToApprove int `json:"to_approve"` // alerts with a decision proposed by another user
 }
 
 // DeskOf returns the counts for a user. Like the alert list, it includes test interchanges.

@@ -35,8 +35,8 @@ type Guard struct {
 	Imported  bool   // the key was imported from a former gateway and has no documents
 	PurgeOn   time.Time
 
-	// Ends has an entry for each of Documents that is not live, because it was replaced or cancelled or is itself a
-	// cancellation. The caller fills Ends from the document table.
+	// Ends has an entry for each element of Documents that is not live, because it was replaced or cancelled or is
+	// itself a cancellation. The caller fills Ends from the document table.
 	Ends map[uuid.UUID]End
 
 	dirty bool
@@ -131,8 +131,8 @@ func (g *Guard) KeepUntil(day time.Time) {
 // guardBatch bounds the document keys in one statement. Consecutive statements preserve the lock order.
 const guardBatch = 20_000
 
-// QueueGuards inserts document keys, each with its first document. They must be sorted and distinct. inserted is
-// called for each key that did not exist.
+// QueueGuards inserts document keys, each with its first document. The keys must be sorted and distinct. The inserted
+// function is called for each key that did not exist.
 func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 	for part := range slices.Chunk(guards, guardBatch) {
 		var partner, key, contents, document, messageID, stamp, purgeOn columns.Column
@@ -167,8 +167,8 @@ func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 	}
 }
 
-// QueueGuardLock locks the rows of those refs that exist. refs must be sorted. Read the rows with QueueGuardRead
-// afterwards.
+// QueueGuardLock locks the existing rows of the given document keys, which must be sorted. Read the rows with
+// QueueGuardRead afterwards.
 func QueueGuardLock(b *pgx.Batch, refs []GuardRef) {
 	for part := range slices.Chunk(refs, guardBatch) {
 		partner, key := splitGuards(part)
@@ -181,7 +181,7 @@ func QueueGuardLock(b *pgx.Batch, refs []GuardRef) {
 	}
 }
 
-// QueueGuardRead reads the rows of those refs that exist and stores them in guards.
+// QueueGuardRead reads the existing rows of the given document keys and stores them in guards.
 func QueueGuardRead(b *pgx.Batch, refs []GuardRef, guards map[GuardRef]*Guard) {
 	for part := range slices.Chunk(refs, guardBatch) {
 		partner, key := splitGuards(part)

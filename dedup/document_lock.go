@@ -16,7 +16,7 @@ type NumberLock struct {
 	Hash    uint64 // see documents.Document.NumberHash
 }
 
-// Compare gives the order in which locks are taken.
+// Compare defines the order in which locks are taken.
 func (l NumberLock) Compare(o NumberLock) int {
 	return cmp.Or(cmp.Compare(l.Partner, o.Partner), cmp.Compare(l.Hash, o.Hash))
 }
@@ -26,7 +26,7 @@ func (l NumberLock) Compare(o NumberLock) int {
 // every delivery needs both.
 //
 // A lock is taken by inserting a row and deleting it again. PostgreSQL makes a conflicting insert wait until the
-// transaction ends, by which time there is no conflict.
+// transaction ends, by which time the row has been deleted.
 func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, imported func(i int)) {
 	slices.SortFunc(locks, NumberLock.Compare)
 	var partner, hash columns.Column

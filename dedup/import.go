@@ -18,7 +18,7 @@ type Import struct {
 	FileSHA256 [32]byte
 	Name       string // name of the file
 	Person     string // who started the import
-	DryRun     bool   // no keys are written, only this row
+	DryRun     bool   // only this row is written; no keys are imported
 	Started    time.Time
 	Finished   time.Time // zero while unfinished
 	Rows       int64     // rows of the file processed so far
@@ -47,8 +47,8 @@ func (c *ImportCounts) Add(o ImportCounts) {
 var ErrNoImport = errors.New("import not found")
 
 // BeginImportTx registers a file for import, or returns the existing import of the same file. If again is set, a
-// finished import is reset to its first row, with zero counts. A dry run is always a new import. opened reports
-// whether the import starts at the first row.
+// finished import is reset to its first row, with zero counts. A dry run always creates a new import. The opened result
+// reports whether the import starts at the first row.
 func BeginImportTx(ctx context.Context, tx pgx.Tx, im Import, again bool) (_ Import, opened bool, err error) {
 	tag, err := tx.Exec(ctx, `
 		insert into key_import (import_id, file_sha256, name, person, dry_run, started_at)
@@ -75,7 +75,7 @@ func BeginImportTx(ctx context.Context, tx pgx.Tx, im Import, again bool) (_ Imp
 	return old, true, nil
 }
 
-// LockImportTx locks and returns an import, which serialises its batches.
+// LockImportTx locks an import and returns it. The lock ensures that the import's batches run one at a time.
 func LockImportTx(ctx context.Context, tx pgx.Tx, id uuid.UUID) (Import, error) {
 	return scanImport(tx.QueryRow(ctx, selectImport+` where import_id = $1 for update`, id))
 }
@@ -181,8 +181,8 @@ func QueueImportedKeys(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	})
 }
 
-// QueueKnown calls found with the index of each key that exists. differs is set if both the given key and the stored
-// key have digests, and no stored variant has the digest of the given key's first variant.
+// QueueKnown calls found with the index of each key that exists. The differs argument is true if both the given key and
+// the stored key have digests, and no stored variant has the digest of the given key's first variant.
 func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
 	var partner, id, sha columns.Column
 	for _, k := range keys {
@@ -210,7 +210,7 @@ func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
 }
 
 // QueueImportedGuards inserts document keys from a former gateway. The keys must be sorted and distinct, and firstAt
-// must have one entry for each of them. inserted is called for each key that did not exist.
+// must have one entry for each of them. The inserted function is called for each key that did not exist.
 func QueueImportedGuards(b *pgx.Batch, guards []*Guard, firstAt []time.Time, inserted func(GuardRef)) {
 	for from := 0; from < len(guards); from += guardBatch {
 		var partner, key, purgeOn, at columns.Column

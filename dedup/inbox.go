@@ -42,7 +42,7 @@ const (
 	HoldDead    int16 = 8
 )
 
-// Stored locates a payload or acknowledgement in the journal: its ID and the month of its partition.
+// Stored locates a payload or acknowledgement in the journal by its ID and the month of its partition.
 type Stored struct {
 	ID    uuid.UUID
 	Month time.Time
@@ -57,7 +57,7 @@ type Key struct {
 	LastAt  time.Time
 	PurgeOn time.Time
 	Carried []Carried // for a transport key, the interchanges that arrived under it
-	// Variants is in order of arrival. The first is stored in the inbox row itself.
+	// Variants lists the variants in order of arrival. The first variant is stored in the inbox row itself.
 	Variants []*Variant
 	current  *Variant
 
@@ -86,7 +86,7 @@ func (k *Key) New() bool { return k.fresh }
 // FromClaim reports whether the key was created by this delivery.
 func (k *Key) FromClaim() bool { return k.own }
 
-// Claimed marks a new key as inserted. Later changes are updates.
+// Claimed marks a new key as inserted. Later changes are written as updates.
 func (k *Key) Claimed() { k.fresh, k.dirty = false, len(k.Variants) > 1 }
 
 // Adopted marks a new key as already inserted by an earlier attempt within the same transaction. Its row will be
@@ -243,8 +243,8 @@ func (k *Key) Hold() int16 {
 	return h
 }
 
-// Attempts returns how often the handler has failed on each message in the current epoch, regardless of the message's
-// present status. The map is keyed by message digest.
+// Attempts returns how many times the handler has failed on each message in the current epoch, regardless of the
+// message's present status. The map is keyed by message digest.
 func (k *Key) Attempts() map[[32]byte]uint8 {
 	n := map[[32]byte]uint8{}
 	for _, v := range k.Variants {

@@ -96,9 +96,9 @@ func (k *Key) carried() pgtype.Text {
 	return pgtype.Text{String: s.String(), Valid: true}
 }
 
-// QueueClaim inserts new keys in one statement. They must be sorted and distinct, and only the first variant of each
-// is written. inserted is called for each key that did not exist; the caller must lock the others. A concurrent claim
-// of the same key blocks until the first transaction ends.
+// QueueClaim inserts new keys in one statement. The keys must be sorted and distinct. Only the first variant of each
+// key is written. The inserted function is called for each key that did not exist; the caller must lock the other keys.
+// A concurrent claim of the same key blocks until the first transaction ends.
 func QueueClaim(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	var c rowColumns
 	for _, k := range keys {
@@ -292,7 +292,8 @@ func queueVariant(b *pgx.Batch, k *Key, v *Variant) {
 		id(v.Ack.ID), month(v.Ack.Month), id(v.AlertID))
 }
 
-// QueueDelete deletes keys that this transaction claimed but does not need. No key is committed without an outcome.
+// QueueDelete deletes keys that this transaction claimed but does not need. This ensures that no key is committed
+// without an outcome.
 func QueueDelete(b *pgx.Batch, refs []Ref) {
 	partners, ids := split(refs)
 	b.Queue(`
@@ -300,9 +301,10 @@ func QueueDelete(b *pgx.Batch, refs []Ref) {
 		where i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C"`, partners, ids)
 }
 
-// QueueLastDelivery extends the retention of keys under which a duplicate arrived, at most once a day. It skips keys
-// that another transaction has locked; the next duplicate extends their retention. The purge date of a transport key
-// that carried interchanges does not change, because that key must not outlive the interchanges.
+// QueueLastDelivery extends the retention period of keys under which a duplicate arrived. Each key is updated at most
+// once a day. It skips keys that another transaction has locked; the next duplicate extends their retention. The purge
+// date of a transport key that carried interchanges does not change, because that key must not outlive the
+// interchanges.
 func QueueLastDelivery(b *pgx.Batch, refs []Ref) {
 	partners, ids := split(refs)
 	b.Queue(`

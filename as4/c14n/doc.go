@@ -2,5 +2,5 @@
 // the InclusiveNamespaces PrefixList. It reads a subtree or a stream of items and writes to any io.Writer, so a
 // document can be hashed without being held in memory.
 //
-// A node set must be a whole element. Canonical XML 1.1 is not supported.
+// Only whole elements can be canonicalized, not arbitrary node sets. Canonical XML 1.1 is not supported.
 package c14n

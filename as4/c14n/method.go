@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// Identifiers of the methods: Canonical XML 1.0 §1.1, Exclusive XML
-// Canonicalization 1.0 §4.
+// Identifiers of the canonicalization methods (Canonical XML 1.0 §1.1, Exclusive XML Canonicalization 1.0 §4).
 const (
 	Exclusive             = "http://www.w3.org/2001/10/xml-exc-c14n#"
 	ExclusiveWithComments = "http://www.w3.org/2001/10/xml-exc-c14n#WithComments"

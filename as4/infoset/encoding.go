@@ -133,7 +133,7 @@ type recoder struct {
 // something in its place would give two texts one digest.
 type misencoded struct{ encoding string }
 
-// Error names the expected encoding.
+// Error returns a message that names the expected encoding.
 func (m *misencoded) Error() string { return fmt.Sprintf("the text is not valid %s", m.encoding) }
 
 // Read implements io.Reader.

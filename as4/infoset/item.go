@@ -17,10 +17,10 @@ const (
 // Item is one information item of a document. Its slices are valid until the next call of Next.
 type Item struct {
 	Kind       Kind
-	Prefix     string // for Start and End; may be empty
-	Local      string // for Start and End; the target of an Instruction
+	Prefix     string // namespace prefix of a Start or End item; may be empty
+	Local      string // local name of a Start or End item, or the target of an Instruction
 	Attributes []Attribute
-	Text       []byte // for Characters, Comment and Instruction, with LF line ends (XML 1.0 §2.11)
+	Text       []byte // text of a Characters, Comment or Instruction item, with LF line endings (XML 1.0 §2.11)
 }
 
 // Attribute is an attribute or namespace declaration, with its value normalised (XML 1.0 §3.3.3).

@@ -7,10 +7,10 @@ type Limits struct {
 	Bytes      int64 // size of the document
 	Depth      int   // nesting depth
 	Items      int64 // total elements, attributes, comments, instructions and CDATA sections
-	Attributes int   // per element, including namespace declarations
-	Names      int   // bytes of one name
-	Values     int   // bytes of all attribute values of one element
-	Notes      int   // bytes of one comment or processing instruction
+	Attributes int   // number of attributes per element, including namespace declarations
+	Names      int   // length of a name in bytes
+	Values     int   // total length of an element's attribute values in bytes
+	Notes      int   // length of a comment or processing instruction in bytes
 
 	// Instructions allows processing instructions, which SOAP forbids (SOAP 1.2 part 1 §5).
 	Instructions bool

@@ -30,7 +30,8 @@ func Is(e *etree.Element, name Name) bool {
 	return e.Tag == name.Local && Namespace(e, e.Space) == name.Space
 }
 
-// Namespace returns the namespace bound to prefix at e, or "". An empty prefix selects the default namespace.
+// Namespace returns the namespace bound to prefix in the scope of e, or "" if there is none. An empty prefix selects
+// the default namespace.
 func Namespace(e *etree.Element, prefix string) string {
 	if prefix == "xml" {
 		return XMLNamespace

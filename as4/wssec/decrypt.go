@@ -68,10 +68,10 @@ func (e *Envelope) Encrypted() bool {
 // other part takes its MimeType from its EncryptedData, and its Open function decrypts the content as it is read.
 // Before returning, Decrypt verifies all authentication tags in one pass over the ciphertext.
 //
-// If the message is rejected, the error is a *Fault with the reason Undecryptable, NonCompliant or Malformed.
-// Undecryptable always has the same Detail. NonCompliant means that an algorithm is not allowed, that a part is
-// unencrypted although encryption is required, or that something other than a part is encrypted. Other errors come from
-// reading a part.
+// If the message is rejected, the error is a *Fault with the reason Undecryptable, NonCompliant or Malformed. All
+// faults with the reason Undecryptable have the same Detail. NonCompliant means that an algorithm is not allowed, that
+// a part is unencrypted although encryption is required, or that something other than a part is encrypted. Any other
+// error means that a part could not be read.
 func (e *Envelope) Decrypt(parts []Part, d Decryption) ([]Part, error) {
 	data, err := e.encryptedParts(parts, d)
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 
 // Encrypting holds the recipient and algorithms for encrypting parts.
 type Encrypting struct {
-	Recipient *x509.Certificate // has an RSA key, or a P-256, P-384, P-521 or X25519 key for key agreement
+	Recipient *x509.Certificate // must have an RSA key or, for key agreement, a P-256, P-384, P-521 or X25519 key
 	Chain     []*x509.Certificate
 	Token     TokenForm
 

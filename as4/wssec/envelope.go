@@ -11,7 +11,7 @@ import (
 // Envelope is a parsed SOAP envelope. Each of the elements below occurs at most once. Nothing in the envelope can be
 // trusted until Verify has succeeded.
 type Envelope struct {
-	SOAP      string         // envelope namespace: SOAP12, or SOAP11, which AS4 profile §2.1 does not allow
+	SOAP      string         // envelope namespace: SOAP12 or SOAP11 (the AS4 profile, §2.1, allows only SOAP12)
 	Root      *etree.Element // S12:Envelope
 	Header    *etree.Element // S12:Header; an empty element if there is none
 	Body      *etree.Element // S12:Body

@@ -13,8 +13,8 @@ type Reason int
 // The reasons for rejection.
 const (
 	Malformed       Reason = iota + 1 // EBMS:0009 InvalidHeader: the envelope cannot be parsed
-	Unauthenticated                   // EBMS:0101 FailedAuthentication: signature, digest or signer
-	Undecryptable                     // EBMS:0102 FailedDecryption: always with the same text
+	Unauthenticated                   // EBMS:0101 FailedAuthentication: the signature, a digest or the signer is invalid
+	Undecryptable                     // EBMS:0102 FailedDecryption: the error text is the same for every cause
 	NonCompliant                      // EBMS:0103 PolicyNoncompliance: not fully signed, not encrypted, or algorithm not allowed
 )
 
@@ -32,11 +32,11 @@ func (r Reason) String() string {
 	return fmt.Sprintf("Reason(%d)", int(r))
 }
 
-// Fault describes why an inbound message is rejected. Any other error from Read, Decrypt or Verify is internal, such
+// Fault describes why an inbound message was rejected. Any other error from Read, Decrypt or Verify is internal, such
 // as a failure to reread a part.
 type Fault struct {
 	Reason Reason
-	Detail string // for the partner: cause, location and remedy; constant for Undecryptable
+	Detail string // the cause, location and remedy, as reported to the partner; always the same for Undecryptable
 	Err    error  // for the log only; may be nil
 }
 

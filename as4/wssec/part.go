@@ -5,15 +5,15 @@ import "io"
 // Part is a payload part of a message.
 type Part struct {
 	ContentID string // without angle brackets (RFC 2392)
-	MimeType  string // from Content-Type, or EncryptedData/@MimeType after decryption; neither is signed
+	MimeType  string // taken from Content-Type or, after decryption, EncryptedData/@MimeType; neither is signed
 
 	// SignedType is the part's type according to the signed header: application/gzip if it is compressed, otherwise
 	// its MimeType property, if any. It stops an attacker from changing MimeType to select a canonicalisation that
 	// ignores line ends or XML comments (SwA profile 1.1 §5.4.2).
 	SignedType string
 
-	// Open returns the content without transfer encoding. It is called several times and must return the same bytes
-	// each time. After decryption it returns the plaintext, whose authentication tag has already been verified.
+	// Open returns the content with its transfer encoding removed. It is called several times and must return the same
+	// bytes each time. After decryption it returns the plaintext, whose authentication tag has already been verified.
 	Open func() (io.ReadCloser, error)
 
 	Encrypted bool // the part is encrypted in transit

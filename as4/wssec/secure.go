@@ -14,14 +14,14 @@ import (
 // Outgoing is a message to be sent.
 type Outgoing struct {
 	Messaging *etree.Element // eb:Messaging with its namespace declarations; a missing wsu:Id is added
-	Body      *etree.Element // the only child of the Body, such as S12:Fault; nil leaves it empty
+	Body      *etree.Element // the only child of the SOAP Body, such as S12:Fault; if nil, the Body is empty
 	Parts     []Part         // already compressed
 }
 
 // Secured is a message that is ready to send.
 type Secured struct {
 	SOAP       []byte      // the envelope, in UTF-8 without an XML declaration; identical on every retry
-	Parts      []Part      // as transmitted: if encrypted, Open returns nonce, ciphertext and tag
+	Parts      []Part      // the parts as transmitted; for an encrypted part, Open returns the nonce, ciphertext and tag
 	References []Reference // the references that a receipt must list; empty if unsigned
 }
 

@@ -36,9 +36,9 @@ const (
 type Signing struct {
 	Key         crypto.Signer // RSA, ECDSA on P-256, P-384 or P-521, or Ed25519
 	Certificate *x509.Certificate
-	Chain       []*x509.Certificate // issuers, nearest first; for PKIPath
+	Chain       []*x509.Certificate // issuer certificates for PKIPath, starting with the direct issuer
 	Token       TokenForm
-	Method      string // algorithm URI; if empty, SHA-256 with RSA or ECDSA, or Ed25519, depending on the key
+	Method      string // algorithm URI; defaults to RSA-SHA256, ECDSA-SHA256 or Ed25519, depending on the key
 }
 
 // sign gives the ds:Signature over what stands in the envelope, and its references.

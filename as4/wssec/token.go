@@ -32,7 +32,7 @@ const (
 // Token is a reference to a certificate in a message. It identifies the certificate in exactly one of the ways below.
 type Token struct {
 	Certificate *x509.Certificate   // included as a BinarySecurityToken or ds:X509Certificate
-	Chain       []*x509.Certificate // the rest of a PKIPath, root first; not verified
+	Chain       []*x509.Certificate // the other certificates in a PKIPath, root first; not verified
 
 	SubjectKeyID []byte // RFC 5280 §4.2.1.2
 	Thumbprint   []byte // SHA-1 of the certificate
@@ -89,7 +89,7 @@ func subjectKeyID(c *x509.Certificate) []byte {
 	return sum[:]
 }
 
-// Pinned returns a Verification.Signer that accepts only these certificates, in any token form.
+// Pinned returns a Verification.Signer that accepts only the given certificates, in any token form.
 func Pinned(certificates ...*x509.Certificate) func(Token) (*x509.Certificate, error) {
 	return func(t Token) (*x509.Certificate, error) {
 		for _, c := range certificates {

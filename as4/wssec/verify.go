@@ -25,17 +25,17 @@ type Verification struct {
 
 	SHA1         bool // the signature and its digests may use SHA-1
 	MinRSA       int  // minimum RSA key size in bits; 0 means MinRSA
-	UnsignedBody bool // an empty Body need not be signed, as in BDEW and in signals from old peers
+	UnsignedBody bool // allow an empty Body to be unsigned, as in BDEW messages and signals from older peers
 }
 
 // Signature is a verified signature. Callers should use the elements and parts in the Signature rather than those in
-// the Envelope, because only these have had their digests verified.
+// the Envelope, because only the former have had their digests verified.
 type Signature struct {
 	Certificate *x509.Certificate
 	Method      string      // algorithm URI
 	References  []Reference // in document order
 	Messaging   *etree.Element
-	Body        *etree.Element // nil if it is not signed
+	Body        *etree.Element // nil if the Body is not signed
 	Parts       []Part         // every part, in the order given
 }
 
@@ -170,9 +170,10 @@ type proved struct {
 // eb:Messaging, the Body and every part. The signature value is checked before the digests, so only the key holder can
 // make the gateway hash data.
 //
-// If the message is rejected, the error is a *Fault. Its reason is Unauthenticated for a wrong signer, digest or
-// signature value; Undecryptable for a wrong digest of a part encrypted with AES-CBC; and NonCompliant for a missing or
-// incomplete signature or an algorithm that is not allowed. Other errors come from reading a part.
+// If the message is rejected, the error is a *Fault. Its reason is Unauthenticated if the signer, a digest or the
+// signature value is wrong, but Undecryptable if the wrong digest belongs to a part encrypted with AES-CBC. The reason
+// is NonCompliant if the signature is missing or incomplete, or if an algorithm is not allowed. Any other error means
+// that a part could not be read.
 func (e *Envelope) Verify(parts []Part, v Verification) (*Signature, error) {
 	s, certificate, err := e.authenticate(v)
 	if err != nil {

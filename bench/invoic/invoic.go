@@ -1,6 +1,6 @@
-// Package invoic generates the EDIFACT D.96A INVOIC interchanges that the receive benchmarks send, from 9520001000010
-// to 9520002000019 (qualifier 14). The argument n determines the control reference and the document number, so
-// different values never deduplicate.
+// Package invoic generates the EDIFACT D.96A INVOIC interchanges that the receive benchmarks send. The sender is
+// 9520001000010 and the recipient is 9520002000019, both with qualifier 14. The argument n determines the control
+// reference and the document number, so interchanges with different values of n are never duplicates.
 package invoic
 
 import (
@@ -8,7 +8,7 @@ import (
 	_ "embed"
 )
 
-// Sender and Recipient are the addresses in UNB 0004 and 0010, with 0007.
+// Sender and Recipient are the addresses in UNB elements 0004 and 0010. Qualifier is their qualifier (element 0007).
 const (
 	Sender    = "9520001000010"
 	Recipient = "9520002000019"
@@ -25,7 +25,7 @@ const (
 	number    = "RE000000000001" // BGM 1004
 )
 
-// TwentyLines returns interchange n, 0 ≤ n < 10¹²: one invoice of 20 lines, about 4 KB.
+// TwentyLines returns interchange n (0 ≤ n < 10¹²), which contains one invoice of 20 lines and is about 4 KB long.
 func TwentyLines(n int64) []byte {
 	t := NewTemplate(0)
 	return t.Set(n)
@@ -39,7 +39,8 @@ type Template struct {
 	number     int
 }
 
-// NewTemplate returns a template of the 20-line invoice, preceded by head spare bytes.
+// NewTemplate returns a template of the 20-line invoice. The head parameter gives the number of spare bytes to reserve
+// at the start of the buffer.
 func NewTemplate(head int) *Template {
 	t := &Template{text: append(make([]byte, head, head+len(twenty)), twenty...)}
 	t.references = [2]int{head + bytes.Index(twenty, []byte(reference)), head + bytes.LastIndex(twenty, []byte(reference))}
@@ -50,7 +51,8 @@ func NewTemplate(head int) *Template {
 // Size returns the length of the 20-line interchange in bytes.
 func Size() int { return len(twenty) }
 
-// Set returns the buffer, including the head, with interchange n in it. It is valid until the next call.
+// Set writes interchange n into the buffer and returns the buffer, including the spare bytes at its start. The result
+// is valid until the next call.
 func (t *Template) Set(n int64) []byte {
 	for _, at := range t.references {
 		digits(t.text[at:at+len(reference)], n)
@@ -59,7 +61,7 @@ func (t *Template) Set(n int64) []byte {
 	return t.text
 }
 
-// From sets the sender. The address must be as long as Sender.
+// From sets the sender. The address must have the same length as Sender.
 func (t *Template) From(address string) {
 	for rest := t.text; ; {
 		at := bytes.Index(rest, []byte(Sender))

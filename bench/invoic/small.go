@@ -6,8 +6,8 @@ import (
 	"io"
 )
 
-// Small appends message i of an interchange: an invoice of three to five lines, about 1.3 KB. Its number and amounts
-// derive from document.
+// Small appends message i of an interchange to b. The message is an invoice of three to five lines and is about 1.3 KB
+// long. The invoice number and amounts are derived from the document parameter.
 func Small(b []byte, i int, document int64) []byte { return invoice(b, i, document, 3+document%3) }
 
 // invoice appends message i with so many lines, of about 190 bytes each.
@@ -30,7 +30,8 @@ func invoice(b []byte, i int, document, lines int64) []byte {
 	return fmt.Appendf(b, "UNT+%d+%d'", 23+8*lines, i)
 }
 
-// Long returns interchange n, 0 ≤ n < 10⁹: one invoice with the given number of lines, about 190 bytes each.
+// Long returns interchange n (0 ≤ n < 10⁹), which contains one invoice with the given number of lines. Each line is
+// about 190 bytes long.
 func Long(n, lines int64) []byte {
 	b := fmt.Appendf(nil, "UNB+UNOC:3+%s:%s+%s:%s+261129:0915+REF%09d'", Sender, Qualifier, Recipient, Qualifier, n)
 	return fmt.Appendf(invoice(b, 1, n, lines), "UNZ+1+REF%09d'", n)
@@ -50,8 +51,8 @@ func gtin(item int64) string {
 // messagesAtMost is what UNZ 0036 can count.
 const messagesAtMost = 999_999
 
-// Write writes interchanges of small invoices until at least size bytes are written, and returns the counts. With from
-// = 1 the control references start at REF000000001.
+// Write writes interchanges of small invoices until at least size bytes have been written, and returns the number of
+// messages and interchanges. If from is 1, the control references start at REF000000001.
 func Write(to io.Writer, size int64, from int) (messages, interchanges int, err error) {
 	w := bufio.NewWriterSize(to, 1<<20)
 	written, block := int64(0), make([]byte, 0, 4<<10)
@@ -82,8 +83,8 @@ func Write(to io.Writer, size int64, from int) (messages, interchanges int, err 
 	return messages, interchanges, w.Flush()
 }
 
-// Many writes interchange n, 0 ≤ n < 10⁵, with up to 999,999 invoices of the given number of lines each. If lines
-// is 0, each has three to five.
+// Many writes interchange n (0 ≤ n < 10⁵), which contains up to 999,999 invoices. Each invoice has the given number of
+// lines, or three to five lines if lines is 0.
 func Many(to io.Writer, n, messages, lines int64) error {
 	w := bufio.NewWriterSize(to, 1<<20)
 	if _, err := fmt.Fprintf(w, "UNB+UNOC:3+%s:%s+%s:%s+261129:0915+MANY%05d'", Sender, Qualifier, Recipient, Qualifier, n); err != nil {

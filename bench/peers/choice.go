@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// Choice selects test combinations by name. The zero value selects all.
+// Choice selects test combinations by name. The zero value selects all combinations.
 type Choice struct{ run map[string]bool }
 
-// Chosen returns the choice of the names in lines, one per line.
+// Chosen returns a Choice that selects the given names, which are listed one per line.
 func Chosen(lines string) Choice {
 	c := Choice{map[string]bool{}}
 	for line := range strings.Lines(strings.TrimSpace(lines)) {
@@ -30,7 +30,7 @@ func (c Choice) Wants(name string) bool {
 	return true
 }
 
-// Missing returns the selected names that were never passed to Wants, usually misspelt or renamed ones.
+// Missing returns the selected names that were never passed to Wants. Such a name is usually misspelt or out of date.
 func (c Choice) Missing() []string {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(c.run)) {

@@ -18,7 +18,7 @@ type Peer struct {
 	Name, Version string
 	Syntaxes      string // "edifact x12"
 	Licence       string
-	Judges        bool // it validates message structure against its own tables
+	Judges        bool // the peer validates message structure against its own tables
 	command       func(dir string) []string
 }
 
@@ -53,7 +53,7 @@ func node(program string) func(string) []string {
 	}
 }
 
-// Reads reports whether p reads a syntax.
+// Reads reports whether p supports the given syntax.
 func (p *Peer) Reads(syntax string) bool { return strings.Contains(p.Syntaxes, syntax) }
 
 // Fetch downloads the peers into dir. Like Run, it must be called from the repository root.
@@ -69,11 +69,11 @@ func Fetch(ctx context.Context, dir string) error {
 // Answer is a peer's result for one file.
 type Answer struct {
 	Read     bool
-	Segments int    // if the file was read
-	Reason   string // if the file was rejected
+	Segments int    // number of segments, if the file was parsed
+	Reason   string // the reason, if the file was rejected
 }
 
-// Run parses files in one process of p. It returns the results by file and the CPU seconds used.
+// Run runs p once to parse all the given files. It returns the result for each file and the CPU time used, in seconds.
 func (p *Peer) Run(ctx context.Context, dir string, files ...string) (map[string]Answer, float64, error) {
 	lines, cpu, err := run(ctx, p.Name, append(p.command(dir), files...))
 	if err != nil {
@@ -95,7 +95,8 @@ func (p *Peer) Run(ctx context.Context, dir string, files ...string) (map[string
 	return answers, cpu, nil
 }
 
-// Lines runs another Python wrapper for the named peer, and returns its tab-separated output line for each file.
+// Lines runs the given Python wrapper program for the named peer and returns the program's tab-separated output line
+// for each file.
 func Lines(ctx context.Context, dir, peer, program string, files ...string) (map[string]string, error) {
 	lines, _, err := run(ctx, peer, append(python(program)(dir), files...))
 	return lines, err

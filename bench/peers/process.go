@@ -11,8 +11,8 @@ import (
 	"sync"
 )
 
-// Process is a running wrapper around a peer, with a line-based protocol. It exits when its input closes, so it never
-// outlives the caller.
+// Process is a running wrapper program that gives access to a peer through a line-based protocol. It exits when its
+// input closes, so it never outlives the caller.
 type Process struct {
 	name   string
 	cmd    *exec.Cmd
@@ -59,7 +59,7 @@ func (p *Process) Ask(line string) (string, error) {
 	return p.Line()
 }
 
-// Said returns the end of the process's standard error.
+// Said returns the most recent output that the process wrote to standard error.
 func (p *Process) Said() string { return p.stderr.String() }
 
 // Stop closes the input and waits for the process to exit.

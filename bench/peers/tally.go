@@ -25,7 +25,8 @@ func (t *Tally) Says(name string, err error) {
 	fmt.Fprintf(t.Out, "%-*s %s\n", t.Columns, name, word)
 }
 
-// End prints the totals, counting unknown selected names as failures. It prints nothing if no combination ran.
+// End prints the totals. A selected name that matches no combination counts as a failure. End prints nothing if no
+// combination ran.
 func (t *Tally) End() error {
 	missing := t.Choice.Missing()
 	if t.ok+t.failed+len(missing) == 0 {

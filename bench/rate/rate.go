@@ -1,5 +1,6 @@
-// Package rate measures how fast programs receive distinct, pre-generated messages. It reports edigw's rate as a share
-// of an upper bound, in which a message costs only its cryptography and the minimum database writes (package limit).
+// Package rate measures how fast programs receive distinct, pre-generated messages. It reports edigw's rate as a
+// fraction of an upper bound. The bound is the rate that would be reached if each message required only its
+// cryptographic operations and the minimum database writes (see package limit).
 //
 // Rounds are interleaved so that background load affects all receivers equally, and medians are reported. A negative
 // response aborts the run. A benchmark must call Main first.
@@ -23,7 +24,7 @@ import (
 type Receiver struct {
 	Name  string
 	URL   string
-	Fresh bool // it closes each connection after responding, without announcing it
+	Fresh bool // the program closes each connection after responding, without notifying the client
 	// CPU returns the CPU time used so far by the program and by its database.
 	CPU func() (program, database time.Duration, err error)
 }
@@ -32,14 +33,14 @@ type Receiver struct {
 type Load struct {
 	Name     string
 	Messages int // per round
-	Lines    int // per invoice, for the database limit
-	Invoices int // per message
-	// Make returns the unique message n. It is called concurrently.
+	Lines    int // lines per invoice, used to measure the database limit
+	Invoices int // invoices per message
+	// Make returns message n, which differs from all other messages. It is called concurrently.
 	Make func(n int) (Message, error)
 	// Crypto performs only the cryptography of one message. It is called concurrently.
 	Crypto func() error
-	// Bar is the share of the upper bound that the first receiver must reach, and Times the multiple of the second
-	// receiver's rate. Zero disables the check.
+	// Bar is the fraction of the upper bound that the first receiver must reach. Times is the minimum ratio of the
+	// first receiver's rate to the second receiver's rate. A zero value disables the corresponding check.
 	Bar, Times float64
 }
 
@@ -48,11 +49,11 @@ const Clients = 8
 
 // Bench describes a benchmark run.
 type Bench struct {
-	Receivers  []Receiver // the first is edigw
+	Receivers  []Receiver // the first receiver is edigw
 	Limit      limit.Program
 	Checkpoint func(context.Context) error // of edigw's database
 	Rounds     int
-	Warm       int // warm-up rounds of the first load
+	Warm       int // number of warm-up rounds, which use the first load
 	Out        io.Writer
 }
 

@@ -21,8 +21,8 @@ type Keyed struct {
 	env     []string
 }
 
-// OpenKeyed opens a site with the partners given in YAML, builds the binary and writes a master key into folder. env
-// holds extra name=value variables for the binary.
+// OpenKeyed opens a site with the partners given in YAML, builds the binary and writes a master key into folder. The
+// env parameter holds additional environment variables for the binary, in the form name=value.
 func OpenKeyed(ctx context.Context, partners, folder string, env ...string) (_ *Keyed, err error) {
 	k := &Keyed{}
 	if k.Site, err = OpenWith(ctx, Options{Partners: partners}); err != nil {

@@ -37,7 +37,7 @@ var settings = map[string]string{
 	"shared_buffers": "1GB", "max_wal_size": "8GB", "wal_compression": "lz4", "max_connections": "200",
 }
 
-// Site is a database with partners in a temporary directory.
+// Site is a database that is stored in a temporary directory and has partners configured.
 type Site struct {
 	Dir  string
 	Pool *pgxpool.Pool
@@ -114,7 +114,8 @@ func (s *Site) StartServer(ctx context.Context) error {
 // ServerExited returns a channel that is closed when PostgreSQL exits.
 func (s *Site) ServerExited() <-chan struct{} { return s.pg.Load().Exited() }
 
-// Connect applies organisations and partners. A running gateway picks them up shortly afterwards.
+// Connect creates or updates the organisations and partners defined in the given YAML. A running gateway picks them up
+// shortly afterwards.
 func (s *Site) Connect(ctx context.Context, yaml string) error {
 	specs, err := partners.Reader{}.Read("", []byte(yaml))
 	if err != nil {
@@ -163,8 +164,8 @@ func (s *Site) Database(ctx context.Context, name string) (string, error) {
 // received are the tables that deliveries fill.
 const received = `inbox, variant, document_key, drift_alert, drift_copy, payload, evidence, job, message_state, acknowledgement, delivery, outbox, document, document_line, document_package`
 
-// Empty truncates the received data and checkpoints, so that every measurement starts from the same state. It retries
-// after a deadlock with a gateway that is still journalling duplicates.
+// Empty deletes all received data and forces a checkpoint, so that every measurement starts from the same state. It
+// retries after a deadlock with a gateway that is still journalling duplicates.
 func (s *Site) Empty(ctx context.Context) error {
 	var err error
 	for range 5 {
