@@ -26,7 +26,7 @@ type Job struct {
 	Since    time.Time
 }
 
-// QueueJobs creates jobs that are due immediately. Their keys must be locked or claimed.
+// QueueJobs creates jobs that are due immediately. The caller must have locked or claimed their keys.
 func QueueJobs(b *pgx.Batch, jobs []Job) {
 	n := len(jobs)
 	if n == 0 {
@@ -42,8 +42,8 @@ func QueueJobs(b *pgx.Batch, jobs []Job) {
 		from unnest($1::text[], $2::text[], $3::bytea[]) as j (partner_id, message_id, payload_sha256)`, partner, message, sha)
 }
 
-// QueueJobLock locks a job and calls found with it, if it exists. The key must be locked first. Take skips locked
-// rows, so at worst the statement waits for a lease renewal to finish.
+// QueueJobLock locks a job and, if the job exists, passes it to found. The caller must lock the job's key first.
+// Because Jobs.Take skips locked rows, this statement waits at most for a lease renewal to finish.
 func QueueJobLock(b *pgx.Batch, r Ref, sha [32]byte, found func(*Job)) {
 	b.Queue(`
 		select `+jobColumns+` from job j
@@ -63,7 +63,8 @@ func QueueJobEnd(b *pgx.Batch, r Ref, sha [32]byte) {
 	b.Queue(`delete from job where partner_id = $1 and message_id = $2 and payload_sha256 = $3`, r.Partner, r.ID, sha[:])
 }
 
-// QueueJobFailed counts a failed run of a locked job and reschedules it. passing is the new value of Job.Passing.
+// QueueJobFailed increments the failure count of a locked job and reschedules the job. The passing argument is the new
+// value of Job.Passing.
 func QueueJobFailed(b *pgx.Batch, r Ref, sha [32]byte, after time.Duration, failure string, passing int) {
 	b.Queue(`
 		update job set due_at = now() + $4, lease_id = null, failures = failures + 1, failure = left($5, 1000), passing = least($6::int, 32767)
@@ -90,7 +91,8 @@ type Jobs struct {
 	Pool *pgxpool.Pool
 }
 
-// Due returns the partners that have a job due, in order. It costs one index probe per partner with jobs.
+// Due returns the IDs of the partners that have a job due, in sorted order. It performs one index lookup for each
+// partner that has jobs.
 func (s Jobs) Due(ctx context.Context) ([]string, error) {
 	rows, err := s.Pool.Query(ctx, `
 		with recursive first (partner_id, due_at) as (
@@ -110,7 +112,7 @@ func (s Jobs) Due(ctx context.Context) ([]string, error) {
 	return list, nil
 }
 
-// Take leases the partner's most overdue job for the duration term. It returns nil if no job is due.
+// Take leases the partner's most overdue job for the given term. It returns nil if no job is due.
 func (s Jobs) Take(ctx context.Context, partner string, lease uuid.UUID, term time.Duration) (*Job, error) {
 	rows, err := s.Pool.Query(ctx, `
 		with due as materialized ( -- once, whatever the plan: a subquery may be run again for each row
@@ -135,8 +137,8 @@ func (s Jobs) Take(ctx context.Context, partner string, lease uuid.UUID, term ti
 	return j, nil
 }
 
-// Renew extends j's lease so that it expires after term, counted from now, and reports whether the caller still holds
-// the lease. A job whose row is locked is being completed, so its lease needs no extension.
+// Renew extends j's lease to the current time plus term, and reports whether the caller still holds the lease. A job
+// whose row is locked is being completed, so its lease needs no extension.
 func (s Jobs) Renew(ctx context.Context, j *Job, term time.Duration) (kept bool, err error) {
 	var b pgx.Batch
 	b.Queue(`
@@ -177,7 +179,7 @@ func (s Jobs) Return(ctx context.Context, j *Job) error {
 	return nil
 }
 
-// Drop deletes a job whose payload has no pending message. It reports whether the job still existed and was held under
+// Drop deletes a job whose payload has no pending messages. It reports whether the job still existed and was held under
 // j's lease.
 func (s Jobs) Drop(ctx context.Context, j *Job) (bool, error) {
 	tag, err := s.Pool.Exec(ctx, `delete from job where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and lease_id = $4`,
@@ -188,7 +190,7 @@ func (s Jobs) Drop(ctx context.Context, j *Job) (bool, error) {
 	return tag.RowsAffected() > 0, nil
 }
 
-// Of returns the jobs under the given keys of a partner.
+// Of returns a partner's jobs for the given keys.
 func (s Jobs) Of(ctx context.Context, partner string, messageIDs []string) ([]*Job, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select `+jobColumns+` from job j

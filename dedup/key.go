@@ -27,8 +27,8 @@ type Shape struct {
 //	isa:[test:]<ISA05>:<ISA06>:<ISA07>:<ISA08>:<ISA13>
 //
 // A backslash escapes separators inside values. If s.IncludeApplication is set, UNB 0026 is appended. If
-// s.ControlReference is unique_per_day, the date is appended last, as CCYYMMDD. If it is unreliable, the whole key is
-// instead the DigestKey of the interchange's bytes.
+// s.ControlReference is "unique_per_day", the date is appended last, as CCYYMMDD. If s.ControlReference is
+// "unreliable", the whole key is instead the DigestKey of the interchange's bytes.
 func InterchangeKey(ic *edi.Interchange, s Shape) string {
 	if s.ControlReference == "unreliable" {
 		return DigestKey(ic.PayloadSHA256)
@@ -103,9 +103,9 @@ func bounded(k string) string {
 	return DigestKey(sha256.Sum256([]byte(k)))
 }
 
-// PartsDigest returns the digest of a delivery. For a single part without labels, the result is the part's own
-// SHA-256. Otherwise it is computed over the length-prefixed part digests and labels (for AS4: Service, Action, From
-// and To), in order.
+// PartsDigest returns the digest of a delivery. For a single part without labels, the result is the part's own SHA-256.
+// Otherwise the result is computed over the length-prefixed part digests and labels (for AS4: Service, Action, From and
+// To), in order.
 func PartsDigest(parts [][32]byte, labels ...string) [32]byte {
 	if len(parts) == 1 && len(labels) == 0 {
 		return parts[0]
@@ -126,7 +126,7 @@ func PartsDigest(parts [][32]byte, labels ...string) [32]byte {
 	return [32]byte(h.Sum(nil))
 }
 
-// SenderOf returns the sender ID in an interchange key, still escaped. It returns "" for any other key.
+// SenderOf returns the sender ID from an interchange key, without unescaping it. It returns "" for any other key.
 func SenderOf(key string) string {
 	var fields []string
 	start := 0

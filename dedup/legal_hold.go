@@ -24,9 +24,9 @@ type LegalHold struct {
 var ErrNoSuchKey = errors.New("message not found")
 
 // HoldTx places a legal hold on a key. It returns false, and changes nothing, if the key is already under legal hold.
-// If the key does not exist, HoldTx calls the function left to find out whether any of the key's data remains; if none
-// does, the error wraps ErrNoSuchKey. Locking the key prevents it from being purged concurrently, and package purge
-// protects the dependent data.
+// If the key does not exist, HoldTx calls the callback, left, to find out whether any of the key's data remains; if
+// none does, the error wraps ErrNoSuchKey. Locking the key prevents it from being purged concurrently, and package
+// purge protects the dependent data.
 func HoldTx(ctx context.Context, tx pgx.Tx, h LegalHold, left func(context.Context, pgx.Tx) (bool, error)) (bool, error) {
 	there, err := LockKey(ctx, tx, Ref{h.Partner, h.MessageID})
 	if err == nil && !there {
@@ -56,8 +56,8 @@ func ReleaseTx(ctx context.Context, tx pgx.Tx, r Ref) (bool, error) {
 	return tag.RowsAffected() == 1, nil
 }
 
-// LegalHolds lists legal holds in key order, starting after the given key. An empty partner lists those of all
-// partners.
+// LegalHolds lists legal holds in key order, starting after the given key. If partner is empty, it lists the holds of
+// all partners.
 func (s Inbox) LegalHolds(ctx context.Context, partner string, after Ref, limit int) ([]LegalHold, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select partner_id, message_id, reason, held_by, held_at from legal_hold
@@ -90,7 +90,7 @@ func MarkHolds(ctx context.Context, q months.Querier) (m HoldsMark, err error) {
 	return m, nil
 }
 
-// Errors returned when a legal hold is placed twice, or is released but does not exist.
+// Errors returned when a legal hold is placed twice, or when the hold to be released does not exist.
 var (
 	ErrHeldAlready = errors.New("the message is already under legal hold")
 	ErrNotHeld     = errors.New("the message is not under legal hold")

@@ -40,8 +40,9 @@ func (v *Variant) fromRow(b []byte) (err error) {
 	return err
 }
 
-// QueueMessages reads the records in message_state for the variants that were loaded without them, and reports whether
-// there are any such variants. The Messages field of these variants is not valid until the batch has run.
+// QueueMessages queues a query that reads the message_state records of the variants that were loaded without those
+// records. It reports whether there are any such variants. The Messages field of these variants is not valid until the
+// batch has run.
 func QueueMessages(b *pgx.Batch, keys map[Ref]*Key) (queued bool) {
 	for _, k := range keys {
 		for _, v := range k.Variants {
@@ -72,8 +73,8 @@ func QueueMessages(b *pgx.Batch, keys map[Ref]*Key) (queued bool) {
 	return queued
 }
 
-// WriteMessages writes the records in message_state for new and changed variants, one chunk at a time. The keys must
-// be locked or claimed in tx.
+// WriteMessages writes the message_state records of new and changed variants, one chunk at a time. The keys must be
+// locked or claimed in tx.
 func WriteMessages(ctx context.Context, tx Execer, keys map[Ref]*Key) error {
 	for _, k := range keys {
 		for _, v := range k.Variants {

@@ -15,8 +15,8 @@ type HeldPayload struct {
 	ID      uuid.UUID
 }
 
-// Released returns payloads in the held partition whose key no longer has a hold, ordered by partner and ID and
-// starting after the given payload. Another key may still need such a payload, so lock the keys and check with
+// Released returns payloads in the held partition whose keys no longer have a hold. The results are ordered by partner
+// and ID, and start after the given payload. Another key may still need such a payload, so lock the keys and check with
 // QueueHeldBy.
 func (s Inbox) Released(ctx context.Context, after HeldPayload, limit int) ([]HeldPayload, error) {
 	// Each branch has its own limit, because all payloads of a partner under legal hold are in the index.

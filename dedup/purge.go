@@ -22,13 +22,13 @@ type Due struct {
 	LastAt  time.Time
 	PurgeOn time.Time
 	Hold    int16 // the hold bits
-	Legal   bool  // it is under legal hold
-	Alert   bool  // it has an undecided alert that the hold bits do not show
+	Legal   bool  // the key is under legal hold
+	Alert   bool  // the key has an undecided alert that is not reflected in Hold
 	Carried []Last
-	Lost    bool // an interchange that it carried has been purged
+	Lost    bool // an interchange delivered under this transport key has been purged
 }
 
-// Last is the time of the last delivery of an interchange that a transport key carried.
+// Last records when an interchange associated with a transport key was last delivered.
 type Last struct {
 	Partner string
 	At      time.Time
@@ -77,9 +77,9 @@ func collectDue(rows pgx.Rows, err error, what string) ([]Due, error) {
 }
 
 // TakeDue locks and returns keys that are due for purging and have no hold, except those of the given partners. It
-// skips locked rows, so its lock order does not matter. The keys are read in a second statement, which sees any holds
-// and alerts that were committed during the first. The argument today must be the same date that the caller uses to
-// decide whether to delete a key; otherwise the same keys are returned forever.
+// skips locked rows, so the order in which it acquires locks does not matter. The keys are read in a second statement,
+// which sees any holds and alerts that were committed during the first. The value of today must be the same date that
+// the caller uses to decide whether to delete a key; otherwise the same keys are returned forever.
 func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, `
 		select i.partner_id, i.message_id
@@ -111,8 +111,8 @@ func locked(ctx context.Context, tx pgx.Tx, rows pgx.Rows, err error) ([]Due, er
 	return collectDue(rows, err, "read keys due for purging")
 }
 
-// PagesDue passes all due keys, with or without holds, to the function each, one page at a time. All pages come from
-// one snapshot.
+// PagesDue passes all keys that are due for purging, with or without holds, to the callback, one page at a time. All
+// pages come from one snapshot.
 func PagesDue(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, `select `+dueColumns+` from inbox i where i.purge_on < $1::date - 1`, []any{today}, page, scanKey, each)
 }
@@ -124,7 +124,7 @@ func PagesOf(ctx context.Context, tx pgx.Tx, partner string, page int, each func
 
 func scanKey(row pgx.CollectableRow) (d Due, err error) { return d, d.scan(row) }
 
-// PageOf locks and returns a partner's keys after the given one, in order, so that their purge dates can be
+// PageOf locks and returns a partner's keys in order, starting after the given key, so that their purge dates can be
 // recomputed. It skips locked rows.
 func PageOf(ctx context.Context, tx pgx.Tx, partner, after string, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, `
@@ -159,7 +159,7 @@ var dependents = []struct{ kind, table string }{
 	{"alerts", "drift_alert"},
 }
 
-// CountKeys returns what DeleteKeys would delete, by partner and kind.
+// CountKeys returns the number of rows and bytes that DeleteKeys would delete, by partner and kind.
 func CountKeys(ctx context.Context, q months.Querier, refs []Ref) (map[string]map[string]months.Has, error) {
 	has := map[string]map[string]months.Has{}
 	partners, ids := split(refs)
@@ -176,7 +176,8 @@ func CountKeys(ctx context.Context, q months.Querier, refs []Ref) (map[string]ma
 	return has, nil
 }
 
-// DeleteKeys deletes locked keys and their dependent rows, and returns the amounts by partner and kind.
+// DeleteKeys deletes locked keys and their dependent rows, and returns the number of rows and bytes deleted, by partner
+// and kind.
 func DeleteKeys(ctx context.Context, tx pgx.Tx, refs []Ref) (map[string]map[string]months.Has, error) {
 	has := map[string]map[string]months.Has{}
 	partners, ids := split(refs)
@@ -259,8 +260,8 @@ func (g *DueGuard) scan(row interface{ Scan(...any) error }) error {
 // Key32 returns the bytes of the document key. The slice shares memory with g.
 func (g *DueGuard) Key32() []byte { return g.GuardRef.Key[:] }
 
-// TakeGuards locks and returns due document keys, skipping locked rows. Like TakeDue, it reads them in a second
-// statement.
+// TakeGuards locks and returns document keys that are due for purging, skipping locked rows. Like TakeDue, it reads
+// them in a second statement.
 func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]DueGuard, error) {
 	rows, err := tx.Query(ctx, `
 		select g.partner_id, g.document_key from document_key g
@@ -296,8 +297,8 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 	return list, nil
 }
 
-// PagesOfGuards passes all due document keys to the function each, one page at a time. All pages come from one
-// snapshot.
+// PagesOfGuards passes all document keys that are due for purging to the callback, one page at a time. All pages come
+// from one snapshot.
 func PagesOfGuards(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]DueGuard) error) error {
 	return months.Pages(ctx, tx, `select `+guardColumns+` from document_key g`+guardKey+` where g.purge_on < $1::date`, []any{today}, page, func(row pgx.CollectableRow) (g DueGuard, err error) { return g, g.scan(row) }, each)
 }
@@ -343,7 +344,7 @@ func ForgetCopies(ctx context.Context, q months.Querier, limit int) (map[string]
 	return has, add(has, "drift_copies", rows, err)
 }
 
-// CountCopies returns what ForgetCopies would delete without a limit.
+// CountCopies counts the rows that ForgetCopies would delete if it had no limit.
 func CountCopies(ctx context.Context, q months.Querier) (map[string]map[string]months.Has, error) {
 	has := map[string]map[string]months.Has{}
 	rows, err := q.Query(ctx, `
@@ -374,14 +375,14 @@ func HeldFor(hold int16) string {
 	return strings.Join(words, "+")
 }
 
-// HeldRows counts a partner's due keys that have the same hold bits.
+// HeldRows is the number of a partner's keys that are due for purging and have a given combination of hold bits.
 type HeldRows struct {
 	Partner string
 	Hold    int16
 	Rows    int64
 }
 
-// HeldDue counts the keys that are due but have a hold.
+// HeldDue counts the keys that are due for purging but have a hold.
 func HeldDue(ctx context.Context, q months.Querier, today time.Time) ([]HeldRows, error) {
 	rows, err := q.Query(ctx, `
 		select partner_id, hold, count(*) from inbox
@@ -398,7 +399,8 @@ func HeldDue(ctx context.Context, q months.Querier, today time.Time) ([]HeldRows
 	return list, nil
 }
 
-// OldestDue returns the earliest purge date among due keys without a hold, or nil.
+// OldestDue returns the earliest purge date among the keys that are due for purging and have no hold. It returns nil if
+// there are no such keys.
 func OldestDue(ctx context.Context, q months.Querier) (day *time.Time, err error) {
 	if err := q.QueryRow(ctx, `
 		select min(purge_on) from inbox where hold = 0 and purge_on < `+dueDay).Scan(&day); err != nil {
@@ -410,10 +412,10 @@ func OldestDue(ctx context.Context, q months.Querier) (day *time.Time, err error
 // Kept is the reason why a key's dependent data must be kept.
 type Kept struct {
 	Hold  int16
-	Legal bool // it is under legal hold
+	Legal bool // the key is under legal hold
 }
 
-// KeptOf returns those of refs that have a hold bit or a legal hold.
+// KeptOf returns the keys in refs that have a hold bit or a legal hold.
 func KeptOf(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]Kept, error) {
 	partners, ids := split(refs)
 	rows, err := q.Query(ctx, `
@@ -438,7 +440,7 @@ func KeptOf(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]Kept, er
 	return kept, nil
 }
 
-// Known returns those of refs that exist as a key or as a legal hold.
+// Known returns the elements of refs for which a key or a legal hold exists.
 func Known(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]bool, error) {
 	partners, ids := split(refs)
 	rows, err := q.Query(ctx, `
@@ -510,8 +512,8 @@ func LegallyHeld(ctx context.Context, q months.Querier, partner string) ([]strin
 	return nil, fmt.Errorf("list legal holds for partner %s: %w", partner, err)
 }
 
-// PointedAt reports which of the given payloads of a partner are in the held partition according to a key. Such a
-// payload is released together with its key.
+// PointedAt reports which of the given payloads are recorded by one of the partner's keys as being in the held
+// partition. Such a payload is released when that key is released.
 func PointedAt(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	rows, err := q.Query(ctx, `
 		select payload_id from inbox where partner_id = $1 and payload_id = any($2) and payload_month = '9999-01-01'

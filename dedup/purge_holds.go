@@ -15,8 +15,8 @@ import (
 type Placed struct {
 	Ref
 	Hold     int16
-	Legal    bool // it is under legal hold
-	Gone     bool // the key itself has been purged; the legal hold covers what remains
+	Legal    bool // the key is under legal hold
+	Gone     bool // the key itself has been purged; the legal hold covers its remaining data
 	Payloads []uuid.UUID
 	Acks     []uuid.UUID
 }
@@ -38,9 +38,9 @@ const misplacedPayloads = `
 	from variant v join inbox i on i.partner_id = v.partner_id and i.message_id = v.message_id
 	where v.payload_month <> '9999-01-01' and v.partner_id = any($2) and v.payload_month <> $1 and i.hold <> 0`
 
-// HeldIn returns keys that have a hold, starting after the given key. Each key comes with those of its payloads that
-// may be in the partition of month. The payloads of the partners listed in moved may not be in the partition that
-// their keys record, so for these partners HeldIn returns every payload outside the held partition.
+// HeldIn returns keys that have a hold, starting after the given key. For each key, it lists the payloads that may be
+// in the partition for the given month. The moved argument lists partners whose payloads might not be in the partition
+// recorded in their keys; for these partners, HeldIn returns every payload outside the held partition.
 func HeldIn(ctx context.Context, q months.Querier, month time.Time, moved []string, after Ref, limit int) ([]Placed, error) {
 	rows, err := q.Query(ctx, `
 		select e.partner_id, e.message_id, i.hold,
@@ -103,8 +103,8 @@ func HeldElsewhere(ctx context.Context, q months.Querier, month time.Time, moved
 	return held, nil
 }
 
-// LockPlaced locks the keys in order and returns those it locked. Unless wait is set, it skips keys that are already
-// locked.
+// LockPlaced locks the keys in order and returns the keys that it was able to lock. Unless wait is set, it skips keys
+// that are already locked.
 func LockPlaced(ctx context.Context, tx pgx.Tx, list []Placed, wait bool) (map[Ref]bool, error) {
 	how := "skip locked"
 	if wait {
@@ -152,8 +152,8 @@ func Keeps(ctx context.Context, tx pgx.Tx, partner string, keys []string, payloa
 	return nil
 }
 
-// HeldOf returns those of a partner's payload and acknowledgement IDs that must be kept: payloads outside the held
-// partition whose key has a hold, and anything that belongs to a key under legal hold.
+// HeldOf reports which of the given payloads and acknowledgements must be kept. A payload outside the held partition
+// must be kept if its key has a hold. Anything that belongs to a key under legal hold must also be kept.
 func HeldOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	rows, err := q.Query(ctx, `
 		select payload_id from inbox where partner_id = $1 and hold <> 0 and payload_month <> '9999-01-01' and payload_id = any($2)

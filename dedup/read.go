@@ -26,7 +26,7 @@ func (s Inbox) Get(ctx context.Context, r Ref) (*Key, error) {
 	return keys[r], nil
 }
 
-// GetAll returns those of the keys that exist.
+// GetAll returns the keys identified by refs, omitting any that do not exist.
 func (s Inbox) GetAll(ctx context.Context, refs []Ref) (map[Ref]*Key, error) {
 	if len(refs) == 0 {
 		return nil, nil
@@ -62,8 +62,9 @@ func (s Inbox) found(ctx context.Context, sql string, args ...any) (map[Ref]*Key
 	return keys, readAll(ctx, s.Pool, b, keys)
 }
 
-// Completed returns the refs that exist as keys. For each ref, it also returns longer keys that consist of the ref and
-// the optional fields of a Shape. The argument most limits the number of longer keys for each ref.
+// Completed returns the stored keys that match refs. A key matches if it equals a ref, or consists of a ref followed by
+// the optional fields of a Shape. The last argument limits the number of these longer keys that are returned for each
+// ref.
 func (s Inbox) Completed(ctx context.Context, refs []Ref, most int) ([]Ref, error) {
 	partners, ids := split(refs)
 	// Most refs do not exist in any form, which one probe shows.
@@ -82,7 +83,7 @@ func (s Inbox) Completed(ctx context.Context, refs []Ref, most int) ([]Ref, erro
 	return known, nil
 }
 
-// Several returns those of the keys that exist, with the variants that LoadFor would read.
+// Several is like GetAll, but includes only the variants that LoadFor would read.
 func (s Inbox) Several(ctx context.Context, refs []Ref, asked []Asked) (map[Ref]*Key, error) {
 	keys, err := LoadFor(ctx, s.Pool, refs, asked)
 	if err != nil {

@@ -12,8 +12,8 @@ const variantColumns = `v.partner_id, v.message_id,
 			v.payload_sha256, v.content_sha256, v.content_version, v.state, v.variant_epoch, v.via, v.answer, v.messages,
 			v.delivery_id, v.payload_id, v.payload_month, v.payload_offset, v.payload_length, v.ack_id, v.ack_month, v.alert_id`
 
-// QueueRead reads those refs that exist, with all their variants, and stores them in keys. Call QueueMessages
-// afterwards to read the message records of large variants.
+// QueueRead reads the keys identified by refs, with all their variants, into the keys map. Keys that do not exist are
+// omitted. Call QueueMessages afterwards to read the message records of large variants.
 func QueueRead(b *pgx.Batch, refs []Ref, keys map[Ref]*Key) {
 	partners, ids := split(refs)
 	queueKeys(b, partners, ids, keys, false)
@@ -77,8 +77,8 @@ func QueueReadFor(b *pgx.Batch, refs []Ref, asked []Asked, keys map[Ref]*Key) {
 // replans a join with an array every time, which costs more than executing it.
 const fewKeys = 8
 
-// QueueKeys reads those refs that exist, with only the first variant of each key. That is enough to recognise a new
-// key, or a duplicate of the first variant.
+// QueueKeys is like QueueRead, but reads only the first variant of each key. That is enough to recognise a new key, or
+// a duplicate of the first variant.
 func QueueKeys(b *pgx.Batch, refs []Ref, keys map[Ref]*Key) {
 	if len(refs) > fewKeys {
 		partners, ids := split(refs)

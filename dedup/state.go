@@ -8,18 +8,18 @@ import (
 // State is the state of a variant; see docs/reference/outcomes.md.
 type State int16
 
-// The states of a variant. A variant of a transport key is Accepted (it was evaluated, whatever the result),
-// Quarantined (an open transport drift) or Refused (a rejected transport drift).
+// The states of a variant. A variant of a transport key is Accepted if it was evaluated (whatever the result),
+// Quarantined if it has an open transport drift, or Refused if that drift was rejected.
 const (
 	Received    State = iota + 1 // a message is pending
-	Accepted                     // every message was posted, absorbed or held
-	Partly                       // some messages were posted, absorbed or held; others are rejected or dead
-	Rejected                     // no message was posted, absorbed or held, and none is dead
-	Dead                         // no message was posted, absorbed or held, and at least one is dead
+	Accepted                     // every message was posted, held or treated as a duplicate
+	Partly                       // some messages are rejected or dead; the rest were posted, held or treated as duplicates
+	Rejected                     // no message was posted, held or treated as a duplicate, and none is dead
+	Dead                         // no message was posted, held or treated as a duplicate, and at least one is dead
 	Quarantined                  // drift that awaits a decision
 	Refused                      // drift that an operator rejected
 	Superseded                   // replaced by an operator's decision
-	Imported                     // imported from a former gateway without a digest
+	Imported                     // imported, without a digest, from a previous gateway
 )
 
 var stateNames = [...]string{"", "received", "accepted", "partly", "rejected", "dead", "quarantined", "refused", "superseded", "imported"}
@@ -41,7 +41,7 @@ const (
 	Absorbed                    // the same message or document was already posted
 	Held                        // its document awaits review
 	RefusedMsg                  // rejected as invalid
-	DeadMsg                     // the handler failed on it
+	DeadMsg                     // the handler failed to process the message
 	Pending                     // its processing is deferred
 	Discarded                   // discarded by an operator; never evaluated again
 	HeldClosed                  // it was held, and an operator decided not to post it
@@ -59,7 +59,7 @@ func (f Fate) String() string {
 	return fmt.Sprintf("fate %d", uint8(f))
 }
 
-// Effective reports whether the message was posted, absorbed or held.
+// Effective reports whether the message was posted, held or treated as a duplicate.
 func (f Fate) Effective() bool {
 	return f == Posted || f == Absorbed || f == Held || f == HeldClosed
 }
@@ -75,22 +75,21 @@ type Revision struct {
 	Partner, Rules int32
 }
 
-// Before reports whether the partner configuration or the rules version of r is older than the corresponding field of
-// now.
+// Before reports whether r has an older partner configuration or an older rules version than the given revision.
 func (r Revision) Before(now Revision) bool { return r.Partner < now.Partner || r.Rules < now.Rules }
 
 // MessageState is the record of one message in a variant. Records are in interchange order.
 type MessageState struct {
 	SHA256   [32]byte
 	Fate     Fate
-	Attempts uint8 // failed runs of its handler
+	Attempts uint8 // number of times that the message's handler has failed
 	Revision Revision
 }
 
 const messageRecord = 44
 
-// PackMessages encodes the messages column. Each record has the 32-byte digest, the status, the attempts, two spare
-// bytes, and the revision as two big-endian 32-bit integers.
+// PackMessages encodes the messages column. Each record consists of the 32-byte digest, the status, the attempt count,
+// two spare bytes, and the revision as two big-endian 32-bit integers.
 func PackMessages(ms []MessageState) []byte {
 	b := make([]byte, len(ms)*messageRecord)
 	for i := range ms {
@@ -119,8 +118,8 @@ func UnpackMessages(b []byte) ([]MessageState, error) {
 	return ms, nil
 }
 
-// StateOf derives a variant's state from its messages. If there are no messages, it returns the argument empty,
-// because only the caller knows whether a variant without messages is valid.
+// StateOf derives a variant's state from its messages. If there are no messages, it returns the state given as the
+// second argument, because only the caller knows whether a variant without messages is valid.
 func StateOf(ms []MessageState, empty State) State {
 	var effect, refused, dead, pending int
 	for i := range ms {

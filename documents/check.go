@@ -83,8 +83,8 @@ func Findings(errs []*edi.Error) []Finding {
 }
 
 // Judge applies a partner's policy, which maps finding codes to actions, to the findings of a document. It returns the
-// document and the findings to report. The returned document is nil if a finding causes it to be rejected. An empty
-// policy changes nothing.
+// document and the findings to report. If a finding causes the document to be rejected, the returned document is nil.
+// An empty policy changes nothing.
 func Judge(policy map[string]string, syntax string, d *Document, errs []*edi.Error) (*Document, []*edi.Error) {
 	if len(policy) == 0 || len(errs) == 0 {
 		return d, errs

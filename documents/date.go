@@ -8,7 +8,7 @@ import (
 // Date is a date, time or period as a partner sent it. Times are in the sender's local time and are not converted.
 type Date struct {
 	Role      string `json:"role,omitempty"`      // issue, delivery, due and so on; empty if the qualifier has no role
-	Qualifier string `json:"qualifier,omitempty"` // 2005 as sent
+	Qualifier string `json:"qualifier,omitempty"` // element 2005 as sent
 	Value     string `json:"value,omitempty"`     // ISO 8601: 2026-11-27, 2026-11-27T14:30:00, 2026-11, 2026-W48, 14:30 or P30D
 	End       string `json:"end,omitempty"`       // the end of a period
 	Zone      string `json:"zone,omitempty"`      // the sender's time zone, if stated, such as +0100 or CET
@@ -30,7 +30,7 @@ func (d Date) keyDay() string {
 	case "", "101", "102", "201", "203", "204", "303", "304", "713", "718":
 		return d.Day()
 	case "202":
-		if read, ok := parseInstant(strings.Trim(d.Raw, " ")); ok { // as it was taken for 203
+		if read, ok := parseInstant(strings.Trim(d.Raw, " ")); ok { // earlier releases parsed format 202 as 203
 			return read[:len(time.DateOnly)]
 		}
 		return d.Day()

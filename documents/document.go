@@ -13,15 +13,15 @@ const (
 	ClassGeneric  = "generic"  // stored without a mapping
 )
 
-// Document is one business document. Its fields are database columns, except for Detail, which holds the rest. A
-// mapper fills everything but ID, which the caller sets to a UUIDv7 before calling Queue.
+// Document is one business document. Its fields are database columns, except for Detail, which holds the remaining
+// data. A mapper fills everything but ID, which the caller sets to a UUIDv7 before calling Queue.
 type Document struct {
 	ID             uuid.UUID  `json:"document_id"`
 	Class          string     `json:"class"`
 	TypeCode       string     `json:"type_code"`               // BT-3, UNTDID 1001: 380 invoice, 381 credit note, 351 despatch advice
 	Number         string     `json:"number"`                  // BT-1, an..35
 	IssueDate      string     `json:"issue_date,omitempty"`    // BT-2, CCYY-MM-DD
-	Function       string     `json:"function_code,omitempty"` // 1225 as sent; see Revision
+	Function       string     `json:"function_code,omitempty"` // message function code (1225) as sent; see Revision
 	Test           bool       `json:"test"`
 	MessageType    string     `json:"message_type"`    // INVOIC D.96A EAN008
 	Issuer         Identifier `json:"issuer,omitzero"` // the party that assigned the number
@@ -81,20 +81,20 @@ type Detail struct {
 	Measures      []Measure         `json:"measures,omitempty"`
 	Locations     []NamedLocation   `json:"locations,omitempty"`      // LOC: ports and other places
 	DeliveryTerms []DeliveryTerms   `json:"delivery_terms,omitempty"` // TOD or FOB: who bears the cost and risk of transport
-	Transport     []Transport       `json:"transport,omitempty"`      // the transport of an invoice; a despatch advice has it in despatch
+	Transport     []Transport       `json:"transport,omitempty"`      // transport details of an invoice; for a despatch advice, see Despatch
 	Equipment     []Equipment       `json:"equipment,omitempty"`      // EQD or TD3: containers, trailers and similar equipment
 	Counts        []Quantity        `json:"counts,omitempty"`         // control totals: CNT
 	Invoice       *Invoice          `json:"invoice,omitempty"`
 	Despatch      *Despatch         `json:"despatch,omitempty"`
 	Findings      []Finding         `json:"findings,omitempty"` // the notes and warnings that the receipt reported
-	Other         []json.RawMessage `json:"other,omitempty"`    // segments without a field; see appendSegment
+	Other         []json.RawMessage `json:"other,omitempty"`    // segments that are not mapped to a field; see appendSegment
 }
 
 // Identifier is a value with its identification scheme.
 type Identifier struct {
 	Value    string `json:"value,omitempty"`
 	Scheme   string `json:"scheme,omitempty"`   // ISO 6523 where known (0088 GLN, 0060 DUNS), else the code as sent
-	Raw      string `json:"raw,omitempty"`      // the scheme as sent, where it differs
+	Raw      string `json:"raw,omitempty"`      // the scheme as sent, if it differs from Scheme
 	Function string `json:"function,omitempty"` // UNTDID 4347 of a related, substituting or substituted item
 }
 
@@ -123,7 +123,7 @@ type Party struct {
 	Accounts   []Account   `json:"accounts,omitempty"`
 }
 
-// Contact is CTA with its COM.
+// Contact is a CTA segment with its COM segments.
 type Contact struct {
 	Function string       `json:"function,omitempty"` // 3139
 	ID       string       `json:"id,omitempty"`
@@ -150,8 +150,8 @@ type Reference struct {
 	Role      string       `json:"role,omitempty"`
 	Qualifier string       `json:"qualifier,omitempty"` // 1153 as sent
 	Number    string       `json:"number,omitempty"`
-	Line      string       `json:"line,omitempty"`    // 1156, line in the referenced document
-	Version   string       `json:"version,omitempty"` // 4000 or 1056, of the referenced document
+	Line      string       `json:"line,omitempty"`    // line number in the referenced document (1156)
+	Version   string       `json:"version,omitempty"` // version of the referenced document (4000 or 1056)
 	Text      string       `json:"text,omitempty"`    // the description in REF03
 	Also      []Identifier `json:"also,omitempty"`    // REF04; scheme: 128
 	Dates     []Date       `json:"dates,omitempty"`
@@ -207,23 +207,23 @@ type Invoice struct {
 	DefaultTaxes     []Tax             `json:"default_taxes,omitempty"` // TAX in the header, the default for lines without a tax
 	Supporting       []Supporting      `json:"supporting,omitempty"`    // BG-24
 
-	// ForeignTotals are the totals that were sent only in a currency other than the invoice currency. The role of
-	// each is the name of the field of totals that stays empty.
+	// ForeignTotals are the totals that were sent only in a currency other than the invoice currency. The Role of each
+	// entry names the corresponding field of Totals, which is left empty.
 	ForeignTotals []Amount `json:"foreign_totals,omitempty"`
 }
 
-// Currency is one C504 of CUX.
+// Currency is one C504 composite of a CUX segment.
 type Currency struct {
 	Usage    string `json:"usage,omitempty"`    // 6347: 2 reference, 3 target, 6 tax
 	Function string `json:"function,omitempty"` // 6343: 4 invoicing
-	Raw      string `json:"raw,omitempty"`      // CUR01, the party whose currency it is
+	Raw      string `json:"raw,omitempty"`      // the party that uses this currency (CUR01)
 	Code     string `json:"code,omitempty"`
 	Rate     Number `json:"rate,omitzero"`
 	Base     Number `json:"base,omitzero"`    // UNTDID 6348, the number of currency units that the rate applies to
 	Market   string `json:"market,omitempty"` // UNTDID 6341, the source of the rate
 }
 
-// PaymentTerm is PAT or PYT with its dates, percentages and amounts.
+// PaymentTerm is a PAT or PYT segment with its dates, percentages and amounts.
 type PaymentTerm struct {
 	Type     string   `json:"type,omitempty"` // 4279: 1 basic, 3 fixed date, 22 discount
 	Code     string   `json:"code,omitempty"` // 4277, or ITD01
@@ -239,11 +239,11 @@ type PaymentTerm struct {
 	Amounts  []Amount `json:"amounts,omitempty"`
 }
 
-// AllowanceCharge is an ALC group, SAC or ITA (BG-20, BG-21, BG-27, BG-28).
+// AllowanceCharge is an ALC group, or a SAC or ITA segment (BG-20, BG-21, BG-27, BG-28).
 type AllowanceCharge struct {
 	Charge      bool     `json:"charge"`
 	Code        string   `json:"code,omitempty"`     // UNTDID 5189 or 7161
-	RawCode     string   `json:"raw_code,omitempty"` // SAC02 as sent, where it differs
+	RawCode     string   `json:"raw_code,omitempty"` // SAC02 as sent, if it differs from Code
 	Reason      string   `json:"reason,omitempty"`
 	Sequence    string   `json:"sequence,omitempty"` // 1227
 	Settlement  string   `json:"settlement,omitempty"`
@@ -261,7 +261,7 @@ type AllowanceCharge struct {
 	Amounts     []Amount `json:"amounts,omitempty"` // further amounts
 }
 
-// Tax is TAX with its amounts.
+// Tax is a TAX segment with its amounts.
 type Tax struct {
 	Function     string     `json:"function,omitempty"` // 5283: 7 tax
 	Type         string     `json:"type,omitempty"`     // 5153: VAT, GST
@@ -272,7 +272,7 @@ type Tax struct {
 	Amount       Number     `json:"amount,omitzero"`    // BT-117
 	Amounts      []Amount   `json:"amounts,omitempty"`
 	Account      string     `json:"account,omitempty"`     // 5289
-	PartyID      string     `json:"party_id,omitempty"`    // 3446, or TXI09: tax number of the party
+	PartyID      string     `json:"party_id,omitempty"`    // the party's tax number (3446 or TXI09)
 	Jurisdiction Identifier `json:"jurisdiction,omitzero"` // TXI04 and TXI05, the tax jurisdiction
 
 	Exemption     string `json:"exemption,omitempty"`      // BT-120, the reason for the exemption

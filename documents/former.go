@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Former is a document that was processed by a former gateway. It has only the fields that make up the document key.
+// Former is a document that was processed by a previous gateway. It has only the fields that make up the document key.
 type Former struct {
 	Class, TypeCode, Number, IssueDate string // IssueDate begins with the year
 	Test                               bool
@@ -22,8 +22,8 @@ func (f Former) GuardKey() [32]byte {
 // importMarker takes the place of the issuer in a marker key.
 var importMarker = Identifier{Scheme: "imported"}
 
-// MarkerKey returns a key that records only that the number was imported, regardless of the issuer. A delivery looks
-// up this key first, and needs to try the possible spellings of the issuer only if it exists.
+// MarkerKey returns a key that records only that the number was imported, regardless of the issuer. The gateway looks
+// up this key first, and tries the possible spellings of the issuer only if the key exists.
 func (f Former) MarkerKey() [32]byte {
 	f.Issuer = importMarker
 	return f.GuardKey()
@@ -40,9 +40,9 @@ func anySpelling(id string) Identifier {
 	return Identifier{Value: strings.TrimLeft(fold(id), "0"), Scheme: "imported:spelling"}
 }
 
-// ImportProbes returns a few keys to look up before calling ImportedAs. If none of them is an imported key, none of
-// the keys from ImportedAs can exist either. qualifier and id are the interchange sender's address, which earlier
-// releases used as the issuer of an imported row that had none.
+// ImportProbes returns a few keys to look up before calling ImportedAs. If none of them is an imported key, none of the
+// keys from ImportedAs can exist either. The qualifier and id arguments are the address of the interchange sender.
+// Earlier releases used that address as the issuer if an imported row did not specify one.
 func (p *Profile) ImportProbes(qualifier, id string) [][32]byte {
 	return p.importKeys(importMarker, Identifier{Value: id, Scheme: "unb:" + qualifier})
 }
@@ -51,11 +51,11 @@ func (p *Profile) ImportProbes(qualifier, id string) [][32]byte {
 type ImportedKeys struct {
 	AnyIssuer [32]byte   // exists if the number was imported without an issuer
 	BySender  [][32]byte // all of these exist if an earlier release imported the number without an issuer
-	Probable  [][32]byte // keys under another identifier of the supplier, and keys of the document's original
+	Probable  [][32]byte // keys built from the supplier's other identifiers, and keys of the original document
 }
 
 // ImportedAs returns the keys under which the document may have been imported; see ImportProbes for qualifier and id.
-// aliases are other identifiers of the sender.
+// The aliases are other identifiers of the sender.
 func (p *Profile) ImportedAs(qualifier, id string, aliases ...string) ImportedKeys {
 	k := ImportedKeys{AnyIssuer: p.keyWith(Identifier{}, p.TypeCode, p.IssueDate)}
 	issuers := IssuerForms(qualifier, id)

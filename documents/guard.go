@@ -58,7 +58,7 @@ func (m *mapping) issuedOn(date Date) {
 func (d *Document) GuardContent() [32]byte { return d.content }
 
 // ContentWithoutNumberAndDate is like GuardContent but also ignores the document number and the header dates. If two
-// documents have different numbers but the same such digest, the finding possible_copy is reported.
+// documents have different numbers but this digest is the same for both, the finding possible_copy is reported.
 func (d *Document) ContentWithoutNumberAndDate() [32]byte { return d.contentOnly }
 
 // issuer returns the party that numbers the document: the first party in one of the roles that has an identifier,

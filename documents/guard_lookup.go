@@ -24,8 +24,8 @@ const numberedColumns = `document_id, test, class, type_code, number, issue_date
 	supplier_name, detail, currency, payable, tax_inclusive, tax_exclusive, message_id, message_index, message_sha256`
 
 // QueueNumbered queues a lookup of every document, live or not, that has one of the given numbers. Line breaks in
-// stored numbers are ignored. It calls found for each document, in no particular order, with the index of the matching
-// element of refs.
+// stored numbers are ignored. QueueNumbered calls found for each document, in no particular order, with the index of
+// the matching element of refs.
 func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered)) {
 	if len(refs) == 0 {
 		return

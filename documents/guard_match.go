@@ -87,9 +87,9 @@ func (d *Document) NumberHash() uint64 {
 	return h.Sum64()
 }
 
-// Numbers returns the numbers under which the document may be stored. The first is its own number. If that contains a
-// character that may have been a separator, the part before that character is also returned, because earlier releases
-// truncated the number there. separators are the component and repetition separators of the interchange.
+// Numbers returns the numbers under which the document may be stored. The first is its own number. If that number
+// contains a character that may have been a separator, the part before that character is also returned, because earlier
+// releases truncated the number there. The arguments are the component and repetition separators of the interchange.
 func (p *Profile) Numbers(separators ...byte) []string {
 	number := withoutLineBreaks(p.Number)
 	if cut := beforeSeparator(number, separators); cut != number && cut != "" {
@@ -118,11 +118,11 @@ func withoutLineBreaks(s string) string {
 // Match describes how a document relates to an earlier one that has the same number and a different key.
 type Match uint8
 
-// The matches, from weakest to strongest.
+// The kinds of match, from weakest to strongest.
 const (
 	MatchNone     Match = iota // different documents
 	MatchProbable              // possibly the same document: an operator must decide
-	MatchOriginal              // the earlier one is the document that this one replaces, cancels or copies
+	MatchOriginal              // the new document replaces, cancels or copies the earlier one
 )
 
 // How far apart, in days, the dates of a correction and its original may be when they fall in different years.
@@ -169,8 +169,8 @@ func (p *Profile) Names(o *Profile) bool {
 	return p.datesOriginal() && p.PrecedingDate == o.IssueDate
 }
 
-// NamesOtherThan reports whether p is a correction or copy that states that its original is from a different year than
-// o. The result is false if o is itself a correction or copy, because its date says nothing about the date of the
+// NamesOtherThan reports whether p is a correction or copy whose stated original is dated in a different year from o.
+// The result is false if o is itself a correction or copy, because o's date then says nothing about the date of the
 // original.
 func (p *Profile) NamesOtherThan(o *Profile) bool {
 	return p.datesOriginal() && o.IssueDate != "" && yearOf(p.PrecedingDate) != yearOf(o.IssueDate) && !o.RefersBack()
@@ -202,8 +202,8 @@ func (p *Profile) MayBeReadAlike(stored *Profile) bool {
 	return days == 0 && (p.sameTotal(stored) || p.supplierRelation(stored) != supplierDifferent)
 }
 
-// ContentIdentifies reports whether the two documents are the same document if their content is equal. They are not if
-// their issuers differ and are named only in the envelope. Nor are they if their years differ, which is possible
+// ContentIdentifies reports whether equal content is enough to show that p and o are the same document. It is not
+// enough if their issuers differ and are named only in the envelope, or if their years differ. The years can differ
 // because the content digest omits BSN03.
 func (p *Profile) ContentIdentifies(o *Profile) bool {
 	if p.IssueDate != "" && o.IssueDate != "" && yearOf(p.IssueDate) != yearOf(o.IssueDate) {

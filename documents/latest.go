@@ -16,8 +16,8 @@ func (f Filter) Plain() bool {
 	return !f.sifts()
 }
 
-// Latest returns the given partners' documents that match a plain filter (see Filter.Plain), newest first. The
-// argument most limits the number of results. If before is not zero, only documents older than that ID are returned.
+// Latest returns the given partners' documents that match a plain filter (see Filter.Plain), newest first. The last
+// argument limits the number of results. If before is not zero, only documents older than that ID are returned.
 func (s Store) Latest(ctx context.Context, partners []string, f Filter, before uuid.UUID, most int) ([]Stored, error) {
 	var q columns.Search
 	order := latestOf(&q, partners, f.Number)
@@ -41,7 +41,7 @@ func latestOf(q *columns.Search, partners []string, number string) (order string
 	if len(partners) == 1 {
 		q.Is(`d.partner_id`, partners[0])
 		if q.Is(`d.number`, number); number != "" {
-			return ` order by uuid_send(d.document_id) desc` // few, which are sorted: see listSQL
+			return ` order by uuid_send(d.document_id) desc` // few rows match, so sorting them is cheap; see listSQL
 		}
 		return ` order by d.document_id desc`
 	}

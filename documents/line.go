@@ -4,7 +4,7 @@ import "encoding/json"
 
 // Line is one item of an invoice or despatch advice (BG-25). Its fields are database columns, except for Detail.
 type Line struct {
-	No             string      `json:"line_no,omitempty"` // 1082 as sent: may be missing or repeated
+	No             string      `json:"line_no,omitempty"` // line number (1082) as sent; may be missing or repeated
 	SubOf          string      `json:"sub_of,omitempty"`  // the number of the parent line
 	Package        int         `json:"package,omitempty"` // position in Document.Packages, from 1
 	GTIN           string      `json:"gtin,omitempty"`    // BT-157
@@ -39,7 +39,7 @@ type LineDetail struct {
 	Prices           []Price           `json:"prices,omitempty"`
 	Amounts          []Amount          `json:"amounts,omitempty"`
 	AllowanceCharges []AllowanceCharge `json:"allowance_charges,omitempty"`
-	Taxes            []Tax             `json:"taxes,omitempty"` // further taxes, and taxes with details
+	Taxes            []Tax             `json:"taxes,omitempty"` // additional taxes, and tax details that the fields of Line cannot hold
 	Dates            []Date            `json:"dates,omitempty"`
 	References       []Reference       `json:"references,omitempty"`
 	Texts            []Text            `json:"texts,omitempty"`
@@ -47,7 +47,7 @@ type LineDetail struct {
 	Terms            []PaymentTerm     `json:"terms,omitempty"`
 	Measures         []Measure         `json:"measures,omitempty"`
 	Locations        []NamedLocation   `json:"locations,omitempty"` // LOC: the locations of the line
-	Batches          []Batch           `json:"batches,omitempty"`   // batches that have more than a number and a date
+	Batches          []Batch           `json:"batches,omitempty"`   // batches with details beyond a number and a date
 	Serials          []string          `json:"serials,omitempty"`
 	Expiry           string            `json:"expiry,omitempty"`
 	Identifiers      []Identifier      `json:"identifiers,omitempty"` // GIN; scheme: 7405
@@ -62,7 +62,7 @@ type LineDetail struct {
 	PriceCurrency string `json:"price_currency,omitempty"`
 }
 
-// Price is a further price of a line (PRI or CTP).
+// Price is an additional price for a line (PRI or CTP).
 type Price struct {
 	Role          string `json:"role,omitempty"`      // net, gross, information
 	Qualifier     string `json:"qualifier,omitempty"` // 5125: AAA net, AAB gross
@@ -73,7 +73,7 @@ type Price struct {
 	Unit          string `json:"unit,omitempty"`
 }
 
-// Batch is one lot of a despatched line.
+// Batch is one lot of the goods on a despatch advice line.
 type Batch struct {
 	Number     string   `json:"number,omitempty"`
 	BestBefore string   `json:"best_before,omitempty"`

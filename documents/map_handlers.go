@@ -10,9 +10,9 @@ type Handler struct {
 	Type  string // 0065 of UNH, ST01: INVOIC, 810
 	Class string
 
-	// Map maps message i of ic to a document. The argument by holds the partner's settings; nil means the defaults. If
-	// a finding has severity error, the message is rejected and the document is nil. Map does not retain the body and
-	// does not panic on any input.
+	// Map maps message i of ic to a document. The last argument holds the partner's settings; nil means the defaults.
+	// If a finding has severity error, the message is rejected and the document is nil. Map does not retain the body
+	// and does not panic on any input.
 	Map func(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, []*edi.Error)
 }
 

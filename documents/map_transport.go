@@ -1,6 +1,6 @@
 package documents
 
-// Transport is a TDT group, TD5 or CAD.
+// Transport is one transport stage, from a TDT group or a TD5 or CAD segment.
 type Transport struct {
 	Stage     string          `json:"stage,omitempty"` // 8051: 20 main carriage
 	Reference string          `json:"reference,omitempty"`
@@ -30,7 +30,7 @@ type DeliveryTerms struct {
 	Locations []NamedLocation `json:"locations,omitempty"` // the locations that the terms refer to
 }
 
-// Equipment is EQD with its seals, or TD3: a container, a trailer, a returnable pallet.
+// Equipment is a container, trailer or returnable pallet, from an EQD segment and its seals or from a TD3 segment.
 type Equipment struct {
 	Type     string    `json:"type,omitempty"`     // 8053: CN container; TD301
 	ID       string    `json:"id,omitempty"`       // 8260, its number

@@ -10,8 +10,9 @@ import (
 	"github.com/shopspring/decimal"
 )
 
-// Number is a decimal that keeps the scale it was sent with: "100.00" stays 100.00. Values of up to 18 digits need no
-// allocation. The zero value means absent. In JSON it is a string, because many parsers read a JSON number as a float.
+// Number is a decimal that keeps the scale it was sent with: "100.00" stays 100.00. Values of up to 18 digits are
+// stored without allocating memory. The zero value represents an absent number. In JSON, a Number is a string, because
+// many parsers read a JSON number as a float.
 type Number struct {
 	large *big.Int // the coefficient where it has more than 18 digits
 	small int64    // the coefficient else
@@ -310,7 +311,7 @@ func (n *Number) UnmarshalJSON(b []byte) error {
 }
 
 // ScanNumeric implements pgtype.NumericScanner. It is used on connections for which Register was not called. On those
-// connections a zero value loses its scale.
+// connections a number equal to zero, such as 0.00, loses its scale.
 func (n *Number) ScanNumeric(v pgtype.Numeric) error {
 	*n = Number{}
 	switch {

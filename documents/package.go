@@ -2,11 +2,11 @@ package documents
 
 import "encoding/json"
 
-// Package is a logistic unit of a despatch advice: a CPS or HL level, or a further PAC or SSCC within one. Packages
-// form a tree through Parent.
+// Package is a logistic unit of a despatch advice: a CPS or HL level, or an additional PAC or SSCC within such a level.
+// Packages form a tree through Parent.
 type Package struct {
 	Parent          int            `json:"parent,omitempty"`           // position in Document.Packages, from 1; 0 for a root
-	HierarchyID     string         `json:"hierarchy_id,omitempty"`     // 7164 as sent; "" for a package inside a CPS
+	HierarchyID     string         `json:"hierarchy_id,omitempty"`     // hierarchy level ID (7164) as sent; "" for additional packages in a CPS group
 	HierarchyParent string         `json:"hierarchy_parent,omitempty"` // 7166 as sent
 	Level           string         `json:"level,omitempty"`            // 7075: 1 inner, 3 outer
 	Type            string         `json:"type,omitempty"`             // 7065: 201 pallet, CT carton
@@ -22,8 +22,8 @@ type Package struct {
 // PackageDetail holds the parts of a package that have no column. It is stored as jsonb.
 type PackageDetail struct {
 	RawLevel    string            `json:"raw_level,omitempty"` // HL03 as sent
-	Line        int               `json:"line,omitempty"`      // position in Document.Lines, from 1, of the item above this package in the hierarchy
-	SSCCTo      string            `json:"sscc_to,omitempty"`   // the end of the range that begins with SSCC
+	Line        int               `json:"line,omitempty"`      // the item above this package in the hierarchy, as a 1-based index into Document.Lines
+	SSCCTo      string            `json:"sscc_to,omitempty"`   // the last SSCC of a range that begins with Package.SSCC
 	Marking     string            `json:"marking,omitempty"`   // 4233: 33E GS1
 	Text        string            `json:"text,omitempty"`      // 7064
 	Related     string            `json:"related,omitempty"`   // 7233

@@ -23,8 +23,8 @@ const (
 // continue from, and f.Limit is ignored.
 //
 // Each document that existed when the scan began is visited once, if it matches f when the scan reaches it. Documents
-// received later are not visited. A document that they replace or cancel still counts as live, since otherwise neither
-// version would be visited.
+// received later are not visited. A document that is replaced or cancelled by one of those later documents still counts
+// as live, since otherwise neither version would be visited.
 func (s Store) Each(ctx context.Context, f Filter, whole bool, visit func([]Stored) error) error {
 	e := &each{s: s, f: f}
 	if f.After != "" {

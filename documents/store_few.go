@@ -63,8 +63,8 @@ func (s Store) few(ctx context.Context, f *Filter, look int) (bool, error) {
 // Bringer identifies the interchange that contained a document.
 type Bringer struct{ Partner, MessageID string }
 
-// Bringers returns the interchanges that contained the partners' latest documents with the given number. The argument
-// most limits the number of results.
+// Bringers returns the interchanges that contained the partners' latest documents with the given number. The last
+// argument limits the number of results.
 func (s Store) Bringers(ctx context.Context, partners []string, number string, most int) ([]Bringer, error) {
 	var q columns.Search
 	order := latestOf(&q, partners, number)

@@ -22,13 +22,13 @@ type Filter struct {
 	OrderReference string // the order reference in the header; indexed up to 140 bytes
 	SSCC           string // a logistic unit of a despatch advice
 
-	// ReceivedFrom is inclusive and ReceivedTo exclusive. IDs are ordered by time, so the range limits the scan.
+	// ReceivedFrom is inclusive and ReceivedTo is exclusive. IDs are ordered by time, so the range limits the scan.
 	ReceivedFrom, ReceivedTo time.Time
 
 	// Conditions that typically match many documents.
 	Class        string
 	WithoutTests bool // omit test documents
-	Live         bool // only posted documents that are not replaced, cancelled, cancellations or tests
+	Live         bool // only documents that are in effect; see State
 
 	// Conditions that need a scan; see Wide.
 	TypeCode             string
@@ -37,7 +37,7 @@ type Filter struct {
 	LineOrder            string // order reference of a line
 	Item                 string // a line's GTIN, supplier item number or buyer item number
 	Currency             string
-	AmountFrom, AmountTo Number // the amount due, or else the total with tax; inclusive
+	AmountFrom, AmountTo Number // inclusive range of the amount due or, if that is absent, the total with tax
 	State                State
 	Report               string // a Reported, or NoReport
 	Finding              string // the code of a stored finding
@@ -69,7 +69,7 @@ func (e *WideError) Error() string {
 }
 
 // Wide returns a *WideError if f would scan an interval longer than MaxWindow. If ReceivedTo is not set, the interval
-// ends at now.
+// ends at the time given by now.
 func (f *Filter) Wide(now time.Time) error {
 	to := f.ReceivedTo
 	if to.IsZero() {

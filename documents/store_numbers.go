@@ -13,8 +13,8 @@ type Origin struct {
 	Epoch              int32
 }
 
-// Numbers returns document numbers for each origin, in one statement. The argument most limits the count for each
-// origin. Which numbers are returned is arbitrary, because sorting them would require reading all of the origin's
+// Numbers returns document numbers for each origin, in one statement. The last argument limits how many are returned
+// for each origin. The selection is arbitrary, because sorting the numbers would require reading all of the origin's
 // documents.
 func (s Store) Numbers(ctx context.Context, origins []Origin, most int) ([][]string, error) {
 	var partners, ids []string

@@ -45,13 +45,13 @@ func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, l
 	return list, nil
 }
 
-// PagesDue passes all documents whose purge date has passed to the function each, one page at a time. All pages come
-// from one query.
+// PagesDue passes all documents that are due for purging to the callback, one page at a time. All pages come from one
+// query.
 func PagesDue(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, dueDocument, []any{today}, page, scanDue, each)
 }
 
-// PagesOf passes all of a partner's documents to the function each, one page at a time.
+// PagesOf passes all of a partner's documents to the callback, one page at a time.
 func PagesOf(ctx context.Context, tx pgx.Tx, partner string, page int, each func([]Due) error) error {
 	return months.Pages(ctx, tx, `
 		select `+dueColumns+` from document d where d.partner_id = $1`, []any{partner}, page, scanDue, each)
@@ -62,8 +62,8 @@ var parts = []struct{ kind, table string }{
 	{"document_lines", "document_line"}, {"document_packages", "document_package"}, {"documents", "document"},
 }
 
-// Goes returns the rows and bytes that purging the documents would free, by partner and kind. If remove is true, it
-// also deletes the documents.
+// Goes returns the number of rows and bytes that purging the documents would free, by partner and kind. If remove is
+// true, it also deletes the documents.
 func Goes(ctx context.Context, q months.Querier, ids []Due, remove bool) (map[string]map[string]months.Has, error) {
 	var partners []string
 	var documents []uuid.UUID
@@ -117,7 +117,7 @@ func PurgeOn(ctx context.Context, q months.Querier, partner string, ids []uuid.U
 	return nil
 }
 
-// PageOf locks up to limit documents of a partner after the given ID, in ID order.
+// PageOf locks up to limit of a partner's documents in ID order, starting after the given ID.
 func PageOf(ctx context.Context, tx pgx.Tx, partner string, after uuid.UUID, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, `
 		select `+dueColumns+` from document d
@@ -139,7 +139,7 @@ func OfMessage(ctx context.Context, q months.Querier, partner, messageID string)
 	return there, nil
 }
 
-// NumbersOf returns the numbers of a partner's documents by ID.
+// NumbersOf returns the document numbers for the given IDs of a partner's documents.
 func NumbersOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]string, error) {
 	rows, err := q.Query(ctx, `select document_id, coalesce(number, '') from document where partner_id = $1 and document_id = any($2)`, partner, ids)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// State is the state of a document row. A document is in effect if its state is live and it is not superseded,
-// cancelled, a cancellation or a test.
+// State is the state of a document row. A document is in effect if its state is live and it has not been superseded or
+// cancelled, and is neither a cancellation nor a test.
 type State string
 
 // The states.
@@ -30,8 +30,8 @@ type Row struct {
 	MessageReference string
 	MessageIndex     int        // index in the interchange, counted from 0
 	Stamp            string     // Stamp of the interchange and message
-	Revision         int        // 1 for the first document with its document key
-	Supersedes       *uuid.UUID // the document that it replaces
+	Revision         int        // 1 for the first document with a given document key
+	Supersedes       *uuid.UUID // the document that this one replaces
 	SupersededBy     *uuid.UUID // a newer revision that arrived first
 	CancelledBy      *uuid.UUID
 	PurgeOn          *time.Time // nil keeps the document indefinitely

@@ -39,8 +39,8 @@ type Report struct {
 	Note string    `json:"note,omitempty"`
 }
 
-// ErrReport is wrapped by errors for a report that is invalid or conflicts with the document's state. Nothing was
-// changed.
+// ErrReport indicates that a report is invalid or conflicts with the document's state. If an error wraps ErrReport,
+// nothing was changed.
 var ErrReport = errors.New("invalid status report")
 
 const maxNote = 500 // characters
@@ -94,7 +94,7 @@ func joined(list []Reported) string {
 	return strings.Join(names, ", ")
 }
 
-// QueueInBooks locks the documents in ID order and calls the function each for every one that has been reported as
+// QueueInBooks locks the documents in ID order and invokes the callback for each document that has been reported as
 // booked. The locks block other reports until the transaction ends.
 func QueueInBooks(b *pgx.Batch, partner string, ids []uuid.UUID, each func(id uuid.UUID, number string, r Report)) {
 	b.Queue(`

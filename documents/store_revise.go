@@ -18,7 +18,7 @@ type Brought struct {
 	Over          bool // replaced or cancelled
 }
 
-// QueueBroughtBy reads the documents of an interchange key, in order.
+// QueueBroughtBy reads the documents that were received under an interchange key, in order.
 func QueueBroughtBy(b *pgx.Batch, partnerID, messageID string, each func(Brought)) {
 	b.Queue(`
 select document_id, class, number, epoch, message_sha256, superseded_by is not null or cancelled_by is not null
@@ -46,9 +46,9 @@ where partner_id = $1 and document_id = any($2) and document_id <> $3 and supers
 		partnerID, oldIDs, newID, stamp)
 }
 
-// QueueCancel marks documents as cancelled, under the same conditions as QueueSupersede. byID identifies the
-// cancelling document or, for an operator's decision, the drift alert. sent is the stamp of the interchange that
-// cancels or displaces the documents; only a newer interchange can reinstate them.
+// QueueCancel marks documents as cancelled, under the same conditions as QueueSupersede. The byID argument identifies
+// the cancelling document or, for an operator's decision, the drift alert. The sent argument is the stamp of the
+// interchange that cancels or displaces the documents; only a newer interchange can reinstate them.
 func QueueCancel(b *pgx.Batch, partnerID string, ids []uuid.UUID, byID uuid.UUID, stamp, sent string) *pgx.QueuedQuery {
 	return b.Queue(`
 update document set cancelled_by = $3, cancelled_stamp = $5
@@ -60,12 +60,13 @@ where partner_id = $1 and document_id = any($2) and document_id <> $3 and cancel
 type Ended struct {
 	ID           uuid.UUID
 	Superseded   bool
-	CancelledBy  *uuid.UUID // a document, or the drift alert of a decision
+	CancelledBy  *uuid.UUID // ID of the cancelling document or, for an operator's decision, of the drift alert
 	Stamp        string     // stamp of the interchange that cancelled it; empty if there is none or it was not recorded
 	Cancellation bool
 }
 
-// QueueEnded reads those of the documents that are not in effect. partners[i] is the partner of ids[i].
+// QueueEnded looks up the given documents and reports the ones that are not in effect. partners[i] is the partner of
+// ids[i].
 func QueueEnded(b *pgx.Batch, partners []string, ids []uuid.UUID, each func(Ended)) {
 	b.Queue(`
 select d.document_id, d.superseded_by is not null, d.cancelled_by, coalesce(d.cancelled_stamp, ''), d.function_code in ('1', '17')

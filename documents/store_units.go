@@ -19,7 +19,7 @@ type Unit struct {
 // Units returns the SSCCs of a despatch advice in message order.
 func (d *Document) Units() []Unit { return d.units }
 
-// Comparable reports whether the SSCC is valid. Only valid ones are looked up in other despatch advices.
+// Comparable reports whether the SSCC is valid. Only valid SSCCs are looked up in other despatch advices.
 func (u Unit) Comparable() bool { return validSSCC(u.SSCC) }
 
 // maxCarried is how many packages of one SSCC are looked at, the latest ones.
@@ -35,8 +35,8 @@ type Carried struct {
 	Received time.Time
 }
 
-// QueueCarried finds the partner's latest despatch advice for each SSCC and passes it to the function each. It
-// considers live documents from the past year that have the same test flag. For ssccs[i], it skips documents whose
+// QueueCarried finds the partner's latest despatch advice for each SSCC and passes it to the callback. QueueCarried
+// considers only live documents from the past year whose test flag equals test. For ssccs[i], it skips documents whose
 // number is numbers[i], because they are revisions of the same despatch advice.
 //
 // It examines only the latest maxCarried packages with each SSCC, using the index alone. This limits the cost of a

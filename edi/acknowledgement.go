@@ -24,7 +24,7 @@ type Acknowledgement struct {
 
 	// The partner's X12 settings.
 	Form string // "997" or "999"; if empty, the group's version determines the form
-	TA1  string // "always", "never", or "" for a TA1 only on request (ISA14) or rejection
+	TA1  string // "always", "never", or "" to send a TA1 only if ISA14 requests one or the interchange is rejected
 }
 
 // MessageAnswer is the result for one message of the acknowledged interchange.

@@ -15,7 +15,7 @@ type Advice struct {
 	// Accepted or Rejected.
 	Acceptance Acceptance
 	Reason     AdviceReason
-	Text       string // explanation, used for messages that have none of their own
+	Text       string // default explanation for messages that do not have their own
 
 	// Messages lists the messages concerned. If it is empty, the advice is about the whole interchange.
 	Messages []AdvisedMessage

@@ -6,8 +6,8 @@ import "fmt"
 type Answer struct {
 	Kind       string      `json:"kind"`       // "CONTRL", "APERAK", "TA1", "997", "999", "824"
 	Message    int         `json:"message"`    // index into Interchange.Messages; -1 for TA1
-	Number     string      `json:"number"`     // its document number (BGM 1004, BGN02), if it has one
-	Location   Location    `json:"location"`   // of its UNH, ST or TA1
+	Number     string      `json:"number"`     // the acknowledgement's document number (BGM 1004, BGN02), if it has one
+	Location   Location    `json:"location"`   // location of the UNH, ST or TA1 segment
 	Judgements []Judgement `json:"judgements"` // in the order sent: interchange, group, messages
 
 	// Findings are defects of the acknowledgement itself, such as inconsistent counts or a missing action code. If any
@@ -35,7 +35,7 @@ type Judgement struct {
 // the acknowledgement does not name the parties, they are taken from the acknowledgement's own envelope, with sender
 // and recipient reversed.
 type AnsweredInterchange struct {
-	ControlReference string `json:"control_reference"` // UCI 0020, TA101 as nine digits; "" in 997, 999, 824 and APERAK
+	ControlReference string `json:"control_reference"` // UCI 0020, or TA101 as nine digits; "" in 997, 999, 824 and APERAK
 	Sender           Party  `json:"sender"`
 	Recipient        Party  `json:"recipient"`
 	Date             string `json:"date,omitempty"` // TA102 as CCYYMMDD; "" elsewhere
@@ -73,7 +73,7 @@ type Objection struct {
 	Meaning  string              `json:"meaning,omitempty"`   // description of Code, if it is known
 	Agency   string              `json:"agency,omitempty"`    // maintainer of the code list: ERC 3055, RED03
 	Text     string              `json:"text,omitempty"`      // the partner's text: FTX, TED02, NTE, RED01
-	Place    Location            `json:"place"`               // in the outbound message, without Offset; zero if not reported
+	Place    Location            `json:"place"`               // location in the outbound message (Offset is not set); zero if not reported
 	Loop     string              `json:"loop,omitempty"`      // AK303
 	Element  string              `json:"element,omitempty"`   // data element number: AK402, TED06
 	Value    string              `json:"value,omitempty"`     // copy of the value in error: AK404, TED07
@@ -136,8 +136,8 @@ func (a Acceptance) MarshalText() ([]byte, error) { return []byte(a.String()), n
 
 // On returns the status of the message with the given group and message references, together with the judgement that
 // determines that status. This is the judgement on the message itself if there is one, and otherwise the judgement on
-// its group or interchange. group is "" if the message was not in a group. The judgement is nil if the acknowledgement
-// does not cover the message.
+// its group or interchange. The group argument is "" if the message was not in a group. The judgement is nil if the
+// acknowledgement does not cover the message.
 //
 // The caller must check that the acknowledgement refers to the right interchange.
 func (a *Answer) On(group, reference string) (Acceptance, *Judgement) {

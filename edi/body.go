@@ -13,8 +13,8 @@ func (b *Body) Len() int { return len(b.Segments) }
 func (b *Body) Segment(i int) Segment { return b.Segments[i] }
 
 // NewBody parses raw, a sequence of segments that starts at payload offset base, and numbers the segments
-// consecutively, starting at the given number. decode converts unescaped bytes to UTF-8; it may be nil if the text is
-// already UTF-8.
+// consecutively, starting at the given number. The decode function converts unescaped bytes to UTF-8; it may be nil if
+// the text is already UTF-8.
 func NewBody(raw []byte, base int64, number int, d Delimiters, decode func([]byte) string) *Body {
 	l := NewLexer(d, decode)
 	l.Window(raw, base)

@@ -15,10 +15,10 @@ type Bounds struct {
 	Delimiters Delimiters
 	Blank      *[256]bool // bytes allowed between segments
 	Look       *[256]bool // first bytes of the segments that are passed to Segment
-	Undigested bool       // skip PayloadSHA256
+	Undigested bool       // do not compute PayloadSHA256
 
-	// Segment examines b, the start of a segment at payload offset at, and may set Last, Skip, or End and Found. The
-	// parameter before is the offset at which the previous segment ends.
+	// Segment examines b, which holds the start of a segment. It may set Last, Skip, or both End and Found. The other
+	// two arguments are the payload offsets at which the previous segment ends and this segment starts.
 	Segment func(b []byte, before, at int64) error
 
 	Last  bool  // the current segment is the trailer, so its terminator ends the interchange
@@ -45,8 +45,9 @@ const (
 	lookAhead   = 24 // bytes of a segment, enough to tell what it is
 )
 
-// Find sets the length and digest of ic, whose Offset is known and whose header ends at payload offset body. If the
-// trailer or its terminator is missing, the interchange extends to the last non-blank byte of the payload.
+// Find sets the length and digest of ic. The caller must have set ic.Offset, and body is the payload offset at which
+// the header ends. If the trailer or its terminator is missing, the interchange extends to the last non-blank byte of
+// the payload.
 func (f *Bounds) Find(ic *Interchange, body int64) error {
 	f.begin(ic)
 	if err := f.digest(body); err != nil {
@@ -69,7 +70,7 @@ func (f *Bounds) Find(ic *Interchange, body int64) error {
 	return f.settle(ic)
 }
 
-// Settle sets the length and digest of ic without searching. It uses End if Found is set.
+// Settle sets the length and digest of ic without searching. If f.Found is set, the interchange ends at f.End.
 func (f *Bounds) Settle(ic *Interchange) error {
 	f.begin(ic)
 	return f.settle(ic)

@@ -13,7 +13,7 @@ import (
 type Charset struct {
 	Name  string
 	ASCII bool       // bytes ≥ 0x80 are invalid; High gives their most likely interpretation
-	UTF8  bool       // values are UTF-8; if High is also set, it decodes values that are not valid UTF-8
+	UTF8  bool       // values are UTF-8; if High is also set, High is used to decode values that are not valid UTF-8
 	High  *[128]rune // the characters for 0x80 to 0xFF; utf8.RuneError where undefined
 }
 
@@ -114,7 +114,7 @@ func (c Charset) Decode(b []byte) string {
 	return s.String()
 }
 
-// Append appends the encoding of r to b, or a question mark if the set lacks r.
+// Append appends the encoding of r to b, or appends a question mark if r is not in the character set.
 func (c Charset) Append(b []byte, r rune) []byte {
 	switch {
 	case r < utf8.RuneSelf:

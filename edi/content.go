@@ -49,8 +49,8 @@ const (
 	fastSegment = 2 << 10 // bytes of a segment that may go the quick way
 )
 
-// NewContentDigest starts the digest of an interchange in the given syntax. decode converts unescaped bytes to UTF-8;
-// it may be nil if the text is already UTF-8.
+// NewContentDigest starts the digest of an interchange in the given syntax. The decode function converts unescaped
+// bytes to UTF-8; it may be nil if the text is already UTF-8.
 func NewContentDigest(syntax string, decode func([]byte) string) *ContentDigest {
 	c := &ContentDigest{hash: sha256.New(), frame: make([]byte, 0, frameFlush+2*fastSegment)}
 	c.Reset(syntax, decode)
@@ -65,7 +65,7 @@ func (c *ContentDigest) Reset(syntax string, decode func([]byte) string) {
 	c.frame = append(c.frame[:0], "edigw content "+strconv.Itoa(ContentVersion)+" "+syntax+"\n"...)
 }
 
-// Add adds the next segment. high must be true if the segment may contain bytes ≥ 0x80.
+// Add adds the next segment. The high argument must be true if the segment may contain bytes ≥ 0x80.
 func (c *ContentDigest) Add(s *Segment, high bool) {
 	if c.off {
 		return

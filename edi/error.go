@@ -10,7 +10,7 @@ type Location struct {
 	Offset     int64  `json:"offset"`               // bytes from the start of the payload
 	Segment    int    `json:"segment"`              // counted from 1 at UNH or ST (outside a message, at UNB or ISA); 0 if not in a segment
 	Tag        string `json:"tag,omitempty"`        // UNB, LIN, N1
-	Element    int    `json:"element,omitempty"`    // from 1, not counting the tag
+	Element    int    `json:"element,omitempty"`    // numbered from 1, not counting the tag
 	Component  int    `json:"component,omitempty"`  // from 1
 	Repetition int    `json:"repetition,omitempty"` // from 1
 }

@@ -68,9 +68,9 @@ func keep(list []*Error, e *Error, limit int) (_ []*Error, dropped *Error) {
 	return Keep(list, e, limit, func(e *Error) bool { return e.Severity == SeverityError })
 }
 
-// Keep appends v to list, which may hold at most limit items, and returns the new list and the item that was dropped,
-// if any. If the list is full and v is an error, the last non-error item is dropped to make room. An error is therefore
-// dropped only when the list is full of errors.
+// Keep appends v to list, keeping at most limit items. It returns the new list and the item that was dropped, if any.
+// If the list is full and v is an error, the last non-error item is dropped to make room. An error is therefore dropped
+// only when the list is full of errors.
 func Keep[T any](list []T, v T, limit int, isError func(T) bool) (_ []T, dropped T) {
 	if len(list) < limit {
 		return append(list, v), dropped
@@ -105,7 +105,7 @@ func (f *Findings) Forgive(i int, severity Severity, refuse bool, code, standard
 	f.Report(i, severity, code, standard, at, text, args...)
 }
 
-// Once reports whether this is the first call with kind for this interchange.
+// Once reports whether this is the first call with the given kind for this interchange.
 func (f *Findings) Once(kind string) bool {
 	if f.said[kind] {
 		return false
@@ -117,7 +117,7 @@ func (f *Findings) Once(kind string) bool {
 	return true
 }
 
-// Said reports whether Once has been called with kind.
+// Said reports whether Once has been called with the given kind.
 func (f *Findings) Said(kind string) bool { return f.said[kind] }
 
 // judge adds what check finds to the findings of message i.

@@ -27,10 +27,10 @@ type Interchange struct {
 	Test                 bool      // 0035 = 1, ISA15 = T
 	AckRequested         bool      // 0031 = 1, ISA14 = 1
 
-	Offset, Length int64 // in the payload: from UNA, UNB or ISA through the last terminator
+	Offset, Length int64 // byte range in the payload, from UNA, UNB or ISA through the last terminator
 	PayloadSHA256  [32]byte
 
-	Wrap            Wrap // class of the line breaks inside segments
+	Wrap            Wrap // how the line breaks inside segments are classified
 	TooManyMessages bool // Split counted more messages than the limit, so Scan rejects the interchange without reading it
 
 	// Set by Scan.
@@ -41,7 +41,7 @@ type Interchange struct {
 	MessageErrors map[int][]*Error
 	DroppedErrors int // number of findings that were dropped because of the limits
 
-	DroppedRefusals int // how many of those are errors
+	DroppedRefusals int // number of dropped findings that are errors
 	Segments        int
 	Complete        bool // the trailer was found
 }
@@ -88,7 +88,7 @@ type Message struct {
 	Length    int64 // through the terminator
 	SHA256    [32]byte
 	Segments  int32
-	Group     int32 // index into Interchange.Groups, -1 without groups
+	Group     int32 // index into Interchange.Groups, or -1 if there are no groups
 }
 
 // Delimiters are the service characters of an interchange. A zero byte means that the delimiter is not used.

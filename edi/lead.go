@@ -29,9 +29,9 @@ func SkipLead(b []byte) []byte {
 	return b
 }
 
-// Lead starts at offset from and skips the bytes that SkipLead would remove. It returns the offset of the next byte and
-// the data that starts there. The parameter enough is the minimum length of that data, unless the payload ends first.
-// Lead returns io.EOF if nothing remains.
+// Lead starts at the given payload offset and skips the bytes that SkipLead would remove. It returns the offset of the
+// next byte and the data that starts there. That data is at least as long as the last argument specifies, unless the
+// payload ends first. Lead returns io.EOF if nothing remains.
 func Lead(p *Payload, from int64, enough int) (at int64, head []byte, err error) {
 	for at = from; at < p.Size(); {
 		head, err = p.Slice(at, min(int64(2*enough), p.Size()-at))
@@ -62,7 +62,7 @@ const endMark = 0x1A
 
 // Headers tells SkipText how a reader recognises the start of an interchange.
 type Headers struct {
-	Names  string                 // header names for findings
+	Names  string                 // header names to use in the text of findings
 	Behind func(b byte) bool      // reports whether a header may follow b
 	Starts func(text []byte) bool // reports whether text starts with a header of any syntax
 }
@@ -195,8 +195,8 @@ func (s *skipped) describe(fault *Error, length int64, headers string) {
 	}
 }
 
-// SkipText extends ic to the next interchange header or the end of the payload, sets its digest and returns fault. If
-// the code of fault is CodeText, SkipText first makes the fault's code and text more specific, according to what the
+// SkipText extends ic to the next interchange header or the end of the payload, sets the digest of ic and returns
+// fault. If fault.Code is CodeText, SkipText first makes the fault's code and text more specific, according to what the
 // skipped bytes contain. Any other error means that p cannot be read.
 func SkipText(p *Payload, ic *Interchange, fault *Error, h Headers) error {
 	sum := sha256.New()

@@ -24,10 +24,10 @@ const (
 // call Drop and Window to continue with more text.
 type Lexer struct {
 	Segments []Segment // the complete segments, in order
-	Seen     Class     // classes of the bytes read since the caller last cleared it
+	Seen     Class     // classes of the bytes read since the caller last cleared this field
 	Empties  int       // number of empty segments, which are not in Segments
 	Stray    int64     // offset of the first empty segment
-	Gaps     int       // number of gaps between segments that are more than one line break
+	Gaps     int       // number of times that segments are separated by more than a single line break
 	Gap      int64     // offset after the first such gap
 	Indexed  int64     // bytes examined, including those examined twice
 
@@ -46,8 +46,8 @@ type Lexer struct {
 	gap      gap    // blanks before from
 }
 
-// NewLexer returns a lexer for text with delimiters d. decode converts values to UTF-8; it may be nil if the text is
-// already UTF-8.
+// NewLexer returns a lexer for text with delimiters d. The decode function converts values to UTF-8; it may be nil if
+// the text is already UTF-8.
 func NewLexer(d Delimiters, decode func([]byte) string) *Lexer {
 	l := new(Lexer)
 	l.Reset(d, decode)
@@ -119,7 +119,7 @@ func (l *Lexer) Window(raw []byte, base int64) {
 	l.text.raw, l.text.base = raw, base
 }
 
-// Held returns the number of bytes and delimiters read since the start of segment n, which may be incomplete.
+// Held returns the number of bytes and delimiters read since the start of segment n. The segment may be incomplete.
 func (l *Lexer) Held(n int) (size, marks int) {
 	from, first := l.Start(n)
 	return l.done - from, len(l.text.marks) - first
@@ -392,8 +392,8 @@ var blank = [256]bool{'\r': true, '\n': true, ' ': true, '\t': true, 0: true}
 // Blank reports whether b is allowed before and between segments.
 func Blank(b byte) bool { return blank[b] }
 
-// End marks the end of the text. If the last segment has no terminator, End appends it without trailing blanks and sets
-// the result open. The result dangling is true if the text ends with a release character.
+// End marks the end of the text. If the last segment has no terminator, End appends it without trailing blanks and
+// returns true for open. The dangling result is true if the text ends with a release character.
 func (l *Lexer) End() (open, dangling bool) {
 	t := l.text
 	to := uint32(len(t.raw))

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// OpenMessage starts message m with header seg. It returns the message's index and the index of an earlier message
-// with the same reference, or -1.
+// OpenMessage starts message m with header seg. It returns the message's index and the index of an earlier message with
+// the same reference. The second result is -1 if there is no such message.
 func (p *Pass) OpenMessage(seg *Segment, m Message) (i, first int) {
 	p.grow(seg)
 	p.Open, p.Before = p.Next, p.IC.Segments-1

@@ -1,7 +1,8 @@
 package edi
 
-// Opaque marks the payload range from..to in segment n as binary data, as in X12 BIN and BDS. It discards segment n and
-// everything after it, and Lex resumes at the end of the range. That offset may be beyond the current window.
+// Opaque marks the payload range [from, to) within segment n as binary data, as in X12 BIN and BDS. It discards segment
+// n and everything after it, and Lex resumes at the end of the range. The end of the range may be beyond the current
+// window.
 func (l *Lexer) Opaque(n int, from, to int64) {
 	t := l.text
 	start, first := l.Start(n)

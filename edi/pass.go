@@ -25,7 +25,7 @@ type Pass struct {
 	Seen    Class   // byte classes seen in the input blocks that contain the open message
 	Breaks  *Breaks // line breaks that were removed
 
-	Released bool // a release character was seen since the caller last cleared it
+	Released bool // a release character was seen since the caller last cleared this field
 
 	buffers *buffers
 	refs    References
@@ -46,8 +46,8 @@ const (
 	segmentRoom = 1_000_000
 )
 
-// Begin prepares to scan ic, and must be paired with End. The function decode converts values to UTF-8, and the
-// function digested does the same for the content digest. Either may be nil if no conversion is needed.
+// Begin prepares to scan ic, and must be paired with End. The decode and digested functions convert values to UTF-8:
+// decode for reading, and digested for the content digest. Either may be nil if no conversion is needed.
 func (p *Pass) Begin(ic *Interchange, d *Dialect, decode, digested func([]byte) string) {
 	ic.Groups, ic.Messages, ic.Errors, ic.MessageErrors = nil, nil, nil, nil
 	ic.DroppedErrors, ic.DroppedRefusals, ic.Segments, ic.Complete = 0, 0, 0, false
@@ -166,8 +166,8 @@ func (p *Pass) Fits() bool {
 	return !p.Stopped
 }
 
-// Count numbers the current segment and reports whether it may be read. A segment outside any message has the same size
-// limit as a message.
+// Count assigns a number to the current segment and reports whether the segment may be read. A segment outside any
+// message has the same size limit as a message.
 func (p *Pass) Count(seg *Segment) bool {
 	p.IC.Segments++
 	p.Released = p.Released || seg.Released()

@@ -19,7 +19,7 @@ type Payload struct {
 // Bytes returns a payload backed by b, which must not be modified afterwards.
 func Bytes(b []byte) *Payload { return &Payload{mem: b, size: int64(len(b))} }
 
-// File returns a payload of the first size bytes of f. Close closes f.
+// File returns a payload that consists of the first size bytes of f. Closing the payload closes f.
 func File(f *os.File, size int64) *Payload { return &Payload{file: f, size: size} }
 
 // Hashed records the SHA-256 of the whole payload and returns p. An interchange that spans the whole payload is then
@@ -29,7 +29,7 @@ func (p *Payload) Hashed(sum [32]byte) *Payload {
 	return p
 }
 
-// Until returns a view of the first end bytes. The view need not be closed.
+// Until returns a view of the payload up to the given end offset. The view need not be closed.
 func (p *Payload) Until(end int64) *Payload {
 	view := &Payload{file: p.file, size: end}
 	if p.file == nil {
@@ -52,8 +52,8 @@ func (p *Payload) ReadAt(b []byte, off int64) (int, error) {
 	return bytes.NewReader(p.mem).ReadAt(b, off)
 }
 
-// Slice returns n bytes from offset off: a view if the payload is in memory, and otherwise a copy. An error indicates a
-// local failure, never a problem with the sender's data.
+// Slice returns n bytes starting at offset off. The result is a view if the payload is in memory, and a copy otherwise.
+// An error indicates a local failure, never a problem with the sender's data.
 func (p *Payload) Slice(off, n int64) ([]byte, error) {
 	if off < 0 || n < 0 || off+n > p.size {
 		return nil, fmt.Errorf("payload slice at offset %d with length %d is out of range for a payload of %d bytes", off, n, p.size)
@@ -68,7 +68,7 @@ func (p *Payload) Slice(off, n int64) ([]byte, error) {
 	return b, nil
 }
 
-// Reader returns a reader of n bytes from offset off.
+// Reader returns a reader for the n bytes that start at offset off.
 func (p *Payload) Reader(off, n int64) io.Reader { return io.NewSectionReader(p, off, n) }
 
 // Close releases the spool file, if there is one.

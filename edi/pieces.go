@@ -73,7 +73,7 @@ const (
 
 // Marks exposes the delimiters of the segment to performance-critical code for which Pieces is too slow. Each mark is a
 // delimiter's offset in window, shifted left by MarkShift and combined with its kind. A value extends from one mark to
-// the next, and the last value extends to the offset end. The caller must not retain or modify the slices.
+// the next, and the last value extends to the returned end offset. The caller must not retain or modify the slices.
 func (s *Segment) Marks() (window []byte, marks []uint32, end uint32) {
 	if s.text == nil {
 		return nil, nil, 0

@@ -87,7 +87,7 @@ func (s Segment) Raw() []byte {
 	return s.text.raw[s.from:s.to:s.to]
 }
 
-// Terminated reports whether the segment has a terminator. Only the last segment of a text can be unterminated.
+// Terminated reports whether the segment has a terminator. Only the last segment of the input can be unterminated.
 func (s Segment) Terminated() bool { return !s.open }
 
 // Released reports whether the segment contains a release character.
@@ -199,10 +199,10 @@ func (s Segment) RawElement(e int) []byte {
 }
 
 // Location returns the location of component c of element e, or of the segment if both are 0. For an absent value, it
-// returns the start of its element or segment.
+// returns the start of the enclosing element or segment.
 func (s Segment) Location(e, c int) Location { return s.LocationRep(e, 0, c) }
 
-// LocationRep is like Location, but for occurrence r of element e. An r of 0 leaves the occurrence unspecified.
+// LocationRep is like Location, but for occurrence r of element e. If r is 0, the occurrence is left unspecified.
 func (s Segment) LocationRep(e, r, c int) Location {
 	at := s.Offset()
 	if e > 0 {

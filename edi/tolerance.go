@@ -11,11 +11,11 @@ type Tolerance struct {
 	// DefaultCharset is empty, such bytes are errors.
 	DefaultCharset string
 
-	RefuseByteOrderMark  bool // EF BB BF before the first header
-	RefuseBlankLines     bool // anything but a single line break between segments
-	RefuseUnpadded       bool // padded identifiers in UNB, and unpadded elements in ISA
-	RefuseLeadingZeros   bool // counts such as 0005
-	RefuseSurroundedText bool // text before, between or after interchanges
+	RefuseByteOrderMark  bool // reject the bytes EF BB BF before the first header
+	RefuseBlankLines     bool // reject anything but a single line break between segments
+	RefuseUnpadded       bool // reject padded identifiers in UNB and unpadded elements in ISA
+	RefuseLeadingZeros   bool // reject counts such as 0005
+	RefuseSurroundedText bool // reject text before, between or after interchanges
 
 	Structure Structure // how structure violations are treated
 
@@ -25,8 +25,8 @@ type Tolerance struct {
 
 	// By default, line breaks inside segments are removed if they come from wrapping (see Wrap)
 	// and are otherwise kept with a warning.
-	LineWraps       bool // always remove them
-	RefuseLineWraps bool // reject an interchange that has any
+	LineWraps       bool // always remove line breaks inside segments
+	RefuseLineWraps bool // reject an interchange that has line breaks inside segments
 
 	// These options restore the parsing behaviour of earlier releases. They are used to recompute the keys under which
 	// those releases stored documents, and cannot be selected in a partner's settings.

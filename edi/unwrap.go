@@ -5,7 +5,7 @@ import "slices"
 // Breaks records the line breaks removed from a text, so that locations can be mapped back to the payload.
 type Breaks struct {
 	Count  int  // number of line breaks inside segments
-	Uneven bool // they are at varying columns, so spaces before them may have been lost
+	Uneven bool // the line breaks are at varying columns, so spaces before them may have been lost
 
 	from    int64   // payload offset of the text
 	at      []int64 // offsets in what is left, ascending
@@ -24,8 +24,8 @@ func (b *Breaks) Origin(off int64) int64 {
 	return b.from + off + b.removed[i-1]
 }
 
-// Unwrap removes CR and LF from raw, which starts at payload offset from. If CR or LF is one of the delimiters d, it
-// returns raw unchanged and nil.
+// Unwrap removes CR and LF from raw, which starts at the given payload offset. If CR or LF is one of the delimiters in
+// d, Unwrap returns raw unchanged and a nil *Breaks.
 func Unwrap(raw []byte, from int64, d Delimiters) ([]byte, *Breaks) {
 	if !d.Wrappable() {
 		return raw, nil

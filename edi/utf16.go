@@ -27,12 +27,12 @@ func startsWide(b []byte) bool {
 	return startsInterchange(narrow[:n])
 }
 
-// DecodeUTF16 copies the payload range from..to to w and converts the UTF-16 interchanges in it,
-// in either byte order and with or without a byte order mark. Other bytes are copied unchanged.
+// DecodeUTF16 copies the payload range [from, to) to w, converting any UTF-16 interchanges in that range. It accepts
+// either byte order, with or without a byte order mark. Other bytes are copied unchanged.
 //
 // The charset function receives the start of each interchange as UTF-8 and returns the character set in which that
-// interchange will be read. The interchange is written in that set, which restores the file to what it was before it
-// was saved as UTF-16. A character outside the set is reported as an *Error.
+// interchange will be read. The interchange is written in that set, which restores the bytes that the file had before
+// it was saved as UTF-16. A character outside the set is reported as an *Error.
 func DecodeUTF16(w io.Writer, p *Payload, from, to int64, charset func(head []byte) Charset) error {
 	out := bufio.NewWriter(w)
 	in := bufio.NewReaderSize(nil, 2*wideHead)

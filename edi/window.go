@@ -25,8 +25,8 @@ const (
 	memoryWindow = 256 << 20
 )
 
-// NewWindow returns a window on p from offset at to end. chunk is the size of a read from a spool file; 0 means 256
-// KiB.
+// NewWindow returns a window on the range [at, end) of p. The chunk argument is the number of bytes to read from a
+// spool file at a time; 0 means 256 KiB.
 func NewWindow(p *Payload, at, end int64, chunk int) *Window {
 	if chunk == 0 {
 		chunk = readWindow

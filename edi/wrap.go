@@ -56,8 +56,8 @@ func Unflatten(b []byte, k int) int {
 
 func lineEnd(c byte) bool { return c == '\r' || c == '\n' }
 
-// Wrappable reports whether line breaks can be removed from a text with these delimiters,
-// which is the case unless CR or LF is one of them.
+// Wrappable reports whether line breaks can be removed from text that uses these delimiters, which is the case unless
+// CR or LF is one of them.
 func (d Delimiters) Wrappable() bool {
 	return !slices.ContainsFunc([]byte{d.Component, d.Element, d.Release, d.Repetition, d.Terminator}, lineEnd)
 }
@@ -257,7 +257,7 @@ func (f *Bounds) watch(b []byte) {
 
 // Wraps describes a syntax to Bounds.FindWrapped.
 type Wraps struct {
-	// Search sets End and Found, ignoring all line breaks from payload offset body on.
+	// Search sets End and Found, ignoring all line breaks at or after the given payload offset.
 	Search func(body int64) error
 	// Coded reports whether an element holds codes, identifiers or amounts rather than free text.
 	Coded func(tag []byte, element int) bool

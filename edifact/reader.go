@@ -10,7 +10,7 @@ type Reader struct {
 	// in every message.
 	UnreliableMessageReferences bool
 
-	// Undigested disables the computation of digests, which takes as long as parsing. Use it if you only need to
+	// Undigested disables digest computation, which takes as long as parsing does. Set Undigested if you only need to
 	// validate the input.
 	Undigested bool
 
@@ -29,7 +29,7 @@ const (
 	MaxMessages = 999_999   // per interchange: 0036 is n..6
 	MaxGroups   = 99_999    // per interchange
 	MaxTypes    = 1_000     // distinct values of S009 per interchange
-	MaxHeader   = 4 << 10   // bytes of UNB, UNG or UNH
+	MaxHeader   = 4 << 10   // bytes per UNB, UNG or UNH segment
 )
 
 func (r Reader) messageLimit() int64 {
@@ -40,7 +40,7 @@ func (r Reader) messageLimit() int64 {
 }
 
 // Leads reports whether head starts with UNA or UNB, or with a UIB, UNG or UNH that Split will reject. A byte order
-// mark and white space may precede it.
+// mark and white space may precede the tag.
 func Leads(head []byte) bool {
 	head = edi.SkipLead(head)
 	if len(head) > 1 && head[0] == 'U' && !leads(head) {

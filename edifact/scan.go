@@ -5,9 +5,9 @@ import "github.com/edigw/edigw/edi"
 // Scan parses, in a single pass, an interchange that Split has located. It sets Groups, Messages, ContentSHA256,
 // Segments and Complete, and records findings with their 0085 codes in Errors and MessageErrors.
 //
-// visit, if not nil, is called in order for every message that has a UNT, valid or not. ic.MessageErrors[i] is complete
-// at that point, but ic.Errors is not complete until Scan returns. The Body is valid until visit returns. An error from
-// visit ends the scan and is returned unchanged; any other error means that the payload cannot be read.
+// If visit is not nil, it is called in order for every message that has a UNT, valid or not. ic.MessageErrors[i] is
+// complete at that point, but ic.Errors is not complete until Scan returns. The Body is valid until visit returns. An
+// error from visit ends the scan and is returned unchanged; any other error means that the payload cannot be read.
 //
 // Memory use is bounded by the size of the largest message, or by the size of the interchange if it is wrapped across
 // lines. An interchange that exceeds a limit is rejected and not read further. Its ContentSHA256 is then derived from

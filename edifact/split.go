@@ -7,10 +7,10 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Split locates the first interchange at or after offset from, skipping white space and a byte order mark. It reads the
-// header and sets the bounds and PayloadSHA256. The interchange ends with UNZ. If UNZ is missing, the interchange ends
-// before the next header or at the end of the payload, and Scan reports the error. The next interchange starts at
-// ic.Offset + ic.Length.
+// Split locates the first interchange at or after the given offset, skipping white space and a byte order mark. It
+// reads the header and sets the bounds and PayloadSHA256. The interchange ends with UNZ. If UNZ is missing, the
+// interchange ends before the next header or at the end of the payload, and Scan reports the error. The next
+// interchange starts at ic.Offset + ic.Length.
 //
 // The error is
 //

@@ -19,7 +19,7 @@ func E(components ...string) Element { return Element{components} }
 // Writer writes an interchange. It escapes service characters, omits trailing empty elements and components, encodes
 // the text and computes the trailer counts. Errors are reported by Close. Create a Writer with NewWriter.
 type Writer struct {
-	LineEnd string // written after each terminator; the standard has none
+	LineEnd string // written after each terminator; the standard does not define a line ending
 
 	delimiters edi.Delimiters
 	encode     func([]byte, rune) []byte
@@ -44,14 +44,14 @@ type Envelope struct {
 	Sender, Recipient    edi.Party
 	SenderRouting        [2]string // 0008 and 0042
 	RecipientRouting     [2]string // 0014 and 0046
-	Prepared             time.Time // S004, formatted in its own time zone
+	Prepared             time.Time // S004; formatted without converting the time zone
 	Reference            string    // 0020
 	ApplicationReference string    // 0026
 	AckRequested         bool      // 0031
 	Agreement            string    // 0032
 	Test                 bool      // 0035
 
-	Delimiters edi.Delimiters // zero selects the defaults; UNA is written for any others, or if Explicit is set
+	Delimiters edi.Delimiters // zero selects the defaults; UNA is written if they differ from the defaults or Explicit is set
 }
 
 // replyEnvelope returns the envelope of a reply to ic: the parties and their routing addresses
@@ -250,8 +250,8 @@ func (w *Writer) EndMessage() {
 	w.Segment("UNT", E(strconv.Itoa(w.segments+1)), E(w.message))
 }
 
-// Package writes UNO, a binary object and UNP (syntax version 4). The parameter about is the reference identification
-// (S020), and kind is the object type (S021).
+// Package writes UNO, a binary object and UNP (syntax version 4). The two Element arguments are the reference
+// identification (S020) and the object type (S021).
 func (w *Writer) Package(reference string, about, kind Element, object []byte) {
 	length := E(strconv.Itoa(len(object)))
 	end := w.LineEnd

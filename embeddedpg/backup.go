@@ -19,8 +19,8 @@ import (
 // verifies the copy. The target directory must be empty or absent. The gateway can continue to receive messages during
 // the backup.
 //
-// It uses pg_basebackup rather than pg_dump because a physical copy is faster, does not block dropping partitions, and
-// can be verified against checksums.
+// It uses pg_basebackup rather than pg_dump because a physical copy is faster, does not prevent partitions from being
+// dropped, and can be verified against checksums.
 func Backup(ctx context.Context, dataDir, to string) error {
 	if err := backup(ctx, dataDir, to); err != nil {
 		return fmt.Errorf("back up PostgreSQL in %s: %w", dataDir, err)

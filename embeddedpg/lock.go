@@ -21,7 +21,7 @@ import (
 
 // InUseError reports that another process holds the data directory.
 type InUseError struct {
-	Pid string // that process, or "" if unknown
+	Pid string // ID of the process that holds the directory, or "" if unknown
 }
 
 func (e *InUseError) Error() string {

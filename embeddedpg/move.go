@@ -17,8 +17,9 @@ type MoveOptions struct {
 	// DataDir is the same directory as Options.DataDir.
 	DataDir string
 
-	// Bin is the directory with the binaries of the target version. If it is empty, Move uses the newest installation
-	// up to the major version Newest (0 means no limit). The old binaries are located as in Start.
+	// Bin is the directory with the binaries of the target version. If it is empty, Move uses the newest installed
+	// version. A nonzero Newest sets the highest major version that Move may select. The old binaries are located as in
+	// Start.
 	Bin    string
 	Newest int
 
@@ -35,7 +36,7 @@ type MoveOptions struct {
 	// the copy is verified and before the new cluster is put in place.
 	Carried func(ctx context.Context, url string, before int64) error
 
-	// Free returns the bytes available under a directory. Nil queries the file system.
+	// Free returns the number of bytes available in a directory. If Free is nil, Move queries the file system.
 	Free func(dir string) (uint64, error)
 
 	// Hook, if not nil, is called at each step, so that tests can kill the process there.
@@ -46,9 +47,9 @@ type MoveOptions struct {
 type Moved struct {
 	From, To int
 	Bytes    int64  // size of the copied cluster, without its write-ahead log
-	Tables   int    // tables and indexes whose size was verified
-	Kept     string // directory of the intact old cluster; "" after a check
-	Finished bool   // Move only completed an interrupted upgrade, by setting the old cluster aside
+	Tables   int    // number of tables and indexes whose size was verified
+	Kept     string // directory of the intact old cluster; "" if CheckOnly is set
+	Finished bool   // Move completed an interrupted upgrade, and only had to move the old cluster aside
 }
 
 // move is an upgrade in progress.

@@ -15,10 +15,11 @@ import (
 	"time"
 )
 
-// Restore replaces the cluster in dataDir with the backup in the directory named by from. It first verifies the
-// backup, copies it beside dataDir, starts it and calls ready with its URL; nothing is replaced unless ready returns
-// nil. The old directory is never deleted: aside is its new path, or "" if it held no cluster. Restore fails with
-// *InUseError if a server is running in dataDir, and with *VersionError if no installed version matches the backup.
+// Restore replaces the cluster in dataDir with the backup in the given source directory. It first verifies the backup,
+// copies it next to dataDir, starts a server on the copy and calls ready with that server's URL; nothing is replaced
+// unless ready returns nil. The old directory is never deleted: the aside result is its new path, or "" if it held no
+// cluster. Restore fails with *InUseError if a server is running in dataDir, and with *VersionError if no installed
+// version matches the backup.
 func Restore(ctx context.Context, from, dataDir string, log *slog.Logger, ready func(url string) error) (aside string, err error) {
 	dir, err := filepath.Abs(dataDir)
 	if err == nil {

@@ -1,9 +1,9 @@
 // Package embeddedpg runs the locally installed PostgreSQL as a child process, for gateways without a database URL.
 //
 // The server listens only on a Unix socket in a private directory. The package never deletes a data directory: a
-// cluster of another major version is an error, and Move upgrades such a cluster on request while keeping the old
-// copy. The package downloads nothing and can be used by a process that runs as root. These are the reasons for not
-// using fergusstrange/embedded-postgres.
+// cluster of another major version is an error, and Move upgrades such a cluster on request while keeping the old copy.
+// The package downloads nothing and can be used by a process that runs as root. These requirements rule out the
+// fergusstrange/embedded-postgres library.
 package embeddedpg
 
 import (

@@ -11,7 +11,7 @@ import "slices"
 // The actions that a policy can assign to a finding.
 const (
 	Off    = "off"    // not reported, stored or counted
-	Note   = "note"   // reported and stored with its listed severity
+	Note   = "note"   // reported and stored with the severity listed in All
 	Refuse = "refuse" // the message is rejected
 )
 
@@ -24,7 +24,7 @@ const Default = "default"
 // Check describes one finding code.
 type Check struct {
 	Code     string
-	Severity string // error, warning or note; a list if the severity varies
+	Severity string // error, warning or note; several are listed if the severity varies
 	EDIFACT  string // the code of element 0085 that CONTRL reports on rejection
 	Advice   string // the code of X12 element 647 that an 824 reports
 	Meaning  string

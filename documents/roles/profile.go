@@ -9,8 +9,8 @@ import (
 // Profile describes an implementation guide, or a family of guides, by its differences from the base tables.
 type Profile struct {
 	Name string
-	For  string // the guide that it describes
-	By   string // the message header that selects it if the partner names no profile
+	For  string // the guide that the profile describes
+	By   string // the message header that selects this profile if the partner's settings do not name one
 
 	EDIFACT, X12 Entries // the differences from the base tables
 

@@ -56,7 +56,8 @@ const Automatic = "automatic"
 // Settings maps qualifiers to role names, for each kind. Mapping a qualifier to [None] removes its role.
 type Settings [kinds]map[string]string
 
-// New returns the Set for a profile, overridden by settings. ok is false if the profile does not exist.
+// New returns a Set that uses the named profile, with the given settings as overrides. The ok result is false if the
+// profile does not exist.
 func New(profile string, settings Settings) (set *Set, ok bool) {
 	s := &Set{}
 	if profile != Automatic {
@@ -105,7 +106,7 @@ type Guide struct {
 	Profile   string // the profile's name; empty for the base table
 }
 
-// For returns the Guide for a message. t may be nil.
+// For returns the Guide for a message of type t, which may be nil.
 func (s *Set) For(syntax string, t *edi.MessageType) Guide {
 	var g Guide
 	var p *Profile
@@ -128,7 +129,7 @@ func (s *Set) For(syntax string, t *edi.MessageType) Guide {
 	return g
 }
 
-// Role returns the role of a qualifier and its rank. The result is empty if the qualifier has no role.
+// Role returns a qualifier's role and rank. The role is empty if the qualifier has no role.
 func (g *Guide) Role(k Kind, qualifier string) (role string, rank uint8) {
 	if g.own != nil {
 		if e := g.own[k].find(qualifier); e != nil {
@@ -143,7 +144,7 @@ func (g *Guide) Role(k Kind, qualifier string) (role string, rank uint8) {
 	return "", 0
 }
 
-// Is reports whether a qualifier has the role.
+// Is reports whether a qualifier has the given role.
 func (g *Guide) Is(k Kind, qualifier, role string) bool {
 	r, _ := g.Role(k, qualifier)
 	return r == role

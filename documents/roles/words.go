@@ -9,7 +9,7 @@ type Word struct {
 // List enumerates the roles that the qualifiers of one kind can have.
 type List struct {
 	Kind
-	Name    string // its key under documents.roles
+	Name    string // the list's key under the documents.roles setting
 	EDIFACT string // the segment and element that hold its qualifiers
 	X12     string
 	Words   []Word

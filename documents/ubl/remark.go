@@ -4,9 +4,9 @@ import "fmt"
 
 // The kinds of remark.
 const (
-	Missing = "missing"  // EN 16931 requires it, but the document lacks it
-	Derived = "derived"  // the document lacks it, so it was computed from other values
-	LeftOut = "left_out" // the document has it, but UBL has no element for it
+	Missing = "missing"  // the value is required by EN 16931 but missing from the document
+	Derived = "derived"  // the value is missing from the document and was computed from other values
+	LeftOut = "left_out" // the value was omitted because UBL has no element for it
 )
 
 // Remark describes a difference between a document and its UBL file.
