@@ -1,10 +1,10 @@
 // Package entity parses MIME entities (RFC 2045, RFC 2046) without altering their bytes.
 //
 // [Parse] and [Split] work in memory and return slices of the input, because S/MIME signatures and integrity checks
-// cover the bytes as sent. [Reader] streams a multipart body, for AS4 parts of any size.
+// cover the bytes as sent. [Reader] streams a multipart body, because AS4 parts can be of any size.
 //
-// The package tolerates common deviations: LF line ends, unquoted parameters and arbitrary preambles. Size limits apply
-// to all input. The package does not write MIME or interpret entities; the transport packages do that.
+// The package tolerates common deviations: LF line ends, unquoted parameters and arbitrary preambles. Size limits
+// apply to all input. The package does not write MIME or interpret entities; the transport packages do that.
 package entity
 
 import (
@@ -76,8 +76,8 @@ func Parse(raw []byte) (*Entity, error) {
 
 // HasHeader reports whether text starts with a MIME header.
 //
-// Some senders encrypt the interchange without a MIME header, and its opening UNA:+.? looks like a header field. A
-// header is therefore recognised only if it has a Content-* or MIME-Version field.
+// Some senders encrypt the interchange without a MIME header. The UNA:+.? at the start of such an interchange looks
+// like a header field. A header is therefore recognised only if it has a Content-* or MIME-Version field.
 func HasHeader(text []byte) bool {
 	for rest := text[:min(len(text), maxHeader)]; len(rest) > 0; {
 		line, after := cutLine(rest)

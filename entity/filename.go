@@ -15,8 +15,9 @@ import (
 // longestLabel of a file name, in characters.
 const longestLabel = 200
 
-// Filename returns the sender's file name, from Content-Disposition or else the name parameter of Content-Type
-// (RFC 2183 §2.3). The result is printable and has no directory part. It is for display only; never use it as a path.
+// Filename returns the file name that the sender gave in Content-Disposition or, failing that, in the name parameter
+// of Content-Type (RFC 2183 §2.3). The result is printable and has no directory part. It is for display only; never
+// use it as a path.
 func Filename(disposition, contentType string) string {
 	name := ParseValue(disposition).Get("filename")
 	if name == "" {
@@ -33,7 +34,7 @@ func (e *Entity) Filename() string {
 // Label sanitises a file name for display.
 //
 // It decodes encoded words, which mail libraries put in quoted strings despite RFC 2047 §5, and tolerates raw bytes
-// in other character sets.
+// in character sets other than UTF-8.
 func Label(name string) string {
 	name = strings.Trim(name, ` "`)
 	if decoded, err := words.DecodeHeader(name); err == nil {

@@ -11,17 +11,18 @@ const maxParts = 200
 // Multipart is a multipart body split into parts.
 type Multipart struct {
 	Parts  []*Entity
-	Closed bool   // the closing boundary was present; otherwise the body may be truncated
+	Closed bool   // whether the closing boundary was present; if not, the body may be truncated
 	Rest   []byte // the epilogue after the closing boundary
 }
 
-// Split splits a multipart body at its boundary (RFC 2046 §5.1.1). Each part is the exact bytes between one boundary
-// line and the line end before the next. The preamble is ignored, and the epilogue is returned in Rest.
+// Split splits a multipart body at its boundary (RFC 2046 §5.1.1). Each part consists of the exact bytes between one
+// boundary line and the line end that precedes the next boundary. The preamble is ignored, and the epilogue is
+// returned in Rest.
 //
-// It accepts text in the preamble (which the mendelson AS2 software sends), blank lines after the closing boundary, and
-// LF line ends.
+// Split accepts text in the preamble (which the mendelson AS2 software sends), blank lines after the closing boundary,
+// and LF line ends.
 func Split(body []byte, boundary string) (*Multipart, error) {
-	boundary = strings.TrimRight(boundary, " ") // RFC 2046 §5.1.1: no boundary ends in white space
+	boundary = strings.TrimRight(boundary, " ") // RFC 2046 §5.1.1: a boundary must not end in white space
 	if boundary == "" || len(boundary) > 998 {
 		return nil, ErrBoundary
 	}

@@ -52,7 +52,7 @@ func NewReader(r io.Reader, boundary string) (*Reader, error) {
 	return &Reader{r: bufio.NewReaderSize(r, readAhead), delimiter: []byte("\n--" + boundary)}, nil
 }
 
-// Part is one body part. Reading it returns the content in its transfer encoding.
+// Part is one body part. Reading it returns the content without removing its transfer encoding.
 type Part struct {
 	of     *Reader
 	fields map[string]string // by lower-case name

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// Decoded returns the body with its transfer encoding removed. The result is never longer than the body, and is the
-// body itself if it was not encoded.
+// Decoded returns the body with its transfer encoding removed. The result is never longer than the body. If the body
+// is not encoded, it is returned as is.
 func (e *Entity) Decoded() ([]byte, error) {
 	return Decode(e.Get("Content-Transfer-Encoding"), e.Body)
 }
@@ -126,8 +126,8 @@ func (u *unpadded) Read(b []byte) (int, error) {
 	}
 }
 
-// IsTextual reports whether a transfer encoding is line-based, so that line ends may be changed in transit: 7bit,
-// quoted-printable or base64. An absent encoding counts as binary.
+// IsTextual reports whether a transfer encoding is line-based (7bit, quoted-printable or base64), in which case line
+// ends may be changed in transit. An empty encoding is treated as binary.
 //
 // Deprecated: The gateway does not use this function. It is kept for compatibility.
 func IsTextual(encoding string) bool {

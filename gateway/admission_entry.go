@@ -30,8 +30,8 @@ type Entry struct {
 	bodies []*Spooled
 }
 
-// AdmitUnproved admits a delivery that claims to be from p, before its body is read. address is the client's network
-// address. AdmitUnproved returns false if the pool for unauthenticated requests is full and no upload can be evicted.
+// AdmitUnproved admits a delivery from the given client address that claims to be from p. Call it before the body is
+// read. AdmitUnproved returns false if the pool for unauthenticated requests is full and no upload can be evicted.
 func (g *Gateway) AdmitUnproved(p *partners.Partner, address string) (*Entry, bool) {
 	g.limiters.partner(p.ID) // lists it in the metrics
 	slot := g.limiters.preAuth.Enter(p, address, admission.Share(p, maxUnauthenticated), maxUnauthenticated)

@@ -9,8 +9,8 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// ErrCrowded reports that a delivery could not get the resources it needed in time, because the partner's share of
-// them or the whole process was fully in use. Nothing was stored, and the sender should retry (503).
+// ErrCrowded reports that a delivery timed out while waiting for resources, because the partner had used up its share
+// or the process was at capacity. Nothing was stored, and the sender should retry (503).
 var ErrCrowded = admission.ErrOverloaded
 
 // TooFast reports a delivery that exceeds its partner's rate limit. Nothing was stored. It wraps ErrCrowded.

@@ -22,7 +22,7 @@ func (g *Gateway) Describe(to chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector. It reports each partner's use of this process.
+// Collect implements prometheus.Collector. It reports the resources that each partner is using in this process.
 func (g *Gateway) Collect(to chan<- prometheus.Metric) {
 	l, committing := &g.limiters, g.committers.queued()
 	gauge := func(d *prometheus.Desc, n int64, labels ...string) {

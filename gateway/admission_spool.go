@@ -40,8 +40,8 @@ const (
 )
 
 // Spool buffers request bodies. Small ones stay in memory while the memory budget allows; all others go to unnamed
-// files, which a crash cannot leave behind. One Spool serves all transports, and each partner has a share of its
-// memory and disk space. The zero value is ready to use.
+// files, so that nothing is left on disk after a crash. One Spool serves all transports, and each partner has a share
+// of its memory and disk space. The zero value is ready to use.
 type Spool struct {
 	Dir       string           // directory for spool files; "" means the system's temporary directory
 	Threshold int64            // largest payload kept in memory, in bytes; 0 means 1 MiB
@@ -78,8 +78,8 @@ type Spooled struct {
 // other error comes from the disk.
 //
 // If a partner has only one delivery in the spool, that delivery may exceed the partner's share and fill the spool,
-// since it could otherwise never succeed. The argument beside lists the payloads already buffered for the same
-// delivery, such as its other attachments.
+// since it could otherwise never succeed. Any payloads already buffered for the same delivery, such as its other
+// attachments, must be passed in the beside parameter.
 func (s *Spool) Take(p *partners.Partner, r io.Reader, expect, limit int64, beside ...*Spooled) (*Spooled, error) {
 	return s.take(&Spooled{owner: p, siblings: beside}, r, expect, limit)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// Exhibit is a piece of evidence that shows who sent a delivery, such as a signed MIME entity. Its Stretches refer to
+// Exhibit is a piece of evidence, such as a signed MIME entity, that shows who sent a delivery. Its Stretches refer to
 // ranges of the payload, so that those bytes are not buffered or stored twice.
 type Exhibit = journal.Exhibit
 

@@ -16,7 +16,8 @@ import (
 )
 
 // Delivery is one arrival of a message over a transport. A retry is another delivery of the same message. The
-// transport creates it after it has authenticated the partner and decrypted, verified and decompressed the payload.
+// transport creates a Delivery after authenticating the partner and decrypting, verifying and decompressing the
+// payload.
 type Delivery struct {
 	Transport string            // http, as2, as4
 	Partner   *partners.Partner // the authenticated partner
@@ -53,11 +54,12 @@ type Delivery struct {
 	Signs bool
 	// Binding identifies the properties of the request that the response depends on; the sender verifies the response
 	// against them. For AS2 these are the MIC, its algorithm and the requested receipt options. For AS4 they are the
-	// signature references. Both also include our signing certificate. If a stored response has a different binding,
-	// the same outcome is rendered again. nil means that the response is valid for any request.
+	// signature references. For both protocols the binding also includes the gateway's signing certificate. If a
+	// stored response has a different binding, the same outcome is rendered again. A nil Binding means that the
+	// response is valid for any request.
 	Binding []byte
-	// Elsewhere, if set, causes the response to be sent through the outbox, as an asynchronous MDN is. Receive clears
-	// Elsewhere if the delivery has a Fault and the partner has exceeded its daily quarantine quota.
+	// Elsewhere, if set, causes the response to be sent through the outbox, as is required for an asynchronous MDN.
+	// Receive clears Elsewhere if the delivery has a Fault and the partner has exceeded its daily quarantine quota.
 	Elsewhere *Elsewhere
 	// WithAcknowledgement specifies that functional acknowledgements are included in the response.
 	WithAcknowledgement bool
@@ -79,7 +81,7 @@ type Receipt struct {
 	Partner   string
 	MessageID string // the transport key, or else the interchange key, or else "sha256:" and the payload digest
 	SHA256    [32]byte
-	Answer    Answer // the result of Overall for the items
+	Answer    Answer // the overall response, computed from the items by Overall
 	Items     []Item
 
 	// The remaining fields describe this delivery, for response headers, metrics and logs.
@@ -95,7 +97,7 @@ type Receipt struct {
 	Taken []Taken // the interchanges that got a positive response
 }
 
-// Taken identifies an interchange that was acknowledged positively, by key and payload digest.
+// Taken holds the key and payload digest of an interchange that was acknowledged positively.
 type Taken struct {
 	dedup.Ref
 	SHA256 [32]byte
@@ -135,8 +137,9 @@ func (it Item) tookEffect() bool {
 	})
 }
 
-// Outcome returns the outcome of the whole delivery: "partly" if Partial reports true, and otherwise the Told.Word of
-// its Answer. Thus "accepted" means that everything was processed, and "rejected" means that nothing was.
+// Outcome returns the outcome of the whole delivery. The result is "partly" if Partial reports true, and
+// r.Answer.Told().Word otherwise. Thus "accepted" means that everything was processed, and "rejected" means that
+// nothing was.
 func (r *Receipt) Outcome() string {
 	if r.Answer != ToldTryAgain && r.Partial() {
 		return ToldPartly.Told().Word
@@ -198,7 +201,7 @@ type DocumentReceipt struct {
 // the Base64 field instead. Content and Base64 are both empty if the acknowledgement is sent through another channel.
 type FunctionalAcknowledgement struct {
 	Type    string `json:"type"`
-	By      string `json:"by,omitempty"` // the acknowledge_by channel; empty if the response is used
+	By      string `json:"by,omitempty"` // the acknowledge_by channel; empty if the acknowledgement is included in the response
 	Content string `json:"content,omitempty"`
 	Base64  []byte `json:"content_base64,omitempty"`
 }
@@ -211,9 +214,10 @@ type Finding struct {
 	Message  string        `json:"message"`
 	Location *edi.Location `json:"location,omitempty"`
 
-	// The message that the finding is about; zero values mean the envelope.
+	// MessageIndex and MessageReference identify the message that the finding is about. Both are zero if the finding
+	// is about the envelope.
 	MessageIndex     int    `json:"message_index,omitempty"`     // position in the interchange, starting at 1
-	MessageReference string `json:"message_reference,omitempty"` // as sent, prefixed with the reference of its group
+	MessageReference string `json:"message_reference,omitempty"` // as sent, with the reference of the message's group as a prefix
 }
 
 // FindingOf converts a parse or validation error to a Finding.
@@ -266,8 +270,8 @@ type Format struct {
 	// Advise returns the type and content of an application advice (APERAK or 824). The content is nil if the advice
 	// has nothing to refer to. If Advise itself is nil, no application advice is sent.
 	Advise func(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err error)
-	// Answers calls visit for each acknowledgement in a scanned interchange that responds to an interchange we sent:
-	// CONTRL or APERAK in EDIFACT, and TA1, 997, 999 or 824 in X12. It reads nothing if there are no such
+	// Answers calls visit for each acknowledgement in a scanned interchange that responds to an interchange sent by
+	// the gateway: CONTRL or APERAK in EDIFACT, and TA1, 997, 999 or 824 in X12. It reads nothing if there are no such
 	// acknowledgements. Answers may be nil.
 	Answers func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(edi.Answer) error) error
 	// NeverAcknowledged lists the message types that are acknowledgements themselves.

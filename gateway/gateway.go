@@ -70,8 +70,8 @@ type Gateway struct {
 	// IsOurs reports whether an address belongs to the organisation.
 	IsOurs func(organisation string, p edi.Party) bool
 
-	// ConfigRevision returns a counter of configuration changes. If a payload was rejected before its key could be
-	// determined, it is validated again when it is resent after the counter has increased.
+	// ConfigRevision returns a counter that increases whenever the configuration changes. If a payload was rejected
+	// before its key could be determined, it is validated again when it is resent after the counter has increased.
 	ConfigRevision func() int32
 
 	// Partner returns the partner with the given ID, or nil. Decisions and replays require this function.
@@ -86,22 +86,23 @@ type Gateway struct {
 	NewID   func() uuid.UUID // UUIDv7
 
 	// Wait limits the total time that a delivery waits in this process for a connection, for memory and for an earlier
-	// copy of the message to finish. Waits for other processes are limited by the database's lock_timeout. 0 means two
-	// seconds.
+	// copy of the message to finish. Waits for other processes are limited by the database's lock_timeout. The default is
+	// two seconds.
 	Wait time.Duration
-	// Patience is the timeout for one delivery, so that a hung database does not keep the partner waiting. One second
-	// is added for each 128 KiB of payload. 0 means 30 seconds.
+	// Patience is the timeout for one delivery. It prevents an unresponsive database from keeping the partner waiting.
+	// The default is 30 seconds. One second is added for each 128 KiB of payload.
 	Patience time.Duration
-	// Retained is the largest payload, in bytes, whose documents stay in memory between validation and COMMIT. Larger
-	// payloads are parsed twice. 0 means 4 MiB.
+	// Retained is the size in bytes of the largest payload whose documents stay in memory between validation and
+	// COMMIT. Larger payloads are parsed twice. The default is 4 MiB.
 	Retained int64
-	// Memory limits the estimated memory, in bytes, that all deliveries in flight use for documents and comparisons. 0
-	// means half of Go's memory limit (GOMEMLIMIT), or 96 MiB if no limit is set.
+	// Memory limits the estimated memory, in bytes, that all deliveries in flight use for documents and comparisons.
+	// The default is half of Go's memory limit (GOMEMLIMIT), or 96 MiB if no limit is set.
 	Memory int64
-	// Recent is the size in bytes of the cache of recent responses, which is used to answer duplicates. 0 disables the
-	// cache.
+	// Recent is the size in bytes of the cache of recent responses, which is used to answer duplicates. If it is zero,
+	// the cache is disabled.
 	Recent int64
-	// SpoolDir is the directory for the unnamed temporary files of large deliveries. "" means the system's default.
+	// SpoolDir is the directory for the unnamed temporary files of large deliveries. If it is empty, the system's
+	// temporary directory is used.
 	SpoolDir string
 
 	// Spool buffers stored payloads for deferred processing, decisions and replays. If it is nil, each of these
@@ -115,7 +116,8 @@ type Gateway struct {
 	// injection tests.
 	Hook func(point string)
 
-	// PendingWait bounds how long a decision waits for a worker that is processing the same key. 0 is five seconds.
+	// PendingWait bounds how long a decision waits for a worker that is processing the same key. The default is five
+	// seconds.
 	PendingWait time.Duration
 	// Wake is called when a delivery has queued work for Deferred. It is nil if this process runs no workers.
 	Wake func()

@@ -140,7 +140,7 @@ var (
 	documentTypeCode = regexp.MustCompile(`^([0-9A-Z]{3}|[0-9][0-9A-Z]?|[A-Z][0-9]|x12:\w+)$`) // UNCL 1001 is an..3
 	genericTypeCode  = regexp.MustCompile(`^[0-9A-Z]{1,6}( \S+)?$`)                            // message type, then BGM 1001
 
-	// mappedTypes are the message types that never give a generic document. They are not document type codes.
+	// mappedTypes are the message types that are never stored as generic documents. They are not document type codes.
 	mappedTypes = []string{"INVOIC", "DESADV", "810", "856"}
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// ImportRow is one row of a key file, which lists what a previous gateway has processed. It has a value for each of
-// ImportColumns; unused values are empty.
+// ImportRow is one row of a key file, which lists the messages and documents that a previous gateway has processed. It
+// has a value for each column in ImportColumns; unused values are empty.
 type ImportRow struct {
 	Partner string `json:"partner,omitempty"` // ID of the partner that owns the key
 	Kind    string `json:"kind,omitempty"`    // interchange, transport or document

@@ -33,8 +33,8 @@ type Line struct {
 // maxLoggedKeys bounds the keys and rules listed in a log line.
 const maxLoggedKeys = 8
 
-// Outcome returns the outcome label. It is a Word from Answers if there is a receipt, and otherwise "tested", "busy",
-// "crowded", "refused" or "failed".
+// Outcome returns the outcome label. If there is a receipt, the label is one of the Word values in Answers. Otherwise
+// it is "tested", "busy", "crowded", "refused" or "failed".
 func (l *Line) Outcome() string {
 	var r *Rejection
 	switch {

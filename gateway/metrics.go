@@ -76,7 +76,7 @@ func (m *Metrics) Enter(transport string) (leave func()) {
 	return g.Dec
 }
 
-// Count records a delivery. now is the time at which its response was sent.
+// Count records a delivery whose response was sent at the given time.
 func (m *Metrics) Count(l *Line, now time.Time) {
 	if m == nil {
 		return
@@ -98,7 +98,8 @@ func (m *Metrics) Count(l *Line, now time.Time) {
 	}
 }
 
-// Reject counts a rejected request that is not a delivery, such as an unexpected MDN. partner must be a configured ID.
+// Reject counts a rejected request that is not a delivery, such as an unexpected MDN. The partner argument must be the
+// ID of a configured partner.
 func (m *Metrics) Reject(transport, partner, reason string) {
 	if m != nil {
 		m.rejections.WithLabelValues(transport, partner, reason).Inc()

@@ -38,8 +38,9 @@ func (t *refusalCounters) note(l *Line, reason string, now time.Time) {
 	t.by[l.attributedPartner()] = list
 }
 
-// TurnedAway returns the refusals of requests that claimed to be from partner since the process started, latest first.
-// Pass UnknownPartner to select the requests that named no configured partner.
+// TurnedAway returns the counts of refused requests that claimed to be from partner, with the most recent first. The
+// counts cover the time since the process started. Pass UnknownPartner to select the requests that named no configured
+// partner.
 func (m *Metrics) TurnedAway(partner string) []TurnedAway {
 	if m == nil {
 		return nil

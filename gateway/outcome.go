@@ -36,7 +36,7 @@ const (
 	Adopt                    // record the digest in the imported variant
 	Absorb                   // store the interchange as accepted, and treat every message as a duplicate
 	Quarantine               // store the interchange without processing it, and open an alert
-	Join                     // count another delivery of a known drift
+	Join                     // count another delivery of a payload that is already recorded as drift
 )
 
 // Prepared reports whether the effect needs the parsed interchange.
@@ -67,16 +67,16 @@ type Arrival struct {
 
 	Policy     *partners.Policy
 	Window     time.Duration // the owner's dedup_window
-	KnownSince time.Time     // keys older than this may have been purged while a shorter window applied
+	KnownSince time.Time     // keys older than this may have been purged under an earlier, shorter window
 	Connected  time.Time
 	Now        time.Time
 	Revision   dedup.Revision
 
-	// Replay marks a replay by an operator. A replay does not count as an attempt, and is allowed even if no attempts
-	// remain.
+	// Replay is set if an operator is replaying the interchange. A replay does not count as an attempt, and is allowed
+	// even if no attempts remain.
 	Replay bool
 
-	// Worker marks deferred processing, which touches only pending messages.
+	// Worker is set during deferred processing, which affects only pending messages.
 	Worker bool
 
 	// KnownTransport is set if these bytes have arrived under the same transport ID before. In that case an unknown
@@ -227,8 +227,8 @@ func Judge(a *Arrival, k *dedup.Key) *Row {
 	panic("no outcome rule matches") // unreachable: I13 matches everything else
 }
 
-// VerdictOf returns the rule's verdict. For I4 that is Retry if a dead message is reprocessed, and otherwise
-// Reevaluation.
+// VerdictOf returns the rule's verdict. For rule I4, the verdict is Retry if a dead message is reprocessed, and
+// Reevaluation otherwise.
 func (r *Row) VerdictOf(a *Arrival, k *dedup.Key) Verdict {
 	if r.Effect != Redo {
 		return r.Verdict

@@ -13,17 +13,17 @@ const (
 	ToldRejected                           // the interchange was rejected, but its envelope could be parsed
 	ToldUnreadable                         // the payload was rejected because its envelope could not be parsed
 	ToldDrift                              // the payload was quarantined as drift and reported as an error (on_drift: reject)
-	ToldDriftHeld                          // the payload was quarantined as drift and its receipt confirmed (on_drift: hold)
+	ToldDriftHeld                          // the payload was quarantined as drift and acknowledged as received (on_drift: hold)
 	ToldDeferred                           // the payload was stored for deferred processing
 	ToldDead                               // processing of a message failed, and it is held for an operator (on_dead: hold)
 	ToldTryAgain                           // processing of a message failed, and the partner should retry (on_dead: refuse)
 	ToldDeadRefused                        // processing of a message failed, and no attempts remain (on_dead: refuse)
 	ToldSenderNotAllowed                   // the authenticated partner may not use this sender address
 	ToldUnsupported                        // the message type is not enabled for the partner
-	ToldReplaced                           // the payload was only ever answered with 503, and different content has since been processed (I6)
+	ToldReplaced                           // every earlier response to the payload was 503, and different content has since been processed (I6)
 	ToldEmpty                              // the payload is empty
 	ToldFaulty                             // a known partner's payload failed verification; recorded in the journal without a key
-	ToldUnproven                           // the sender failed to authenticate as the partner it claimed to be; recorded without a key
+	ToldUnproven                           // the sender failed to authenticate as the partner it claimed to be; no key is recorded
 )
 
 // Told describes how each transport expresses an Answer.
@@ -31,7 +31,7 @@ type Told struct {
 	Answer  Answer
 	Word    string     // outcome in the receipt
 	HTTP    int        // HTTP status; a duplicate gets 200 instead of 201
-	Problem string     // problem type, relative to the documentation; empty for a receipt
+	Problem string     // name of the problem type; empty if the response is a receipt
 	Title   string     // problem title
 	AS2     string     // disposition modifier after "processed"; empty for none
 	AS4     string     // ebMS error code; empty for a receipt
@@ -74,8 +74,8 @@ func (a Answer) positive() bool {
 	return s >= 200 && s < 300
 }
 
-// Overall returns the HTTP response to a whole delivery. It is the response of the first item that has the
-// highest-ranking status. From highest to lowest, the statuses rank 503, 422, 403, 202, 201.
+// Overall returns the HTTP response to a whole delivery. It selects the first item whose status has the highest
+// precedence. The order of precedence, from highest to lowest, is 503, 422, 403, 202, 201.
 func Overall(items []Item) Answer {
 	best, rank := ToldUnreadable, -1
 	for _, it := range items {

@@ -12,9 +12,9 @@ const (
 	SignalNegative
 )
 
-// Signal returns the result for AS2 and AS4. A negative result comes with the response of the first interchange that
-// failed. If a rejection is reported in a functional acknowledgement, the result stays positive: an MDN confirms only
-// that the message arrived intact, whereas a 997 or CONTRL reports whether it is valid.
+// Signal returns the result for AS2 and AS4. If the result is negative, Signal also returns the response to the first
+// interchange that failed. If a rejection is reported in a functional acknowledgement, the result stays positive: an
+// MDN confirms only that the message arrived intact, whereas a 997 or CONTRL reports whether it is valid.
 func (r *Receipt) Signal() (Signal, Told) {
 	negative := Answer(0)
 	for _, it := range r.Items {

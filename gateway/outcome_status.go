@@ -6,9 +6,9 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// Settle assigns a status to each message of v, which must already be a variant of k. found holds the result of
-// validating each message. If again is set, Settle changes only the messages that rule I4 reprocesses. A message that
-// was already posted, absorbed or held under the key, in any epoch, is absorbed as a duplicate.
+// Settle assigns a status to each message of v, which must already be a variant of k. The slice found holds the result
+// of validating each message. If again is set, Settle changes only the messages that rule I4 reprocesses. A message
+// that was already posted, absorbed or held under the key, in any epoch, is absorbed as a duplicate.
 //
 // A valid message becomes Pending if its processing is deferred, or if its handler failed in a worker and attempts
 // remain. A message that becomes Posted must still pass the document key check.
@@ -156,8 +156,8 @@ func incrementAttempts(n uint8) uint8 {
 	return n + 1
 }
 
-// Tell returns the response for a processed variant. unsupported indicates that every rejected message is of a type
-// that the partner is not allowed to send.
+// Tell returns the response for a processed variant. The unsupported flag indicates that every rejected message is of
+// a type that the partner is not allowed to send.
 func Tell(a *Arrival, v *dedup.Variant, unsupported bool) Answer {
 	switch v.State {
 	case dedup.Accepted, dedup.Superseded, dedup.Imported:

@@ -23,11 +23,12 @@ const (
 	Noted                               // apply the interchange rules, and record the difference in a resolved alert
 	JoinTransport                       // count the delivery on the open alert and return the stored response
 	StoredAnswer                        // return the stored response
-	AdoptTransport                      // record the digest; unknown interchanges count as imported
+	AdoptTransport                      // record the digest, and treat unknown interchanges as imported
 	TransportDrift                      // quarantine the payload without creating interchange keys
 )
 
-// TransportRow is a rule of the outcome table for transport IDs. Found and Text are its documentation.
+// TransportRow is a rule of the outcome table for transport IDs. The fields Found and Text describe the rule in the
+// documentation.
 type TransportRow struct {
 	Name  string
 	Found string

@@ -3,8 +3,9 @@ package gateway
 import "context"
 
 // Foresee is a dry run of Receive: it returns the receipt that d would get now, and stores nothing. It runs the
-// transaction up to the point where Receive would start writing and then rolls back, so it also detects known
-// documents and drift. A *Rejection has the same meaning as for Receive, but is not recorded in the journal.
+// transaction up to the point where Receive would start writing, and then rolls it back. It therefore also detects
+// drift and documents that are already stored. A *Rejection has the same meaning as for Receive, but is not recorded
+// in the journal.
 //
 // Like a failed delivery, a dry run consumes an acknowledgement control number.
 func (g *Gateway) Foresee(ctx context.Context, d *Delivery) (*Receipt, error) {

@@ -17,8 +17,8 @@ var ErrTooMany = errors.New("too many interchanges")
 
 // Walk splits p into interchanges and calls do for each, in order. Bytes that do not form a readable interchange are
 // passed to do with a non-nil fault. The fault has error severity if the bytes could contain an interchange, if they
-// make up the whole payload, or if o forbids text around interchanges. Otherwise it is a warning, or a note in the
-// case of an end-of-file mark.
+// make up the whole payload, or if o forbids text around interchanges. Otherwise the fault is a warning, unless the
+// bytes are an end-of-file mark, in which case it is a note.
 //
 // An error from do ends the walk and is returned unchanged. Any other error except ErrTooMany means that p could not
 // be read. Walk does not decode gzip or UTF-16; see Decode.

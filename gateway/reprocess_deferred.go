@@ -80,7 +80,7 @@ var (
 
 // Do runs the job. A failure counts as an attempt for each pending message, and when the last attempt fails, the
 // messages become dead letters. A transient error reschedules the job without counting an attempt, unless the error
-// persists while the database accepts other work.
+// persists even though other database operations succeed.
 func (x *deferredJob) Do(ctx context.Context) error {
 	err := x.runRecovering(ctx)
 	switch {

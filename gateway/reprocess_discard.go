@@ -13,8 +13,8 @@ import (
 
 // Discard permanently abandons the dead and pending messages of an interchange, and cancels its deferred job if one is
 // running. If the partner received a positive response, a notice to the partner is queued. Duplicates still get the
-// stored response. reason is a code from DecisionReasons. If dry is set, Discard reports the result and changes
-// nothing.
+// stored response. The reason must be a code from DecisionReasons. If dry is set, Discard reports the result and
+// changes nothing.
 func (g *Gateway) Discard(ctx context.Context, l Letter, reason, note string, by Person, dry bool) (*Replayed, error) {
 	if err := checkReason(reason, note); err != nil {
 		return nil, err

@@ -34,7 +34,8 @@ type Replayed struct {
 
 // Replay reprocesses the dead messages of an interchange, together with those that were rejected under older settings.
 // It applies rule I4, but ignores the limit on attempts and does not count as an attempt. If dry is set, Replay
-// reports the result and changes nothing. A *Refusal explains why the interchange cannot be replayed.
+// reports the result and changes nothing. If the interchange cannot be replayed, the error is a *Refusal that gives
+// the reason.
 func (g *Gateway) Replay(ctx context.Context, l Letter, by Person, dry bool) (*Replayed, error) {
 	x := &replayTask{g.newDeadLetterTask(l, by, dry)}
 	return x.execute(ctx, x)

@@ -17,7 +17,7 @@ import (
 // the decision posts, replaces or cancels an invoice and the partner's four_eyes setting requires dual approval, the
 // decision is stored as a proposal instead.
 //
-// A *Refusal explains why the decision was not applied, and ErrBusy means that the key is in use. If Decide returns an
+// Decide returns a *Refusal if the decision is not allowed, and ErrBusy if the key is in use. If Decide returns an
 // error, nothing has changed, unless the response to COMMIT was lost. In that case the alert shows whether the
 // decision was applied.
 func (g *Gateway) Decide(ctx context.Context, d Decision) (*Ruling, error) {
@@ -40,7 +40,8 @@ func (g *Gateway) Approve(ctx context.Context, alert uuid.UUID, by Person) (*Rul
 	return g.ApproveSeen(ctx, Approval{Alert: alert, By: by})
 }
 
-// ApproveSeen is like Approve, but can be limited to the proposal that the approver saw, and can be a dry run.
+// ApproveSeen is like Approve, but can require the proposal to be the one that the approver saw. It also supports dry
+// runs.
 func (g *Gateway) ApproveSeen(ctx context.Context, yes Approval) (*Ruling, error) {
 	a, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, "", yes.Alert)
 	if err != nil {

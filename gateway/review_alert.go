@@ -35,8 +35,8 @@ func (g *Gateway) Withdraw(ctx context.Context, alert uuid.UUID, note string, by
 	return g.WithdrawSeen(ctx, alert, nil, note, by)
 }
 
-// WithdrawSeen is like Withdraw, but refuses unless the proposal was made at the given time. If proposed is nil, any
-// proposal is withdrawn.
+// WithdrawSeen is like Withdraw, but fails unless the proposal was made at the given time. If proposed is nil, the
+// time is not checked.
 func (g *Gateway) WithdrawSeen(ctx context.Context, alert uuid.UUID, proposed *time.Time, note string, by Person) (*Ruling, error) {
 	return g.updateAlert(ctx, alert, by, "drift.withdrawn", func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
 		switch {

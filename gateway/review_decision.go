@@ -36,8 +36,8 @@ type DecisionRow struct {
 	Current string // effect on the key's current variant
 	Copies  string // response to later duplicates
 
-	Posts           bool // allowed only if every message can be posted or is a duplicate
-	Notifies        bool // the partner is always notified; if false, only if it got a positive response
+	Posts           bool // the choice is allowed only if every message can be posted or is a duplicate
+	Notifies        bool // if true, the partner is always notified; if false, only if it got a positive response
 	WithoutOriginal bool // also applies if the original has been purged (rule I1)
 }
 
@@ -137,7 +137,7 @@ func checkReason(code, note string) error {
 	return nil
 }
 
-// Person is the operator who acts. People are identified by name, whichever token they use.
+// Person is the operator who performs an action. Operators are identified by name, regardless of which token they use.
 type Person struct {
 	Name   string
 	Role   string  // the role in which they act
@@ -158,8 +158,8 @@ type Decision struct {
 	By       Person
 	// DryRun performs the decision and rolls it back, even if it would need approval.
 	DryRun bool
-	// Basis is the Ruling.Basis of an earlier dry run. If it is set, the decision is refused if the state has changed
-	// since that dry run.
+	// Basis is the Ruling.Basis of an earlier dry run. When Basis is set, the decision is refused if the state has
+	// changed since that dry run.
 	Basis string
 }
 
@@ -167,7 +167,7 @@ type Decision struct {
 type Approval struct {
 	Alert uuid.UUID
 	// Proposed is the time of the proposal that the approver saw. The approval is refused if the current proposal has
-	// a different time. If Proposed is nil, any proposal is approved.
+	// a different time. If Proposed is nil, the time is not checked.
 	Proposed *time.Time
 	By       Person
 	DryRun   bool
@@ -192,7 +192,7 @@ type Ruling struct {
 // RefusalCode classifies a Refusal.
 type RefusalCode string
 
-// The refusal codes. After a refusal nothing has changed.
+// The refusal codes. A refused action changes nothing.
 const (
 	NotApplicable  RefusalCode = "not-applicable"    // the choice does not apply to this alert
 	NoReason       RefusalCode = "no-reason"         // the reason code is unknown, or a required note is missing
@@ -200,9 +200,9 @@ const (
 	AwaitsApproval RefusalCode = "awaits-approval"   // a proposal must be approved or withdrawn first
 	NothingToTake  RefusalCode = "nothing-proposed"  // there is no proposal
 	SamePerson     RefusalCode = "same-person"       // the approver is, or could be, the proposer
-	StillPending   RefusalCode = "still-pending"     // a deferred job under the key has not finished
+	StillPending   RefusalCode = "still-pending"     // a deferred job for the key has not finished
 	DoesNotPost    RefusalCode = "does-not-post"     // a message cannot be posted
-	InBooks        RefusalCode = "in-the-books"      // a document to replace or cancel was reported as posted or paid
+	InBooks        RefusalCode = "in-the-books"      // a document that would be replaced or cancelled has been reported as posted or paid
 	FactsChanged   RefusalCode = "facts-changed"     // the state has changed since the proposal or preview
 	WhichPayload   RefusalCode = "which-payload"     // the payload is ambiguous or unknown
 	NoLongerKept   RefusalCode = "key-not-kept"      // the key, payload or partner no longer exists
@@ -229,7 +229,8 @@ func (r *Refusal) quoting(findings, format string, args ...any) *Refusal {
 	return r
 }
 
-// WithoutValues returns a copy of r that quotes no findings, for users who are not allowed to see payload values.
+// WithoutValues returns a copy of r with the text of findings removed. It is intended for users who are not allowed to
+// see payload values.
 func (r *Refusal) WithoutValues() *Refusal {
 	out := &Refusal{Code: r.Code, Why: append([]string(nil), r.Why...)}
 	for i, why := range r.bare {

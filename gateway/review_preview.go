@@ -61,8 +61,8 @@ type Carried struct {
 	Document           *documents.Document // nil if the message could not be mapped
 }
 
-// Carries reads a payload with the partner's current settings, as Decide would, and calls the function each for every
-// message.
+// Carries reads a payload with the partner's current settings, as Decide would, and passes every message to the
+// callback.
 func (g *Gateway) Carries(partner string, text []byte, each func(Carried)) error {
 	owner := cmp.Or(g.Partner(partner), &partners.Partner{}) // defaults if it is no longer configured
 	payload, read, n := edi.Bytes(text), readingOf(owner), 0

@@ -5,7 +5,7 @@ import "time"
 // Evidence summarises all deliveries of a partner.
 type Evidence struct {
 	Deliveries int64     `json:"deliveries"`
-	Days       int       `json:"days"` // UTC days with a delivery
+	Days       int       `json:"days"` // number of days (UTC) with at least one delivery
 	First      time.Time `json:"first"`
 	Last       time.Time `json:"last"`
 

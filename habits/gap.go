@@ -17,7 +17,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Gap is a run of control references that did not arrive, which suggests lost files.
+// Gap is a run of control references that did not arrive. It suggests that files were lost.
 type Gap struct {
 	Partner    string     `json:"partner"`
 	ID         uuid.UUID  `json:"gap_id"`
@@ -194,7 +194,7 @@ type Store struct {
 	Pool *pgxpool.Pool
 }
 
-// GapFilter selects the results of Gaps. Zero fields match everything.
+// GapFilter selects the results of Gaps. A field with the zero value matches all gaps.
 type GapFilter struct {
 	Partner string
 	State   string // open, closed

@@ -29,14 +29,14 @@ type Report struct {
 	Warnings    []Warning     `json:"warnings"`
 }
 
-// RepeatsReport is the API form of Repeats.
+// RepeatsReport is the representation of Repeats in the API.
 type RepeatsReport struct {
 	Count   int64      `json:"count"`
 	Longest int64      `json:"longest_seconds"`
 	At      *time.Time `json:"longest_at,omitempty"`
 }
 
-// ReuseReport is the API form of Reuse.
+// ReuseReport is the representation of Reuse in the API.
 type ReuseReport struct {
 	Soon     int64      `json:"within_a_week"`
 	Later    int64      `json:"later"`
@@ -44,7 +44,7 @@ type ReuseReport struct {
 	At       *time.Time `json:"shortest_at,omitempty"`
 }
 
-// SeriesSeen describes a series of control references, and whether it is sequential.
+// SeriesSeen describes a series of control references and indicates whether the series is sequential.
 type SeriesSeen struct {
 	Series  string    `json:"series"`
 	Test    bool      `json:"test"`
@@ -60,7 +60,7 @@ type SeriesSeen struct {
 // Silence is the state of silence detection for a partner.
 type Silence struct {
 	Setting     string     `json:"setting"`
-	Hours       int        `json:"hours_known"` // hours with a delivery, from which the schedule is learned
+	Hours       int        `json:"hours_known"` // number of hours with a delivery; the schedule is learned from these
 	Heard       *time.Time `json:"heard_at,omitempty"`
 	ExpectedAt  *time.Time `json:"expected_at,omitempty"`
 	ExpectedBy  *time.Time `json:"expected_by,omitempty"`

@@ -36,7 +36,7 @@ func (r *Rhythm) hear(at time.Time) {
 // Usual predicts the next delivery.
 type Usual struct {
 	At time.Time // when the delivery would normally arrive
-	By time.Time // when the partner counts as silent if nothing has arrived
+	By time.Time // when the partner will be considered silent if nothing has arrived
 }
 
 // expect says when the next arrival is due after from; false where too little is known.

@@ -11,7 +11,7 @@ type Reference struct {
 	Series string // the key without the number: syntax, addresses, prefix and number length
 	Test   bool
 	Number int64
-	Width  int // digits of a zero-padded number; 0 if it is not padded
+	Width  int // number of digits if the number is zero-padded, and 0 otherwise
 }
 
 // Longest number that is taken for one that is counted: more digits hold a time or are
@@ -28,8 +28,8 @@ var (
 // a digit.
 //
 // The application reference (UNB 0026) is part of the series, because a partner with key_includes_application numbers
-// each application's interchanges separately. A trailing date is not part of the series; the traffic itself shows
-// whether numbers continue or restart each day.
+// each application's interchanges separately. A trailing date is not part of the series; whether the numbers restart
+// each day is inferred from the traffic.
 func ReferenceOf(key string) (Reference, bool) {
 	fields := splitKey(key)
 	syntax := fields[0]

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Series holds the observations of one series of references: its sequential runs (strands) and the numbers that belong
-// to no strand.
+// Series holds the observations of one series of references: its sequential runs (strands) and the numbers that do not
+// belong to any strand.
 //
 // A sender may use several counters in one series, for example one per sub-address, or may restart its counter each
 // year. Each counter is a strand. Random numbers do not form a strand.
@@ -45,7 +45,7 @@ type Missing struct {
 	After  int64     `json:"after"`
 }
 
-// Wrap records that a strand restarted and reuses its numbers.
+// Wrap records that a strand has restarted and is reusing its numbers.
 type Wrap struct {
 	At      time.Time `json:"at"`
 	Numbers int64     `json:"numbers"` // highest number before the restart
@@ -142,7 +142,7 @@ func (s *Series) late(d time.Duration) {
 }
 
 // Settle returns how long a number may be missing before it counts as lost: twice the usual delay of out-of-order
-// numbers. A single late number is ignored, since it was probably lost and resent.
+// numbers. An isolated late arrival is ignored, since it was probably lost and resent.
 func (s *Series) Settle() time.Duration {
 	late := slices.Sorted(slices.Values(s.Late))
 	late = late[:max(0, len(late)-1-len(late)/8)]

@@ -1,12 +1,12 @@
-// Package httpin receives interchanges over plain HTTP as POST /in/{partner}. docs/reference/http.md describes the
-// protocol for partners.
+// Package httpin receives interchanges over plain HTTP at POST /in/{partner}. The protocol is described in
+// docs/reference/http.md.
 //
-// It authenticates the partner by token or client certificate, takes the message ID from Idempotency-Key
+// The handler authenticates the partner by token or client certificate, takes the message ID from Idempotency-Key
 // (draft-ietf-httpapi-idempotency-key-header-07) or EDI-Message-Id, and verifies Content-Digest (RFC 9530). The
 // response is a JSON receipt or problem details (RFC 9457). A duplicate gets the original response with status 200
 // instead of 201.
 //
-// The package does not parse EDI or access the database; Handler.Receive does.
+// The package does not parse EDI or access the database; it delegates both to Handler.Receive.
 package httpin
 
 import (

@@ -22,7 +22,8 @@ type Problem struct {
 	Detail string // default explanation and remedy
 }
 
-// Problems lists the error responses that have no receipt. Those with a receipt are in gateway.Answers.
+// Problems lists the error responses that have no receipt. Error responses that include a receipt are listed in
+// gateway.Answers.
 var Problems = []Problem{
 	{"invalid-message-id", 400, "Invalid message ID",
 		"Send one ID of 1 to 255 printable ASCII characters in Idempotency-Key or EDI-Message-Id."},

@@ -23,7 +23,7 @@ const (
 )
 
 // Render returns the response for a receipt. It is deterministic, with no timestamp or random value, so the same
-// receipt always gives the same bytes. receipt_id is a hash of the rest of the body.
+// receipt always gives the same bytes. The receipt_id field is a hash of the rest of the body.
 func Render(r *gateway.Receipt) (gateway.Rendered, error) {
 	told := r.Answer.Told()
 	rendered := gateway.Rendered{Status: told.HTTP, ContentType: receiptJSON}

@@ -22,7 +22,7 @@ type Acknowledgement struct {
 	Fields      Fields // header fields of the rendered receipt, except Content-Type
 	Receipt     []byte
 	Binding     []byte // identifies the request that the receipt is valid for; nil means any request
-	Answer      []byte // JSON: an interchange's gateway.InterchangeReceipt, or a list of them by position
+	Answer      []byte // a gateway.InterchangeReceipt, or a list of them in interchange order, as JSON
 	Functional  []byte // CONTRL, TA1 or 997, if it is sent separately from the receipt
 }
 
@@ -99,7 +99,8 @@ type Batcher interface {
 	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
 }
 
-// ReadAcknowledgements returns the acknowledgements among refs that still exist, by ID.
+// ReadAcknowledgements returns the acknowledgements listed in refs, keyed by ID. Those that no longer exist are
+// omitted.
 func ReadAcknowledgements(ctx context.Context, q Batcher, refs []AckRef) (map[uuid.UUID]*Acknowledgement, error) {
 	acks := make(map[uuid.UUID]*Acknowledgement, len(refs))
 	if len(refs) == 0 {

@@ -51,8 +51,8 @@ func Fresh(ctx context.Context, q rowsQueryer, marks []Mark, before time.Time) (
 	return list, nil
 }
 
-// Behind returns the rows that follow mark m and were received before the given time, in order of arrival. The
-// argument most limits the number of rows. Deliveries that failed verification are omitted.
+// Behind returns the rows that follow mark m and were received before the given time, in order of arrival. The maximum
+// number of rows is given by most. Deliveries that failed verification are omitted.
 func Behind(ctx context.Context, q rowsQueryer, m Mark, before time.Time, most int) ([]Arrival, error) {
 	rows, err := q.Query(ctx, `
 		select delivery_id, seq, received_at, coalesce(transport_id, ''), coalesce(message_id, ''), payload_sha256, verdict
@@ -74,9 +74,9 @@ func Behind(ctx context.Context, q rowsQueryer, m Mark, before time.Time, most i
 	return list, nil
 }
 
-// Earlier examines the deliveries that arrived before a under the same interchange key. It returns the time at which
-// a's payload digest was first received and the time at which any payload was last received. A time is zero if there
-// is no such delivery.
+// Earlier examines the deliveries that arrived before arrival a and have the same interchange key. It returns the time
+// at which the same payload was first received and the time at which any payload was last received. A time is zero if
+// there is no such delivery.
 func Earlier(ctx context.Context, q rowsQueryer, partner string, a Arrival) (first, last time.Time, err error) {
 	rows, err := q.Query(ctx, `
 		select min(received_at) filter (where payload_sha256 = $4), max(received_at)

@@ -55,14 +55,14 @@ func (n *Numbers) Next(ctx context.Context, partner, scope string) (int64, error
 	return b.next - 1, nil
 }
 
-// Lease is the upper end of the numbers leased from one counter.
+// Lease records the upper bound of the numbers leased from one counter.
 type Lease struct {
 	Partner string `json:"partner"`
 	Scope   string `json:"scope"`
 	Next    int64  `json:"next"` // the first number that was not leased
 }
 
-// Leased returns the upper end of the numbers that this process has leased from each counter.
+// Leased returns the upper bound of the numbers that this process has leased from each counter.
 func (n *Numbers) Leased() []Lease {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -117,8 +117,8 @@ const countRefusedToday = `
 		select (now() at time zone 'utc')::date, count(*), coalesce(sum(r.bytes) filter (where r.payload_id is not null), 0)
 		from (select bytes, payload_id` + refusedToday + ` limit $2) r`
 
-// RefusedToday counts the partner's deliveries today that were refused before a key was recorded. Counting stops at
-// the limit given by most.
+// RefusedToday counts the deliveries from the partner that were refused today before a key was recorded. Counting
+// stops at the limit given by most.
 func RefusedToday(ctx context.Context, q interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 }, partner string, most int) (Refused, error) {

@@ -23,7 +23,7 @@ type Stretch struct {
 	Length int64 `json:"length"`
 }
 
-// Exhibit is a piece of evidence that shows who sent a payload, such as a signed MIME entity.
+// Exhibit is a piece of evidence, such as a signed MIME entity, that shows who sent a payload.
 type Exhibit struct {
 	Name      string
 	MediaType string

@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Line returns the first journal row of a partner's delivery that is at or after the given position, or nil if there
-// is none.
+// Line looks up the partner's delivery that the position refers to, and returns its first journal row at or after that
+// position. It returns nil if there is no such row.
 func (r Reader) Line(ctx context.Context, partner string, at Position) (*Delivery, error) {
 	rows, err := r.Pool.Query(ctx, `
 		select `+deliveryColumns+`

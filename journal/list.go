@@ -28,15 +28,15 @@ type Key struct{ Partner, ID string }
 type Subject struct {
 	Partner, ID string
 	SHA256      []byte
-	Carried     string // if ID is another partner's transport key, the interchange key of Partner that arrived under it
+	Carried     string // if ID is another partner's transport key, the key of Partner's interchange in that delivery
 }
 
-// Filter selects rows for List. Only rows that belong to one of Partners are returned. Any other field is ignored if
-// it is zero.
+// Filter selects rows for List. Only rows that belong to a partner listed in Partners are returned. Any other field is
+// ignored if it is zero.
 type Filter struct {
 	Partners   []string
 	Keys       []Key     // rows under these keys
-	MessageIDs []string  // rows with these interchange keys, for any of Partners
+	MessageIDs []string  // rows with these interchange keys, for any partner in Partners
 	Under      string    // with MessageIDs: also rows under this transport key that have no interchange
 	Named      []string  // rows whose interchange or transport key is one of these; requires Keys
 	Unkeyed    [][]byte  // with MessageIDs: also rows with these payload digests and no key
@@ -51,7 +51,7 @@ type Filter struct {
 	Limit      int
 }
 
-// List returns journal rows, newest first. The interchanges of one delivery are in reverse order.
+// List returns journal rows, newest first. The interchanges of one delivery are listed from last to first.
 func (r Reader) List(ctx context.Context, f Filter) ([]*Delivery, error) {
 	if len(f.Partners) == 0 {
 		return nil, nil

@@ -14,8 +14,8 @@ import (
 // Held is the purge month of rows that must not be purged.
 var Held = months.Held
 
-// Month returns the purge month of a row that is written at the time now and retained for the duration keep. The
-// result is the first day of the month in which the row expires.
+// Month returns the purge month of a row, given the time at which it is written and its retention period. The result
+// is the first day of the month in which the row expires.
 func Month(now time.Time, keep time.Duration) time.Time { return months.Of(now, keep) }
 
 // The journal's tables that are partitioned by purge month.
@@ -51,7 +51,8 @@ func EnsurePartitions(ctx context.Context, pool *pgxpool.Pool, tables ...string)
 
 // EnsureMonths creates a table's partitions for the given months, each identified by its first day. It skips a month
 // that already has rows in the default partition; the purge deletes those rows when they expire. EnsureMonths checks
-// for such rows itself, because PostgreSQL would do so while holding a lock that blocks deliveries.
+// for such rows itself, because otherwise PostgreSQL would search for them while holding a lock that blocks
+// deliveries.
 func EnsureMonths(ctx context.Context, pool *pgxpool.Pool, table string, list []time.Time) error {
 	rows, err := pool.Query(ctx, `
 		select month from unnest($2::date[]) as month

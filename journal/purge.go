@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/months"
 )
 
-// DeliveriesOf returns the IDs of a message's deliveries in the partition of month.
+// DeliveriesOf returns the IDs of a message's deliveries in the given month's partition.
 func DeliveriesOf(ctx context.Context, q months.Querier, partner, messageID string, month time.Time) ([]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `
 		select distinct delivery_id from delivery where partner_id = $1 and message_id = $2 and purge_month = $3`, partner, messageID, month)
@@ -25,7 +25,7 @@ func DeliveriesOf(ctx context.Context, q months.Querier, partner, messageID stri
 	return ids, nil
 }
 
-// OfMessages filters the given deliveries, and returns those that carried one of the given messages of the partner.
+// OfMessages returns the subset of the given deliveries that contained any of the partner's specified messages.
 func OfMessages(ctx context.Context, q months.Querier, partner string, messages []string, among []uuid.UUID) ([]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `
 		select distinct delivery_id from delivery where partner_id = $1 and delivery_id = any($2) and message_id = any($3)`, partner, among, messages)

@@ -68,7 +68,7 @@ func (r Reader) Evidence(ctx context.Context, partner string, payload uuid.UUID,
 	return ReadEvidence(ctx, r.Pool, partner, payload, month)
 }
 
-// Acknowledgements returns the acknowledgements among refs that still exist, by ID.
+// Acknowledgements returns the acknowledgements listed in refs, keyed by ID. Those that no longer exist are omitted.
 func (r Reader) Acknowledgements(ctx context.Context, refs []AckRef) (map[uuid.UUID]*Acknowledgement, error) {
 	return ReadAcknowledgements(ctx, r.Pool, refs)
 }

@@ -10,11 +10,11 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Hour counts the deliveries of one hour. A delivery counts once per interchange, with the outcome it had when it was
-// answered.
+// Hour holds the delivery counts for one hour. Each interchange in a delivery is counted separately, under the outcome
+// that it had when the response was sent.
 type Hour struct {
 	From       time.Time      `json:"from"`
-	Outcomes   map[string]int `json:"outcomes"`   // "refused" counts failed verifications
+	Outcomes   map[string]int `json:"outcomes"`   // failed verifications are counted under "refused"
 	Duplicates int            `json:"duplicates"` // also included in Outcomes
 }
 
@@ -46,8 +46,8 @@ func (s *span) due(now time.Time) bool {
 }
 
 // Day returns the counts for the current hour and the 23 hours before it, oldest first. It counts the most recent hour
-// first, and does not start on another hour once the timeout given by patience has elapsed. complete reports whether
-// every hour was counted.
+// first, and skips the remaining hours once the timeout given by patience has elapsed. The result complete reports
+// whether every hour was counted.
 func (t *Tally) Day(ctx context.Context, r Reader, partners []string, now time.Time, patience time.Duration) (hours []Hour, complete bool, err error) {
 	if t.spans == nil {
 		t.spans = map[time.Time]*span{}

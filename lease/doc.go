@@ -1,5 +1,5 @@
 // Package lease distributes jobs among the workers of any number of processes. A worker leases a job, runs it, and
-// finishes or reschedules it. If its process dies, another worker takes over when the lease expires.
+// finishes or reschedules it. If the worker's process dies, another worker takes over when the lease expires.
 //
 // The package contains no SQL; a queue is supplied as a [Source]. A lease usually prevents concurrent execution, but
 // cannot guarantee it. To take effect only once, a job must check its lease in the transaction that finishes it.
@@ -16,7 +16,7 @@ type Source struct {
 	Name string // used in logs
 	// Due returns the distinct partners that have a job due, in a stable order.
 	Due func(ctx context.Context) ([]string, error)
-	// Take leases the partner's most overdue job for the duration term. It returns nil if no job is due.
+	// Take leases the partner's most overdue job for the given term. It returns nil if no job is due.
 	Take func(ctx context.Context, partner string, term time.Duration) (Piece, error)
 }
 
@@ -25,8 +25,8 @@ type Piece interface {
 	// Do runs the job, and finishes or reschedules it. If ctx ends first, Do leaves the job unchanged. Do logs its own
 	// errors; the returned error is only for tests.
 	Do(ctx context.Context) error
-	// Renew extends the lease so that it expires after term, counted from now, and reports whether the lease is still
-	// held.
+	// Renew extends the lease by the given term, measured from the current time, and reports whether the lease is
+	// still held.
 	Renew(ctx context.Context, term time.Duration) (kept bool, err error)
 	// Return releases the lease of an unfinished job, so that it can be taken immediately.
 	Return(ctx context.Context) error

@@ -80,8 +80,8 @@ func Status(ctx context.Context, pool *pgxpool.Pool) (list []Migration, err erro
 	return list, nil
 }
 
-// Version returns the newest applied version (0 for an empty database) and the newest embedded version. The applied
-// version is the higher one if a newer release has migrated the database; that is not an error.
+// Version returns the newest applied version (0 for an empty database) and the newest embedded version. If a newer
+// release has migrated the database, the applied version is higher than the embedded version. This is not an error.
 func Version(ctx context.Context, pool *pgxpool.Pool) (database, program int64, err error) {
 	p, db, err := provider(pool, files)
 	if err != nil {

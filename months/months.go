@@ -21,8 +21,8 @@ import (
 // Held is the purge month of rows that must not be purged.
 var Held = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// Of returns the purge month of a row that is created at t and retained for the duration keep. The result is the first
-// day of that month. The partition is dropped once the month has ended.
+// Of returns the purge month of a row, given its creation time and its retention period. The result is the first day
+// of that month. The partition is dropped once the month has ended.
 func Of(t time.Time, keep time.Duration) time.Time {
 	y, m, _ := t.UTC().Add(keep).Date()
 	return time.Date(y, m, 1, 0, 0, 0, 0, time.UTC)
@@ -86,7 +86,7 @@ func Passed(ctx context.Context, q Querier, t Table, now time.Time) (list []Part
 // Default reports whether the month has no partition of its own.
 func (p Partition) Default() bool { return p.Name == p.Table.Name+"_default" }
 
-// Has is a number of rows and their size.
+// Has holds a row count and the total size of those rows.
 type Has struct {
 	Rows, Bytes int64
 }
@@ -97,7 +97,8 @@ func (h Has) Plus(o Has) Has { return Has{h.Rows + o.Rows, h.Bytes + o.Bytes} }
 // Minus returns h - o.
 func (h Has) Minus(o Has) Has { return Has{h.Rows - o.Rows, h.Bytes - o.Bytes} }
 
-// Count returns the rows and stored column bytes of each partner in the partition.
+// Count returns the number of rows that each partner has in the partition, and the stored size of their columns in
+// bytes.
 func (p Partition) Count(ctx context.Context, q Querier) (map[string]Has, error) {
 	rows, err := q.Query(ctx, `
 		select partner_id, count(*), sum(`+p.Table.size()+`)::bigint
@@ -200,8 +201,8 @@ type Row struct {
 	Has
 }
 
-// Page returns a partner's IDs that follow the given ID, in order, with their purge months. If month is not zero, only
-// that month's partition is read.
+// Page returns the IDs of a partner's rows that sort after the given ID, in order, together with their purge months.
+// If month is not zero, only that month's partition is read.
 func (t Table) Page(ctx context.Context, q Querier, partner string, month time.Time, after uuid.UUID, limit int) ([]Row, error) {
 	where, args := `partner_id = $1 and `+t.ID+` > $2`, []any{partner, after, limit}
 	if !month.IsZero() {
@@ -271,8 +272,8 @@ func (t Table) CountOf(ctx context.Context, q Querier, partner string, ids []uui
 	return h, nil
 }
 
-// Pages passes the rows of a query to the function each, one page at a time. It uses a cursor in tx, so that the
-// function can run other statements on the same connection.
+// Pages passes the rows of a query to the callback, one page at a time. It uses a cursor in tx, so that the callback
+// can run other statements on the same connection.
 func Pages[T any](ctx context.Context, tx pgx.Tx, query string, args []any, page int, scan pgx.RowToFunc[T], each func([]T) error) error {
 	if _, err := tx.Exec(ctx, `declare pages no scroll cursor for `+query, args...); err != nil {
 		return fmt.Errorf("read in pages: %w", err)

@@ -180,8 +180,8 @@ func (m *Mark) ID() uuid.UUID { return m.known.Load().at.Node }
 
 var errMany = errors.New("16 gateways already use this data directory: use a separate directory for this gateway")
 
-// RestoredTx records that the database was restored from a backup. The backup contains everything that was
-// acknowledged before the time given by the argument holds. The record has a zero gateway ID.
+// RestoredTx records that the database was restored from a backup. The backup must contain everything that was
+// acknowledged before the given time. The record has a zero gateway ID.
 func RestoredTx(ctx context.Context, tx pgx.Tx, holds time.Time) error {
 	_, err := tx.Exec(ctx, `
 		insert into node_return (return_id, node_id, found_at, back_to, seen_at) values (gen_random_uuid(), $1, clock_timestamp(), $2, null)`, uuid.Nil, holds)

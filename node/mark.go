@@ -31,8 +31,8 @@ type Options struct {
 	Conn  *pgx.ConnConfig // settings of the dedicated checkpoint connection
 	Log   *slog.Logger
 
-	// Receipts is the directory of the receipt log, or empty. If it is set, acknowledgements sent after the last
-	// checkpoint are also checked.
+	// Receipts is the directory of the receipt log. It may be empty. If it is set, acknowledgements sent after the
+	// last checkpoint are also checked.
 	Receipts string
 	// Numbers returns the control numbers leased by this process, which are saved in the checkpoint file.
 	Numbers func() []journal.Lease
@@ -280,8 +280,8 @@ func (m *Mark) again(ctx context.Context) {
 	}
 }
 
-// Close writes a final checkpoint if the database is reachable, and releases the slot in the data directory. Run must
-// have returned.
+// Close writes a final checkpoint if the database is reachable, and releases the slot in the data directory. It must
+// not be called until Run has returned.
 func (m *Mark) Close(ctx context.Context) error {
 	if m == nil {
 		return nil

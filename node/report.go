@@ -83,7 +83,7 @@ type Message struct {
 	Outcome      string                   `json:"outcome"`
 	Interchanges []receiptlog.Interchange `json:"interchanges,omitempty"` // the missing interchanges
 	More         int                      `json:"more,omitempty"`         // number of missing interchanges not listed
-	Replaced     bool                     `json:"replaced,omitempty"`     // one of its IDs now has different content
+	Replaced     bool                     `json:"replaced,omitempty"`     // one of the message's IDs is now stored with different content
 
 	entry *receiptlog.Entry // until it is listed
 }
@@ -100,8 +100,8 @@ const (
 )
 
 // Report finds the messages that were acknowledged since the given time but are now missing from the database. If
-// since is nil, it checks from the times to which the database was restored. Messages that have been resent do not
-// count as missing.
+// since is nil, the check starts at the earliest point to which the database was restored. Messages that have been
+// resent do not count as missing.
 func (r Recovery) Report(ctx context.Context, since *time.Time) (*Report, error) {
 	rep := &Report{Node: r.Node(), Returns: []Return{}, Others: []Other{}, Partners: []Partner{}, LogOff: r.Dir == ""}
 	if err := r.returns(ctx, rep); err != nil {

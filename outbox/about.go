@@ -53,9 +53,9 @@ func (f Feed) About(ctx context.Context, partner string, subjects []string, duri
 	return list, nil
 }
 
-// Unsent returns, for each key given by the parallel slices partners and ids, the worst state of its undelivered
-// acknowledgements, or 0 if there are none. A non-nil digest restricts the result to the acknowledgements of that
-// payload.
+// Unsent returns the worst state among the undelivered acknowledgements of each key, or 0 for a key that has none. The
+// keys are given by the parallel slices partners and ids. A non-nil digest restricts the result to the
+// acknowledgements of that payload.
 func (s Acknowledgements) Unsent(ctx context.Context, partners, ids []string, digests [][]byte) ([]State, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select (

@@ -99,11 +99,11 @@ func AnswersNoted(ctx context.Context, pool *pgxpool.Pool, partner, messageID st
 	return noted, nil
 }
 
-// QueueAnswers queues the statements that record a partner's responses, each once, and set each acknowledgement's
-// status to the worst current status of its parts.
+// QueueAnswers queues the statements that record a partner's responses. Each response is recorded only once, and each
+// acknowledgement's status is set to the worst current status of its parts.
 //
 // A part is the interchange, a group or a transaction set. A response supersedes earlier responses about the same
-// part, about a part within it, or about the whole that contains it. The status "received" is not a verdict and
+// part, about a part within it, or about a part that contains it. The status "received" is not a verdict and
 // supersedes nothing. Acknowledgements are locked in key order to avoid deadlocks.
 func QueueAnswers(b *pgx.Batch, partner string, list []Answer) error {
 	if len(list) == 0 {

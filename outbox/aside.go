@@ -22,7 +22,7 @@ type AsideState int16
 // The states of a parked event. The row is deleted when the event has been sent.
 const (
 	ToBeSent AsideState = iota + 1 // an operator requested a resend
-	SetAside                       // the target rejected it; an operator must resend or dismiss it
+	SetAside                       // the target rejected the event; an operator must resend or dismiss it
 )
 
 // String returns the name of the state.
@@ -113,7 +113,7 @@ func (p *passing) sentAgain(ctx context.Context, id uuid.UUID, attempts int, log
 }
 
 // ResendTx schedules one delivery of an event to a subscription, whether or not it was sent before. It returns
-// ErrNoSubscription if the subscription does not exist, and ErrNoSuchEvent if the event does not.
+// ErrNoSubscription if the subscription does not exist, and ErrNoSuchEvent if the event does not exist.
 func ResendTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.UUID) error {
 	var month time.Time
 	err := tx.QueryRow(ctx, `select purge_month from outbox where partner_id = $1 and event_id = $2`, partner, event).Scan(&month)

@@ -8,8 +8,9 @@ import (
 )
 
 // CarriedTx records that the database was moved intact into the current cluster while offline, for example by
-// pg_upgrade, so that the move is not mistaken for a restore. former is the system identifier of the previous cluster.
-// CarriedTx reports whether outbound delivery is allowed; a hold that was in place before the move remains in place.
+// pg_upgrade, so that the move is not mistaken for a restore. The parameter former is the system identifier of the
+// previous cluster. CarriedTx reports whether outbound delivery is allowed; a hold that was in place before the move
+// remains in place.
 func CarriedTx(ctx context.Context, tx pgx.Tx, former int64) (leaves bool, err error) {
 	system, err := systemIdentifier(ctx, tx)
 	if err != nil {

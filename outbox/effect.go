@@ -59,7 +59,7 @@ type Effect struct {
 	State    State      `json:"-"`
 	DueAt    time.Time  `json:"-"` // time of the next attempt, or of lease expiry while the task is in progress
 	Lease    uuid.UUID  `json:"-"`
-	Place    string     `json:"-"`        // Target.Place of the target where the task was started; empty until then
+	Place    string     `json:"-"`        // the value of Target.Place when the task was started; empty until then
 	Attempts int        `json:"attempts"` // failed attempts
 	Failure  string     `json:"failure,omitempty"`
 	Created  time.Time  `json:"created_at"`

@@ -22,7 +22,7 @@ const (
 	KindAcknowledgement = "acknowledgement"
 )
 
-// Event types. In CloudEvents each has the prefix [TypePrefix].
+// Event types. In the CloudEvents format, each type has the prefix [TypePrefix].
 const (
 	MessageReceived    = "message.received"
 	MessageDuplicate   = "message.duplicate"
@@ -54,7 +54,7 @@ const (
 	AlertJoined   = "alert.joined"   // another payload, new or repeated, was added to the alert
 	AlertProposed = "alert.proposed" // a decision awaits a second approver
 	AlertDecided  = "alert.decided"
-	AlertClosed   = "alert.closed" // closed by a delivery or by a decision on another alert
+	AlertClosed   = "alert.closed" // the alert was closed by a delivery or by a decision on another alert
 )
 
 // Types lists the event and notice types that can be subscribed to.

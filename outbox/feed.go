@@ -35,7 +35,8 @@ type FeedPage struct {
 //
 // The list of partners is read in the same query, so that a process that has not yet loaded a new partner does not
 // skip its events. Each partner's events are read from its own index range and merged. To bound the work, a query
-// reads the events of at most Limit partners: it stops at the first event of the last of them.
+// orders the partners by their next event and reads from at most Limit of them. If it reaches that number, it stops at
+// the last partner's next event.
 func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 	rows, err := f.Pool.Query(ctx, `
 		with recursive whose as (
@@ -104,8 +105,8 @@ func (f Feed) known(ctx context.Context, p Place) error {
 	return nil
 }
 
-// EventTypes expands patterns such as document.* to event types. If a pattern matches nothing, it returns nil types
-// and returns that pattern as unknown.
+// EventTypes expands patterns such as document.* to event types. If a pattern matches nothing, types is nil and
+// unknown is set to that pattern.
 func EventTypes(patterns ...string) (types []string, unknown string) {
 	for _, pattern := range patterns {
 		list := typesOf(strings.TrimPrefix(pattern, TypePrefix))

@@ -8,9 +8,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Holder returns a description of the oldest open transaction in the cluster, which may be delaying event delivery,
-// with instructions for ending it. It returns "" if there is no such transaction. Prepared transactions are included,
-// although pg_stat_activity does not show them.
+// Holder describes the oldest open transaction in the cluster and explains how to end it. Such a transaction can delay
+// event delivery. Holder returns "" if there is no such transaction. Prepared transactions are included, although
+// pg_stat_activity does not show them.
 func (s Subscriptions) Holder(ctx context.Context) (holder string, err error) {
 	err = s.Pool.QueryRow(ctx, `
 		with oldest as (select pg_snapshot_xmin(pg_current_snapshot())::xid as xid)

@@ -11,8 +11,8 @@ import (
 )
 
 // Later is returned by Send when the target has received the message and will report the result separately, as with an
-// asynchronous MDN. The task stays Started. If no result arrives in time, the target is asked for the result or the
-// message is sent again.
+// asynchronous MDN. The task remains in the Started state. If no result arrives in time, the target is asked for the
+// result or the message is sent again.
 type Later struct {
 	In  time.Duration
 	Why error
@@ -90,10 +90,10 @@ func (s Awaited) Find(ctx context.Context, r EffectRef) (*Step, error) {
 	return NewStep(*e, *caused, nil), nil
 }
 
-// Settle records said, the result that the target reported. If said is nil, the task is marked as done. ErrFinal
-// abandons the task, and ErrUnexplained causes a limited number of retries. Any other error is recorded, and the task
-// keeps waiting. If the task ends unsuccessfully and tell is not nil, Settle writes the event tell. A finished task is
-// never changed.
+// Settle records the result that the target reported, which is passed in the said parameter. If the result is nil, the
+// task is marked as done. If it is ErrFinal, the task is abandoned, and if it is ErrUnexplained, the task is retried a
+// limited number of times. Any other error is recorded, and the task keeps waiting. If the task ends unsuccessfully
+// and tell is not nil, Settle writes that event to the outbox. A finished task is never changed.
 func (s Awaited) Settle(ctx context.Context, step *Step, said error, tell *Event) error {
 	err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		switch {

@@ -28,7 +28,7 @@ const (
 	here     = `(select d.oid from pg_database d where d.datname = current_database()), 'outgoing'::regclass::oid, pg_current_xact_id()::xid`
 )
 
-// Outgoing controls whether outbound delivery is allowed. After a restore delivery is on hold until an operator
+// Outgoing controls whether outbound delivery is allowed. After a restore, delivery is on hold until an operator
 // resumes it.
 type Outgoing struct {
 	Pool *pgxpool.Pool
@@ -135,8 +135,9 @@ type queryer interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 }
 
-// SeesCluster reports whether the database role may read the cluster's system identifier. If not, a file-level move
-// into another cluster, such as pg_upgrade, goes undetected. A dump and restore is detected either way.
+// SeesCluster reports whether the database role may read the cluster's system identifier. Without that permission, the
+// gateway cannot detect that the database files were moved into another cluster, for example by pg_upgrade. A dump and
+// restore is detected either way.
 func (o Outgoing) SeesCluster(ctx context.Context) (bool, error) {
 	id, err := systemIdentifier(ctx, o.Pool)
 	if err != nil {
