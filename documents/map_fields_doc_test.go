@@ -36,8 +36,8 @@ func fieldsPage() []byte {
 	b.WriteString(`# Document fields
 
 This page gives the source of each [document](documents.md) field. Fields are listed by JSON name and EN 16931 business
-term. A row with a profile name in parentheses applies only under that profile. A field of a list applies to each
-element of the list. References, dates, texts and further amounts are identified by their [role](#roles).
+term. A row with a profile name in parentheses applies only under that profile. If a field is inside a list, its mapping
+applies to each element. References, dates, texts and further amounts are identified by their [role](#roles).
 `)
 	for _, part := range []struct {
 		heading string
@@ -53,8 +53,8 @@ element of the list. References, dates, texts and further amounts are identified
 	b.WriteString(`
 ## Dates
 
-Dates are stored as ISO 8601 in the sender's local time, together with the time zone if one was sent. Other formats are
-[stored as sent](documents.md#findings).
+Dates are stored in ISO 8601 format, in the sender's local time, together with the time zone if one was sent. Other
+formats are [stored as sent](documents.md#findings).
 
 | Kind | Formats (2379; X12 1250) |
 |---|---|

@@ -72,8 +72,9 @@ This page lists the effect of every delivery and the response to it. It is gener
   (rejected drift), superseded or imported.
 - The state of a **message** (UNH to UNT, or ST to SE) is posted, absorbed (a duplicate), held (for review), refused
   (invalid), dead (its handler failed) or pending.
-- A message is **effective** if it is posted, absorbed, held, pending, or dead but acknowledged positively, in a variant
-  of the current epoch that is not superseded. A payload **fits** if it contains every effective message byte for byte.
+- A message is **effective** if it is posted, absorbed, held, pending, or dead but acknowledged positively. It must also
+  belong to a variant that is in the current epoch and is not superseded. A payload **fits** if it contains every
+  effective message byte for byte.
 
 A message that was posted, absorbed or held under a key, in any epoch, is never posted again. With
 ´acceptance: interchange´ (the default), one refused or dead message prevents all others from being posted. With
@@ -81,9 +82,8 @@ A message that was posted, absorbed or held under a key, in any epoch, is never 
 
 ## Interchanges
 
-In this table, an interchange with digest D arrives under key K. The first matching rule applies, and only I2 is
-applied without a lock.
-I2 also applies after the sender's identifier has been removed from the partner.
+In this table, an interchange with digest D arrives under key K. The first matching rule applies. Every rule except I2
+requires a lock on the key. I2 also applies after the sender's identifier has been removed from the partner.
 
 | Rule | Condition | Verdict | Effect | Response |
 |---|---|---|---|---|
@@ -102,8 +102,8 @@ neither a transport ID nor an interchange, its digest is used as T.
 var documentsHead = markdown(`
 ## Documents
 
-Before a message is posted, it is compared with the partner's documents. The **document key** consists of issuer,
-class, type, number, year of the issue date and test flag. It is kept for twice the ´dedup_window´.
+Before a message is posted, it is compared with the partner's documents. The **document key** consists of issuer, class,
+type, number, year of the issue date and test flag. The key is kept for twice the ´dedup_window´.
 
 A document is **live** unless it was replaced or cancelled. A **correction** is a replacement (function 5 or 18) or a
 cancellation (1 or 17). A message is **newer** than a document if its interchange date, time and control reference, in
@@ -112,15 +112,15 @@ that order, are greater than those of the last revision or cancellation. The fir
 | Earlier document | Message | Result |
 |---|---|---|
 | same content and live, or the last cancellation | any | absorbed, without an event |
-| imported number | any | absorbed; a correction gets ´correction-without-effect´ |
-| same content, no longer live | not newer, or a copy (7, 31) | absorbed; ´document-void´ unless it is a cancellation |
+| imported number | any | absorbed; a correction raises ´correction-without-effect´ |
+| same content, no longer live | not newer, or a copy (7, 31) | absorbed; raises ´document-void´ unless the message is a cancellation |
 | same key | correction with the same date and time, not newer | held |
-| same key | correction, not newer | posted as a superseded revision; ´correction-without-effect´ |
-| same key | newer correction | posted as the next revision, ending the live document; a cancellation with no live document gets ´correction-without-effect´ |
-| same content, nothing live | newer original | posted as the next revision |
-| same key, or probable match | original | per ´known_document´: held (´document-held´) or posted (´document-known´) |
+| same key | correction, not newer | posted as a superseded revision; raises ´correction-without-effect´ |
+| same key | newer correction | posted as the next revision, superseding or cancelling the live document; a cancellation with no live document raises ´correction-without-effect´ |
+| same content, and no live document | newer original | posted as the next revision |
+| same key, or probable match | original | depending on ´known_document´, held (´document-held´) or posted (´document-known´) |
 | probable match | correction | held |
-| none | any | posted; a correction, copy or type 384 gets ´original-not-found´ |
+| none | any | posted; a correction, copy or type 384 raises ´original-not-found´ |
 
 A duplicate is absorbed even if the partner's [´checks´](documents.md#findings) would now reject it. CONTRL and 997
 cannot report a held document. A partner that [accepts application advices](../partners/acknowledgements.md#application-advices)
@@ -133,29 +133,30 @@ of this partner's identifiers.
 
 | Case | Treated as |
 |---|---|
-| identical content, unless only the envelope names the issuer and the sender differs | same key |
+| identical content, unless the issuer is taken from the envelope and the senders differ | same key |
 | a correction, copy or type 384 from the same issuer, dated in the same year or within 92 days | same key |
-| such a message that names the document's number and date (RFF+IV, DTM+171) | same key |
-| such a message within 270 days, under another identifier or partner, or naming an original from another year | probable match |
+| a correction, copy or type 384 from the same issuer that cites the document's number and date (RFF+IV, DTM+171) | same key |
+| any other correction, copy or type 384 dated in the same year or within 270 days, even if it uses another identifier or partner, or cites an original from another year | probable match |
 | an original from the same supplier in the same year, or within 92 days of its correction | probable match |
 | same date and total, unless the supplier is different; a missing value counts as equal | probable match |
-| a correction from another sender or supplier name, if the supplier assigned its own identifier | probable match |
+| a correction with a different sender or supplier name, if the supplier assigned its own identifier | probable match |
 | imported without an issuer | imported number |
 | imported under another spelling of the issuer, or in the year before a correction | probable match |
 | another year, supplier or type, such as a credit note | no match |
 
 Suppliers are the same if their VAT identifiers, names or identifiers agree, ignoring case, punctuation, leading zeros
-and the identifier's scheme. Otherwise they are different if their VAT identifiers, their names, or their identifiers in
-one scheme differ. Type 384 (in X12, ´CO´) matches every type except credit notes. Numbers are compared exactly, so a
-correction under a new number leaves its original live. Concurrent deliveries of one number are serialised.
-A document that has been purged is recognised only by its exact key.
+and the identifier's scheme. If none of these agree, the suppliers are considered different if they have different VAT
+identifiers, different names, or different identifiers in the same scheme. Type 384 (in X12, ´CO´) matches every type
+except credit notes. Numbers are compared exactly, so a correction under a new number does not replace or cancel its
+original. Concurrent deliveries with the same document number are processed one at a time. A document that has been
+purged is recognised only by its exact key.
 
 ### Changed parsing or mapping
 
 An upgrade or a partner setting can change how a payload is read. If a message has the same number as a stored document
 and could be a copy of it, the stored payload is read again with the current rules before the two are compared. A resend
 is therefore still recognised as a duplicate. At most 16 documents are reread per message. If the payload has been
-purged, a possible resend is held, whatever ´known_document´ says.
+purged, a possible resend is held, regardless of the ´known_document´ setting.
 `)
 
 var responsesHead = markdown(`

@@ -60,7 +60,7 @@ var All = []Check{
 	{"tax-basis", "warning", "12", unbalanced, "The amounts taxed at a given rate do not add up to the taxable amount for that rate."},
 	{"tax-amount", "warning", "12", unbalanced, "The tax amount differs from taxable amount × rate, or is not zero in an untaxed category (E, Z, AE, K, G or O)."},
 	{"tax-total", "warning", "12", unbalanced, "The taxes do not add up to the tax total."},
-	{"tax-inclusive-total", "warning", "12", unbalanced, "The total without tax plus the tax differs from the total with tax."},
+	{"tax-inclusive-total", "warning", "12", unbalanced, "The sum of the total without tax and the tax amount differs from the total with tax."},
 	{"invoice-total", "warning", "12", unbalanced, "Lines, allowances, charges and taxes do not add up to the only stated total, such as TDS01."},
 	{"payable-total", "warning", "12", unbalanced, "The amount due does not match the other totals."},
 	{"sign-mismatch", "warning", "12", combination, "An amount would be correct with the opposite sign."},

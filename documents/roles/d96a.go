@@ -12,7 +12,7 @@ import (
 var edifactD96A = Profile{
 	Name: "edifact-d96a",
 	For:  "Plain D.93A to D.99B; identical to the base table",
-	By:   "Those directories, without an association code",
+	By:   "D.93A to D.99B, without an association code",
 	says: func(syntax string, t *edi.MessageType) bool {
 		return syntax != "x12" && t.AssociationCode == "" && strings.HasPrefix(t.Release, "9")
 	},
