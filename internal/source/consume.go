@@ -45,7 +45,7 @@ func (e *Env) settle(ctx context.Context, r *Record) bool {
 		result, err = e.Receive(ctx, r)
 		if refused, ok := errors.AsType[*RefusedError](err); ok {
 			result = Result{Reason: refused.Reason, Partner: refused.Partner}
-			return e.Reject(ctx, &Rejected{e.Spec.Name, r.Origin, refused.Reason, r.Headers, r.Body})
+			return e.Reject(ctx, &Rejected{ID: e.Gateway.NewID(), Source: e.Spec.Name, Origin: r.Origin, Reason: refused.Reason, Detail: refused.Detail, Payload: r.Body})
 		}
 		return err
 	})

@@ -28,15 +28,6 @@ type Host struct {
 	Hook    func(point string) // fault injection in tests; otherwise nil
 }
 
-// Rejected is a record that is stored outside the journal, because it has no partner or could not be processed.
-type Rejected struct {
-	Source  string
-	Origin  string
-	Reason  string
-	Headers map[string]string
-	Payload []byte
-}
-
 // Env is the gateway as one source sees it. It is safe for concurrent use.
 type Env struct {
 	*Host
