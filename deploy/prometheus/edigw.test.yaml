@@ -961,3 +961,74 @@ tests:
       - alertname: EdigwReceiptsNotNoted
         eval_time: 20m
         exp_alerts: []
+  - name: EdigwDuplicatesRising, fires on a rise, for that transport only
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x48'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+5x36 280+100x11'}
+      - {series: 'edigw_verdicts_total{verdict="first",transport="as2",job="edigw",instance="a:8081"}', values: '0+5000x48'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="as2",job="edigw",instance="a:8081"}', values: '0+50x48'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 4h
+        exp_alerts:
+          - exp_labels: {transport: 'kafka', severity: 'warning'}
+            exp_annotations:
+              summary: 'The share of duplicates is rising'
+              description: 'The share of duplicates over kafka is more than 20 percentage points higher than in the preceding day.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDuplicatesRising.md
+  - name: EdigwDuplicatesRising, fires on the first duplicates
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x48'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '_x37 100+100x11'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 4h
+        exp_alerts:
+          - exp_labels: {transport: 'kafka', severity: 'warning'}
+            exp_annotations:
+              summary: 'The share of duplicates is rising'
+              description: 'The share of duplicates over kafka is more than 20 percentage points higher than in the preceding day.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDuplicatesRising.md
+  - name: EdigwDuplicatesRising, fires after an idle day
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '7x48'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '3x36 103+100x11'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 4h
+        exp_alerts:
+          - exp_labels: {transport: 'kafka', severity: 'warning'}
+            exp_annotations:
+              summary: 'The share of duplicates is rising'
+              description: 'The share of duplicates over kafka is more than 20 percentage points higher than in the preceding day.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDuplicatesRising.md
+  - name: EdigwDuplicatesRising, is quiet at a high but steady share
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x48'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x48'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 4h
+        exp_alerts: []
+  - name: EdigwDuplicatesRising, is quiet when all traffic grows
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x36 4600+1000x11'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+10x36 460+100x11'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 4h
+        exp_alerts: []
+  - name: EdigwDuplicatesRising, is quiet for a few duplicates
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+1x48'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0x36 3+3x11'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 4h
+        exp_alerts: []

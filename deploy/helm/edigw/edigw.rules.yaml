@@ -109,6 +109,24 @@ groups:
           summary: 'A partner''s messages are being rejected'
           description: 'More than 10 deliveries from {{ $labels.partner }} were rejected in the last hour because of their content.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerRefused.md
+      - alert: EdigwDuplicatesRising
+        expr: |
+          sum by (transport) (increase(edigw_verdicts_total{verdict="duplicate"}[1h])) > 50
+          and
+          sum by (transport) (increase(edigw_verdicts_total{verdict="duplicate"}[1h]))
+            / sum by (transport) (increase(edigw_verdicts_total[1h]))
+          > 0.2 + (
+            sum by (transport) (increase(edigw_verdicts_total{verdict="duplicate"}[1d] offset 1h))
+              / (sum by (transport) (increase(edigw_verdicts_total[1d] offset 1h)) > 0)
+            or
+            0 * sum by (transport) (increase(edigw_verdicts_total[1h]))
+          )
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The share of duplicates is rising'
+          description: 'The share of duplicates over {{ $labels.transport }} is more than 20 percentage points higher than in the preceding day.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDuplicatesRising.md
       - alert: EdigwStrangers
         expr: 'sum(increase(edigw_deliveries_total{partner="unknown"}[10m])) > 100'
         labels: {severity: warning}
