@@ -172,6 +172,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"GET /documents":               {{"GET", "/documents", "", ""}, {"GET", "/documents?limit=1", "", ""}, {"GET", "/documents?currency=EUR", "", ""}},
 		"GET /documents/export":        {{"GET", "/documents/export?limit=1", "", ""}, {"GET", "/documents/export", "", ""}, {"GET", "/documents/export?format=csv", "", ""}, {"GET", "/documents/export?format=ubl", "", ""}},
 		"GET /schemas/document.json":   {{"GET", "/schemas/document.json", "", ""}},
+		"GET /schemas/events.json":     {{"GET", "/schemas/events.json", "", ""}},
 		"GET /documents/{document_id}": {{"GET", "/documents/" + uuid.NewString(), "", ""}},
 		"POST /documents/{document_id}/report": {
 			{"POST", "/documents/" + docs.Items[0].ID + "/report", "application/json", `{"is":"posted","note":"booked"}`},

@@ -87,6 +87,9 @@ func (c *call) showEvent() error {
 	return c.reply(http.StatusOK, shownEvent{r.AppendCloudEvent(nil), log})
 }
 
+// eventSchema serves the schemas that the dataschema attribute of events refers to.
+func (c *call) eventSchema() error { return c.replySchema(outbox.Schema) }
+
 func unknownType(name string) error {
 	return unfitParameter("parameter \"type\": unknown event type %q: use %s, or a pattern such as document.*", name, strings.Join(outbox.Types, ", "))
 }

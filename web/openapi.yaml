@@ -44,6 +44,21 @@ paths:
             application/schema+json:
               schema: {type: object}
         default: {$ref: "#/components/responses/Problem"}
+  /schemas/events.json:
+    get:
+      operationId: eventSchema
+      summary: JSON Schemas of event data
+      description: >-
+        One JSON Schema (draft 2020-12) for each event type, under $defs. The dataschema attribute of an event is the
+        $id of its schema.
+      security: []
+      responses:
+        "200":
+          description: The schemas
+          content:
+            application/schema+json:
+              schema: {type: object}
+        default: {$ref: "#/components/responses/Problem"}
   /partners:
     get:
       operationId: listPartners
@@ -3018,7 +3033,9 @@ components:
         subject: {type: string}
         time: {type: string, format: date-time}
         partnerid: {type: string}
+        traceparent: {type: string, description: "W3C trace context of the transaction that wrote the event, if it was traced"}
         datacontenttype: {type: string}
+        dataschema: {type: string, format: uri, description: "The $id of the schema of data in /schemas/events.json"}
         data: {type: object}
     ShownEvent:
       type: object

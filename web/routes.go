@@ -21,6 +21,7 @@ type Route struct {
 var Routes = []Route{
 	{http.MethodGet, "/openapi.json", "", nil, (*call).openAPI},
 	{http.MethodGet, schemaPath, "", nil, (*call).documentSchema},
+	{http.MethodGet, "/schemas/events.json", "", nil, (*call).eventSchema},
 
 	{http.MethodGet, "/partners", accounts.Viewer, partnerFilters, (*call).listPartners},
 	{http.MethodPut, "/partners", accounts.Admin, applyChoices, (*call).applyPartners},

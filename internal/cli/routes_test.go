@@ -14,6 +14,7 @@ import (
 var commandOf = map[string]string{
 	"GET /openapi.json":          "- it describes the API to programs",
 	"GET /schemas/document.json": "documents schema",
+	"GET /schemas/events.json":   "- it describes events to their consumers",
 
 	"GET /partners":                                         "partners list",
 	"PUT /partners":                                         "partners apply",
