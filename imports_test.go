@@ -112,6 +112,7 @@ var importRules = []importRule{
 	{"internal/testkit", pure, nil},
 	{"examples", both, nil}, // they use edigw from outside
 	{"bench", both, slices.Concat(program, []string{"internal/testkit"})},
+	{"test/eventschema", sqlOnly, []string{"outbox"}},
 	{"test", both, []string{"bench/site", "accounts", "dedup", "internal/testkit"}},
 }
 
@@ -132,6 +133,19 @@ const module = "github.com/edigw/edigw"
 func TestImportsFollowLayers(t *testing.T) {
 	for _, violation := range importViolations(packages(t)) {
 		t.Error(violation)
+	}
+}
+
+// The OpenTelemetry SDK and gRPC would add to the build time of every test binary that links them.
+func TestOnlyTheProgramLinksTheTraceExporter(t *testing.T) {
+	const exporter = module + "/internal/tracing/otlp"
+	for _, p := range packages(t) {
+		for _, path := range p.Imports {
+			sdk := within(path, "go.opentelemetry.io/otel/sdk") || within(path, "go.opentelemetry.io/otel/exporters")
+			if sdk && p.ImportPath != exporter || path == exporter && p.ImportPath != module+"/cmd/edigw" {
+				t.Errorf("%s may not import %s", p.ImportPath, path)
+			}
+		}
 	}
 }
 

@@ -103,6 +103,7 @@ func (g *Gateway) commitGroup(members []*member) {
 	if err == nil || errors.Is(err, pgtx.ErrUnknownCommit) || errors.Is(err, pgtx.ErrNotDurable) {
 		for i, m := range grouped {
 			m.receipt, m.err = sets[i].receipt, err
+			m.in.trace.span.SetInt("edigw.group_size", int64(len(grouped)))
 		}
 	}
 }

@@ -62,7 +62,11 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 		}
 
 		// Claim the keys, classify each interchange, and store documents, receipt and events in one transaction.
-		r, err := g.commitInGroupOrAlone(ctx, in)
+		var r *Receipt
+		err := in.traceCommit(ctx, func() (err error) {
+			r, err = g.commitInGroupOrAlone(ctx, in)
+			return err
+		})
 		if errors.Is(g.updateReadiness(err), pgtx.ErrUnknownCommit) {
 			return g.confirmCommit(ctx, in, r, err)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/pgtx"
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
@@ -133,6 +134,7 @@ func (x *deferredJob) recordFailure(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
 	x.in = cmp.Or(x.in, x.newDeliveryState(x.job.SHA256))
+	x.in.trace = commitTrace{traceparent: tracing.From(ctx).Traceparent()}
 	return x.transact(ctx, x, func(ctx context.Context, tx *pgtx.Tx) error {
 		waiting, status := messagesWith(x.v, dedup.Pending), dedup.Pending
 		for _, i := range waiting {

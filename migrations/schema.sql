@@ -568,7 +568,8 @@ CREATE TABLE public.job (
     lost smallint DEFAULT 0 NOT NULL,
     failure text DEFAULT ''::text NOT NULL,
     since timestamp with time zone DEFAULT now() NOT NULL,
-    passing smallint DEFAULT 0 NOT NULL
+    passing smallint DEFAULT 0 NOT NULL,
+    traceparent text
 );
 
 CREATE TABLE public.key_import (
@@ -651,7 +652,8 @@ CREATE TABLE public.outbox (
     xid xid8 DEFAULT pg_current_xact_id() NOT NULL,
     state smallint DEFAULT 0 NOT NULL,
     attempts smallint DEFAULT 0 NOT NULL,
-    next_at timestamp with time zone
+    next_at timestamp with time zone,
+    traceparent text
 )
 PARTITION BY RANGE (purge_month);
 
@@ -667,7 +669,8 @@ CREATE TABLE public.outbox_default (
     xid xid8 DEFAULT pg_current_xact_id() NOT NULL,
     state smallint DEFAULT 0 NOT NULL,
     attempts smallint DEFAULT 0 NOT NULL,
-    next_at timestamp with time zone
+    next_at timestamp with time zone,
+    traceparent text
 );
 
 CREATE TABLE public.outbox_held (
@@ -682,7 +685,8 @@ CREATE TABLE public.outbox_held (
     xid xid8 DEFAULT pg_current_xact_id() NOT NULL,
     state smallint DEFAULT 0 NOT NULL,
     attempts smallint DEFAULT 0 NOT NULL,
-    next_at timestamp with time zone
+    next_at timestamp with time zone,
+    traceparent text
 );
 
 CREATE TABLE public.outgoing (

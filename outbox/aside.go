@@ -73,7 +73,7 @@ func (p *passing) sendAgain(ctx context.Context) error {
 		r, err := readOne(ctx, s.Pool, p.partner, a.ID)
 		var log []Attempt
 		if err == nil {
-			_, log, err = s.Sink.Send(ctx, []*Record{r})
+			_, log, err = s.send(ctx, []*Record{r})
 		} else if !errors.Is(err, ErrNoSuchEvent) {
 			return err
 		}

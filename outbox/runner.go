@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/lease"
@@ -24,6 +25,7 @@ type Runner struct {
 	Partners func() []string          // returns all configured partners
 	NewID    func() uuid.UUID
 	Log      *slog.Logger
+	Tracer   trace.Tracer                              // may be nil
 	Hook     func(point string)                        // fault injection in tests; otherwise nil
 	Sent     func(subscription, partner string, n int) // optional metrics callback
 	Restored Change                                    // see Outgoing.Restored
@@ -156,7 +158,8 @@ func (r *Runner) open(ctx context.Context, s *Subscription) *runningSubscription
 	if count == 0 {
 		count = 4
 	}
-	streams := &Streams{Pool: r.Pool, Spec: s.Spec, Sink: sink, Partners: r.Partners, NewID: r.NewID, Log: r.Log, Hook: r.Hook}
+	streams := &Streams{Pool: r.Pool, Spec: s.Spec, Sink: sink, Partners: r.Partners, NewID: r.NewID, Log: r.Log, Hook: r.Hook,
+		Tracer: r.Tracer}
 	if r.Sent != nil {
 		streams.Sent = func(partner string, n int) { r.Sent(s.Name, partner, n) }
 	}

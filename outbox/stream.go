@@ -13,7 +13,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"go.opentelemetry.io/otel/trace"
 
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/lease"
 )
 
@@ -70,6 +72,7 @@ type Streams struct {
 	Partners func() []string // returns all configured partners
 	NewID    func() uuid.UUID
 	Log      *slog.Logger
+	Tracer   trace.Tracer       // may be nil
 	Hook     func(point string) // fault injection in tests; otherwise nil
 
 	First time.Duration // first retry delay, doubled each time; 0 means a second
@@ -226,7 +229,7 @@ func (p *passing) pass(ctx context.Context, list []*Record, until time.Time) (an
 			return any, p.moved(ctx, list[n-1].Place, 0, nil)
 		}
 		p.reached("events read")
-		sent, log, err := p.streams.Sink.Send(ctx, batch)
+		sent, log, err := p.streams.send(ctx, batch)
 		p.reached("events sent")
 		if err != nil {
 			if ctx.Err() != nil {
@@ -238,7 +241,7 @@ func (p *passing) pass(ctx context.Context, list []*Record, until time.Time) (an
 					return any, err
 				}
 			}
-			on, err := p.stuck(ctx, batch[sent], log, err)
+			on, err := p.stuck(tracing.WithParent(ctx, batch[sent].Traceparent), batch[sent], log, err)
 			if !on || err != nil {
 				return any, err
 			}
@@ -270,7 +273,7 @@ func (p *passing) stuck(ctx context.Context, r *Record, log []Attempt, why error
 			if all, err := p.refusesAll(ctx); all || err != nil {
 				return false, errors.Join(err, p.failed(ctx, log, why))
 			}
-			s.Log.Error("event parked: the target rejected it", "subscription", s.Spec.Name, "partner", p.partner, "event", r.ID, "type", r.Type, "err", why)
+			s.Log.ErrorContext(ctx, "event parked: the target rejected it", "subscription", s.Spec.Name, "partner", p.partner, "event", r.ID, "type", r.Type, "err", why)
 			return true, p.setAside(ctx, r, log, why)
 		}
 	}
@@ -355,7 +358,7 @@ func (p *passing) failed(ctx context.Context, log []Attempt, why error) error {
 	if later, ok := errors.AsType[*RetryError](why); ok {
 		wait = max(wait, min(later.After, time.Hour))
 	}
-	s.Log.Warn("event delivery failed", "subscription", s.Spec.Name, "partner", p.partner, "attempts", p.attempts, "again_in", wait, "err", why)
+	s.Log.WarnContext(ctx, "event delivery failed", "subscription", s.Spec.Name, "partner", p.partner, "attempts", p.attempts, "again_in", wait, "err", why)
 	var b pgx.Batch
 	lost := p.queue(&b, `
 		update subscription_stream set attempts = $4, refusals = $5, failure = left($6, 1000), failing_since = coalesce(failing_since, now()),

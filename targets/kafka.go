@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -142,7 +143,7 @@ func (k *Kafka) send(ctx context.Context, batch []*outbox.Record) (int, []outbox
 	ended := make(chan struct{}, len(batch))
 	size := 0
 	for _, r := range batch {
-		size += len(r.Body) + len(r.Subject) + 320
+		size += len(r.Body) + len(r.Subject) + len(r.Traceparent) + 400
 	}
 	values := make([]byte, 0, size) // of all records, one behind the other
 	for i, r := range batch {
@@ -150,6 +151,9 @@ func (k *Kafka) send(ctx context.Context, batch []*outbox.Record) (int, []outbox
 		values = r.AppendCloudEvent(values)
 		record := &kgo.Record{Key: []byte(r.Partner), Value: values[from:len(values):len(values)], Timestamp: r.At, Headers: []kgo.RecordHeader{
 			{Key: "content-type", Value: kafkaContentType}, {Key: "ce_id", Value: []byte(r.ID.String())}, {Key: "ce_type", Value: []byte(outbox.TypePrefix + r.Type)}}}
+		if traceparent := r.TraceHeader(); traceparent != "" {
+			record.Headers = append(record.Headers, kgo.RecordHeader{Key: tracing.Header, Value: []byte(traceparent)})
+		}
 		k.client.Produce(within, record, func(_ *kgo.Record, err error) {
 			results[i] = err
 			ended <- struct{}{}

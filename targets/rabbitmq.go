@@ -11,6 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/edigw/edigw/internal/rabbitmq"
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -44,6 +45,9 @@ func (q *RabbitMQ) send(ctx context.Context, batch []*outbox.Record) (int, []out
 				MessageId: r.ID.String(), Type: outbox.TypePrefix + r.Type, Timestamp: r.At, AppId: "edigw",
 				ContentType: outbox.CloudEventType, Headers: amqp.Table{"partnerid": r.Partner}, Body: r.AppendCloudEvent(nil),
 			},
+		}
+		if traceparent := r.TraceHeader(); traceparent != "" {
+			messages[i].Headers[tracing.Header] = traceparent
 		}
 	}
 	sent, err := q.publisher.Publish(ctx, messages...)

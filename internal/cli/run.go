@@ -10,6 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/internal/usage"
 )
 
@@ -75,7 +76,8 @@ type app struct {
 	env            func(string) (string, bool)
 	hangup         func() <-chan os.Signal // subscribes to SIGHUP; may be nil
 	grammar        *grammar
-	version        string // set by the linker; may be empty
+	version        string           // set by the linker; may be empty
+	openTracing    tracing.OpenFunc // may be nil
 
 	environ func() []string // may be nil
 	parsed  *kong.Context   // the parsed command line

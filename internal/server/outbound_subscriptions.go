@@ -46,7 +46,7 @@ func (s *Server) prepareSubscriptions() error {
 	}
 	open := sinkOpener{secrets: secrets, guard: s.egress, now: s.clock.Now, console: s.ConsoleURL}
 	s.runner = &outbox.Runner{
-		Pool: pool, Open: open.sink, Workers: c.EventWorkers, NewID: s.clock.NewID, Log: s.log,
+		Pool: pool, Open: open.sink, Workers: c.EventWorkers, NewID: s.clock.NewID, Log: s.log, Tracer: s.tracer,
 		Partners: func() []string { return eventOwners(s.Admin.directory.Partners()) },
 		Sent:     func(_, _ string, n int) { sent.Add(float64(n)) },
 		Restored: outboundControl(pool).Restored,

@@ -18,6 +18,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
@@ -27,6 +28,7 @@ import (
 	"github.com/edigw/edigw/internal/faults"
 	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/internal/periodic"
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
@@ -62,6 +64,8 @@ type Server struct {
 	gateway  *gateway.Gateway
 	egress   *targets.Guard
 	proxies  proxy.Rule
+	traces   tracing.Provider
+	tracer   trace.Tracer // nil if tracing is off
 
 	ingress, operations         *listener
 	spoolVolume, databaseVolume *volume // databaseVolume is nil for a remote database
@@ -89,6 +93,7 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 		failed: make(chan error, 2), stopping: make(chan struct{}),
 		jobs: periodic.NewGroup(ctx), markerJob: periodic.NewGroup(ctx),
 	}
+	s.startTracing(ctx)
 	if err := s.start(ctx); err != nil {
 		return nil, errors.Join(err, s.Stop(time.Second))
 	}
@@ -206,7 +211,7 @@ func (s *Server) newGateway() (err error) {
 		Partner: directory.Partner, Sender: directory.BySender, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(directory.Counter()) },
 		Audit:          s.Admin.recordAct, Numbers: &journal.Numbers{Pool: pool}, Later: s.journal,
-		Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log,
+		Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log, Tracer: s.tracer,
 	}
 	return nil
 }
@@ -272,6 +277,7 @@ func (s *Server) Stop(timeout time.Duration) (err error) {
 		if s.database != nil {
 			err = errors.Join(err, s.closeMarker(ctx), s.database.Close(context.Background()))
 		}
+		s.stopTracing()
 	})
 	return err
 }

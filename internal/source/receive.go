@@ -34,6 +34,8 @@ var (
 // Receive makes one attempt to store a record. A nil error means that it is durable, whether it was accepted or not.
 // After a *RefusedError, the caller must keep the record somewhere else. Any other error is transient.
 func (e *Env) Receive(ctx context.Context, r *Record) (Result, error) {
+	ctx, span := e.trace(ctx, r)
+	defer span.End()
 	start := time.Now()
 	defer e.Metrics.Enter(e.Spec.Type())()
 	line := &gateway.Line{
