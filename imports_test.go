@@ -95,7 +95,7 @@ var importRules = []importRule{
 	{"as4", httpOnly, slices.Concat(core, []string{"entity", "proxy", "wire"})},
 	{"targets", httpOnly, core},
 	{"internal/source/store", sqlOnly, []string{"internal/source"}},
-	{"internal/source", httpOnly, slices.Concat(core, []string{"httpin", "targets"})},
+	{"internal/source", httpOnly, slices.Concat(core, []string{"httpin", "internal/dropfolder", "targets"})},
 	{"web", httpOnly, slices.Concat(core, []string{"documents/ubl", "habits", "internal/source", "node", "proxy", "wire"})},
 
 	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure"})},

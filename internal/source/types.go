@@ -10,6 +10,7 @@ import (
 type Blocks struct {
 	Kafka    *KafkaSpec    `json:"kafka,omitempty" yaml:"kafka,omitempty"`
 	RabbitMQ *RabbitMQSpec `json:"rabbitmq,omitempty" yaml:"rabbitmq,omitempty"`
+	SFTP     *SFTPSpec     `json:"sftp,omitempty" yaml:"sftp,omitempty"`
 }
 
 // types lists the source types.
@@ -17,6 +18,7 @@ func (b *Blocks) types() []sourceType {
 	return []sourceType{
 		{"kafka", b.Kafka != nil, b.Kafka},
 		{"rabbitmq", b.RabbitMQ != nil, b.RabbitMQ},
+		{"sftp", b.SFTP != nil, b.SFTP},
 	}
 }
 
