@@ -49,6 +49,7 @@ node.id=1
 controller.quorum.voters=1@{controller}
 controller.listener.names=CONTROLLER
 listeners=PLAINTEXT://{plain},SASL_SSL://{tls},CONTROLLER://{controller}
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT
 log.dirs={dir}/data
 auto.create.topics.enable=false
 offsets.topic.replication.factor=1

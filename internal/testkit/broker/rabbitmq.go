@@ -76,7 +76,7 @@ func StartRabbitMQ(ctx context.Context, o Options) (_ *RabbitMQ, err error) {
 	if len(runtimes) == 0 {
 		return nil, fmt.Errorf("no Erlang runtime in %s: remove bin/rabbitmq and run `test/install rabbitmq`", erlang)
 	}
-	addresses, err := reserveAddresses(3)
+	addresses, err := reserveAddresses(4)
 	if err != nil {
 		return nil, err
 	}
@@ -101,16 +101,20 @@ func StartRabbitMQ(ctx context.Context, o Options) (_ *RabbitMQ, err error) {
 		return nil, err
 	}
 	// The runtime is started directly, because the packaged scripts assume their installed location and start epmd.
+	// RabbitMQ looks up its own distribution port; -erl_epmd_port answers that without epmd.
+	unused := port(addresses[3])
 	r.command = func() *exec.Cmd {
 		cmd := exec.Command(filepath.Join(runtimes[0], "erlexec"), "-noinput", "-boot", "start_sasl",
 			"-sname", "rabbit@localhost", "-start_epmd", "false", "-dist_listen", "false", "-setcookie", "test",
+			"-erl_epmd_port", unused,
 			"+sbwt", "none", "+sbwtdcpu", "none", "+sbwtdio", "none", "+Q", "4096",
-			"-syslog", "logger", "[]", "-syslog", "syslog_error_logger", "false", "-s", "rabbit", "boot")
+			"-syslog", "logger", "[]", "-syslog", "syslog_error_logger", "false",
+			"-syslog", "protocol", "{rfc3164,udp,[{ip,{127,0,0,1}}]}", "-s", "rabbit", "boot")
 		cmd.Dir = r.dir
 		cmd.Env = []string{
 			"PATH=" + os.Getenv("PATH"), "HOME=" + r.dir, "LANG=C.UTF-8",
 			"ROOTDIR=" + erlang, "BINDIR=" + runtimes[0], "EMU=beam", "PROGNAME=erl",
-			"ERL_LIBS=" + plugins, "ERL_INETRC=" + r.path("inetrc"), "ERL_CRASH_DUMP_SECONDS=0",
+			"ERL_LIBS=" + plugins, "ERL_EPMD_PORT=" + unused, "ERL_INETRC=" + r.path("inetrc"), "ERL_CRASH_DUMP_SECONDS=0",
 			"SYS_PREFIX=" + r.dir, "RABBITMQ_HOME=" + filepath.Dir(plugins), "RABBITMQ_NODENAME=rabbit@localhost",
 			"RABBITMQ_PLUGINS_DIR=" + plugins, "RABBITMQ_ENABLED_PLUGINS_FILE=" + r.path("plugins"),
 			"RABBITMQ_ADVANCED_CONFIG_FILE=" + r.path("advanced.config"),
