@@ -93,9 +93,10 @@ var importRules = []importRule{
 	{"as4/c14n", pure, []string{"as4/infoset"}},
 	{"as4/wssec", pure, []string{"as4/infoset", "as4/c14n"}},
 	{"as4", httpOnly, slices.Concat(core, []string{"entity", "proxy", "wire"})},
-	{"targets", httpOnly, core},
+	{"internal/rabbitmq", httpOnly, []string{"outbox"}},
+	{"targets", httpOnly, slices.Concat(core, []string{"internal/rabbitmq"})},
 	{"internal/source/store", sqlOnly, []string{"internal/source"}},
-	{"internal/source", httpOnly, slices.Concat(core, []string{"httpin", "internal/dropfolder", "targets"})},
+	{"internal/source", httpOnly, slices.Concat(core, []string{"httpin", "internal/dropfolder", "internal/rabbitmq", "targets"})},
 	{"web", httpOnly, slices.Concat(core, []string{"documents/ubl", "habits", "internal/source", "node", "proxy", "wire"})},
 
 	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure"})},
@@ -109,9 +110,9 @@ var importRules = []importRule{
 
 	// No product package may import the following.
 	{"pgtest", sqlOnly, []string{"embeddedpg", "migrations"}},
-	{"internal/testkit", pure, nil},
+	{"internal/testkit", httpOnly, nil},
 	{"examples", both, nil}, // they use edigw from outside
-	{"bench", both, slices.Concat(program, []string{"internal/testkit"})},
+	{"bench", both, slices.Concat(program, []string{"internal/testkit", "internal/testkit/broker"})},
 	{"test/eventschema", sqlOnly, []string{"outbox"}},
 	{"test", both, []string{"bench/site", "accounts", "dedup", "internal/testkit"}},
 }

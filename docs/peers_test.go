@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/edigw/edigw/internal/testkit/broker"
 	"github.com/edigw/edigw/internal/testkit/sshd"
 )
 
@@ -15,6 +16,10 @@ import (
 func (s *sandbox) startPeer(name string) {
 	s.t.Helper()
 	switch name {
+	case "kafka":
+		s.startKafka()
+	case "rabbitmq":
+		s.startRabbitMQ()
 	case "sftp":
 		s.startSFTP()
 	default:
@@ -29,6 +34,27 @@ func (s *sandbox) mapPort(shown, address string) {
 		s.t.Fatal(err)
 	}
 	s.ports[shown] = port
+}
+
+// startKafka provides Kafka on 127.0.0.1:9092.
+func (s *sandbox) startKafka() {
+	s.mapPort("9092", broker.NewKafka(s.t).Address)
+}
+
+// startRabbitMQ provides RabbitMQ on 127.0.0.1:5672 and its HTTP API on 127.0.0.1:15672, and sets $PASSWORD.
+func (s *sandbox) startRabbitMQ() {
+	b, err := broker.StartRabbitMQ(s.t.Context(), broker.Options{Management: true})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.t.Cleanup(func() {
+		if err := b.Close(); err != nil {
+			s.t.Error(err)
+		}
+	})
+	s.mapPort("5672", b.Address)
+	s.mapPort("15672", b.APIAddress)
+	s.shell.send("PASSWORD=" + broker.Password)
 }
 
 // startSFTP provides OpenSSH on 127.0.0.1:2222, and an authorised key in secrets/muster-sftp.

@@ -3096,6 +3096,22 @@ components:
             ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
             certificate: {type: string, description: PEM client certificate}
             key: {type: string, description: The name of the secret that contains the client certificate's private key}
+        rabbitmq:
+          type: object
+          additionalProperties: false
+          required: [brokers]
+          properties:
+            brokers: {type: array, items: {type: string}}
+            vhost: {type: string}
+            tls: {type: boolean}
+            user: {type: string}
+            secret: {type: string}
+            ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
+            certificate: {type: string, description: PEM client certificate}
+            key: {type: string, description: The name of the secret that contains the client certificate's private key}
+            queue: {type: string}
+            exchange: {type: string}
+            routing_key: {type: string, description: The default is the event type}
         mail:
           type: object
           additionalProperties: false
@@ -3121,6 +3137,7 @@ components:
         refusals: {type: integer}
         webhook: {type: object}
         kafka: {type: object}
+        rabbitmq: {type: object}
         mail: {type: object}
         revision: {type: integer}
         state: {enum: [active, paused, held, failing]}

@@ -53,7 +53,7 @@ type grammar struct {
 
 	Acknowledgements acknowledgementsCommand `cmd:"" section:"Outbound delivery" help:"List and resend acknowledgements such as CONTRL and 997."`
 	Events           eventsCommand           `cmd:"" section:"Outbound delivery" help:"Read the event feed."`
-	Subscriptions    subscriptionsCommand    `cmd:"" section:"Outbound delivery" help:"Manage webhook, Kafka and email subscriptions."`
+	Subscriptions    subscriptionsCommand    `cmd:"" section:"Outbound delivery" help:"Manage webhook, Kafka, RabbitMQ and email subscriptions."`
 	Effects          effectsCommand          `cmd:"" section:"Outbound delivery" help:"Inspect and resolve outbound delivery tasks."`
 	Outgoing         outgoingCommand         `cmd:"" section:"Outbound delivery" help:"Hold or resume all outbound delivery."`
 

@@ -75,6 +75,9 @@ func (o *sinkOpener) sink(spec outbox.Spec) (outbox.Sink, error) {
 	case spec.Kafka != nil:
 		k := &targets.Kafka{Spec: *spec.Kafka, Secret: o.secrets.Secret, Guard: o.guard}
 		return k.Open()
+	case spec.RabbitMQ != nil:
+		q := &targets.RabbitMQ{Spec: *spec.RabbitMQ, Secret: o.secrets.Secret, Guard: o.guard}
+		return q.Open()
 	case spec.Mail != nil:
 		every, err := time.ParseDuration(spec.Mail.Every)
 		if err != nil {

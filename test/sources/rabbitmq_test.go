@@ -61,7 +61,7 @@ func invoiceMessage(n int64) amqp.Publishing {
 func (g *gateway) addRabbitSource(address, settings string) {
 	g.t.Helper()
 	g.secret("broker", broker.Password)
-	g.apply("sources", fmt.Sprintf("sources: [{name: queue, partner: %s, rabbitmq: {brokers: [%q], user: %s, secret: broker, %s}}]",
+	g.apply("sources", fmt.Sprintf("{name: queue, partner: %s, rabbitmq: {brokers: [%q], user: %s, secret: broker, %s}}",
 		partner, address, broker.User, settings))
 }
 
@@ -172,11 +172,11 @@ func TestRabbitMQSourceRecoversFromConfigurationErrors(t *testing.T) {
 	t.Parallel()
 	g, b := newGateway(t), broker.SharedRabbitMQ(t)
 	queue := broker.Name(t)
-	spec, err := json.Marshal(map[string]any{"sources": []any{map[string]any{
+	spec, err := json.Marshal(map[string]any{
 		"name": "queue", "partner": partner, "rabbitmq": map[string]any{
 			"brokers": []string{reserve(t), b.TLSAddress}, "queue": queue, // the first node is down
 			"tls": true, "ca": b.CA, "certificate": b.Certificate, "key": "client-key",
-		}}}})
+		}})
 	check(t, err)
 	g.secret("client-key", "not a key")
 	g.apply("sources", string(spec))

@@ -121,6 +121,7 @@ func StartRabbitMQ(ctx context.Context, o Options) (_ *RabbitMQ, err error) {
 		}
 		return cmd
 	}
+	// The AMQP listeners open last, after the plugins have started.
 	r.ready = func(context.Context) error { return r.Do(func(*amqp.Channel) error { return nil }) }
 	return r, r.Start(ctx)
 }
