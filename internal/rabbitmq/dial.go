@@ -169,7 +169,7 @@ func (d *Dialer) handshake(socket net.Conn, address string, config amqp.Config) 
 		return conn, nil
 	case errors.Is(err, amqp.ErrSASL) && d.Broker.User == "":
 		return nil, fmt.Errorf("%w; enable the EXTERNAL mechanism on the broker, or set user and secret", err)
-	case errors.Is(err, amqp.ErrVhost):
+	case errors.Is(err, amqp.ErrVhost), HasCode(err, amqp.NotAllowed):
 		return nil, fmt.Errorf("%w; check that vhost %q exists and that the user has permissions on it", err, d.Broker.VHost)
 	case HasCode(err, amqp.AccessRefused):
 		return nil, fmt.Errorf("%w; check the credentials", err)
