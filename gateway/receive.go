@@ -41,9 +41,9 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	}
 
 	// Copies of one message take turns in this process, so that they do not each hold a database connection.
-	unlock, ok := g.lockKeysInProcess(in)
-	if !ok {
-		return nil, ErrBusy
+	unlock, err := g.lockKeysInTurn(ctx, in)
+	if err != nil {
+		return nil, err
 	}
 	defer unlock()
 	if r, err := g.answerDuplicateFromCache(ctx, in); r != nil || err != nil {

@@ -94,6 +94,14 @@ func (e *evidence) sentAcknowledgement(s *sentEvidence) error {
 	if err != nil {
 		return err
 	}
+	if s.Type == outbox.ReceiptType {
+		var receipt outbox.ReceiptBody
+		if err := json.Unmarshal(event.Body, &receipt); err != nil {
+			return fmt.Errorf("receipt %s: %w", s.Event, err)
+		}
+		s.File = "acknowledgements/" + s.Event.String() + ".json"
+		return e.file(s.File, "receipt, exactly as sent to the source, "+s.State, bytes.NewReader(receipt.Content))
+	}
 	var body outbox.AcknowledgementBody
 	if err := json.Unmarshal(event.Body, &body); err != nil {
 		return fmt.Errorf("acknowledgement %s: %w", s.Event, err)

@@ -1377,6 +1377,129 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/ShownEvent"}
         default: {$ref: "#/components/responses/Problem"}
+  /sources:
+    get:
+      operationId: listSources
+      summary: List sources and their status, ordered by name
+      x-role: viewer
+      parameters:
+        - {$ref: "#/components/parameters/cursor"}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        "200":
+          description: A page
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SourcePage"}
+        default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+    get:
+      operationId: showSource
+      summary: Get a source
+      x-role: viewer
+      responses:
+        "200":
+          description: The source
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Source"}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putSource
+      summary: Create or update a source
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/SourceSpec"}
+            example: {partner: acme, kafka: {brokers: ["kafka.example:9092"], topic: edi.inbound}}
+      responses:
+        "200":
+          description: The updated source
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Source"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteSource
+      summary: Delete a source, keeping its rejected records
+      x-role: admin
+      responses:
+        "204":
+          description: Deleted
+        default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}/pause:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+    post:
+      operationId: pauseSource
+      summary: Stop receiving from a source
+      x-role: operator
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, additionalProperties: false, properties: {reason: {type: string}}}
+            example: {reason: Broker upgrade}
+      responses:
+        "200":
+          description: The updated source
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Source"}
+        default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}/resume:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+    post:
+      operationId: resumeSource
+      summary: Resume a source
+      x-role: operator
+      responses:
+        "200":
+          description: The updated source
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Source"}
+        default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}/rejected:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+    get:
+      operationId: listRejectedRecords
+      summary: List broker records that are stored outside the journal
+      x-role: viewer
+      parameters:
+        - {$ref: "#/components/parameters/cursor"}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        "200":
+          description: A page, newest first
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RejectedRecordPage"}
+        default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}/rejected/{record_id}/raw:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+      - name: record_id
+        in: path
+        required: true
+        schema: {type: string, format: uuid}
+    get:
+      operationId: rawRejectedRecord
+      summary: Download a rejected record
+      x-role: operator
+      description: The download is recorded in the audit log.
+      responses:
+        "200":
+          description: The record as it was received
+          content:
+            application/octet-stream: {}
+        default: {$ref: "#/components/responses/Problem"}
   /subscriptions:
     get:
       operationId: listSubscriptions
@@ -2135,6 +2258,12 @@ components:
       in: path
       required: true
       schema: {type: string, format: uuid}
+    sourceInPath:
+      name: source
+      in: path
+      required: true
+      description: Source name
+      schema: {type: string}
     subscriptionInPath:
       name: subscription
       in: path
@@ -2973,7 +3102,7 @@ components:
         event_id: {$ref: "#/components/schemas/UUID"}
         reference: {type: string, description: Control reference of the outgoing interchange}
         type: {type: string, description: "CONTRL, TA1, 997 or 999; APERAK or 824 for an application advice"}
-        by: {type: string, description: The partner's acknowledge_by or advise_by setting}
+        by: {type: string, description: "The partner's acknowledge_by or advise_by setting, or source for a reply to a source"}
         message_id: {type: string, description: Key of the acknowledged interchange}
         created_at: {type: string, format: date-time}
         state: {enum: [pending, started, done, given_up, unknown]}
@@ -3057,6 +3186,108 @@ components:
               took_ms: {type: integer}
               failure: {type: string}
               answer: {type: string, description: The start of the response}
+    SourcePage:
+      type: object
+      additionalProperties: false
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Source"}}
+        next: {type: string}
+    SourceSpec:
+      type: object
+      additionalProperties: false
+      description: Requires either partner or partners, and exactly one of kafka, rabbitmq and sftp.
+      properties:
+        name: {type: string}
+        partner: {type: string}
+        partners: {type: array, items: {type: string}}
+        partner_header: {type: string, description: The header that selects one of partners instead of the interchange sender}
+        id_header: {type: string, description: The header that holds the producer's message ID}
+        replies: {type: array, items: {enum: [acknowledgements, receipts]}}
+        kafka:
+          type: object
+          additionalProperties: false
+          required: [brokers, topic]
+          properties:
+            brokers: {type: array, items: {type: string}}
+            topic: {type: string}
+            group: {type: string}
+            from: {type: string, description: "Where a new group starts: beginning or now"}
+            dead_letter_topic: {type: string}
+            reply_topic: {type: string}
+            tls: {type: boolean}
+            mechanism: {type: string}
+            user: {type: string}
+            secret: {type: string, description: The name of the secret that contains the password}
+            ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
+            certificate: {type: string, description: PEM client certificate}
+            key: {type: string, description: The name of the secret that contains the client certificate's private key}
+        rabbitmq:
+          type: object
+          additionalProperties: false
+          required: [brokers, queue]
+          properties:
+            brokers: {type: array, items: {type: string}}
+            vhost: {type: string}
+            queue: {type: string}
+            prefetch: {type: integer}
+            dead_letter_queue: {type: string}
+            reply_queue: {type: string}
+            tls: {type: boolean}
+            user: {type: string}
+            secret: {type: string, description: The name of the secret that contains the password}
+            ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
+            certificate: {type: string, description: PEM client certificate}
+            key: {type: string, description: The name of the secret that contains the client certificate's private key}
+        sftp: {type: object}
+    Source:
+      type: object
+      additionalProperties: false
+      required: [name, revision, state, gateways, created_at, changed_at]
+      properties:
+        name: {type: string}
+        partner: {type: string}
+        partners: {type: array, items: {type: string}}
+        partner_header: {type: string}
+        id_header: {type: string}
+        replies: {type: array, items: {type: string}}
+        kafka: {type: object}
+        rabbitmq: {type: object}
+        sftp: {type: object}
+        revision: {type: integer}
+        state:
+          enum: [active, failing, paused, waiting]
+          description: A source is failing while any gateway retries it, and waiting until one has connected
+        gateways: {type: integer, description: The number of processes that run the source}
+        lag: {type: integer, description: Records or files waiting}
+        retention_seconds: {type: integer, description: "How long the topic keeps records, or -1 for no time limit"}
+        last_error: {type: string}
+        last_error_at: {type: string, format: date-time}
+        paused_at: {type: string, format: date-time}
+        paused_by: {type: string}
+        reason: {type: string, description: The reason for the pause}
+        created_at: {type: string, format: date-time}
+        changed_at: {type: string, format: date-time}
+    RejectedRecordPage:
+      type: object
+      additionalProperties: false
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [record_id, source, origin, reason, detail, bytes, received_at]
+            properties:
+              record_id: {type: string, format: uuid}
+              source: {type: string}
+              origin: {type: string, description: The position of the record in the broker}
+              reason: {type: string}
+              detail: {type: string}
+              bytes: {type: integer}
+              received_at: {type: string, format: date-time}
+        next: {type: string}
     SubscriptionPage:
       type: object
       additionalProperties: false

@@ -247,6 +247,7 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 		d.handOver(ctx, db.Pool)
 		d.subscriptions(ctx, db.Pool)
 	}
+	d.sources(ctx, db.Pool)
 	d.partnersCertificates(ctx, db.Pool)
 	d.privateKeys(ctx, db.Pool, m)
 	d.as2(ctx, db.Pool)

@@ -38,6 +38,7 @@ type grammar struct {
 	AS4      as4Command      `cmd:"" name:"as4" section:"Files and sending" help:"Send AS4 messages."`
 
 	Partners partnersCommand `cmd:"" section:"Partners and access" help:"Manage trading partners."`
+	Sources  sourcesCommand  `cmd:"" section:"Partners and access" help:"Manage Kafka, RabbitMQ and SFTP sources."`
 	Keys     keysCommand     `cmd:"" section:"Partners and access" help:"Manage private keys and their certificates."`
 	Import   importCommand   `cmd:"" section:"Partners and access" help:"Import deduplication keys from a previous gateway."`
 	Users    usersCommand    `cmd:"" section:"Partners and access" help:"Manage users and roles."`

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/periodic"
+	"github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
 	"github.com/edigw/edigw/outbox"
@@ -106,6 +107,7 @@ func (s *Server) runDailyMaintenance(ctx context.Context) {
 		report("pruning completed outbound tasks failed", err)
 		_, err = outbox.Subscriptions{Pool: pool}.ForgetAttempts(ctx)
 		report("pruning the event delivery log failed", err)
+		report("pruning the records of sources failed", store.Store{Pool: pool}.Prune(ctx))
 	})
 }
 

@@ -77,6 +77,7 @@ type Server struct {
 	purger                      *purgeScheduler
 
 	stopping  chan struct{}   // closed by Stop to end the console's live pages, which would delay the shutdown
+	sourceJob *periodic.Group // stopped first, like the listeners
 	jobs      *periodic.Group // maintenance
 	markerJob *periodic.Group // stopped last, after the final commit
 	stop      sync.Once
@@ -91,7 +92,7 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 	s := &Server{
 		config: c, log: cmp.Or(c.Log, slog.Default()), registry: prometheus.NewRegistry(),
 		failed: make(chan error, 2), stopping: make(chan struct{}),
-		jobs: periodic.NewGroup(ctx), markerJob: periodic.NewGroup(ctx),
+		sourceJob: periodic.NewGroup(ctx), jobs: periodic.NewGroup(ctx), markerJob: periodic.NewGroup(ctx),
 	}
 	s.startTracing(ctx)
 	if err := s.start(ctx); err != nil {
@@ -146,6 +147,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err := s.prepareSubscriptions(); err != nil {
 		return err
 	}
+	sources := s.prepareSources(receive)
 	ingress = faults.Inject(c.LookupEnv, s.gateway, ingress)
 	s.startMaintenance()
 	if err := s.listen(c.ListenConfig, ingress, api.Handler()); err != nil {
@@ -156,6 +158,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	}
 	s.jobs.Go(s.keepLocalToken)
 	s.startWork()
+	s.sourceJob.Go(sources.Run)
 	s.jobs.Go(s.purger.run)
 	return nil
 }
@@ -257,14 +260,19 @@ func (s *Server) Reload(ctx context.Context) {
 	}
 }
 
-// Stop shuts down in dependency order: listeners, workers, background jobs, the journal and the database. Deliveries
+// Stop shuts down in dependency order: listeners and sources, workers, background jobs, the journal and the database. Deliveries
 // and tasks in progress get timeout to finish. Later calls do nothing.
 func (s *Server) Stop(timeout time.Duration) (err error) {
 	s.stop.Do(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		defer cancel()
 		close(s.stopping)
+		sourcesStopped := make(chan bool)
+		go func() { sourcesStopped <- s.sourceJob.StopWithin(max(timeout, time.Second)) }()
 		err = errors.Join(s.ingress.stop(ctx), s.operations.stop(ctx))
+		if !<-sourcesStopped {
+			s.log.Warn("sources did not stop in time; their unacknowledged records will be received again")
+		}
 		s.stopWork(ctx)
 		s.purger.stop()
 		if !s.jobs.StopWithin(jobStopTimeout) {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime/debug"
 	"slices"
 	"time"
 
@@ -28,6 +29,7 @@ func (e *RefusedError) Error() string { return e.Reason + ": " + e.Detail }
 
 var (
 	errTryAgain           = errors.New("processing failed temporarily")
+	errUnread             = errors.New("cannot buffer the payload")
 	errPartnerUnavailable = errors.New("is paused or not configured")
 )
 
@@ -44,11 +46,12 @@ func (e *Env) Receive(ctx context.Context, r *Record) (Result, error) {
 	line.Receipt, line.Err = e.deliver(ctx, r, line)
 	if refused, ok := errors.AsType[*RefusedError](line.Err); ok {
 		line.Reason = refused.Reason
+		e.Counters.record(e.Spec.Name, resultRejected)
 	}
 	if line.Receipt != nil {
 		line.Status = line.Receipt.Rendered.Status
 	}
-	if !errors.Is(line.Err, errPartnerUnavailable) {
+	if !errors.Is(line.Err, errPartnerUnavailable) && !errors.Is(line.Err, gateway.ErrOutOfTurn) { // no attempt was made
 		line.Took = time.Since(start)
 		e.Metrics.Count(line, time.Now())
 		line.Write(ctx, e.Host.Log)
@@ -59,11 +62,26 @@ func (e *Env) Receive(ctx context.Context, r *Record) (Result, error) {
 	case line.Receipt.Answer == gateway.ToldTryAgain:
 		return Result{}, errTryAgain
 	}
-	return Result{Reason: reasonOf(line.Receipt), Partner: line.Partner, Receipt: line.Receipt}, nil
+	result := Result{Reason: reasonOf(line.Receipt), Partner: line.Partner, Receipt: line.Receipt}
+	switch {
+	case result.Reason != "":
+		e.Counters.record(e.Spec.Name, resultRejected)
+	case line.Receipt.Verdict == gateway.Duplicate:
+		e.Counters.record(e.Spec.Name, resultDuplicate)
+	default:
+		e.Counters.record(e.Spec.Name, resultAccepted)
+	}
+	return result, nil
 }
 
 // deliver builds the delivery for r and passes it to the gateway. It adds what it learns about r to line.
-func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (*gateway.Receipt, error) {
+func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (_ *gateway.Receipt, err error) {
+	defer func() { // or the broker would deliver the record to one gateway after another and crash them all
+		if cause := recover(); cause != nil {
+			e.Log.Error("receiving a record panicked", "origin", r.Origin, "err", cause, "stack", string(debug.Stack()))
+			err = fmt.Errorf("panic: %v", cause)
+		}
+	}()
 	g := e.Gateway
 	body, id, ok := r.content(e.Spec.IDHeader)
 	if !ok {
@@ -79,7 +97,7 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (*gate
 		return nil, &RefusedError{ReasonTooLarge, e.Spec.Partner, fmt.Sprintf("the limit is %d bytes (--max-body)", e.MaxBody)}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the record: %w", err)
+		return nil, fmt.Errorf("%w: %w", errUnread, err)
 	}
 	defer func() { _ = spooled.Close() }() // the payload is discarded either way
 	line.Bytes = spooled.Payload.Size()
@@ -89,7 +107,7 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (*gate
 		return nil, err
 	}
 	line.Partner = p.ID
-	if err := e.pace(ctx, p); err != nil {
+	if err := e.pace(ctx, p, r.turn); err != nil {
 		return nil, err
 	}
 	leave, ok := g.Admit(p)
@@ -100,8 +118,9 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (*gate
 
 	d := &gateway.Delivery{
 		Transport: line.Transport, Partner: p, Payload: spooled.Payload, SHA256: spooled.SHA256, MaxBody: e.MaxBody,
-		Received: g.Now(), Remote: line.Remote, Filename: r.Filename, Render: httpin.Render,
+		Received: g.Now(), Remote: line.Remote, Filename: r.Filename, Render: httpin.Render, Turn: r.turn,
 	}
+	e.requestReplies(d)
 	if id != "" {
 		d.TransportID = dedup.TransportKey(d.Transport, e.Spec.Name, id)
 		line.MessageID = d.TransportID
@@ -110,11 +129,20 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (*gate
 	if rejection, ok := errors.AsType[*gateway.Rejection](err); ok { // journalled only within a daily quota
 		return nil, &RefusedError{rejection.Reason, p.ID, rejection.Detail}
 	}
+	if err == nil && receipt.Unstored && receipt.Answer != gateway.ToldTryAgain {
+		return nil, &RefusedError{reasonOf(receipt), p.ID, "the partner's daily quarantine quota is used up"}
+	}
 	return receipt, err
 }
 
-// pace waits until the partner's rate limit allows another delivery.
-func (e *Env) pace(ctx context.Context, p *partners.Partner) error {
+// pace waits until the partner's rate limit allows another delivery. The limit is charged in turn, so that later
+// records cannot starve the one that they wait for.
+func (e *Env) pace(ctx context.Context, p *partners.Partner, turn *gateway.Turn) error {
+	if p.Rate != (partners.Rate{}) {
+		if err := turn.Wait(ctx); err != nil {
+			return err
+		}
+	}
 	for {
 		err := e.Gateway.Pace(p)
 		tooFast, ok := errors.AsType[*gateway.TooFast](err)

@@ -36,6 +36,8 @@ type Record struct {
 	// copy is durable. It is nil if there is no such destination. Consume retries it, unless the error wraps
 	// outbox.ErrFinal because the destination will never accept this record.
 	DeadLetter func(ctx context.Context, headers []Header) error
+
+	turn *gateway.Turn // set by Consume
 }
 
 // Result describes a record that is stored and may be acknowledged, archived or deleted.

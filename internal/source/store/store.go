@@ -109,15 +109,32 @@ func DeleteTx(ctx context.Context, tx pgx.Tx, name string) error {
 	return change(ctx, tx, `delete from source where name = $1`, name)
 }
 
-// PauseTx pauses a source, or returns source.ErrNotFound.
-func PauseTx(ctx context.Context, tx pgx.Tx, name, by, reason string) error {
-	return change(ctx, tx, `update source set paused_at = coalesce(paused_at, now()), paused_by = $2, reason = $3 where name = $1`,
-		name, by, storable(reason))
+// Change is an operator action. The caller runs it in the transaction that writes its audit entry.
+type Change = func(ctx context.Context, tx pgx.Tx) error
+
+// Put returns PutTx as a Change.
+func Put(spec source.Spec) Change {
+	return func(ctx context.Context, tx pgx.Tx) error { return PutTx(ctx, tx, spec) }
 }
 
-// ResumeTx resumes a source, or returns source.ErrNotFound.
-func ResumeTx(ctx context.Context, tx pgx.Tx, name string) error {
-	return change(ctx, tx, `update source set paused_at = null, paused_by = '', reason = '' where name = $1`, name)
+// Delete returns DeleteTx as a Change.
+func Delete(name string) Change {
+	return func(ctx context.Context, tx pgx.Tx) error { return DeleteTx(ctx, tx, name) }
+}
+
+// Pause returns a Change that pauses a source, or fails with source.ErrNotFound.
+func Pause(name, by, reason string) Change {
+	return func(ctx context.Context, tx pgx.Tx) error {
+		return change(ctx, tx, `update source set paused_at = coalesce(paused_at, now()), paused_by = $2, reason = $3 where name = $1`,
+			name, by, storable(reason))
+	}
+}
+
+// Resume returns a Change that resumes a source, or fails with source.ErrNotFound.
+func Resume(name string) Change {
+	return func(ctx context.Context, tx pgx.Tx) error {
+		return change(ctx, tx, `update source set paused_at = null, paused_by = '', reason = '' where name = $1`, name)
+	}
 }
 
 func change(ctx context.Context, tx pgx.Tx, sql, name string, args ...any) error {

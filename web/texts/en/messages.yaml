@@ -41,6 +41,7 @@ messages.transport.as4: AS4
 messages.transport.worker: Deferred processing
 messages.transport.webhook: Webhook
 messages.transport.folder: Folder
+messages.transport.source: Reply to the source
 messages.verdict: Recognised as
 messages.verdict.first: New
 messages.verdict.duplicate: Duplicate

@@ -185,6 +185,7 @@ outbox.subscriptions: Event subscriptions
 outbox.target.acknowledgement-as2: Acknowledgement over AS2
 outbox.target.acknowledgement-as4: Acknowledgement over AS4
 outbox.target.acknowledgement-folder: Acknowledgement file
+outbox.target.acknowledgement-source: Reply to a source
 outbox.target.acknowledgement-webhook: Acknowledgement by webhook
 outbox.target.as2-mdn: MDN over AS2
 outbox.target.folder: Document file
