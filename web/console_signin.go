@@ -205,7 +205,9 @@ func (v *visit) mayGuess(name string) error {
 	return nil
 }
 
-func (v *visit) network() string { return clientNetwork(net.JoinHostPort(v.api.Client(v.r), "0")).String() }
+func (v *visit) network() string {
+	return clientNetwork(net.JoinHostPort(v.api.Client(v.r), "0")).String()
+}
 
 // The console's cookies; no script reads one.
 const (
