@@ -64,7 +64,7 @@ func (q *RabbitMQ) send(ctx context.Context, batch []*outbox.Record) (int, []out
 // offending setting with the error.
 func (g *Guard) RefuseRabbitMQ(b *outbox.RabbitMQBroker) (key string, err error) {
 	for i, address := range b.Brokers {
-		if err := cmp.Or(g.refuseServer(address), rabbitmq.CheckPlaintext(b, address, g)); err != nil {
+		if err := cmp.Or(g.RefuseServer(address), rabbitmq.CheckPlaintext(b, address, g)); err != nil {
 			return "rabbitmq.brokers[" + strconv.Itoa(i+1) + "]", err
 		}
 	}

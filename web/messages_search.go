@@ -36,7 +36,7 @@ func (c *call) searchByKey(f *journal.Filter, id string) error {
 		}
 	}
 	f.MessageIDs = ids
-	if kind == "http" || kind == "as2" || kind == "as4" {
+	if slices.Contains(transports, kind) {
 		f.Under = id
 		for _, r := range refs { // of what failed verification the inbox knows nothing
 			f.Keys = append(f.Keys, journal.Key(r))

@@ -445,7 +445,7 @@ paths:
         - {$ref: "#/components/parameters/messageID"}
         - name: transport
           in: query
-          schema: {enum: [http, as2, as4, worker]}
+          schema: {enum: [http, as2, as4, kafka, rabbitmq, sftp, worker]}
         - name: verdict
           in: query
           description: >-
@@ -3239,7 +3239,24 @@ components:
             ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
             certificate: {type: string, description: PEM client certificate}
             key: {type: string, description: The name of the secret that contains the client certificate's private key}
-        sftp: {type: object}
+        sftp:
+          type: object
+          additionalProperties: false
+          required: [host, host_keys, user, directory]
+          properties:
+            host: {type: string, description: "The server, with an optional port"}
+            host_keys: {type: array, items: {type: string}, description: SHA256 fingerprints or public keys of the server}
+            user: {type: string}
+            private_key_secret: {type: string}
+            passphrase_secret: {type: string}
+            password_secret: {type: string}
+            directory: {type: string}
+            after: {type: string, description: "What happens to a stored file: archive or delete"}
+            move_to: {type: string, description: The directory in which archive and error are created}
+            reply_directory: {type: string}
+            poll: {type: string, description: "The interval between polls, such as 1m"}
+            settle: {type: string, description: How long a file must stay unchanged}
+            ready: {type: boolean, description: Take a file only when NAME.ready exists}
     Source:
       type: object
       additionalProperties: false

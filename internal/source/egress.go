@@ -14,6 +14,10 @@ func (s *Spec) CheckEgress(guard *targets.Guard) error {
 	switch {
 	case s.Kafka != nil:
 		destination.Kafka = &s.Kafka.KafkaSpec
+	case s.SFTP != nil:
+		if err := guard.RefuseServer(s.SFTP.Host); err != nil {
+			return &SpecError{s.Name, "sftp.host", err.Error()}
+		}
 	case s.RabbitMQ != nil:
 		destination.RabbitMQ = &outbox.RabbitMQSpec{RabbitMQBroker: s.RabbitMQ.RabbitMQBroker}
 	}

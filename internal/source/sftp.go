@@ -40,7 +40,7 @@ func (f *SFTPSpec) open(env *Env) (Connector, error) {
 	c.poller = &sftp.Poller{
 		Account: account, Directory: f.Directory, MoveTo: cmp.Or(f.MoveTo, f.Directory), Delete: f.After == afterDelete,
 		Settle: settle, Ready: f.Ready,
-		Receive: c.receive, Backlog: func(files int) { env.SetLag(int64(files)) }, Hook: env.Hook, Now: time.Now,
+		Receive: c.receive, Backlog: c.reportBacklog, Hook: env.Hook, Now: time.Now,
 	}
 	return c, nil
 }
@@ -76,6 +76,13 @@ func (c *sftpConnector) poll(ctx context.Context) error {
 		}
 	}
 	return c.poller.Poll(ctx)
+}
+
+func (c *sftpConnector) reportBacklog(files int) {
+	c.env.SetLag(int64(files))
+	if !c.env.Health().Started { // the first poll can take long
+		c.env.Healthy()
+	}
 }
 
 // receive passes a file to the gateway. It has no transport ID, because file names are reused.

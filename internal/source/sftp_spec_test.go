@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/targets"
 )
 
 func validSFTPSpec() *Spec {
@@ -29,6 +31,21 @@ func TestSFTPSpecDefaults(t *testing.T) {
 		}
 		if diff := cmp.Diff(want, spec.SFTP); diff != "" || !spec.Traits().Exclusive {
 			t.Errorf("%s: %+v\n%s", host, spec.Traits(), diff)
+		}
+	}
+}
+
+func TestPrivateSFTPHostMustBeAllowed(t *testing.T) {
+	t.Parallel()
+	spec := validSFTPSpec()
+	spec.SFTP.Host = "127.0.0.1:2222"
+	for _, allowed := range [][]string{nil, {"127.0.0.1"}} {
+		guard, err := targets.NewGuard(allowed)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := spec.CheckEgress(guard); (err == nil) != (allowed != nil) {
+			t.Errorf("with %v allowed: %v", allowed, err)
 		}
 	}
 }

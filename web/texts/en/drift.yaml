@@ -117,6 +117,9 @@ drift.older_receptions: Older deliveries are not listed here
 drift.transport.http: HTTP
 drift.transport.as2: AS2
 drift.transport.as4: AS4
+drift.transport.kafka: Kafka
+drift.transport.rabbitmq: RabbitMQ
+drift.transport.sftp: SFTP
 drift.verdict.first: first delivery
 drift.verdict.duplicate: exact duplicate
 drift.verdict.drift: drift

@@ -38,6 +38,9 @@ messages.transport: Transport
 messages.transport.http: HTTP
 messages.transport.as2: AS2
 messages.transport.as4: AS4
+messages.transport.kafka: Kafka
+messages.transport.rabbitmq: RabbitMQ
+messages.transport.sftp: SFTP
 messages.transport.worker: Deferred processing
 messages.transport.webhook: Webhook
 messages.transport.folder: Folder
