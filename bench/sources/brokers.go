@@ -7,8 +7,9 @@ import (
 	"strconv"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/edigw/edigw/internal/source"
 	"github.com/edigw/edigw/internal/testkit/broker"
@@ -88,44 +89,76 @@ func (k kafka) publish(ctx context.Context, name string, messages []message) err
 	return k.with(func(c *kgo.Client) error { return c.ProduceSync(ctx, records...).FirstErr() })
 }
 
-func endOffsets(ctx context.Context, c *kgo.Client, topic string) (kadm.ListedOffsets, error) {
-	ends, err := kadm.NewClient(c).ListEndOffsets(ctx, topic)
-	if err == nil {
-		err = ends.Error()
+// recordCount returns the sum of a topic's end offsets.
+func recordCount(ctx context.Context, c *kgo.Client, name string, partitions int32) (n int64, err error) {
+	topic := kmsg.ListOffsetsRequestTopic{Topic: name}
+	for id := range partitions {
+		p := kmsg.NewListOffsetsRequestTopicPartition()
+		p.Partition, p.Timestamp = id, -1 // latest
+		topic.Partitions = append(topic.Partitions, p)
 	}
-	return ends, err
+	request := kmsg.NewPtrListOffsetsRequest()
+	request.Topics = append(request.Topics, topic)
+	response, err := request.RequestWith(ctx, c)
+	if err != nil {
+		return 0, err
+	}
+	for _, t := range response.Topics {
+		for _, p := range t.Partitions {
+			n, err = n+p.Offset, errors.Join(err, kerr.ErrorForCode(p.ErrorCode))
+		}
+	}
+	return n, err
 }
 
 func (k kafka) pending(ctx context.Context, name string) (n int64, consumers bool, err error) {
-	err = k.with(func(c *kgo.Client) error {
-		ends, err := endOffsets(ctx, c, name)
+	err = k.with(func(c *kgo.Client) (err error) {
+		if n, err = recordCount(ctx, c, name, partitions); err != nil {
+			return err
+		}
+		request := kmsg.NewPtrOffsetFetchRequest()
+		request.Group = name
+		response, err := request.RequestWith(ctx, c)
 		if err != nil {
 			return err
 		}
-		committed, err := kadm.NewClient(c).FetchOffsets(ctx, name)
-		ends.Each(func(end kadm.ListedOffset) {
-			at, _ := committed.Lookup(name, end.Partition)
-			n += end.Offset - max(at.At, 0)
-		})
-		return err
+		for _, t := range response.Topics {
+			for _, p := range t.Partitions {
+				n -= max(p.Offset, 0)
+			}
+		}
+		return kerr.ErrorForCode(response.ErrorCode)
 	})
 	return n, false, err
 }
 
 // rewind sets the group's offsets to 0. It fails while the group has members.
 func (k kafka) rewind(ctx context.Context, name string) error {
-	var offsets kadm.Offsets
-	for p := range int32(partitions) {
-		offsets.AddOffset(name, p, 0, -1)
+	topic := kmsg.OffsetCommitRequestTopic{Topic: name}
+	for id := range int32(partitions) {
+		topic.Partitions = append(topic.Partitions, kmsg.OffsetCommitRequestTopicPartition{Partition: id, LeaderEpoch: -1})
 	}
-	return k.with(func(c *kgo.Client) error { return kadm.NewClient(c).CommitAllOffsets(ctx, name, offsets) })
+	request := kmsg.NewPtrOffsetCommitRequest()
+	request.Group, request.Topics = name, append(request.Topics, topic)
+	return k.with(func(c *kgo.Client) error {
+		response, err := request.RequestWith(ctx, c)
+		if err != nil {
+			return err
+		}
+		for _, t := range response.Topics {
+			for _, p := range t.Partitions {
+				err = errors.Join(err, kerr.ErrorForCode(p.ErrorCode))
+			}
+		}
+		return err
+	})
 }
 
 func (k kafka) deadLetters(ctx context.Context, name string) (list []deadLetter, err error) {
 	topic := name + deadSuffix
 	err = k.with(func(c *kgo.Client) error {
-		ends, err := endOffsets(ctx, c, topic)
-		for err == nil && int64(len(list)) < ends[topic][0].Offset {
+		total, err := recordCount(ctx, c, topic, 1)
+		for err == nil && int64(len(list)) < total {
 			fetches := c.PollFetches(ctx)
 			err = fetches.Err()
 			fetches.EachRecord(func(r *kgo.Record) {
