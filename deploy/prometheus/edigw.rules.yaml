@@ -333,6 +333,40 @@ groups:
           summary: 'Your certificate expires within three days'
           description: '{{ $labels.organisation }} has no replacement key for {{ $labels.purpose }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyEnds.md
+  - name: edigw-sources
+    rules:
+      - alert: EdigwSourceFailing
+        expr: |
+          max by (source) (avg_over_time(edigw_source_failing[10m])) > 0.5
+          unless
+          max by (source) (edigw_source_paused) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'A source is failing'
+          description: '{{ $labels.source }} has been failing for most of the last 10 minutes. Run edigw sources list for the error.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceFailing.md
+      - alert: EdigwSourceStalled
+        expr: |
+          max by (source) (edigw_source_lag) > 0
+          unless
+          sum by (source) (increase(edigw_source_records_total[15m])) > 0
+          unless
+          max by (source) (edigw_source_paused) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: 'A source is not consuming its backlog'
+          description: 'Records or files are waiting at {{ $labels.source }}, but none was consumed in the last 15 minutes.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceStalled.md
+      - alert: EdigwSourcePaused
+        expr: 'max by (source) (edigw_source_paused) > 0'
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: 'A source has been paused for six hours'
+          description: '{{ $labels.source }} consumes nothing until it is resumed, and its broker may delete old records.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourcePaused.md
   - name: edigw-watch
     rules:
       - alert: EdigwWatchFileWaits

@@ -964,13 +964,13 @@ tests:
   - name: EdigwDuplicatesRising, fires on a rise, for that transport only
     interval: 5m
     input_series:
-      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x48'}
-      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+5x36 280+100x11'}
-      - {series: 'edigw_verdicts_total{verdict="first",transport="as2",job="edigw",instance="a:8081"}', values: '0+5000x48'}
-      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="as2",job="edigw",instance="a:8081"}', values: '0+50x48'}
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+5x8 140+100x11'}
+      - {series: 'edigw_verdicts_total{verdict="first",transport="as2",job="edigw",instance="a:8081"}', values: '0+5000x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="as2",job="edigw",instance="a:8081"}', values: '0+50x20'}
     alert_rule_test:
       - alertname: EdigwDuplicatesRising
-        eval_time: 4h
+        eval_time: 100m
         exp_alerts:
           - exp_labels: {transport: 'kafka', severity: 'warning'}
             exp_annotations:
@@ -980,11 +980,11 @@ tests:
   - name: EdigwDuplicatesRising, fires on the first duplicates
     interval: 5m
     input_series:
-      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x48'}
-      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '_x37 100+100x11'}
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '_x9 100+100x11'}
     alert_rule_test:
       - alertname: EdigwDuplicatesRising
-        eval_time: 4h
+        eval_time: 100m
         exp_alerts:
           - exp_labels: {transport: 'kafka', severity: 'warning'}
             exp_annotations:
@@ -994,11 +994,11 @@ tests:
   - name: EdigwDuplicatesRising, fires after an idle day
     interval: 5m
     input_series:
-      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '7x48'}
-      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '3x36 103+100x11'}
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '7x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '3x8 103+100x11'}
     alert_rule_test:
       - alertname: EdigwDuplicatesRising
-        eval_time: 4h
+        eval_time: 100m
         exp_alerts:
           - exp_labels: {transport: 'kafka', severity: 'warning'}
             exp_annotations:
@@ -1008,27 +1008,148 @@ tests:
   - name: EdigwDuplicatesRising, is quiet at a high but steady share
     interval: 5m
     input_series:
-      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x48'}
-      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x48'}
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x20'}
     alert_rule_test:
       - alertname: EdigwDuplicatesRising
-        eval_time: 4h
+        eval_time: 100m
         exp_alerts: []
   - name: EdigwDuplicatesRising, is quiet when all traffic grows
     interval: 5m
     input_series:
-      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x36 4600+1000x11'}
-      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+10x36 460+100x11'}
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x8 1800+1000x11'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+10x8 180+100x11'}
     alert_rule_test:
       - alertname: EdigwDuplicatesRising
-        eval_time: 4h
+        eval_time: 100m
         exp_alerts: []
   - name: EdigwDuplicatesRising, is quiet for a few duplicates
     interval: 5m
     input_series:
-      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+1x48'}
-      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0x36 3+3x11'}
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+1x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0x8 3+3x11'}
     alert_rule_test:
       - alertname: EdigwDuplicatesRising
-        eval_time: 4h
+        eval_time: 100m
+        exp_alerts: []
+  - name: EdigwSourceFailing, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_failing{source="erp",job="edigw",instance="a:8081"}', values: '0x10 1x20'}
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '0x30'}
+    alert_rule_test:
+      - alertname: EdigwSourceFailing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'critical'}
+            exp_annotations:
+              summary: 'A source is failing'
+              description: 'erp has been failing for most of the last 10 minutes. Run edigw sources list for the error.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceFailing.md
+  - name: EdigwSourceFailing, fires although the source reconnects now and then
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_failing{source="erp",job="edigw",instance="a:8081"}', values: '0 1 1 1 1 0 1 1 1 1 0 1 1 1 1 0 1 1 1 1 0 1 1 1 1'}
+    alert_rule_test:
+      - alertname: EdigwSourceFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'critical'}
+            exp_annotations:
+              summary: 'A source is failing'
+              description: 'erp has been failing for most of the last 10 minutes. Run edigw sources list for the error.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceFailing.md
+  - name: EdigwSourceFailing, is quiet after a short outage
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_failing{source="erp",job="edigw",instance="a:8081"}', values: '0x10 1x2 0x10'}
+    alert_rule_test:
+      - alertname: EdigwSourceFailing
+        eval_time: 20m
+        exp_alerts: []
+  - name: EdigwSourceFailing, is quiet while paused
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_failing{source="erp",job="edigw",instance="a:8081"}', values: '1x30'}
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '1x30'}
+    alert_rule_test:
+      - alertname: EdigwSourceFailing
+        eval_time: 30m
+        exp_alerts: []
+  - name: EdigwSourceStalled, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_lag{source="erp",job="edigw",instance="a:8081"}', values: '5+1x50'}
+      - {series: 'edigw_source_records_total{source="erp",result="accepted",job="edigw",instance="a:8081"}', values: '0+10x10 100x40'}
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '0x50'}
+    alert_rule_test:
+      - alertname: EdigwSourceStalled
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'critical'}
+            exp_annotations:
+              summary: 'A source is not consuming its backlog'
+              description: 'Records or files are waiting at erp, but none was consumed in the last 15 minutes.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceStalled.md
+  - name: EdigwSourceStalled, fires if nothing was ever consumed
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_lag{source="erp",job="edigw",instance="a:8081"}', values: '5x30'}
+    alert_rule_test:
+      - alertname: EdigwSourceStalled
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'critical'}
+            exp_annotations:
+              summary: 'A source is not consuming its backlog'
+              description: 'Records or files are waiting at erp, but none was consumed in the last 15 minutes.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceStalled.md
+  - name: EdigwSourceStalled, is quiet while any process consumes
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_lag{source="erp",job="edigw",instance="a:8081"}', values: '5000x50'}
+      - {series: 'edigw_source_records_total{source="erp",result="accepted",job="edigw",instance="a:8081"}', values: '100x50'}
+      - {series: 'edigw_source_records_total{source="erp",result="accepted",job="edigw",instance="b:8081"}', values: '0+10x50'}
+    alert_rule_test:
+      - alertname: EdigwSourceStalled
+        eval_time: 50m
+        exp_alerts: []
+  - name: EdigwSourceStalled, is quiet when idle
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_lag{source="erp",job="edigw",instance="a:8081"}', values: '0x50'}
+      - {series: 'edigw_source_records_total{source="erp",result="accepted",job="edigw",instance="a:8081"}', values: '100x50'}
+    alert_rule_test:
+      - alertname: EdigwSourceStalled
+        eval_time: 50m
+        exp_alerts: []
+  - name: EdigwSourceStalled, is quiet while paused
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_lag{source="erp",job="edigw",instance="a:8081"}', values: '5x50'}
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '1x50'}
+    alert_rule_test:
+      - alertname: EdigwSourceStalled
+        eval_time: 50m
+        exp_alerts: []
+  - name: EdigwSourcePaused, fires
+    interval: 5m
+    input_series:
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '1x72'}
+    alert_rule_test:
+      - alertname: EdigwSourcePaused
+        eval_time: 6h
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'warning'}
+            exp_annotations:
+              summary: 'A source has been paused for six hours'
+              description: 'erp consumes nothing until it is resumed, and its broker may delete old records.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourcePaused.md
+  - name: EdigwSourcePaused, is quiet
+    interval: 5m
+    input_series:
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '1x6'}
+    alert_rule_test:
+      - alertname: EdigwSourcePaused
+        eval_time: 30m
         exp_alerts: []
