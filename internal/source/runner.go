@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"reflect"
@@ -35,6 +36,7 @@ type Runner struct {
 	Term  time.Duration // of the lease on an exclusive source; 0 means the default of lease.Workers
 
 	open      func(*Env) (Connector, error) // replaces Env.Open in tests
+	interval  time.Duration                 // replaces syncInterval in tests
 	running   sync.WaitGroup
 	mu        sync.Mutex
 	instances map[string]*instance
@@ -56,7 +58,7 @@ type instance struct {
 // Run runs the sources until ctx is done and all have stopped.
 func (r *Runner) Run(ctx context.Context) {
 	failing := false
-	periodic.Run(ctx, syncInterval, func() {
+	periodic.Run(ctx, cmp.Or(r.interval, syncInterval), func() {
 		err := r.sync(ctx)
 		if err != nil && !failing && ctx.Err() == nil {
 			r.Host.Log.Warn("reading the sources failed; they keep their configuration", "err", err)
@@ -175,7 +177,7 @@ func (r *Runner) report(ctx context.Context, in *instance) {
 	}
 	var last Health
 	var lastAt time.Time
-	periodic.Run(ctx, syncInterval/2, func() {
+	periodic.Run(ctx, cmp.Or(r.interval, syncInterval)/2, func() {
 		h := in.env.Health()
 		if !h.Started || reflect.DeepEqual(h, last) && time.Since(lastAt) < reportInterval {
 			return
@@ -190,7 +192,7 @@ func (r *Runner) report(ctx context.Context, in *instance) {
 // runExclusively runs the source whenever this process holds its lease.
 func (r *Runner) runExclusively(in *instance) {
 	job := &leasedSource{r, in}
-	workers := &lease.Workers{Count: 1, Term: r.Term, Log: in.env.Log, Source: lease.Source{
+	workers := &lease.Workers{Count: 1, Term: r.Term, Poll: r.interval, Log: in.env.Log, Source: lease.Source{
 		Name: "source " + in.Name,
 		Due:  func(context.Context) ([]string, error) { return []string{in.Name}, nil },
 		Take: func(ctx context.Context, _ string, term time.Duration) (lease.Piece, error) {
