@@ -35,8 +35,9 @@ type Host struct {
 // Env is the gateway as one source sees it. It is safe for concurrent use.
 type Env struct {
 	*Host
-	Spec *Spec
-	Log  *slog.Logger // names the source
+	Spec    *Spec
+	Log     *slog.Logger // names the source
+	Created time.Time    // when the source was first applied
 
 	inFlight       *semaphore.Weighted // see inFlightBytes
 	poisonAttempts int

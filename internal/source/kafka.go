@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
@@ -22,18 +23,24 @@ const (
 	// maxKafkaRecord is the largest dead letter or reply that the client attempts to write. The topic's own limit
 	// is usually lower.
 	maxKafkaRecord = 64 << 20
+	// writeBytes bounds the records that are written at once. The topic's size limit applies to whole batches, so a
+	// large record must not share one and have the others rejected with it.
+	writeBytes = 256 << 10
 )
 
 // kafka is the connector for a Kafka topic.
 type kafka struct {
-	env  *Env
-	spec *KafkaSpec
+	env     *Env
+	spec    *KafkaSpec
+	writing *semaphore.Weighted // see writeBytes
 
 	mu       sync.Mutex
 	producer *kgo.Client // for dead letters and replies; nil until first used and after a failure
 }
 
-func (k *KafkaSpec) open(env *Env) (Connector, error) { return &kafka{env: env, spec: k}, nil }
+func (k *KafkaSpec) open(env *Env) (Connector, error) {
+	return &kafka{env: env, spec: k, writing: semaphore.NewWeighted(writeBytes)}, nil
+}
 
 // newClient returns a client with the source's connection settings and current secrets.
 func (k *kafka) newClient(extra ...kgo.Opt) (*kgo.Client, error) {
@@ -70,6 +77,11 @@ func kafkaHeaders(headers []Header) (list []kgo.RecordHeader) {
 
 // produce writes a record and waits for all in-sync replicas.
 func (k *kafka) produce(ctx context.Context, r *kgo.Record) error {
+	size := min(recordSize(r), writeBytes)
+	if err := k.writing.Acquire(ctx, size); err != nil {
+		return err
+	}
+	defer k.writing.Release(size)
 	client, err := k.openProducer()
 	if err != nil {
 		return err
@@ -104,7 +116,6 @@ func (k *kafka) openProducer() (_ *kgo.Client, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.producer == nil {
-		// Without linger and with one record per call, a batch exceeds the topic's limit only under concurrent writes.
 		k.producer, err = k.newClient(kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProducerLinger(0), kgo.UnknownTopicRetries(2),
 			kgo.ProducerBatchMaxBytes(maxKafkaRecord))
 	}

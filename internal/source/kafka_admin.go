@@ -102,12 +102,22 @@ func (k *kafka) lag(ctx context.Context, client *kgo.Client) (lag int64, err err
 	if err != nil {
 		return 0, topicError(k.spec.Topic, err)
 	}
+	initial := starts // where a partition without a committed offset begins; -1 is its end
+	if k.spec.From == outbox.FromNow && len(committed) < len(partitions) {
+		if initial, err = k.listOffsets(ctx, client, partitions, k.env.Created.UnixMilli()); err != nil {
+			return 0, topicError(k.spec.Topic, err)
+		}
+	}
 	for id, end := range ends {
-		switch at, ok := committed[id]; {
-		case ok && at <= end:
-			lag += end - max(at, starts[id])
-		case ok || k.spec.From == outbox.FromBeginning:
-			lag += end - starts[id]
+		position, ok := committed[id]
+		switch {
+		case !ok:
+			position = initial[id]
+		case position > end || position < starts[id]:
+			position = starts[id]
+		}
+		if position >= 0 {
+			lag += max(0, end-position)
 		}
 	}
 	return lag, nil

@@ -70,7 +70,8 @@ func (k *kafka) Run(ctx context.Context) error {
 	c := &consumer{kafka: k, drained: make(chan struct{}, 1), partitions: map[int32]*partition{}}
 	start := kgo.NewOffset().AtStart()
 	if k.spec.From == outbox.FromNow {
-		start = kgo.NewOffset().AtEnd()
+		// Not the end of the log: a partition without a committed offset would skip records after every restart.
+		start = kgo.NewOffset().AfterMilli(k.env.Created.UnixMilli())
 	}
 	clientCtx, abort := context.WithCancel(context.WithoutCancel(ctx))
 	defer abort()

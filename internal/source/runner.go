@@ -102,6 +102,7 @@ func (in *instance) matches(s *Source) bool {
 // start creates an instance, which runs once its predecessor, if any, has stopped.
 func (r *Runner) start(ctx context.Context, s *Source, predecessor *instance) *instance {
 	in := &instance{Source: s, id: uuid.New(), env: r.Host.NewEnv(&s.Spec), stopped: make(chan struct{})}
+	in.env.Created = s.Created
 	in.ctx, in.stop = context.WithCancel(ctx)
 	open := r.open
 	if open == nil {
