@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 
 	"github.com/edigw/edigw/internal/testkit/broker"
@@ -36,9 +37,18 @@ func (s *sandbox) mapPort(shown, address string) {
 	s.ports[shown] = port
 }
 
-// startKafka provides Kafka on 127.0.0.1:9092.
+// startKafka provides Kafka on 127.0.0.1:9092, with the topics of the how-to.
 func (s *sandbox) startKafka() {
-	s.mapPort("9092", broker.NewKafka(s.t).Address)
+	if _, err := exec.LookPath("kcat"); err != nil {
+		s.t.Fatalf("%v; install it with: test/install kafka", err)
+	}
+	b := broker.NewKafka(s.t)
+	for _, topic := range []string{"edi.in", "edi.dead", "edi.replies"} {
+		if err := b.CreateTopic(s.t.Context(), topic, 4); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	s.mapPort("9092", b.Address)
 }
 
 // startRabbitMQ provides RabbitMQ on 127.0.0.1:5672 and its HTTP API on 127.0.0.1:15672, and sets $PASSWORD.
