@@ -24,6 +24,7 @@ type drill struct {
 	out      io.Writer
 
 	name     string // of the broker, the source and its topic or queue
+	started  time.Time
 	site     *site.Site
 	broker   messageBroker
 	gateways [2]*site.Gateway
@@ -71,11 +72,11 @@ func (d *drill) killDatabase(ctx context.Context) error {
 }
 
 func (d *drill) printf(format string, args ...any) {
-	fmt.Fprintf(d.out, d.name+": "+format+"\n", args...)
+	fmt.Fprintf(d.out, "%s %4.0fs: %s\n", d.name, time.Since(d.started).Seconds(), fmt.Sprintf(format, args...))
 }
 
 func (d *drill) run(ctx context.Context, name string) (err error) {
-	d.name = name
+	d.name, d.started = name, time.Now()
 	cleanup := context.WithoutCancel(ctx)
 	if d.site, err = site.Open(ctx, map[string]string{"shared_buffers": "128MB"}); err != nil {
 		return err
@@ -104,6 +105,7 @@ func (d *drill) run(ctx context.Context, name string) (err error) {
 			return fmt.Errorf("kill %s: %w", k.victim, err)
 		}
 	}
+	d.printf("draining")
 	if err := d.drain(ctx); err != nil {
 		return err
 	}

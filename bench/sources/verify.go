@@ -35,7 +35,8 @@ func (d *drill) verify(ctx context.Context) (t totals, err error) {
 		total     *int
 	}{
 		{"documents", `select number from document`, once, &t.documents},
-		{"document.created events", `select body->>'number' from outbox where type = 'document.created'`, once, new(int)},
+		{"document.created events", `select coalesce(d.number, o.body::text) from outbox o
+			left join document d on d.document_id::text = o.body->>'document_id' where o.type = 'document.created'`, once, new(int)},
 		{"open drift alerts", `select message_id from drift_alert where state = 'open'`, oncePerDrift, &t.drifts},
 	} {
 		rows, err := d.site.Pool.Query(ctx, check.sql)
