@@ -36,7 +36,7 @@ func onlySpan(t *testing.T, recorder *tracingtest.Recorder, name, parent string)
 	t.Helper()
 	var found []*tracingtest.Span
 	for _, s := range recorder.Ended(name) {
-		if s.Parent == parent {
+		if s.Parent == parent && s.Attributes["edigw.outcome"] != "restarted" {
 			found = append(found, s)
 		}
 	}

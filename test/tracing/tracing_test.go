@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/test/eventschema"
@@ -163,4 +164,28 @@ func TestUnusableTracingSettingsDoNotStopDeliveries(t *testing.T) {
 	if log := g.log.String(); strings.Contains(log, "trace_id") || !strings.Contains(log, "OTEL_EXPORTER_OTLP_PROTOCOL") {
 		t.Errorf("want a warning about the protocol and no trace ID in the log:\n%s", log)
 	}
+}
+
+func TestHungCollectorBlocksNeitherDeliveriesNorShutdown(t *testing.T) {
+	t.Parallel()
+	called, released := make(chan struct{}), make(chan struct{})
+	var once sync.Once
+	hung := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		once.Do(func() { close(called) })
+		<-released
+	}))
+	t.Cleanup(hung.Close)
+	defer close(released)
+	g := startGateway(t, "OTEL_EXPORTER_OTLP_ENDPOINT="+hung.URL, "OTEL_EXPORTER_OTLP_TIMEOUT=3600000", "OTEL_BSP_EXPORT_TIMEOUT=3600000",
+		"OTEL_BSP_SCHEDULE_DELAY=50", "OTEL_BSP_MAX_QUEUE_SIZE=2", "OTEL_BSP_MAX_EXPORT_BATCH_SIZE=1")
+	g.post(t, "/in/inline", "", invoice("inline", "FIRST"), http.StatusCreated)
+	select {
+	case <-called:
+	case <-time.After(2 * time.Minute):
+		t.Fatal("no span was exported")
+	}
+	for _, reference := range []string{"A", "B", "C"} { // more spans than the queue holds
+		g.post(t, "/in/inline", "", invoice("inline", reference), http.StatusCreated)
+	}
+	g.stop(t)
 }
