@@ -51,7 +51,8 @@ func (e *Env) Receive(ctx context.Context, r *Record) (Result, error) {
 	if line.Receipt != nil {
 		line.Status = line.Receipt.Rendered.Status
 	}
-	if !errors.Is(line.Err, errPartnerUnavailable) && !errors.Is(line.Err, gateway.ErrOutOfTurn) { // no attempt was made
+	_, unreadable := errors.AsType[remoteError](line.Err)                                                         // for example, a file that is still being uploaded
+	if !unreadable && !errors.Is(line.Err, errPartnerUnavailable) && !errors.Is(line.Err, gateway.ErrOutOfTurn) { // no attempt was made
 		line.Took = time.Since(start)
 		e.Metrics.Count(line, time.Now())
 		line.Write(ctx, e.Host.Log)

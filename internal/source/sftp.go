@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"strings"
 	"time"
@@ -88,7 +89,8 @@ func (c *sftpConnector) reportBacklog(files int) {
 // receive passes a file to the gateway. It has no transport ID, because file names are reused.
 func (c *sftpConnector) receive(ctx context.Context, f sftp.File) (sftp.Result, error) {
 	name := printable(f.Name, 255)
-	result, err := c.env.Receive(ctx, &Record{Reader: f.Content, Size: f.Size, Filename: name, Origin: "file=" + name})
+	record := &Record{Reader: remoteReader{f.Content}, Size: f.Size, Filename: name, Origin: "file=" + name}
+	result, err := c.env.Receive(ctx, record)
 	if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Reason != ReasonPartnerPaused {
 		return sftp.Result{Rejection: &dropfolder.Rejection{Reason: refused.Error()}}, nil
 	}
@@ -118,7 +120,19 @@ func (c *sftpConnector) Reply(ctx context.Context, r Reply) error {
 // Close implements Connector.
 func (c *sftpConnector) Close() { c.uploader.Close() }
 
-// remoteError is an error whose message may contain text from the server.
+// remoteReader marks the errors of a download, so that they do not count as failures of the gateway.
+type remoteReader struct{ io.Reader }
+
+// Read implements io.Reader.
+func (r remoteReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	if err != nil && err != io.EOF {
+		err = remoteError{err}
+	}
+	return n, err
+}
+
+// remoteError is a failure of the server or the connection. Its message may contain text from the server.
 type remoteError struct{ err error }
 
 // Error returns the message in a form that is safe to store and print.
