@@ -92,6 +92,9 @@ func TestSFTPSlowUploadIsReceivedWhole(t *testing.T) {
 	}
 	g.awaitCount(2, "document")
 	g.awaitCount(2, "delivery")
+	if strings.Contains(g.process.Output(), "outcome=failed") {
+		t.Error("the unfinished upload was logged as a failed delivery")
+	}
 	replies := awaitFiles(t, 2, in, "CONTRL-*.edi")
 	if !bytes.Contains(bytes.Join(replies, nil), []byte("UCI+1001+")) {
 		t.Errorf("no CONTRL for interchange 1001 in %q", replies)
