@@ -96,8 +96,10 @@ var importRules = []importRule{
 	{"internal/rabbitmq", httpOnly, []string{"outbox"}},
 	{"targets", httpOnly, slices.Concat(core, []string{"internal/rabbitmq"})},
 	{"internal/source/store", sqlOnly, []string{"internal/source"}},
-	{"internal/source", httpOnly, slices.Concat(core, []string{"httpin", "internal/dropfolder", "internal/rabbitmq", "targets"})},
-	{"web", httpOnly, slices.Concat(core, []string{"documents/ubl", "habits", "internal/source", "node", "proxy", "wire"})},
+	{"internal/source", httpOnly, slices.Concat(core, []string{"httpin", "internal/dropfolder", "internal/pgtx", "internal/rabbitmq", "targets"})},
+	{"web", httpOnly, slices.Concat(core, []string{
+		"documents/ubl", "habits", "internal/source", "internal/source/store", "node", "proxy", "wire",
+	})},
 
 	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure"})},
 	{"internal/faults", httpOnly, core},
