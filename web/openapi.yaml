@@ -1415,7 +1415,9 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/SourceSpec"}
-            example: {partner: acme, kafka: {brokers: ["kafka.example:9092"], topic: edi.inbound}}
+            example:
+              partner: muster-kaffee
+              kafka: {brokers: ["kafka.example:9092"], topic: edi.in, tls: true, user: edigw, secret: kafka}
       responses:
         "200":
           description: The updated source
