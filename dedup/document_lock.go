@@ -43,7 +43,8 @@ func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, impor
 		with released as (
 			delete from document_lock l
 			where array_position((select $3::text[]), l.partner_id) is not null and l.ctid = any (array (
-				select held.ctid from unnest((select $3::text[]), (select $4::int8[])) as n (partner_id, number_hash)
+				select held.ctid
+				from (select unnest((select $3::text[])), unnest((select $4::int8[]))) as n (partner_id, number_hash)
 				cross join lateral (
 					select l.ctid from document_lock l
 					where l.partner_id = n.partner_id collate "C" and l.number_hash = n.number_hash offset 0) held)))`+selectImported,

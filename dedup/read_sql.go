@@ -73,24 +73,16 @@ func QueueReadFor(b *pgx.Batch, refs []Ref, asked []Asked, keys map[Ref]*Key) {
 	).Query(func(rows pgx.Rows) error { return scanVariants(rows, keys) })
 }
 
-// fewKeys is the most keys that are read with one statement each. PostgreSQL caches the plan for a single key, but
-// replans a join with an array every time, which costs more than executing it.
-const fewKeys = 8
+// fewKeys is the most keys that are read with a cached plan. Planning costs more than reading that many keys, but a
+// plan that was made for a small table could be slow for many.
+const fewKeys = 16
 
 // QueueKeys is like QueueRead, but reads only the first variant of each key. That is enough to recognise a new key, or
 // a duplicate of the first variant.
 func QueueKeys(b *pgx.Batch, refs []Ref, keys map[Ref]*Key) {
-	if len(refs) > fewKeys {
+	if len(refs) > 0 {
 		partners, ids := split(refs)
 		queueKeys(b, partners, ids, keys, true)
-		return
-	}
-	for _, r := range refs {
-		b.Queue(`
-			select `+keyColumns+`
-			from inbox i
-			where i.partner_id = $1 and i.message_id = $2`, r.Partner, r.ID,
-		).Query(func(rows pgx.Rows) error { return scanKeys(rows, keys, true) })
 	}
 }
 
@@ -101,11 +93,20 @@ const keyColumns = `i.partner_id, i.message_id, i.kind, i.epoch, i.current_sha25
 			i.delivery_id, i.payload_id, i.payload_month, i.payload_offset, i.payload_length, i.ack_id, i.ack_month, i.alert_id`
 
 func queueKeys(b *pgx.Batch, partners, ids []string, keys map[Ref]*Key, partly bool) {
-	b.Queue(`
-		select `+keyColumns+`
-		from inbox i join unnest($1::text[], $2::text[]) as k (partner_id, message_id)
-			on i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C"`, partners, ids,
-	).Query(func(rows pgx.Rows) error { return scanKeys(rows, keys, partly) })
+	// The subselects hide the array lengths, so that PostgreSQL keeps the generic plan.
+	sql := `
+		select ` + keyColumns + `
+		from (select unnest((select $1::text[])), unnest((select $2::text[]))) as k (partner_id, message_id)
+		cross join lateral (
+			select * from inbox i
+			where i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C" offset 0) i`
+	if len(ids) > fewKeys {
+		sql = `
+			select ` + keyColumns + `
+			from inbox i join unnest($1::text[], $2::text[]) as k (partner_id, message_id)
+				on i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C"`
+	}
+	b.Queue(sql, partners, ids).Query(func(rows pgx.Rows) error { return scanKeys(rows, keys, partly) })
 }
 
 // Load reads keys without locking them. Rule I2 (a duplicate of an accepted payload) is the only rule that may be

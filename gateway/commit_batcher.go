@@ -18,7 +18,7 @@ const (
 
 	// minBacklog is the number of waiting items that justifies more than one worker. Most of the cost of a small batch is
 	// fixed, so two workers that split a short queue do less than one.
-	minBacklog = 8
+	minBacklog = 4
 
 	// A batch that runs longer than overdue is probably waiting for a lock. A relief worker replaces its worker, so that
 	// one stuck delivery does not stall other partners. Each worker holds a connection, hence the small limit.
