@@ -18,6 +18,8 @@ ARGS        ?=
 
 # Runs selected tests of either tier, uncached and without a timeout.
 LONG_TEST := go test -tags integration -count=1 -timeout 0 -v
+# Short-lived Java programs start faster without the optimising compiler. Benchmarks must not use this.
+QUICK_JVM := JAVA_TOOL_OPTIONS="$${JAVA_TOOL_OPTIONS:-} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
 
 ##@ Run
 
@@ -131,9 +133,9 @@ dist-check: ## Build the release archive twice from scratch and compare the byte
 ##@ Interoperability
 
 interop: setup ## Run a subset of the interop-as2 and interop-as4 tests, and all interop-cms tests
-	go run ./bench/as2 -short
-	go run ./bench/as4 -short
-	go run ./bench/cms -interop -peers bin/peers
+	$(QUICK_JVM) go run ./bench/as2 -short
+	$(QUICK_JVM) go run ./bench/as4 -short
+	$(QUICK_JVM) go run ./bench/cms -interop -peers bin/peers
 
 interop-edi: ## Compare the EDIFACT and X12 readers with other parsers
 	go run ./bench/interop $(ARGS)
@@ -168,7 +170,7 @@ bench-as4: setup ## Compare the AS4 receive rate with its upper bound and with p
 bench-cms: ## Measure the CPU and memory used to decrypt and verify 100 MB, compared with OpenSSL (ARGS='-mb 8 -rounds 1')
 	go run ./bench/cms $(ARGS)
 
-bench-outgoing: setup ## Compare the Kafka event rate with a plain producer, and measure the effect on the receive rate
+bench-outgoing: setup ## Compare the Kafka event rate with that of a plain producer, and measure the effect on the receive rate
 	go run ./bench/outgoing -what rate,receive -dir bin/peers $(ARGS)
 
 bench-keys: setup ## Compare the receive rates with 10 million stored keys and with none; needs 15 GB (ARGS='-keys 1000000')

@@ -33,7 +33,7 @@ func TestOpensslVerifiesMDN(t *testing.T) {
 	}
 	message := file("mdn.eml", append([]byte("MIME-Version: 1.0\r\nContent-Type: "+r.ContentType+"\r\n\r\n"), r.Body...))
 	cert := file("us.pem", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: known().us.x509.Raw}))
-	out, err := exec.Command("openssl", "cms", "-verify", "-inform", "SMIME", "-in", message, "-certfile", cert, "-nointern", "-noverify").CombinedOutput()
+	out, err := exec.Command("openssl", "cms", "-verify", "-no-CAfile", "-inform", "SMIME", "-in", message, "-certfile", cert, "-nointern", "-noverify").CombinedOutput()
 	if err != nil || !bytes.Contains(out, []byte("Original-Message-ID: <a@b>")) {
 		t.Errorf("%v\n%s", err, out)
 	}

@@ -19,7 +19,8 @@ func openssl(t testing.TB, args ...string) []byte {
 }
 
 func tryOpenssl(args ...string) ([]byte, error) {
-	cmd := exec.Command("openssl", append([]string{"cms"}, args...)...)
+	// Loading the system's trust store would take ten times as long as the operation.
+	cmd := exec.Command("openssl", append([]string{"cms", "-no-CAfile", "-no-CApath"}, args...)...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	if err := cmd.Run(); err != nil {

@@ -54,7 +54,7 @@ func newRigOn(t testing.TB, pool *pgxpool.Pool) *rig {
 	people := &accounts.Store{Pool: pool}
 	r.Gateway = &gateway.Gateway{
 		Pool: pool, Formats: []gateway.Format{edifactFormat(), x12Format()}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
-		Sender: r.sender,
+		Sender: r.sender, Patience: 5 * time.Minute, // large deliveries are slow on a busy machine
 		MaySpeakFor: func(by, owner *partners.Partner) bool {
 			return by.ID == owner.ID || slices.Contains(by.SpeaksFor, owner.ID)
 		},

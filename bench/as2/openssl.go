@@ -130,7 +130,7 @@ func (r *run) bySSL(ctx context.Context, m message, w withOpenSSL, id string) (f
 	if err := os.WriteFile(in("mdn"), append([]byte("Content-Type: "+kind+"\r\n\r\n"), answer...), 0o600); err != nil {
 		return nil, err
 	}
-	report, failure := openssl(ctx, "cms", "-verify", "-inform", "SMIME", "-in", in("mdn"), "-noverify", "-nointern", "-certfile", filepath.Join(r.keys, receiver+".cert.pem"))
+	report, failure := openssl(ctx, "cms", "-verify", "-no-CAfile", "-inform", "SMIME", "-in", in("mdn"), "-noverify", "-nointern", "-certfile", filepath.Join(r.keys, receiver+".cert.pem"))
 	if failure != nil {
 		return failure, nil
 	}
