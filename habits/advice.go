@@ -39,7 +39,7 @@ type cycle struct {
 func cycleOf(e *Evidence, series map[string]*Series) (c cycle, ok bool) {
 	if e.Reused.Count > 0 {
 		c.days = time.Duration(e.Reused.Shortest*int64(time.Second)).Hours() / 24
-		c.because = fmt.Sprintf("a control reference was reused after %s (on %s; %d reused in total)", days(c.days), e.Reused.At.Format(time.DateOnly), e.Reused.Count)
+		c.because = fmt.Sprintf("a control reference was reused after as little as %s (on %s; total reuses: %d)", days(c.days), e.Reused.At.Format(time.DateOnly), e.Reused.Count)
 		ok = true
 	}
 	for _, s := range series {

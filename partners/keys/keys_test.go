@@ -221,7 +221,7 @@ func TestSealing(t *testing.T) {
 		if _, err := s.Pool.Exec(t.Context(), `update private_key k set sealed = o.sealed from private_key o where k.label = 'a' and o.label = 'b'`); err != nil {
 			t.Fatal(err)
 		}
-		if err := open(s.Master); err == nil || !strings.Contains(err.Error(), "another row") {
+		if err := open(s.Master); err == nil || !strings.Contains(err.Error(), "cannot decrypt the stored key") {
 			t.Errorf("swapped: %v", err)
 		}
 		for _, change := range []string{`set_byte(sealed, length(sealed) - 1, get_byte(sealed, length(sealed) - 1) # 1)`, `substr(sealed, 1, 5)`, `''`} {

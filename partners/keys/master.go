@@ -101,7 +101,7 @@ func (m *Master) open(sealed, under, bound []byte) ([]byte, error) {
 	}
 	plain, err := k.aead.Open(nil, sealed[:k.aead.NonceSize()], sealed[k.aead.NonceSize():], bound)
 	if err != nil {
-		return nil, errors.New("the sealed key was modified, or belongs to another row")
+		return nil, errors.New("cannot decrypt the stored key: it was modified, or copied from another key's database record")
 	}
 	return plain, nil
 }

@@ -26,7 +26,7 @@ overview.first.done: Done
 overview.first.message: Receive the first message
 overview.first.message_how: Send the partner its connection details. This page is updated when a message arrives.
 overview.first.partner: Set up a partner
-overview.first.partner_how: An administrator adds the sender and chooses HTTP, AS2 or AS4.
+overview.first.partner_how: An administrator adds the partner and chooses HTTP, AS2 or AS4.
 overview.first.users: Invite a colleague
 overview.first.users_how: Posting a changed invoice requires a second person's approval.
 overview.hour: Hour starting
