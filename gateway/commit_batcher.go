@@ -72,7 +72,7 @@ func (b *batcher[T]) do(ctx context.Context, item *batchItem[T], workers int, ma
 func (b *batcher[T]) update(workers int, process func([]T), change func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if change(); b.waiting.Len() > 0 && b.running < b.needed(workers)+min(b.stalled, relief) {
+	if change(); b.waiting.Len() > 0 && b.running < min(b.needed(workers)+b.stalled, workers+relief) {
 		b.running++
 		go b.work(workers, process)
 	}
