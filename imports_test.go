@@ -107,7 +107,7 @@ var importRules = []importRule{
 
 	// No product package may import the following.
 	{"pgtest", sqlOnly, []string{"embeddedpg", "migrations"}},
-	{"internal/testkit", pure, nil},
+	{"internal/testkit", httpOnly, nil},
 	{"examples", both, nil}, // they use edigw from outside
 	{"bench", both, slices.Concat(program, []string{"internal/testkit"})},
 	{"test", both, []string{"bench/site", "accounts", "dedup", "internal/testkit"}},

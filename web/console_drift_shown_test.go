@@ -90,7 +90,7 @@ func TestReviewComparesWithWhatStands(t *testing.T) {
 	other := billed("F", "RE-2", "2.00")
 	other = strings.NewReplacer("UNH+1", "UNH+2", "UNT+14+1", "UNT+14+2", "UNZ+1", "UNZ+2").Replace(other[strings.Index(other, "UNH"):])
 	both := r.drift("", billed("E", "RE-2", "1.00"), strings.Replace(billed("F", "RE-1", "149.00"), "UNZ+1+F'", other, 1))
-	r.shows(r.open(both), "the live document: INVOIC RE-2<")
+	r.shows(r.open(both), "the live document here: INVOIC RE-2<")
 
 	preview := r.send(answer{}, third+"/decide", "decision", "replace")
 	r.decide(both, "replace")
