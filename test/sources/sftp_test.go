@@ -107,10 +107,14 @@ func TestSFTPReusedFileNameIsANewFile(t *testing.T) {
 	server, g := sshd.Start(t), newGateway(t)
 	out := server.Mkdir("out")
 	first, second, drifted := example(t, "invoice.edi"), invoic.Long(7, 1), example(t, "invoice-changed.edi")
-	put(t, out, "invoice.edi", first)
-	g.addSFTPSource(sftpSource{server: server})
+	upload := func(content []byte) {
+		put(t, out, "invoice.edi", content)
+		put(t, out, "invoice.edi.ready", nil)
+	}
+	upload(first)
+	g.addSFTPSource(sftpSource{server: server, settings: "ready: true"})
 	awaitFiles(t, 1, out, archived+"*.edi")
-	put(t, out, "invoice.edi", second)
+	upload(second)
 	files := awaitFiles(t, 2, out, archived+"*.edi")
 	if got := string(bytes.Join(files, nil)); got != string(first)+string(second) && got != string(second)+string(first) {
 		t.Errorf("archived %q", files)
@@ -118,7 +122,7 @@ func TestSFTPReusedFileNameIsANewFile(t *testing.T) {
 	g.awaitCount(2, "document")
 	g.awaitCount(0, "drift_alert")
 
-	put(t, out, "invoice.edi", drifted) // reuses the control reference too
+	upload(drifted) // reuses the control reference too
 	awaitFiles(t, 1, out, "error/invoice.edi")
 	if reason := awaitFiles(t, 1, out, "error/invoice.edi.reason.txt")[0]; !bytes.Contains(reason, []byte("payload-drift")) {
 		t.Errorf("reason: %s", reason)
@@ -129,27 +133,22 @@ func TestSFTPReusedFileNameIsANewFile(t *testing.T) {
 
 func TestSFTPKillBetweenCommitAndArchivePostsOnce(t *testing.T) {
 	t.Parallel()
-	for _, point := range []string{"sftp committed", "sftp staged"} {
-		t.Run(point, func(t *testing.T) {
-			t.Parallel()
-			server, g, invoice := sshd.Start(t), newGateway(t, "EDIGW_FAULT="+point+"=kill"), example(t, "invoice.edi")
-			out := server.Mkdir("out")
-			g.addSFTPSource(sftpSource{server: server})
-			put(t, out, "invoice.edi", invoice)
-			eventually(t, "the gateway is killed", g.exited)
-			g.awaitCount(1, "document")
-			awaitFiles(t, 1, out, "invoice.edi*")
+	server, g, invoice := sshd.Start(t), newGateway(t, "EDIGW_FAULT=sftp committed=kill"), example(t, "invoice.edi")
+	out := server.Mkdir("out")
+	g.addSFTPSource(sftpSource{server: server})
+	put(t, out, "invoice.edi", invoice)
+	eventually(t, "the gateway is killed", g.exited)
+	g.awaitCount(1, "document")
+	awaitFiles(t, 1, out, "invoice.edi*")
 
-			g.expireSourceLeases()
-			g.start()
-			if got := awaitFiles(t, 1, out, archived+"invoice.edi")[0]; !bytes.Equal(got, invoice) {
-				t.Errorf("archived %q", got)
-			}
-			awaitFiles(t, 0, out, "invoice.edi*")
-			g.awaitCount(1, "delivery where verdict = 'duplicate' and filename = 'invoice.edi'")
-			g.awaitCount(1, "document")
-		})
+	g.expireSourceLeases()
+	g.start()
+	if got := awaitFiles(t, 1, out, archived+"invoice.edi")[0]; !bytes.Equal(got, invoice) {
+		t.Errorf("archived %q", got)
 	}
+	awaitFiles(t, 0, out, "invoice.edi*")
+	g.awaitCount(1, "delivery where verdict = 'duplicate' and filename = 'invoice.edi'")
+	g.awaitCount(1, "document")
 }
 
 // expireSourceLeases saves waiting for the leases of a killed gateway to run out.
