@@ -65,7 +65,7 @@ type Poller struct {
 // pendingFile is a complete file that has not been archived or deleted yet.
 type pendingFile struct {
 	dropfolder.Upload
-	result   *Result // set once the gateway has decided, so that a failed move does not repeat the delivery
+	result   *Result // set once the gateway has decided, so that a file that stays is not delivered again
 	err      error   // of the last attempt
 	failures int
 	due      time.Time
@@ -157,9 +157,6 @@ func (p *Poller) attempt(ctx context.Context, c *conn, f *pendingFile) {
 	default:
 		f.failures++
 		f.due = p.Now().Add(lease.Backoff(f.failures, minRetryDelay, maxRetryDelay))
-		if f.result != nil && !f.result.Stored { // the cause may have been fixed by then
-			f.result = nil
-		}
 	}
 }
 

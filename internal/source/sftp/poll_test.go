@@ -239,6 +239,19 @@ func TestBadFilesDoNotBlockLaterOnes(t *testing.T) {
 	}
 }
 
+func TestRefusedFileIsDeliveredAgainOnlyWhenItChanges(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.Delete = true
+	f.put("a", "refused")
+	if f.settle("a=refused") == nil || f.poll(2*maxRetryDelay) == nil {
+		t.Error("the refused file is not reported")
+	}
+	f.put("a", "valid")
+	check(t, f.settle("a=valid"))
+	f.expect(nil)
+}
+
 func TestFailedMoveIsRetriedWithoutAnotherDelivery(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

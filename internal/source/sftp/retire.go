@@ -23,7 +23,8 @@ func uploadedName(name string) string { return stagedSuffix.ReplaceAllString(nam
 // its place.
 func (p *Poller) retire(c *conn, f *pendingFile) error {
 	if p.Delete && !f.result.Stored {
-		return fmt.Errorf("not accepted, and left on the server: %s", f.result.Rejection.Reason)
+		return fmt.Errorf("not accepted, and left on the server: %s; replace or remove the file, or fix the cause and "+
+			"then pause and resume the source", f.result.Rejection.Reason)
 	}
 	name := uploadedName(f.Name)
 	err := p.stage(c, f)
