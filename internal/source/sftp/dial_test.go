@@ -122,6 +122,26 @@ func TestOversizedResponseEndsTheConnection(t *testing.T) {
 	}
 }
 
+func TestUploadsPauseAfterAFailedLogin(t *testing.T) {
+	t.Parallel()
+	s := newServer(t)
+	a := s.account(t)
+	a.PrivateKey, a.Password = "", "wrong"
+	u := NewUploader(a, ".")
+	defer u.Close()
+	for range 3 {
+		if u.Upload(t.Context(), "a.edi", nil) == nil || u.nextLogin.IsZero() {
+			t.Fatal("the failed login was not recorded")
+		}
+		u.nextLogin = u.nextLogin.Add(time.Hour) // however slowly the test runs
+	}
+	if n := s.attempts.Load(); n != 1 {
+		t.Errorf("%d logins, want 1", n)
+	}
+	a.Password, u.nextLogin = "password", time.Time{}
+	check(t, u.Upload(t.Context(), "a.edi", nil))
+}
+
 func TestUploadsAreIdempotentAndReconnect(t *testing.T) {
 	t.Parallel()
 	s := newServer(t)

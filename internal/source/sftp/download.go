@@ -88,6 +88,15 @@ func (d *download) close() {
 	}
 }
 
+// consumed reports whether the file was opened and no longer exists. Call it after close.
+func (d *download) consumed() bool {
+	if d.file == nil {
+		return false
+	}
+	_, err := d.conn.Lstat(d.path)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
 // looksUnfinished reports whether a file with the given ends is empty, or starts like an EDIFACT or X12 interchange and
 // does not end with its trailer. It is a heuristic: a wrong true only delays the file, and a wrong false leaves the
 // decision to the settle time.

@@ -28,6 +28,10 @@ const (
 	maxFailuresInRow = 5
 )
 
+// errLost reports a server that removes files when they are read. Polling on could lose more of them.
+var errLost = errors.New("the server removed it during the download, and the gateway did not store it. Polling has " +
+	"stopped. Ask the partner to send it again and to keep files after a download, then pause and resume the source")
+
 // File is a remote file that is passed to the gateway.
 type File struct {
 	Name    string // as uploaded; untrusted
@@ -60,6 +64,7 @@ type Poller struct {
 
 	scanner dropfolder.Scanner
 	pending map[string]*pendingFile // by current name
+	lost    error                   // wraps errLost, and ends polling
 }
 
 // pendingFile is a complete file that has not been archived or deleted yet.
@@ -74,6 +79,9 @@ type pendingFile struct {
 // Poll connects, and receives the complete files, oldest first. A file that fails does not block the others; it is
 // retried with backoff, and Poll returns its error until it succeeds, changes or disappears.
 func (p *Poller) Poll(ctx context.Context) error {
+	if p.lost != nil {
+		return p.lost
+	}
 	c, err := p.Account.connect(ctx)
 	if err != nil {
 		return err
@@ -95,6 +103,10 @@ func (p *Poller) Poll(ctx context.Context) error {
 			failuresInRow = 0
 		} else if f.result == nil {
 			failuresInRow++
+		}
+		if errors.Is(f.err, errLost) {
+			p.lost = fmt.Errorf("file %q: %w", f.Name, f.err)
+			return p.lost
 		}
 		p.reportBacklog()
 	}
@@ -169,8 +181,11 @@ func (p *Poller) receive(ctx context.Context, c *conn, f *pendingFile) error {
 		conn: c, path: path.Join(p.Directory, f.Name), upload: f.Upload,
 		needsTrailer: !f.Marked && p.Now().Before(f.Since.Add(unfinishedGrace)),
 	}
-	defer content.close()
 	result, err := p.Receive(ctx, File{Name: uploadedName(f.Name), Size: f.Size, Content: content})
+	content.close()
+	if stored := err == nil && result.Stored; !stored && !errors.Is(err, errChanged) && content.consumed() {
+		return errLost
+	}
 	if err != nil {
 		return err
 	}

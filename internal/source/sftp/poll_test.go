@@ -252,6 +252,27 @@ func TestRefusedFileIsDeliveredAgainOnlyWhenItChanges(t *testing.T) {
 	f.expect(nil)
 }
 
+func TestPollingStopsWhenTheServerRemovesAnUnstoredFile(t *testing.T) {
+	t.Parallel()
+	for _, content := range []string{"failing", "refused"} {
+		f := newFixture(t)
+		receive := f.Receive
+		f.Receive = func(ctx context.Context, file File) (Result, error) {
+			defer func() { check(t, os.Remove(filepath.Join(f.home, file.Name))) }()
+			return receive(ctx, file)
+		}
+		f.put("a", "valid")
+		f.put("b", content)
+		f.put("c", "valid")
+		for _, err := range []error{f.settle("a=valid", "b="+content), f.poll(time.Hour)} {
+			if !errors.Is(err, errLost) {
+				t.Errorf("%s: got %v, want %v", content, err, errLost)
+			}
+		}
+		f.expect(map[string]string{"c": "valid"})
+	}
+}
+
 func TestFailedMoveIsRetriedWithoutAnotherDelivery(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

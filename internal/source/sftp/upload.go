@@ -13,15 +13,22 @@ import (
 // idleTimeout is how long an Uploader keeps its connection for the next file.
 const idleTimeout = 5 * time.Second
 
+// loginPause is how long an Uploader makes no new attempt after it failed to connect. Each waiting reply is retried
+// separately, and that many failed logins could get the account locked.
+const loginPause = time.Minute
+
 // Uploader writes files to a remote directory. It is safe for concurrent use. Uploads share one connection, because
 // servers limit the sessions and logins of an account.
 type Uploader struct {
 	account   *Account
 	directory string
 
-	turn chan struct{} // a lock that can be awaited with a context; guards conn and idle
+	turn chan struct{} // a lock that can be awaited with a context; guards the following fields
 	conn *conn
 	idle *time.Timer // closes conn
+
+	loginErr  error
+	nextLogin time.Time // loginErr is returned until then
 }
 
 // NewUploader returns an Uploader that connects on first use.
@@ -66,9 +73,15 @@ func (u *Uploader) Upload(ctx context.Context, name string, data []byte) error {
 
 // connect opens a connection that outlives ctx.
 func (u *Uploader) connect(ctx context.Context) (err error) {
+	if time.Now().Before(u.nextLogin) {
+		return u.loginErr
+	}
 	lifetime, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer context.AfterFunc(ctx, cancel)()
 	u.conn, err = u.account.connect(lifetime)
+	if err != nil && ctx.Err() == nil {
+		u.loginErr, u.nextLogin = err, time.Now().Add(loginPause)
+	}
 	return err
 }
 
