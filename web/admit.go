@@ -47,6 +47,7 @@ var ofPayloads = []string{
 	"/messages/{partner}/{message_id}/segments",
 	"/messages/{partner}/{message_id}/evidence",
 	"/deliveries/{partner}/{delivery_id}/raw",
+	"/sources/{source}/rejected/{record_id}/raw",
 }
 
 // ofDocuments are the routes by which programs take documents and events. The role is enough,

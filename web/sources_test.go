@@ -53,3 +53,21 @@ func TestSourcesAreValidatedAndAudited(t *testing.T) {
 		t.Errorf("audit entries %q, %v; want %q", actions, err, want)
 	}
 }
+
+func TestRejectedRecordNeedsTheRightToViewPayloads(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	path := "/sources/invoices/rejected/" + rejectedRecord(t, r) + "/raw"
+	for _, c := range []struct {
+		role  accounts.Role
+		right accounts.Right
+		want  int
+	}{{accounts.Operator, accounts.Withheld, http.StatusForbidden}, {accounts.Viewer, accounts.Granted, http.StatusOK}} {
+		if _, err := r.api.Accounts.SetPayloads(t.Context(), accounts.Identity{Person: "test"}, "p. "+string(c.role), c.right); err != nil {
+			t.Fatal(err)
+		}
+		if a := r.ask(r.tokens[c.role], "GET", path, ""); a.status != c.want {
+			t.Errorf("%s with the right %s: status %d, want %d", c.role, c.right, a.status, c.want)
+		}
+	}
+}

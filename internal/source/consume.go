@@ -2,6 +2,7 @@ package source
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -172,7 +173,7 @@ func (s *stream) settle(ctx context.Context, a *attempt) bool {
 	r, internalErrors := a.record, 0
 	stored := a.err == nil || ctx.Err() == nil && s.retry(ctx, func() error {
 		a.result, a.err = s.store(ctx, r)
-		if a.err == nil || isTransient(a.err) {
+		if a.err == nil || s.isTransient(ctx, a.err) {
 			return a.err
 		}
 		if internalErrors++; internalErrors >= s.poisonAttempts {
@@ -196,14 +197,36 @@ func (e *Env) store(ctx context.Context, r *Record) (Result, error) {
 	return result, err
 }
 
+// reject stores r as a rejected record. Its detail names the partner and the producer's ID, for sending it again.
 func (e *Env) reject(ctx context.Context, r *Record, why *RefusedError) (Result, error) {
+	if noRoom := e.Gateway.NoRoom; noRoom != nil {
+		if err := noRoom(); err != nil {
+			return Result{}, err
+		}
+	}
+	detail := why.Detail
+	if _, id, _ := r.content(e.Spec.IDHeader); id != "" {
+		detail = fmt.Sprintf("message ID %.200q: %s", id, detail)
+	}
+	if partner := cmp.Or(why.Partner, e.Spec.Partner, r.header(e.Spec.PartnerHeader)); partner != "" {
+		detail = fmt.Sprintf("partner %.40q: %s", partner, detail)
+	}
 	return Result{Reason: why.Reason, Partner: why.Partner}, e.Reject(ctx, &Rejected{
-		ID: e.Gateway.NewID(), Source: e.Spec.Name, Origin: r.Origin, Reason: why.Reason, Detail: why.Detail, Payload: r.Body,
+		ID: e.Gateway.NewID(), Source: e.Spec.Name, Origin: r.Origin, Reason: why.Reason, Detail: detail, Payload: r.Body,
 	})
 }
 
 // isTransient reports whether err says nothing about the record, so that no number of attempts justifies skipping it.
-func isTransient(err error) bool {
+func (e *Env) isTransient(ctx context.Context, err error) bool {
+	switch {
+	case pgtx.HasState(err, "54"): // the content exceeds a limit of PostgreSQL
+		return false
+	case errors.Is(err, context.DeadlineExceeded) || pgtx.HasState(err, "57014"):
+		// A timeout is the record's fault only if the database responds otherwise.
+		ctx, cancel := context.WithTimeout(ctx, storeTimeout)
+		defer cancel()
+		return e.Gateway.Pool.Ping(ctx) != nil
+	}
 	_, noRoom := errors.AsType[*gateway.NoRoom](err)
 	return noRoom || pgtx.IsInfrastructure(err) || slices.ContainsFunc([]error{
 		errTryAgain, errPartnerUnavailable, errUnread, gateway.ErrBusy, gateway.ErrCrowded, pgtx.ErrUnknownCommit,

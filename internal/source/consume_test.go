@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/source"
@@ -152,6 +153,9 @@ func TestBadRecordsAreStoredAndDoNotBlockLaterOnes(t *testing.T) {
 		if strings.HasSuffix(d.TransportID, ":m9") {
 			panic("poison")
 		}
+		if strings.HasSuffix(d.TransportID, ":m8") {
+			return nil, &pgconn.PgError{Code: "54000"}
+		}
 		return r.Gateway.Receive(ctx, d)
 	}
 	env := r.env(acme)
@@ -171,14 +175,37 @@ func TestBadRecordsAreStoredAndDoNotBlockLaterOnes(t *testing.T) {
 		withHeaders(&source.Record{Body: []byte(`{"id":"1","data":{}}`)}, "content-type", "application/cloudevents+json"),
 		invoice(9),
 		uncopied,
+		invoice(8),
 		invoice(3))
 	equal(t, "dead letters", []string{"0 unreadable-interchange", "1 empty", "2 invalid-interchange", "3 sender-not-allowed",
-		"4 too-large", "5 invalid-cloudevent", "6 processing-failed"}, p.dead)
+		"4 too-large", "5 invalid-cloudevent", "6 processing-failed", "8 processing-failed"}, p.dead)
 	equal(t, "remaining attempts to copy", 0, len(copyFailures))
 	equal(t, "posted", []string{number(3)}, r.posted())
-	equal(t, "stored payloads", []string{"0", "1", "2", "3", "4", "5", "6", "7", "8"}, r.column(`
+	equal(t, "stored payloads", []string{"0", "1", "2", "3", "4", "5", "6", "7", "8", "9"}, r.column(`
 		select right(remote, 1) from delivery where payload_id is not null
 		union all select right(origin, 1) from source_record order by 1`))
+
+	_, err := r.pool.Exec(t.Context(), `update source_record set received_at = now() - interval '91 days'`)
+	r.check(errors.Join(err, r.store.Prune(t.Context())))
+	equal(t, "kept after pruning", []string{`partner "acme": message ID "m8"`, `partner "acme": message ID "m9"`},
+		r.column(`select left(detail, 31) from source_record order by 1`))
+}
+
+func TestRejectedRecordWaitsForDiskSpace(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	checks := 0
+	r.Gateway.NoRoom = func() error {
+		if checks++; checks <= 2 {
+			equal(t, "stored while the disk is full", []string{}, r.column(`select reason from source_record`))
+			return &gateway.NoRoom{Volume: "database"}
+		}
+		return nil
+	}
+	env := r.env(source.Spec{Partners: []string{"bolt"}})
+	env.SetPoisonAttempts(1)
+	equal(t, "dead letters", []string{"0 unknown-partner"}, r.consume(env, invoice(0)).dead)
+	equal(t, "checks of the disk", 3, checks)
 }
 
 func TestRecordBeyondTheQuarantineQuotaIsStillStored(t *testing.T) {

@@ -19,7 +19,7 @@ type Host struct {
 	Gateway *gateway.Gateway
 	// Receive processes a delivery; see gateway.Gateway.Receive.
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
-	// Reject stores a record that the gateway did not. Storing the same record again has no effect.
+	// Reject stores a record that the gateway did not. Storing the same record again adds no copy.
 	Reject func(context.Context, *Rejected) error
 	// Secret returns a named secret; see targets.Secrets. Call it for each connection, so that secrets can be rotated.
 	Secret func(name string) (string, error)

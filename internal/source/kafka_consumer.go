@@ -19,6 +19,9 @@ const (
 	// Limits on one fetch from one broker, before decompression. A larger record batch is still returned.
 	fetchBytes          = 1 << 20
 	fetchPartitionBytes = 256 << 10
+	// maxBatch bounds a decompressed record batch. A larger one stops its partition, since it can be neither stored nor
+	// skipped.
+	maxBatch = 64 << 20
 	// fetchWait is short because a resumed partition is fetched only after the request in progress has returned.
 	fetchWait = 250 * time.Millisecond
 
@@ -46,6 +49,7 @@ type consumer struct {
 
 	mu         sync.Mutex
 	partitions map[int32]*partition
+	oversized  sync.Map // partition ID to the error that stopped its fetches
 }
 
 // partition holds the fetched records of one partition until its worker takes them.
@@ -82,6 +86,7 @@ func (k *kafka) Run(ctx context.Context) error {
 		// Transaction markers are acknowledged too, or the lag of a transactional topic would never reach zero.
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(),
 		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchPartitionBytes), kgo.FetchMaxWait(fetchWait),
+		kgo.MaxDecompressBatchBytes(maxBatch),
 		kgo.AutoCommitMarks(), kgo.AutoCommitInterval(commitInterval),
 		kgo.SessionTimeout(sessionTimeout), kgo.HeartbeatInterval(heartbeatInterval),
 		kgo.BlockRebalanceOnPoll(), kgo.OnPartitionsRevoked(c.revoked), kgo.OnPartitionsLost(c.lost),
@@ -122,9 +127,16 @@ func (c *consumer) poll(ctx context.Context) (failure error) {
 		})
 		fetches.EachError(func(_ string, _ int32, err error) {
 			_, truncated := errors.AsType[*kgo.ErrDataLoss](err)
-			if _, session := errors.AsType[*kgo.ErrGroupSession](err); session || truncated {
+			_, session := errors.AsType[*kgo.ErrGroupSession](err)
+			switch batch, oversized := errors.AsType[*kgo.ErrDecompressTooLarge](err); {
+			case oversized:
+				err = fmt.Errorf("partition %d is stopped: the batch at offset %d expands to more than %d MiB; pause the source, "+
+					"save those records, and reset the group to offset %d", batch.Partition, batch.Offset, maxBatch>>20, batch.NextOffset)
+				c.oversized.Store(batch.Partition, err)
+				c.env.Fail(err)
+			case session || truncated:
 				c.env.Fail(err) // the client recovers by itself
-			} else {
+			default:
 				failure = topicError(c.spec.Topic, err)
 			}
 		})
@@ -256,6 +268,7 @@ func (c *consumer) lost(_ context.Context, _ *kgo.Client, partitions map[string]
 	gone := map[int32]bool{}
 	for _, id := range partitions[c.spec.Topic] {
 		gone[id] = true
+		c.oversized.Delete(id)
 	}
 	c.stopPartitions(func(id int32) bool { return gone[id] })
 }
@@ -285,12 +298,17 @@ func (c *consumer) stopPartitions(selected func(id int32) bool) {
 // reportLag also serves as the health check, because the client retries an unreachable broker silently.
 func (c *consumer) reportLag(ctx context.Context) {
 	lag, err := c.lag(ctx, c.client)
+	if err == nil {
+		c.env.SetLag(lag)
+	}
+	for _, stopped := range c.oversized.Range {
+		err = stopped.(error)
+	}
 	switch {
 	case ctx.Err() != nil:
 	case err != nil:
 		c.env.Fail(err)
 	default:
-		c.env.SetLag(lag)
 		c.env.Healthy()
 	}
 }

@@ -254,3 +254,22 @@ func TestKafkaRewindAndRecreatedTopicCauseNoDrift(t *testing.T) {
 	g.awaitCount(7, "document")
 	g.awaitCount(0, "drift_alert")
 }
+
+func TestKafkaBatchThatExpandsTooFarStopsOnlyItsPartition(t *testing.T) {
+	t.Parallel()
+	g, in := newGateway(t), newTopic(t, 2)
+	producer := in.client(kgo.ManualFlushing(), kgo.ProducerBatchMaxBytes(80<<20), kgo.ProducerBatchCompression(kgo.Lz4Compression()))
+	zeros, written := make([]byte, 1<<20), kgo.AbortingFirstErrPromise(producer)
+	for range 65 {
+		producer.Produce(t.Context(), kafkaRecord(zeros), written.Promise())
+	}
+	check(t, producer.Flush(t.Context()))
+	check(t, written.Err())
+	g.apply("sources", in.source("topic", ""))
+	g.awaitSource("partition 0 is stopped", func(s sourceStatus) bool {
+		return s.State == "failing" && strings.Contains(s.LastError, "offset 65")
+	})
+	in.write(&kgo.Record{Partition: 1, Value: invoic.Long(1, 1)})
+	g.awaitCount(1, "document")
+	in.awaitCommitted(1)
+}

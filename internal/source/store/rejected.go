@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/internal/source"
 )
 
-// Reject stores a record. Storing the same content from the same origin again has no effect.
+// Reject stores a record. Storing the same content from the same origin again renews it.
 func (s Store) Reject(ctx context.Context, r *source.Rejected) error {
 	digest, payload := sha256.Sum256(r.Payload), r.Payload
 	if payload == nil {
@@ -22,7 +22,7 @@ func (s Store) Reject(ctx context.Context, r *source.Rejected) error {
 	_, err := s.Pool.Exec(ctx, `
 		insert into source_record (record_id, source, origin, sha256, reason, detail, payload)
 		values ($1, $2, $3, $4, $5, $6, $7)
-		on conflict (source, sha256, origin) do nothing`,
+		on conflict (source, sha256, origin) do update set reason = $5, detail = $6, received_at = now()`,
 		r.ID, r.Source, storable(r.Origin), digest[:], r.Reason, storable(r.Detail), payload)
 	if err != nil {
 		return fmt.Errorf("store a rejected record: %w", err)
@@ -70,9 +70,12 @@ const (
 	statusRetention   = 7 * 24 * time.Hour // of a process that has stopped
 )
 
-// Prune deletes old rejected records and status reports.
+// Prune deletes old status reports and rejected records. Records that may be valid documents of a known partner are
+// kept, because nobody else has them.
 func (s Store) Prune(ctx context.Context) error {
-	if _, err := s.Pool.Exec(ctx, `delete from source_record where received_at < now() - $1::interval`, rejectedRetention); err != nil {
+	_, err := s.Pool.Exec(ctx, `delete from source_record where received_at < now() - $1::interval and reason <> all($2)`,
+		rejectedRetention, []string{source.ReasonPartnerPaused, source.ReasonFailed})
+	if err != nil {
 		return fmt.Errorf("prune rejected records: %w", err)
 	}
 	if _, err := s.Pool.Exec(ctx, `delete from source_status where reported_at < now() - $1::interval`, statusRetention); err != nil {
