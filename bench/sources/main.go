@@ -23,6 +23,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/edigw/edigw/bench/rate"
 	"github.com/edigw/edigw/bench/site"
@@ -54,7 +55,7 @@ func run() (err error) {
 			return fmt.Errorf("-brokers must list kafka or rabbitmq, not %q", name)
 		}
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	dir, err := os.MkdirTemp("", "edigw-sources-")
 	if err != nil {

@@ -28,7 +28,7 @@ const (
 )
 
 // startTimeout is generous because tests run on overloaded machines.
-const startTimeout = 3 * time.Minute
+const startTimeout = 5 * time.Minute
 
 // Options configures a broker.
 type Options struct {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -96,8 +97,8 @@ func StartRabbitMQ(ctx context.Context, o Options) (_ *RabbitMQ, err error) {
 	if o.Management {
 		enabled = "[rabbitmq_auth_mechanism_ssl, rabbitmq_management].\n"
 	}
-	if err := errors.Join(r.write("advanced.config", config), r.write("plugins", enabled),
-		r.write("inetrc", "{lookup, [file]}.\n")); err != nil {
+	if err := errors.Join(r.write("advanced.config", config), r.write("enabled", enabled),
+		r.write("inetrc", "{lookup, [file]}.\n"), linkPlugins(plugins, r.path("plugins"))); err != nil {
 		return nil, err
 	}
 	// The runtime is started directly, because the packaged scripts assume their installed location and start epmd.
@@ -114,9 +115,9 @@ func StartRabbitMQ(ctx context.Context, o Options) (_ *RabbitMQ, err error) {
 		cmd.Env = []string{
 			"PATH=" + os.Getenv("PATH"), "HOME=" + r.dir, "LANG=C.UTF-8",
 			"ROOTDIR=" + erlang, "BINDIR=" + runtimes[0], "EMU=beam", "PROGNAME=erl",
-			"ERL_LIBS=" + plugins, "ERL_EPMD_PORT=" + unused, "ERL_INETRC=" + r.path("inetrc"), "ERL_CRASH_DUMP_SECONDS=0",
+			"ERL_LIBS=" + r.path("plugins"), "ERL_EPMD_PORT=" + unused, "ERL_INETRC=" + r.path("inetrc"), "ERL_CRASH_DUMP_SECONDS=0",
 			"SYS_PREFIX=" + r.dir, "RABBITMQ_HOME=" + filepath.Dir(plugins), "RABBITMQ_NODENAME=rabbit@localhost",
-			"RABBITMQ_PLUGINS_DIR=" + plugins, "RABBITMQ_ENABLED_PLUGINS_FILE=" + r.path("plugins"),
+			"RABBITMQ_PLUGINS_DIR=" + r.path("plugins"), "RABBITMQ_ENABLED_PLUGINS_FILE=" + r.path("enabled"),
 			"RABBITMQ_ADVANCED_CONFIG_FILE=" + r.path("advanced.config"),
 		}
 		return cmd
@@ -124,6 +125,24 @@ func StartRabbitMQ(ctx context.Context, o Options) (_ *RabbitMQ, err error) {
 	// The AMQP listeners open last, after the plugins have started.
 	r.ready = func(context.Context) error { return r.Do(func(*amqp.Channel) error { return nil }) }
 	return r, r.Start(ctx)
+}
+
+var neededPlugin = regexp.MustCompile(`^rabbitmq_(prelaunch|auth_mechanism_ssl|management|web_dispatch)`)
+
+// linkPlugins links the broker, its libraries and the needed plugins into a new directory. Erlang searches every
+// application for each module that it loads, which slows down the start on a busy machine.
+func linkPlugins(from, to string) error {
+	entries, err := os.ReadDir(from)
+	if err != nil {
+		return err
+	}
+	err = os.Mkdir(to, 0o700)
+	for _, e := range entries {
+		if name := e.Name(); !strings.HasPrefix(name, "rabbitmq_") || neededPlugin.MatchString(name) {
+			err = errors.Join(err, os.Symlink(filepath.Join(from, name), filepath.Join(to, name)))
+		}
+	}
+	return err
 }
 
 // Do calls f with a channel on a new connection, which it closes afterwards.
