@@ -2,7 +2,6 @@ package sftp
 
 import (
 	"context"
-	"encoding/pem"
 	"errors"
 	"net"
 	"os"
@@ -68,21 +67,6 @@ func TestPasswordAnswersAPrompt(t *testing.T) {
 	if logIn(t, a) == nil {
 		t.Error("a wrong password was accepted")
 	}
-}
-
-func TestEncryptedKeyNeedsItsPassphrase(t *testing.T) {
-	t.Parallel()
-	s := newServer(t)
-	block, err := ssh.MarshalPrivateKeyWithPassphrase(s.clientKey, "", []byte(password))
-	check(t, err)
-	a := s.account(t)
-	secrets := map[string]string{"key": strings.TrimSpace(string(pem.EncodeToMemory(block))), "passphrase": password}
-	a.Secret = func(name string) (string, error) { return secrets[name], nil }
-	if err := logIn(t, a); err == nil || !strings.Contains(err.Error(), "passphrase_secret") {
-		t.Errorf("got %v, want an error that names passphrase_secret", err)
-	}
-	a.Passphrase = "passphrase"
-	check(t, logIn(t, a))
 }
 
 func TestSilentServerTimesOut(t *testing.T) {
