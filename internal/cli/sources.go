@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"os"
+	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -17,7 +20,7 @@ import (
 )
 
 type sourcesCommand struct {
-	List     sourcesList     `cmd:"" help:"List sources with their state, lag and last error."`
+	List     sourcesList     `cmd:"" help:"List sources with their state, lag and current error."`
 	Show     sourcesShow     `cmd:"" help:"Print a source as YAML, with its status in comments."`
 	Apply    sourcesApply    `cmd:"" help:"Create or update sources from YAML."`
 	Pause    sourcesPause    `cmd:"" help:"Stop receiving from a source."`
@@ -30,15 +33,17 @@ type sourcesCommand struct {
 type sourcesList struct{ fullListing }
 
 func (c *sourcesList) Run(a *app) error {
-	titles := []string{"NAME", "TYPE", "STATE", "LAG", "PARTNERS", "FROM", "ERROR AT", "LAST ERROR"}
+	titles := []string{"NAME", "TYPE", "STATE", "LAG", "PARTNERS", "FROM", "ERROR"}
 	l := c.listing()
 	return list(a, l, "/sources", l.filters(), titles, func(s source.Source) []string {
-		lag := ""
+		lag, failure := "-", "-"
 		if s.Lag != nil {
 			lag = strconv.FormatInt(*s.Lag, 10)
 		}
-		return []string{s.Name, s.Type(), s.State, lag, strings.Join(s.PartnerIDs(), ","), s.Traits().Address,
-			formatOptionalTime(s.LastErrorAt), s.LastError}
+		if s.State == source.StateFailing {
+			failure = s.LastError
+		}
+		return []string{s.Name, s.Type(), s.State, lag, strings.Join(s.PartnerIDs(), ","), s.Traits().Address, failure}
 	})
 }
 
@@ -50,8 +55,8 @@ type sourceNamed struct {
 
 func sourcePath(name string) string { return "/sources/" + url.PathEscape(name) }
 
-// post performs an action and prints the resulting state.
-func (n *sourceNamed) post(a *app, action string, body any) error {
+// post performs an action and confirms it.
+func (n *sourceNamed) post(a *app, action, done string, body any) error {
 	api, err := a.client(n.connection)
 	if err != nil {
 		return err
@@ -60,15 +65,15 @@ func (n *sourceNamed) post(a *app, action string, body any) error {
 	if _, err := api.Call(a.ctx, http.MethodPost, sourcePath(n.Name)+action, nil, body, &s); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(a.stdout, sourceSummary(&s))
+	_, err = fmt.Fprintf(a.stdout, "%s: %s\n", s.Name, done)
 	return err
 }
 
-// sourceSummary describes a source's configuration in one line.
+// sourceSummary confirms that a source was applied.
 func sourceSummary(s *source.Source) string {
-	state := "enabled"
+	state := "applied"
 	if s.Paused != nil {
-		state = source.StatePaused
+		state = "applied and still paused"
 	}
 	return fmt.Sprintf("%s: %s, from %s %s", s.Name, state, s.Type(), display.Printable(s.Traits().Address))
 }
@@ -156,7 +161,7 @@ func (a *app) readSources(file string) (specs []source.Spec, err error) {
 			source.Spec `yaml:",inline"`
 		}
 		if err := yaml.UnmarshalWithOptions(document, &labelled, yaml.DisallowUnknownField()); err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
+			return nil, fmt.Errorf("%s: %w", file, explainSourceYAML(document, err))
 		}
 		if labelled.Kind != "" && labelled.Kind != "Source" {
 			return nil, fmt.Errorf("%s: kind must be Source or omitted, not %q", file, labelled.Kind)
@@ -177,18 +182,56 @@ func (a *app) readSources(file string) (specs []source.Spec, err error) {
 	return specs, nil
 }
 
+// explainSourceYAML adds a remedy to the error for a misspelt key or a list of partners under partner.
+func explainSourceYAML(document []byte, err error) error {
+	if unknown, ok := errors.AsType[*yaml.UnknownFieldError](err); ok {
+		key, at := unknown.Token.Value, unknown.Token.Position.Line
+		keys := yamlKeys(reflect.TypeFor[source.Spec]())
+		if slices.Contains(keys, key) {
+			return fmt.Errorf("line %d: key %q does not belong here; check its indentation and the source type", at, key)
+		}
+		if near := partners.Nearest(key, keys); near != "" {
+			return fmt.Errorf("line %d: unknown key %q; did you mean %s?", at, key, near)
+		}
+	}
+	var loose struct {
+		Partner []string `yaml:"partner"`
+	}
+	if yaml.Unmarshal(document, &loose) == nil && loose.Partner != nil {
+		return errors.New("partner takes one partner ID; use partners for a list")
+	}
+	return err
+}
+
+// yamlKeys returns the keys of a struct type and of all structs within it.
+func yamlKeys(t reflect.Type) (keys []string) {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t.Kind() != reflect.Struct {
+		return nil
+	}
+	for field := range t.Fields() {
+		if key, _, _ := strings.Cut(field.Tag.Get("yaml"), ","); key != "" {
+			keys = append(keys, key)
+		}
+		keys = append(keys, yamlKeys(field.Type)...)
+	}
+	return keys
+}
+
 type sourcesPause struct {
 	sourceNamed
 	Reason string `placeholder:"TEXT" help:"Reason, shown with the source and recorded in the audit log."`
 }
 
 func (c *sourcesPause) Run(a *app) error {
-	return c.post(a, "/pause", map[string]any{"reason": c.Reason})
+	return c.post(a, "/pause", "paused", map[string]any{"reason": c.Reason})
 }
 
 type sourcesResume struct{ sourceNamed }
 
-func (c *sourcesResume) Run(a *app) error { return c.post(a, "/resume", nil) }
+func (c *sourcesResume) Run(a *app) error { return c.post(a, "/resume", "resumed", nil) }
 
 type sourcesDelete struct{ sourceNamed }
 

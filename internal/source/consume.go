@@ -208,7 +208,7 @@ func (e *Env) reject(ctx context.Context, r *Record, why *RefusedError) (Result,
 	if _, id, _ := r.content(e.Spec.IDHeader); id != "" {
 		detail = fmt.Sprintf("message ID %.200q: %s", id, detail)
 	}
-	if partner := cmp.Or(why.Partner, e.Spec.Partner, r.header(e.Spec.PartnerHeader)); partner != "" {
+	if partner := cmp.Or(why.Partner, e.Spec.Partner, r.header(e.Spec.PartnerHeader)); partner != "" && why.Reason != ReasonUnknownPartner {
 		detail = fmt.Sprintf("partner %.40q: %s", partner, detail)
 	}
 	return Result{Reason: why.Reason, Partner: why.Partner}, e.Reject(ctx, &Rejected{

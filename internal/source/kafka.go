@@ -117,7 +117,8 @@ func (k *kafka) openProducer() (_ *kgo.Client, err error) {
 	defer k.mu.Unlock()
 	if k.producer == nil {
 		k.producer, err = k.newClient(kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProducerLinger(0), kgo.UnknownTopicRetries(2),
-			kgo.ProducerBatchMaxBytes(maxKafkaRecord))
+			kgo.ProducerBatchMaxBytes(maxKafkaRecord),
+			kgo.ProducerBatchCompression(kgo.NoCompression())) // some consumers need an extra library for each codec
 	}
 	return k.producer, err
 }

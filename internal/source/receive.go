@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -49,7 +50,9 @@ func (e *Env) Receive(ctx context.Context, r *Record) (Result, error) {
 		e.Counters.record(e.Spec.Name, resultRejected)
 	}
 	if line.Receipt != nil {
-		line.Status = line.Receipt.Rendered.Status
+		if line.Status = line.Receipt.Rendered.Status; line.Receipt.Repeat && line.Status == http.StatusCreated {
+			line.Status = http.StatusOK // as in the journal
+		}
 	}
 	_, unreadable := errors.AsType[remoteError](line.Err)                                                         // for example, a file that is still being uploaded
 	if !unreadable && !errors.Is(line.Err, errPartnerUnavailable) && !errors.Is(line.Err, gateway.ErrOutOfTurn) { // no attempt was made
@@ -158,9 +161,12 @@ func (e *Env) selectPartner(r *Record, payload *edi.Payload) (*partners.Partner,
 	id := e.Spec.Partner
 	switch {
 	case e.Spec.PartnerHeader != "":
-		if id = r.header(e.Spec.PartnerHeader); !slices.Contains(e.Spec.Partners, id) {
+		if id = r.header(e.Spec.PartnerHeader); id == "" {
+			return nil, &RefusedError{Reason: ReasonUnknownPartner, Detail: "header " + e.Spec.PartnerHeader + " is missing"}
+		}
+		if !slices.Contains(e.Spec.Partners, id) {
 			return nil, &RefusedError{Reason: ReasonUnknownPartner,
-				Detail: fmt.Sprintf("header %s is missing or names none of the source's partners", e.Spec.PartnerHeader)}
+				Detail: fmt.Sprintf("header %s is %.40q, which is not one of the source's partners", e.Spec.PartnerHeader, id)}
 		}
 	case id == "":
 		var err error
@@ -199,7 +205,8 @@ func (e *Env) partnerBySender(payload *edi.Payload) (string, error) {
 			}
 		}
 	}
-	return "", &RefusedError{Reason: ReasonUnknownPartner, Detail: "the interchange sender is none of the source's partners"}
+	return "", &RefusedError{Reason: ReasonUnknownPartner,
+		Detail: fmt.Sprintf("sender %.40q with qualifier %.10q is not one of the source's partners", sender.ID, sender.Qualifier)}
 }
 
 // firstSender returns the sender in the first interchange header of a payload, or nil if it has none.

@@ -33,10 +33,12 @@ func (s Store) Get(ctx context.Context, name string) (*source.Source, error) {
 		return nil, err
 	}
 	if len(list) == 0 {
-		return nil, source.ErrNotFound
+		return nil, notFound(name)
 	}
 	return list[0], nil
 }
+
+func notFound(name string) error { return fmt.Errorf("%w: %.60q", source.ErrNotFound, name) }
 
 // read combines the reports of all processes about the current revision: the source is failing if it fails in any
 // process that runs it, and the other values are the most recent ones.
@@ -143,7 +145,7 @@ func change(ctx context.Context, tx pgx.Tx, sql, name string, args ...any) error
 		return fmt.Errorf("change source %s: %w", name, err)
 	}
 	if tag.RowsAffected() == 0 {
-		return source.ErrNotFound
+		return notFound(name)
 	}
 	return nil
 }
