@@ -41,7 +41,10 @@ func (r Rejection) report(name string) string {
 		fmt.Fprintf(&b, "%s was not accepted: %s\n", name, r.Reason)
 		return display.PrintableLines(b.String())
 	}
-	fmt.Fprintf(&b, "%s was not accepted.\n\n%s\n", name, p.Title)
+	fmt.Fprintf(&b, "%s was not accepted.\n\n", name)
+	if !strings.Contains(p.Detail, p.Title) { // the detail may repeat the title, as it does for a drift
+		fmt.Fprintf(&b, "%s\n", p.Title)
+	}
 	if p.Detail != "" {
 		fmt.Fprintf(&b, "%s\n", p.Detail)
 	}
