@@ -111,7 +111,7 @@ drill-postgres: postgresql-next ## Upgrade the embedded PostgreSQL to a new majo
 drill-restore: setup ## Destroy a test database and restore it by each documented method
 	@$(LONG_TEST) ./test/crash -run '^TestRestore$$' -drill | grep -vE '^=== |^ *--- (PASS|CONT)|^PASS$$'
 
-drill-sources: setup kafka rabbitmq ## Consume 20,000 invoices per broker while gateways, broker and PostgreSQL are killed
+drill-sources: setup kafka rabbitmq ## Consume 20,000 invoices per broker while killing the gateways, the broker and PostgreSQL
 	go run ./bench/sources -what drill $(ARGS)
 
 import-keys: setup ## Import a million keys, kill the client and the gateway midway, and check deduplication
@@ -176,7 +176,7 @@ bench-cms: ## Measure the CPU and memory used to decrypt and verify 100 MB, comp
 bench-outgoing: setup kafka ## Compare the Kafka event rate with that of a plain producer, and measure the effect on the receive rate
 	go run ./bench/outgoing -what rate,receive $(ARGS)
 
-bench-sources: setup kafka rabbitmq ## Rate of draining Kafka and RabbitMQ relative to HTTP, and peak memory (ARGS='-rounds 1')
+bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption rates with HTTP, and measure peak memory (ARGS='-rounds 1')
 	go run ./bench/sources -what rate $(ARGS)
 
 bench-keys: setup ## Compare the receive rates with 10 million stored keys and with none; needs 15 GB (ARGS='-keys 1000000')

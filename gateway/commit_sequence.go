@@ -12,22 +12,22 @@ const (
 	maxRunBytes   = 512 << 10
 )
 
-// ErrOutOfTurn means that a delivery was not stored because an earlier one of its Sequence failed.
-var ErrOutOfTurn = errors.New("an earlier delivery of the sequence failed")
+// ErrOutOfTurn means that a delivery was not stored because an earlier one in its Sequence failed.
+var ErrOutOfTurn = errors.New("an earlier delivery in the sequence failed")
 
 // Sequence orders deliveries that are received concurrently, such as the records of one Kafka partition. They are
-// parsed in parallel, but a delivery takes effect only after all earlier ones or in one transaction with them. An
-// accepted duplicate has no effect and is answered at once. The zero value is ready to use; after a failure, start a
+// parsed in parallel, but a delivery takes effect only after all earlier ones have, or in the same transaction as them.
+// An accepted duplicate has no effect and is answered at once. The zero value is ready to use; after a failure, start a
 // new Sequence.
 //
-// Deliveries lock their keys in turn, too. One that holds a lock while it waits to commit therefore never waits for a
-// delivery that needs that lock, in this sequence or through another.
+// Deliveries also lock their keys in sequence order. This prevents deadlock: a delivery that holds a lock never waits,
+// directly or through another sequence, for a delivery that needs the same lock.
 type Sequence struct {
 	mu    sync.Mutex
 	turns []*Turn // from the first that is not done
 }
 
-// Turn is the position of one delivery in a Sequence. Set it as Delivery.Turn.
+// Turn is the position of one delivery in a Sequence. Assign it to Delivery.Turn.
 type Turn struct {
 	sequence *Sequence
 	mayLock  latch // all earlier turns have locked their keys
@@ -53,7 +53,7 @@ func (l *latch) open() {
 	}
 }
 
-// Next appends a turn. The caller must call Done on it.
+// Next appends a turn. The caller must call Done on the returned Turn.
 func (s *Sequence) Next() *Turn {
 	t := &Turn{sequence: s, mayLock: latch{c: make(chan struct{})}, first: latch{c: make(chan struct{})}}
 	s.update(func() { s.turns = append(s.turns, t) })
@@ -87,7 +87,7 @@ func (s *Sequence) update(change func()) {
 	}
 }
 
-// Done ends the turn. ok is false if the delivery has to be tried again, in which case later deliveries fail with
+// Done ends the turn. Pass false for ok if the delivery must be retried, in which case later deliveries fail with
 // ErrOutOfTurn.
 func (t *Turn) Done(ok bool) {
 	t.sequence.update(func() { t.done, t.failed = true, !ok })

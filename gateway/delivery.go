@@ -63,8 +63,8 @@ type Delivery struct {
 	Elsewhere *Elsewhere
 	// WithAcknowledgement specifies that functional acknowledgements are included in the response.
 	WithAcknowledgement bool
-	// ReplySource names the source whose reply destination gets the functional acknowledgements that are otherwise
-	// returned in the response. They are sent through the outbox.
+	// ReplySource names the source whose reply destination receives the functional acknowledgements that would otherwise
+	// be returned in the response. They are sent through the outbox.
 	ReplySource string
 
 	// Turn, if set, orders the delivery among others that are received concurrently.

@@ -55,7 +55,7 @@ func (l *Line) Outcome() string {
 }
 
 // Write logs the line. Internal failures are logged as errors, and rejections as warnings. If ctx has a span, Write
-// also records the result there.
+// also records the result on that span.
 func (l *Line) Write(ctx context.Context, log *slog.Logger) {
 	level, outcome := slog.LevelInfo, l.Outcome()
 	l.describe(tracing.From(ctx), outcome)

@@ -26,7 +26,7 @@ const (
 )
 
 // AcknowledgementSource is the target that sends acknowledgements and receipts to the reply destination of the source
-// that the delivery came from. BySource is their By value; it is not an acknowledge_by setting.
+// that the delivery came from. BySource is the By value of those replies; it is not an acknowledge_by setting.
 const (
 	AcknowledgementSource = "acknowledgement-source"
 	BySource              = "source"

@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// Schema is a JSON Schema document with one definition for the data of each of the Types. The $id of a definition is
-// the dataschema attribute of its events.
+// Schema is a JSON Schema document with one definition for each event type in Types, describing that type's data. An
+// event's dataschema attribute is the $id of its definition.
 //
-// Fields may be added to a definition. Removing a field or changing its meaning needs a new version, and the version
+// Fields may be added to a definition. Removing a field or changing its meaning requires a new version, and the version
 // must then be stored with each event, because events outlive upgrades.
 //
 //go:embed schema.json

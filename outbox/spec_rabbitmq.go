@@ -11,7 +11,7 @@ type RabbitMQBroker struct {
 	Brokers []string `json:"brokers" yaml:"brokers"`                 // host:port of each node, tried in order
 	VHost   string   `json:"vhost,omitempty" yaml:"vhost,omitempty"` // default "/"
 	TLS     bool     `json:"tls,omitempty" yaml:"tls,omitempty"`
-	// User and Secret, the name of the secret that holds the password, select PLAIN authentication. Without them the
+	// User and Secret select PLAIN authentication; Secret names the secret that holds the password. Without them, the
 	// client certificate identifies the user (EXTERNAL).
 	User   string `json:"user,omitempty" yaml:"user,omitempty"`
 	Secret string `json:"secret,omitempty" yaml:"secret,omitempty"`
@@ -21,7 +21,7 @@ type RabbitMQBroker struct {
 	Key         string `json:"key,omitempty" yaml:"key,omitempty"`                 // name of the secret that holds the PEM private key
 }
 
-// RabbitMQSpec configures delivery to a RabbitMQ queue or exchange. Exactly one of the two must be set.
+// RabbitMQSpec configures delivery to a RabbitMQ queue or exchange. Exactly one of Queue and Exchange must be set.
 type RabbitMQSpec struct {
 	RabbitMQBroker `yaml:",inline"`
 
@@ -37,23 +37,23 @@ func (r *RabbitMQSpec) complete(fault faultOf) error {
 	}
 	switch {
 	case (r.Queue == "") == (r.Exchange == ""):
-		return fault("rabbitmq.queue", "exactly one of queue and exchange must be given")
+		return fault("rabbitmq.queue", "exactly one of queue and exchange must be set")
 	case r.RoutingKey != "" && r.Exchange == "":
 		return fault("rabbitmq.routing_key", "has no effect on a queue: remove it, or use exchange")
 	}
 	return nil
 }
 
-// Complete sets defaults and validates the settings, together with names: pairs of a setting's key and its value, which
-// is a queue name, exchange name or routing key. It returns the result of fault for the first invalid setting, whose
-// key starts with "rabbitmq.".
+// Complete sets defaults and validates the broker settings. It also validates names, in which each pair holds a
+// setting's key and a queue name, exchange name or routing key. For the first invalid setting, Complete calls fault
+// with the key, prefixed with "rabbitmq.", and returns the result.
 func (b *RabbitMQBroker) Complete(fault func(key, format string, args ...any) error, names ...[2]string) error {
 	if len(b.Brokers) == 0 {
-		return fault("rabbitmq.brokers", "must name at least one broker like rabbitmq.example:5671")
+		return fault("rabbitmq.brokers", "must name at least one broker, such as rabbitmq.example:5671")
 	}
 	for i, address := range b.Brokers {
 		if !hostAndPort(address) { // not quoted, because a URL may contain a password
-			return fault(fmt.Sprintf("rabbitmq.brokers[%d]", i+1), "must be host:port like rabbitmq.example:5671; "+
+			return fault(fmt.Sprintf("rabbitmq.brokers[%d]", i+1), "must be host:port, such as rabbitmq.example:5671; "+
 				"instead of an amqp:// URL, use the settings tls, vhost, user and secret")
 		}
 	}

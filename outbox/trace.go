@@ -12,7 +12,8 @@ import (
 )
 
 // TraceHeader returns the value for the traceparent header of the request or broker message that carries the event, or
-// "" if the event has no trace. It identifies the current attempt, whereas the CloudEvent always has Traceparent.
+// "" if the event has no trace. The value identifies the current attempt, whereas the CloudEvent's traceparent
+// attribute is the same on every attempt.
 func (r *Record) TraceHeader() string { return cmp.Or(r.attempt, r.Traceparent) }
 
 // send passes a batch to the sink, with one span for each event that has a trace.

@@ -37,7 +37,7 @@ const kafkaBatch = 2000
 // is under way is waited for, since it may have arrived.
 const kafkaTime = 30 * time.Second
 
-// Options returns the client options for the brokers, TLS and SASL in k.Spec. It reads the secrets.
+// Options returns the client options for the brokers, TLS and SASL in k.Spec. It reads the secrets that k.Spec names.
 func (k *Kafka) Options() (opts []kgo.Opt, err error) {
 	opts = []kgo.Opt{kgo.SeedBrokers(k.Spec.Brokers...), kgo.ClientID("edigw"), kgo.Dialer(k.dial)}
 	if k.Spec.TLS {

@@ -60,8 +60,8 @@ func (q *RabbitMQ) send(ctx context.Context, batch []*outbox.Record) (int, []out
 	return sent, []outbox.Attempt{{Event: batch[sent].ID, At: time.Now(), Failure: err.Error()}}, err
 }
 
-// RefuseRabbitMQ applies the egress policy to a RabbitMQ cluster at configuration time. It returns the key of the
-// offending setting with the error.
+// RefuseRabbitMQ applies the egress policy to a RabbitMQ cluster at configuration time. If the policy forbids the
+// cluster, it returns an error and the key of the offending setting.
 func (g *Guard) RefuseRabbitMQ(b *outbox.RabbitMQBroker) (key string, err error) {
 	for i, address := range b.Brokers {
 		if err := cmp.Or(g.RefuseServer(address), rabbitmq.CheckPlaintext(b, address, g)); err != nil {

@@ -3104,7 +3104,7 @@ components:
         event_id: {$ref: "#/components/schemas/UUID"}
         reference: {type: string, description: Control reference of the outgoing interchange}
         type: {type: string, description: "CONTRL, TA1, 997 or 999; APERAK or 824 for an application advice"}
-        by: {type: string, description: "The partner's acknowledge_by or advise_by setting, or source for a reply to a source"}
+        by: {type: string, description: "The partner's acknowledge_by or advise_by setting, or `source` for a reply sent to a source"}
         message_id: {type: string, description: Key of the acknowledged interchange}
         created_at: {type: string, format: date-time}
         state: {enum: [pending, started, done, given_up, unknown]}
@@ -3166,7 +3166,7 @@ components:
         partnerid: {type: string}
         traceparent: {type: string, description: "W3C trace context of the transaction that wrote the event, if it was traced"}
         datacontenttype: {type: string}
-        dataschema: {type: string, format: uri, description: "The $id of the schema of data in /schemas/events.json"}
+        dataschema: {type: string, format: uri, description: "The $id of the schema in /schemas/events.json that describes the data field"}
         data: {type: object}
     ShownEvent:
       type: object
@@ -3203,7 +3203,7 @@ components:
         name: {type: string}
         partner: {type: string}
         partners: {type: array, items: {type: string}}
-        partner_header: {type: string, description: The header that selects one of partners instead of the interchange sender}
+        partner_header: {type: string, description: The header that selects an entry in `partners`; used instead of the interchange sender}
         id_header: {type: string, description: The header that holds the producer's message ID}
         replies: {type: array, items: {enum: [acknowledgements, receipts]}}
         kafka:
@@ -3214,7 +3214,7 @@ components:
             brokers: {type: array, items: {type: string}}
             topic: {type: string}
             group: {type: string}
-            from: {type: string, description: "Where a new group starts: beginning or now"}
+            from: {type: string, description: "Where a new group starts: `beginning` or `now`"}
             dead_letter_topic: {type: string}
             reply_topic: {type: string}
             tls: {type: boolean}
@@ -3253,12 +3253,12 @@ components:
             passphrase_secret: {type: string}
             password_secret: {type: string}
             directory: {type: string}
-            after: {type: string, description: "What happens to a stored file: archive or delete"}
-            move_to: {type: string, description: The directory in which archive and error are created}
+            after: {type: string, description: "What happens to a stored file: `archive` or `delete`"}
+            move_to: {type: string, description: The directory in which the archive and error directories are created}
             reply_directory: {type: string}
             poll: {type: string, description: "The interval between polls, such as 1m"}
             settle: {type: string, description: How long a file must stay unchanged}
-            ready: {type: boolean, description: Take a file only when NAME.ready exists}
+            ready: {type: boolean, description: Fetch a file only when NAME.ready exists}
     Source:
       type: object
       additionalProperties: false
@@ -3276,7 +3276,7 @@ components:
         revision: {type: integer}
         state:
           enum: [active, failing, paused, waiting]
-          description: A source is failing while any gateway retries it, and waiting until one has connected
+          description: The state is `failing` while any gateway is retrying the source, and `waiting` until a gateway has connected
         gateways: {type: integer, description: The number of processes that run the source}
         lag: {type: integer, description: Records or files waiting}
         retention_seconds: {type: integer, description: "How long the topic keeps records, or -1 for no time limit"}

@@ -34,7 +34,7 @@ func (d *doctor) sources(ctx context.Context, pool *pgxpool.Pool) {
 func (d *doctor) source(s *source.Source, all []*partners.Partner) {
 	before := len(d.list)
 	if s.State == source.StateFailing {
-		d.fail("sources", "fix the cause; the source retries by itself", "source %s is failing: %s", s.Name, display.Printable(s.LastError))
+		d.fail("sources", "fix the cause; the source retries automatically", "source %s is failing: %s", s.Name, display.Printable(s.LastError))
 	}
 	senders := slices.Clone(s.PartnerIDs())
 	for _, p := range all {
@@ -53,7 +53,7 @@ func (d *doctor) source(s *source.Source, all []*partners.Partner) {
 		}
 		d.fail("sources", "raise the partner's retention.dedup_window, or lower the topic's retention.ms",
 			"source %s keeps records %s, but partner %s has a dedup window of %d days; an older record that is replayed "+
-				"is not recognised as a duplicate", s.Name, kept, p.ID, window/(24*60*60))
+				"will not be recognised as a duplicate", s.Name, kept, p.ID, window/(24*60*60))
 	}
 	if len(d.list) == before {
 		d.pass("sources", "source %s is %s", s.Name, s.State)

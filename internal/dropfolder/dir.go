@@ -50,7 +50,7 @@ func (d Dir) checkDir(dir string) error {
 			return fmt.Errorf("%s is a symbolic link, which would redirect the partner's files; remove it so that a "+
 				"directory can be created", path.Join(d.Label, at))
 		case !st.IsDir():
-			return fmt.Errorf("%s is not a directory; move it away so that one can be created", path.Join(d.Label, at))
+			return fmt.Errorf("%s is not a directory; move or rename it so that the directory can be created", path.Join(d.Label, at))
 		}
 	}
 	return nil

@@ -109,7 +109,7 @@ func (d *Dialer) config() (amqp.Config, error) {
 	if b.CA != "" {
 		c.TLSClientConfig.RootCAs = x509.NewCertPool()
 		if !c.TLSClientConfig.RootCAs.AppendCertsFromPEM([]byte(b.CA)) {
-			return c, errors.New("ca contains no certificate")
+			return c, errors.New("the ca setting contains no certificate")
 		}
 	}
 	if b.Certificate != "" {
@@ -159,7 +159,7 @@ func (d *Dialer) handshake(socket net.Conn, address string, config amqp.Config) 
 		}
 		client := tls.Client(socket, secure)
 		if err := client.Handshake(); err != nil {
-			return nil, fmt.Errorf("TLS handshake: %w; check the port and ca", err)
+			return nil, fmt.Errorf("TLS handshake: %w; check the port and the ca setting", err)
 		}
 		socket = client
 	}
@@ -174,7 +174,7 @@ func (d *Dialer) handshake(socket net.Conn, address string, config amqp.Config) 
 	case HasCode(err, amqp.AccessRefused):
 		return nil, fmt.Errorf("%w; check the credentials", err)
 	}
-	return nil, fmt.Errorf("%w; check that this is the broker's AMQP port and that tls matches it", err)
+	return nil, fmt.Errorf("%w; check that this is the broker's AMQP port and that the tls setting is correct for that port", err)
 }
 
 // HasCode reports whether err is an AMQP error with the given reply code.

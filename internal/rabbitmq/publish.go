@@ -23,7 +23,7 @@ var (
 	ErrNacked     = errors.New("the broker did not accept the message: check whether the queue is full or has lost its quorum")
 	ErrInvalid    = errors.New("the broker rejected the message") // usually for its size; a retry will not help
 
-	errNoConfirm = errors.New("the broker did not confirm the message in time: check it for a memory or disk alarm")
+	errNoConfirm = errors.New("the broker did not confirm the message in time: check whether the broker has a memory or disk alarm")
 	errClosed    = errors.New("the publisher is closed")
 )
 

@@ -107,7 +107,7 @@ func (s *Server) runDailyMaintenance(ctx context.Context) {
 		report("pruning completed outbound tasks failed", err)
 		_, err = outbox.Subscriptions{Pool: pool}.ForgetAttempts(ctx)
 		report("pruning the event delivery log failed", err)
-		report("pruning the records of sources failed", store.Store{Pool: pool}.Prune(ctx))
+		report("pruning rejected records and source status failed", store.Store{Pool: pool}.Prune(ctx))
 	})
 }
 

@@ -131,7 +131,7 @@ func (c *consumer) poll(ctx context.Context) (failure error) {
 			switch batch, oversized := errors.AsType[*kgo.ErrDecompressTooLarge](err); {
 			case oversized:
 				err = fmt.Errorf("partition %d is stopped: the batch at offset %d expands to more than %d MiB; pause the source, "+
-					"save those records, and reset the group to offset %d", batch.Partition, batch.Offset, maxBatch>>20, batch.NextOffset)
+					"save the records in that batch, and reset the group to offset %d", batch.Partition, batch.Offset, maxBatch>>20, batch.NextOffset)
 				c.oversized.Store(batch.Partition, err)
 				c.env.Fail(err)
 			case session || truncated:

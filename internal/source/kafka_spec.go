@@ -34,7 +34,7 @@ func (k *KafkaSpec) complete(s *Spec, fault faultFunc) error {
 		k.From = outbox.FromBeginning
 	}
 	if k.From != outbox.FromBeginning && k.From != outbox.FromNow {
-		return fault("kafka.from", "must be beginning or now, not %q", k.From)
+		return fault("kafka.from", `must be "beginning" or "now", not %q`, k.From)
 	}
 	for _, setting := range []Header{{"group", k.Group}, {"dead_letter_topic", k.DeadLetterTopic}, {"reply_topic", k.ReplyTopic}} {
 		key, name := "kafka."+setting.Name, setting.Value
@@ -42,7 +42,7 @@ func (k *KafkaSpec) complete(s *Spec, fault faultFunc) error {
 			return fault(key, "must be a name of up to 249 letters, digits, dots, hyphens and underscores, not %q", name)
 		}
 		if name == k.Topic && setting.Name != "group" {
-			return fault(key, "must differ from topic, or the source would consume its own output")
+			return fault(key, "must differ from kafka.topic, or the source would consume its own output")
 		}
 	}
 	return nil

@@ -28,18 +28,18 @@ func (q *RabbitMQSpec) complete(_ *Spec, fault faultFunc) error {
 		return err
 	}
 	if q.Queue == "" {
-		return fault("rabbitmq.queue", "must name the queue to consume, like edi.inbound")
+		return fault("rabbitmq.queue", "must name the queue to consume, such as edi.inbound")
 	}
 	for _, output := range queues[1:] {
 		if output[1] == q.Queue {
-			return fault("rabbitmq."+output[0], "must differ from queue, or the source would consume its own output")
+			return fault("rabbitmq."+output[0], "must differ from rabbitmq.queue, or the source would consume its own output")
 		}
 	}
 	if q.Prefetch == 0 {
 		q.Prefetch = defaultPrefetch
 	}
 	if q.Prefetch < 1 || q.Prefetch > maxPrefetch {
-		return fault("rabbitmq.prefetch", "must be 1 to %d, not %d", maxPrefetch, q.Prefetch)
+		return fault("rabbitmq.prefetch", "must be between 1 and %d, not %d", maxPrefetch, q.Prefetch)
 	}
 	return nil
 }

@@ -61,7 +61,7 @@ func (f *SFTPSpec) complete(s *Spec, fault faultFunc) error {
 	for _, setting := range []Header{{"poll", f.Poll}, {"settle", f.Settle}} {
 		// SFTP reports modification times in whole seconds.
 		if d, err := time.ParseDuration(setting.Value); err != nil || d < time.Second || d > 24*time.Hour {
-			return fault("sftp."+setting.Name, "must be a duration from 1s to 24h, like 30s or 5m, not %q", setting.Value)
+			return fault("sftp."+setting.Name, "must be a duration from 1s to 24h, such as 30s or 5m, not %q", setting.Value)
 		}
 	}
 	return nil
@@ -73,12 +73,12 @@ func (f *SFTPSpec) completeServer(fault faultFunc) error {
 		host, port = strings.Trim(f.Host, "[]"), "22"
 	}
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || !hostName.MatchString(host) && net.ParseIP(host) == nil {
-		return fault("sftp.host", "must be a host with an optional port, like sftp.example.com or sftp.example.com:2222")
+		return fault("sftp.host", "must be a host with an optional port, such as sftp.example.com or sftp.example.com:2222")
 	}
 	f.Host = net.JoinHostPort(host, port)
 	if len(f.HostKeys) == 0 {
 		return fault("sftp.host_keys", "must list the server's host key or its SHA256 fingerprint: ask the server's "+
-			"operator for it, or run `ssh-keyscan -p %s %s` and have the result confirmed", port, host)
+			"operator for it, or run `ssh-keyscan -p %s %s` and have the operator confirm the result", port, host)
 	}
 	for i, key := range f.HostKeys {
 		if err := sftp.CheckHostKey(key); err != nil { // not quoted: it might be a private key
@@ -101,7 +101,7 @@ func (f *SFTPSpec) checkLogin(fault faultFunc) error {
 		{"private_key_secret", f.PrivateKeySecret}, {"passphrase_secret", f.PassphraseSecret}, {"password_secret", f.PasswordSecret},
 	} {
 		if setting.Value != "" && !plainName.MatchString(setting.Value) { // not quoted: it might be the secret itself
-			return fault("sftp."+setting.Name, "must be the name of a file in --secrets-dir, like acme-sftp, not a path "+
+			return fault("sftp."+setting.Name, "must be the name of a file in --secrets-dir, such as acme-sftp, not a path "+
 				"or the secret itself")
 		}
 	}
@@ -110,7 +110,7 @@ func (f *SFTPSpec) checkLogin(fault faultFunc) error {
 
 func (f *SFTPSpec) completeDirectories(fault faultFunc) error {
 	if f.Directory == "" {
-		return fault("sftp.directory", "must name the directory to poll, like outbox, or . for the login directory")
+		return fault("sftp.directory", `must name the directory to poll, such as "outbox", or "." for the login directory`)
 	}
 	for _, setting := range []struct {
 		key  string
@@ -125,13 +125,13 @@ func (f *SFTPSpec) completeDirectories(fault faultFunc) error {
 	}
 	switch f.After = cmp.Or(f.After, afterArchive); {
 	case f.After != afterArchive && f.After != afterDelete:
-		return fault("sftp.after", "must be archive or delete, not %q", f.After)
+		return fault("sftp.after", `must be "archive" or "delete", not %q`, f.After)
 	case f.After == afterDelete && f.MoveTo != "":
 		return fault("sftp.move_to", "has no effect with after: delete")
 	case f.MoveTo != "" && path.Join(f.MoveTo, "error") == f.Directory:
-		return fault("sftp.move_to", "would move rejected files back into directory")
+		return fault("sftp.move_to", "would move rejected files back into sftp.directory")
 	case f.ReplyDirectory == f.Directory:
-		return fault("sftp.reply_directory", "must differ from directory, or the source would receive its own replies")
+		return fault("sftp.reply_directory", "must differ from sftp.directory, or the source would receive its own replies")
 	}
 	return nil
 }

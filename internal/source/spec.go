@@ -57,7 +57,8 @@ func (s *Spec) Complete() error {
 		return &SpecError{s.Name, key, fmt.Sprintf(format, args...)}
 	}
 	if !plainName.MatchString(s.Name) {
-		return fault("name", "must be a short name like invoices: up to 40 of a-z, 0-9, dot, hyphen and underscore, not %q", s.Name)
+		return fault("name", "must be a name of up to 40 lowercase letters, digits, dots, hyphens and underscores, not %q",
+			s.Name)
 	}
 	if err := s.completePartners(fault); err != nil {
 		return err
@@ -74,7 +75,7 @@ func (s *Spec) Complete() error {
 		}
 	}
 	if len(set) != 1 {
-		return fault(names[0], "exactly one of %s must be given, not %d", strings.Join(names, ", "), len(set))
+		return fault(names[0], "exactly one of %s must be set; found %d", strings.Join(names, ", "), len(set))
 	}
 	if err := s.sourceType().block.complete(s, fault); err != nil {
 		return err
@@ -85,7 +86,7 @@ func (s *Spec) Complete() error {
 func (s *Spec) completePartners(fault faultFunc) error {
 	switch {
 	case (s.Partner == "") == (len(s.Partners) == 0):
-		return fault("partner", "set either partner, or partners with the list of partners that may send through this source")
+		return fault("partner", "set either partner (a single partner ID) or partners (a list of IDs), but not both")
 	case s.Partner != "" && s.PartnerHeader != "":
 		return fault("partner_header", "has no effect with a single partner: remove it, or use partners")
 	}
@@ -110,7 +111,7 @@ func (s *Spec) completeReplies(fault faultFunc) error {
 	s.Replies = slices.Compact(s.Replies)
 	for _, kind := range s.Replies {
 		if kind != ReplyAcknowledgements && kind != ReplyReceipts {
-			return fault("replies", "must list acknowledgements, receipts or both, not %q", kind)
+			return fault("replies", `must list "acknowledgements", "receipts" or both, not %q`, kind)
 		}
 	}
 	return nil

@@ -1,4 +1,4 @@
-// Package eventschema lets tests check the events that they cause against the published schemas.
+// Package eventschema validates the events that a test produces against the published schemas.
 package eventschema
 
 import (
@@ -17,7 +17,8 @@ import (
 )
 
 // Check validates the data of every event and notice in the database against the schema that its dataschema names.
-// Unlike a consumer, it also rejects fields that the schema does not describe. Each of wantTypes must occur.
+// Unlike a consumer, it also rejects fields that the schema does not describe. There must be at least one event of each
+// type in wantTypes.
 func Check(t testing.TB, pool *pgxpool.Pool, wantTypes ...string) {
 	t.Helper()
 	rows, err := pool.Query(t.Context(), `select type, body from outbox where kind <> $1`, outbox.KindAcknowledgement)
@@ -46,7 +47,7 @@ func Check(t testing.TB, pool *pgxpool.Pool, wantTypes ...string) {
 // ErrUnknownSchema means that an event's dataschema is missing or names no published schema.
 var ErrUnknownSchema = errors.New("unknown dataschema")
 
-// Validate is like Check for one CloudEvent.
+// Validate is like Check, but validates a single CloudEvent.
 func Validate(cloudEvent []byte) error {
 	var e struct {
 		DataSchema string `json:"dataschema"`

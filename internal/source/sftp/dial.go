@@ -139,7 +139,7 @@ func (a *Account) authMethods() (methods []ssh.AuthMethod, err error) {
 		case len(questions) == 1 && !echo[0]:
 			return []string{password}, nil
 		}
-		return nil, errors.New("the server asks for more than a password")
+		return nil, errors.New("the server requires login input other than a password")
 	}
 	return append(methods, ssh.Password(password), ssh.KeyboardInteractive(prompt)), nil
 }

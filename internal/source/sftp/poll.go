@@ -29,8 +29,9 @@ const (
 )
 
 // errLost reports a server that removes files when they are read. Polling on could lose more of them.
-var errLost = errors.New("the server removed it during the download, and the gateway did not store it. Polling has " +
-	"stopped. Ask the partner to send it again and to keep files after a download, then pause and resume the source")
+var errLost = errors.New("the server removed the file during the download, and the gateway did not store it. " +
+	"Polling has stopped. Ask the partner to resend the file and to keep files on the server after they are " +
+	"downloaded, then pause and resume the source")
 
 // File is a remote file that is passed to the gateway.
 type File struct {
@@ -128,7 +129,7 @@ func (p *Poller) scan(c *conn) ([]*pendingFile, error) {
 	p.scanner.Settle, p.scanner.Ready, p.scanner.Unmarked = p.Settle, p.Ready, isStaged
 	uploads, err := p.scanner.Scan(dropfolder.Dir{FS: c, Path: p.Directory}, p.Now())
 	if err != nil {
-		return nil, fmt.Errorf("%w; check directory and the account's permissions", err)
+		return nil, fmt.Errorf("%w; check sftp.directory and the account's permissions", err)
 	}
 	p.reportBacklog()
 	current := make(map[string]*pendingFile, len(uploads))
