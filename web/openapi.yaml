@@ -1472,7 +1472,7 @@ paths:
       - {$ref: "#/components/parameters/sourceInPath"}
     get:
       operationId: listRejectedRecords
-      summary: List broker records that are stored outside the journal
+      summary: List rejected broker records
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/cursor"}

@@ -26,7 +26,7 @@ type sourcesCommand struct {
 	Pause    sourcesPause    `cmd:"" help:"Stop receiving from a source."`
 	Resume   sourcesResume   `cmd:"" help:"Resume a source."`
 	Delete   sourcesDelete   `cmd:"" help:"Delete a source."`
-	Rejected sourcesRejected `cmd:"" help:"List broker records that are stored outside the journal."`
+	Rejected sourcesRejected `cmd:"" help:"List rejected broker records."`
 	Raw      sourcesRaw      `cmd:"" help:"Print a rejected record as it was received."`
 }
 
@@ -164,7 +164,7 @@ func (a *app) readSources(file string) (specs []source.Spec, err error) {
 			return nil, fmt.Errorf("%s: %w", file, explainSourceYAML(document, err))
 		}
 		if labelled.Kind != "" && labelled.Kind != "Source" {
-			return nil, fmt.Errorf("%s: kind must be Source or omitted, not %q", file, labelled.Kind)
+			return nil, fmt.Errorf("%s: kind must be \"Source\" or omitted, not %q", file, labelled.Kind)
 		}
 		spec := labelled.Spec
 		if err := spec.Complete(); err != nil {
@@ -222,7 +222,7 @@ func yamlKeys(t reflect.Type) (keys []string) {
 
 type sourcesPause struct {
 	sourceNamed
-	Reason string `placeholder:"TEXT" help:"Reason, shown with the source and recorded in the audit log."`
+	Reason string `placeholder:"TEXT" help:"Reason for the pause, shown with the source and recorded in the audit log."`
 }
 
 func (c *sourcesPause) Run(a *app) error {
