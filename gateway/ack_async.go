@@ -61,7 +61,7 @@ func (g *Gateway) resendAsyncReceipt(ctx context.Context, in *deliveryState, r *
 		return nil
 	}
 	if err := pgx.BeginFunc(ctx, g.Pool, func(tx pgx.Tx) error { return outbox.SendReceiptAgain(ctx, tx, *e) }); err != nil {
-		return fmt.Errorf("resend the receipt of %s: %w", r.MessageID, err)
+		return fmt.Errorf("resend the receipt for message %s: %w", r.MessageID, err)
 	}
 	return nil
 }

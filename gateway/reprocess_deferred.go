@@ -92,7 +92,7 @@ func (x *deferredJob) Do(ctx context.Context) error {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case x.countsAsAttempt(ctx, err):
-		x.g.Log.ErrorContext(ctx, "processing a deferred message failed", "partner", x.job.Partner, "message_id", x.job.ID, "err", err)
+		x.g.Log.ErrorContext(ctx, "failed to process a deferred message", "partner", x.job.Partner, "message_id", x.job.ID, "err", err)
 		failed := x.recordFailure(ctx, err)
 		if err = errors.Join(err, failed); failed == nil || errors.Is(failed, lease.ErrLost) {
 			return err

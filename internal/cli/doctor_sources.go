@@ -52,7 +52,7 @@ func (d *doctor) source(s *source.Source, all []*partners.Partner) {
 			kept = fmt.Sprintf("for %.0f days", (time.Duration(*s.Retention)*time.Second).Hours()/24)
 		}
 		d.fail("sources", "raise the partner's retention.dedup_window, or lower the topic's retention.ms",
-			"source %s keeps records %s, but partner %s has a dedup window of %d days; an older record that is replayed "+
+			"source %s keeps records %s, but partner %s has a deduplication window of %d days; an older record that is replayed "+
 				"will not be recognised as a duplicate", s.Name, kept, p.ID, window/(24*60*60))
 	}
 	if len(d.list) == before {
