@@ -19,7 +19,7 @@ func NewCounters(r prometheus.Registerer) *Counters {
 			"Records and files that this process received from a source, by result.", "source", "result"),
 		deadLetters: counter("edigw_source_dead_letters_total",
 			"Records that this process copied to a dead-letter topic or queue.", "source", "reason"),
-		errors: counter("edigw_source_errors_total", "Source failures after which this process retried.", "source"),
+		errors: counter("edigw_source_errors_total", "Source errors that caused this process to retry.", "source"),
 	}
 }
 
