@@ -62,20 +62,20 @@ func readAfter(ctx context.Context, pool *pgxpool.Pool, partner string, after Pl
 		where partner_id = $1 and (xid, event_id) > ($2, $3) and xid < pg_snapshot_xmin(pg_current_snapshot())
 		order by xid, event_id limit $5`, partner, after.XID, after.ID, types, limit)
 	if err != nil {
-		return nil, fmt.Errorf("read the events of %s: %w", partner, err)
+		return nil, fmt.Errorf("read the events of partner %s: %w", partner, err)
 	}
 	defer rows.Close()
 	list := make([]*Record, 0, min(limit, 64))
 	for rows.Next() {
 		r := &Record{Partner: partner}
 		if err := rows.Scan(&r.ID, &r.Place.XID, &r.Month, &r.Kind, &r.Type, &r.Subject, &r.At, &r.Body, &r.Traceparent); err != nil {
-			return nil, fmt.Errorf("read the events of %s: %w", partner, err)
+			return nil, fmt.Errorf("read the events of partner %s: %w", partner, err)
 		}
 		r.Place.ID = r.ID
 		list = append(list, r)
 	}
 	if err := rows.Err(); err != nil {
-		return nil, fmt.Errorf("read the events of %s: %w", partner, err)
+		return nil, fmt.Errorf("read the events of partner %s: %w", partner, err)
 	}
 	return list, nil
 }

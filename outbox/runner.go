@@ -64,7 +64,7 @@ func (r *Runner) lookWhetherRestored(ctx context.Context) bool {
 	was, err := Outgoing{r.Pool, r.Restored}.Look(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
-			r.Log.Error("event delivery is suspended: the restore check failed", "err", err)
+			r.Log.Error("event delivery is suspended: failed to check whether the database was restored", "err", err)
 		}
 		return false
 	}
@@ -108,7 +108,7 @@ func (r *Runner) follow(ctx context.Context) {
 	list, err := Subscriptions{r.Pool}.List(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
-			r.Log.Error("listing subscriptions failed", "err", err)
+			r.Log.Error("failed to list subscriptions", "err", err)
 		}
 		return
 	}
@@ -145,10 +145,10 @@ func (r *Runner) open(ctx context.Context, s *Subscription) *runningSubscription
 	}
 	if failure != s.Failure {
 		if failure != "" {
-			r.Log.Error("opening a subscription failed", "subscription", s.Name, "err", err)
+			r.Log.Error("failed to open a subscription", "subscription", s.Name, "err", err)
 		}
 		if err := (Subscriptions{r.Pool}).note(ctx, s.Name, s.Revision, failure); err != nil && ctx.Err() == nil {
-			r.Log.Error("could not record the subscription failure", "err", err)
+			r.Log.Error("failed to save the subscription's error status", "err", err)
 		}
 	}
 	if err != nil {

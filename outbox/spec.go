@@ -168,7 +168,7 @@ func (w *WebhookSpec) complete(fault faultOf) error {
 	}
 	for _, name := range w.Secrets {
 		if !plainName.MatchString(name) {
-			return fault("webhook.secrets", "%q is not a valid secret name, such as \"erp-2026\"; do not put the secret itself here", shortened(name))
+			return fault("webhook.secrets", "%q is not a valid secret name; use a name such as \"erp-2026\", not the secret itself", shortened(name))
 		}
 	}
 	if err := trusted(w.CA, "webhook.ca", u.Scheme == "https", "use an https:// URL", fault); err != nil {

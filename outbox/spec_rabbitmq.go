@@ -37,9 +37,9 @@ func (r *RabbitMQSpec) complete(fault faultOf) error {
 	}
 	switch {
 	case (r.Queue == "") == (r.Exchange == ""):
-		return fault("rabbitmq.queue", "exactly one of queue and exchange must be set")
+		return fault("rabbitmq.queue", "exactly one of \"queue\" and \"exchange\" must be set")
 	case r.RoutingKey != "" && r.Exchange == "":
-		return fault("rabbitmq.routing_key", "has no effect on a queue: remove it, or use exchange")
+		return fault("rabbitmq.routing_key", "has no effect with \"queue\": remove it, or use \"exchange\"")
 	}
 	return nil
 }

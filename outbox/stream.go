@@ -137,14 +137,14 @@ func (s *Streams) take(ctx context.Context, partner string, term time.Duration) 
 			return p, nil
 		}
 		if !errors.Is(err, pgx.ErrNoRows) {
-			return nil, fmt.Errorf("lease the event stream of %s: %w", partner, err)
+			return nil, fmt.Errorf("acquire the event stream of partner %s: %w", partner, err)
 		}
 		tag, err := s.Pool.Exec(ctx, `
 			insert into subscription_stream (partner_id, subscription, xid, event_id)
 			select $2, name, from_xid, '00000000-0000-0000-0000-000000000000' from subscription where name = $1 and paused_at is null and `+mayLeave+`
 			on conflict do nothing`, s.Spec.Name, partner)
 		if err != nil {
-			return nil, fmt.Errorf("create the event stream of %s: %w", partner, err)
+			return nil, fmt.Errorf("create the event stream of partner %s: %w", partner, err)
 		}
 		if tag.RowsAffected() == 0 {
 			return nil, nil
@@ -294,7 +294,7 @@ func (p *passing) refusesAll(ctx context.Context) (bool, error) {
 		select count(*) from subscription_event e
 		where e.subscription = $1 and e.state = 2
 			and e.since > coalesce((select max(t.sent_at) from subscription_stream t where t.subscription = $1), '-infinity')`, s.Spec.Name).Scan(&n); err != nil {
-		return false, fmt.Errorf("count the parked events of %s: %w", s.Spec.Name, err)
+		return false, fmt.Errorf("count the parked events of subscription %s: %w", s.Spec.Name, err)
 	}
 	if n < setAsideMost {
 		return false, nil
@@ -413,7 +413,7 @@ func (p *passing) queue(b *pgx.Batch, sql string, args ...any) *bool {
 
 func (p *passing) send(ctx context.Context, b *pgx.Batch, lost *bool) error {
 	if err := p.streams.Pool.SendBatch(ctx, b).Close(); err != nil {
-		return fmt.Errorf("record the position of %s: %w", p, err)
+		return fmt.Errorf("save the stream position of %s: %w", p, err)
 	}
 	if *lost {
 		return lease.ErrLost

@@ -205,7 +205,7 @@ func TestImportKeys(t *testing.T) {
 			"partner,kind,mesage_id":       `:1: column 3: unknown column "mesage_id"; did you mean message_id?`,
 			"partner,kind,invoice_total":   `:1: column 3: unknown column "invoice_total"; remove it or use one of: partner, kind, message_id,`,
 			"partner,kind,number,number":   ":1: column 4: duplicate column number",
-			"partner,message_id":           ":1: the column kind is missing",
+			"partner,message_id":           ":1: the required column kind is missing",
 			"partner":                      ":1: expected a header",
 			"partner,kind,id\nacme,\"a\"b": ":2: extraneous or missing",
 		} {

@@ -175,7 +175,7 @@ func (m *message) table(a *app) error {
 	if len(m.KeptBy) > 0 {
 		kept += ", and for as long as it has: " + strings.ReplaceAll(strings.Join(m.KeptBy, ", "), "_", " ")
 	}
-	if _, err := fmt.Fprintf(a.stdout, "%s key %s\n  partner %s, first on %s, kept %s\n", m.Kind,
+	if _, err := fmt.Fprintf(a.stdout, "%s key %s\n  partner %s, first received at %s, kept %s\n", m.Kind,
 		display.Printable(m.MessageID), display.Printable(m.Partner), formatTime(m.FirstAt), kept); err != nil {
 		return err
 	}

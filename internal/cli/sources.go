@@ -198,7 +198,7 @@ func explainSourceYAML(document []byte, err error) error {
 		Partner []string `yaml:"partner"`
 	}
 	if yaml.Unmarshal(document, &loose) == nil && loose.Partner != nil {
-		return errors.New("partner takes one partner ID; use partners for a list")
+		return errors.New(`"partner" must be a single partner ID; use "partners" for a list`)
 	}
 	return err
 }

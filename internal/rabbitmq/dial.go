@@ -109,7 +109,7 @@ func (d *Dialer) config() (amqp.Config, error) {
 	if b.CA != "" {
 		c.TLSClientConfig.RootCAs = x509.NewCertPool()
 		if !c.TLSClientConfig.RootCAs.AppendCertsFromPEM([]byte(b.CA)) {
-			return c, errors.New("the ca setting contains no certificate")
+			return c, errors.New("the \"ca\" setting contains no certificate")
 		}
 	}
 	if b.Certificate != "" {
@@ -159,7 +159,7 @@ func (d *Dialer) handshake(socket net.Conn, address string, config amqp.Config) 
 		}
 		client := tls.Client(socket, secure)
 		if err := client.Handshake(); err != nil {
-			return nil, fmt.Errorf("TLS handshake: %w; check the port and the ca setting", err)
+			return nil, fmt.Errorf("TLS handshake: %w; check the port and the \"ca\" setting", err)
 		}
 		socket = client
 	}
@@ -168,13 +168,13 @@ func (d *Dialer) handshake(socket net.Conn, address string, config amqp.Config) 
 	case err == nil:
 		return conn, nil
 	case errors.Is(err, amqp.ErrSASL) && d.Broker.User == "":
-		return nil, fmt.Errorf("%w; enable the EXTERNAL mechanism on the broker, or set user and secret", err)
+		return nil, fmt.Errorf("%w; enable the EXTERNAL mechanism on the broker, or set \"user\" and \"secret\"", err)
 	case errors.Is(err, amqp.ErrVhost), HasCode(err, amqp.NotAllowed):
 		return nil, fmt.Errorf("%w; check that vhost %q exists and that the user has permissions on it", err, d.Broker.VHost)
 	case HasCode(err, amqp.AccessRefused):
 		return nil, fmt.Errorf("%w; check the credentials", err)
 	}
-	return nil, fmt.Errorf("%w; check that this is the broker's AMQP port and that the tls setting is correct for that port", err)
+	return nil, fmt.Errorf("%w; check that this is the broker's AMQP port and that the \"tls\" setting is correct for that port", err)
 }
 
 // HasCode reports whether err is an AMQP error with the given reply code.

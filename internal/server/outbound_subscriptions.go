@@ -102,7 +102,7 @@ type subscriptionCollector struct {
 
 var (
 	eventStreamsFailing = prometheus.NewDesc("edigw_event_streams_failing",
-		"Partner event streams whose delivery to a subscription is failing, across all processes.", nil, nil)
+		"Number of event streams (one per subscription and partner) whose delivery is failing, across all processes.", nil, nil)
 	eventsSetAside = prometheus.NewDesc("edigw_events_set_aside",
 		"Events that a target rejected and that need an operator's attention.", nil, nil)
 	eventsOldest = prometheus.NewDesc("edigw_events_oldest_seconds",

@@ -253,10 +253,10 @@ func (s *Server) Failed() <-chan error { return s.failed }
 func (s *Server) Reload(ctx context.Context) {
 	s.reloadCertificates()
 	if err := s.Admin.directory.Reload(ctx); err != nil {
-		s.log.Error("reloading partners failed", "error", err)
+		s.log.Error("failed to reload partners", "error", err)
 	}
 	if err := s.Admin.ring.Load(ctx); err != nil {
-		s.log.Error("reloading private keys failed", "error", err)
+		s.log.Error("failed to reload private keys", "error", err)
 	}
 }
 

@@ -34,7 +34,7 @@ type sourceCollector struct {
 
 var (
 	sourceLag = prometheus.NewDesc("edigw_source_lag",
-		"Records or files waiting in a source. Absent while no gateway can measure the backlog.", []string{"source"}, nil)
+		"Records or files waiting in a source. The metric is absent while no gateway can measure the backlog.", []string{"source"}, nil)
 	sourceFailing = prometheus.NewDesc("edigw_source_failing",
 		"1 if a gateway is retrying a source after an error.", []string{"source"}, nil)
 	sourcePaused = prometheus.NewDesc("edigw_source_paused", "1 if a source is paused.", []string{"source"}, nil)

@@ -259,7 +259,7 @@ func (c *consumer) revoked(ctx context.Context, client *kgo.Client, partitions m
 	ctx, cancel := context.WithTimeout(ctx, leaveTimeout)
 	defer cancel()
 	if err := client.CommitMarkedOffsets(ctx); err != nil {
-		c.env.Log.Warn("committing offsets failed; the last records will be received again as duplicates", "err", err)
+		c.env.Log.Warn("failed to commit offsets; the last records will be received again as duplicates", "err", err)
 	}
 }
 

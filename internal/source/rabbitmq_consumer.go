@@ -170,7 +170,7 @@ func (c *queueConsumer) reportLag(ctx context.Context) {
 			return err
 		})
 		if err != nil { // if the connection or the queue is gone, Run reports that
-			c.env.Log.Debug("reading the queue length failed", "err", err)
+			c.env.Log.Debug("failed to read the queue length", "err", err)
 			return
 		}
 		settled := c.settled.Load()

@@ -90,7 +90,7 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (_ *ga
 	body, id, ok := r.content(e.Spec.IDHeader)
 	if !ok {
 		return nil, &RefusedError{Reason: ReasonInvalidCloudEvent,
-			Detail: "a structured CloudEvent needs an id, and the interchange as a string in data or in data_base64"}
+			Detail: "a structured CloudEvent must have an id and must contain the interchange as a string in data or data_base64"}
 	}
 	content, size := r.Reader, r.Size
 	if content == nil {
@@ -193,7 +193,7 @@ func (e *Env) partnerBySender(payload *edi.Payload) (string, error) {
 		return "", err
 	}
 	if sender == nil {
-		return "", &RefusedError{Reason: gateway.ToldUnreadable.Told().Problem, Detail: "no interchange header names a sender"}
+		return "", &RefusedError{Reason: gateway.ToldUnreadable.Told().Problem, Detail: "no sender was found in any interchange header"}
 	}
 	if owner := g.Sender(*sender); owner != nil {
 		if slices.Contains(e.Spec.Partners, owner.ID) {

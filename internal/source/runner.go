@@ -61,7 +61,7 @@ func (r *Runner) Run(ctx context.Context) {
 	periodic.Run(ctx, cmp.Or(r.interval, syncInterval), func() {
 		err := r.sync(ctx)
 		if err != nil && !failing && ctx.Err() == nil {
-			r.Host.Log.Warn("reloading the source configuration failed; the previous configuration remains in use", "err", err)
+			r.Host.Log.Warn("failed to reload the source configuration; the previous configuration remains in use", "err", err)
 		}
 		failing = err != nil
 	})
@@ -172,7 +172,7 @@ func (r *Runner) report(ctx context.Context, in *instance) {
 		defer cancel()
 		err := r.Store.Report(ctx, in.Source, in.id, h, term)
 		if err != nil { // Run has logged that the database is unreachable
-			in.env.Log.Debug("reporting the source status failed", "err", err)
+			in.env.Log.Debug("failed to report the source status", "err", err)
 		}
 		return err
 	}

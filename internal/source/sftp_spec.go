@@ -127,7 +127,7 @@ func (f *SFTPSpec) completeDirectories(fault faultFunc) error {
 	case f.After != afterArchive && f.After != afterDelete:
 		return fault("sftp.after", `must be "archive" or "delete", not %q`, f.After)
 	case f.After == afterDelete && f.MoveTo != "":
-		return fault("sftp.move_to", "has no effect with after: delete")
+		return fault("sftp.move_to", "has no effect with `after: delete`")
 	case f.MoveTo != "" && path.Join(f.MoveTo, "error") == f.Directory:
 		return fault("sftp.move_to", "would move rejected files back into sftp.directory")
 	case f.ReplyDirectory == f.Directory:

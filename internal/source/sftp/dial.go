@@ -77,8 +77,8 @@ func (a *Account) connect(ctx context.Context) (*conn, error) {
 		case err == nil:
 			return c, nil
 		case trusted:
-			return nil, fmt.Errorf("log in to %s as %s: %w; check the user and its key or password, and that the "+
-				"account may use SFTP", a.Address, a.User, err)
+			return nil, fmt.Errorf("log in to %s as %s: %w; check the user name and the key or password, and "+
+				"verify that the account is allowed to use SFTP", a.Address, a.User, err)
 		case key == nil && len(mismatch.Presented) == 0:
 			return nil, fmt.Errorf("connect to %s: %w", a.Address, err)
 		case key == nil: // it has no other keys

@@ -39,7 +39,7 @@ func (p *Poller) retire(c *conn, f *pendingFile) error {
 	case p.Delete:
 		return fmt.Errorf("processed, but not deleted: %w; the account needs permission to delete files", err)
 	}
-	return fmt.Errorf("processed, but not archived: %w; set move_to to a writable directory, or set after: delete", err)
+	return fmt.Errorf("processed, but not archived: %w; set move_to to a writable directory, or set `after: delete`", err)
 }
 
 // errGone reports that the server or another client has removed a file.

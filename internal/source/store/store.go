@@ -167,7 +167,7 @@ func (s Store) Report(ctx context.Context, of *source.Source, process uuid.UUID,
 			last_error = $7, last_error_at = excluded.last_error_at, reported_at = now(), running_until = excluded.running_until`,
 		of.Name, process, of.Revision, h.Lag, h.Retention, h.Failing, storable(h.LastError), errorAge, term, of.Created)
 	if err != nil {
-		return fmt.Errorf("record the status of source %s: %w", of.Name, err)
+		return fmt.Errorf("save the status of source %s: %w", of.Name, err)
 	}
 	return nil
 }
