@@ -63,7 +63,7 @@ lint: bin/staticcheck-$(STATICCHECK) ## Check formatting and go.mod; run go vet 
 	$< -tags integration ./...
 	$< -tags faults ./internal/faults
 
-verify: setup lint ## Run lint, then check the import rules, table owners and schema.sql
+verify: setup lint ## Run the lint target, then check the import rules, table ownership and schema.sql
 	go test -count=1 .
 	go test -count=1 -run '^TestSchemaIsFresh$$' ./migrations
 
@@ -86,13 +86,13 @@ screenshots: setup chromium ## Save screenshots of every console page, in both t
 
 ##@ Long tests
 
-fuzz: xmlsec ## Run each fuzz target for FUZZTIME
+fuzz: xmlsec ## Run each fuzz target for the duration given by FUZZTIME
 	@grep -rHoE --include='*_test.go' '^func Fuzz[A-Za-z0-9_]+' . | sort | while IFS=: read -r file target; do \
 		echo "$${target#func } in $$(dirname $$file)"; \
 		go test -tags integration -run '^$$' -fuzz "^$${target#func }$$" -fuzztime $(FUZZTIME) "$$(dirname $$file)"; \
 	done
 
-model: setup ## Compare the gateway with its reference model on MODEL_RUNS random histories
+model: setup ## Compare the gateway with its reference model on random sequences of operations (MODEL_RUNS sets the number)
 	EDIGW_MODEL_RUNS=$(MODEL_RUNS) $(LONG_TEST) -run '^TestModel$$' ./gateway
 
 promela: checker ## Model-check the receive protocol and each mutation of it with Spin
@@ -104,7 +104,7 @@ crash: setup postgresql-next ## Kill the gateway, cut its connections and stop i
 drill-upgrade: setup ## Upgrade two gateways from the previous release under load
 	$(LONG_TEST) -run '^TestRollingRestart$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
 
-drill-postgres: postgresql-next ## Upgrade the embedded PostgreSQL to a new major version, killing it at each step
+drill-postgres: postgresql-next ## Upgrade the embedded PostgreSQL server to a new major version, interrupting the upgrade at each step
 	$(LONG_TEST) -run '^TestPostgresMoves$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
 	$(LONG_TEST) -run '^TestMove' ./embeddedpg -moves | grep -vE '^=== '
 
@@ -157,17 +157,17 @@ outgoing: setup kafka ## Kill Kafka, a webhook receiver, a mail server and the g
 
 ##@ Benchmarks
 
-bench: setup ## Measure lexer speed, receive rate relative to the database limit, and a retry storm (ARGS='-seconds 1 -rounds 1')
+bench: setup ## Measure the lexer speed, the receive rate relative to the database's maximum, and the cost of a retry storm (ARGS='-seconds 1 -rounds 1')
 	go test -run '^$$' -bench '^BenchmarkRatios$$' ./edi ./edifact
 	go run ./bench/receive $(ARGS)
 
 bench-syntax: ## Compare lexing, parsing, validation and mapping speed (MB/s per core) with other parsers
 	go run ./bench/syntax -peers bin/peers $(ARGS)
 
-bench-as2: setup ## Compare the AS2 receive rate with its upper bound and with phase2 and pyas2lib (ARGS='-rounds 1')
+bench-as2: setup ## Compare the AS2 receive rate with its theoretical maximum and with the rates of phase2 and pyas2lib (ARGS='-rounds 1')
 	go run ./bench/as2 -rate $(ARGS)
 
-bench-as4: setup ## Compare the AS4 receive rate with its upper bound and with phase4 (ARGS='-rounds 1')
+bench-as4: setup ## Compare the AS4 receive rate with its theoretical maximum and with the rate of phase4 (ARGS='-rounds 1')
 	go run ./bench/as4 -rate $(ARGS)
 
 bench-cms: ## Measure the CPU and memory used to decrypt and verify 100 MB, compared with OpenSSL (ARGS='-mb 8 -rounds 1')
@@ -176,13 +176,13 @@ bench-cms: ## Measure the CPU and memory used to decrypt and verify 100 MB, comp
 bench-outgoing: setup kafka ## Compare the Kafka event rate with that of a plain producer, and measure the effect on the receive rate
 	go run ./bench/outgoing -what rate,receive $(ARGS)
 
-bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption rates with HTTP, and measure peak memory (ARGS='-rounds 1')
+bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption rates with the HTTP receive rate, and measure peak memory (ARGS='-rounds 1')
 	go run ./bench/sources -what rate $(ARGS)
 
-bench-keys: setup ## Compare the receive rates with 10 million stored keys and with none; needs 15 GB (ARGS='-keys 1000000')
+bench-keys: setup ## Measure how 10 million stored keys affect the receive rate; needs 15 GB of disk space (ARGS='-keys 1000000')
 	go run ./bench/receive -what keys $(ARGS)
 
-bench-search: setup ## Time list and search queries on 5 million messages; needs 10 GB (ARGS='-keep DIR' reuses the data)
+bench-search: setup ## Time list and search queries on 5 million messages; needs 10 GB of disk space (ARGS='-keep DIR' reuses the data)
 	go run ./bench/search $(ARGS)
 
 bench-purge: setup ## Measure the receive rate while a million keys are being purged (ARGS='-keys 20000 -seconds 1')
