@@ -78,7 +78,7 @@ func (v *visit) begin(session string) {
 		mark, err = v.api.Accounts.DeviceMark(v.ctx(), who.Person)
 	}
 	if err != nil { // signed in all the same
-		v.api.Log.WarnContext(v.ctx(), "setting the known-browser cookie failed", "err", err)
+		v.api.Log.WarnContext(v.ctx(), "failed to set the cookie that identifies a known browser", "err", err)
 		return
 	}
 	v.setCookie(deviceCookie, mark)

@@ -40,7 +40,7 @@ func (c *call) listEvents() error {
 	if c.cursor != "" {
 		var err error
 		if f.After, err = outbox.ParsePlace(c.cursor); err != nil {
-			return unfitParameter("parameter \"after\" is not a cursor of this feed: use \"next\" from the previous " +
+			return unfitParameter("parameter \"after\" is not a valid cursor for this feed: use \"next\" from the previous " +
 				"response, or omit it to start at the oldest event")
 		}
 	}

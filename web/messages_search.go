@@ -93,7 +93,7 @@ func (c *call) searchByAcknowledgement(f *journal.Filter, state string) error {
 	}
 	if len(list) > maxOutstanding {
 		return unfitParameter("more than %d acknowledgements are undelivered, which is too many for a message search: choose "+
-			"one partner, or list the acknowledgements", maxOutstanding)
+			"one partner, or list the acknowledgements instead", maxOutstanding)
 	}
 	var receipts []dedup.Ref
 	for _, a := range list {

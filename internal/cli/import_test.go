@@ -224,7 +224,7 @@ func TestImportKeys(t *testing.T) {
 		g.must(nil, "users", "add", "anna", "--role", "approver")
 		token := strings.TrimSpace(g.must(nil, "tokens", "create", "--role", "approver", "--person", "anna").out)
 		r := g.do("import", "keys", importFile(t, envelopes, envelope("X", "")), "--api", g.at.URL, "--token", token)
-		if r.code != exitFailed || !strings.Contains(r.stderr, "requires the role admin") {
+		if r.code != exitFailed || !strings.Contains(r.stderr, "requires the admin role") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
