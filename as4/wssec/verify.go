@@ -24,7 +24,7 @@ type Verification struct {
 	Signer func(Token) (*x509.Certificate, error)
 
 	SHA1         bool // the signature and its digests may use SHA-1
-	MinRSA       int  // minimum RSA key size in bits; 0 means MinRSA
+	MinRSA       int  // minimum RSA key size in bits; 0 selects the package constant [MinRSA]
 	UnsignedBody bool // allow an empty Body to be unsigned, as in BDEW messages and signals from older peers
 }
 

@@ -173,7 +173,7 @@ func (c *messagesShow) Run(a *app) error {
 func (m *message) table(a *app) error {
 	kept := "until " + m.PurgeOn
 	if len(m.KeptBy) > 0 {
-		kept += ", and for as long as it has: " + strings.ReplaceAll(strings.Join(m.KeptBy, ", "), "_", " ")
+		kept += ", or longer while these reasons apply: " + strings.ReplaceAll(strings.Join(m.KeptBy, ", "), "_", " ")
 	}
 	if _, err := fmt.Fprintf(a.stdout, "%s key %s\n  partner %s, first received at %s, kept %s\n", m.Kind,
 		display.Printable(m.MessageID), display.Printable(m.Partner), formatTime(m.FirstAt), kept); err != nil {

@@ -103,7 +103,7 @@ func (m *metrics) write() error {
 func (w *watcher) exportMetrics(ctx context.Context) {
 	periodic.RunDelayed(ctx, metricsInterval, func() {
 		if err := w.metrics.write(); err != nil {
-			w.log.Error("writing the metrics file failed", "err", err)
+			w.log.Error("failed to write the metrics file", "err", err)
 		}
 	})
 }

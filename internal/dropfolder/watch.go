@@ -136,7 +136,7 @@ func (w *watcher) run() {
 	for w.ctx.Err() == nil {
 		found, err := w.discover(time.Now())
 		if err != nil {
-			w.log.Error("reading the watched directory failed", "err", err)
+			w.log.Error("failed to read the watched directory", "err", err)
 		}
 		for _, f := range found {
 			followed.Go(func() { w.follow(f) })
@@ -191,7 +191,7 @@ func (w *watcher) discover(now time.Time) (found []*folder, err error) {
 		if err != nil {
 			w.retryOpenAt[path] = now.Add(recoveryInterval)
 			w.countFailure(e.Name())
-			w.log.Error("opening a partner directory failed", "partner", e.Name(), "err", err, "again_in", recoveryInterval)
+			w.log.Error("failed to open a partner directory", "partner", e.Name(), "err", err, "again_in", recoveryInterval)
 			continue
 		}
 		if f != nil {
@@ -257,7 +257,7 @@ func (w *watcher) claimFiles(f *folder, now time.Time) error {
 		}
 		if err != nil {
 			w.countFailure(f.partner)
-			w.log.Error("adopting the files of a crashed watcher failed", "dir", f.path, "partner", f.partner, "err", err,
+			w.log.Error("failed to take over the files of a crashed watcher", "dir", f.path, "partner", f.partner, "err", err,
 				"again_in", recoveryInterval)
 		}
 	}
@@ -266,7 +266,7 @@ func (w *watcher) claimFiles(f *folder, now time.Time) error {
 		if err != nil { // continue with the other files
 			f.scanner.Postpone(u, now.Add(recoveryInterval))
 			w.countFailure(f.partner)
-			w.log.Error("claiming a file failed", "partner", f.partner, "file", u.Name, "err", err, "again_in", recoveryInterval)
+			w.log.Error("failed to claim a file", "partner", f.partner, "file", u.Name, "err", err, "again_in", recoveryInterval)
 		}
 		if d != nil { // otherwise another watcher was faster
 			w.hook("watch taken")
