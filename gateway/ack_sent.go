@@ -6,7 +6,6 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/partners"
 )
 
 // sentAcknowledgements returns the outbox events for functional acknowledgements that are not returned in the
@@ -17,30 +16,13 @@ func (g *Gateway) sentAcknowledgements(pl *plan) []outbox.Event {
 		if r.functional == nil {
 			continue
 		}
-		by := pl.in.acknowledgeBy(r.p.owner)
-		if by == "" {
+		by := r.p.owner.Policy.Acknowledge
+		if outbox.AcknowledgementTargets[by] == "" {
 			continue
 		}
-		e := g.acknowledgementEvent(r.p, pl.in.now, by, r.p.number, r.functional)
-		if body, ok := e.Data.(outbox.AcknowledgementBody); ok && by == outbox.BySource {
-			body.Source = pl.in.ReplySource
-			e.Data = body
-		}
-		list = append(list, e)
+		list = append(list, g.acknowledgementEvent(r.p, pl.in.now, by, r.p.number, r.functional))
 	}
 	return list
-}
-
-// acknowledgeBy returns the key of outbox.AcknowledgementTargets that sends the functional acknowledgements of owner's
-// interchanges in d, or "" if they are not sent.
-func (d *Delivery) acknowledgeBy(owner *partners.Partner) string {
-	switch by := owner.Policy.Acknowledge; {
-	case owner.Policy.AnswersInResponse() && d.ReplySource != "":
-		return outbox.BySource
-	case outbox.AcknowledgementTargets[by] != "":
-		return by
-	}
-	return ""
 }
 
 // acknowledgementEvent returns the outbox event that sends f by one of outbox.AcknowledgementTargets.

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-
-	"github.com/edigw/edigw/internal/tracing"
 )
 
 // Line describes a completed delivery for the log and the metrics. It must not contain payloads or secrets.
@@ -54,11 +52,9 @@ func (l *Line) Outcome() string {
 	return "failed"
 }
 
-// Write logs the line. Internal failures are logged as errors, and rejections as warnings. If ctx has a span, Write
-// also records the result on that span.
+// Write logs the line. Internal failures are logged as errors, and rejections as warnings.
 func (l *Line) Write(ctx context.Context, log *slog.Logger) {
 	level, outcome := slog.LevelInfo, l.Outcome()
-	l.describe(tracing.From(ctx), outcome)
 	switch {
 	case outcome == "failed":
 		level = slog.LevelError

@@ -12,7 +12,6 @@ import (
 
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/pgtest"
-	"github.com/edigw/edigw/test/eventschema"
 )
 
 func TestAnEndIsToldOnceOnEachOfItsDays(t *testing.T) {
@@ -92,5 +91,4 @@ func TestAnEndIsToldOnceOnEachOfItsDays(t *testing.T) {
 			t.Errorf("%d rows, %v", n, err)
 		}
 	})
-	eventschema.Check(t, pool, outbox.CertificateExpiring)
 }

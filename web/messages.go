@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -17,13 +16,10 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// transports lists the channels that a delivery can arrive on. Each is also the prefix of its transport keys.
-var transports = []string{"http", "as2", "as4", "kafka", "rabbitmq", "sftp"}
-
 var messageFilters = append([]Parameter{
 	{"partner", Text, nil},
 	{"message_id", Text, nil},
-	{"transport", Text, slices.Concat(transports, []string{"worker"})},
+	{"transport", Text, []string{"http", "as2", "as4", "worker"}},
 	{"verdict", Text, verdicts},
 	{"outcome", Text, outcomes},
 	{"document", Text, nil},

@@ -3,8 +3,6 @@
 // A file is claimed by an atomic rename, sent to the HTTP ingress with its SHA-256 as the message ID, and then moved
 // to archive/ or error/. Several watchers can share a directory, and a crash at any step causes at most a duplicate
 // delivery, which the gateway deduplicates.
-//
-// [Scanner] and [Dir] work on any [FS]. The SFTP source uses them to find complete files and to archive them.
 package dropfolder
 
 import (
@@ -136,7 +134,7 @@ func (w *watcher) run() {
 	for w.ctx.Err() == nil {
 		found, err := w.discover(time.Now())
 		if err != nil {
-			w.log.Error("failed to read the watched directory", "err", err)
+			w.log.Error("reading the watched directory failed", "err", err)
 		}
 		for _, f := range found {
 			followed.Go(func() { w.follow(f) })
@@ -153,11 +151,11 @@ func (w *watcher) once() error {
 	if err != nil {
 		return err
 	}
-	var drained sync.WaitGroup
+	var cleared sync.WaitGroup
 	for _, f := range found {
-		drained.Go(func() { w.drain(f) })
+		cleared.Go(func() { w.drain(f) })
 	}
-	drained.Wait()
+	cleared.Wait()
 	w.log.Info("done", "archived", w.archived, "refused", w.rejected, "kept", w.pending)
 	return nil
 }
@@ -191,7 +189,7 @@ func (w *watcher) discover(now time.Time) (found []*folder, err error) {
 		if err != nil {
 			w.retryOpenAt[path] = now.Add(recoveryInterval)
 			w.countFailure(e.Name())
-			w.log.Error("failed to open a partner directory", "partner", e.Name(), "err", err, "again_in", recoveryInterval)
+			w.log.Error("opening a partner directory failed", "partner", e.Name(), "err", err, "again_in", recoveryInterval)
 			continue
 		}
 		if f != nil {
@@ -212,8 +210,7 @@ func (w *watcher) track(path, partner string) (*folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.id, f.scanner = w.id, Scanner{Ready: w.options.Ready, Settle: w.options.Settle}
-	f.dir.beforeMove = func() { w.hook("watch told") }
+	f.id, f.ready, f.settle = w.id, w.options.Ready, w.options.Settle
 	w.metrics.add(partner)
 	w.folders[path] = f
 	return f, nil
@@ -225,19 +222,19 @@ func openFolder(path, partner string) (*folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &folder{path: path, partner: partner, root: root, dir: Dir{FS: rootFS{root}, Path: ".", Label: path},
-		claimed: map[*claimedFile]time.Time{}, done: make(chan sendResult)}, nil
+	return &folder{path: path, partner: partner, root: root, seen: map[string]observed{},
+		claimed: map[*claimedFile]time.Time{}, retryAt: map[string]time.Time{}, done: make(chan sendResult)}, nil
 }
 
 // claimFiles claims the settled files and adopts those of crashed watchers. If the partner cannot send, its files stay
 // in place.
 func (w *watcher) claimFiles(f *folder, now time.Time) error {
-	uploads, err := f.scanner.Scan(f.dir, now)
+	names, err := f.settledFiles(now)
 	if err != nil {
 		return err
 	}
 	adopt := now.Sub(f.adopted) >= recoveryInterval
-	if len(uploads) == 0 && !(adopt && f.hasForeignClaims()) {
+	if len(names) == 0 && !(adopt && f.hasForeignClaims()) {
 		return nil
 	}
 	if err := errors.Join(f.checkNoSymlinks(now), f.connect(w)); err != nil {
@@ -257,20 +254,26 @@ func (w *watcher) claimFiles(f *folder, now time.Time) error {
 		}
 		if err != nil {
 			w.countFailure(f.partner)
-			w.log.Error("failed to take over the files of a crashed watcher", "dir", f.path, "partner", f.partner, "err", err,
+			w.log.Error("adopting the files of a crashed watcher failed", "dir", f.path, "partner", f.partner, "err", err,
 				"again_in", recoveryInterval)
 		}
 	}
-	for _, u := range uploads {
-		d, err := f.claim(u)
-		if err != nil { // continue with the other files
-			f.scanner.Postpone(u, now.Add(recoveryInterval))
+	for _, name := range names {
+		was := f.seen[name]
+		if was.since.IsZero() {
+			was.since = now
+		}
+		d, err := f.claim(name)
+		if err != nil {
+			f.seen[name] = was // still waiting
+			// Continue with the other files.
+			f.retryAt[name] = now.Add(recoveryInterval)
 			w.countFailure(f.partner)
-			w.log.Error("failed to claim a file", "partner", f.partner, "file", u.Name, "err", err, "again_in", recoveryInterval)
+			w.log.Error("claiming a file failed", "partner", f.partner, "file", name, "err", err, "again_in", recoveryInterval)
 		}
 		if d != nil { // otherwise another watcher was faster
 			w.hook("watch taken")
-			f.enqueue(d, u.Since)
+			f.enqueue(d, was.since)
 		}
 	}
 	return nil

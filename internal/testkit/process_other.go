@@ -1,8 +1,0 @@
-//go:build !linux
-
-package testkit
-
-import "syscall"
-
-// killWithParent does nothing, because only Linux has Pdeathsig.
-func killWithParent(*syscall.SysProcAttr) {}
