@@ -63,7 +63,7 @@ lint: bin/staticcheck-$(STATICCHECK) ## Check formatting and go.mod; run go vet 
 	$< -tags integration ./...
 	$< -tags faults ./internal/faults
 
-verify: setup lint ## Run lint, then check the import rules, table owners and schema.sql
+verify: setup lint ## Run the lint target, then check the import rules, table ownership and schema.sql
 	go test -count=1 .
 	go test -count=1 -run '^TestSchemaIsFresh$$' ./migrations
 
@@ -86,13 +86,13 @@ screenshots: setup chromium ## Save screenshots of every console page, in both t
 
 ##@ Long tests
 
-fuzz: xmlsec ## Run each fuzz target for FUZZTIME
+fuzz: xmlsec ## Run each fuzz target for the duration given by FUZZTIME
 	@grep -rHoE --include='*_test.go' '^func Fuzz[A-Za-z0-9_]+' . | sort | while IFS=: read -r file target; do \
 		echo "$${target#func } in $$(dirname $$file)"; \
 		go test -tags integration -run '^$$' -fuzz "^$${target#func }$$" -fuzztime $(FUZZTIME) "$$(dirname $$file)"; \
 	done
 
-model: setup ## Compare the gateway with its reference model on MODEL_RUNS random histories
+model: setup ## Compare the gateway with its reference model on random sequences of operations (MODEL_RUNS sets the number)
 	EDIGW_MODEL_RUNS=$(MODEL_RUNS) $(LONG_TEST) -run '^TestModel$$' ./gateway
 
 promela: checker ## Model-check the receive protocol and each mutation of it with Spin
@@ -104,12 +104,15 @@ crash: setup postgresql-next ## Kill the gateway, cut its connections and stop i
 drill-upgrade: setup ## Upgrade two gateways from the previous release under load
 	$(LONG_TEST) -run '^TestRollingRestart$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
 
-drill-postgres: postgresql-next ## Upgrade the embedded PostgreSQL to a new major version, killing it at each step
+drill-postgres: postgresql-next ## Upgrade the embedded PostgreSQL server to a new major version, interrupting the upgrade at each step
 	$(LONG_TEST) -run '^TestPostgresMoves$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
 	$(LONG_TEST) -run '^TestMove' ./embeddedpg -moves | grep -vE '^=== '
 
 drill-restore: setup ## Destroy a test database and restore it by each documented method
 	@$(LONG_TEST) ./test/crash -run '^TestRestore$$' -drill | grep -vE '^=== |^ *--- (PASS|CONT)|^PASS$$'
+
+drill-sources: setup kafka rabbitmq ## Consume 20,000 invoices per broker while killing the gateways, the broker and PostgreSQL
+	go run ./bench/sources -what drill $(ARGS)
 
 import-keys: setup ## Import a million keys, kill the client and the gateway midway, and check deduplication
 	$(LONG_TEST) -run '^TestImport$$' ./test/crash -keys 1000000 | grep -vE '^=== |^ *--- PASS'
@@ -149,34 +152,37 @@ interop-as4: setup ## Test AS4 against phase4 (ARGS=-peers-only tests phase4 aga
 interop-cms: ## Test every CMS algorithm against Bouncy Castle
 	go run ./bench/cms -interop -peers bin/peers
 
-outgoing: setup ## Kill Kafka, a webhook receiver, a mail server and the gateways during delivery (ARGS='-events 20000')
-	go run ./bench/outgoing -dir bin/peers $(ARGS)
+outgoing: setup kafka ## Kill Kafka, a webhook receiver, a mail server and the gateways during delivery (ARGS='-events 20000')
+	go run ./bench/outgoing $(ARGS)
 
 ##@ Benchmarks
 
-bench: setup ## Measure lexer speed, receive rate relative to the database limit, and a retry storm (ARGS='-seconds 1 -rounds 1')
+bench: setup ## Measure the lexer speed, the receive rate relative to the database's maximum, and the cost of a retry storm (ARGS='-seconds 1 -rounds 1')
 	go test -run '^$$' -bench '^BenchmarkRatios$$' ./edi ./edifact
 	go run ./bench/receive $(ARGS)
 
 bench-syntax: ## Compare lexing, parsing, validation and mapping speed (MB/s per core) with other parsers
 	go run ./bench/syntax -peers bin/peers $(ARGS)
 
-bench-as2: setup ## Compare the AS2 receive rate with its upper bound and with phase2 and pyas2lib (ARGS='-rounds 1')
+bench-as2: setup ## Compare the AS2 receive rate with its theoretical maximum and with the rates of phase2 and pyas2lib (ARGS='-rounds 1')
 	go run ./bench/as2 -rate $(ARGS)
 
-bench-as4: setup ## Compare the AS4 receive rate with its upper bound and with phase4 (ARGS='-rounds 1')
+bench-as4: setup ## Compare the AS4 receive rate with its theoretical maximum and with the rate of phase4 (ARGS='-rounds 1')
 	go run ./bench/as4 -rate $(ARGS)
 
 bench-cms: ## Measure the CPU and memory used to decrypt and verify 100 MB, compared with OpenSSL (ARGS='-mb 8 -rounds 1')
 	go run ./bench/cms $(ARGS)
 
-bench-outgoing: setup ## Compare the Kafka event rate with that of a plain producer, and measure the effect on the receive rate
-	go run ./bench/outgoing -what rate,receive -dir bin/peers $(ARGS)
+bench-outgoing: setup kafka ## Compare the Kafka event rate with that of a plain producer, and measure the effect on the receive rate
+	go run ./bench/outgoing -what rate,receive $(ARGS)
 
-bench-keys: setup ## Compare the receive rates with 10 million stored keys and with none; needs 15 GB (ARGS='-keys 1000000')
+bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption rates with the HTTP receive rate, and measure peak memory (ARGS='-rounds 1')
+	go run ./bench/sources -what rate $(ARGS)
+
+bench-keys: setup ## Measure how 10 million stored keys affect the receive rate; needs 15 GB of disk space (ARGS='-keys 1000000')
 	go run ./bench/receive -what keys $(ARGS)
 
-bench-search: setup ## Time list and search queries on 5 million messages; needs 10 GB (ARGS='-keep DIR' reuses the data)
+bench-search: setup ## Time list and search queries on 5 million messages; needs 10 GB of disk space (ARGS='-keep DIR' reuses the data)
 	go run ./bench/search $(ARGS)
 
 bench-purge: setup ## Measure the receive rate while a million keys are being purged (ARGS='-keys 20000 -seconds 1')
@@ -197,7 +203,7 @@ help: ## Show this list
 		 /^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # Single tools.
-chromium phive postgresql-next xmlsec:
+chromium kafka phive postgresql-next rabbitmq xmlsec:
 	@test/install $@
 checker:
 	@test/install spin
@@ -205,4 +211,4 @@ rules:
 	@test/install prometheus helm
 
 # Every target outside bin/ is a command.
-.PHONY: chromium phive postgresql-next xmlsec checker rules $(shell sed -nE 's/^([a-z0-9-]+):.*\#\# .*/\1/p' $(MAKEFILE_LIST))
+.PHONY: chromium kafka phive postgresql-next rabbitmq xmlsec checker rules $(shell sed -nE 's/^([a-z0-9-]+):.*\#\# .*/\1/p' $(MAKEFILE_LIST))

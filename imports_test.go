@@ -42,7 +42,7 @@ var (
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
-		"internal/faults",
+		"internal/faults", "internal/source", "internal/source/store",
 	}, core)
 	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
@@ -93,8 +93,13 @@ var importRules = []importRule{
 	{"as4/c14n", pure, []string{"as4/infoset"}},
 	{"as4/wssec", pure, []string{"as4/infoset", "as4/c14n"}},
 	{"as4", httpOnly, slices.Concat(core, []string{"entity", "proxy", "wire"})},
-	{"targets", httpOnly, core},
-	{"web", httpOnly, slices.Concat(core, []string{"documents/ubl", "habits", "node", "proxy", "wire"})},
+	{"internal/rabbitmq", httpOnly, []string{"outbox"}},
+	{"targets", httpOnly, slices.Concat(core, []string{"internal/rabbitmq"})},
+	{"internal/source/store", sqlOnly, []string{"internal/source"}},
+	{"internal/source", httpOnly, slices.Concat(core, []string{"httpin", "internal/dropfolder", "internal/pgtx", "internal/rabbitmq", "targets"})},
+	{"web", httpOnly, slices.Concat(core, []string{
+		"documents/ubl", "habits", "internal/source", "internal/source/store", "node", "proxy", "wire",
+	})},
 
 	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure"})},
 	{"internal/faults", httpOnly, core},
@@ -109,7 +114,8 @@ var importRules = []importRule{
 	{"pgtest", sqlOnly, []string{"embeddedpg", "migrations"}},
 	{"internal/testkit", httpOnly, nil},
 	{"examples", both, nil}, // they use edigw from outside
-	{"bench", both, slices.Concat(program, []string{"internal/testkit"})},
+	{"bench", both, slices.Concat(program, []string{"internal/testkit", "internal/testkit/broker"})},
+	{"test/eventschema", sqlOnly, []string{"outbox"}},
 	{"test", both, []string{"bench/site", "accounts", "dedup", "internal/testkit"}},
 }
 
@@ -130,6 +136,19 @@ const module = "github.com/edigw/edigw"
 func TestImportsFollowLayers(t *testing.T) {
 	for _, violation := range importViolations(packages(t)) {
 		t.Error(violation)
+	}
+}
+
+// The OpenTelemetry SDK and gRPC would add to the build time of every test binary that links them.
+func TestOnlyTheProgramLinksTheTraceExporter(t *testing.T) {
+	const exporter = module + "/internal/tracing/otlp"
+	for _, p := range packages(t) {
+		for _, path := range p.Imports {
+			sdk := within(path, "go.opentelemetry.io/otel/sdk") || within(path, "go.opentelemetry.io/otel/exporters")
+			if sdk && p.ImportPath != exporter || path == exporter && p.ImportPath != module+"/cmd/edigw" {
+				t.Errorf("%s may not import %s", p.ImportPath, path)
+			}
+		}
 	}
 }
 

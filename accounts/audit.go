@@ -34,7 +34,7 @@ type Execer interface {
 // to entries.
 func (s *Store) Audit(ctx context.Context, tx Execer, e Entry) error {
 	if e.Who == "" || e.Action == "" {
-		return fmt.Errorf("record audit entry (action %q, subject %q): a user and an action are required", e.Action, e.Subject)
+		return fmt.Errorf("write the audit log entry (action %q, subject %q): a user and an action are required", e.Action, e.Subject)
 	}
 	id, err := s.newID()
 	if err != nil {

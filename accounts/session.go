@@ -132,7 +132,7 @@ func (s *Store) Session(ctx context.Context, session string, used bool) (who Ide
 	if used && now.Sub(last) >= time.Minute {
 		if _, err := s.Pool.Exec(ctx, `update account_session set last_used_at = $2 where sha256 = $1`, digest(session), now); err != nil {
 			// A database whose disk is full must not keep its operators out.
-			s.log().Warn("recording the last use of a session failed", "person", who.Person, "error", err)
+			s.log().Warn("failed to record when a session was last used", "person", who.Person, "error", err)
 		}
 	}
 	return who, nil

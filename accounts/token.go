@@ -265,13 +265,13 @@ func (s *Store) Authenticate(ctx context.Context, plain string) (Identity, error
 	case err != nil:
 		return Identity{}, fmt.Errorf("authenticate: %w", err)
 	case mayBe == nil:
-		return Identity{}, fmt.Errorf("%w: user %s of token %s does not exist", ErrNotAuthenticated, who.Person, who.TokenID)
+		return Identity{}, fmt.Errorf("%w: user %s, who owns token %s, does not exist", ErrNotAuthenticated, who.Person, who.TokenID)
 	case disabled != nil:
 		return Identity{}, fmt.Errorf("%w: %s is disabled", ErrNotAuthenticated, who.Person)
 	case revoked != nil:
-		return Identity{}, fmt.Errorf("%w: token %s of %s was revoked", ErrNotAuthenticated, who.TokenID, who.Person)
+		return Identity{}, fmt.Errorf("%w: token %s of user %s was revoked", ErrNotAuthenticated, who.TokenID, who.Person)
 	case expires != nil && !now.Before(*expires):
-		return Identity{}, fmt.Errorf("%w: token %s of %s has expired", ErrNotAuthenticated, who.TokenID, who.Person)
+		return Identity{}, fmt.Errorf("%w: token %s of user %s has expired", ErrNotAuthenticated, who.TokenID, who.Person)
 	}
 	who.Role = least(who.Role, *mayBe)
 	if who.Payloads == Granted && who.Role != *mayBe { // a token made for less stays for less
@@ -284,7 +284,7 @@ func (s *Store) Authenticate(ctx context.Context, plain string) (Identity, error
 			who.TokenID, now)
 		if err != nil {
 			// A database whose disk is full must not keep its operators out.
-			s.log().Warn("recording the last use of a token failed", "token", who.TokenID, "error", err)
+			s.log().Warn("failed to record when a token was last used", "token", who.TokenID, "error", err)
 		}
 	}
 	return who, nil

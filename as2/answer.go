@@ -229,7 +229,7 @@ func (h *Handler) refuse(w http.ResponseWriter, r *http.Request, o *opened, err 
 		}
 	}
 	if failed != nil {
-		h.log().ErrorContext(r.Context(), "creating the MDN failed", "error", failed)
+		h.log().ErrorContext(r.Context(), "failed to create the MDN", "error", failed)
 		answer = gateway.Rendered{Status: http.StatusServiceUnavailable}
 	}
 	return answer.Status, errors.Join(failed, write(w, answer))

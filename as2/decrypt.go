@@ -82,7 +82,7 @@ func (o *opening) compressed(der []byte) error {
 	case isMemoryError(err):
 		return err
 	case errors.Is(err, cms.ErrLimit):
-		return fault(decompressionFailed, err, "The decompressed message exceeds %d bytes or %d times its "+
+		return fault(decompressionFailed, err, "The decompressed message is larger than %d bytes or more than %d times its "+
 			"compressed size. Send it uncompressed or split it into several messages.", o.left, ratio)
 	case err != nil:
 		return o.cannotDecompress(err, "The compressed data is corrupt.")

@@ -26,7 +26,7 @@ type Deliverer struct {
 }
 
 // ErrNoHost reports that the host of an MDN URL is not, or is no longer, in the partner's mdn_hosts.
-var ErrNoHost = errors.New("the MDN URL is not allowed by the partner's mdn_hosts")
+var ErrNoHost = errors.New("the MDN URL is not allowed by the partner's mdn_hosts setting")
 
 // Target returns the outbox target.
 func (d *Deliverer) Target() outbox.Target {

@@ -116,7 +116,7 @@ func malformed(cause error, format string, args ...any) *Fault {
 // give an attacker a decryption oracle.
 func cannotDecrypt(cause error) *Fault {
 	return fault(decryptionFailed, cause, "The message could not be decrypted, or its content does not meet the "+
-		"security policy. Encrypt it to our current certificate with an agreed algorithm. If a signature is "+
+		"security policy. Encrypt it with our current certificate, using an agreed algorithm. If a signature is "+
 		"required, sign before encrypting.")
 }
 

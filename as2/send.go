@@ -166,7 +166,7 @@ func acknowledges(p *partners.Partner, n *Notification, signed bool, id string, 
 func (s *Sender) compose(ctx context.Context, p *partners.Partner, o Outgoing) (*http.Request, []MIC, error) {
 	how := p.AS2.Send
 	if how.URL == "" {
-		return nil, nil, fmt.Errorf("%w: partner %s has no as2.send.url", ErrNotConfigured, p.ID)
+		return nil, nil, fmt.Errorf("%w: partner %s has no as2.send.url setting", ErrNotConfigured, p.ID)
 	}
 	w, err := s.wrapping(ctx, p)
 	if err != nil {

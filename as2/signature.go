@@ -25,7 +25,7 @@ func (o *opening) signed(e *entity.Entity) error {
 	case err != nil:
 		return malformed(err, "The boundary of the signed message is missing or does not match its Content-Type.")
 	case len(m.Parts) != 2:
-		return malformed(nil, "A signed message must have two parts, but this one has %d.", len(m.Parts))
+		return malformed(nil, "A signed message must have 2 parts, but this message has %d.", len(m.Parts))
 	case o.malleable() && garbled(m.Parts[1]):
 		return malformed(nil, "The header of the signature part is malformed.")
 	case o.malleable() && len(bytes.TrimSpace(m.Rest)) > 0:

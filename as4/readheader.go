@@ -39,7 +39,7 @@ func readHeader(messaging *etree.Element) (*header, error) {
 		return h, faulty(InvalidHeader, "eb:Messaging contains neither a UserMessage nor a SignalMessage")
 	case len(users)+len(signals) > 1:
 		// Core §5.2.4 allows bundling a signal with a user message, but AS4 profile §2.1 does not.
-		return h, faulty(ValueInconsistent, "eb:Messaging contains %d user messages and %d signals; send one per envelope", len(users), len(signals))
+		return h, faulty(ValueInconsistent, "eb:Messaging contains %d user messages and %d signals; send only one message or signal per envelope", len(users), len(signals))
 	case len(users) == 1:
 		h.named = idWithin(users[0])
 		h.from, h.to = partiesWithin(users[0])

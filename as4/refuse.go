@@ -43,7 +43,7 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 	if errors.As(err, &e) || errors.As(err, &theirs) {
 		if err := o.withKey(ctx); err != nil {
 			// If signing is impossible, an unsigned error is still useful.
-			o.h.log().WarnContext(ctx, "sending an AS4 error without a signature", "error", err)
+			o.h.log().WarnContext(ctx, "failed to load the signing key; the AS4 error will be sent unsigned", "error", err)
 		}
 	}
 	switch {

@@ -111,7 +111,7 @@ func (a *Answered) read(answer *http.Response) error {
 		return err
 	}
 	if env.Messaging == nil {
-		return errors.New("the response has no eb:Messaging; it is either a SOAP Fault or not an AS4 message")
+		return errors.New("the response has no eb:Messaging element; it is either a SOAP Fault or not an AS4 message")
 	}
 	head, err := readHeader(env.Messaging)
 	if err != nil {
@@ -177,7 +177,7 @@ func (a *Answered) signed(signers []*x509.Certificate, sha1 bool) error {
 		return err
 	}
 	if signature.Messaging != env.Messaging {
-		return errors.New("the signature covers a different element")
+		return errors.New("the signature does not cover the eb:Messaging element that was parsed")
 	}
 	a.Signer = signature.Certificate
 	return nil

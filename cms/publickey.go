@@ -80,7 +80,7 @@ func parseRSA(text []byte) (*rsa.PublicKey, error) {
 	}
 	e = bytes.TrimLeft(e, "\x00")
 	if len(e) == 0 || len(e) > 4 || len(e) == 4 && e[0]&0x80 != 0 {
-		return nil, fmt.Errorf("%w: an RSA key whose exponent is not between 1 and 2^31", ErrUnsupported)
+		return nil, fmt.Errorf("%w: the exponent of the RSA key is not between 1 and 2^31", ErrUnsupported)
 	}
 	key := &rsa.PublicKey{N: new(big.Int).SetBytes(n)}
 	for _, b := range e {

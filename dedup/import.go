@@ -87,7 +87,7 @@ func (im *Import) ProgressTx(ctx context.Context, tx pgx.Tx) error {
 		update key_import set rows_done = $2, added = $3, known = $4, differs = $5, faulty = $6, expired = $7, finished_at = $8
 		where import_id = $1`, im.ID, im.Rows, c.Added, c.Known, c.Differs, c.Faulty, c.Expired, timeOrNil(im.Finished))
 	if err != nil {
-		return fmt.Errorf("save progress of import %s: %w", im.ID, err)
+		return fmt.Errorf("save the progress of import %s: %w", im.ID, err)
 	}
 	return nil
 }

@@ -24,6 +24,8 @@ type Job struct {
 	Lost     int           // leases that expired because the worker died
 	Failure  string        // description of the last failure
 	Since    time.Time
+
+	Traceparent string // W3C trace context of the delivery that queued the job; "" if it was not traced
 }
 
 // QueueJobs creates jobs that are due immediately. The caller must have locked or claimed their keys.
@@ -33,13 +35,21 @@ func QueueJobs(b *pgx.Batch, jobs []Job) {
 		return
 	}
 	partner, message, sha := make([]string, n), make([]string, n), make(pgtype.FlatArray[[]byte], n)
+	var traceparent []string // stays nil, which unnest pads with nulls, unless a job has a trace
 	for i := range jobs {
 		partner[i], message[i], sha[i] = jobs[i].Partner, jobs[i].ID, jobs[i].SHA256[:]
+		if jobs[i].Traceparent != "" {
+			if traceparent == nil {
+				traceparent = make([]string, n)
+			}
+			traceparent[i] = jobs[i].Traceparent
+		}
 	}
 	b.Queue(`
-		insert into job (partner_id, message_id, payload_sha256)
-		select partner_id, message_id, payload_sha256
-		from unnest($1::text[], $2::text[], $3::bytea[]) as j (partner_id, message_id, payload_sha256)`, partner, message, sha)
+		insert into job (partner_id, message_id, payload_sha256, traceparent)
+		select partner_id, message_id, payload_sha256, nullif(traceparent, '')
+		from unnest($1::text[], $2::text[], $3::bytea[], $4::text[]) as j (partner_id, message_id, payload_sha256, traceparent)`,
+		partner, message, sha, traceparent)
 }
 
 // QueueJobLock locks a job and, if the job exists, passes it to found. The caller must lock the job's key first.
@@ -72,13 +82,15 @@ func QueueJobFailed(b *pgx.Batch, r Ref, sha [32]byte, after time.Duration, fail
 }
 
 // jobColumns are the columns of job j that scanJob reads.
-const jobColumns = `j.partner_id, j.message_id, j.payload_sha256, j.lease_id, j.due_at, j.due_at - now(), j.failures, j.passing, j.lost, j.failure, j.since`
+const jobColumns = `j.partner_id, j.message_id, j.payload_sha256, j.lease_id, j.due_at, j.due_at - now(), j.failures, j.passing, j.lost, j.failure, j.since,
+	coalesce(j.traceparent, '')`
 
 func scanJob(row pgx.CollectableRow) (*Job, error) {
 	var j Job
 	var sha []byte
 	var lease pgtype.UUID
-	err := row.Scan(&j.Partner, &j.ID, &sha, &lease, &j.DueAt, &j.DueIn, &j.Failures, &j.Passing, &j.Lost, &j.Failure, &j.Since)
+	err := row.Scan(&j.Partner, &j.ID, &sha, &lease, &j.DueAt, &j.DueIn, &j.Failures, &j.Passing, &j.Lost, &j.Failure, &j.Since,
+		&j.Traceparent)
 	if err != nil {
 		return nil, err
 	}

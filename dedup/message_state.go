@@ -88,7 +88,7 @@ func WriteMessages(ctx context.Context, tx Execer, keys map[Ref]*Key) error {
 					on conflict (partner_id, message_id, payload_sha256, seq) do update set records = excluded.records
 					where message_state.records <> excluded.records`, k.Partner, k.ID, v.SHA256[:], seq, PackMessages(piece))
 				if err != nil {
-					return fmt.Errorf("write message states for %s: %w", k.ID, err)
+					return fmt.Errorf("save the message states for key %s: %w", k.ID, err)
 				}
 				seq++
 			}

@@ -93,11 +93,11 @@ func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, l
 // locked reads the keys that rows has locked.
 func locked(ctx context.Context, tx pgx.Tx, rows pgx.Rows, err error) ([]Due, error) {
 	if err != nil {
-		return nil, fmt.Errorf("lock keys due for purging: %w", err)
+		return nil, fmt.Errorf("lock the keys that are due for purging: %w", err)
 	}
 	refs, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r Ref, err error) { return r, row.Scan(&r.Partner, &r.ID) })
 	if err != nil {
-		return nil, fmt.Errorf("lock keys due for purging: %w", err)
+		return nil, fmt.Errorf("lock the keys that are due for purging: %w", err)
 	}
 	if len(refs) == 0 {
 		return nil, nil
@@ -108,7 +108,7 @@ func locked(ctx context.Context, tx pgx.Tx, rows pgx.Rows, err error) ([]Due, er
 		from unnest($1::text[], $2::text[]) with ordinality as k (partner_id, message_id, n)
 			join inbox i on i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C"
 		order by k.n`, partners, ids)
-	return collectDue(rows, err, "read keys due for purging")
+	return collectDue(rows, err, "read the keys that are due for purging")
 }
 
 // PagesDue passes all keys that are due for purging, with or without holds, to the callback, one page at a time. All
@@ -147,7 +147,7 @@ func PurgeOn(ctx context.Context, tx pgx.Tx, refs []Ref, days []time.Time) error
 		from unnest($1::text[], $2::text[], $3::date[]) as k (partner_id, message_id, day)
 		where i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C" and i.purge_on <> k.day`, partners, ids, days)
 	if err != nil {
-		return fmt.Errorf("set purge dates of keys: %w", err)
+		return fmt.Errorf("update the purge dates of keys: %w", err)
 	}
 	return nil
 }
@@ -268,7 +268,7 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 		where g.purge_on < $1::date
 		order by g.purge_on limit $2 for update of g skip locked`, today, limit)
 	if err != nil {
-		return nil, fmt.Errorf("lock document keys due for purging: %w", err)
+		return nil, fmt.Errorf("lock the document keys that are due for purging: %w", err)
 	}
 	var partners []string
 	var keys [][]byte
@@ -278,7 +278,7 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 		partners, keys = append(partners, partner), append(keys, bytes.Clone(key))
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("lock document keys due for purging: %w", err)
+		return nil, fmt.Errorf("lock the document keys that are due for purging: %w", err)
 	}
 	if len(keys) == 0 {
 		return nil, nil
@@ -288,11 +288,11 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 		from unnest($1::text[], $2::bytea[]) as k (partner_id, document_key)
 			join document_key g on g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key`+guardKey, partners, keys)
 	if err != nil {
-		return nil, fmt.Errorf("read document keys due for purging: %w", err)
+		return nil, fmt.Errorf("read the document keys that are due for purging: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (g DueGuard, err error) { return g, g.scan(row) })
 	if err != nil {
-		return nil, fmt.Errorf("read document keys due for purging: %w", err)
+		return nil, fmt.Errorf("read the document keys that are due for purging: %w", err)
 	}
 	return list, nil
 }
@@ -324,7 +324,7 @@ func GuardsOn(ctx context.Context, tx pgx.Tx, refs []GuardRef, days []time.Time)
 		update document_key g set purge_on = k.day
 		from unnest($1::text[], $2::bytea[], $3::date[]) as k (partner_id, document_key, day)
 		where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key`, partners, keys, days); err != nil {
-		return fmt.Errorf("set purge dates of document keys: %w", err)
+		return fmt.Errorf("update the purge dates of document keys: %w", err)
 	}
 	return nil
 }
@@ -388,13 +388,13 @@ func HeldDue(ctx context.Context, q months.Querier, today time.Time) ([]HeldRows
 		select partner_id, hold, count(*) from inbox
 		where hold <> 0 and purge_on < $1::date - 1 group by 1, 2`, today)
 	if err != nil {
-		return nil, fmt.Errorf("count keys with holds: %w", err)
+		return nil, fmt.Errorf("count the keys that are on hold: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (h HeldRows, err error) {
 		return h, row.Scan(&h.Partner, &h.Hold, &h.Rows)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("count keys with holds: %w", err)
+		return nil, fmt.Errorf("count the keys that are on hold: %w", err)
 	}
 	return list, nil
 }
@@ -484,7 +484,7 @@ func InReview(ctx context.Context, q months.Querier, partner string) (r Reviewed
 		select documents from drift_alert
 		where partner_id = $1 and kind = 'document' and state in ('open', 'in_review', 'awaiting_approval')`, partner)
 	if err != nil {
-		return r, fmt.Errorf("list documents under review for partner %s: %w", partner, err)
+		return r, fmt.Errorf("list the documents that are under review for partner %s: %w", partner, err)
 	}
 	r.Numbers = map[string]bool{}
 	var numbers []string
@@ -495,7 +495,7 @@ func InReview(ctx context.Context, q months.Querier, partner string) (r Reviewed
 		}
 		return nil
 	}); err != nil {
-		return r, fmt.Errorf("list documents under review for partner %s: %w", partner, err)
+		return r, fmt.Errorf("list the documents that are under review for partner %s: %w", partner, err)
 	}
 	return r, nil
 }
@@ -509,7 +509,7 @@ func LegallyHeld(ctx context.Context, q months.Querier, partner string) ([]strin
 			return ids, nil
 		}
 	}
-	return nil, fmt.Errorf("list legal holds for partner %s: %w", partner, err)
+	return nil, fmt.Errorf("list the legal holds for partner %s: %w", partner, err)
 }
 
 // PointedAt reports which of the given payloads are recorded by one of the partner's keys as being in the held
@@ -520,7 +520,7 @@ func PointedAt(ctx context.Context, q months.Querier, partner string, ids []uuid
 		union
 		select payload_id from variant where partner_id = $1 and payload_id = any($2) and payload_month = '9999-01-01'`, partner, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read held payloads for partner %s: %w", partner, err)
+		return nil, fmt.Errorf("read the held payloads for partner %s: %w", partner, err)
 	}
 	found := map[uuid.UUID]bool{}
 	var id uuid.UUID
@@ -528,7 +528,7 @@ func PointedAt(ctx context.Context, q months.Querier, partner string, ids []uuid
 		found[id] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read held payloads for partner %s: %w", partner, err)
+		return nil, fmt.Errorf("read the held payloads for partner %s: %w", partner, err)
 	}
 	return found, nil
 }

@@ -50,13 +50,13 @@ func HeldIn(ctx context.Context, q months.Querier, month time.Time, moved []stri
 		where (e.partner_id, e.message_id) > ($3 collate "C", $4 collate "C")
 		group by e.partner_id, e.message_id, i.hold order by 1, 2 limit $5`, month, append([]string{}, moved...), after.Partner, after.ID, limit)
 	if err != nil {
-		return nil, fmt.Errorf("read keys with holds: %w", err)
+		return nil, fmt.Errorf("read the keys that are on hold: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p Placed, err error) {
 		return p, row.Scan(&p.Partner, &p.ID, &p.Hold, &p.Legal, &p.Payloads)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read keys with holds: %w", err)
+		return nil, fmt.Errorf("read the keys that are on hold: %w", err)
 	}
 	return list, nil
 }
@@ -72,14 +72,14 @@ func HeldLegally(ctx context.Context, q months.Querier, after Ref, limit int) ([
 				union select ack_id from variant v where v.partner_id = k.partner_id and v.message_id = k.message_id and ack_id is not null)
 		from legal_hold k where (k.partner_id, k.message_id) > ($1 collate "C", $2 collate "C") order by 1, 2 limit $3`, after.Partner, after.ID, limit)
 	if err != nil {
-		return nil, fmt.Errorf("read keys under legal hold: %w", err)
+		return nil, fmt.Errorf("read the keys that are under legal hold: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p Placed, err error) {
 		p.Legal = true
 		return p, row.Scan(&p.Partner, &p.ID, &p.Gone, &p.Payloads, &p.Acks)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read keys under legal hold: %w", err)
+		return nil, fmt.Errorf("read the keys that are under legal hold: %w", err)
 	}
 	return list, nil
 }
@@ -89,7 +89,7 @@ func HeldLegally(ctx context.Context, q months.Querier, after Ref, limit int) ([
 func HeldElsewhere(ctx context.Context, q months.Querier, month time.Time, moved []string) (map[string][]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `select partner_id, payload_id from (`+misplacedPayloads+`) as e`, month, append([]string{}, moved...))
 	if err != nil {
-		return nil, fmt.Errorf("read payloads for keys that have holds: %w", err)
+		return nil, fmt.Errorf("read the payloads of the keys that are on hold: %w", err)
 	}
 	held := map[string][]uuid.UUID{}
 	var partner string
@@ -98,7 +98,7 @@ func HeldElsewhere(ctx context.Context, q months.Querier, month time.Time, moved
 		held[partner] = append(held[partner], id)
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read payloads for keys that have holds: %w", err)
+		return nil, fmt.Errorf("read the payloads of the keys that are on hold: %w", err)
 	}
 	return held, nil
 }
@@ -121,7 +121,7 @@ func LockPlaced(ctx context.Context, tx pgx.Tx, list []Placed, wait bool) (map[R
 			join inbox i on i.partner_id = k.partner_id collate "C" and i.message_id = k.message_id collate "C"
 		order by 1, 2 for update of i `+how, partners, ids)
 	if err != nil {
-		return nil, fmt.Errorf("lock keys with holds: %w", err)
+		return nil, fmt.Errorf("lock the keys that are on hold: %w", err)
 	}
 	got := map[Ref]bool{}
 	var r Ref
@@ -129,7 +129,7 @@ func LockPlaced(ctx context.Context, tx pgx.Tx, list []Placed, wait bool) (map[R
 		got[r] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("lock keys with holds: %w", err)
+		return nil, fmt.Errorf("lock the keys that are on hold: %w", err)
 	}
 	return got, nil
 }
@@ -146,7 +146,7 @@ func Keeps(ctx context.Context, tx pgx.Tx, partner string, keys []string, payloa
 				ack_month = case when ack_id = any($4) then $5 else ack_month end
 			where partner_id = $1 and message_id = any($2) and (payload_id = any($3) and payload_month <> $5 or ack_id = any($4) and ack_month <> $5)`,
 			partner, keys, append([]uuid.UUID{}, payloads...), append([]uuid.UUID{}, acks...), months.Held); err != nil { // a NULL array would match nothing
-			return fmt.Errorf("record held payloads for partner %s: %w", partner, err)
+			return fmt.Errorf("mark the payloads as held for partner %s: %w", partner, err)
 		}
 	}
 	return nil
@@ -168,7 +168,7 @@ func HeldOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UU
 			select unnest(array[v.payload_id, v.ack_id]) from legal_hold k join variant v on v.partner_id = $1 and v.message_id = k.message_id where k.partner_id = $1) as legal
 		where id = any($2)`, partner, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read held payloads for partner %s: %w", partner, err)
+		return nil, fmt.Errorf("read the held payloads for partner %s: %w", partner, err)
 	}
 	needed := map[uuid.UUID]bool{}
 	var id uuid.UUID
@@ -177,7 +177,7 @@ func HeldOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UU
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read held payloads for partner %s: %w", partner, err)
+		return nil, fmt.Errorf("read the held payloads for partner %s: %w", partner, err)
 	}
 	return needed, nil
 }

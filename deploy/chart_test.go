@@ -87,6 +87,7 @@ func TestChart(t *testing.T) {
 	const everything = `{
 		"database": {"mode": "embedded"}, "serviceMonitor": {"enabled": true}, "prometheusRule": {"enabled": true, "labels": {"release": "prometheus"}},
 		"tls": {"secret": "edigw-tls"}, "secrets": {"master_key": {"name": "edigw-master-key", "key": "key"}},
+		"extraEnv": [{"name": "OTEL_TRACES_EXPORTER", "value": "otlp"}],
 		"settings": {"workers": 4, "tls_suites": "compatible", "trusted_proxies": ["10.0.0.0/8"]}}`
 	external, embedded := render(t, `{}`), render(t, everything)
 
@@ -101,6 +102,12 @@ func TestChart(t *testing.T) {
 		}
 		if n := at(embedded["StatefulSet edigw"], "spec", "replicas"); n != uint64(1) {
 			t.Errorf("an embedded database has %v processes", n)
+		}
+	})
+	t.Run("extraEnv reaches the container", func(t *testing.T) {
+		env := at(embedded["StatefulSet edigw"], "spec", "template", "spec", "containers", 0, "env").([]any)
+		if last := env[len(env)-1]; at(last, "name") != "OTEL_TRACES_EXPORTER" || at(last, "value") != "otlp" {
+			t.Errorf("the environment is %v", env)
 		}
 	})
 	for name, workload := range map[string]any{"external": external["Deployment edigw"], "embedded": embedded["StatefulSet edigw"]} {

@@ -63,6 +63,13 @@ func TestMetricsAreDocumented(t *testing.T) {
 	exported["edigw_certificate_expiry_timestamp_seconds"] = "gauge partner purpose"
 	exported["edigw_partner_expected_by_timestamp_seconds"] = "gauge partner"
 	exported["edigw_key_expiry_timestamp_seconds"] = "gauge organisation purpose"
+	// It has no source either.
+	for _, name := range []string{"lag", "failing", "paused"} {
+		exported["edigw_source_"+name] = "gauge source"
+	}
+	exported["edigw_source_records_total"] = "counter result source"
+	exported["edigw_source_dead_letters_total"] = "counter reason source"
+	exported["edigw_source_errors_total"] = "counter source"
 	if diff := cmp.Diff(exported, documented); diff != "" {
 		t.Errorf("metrics (-) and docs/reference/metrics.md (+):\n%s", diff)
 	}

@@ -16,8 +16,9 @@
 // on a line of its own, any number of lines. A block with file=NAME is written to that file, and one with same=PATH
 // must equal that file in the repository.
 //
-// Two HTML comments configure a page: "after: PATH" runs that page and its predecessors first, and "database: none"
-// on the first of them withholds the database URL, so that the gateway starts its embedded PostgreSQL.
+// HTML comments configure a page: "after: PATH" runs that page and its predecessors first, and "database: none" on the
+// first of them withholds the database URL, so that the gateway starts its embedded PostgreSQL. "peer: NAME" starts a
+// server that the page connects to; see peers_test.go.
 package docs_test
 
 import (
@@ -39,6 +40,7 @@ type page struct {
 	text            string // source without fenced blocks
 	blocks          []*block
 	after, database string
+	peers           []string
 }
 
 // block is a fenced block.
@@ -72,7 +74,7 @@ func pages(t *testing.T) []*page {
 var (
 	fence           = regexp.MustCompile("^```([^ `]*) *(.*)$")
 	attribute       = regexp.MustCompile(`([a-z-]+)(?:=(?:"([^"]*)"|(\S+)))?`)
-	directive       = regexp.MustCompile(`(?m)^<!-- (after|database): (\S+) -->$`)
+	directive       = regexp.MustCompile(`(?m)^<!-- (after|database|peer): (\S+) -->$`)
 	knownAttributes = []string{"background", "stopped", "eventually", "exit", "no-run", "file", "same"}
 )
 
@@ -120,10 +122,13 @@ func readPage(t *testing.T, path string) *page {
 	}
 	p.text = text.String()
 	for _, m := range directive.FindAllStringSubmatch(p.text, -1) {
-		if m[1] == "after" {
+		switch m[1] {
+		case "after":
 			p.after = m[2]
-		} else {
+		case "database":
 			p.database = m[2]
+		case "peer":
+			p.peers = append(p.peers, m[2])
 		}
 	}
 	return p

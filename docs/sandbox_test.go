@@ -176,6 +176,9 @@ func (s *sandbox) forward(port string, c *pgx.ConnConfig) {
 // run runs every block of a page.
 func (s *sandbox) run(p *page) {
 	s.t.Helper()
+	for _, name := range p.peers {
+		s.startPeer(name)
+	}
 	for _, b := range p.blocks {
 		if name, given := b.attrs["file"]; given {
 			if err := os.WriteFile(filepath.Join(s.dir, name), []byte(s.actual(b.text)), 0o600); err != nil {

@@ -192,7 +192,7 @@ func (c *coverage) report() {
 			m.noteAt(code, where, "%s is not mapped and is stored only in the \"detail\" field; assign it a role in %s, or assign the role \"none\" to ignore it", subject, setting)
 			continue
 		}
-		m.warnAt(code, where, "%s is not mapped to the %s, which is empty; map it in %s", subject, wordsOf(u.empty), setting)
+		m.warnAt(code, where, "%s is not mapped, so the %s is empty; map the qualifier in %s", subject, wordsOf(u.empty), setting)
 	}
 }
 

@@ -100,14 +100,14 @@ func (m *mapping) checkDates() {
 	for i := range d.Detail.Dates {
 		x := &d.Detail.Dates[i]
 		if x.Value != "" && x.End != "" && x.End < x.Value {
-			m.warnAt("period-reversed", m.dateAt(x), "the period ends on %s, before it begins on %s", x.End, x.Value)
+			m.warnAt("period-reversed", m.dateAt(x), "the period's end date %s is before its start date %s", x.End, x.Value)
 		}
 		switch x.Role {
 		case "period_start":
 			start = x.Day()
 		case "period_end":
 			if end = x.Day(); start != "" && end != "" && end < start {
-				m.warnAt("period-reversed", m.dateAt(x), "the period ends on %s, before it begins on %s", end, start)
+				m.warnAt("period-reversed", m.dateAt(x), "the period's end date %s is before its start date %s", end, start)
 			}
 		case "delivery", "despatch", "estimated_delivery", "requested_delivery", "requested_despatch", "service_completion", "tax_point":
 			m.checkFarOff(x, issued, known)

@@ -41,7 +41,7 @@ func (m *mapping) checkLineAmounts() {
 		}
 	}
 	if skipped > 0 {
-		m.noteAt("check-skipped", m.inLine(first, amountSpots), "line-amount could not be checked on %s: %s", countOf(skipped, "line"), m.explain(obstacle{why, first}))
+		m.noteAt("check-skipped", m.inLine(first, amountSpots), "the line-amount check was skipped for %s: %s", countOf(skipped, "line"), m.explain(obstacle{why, first}))
 	}
 }
 
@@ -139,7 +139,7 @@ func (m *mapping) checkLineAmount(i int, p pricing, within Number) obstacleKind 
 	if p.basis != perOne {
 		price += " per " + p.basis.String()
 	}
-	m.warnAt(code, m.inLine(i, amountSpots), "line %s: %s at %s comes to %s, but the line amount is %s", m.lineName(i), p.quantity, price, rounded(due, perOne), l.NetAmount)
+	m.warnAt(code, m.inLine(i, amountSpots), "line %s: a quantity of %s at a price of %s comes to %s, but the line amount is %s", m.lineName(i), p.quantity, price, rounded(due, perOne), l.NetAmount)
 	return noObstacle
 }
 

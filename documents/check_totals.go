@@ -46,7 +46,7 @@ func (m *mapping) compareAt(c comparison, said Number, code string, at somewhere
 	case c.doubt.kind != noObstacle:
 		if !m.totalSkipped {
 			m.totalSkipped = true
-			m.noteAt("check-skipped", at, "%s could not be checked: %s", code, m.explain(c.doubt))
+			m.noteAt("check-skipped", at, "the %s check was skipped: %s", code, m.explain(c.doubt))
 		}
 	case c.fits(said.negated()):
 		m.warnAt("sign-mismatch", at, text, brief(c.sums[0]), said)
@@ -277,7 +277,7 @@ func (m *mapping) checkAdjustments() {
 	m.compare(comparison{sums: []Number{own[1], all[1]}, within: within}, t.Charges, "charge-total", m.places.totals[totalCharges], "the charges add up to %s, but the charge total is %s")
 	if net := amountWithRole(m.doc.Detail.Amounts, "allowances_and_charges"); net.Valid() && !t.Allowances.Valid() && !t.Charges.Valid() {
 		m.compareAt(comparison{sums: []Number{own[1].minus(own[0]), all[1].minus(all[0])}, within: within}, net,
-			"charge-total", m.inMessage(netSpots), "allowances and charges add up to %s, but their total is %s")
+			"charge-total", m.inMessage(netSpots), "allowances and charges add up to %s, but their stated total is %s")
 	}
 }
 

@@ -21,7 +21,7 @@ func Generic(ic *edi.Interchange, i int, b *edi.Body) (*Document, []*edi.Error) 
 		if s.tag == "BGM" && !begun {
 			begun = true
 			if d.Number = trimBlanks(s.get(2, 1)); len(d.Number) > maxIndexed {
-				m.warn("document-number-too-long", s.Location(2, 1), "the document number has %d bytes and is too long to "+
+				m.warn("document-number-too-long", s.Location(2, 1), "the document number is %d bytes long, which is too long to "+
 					"index; it is stored only in the segments", len(d.Number))
 				d.Number = ""
 			}

@@ -115,7 +115,7 @@ func (m *mapping) dateX12(s *segment, date, clock int) (value string, ok bool) {
 		return "", false
 	}
 	if len(raw) == 6 && m.centuries() {
-		m.warn("date-format", s.Location(date, 1), "%s lacks the century that version 004010 and later require; it was read as %s", raw, value)
+		m.warn("date-format", s.Location(date, 1), "date %s has no century, which is required in version 004010 and later; it was read as %s", raw, value)
 	}
 	if clock == 0 {
 		return value, true

@@ -358,7 +358,7 @@ func (m *x856) finish() {
 	d.Buyer = m.short("buyer", "invoicee")
 	// QUIRK: CTT01 counts levels; many guides have it count items.
 	if m.lines >= 0 && m.lines != len(m.levels) && m.lines != len(d.Lines) {
-		m.warn("line-count", m.count, "CTT01 states %d, but the transaction set has %d HL segments and %d lines", m.lines, len(m.levels), len(d.Lines))
+		m.warn("line-count", m.count, "the count in CTT01 is %d, but the transaction set has %d HL segments and %d lines", m.lines, len(m.levels), len(d.Lines))
 	}
 	m.check()
 }

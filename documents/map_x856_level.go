@@ -117,7 +117,7 @@ func (m *x856) openLevel(s *segment) {
 		m.warn("level-parent", s.Location(2, 1), "parent level %s does not exist; the position of this level was inferred from its level code %s", shorten(parentID), shorten(l.kind))
 	case tieLoop:
 		l.parent = m.above(l.kind)
-		m.warn("level-parent", s.Location(2, 1), "parent level %s is this level or is below it; the position of this level was inferred from its level code %s", shorten(parentID), shorten(l.kind))
+		m.warn("level-parent", s.Location(2, 1), "parent level %s is the level itself or one of its descendants; the position of this level was inferred from its level code %s", shorten(parentID), shorten(l.kind))
 	case tieNone:
 		if len(m.levels) > 0 && m.rankOf(l.kind) != 1 {
 			// QUIRK: HL02 is left out by senders whose order of levels says it all.

@@ -74,7 +74,7 @@ const CodeElsewhere = "sscc-elsewhere"
 // and date.
 func Elsewhere(u Unit, number, day string) *edi.Error {
 	return &edi.Error{Code: CodeElsewhere, Severity: edi.SeverityNote, Location: u.At,
-		Text: fmt.Sprintf("SSCC %s also occurs in despatch advice %s of %s", u.SSCC, shorten(number), day)}
+		Text: fmt.Sprintf("SSCC %s also occurs in despatch advice %s, dated %s", u.SSCC, shorten(number), day)}
 }
 
 // KeepElsewhere replaces the document's CodeElsewhere findings with errs.

@@ -82,6 +82,6 @@ func (a *Answering) Objection() *Objection {
 func (a *Answering) tooLarge(at Location) {
 	if !a.full {
 		a.full = true
-		a.Find(SeverityError, AnswerTooLarge, at, "the acknowledgement has more than %d results or %d errors; the rest is ignored", MaxJudgements, MaxObjections)
+		a.Find(SeverityError, AnswerTooLarge, at, "the acknowledgement has more than %d results or %d errors; the remainder of the acknowledgement is ignored", MaxJudgements, MaxObjections)
 	}
 }

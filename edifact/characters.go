@@ -109,7 +109,7 @@ func (s *scan) high(i int, segments []edi.Segment) {
 				s.invalid(i, seg, k, "byte 0x%02X is undefined in %s", raw[k], c.Name)
 				return
 			case c.assumed && s.Once("charset-assumed"):
-				s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(), "%s (0001) does not include byte 0x%02X; the byte is read as %s, the partner's default character set", s.IC.SyntaxID, raw[k], c.Name)
+				s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(), "character set %s (0001) does not include byte 0x%02X; the byte is read as %s, the partner's default character set", s.IC.SyntaxID, raw[k], c.Name)
 			case multibyte && s.Once("looks-like-utf-8"):
 				s.Report(-1, edi.SeverityWarning, "looks-like-utf-8", "", at(), "the text is read as %s but looks like UTF-8; if it is UTF-8, set reading.charset", c.Name)
 			case c.IsWindows() && c.Name != "WINDOWS-1252" && raw[k] < 0xA0 && s.Once("windows-1252"):

@@ -29,7 +29,7 @@ func (s *scan) uno(seg *edi.Segment) error {
 	}
 	switch {
 	case s.IC.SyntaxVersion != "4":
-		s.Stop("package-not-supported", "15", at, "packages (UNO) require syntax version 4, but this is version %s", s.IC.SyntaxVersion)
+		s.Stop("package-not-supported", "15", at, "packages (UNO) require syntax version 4, but the interchange uses version %s", s.IC.SyntaxVersion)
 		return nil
 	case s.Breaks != nil:
 		s.Stop("package-in-wrapped-text", "15", at, "a package (UNO) cannot be restored from line-wrapped text; send the file without line wrapping")
@@ -88,7 +88,7 @@ func (s *scan) object(seg *edi.Segment) error {
 	p.to = p.from + p.length
 	end := s.IC.Offset + s.IC.Length
 	if p.to < p.from || p.to > end-3 {
-		s.lengthWrong(p, "the interchange ends before the object does")
+		s.lengthWrong(p, "the interchange ends before the end of the object")
 		return nil
 	}
 	if p.to-s.Lex.Offset(s.Open) > s.reader.messageLimit() {
@@ -100,7 +100,7 @@ func (s *scan) object(seg *edi.Segment) error {
 		return err
 	}
 	if string(b) != "UNP" {
-		s.lengthWrong(p, "UNP does not follow at that offset")
+		s.lengthWrong(p, "no UNP segment follows an object of that length")
 		return nil
 	}
 	s.Lex.Skip(s.Next+1, p.to)

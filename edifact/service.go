@@ -89,7 +89,7 @@ func (s *scan) unb(seg *edi.Segment) error {
 	}
 	for i, p := range [...]edi.Party{ic.Sender, ic.Recipient} {
 		if len([]rune(p.ID)) > 35 {
-			s.Report(-1, edi.SeverityWarning, "unb-too-long", "39", seg.Location(2+i, 1), "an interchange partner's identifier is longer than 35 characters")
+			s.Report(-1, edi.SeverityWarning, "unb-too-long", "39", seg.Location(2+i, 1), "the sender or recipient identifier is longer than 35 characters")
 		}
 	}
 	return s.repetition()

@@ -73,7 +73,7 @@ func (c *child) read(r io.ReadCloser, log *slog.Logger) {
 		log.Log(context.Background(), c.level(line), "postgres: "+line)
 	}
 	if err := errors.Join(lines.Err(), r.Close()); err != nil {
-		log.Warn("reading the postgres log failed", "error", err)
+		log.Warn("failed to read the postgres log", "error", err)
 	}
 	close(c.drained)
 }

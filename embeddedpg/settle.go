@@ -178,18 +178,18 @@ func endOrphans(ctx context.Context, in string) error {
 				}
 			}
 			if err := syscall.Kill(pid, signal); err != nil && !errors.Is(err, syscall.ESRCH) {
-				return fmt.Errorf("stop process %d of an interrupted upgrade: %w", pid, err)
+				return fmt.Errorf("stop process %d, left over from an interrupted upgrade: %w", pid, err)
 			}
 		}
 		if left == 0 {
 			return nil
 		}
 		if time.Since(begun) > 2*stopping {
-			return fmt.Errorf("process %d of an interrupted upgrade did not exit", left)
+			return fmt.Errorf("process %d, left over from an interrupted upgrade, did not exit", left)
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("wait for process %d of an interrupted upgrade: %w", left, ctx.Err())
+			return fmt.Errorf("wait for process %d, left over from an interrupted upgrade: %w", left, ctx.Err())
 		case <-time.After(20 * time.Millisecond):
 		}
 	}

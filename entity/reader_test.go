@@ -107,7 +107,7 @@ func TestReaderFaults(t *testing.T) {
 		{"base64 that is none", "b", "--b\r\nContent-Transfer-Encoding: base64\r\n\r\nx*y\r\n--b--", "invalid transfer encoding: base64"},
 		{"base64 that was cut", "b", "--b\r\nContent-Transfer-Encoding: base64\r\n\r\nb25lI\r\n--b--", "invalid transfer encoding: base64"},
 		{"base64 after the padding", "b", "--b\r\nContent-Transfer-Encoding: base64\r\n\r\nbw==bw==\r\n--b--", "after the padding"},
-		{"quoted-printable with blanks that do not end", "b", "--b\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n" + strings.Repeat(" ", 1<<13) + "x\r\n--b--", "quoted-printable: 2048 consecutive spaces or = signs"},
+		{"quoted-printable with blanks that do not end", "b", "--b\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n" + strings.Repeat(" ", 1<<13) + "x\r\n--b--", "quoted-printable: the content has at least 2048 consecutive spaces or = signs"},
 		{"a header of many folds", "b", "--b\r\nX: y\r\n" + strings.Repeat(" \r\n", 5000) + "\r\nz\r\n--b--", "more than 200 folded lines"},
 		{"quoted-printable that is none", "b", "--b\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n=zz\x00\r\n--b--", "quoted-printable"},
 	} {

@@ -87,7 +87,7 @@ type decoding struct {
 func (d *decoding) Read(b []byte) (int, error) {
 	n, err := d.from.Read(b)
 	if errors.Is(err, bufio.ErrBufferFull) {
-		err = fmt.Errorf("%w: %s: %d consecutive spaces or = signs", ErrEncoding, d.name, codedLine)
+		err = fmt.Errorf("%w: %s: the content has at least %d consecutive spaces or = signs", ErrEncoding, d.name, codedLine)
 	}
 	var corrupt base64.CorruptInputError
 	// quotedprintable's errors have no type; of base64 the bare one means that it was cut.

@@ -82,7 +82,7 @@ func (g *Gateway) advise(p *part, now time.Time, a edi.Advice) (*outbox.Event, e
 	a.Reference, a.Prepared = p.advice, now
 	kind, b, err := p.format.Advise(p.ic, a)
 	if err != nil {
-		g.Log.Error("writing the application advice failed", "partner", p.owner.ID, "message_id", p.key.ID, "err", err)
+		g.Log.Error("failed to write the application advice", "partner", p.owner.ID, "message_id", p.key.ID, "err", err)
 		return nil, nil
 	}
 	if b == nil {

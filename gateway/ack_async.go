@@ -29,9 +29,13 @@ func (g *Gateway) asyncReceiptEvent(in *deliveryState, r *Receipt) *outbox.Event
 	for _, f := range r.Rendered.Fields {
 		body.Fields = append(body.Fields, [2]string{f.Name, f.Value})
 	}
+	by := in.Transport
+	if in.Elsewhere.Target == outbox.AcknowledgementSource {
+		by = outbox.BySource
+	}
 	return &outbox.Event{Partner: in.Partner.ID, ID: g.NewID(), Month: month(in.now, in.Partner, in.Partner.Retention.Acknowledgements),
 		Kind: outbox.KindAcknowledgement, Type: outbox.ReceiptDue, Subject: in.Partner.ID + "/" + r.MessageID, Targets: []string{in.Elsewhere.Target}, Data: body,
-		Acknowledges: &outbox.Acknowledgement{Type: in.Elsewhere.Type, By: in.Transport, MessageID: r.MessageID, SHA256: in.SHA256, Binding: in.Binding}}
+		Acknowledges: &outbox.Acknowledgement{Type: in.Elsewhere.Type, By: by, MessageID: r.MessageID, SHA256: in.SHA256, Binding: in.Binding}}
 }
 
 // queueAsyncReceipt queues the asynchronous receipt. A retry shows that the sender has not got it, whatever its server
@@ -57,7 +61,7 @@ func (g *Gateway) resendAsyncReceipt(ctx context.Context, in *deliveryState, r *
 		return nil
 	}
 	if err := pgx.BeginFunc(ctx, g.Pool, func(tx pgx.Tx) error { return outbox.SendReceiptAgain(ctx, tx, *e) }); err != nil {
-		return fmt.Errorf("resend the receipt of %s: %w", r.MessageID, err)
+		return fmt.Errorf("resend the receipt for message %s: %w", r.MessageID, err)
 	}
 	return nil
 }

@@ -213,7 +213,7 @@ func (g *Gateway) matchAnswers(ctx context.Context, in *deliveryState, p *part) 
 			}
 		}
 		if !h.found && len(h.answer.Findings) == 0 {
-			p.find(&h.answer, edi.SeverityNote, answerUnmatched, fmt.Sprintf("%s refers to %s, which matches no acknowledgement sent to %s.", h.answer.Kind, h.subject(), p.owner.ID))
+			p.find(&h.answer, edi.SeverityNote, answerUnmatched, fmt.Sprintf("%s refers to %s, which does not match any acknowledgement sent to %s.", h.answer.Kind, h.subject(), p.owner.ID))
 		}
 	}
 	p.matched = true

@@ -57,7 +57,7 @@ func (g *Gateway) buildReceipt(pl *plan) (*Receipt, error) {
 			r.AlertID = res.variant.AlertID
 		}
 	}
-	r.Answer = Overall(r.Items)
+	r.Answer, r.Unstored = Overall(r.Items), in.overRejectionQuota
 	if pl.fromStore {
 		if ack := in.acks[pl.transportVariant.Ack.ID]; ack != nil && ack.Receipt != nil {
 			r.Answer = Answer(pl.transportVariant.Answer)
@@ -106,6 +106,9 @@ func (g *Gateway) buildItem(pl *plan, n int, r *result) error {
 		if r.variant != nil && r.variant.ViaPurge && r.variant.State == dedup.Quarantined {
 			out.Detail = tooOldToVerify
 		}
+	}
+	if r.answer == ToldDeferred {
+		out.ReplySource = pl.in.ReplySource
 	}
 	if r.drift != nil {
 		out.Alert = r.drift.alert.ID.String()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
 )
 
 // sentAcknowledgements returns the outbox events for functional acknowledgements that are not returned in the
@@ -16,13 +17,30 @@ func (g *Gateway) sentAcknowledgements(pl *plan) []outbox.Event {
 		if r.functional == nil {
 			continue
 		}
-		by := r.p.owner.Policy.Acknowledge
-		if outbox.AcknowledgementTargets[by] == "" {
+		by := pl.in.acknowledgeBy(r.p.owner)
+		if by == "" {
 			continue
 		}
-		list = append(list, g.acknowledgementEvent(r.p, pl.in.now, by, r.p.number, r.functional))
+		e := g.acknowledgementEvent(r.p, pl.in.now, by, r.p.number, r.functional)
+		if body, ok := e.Data.(outbox.AcknowledgementBody); ok && by == outbox.BySource {
+			body.Source = pl.in.ReplySource
+			e.Data = body
+		}
+		list = append(list, e)
 	}
 	return list
+}
+
+// acknowledgeBy returns the key of outbox.AcknowledgementTargets that sends the functional acknowledgements of owner's
+// interchanges in d, or "" if they are not sent.
+func (d *Delivery) acknowledgeBy(owner *partners.Partner) string {
+	switch by := owner.Policy.Acknowledge; {
+	case owner.Policy.AnswersInResponse() && d.ReplySource != "":
+		return outbox.BySource
+	case outbox.AcknowledgementTargets[by] != "":
+		return by
+	}
+	return ""
 }
 
 // acknowledgementEvent returns the outbox event that sends f by one of outbox.AcknowledgementTargets.

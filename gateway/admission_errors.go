@@ -21,7 +21,7 @@ type TooFast struct {
 
 // Error implements error.
 func (e *TooFast) Error() string {
-	return fmt.Sprintf("partner exceeded its rate limit of %s per process", e.Rate)
+	return fmt.Sprintf("the partner exceeded its rate limit of %s per process", e.Rate)
 }
 
 // Unwrap returns ErrCrowded.

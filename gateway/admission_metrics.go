@@ -7,10 +7,10 @@ func partnerDesc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	partnerConnections = partnerDesc("edigw_partner_connections", "Database connections held by the partner's deliveries.")
+	partnerConnections = partnerDesc("edigw_partner_connections", "Database connections in use for deliveries from the partner.")
 	partnerDeliveries  = partnerDesc("edigw_partner_deliveries", "Authenticated deliveries from the partner that are in flight in this process.")
 	partnerPreAuth     = partnerDesc("edigw_partner_unproved", "Deliveries in flight that claim to be from the partner but are not yet authenticated.")
-	partnerMemory      = partnerDesc("edigw_partner_memory_bytes", "Memory reserved for the partner's documents and comparisons.")
+	partnerMemory      = partnerDesc("edigw_partner_memory_bytes", "Bytes of memory reserved for processing and comparing the partner's documents.")
 	partnerWaiting     = partnerDesc("edigw_partner_waiting", "Deliveries from the partner that are waiting for an earlier copy of "+
 		"the message (copy), a CPU slot or connection (turn), memory (memory) or a group commit (commit).", "for")
 )

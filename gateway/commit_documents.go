@@ -124,6 +124,7 @@ func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outb
 	}
 	e := g.newEvent(d.pl.in.now, p.owner, outbox.KindEvent, outbox.DocumentCreated, d.MessageID, documentCreated{
 		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, classes[p.results[i].class], hexOf(d.MessageSHA256)})
+	e.Traceparent = d.pl.in.trace.traceparent
 	if to := p.owner.Policy.HandOver; to != "" && to != "none" {
 		e.Targets = []string{to}
 	}

@@ -62,6 +62,9 @@ func (g *Gateway) events(pl *plan) (events []outbox.Event) {
 			publish(x.partner, outbox.DocumentSuperseded, x.old.String(), map[string]any{"document_id": x.old, "by": x.new, "cancelled": x.cancel})
 		}
 	}
+	for i := range events {
+		events[i].Traceparent = pl.in.trace.traceparent
+	}
 	return events
 }
 

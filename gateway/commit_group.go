@@ -33,22 +33,24 @@ type member struct {
 	in      *deliveryState
 	receipt *Receipt
 	err     error
+
+	followers []*member // the next deliveries of its Sequence, which commit with it or not at all
 }
 
-// commitInGroupOrAlone commits a prepared delivery, together with others if it is eligible.
+// commitInGroupOrAlone commits a prepared delivery in its turn, together with others if it is eligible.
 func (g *Gateway) commitInGroupOrAlone(ctx context.Context, in *deliveryState) (*Receipt, error) {
-	if !in.groupable() {
-		return g.commitAlone(ctx, in)
-	}
-	if until, ok := g.committers.excluded.Load(in.Partner.ID); !ok || time.Now().After(until.(time.Time)) {
-		m := &member{in: in, err: errAlone}
-		item := &batchItem[*member]{partner: in.Partner.ID, size: in.Payload.Size(), value: m}
-		_ = g.committers.do(ctx, item, committersAtOnce, g.maxWait(), g.commitGroup) // m.err has the result
-		<-item.done                                                                  // a group has its own timeout
-		if !errors.Is(m.err, errAlone) {
-			return m.receipt, m.err
+	groupable := in.groupable()
+	if until, ok := g.committers.excluded.Load(in.Partner.ID); groupable && (!ok || time.Now().After(until.(time.Time))) {
+		if r, err := g.commitInGroup(ctx, in); !errors.Is(err, errAlone) {
+			return r, err
 		}
 		in.discardPlan()
+	}
+	if err := in.Turn.Wait(ctx); err != nil {
+		return nil, err
+	}
+	if !groupable {
+		return g.commitAlone(ctx, in)
 	}
 	r, err := g.commitAlone(ctx, in)
 	// Without this, a partner that resends known documents would roll back every group of the other partners.
@@ -57,6 +59,26 @@ func (g *Gateway) commitInGroupOrAlone(ctx context.Context, in *deliveryState) (
 		g.committers.excluded.Store(in.Partner.ID, time.Now().Add(excludeFor))
 	}
 	return r, err
+}
+
+// commitInGroup returns errAlone if no group committed the delivery.
+func (g *Gateway) commitInGroup(ctx context.Context, in *deliveryState) (*Receipt, error) {
+	m := &member{in: in, err: errAlone}
+	item := &batchItem[*member]{partner: in.Partner.ID, size: in.Payload.Size(), value: m}
+	if t := in.Turn; t != nil {
+		if t.offer(ctx, m) {
+			return m.receipt, m.err
+		}
+		if err := t.Wait(ctx); err != nil {
+			return nil, err
+		}
+		size, release := t.lead(m)
+		defer release()
+		item.size += size
+	}
+	_ = g.committers.do(ctx, item, committersAtOnce, g.maxWait(), g.commitGroup) // m.err has the result
+	<-item.done                                                                  // a group has its own timeout
+	return m.receipt, m.err
 }
 
 // groupable reports whether a delivery is small, in memory, and had no known key at the lookup.
@@ -91,9 +113,15 @@ func (g *Gateway) commitGroup(members []*member) {
 	}()
 	var grouped []*member
 	var plans []*plan
-	for _, m := range members {
-		if pl, err := g.planDelivery(m.in); err == nil && pl.onlyFirstDeliveries() {
-			grouped, plans = append(grouped, m), append(plans, pl)
+	for _, leader := range members {
+		for _, m := range append([]*member{leader}, leader.followers...) {
+			pl, err := g.planDelivery(m.in)
+			if err != nil || !pl.onlyFirstDeliveries() {
+				break // the deliveries that follow it must not overtake it
+			}
+			if grouped, plans = append(grouped, m), append(plans, pl); len(leader.followers) > 0 && pl.overall() == ToldTryAgain {
+				break
+			}
 		}
 	}
 	if len(plans) == 0 {
@@ -103,6 +131,7 @@ func (g *Gateway) commitGroup(members []*member) {
 	if err == nil || errors.Is(err, pgtx.ErrUnknownCommit) || errors.Is(err, pgtx.ErrNotDurable) {
 		for i, m := range grouped {
 			m.receipt, m.err = sets[i].receipt, err
+			m.in.trace.span.SetInt("edigw.group_size", int64(len(grouped)))
 		}
 	}
 }

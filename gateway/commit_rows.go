@@ -37,7 +37,7 @@ func (g *Gateway) deliveryRows(pl *plan, r *Receipt) (*rowSet, error) {
 	for _, res := range pl.results {
 		redelivered(res.key)
 		if res.row != nil && res.row.Effect.works() && res.variant.State == dedup.Received {
-			s.jobs = append(s.jobs, dedup.Job{Ref: res.key.Ref, SHA256: res.variant.SHA256})
+			s.jobs = append(s.jobs, dedup.Job{Ref: res.key.Ref, SHA256: res.variant.SHA256, Traceparent: pl.in.trace.traceparent})
 		}
 		if res.verdict == Duplicate && res.key != nil && res.p != nil {
 			s.resend = append(s.resend, outbox.Acknowledged{Partner: res.key.Partner, MessageID: res.key.ID, SHA256: res.p.ic.PayloadSHA256[:]})

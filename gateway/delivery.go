@@ -63,6 +63,12 @@ type Delivery struct {
 	Elsewhere *Elsewhere
 	// WithAcknowledgement specifies that functional acknowledgements are included in the response.
 	WithAcknowledgement bool
+	// ReplySource names the source whose reply destination receives the functional acknowledgements that would otherwise
+	// be returned in the response. They are sent through the outbox.
+	ReplySource string
+
+	// Turn, if set, orders the delivery among others that are received concurrently.
+	Turn *Turn
 }
 
 // Rendered is an encoded response. It is stored, and duplicates receive the same bytes.
@@ -93,6 +99,9 @@ type Receipt struct {
 	Rules    []string // the outcome table rules that applied
 	AlertID  uuid.UUID
 	Posted   int // documents posted
+	// Unstored is set if a rejected part of the payload was not stored, because the partner's daily quarantine quota is
+	// used up.
+	Unstored bool
 
 	Taken []Taken // the interchanges that got a positive response
 }
@@ -187,6 +196,7 @@ type InterchangeReceipt struct {
 	Acknowledgement  *FunctionalAcknowledgement `json:"acknowledgement,omitempty"`
 	Findings         []Finding                  `json:"findings,omitempty"`
 	FindingsOmitted  int                        `json:"findings_omitted,omitempty"`
+	ReplySource      string                     `json:"reply_source,omitempty"` // see Delivery.ReplySource; set while processing is deferred
 }
 
 // DocumentReceipt is the result for one document of an interchange.

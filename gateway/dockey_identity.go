@@ -52,7 +52,7 @@ func (in *deliveryState) spoolIdentities(p *part, dir string) error {
 	if in.identityFile == nil {
 		file, err := admission.TempFile(dir)
 		if err != nil {
-			return fmt.Errorf("create temporary file for document identities: %w", err)
+			return fmt.Errorf("create a temporary file for document identities: %w", err)
 		}
 		in.identityFile = &identityFile{File: file, writer: bufio.NewWriterSize(file, readAhead)}
 	}
@@ -141,7 +141,7 @@ func (x *identities) record(i int) ([]byte, error) {
 		f.buf, f.from = f.buf[:size], start
 		if n, err := f.ReadAt(f.buf, start); n < len(f.buf) {
 			f.buf = f.buf[:0]
-			return nil, fmt.Errorf("read identity of message %d: %w", i+1, err)
+			return nil, fmt.Errorf("read the document identity of message %d: %w", i+1, err)
 		}
 	}
 	return f.buf[start-f.from : end-f.from], nil

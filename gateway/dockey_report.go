@@ -53,7 +53,7 @@ var keyFindings = [...]struct{ code, text string }{
 	noteAlreadyVoid: {"correction-without-effect",
 		"Document %s was already cancelled, so this cancellation has no effect."},
 	noteImported: {"correction-without-effect",
-		"Document %s was processed by a former gateway, so this correction has no effect. Contact the recipient to apply it."},
+		"Document %s was processed by a previous gateway, so this correction has no effect. Contact the recipient to apply it."},
 	noteNoOriginal: {"original-not-found",
 		"Document %s corrects, cancels or copies an earlier document, but no document with this number, supplier and type was found."},
 }

@@ -86,7 +86,7 @@ func (o *originalReader) refresh(ctx context.Context, m *matcher) error {
 	for _, ref := range refs {
 		for _, r := range wanted[ref] {
 			if err := o.refreshOne(ctx, keys[ref], r); err != nil {
-				return fmt.Errorf("read original of document %s: %w", r.ID, err)
+				return fmt.Errorf("read the original payload of document %s: %w", r.ID, err)
 			}
 		}
 	}

@@ -34,7 +34,7 @@ func (pl *plan) applyDecision(x *message, m match) *dedup.Guard {
 	}
 	switch {
 	case foreign && !ofHeld:
-		u.why[p.i] = fmt.Sprintf("document %s may already have been posted by a former gateway or under another partner: "+
+		u.why[p.i] = fmt.Sprintf("document %s may already have been posted by a previous gateway or under another partner: "+
 			"ask the partner to send it under a new control reference, and review it when it arrives", x.Number)
 		return nil
 	case ofHeld && u.row.Choice != Replace && m.guard != m.own && (!sameContent || m.kind != matchKey):

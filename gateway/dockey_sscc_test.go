@@ -82,7 +82,7 @@ func (r *rig) kept(number string) (list []string) {
 func TestUnitsElsewhere(t *testing.T) {
 	t.Parallel()
 	elsewhere := func(number string) []string {
-		return []string{"note sscc-elsewhere in 1: SSCC " + pallet + " also occurs in despatch advice " + number + " of 2026-11-29"}
+		return []string{"note sscc-elsewhere in 1: SSCC " + pallet + " also occurs in despatch advice " + number + ", dated 2026-11-29"}
 	}
 	// today replaces the day of receipt, which is the database's.
 	today := func(r *rig, list []string) []string {
@@ -256,7 +256,7 @@ func TestChecks(t *testing.T) {
 	t.Run("a finding is noted by default, and kept with its document", func(t *testing.T) {
 		r := newRig(t)
 		rec := r.must("", text, gateway.First, gateway.ToldAccepted, "I1b")
-		want := []string{"warning line-amount in 2: line 1: 10 at 10.00 comes to 100.00, but the line amount is 90.00"}
+		want := []string{"warning line-amount in 2: line 1: a quantity of 10 at a price of 10.00 comes to 100.00, but the line amount is 90.00"}
 		if diff := cmp.Diff(want, foundBy(t, rec)); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
 		}
@@ -270,7 +270,7 @@ func TestChecks(t *testing.T) {
 			p.Checks, p.Acceptance = partners.Checks{"line-amount": "refuse"}, "message"
 		})
 		rec := r.must("", text, gateway.First, gateway.ToldPartly, "I1b")
-		if diff := cmp.Diff([]string{"error line-amount 12 in 2: line 1: 10 at 10.00 comes to 100.00, but the line amount is 90.00"}, foundBy(t, rec)); diff != "" || r.posted() != 1 {
+		if diff := cmp.Diff([]string{"error line-amount 12 in 2: line 1: a quantity of 10 at a price of 10.00 comes to 100.00, but the line amount is 90.00"}, foundBy(t, rec)); diff != "" || r.posted() != 1 {
 			t.Errorf("%d posted (-want +got):\n%s", r.posted(), diff)
 		}
 		if !strings.Contains(string(rec.Rendered.Body), "UCM+2+INVOIC:D:96A:UN:EAN008+4'UCS+9'UCD+12+2:2'") {

@@ -19,8 +19,8 @@ var wrong = message{number: "R-2", amount: "90.00"}
 func TestPoliciesYield(t *testing.T) {
 	t.Parallel()
 	const (
-		noted   = "warning line-amount in 2: line 1: 10 at 10.00 comes to 100.00, but the line amount is 90.00"
-		refused = "error line-amount 12 in 2: line 1: 10 at 10.00 comes to 100.00, but the line amount is 90.00"
+		noted   = "warning line-amount in 2: line 1: a quantity of 10 at a price of 10.00 comes to 100.00, but the line amount is 90.00"
+		refused = "error line-amount 12 in 2: line 1: a quantity of 10 at a price of 10.00 comes to 100.00, but the line amount is 90.00"
 	)
 	refusing := func(p *partners.Policy) { p.Checks = partners.Checks{"line-amount": "refuse"} }
 	// stands has R-1 and the wrong R-2 stand, and then a policy that refuses R-2.

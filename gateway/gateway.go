@@ -29,6 +29,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
@@ -121,6 +122,9 @@ type Gateway struct {
 	PendingWait time.Duration
 	// Wake is called when a delivery has queued work for Deferred. It is nil if this process runs no workers.
 	Wake func()
+
+	// Tracer records spans for deferred jobs. It may be nil. Receive instead adds its spans to the trace in its context.
+	Tracer trace.Tracer
 
 	Rules int32 // overrides RulesVersion if positive
 

@@ -31,7 +31,7 @@ func (e *NotTheNextRow) Error() string {
 	if e.Finished {
 		return fmt.Sprintf("the import has already finished with %d rows", e.Rows)
 	}
-	return fmt.Sprintf("the import continues at row %d", e.Rows+1)
+	return fmt.Sprintf("the import must continue at row %d", e.Rows+1)
 }
 
 // ImportRows is a batch of consecutive rows of a key file.
@@ -68,7 +68,7 @@ func (i Importer) ImportTx(ctx context.Context, tx pgx.Tx, id uuid.UUID, rows Im
 	if err := c.write(ctx, tx, im.DryRun); pgtx.IsLockTimeout(err) { // a delivery holds one of the keys
 		return im, nil, ErrBusy
 	} else if err != nil {
-		return im, nil, fmt.Errorf("import rows starting at %d: %w", rows.First, err)
+		return im, nil, fmt.Errorf("import the rows starting at row %d: %w", rows.First, err)
 	}
 	im.Rows += int64(len(rows.Rows))
 	im.Counts.Add(c.counts())

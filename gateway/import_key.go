@@ -58,7 +58,7 @@ func (k *importEntry) interchangeKey(id string, p *partners.Partner, check envel
 		ic.Test, parts = true, slices.Delete(parts, 1, 2)
 	}
 	if len(parts) != want {
-		return rowFault("message_id", "has %d parts, but keys of %s have %d: %s", len(parts), p.ID, want, keyPattern(parts[0], s))
+		return rowFault("message_id", "has %d parts, but keys of partner %s have %d: %s", len(parts), p.ID, want, keyPattern(parts[0], s))
 	}
 	ic.Sender, ic.Recipient = edi.Party{ID: parts[1], Qualifier: parts[2]}, edi.Party{ID: parts[3], Qualifier: parts[4]}
 	if ic.Syntax == "x12" {
@@ -71,7 +71,7 @@ func (k *importEntry) interchangeKey(id string, p *partners.Partner, check envel
 	if s.ControlReference == "unique_per_day" {
 		ic.Date = parts[want-1]
 		if day, err := dayOf(ic.Date); err != nil || day != ic.Date {
-			return rowFault("message_id", "ends in %q, but keys of %s end in the interchange date as CCYYMMDD", ic.Date, p.ID)
+			return rowFault("message_id", "ends in %q, but keys of partner %s end in the interchange date as CCYYMMDD", ic.Date, p.ID)
 		}
 	}
 	if ic.Syntax == "x12" && (len(ic.ControlReference) != 9 || !digits(ic.ControlReference)) {

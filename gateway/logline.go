@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/tracing"
 )
 
 // Line describes a completed delivery for the log and the metrics. It must not contain payloads or secrets.
@@ -52,9 +54,11 @@ func (l *Line) Outcome() string {
 	return "failed"
 }
 
-// Write logs the line. Internal failures are logged as errors, and rejections as warnings.
+// Write logs the line. Internal failures are logged as errors, and rejections as warnings. If ctx has a span, Write
+// also records the result on that span.
 func (l *Line) Write(ctx context.Context, log *slog.Logger) {
 	level, outcome := slog.LevelInfo, l.Outcome()
+	l.describe(tracing.From(ctx), outcome)
 	switch {
 	case outcome == "failed":
 		level = slog.LevelError

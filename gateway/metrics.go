@@ -43,14 +43,14 @@ func NewMetrics(r prometheus.Registerer, version string) (*Metrics, error) {
 			Name: "edigw_verdicts_total", Help: "Deliveries with a receipt, by verdict (first, duplicate, drift and so on).",
 		}, []string{"transport", "verdict"}),
 		rejections: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "edigw_rejections_total", Help: "Rejected deliveries by reason and by authenticated or claimed partner.",
+			Name: "edigw_rejections_total", Help: "Rejected deliveries, by reason and partner. If authentication failed, the partner is the one named in the request.",
 		}, []string{"transport", "partner", "reason"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "edigw_receive_seconds", Help: "Time from the request headers to the response, for authenticated deliveries.",
+			Name: "edigw_receive_seconds", Help: "Seconds between receiving the request headers and responding, for authenticated deliveries.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60, 300},
 		}, []string{"transport"}),
 		last: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "edigw_partner_last_delivery_timestamp_seconds", Help: "Unix time of the partner's last delivery with a receipt.",
+			Name: "edigw_partner_last_delivery_timestamp_seconds", Help: "Unix time of the partner's most recent delivery for which a receipt was stored.",
 		}, []string{"partner"}),
 	}
 	build := prometheus.NewGauge(prometheus.GaugeOpts{

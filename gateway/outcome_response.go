@@ -26,7 +26,7 @@ const (
 	ToldUnproven                           // the sender failed to authenticate as the partner it claimed to be; no key is recorded
 )
 
-// Told describes how each transport expresses an Answer.
+// Told holds the status, outcome and problem code that the transports return for an Answer.
 type Told struct {
 	Answer  Answer
 	Word    string     // outcome in the receipt

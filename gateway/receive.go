@@ -41,9 +41,9 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	}
 
 	// Copies of one message take turns in this process, so that they do not each hold a database connection.
-	unlock, ok := g.lockKeysInProcess(in)
-	if !ok {
-		return nil, ErrBusy
+	unlock, err := g.lockKeysInTurn(ctx, in)
+	if err != nil {
+		return nil, err
 	}
 	defer unlock()
 	if r, err := g.answerDuplicateFromCache(ctx, in); r != nil || err != nil {
@@ -62,7 +62,11 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 		}
 
 		// Claim the keys, classify each interchange, and store documents, receipt and events in one transaction.
-		r, err := g.commitInGroupOrAlone(ctx, in)
+		var r *Receipt
+		err := in.traceCommit(ctx, func() (err error) {
+			r, err = g.commitInGroupOrAlone(ctx, in)
+			return err
+		})
 		if errors.Is(g.updateReadiness(err), pgtx.ErrUnknownCommit) {
 			return g.confirmCommit(ctx, in, r, err)
 		}

@@ -50,7 +50,7 @@ func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
 	var kept journal.Refused
 	journal.QueueRefusedToday(s.Batch, d.Partner.ID, quarantineRows, func(r journal.Refused) { kept = r })
 	if err := s.Flush(ctx); err != nil {
-		return fmt.Errorf("lock the rejection quota of %s: %w", d.Partner.ID, err)
+		return fmt.Errorf("lock the quota of rejected deliveries for partner %s: %w", d.Partner.ID, err)
 	}
 	s.Point(ctx, "refuse")
 	if kept.Rows >= quarantineRows {

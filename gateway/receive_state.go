@@ -38,6 +38,7 @@ type deliveryState struct {
 	lookedUp           map[dedup.Ref]bool // keys that have been looked up
 	purged             []dedup.Ref        // keys that the transport ID carried but that no longer exist
 	written            []*journal.Acknowledgement
+	trace              commitTrace
 
 	waitBudget  *time.Duration   // remaining time to wait for local resources; nil for operator actions, which bypass admission
 	memoryLease *admission.Lease // memory reservation, or nil

@@ -32,7 +32,7 @@ func (g *Gateway) useFormerTransportID(ctx context.Context, in *deliveryState) e
 	stored, batch := map[dedup.Ref]*dedup.Key{}, &pgx.Batch{}
 	dedup.QueueKeys(batch, refs, stored)
 	if err := g.Pool.SendBatch(ctx, batch).Close(); err != nil {
-		return fmt.Errorf("look up former transport keys: %w", err)
+		return fmt.Errorf("look up transport keys in the previous format: %w", err)
 	}
 	for _, ref := range refs {
 		if stored[ref] != nil {

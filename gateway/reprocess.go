@@ -77,7 +77,7 @@ func (x *reprocessing) attempt(parent context.Context, task reprocessTask) error
 	ctx, cancel = context.WithTimeoutCause(parent, reprocessTimeout+timeForSize(x.v.Length), errReprocessTimeout)
 	defer cancel()
 	if err = task.prepare(ctx); err == nil {
-		err = x.transact(ctx, task, task.apply)
+		err = x.in.traceCommit(ctx, func() error { return x.transact(ctx, task, task.apply) })
 	}
 	if err != nil && errors.Is(context.Cause(ctx), errReprocessTimeout) {
 		return errors.Join(errReprocessTimeout, err)
@@ -142,7 +142,9 @@ func (x *reprocessing) checkMessageCount(code RefusalCode) error {
 
 // event returns an outbox row about the task's key.
 func (x *reprocessing) event(kind, typ string, data map[string]any) outbox.Event {
-	return x.g.newEvent(x.in.now, x.owner, kind, typ, x.ref.ID, data)
+	e := x.g.newEvent(x.in.now, x.owner, kind, typ, x.ref.ID, data)
+	e.Traceparent = x.in.trace.traceparent
+	return e
 }
 
 // messagesWith returns the indexes of v's messages that have one of the statuses.

@@ -82,20 +82,23 @@ var (
 // messages become dead letters. A transient error reschedules the job without counting an attempt, unless the error
 // persists even though other database operations succeed.
 func (x *deferredJob) Do(ctx context.Context) error {
+	ctx, span := x.trace(ctx)
+	defer span.End()
 	err := x.runRecovering(ctx)
+	failSpan(span, err)
 	switch {
 	case err == nil || errors.Is(err, lease.ErrLost):
 		return err
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case x.countsAsAttempt(ctx, err):
-		x.g.Log.Error("processing a deferred message failed", "partner", x.job.Partner, "message_id", x.job.ID, "err", err)
+		x.g.Log.ErrorContext(ctx, "failed to process a deferred message", "partner", x.job.Partner, "message_id", x.job.ID, "err", err)
 		failed := x.recordFailure(ctx, err)
 		if err = errors.Join(err, failed); failed == nil || errors.Is(failed, lease.ErrLost) {
 			return err
 		}
 	}
-	x.g.Log.Warn("rescheduling a deferred message after a transient error",
+	x.g.Log.WarnContext(ctx, "rescheduling a deferred message after a transient error",
 		"partner", x.job.Partner, "message_id", x.job.ID, "in_a_row", x.job.Passing+1, "err", err)
 	return errors.Join(err, x.jobs.PutOff(ctx, x.job, lease.Backoff(x.job.Passing+1, firstTransientRetry, lastTransientRetry), firstLine(err)))
 }

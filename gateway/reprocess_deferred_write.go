@@ -13,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/pgtx"
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
@@ -67,7 +68,7 @@ func (x *deferredJob) acknowledge(r *result) (_ []*journal.Acknowledgement, err 
 			Syntax: r.p.ic.Syntax, MessageID: x.ref.ID, Verdict: First, Outcome: dedup.Received.String(), PayloadSHA256: hexOf(x.v.SHA256)}
 	}
 	if r.p.owner.Policy.AnswersInResponse() {
-		response.Acknowledgement = r.functional
+		response.Acknowledgement, x.in.ReplySource = r.functional, response.ReplySource
 	}
 	text, err := json.Marshal(response)
 	x.v.Ack = dedup.Stored{ID: x.g.NewID(), Month: month(x.in.now, x.owner, x.owner.Retention.Acknowledgements)}
@@ -121,7 +122,7 @@ func (x *deferredJob) notifyRejected(tx *pgtx.Tx, r *result) (err error) {
 		return nil
 	}
 	var advice *outbox.Event
-	if r.functional == nil || outbox.AcknowledgementTargets[x.owner.Policy.Acknowledge] == "" {
+	if r.functional == nil || x.in.acknowledgeBy(x.owner) == "" {
 		advice, err = x.g.adviseRefused(r, x.in.now, rejected)
 	}
 	data := map[string]any{"message_id": x.ref.ID, "payload_sha256": hexOf(x.v.SHA256), "messages": countRefused(x.v), "told_positively": true}
@@ -133,6 +134,7 @@ func (x *deferredJob) recordFailure(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
 	x.in = cmp.Or(x.in, x.newDeliveryState(x.job.SHA256))
+	x.in.trace = commitTrace{traceparent: tracing.From(ctx).Traceparent()}
 	return x.transact(ctx, x, func(ctx context.Context, tx *pgtx.Tx) error {
 		waiting, status := messagesWith(x.v, dedup.Pending), dedup.Pending
 		for _, i := range waiting {

@@ -25,7 +25,7 @@ const (
 func (g *Gateway) KeepReleasing(ctx context.Context) {
 	periodic.RunDelayed(ctx, releaseInterval, func() {
 		if _, err := g.Release(ctx); err != nil && ctx.Err() == nil {
-			g.Log.Warn("releasing held payloads failed", "retry_in", releaseInterval, "err", err)
+			g.Log.Warn("failed to release held payloads", "retry_in", releaseInterval, "err", err)
 		}
 	})
 }
@@ -116,7 +116,7 @@ func (g *Gateway) releasePayloadsOf(ctx context.Context, k *dedup.Key) {
 		if v.Payload.Month.Equal(journal.Held) && !seen[v.Payload.ID] {
 			seen[v.Payload.ID] = true
 			if _, err := g.releasePayload(ctx, dedup.HeldPayload{Partner: k.Partner, ID: v.Payload.ID}); err != nil {
-				g.Log.Info("releasing a held payload failed; it will be retried", "partner", k.Partner, "message_id", k.ID, "err", err)
+				g.Log.Info("failed to release a held payload; it will be retried", "partner", k.Partner, "message_id", k.ID, "err", err)
 			}
 		}
 	}

@@ -150,7 +150,7 @@ func (x *replayTask) apply(ctx context.Context, tx *pgtx.Tx) error {
 func (x *replayTask) explainRefusal() error {
 	switch {
 	case !unfinished(x.v):
-		return refusal(NothingToDo, "the payload is %s: it has no dead messages and none that were rejected under older settings", x.v.State)
+		return refusal(NothingToDo, "the payload is %s: it has no dead messages and no messages that were rejected under older settings", x.v.State)
 	case x.v.Epoch != x.key.Epoch || !containsEffective(x.key, len(x.v.Messages), digestsOf(x.v)):
 		return refusal(NoLongerFits, "this payload lacks messages that have since been accepted under the same key")
 	}

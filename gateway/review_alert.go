@@ -108,7 +108,7 @@ func (in *deliveryState) openAlert(ref dedup.Ref, id uuid.UUID) (*dedup.Alert, e
 	if i := slices.IndexFunc(in.alerts[ref], func(a *dedup.Alert) bool { return a.ID == id }); i >= 0 {
 		return in.alerts[ref][i], nil
 	}
-	return nil, refusal(AlreadyDecided, "the alert has been decided in the meantime")
+	return nil, refusal(AlreadyDecided, "a decision has been made on the alert in the meantime")
 }
 
 // undecidedState returns the state of an undecided alert that has no proposal.

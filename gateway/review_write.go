@@ -42,7 +42,7 @@ func (x *decisionTask) closeAlert(ctx context.Context, tx *pgtx.Tx, events []out
 	data["state"] = x.result.State
 	events = append(slices.Concat(events, advices, notices), x.g.alertNotice(outbox.AlertDecided, x.in.now, x.owner, x.alert, x.ref.ID, data))
 	for _, a := range x.closedAlerts {
-		dedup.QueueAlertClose(tx.Batch, a.Partner, a.ID, "resolved", "its interchange was replaced by a decision on drift "+x.alert.ID.String())
+		dedup.QueueAlertClose(tx.Batch, a.Partner, a.ID, "resolved", "its interchange was replaced by a decision on drift alert "+x.alert.ID.String())
 		events = append(events, x.g.alertNotice(outbox.AlertClosed, x.in.now, x.owner, a, a.MessageID, map[string]any{"kind": a.Kind, "by_alert_id": x.alert.ID}))
 	}
 	if !x.alert.Test {
@@ -62,7 +62,7 @@ func (x *decisionTask) summarize(notices, advices int) {
 	out := &x.result
 	out.Alert, out.State, out.Replaced, out.Notices, out.Advices = x.alert.ID, "resolved", len(x.pl.supersede), notices, advices
 	if x.othersOpen {
-		out.State, out.Needs = undecidedState(x.alert), "another payload of this alert still needs a decision"
+		out.State, out.Needs = undecidedState(x.alert), "another payload in this alert still needs a decision"
 	}
 	for _, r := range x.pl.results {
 		out.Posted += len(r.posts)

@@ -46,7 +46,7 @@ func cycleOf(e *Evidence, series map[string]*Series) (c cycle, ok bool) {
 		for _, w := range s.Wraps {
 			if !ok || w.Days < c.days {
 				c.days = w.Days
-				c.because = fmt.Sprintf("control references restarted after %d on %s, so each reference is reused after %s", w.Numbers, w.At.Format(time.DateOnly), days(c.days))
+				c.because = fmt.Sprintf("control references restarted after number %d on %s, so each reference is reused after %s", w.Numbers, w.At.Format(time.DateOnly), days(c.days))
 				ok = true
 			}
 		}

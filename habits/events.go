@@ -27,7 +27,7 @@ type silentTold struct {
 func (w *Watcher) silentEvent(p *partners.Partner, h *habit, id uuid.UUID) outbox.Event {
 	heard := "nothing has ever been received from the partner"
 	if h.Heard != nil {
-		heard = "the last one arrived at " + stamp(*h.Heard)
+		heard = "the last delivery arrived at " + stamp(*h.Heard)
 	}
 	return outbox.Event{Partner: p.ID, ID: id, Month: eventMonth(w.Now(), p), Kind: outbox.KindEvent, Type: outbox.PartnerSilent, Subject: p.ID,
 		Data: silentTold{SilentSince: utc(h.SilentSince), Heard: utc(h.Heard), ExpectedBy: utc(h.ExpectedBy), Setting: h.Silence,
@@ -51,7 +51,7 @@ type gapTold struct {
 
 func gapEvent(g *Gap, id uuid.UUID, month time.Time) outbox.Event {
 	return outbox.Event{Partner: g.Partner, ID: id, Month: month, Kind: outbox.KindEvent, Type: outbox.SequenceGap, Subject: g.Partner + "/" + g.ID.String(),
-		Data: gapTold{g, fmt.Sprintf("%s sent %s and then %s; missing: %s", g.Partner, g.Before, g.After, listed(g.Missing))}}
+		Data: gapTold{g, fmt.Sprintf("%s sent control reference %s and then %s; missing: %s", g.Partner, g.Before, g.After, listed(g.Missing))}}
 }
 
 func closedEvent(g *Gap, id uuid.UUID, month time.Time) outbox.Event {

@@ -110,7 +110,7 @@ func TestAGapEnds(t *testing.T) {
 		r.pass(last.Add(3 * time.Minute))
 		r.pass(last.Add(2 * time.Hour))
 		r.pass(last.Add(3 * time.Hour))
-		want := []string{"sequence.gap acme: acme sent 19 and then 22; missing: 20, 21", "sequence.gap acme: acme sent 24 and then 26; missing: 25"}
+		want := []string{"sequence.gap acme: acme sent control reference 19 and then 22; missing: 20, 21", "sequence.gap acme: acme sent control reference 24 and then 26; missing: 25"}
 		if diff := cmp.Diff(want, r.events()); diff != "" {
 			t.Error(diff)
 		}

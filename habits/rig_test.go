@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/test/eventschema"
 )
 
 // rig is a journal that tests write, and the watcher that reads it.
@@ -149,6 +150,7 @@ func (r *rig) exec(sql string, args ...any) {
 // events gives what was told since the last call, as "type partner: words".
 func (r *rig) events() (list []string) {
 	r.t.Helper()
+	eventschema.Check(r.t, r.pool)
 	rows, err := r.pool.Query(r.t.Context(), `select event_id, type || ' ' || partner_id || ': ' || (body->>'words') from outbox order by event_id`)
 	if err != nil {
 		r.t.Fatal(err)

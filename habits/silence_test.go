@@ -200,7 +200,7 @@ func TestASilence(t *testing.T) {
 		if diff := cmp.Diff([]string{"partner.silent acme", "partner.silent cord"}, types(list)); diff != "" {
 			t.Fatal(diff)
 		}
-		if !strings.Contains(list[0], "the last one arrived at 2027-03-30 06:00:00Z") || !strings.Contains(list[1], "nothing has ever been received") {
+		if !strings.Contains(list[0], "the last delivery arrived at 2027-03-30 06:00:00Z") || !strings.Contains(list[1], "nothing has ever been received") {
 			t.Error(list)
 		}
 	})

@@ -49,7 +49,7 @@ const (
 func (w *Watcher) Run(ctx context.Context) {
 	periodic.Run(ctx, every, func() {
 		if err := w.Pass(ctx); err != nil && ctx.Err() == nil && !errors.Is(err, errNotOurs) {
-			w.Log.Error("updating traffic baselines failed", "err", err)
+			w.Log.Error("failed to update the traffic baselines", "err", err)
 		}
 	})
 }
@@ -176,7 +176,7 @@ func (w *Watcher) begin(ctx context.Context) (down []Span, grown bool, err error
 		return err
 	})
 	if err != nil {
-		return nil, false, fmt.Errorf("take the baseline lease: %w", err)
+		return nil, false, fmt.Errorf("acquire the lease for updating traffic baselines: %w", err)
 	}
 	w.renewed = now
 	return down, grown, nil
@@ -192,7 +192,7 @@ func (w *Watcher) keep(ctx context.Context) error {
 		update habit_pass set leased_until = now() + make_interval(secs => $2), up_at = greatest(up_at, $3) where lease_id = $1`,
 		w.lease, leaseTerm.Seconds(), now)
 	if err != nil {
-		return fmt.Errorf("renew the baseline lease: %w", err)
+		return fmt.Errorf("renew the lease for updating traffic baselines: %w", err)
 	}
 	if tag.RowsAffected() == 0 {
 		return errNotOurs

@@ -36,7 +36,7 @@ func wantedDigests(values []string) (digests, error) {
 		}
 		sum, ok := byteSequence(strings.TrimLeft(value, " \t"))
 		if !ok || len(sum) != size {
-			return digests{}, &refusal{problem: "invalid-content-digest", detail: fmt.Sprintf("The %s value in Content-Digest must be %d bytes, base64-encoded between colons.", name, size)}
+			return digests{}, &refusal{problem: "invalid-content-digest", detail: fmt.Sprintf("The %s value in Content-Digest must be a digest of %d bytes, encoded in base64 and enclosed in colons.", name, size)}
 		}
 		if size == 32 {
 			d.sha256 = sum

@@ -28,6 +28,9 @@ import (
 // Transport identifies plain HTTP in keys, metrics and logs.
 const Transport = "http"
 
+// Pattern is the route of the Handler.
+const Pattern = "/in/{partner}"
+
 // Handler is the HTTP endpoint. ByToken, Receive and Spool are required.
 type Handler struct {
 	// ByToken returns the partner that owns a token; see partners.Directory.ByToken.
@@ -59,7 +62,8 @@ type Handler struct {
 	Log     *slog.Logger     // nil means slog.Default
 }
 
-// Routes returns a router with POST /in/{partner}. Callers may add routes. All unknown paths get the same response.
+// Routes returns a router with POST /in/{partner}. Callers may add or replace routes. All unknown paths get the
+// same response.
 func Routes(h *Handler) *chi.Mux {
 	mux := chi.NewRouter()
 	mux.Use(decodeUnreserved)
@@ -70,7 +74,7 @@ func Routes(h *Handler) *chi.Mux {
 		w.Header().Set("Allow", http.MethodPost) // RFC 9110 §15.5.6
 		refuseUnread(w, r, &refusal{problem: "method-not-allowed"})
 	})
-	mux.Method(http.MethodPost, "/in/{partner}", h)
+	mux.Method(http.MethodPost, Pattern, h)
 	return mux
 }
 

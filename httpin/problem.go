@@ -41,7 +41,7 @@ var Problems = []Problem{
 	{"method-not-allowed", 405, "Method not allowed", "Send the interchange as the body of a POST request."},
 	{"request-timeout", 408, "Timed out reading the request body", nothingProcessed + " Resend the message."},
 	{"in-progress", 409, "An earlier copy is still being processed",
-		"Wait for the Retry-After interval, then retry to get the response to the earlier copy."},
+		"Wait for the Retry-After interval, then retry. You will receive the result of processing the earlier copy."},
 	{"content-too-large", 413, "The body is too large", "Split its interchanges across several requests."},
 	{"unsupported-content-type", 415, "Unsupported Content-Type", "Send the interchange as the raw request body."},
 	{"unsupported-content-encoding", 415, "Unsupported Content-Encoding", "Send the body uncompressed or gzip-compressed."},

@@ -33,14 +33,14 @@ func (h *Handler) journalAuthFailure(r *http.Request, remote string, refused err
 		Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason, Detail: journalDetails[reason]},
 	})
 	if err != nil && !errors.As(err, &theirs) {
-		h.log().WarnContext(r.Context(), "could not record an authentication failure in the journal", "claimed", p.ID, "reason", reason, "error", err)
+		h.log().WarnContext(r.Context(), "failed to record an authentication failure in the journal", "claimed", p.ID, "reason", reason, "error", err)
 	}
 }
 
 // journalDetails holds the journal text for each reason, addressed to operators.
 var journalDetails = map[string]string{
 	proxy.ReasonForged: "A client that is not a trusted proxy sent the client certificate header. If it " +
-		"is your proxy, add its address to --trusted-proxies. Otherwise someone tried to impersonate this " +
+		"is your proxy, add its address to --trusted-proxies. Otherwise, someone may have tried to impersonate this " +
 		"partner.",
 	proxy.ReasonDoubtful: "The header from the trusted proxy does not contain exactly one client " +
 		"certificate. See the log for details.",

@@ -97,7 +97,7 @@ func (w *Batch) flush(ctx context.Context) int {
 	defer cancel()
 	done, err := w.write(ctx, ds)
 	if err != nil {
-		w.Log.Warn("writing journal rows for duplicate deliveries failed; the write will be retried", "rows", len(ds)-done, "err", err)
+		w.Log.Warn("failed to write journal rows for duplicate deliveries; the write will be retried", "rows", len(ds)-done, "err", err)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -46,7 +46,7 @@ func (n *Numbers) Next(ctx context.Context, partner, scope string) (int64, error
 			on conflict (partner_id, scope) do update set next = control_number.next + $3
 			returning next`, partner, scope, size).Scan(&end)
 		if err != nil {
-			return 0, fmt.Errorf("lease control numbers for %s: %w", partner, err)
+			return 0, fmt.Errorf("reserve control numbers for partner %s: %w", partner, err)
 		}
 		b.next, b.end = end-size, end
 		b.beyond.Store(end)

@@ -42,7 +42,7 @@ type Filter struct {
 	Unkeyed    [][]byte  // with MessageIDs: also rows with these payload digests and no key
 	SHA256     []byte    // digest of the row's payload
 	Of, NotOf  []Subject // rows that match a subject in Of and no subject in NotOf; Of requires Keys
-	Transport  string    // http, as2, as4, worker
+	Transport  string    // http, as2, as4, the type of a source, or worker
 	Verdict    string    // a gateway.Verdict
 	Outcome    string    // a gateway.Told.Word
 	After      time.Time // received at or after this time

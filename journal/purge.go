@@ -54,7 +54,7 @@ func PayloadsOf(ctx context.Context, q months.Querier, partner, messageID string
 // Brought reports whether the journal still has a delivery of the message.
 func Brought(ctx context.Context, q months.Querier, partner, messageID string) (there bool, err error) {
 	if err := q.QueryRow(ctx, `select exists (select from delivery where partner_id = $1 and message_id = $2)`, partner, messageID).Scan(&there); err != nil {
-		return false, fmt.Errorf("look for deliveries of %s: %w", messageID, err)
+		return false, fmt.Errorf("look for deliveries of message %s: %w", messageID, err)
 	}
 	return there, nil
 }

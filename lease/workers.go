@@ -106,7 +106,7 @@ func (w *Workers) take(polling context.Context) (Piece, string) {
 		partner, err := w.turns.next(w.ctx, w.Poll, once)
 		if err != nil {
 			if !w.pollFailing.Swap(true) {
-				w.Log.Error("polling for due jobs failed", "work", w.Source.Name, "err", err)
+				w.Log.Error("failed to poll for due jobs", "work", w.Source.Name, "err", err)
 			}
 			return nil, ""
 		}
@@ -119,7 +119,7 @@ func (w *Workers) take(polling context.Context) (Piece, string) {
 		}
 		w.turns.done(partner, true)
 		if err != nil {
-			w.Log.Error("leasing a job failed", "work", w.Source.Name, "partner", partner, "err", err)
+			w.Log.Error("failed to lease a job", "work", w.Source.Name, "partner", partner, "err", err)
 			return nil, ""
 		}
 	}
@@ -143,7 +143,7 @@ func (w *Workers) do(p Piece) {
 		back, cancel := context.WithTimeout(context.Background(), returnTime)
 		defer cancel()
 		if err := p.Return(back); err != nil {
-			w.Log.Error("releasing a lease failed; the job will resume when the lease expires", "work", w.Source.Name, "piece", p, "err", err)
+			w.Log.Error("failed to release a lease; the job will resume when the lease expires", "work", w.Source.Name, "piece", p, "err", err)
 		}
 	}
 }
@@ -157,7 +157,7 @@ func (w *Workers) renew(ctx context.Context, p Piece, cancel context.CancelCause
 		kept, err := p.Renew(ctx, w.Term)
 		switch {
 		case err != nil && ctx.Err() == nil:
-			w.Log.Warn("renewing a lease failed", "work", w.Source.Name, "piece", p, "err", err)
+			w.Log.Warn("failed to renew a lease", "work", w.Source.Name, "piece", p, "err", err)
 		case err == nil && !kept:
 			cancel(ErrLost)
 			stop()

@@ -568,7 +568,8 @@ CREATE TABLE public.job (
     lost smallint DEFAULT 0 NOT NULL,
     failure text DEFAULT ''::text NOT NULL,
     since timestamp with time zone DEFAULT now() NOT NULL,
-    passing smallint DEFAULT 0 NOT NULL
+    passing smallint DEFAULT 0 NOT NULL,
+    traceparent text
 );
 
 CREATE TABLE public.key_import (
@@ -651,7 +652,8 @@ CREATE TABLE public.outbox (
     xid xid8 DEFAULT pg_current_xact_id() NOT NULL,
     state smallint DEFAULT 0 NOT NULL,
     attempts smallint DEFAULT 0 NOT NULL,
-    next_at timestamp with time zone
+    next_at timestamp with time zone,
+    traceparent text
 )
 PARTITION BY RANGE (purge_month);
 
@@ -667,7 +669,8 @@ CREATE TABLE public.outbox_default (
     xid xid8 DEFAULT pg_current_xact_id() NOT NULL,
     state smallint DEFAULT 0 NOT NULL,
     attempts smallint DEFAULT 0 NOT NULL,
-    next_at timestamp with time zone
+    next_at timestamp with time zone,
+    traceparent text
 );
 
 CREATE TABLE public.outbox_held (
@@ -682,7 +685,8 @@ CREATE TABLE public.outbox_held (
     xid xid8 DEFAULT pg_current_xact_id() NOT NULL,
     state smallint DEFAULT 0 NOT NULL,
     attempts smallint DEFAULT 0 NOT NULL,
-    next_at timestamp with time zone
+    next_at timestamp with time zone,
+    traceparent text
 );
 
 CREATE TABLE public.outgoing (
@@ -859,6 +863,43 @@ CREATE TABLE public.sequence_gap (
     cause text DEFAULT ''::text NOT NULL,
     closed_by text DEFAULT ''::text NOT NULL,
     reason text DEFAULT ''::text NOT NULL
+);
+
+CREATE TABLE public.source (
+    name text NOT NULL COLLATE pg_catalog."C",
+    spec jsonb NOT NULL,
+    revision integer DEFAULT 1 NOT NULL,
+    paused_at timestamp with time zone,
+    paused_by text DEFAULT ''::text NOT NULL,
+    reason text DEFAULT ''::text NOT NULL,
+    lease_id uuid,
+    lease_until timestamp with time zone,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    changed_at timestamp with time zone DEFAULT now() NOT NULL
+);
+
+CREATE TABLE public.source_record (
+    record_id uuid NOT NULL,
+    source text NOT NULL COLLATE pg_catalog."C",
+    origin text NOT NULL COLLATE pg_catalog."C",
+    sha256 bytea NOT NULL,
+    reason text NOT NULL,
+    detail text NOT NULL,
+    payload bytea NOT NULL,
+    received_at timestamp with time zone DEFAULT now() NOT NULL
+);
+
+CREATE TABLE public.source_status (
+    source text NOT NULL COLLATE pg_catalog."C",
+    process_id uuid NOT NULL,
+    revision integer NOT NULL,
+    lag bigint,
+    retention_seconds bigint,
+    failing boolean NOT NULL,
+    last_error text NOT NULL,
+    last_error_at timestamp with time zone,
+    reported_at timestamp with time zone DEFAULT now() NOT NULL,
+    running_until timestamp with time zone NOT NULL
 );
 
 CREATE TABLE public.subscription (
@@ -1148,6 +1189,18 @@ ALTER TABLE ONLY public.purge_step
 
 ALTER TABLE ONLY public.sequence_gap
     ADD CONSTRAINT sequence_gap_pkey PRIMARY KEY (partner_id, gap_id);
+
+ALTER TABLE ONLY public.source
+    ADD CONSTRAINT source_pkey PRIMARY KEY (name);
+
+ALTER TABLE ONLY public.source_record
+    ADD CONSTRAINT source_record_pkey PRIMARY KEY (record_id);
+
+ALTER TABLE ONLY public.source_record
+    ADD CONSTRAINT source_record_source_sha256_origin_key UNIQUE (source, sha256, origin);
+
+ALTER TABLE ONLY public.source_status
+    ADD CONSTRAINT source_status_pkey PRIMARY KEY (source, process_id);
 
 ALTER TABLE ONLY public.subscription_attempt
     ADD CONSTRAINT subscription_attempt_pkey PRIMARY KEY (partner_id, attempt_id);
@@ -1482,3 +1535,6 @@ ALTER TABLE ONLY public.private_key_certificate
 
 ALTER TABLE ONLY public.private_key
     ADD CONSTRAINT private_key_organisation_id_fkey FOREIGN KEY (organisation_id) REFERENCES public.organisation(organisation_id);
+
+ALTER TABLE ONLY public.source_status
+    ADD CONSTRAINT source_status_source_fkey FOREIGN KEY (source) REFERENCES public.source(name) ON DELETE CASCADE;

@@ -150,7 +150,7 @@ func (m *Mark) wentBack(ctx context.Context, conn *pgx.Conn, k *known, backTo *t
 		"do", "run `edigw recover report` to list missing messages, and `edigw outgoing show` to see what is on hold")
 	m.known.Store(&known{next, identity, server})
 	if err := writeMark(m.file(identity), next); err != nil {
-		m.Log.Error("writing the local checkpoint failed", "err", err)
+		m.Log.Error("failed to write the local checkpoint", "err", err)
 	}
 	return nil
 }
@@ -178,7 +178,7 @@ func (m *Mark) Identity() uuid.UUID { return m.known.Load().identity }
 // ID returns the ID of this gateway.
 func (m *Mark) ID() uuid.UUID { return m.known.Load().at.Node }
 
-var errMany = errors.New("16 gateways already use this data directory: use a separate directory for this gateway")
+var errMany = errors.New("this data directory is already used by 16 gateways: use a separate directory for this gateway")
 
 // RestoredTx records that the database was restored from a backup. The backup must contain everything that was
 // acknowledged before the given time. The record has a zero gateway ID.

@@ -109,7 +109,7 @@ func (m *Mark) open(ctx context.Context) (err error) {
 		return err
 	}
 	if err := m.beat(ctx); err != nil { // Run tries again; nothing is answered from memory until then
-		m.Log.Warn("writing the first checkpoint failed", "err", err)
+		m.Log.Warn("failed to write the first checkpoint", "err", err)
 		return m.conn.Close(ctx)
 	}
 	m.Stands(true)
@@ -207,7 +207,7 @@ func (m *Mark) beat(ctx context.Context) error {
 	m.known.Store(&known{next, k.identity, k.server})
 	m.tried = uuid.Nil
 	if err := writeMark(m.file(k.identity), next); err != nil { // the database stands: what was written before still holds
-		m.Log.Error("writing the local checkpoint failed; a database restore to a point after the previous checkpoint will not be detected", "err", err)
+		m.Log.Error("failed to write the local checkpoint; a database restore to a point after the previous checkpoint will not be detected", "err", err)
 	}
 	return nil
 }
@@ -288,7 +288,7 @@ func (m *Mark) Close(ctx context.Context) error {
 	}
 	if m.conn != nil && !m.conn.IsClosed() {
 		if err := m.beat(ctx); err != nil {
-			m.Log.Warn("writing the final checkpoint failed", "err", err)
+			m.Log.Warn("failed to write the final checkpoint", "err", err)
 		}
 	}
 	return m.release()

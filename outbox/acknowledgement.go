@@ -25,9 +25,19 @@ const (
 	AcknowledgementAS4     = "acknowledgement-as4"
 )
 
-// AcknowledgementTargets maps an acknowledge_by setting to its target.
+// AcknowledgementSource is the target that sends acknowledgements and receipts to the reply destination of the source
+// that the delivery came from. BySource is the By value of those replies; it is not an acknowledge_by setting.
+const (
+	AcknowledgementSource = "acknowledgement-source"
+	BySource              = "source"
+)
+
+// ReceiptType is the type of a JSON receipt that is sent to a source.
+const ReceiptType = "receipt"
+
+// AcknowledgementTargets maps each acknowledge_by setting, and BySource, to its target.
 var AcknowledgementTargets = map[string]string{"webhook": AcknowledgementWebhook, "folder": AcknowledgementFolder,
-	"as2": AcknowledgementAS2, "as4": AcknowledgementAS4}
+	"as2": AcknowledgementAS2, "as4": AcknowledgementAS4, BySource: AcknowledgementSource}
 
 // AcknowledgementBody is the body of an AcknowledgementDue row.
 type AcknowledgementBody struct {
@@ -37,6 +47,7 @@ type AcknowledgementBody struct {
 	MessageID string `json:"message_id"`
 	Content   string `json:"content,omitempty"`
 	Base64    []byte `json:"content_base64,omitempty"` // used if the content is not UTF-8
+	Source    string `json:"source,omitempty"`         // name of the source, for AcknowledgementSource
 
 	Checks   []string `json:"checks,omitempty"`   // digests that the partner's receipt must return; see Awaited.Expect
 	Refusals int      `json:"refusals,omitempty"` // number of ErrUnexplained results since sending began or was last restarted

@@ -59,7 +59,7 @@ func (p *passing) sendAgain(ctx context.Context) error {
 		where partner_id = $1 and subscription = $2 and state = 1 and due_at <= now()
 		order by since, event_id limit $3`, p.partner, s.Spec.Name, asideAtOnce)
 	if err != nil {
-		return fmt.Errorf("read events to resend to %s: %w", p, err)
+		return fmt.Errorf("read the events to be resent for %s: %w", p, err)
 	}
 	type again struct {
 		ID       uuid.UUID
@@ -67,13 +67,13 @@ func (p *passing) sendAgain(ctx context.Context) error {
 	}
 	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[again])
 	if err != nil {
-		return fmt.Errorf("read events to resend to %s: %w", p, err)
+		return fmt.Errorf("read the events to be resent for %s: %w", p, err)
 	}
 	for _, a := range list {
 		r, err := readOne(ctx, s.Pool, p.partner, a.ID)
 		var log []Attempt
 		if err == nil {
-			_, log, err = s.Sink.Send(ctx, []*Record{r})
+			_, log, err = s.send(ctx, []*Record{r})
 		} else if !errors.Is(err, ErrNoSuchEvent) {
 			return err
 		}
@@ -136,7 +136,7 @@ func ResendAllTx(ctx context.Context, tx pgx.Tx, name, partner string) (int64, e
 		update subscription_event set state = 1, attempts = 0, due_at = now()
 		where subscription = $1 and state = 2 and ($2 = '' or partner_id = $2)`, name, partner)
 	if err != nil {
-		return 0, fmt.Errorf("resend parked events of %s: %w", name, err)
+		return 0, fmt.Errorf("resend the parked events of subscription %s: %w", name, err)
 	}
 	return tag.RowsAffected(), nil
 }

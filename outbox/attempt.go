@@ -32,7 +32,7 @@ func (p *passage) note(ctx context.Context, s *Step, why error) {
 	if _, err := p.relay.Pool.Exec(context.WithoutCancel(ctx), `
 		insert into effect_attempt (partner_id, attempt_id, event_id, target, address, failure)
 		values ($1, $2, $3, $4, $5, left($6, 1000))`, s.Partner, p.relay.NewID(), s.Event, s.Target, s.address, failure); err != nil {
-		p.relay.Log.Warn("recording a delivery attempt failed", "effect", p, "address", s.address, "err", err)
+		p.relay.Log.Warn("failed to record a delivery attempt", "effect", p, "address", s.address, "err", err)
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 func CarriedTx(ctx context.Context, tx pgx.Tx, former int64) (leaves bool, err error) {
 	system, err := systemIdentifier(ctx, tx)
 	if err != nil {
-		return false, fmt.Errorf("carry over the outbound delivery state: %w", err)
+		return false, fmt.Errorf("transfer the outbound delivery state to the new cluster: %w", err)
 	}
 	_, err = tx.Exec(ctx, `
 		update outgoing set (`+identity+`) = row (`+here+`), system_identifier = $2
@@ -23,7 +23,7 @@ func CarriedTx(ctx context.Context, tx pgx.Tx, former int64) (leaves bool, err e
 		err = tx.QueryRow(ctx, `select `+mayLeave+` and not exists (select from outgoing where system_identifier <> $1)`, system).Scan(&leaves)
 	}
 	if err != nil {
-		return false, fmt.Errorf("carry over the outbound delivery state: %w", err)
+		return false, fmt.Errorf("transfer the outbound delivery state to the new cluster: %w", err)
 	}
 	return leaves, nil
 }

@@ -7,6 +7,7 @@ package outbox
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -75,8 +76,14 @@ type Event struct {
 	Data    any      // marshalled as JSON; contains references, never payloads
 	Targets []string // a delivery task is created for each target
 
+	Traceparent string // W3C trace context of the transaction; "" if it is not traced
+
 	Acknowledges *Acknowledgement // set if the event carries a functional acknowledgement
 }
+
+// eventArrays expands the parameters that every event has.
+const eventArrays = `unnest($1::text[]), unnest($2::uuid[]), unnest($3::date[]), unnest($4::text[]), unnest($5::text[]),
+	unnest($6::text[]), unnest($7::jsonb[])`
 
 // QueueEvents queues one statement that writes the events and one that writes their delivery tasks. The events form a
 // log that is read by cursor; delivery state is in the effect table.
@@ -97,11 +104,22 @@ func QueueEvents(b *pgx.Batch, events []Event) error {
 	if err := columns.Err(&subject, &body); err != nil {
 		return fmt.Errorf("queue events: %w", err)
 	}
-	columns.Queue(b, `
-		insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body)
-		select unnest($1::text[]), unnest($2::uuid[]), unnest($3::date[]), unnest($4::text[]), unnest($5::text[]), unnest($6::text[]),
-			unnest($7::jsonb[])`,
-		&partner, &id, &month, &kind, &typ, &subject, &body)
+	// Untraced events have their own statement, so that tracing costs nothing while it is off.
+	if slices.ContainsFunc(events, func(e Event) bool { return e.Traceparent != "" }) {
+		var traceparent columns.Column
+		for _, e := range events {
+			traceparent.TextOrNull(e.Traceparent)
+		}
+		columns.Queue(b, `
+			insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body, traceparent)
+			select `+eventArrays+`, unnest($8::text[])`,
+			&partner, &id, &month, &kind, &typ, &subject, &body, &traceparent)
+	} else {
+		columns.Queue(b, `
+			insert into outbox (partner_id, event_id, purge_month, kind, type, subject, body)
+			select `+eventArrays,
+			&partner, &id, &month, &kind, &typ, &subject, &body)
+	}
 	queueEffects(b, events)
 	var acks []Acknowledgement
 	for _, e := range events {

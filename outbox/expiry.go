@@ -86,7 +86,7 @@ func TellExpiring(ctx context.Context, pool *pgxpool.Pool, list []Expiry, now ti
 			return tx.SendBatch(ctx, &b).Close()
 		})
 		if err != nil {
-			return n, fmt.Errorf("report expiring certificate %s (owner %s): %w", e.Label, e.Whose, err)
+			return n, fmt.Errorf("queue the expiry warning for certificate %s (owner %s): %w", e.Label, e.Whose, err)
 		}
 	}
 	if _, err := pool.Exec(ctx, `delete from expiry_told where not_after < $1`, now.AddDate(0, 0, -30)); err != nil {

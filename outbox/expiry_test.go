@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/test/eventschema"
 )
 
 func TestAnEndIsToldOnceOnEachOfItsDays(t *testing.T) {
@@ -91,4 +92,5 @@ func TestAnEndIsToldOnceOnEachOfItsDays(t *testing.T) {
 			t.Errorf("%d rows, %v", n, err)
 		}
 	})
+	eventschema.Check(t, pool, outbox.CertificateExpiring)
 }

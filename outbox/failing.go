@@ -82,7 +82,7 @@ func (r *Relay) told(ctx context.Context, partner string, t trial, before int) e
 		sql = `update effect_pause set due_at = now() where partner_id = $1 and target = $2`
 	}
 	if _, err := r.Pool.Exec(ctx, sql, args...); err != nil {
-		return fmt.Errorf("record the health of target %s for %s: %w", r.Target.Name, partner, err)
+		return fmt.Errorf("save the health status of target %s for partner %s: %w", r.Target.Name, partner, err)
 	}
 	return nil
 }
@@ -92,7 +92,7 @@ func (r *Relay) tryLonger(ctx context.Context, partner string, term time.Duratio
 	_, err := r.Pool.Exec(ctx, `
 		update effect_pause set due_at = greatest(due_at, now() + $3) where partner_id = $1 and target = $2`, partner, r.Target.Name, term)
 	if err != nil {
-		return fmt.Errorf("reschedule the delivery tasks of %s: %w", partner, err)
+		return fmt.Errorf("reschedule the delivery tasks of partner %s: %w", partner, err)
 	}
 	return nil
 }

@@ -55,9 +55,9 @@ func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 			select coalesce(l.xid, '18446744073709551615') as xid, coalesce(l.event_id, 'ffffffff-ffff-ffff-ffff-ffffffffffff') as event_id
 			from (values (1)) as one left join (select xid, event_id from first order by xid, event_id offset $5::bigint - 1 limit 1) as l on true)
 		select e.partner_id, e.event_id, e.xid, e.purge_month, e.kind, e.type, e.subject, e.created_at,
-			case when e.type = any($4) then e.body end
+			case when e.type = any($4) then e.body end, coalesce(e.traceparent, '')
 		from last l join first f on (f.xid, f.event_id) <= (l.xid, l.event_id) cross join lateral (
-			select partner_id, event_id, xid, purge_month, kind, type, subject, created_at, body
+			select partner_id, event_id, xid, purge_month, kind, type, subject, created_at, body, traceparent
 			from outbox
 			where partner_id = f.id and (xid, event_id) between (f.xid, f.event_id) and (l.xid, l.event_id) and xid < pg_snapshot_xmin(pg_current_snapshot())
 			order by xid, event_id limit $5::bigint) as e
@@ -67,7 +67,7 @@ func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 	}
 	all, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*Record, error) {
 		var r Record
-		err := row.Scan(&r.Partner, &r.ID, &r.Place.XID, &r.Month, &r.Kind, &r.Type, &r.Subject, &r.At, &r.Body)
+		err := row.Scan(&r.Partner, &r.ID, &r.Place.XID, &r.Month, &r.Kind, &r.Type, &r.Subject, &r.At, &r.Body, &r.Traceparent)
 		r.Place.ID = r.ID
 		return &r, err
 	})

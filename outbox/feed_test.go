@@ -162,7 +162,8 @@ func TestCloudEvent(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := map[string]any{"specversion": "1.0", "id": "0190a5f2-7b1c-7000-8000-000000000001", "source": "/partners/acme", "type": "io.edigw.document.created",
-		"subject": "acme/unb:\"Ä\\\x01", "time": "2026-11-28T09:14:00.12Z", "partnerid": "acme", "datacontenttype": "application/json", "data": map[string]any{"document_id": "x"}}
+		"subject": "acme/unb:\"Ä\\\x01", "time": "2026-11-28T09:14:00.12Z", "partnerid": "acme", "datacontenttype": "application/json",
+		"dataschema": "urn:edigw:event:document.created:v1", "data": map[string]any{"document_id": "x"}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}

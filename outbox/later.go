@@ -57,7 +57,7 @@ func (s Awaited) Expect(ctx context.Context, step *Step, checks []string) error 
 			where partner_id = $1 and event_id = $2`, step.Partner, step.Event, checks)
 	}
 	if err != nil {
-		return fmt.Errorf("store the expected response to %s: %w", step.Event, err)
+		return fmt.Errorf("store the expected response to event %s: %w", step.Event, err)
 	}
 	if tag.RowsAffected() == 0 {
 		return ErrNoEvent
@@ -111,7 +111,7 @@ func (s Awaited) Settle(ctx context.Context, step *Step, said error, tell *Event
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("record the result of %s: %w", step.Event, err)
+		return fmt.Errorf("save the delivery result for event %s: %w", step.Event, err)
 	}
 	return nil
 }

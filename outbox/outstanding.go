@@ -25,11 +25,11 @@ func (s Acknowledgements) Outstanding(ctx context.Context, partners []string, tr
 		states = append(states, Pending, Started)
 	}
 	list, err := columns.Page(ctx, s.Pool, `
-		select e.partner_id, a.message_id, a.payload_sha256, e.target = $3, e.state in (4, 5)
+		select e.partner_id, a.message_id, a.payload_sha256, e.target = $3 or a.type = $4, e.state in (4, 5)
 		from (select partner_id, event_id, target, state from effect e where e.state <> 3`+inStates(states)+` offset 0) as e,
-			lateral (select message_id, payload_sha256 from functional_acknowledgement where partner_id = e.partner_id and event_id = e.event_id offset 0) as a
+			lateral (select message_id, payload_sha256, type from functional_acknowledgement where partner_id = e.partner_id and event_id = e.event_id offset 0) as a
 		where e.partner_id = any($1)
-		limit $2`, []any{partners, limit, MDNTarget}, pgx.RowToStructByPos[Outstanding])
+		limit $2`, []any{partners, limit, MDNTarget, ReceiptType}, pgx.RowToStructByPos[Outstanding])
 	if err != nil {
 		return nil, fmt.Errorf("list outstanding acknowledgements: %w", err)
 	}

@@ -56,13 +56,13 @@ func NeededIn(ctx context.Context, q months.Querier, month time.Time, configured
 			where partner_id = n.partner_id and event_id = n.event_id and purge_month = $1 limit 1) as o
 		order by n.partner_id, n.event_id limit $5`, month, configured, afterPartner, after, limit)
 	if err != nil {
-		return nil, fmt.Errorf("read events to retain: %w", err)
+		return nil, fmt.Errorf("find the events that must be retained: %w", err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (n Needed, err error) {
 		return n, row.Scan(&n.Partner, &n.ID, &n.Reason, &n.Bytes)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read events to retain: %w", err)
+		return nil, fmt.Errorf("find the events that must be retained: %w", err)
 	}
 	return list, nil
 }
@@ -95,7 +95,7 @@ func NeededOf(ctx context.Context, q months.Querier, partner string, configured 
 			and (coalesce(jsonb_array_length(nullif(s.spec->'partners', 'null')), 0) = 0 or s.spec->'partners' ? $1)
 			and (o.xid, o.event_id) > (coalesce(t.xid, s.from_xid), coalesce(t.event_id, '00000000-0000-0000-0000-000000000000'))`, partner, ids, configured)
 	if err != nil {
-		return nil, fmt.Errorf("read events of %s to retain: %w", partner, err)
+		return nil, fmt.Errorf("find the events that must be retained for partner %s: %w", partner, err)
 	}
 	needed := map[uuid.UUID]bool{}
 	var id uuid.UUID
@@ -103,7 +103,7 @@ func NeededOf(ctx context.Context, q months.Querier, partner string, configured 
 		needed[id] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read events of %s to retain: %w", partner, err)
+		return nil, fmt.Errorf("find the events that must be retained for partner %s: %w", partner, err)
 	}
 	return needed, nil
 }
@@ -163,7 +163,7 @@ func OldAcknowledgements(ctx context.Context, q months.Querier, partner string, 
 			return list, nil
 		}
 	}
-	return nil, fmt.Errorf("list old acknowledgements of %s: %w", partner, err)
+	return nil, fmt.Errorf("list the old acknowledgements for partner %s: %w", partner, err)
 }
 
 // ForgetSent deletes the records of a partner's acknowledgements and of the responses to them. If dry is set, it
@@ -179,7 +179,7 @@ func ForgetSent(ctx context.Context, q months.Querier, partner string, events []
 			sql = `select count(*), coalesce(sum(pg_column_size(t.*)), 0)::bigint from ` + t.table + ` t where partner_id = $1 and event_id = any($2)`
 		}
 		if err := q.QueryRow(ctx, sql, partner, events).Scan(&t.has.Rows, &t.has.Bytes); err != nil {
-			return acks, answers, fmt.Errorf("purge sent acknowledgements of %s: %w", partner, err)
+			return acks, answers, fmt.Errorf("purge the acknowledgements sent to partner %s: %w", partner, err)
 		}
 	}
 	return acks, answers, nil

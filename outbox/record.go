@@ -47,31 +47,35 @@ type Record struct {
 	Subject string
 	At      time.Time
 	Body    json.RawMessage // nil unless requested
+
+	Traceparent string // W3C trace context of the transaction that wrote it; "" if that was not traced
+	attempt     string // trace context of the current attempt to send it
 }
 
 // readAfter reads a partner's events in order, from the first after the place that can
 // be told of; of those whose type is none of types only where they stand.
 func readAfter(ctx context.Context, pool *pgxpool.Pool, partner string, after Place, types []string, limit int) ([]*Record, error) {
 	rows, err := pool.Query(ctx, `
-		select event_id, xid, purge_month, kind, type, subject, created_at, case when type = any($4) then body end
+		select event_id, xid, purge_month, kind, type, subject, created_at, case when type = any($4) then body end,
+			coalesce(traceparent, '')
 		from outbox
 		where partner_id = $1 and (xid, event_id) > ($2, $3) and xid < pg_snapshot_xmin(pg_current_snapshot())
 		order by xid, event_id limit $5`, partner, after.XID, after.ID, types, limit)
 	if err != nil {
-		return nil, fmt.Errorf("read the events of %s: %w", partner, err)
+		return nil, fmt.Errorf("read the events of partner %s: %w", partner, err)
 	}
 	defer rows.Close()
 	list := make([]*Record, 0, min(limit, 64))
 	for rows.Next() {
 		r := &Record{Partner: partner}
-		if err := rows.Scan(&r.ID, &r.Place.XID, &r.Month, &r.Kind, &r.Type, &r.Subject, &r.At, &r.Body); err != nil {
-			return nil, fmt.Errorf("read the events of %s: %w", partner, err)
+		if err := rows.Scan(&r.ID, &r.Place.XID, &r.Month, &r.Kind, &r.Type, &r.Subject, &r.At, &r.Body, &r.Traceparent); err != nil {
+			return nil, fmt.Errorf("read the events of partner %s: %w", partner, err)
 		}
 		r.Place.ID = r.ID
 		list = append(list, r)
 	}
 	if err := rows.Err(); err != nil {
-		return nil, fmt.Errorf("read the events of %s: %w", partner, err)
+		return nil, fmt.Errorf("read the events of partner %s: %w", partner, err)
 	}
 	return list, nil
 }
@@ -79,14 +83,14 @@ func readAfter(ctx context.Context, pool *pgxpool.Pool, partner string, after Pl
 // readOne reads one event by id. month is where it stands, if that is known.
 func readOne(ctx context.Context, pool *pgxpool.Pool, partner string, id uuid.UUID) (*Record, error) {
 	rows, err := pool.Query(ctx, `
-		select event_id, xid, purge_month, kind, type, subject, created_at, body
+		select event_id, xid, purge_month, kind, type, subject, created_at, body, coalesce(traceparent, '')
 		from outbox where partner_id = $1 and event_id = $2`, partner, id)
 	if err != nil {
 		return nil, fmt.Errorf("read event %s: %w", id, err)
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*Record, error) {
 		r := &Record{Partner: partner}
-		err := row.Scan(&r.ID, &r.Place.XID, &r.Month, &r.Kind, &r.Type, &r.Subject, &r.At, &r.Body)
+		err := row.Scan(&r.ID, &r.Place.XID, &r.Month, &r.Kind, &r.Type, &r.Subject, &r.At, &r.Body, &r.Traceparent)
 		r.Place.ID = r.ID
 		return r, err
 	})
@@ -106,7 +110,8 @@ const TypePrefix = "io.edigw."
 const CloudEventType = "application/cloudevents+json"
 
 // AppendCloudEvent appends the event in the CloudEvents 1.0.2 JSON format. The output is deterministic. The extension
-// attribute partnerid lets consumers order and route events.
+// attribute partnerid lets consumers order and route events, and traceparent is that of the distributed tracing
+// extension.
 func (r *Record) AppendCloudEvent(b []byte) []byte {
 	b = append(b, `{"specversion":"1.0","id":"`...)
 	b = append(b, r.ID.String()...)
@@ -120,7 +125,13 @@ func (r *Record) AppendCloudEvent(b []byte) []byte {
 	b = r.At.UTC().AppendFormat(b, time.RFC3339Nano)
 	b = append(b, `","partnerid":"`...)
 	b = append(b, r.Partner...)
-	b = append(b, `","datacontenttype":"application/json","data":`...)
+	if r.Traceparent != "" {
+		b = append(b, `","traceparent":"`...)
+		b = append(b, r.Traceparent...) // hexadecimal digits and hyphens
+	}
+	b = append(b, `","datacontenttype":"application/json",`...)
+	b = r.appendDataSchema(b)
+	b = append(b, `"data":`...)
 	if len(r.Body) == 0 {
 		return append(b, `null}`...)
 	}

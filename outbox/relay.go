@@ -165,14 +165,14 @@ func (r *Relay) lease(ctx context.Context, partner string, term time.Duration) (
 			and (not exists (select from pause) or exists (select from tries))
 		returning `+effectColumns+`, due.state, coalesce((select failures from tries), 0)`, r.Target.Name, partner, r.NewID(), term, r.Target.Place)
 	if err != nil {
-		return nil, fmt.Errorf("lease a delivery task of %s: %w", partner, err)
+		return nil, fmt.Errorf("acquire a delivery task for partner %s: %w", partner, err)
 	}
 	p.effect, err = pgx.CollectExactlyOneRow(rows, func(row pgx.CollectableRow) (*Effect, error) { return scanEffect(row, &p.was, &p.failures) })
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("lease a delivery task of %s: %w", partner, err)
+		return nil, fmt.Errorf("acquire a delivery task for partner %s: %w", partner, err)
 	}
 	return p, nil
 }
@@ -206,7 +206,7 @@ func (p *passage) Do(ctx context.Context) (err error) {
 	defer func() {
 		p.relay.sharing.end(p.effect.Partner)
 		if told := p.relay.told(context.WithoutCancel(ctx), p.effect.Partner, p.went, p.failures); told != nil {
-			p.relay.Log.Warn("updating the target's backoff failed", "effect", p, "err", told)
+			p.relay.Log.Warn("failed to update the retry delay for the target", "effect", p, "err", told)
 		}
 	}()
 	defer func() {
@@ -359,7 +359,7 @@ func (p *passage) leave(ctx context.Context, sql string, stuck bool, args ...any
 		e := p.effect
 		tag, err := tx.Exec(ctx, sql, append([]any{e.Partner, e.Event, e.Target, e.Lease}, args...)...)
 		if err != nil {
-			return fmt.Errorf("record the result of %s: %w", p, err)
+			return fmt.Errorf("save the result of %s: %w", p, err)
 		}
 		if tag.RowsAffected() == 0 {
 			return lease.ErrLost
@@ -369,7 +369,7 @@ func (p *passage) leave(ctx context.Context, sql string, stuck bool, args ...any
 			return err
 		}
 		if err := tx.SendBatch(ctx, &b).Close(); err != nil {
-			return fmt.Errorf("write the failure event of %s: %w", p, err)
+			return fmt.Errorf("write the failure event for %s: %w", p, err)
 		}
 		return nil
 	})
@@ -379,7 +379,7 @@ func (p *passage) write(ctx context.Context, sql string, args ...any) error {
 	e := p.effect
 	tag, err := p.relay.Pool.Exec(ctx, sql, append([]any{e.Partner, e.Event, e.Target, e.Lease}, args...)...)
 	if err != nil {
-		return fmt.Errorf("record the result of %s: %w", p, err)
+		return fmt.Errorf("save the result of %s: %w", p, err)
 	}
 	if tag.RowsAffected() == 0 {
 		return lease.ErrLost

@@ -127,7 +127,7 @@ func TestNothingIsSentBeforeItIsKnownWhetherTheDatabaseWasRestored(t *testing.T)
 	r.Start()
 	defer r.Stop(ctx)
 	for range 3 {
-		if line := <-log.logged; !strings.Contains(line, "the restore check failed") {
+		if line := <-log.logged; !strings.Contains(line, "event delivery is suspended") {
 			t.Errorf("it says %q", line)
 		}
 	}

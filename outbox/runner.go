@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/lease"
@@ -24,6 +25,7 @@ type Runner struct {
 	Partners func() []string          // returns all configured partners
 	NewID    func() uuid.UUID
 	Log      *slog.Logger
+	Tracer   trace.Tracer                              // may be nil
 	Hook     func(point string)                        // fault injection in tests; otherwise nil
 	Sent     func(subscription, partner string, n int) // optional metrics callback
 	Restored Change                                    // see Outgoing.Restored
@@ -62,7 +64,7 @@ func (r *Runner) lookWhetherRestored(ctx context.Context) bool {
 	was, err := Outgoing{r.Pool, r.Restored}.Look(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
-			r.Log.Error("event delivery is suspended: the restore check failed", "err", err)
+			r.Log.Error("event delivery is suspended: failed to check whether the database was restored", "err", err)
 		}
 		return false
 	}
@@ -106,7 +108,7 @@ func (r *Runner) follow(ctx context.Context) {
 	list, err := Subscriptions{r.Pool}.List(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
-			r.Log.Error("listing subscriptions failed", "err", err)
+			r.Log.Error("failed to list subscriptions", "err", err)
 		}
 		return
 	}
@@ -143,10 +145,10 @@ func (r *Runner) open(ctx context.Context, s *Subscription) *runningSubscription
 	}
 	if failure != s.Failure {
 		if failure != "" {
-			r.Log.Error("opening a subscription failed", "subscription", s.Name, "err", err)
+			r.Log.Error("failed to open a subscription", "subscription", s.Name, "err", err)
 		}
 		if err := (Subscriptions{r.Pool}).note(ctx, s.Name, s.Revision, failure); err != nil && ctx.Err() == nil {
-			r.Log.Error("could not record the subscription failure", "err", err)
+			r.Log.Error("failed to save the subscription's error status", "err", err)
 		}
 	}
 	if err != nil {
@@ -156,7 +158,8 @@ func (r *Runner) open(ctx context.Context, s *Subscription) *runningSubscription
 	if count == 0 {
 		count = 4
 	}
-	streams := &Streams{Pool: r.Pool, Spec: s.Spec, Sink: sink, Partners: r.Partners, NewID: r.NewID, Log: r.Log, Hook: r.Hook}
+	streams := &Streams{Pool: r.Pool, Spec: s.Spec, Sink: sink, Partners: r.Partners, NewID: r.NewID, Log: r.Log, Hook: r.Hook,
+		Tracer: r.Tracer}
 	if r.Sent != nil {
 		streams.Sent = func(partner string, n int) { r.Sent(s.Name, partner, n) }
 	}

@@ -26,6 +26,8 @@ type Spec struct {
 	Webhook *WebhookSpec `json:"webhook,omitempty" yaml:"webhook,omitempty"`
 	Kafka   *KafkaSpec   `json:"kafka,omitempty" yaml:"kafka,omitempty"`
 	Mail    *MailSpec    `json:"mail,omitempty" yaml:"mail,omitempty"`
+
+	RabbitMQ *RabbitMQSpec `json:"rabbitmq,omitempty" yaml:"rabbitmq,omitempty"`
 }
 
 // WebhookSpec configures a Standard Webhooks receiver.
@@ -131,19 +133,21 @@ func (s *Spec) Complete() error {
 		return fault("refusals", "must be between 1 and 100, not %d", s.Refusals)
 	}
 	n := 0
-	for _, given := range []bool{s.Webhook != nil, s.Kafka != nil, s.Mail != nil} {
+	for _, given := range []bool{s.Webhook != nil, s.Kafka != nil, s.RabbitMQ != nil, s.Mail != nil} {
 		if given {
 			n++
 		}
 	}
 	if n != 1 {
-		return fault("webhook", "exactly one of \"webhook\", \"kafka\" and \"mail\" must be set; found %d", n)
+		return fault("webhook", "exactly one of \"webhook\", \"kafka\", \"rabbitmq\" and \"mail\" must be set; found %d", n)
 	}
 	switch {
 	case s.Webhook != nil:
 		return s.Webhook.complete(fault)
 	case s.Kafka != nil:
 		return s.Kafka.complete(fault)
+	case s.RabbitMQ != nil:
+		return s.RabbitMQ.complete(fault)
 	}
 	return s.Mail.complete(fault)
 }
@@ -164,7 +168,7 @@ func (w *WebhookSpec) complete(fault faultOf) error {
 	}
 	for _, name := range w.Secrets {
 		if !plainName.MatchString(name) {
-			return fault("webhook.secrets", "%q is not a valid secret name, such as \"erp-2026\"; do not put the secret itself here", shortened(name))
+			return fault("webhook.secrets", "%q is not a valid secret name; use a name such as \"erp-2026\", not the secret itself", shortened(name))
 		}
 	}
 	if err := trusted(w.CA, "webhook.ca", u.Scheme == "https", "use an https:// URL", fault); err != nil {
@@ -185,7 +189,7 @@ func (k *KafkaSpec) complete(fault faultOf) error {
 	if !kafkaTopic.MatchString(k.Topic) || k.Topic == "." || k.Topic == ".." {
 		return fault("kafka.topic", "must be a topic name of up to 249 letters, digits, dots, hyphens and underscores, not %q", k.Topic)
 	}
-	if err := k.identified(fault); err != nil {
+	if err := clientTLS("kafka", k.TLS, k.CA, k.Certificate, k.Key, fault); err != nil {
 		return err
 	}
 	if k.Mechanism == "" && (k.User != "" || k.Secret != "") {
@@ -203,16 +207,16 @@ func (k *KafkaSpec) complete(fault faultOf) error {
 	return login(k.User, k.Secret, "kafka", fault)
 }
 
-// identified checks by what brokers are known, and we by them.
-func (k *KafkaSpec) identified(fault faultOf) error {
-	if err := trusted(k.CA, "kafka.ca", k.TLS, "set tls: true", fault); err != nil {
+// clientTLS validates the TLS settings in the block named where.
+func clientTLS(where string, tls bool, ca, certificate, key string, fault faultOf) error {
+	if err := trusted(ca, where+".ca", tls, "set tls: true", fault); err != nil {
 		return err
 	}
-	if err := trusted(k.Certificate, "kafka.certificate", k.TLS, "set tls: true", fault); err != nil {
+	if err := trusted(certificate, where+".certificate", tls, "set tls: true", fault); err != nil {
 		return err
 	}
-	if (k.Certificate == "") != (k.Key == "") || k.Key != "" && !plainName.MatchString(k.Key) {
-		return fault("kafka.key", "\"certificate\" and \"key\" (the name of the secret that holds the private key) must be set together")
+	if (certificate == "") != (key == "") || key != "" && !plainName.MatchString(key) {
+		return fault(where+".key", "\"certificate\" and \"key\" (the name of the secret that holds the private key) must be set together")
 	}
 	return nil
 }

@@ -13,7 +13,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"go.opentelemetry.io/otel/trace"
 
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/lease"
 )
 
@@ -70,6 +72,7 @@ type Streams struct {
 	Partners func() []string // returns all configured partners
 	NewID    func() uuid.UUID
 	Log      *slog.Logger
+	Tracer   trace.Tracer       // may be nil
 	Hook     func(point string) // fault injection in tests; otherwise nil
 
 	First time.Duration // first retry delay, doubled each time; 0 means a second
@@ -134,14 +137,14 @@ func (s *Streams) take(ctx context.Context, partner string, term time.Duration) 
 			return p, nil
 		}
 		if !errors.Is(err, pgx.ErrNoRows) {
-			return nil, fmt.Errorf("lease the event stream of %s: %w", partner, err)
+			return nil, fmt.Errorf("acquire the event stream of partner %s: %w", partner, err)
 		}
 		tag, err := s.Pool.Exec(ctx, `
 			insert into subscription_stream (partner_id, subscription, xid, event_id)
 			select $2, name, from_xid, '00000000-0000-0000-0000-000000000000' from subscription where name = $1 and paused_at is null and `+mayLeave+`
 			on conflict do nothing`, s.Spec.Name, partner)
 		if err != nil {
-			return nil, fmt.Errorf("create the event stream of %s: %w", partner, err)
+			return nil, fmt.Errorf("create the event stream of partner %s: %w", partner, err)
 		}
 		if tag.RowsAffected() == 0 {
 			return nil, nil
@@ -226,7 +229,7 @@ func (p *passing) pass(ctx context.Context, list []*Record, until time.Time) (an
 			return any, p.moved(ctx, list[n-1].Place, 0, nil)
 		}
 		p.reached("events read")
-		sent, log, err := p.streams.Sink.Send(ctx, batch)
+		sent, log, err := p.streams.send(ctx, batch)
 		p.reached("events sent")
 		if err != nil {
 			if ctx.Err() != nil {
@@ -238,7 +241,7 @@ func (p *passing) pass(ctx context.Context, list []*Record, until time.Time) (an
 					return any, err
 				}
 			}
-			on, err := p.stuck(ctx, batch[sent], log, err)
+			on, err := p.stuck(tracing.WithParent(ctx, batch[sent].Traceparent), batch[sent], log, err)
 			if !on || err != nil {
 				return any, err
 			}
@@ -270,7 +273,7 @@ func (p *passing) stuck(ctx context.Context, r *Record, log []Attempt, why error
 			if all, err := p.refusesAll(ctx); all || err != nil {
 				return false, errors.Join(err, p.failed(ctx, log, why))
 			}
-			s.Log.Error("event parked: the target rejected it", "subscription", s.Spec.Name, "partner", p.partner, "event", r.ID, "type", r.Type, "err", why)
+			s.Log.ErrorContext(ctx, "event parked: the target rejected it", "subscription", s.Spec.Name, "partner", p.partner, "event", r.ID, "type", r.Type, "err", why)
 			return true, p.setAside(ctx, r, log, why)
 		}
 	}
@@ -291,7 +294,7 @@ func (p *passing) refusesAll(ctx context.Context) (bool, error) {
 		select count(*) from subscription_event e
 		where e.subscription = $1 and e.state = 2
 			and e.since > coalesce((select max(t.sent_at) from subscription_stream t where t.subscription = $1), '-infinity')`, s.Spec.Name).Scan(&n); err != nil {
-		return false, fmt.Errorf("count the parked events of %s: %w", s.Spec.Name, err)
+		return false, fmt.Errorf("count the parked events of subscription %s: %w", s.Spec.Name, err)
 	}
 	if n < setAsideMost {
 		return false, nil
@@ -355,7 +358,7 @@ func (p *passing) failed(ctx context.Context, log []Attempt, why error) error {
 	if later, ok := errors.AsType[*RetryError](why); ok {
 		wait = max(wait, min(later.After, time.Hour))
 	}
-	s.Log.Warn("event delivery failed", "subscription", s.Spec.Name, "partner", p.partner, "attempts", p.attempts, "again_in", wait, "err", why)
+	s.Log.WarnContext(ctx, "event delivery failed", "subscription", s.Spec.Name, "partner", p.partner, "attempts", p.attempts, "again_in", wait, "err", why)
 	var b pgx.Batch
 	lost := p.queue(&b, `
 		update subscription_stream set attempts = $4, refusals = $5, failure = left($6, 1000), failing_since = coalesce(failing_since, now()),
@@ -410,7 +413,7 @@ func (p *passing) queue(b *pgx.Batch, sql string, args ...any) *bool {
 
 func (p *passing) send(ctx context.Context, b *pgx.Batch, lost *bool) error {
 	if err := p.streams.Pool.SendBatch(ctx, b).Close(); err != nil {
-		return fmt.Errorf("record the position of %s: %w", p, err)
+		return fmt.Errorf("save the stream position of %s: %w", p, err)
 	}
 	if *lost {
 		return lease.ErrLost

@@ -164,7 +164,7 @@ func onSubscription(ctx context.Context, tx pgx.Tx, name, sql string, args ...an
 func (s Subscriptions) note(ctx context.Context, name string, revision int, failure string) error {
 	_, err := s.Pool.Exec(ctx, `update subscription set failure = left($3, 1000) where name = $1 and revision = $2 and failure <> left($3, 1000)`, name, revision, failure)
 	if err != nil {
-		return fmt.Errorf("record the failure of subscription %s: %w", name, err)
+		return fmt.Errorf("save the error status of subscription %s: %w", name, err)
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func countRefusal(ctx context.Context, q queryer, s *Step, before int) (n int, e
 		return 0, ErrNoEvent
 	}
 	if err != nil {
-		return 0, fmt.Errorf("count the rejections of %s: %w", s.Event, err)
+		return 0, fmt.Errorf("count the rejections of event %s: %w", s.Event, err)
 	}
 	return n, nil
 }

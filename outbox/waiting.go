@@ -67,7 +67,7 @@ func (o Outgoing) Waiting(ctx context.Context, partners []string) ([]Waiting, er
 						order by o.xid, o.event_id limit $4) as x) as e
 			where s.name = $1`, s.Name, of, s.Wants(), countMost, uuid.Nil).Scan(&w.Count, &w.More, &w.Oldest)
 		if err != nil {
-			return nil, fmt.Errorf("count the backlog of subscription %s: %w", s.Name, err)
+			return nil, fmt.Errorf("measure the backlog of subscription %s: %w", s.Name, err)
 		}
 		if w.Count > 0 {
 			list = append(list, w)

@@ -210,7 +210,7 @@ func (d *document) referenced(n ast.Node, path, instead string) ([]byte, bool) {
 		return nil, false
 	}
 	if d.reader.ReadFile == nil {
-		d.fault(n.GetToken(), path, "can be resolved only by the edigw command, run on the machine that has the file; %s", instead)
+		d.fault(n.GetToken(), path, "can be resolved only by running the edigw command on the machine that has the file; %s", instead)
 		return nil, false
 	}
 	if !filepath.IsAbs(name) {

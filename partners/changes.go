@@ -65,7 +65,7 @@ func changesBetween(before, after *configuration) Changes {
 	for id, p := range sorted(after.partners) {
 		old := before.partners[id]
 		if old != nil && (!same(old.spec.Identifiers, p.spec.Identifiers) || old.spec.State != p.spec.State) {
-			moved["Partner "+id] = "partner " + id + ", for which it delivers, changed its identifiers or state"
+			moved["Partner "+id] = "partner " + id + ", on whose behalf this partner sends, changed its identifiers or state"
 		}
 	}
 	for id, p := range sorted(after.partners) {

@@ -29,7 +29,7 @@ func (d *document) grace(into *Days) func(ast.Node, string) {
 			return
 		}
 		if is < shortestGrace || is > longestGrace {
-			d.fault(n.GetToken(), path, "must be %s to %s, not %s: this is the time allowed to undo a retention reduction before data is purged", shortestGrace, longestGrace, is)
+			d.fault(n.GetToken(), path, "must be %s to %s, not %s: this is how long you have to undo a shortened retention period before data is purged", shortestGrace, longestGrace, is)
 			return
 		}
 		*into = is

@@ -103,7 +103,7 @@ func (u uniqueValues) checkAddresses(spec Spec) (faults Faults) {
 		}
 	}
 	if id, ok := u.as4Pairs.other(p.AS4.pair(), p.ID); ok && p.AS4.Profile != AS4None {
-		faults = append(faults, spec.fault("as4.from", "the party pair from %s to %s is already used by partner %s; each partner needs its own eb:PartyId", p.AS4.From.ID, p.AS4.To.ID, id))
+		faults = append(faults, spec.fault("as4.from", "the combination of sender %s and recipient %s is already used by partner %s; each partner needs its own eb:PartyId", p.AS4.From.ID, p.AS4.To.ID, id))
 	}
 	for _, name := range p.AS2.Names {
 		if id, ok := u.as2Names.other([2]string{p.Organisation, name}, p.ID); ok {

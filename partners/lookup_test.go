@@ -66,7 +66,7 @@ func TestByAS4(t *testing.T) {
 	})
 	t.Run("two partners with the same names are refused", func(t *testing.T) {
 		_, err := tryApply(t, s, partner("copy", "as4: {profile: peppol, from: {id: acme-ap, type: urn:t}"+ours))
-		if err == nil || !strings.Contains(err.Error(), "as4.from: the party pair from acme-ap to north-ap is already used by partner acme") {
+		if err == nil || !strings.Contains(err.Error(), "as4.from: the combination of sender acme-ap and recipient north-ap is already used by partner acme") {
 			t.Errorf("got %v", err)
 		}
 	})

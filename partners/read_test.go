@@ -231,8 +231,8 @@ func TestReadFaults(t *testing.T) {
 	})
 	t.Run("a server reads no secrets of its own", func(t *testing.T) {
 		_, err := partners.Reader{}.Read("sent.yaml", []byte("kind: Partner\nid: a\norganisation: n\nhttp: {tokens: [{label: x, env: HOME}, {label: y, file: secret}]}\n"))
-		want := "sent.yaml:4:33: http.tokens[1].env: can be resolved only by the edigw command, run on the machine that has the variable; use sha256 instead\n" +
-			"sent.yaml:4:57: http.tokens[2].file: can be resolved only by the edigw command, run on the machine that has the file; use sha256 instead"
+		want := "sent.yaml:4:33: http.tokens[1].env: can be resolved only by running the edigw command on the machine where the variable is set; use sha256 instead\n" +
+			"sent.yaml:4:57: http.tokens[2].file: can be resolved only by running the edigw command on the machine that has the file; use sha256 instead"
 		if err == nil || err.Error() != want {
 			t.Errorf("got %v", err)
 		}

@@ -319,9 +319,9 @@ func TestRevisionMovesWith(t *testing.T) {
 			"organisation north: changed (revision 2); partner other: organisation north changed its identifiers (revision 2); partner sender: organisation north changed its identifiers (revision 2); partner van: organisation north changed its identifiers (revision 2)"},
 		"our name, not at all": {north + "name: Nord\nidentifiers: [{id: WE}]\n", "organisation north: changed (revision 2)"},
 		"the address of one it speaks for": {partner("sender", "identifiers: [{id: S}, {id: T}]"),
-			"partner sender: changed (revision 2); partner van: partner sender, for which it delivers, changed its identifiers or state (revision 2)"},
+			"partner sender: changed (revision 2); partner van: partner sender, on whose behalf this partner sends, changed its identifiers or state (revision 2)"},
 		"the state of one it speaks for": {partner("sender", "identifiers: [{id: S}]", "state: paused"),
-			"partner sender: changed (revision 2); partner van: partner sender, for which it delivers, changed its identifiers or state (revision 2)"},
+			"partner sender: changed (revision 2); partner van: partner sender, on whose behalf this partner sends, changed its identifiers or state (revision 2)"},
 		"a setting of one it speaks for, not at all": {partner("sender", "identifiers: [{id: S}]", "attempts: 2"), "partner sender: changed (revision 2)"},
 	} {
 		t.Run(name, func(t *testing.T) {

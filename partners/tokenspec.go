@@ -52,7 +52,7 @@ func (d *document) token(item ast.Node, path string, into *HTTPSpec) {
 			switch {
 			case !ok:
 			case d.reader.Getenv == nil:
-				d.fault(n.GetToken(), path, "can be resolved only by the edigw command, run on the machine that has the variable; use sha256 instead")
+				d.fault(n.GetToken(), path, "can be resolved only by running the edigw command on the machine where the variable is set; use sha256 instead")
 			default:
 				secret, set := d.reader.Getenv(name)
 				if !set {

@@ -230,7 +230,7 @@ func (w *run) deleteMonth(ctx context.Context, kind string, p months.Partition, 
 			}
 			n, err := p.Table.Delete(ctx, tx, partner, ids, p.Month)
 			if err == nil && n == 0 {
-				err = fmt.Errorf("%s of %s in %s were not deleted", kind, partner, p.Month.Format("2006-01"))
+				err = fmt.Errorf("the %s of partner %s for the month %s were not deleted", kind, partner, p.Month.Format("2006-01"))
 			}
 			if err != nil {
 				return false, err

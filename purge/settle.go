@@ -144,7 +144,7 @@ func (w *run) settlePartner(ctx context.Context, partner string, s settling) err
 				on conflict (partner_id) do update set toward = excluded.toward, step = '', after = ''`, partner, was, toward)
 			return false, err
 		}); err != nil {
-			return fmt.Errorf("start applying the retention change of %s: %w", partner, err)
+			return fmt.Errorf("start applying the retention change for partner %s: %w", partner, err)
 		}
 	}
 	type step struct {
@@ -190,7 +190,7 @@ func (w *run) settleStep(ctx context.Context, partner, name, after string, to pa
 			return false, err
 		}
 		if _, err := tx.Exec(ctx, `update purge_settled set step = $2, after = $3 where partner_id = $1`, partner, name, next); err != nil {
-			return false, fmt.Errorf("record retention change progress for %s: %w", partner, err)
+			return false, fmt.Errorf("save the progress of the retention change for partner %s: %w", partner, err)
 		}
 		w.passed = func() { after = next }
 		return true, nil

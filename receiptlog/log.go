@@ -146,7 +146,7 @@ func (l *Log) Append(e *Entry) {
 	}
 	l.mu.Unlock()
 	if tell {
-		l.Log.Error("writing the receipt log failed; if these messages are lost in a database restore, the loss may go undetected", "err", err, "unlogged", l.Lost(),
+		l.Log.Error("failed to write the receipt log; if these messages are lost in a database restore, the loss may go undetected", "err", err, "unlogged", l.Lost(),
 			"do", "check the disk that holds "+l.Dir)
 	}
 }

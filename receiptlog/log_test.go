@@ -175,7 +175,7 @@ func TestADiskThatIsFullStopsNobody(t *testing.T) {
 	for n := range 3 {
 		l.Append(entry(n))
 	}
-	if l.Lost() != 3 || strings.Count(told.String(), "writing the receipt log failed") != 1 {
+	if l.Lost() != 3 || strings.Count(told.String(), "failed to write the receipt log") != 1 {
 		t.Errorf("%d lost, told:\n%s", l.Lost(), &told)
 	}
 	if holes, err := Holes(dir, nil, noon, noon); err != nil || !cmp.Equal(holes, []Hole{{noon, entry(2).At, 3}}) {

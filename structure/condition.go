@@ -18,7 +18,7 @@ type condition struct {
 func parseCondition(note string, n int) (condition, error) {
 	c := condition{}
 	if len(note) < 5 || len(note)%2 == 0 {
-		return c, fmt.Errorf("invalid condition %q: expected a letter and two digits for each of two or more elements, such as P0304", note)
+		return c, fmt.Errorf("invalid condition %q: expected a letter followed by at least two element positions of two digits each, such as P0304", note)
 	}
 	switch c.kind = note[0]; c.kind {
 	case 'P', 'R', 'E', 'C', 'L':

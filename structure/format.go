@@ -79,7 +79,7 @@ func parse(file string, r io.Reader) (*definitions, error) {
 	}
 	switch {
 	case p.d.syntax == "":
-		return nil, p.fault("missing line \"syntax edifact\" or \"syntax x12\"")
+		return nil, p.fault("the file has no \"syntax edifact\" or \"syntax x12\" line")
 	case p.d.name == "":
 		return nil, p.fault("missing line \"directory …\"")
 	}
@@ -115,7 +115,7 @@ func (p *parser) statement(words []string) error {
 		return p.fault("%q requires an argument", keyword)
 	}
 	if (p.d.syntax == "" || p.d.name == "") && keyword != "syntax" && keyword != "directory" {
-		return p.fault("%q must follow the lines \"syntax\" and \"directory\"", keyword)
+		return p.fault("%q must come after the \"syntax\" and \"directory\" lines", keyword)
 	}
 	var into map[string]*definition
 	switch keyword {
@@ -130,7 +130,7 @@ func (p *parser) statement(words []string) error {
 		return nil
 	case "directory":
 		if p.d.name != "" {
-			return p.fault("duplicate line \"directory\": a file describes one directory")
+			return p.fault("duplicate \"directory\" line: a file can describe only one directory")
 		}
 		if p.d.syntax == "edifact" && len(rest) < 2 {
 			return p.fault("an EDIFACT directory needs a version and a release, such as: directory D 96A")

@@ -13,12 +13,12 @@ import (
 func TestFormatFaults(t *testing.T) {
 	const head = "syntax edifact\ndirectory D 96A\n"
 	for _, c := range []struct{ name, text, want string }{
-		{"nothing", "", `t.txt:0: missing line "syntax edifact" or "syntax x12"`},
+		{"nothing", "", `t.txt:0: the file has no "syntax edifact" or "syntax x12" line`},
 		{"no directory", "syntax edifact\n", `t.txt:1: missing line "directory …"`},
 		{"another syntax", "syntax tradacoms\n", `t.txt:1: syntax must be "edifact" or "x12", not "tradacoms"`},
 		{"a release is missing", "syntax edifact\ndirectory D\n", `t.txt:2: an EDIFACT directory needs a version and a release, such as: directory D 96A`},
-		{"the order", "element 1004 an..3\n", `t.txt:1: "element" must follow the lines "syntax" and "directory"`},
-		{"two directories", head + "directory D 01B\n", `t.txt:3: duplicate line "directory": a file describes one directory`},
+		{"the order", "element 1004 an..3\n", `t.txt:1: "element" must come after the "syntax" and "directory" lines`},
+		{"two directories", head + "directory D 01B\n", `t.txt:3: duplicate "directory" line: a file can describe only one directory`},
 		{"an unknown word", head + "loop N1\n", `t.txt:3: unknown keyword "loop": expected syntax, directory, message, segment, composite, element or codes`},
 		{"nothing behind a word", head + "segment\n", `t.txt:3: "segment" requires an argument`},
 		{"a tag too long", head + "segment BGMX\n", `t.txt:3: invalid segment tag "BGMX": expected two or three characters`},
@@ -39,7 +39,7 @@ func TestFormatFaults(t *testing.T) {
 		{"a format", head + "segment BGM 1004\nelement 1004 x..35\n", `t.txt:4: element 1004 has invalid format "x..35": expected "a", "n" or "an" followed by a length`},
 		{"a length", head + "segment BGM 1004\nelement 1004 an..\n", `t.txt:4: element 1004 has an invalid length in format "an.."`},
 		{"repetitions", head + "segment BGM 1004*x\nelement 1004 an3\n", `t.txt:3: "1004*x": * must be followed by the maximum number of repetitions`},
-		{"a condition", head + "segment BGM 1004 : P01\nelement 1004 an3\n", `t.txt:3: invalid condition "P01": expected a letter and two digits for each of two or more elements, such as P0304`},
+		{"a condition", head + "segment BGM 1004 : P01\nelement 1004 an3\n", `t.txt:3: invalid condition "P01": expected a letter followed by at least two element positions of two digits each, such as P0304`},
 		{"a condition's kind", head + "segment BGM 1004 : X0101\nelement 1004 an3\n", `t.txt:3: condition "X0101" must start with P, R, E, C or L`},
 		{"a condition's element", head + "segment BGM 1004 : P0102\nelement 1004 an3\n", `t.txt:3: condition "P0102" refers to element "02", but the segment ends at element 1`},
 		{"X12's type", "syntax x12\ndirectory 004010\nsegment BIG 373\nelement 373 DATE 8\n", `t.txt:4: element 373 has invalid type "DATE": expected AN, ID, N0 to N9, R, DT, TM or B`},

@@ -154,7 +154,7 @@ func (t *Tables) Checker(o edi.Tolerance) func(*edi.Interchange, int, *edi.Body)
 		// Whoever wants departures refused must know where none can be seen.
 		if severity == edi.SeverityError && l.table == nil {
 			return []*edi.Error{{Code: "structure-unknown", Severity: edi.SeverityNote, Location: b.Segments[0].Location(0, 0),
-				Text: fmt.Sprintf("there is no table for %s, so its structure was not validated", strings.Join(strings.Fields(m.Type+" "+m.Version+" "+m.Release), " "))}}
+				Text: fmt.Sprintf("there is no structure table for %s, so the structure of the message was not validated", strings.Join(strings.Fields(m.Type+" "+m.Version+" "+m.Release), " "))}}
 		}
 		return l.table.check(b, severity)
 	}

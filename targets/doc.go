@@ -1,5 +1,5 @@
-// Package targets implements outbound delivery to webhooks, Kafka, email and folders, and the egress policy that
-// restricts their addresses.
+// Package targets implements outbound delivery to webhooks, Kafka, RabbitMQ, email and folders, and the egress policy
+// that restricts their addresses.
 //
 // Each type provides an [outbox.Target] or an [outbox.Sink]. Leases, retries and delivery state belong to package
 // outbox; this package contains no SQL.

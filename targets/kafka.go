@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -36,26 +37,35 @@ const kafkaBatch = 2000
 // is under way is waited for, since it may have arrived.
 const kafkaTime = 30 * time.Second
 
-// Open creates the client, which connects on first use.
-func (k *Kafka) Open() (outbox.Sink, error) {
-	opts := []kgo.Opt{
-		kgo.SeedBrokers(k.Spec.Brokers...), kgo.DefaultProduceTopic(k.Spec.Topic), kgo.ClientID("edigw"), kgo.Dialer(k.dial),
-		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProducerLinger(0), kgo.UnknownTopicRetries(2),
-		kgo.MaxBufferedRecords(16 * kafkaBatch), kgo.ProducerBatchCompression(kgo.Lz4Compression(), kgo.NoCompression()),
-	}
+// Options returns the client options for the brokers, TLS and SASL in k.Spec. It reads the secrets that k.Spec names.
+func (k *Kafka) Options() (opts []kgo.Opt, err error) {
+	opts = []kgo.Opt{kgo.SeedBrokers(k.Spec.Brokers...), kgo.ClientID("edigw"), kgo.Dialer(k.dial)}
 	if k.Spec.TLS {
-		var err error
 		if k.secure, err = k.identity(); err != nil {
-			return outbox.Sink{}, err
+			return nil, err
 		}
 	}
 	if k.Spec.Mechanism != "" {
 		m, err := k.mechanism()
 		if err != nil {
-			return outbox.Sink{}, err
+			return nil, err
 		}
 		opts = append(opts, kgo.SASL(m))
 	}
+	return opts, nil
+}
+
+// Open creates the client, which connects on first use.
+func (k *Kafka) Open() (outbox.Sink, error) {
+	opts, err := k.Options()
+	if err != nil {
+		return outbox.Sink{}, err
+	}
+	opts = append(opts,
+		kgo.DefaultProduceTopic(k.Spec.Topic),
+		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProducerLinger(0), kgo.UnknownTopicRetries(2),
+		kgo.MaxBufferedRecords(16*kafkaBatch), kgo.ProducerBatchCompression(kgo.Lz4Compression(), kgo.NoCompression()),
+	)
 	client, err := kgo.NewClient(opts...)
 	if err != nil {
 		return outbox.Sink{}, err
@@ -133,7 +143,7 @@ func (k *Kafka) send(ctx context.Context, batch []*outbox.Record) (int, []outbox
 	ended := make(chan struct{}, len(batch))
 	size := 0
 	for _, r := range batch {
-		size += len(r.Body) + len(r.Subject) + 320
+		size += len(r.Body) + len(r.Subject) + len(r.Traceparent) + 400
 	}
 	values := make([]byte, 0, size) // of all records, one behind the other
 	for i, r := range batch {
@@ -141,6 +151,9 @@ func (k *Kafka) send(ctx context.Context, batch []*outbox.Record) (int, []outbox
 		values = r.AppendCloudEvent(values)
 		record := &kgo.Record{Key: []byte(r.Partner), Value: values[from:len(values):len(values)], Timestamp: r.At, Headers: []kgo.RecordHeader{
 			{Key: "content-type", Value: kafkaContentType}, {Key: "ce_id", Value: []byte(r.ID.String())}, {Key: "ce_type", Value: []byte(outbox.TypePrefix + r.Type)}}}
+		if traceparent := r.TraceHeader(); traceparent != "" {
+			record.Headers = append(record.Headers, kgo.RecordHeader{Key: tracing.Header, Value: []byte(traceparent)})
+		}
 		k.client.Produce(within, record, func(_ *kgo.Record, err error) {
 			results[i] = err
 			ended <- struct{}{}

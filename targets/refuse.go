@@ -53,18 +53,20 @@ func (g *Guard) RefuseSpec(s *outbox.Spec) error {
 		return fault("webhook.url", g.Refuse(s.Webhook.URL))
 	case s.Kafka != nil:
 		for i, broker := range s.Kafka.Brokers {
-			if err := g.refuseServer(broker); err != nil {
+			if err := g.RefuseServer(broker); err != nil {
 				return fault("kafka.brokers["+strconv.Itoa(i+1)+"]", err)
 			}
 		}
+	case s.RabbitMQ != nil:
+		return fault(g.RefuseRabbitMQ(&s.RabbitMQ.RabbitMQBroker))
 	case s.Mail != nil:
-		return fault("mail.server", g.refuseServer(s.Mail.Server))
+		return fault("mail.server", g.RefuseServer(s.Mail.Server))
 	}
 	return nil
 }
 
-// refuseServer is refuseHost of host:port.
-func (g *Guard) refuseServer(address string) error {
+// RefuseServer checks a host:port address at configuration time, and returns an error if the host is not public.
+func (g *Guard) RefuseServer(address string) error {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
 		return err

@@ -28,7 +28,7 @@ func Signed(h http.Header, body []byte, secret string, now time.Time) error {
 	}
 	at := time.Unix(seconds, 0)
 	if off := now.Sub(at).Abs(); off > signatureHolds {
-		return fmt.Errorf("the signature's timestamp is off by %s: check both clocks", off.Round(time.Second))
+		return fmt.Errorf("the signature's timestamp differs from the local time by %s: check the clocks of the gateway and the receiver", off.Round(time.Second))
 	}
 	want := http.Header{}
 	sign(want, id, at, body, [][]byte{key})

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -123,7 +124,8 @@ func (w *Webhook) post(ctx context.Context, r *outbox.Record, a *outbox.Attempt)
 	if err != nil {
 		return err
 	}
-	p := posting{url: w.URL, id: r.ID.String(), contentType: outbox.CloudEventType + "; charset=utf-8", at: a.At, body: r.AppendCloudEvent(nil), keys: keys}
+	p := posting{url: w.URL, id: r.ID.String(), contentType: outbox.CloudEventType + "; charset=utf-8", at: a.At, body: r.AppendCloudEvent(nil), keys: keys,
+		traceparent: r.TraceHeader()}
 	a.Status, a.Answer, err = p.send(ctx, w.client)
 	return err
 }
@@ -131,6 +133,7 @@ func (w *Webhook) post(ctx context.Context, r *outbox.Record, a *outbox.Attempt)
 // posting is something on its way to an address.
 type posting struct {
 	url, id, contentType string
+	traceparent          string // may be empty
 	at                   time.Time
 	body                 []byte
 	keys                 [][]byte // it is signed with; none: it is not
@@ -145,6 +148,9 @@ func (p *posting) send(ctx context.Context, client *http.Client) (status int, an
 	sign(req.Header, p.id, p.at, p.body, p.keys)
 	req.Header.Set("Content-Type", p.contentType)
 	req.Header.Set("User-Agent", "edigw")
+	if p.traceparent != "" {
+		req.Header.Set(tracing.Header, p.traceparent)
+	}
 	resp, err := client.Do(req)
 	if err != nil {
 		if u, ok := errors.AsType[*url.Error](err); ok {

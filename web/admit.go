@@ -47,6 +47,7 @@ var ofPayloads = []string{
 	"/messages/{partner}/{message_id}/segments",
 	"/messages/{partner}/{message_id}/evidence",
 	"/deliveries/{partner}/{delivery_id}/raw",
+	"/sources/{source}/rejected/{record_id}/raw",
 }
 
 // ofDocuments are the routes by which programs take documents and events. The role is enough,
@@ -59,7 +60,7 @@ func (c *call) allowed() error {
 	switch reads := slices.Contains(ofPayloads, rt.Path); {
 	case reads && c.who.SeesPayloads():
 	case rt.Role != "" && !c.who.Role.AtLeast(rt.Role):
-		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this operation requires the role %s; the token has the role %s", rt.Role, c.who.Role)}
+		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this operation requires the %s role, but the token has the %s role", rt.Role, c.who.Role)}
 	case reads:
 		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this operation requires the right to view payloads, which an administrator can grant"}
 	}

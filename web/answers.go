@@ -24,13 +24,13 @@ func withAnswers(root any, text []byte) ([]byte, error) {
 	for name, example := range answers {
 		parts := strings.Fields(name)
 		if len(parts) != 3 {
-			return nil, fmt.Errorf("answers.json: %q is not a method, path and status", name)
+			return nil, fmt.Errorf("answers.json: %q must consist of a method, a path and a status code", name)
 		}
 		at := root
 		for _, key := range []string{"paths", parts[1], strings.ToLower(parts[0]), "responses", parts[2], "content", "application/json"} {
 			m, ok := at.(map[string]any)
 			if !ok || m[key] == nil {
-				return nil, fmt.Errorf("answers.json: the document has no %s for %q", key, name)
+				return nil, fmt.Errorf("answers.json: the OpenAPI document has no key %q for the example %q", key, name)
 			}
 			at = m[key]
 		}

@@ -24,6 +24,8 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/source"
+	"github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/outbox"
@@ -45,6 +47,7 @@ type API struct {
 	Outgoing         outbox.Outgoing
 	Subscriptions    outbox.Subscriptions
 	Acknowledgements outbox.Acknowledgements
+	Sources          store.Store
 	Habits           habits.Store
 	Gateway          *gateway.Gateway // applies drift decisions, replays and discards
 	Purger           *purge.Purger    // reports purge status and previews
@@ -94,6 +97,8 @@ type API struct {
 	DismissGap func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change
 	// RefuseTarget returns an *outbox.SpecFault if the egress policy forbids a subscription's target.
 	RefuseTarget func(*outbox.Spec) error
+	// RefuseSource returns a *source.SpecError if the egress policy forbids a source's address.
+	RefuseSource func(*source.Spec) error
 	// SignEvidence signs a manifest for an organisation. The error wraps ErrUnsigned if the organisation has no
 	// suitable key.
 	SignEvidence func(ctx context.Context, organisation string, manifest []byte) (*Signature, error)

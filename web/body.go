@@ -41,7 +41,7 @@ func (c *call) body(limit int64, types ...string) ([]byte, error) {
 			return nil, err
 		}
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			return nil, badBody("timeout reading the body: each %d KiB must arrive within %v; send it again", paceBytes>>10, defaultPace)
+			return nil, badBody("timed out reading the body: at least %d KiB must arrive every %v; send the request again", paceBytes>>10, defaultPace)
 		}
 		return nil, &problem{Status: http.StatusBadRequest, Type: "bad-body", Detail: "the body is truncated"}
 	}
@@ -167,7 +167,7 @@ func strict(text []byte, into any) error {
 	}
 	// Not More, which takes a ] or } behind the value for the end of an outer one.
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("unexpected data after the value")
+		return errors.New("unexpected data after the JSON value")
 	}
 	return nil
 }

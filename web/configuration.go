@@ -223,7 +223,7 @@ func (c *call) patchPartner() error {
 	}
 	changes, err := c.api.PatchPartner(c.ctx(), c.who, id, int32(min(revision, math.MaxInt32)), patch)
 	if errors.Is(err, partners.ErrMoved) {
-		return &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + err.Error() + "; read it again and repeat the change"}
+		return &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile", Detail: "nothing was changed: " + err.Error() + "; fetch the current revision and repeat the change"}
 	}
 	if err != nil {
 		return err
@@ -245,13 +245,13 @@ func (c *call) matched(from string) (n int64, given bool, err error) {
 	}
 	if strings.TrimSpace(strings.Join(shown, "")) == "" { // an empty list, which is true of no state (RFC 9110 §5.6.1, §13.1.1)
 		return 0, false, &problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile",
-			Detail: fmt.Sprintf("If-Match is empty, so nothing was changed; send the ETag from %s, like %s", from, etag(int64(3)))}
+			Detail: fmt.Sprintf("If-Match is empty, so nothing was changed; send the ETag from %s, such as %s", from, etag(int64(3)))}
 	}
 	text, ok := strings.CutPrefix(strings.TrimSpace(shown[0]), `"`)
 	text, end := strings.CutSuffix(text, `"`)
 	n, err = strconv.ParseInt(text, 10, 64)
 	if len(shown) > 1 || !ok || !end || err != nil || n < 0 || etag(n) != strings.TrimSpace(shown[0]) {
-		return 0, false, badParameter("If-Match must be one ETag from %s, like %s, not %q", from, etag(int64(3)), strings.Join(shown, ", "))
+		return 0, false, badParameter("If-Match must be one ETag from %s, such as %s, not %q", from, etag(int64(3)), strings.Join(shown, ", "))
 	}
 	return n, true, nil
 }

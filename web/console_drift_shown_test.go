@@ -84,13 +84,13 @@ func TestReviewComparesWithWhatStands(t *testing.T) {
 	r.decide(second, "replace")
 	credit := strings.Replace(billed("C", "RE-1", "5.00"), "BGM+380", "BGM+381", 1)
 	third := r.drift("", credit, billed("D", "RE-1", "139.00"))
-	r.shows(r.open(third), "129.00 → 139.00", "!not compared")
+	r.shows(r.open(third), "129.00 → 139.00", "!does not show how they differ")
 	r.shows(r.open(second), "119.00 → 129.00")
 
 	other := billed("F", "RE-2", "2.00")
 	other = strings.NewReplacer("UNH+1", "UNH+2", "UNT+14+1", "UNT+14+2", "UNZ+1", "UNZ+2").Replace(other[strings.Index(other, "UNH"):])
 	both := r.drift("", billed("E", "RE-2", "1.00"), strings.Replace(billed("F", "RE-1", "149.00"), "UNZ+1+F'", other, 1))
-	r.shows(r.open(both), "the live document here: INVOIC RE-2<")
+	r.shows(r.open(both), "differ from the live documents: INVOIC RE-2<")
 
 	preview := r.send(answer{}, third+"/decide", "decision", "replace")
 	r.decide(both, "replace")
@@ -145,7 +145,7 @@ func TestReviewOfSeveralPayloads(t *testing.T) {
 	r.shows(r.open("/drift"), "119.00 → 129.00")
 	form := r.open(path)
 	r.shows(form, `"badge">Formatting`, "more serious")
-	r.shows(r.send(form, path+"/decide", "decision", "keep_original", "digest", hexOf(sha(dearer))), `"badge">Business content`, "What this will do", "!Accept such")
+	r.shows(r.send(form, path+"/decide", "decision", "keep_original", "digest", hexOf(sha(dearer))), `"badge">Business content`, "Effects of this decision", "!Accept similar")
 	r.shows(r.send(answer{}, "/drift/several", "decision", "keep_original", "pick", strings.TrimPrefix(path, "/drift/")+"."+hexOf(sha(folded))), "review it separately")
 
 	preview := r.send(form, path+"/decide", "decision", "keep_original", "payloads", "2")

@@ -74,7 +74,7 @@ func (v *visit) messagesGuess(q string) (name, value string, err error) {
 	if messagesIsDigest(q) {
 		return "sha256", q, nil
 	}
-	if kind, _, ok := strings.Cut(q, ":"); ok && slices.Contains([]string{"unb", "isa", "http", "as2", "as4", "sha256"}, kind) {
+	if kind, _, ok := strings.Cut(q, ":"); ok && slices.Contains(append([]string{"unb", "isa", "sha256"}, transports...), kind) {
 		return "message_id", q, nil
 	}
 	known, err := getAll[partnerItem](v, "/partners")

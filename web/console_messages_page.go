@@ -220,7 +220,7 @@ func (v *visit) messageTexts(m *messageView) error {
 		}
 		var receipt struct{ Data outbox.ReceiptBody }
 		var functional struct{ Data outbox.AcknowledgementBody }
-		if a.Type == "MDN" {
+		if a.Type == "MDN" || a.Type == outbox.ReceiptType {
 			err = json.Unmarshal(e.Event, &receipt)
 		} else {
 			err = json.Unmarshal(e.Event, &functional)

@@ -78,7 +78,7 @@ func (v *visit) begin(session string) {
 		mark, err = v.api.Accounts.DeviceMark(v.ctx(), who.Person)
 	}
 	if err != nil { // signed in all the same
-		v.api.Log.WarnContext(v.ctx(), "setting the known-browser cookie failed", "err", err)
+		v.api.Log.WarnContext(v.ctx(), "failed to set the cookie that identifies a known browser", "err", err)
 		return
 	}
 	v.setCookie(deviceCookie, mark)
@@ -205,7 +205,9 @@ func (v *visit) mayGuess(name string) error {
 	return nil
 }
 
-func (v *visit) network() string { return source(net.JoinHostPort(v.api.Client(v.r), "0")).String() }
+func (v *visit) network() string {
+	return clientNetwork(net.JoinHostPort(v.api.Client(v.r), "0")).String()
+}
 
 // The console's cookies; no script reads one.
 const (

@@ -205,12 +205,15 @@ func (c *call) showDocument() error {
 const schemaPath = "/schemas/document.json"
 
 // documentSchema gives the JSON Schema of a document. It is no secret.
-func (c *call) documentSchema() error {
+func (c *call) documentSchema() error { return c.replySchema(documents.Schema) }
+
+// replySchema responds with a JSON Schema document.
+func (c *call) replySchema(schema []byte) error {
 	h := c.w.Header()
 	h.Set("Content-Type", "application/schema+json")
-	h.Set("Content-Length", strconv.Itoa(len(documents.Schema)))
+	h.Set("Content-Length", strconv.Itoa(len(schema)))
 	c.w.WriteHeader(http.StatusOK)
-	if _, err := c.w.Write(documents.Schema); err != nil {
+	if _, err := c.w.Write(schema); err != nil {
 		c.api.Log.DebugContext(c.ctx(), "the client disconnected during the response", "err", err)
 	}
 	return nil

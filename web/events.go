@@ -40,7 +40,7 @@ func (c *call) listEvents() error {
 	if c.cursor != "" {
 		var err error
 		if f.After, err = outbox.ParsePlace(c.cursor); err != nil {
-			return unfitParameter("parameter \"after\" is not a cursor of this feed: use \"next\" from the previous " +
+			return unfitParameter("parameter \"after\" is not a valid cursor for this feed: use \"next\" from the previous " +
 				"response, or omit it to start at the oldest event")
 		}
 	}
@@ -86,6 +86,9 @@ func (c *call) showEvent() error {
 	}
 	return c.reply(http.StatusOK, shownEvent{r.AppendCloudEvent(nil), log})
 }
+
+// eventSchema serves the schemas that the dataschema attribute of events refers to.
+func (c *call) eventSchema() error { return c.replySchema(outbox.Schema) }
 
 func unknownType(name string) error {
 	return unfitParameter("parameter \"type\": unknown event type %q: use %s, or a pattern such as document.*", name, strings.Join(outbox.Types, ", "))

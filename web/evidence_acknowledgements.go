@@ -58,8 +58,8 @@ func (e *evidence) sentAcknowledgements() error {
 	if len(list) == 0 {
 		return nil
 	}
-	return e.json("acknowledgements.json", "functional acknowledgements delivered separately from the response: "+
-		"destination, attempts, state and the partner's reply", list)
+	return e.json("acknowledgements.json", "the destination, delivery attempts and state of each acknowledgement "+
+		"that is sent separately from the response, and the partner's reply to it", list)
 }
 
 // withoutQuery is an address as it may be shown.
@@ -88,16 +88,26 @@ func (e *evidence) sentAcknowledgement(s *sentEvidence) error {
 	}
 	event, err := e.api.Feed.Event(e.ctx(), s.Partner, s.Event)
 	if errors.Is(err, outbox.ErrNoSuchEvent) {
-		e.gap("the content of the %s %s sent by %s has been purged", s.Type, s.Reference, s.By)
+		e.gap("the content of acknowledgement %s %s (delivery method: %s) has been purged", s.Type, s.Reference, s.By)
 		return nil
 	}
 	if err != nil {
 		return err
+	}
+	if s.Type == outbox.ReceiptType {
+		var receipt outbox.ReceiptBody
+		if err := json.Unmarshal(event.Body, &receipt); err != nil {
+			return fmt.Errorf("receipt %s: %w", s.Event, err)
+		}
+		s.File = "acknowledgements/" + s.Event.String() + ".json"
+		return e.file(s.File, "exact copy of the receipt for the message source (delivery state: "+s.State+")",
+			bytes.NewReader(receipt.Content))
 	}
 	var body outbox.AcknowledgementBody
 	if err := json.Unmarshal(event.Body, &body); err != nil {
 		return fmt.Errorf("acknowledgement %s: %w", s.Event, err)
 	}
 	s.File = "acknowledgements/" + s.Event.String() + ".edi"
-	return e.file(s.File, fmt.Sprintf("functional acknowledgement %s %s, exactly as sent by %s, %s", s.Type, s.Reference, s.By, s.State), bytes.NewReader(body.Bytes()))
+	return e.file(s.File, fmt.Sprintf("exact copy of acknowledgement %s %s (delivery method: %s; delivery state: %s)",
+		s.Type, s.Reference, s.By, s.State), bytes.NewReader(body.Bytes()))
 }

@@ -85,7 +85,7 @@ func TestEvidenceOfAcknowledgementsThatLeave(t *testing.T) {
 			t.Fatal(err)
 		}
 		files := export(keyOf1)
-		if _, there := files[name]; there || !strings.Contains(files["README.txt"], "the content of the CONTRL 7 sent by webhook has been purged") || !strings.Contains(files["acknowledgements.json"], `"state": "given_up"`) {
+		if _, there := files[name]; there || !strings.Contains(files["README.txt"], "the content of acknowledgement CONTRL 7 (delivery method: webhook) has been purged") || !strings.Contains(files["acknowledgements.json"], `"state": "given_up"`) {
 			t.Errorf("%s\n%s", files["README.txt"], files["acknowledgements.json"])
 		}
 	})

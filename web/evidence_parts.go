@@ -36,7 +36,7 @@ func (e *evidence) message() error {
 	for _, c := range e.key.Carried {
 		out.Carried = append(out.Carried, ref{c.Partner, c.ID, hexOf(c.SHA256), messagePath(c.Partner, c.ID)})
 	}
-	return e.json("message.json", "each payload received under this ID, with its state and response", out)
+	return e.json("message.json", "the state of each payload received with this message ID, and the response to it", out)
 }
 
 // payloads writes every payload that is kept, byte for byte as it was received
@@ -45,10 +45,10 @@ func (e *evidence) payloads() error {
 	for _, v := range e.key.Variants {
 		switch {
 		case v.NoDigest:
-			e.gap("a payload was processed by a previous gateway, so its content and digest are unknown")
+			e.gap("the content and digest of one payload are unknown because it was processed by a previous gateway")
 			continue
 		case v.Payload.ID == uuid.Nil:
-			e.gap("payload %s was not stored under this ID", hexOf(v.SHA256))
+			e.gap("payload %s was not stored under this message ID", hexOf(v.SHA256))
 			continue
 		}
 		// The first piece tells whether it is still kept.
@@ -58,7 +58,7 @@ func (e *evidence) payloads() error {
 		} else if err != nil {
 			return err
 		}
-		if err := e.begin("payloads/"+hexOf(v.SHA256)+".edi", "payload as received, "+v.State.String()); err != nil {
+		if err := e.begin("payloads/"+hexOf(v.SHA256)+".edi", "payload as received (state: "+v.State.String()+")"); err != nil {
 			return err
 		}
 		for at := int64(0); at < v.Length; {
@@ -74,7 +74,8 @@ func (e *evidence) payloads() error {
 		e.end()
 		// The digest of a transport id that carried several parts is made of theirs.
 		if got := e.files[len(e.files)-1].SHA256; got != hexOf(v.SHA256) && e.key.Kind == dedup.Interchange {
-			return fmt.Errorf("payload %s of %s is corrupt: the stored bytes have digest %s", hexOf(v.SHA256), e.key.ID, got)
+			return fmt.Errorf("payload %s of message %s is corrupt: the digest of the stored bytes is %s",
+				hexOf(v.SHA256), e.key.ID, got)
 		}
 	}
 	return nil
@@ -90,7 +91,7 @@ func (e *evidence) journal() error {
 	slices.Sort(f.Partners)
 	f.Partners = slices.Compact(f.Partners)
 	underKey(&f, e.key)
-	if err := e.begin("journal.jsonl", "every delivery and its outcome, one per line, newest first"); err != nil {
+	if err := e.begin("journal.jsonl", "every delivery of this message and its outcome, one per line, newest first"); err != nil {
 		return err
 	}
 	acks := acknowledgementsOf(e.key)
@@ -127,7 +128,8 @@ func (e *evidence) journal() error {
 			return err
 		}
 		if k == nil {
-			e.gap("the receipt for transport ID %s has been purged, or belongs to the partner that delivered it", ref.ID)
+			e.gap("the receipt for transport ID %s has been purged, or is stored under another partner "+
+				"that delivered the message on this partner's behalf", ref.ID)
 			continue
 		}
 		acks = append(acks, acknowledgementsOf(k)...)
@@ -171,8 +173,9 @@ func (e *evidence) acknowledgements(refs []journal.AckRef) error {
 				ending, what string
 				text         []byte
 			}{
-				{ending(a.ContentType), fmt.Sprintf("receipt as sent, status %d, %s", a.Status, a.ContentType), a.Receipt},
-				{".answer.json", "the interchange's part of the receipt", a.Answer},
+				{ending(a.ContentType), fmt.Sprintf("receipt as sent (status code: %d; content type: %s)",
+					a.Status, a.ContentType), a.Receipt},
+				{".answer.json", "the part of the receipt that reports the result for this interchange", a.Answer},
 				{".functional.edi", "functional acknowledgement as sent", a.Functional},
 			} {
 				if len(f.text) == 0 {
@@ -235,9 +238,10 @@ func (e *evidence) drifts() error {
 		e.alerts = append(e.alerts, a.ID.String())
 	}
 	if len(list) == maxLimit {
-		e.gap("only the latest %d drift alerts for this ID are included", maxLimit)
+		e.gap("only the latest %d drift alerts for this message are included", maxLimit)
 	}
-	return e.json("drifts.json", "different content received under this ID, and the decisions about it", list)
+	return e.json("drifts.json", "alerts raised when this message ID was reused with different content, "+
+		"and the decisions made on them", list)
 }
 
 // audit writes what people did to the message, its drifts and documents.
@@ -258,7 +262,7 @@ func (e *evidence) audit() error {
 		}
 	}
 	slices.SortStableFunc(entries, func(a, b accounts.Entry) int { return a.At.Compare(b.At) })
-	return e.json("audit.json", "audit entries for this message", entries)
+	return e.json("audit.json", "audit log entries for this message", entries)
 }
 
 // evidenceReadme says what is in the zip and how it is checked; signed is what there is
@@ -267,7 +271,7 @@ func evidenceReadme(m manifest, signed string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `Evidence for message
   %s
-of partner %s, exported on %s by %s.
+from partner %s. This archive was exported on %s by %s.
 
 Contents
 `, m.MessageID, m.Partner, m.At.Format("2006-01-02 15:04:05 MST"), m.By)
@@ -280,25 +284,25 @@ Verifying the archive
 
     sha256sum -c SHA256SUMS
 
-  Or compare the digest of each file with manifest.json:
+  Alternatively, compute the digests and compare them with those in manifest.json:
 
     openssl dgst -sha256 -r payloads/* acknowledgements/* documents/* *.json *.jsonl
 
-  Each payload is named by its SHA-256 digest, which the gateway used to detect
+  The name of each payload file is the SHA-256 digest that the gateway used to detect
   duplicates. The digest also appears in message.json, in journal.jsonl and in the
   receipt sent to the partner.
 
-  The gateway's audit log, which cannot be changed, records the digest of this
-  manifest in the entry evidence.exported. Compare it with:
+  The gateway's audit log, which cannot be changed, records the digest of manifest.json
+  in an "evidence.exported" entry. Compare that digest with the output of this command:
 
     openssl dgst -sha256 -r manifest.json
 
 `)
 	b.WriteString(signed)
 	b.WriteString(`
-  Plain HTTP has no signature. For signed AS2 and AS4 messages, signatures/ has a
-  directory for each payload with the signed content, its signature and the
-  certificate with which the gateway verified it.
+  Messages received over plain HTTP are not signed. For signed AS2 and AS4 messages,
+  signatures/ contains one directory per payload. Each directory holds the signed
+  content, the signature, and the certificate that the gateway used to verify it.
 `)
 	b.WriteString(signedReadme(m.Files))
 	if len(m.Gaps) > 0 {

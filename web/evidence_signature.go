@@ -52,9 +52,11 @@ func (e *evidence) sign(manifest []byte) (told string, err error) {
 	}
 	return fmt.Sprintf(`  The manifest is signed by
     %s
-  issued by
+  whose certificate was issued by
     %s
-  Compare the fingerprint with one that you have obtained from the receiver separately:
+  The first command below prints the certificate's fingerprint. Compare it with a
+  fingerprint obtained separately from the organisation that received the message.
+  The other two commands extract the public key and verify the signature.
 
     openssl x509 -in signer.pem -noout -fingerprint -sha256
     openssl x509 -in signer.pem -noout -pubkey > signer.key

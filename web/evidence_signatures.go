@@ -22,7 +22,7 @@ func (e *evidence) signatures() error {
 		}
 		for _, x := range list {
 			name := "signatures/" + hexOf(v.SHA256) + "/" + plainName.ReplaceAllString(x.Name, "_")
-			err := e.file(name, "from the delivery of payload "+hexOf(v.SHA256)+", "+x.MediaType, x)
+			err := e.file(name, "signature evidence for payload "+hexOf(v.SHA256)+" (content type: "+x.MediaType+")", x)
 			if isPurged(err) {
 				e.gap("%s is incomplete: part of it has been purged", name)
 				continue
@@ -54,8 +54,8 @@ func signedReadme(files []evidenceFile) string {
 		case name == "signature.p7s":
 			form = "-binary -inform DER -content " + folder + "signed-content -in "
 		case name == "envelope.xml":
-			fmt.Fprintf(&as4, "\n  AS4: %s is the signed SOAP envelope. The parts that the signature\n  references by "+
-				"cid: are in the same directory.\n", f.Name)
+			fmt.Fprintf(&as4, "\n  AS4: %s is the signed SOAP envelope. The attachments that the signature\n"+
+				"  references with \"cid:\" URLs are in the same directory.\n", f.Name)
 			continue
 		default:
 			continue
@@ -64,11 +64,12 @@ func signedReadme(files []evidenceFile) string {
 	}
 	if as2.Len() > 0 {
 		return `
-  AS2: signed-entity.eml is a signed MIME entity. In its place, the directory may contain
-  signed-data.p7m (a SignedData structure that includes its content) or signature.p7s (a
-  detached signature of the file signed-content). The option -noverify skips the issuer
-  check, since partners exchange their certificates directly. The options -binary and
-  -crlfeol preserve line ends.
+  AS2: signed-entity.eml is a signed MIME entity. The directory may instead contain
+  signed-data.p7m (a SignedData structure that includes the content) or signature.p7s (a
+  detached signature for the file named signed-content). Verify each signature as shown
+  below. The -noverify option skips validation of the certificate chain, because partners
+  exchange their certificates directly. The -binary and -crlfeol options preserve line
+  endings.
 
 ` + as2.String() + as4.String()
 	}

@@ -100,7 +100,7 @@ func (c *call) exportDocuments() error {
 	}
 	mediaType, _, _ := strings.Cut(format.contentType, ";")
 	if taken := c.r.Header.Values("Accept"); len(taken) > 0 && !accepts(strings.Join(taken, ","), mediaType) {
-		return &problem{Status: http.StatusNotAcceptable, Type: "not-acceptable", Detail: "the response type is " + mediaType + ", which the Accept header does not allow; use format= to choose another"}
+		return &problem{Status: http.StatusNotAcceptable, Type: "not-acceptable", Detail: "the response type is " + mediaType + ", which the Accept header does not allow; use the \"format\" parameter to choose another type"}
 	}
 	if !c.r.ProtoAtLeast(1, 1) {
 		// Whoever reads until the connection ends cannot know that it broke (RFC 9112 §8).
@@ -147,7 +147,7 @@ func (c *call) behind(partners []string) ([]string, string, error) {
 	}
 	id, err := uuid.Parse(text)
 	if err != nil {
-		return nil, "", fmt.Errorf("parse parameter after as an ID: %w", err)
+		return nil, "", fmt.Errorf("parse the \"after\" parameter as a document ID: %w", err)
 	}
 	d, err := c.documentByID(id)
 	var unknown *problem

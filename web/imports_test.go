@@ -59,7 +59,7 @@ func TestImportRows(t *testing.T) {
 		if done, body := post(t, path, rows(1, false, 1, 2), 200); done != 2 || !strings.Contains(body, `"added": 2`) {
 			t.Errorf("%s", body)
 		}
-		if done, body := post(t, path, rows(1, false, 1, 2), 409); done != 2 || !strings.Contains(body, "continues at row 3") {
+		if done, body := post(t, path, rows(1, false, 1, 2), 409); done != 2 || !strings.Contains(body, "must continue at row 3") {
 			t.Errorf("%s", body)
 		}
 		if done, _ := post(t, path, rows(4, false, 4), 409); done != 2 {

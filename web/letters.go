@@ -157,7 +157,7 @@ func (c *call) eachLetter(do func(gateway.Letter, *letters) (*gateway.Replayed, 
 		case errors.Is(err, gateway.ErrBusy):
 			out.Items = append(out.Items, replayResult{Refused: &letterRefusal{l.Partner, l.MessageID, "busy", []string{say("replayed.busy")}}})
 		case err != nil: // of this letter: the ones before it are done, and must be told
-			c.api.Log.ErrorContext(c.ctx(), "a dead letter action failed", "partner", l.Partner, "message_id", l.MessageID, "err", err)
+			c.api.Log.ErrorContext(c.ctx(), "failed to perform the requested action on a dead letter", "partner", l.Partner, "message_id", l.MessageID, "err", err)
 			out.Items = append(out.Items, replayResult{Refused: &letterRefusal{l.Partner, l.MessageID, "failed", []string{say("replayed.failed")}}})
 		default:
 			out.Items = append(out.Items, replayResult{Replayed: did})

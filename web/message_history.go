@@ -34,7 +34,7 @@ func (c *call) showDelivery() error {
 		return err
 	}
 	if d == nil {
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("the journal of %s has no such entry for delivery %s", partner, id)}
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("partner %s has no matching journal entry for delivery %s", partner, id)}
 	}
 	lines := []delivery{deliveryOf(d)}
 	if err := c.addStates(lines); err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -16,10 +17,13 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
+// transports lists the channels that a delivery can arrive on. Each is also the prefix of its transport keys.
+var transports = []string{"http", "as2", "as4", "kafka", "rabbitmq", "sftp"}
+
 var messageFilters = append([]Parameter{
 	{"partner", Text, nil},
 	{"message_id", Text, nil},
-	{"transport", Text, []string{"http", "as2", "as4", "worker"}},
+	{"transport", Text, slices.Concat(transports, []string{"worker"})},
 	{"verdict", Text, verdicts},
 	{"outcome", Text, outcomes},
 	{"document", Text, nil},

@@ -70,7 +70,28 @@ func (c *call) searchCandidates(f *journal.Filter, text string) (transports, int
 			interchanges = append(interchanges, searchInterchangeKeys(p, ours[p.Organisation].Identifiers, text)...)
 		}
 	}
-	return transports, interchanges, nil
+	brokerKeys, err := c.searchSourceKeys(f, text)
+	return append(transports, brokerKeys...), interchanges, err
+}
+
+// searchSourceKeys returns the transport keys that a producer's message ID has in each source.
+func (c *call) searchSourceKeys(f *journal.Filter, id string) (keys []dedup.Ref, err error) {
+	if c.api.Sources.Pool == nil { // an embedding program has no sources
+		return nil, nil
+	}
+	sources, err := c.api.Sources.List(c.ctx())
+	if err != nil || len(sources) == 0 {
+		return nil, err
+	}
+	senders, err := c.searchSenders(f)
+	for _, s := range sources {
+		for _, partner := range s.PartnerIDs() {
+			if slices.Contains(senders, partner) {
+				keys = append(keys, dedup.Ref{Partner: partner, ID: dedup.TransportKey(s.Type(), s.Name, id)})
+			}
+		}
+	}
+	return keys, err
 }
 
 func searchTransportKeys(p *partners.Partner, as2Names []string, id string) (keys []dedup.Ref) {

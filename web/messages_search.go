@@ -36,7 +36,7 @@ func (c *call) searchByKey(f *journal.Filter, id string) error {
 		}
 	}
 	f.MessageIDs = ids
-	if kind == "http" || kind == "as2" || kind == "as4" {
+	if slices.Contains(transports, kind) {
 		f.Under = id
 		for _, r := range refs { // of what failed verification the inbox knows nothing
 			f.Keys = append(f.Keys, journal.Key(r))
@@ -93,7 +93,7 @@ func (c *call) searchByAcknowledgement(f *journal.Filter, state string) error {
 	}
 	if len(list) > maxOutstanding {
 		return unfitParameter("more than %d acknowledgements are undelivered, which is too many for a message search: choose "+
-			"one partner, or list the acknowledgements", maxOutstanding)
+			"one partner, or list the acknowledgements instead", maxOutstanding)
 	}
 	var receipts []dedup.Ref
 	for _, a := range list {

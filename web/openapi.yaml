@@ -44,6 +44,21 @@ paths:
             application/schema+json:
               schema: {type: object}
         default: {$ref: "#/components/responses/Problem"}
+  /schemas/events.json:
+    get:
+      operationId: eventSchema
+      summary: JSON Schemas of event data
+      description: >-
+        One JSON Schema (draft 2020-12) for each event type, under $defs. The dataschema attribute of an event is the
+        $id of its schema.
+      security: []
+      responses:
+        "200":
+          description: The schemas
+          content:
+            application/schema+json:
+              schema: {type: object}
+        default: {$ref: "#/components/responses/Problem"}
   /partners:
     get:
       operationId: listPartners
@@ -430,7 +445,7 @@ paths:
         - {$ref: "#/components/parameters/messageID"}
         - name: transport
           in: query
-          schema: {enum: [http, as2, as4, worker]}
+          schema: {enum: [http, as2, as4, kafka, rabbitmq, sftp, worker]}
         - name: verdict
           in: query
           description: >-
@@ -1362,6 +1377,131 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/ShownEvent"}
         default: {$ref: "#/components/responses/Problem"}
+  /sources:
+    get:
+      operationId: listSources
+      summary: List sources and their status, ordered by name
+      x-role: viewer
+      parameters:
+        - {$ref: "#/components/parameters/cursor"}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        "200":
+          description: A page
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SourcePage"}
+        default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+    get:
+      operationId: showSource
+      summary: Get a source
+      x-role: viewer
+      responses:
+        "200":
+          description: The source
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Source"}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putSource
+      summary: Create or update a source
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/SourceSpec"}
+            example:
+              partner: muster-kaffee
+              kafka: {brokers: ["kafka.example:9092"], topic: edi.in, tls: true, user: edigw, secret: kafka}
+      responses:
+        "200":
+          description: The updated source
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Source"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteSource
+      summary: Delete a source, keeping its rejected records
+      x-role: admin
+      responses:
+        "204":
+          description: Deleted
+        default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}/pause:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+    post:
+      operationId: pauseSource
+      summary: Stop receiving from a source
+      x-role: operator
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, additionalProperties: false, properties: {reason: {type: string}}}
+            example: {reason: Broker upgrade}
+      responses:
+        "200":
+          description: The updated source
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Source"}
+        default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}/resume:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+    post:
+      operationId: resumeSource
+      summary: Resume a source
+      x-role: operator
+      responses:
+        "200":
+          description: The updated source
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Source"}
+        default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}/rejected:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+    get:
+      operationId: listRejectedRecords
+      summary: List rejected broker records
+      x-role: viewer
+      parameters:
+        - {$ref: "#/components/parameters/cursor"}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        "200":
+          description: A page, newest first
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RejectedRecordPage"}
+        default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}/rejected/{record_id}/raw:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+      - name: record_id
+        in: path
+        required: true
+        schema: {type: string, format: uuid}
+    get:
+      operationId: rawRejectedRecord
+      summary: Download a rejected record
+      x-role: operator
+      description: The download is recorded in the audit log.
+      responses:
+        "200":
+          description: The record as it was received
+          content:
+            application/octet-stream: {}
+        default: {$ref: "#/components/responses/Problem"}
   /subscriptions:
     get:
       operationId: listSubscriptions
@@ -2120,6 +2260,12 @@ components:
       in: path
       required: true
       schema: {type: string, format: uuid}
+    sourceInPath:
+      name: source
+      in: path
+      required: true
+      description: Source name
+      schema: {type: string}
     subscriptionInPath:
       name: subscription
       in: path
@@ -2958,7 +3104,7 @@ components:
         event_id: {$ref: "#/components/schemas/UUID"}
         reference: {type: string, description: Control reference of the outgoing interchange}
         type: {type: string, description: "CONTRL, TA1, 997 or 999; APERAK or 824 for an application advice"}
-        by: {type: string, description: The partner's acknowledge_by or advise_by setting}
+        by: {type: string, description: "The partner's acknowledge_by or advise_by setting, or `source` for a reply sent to a source"}
         message_id: {type: string, description: Key of the acknowledged interchange}
         created_at: {type: string, format: date-time}
         state: {enum: [pending, started, done, given_up, unknown]}
@@ -3018,7 +3164,9 @@ components:
         subject: {type: string}
         time: {type: string, format: date-time}
         partnerid: {type: string}
+        traceparent: {type: string, description: "W3C trace context of the transaction that wrote the event, if it was traced"}
         datacontenttype: {type: string}
+        dataschema: {type: string, format: uri, description: "The $id of the schema in /schemas/events.json that describes the data field"}
         data: {type: object}
     ShownEvent:
       type: object
@@ -3040,6 +3188,125 @@ components:
               took_ms: {type: integer}
               failure: {type: string}
               answer: {type: string, description: The start of the response}
+    SourcePage:
+      type: object
+      additionalProperties: false
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Source"}}
+        next: {type: string}
+    SourceSpec:
+      type: object
+      additionalProperties: false
+      description: Requires either partner or partners, and exactly one of kafka, rabbitmq and sftp.
+      properties:
+        name: {type: string}
+        partner: {type: string}
+        partners: {type: array, items: {type: string}}
+        partner_header: {type: string, description: The header that selects an entry in `partners`; used instead of the interchange sender}
+        id_header: {type: string, description: The header that holds the producer's message ID}
+        replies: {type: array, items: {enum: [acknowledgements, receipts]}}
+        kafka:
+          type: object
+          additionalProperties: false
+          required: [brokers, topic]
+          properties:
+            brokers: {type: array, items: {type: string}}
+            topic: {type: string}
+            group: {type: string}
+            from: {type: string, description: "Where a new group starts: `beginning` or `now`"}
+            dead_letter_topic: {type: string}
+            reply_topic: {type: string}
+            tls: {type: boolean}
+            mechanism: {type: string}
+            user: {type: string}
+            secret: {type: string, description: The name of the secret that contains the password}
+            ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
+            certificate: {type: string, description: PEM client certificate}
+            key: {type: string, description: The name of the secret that contains the client certificate's private key}
+        rabbitmq:
+          type: object
+          additionalProperties: false
+          required: [brokers, queue]
+          properties:
+            brokers: {type: array, items: {type: string}}
+            vhost: {type: string}
+            queue: {type: string}
+            prefetch: {type: integer}
+            dead_letter_queue: {type: string}
+            reply_queue: {type: string}
+            tls: {type: boolean}
+            user: {type: string}
+            secret: {type: string, description: The name of the secret that contains the password}
+            ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
+            certificate: {type: string, description: PEM client certificate}
+            key: {type: string, description: The name of the secret that contains the client certificate's private key}
+        sftp:
+          type: object
+          additionalProperties: false
+          required: [host, host_keys, user, directory]
+          properties:
+            host: {type: string, description: "The server, with an optional port"}
+            host_keys: {type: array, items: {type: string}, description: SHA256 fingerprints or public keys of the server}
+            user: {type: string}
+            private_key_secret: {type: string}
+            passphrase_secret: {type: string}
+            password_secret: {type: string}
+            directory: {type: string}
+            after: {type: string, description: "What happens to a stored file: `archive` or `delete`"}
+            move_to: {type: string, description: The directory in which the archive and error directories are created}
+            reply_directory: {type: string}
+            poll: {type: string, description: "The interval between polls, such as 1m"}
+            settle: {type: string, description: How long a file must stay unchanged}
+            ready: {type: boolean, description: Fetch a file only when NAME.ready exists}
+    Source:
+      type: object
+      additionalProperties: false
+      required: [name, revision, state, gateways, created_at, changed_at]
+      properties:
+        name: {type: string}
+        partner: {type: string}
+        partners: {type: array, items: {type: string}}
+        partner_header: {type: string}
+        id_header: {type: string}
+        replies: {type: array, items: {type: string}}
+        kafka: {type: object}
+        rabbitmq: {type: object}
+        sftp: {type: object}
+        revision: {type: integer}
+        state:
+          enum: [active, failing, paused, waiting]
+          description: The state is `failing` while any gateway is retrying the source, and `waiting` until a gateway has connected
+        gateways: {type: integer, description: The number of processes that run the source}
+        lag: {type: integer, description: Records or files waiting}
+        retention_seconds: {type: integer, description: "How long the topic keeps records, or -1 for no time limit"}
+        last_error: {type: string}
+        last_error_at: {type: string, format: date-time}
+        paused_at: {type: string, format: date-time}
+        paused_by: {type: string}
+        reason: {type: string, description: The reason for the pause}
+        created_at: {type: string, format: date-time}
+        changed_at: {type: string, format: date-time}
+    RejectedRecordPage:
+      type: object
+      additionalProperties: false
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [record_id, source, origin, reason, detail, bytes, received_at]
+            properties:
+              record_id: {type: string, format: uuid}
+              source: {type: string}
+              origin: {type: string, description: The position of the record in the broker}
+              reason: {type: string}
+              detail: {type: string}
+              bytes: {type: integer}
+              received_at: {type: string, format: date-time}
+        next: {type: string}
     SubscriptionPage:
       type: object
       additionalProperties: false
@@ -3079,6 +3346,22 @@ components:
             ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
             certificate: {type: string, description: PEM client certificate}
             key: {type: string, description: The name of the secret that contains the client certificate's private key}
+        rabbitmq:
+          type: object
+          additionalProperties: false
+          required: [brokers]
+          properties:
+            brokers: {type: array, items: {type: string}}
+            vhost: {type: string}
+            tls: {type: boolean}
+            user: {type: string}
+            secret: {type: string}
+            ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
+            certificate: {type: string, description: PEM client certificate}
+            key: {type: string, description: The name of the secret that contains the client certificate's private key}
+            queue: {type: string}
+            exchange: {type: string}
+            routing_key: {type: string, description: The default is the event type}
         mail:
           type: object
           additionalProperties: false
@@ -3104,6 +3387,7 @@ components:
         refusals: {type: integer}
         webhook: {type: object}
         kafka: {type: object}
+        rabbitmq: {type: object}
         mail: {type: object}
         revision: {type: integer}
         state: {enum: [active, paused, held, failing]}

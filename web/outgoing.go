@@ -70,7 +70,7 @@ func (c *call) confirmOutgoing() error {
 		return err
 	}
 	if strings.TrimSpace(asked.Note) == "" {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "note is required: explain why this database may resume outbound delivery; the note is stored in the audit log"}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "note is required: explain why it is safe to resume outbound delivery from this database; the note is stored in the audit log"}
 	}
 	was, err := c.outgoingNow()
 	if err != nil {

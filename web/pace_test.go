@@ -58,7 +58,7 @@ func TestBodiesThatDoNotCome(t *testing.T) {
 		{"by a method that is not offered", "DELETE " + Prefix + "/partners HTTP/1.1\r\n", "", http.StatusMethodNotAllowed, "not allowed here"},
 		{"without a token", "PUT " + Prefix + "/partners HTTP/1.1\r\n", "", http.StatusUnauthorized, "edigw tokens create"},
 		{"to a route that takes none", "GET " + Prefix + "/partners HTTP/1.1\r\n" + admin, "", http.StatusOK, "acme"},
-		{"to a route that waits for it", "PUT " + Prefix + "/partners HTTP/1.1\r\nContent-Type: application/yaml\r\n" + admin, "kind: ", http.StatusBadRequest, "timeout reading the body"},
+		{"to a route that waits for it", "PUT " + Prefix + "/partners HTTP/1.1\r\nContent-Type: application/yaml\r\n" + admin, "kind: ", http.StatusBadRequest, "timed out reading the body"},
 		{"beyond what is taken", "POST " + Prefix + "/tokens HTTP/1.1\r\nContent-Type: application/json\r\n" + admin, strings.Repeat(" ", maxBody+1), http.StatusRequestEntityTooLarge, "the limit is"},
 	} {
 		for _, length := range []string{"Content-Length: 100000\r\n", "Transfer-Encoding: chunked\r\n"} {

@@ -160,7 +160,7 @@ func (a *API) render(w http.ResponseWriter, r *http.Request, err error) {
 func (a *API) write(w http.ResponseWriter, r *http.Request, status int, v any) {
 	body, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
-		a.Log.ErrorContext(r.Context(), "encoding a JSON response failed", "path", r.URL.Path, "err", err)
+		a.Log.ErrorContext(r.Context(), "failed to encode a JSON response", "path", r.URL.Path, "err", err)
 		status, body = http.StatusInternalServerError, []byte(`{"type":"`+ProblemBase+`failed","title":"`+Titles["failed"]+`","status":500}`)
 	}
 	h := w.Header()

@@ -51,9 +51,9 @@ func (c *call) rawDelivery() error {
 	case err != nil:
 		return err
 	case d == nil:
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("%s has no delivery %s that failed verification", partner, id)}
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("partner %s has no delivery with ID %s that failed verification", partner, id)}
 	case d.Payload == nil:
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "the request was not stored: it was too large, or the partner's quarantine was full that day"}
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "the request was not stored: it was too large, or the partner's daily quarantine limit had been reached"}
 	}
 	body := stored{partner, *d.Payload, *d.PayloadIn, 0, d.Bytes, d.SHA256}
 	if c.text["with"] == "header" {
@@ -160,7 +160,7 @@ func chosen(k *dedup.Key, digest []byte) (*dedup.Variant, error) {
 		v = k.Find([32]byte(digest))
 	}
 	if v == nil || v.NoDigest {
-		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("%s has no payload with that digest", k.ID)}
+		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("message %s has no payload with that digest", k.ID)}
 	}
 	if v.Payload.ID == uuid.Nil {
 		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this key; request each interchange in the delivery separately"}

@@ -88,7 +88,7 @@ func (c *call) foreseePurge(set map[string]partners.Retention) (*purge.Foreseen,
 	f, err := c.api.Purger.Preview(c.ctx(), set)
 	if errors.Is(err, context.DeadlineExceeded) && c.ctx().Err() == nil {
 		return nil, &problem{Status: http.StatusServiceUnavailable, Type: "unavailable", RetryAfter: "3600",
-			Detail: "the expired data could not be counted within " + purge.PreviewEnds.String() + "; see the reports of recent runs, or try again when the load is lower"}
+			Detail: "the expired data could not be counted within " + purge.PreviewEnds.String() + "; see the reports of recent purge runs, or try again when the load is lower"}
 	}
 	return f, err
 }

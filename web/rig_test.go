@@ -27,6 +27,8 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/formats"
+	"github.com/edigw/edigw/internal/source"
+	sourcestore "github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
@@ -78,6 +80,7 @@ func newRig(t *testing.T) *rig {
 		Accounts: people, Partners: store, Inbox: dedup.Inbox{Pool: r.pool}, Alerts: dedup.Alerts{Pool: r.pool},
 		Journal: journal.Reader{Pool: r.pool}, Documents: documents.Store{Pool: r.pool}, Jobs: dedup.Jobs{Pool: r.pool}, Effects: outbox.Effects{Pool: r.pool},
 		Feed: outbox.Feed{Pool: r.pool}, Outgoing: outbox.Outgoing{Pool: r.pool}, Acknowledgements: outbox.Acknowledgements{Pool: r.pool}, Subscriptions: outbox.Subscriptions{Pool: r.pool}, Change: r.change,
+		Sources: sourcestore.Store{Pool: r.pool}, RefuseSource: func(*source.Spec) error { return nil },
 		Apply: r.applyOn, RefuseTarget: func(s *outbox.Spec) error {
 			if s.Webhook != nil && strings.HasPrefix(s.Webhook.URL, "http:") {
 				return &outbox.SpecFault{Name: s.Name, Key: "webhook.url", Text: "is not https"}
@@ -157,7 +160,7 @@ func newRig(t *testing.T) *rig {
 		Habits:  habits.Store{Pool: r.pool}, DismissGap: func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change {
 			return habits.Dismiss(p, id, person, reason, time.Now(), uuid.Must(uuid.NewV7()))
 		},
-		ConsoleURL: func() string { return "http://example.com" }, Client: func(r *http.Request) string { return source(r.RemoteAddr).Addr().String() },
+		ConsoleURL: func() string { return "http://example.com" }, Client: func(r *http.Request) string { return clientNetwork(r.RemoteAddr).Addr().String() },
 		Compare: compareTexts, Metrics: http.NotFoundHandler(), Version: "test", Log: log,
 	}
 	r.api.Outline = func(_ *partners.Partner, text []byte, from int64) (*Outline, error) { // the first segment, as text

@@ -21,6 +21,7 @@ type Route struct {
 var Routes = []Route{
 	{http.MethodGet, "/openapi.json", "", nil, (*call).openAPI},
 	{http.MethodGet, schemaPath, "", nil, (*call).documentSchema},
+	{http.MethodGet, "/schemas/events.json", "", nil, (*call).eventSchema},
 
 	{http.MethodGet, "/partners", accounts.Viewer, partnerFilters, (*call).listPartners},
 	{http.MethodPut, "/partners", accounts.Admin, applyChoices, (*call).applyPartners},
@@ -99,6 +100,15 @@ var Routes = []Route{
 
 	{http.MethodGet, "/events", accounts.Viewer, feedFilters, (*call).listEvents},
 	{http.MethodGet, "/events/{partner}/{event_id}", accounts.Viewer, nil, (*call).showEvent},
+
+	{http.MethodGet, "/sources", accounts.Viewer, paging, (*call).listSources},
+	{http.MethodGet, "/sources/{source}", accounts.Viewer, nil, (*call).showSource},
+	{http.MethodPut, "/sources/{source}", accounts.Admin, nil, (*call).putSource},
+	{http.MethodDelete, "/sources/{source}", accounts.Admin, nil, (*call).deleteSource},
+	{http.MethodPost, "/sources/{source}/pause", accounts.Operator, nil, (*call).pauseSource},
+	{http.MethodPost, "/sources/{source}/resume", accounts.Operator, nil, (*call).resumeSource},
+	{http.MethodGet, "/sources/{source}/rejected", accounts.Viewer, paging, (*call).listRejectedRecords},
+	{http.MethodGet, "/sources/{source}/rejected/{record_id}/raw", accounts.Operator, nil, (*call).rawRejectedRecord},
 
 	{http.MethodGet, "/subscriptions", accounts.Viewer, subscriptionFilters, (*call).listSubscriptions},
 	{http.MethodGet, "/subscriptions/{subscription}", accounts.Viewer, nil, (*call).showSubscription},

@@ -55,7 +55,7 @@ func (t *tries) of(now time.Time, remote string, token string) (try, time.Durati
 	}
 	_, proved := t.proved[sum]
 	_, earlier := t.before[sum]
-	if !proved && !earlier && t.by[source(remote)] >= maxTries {
+	if !proved && !earlier && t.by[clientNetwork(remote)] >= maxTries {
 		return tooMany, max(time.Second, t.since.Add(window).Sub(now))
 	}
 	return lookUp, 0
@@ -78,7 +78,7 @@ func (t *tries) told(now time.Time, remote string, token string, proved bool) {
 	if len(t.wrong) < maxWrong {
 		t.wrong[sum] = struct{}{}
 	}
-	from := source(remote)
+	from := clientNetwork(remote)
 	if _, known := t.by[from]; !known && len(t.by) >= maxSources {
 		return // so many at once are no person's mistake, and no memory of ours helps
 	}
@@ -94,8 +94,8 @@ func (t *tries) turn(now time.Time) {
 	t.wrong, t.by, t.proved = map[[sha256.Size]byte]struct{}{}, map[netip.Prefix]int{}, map[[sha256.Size]byte]struct{}{}
 }
 
-// source is whom an address counts for: of IPv6 the network of one customer.
-func source(remote string) netip.Prefix {
+// clientNetwork returns the network that an address is counted under: for IPv6, that of one customer.
+func clientNetwork(remote string) netip.Prefix {
 	at, err := netip.ParseAddrPort(remote)
 	if err != nil {
 		return netip.Prefix{}

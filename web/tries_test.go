@@ -69,10 +69,10 @@ func TestWrongTokens(t *testing.T) {
 		}
 	})
 	t.Run("a network of IPv6 is one source", func(t *testing.T) {
-		if source("[2001:db8::1]:1") != source("[2001:db8::ffff:2]:2") || source("[2001:db8::1]:1") == source("[2001:db8:0:1::1]:1") {
+		if clientNetwork("[2001:db8::1]:1") != clientNetwork("[2001:db8::ffff:2]:2") || clientNetwork("[2001:db8::1]:1") == clientNetwork("[2001:db8:0:1::1]:1") {
 			t.Error("by the first 64 bits")
 		}
-		if source("[::ffff:192.0.2.1]:1") != source("192.0.2.1:2") {
+		if clientNetwork("[::ffff:192.0.2.1]:1") != clientNetwork("192.0.2.1:2") {
 			t.Error("a mapped address is the address")
 		}
 	})

@@ -92,7 +92,7 @@ func (r *answering) oti(s edi.Segment) {
 		r.Find(edi.SeverityError, edi.AnswerVerdictUnknown, s.Location(1, 1), "unknown acknowledgement code %q (OTI01)", brief(j.Action))
 	}
 	if j.Level == edi.LevelDocument && len(j.Documents) == 0 && j.Reference == "" {
-		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(3, 1), "OTI has neither a reference (OTI03) nor a transaction set (OTI09), so the document cannot be identified")
+		r.Find(edi.SeverityError, edi.AnswerSubjectMissing, s.Location(3, 1), "OTI has neither a reference (OTI03) nor a transaction set control number (OTI09), so the document cannot be identified")
 	}
 	r.Judge(j, s.Location(0, 0))
 }

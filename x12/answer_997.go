@@ -138,7 +138,7 @@ func (r *answering) ak5(s edi.Segment, list string) {
 	j.Acceptance = r.acceptance(s, j.Action)
 	r.codes(s, 2, 6, edi.Objection{List: list})
 	if j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
-		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(1, 1), "set %s is accepted (%s01 = A), but has errors", brief(j.Reference), s.Tag())
+		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(1, 1), "transaction set %s is accepted (%s01 = A), but has errors", brief(j.Reference), s.Tag())
 	}
 }
 
@@ -201,9 +201,9 @@ func (r *answering) agree(s edi.Segment) {
 	}
 	switch {
 	case (j.Acceptance == edi.Accepted || j.Acceptance == edi.AcceptedWithErrors) && rejected > 0:
-		contradiction("the group is accepted (AK901 = %s), but %d of its sets are rejected", j.Action, rejected)
+		contradiction("the group is accepted (AK901 = %s), but %d of its transaction sets are rejected", j.Action, rejected)
 	case j.Acceptance == edi.Rejected && accepted > 0:
-		contradiction("the group is rejected (AK901 = %s), but %d of its sets are accepted", j.Action, accepted)
+		contradiction("the group is rejected (AK901 = %s), but %d of its transaction sets are accepted", j.Action, accepted)
 	}
 	if j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
 		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "the group is accepted (AK901 = A), but has errors")
@@ -215,17 +215,17 @@ func (r *answering) agree(s edi.Segment) {
 	switch named := len(r.Answer.Judgements) - r.groupAt - 1; {
 	case g.Included < 0 || g.Received < 0 || g.Accepted < 0:
 	case named > g.Received:
-		differ(3, "AK903 reports %d sets received, but %d are listed", g.Received, named)
+		differ(3, "AK903 reports %d transaction sets received, but %d are listed", g.Received, named)
 	case g.Accepted > g.Received:
-		differ(4, "AK904 reports %d sets accepted, but AK903 reports %d received", g.Accepted, g.Received)
+		differ(4, "AK904 reports %d transaction sets accepted, but AK903 reports %d received", g.Accepted, g.Received)
 	case named == g.Received && named == accepted+rejected && accepted != g.Accepted, accepted > g.Accepted, rejected > g.Received-g.Accepted:
-		differ(4, "AK904 reports %d of %d sets accepted, but %d are listed as accepted and %d as rejected", g.Accepted, g.Received, accepted, rejected)
+		differ(4, "AK904 reports %d of %d transaction sets accepted, but %d are listed as accepted and %d as rejected", g.Accepted, g.Received, accepted, rejected)
 	case (j.Acceptance == edi.Accepted || j.Acceptance == edi.AcceptedWithErrors) && g.Accepted < g.Received:
-		differ(4, "the group is accepted (AK901 = %s), but AK904 counts %d of %d sets as accepted", j.Action, g.Accepted, g.Received)
+		differ(4, "the group is accepted (AK901 = %s), but AK904 counts %d of %d transaction sets as accepted", j.Action, g.Accepted, g.Received)
 	case j.Acceptance == edi.Rejected && g.Accepted > 0:
-		differ(4, "the group is rejected (AK901 = %s), but AK904 counts %d sets as accepted", j.Action, g.Accepted)
+		differ(4, "the group is rejected (AK901 = %s), but AK904 counts %d transaction sets as accepted", j.Action, g.Accepted)
 	case g.Included != g.Received:
-		r.Find(edi.SeverityNote, edi.AnswerCountsDiffer, s.Location(2, 1), "GE01 declared %d sets (AK902), but %d were received (AK903)", g.Included, g.Received)
+		r.Find(edi.SeverityNote, edi.AnswerCountsDiffer, s.Location(2, 1), "GE01 declared %d transaction sets (AK902), but %d were received (AK903)", g.Included, g.Received)
 	}
 }
 
@@ -244,7 +244,7 @@ func (r *answering) endAnswered(s edi.Segment) {
 	if silent == 0 {
 		return
 	}
-	r.Find(edi.SeverityWarning, edi.AnswerVerdictMissing, s.Location(0, 0), "set %s has no acknowledgement code in AK5; the group's code applies instead, unless that code is P (partly accepted)", brief(all[silent].Reference))
+	r.Find(edi.SeverityWarning, edi.AnswerVerdictMissing, s.Location(0, 0), "transaction set %s has no acknowledgement code in AK5; the group's code applies instead, unless that code is P (partly accepted)", brief(all[silent].Reference))
 	for i := silent; i < len(all); i++ {
 		if j := &all[i]; j.Action == "" && j.Acceptance == edi.AcceptanceUnknown && group.Acceptance != edi.PartlyAccepted {
 			j.Acceptance = group.Acceptance

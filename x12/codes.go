@@ -90,15 +90,20 @@ var interchangeErrors = map[string]string{ // I18
 var segmentErrors = map[string]string{ // 720
 	"1": "unknown", "2": "unexpected", "3": "mandatory but missing", "4": "loop repeated too often", "5": "repeated too often",
 	"6": "not in this transaction set", "7": "out of order", "8": "its elements have errors",
-	"I4": "not used by the guide", "I6": "required by the guide but missing", "I7": "loop occurs less often than the guide requires", "I8": "occurs less often than the guide requires", "I9": "present, but excluded by a dependency rule of the guide",
+	"I4": "not used in the implementation guide", "I6": "required by the implementation guide but missing",
+	"I7": "loop occurs less often than the implementation guide requires",
+	"I8": "occurs less often than the implementation guide requires",
+	"I9": "present, but excluded by a dependency rule in the implementation guide",
 }
 
 var elementErrors = map[string]string{ // 723
 	"1": "mandatory but missing", "2": "required by another element", "3": "too many elements", "4": "too short", "5": "too long", "6": "invalid character",
 	"7": "invalid code", "8": "invalid date", "9": "invalid time", "10": "excluded by another element", "12": "too many repetitions", "13": "too many components",
 	"16": "separators at the end of a composite",
-	"I6": "code not used by the guide", "I9": "required by the guide but missing", "I10": "not used by the guide", "I11": "too few repetitions for the guide",
-	"I12": "does not match the pattern in the guide", "I13": "present, but excluded by a dependency rule of the guide",
+	"I6": "code not used in the implementation guide", "I9": "required by the implementation guide but missing",
+	"I10": "not used in the implementation guide", "I11": "fewer repetitions than the implementation guide requires",
+	"I12": "does not match the pattern in the implementation guide",
+	"I13": "present, but excluded by a dependency rule in the implementation guide",
 }
 
 var setErrors = map[string]string{ // 718
@@ -110,7 +115,7 @@ var setErrors = map[string]string{ // 718
 	"17": "security not supported", "18": "not in this functional group", "19": "implementation guide reference invalid",
 	"20": "S1E has no matching S1S security header", "21": "S2S has no matching S2E security trailer", "22": "S2E has no matching S2S security header",
 	"24": "S3S has no matching S3E security trailer", "25": "S3E has no matching S3S security header", "26": "S4S has no matching S4E security trailer", "27": "S4E has no matching S4S security header",
-	"I5": "segments violate the guide", "I6": "guide not supported",
+	"I5": "segments violate the implementation guide", "I6": "implementation guide not supported",
 }
 
 var groupErrors = map[string]string{ // 716

@@ -161,7 +161,7 @@ func (s *scan) services(seg *edi.Segment, tag string) {
 	switch tag {
 	case "TA1":
 		s.answers++
-		s.Report(-1, edi.SeverityNote, codeTA1, "", seg.Location(0, 0), "TA1 for outbound interchange %s: %s, note %s",
+		s.Report(-1, edi.SeverityNote, codeTA1, "", seg.Location(0, 0), "TA1 for outbound interchange %s: acknowledgement code %s, note code %s",
 			edi.Clip(seg.RawElement(1)), edi.Clip(seg.RawElement(4)), edi.Clip(seg.RawElement(5)))
 	case "ISX":
 		if seg.Get(1, 1) != "" {

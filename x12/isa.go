@@ -39,7 +39,7 @@ func (r Reader) readISA(b []byte) (h isa, d edi.Delimiters, fault *edi.Error) {
 	d = edi.Delimiters{Element: b[3], Explicit: true}
 	behind := h.cut(b)
 	if behind < 0 {
-		return h, d, refuse("022", 0, "ISA has fewer than 16 elements within %d bytes: it is truncated, or its "+
+		return h, d, refuse("022", 0, "ISA has fewer than 16 elements in its first %d bytes: it is truncated, or its "+
 			"element separator %q is wrong", len(b), d.Element)
 	}
 	if at := bytes.IndexAny(b[:behind], "\r\n"); at >= 0 && d.Element != b[at] {

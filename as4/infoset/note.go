@@ -44,7 +44,7 @@ func (r *Reader) declaration(text string) error {
 		}
 	}
 	if strings.Trim(rest, " \t\n") != "" {
-		return r.fault("the XML declaration contains %q", rest)
+		return r.fault("the XML declaration contains unexpected text %q", rest)
 	}
 	if encoding == "" {
 		return nil

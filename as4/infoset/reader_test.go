@@ -168,7 +168,7 @@ func TestReaderRefuses(t *testing.T) {
 		{`<?xml encoding="UTF-8"?><a/>`, "line 1, byte 24: the XML declaration has no version"},
 		{`<?xml version="1.0"encoding="UTF-8"?><a/>`, "line 1, byte 37: white space is missing before encoding in the XML declaration"},
 		{`<?xml version="1.0" standalone="perhaps"?><a/>`, `line 1, byte 42: standalone is "perhaps" in the XML declaration; expected "yes" or "no"`},
-		{`<?xml version="1.0" more="x"?><a/>`, "line 1, byte 30: the XML declaration contains \" more=\\\"x\\\"\""},
+		{`<?xml version="1.0" more="x"?><a/>`, "line 1, byte 30: the XML declaration contains unexpected text \" more=\\\"x\\\"\""},
 		{` <?xml version="1.0"?><a/>`, "line 1, byte 1: a processing instruction is not allowed"},
 		{`<a><?p?></a>`, "line 1, byte 3: a processing instruction is not allowed"},
 		{`<![CDATA[x]]><a/>`, "line 1, byte 0: a CDATA section appears outside the root element"},

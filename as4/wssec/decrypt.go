@@ -225,7 +225,7 @@ func (e *Envelope) encryptedParts(parts []Part, d Decryption) ([]encrypted, erro
 func (e *Envelope) nothingElseEncrypted(at *etree.Element) error {
 	for _, child := range at.ChildElements() {
 		if infoset.Is(child, xenc("EncryptedData")) && at != e.Security {
-			return nonCompliant("%s appears within %s: only parts may be encrypted", child.FullTag(), at.FullTag())
+			return nonCompliant("%s appears within %s: only MIME parts may be encrypted", child.FullTag(), at.FullTag())
 		}
 		if err := e.nothingElseEncrypted(child); err != nil {
 			return err

@@ -50,7 +50,7 @@ func parseDerivation(agreement *etree.Element) (derivation, error) {
 	case uri == hkdfURI && infoset.Is(params, more("HKDFParams")):
 		return parseHKDF(params)
 	default:
-		return nil, fmt.Errorf("the key derivation %q with %s is not allowed; use %s or %s", uri, infoset.NameOf(params), hkdfURI, concatKDF)
+		return nil, fmt.Errorf("the key derivation method %q with the parameter element %s is not allowed; use %s or %s", uri, infoset.NameOf(params), hkdfURI, concatKDF)
 	}
 }
 
@@ -134,12 +134,12 @@ func parseHKDF(params *etree.Element) (derivation, error) {
 			return nil, err
 		}
 		if stated, err = strconv.Atoi(strings.Trim(text, " \t\r\n")); err != nil {
-			return nil, fmt.Errorf("KeyLength of HKDFParams is not a number: %w", err)
+			return nil, fmt.Errorf("the KeyLength in HKDFParams is not a number: %w", err)
 		}
 	}
 	return func(secret []byte, length int) ([]byte, error) {
 		if stated != 0 && stated != length {
-			return nil, fmt.Errorf("KeyLength of HKDFParams is %d, but the key wrap needs %d bytes", stated, length)
+			return nil, fmt.Errorf("the KeyLength in HKDFParams is %d, but the key wrap algorithm needs %d bytes", stated, length)
 		}
 		return hkdf.Key(h.New, secret, salt, string(info), length)
 	}, nil

@@ -192,7 +192,7 @@ func (x *Encrypting) agree(method, info, recipient *etree.Element, theirs *ecdh.
 		uri = X25519
 	}
 	if x.Method != "" && x.Method != uri {
-		return nil, fmt.Errorf("%q cannot be used with a key on %v", x.Method, theirs.Curve())
+		return nil, fmt.Errorf("%q cannot be used with a key on the curve %v", x.Method, theirs.Curve())
 	}
 	ours, err := theirs.Curve().GenerateKey(rand.Reader)
 	if err != nil {

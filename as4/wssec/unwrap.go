@@ -67,7 +67,7 @@ func (e *Envelope) parseKey(at *etree.Element) (*wrapped, error) {
 		return e.parseAgreement(at, ciphertext, length)
 	}
 	if uri != RSAOAEP && uri != RSAOAEPMGF1P {
-		return nil, nonCompliant("the key encryption %q is not allowed; use %s, or key agreement with %skw-aes128", uri, RSAOAEP, XENC)
+		return nil, nonCompliant("the key encryption algorithm %q is not allowed; use %s, or key agreement with %skw-aes128", uri, RSAOAEP, XENC)
 	}
 	options, err := parseOAEP(method)
 	if err != nil {
@@ -152,7 +152,7 @@ func (e *Envelope) parseAgreement(at *etree.Element, ciphertext []byte, length i
 	}
 	uri, _ := infoset.Attr(agreement, plain("Algorithm"))
 	if uri != ECDHES && uri != X25519 {
-		return nil, nonCompliant("the key agreement %q is not allowed; use %s or %s", uri, X25519, ECDHES)
+		return nil, nonCompliant("the key agreement method %q is not allowed; use %s or %s", uri, X25519, ECDHES)
 	}
 	derive, err := parseDerivation(agreement)
 	if err != nil {
@@ -163,7 +163,7 @@ func (e *Envelope) parseAgreement(at *etree.Element, ciphertext []byte, length i
 		return nil, nonCompliant("the originator's key cannot be used: %v", err)
 	}
 	if (uri == X25519) != (originator.Curve() == ecdh.X25519()) {
-		return nil, nonCompliant("the key agreement %q does not match the curve of the originator's key, %v", uri, originator.Curve())
+		return nil, nonCompliant("the key agreement method %q does not match the curve of the originator's key, %v", uri, originator.Curve())
 	}
 	w := &wrapped{open: func(key DecryptionKey) ([]byte, error) {
 		secret, err := agree(key, originator)

@@ -24,7 +24,7 @@ type Verification struct {
 	Signer func(Token) (*x509.Certificate, error)
 
 	SHA1         bool // the signature and its digests may use SHA-1
-	MinRSA       int  // minimum RSA key size in bits; 0 means MinRSA
+	MinRSA       int  // minimum RSA key size in bits; 0 selects the package constant [MinRSA]
 	UnsignedBody bool // allow an empty Body to be unsigned, as in BDEW messages and signals from older peers
 }
 
@@ -268,7 +268,7 @@ func (s *signed) parseInfo(v Verification) error {
 // signed that a reference by Id leaves out (XML Signature §4.4.3.3).
 func (t Transform) exclusive() (c14n.Method, error) {
 	if t.Algorithm != c14n.Exclusive {
-		return c14n.Method{}, nonCompliant("the canonicalization %q is not allowed; use %s", t.Algorithm, c14n.Exclusive)
+		return c14n.Method{}, nonCompliant("the canonicalization method %q is not allowed; use %s", t.Algorithm, c14n.Exclusive)
 	}
 	m, err := c14n.New(t.Algorithm, t.PrefixList)
 	if err != nil {

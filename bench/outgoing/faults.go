@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -15,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/bench/site"
+	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
 )
@@ -22,7 +24,7 @@ import (
 // receiverProcess is a receiver that can be killed and started again.
 type receiverProcess struct {
 	kind, address, file string
-	child               *child
+	child               *testkit.Process
 }
 
 func (p *receiverProcess) start() (err error) {
@@ -30,7 +32,7 @@ func (p *receiverProcess) start() (err error) {
 	if err != nil {
 		return err
 	}
-	p.child, err = startChild(p.file+".log", self, receiverWord, p.kind, p.address, p.file)
+	p.child, err = testkit.StartProcess(exec.Command(self, receiverWord, p.kind, p.address, p.file), p.file+".log")
 	return err
 }
 
@@ -40,7 +42,7 @@ func (r *run) faults(ctx context.Context) (err error) {
 	if err := r.open(ctx, partnersYAML); err != nil {
 		return err
 	}
-	if err := r.broker.create(ctx, "edigw"); err != nil {
+	if err := r.broker.CreateTopic(ctx, "edigw", partitions); err != nil {
 		return err
 	}
 	ports, err := freePorts(2)
@@ -53,10 +55,10 @@ func (r *run) faults(ctx context.Context) (err error) {
 		if err := p.start(); err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, p.child.kill()) }()
+		defer func() { err = errors.Join(err, p.child.Kill()) }()
 	}
 	if err := r.subscribe(ctx,
-		outbox.Spec{Name: "kafka", From: outbox.FromBeginning, Kafka: &outbox.KafkaSpec{Brokers: []string{r.broker.address}, Topic: "edigw"}},
+		outbox.Spec{Name: "kafka", From: outbox.FromBeginning, Kafka: &outbox.KafkaSpec{Brokers: []string{r.broker.Address}, Topic: "edigw"}},
 		outbox.Spec{Name: "webhook", From: outbox.FromBeginning, Refusals: 100, Webhook: &outbox.WebhookSpec{URL: "http://" + webhook.address, Secrets: []string{"hook"}, Timeout: "5s"}},
 		outbox.Spec{Name: "mail", From: outbox.FromBeginning, Refusals: 100, Mail: &outbox.MailSpec{Server: mailbox.address, TLS: "none", From: "edigw@north.example", To: []string{"edi@north.example"}, Every: "1s"}},
 	); err != nil {
@@ -81,9 +83,9 @@ func (r *run) faults(ctx context.Context) (err error) {
 		of       string
 		kill, up func() error
 	}{
-		{"the webhook receiver", func() error { return webhook.child.kill() }, webhook.start},
-		{"the mail server", func() error { return mailbox.child.kill() }, mailbox.start},
-		{"Kafka", r.broker.kill, func() error { return r.broker.start(ctx) }},
+		{"the webhook receiver", func() error { return webhook.child.Kill() }, webhook.start},
+		{"the mail server", func() error { return mailbox.child.Kill() }, mailbox.start},
+		{"Kafka", r.broker.Kill, func() error { return r.broker.Start(ctx) }},
 		{"the first gateway", func() error { return g.kill(0) }, func() error { return g.start(ctx, 0) }},
 		{"the second gateway", func() error { return g.kill(1) }, func() error { return g.start(ctx, 1) }},
 	}
@@ -195,7 +197,7 @@ func (r *run) judge(ctx context.Context, webhook, mailbox string) error {
 	}); err != nil {
 		return err
 	}
-	kafka, err := r.broker.read(ctx, "edigw")
+	kafka, err := readTopic(ctx, r.broker.Address, "edigw")
 	if err != nil {
 		return err
 	}

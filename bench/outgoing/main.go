@@ -5,7 +5,7 @@
 // is killed and started again in the middle. In the end each receiver must have every
 // event that was committed and no other, each partner's in order.
 //
-//	go run ./bench/outgoing [-dir bin/peers] [-events 3000]
+//	go run ./bench/outgoing [-events 3000]
 //	go run ./bench/outgoing -what rate,receive [-events 200000]
 //
 // measures how many events a second reach Kafka, beside a bare producer, and how many
@@ -21,12 +21,12 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"os/signal"
 	"strings"
 	"time"
 
 	"github.com/edigw/edigw/bench/site"
+	"github.com/edigw/edigw/internal/testkit/broker"
 )
 
 func main() {
@@ -38,7 +38,6 @@ func main() {
 	defer stop()
 	r := run{}
 	what := flag.String("what", "faults", "faults; rate: how many events a second reach Kafka, beside a bare producer; receive: how many messages a second are received with relays on, beside without")
-	flag.StringVar(&r.dir, "dir", "bin/peers", "where Apache Kafka is fetched to")
 	flag.IntVar(&r.events, "events", 3000, "events that are written")
 	flag.Parse()
 	failed := 0
@@ -70,28 +69,20 @@ func fail(err error) {
 
 // run is one run with all that it started.
 type run struct {
-	dir    string
 	events int
 
 	site       *site.Site
-	broker     *broker
+	broker     *broker.Kafka
 	ok, failed int
 }
 
 // open makes database and broker. partners is YAML; "" is that of the benchmarks.
 func (r *run) open(ctx context.Context, partners string) (err error) {
-	fetch := exec.CommandContext(ctx, "bench/outgoing/fetch", r.dir)
-	fetch.Stdout, fetch.Stderr = os.Stderr, os.Stderr
-	if err := fetch.Run(); err != nil {
-		return fmt.Errorf("fetch Apache Kafka into %s: %w", r.dir, err)
-	}
 	if r.site, err = site.OpenWith(ctx, site.Options{Partners: partners}); err != nil {
 		return err
 	}
-	if r.broker, err = newBroker(r.dir, r.site.Dir); err != nil {
-		return err
-	}
-	return r.broker.start(ctx)
+	r.broker, err = broker.StartKafka(ctx, broker.Options{Benchmark: true})
+	return err
 }
 
 func (r *run) close() error {
@@ -99,7 +90,7 @@ func (r *run) close() error {
 	defer cancel()
 	var errs []error
 	if r.broker != nil {
-		errs = append(errs, r.broker.kill())
+		errs = append(errs, r.broker.Close())
 	}
 	if r.site != nil {
 		errs = append(errs, r.site.Close(ctx))

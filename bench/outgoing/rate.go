@@ -86,14 +86,14 @@ func (r *run) records(ctx context.Context) (list []*kgo.Record, err error) {
 }
 
 func (r *run) bare(ctx context.Context, topic string) (float64, error) {
-	if err := r.broker.create(ctx, topic); err != nil {
+	if err := r.broker.CreateTopic(ctx, topic, partitions); err != nil {
 		return 0, err
 	}
 	list, err := r.records(ctx)
 	if err != nil {
 		return 0, err
 	}
-	client, err := kgo.NewClient(kgo.SeedBrokers(r.broker.address), kgo.DefaultProduceTopic(topic), kgo.RequiredAcks(kgo.AllISRAcks()),
+	client, err := kgo.NewClient(kgo.SeedBrokers(r.broker.Address), kgo.DefaultProduceTopic(topic), kgo.RequiredAcks(kgo.AllISRAcks()),
 		kgo.ProducerBatchCompression(kgo.Lz4Compression(), kgo.NoCompression()))
 	if err != nil {
 		return 0, err
@@ -110,10 +110,10 @@ func (r *run) bare(ctx context.Context, topic string) (float64, error) {
 }
 
 func (r *run) relay(ctx context.Context, topic string) (float64, error) {
-	if err := r.broker.create(ctx, topic); err != nil {
+	if err := r.broker.CreateTopic(ctx, topic, partitions); err != nil {
 		return 0, err
 	}
-	if err := r.subscribe(ctx, outbox.Spec{Name: topic, From: outbox.FromBeginning, Kafka: &outbox.KafkaSpec{Brokers: []string{r.broker.address}, Topic: topic}}); err != nil {
+	if err := r.subscribe(ctx, outbox.Spec{Name: topic, From: outbox.FromBeginning, Kafka: &outbox.KafkaSpec{Brokers: []string{r.broker.Address}, Topic: topic}}); err != nil {
 		return 0, err
 	}
 	guard, err := targets.NewGuard([]string{"127.0.0.1"})

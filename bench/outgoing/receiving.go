@@ -130,10 +130,10 @@ func (m *receiveRun) relayed(ctx context.Context, topic string) (float64, error)
 	if err := m.site.Empty(ctx); err != nil {
 		return 0, err
 	}
-	if err := m.broker.create(ctx, topic); err != nil {
+	if err := m.broker.CreateTopic(ctx, topic, partitions); err != nil {
 		return 0, err
 	}
-	if err := m.subscribe(ctx, outbox.Spec{Name: topic, From: outbox.FromNow, Kafka: &outbox.KafkaSpec{Brokers: []string{m.broker.address}, Topic: topic}}); err != nil {
+	if err := m.subscribe(ctx, outbox.Spec{Name: topic, From: outbox.FromNow, Kafka: &outbox.KafkaSpec{Brokers: []string{m.broker.Address}, Topic: topic}}); err != nil {
 		return 0, err
 	}
 	if _, err := m.send(ctx, load{Seconds: 60, Most: 200}); err != nil {

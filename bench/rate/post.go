@@ -76,6 +76,12 @@ func generate(in io.Reader, out io.Writer, positive func([]byte) bool) error {
 	return gob.NewEncoder(out).Encode(f)
 }
 
+// Post sends messages to url from concurrent clients in the load generator's process; see Main.
+func Post(ctx context.Context, url string, clients int, messages []Message) error {
+	_, err := posting{URL: url, Clients: clients, Messages: messages}.posted(ctx)
+	return err
+}
+
 // posted has this program run as the generator.
 func (p posting) posted(ctx context.Context) (f figures, err error) {
 	var in, out, said bytes.Buffer
@@ -220,7 +226,7 @@ func (l *line) post(text []byte) (again bool, wait time.Duration, err error) {
 			return true, time.Duration(seconds) * time.Second, nil
 		}
 	}
-	if answer.StatusCode != http.StatusOK || !l.positive(body) {
+	if answer.StatusCode != http.StatusOK && answer.StatusCode != http.StatusCreated || !l.positive(body) {
 		return false, 0, fmt.Errorf("%s: no positive answer, status %d: %.1500s", l.to, answer.StatusCode, body)
 	}
 	return false, 0, nil

@@ -14,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -108,6 +109,21 @@ func (s *Site) StartServer(ctx context.Context) error {
 		return err
 	}
 	s.pg.Store(pg)
+	return nil
+}
+
+// KillServer sends SIGKILL to PostgreSQL and all its backends, and waits for it to exit.
+func (s *Site) KillServer() error {
+	children, err := Children(s.Postmaster())
+	if err != nil {
+		return err
+	}
+	for _, pid := range append([]int{s.Postmaster()}, children...) {
+		if err := syscall.Kill(pid, syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) {
+			return fmt.Errorf("kill process %d: %w", pid, err)
+		}
+	}
+	<-s.ServerExited()
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/internal/admission"
 	"github.com/edigw/edigw/internal/cli"
+	"github.com/edigw/edigw/internal/tracing/otlp"
 )
 
 // version is set at link time with -X main.version=VERSION.
@@ -23,7 +24,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// The first signal starts a graceful shutdown. Restoring the default handler lets a second one end the process.
 	context.AfterFunc(ctx, stop)
-	code := cli.Main(ctx, version)
+	code := cli.Main(ctx, version, otlp.Open)
 	stop()
 	os.Exit(code)
 }

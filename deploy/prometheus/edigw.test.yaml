@@ -78,7 +78,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'Several versions are running'
+              summary: 'Several gateway versions are running'
               description: 'Gateway processes have been running different versions for an hour. An upgrade may be incomplete.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwMixedVersions.md
   - name: EdigwMixedVersions, is quiet
@@ -190,7 +190,7 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
-              summary: 'A partner has exceeded its capacity share or rate limit'
+              summary: 'A partner has exceeded its rate limit or its share of gateway capacity'
               description: 'Deliveries from acme were refused with HTTP 503 and a Retry-After header.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCrowded.md
   - name: EdigwPartnerCrowded, is quiet
@@ -232,7 +232,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'Many requests are unauthenticated'
+              summary: 'Many requests are failing authentication'
               description: 'More than 100 requests failed authentication in the last 10 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwStrangers.md
   - name: EdigwStrangers, is quiet
@@ -380,7 +380,7 @@ tests:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
               summary: 'A drift alert has been open for two days'
-              description: 'The oldest undecided drift alert is more than two days old.'
+              description: 'At least one drift alert has been awaiting a decision for more than two days.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftWaits.md
   - name: EdigwDriftWaits, is quiet
     interval: 1m
@@ -401,7 +401,7 @@ tests:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
               summary: 'A message could not be processed'
-              description: 'A dead letter is waiting for an operator to replay or discard it.'
+              description: 'The message is stored as a dead letter until an operator replays or discards it.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDeadLetters.md
   - name: EdigwDeadLetters, is quiet
     interval: 1m
@@ -464,7 +464,7 @@ tests:
           - exp_labels: {by: 'as2', severity: 'critical'}
             exp_annotations:
               summary: 'Acknowledgement delivery has failed'
-              description: 'Functional acknowledgements sent by as2 could not be delivered, or their delivery could not be confirmed.'
+              description: 'Functional acknowledgements on the as2 channel could not be delivered, or their delivery could not be confirmed.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwAcknowledgementsStuck.md
   - name: EdigwAcknowledgementsStuck, is quiet
     interval: 1m
@@ -485,7 +485,7 @@ tests:
           - exp_labels: {by: 'webhook', severity: 'warning'}
             exp_annotations:
               summary: 'An acknowledgement has been pending for an hour'
-              description: 'The oldest functional acknowledgement to be sent by webhook is more than an hour old.'
+              description: 'The oldest functional acknowledgement queued on the webhook channel is more than an hour old.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwAcknowledgementsLate.md
   - name: EdigwAcknowledgementsLate, is quiet
     interval: 1m
@@ -528,7 +528,7 @@ tests:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
               summary: 'An operator must confirm whether the ERP received an exported file'
-              description: 'A document file could not be written, or the gateway cannot tell whether it was written.'
+              description: 'The gateway failed to write a document file, or cannot determine whether the file was written.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverStuck.md
   - name: EdigwHandOverStuck, is quiet
     interval: 1m
@@ -549,7 +549,7 @@ tests:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
               summary: 'Document files are not being written'
-              description: 'The oldest document has been waiting for more than 30 minutes.'
+              description: 'At least one document has been waiting for more than 30 minutes to be written to a file.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverLate.md
   - name: EdigwHandOverLate, is quiet
     interval: 1m
@@ -591,7 +591,7 @@ tests:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
               summary: 'A subscription has parked events or is misconfigured'
-              description: 'Parked events are not retried automatically.'
+              description: 'Events that are parked after failed delivery are not retried automatically.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwEventsSetAside.md
   - name: EdigwEventsSetAside, is quiet
     interval: 1m
@@ -739,7 +739,7 @@ tests:
           - exp_labels: {partner: 'acme', job: 'watch', instance: 'w:9090', severity: 'warning'}
             exp_annotations:
               summary: 'A drop folder is unreadable'
-              description: 'The folder of acme has not been scanned successfully for 5 minutes.'
+              description: 'The drop folder for partner acme has not been scanned successfully for 5 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwWatchBlind.md
   - name: EdigwWatchBlind, is quiet
     interval: 1m
@@ -802,7 +802,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
-              summary: 'The purge is two days behind'
+              summary: 'The purge is more than two days behind schedule'
               description: 'Some deduplication keys were due to be purged more than two days ago, and no purge run has completed in the last two days.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeLate.md
   - name: EdigwPurgeLate, is quiet
@@ -867,7 +867,7 @@ tests:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
               summary: 'A control reference is missing'
-              description: 'At least one number is missing from the control references of acme.'
+              description: 'At least one number is missing from the sequence of control references received from acme.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSequenceGap.md
   - name: EdigwSequenceGap, is quiet
     interval: 1m
@@ -929,7 +929,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: 'warning', partner: 'acme'}
             exp_annotations:
-              summary: 'A partner''s daily quarantine is full'
+              summary: 'A partner has reached its daily quarantine quota'
               description: 'For the rest of the day, messages from acme that fail verification will be rejected without being stored.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwQuarantineFull.md
   - name: EdigwQuarantineFull, is quiet
@@ -960,4 +960,196 @@ tests:
     alert_rule_test:
       - alertname: EdigwReceiptsNotNoted
         eval_time: 20m
+        exp_alerts: []
+  - name: EdigwDuplicatesRising, fires on a rise, for that transport only
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+5x8 140+100x11'}
+      - {series: 'edigw_verdicts_total{verdict="first",transport="as2",job="edigw",instance="a:8081"}', values: '0+5000x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="as2",job="edigw",instance="a:8081"}', values: '0+50x20'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 100m
+        exp_alerts:
+          - exp_labels: {transport: 'kafka', severity: 'warning'}
+            exp_annotations:
+              summary: 'The share of duplicates is rising'
+              description: 'The share of duplicates over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDuplicatesRising.md
+  - name: EdigwDuplicatesRising, fires on the first duplicates
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '_x9 100+100x11'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 100m
+        exp_alerts:
+          - exp_labels: {transport: 'kafka', severity: 'warning'}
+            exp_annotations:
+              summary: 'The share of duplicates is rising'
+              description: 'The share of duplicates over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDuplicatesRising.md
+  - name: EdigwDuplicatesRising, fires after an idle day
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '7x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '3x8 103+100x11'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 100m
+        exp_alerts:
+          - exp_labels: {transport: 'kafka', severity: 'warning'}
+            exp_annotations:
+              summary: 'The share of duplicates is rising'
+              description: 'The share of duplicates over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDuplicatesRising.md
+  - name: EdigwDuplicatesRising, is quiet at a high but steady share
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x20'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 100m
+        exp_alerts: []
+  - name: EdigwDuplicatesRising, is quiet when all traffic grows
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x8 1800+1000x11'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0+10x8 180+100x11'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 100m
+        exp_alerts: []
+  - name: EdigwDuplicatesRising, is quiet for a few duplicates
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+1x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '0x8 3+3x11'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 100m
+        exp_alerts: []
+  - name: EdigwSourceFailing, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_failing{source="erp",job="edigw",instance="a:8081"}', values: '0x10 1x20'}
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '0x30'}
+    alert_rule_test:
+      - alertname: EdigwSourceFailing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'critical'}
+            exp_annotations:
+              summary: 'A source is failing'
+              description: 'erp has been failing for most of the last 10 minutes. Run "edigw sources list" to see the error.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceFailing.md
+  - name: EdigwSourceFailing, fires although the source reconnects now and then
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_failing{source="erp",job="edigw",instance="a:8081"}', values: '0 1 1 1 1 0 1 1 1 1 0 1 1 1 1 0 1 1 1 1 0 1 1 1 1'}
+    alert_rule_test:
+      - alertname: EdigwSourceFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'critical'}
+            exp_annotations:
+              summary: 'A source is failing'
+              description: 'erp has been failing for most of the last 10 minutes. Run "edigw sources list" to see the error.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceFailing.md
+  - name: EdigwSourceFailing, is quiet after a short outage
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_failing{source="erp",job="edigw",instance="a:8081"}', values: '0x10 1x2 0x10'}
+    alert_rule_test:
+      - alertname: EdigwSourceFailing
+        eval_time: 20m
+        exp_alerts: []
+  - name: EdigwSourceFailing, is quiet while paused
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_failing{source="erp",job="edigw",instance="a:8081"}', values: '1x30'}
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '1x30'}
+    alert_rule_test:
+      - alertname: EdigwSourceFailing
+        eval_time: 30m
+        exp_alerts: []
+  - name: EdigwSourceStalled, fires
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_lag{source="erp",job="edigw",instance="a:8081"}', values: '5+1x50'}
+      - {series: 'edigw_source_records_total{source="erp",result="accepted",job="edigw",instance="a:8081"}', values: '0+10x10 100x40'}
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '0x50'}
+    alert_rule_test:
+      - alertname: EdigwSourceStalled
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'critical'}
+            exp_annotations:
+              summary: 'A source is not consuming its backlog'
+              description: 'Records or files are waiting at source erp, but none has been consumed in the last 15 minutes.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceStalled.md
+  - name: EdigwSourceStalled, fires if nothing was ever consumed
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_lag{source="erp",job="edigw",instance="a:8081"}', values: '5x30'}
+    alert_rule_test:
+      - alertname: EdigwSourceStalled
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'critical'}
+            exp_annotations:
+              summary: 'A source is not consuming its backlog'
+              description: 'Records or files are waiting at source erp, but none has been consumed in the last 15 minutes.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceStalled.md
+  - name: EdigwSourceStalled, is quiet while any process consumes
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_lag{source="erp",job="edigw",instance="a:8081"}', values: '5000x50'}
+      - {series: 'edigw_source_records_total{source="erp",result="accepted",job="edigw",instance="a:8081"}', values: '100x50'}
+      - {series: 'edigw_source_records_total{source="erp",result="accepted",job="edigw",instance="b:8081"}', values: '0+10x50'}
+    alert_rule_test:
+      - alertname: EdigwSourceStalled
+        eval_time: 50m
+        exp_alerts: []
+  - name: EdigwSourceStalled, is quiet when idle
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_lag{source="erp",job="edigw",instance="a:8081"}', values: '0x50'}
+      - {series: 'edigw_source_records_total{source="erp",result="accepted",job="edigw",instance="a:8081"}', values: '100x50'}
+    alert_rule_test:
+      - alertname: EdigwSourceStalled
+        eval_time: 50m
+        exp_alerts: []
+  - name: EdigwSourceStalled, is quiet while paused
+    interval: 1m
+    input_series:
+      - {series: 'edigw_source_lag{source="erp",job="edigw",instance="a:8081"}', values: '5x50'}
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '1x50'}
+    alert_rule_test:
+      - alertname: EdigwSourceStalled
+        eval_time: 50m
+        exp_alerts: []
+  - name: EdigwSourcePaused, fires
+    interval: 5m
+    input_series:
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '1x72'}
+    alert_rule_test:
+      - alertname: EdigwSourcePaused
+        eval_time: 6h
+        exp_alerts:
+          - exp_labels: {source: 'erp', severity: 'warning'}
+            exp_annotations:
+              summary: 'A source has been paused for six hours'
+              description: 'Nothing is read from source erp until it is resumed. Meanwhile, its broker may delete old records.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourcePaused.md
+  - name: EdigwSourcePaused, is quiet
+    interval: 5m
+    input_series:
+      - {series: 'edigw_source_paused{source="erp",job="edigw",instance="a:8081"}', values: '1x6'}
+    alert_rule_test:
+      - alertname: EdigwSourcePaused
+        eval_time: 30m
         exp_alerts: []

@@ -121,7 +121,7 @@ var Lists = [kinds]List{
 		{"discount_basis", "its base amount"},
 		{"information", "for information only"},
 	}},
-	{Totals, "totals", "MOA 5025 of the summary, outside TAX", "none (TDS has no qualifier)", []Word{
+	{Totals, "totals", "MOA 5025 in the summary, outside TAX", "none (TDS has no qualifier)", []Word{
 		{"lines", "BT-106"},
 		{"allowances", "BT-107"},
 		{"charges", "BT-108"},
@@ -142,7 +142,7 @@ var Lists = [kinds]List{
 		{"received", "received"},
 		{"returned", "returned"},
 		{"backorder", "to follow"},
-		{"priced", "in the unit of the price"},
+		{"priced", "quantity in the unit that the price refers to"},
 		{"information", "for information only"},
 	}},
 	{Prices, "prices", "PRI 5125", "CTP02", []Word{

@@ -98,7 +98,7 @@ func (o *out) accounts() (paid []documents.Account, debited *documents.Account) 
 	for i := range o.d.Detail.Parties {
 		p := &o.d.Detail.Parties[i]
 		if p != payee && p != seller && p != buyer && len(p.Accounts) > 0 && o.hasPlace(p) {
-			o.tell(LeftOut, "", "an account of the party %s", named(p))
+			o.tell(LeftOut, "", "a bank account belonging to the party %s", named(p))
 		}
 	}
 	if buyer == nil {
@@ -111,7 +111,7 @@ func (o *out) accounts() (paid []documents.Account, debited *documents.Account) 
 		case debited == nil:
 			debited = a
 		case a.Account != debited.Account:
-			o.tell(LeftOut, "BT-91", "an additional account of the buyer: EN 16931 allows only one")
+			o.tell(LeftOut, "BT-91", "an additional bank account for the buyer: EN 16931 allows only one")
 		}
 	}
 	return paid, debited

@@ -130,7 +130,7 @@ func (o *out) supporting() {
 	for i := range o.invoice.Supporting {
 		s := &o.invoice.Supporting[i]
 		if s.ID == "" {
-			o.tell(Missing, "BT-122", "the identifier of a supporting document, so that document is left out")
+			o.tell(Missing, "BT-122", "the identifier of a supporting document: without it, the supporting document is omitted")
 			continue
 		}
 		o.x.group("AdditionalDocumentReference", func() {

@@ -49,7 +49,7 @@ func (o *out) dueDate() string {
 	}
 	switch due := o.d.DueDate; {
 	case due != "" && len(days) == 0 && lesser:
-		o.tell(LeftOut, "BT-9", "%s as the due date: this date applies only to a discount or penalty", due)
+		o.tell(LeftOut, "BT-9", "the due date %s: it applies only to a discount or penalty", due)
 		return ""
 	case due == "" || len(days) < 2 && !parts:
 		if len(days) == 1 && due != "" {
@@ -57,7 +57,7 @@ func (o *out) dueDate() string {
 		}
 		return due
 	default:
-		o.tell(LeftOut, "BT-9", "%s as the due date: the terms specify partial payments or several dates", due)
+		o.tell(LeftOut, "BT-9", "the due date %s: the payment terms specify partial payments or several dates", due)
 		return ""
 	}
 }

@@ -23,7 +23,7 @@ func told(list []Remark, terms ...string) (texts []string) {
 }
 
 func TestTerms(t *testing.T) {
-	const parts = "BT-9: 2026-12-27 as the due date: the terms specify partial payments or several dates"
+	const parts = "BT-9: the due date 2026-12-27: the payment terms specify partial payments or several dates"
 	unsaid := func(kind string, what ...string) (list []string) {
 		for _, w := range what {
 			list = append(list, fmt.Sprintf("BT-20: part of a payment term of type %q (UNTDID 4279): %s", kind, w))
@@ -64,7 +64,7 @@ func TestTerms(t *testing.T) {
 		{"nor of a penalty", "PAT+20'DTM+13:20261207:102'PCD+15:9'PAT+1++5:3:D:30'", "",
 			"9 % penalty if paid later than 2026-12-07\npayable within 30 days after the date of the invoice", nil},
 		{"nor where nothing else is said, which is told", "PAT+22'DTM+13:20261207:102'PCD+12:2'", "", "2 % discount if paid until 2026-12-07",
-			[]string{"BT-9: 2026-12-07 as the due date: this date applies only to a discount or penalty"}},
+			[]string{"BT-9: the due date 2026-12-07: it applies only to a discount or penalty"}},
 		{"when to pay, of a discount alone, gives way to the term's", "PAT+22'DTM+13:20261207:102'PCD+12:2'PAT+1'DTM+13:20261227:102'", "2026-12-27", "2 % discount if paid until 2026-12-07", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -140,8 +140,8 @@ func TestAccounts(t *testing.T) {
 		{"a bank between the two is none to pay to", seller + "FII+I1+" + factors + "'", sellers, []string{"BG-17: an intermediary bank or the buyer's bank (FII I1)"}},
 		{"a bank without an account is told", seller + "FII+RB++BYLADEM1001:25:5'", sellers, []string{"BG-17: a bank without an account"}},
 		{"a further account of the buyer is told", seller + "NAD+BY+2::9++Buyer+++++DE'FII+PB+" + debtors + "'FII+PB+" + factors + "'", sellers,
-			[]string{": the party buyer", "BT-91: an additional account of the buyer: EN 16931 allows only one"}},
-		{"an account of whom the goods go to is told", seller + "NAD+DP+++Depot'FII+RB+" + factors + "'", sellers, []string{": an account of the party delivery"}},
+			[]string{": the party buyer", "BT-91: an additional bank account for the buyer: EN 16931 allows only one"}},
+		{"an account of whom the goods go to is told", seller + "NAD+DP+++Depot'FII+RB+" + factors + "'", sellers, []string{": a bank account belonging to the party delivery"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			text := strings.Replace(invoice("", line), "NAD+SU+1::9++Seller+++++DE'", c.parties, 1)
@@ -172,7 +172,7 @@ func TestDueOfADiscountThatIsStored(t *testing.T) {
 		if got := leaves(t, file); got["DueDate"]+got["PaymentMeans/PaymentDueDate"] != "" {
 			t.Errorf("%s: due on %s%s", credit, got["DueDate"], got["PaymentMeans/PaymentDueDate"])
 		}
-		want := []string{"BT-9: 2026-12-07 as the due date: this date applies only to a discount or penalty"}
+		want := []string{"BT-9: the due date 2026-12-07: it applies only to a discount or penalty"}
 		if diff := cmp.Diff(want, told(list, "BT-9")); diff != "" {
 			t.Errorf("%s: told: %s", credit, diff)
 		}

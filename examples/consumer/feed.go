@@ -100,7 +100,7 @@ func follow(ctx context.Context, c *consumer, g *gateway) error {
 		more, err := step(ctx, c, g)
 		wait := pause
 		if err != nil && ctx.Err() == nil {
-			slog.Warn("reading the feed failed; retrying", "in", afterFail, "err", err)
+			slog.Warn("failed to read the feed; retrying", "in", afterFail, "err", err)
 			wait = afterFail
 		}
 		if more && err == nil {

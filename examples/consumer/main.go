@@ -21,7 +21,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-const usage = `consumer copies invoices from edigw into the table payable. It reads these environment variables:
+const usage = `consumer copies invoices from edigw into the "payable" table. It reads these environment variables:
 
   DATABASE_URL      the consumer's own PostgreSQL database
   EDIGW_API         edigw's operations listener, such as http://127.0.0.1:8081

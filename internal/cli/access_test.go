@@ -55,6 +55,11 @@ func newDoors(t *testing.T) *doors {
 		t.Fatalf("%d %s", a.Status, a.Body)
 	}
 	d.there = map[string]string{
+		// Paused, so that the gateway connects nowhere.
+		"source": d.one(`insert into source (name, spec, paused_at) values ('invoices', '{"name": "invoices"}', now()) returning name`),
+		"record_id": d.one(`
+			insert into source_record (record_id, source, origin, sha256, reason, detail, payload)
+			values (gen_random_uuid(), 'invoices', '', '', 'unknown-partner', '', 'text') returning record_id::text`),
 		"organisation": "north", "revision": "1",
 		"partner": "acme", "message_id": key, "label": "spare", "person": "dora", "token_id": d.spareToken(),
 		"event_id": d.one(`select event_id::text from outbox where partner_id = 'acme' limit 1`), "subscription": "erp",

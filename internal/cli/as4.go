@@ -55,7 +55,7 @@ type as4Send struct {
 	KeyPass   string `name:"key-password-file" placeholder:"FILE" help:"File that contains the PKCS#12 password."`
 	Token     string `name:"token-reference" placeholder:"WORD" help:"How the signature refers to its certificate: bst (default), pkipath, ski or issuer-serial."`
 	EncryptTo string `placeholder:"FILE" help:"Encrypt the message with this certificate. If omitted, the message is not encrypted."`
-	Signer    string `placeholder:"FILE" help:"Certificate with which the receipt must be signed. If omitted, the receipt's signature is not verified."`
+	Signer    string `placeholder:"FILE" help:"Certificate used to verify the receipt. If omitted, the receipt's signature is not verified."`
 
 	Patience time.Duration `default:"2m" placeholder:"TIME" help:"How long to wait for the response after sending."`
 	Retries  int           `default:"3" help:"Number of times to retry if it is unknown whether the message was received."`

@@ -84,7 +84,7 @@ func (c *backupCommand) Run(a *app) (err error) {
 	if err := server.WritePrivateJSON(filepath.Join(c.Dir, backupNoteName), note); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(a.stdout, "Backed up to %s and verified (schema %d, %d MB). The backup contains "+
+	_, err = fmt.Fprintf(a.stdout, "Backed up to %s and verified (schema version %d, %d MB). The backup contains "+
 		"everything acknowledged before %s.\n",
 		c.Dir, note.Schema, note.Bytes>>20, formatTime(note.BegunAt))
 	return err

@@ -141,7 +141,7 @@ func (c *configCheck) Run(a *app) error {
 	d.secrets()
 	d.masterKey()
 	if c.Listen == c.OpsListen && !strings.HasSuffix(c.Listen, ":0") {
-		d.fail("ops_listen", "use a different address for each listener", "%s is also the value of listen", c.OpsListen)
+		d.fail("ops_listen", "use a different address for each listener", "%s is also the value of the listen setting", c.OpsListen)
 	}
 	if len(d.list) == 0 || !slices.ContainsFunc(d.list, func(s checkResult) bool { return !s.Well }) {
 		d.pass("settings", "no problems found")

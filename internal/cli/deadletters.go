@@ -61,7 +61,7 @@ type deadlettersReplay struct {
 
 type deadlettersDiscard struct {
 	messageSelection
-	Reason string `required:"" placeholder:"CODE" help:"Reason code, as for \"drift decide\"."`
+	Reason string `required:"" placeholder:"CODE" help:"Reason code; see \"drift decide\" for the values."`
 	Note   string `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
 }
 

@@ -366,7 +366,7 @@ func (d *demo) printNextSteps() {
 		err = os.WriteFile(sample, text, 0o600)
 	}
 	if err != nil {
-		d.progress("writing the sample file failed: %v", err)
+		d.progress("failed to write the sample file: %v", err)
 		return
 	}
 	ingress := d.Access.Ingress + "/in/" + demoPartner

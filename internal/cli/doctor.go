@@ -132,7 +132,7 @@ func (d *doctor) dataDir() {
 		d.fail("disk", "check the volume", "free space of %s: %v", dir, err)
 	case free < minFreeSpace:
 		d.fail("disk", "free some space, or move --data-dir to a larger volume",
-			"%s has %s free, less than %s", dir, sizeText(free), sizeText(minFreeSpace))
+			"%s has %s free, less than the minimum of %s", dir, sizeText(free), sizeText(minFreeSpace))
 	default:
 		d.pass("disk", "%s has %s free", dir, sizeText(free))
 	}
@@ -247,6 +247,7 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 		d.handOver(ctx, db.Pool)
 		d.subscriptions(ctx, db.Pool)
 	}
+	d.sources(ctx, db.Pool)
 	d.partnersCertificates(ctx, db.Pool)
 	d.privateKeys(ctx, db.Pool, m)
 	d.as2(ctx, db.Pool)
@@ -288,10 +289,10 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 			"subscriptions with an unusable destination: %d", h.Shut)
 	case h.SetAside > 0:
 		d.fail("subscriptions", "list them with `edigw subscriptions aside NAME`, then resend or dismiss them",
-			"%d events were rejected and need attention", h.SetAside)
+			"%d events were rejected by subscribers and need attention", h.SetAside)
 	case h.Failing > 0:
 		d.fail("subscriptions", "run `edigw subscriptions show NAME` to see the error",
-			"%d of %d partner event streams are failing, the oldest for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))
+			"%d of %d partner event streams are failing; the oldest event has been waiting for %s", h.Failing, h.Streams, h.Oldest.Round(time.Second))
 	case h.Oldest > maxEventDelay:
 		do := "start a gateway with --event-workers set to 1 or more"
 		holder, err := outbox.Subscriptions{Pool: pool}.Holder(ctx)

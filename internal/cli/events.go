@@ -29,7 +29,7 @@ type eventsList struct {
 	After   string `placeholder:"CURSOR" help:"Continue from the cursor printed by an earlier run of this command."`
 	Partner string `placeholder:"ID" help:"Filter by partner."`
 	Type    string `placeholder:"TYPE,…" help:"Filter by type, such as document.created or drift.*. Notifications such as alert.* appear only if you name their type here."`
-	Limit   int    `default:"50" help:"Number of events to scan, from 1 to 500."`
+	Limit   int    `default:"50" help:"Maximum number of events to scan, from 1 to 500."`
 	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }

@@ -109,7 +109,7 @@ func checkEvidence(r io.ReaderAt, size int64) (found evidenceManifest, err error
 	read := func(name string, to io.Writer) error {
 		f, err := z.Open(name)
 		if err != nil {
-			return fmt.Errorf("the archive has no %s: %w", name, err)
+			return fmt.Errorf("the archive does not contain %s: %w", name, err)
 		}
 		_, err = io.Copy(to, f)
 		return errors.Join(err, f.Close())
@@ -128,7 +128,7 @@ func checkEvidence(r io.ReaderAt, size int64) (found evidenceManifest, err error
 			return found, err
 		}
 		if got := fmt.Sprintf("%x", digest.Sum(nil)); got != f.SHA256 {
-			return found, fmt.Errorf("%s has digest %s, but the manifest lists %s: it was modified in transit", f.Name, got, f.SHA256)
+			return found, fmt.Errorf("%s has digest %s, but the manifest lists %s: the file was modified in transit", f.Name, got, f.SHA256)
 		}
 	}
 	return found, nil

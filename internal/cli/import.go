@@ -67,7 +67,7 @@ func (c *importKeys) Run(a *app) (err error) {
 	im := s.at
 	switch {
 	case im.Finished != nil:
-		a.progress("this file was imported on %s; use --again to process it again", formatTime(*im.Finished))
+		a.progress("this file was already imported on %s; use --again to process it again", formatTime(*im.Finished))
 	case im.Rows > 0:
 		a.progress("resuming after row %d of %d", im.Rows, total)
 	}

@@ -128,7 +128,7 @@ func (f *rowFile) parseHeader(names []string) error {
 	}
 	for _, required := range []string{"partner", "kind"} {
 		if !has(required) {
-			return fail("the column %s is missing", required)
+			return fail("the required column %s is missing", required)
 		}
 	}
 	return nil

@@ -114,7 +114,7 @@ func (s *importSender) chunk() (c chunkOfRows, lines []int, err error) {
 			return c, nil, err
 		}
 		if len(text) > maxRowBytes {
-			row = gateway.ImportRow{Unread: fmt.Sprintf("has %d bytes, which is too long for a key", len(text))}
+			row = gateway.ImportRow{Unread: fmt.Sprintf("is %d bytes long, which exceeds the size limit for a row", len(text))}
 			if text, err = json.Marshal(row); err != nil {
 				return c, nil, err
 			}
@@ -153,7 +153,7 @@ func (s *importSender) send(c chunkOfRows) error {
 			}
 			return fmt.Errorf("another run is importing this file and has reached row %d: wait for it to finish, then run this command again", s.at.Rows)
 		case !s.again(err, try):
-			return fmt.Errorf("%w; rows up to %d are imported: run this command again to resume", err, s.at.Rows)
+			return fmt.Errorf("%w; the file has been imported up to row %d: run this command again to resume", err, s.at.Rows)
 		}
 	}
 }

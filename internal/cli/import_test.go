@@ -205,7 +205,7 @@ func TestImportKeys(t *testing.T) {
 			"partner,kind,mesage_id":       `:1: column 3: unknown column "mesage_id"; did you mean message_id?`,
 			"partner,kind,invoice_total":   `:1: column 3: unknown column "invoice_total"; remove it or use one of: partner, kind, message_id,`,
 			"partner,kind,number,number":   ":1: column 4: duplicate column number",
-			"partner,message_id":           ":1: the column kind is missing",
+			"partner,message_id":           ":1: the required column kind is missing",
 			"partner":                      ":1: expected a header",
 			"partner,kind,id\nacme,\"a\"b": ":2: extraneous or missing",
 		} {
@@ -224,7 +224,7 @@ func TestImportKeys(t *testing.T) {
 		g.must(nil, "users", "add", "anna", "--role", "approver")
 		token := strings.TrimSpace(g.must(nil, "tokens", "create", "--role", "approver", "--person", "anna").out)
 		r := g.do("import", "keys", importFile(t, envelopes, envelope("X", "")), "--api", g.at.URL, "--token", token)
-		if r.code != exitFailed || !strings.Contains(r.stderr, "requires the role admin") {
+		if r.code != exitFailed || !strings.Contains(r.stderr, "requires the admin role") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})

@@ -36,7 +36,7 @@ func (c *ingestCommand) Run(a *app) (err error) {
 		return err
 	}
 	if c.MessageID != "" && len(files) > 1 {
-		return usage.Errorf("--message-id requires a single file, but %s contains %d", c.Source, len(files))
+		return usage.Errorf("--message-id requires a single file, but %s contains %d files", c.Source, len(files))
 	}
 	to, err := client.OpenIngress(a.ctx, client.IngressOptions{
 		Partner: c.Partner, URL: c.Ingress, Token: c.PartnerToken, API: a.endpoint(c.connection),

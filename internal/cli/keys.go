@@ -25,7 +25,7 @@ import (
 type keysCommand struct {
 	Create keysCreate `cmd:"" help:"Create a private key with a self-signed certificate."`
 	Import keysImport `cmd:"" help:"Import a private key and its certificate from PEM or PKCS#12."`
-	Rotate keysRotate `cmd:"" help:"Create a new key to succeed an existing one."`
+	Rotate keysRotate `cmd:"" help:"Create a new key to replace an existing key."`
 
 	SignFrom keysSignFrom `cmd:"" help:"Change the date from which a key is used for signing."`
 
@@ -262,7 +262,7 @@ func (c *keysReseal) Run(a *app) error {
 		a.progress("%d retired keys were skipped because their master key is lost", lost)
 	}
 	if err == nil {
-		a.progress("%d keys re-encrypted; the former master keys are no longer needed", n)
+		a.progress("%d keys re-encrypted; the previous master keys are no longer needed", n)
 	}
 	return err
 }

@@ -49,7 +49,7 @@ func (c *keysRotate) Run(a *app) error {
 
 type keysSignFrom struct {
 	keyRef
-	Date   string `arg:"" help:"A UTC date, a time such as 2027-01-15T08:00:00Z, or \"now\"."`
+	Date   string `arg:"" help:"When to start signing: a UTC date, a time such as 2027-01-15T08:00:00Z, or \"now\"."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	keyFlags
 }

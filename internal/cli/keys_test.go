@@ -62,13 +62,13 @@ func TestKeys(t *testing.T) {
 		must("sign-from", "north", "2027", "now")
 	})
 	t.Run("a running gateway without the master key says that it cannot use what was made, and is ready", func(t *testing.T) {
-		for patience, status, text := 1000, 0, ""; !strings.Contains(text, "[!] private keys: 2 of 2 private keys cannot be opened (the master key cannot decrypt them)"); patience-- {
+		for patience, status, text := 1000, 0, ""; !strings.Contains(text, "[!] private keys: 2 of 2 private keys are unusable (the master key cannot decrypt them)"); patience-- {
 			if status, text = g.get("/readyz"); strings.Contains(text, "[-] private keys") || patience == 0 {
 				t.Fatalf("%d %s", status, text)
 			}
 			time.Sleep(10 * time.Millisecond) // the gateway looks each second
 		}
-		if !strings.Contains(g.log.String(), `level=ERROR msg="a private key cannot be opened" organisation=north key=2027`) {
+		if !strings.Contains(g.log.String(), `level=ERROR msg="failed to decrypt a private key" organisation=north key=2027`) {
 			t.Errorf("%s", g.log)
 		}
 	})
@@ -121,11 +121,11 @@ func TestKeys(t *testing.T) {
 		former := filepath.Join(dir, "former")
 		testkit.WriteFile(t, former, old)
 		testkit.WriteFile(t, file, []byte(strings.Repeat("ab", 32)))
-		if r := do("request", "north", "2027", "--name", "x"); r.code != exitFailed || !strings.Contains(r.stderr, "the master key is missing: it is sealed under") {
+		if r := do("request", "north", "2027", "--name", "x"); r.code != exitFailed || !strings.Contains(r.stderr, "the master key is missing: it is encrypted with master key") {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
 		r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_MASTER_KEY_FILE=" + file, "EDIGW_FORMER_MASTER_KEYS_FILE=" + former}, "keys", "reseal")
-		if r.code != 0 || r.stderr != "4 keys re-encrypted; the former master keys are no longer needed\n" {
+		if r.code != 0 || r.stderr != "4 keys re-encrypted; the previous master keys are no longer needed\n" {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
 		must("request", "north", "2027", "--name", "x")
@@ -155,7 +155,7 @@ func TestKeys(t *testing.T) {
 		testkit.WriteFile(t, other, []byte(strings.Repeat("cd", 32)))
 		env := []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_MASTER_KEY_FILE=" + other}
 		r := edigw(t, "", env, "keys", "list")
-		if r.code != 0 || strings.Count(r.out, "cannot be opened") != 3 || strings.Count(r.stderr, "the master key is missing: it is sealed under") != 3 {
+		if r.code != 0 || strings.Count(r.out, "cannot be opened") != 3 || strings.Count(r.stderr, "the master key is missing: it is encrypted with master key") != 3 {
 			t.Errorf("exit %d %s%s", r.code, r.out, r.stderr)
 		}
 		r = edigw(t, "", env, "doctor")

@@ -27,7 +27,7 @@ type messagesCommand struct {
 type messagesList struct {
 	Partner   string    `placeholder:"ID" help:"Filter by partner."`
 	MessageID string    `name:"message-id" placeholder:"KEY" help:"Filter by interchange key or transport message ID."`
-	Transport string    `placeholder:"NAME" help:"Filter by transport: http, as2, as4, or worker for deferred processing."`
+	Transport string    `placeholder:"NAME" help:"Filter by transport: http, as2, as4, kafka, rabbitmq, sftp, or worker for deferred processing."`
 	Verdict   string    `placeholder:"WORD" help:"Filter by verdict: first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, or refused (failed verification)."`
 	Outcome   string    `placeholder:"WORD" help:"Filter by the response to the partner: accepted, partly, rejected, quarantined, received or dead."`
 	Document  string    `placeholder:"NUMBER" help:"Filter by document number."`
@@ -173,9 +173,9 @@ func (c *messagesShow) Run(a *app) error {
 func (m *message) table(a *app) error {
 	kept := "until " + m.PurgeOn
 	if len(m.KeptBy) > 0 {
-		kept += ", and for as long as it has: " + strings.ReplaceAll(strings.Join(m.KeptBy, ", "), "_", " ")
+		kept += ", or longer while these reasons apply: " + strings.ReplaceAll(strings.Join(m.KeptBy, ", "), "_", " ")
 	}
-	if _, err := fmt.Fprintf(a.stdout, "%s key %s\n  partner %s, first on %s, kept %s\n", m.Kind,
+	if _, err := fmt.Fprintf(a.stdout, "%s key %s\n  partner %s, first received at %s, kept %s\n", m.Kind,
 		display.Printable(m.MessageID), display.Printable(m.Partner), formatTime(m.FirstAt), kept); err != nil {
 		return err
 	}

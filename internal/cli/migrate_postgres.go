@@ -45,7 +45,7 @@ func (c *migratePostgres) Run(a *app) error {
 			"%d. The old PostgreSQL %d cluster is kept in %s.\n", moved.To, moved.From, moved.Kept)
 	default:
 		_, err = fmt.Fprintf(a.stdout, "Upgraded from PostgreSQL %d to %d. The old cluster is kept in %s; delete it "+
-			"once the gateway has run for a while.\n", moved.From, moved.To, moved.Kept)
+			"after you have verified that the gateway works.\n", moved.From, moved.To, moved.Kept)
 		if err == nil && !leaves {
 			_, err = fmt.Fprintln(a.stdout, "Outbound delivery is still held; see `edigw outgoing show`.")
 		}

@@ -261,7 +261,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if r := g.do(append([]string{"messages", "list"}, as...)...); r.code != 0 {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
-		if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "this operation requires the role operator; the token has the role viewer") {
+		if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "this operation requires the operator role, but the token has the viewer role") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 		g.must(nil, "tokens", "revoke", made.ID)
@@ -288,7 +288,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 			t.Errorf("%s", r.out)
 		}
 		for _, as := range [][]string{approver, operator} {
-			if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "requires the role operator") {
+			if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "requires the operator role") {
 				t.Errorf("a token allows more than its person may: exit %d: %s", r.code, r.stderr)
 			}
 		}

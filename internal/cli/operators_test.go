@@ -72,7 +72,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.send("422     drift", "REF1", "RG-1", "129.01")
 	alert := o.drift("open")
 
-	o.expect("vera", exitFailed, "requires the role operator", "drift", "assign", alert, "anna")
+	o.expect("vera", exitFailed, "requires the operator role", "drift", "assign", alert, "anna")
 	o.expect("anna as operator", exitFailed, `there is no active user "nobody"`, "drift", "assign", alert, "nobody")
 	o.expect("anna as operator", exitOK, "in_review", "drift", "assign", alert, "Anna")
 	if r := o.must(nil, "drift", "show", alert); !strings.Contains(r.out, "anna") {
@@ -87,7 +87,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.expect("bert", exitOK, "open", "drift", "withdraw", alert, "--note", "not yet")
 	o.expect("bert", exitFailed, "no decision has been proposed", "drift", "approve", alert)
 	o.expect("anna as operator", exitOK, "awaiting_approval", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")
-	o.expect("anna as operator", exitFailed, "requires the role approver", "drift", "approve", alert)
+	o.expect("anna as operator", exitFailed, "requires the approver role", "drift", "approve", alert)
 	o.expect("anna", exitFailed, "a different person must approve", "drift", "approve", alert)
 	o.must(nil, "users", "role", "anna", "admin")
 	o.tokens["anna as admin"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "ANNA", "--role", "admin", "--label", "third").out)
@@ -124,7 +124,7 @@ func TestDeadLettersAtTheCommandLine(t *testing.T) {
 	if r := o.must(nil, "deadletters", "list"); strings.Count(r.out, ":DEAD") != 4 {
 		t.Fatalf("%s", r.out)
 	}
-	o.expect("vera", exitFailed, "requires the role operator", "deadletters", "replay", "acme")
+	o.expect("vera", exitFailed, "requires the operator role", "deadletters", "replay", "acme")
 	o.expect("anna", exitUsage, "specify a partner", "deadletters", "replay")
 	o.expect("anna", exitOK, "dead", "deadletters", "replay", "acme", keyUnder("DEAD0")) // in vain
 	fails(false)
@@ -162,7 +162,7 @@ func TestMessagesReEvaluatedAtTheCommandLine(t *testing.T) {
 	o.expect("anna", exitOK, "", "messages", "re-evaluate", "acme") // nothing was judged under older settings
 	o.expect("anna", exitFailed, "validated under the current settings", "messages", "re-evaluate", "acme", keyUnder("REF0"))
 	apply("INVOIC")
-	o.expect("vera", exitFailed, "requires the role operator", "messages", "re-evaluate", "acme")
+	o.expect("vera", exitFailed, "requires the operator role", "messages", "re-evaluate", "acme")
 	o.expect("anna", exitOK, "accepted", "messages", "re-evaluate", "--all", "--dry-run")
 	if r := o.must(nil, "documents", "list"); strings.Contains(r.out, "RG-") {
 		t.Errorf("a dry run posted something:\n%s", r.out)
@@ -213,13 +213,13 @@ func TestERPStatusAtTheCommandLine(t *testing.T) {
 	}
 	o.must(&page, "documents", "list", "--live", "-o", "json")
 	id := page.Items[0].ID
-	o.expect("vera", exitFailed, "requires the role consumer", "documents", "report", id, "taken")
+	o.expect("vera", exitFailed, "requires the consumer role", "documents", "report", id, "taken")
 	o.expect("erp", exitOK, "is: taken", "documents", "report", id, "taken")
 	o.expect("erp", exitOK, "is: posted", "documents", "report", id, "posted", "--note", "2026/4711")
 	o.expect("erp", exitFailed, "is already posted", "documents", "report", id, "taken")
 	o.send("422     drift", "REF1", "RG-1", "129.01")
 	alert := o.drift("open")
-	o.expect("erp", exitFailed, "requires the role operator", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")
+	o.expect("erp", exitFailed, "requires the operator role", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")
 	o.expect("anna", exitFailed, "document RG-1 was reported as posted by erp", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")
 	o.expect("erp", exitOK, "is: refused", "documents", "report", id, "refused")
 	o.expect("anna", exitOK, "awaiting_approval", "drift", "decide", alert, "--decision", "replace", "--reason", "corrected")

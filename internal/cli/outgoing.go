@@ -98,7 +98,7 @@ func (c *outgoingHold) Run(a *app) error {
 }
 
 type outgoingConfirm struct {
-	Note string `required:"" placeholder:"TEXT" help:"Why it is safe to send from this database. The note is recorded in the audit log."`
+	Note string `required:"" placeholder:"TEXT" help:"Note explaining why it is safe to send from this database. It is recorded in the audit log."`
 	connection
 }
 

@@ -175,12 +175,12 @@ func (s *connectionSheet) markdown() string {
 	}
 	line("\n## Responses and acknowledgements\n")
 	if s.usesHTTP() {
-		line("Status 200 or 201 means that the message is accepted, and 202 means that it is stored for later processing. "+
+		line("Status 200 or 201 means that the message was accepted, and 202 means that it was stored for later processing. "+
 			"If you receive 409, 503 or no response, resend the same bytes with the same ID, for up to %d days. Any other "+
 			"response explains what needs to be corrected.\n", s.Limits.RetryDays)
 	}
 	line("Each message is processed once, however often it is sent, and a duplicate receives the original "+
-		"response. A control reference that is reused with different content within %d days is rejected or "+
+		"response. An interchange that reuses a control reference with different content within %d days is rejected or "+
 		"held for review.\n", s.Limits.KnownDays)
 	switch {
 	case s.Told.By == "none", s.Told.By == "response" && !s.usesHTTP(): // an MDN or AS4 receipt cannot carry one

@@ -6,13 +6,15 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+
+	"github.com/edigw/edigw/internal/tracing"
 )
 
 // Main runs the command in os.Args with the process's streams, environment and signals, and returns the exit code.
 // If version is empty, the version is taken from the build information.
-func Main(ctx context.Context, version string) int {
+func Main(ctx context.Context, version string, openTracing tracing.OpenFunc) int {
 	a := &app{
-		ctx: ctx, version: version, hangup: notifyHangup,
+		ctx: ctx, version: version, hangup: notifyHangup, openTracing: openTracing,
 		stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr,
 		env: os.LookupEnv, environ: os.Environ,
 	}

@@ -64,10 +64,10 @@ func printRecovery(a *app, r *node.Report) error {
 	case r.LogOff:
 		b.WriteString("The receipt log is disabled (--receipt-log-days 0), so missing messages cannot be identified.\n")
 	default:
-		fmt.Fprintf(&b, "From %s to %s, gateways using this data directory acknowledged %s; the database is missing %d.\n",
+		fmt.Fprintf(&b, "From %s to %s, gateways using this data directory acknowledged %s; the database is missing %d of them.\n",
 			formatTime(*r.Since), formatTime(*r.Until), display.Plural(r.Looked, "message"), r.Missing)
 		if r.Expired > 0 {
-			fmt.Fprintf(&b, "Ignored %s older than dedup_window and therefore probably purged.\n",
+			fmt.Fprintf(&b, "Ignored %s older than dedup_window, because such messages have probably been purged.\n",
 				display.Plural(r.Expired, "message"))
 		}
 		if r.LogBegins == nil || r.LogBegins.After(*r.Since) {

@@ -51,12 +51,12 @@ func (s *purgeStatus) print(a *app) error {
 			display.Printable(s.PausedFor))
 	}
 	if s.OldestDue != nil {
-		text += "The oldest expired key was due to be purged on " + formatDate(s.OldestDue) + ".\n"
+		text += "The oldest expired deduplication key was due to be purged on " + formatDate(s.OldestDue) + ".\n"
 	}
 	if s.Success == nil {
-		text += "No run has completed yet.\n"
+		text += "No purge has completed yet.\n"
 	} else {
-		text += "The last complete run ended at " + formatTime(*s.Success) + ".\n"
+		text += "The last completed purge ended at " + formatTime(*s.Success) + ".\n"
 	}
 	if _, err := fmt.Fprint(a.stdout, text); err != nil || s.Last == nil {
 		return err
@@ -271,7 +271,7 @@ func (c *retentionResume) Run(a *app) error {
 }
 
 type retentionConfirmClock struct {
-	Note string `required:"" placeholder:"TEXT" help:"How you verified the clock. The note is recorded in the audit log."`
+	Note string `required:"" placeholder:"TEXT" help:"Note describing how you verified the clock. It is recorded in the audit log."`
 	connection
 }
 

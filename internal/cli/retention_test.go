@@ -22,7 +22,7 @@ func TestRetentionOnTheCommandLine(t *testing.T) {
 	if err := pool.QueryRow(t.Context(), `select count(*) from inbox`).Scan(&keys); err != nil || keys == 0 {
 		t.Fatalf("%d keys, %v", keys, err)
 	}
-	if r := g.must(nil, "retention", "status"); !strings.Contains(r.out, "No purge is running") || !strings.Contains(r.out, "oldest expired key") {
+	if r := g.must(nil, "retention", "status"); !strings.Contains(r.out, "No purge is running") || !strings.Contains(r.out, "oldest expired deduplication key") {
 		t.Errorf("%s", r.out)
 	}
 	if _, text := g.get("/metrics"); !strings.Contains(text, "\nedigw_purge_last_success_timestamp_seconds 0\n") || strings.Contains(text, "\nedigw_purge_oldest_due_seconds 0\n") {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/internal/usage"
 )
 
@@ -37,6 +38,7 @@ type grammar struct {
 	AS4      as4Command      `cmd:"" name:"as4" section:"Files and sending" help:"Send AS4 messages."`
 
 	Partners partnersCommand `cmd:"" section:"Partners and access" help:"Manage trading partners."`
+	Sources  sourcesCommand  `cmd:"" section:"Partners and access" help:"Manage Kafka, RabbitMQ and SFTP sources."`
 	Keys     keysCommand     `cmd:"" section:"Partners and access" help:"Manage private keys and their certificates."`
 	Import   importCommand   `cmd:"" section:"Partners and access" help:"Import deduplication keys from a previous gateway."`
 	Users    usersCommand    `cmd:"" section:"Partners and access" help:"Manage users and roles."`
@@ -52,7 +54,7 @@ type grammar struct {
 
 	Acknowledgements acknowledgementsCommand `cmd:"" section:"Outbound delivery" help:"List and resend acknowledgements such as CONTRL and 997."`
 	Events           eventsCommand           `cmd:"" section:"Outbound delivery" help:"Read the event feed."`
-	Subscriptions    subscriptionsCommand    `cmd:"" section:"Outbound delivery" help:"Manage webhook, Kafka and email subscriptions."`
+	Subscriptions    subscriptionsCommand    `cmd:"" section:"Outbound delivery" help:"Manage webhook, Kafka, RabbitMQ and email subscriptions."`
 	Effects          effectsCommand          `cmd:"" section:"Outbound delivery" help:"Inspect and resolve outbound delivery tasks."`
 	Outgoing         outgoingCommand         `cmd:"" section:"Outbound delivery" help:"Hold or resume all outbound delivery."`
 
@@ -75,7 +77,8 @@ type app struct {
 	env            func(string) (string, bool)
 	hangup         func() <-chan os.Signal // subscribes to SIGHUP; may be nil
 	grammar        *grammar
-	version        string // set by the linker; may be empty
+	version        string           // set by the linker; may be empty
+	openTracing    tracing.OpenFunc // may be nil
 
 	environ func() []string // may be nil
 	parsed  *kong.Context   // the parsed command line

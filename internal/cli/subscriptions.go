@@ -50,6 +50,8 @@ func (s *subscriber) at() string {
 		return s.Webhook.URL
 	case s.Kafka != nil:
 		return "kafka " + s.Kafka.Topic
+	case s.RabbitMQ != nil:
+		return "rabbitmq " + s.RabbitMQ.Queue + s.RabbitMQ.Exchange // only one is set
 	case s.Mail != nil:
 		return "mail to " + strings.Join(s.Mail.To, ", ")
 	}

@@ -51,7 +51,7 @@ func TestValidate(t *testing.T) {
 			"✗ error   segment 5 RFF, byte 93: RFF is out of order: in message DESADV, it must precede CPS (segment-out-of-order)\n" +
 			"2 files, 1 rejected: 1 finding (1 error)\n"},
 		{"a directory that no table describes", strings.Replace(despatchNote, "D:96A", "D:07A", 1), []string{"-"}, 0, "-: valid, 1 message\n" +
-			"· note    segment 1 UNH, byte 29: there is no table for DESADV D 07A, so its structure was not validated (structure-unknown)\n" +
+			"· note    segment 1 UNH, byte 29: there is no structure table for DESADV D 07A, so the structure of the message was not validated (structure-unknown)\n" +
 			"1 file, 0 rejected: 1 finding (0 errors)\n"},
 		{"a guide of one's own", strings.Replace(despatchNote, "CPS+1'LIN+1++4000000000013:EN'QTY+12:1:PCE'UNT+7", "UNT+4", 1),
 			[]string{"--tables", guide, "--guide", "ACME", "-q", "-"}, 3, "-: rejected, 1 message\n" +

@@ -13,9 +13,9 @@ import (
 
 // watchCommand submits the files that appear in a directory.
 type watchCommand struct {
-	Dir          string        `arg:"" help:"Directory that has one subdirectory per partner ID or, if --partner is set, that partner's files."`
+	Dir          string        `arg:"" help:"Directory with one subdirectory per partner ID. With --partner, it contains that partner's files directly."`
 	Partner      string        `placeholder:"ID" help:"Treat all files as coming from this partner."`
-	Once         bool          `help:"Send the files that are present and exit, for use with cron."`
+	Once         bool          `help:"Send the existing files and then exit. This is useful with cron."`
 	Settle       time.Duration `setting:"" default:"2s" help:"How long a file's size and modification time must stay unchanged before it is sent."`
 	Ready        bool          `help:"Send a file only when NAME.ready exists next to it."`
 	Poll         time.Duration `setting:"" default:"1s" help:"Interval between directory scans."`

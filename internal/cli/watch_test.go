@@ -281,7 +281,7 @@ func TestWatchAgainstAGateway(t *testing.T) {
 	drop(t, filepath.Join(dir, "acme"), "1.edi", read(t, "testdata/invoice.edi"), "2.edi", read(t, "testdata/changed.edi"))
 	drop(t, filepath.Join(dir, "nobody"), "3.edi", "x")
 	r := g.do("watch", dir, "--once", "--settle", "10ms", "--jobs", "1")
-	if r.code != exitPartly || !strings.Contains(r.stderr, "scanning a partner directory failed") {
+	if r.code != exitPartly || !strings.Contains(r.stderr, "failed to scan a partner directory") {
 		t.Errorf("exit %d\n%s", r.code, r.stderr)
 	}
 	if r := g.do("watch", dir, "--once", "--settle", "10ms"); r.code != exitFailed {

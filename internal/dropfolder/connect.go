@@ -24,7 +24,7 @@ func (f *folder) connect(w *watcher) error {
 	}
 	if f.ingress != nil {
 		if err := f.ingress.Close(); err != nil {
-			w.log.Warn("revoking a temporary token failed; it expires within a day", "partner", f.partner, "err", err)
+			w.log.Warn("failed to revoke a temporary token; it expires within a day", "partner", f.partner, "err", err)
 		}
 	}
 	f.ingress, f.connectedAt = ingress, time.Now()

@@ -4,14 +4,10 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"io"
-	"io/fs"
 	"net/http"
 	"path/filepath"
-	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/client"
@@ -55,10 +51,10 @@ func (d *claimedFile) fullPath() string { return filepath.Join(d.folder.path, d.
 // with the same ID.
 func (d *claimedFile) process(w *watcher) outcome {
 	begun := time.Now()
-	fate, s, err := d.attempt(w)
+	result, s, err := d.attempt(w)
 	log := w.log.With("partner", d.folder.partner, "file", d.name, "status", s.Status, "verdict", s.Verdict,
 		"outcome", s.Outcome, "took", time.Since(begun))
-	switch fate {
+	switch result {
 	case outcomeArchived:
 		log.Info("sent", "to", d.fullPath())
 	case outcomeRejected:
@@ -66,11 +62,11 @@ func (d *claimedFile) process(w *watcher) outcome {
 	default:
 		log.Warn("kept", "because", err, "again_in", time.Until(d.due).Round(time.Millisecond))
 	}
-	return fate
+	return result
 }
 
 // attempt sends once.
-func (d *claimedFile) attempt(w *watcher) (fate outcome, s client.Result, err error) {
+func (d *claimedFile) attempt(w *watcher) (result outcome, s client.Result, err error) {
 	s.File = d.fullPath()
 	d.due = time.Now().Add(d.retryDelay())
 	if err := d.folder.connect(w); err != nil {
@@ -102,7 +98,7 @@ func (d *claimedFile) attempt(w *watcher) (fate outcome, s client.Result, err er
 	w.hook("watch answered")
 	if after, e := d.folder.root.Lstat(d.path); e == nil &&
 		(after.Size() != before.Size() || !after.ModTime().Equal(before.ModTime())) {
-		d.due = time.Now().Add(max(d.folder.settle, minRetryDelay))
+		d.due = time.Now().Add(max(d.folder.scanner.Settle, minRetryDelay))
 		return outcomeRetry, s, errors.New("the file changed while it was being sent; its new content will be sent")
 	}
 	switch {
@@ -139,73 +135,25 @@ func (d *claimedFile) retryDelay() time.Duration {
 	return lease.Backoff(d.tries+1, minRetryDelay, maxRetryDelay)
 }
 
-// archive moves the file and its receipt to today's archive directory, without overwriting anything.
+// archive moves the file and its receipt to today's archive directory.
 func (d *claimedFile) archive(w *watcher, s client.Result) error {
-	return d.moveTo(w, archiveDir(time.Now()), ".receipt.json", append(s.Answer, '\n'))
+	to, err := d.folder.dir.Archive(d.path, d.name, append(s.Answer, '\n'))
+	return d.moved(w, to, err)
 }
 
 // reject moves the file to the error directory with an explanation.
 func (d *claimedFile) reject(w *watcher, s client.Result) error {
-	return d.moveTo(w, rejectedDir, ".reason.txt", []byte(rejectionReport(d.name, s)))
+	to, err := d.folder.dir.Reject(d.path, d.name, Rejection{Status: s.Status, Problem: s.Answer, Reason: s.Error})
+	return d.moved(w, to, err)
 }
 
-// moveTo writes text to NAME plus ending in dir and moves the file next to it. Writing the text first reserves the
-// name. An identical text without a file was left by a crashed run and is reused.
-func (d *claimedFile) moveTo(w *watcher, dir, ending string, text []byte) error {
-	f := d.folder
-	if err := f.mkdirs(dir, 0o755); err != nil {
+// moved records the file's new path and removes its empty slot, unless the move failed.
+func (d *claimedFile) moved(w *watcher, to string, err error) error {
+	if err != nil {
 		return err
 	}
-	for n := 1; ; n++ {
-		to := filepath.Join(dir, destinationName(d.name, n, ending))
-		_, err := f.root.Lstat(to)
-		if err == nil {
-			continue
-		}
-		if !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-		made, err := f.writeNew(to+ending, text)
-		if err != nil {
-			return err
-		}
-		if !made {
-			continue
-		}
-		w.hook("watch told")
-		if err := f.root.Rename(d.path, to); err != nil {
-			return err
-		}
-		w.hook("watch moved")
-		place := filepath.Dir(d.path)
-		d.path = to
-		return f.root.Remove(place)
-	}
-}
-
-// maxNameBytes is the file name limit of common file systems.
-const maxNameBytes = 255
-
-// destinationName returns name, with -2, -3 and so on before the extension if n > 1. If the result plus ending would
-// be too long, the stem is truncated and a digest of the full name is appended.
-func destinationName(name string, n int, ending string) string {
-	ext := filepath.Ext(name)
-	if len(ext) > maxNameBytes/8 { // too long to be an extension
-		ext = ""
-	}
-	stem := strings.TrimSuffix(name, ext)
-	if n > 1 {
-		ext = fmt.Sprintf("-%d%s", n, ext)
-	}
-	most := maxNameBytes - len(ext) - len(ending)
-	if len(stem) > most {
-		digest := sha256.Sum256([]byte(name))
-		mark := "-" + hex.EncodeToString(digest[:8])
-		end := most - len(mark)
-		for end > 0 && !utf8.RuneStart(stem[end]) {
-			end--
-		}
-		stem = stem[:end] + mark
-	}
-	return stem + ext
+	w.hook("watch moved")
+	slot := filepath.Dir(d.path)
+	d.path = to
+	return d.folder.root.Remove(slot)
 }

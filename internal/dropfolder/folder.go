@@ -31,13 +31,11 @@ import (
 type folder struct {
 	path, partner, id string
 	root              *os.Root
-	ready             bool
-	settle            time.Duration
+	dir               Dir     // root as a Dir
+	scanner           Scanner // tracks the unclaimed files
 
-	seen      map[string]observed  // unclaimed files
-	retryAt   map[string]time.Time // files that could not be claimed, and when to try again
-	adopted   time.Time            // last search for files of crashed watchers
-	notBefore time.Time            // set after a failed scan
+	adopted   time.Time // last search for files of crashed watchers
+	notBefore time.Time // set after a failed scan
 
 	claimed map[*claimedFile]time.Time // unfinished files, and when they were first seen
 	waiting []*claimedFile             // claimed files awaiting their next attempt
@@ -50,74 +48,6 @@ type folder struct {
 	mu          sync.Mutex
 	ingress     *client.Ingress
 	connectedAt time.Time // when the token was obtained
-}
-
-// observed is a file's size and modification time, and since when they are unchanged.
-type observed struct {
-	size  int64
-	mtime time.Time
-	since time.Time
-}
-
-// partialSuffixes mark files that are still being written.
-var partialSuffixes = []string{".tmp", ".part", ".partial", ".filepart", readySuffix}
-
-// readySuffix marks the companion file that declares a file complete.
-const readySuffix = ".ready"
-
-// isCandidate reports whether name could be a complete upload.
-func isCandidate(name string) bool {
-	return !strings.HasPrefix(name, ".") && !slices.ContainsFunc(partialSuffixes, func(end string) bool {
-		return strings.HasSuffix(strings.ToLower(name), end)
-	})
-}
-
-// settledFiles returns the files that have a NAME.ready marker or have been unchanged for the settle time. That time
-// is measured locally, because a file server's clock may differ.
-func (f *folder) settledFiles(now time.Time) (names []string, err error) {
-	entries, err := f.list(".")
-	if err != nil {
-		return nil, err
-	}
-	there := map[string]bool{}
-	for _, e := range entries {
-		there[e.Name()] = true
-	}
-	for name := range f.seen {
-		if !there[name] {
-			delete(f.seen, name)
-		}
-	}
-	for name, until := range f.retryAt {
-		if !there[name] || !now.Before(until) {
-			delete(f.retryAt, name)
-		}
-	}
-	for _, e := range entries {
-		if _, later := f.retryAt[e.Name()]; later || !e.Type().IsRegular() || !isCandidate(e.Name()) {
-			continue
-		}
-		if there[e.Name()+readySuffix] {
-			names = append(names, e.Name())
-			continue
-		}
-		st, err := f.root.Lstat(e.Name())
-		if errors.Is(err, fs.ErrNotExist) { // claimed by another watcher
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		was, known := f.seen[e.Name()]
-		if !known || was.size != st.Size() || !was.mtime.Equal(st.ModTime()) {
-			was = observed{st.Size(), st.ModTime(), now}
-			f.seen[e.Name()] = was
-		}
-		if !f.ready && known && now.Sub(was.since) >= f.settle {
-			names = append(names, e.Name())
-		}
-	}
-	return names, nil
 }
 
 // processingDir contains the claim directory of each run.
@@ -141,11 +71,11 @@ func (f *folder) createClaimDir() error {
 	if f.lock != nil {
 		return nil
 	}
-	if err := f.mkdirs(processingDir, 0o700); err != nil {
+	if err := f.dir.mkdirs(processingDir, 0o700); err != nil {
 		return err
 	}
 	hidden := filepath.Join(processingDir, "."+f.id)
-	if err := f.mkdirs(hidden, 0o700); err != nil {
+	if err := f.dir.mkdirs(hidden, 0o700); err != nil {
 		return err
 	}
 	lock, err := f.root.OpenFile(filepath.Join(hidden, ".lock"), os.O_CREATE|os.O_RDWR, 0o600)
@@ -187,7 +117,8 @@ func (f *folder) nextSlot() (string, error) {
 // claim moves a file into the claim directory, or returns nil if another watcher was faster. The ready marker moves
 // first, because a leftover marker would apply to the next file of that name. After a crash between the two moves,
 // recoverSlot puts it back.
-func (f *folder) claim(name string) (*claimedFile, error) {
+func (f *folder) claim(u Upload) (*claimedFile, error) {
+	name := u.Name
 	dir, err := f.nextSlot()
 	if err == nil {
 		err = f.root.Mkdir(dir, 0o700)
@@ -195,13 +126,13 @@ func (f *folder) claim(name string) (*claimedFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &claimedFile{folder: f, name: name, path: filepath.Join(dir, name), mtime: f.seen[name].mtime}
-	mark := name + readySuffix
+	d := &claimedFile{folder: f, name: name, path: filepath.Join(dir, name), mtime: u.ModTime}
+	mark := name + ReadySuffix
 	marked, err := f.move(mark, filepath.Join(dir, mark))
 	if errors.Is(err, syscall.ENAMETOOLONG) { // a name this long cannot have a marker
 		marked, err = false, nil
 	}
-	if err == nil && f.ready && !marked {
+	if err == nil && f.scanner.Ready && !marked {
 		return nil, f.root.Remove(dir)
 	}
 	taken := false
@@ -211,7 +142,7 @@ func (f *folder) claim(name string) (*claimedFile, error) {
 	if err == nil && marked {
 		err = f.root.Remove(filepath.Join(dir, mark))
 	}
-	delete(f.seen, name)
+	f.scanner.Forget(name)
 	switch {
 	case taken && err != nil:
 		return nil, fmt.Errorf("%w; %s is claimed and will be sent by the next watcher", err, name)
@@ -240,13 +171,13 @@ func (f *folder) move(from, to string) (bool, error) {
 
 // hasForeignClaims reports whether other runs have claim directories.
 func (f *folder) hasForeignClaims() bool {
-	entries, err := f.list(processingDir)
+	entries, err := f.dir.FS.ReadDir(processingDir)
 	return err == nil && slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != f.id && !beingCreated(e) })
 }
 
 // adopt takes over the files of crashed watchers.
 func (f *folder) adopt() (found []*claimedFile, err error) {
-	entries, err := f.list(processingDir)
+	entries, err := f.dir.FS.ReadDir(processingDir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -281,15 +212,15 @@ func (f *folder) adoptFrom(dir string) (found []*claimedFile, err error) {
 	if flock(lock) != nil {
 		return nil, nil // that watcher is still running
 	}
-	places, err := f.list(dir)
+	slots, err := f.dir.FS.ReadDir(dir)
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range places {
+	for _, p := range slots {
 		if !p.IsDir() {
 			continue
 		}
-		files, err := f.list(filepath.Join(dir, p.Name()))
+		files, err := f.dir.FS.ReadDir(filepath.Join(dir, p.Name()))
 		if err != nil {
 			return found, err
 		}
@@ -321,7 +252,7 @@ func (f *folder) adoptFrom(dir string) (found []*claimedFile, err error) {
 func (f *folder) recoverSlot(dir string, files []os.DirEntry) (d *claimedFile, err error) {
 	var mark string
 	for _, file := range files {
-		if strings.HasSuffix(file.Name(), readySuffix) {
+		if strings.HasSuffix(file.Name(), ReadySuffix) {
 			mark = file.Name()
 		} else {
 			d = &claimedFile{folder: f, name: file.Name(), path: filepath.Join(dir, file.Name())}
@@ -344,7 +275,7 @@ func (f *folder) close() (err error) {
 	if f.lock == nil {
 		return errors.Join(err, f.root.Close())
 	}
-	if left, e := f.list(f.claimDir()); e == nil && len(left) == 1 { // only the lock file
+	if left, e := f.dir.FS.ReadDir(f.claimDir()); e == nil && len(left) == 1 { // only the lock file
 		err = errors.Join(err, f.root.Remove(filepath.Join(f.claimDir(), ".lock")), f.root.Remove(f.claimDir()))
 	}
 	return errors.Join(err, f.lock.Close(), f.root.Close())

@@ -21,12 +21,16 @@ func TestGrowingFileIsNotClaimedUntilItSettles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = f.root.Close() }() // it was read only
-	f.settle = time.Second
+	defer func() { _ = f.root.Close() }() // nothing was written
+	f.scanner.Settle = time.Second
 	now := time.Now()
 	at := func(after time.Duration, want ...string) {
 		t.Helper()
-		names, err := f.settledFiles(now.Add(after))
+		uploads, err := f.scanner.Scan(f.dir, now.Add(after))
+		var names []string
+		for _, u := range uploads {
+			names = append(names, u.Name)
+		}
 		if diff := cmp.Diff(want, names); diff != "" || err != nil {
 			t.Errorf("after %s: %v %s", after, err, diff)
 		}
@@ -52,11 +56,11 @@ func TestSymlinkCreatedAfterClaimCannotEscape(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = f.root.Close() }() // nothing of it is needed
+	defer func() { _ = f.root.Close() }() // nothing was written
 	if err := f.root.Rename("1.edi", "error/1.edi"); err == nil {
 		t.Error("it was moved out of the folder")
 	}
-	if _, err := f.writeNew("error/1.edi.reason.txt", []byte("x")); err == nil {
+	if _, err := f.dir.writeNew("error/1.edi.reason.txt", []byte("x")); err == nil {
 		t.Error("a reason was written outside the folder")
 	}
 	if list, err := os.ReadDir(neighbour); err != nil || len(list) > 0 {
@@ -88,7 +92,7 @@ func TestDestinationName(t *testing.T) {
 	}
 }
 
-// digestOf is what a shortened name has of the whole.
+// digestOf returns the digest that is appended to a shortened name.
 func digestOf(name string) string {
 	sum := sha256.Sum256([]byte(name))
 	return hex.EncodeToString(sum[:8])

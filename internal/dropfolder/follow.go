@@ -135,7 +135,7 @@ func (w *watcher) scan(f *folder, now time.Time) {
 	if err != nil {
 		f.notBefore = now.Add(recoveryInterval)
 		w.countFailure(f.partner)
-		w.log.Error("scanning a partner directory failed", "dir", f.path, "partner", f.partner, "err", err,
+		w.log.Error("failed to scan a partner directory", "dir", f.path, "partner", f.partner, "err", err,
 			"again_in", recoveryInterval)
 	}
 }

@@ -51,8 +51,8 @@ func newMetrics(file string) *metrics {
 
 // add creates a partner's counters at zero, so that their first increase is visible.
 func (m *metrics) add(partner string) {
-	for _, fate := range []outcome{outcomeArchived, outcomeRejected, outcomeRetry} {
-		m.files.WithLabelValues(partner, fate.String())
+	for _, o := range []outcome{outcomeArchived, outcomeRejected, outcomeRetry} {
+		m.files.WithLabelValues(partner, o.String())
 	}
 	m.failures.WithLabelValues(partner)
 }
@@ -67,23 +67,17 @@ func (m *metrics) scanned(f *folder, now time.Time, err error) {
 
 // updateBacklog records a folder's unclaimed and claimed files.
 func (m *metrics) updateBacklog(f *folder) {
-	var oldest time.Time
-	note := func(since time.Time) {
+	unclaimed, oldest := f.scanner.Backlog()
+	for _, since := range f.claimed {
 		if oldest.IsZero() || since.Before(oldest) {
 			oldest = since
 		}
-	}
-	for _, o := range f.seen {
-		note(o.since)
-	}
-	for _, since := range f.claimed {
-		note(since)
 	}
 	at := 0.0
 	if !oldest.IsZero() {
 		at = float64(oldest.Unix())
 	}
-	m.waiting.WithLabelValues(f.partner).Set(float64(len(f.seen) + len(f.claimed)))
+	m.waiting.WithLabelValues(f.partner).Set(float64(unclaimed + len(f.claimed)))
 	m.oldest.WithLabelValues(f.partner).Set(at)
 }
 
@@ -109,7 +103,7 @@ func (m *metrics) write() error {
 func (w *watcher) exportMetrics(ctx context.Context) {
 	periodic.RunDelayed(ctx, metricsInterval, func() {
 		if err := w.metrics.write(); err != nil {
-			w.log.Error("writing the metrics file failed", "err", err)
+			w.log.Error("failed to write the metrics file", "err", err)
 		}
 	})
 }

@@ -5,12 +5,18 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edigw/edigw/internal/client"
 	"github.com/edigw/edigw/internal/display"
 )
 
-// rejectionReport explains a rejection for the partner.
-func rejectionReport(name string, s client.Result) string {
+// Rejection is the gateway's response to a file that it did not accept.
+type Rejection struct {
+	Status  int    // HTTP status of the response
+	Problem []byte // problem details (RFC 9457), if there are any
+	Reason  string // used if there are no problem details
+}
+
+// report explains the rejection to the partner.
+func (r Rejection) report(name string) string {
 	var p struct {
 		Type   string `json:"type"`
 		Title  string `json:"title"`
@@ -31,11 +37,14 @@ func rejectionReport(name string, s client.Result) string {
 		Omitted int `json:"errors_omitted"`
 	}
 	var b strings.Builder
-	if json.Unmarshal(s.Answer, &p) != nil || p.Title == "" {
-		fmt.Fprintf(&b, "%s was not accepted: %s\n", name, s.Error)
+	if json.Unmarshal(r.Problem, &p) != nil || p.Title == "" {
+		fmt.Fprintf(&b, "%s was not accepted: %s\n", name, r.Reason)
 		return display.PrintableLines(b.String())
 	}
-	fmt.Fprintf(&b, "%s was not accepted.\n\n%s\n", name, p.Title)
+	fmt.Fprintf(&b, "%s was not accepted.\n\n", name)
+	if !strings.Contains(p.Detail, p.Title) { // the detail may repeat the title, as it does for a drift
+		fmt.Fprintf(&b, "%s\n", p.Title)
+	}
 	if p.Detail != "" {
 		fmt.Fprintf(&b, "%s\n", p.Detail)
 	}
@@ -62,6 +71,6 @@ func rejectionReport(name string, s client.Result) string {
 	if p.Alert != "" && !strings.Contains(p.Detail, p.Alert) {
 		fmt.Fprintf(&b, "\nThe receiver's operators have been alerted. Support reference: %s.\n", p.Alert)
 	}
-	fmt.Fprintf(&b, "\nStatus %d, %s\n", s.Status, p.Type)
+	fmt.Fprintf(&b, "\nStatus %d, %s\n", r.Status, p.Type)
 	return display.PrintableLines(b.String())
 }

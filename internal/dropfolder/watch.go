@@ -3,6 +3,8 @@
 // A file is claimed by an atomic rename, sent to the HTTP ingress with its SHA-256 as the message ID, and then moved
 // to archive/ or error/. Several watchers can share a directory, and a crash at any step causes at most a duplicate
 // delivery, which the gateway deduplicates.
+//
+// [Scanner] and [Dir] work on any [FS]. The SFTP source uses them to find complete files and to archive them.
 package dropfolder
 
 import (
@@ -134,7 +136,7 @@ func (w *watcher) run() {
 	for w.ctx.Err() == nil {
 		found, err := w.discover(time.Now())
 		if err != nil {
-			w.log.Error("reading the watched directory failed", "err", err)
+			w.log.Error("failed to read the watched directory", "err", err)
 		}
 		for _, f := range found {
 			followed.Go(func() { w.follow(f) })
@@ -151,11 +153,11 @@ func (w *watcher) once() error {
 	if err != nil {
 		return err
 	}
-	var cleared sync.WaitGroup
+	var drained sync.WaitGroup
 	for _, f := range found {
-		cleared.Go(func() { w.drain(f) })
+		drained.Go(func() { w.drain(f) })
 	}
-	cleared.Wait()
+	drained.Wait()
 	w.log.Info("done", "archived", w.archived, "refused", w.rejected, "kept", w.pending)
 	return nil
 }
@@ -189,7 +191,7 @@ func (w *watcher) discover(now time.Time) (found []*folder, err error) {
 		if err != nil {
 			w.retryOpenAt[path] = now.Add(recoveryInterval)
 			w.countFailure(e.Name())
-			w.log.Error("opening a partner directory failed", "partner", e.Name(), "err", err, "again_in", recoveryInterval)
+			w.log.Error("failed to open a partner directory", "partner", e.Name(), "err", err, "again_in", recoveryInterval)
 			continue
 		}
 		if f != nil {
@@ -210,7 +212,8 @@ func (w *watcher) track(path, partner string) (*folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.id, f.ready, f.settle = w.id, w.options.Ready, w.options.Settle
+	f.id, f.scanner = w.id, Scanner{Ready: w.options.Ready, Settle: w.options.Settle}
+	f.dir.beforeMove = func() { w.hook("watch told") }
 	w.metrics.add(partner)
 	w.folders[path] = f
 	return f, nil
@@ -222,19 +225,19 @@ func openFolder(path, partner string) (*folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &folder{path: path, partner: partner, root: root, seen: map[string]observed{},
-		claimed: map[*claimedFile]time.Time{}, retryAt: map[string]time.Time{}, done: make(chan sendResult)}, nil
+	return &folder{path: path, partner: partner, root: root, dir: Dir{FS: rootFS{root}, Path: ".", Label: path},
+		claimed: map[*claimedFile]time.Time{}, done: make(chan sendResult)}, nil
 }
 
 // claimFiles claims the settled files and adopts those of crashed watchers. If the partner cannot send, its files stay
 // in place.
 func (w *watcher) claimFiles(f *folder, now time.Time) error {
-	names, err := f.settledFiles(now)
+	uploads, err := f.scanner.Scan(f.dir, now)
 	if err != nil {
 		return err
 	}
 	adopt := now.Sub(f.adopted) >= recoveryInterval
-	if len(names) == 0 && !(adopt && f.hasForeignClaims()) {
+	if len(uploads) == 0 && !(adopt && f.hasForeignClaims()) {
 		return nil
 	}
 	if err := errors.Join(f.checkNoSymlinks(now), f.connect(w)); err != nil {
@@ -254,26 +257,20 @@ func (w *watcher) claimFiles(f *folder, now time.Time) error {
 		}
 		if err != nil {
 			w.countFailure(f.partner)
-			w.log.Error("adopting the files of a crashed watcher failed", "dir", f.path, "partner", f.partner, "err", err,
+			w.log.Error("failed to take over the files of a crashed watcher", "dir", f.path, "partner", f.partner, "err", err,
 				"again_in", recoveryInterval)
 		}
 	}
-	for _, name := range names {
-		was := f.seen[name]
-		if was.since.IsZero() {
-			was.since = now
-		}
-		d, err := f.claim(name)
-		if err != nil {
-			f.seen[name] = was // still waiting
-			// Continue with the other files.
-			f.retryAt[name] = now.Add(recoveryInterval)
+	for _, u := range uploads {
+		d, err := f.claim(u)
+		if err != nil { // continue with the other files
+			f.scanner.Postpone(u, now.Add(recoveryInterval))
 			w.countFailure(f.partner)
-			w.log.Error("claiming a file failed", "partner", f.partner, "file", name, "err", err, "again_in", recoveryInterval)
+			w.log.Error("failed to claim a file", "partner", f.partner, "file", u.Name, "err", err, "again_in", recoveryInterval)
 		}
 		if d != nil { // otherwise another watcher was faster
 			w.hook("watch taken")
-			f.enqueue(d, was.since)
+			f.enqueue(d, u.Since)
 		}
 	}
 	return nil

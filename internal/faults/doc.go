@@ -11,7 +11,8 @@
 //   - for a request to the ingress, "request body" (partly read), "response header" (sent) and "mid body" (half of
 //     the response sent);
 //   - for a file in a drop folder, "watch taken", "watch hashed", "watch answered", "watch told" (receipt or reason
-//     written) and "watch moved".
+//     written) and "watch moved";
+//   - for a file on an SFTP server, "sftp committed", "sftp checked" (found unchanged) and "sftp staged" (renamed).
 //
 // The actions are kill (SIGKILL), exit, panic and stop:DURATION (sleep). An action runs once, and is announced on
 // standard error first. The suffix *N runs it N times, and @N delays it until the point is reached for the Nth time.

@@ -32,7 +32,7 @@ func excerptAt(p *edi.Payload, ic *edi.Interchange, l edi.Location) (*Excerpt, e
 		return nil, nil
 	}
 	if _, err := p.ReadAt(raw, low); err != nil && err != io.EOF {
-		return nil, fmt.Errorf("read the source of a finding: %w", err)
+		return nil, fmt.Errorf("read the file excerpt for a finding: %w", err)
 	}
 	at := int(l.Offset - low)
 	from, to := segmentAround(raw, at, ic.Delimiters)

@@ -55,7 +55,7 @@ func (s *Admin) audited(ctx context.Context, by accounts.Identity, e accounts.En
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reloadTimeout)
 	defer cancel()
 	if err := s.directory.Reload(ctx); err != nil {
-		s.log.WarnContext(ctx, "the change was saved, but reloading partners failed; using the previous configuration for now",
+		s.log.WarnContext(ctx, "the change was saved, but the partners could not be reloaded; the previous configuration remains in use",
 			"action", e.Action, "err", err)
 	}
 	return nil

@@ -16,6 +16,8 @@ import (
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/httpin"
 	"github.com/edigw/edigw/internal/inspect"
+	"github.com/edigw/edigw/internal/source"
+	"github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
@@ -51,6 +53,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 		Journal: journal.Reader{Pool: pool}, Habits: habits.Store{Pool: pool},
 		Effects: outbox.Effects{Pool: pool}, Feed: outbox.Feed{Pool: pool}, Outgoing: outbox.Outgoing{Pool: pool},
 		Acknowledgements: outbox.Acknowledgements{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool},
+		Sources: store.Store{Pool: pool},
 
 		// Audited changes.
 		Apply: admin.Apply, PatchPartner: admin.patchPartner, RestorePartner: admin.restorePartner,
@@ -66,6 +69,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 		Gateway: g, Foresee: httpDryRun(g, s.clock.Now), TryAS2: as2DryRun(overAS2, admin.partners, g),
 		Compare: inspect.CompareFirst, Outline: inspect.Outliner(s.config.Tables),
 		SignEvidence: admin.signEvidence, RefuseTarget: s.egress.RefuseSpec, Recover: s.recovery().Report,
+		RefuseSource: func(spec *source.Spec) error { return spec.CheckEgress(s.egress) },
 
 		// Monitoring.
 		Expiries: expiries(admin.directory.Partners, publicKeys), Receiving: s.metrics,

@@ -3,6 +3,7 @@ package server
 import (
 	"log/slog"
 
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners/keys"
 	"github.com/edigw/edigw/structure"
@@ -56,4 +57,6 @@ type Config struct {
 	Settings  func() []web.Setting        `kong:"-"` // effective settings, for the console; may be nil
 	LookupEnv func(string) (string, bool) `kong:"-"` // source of subscription secrets; nil means os.LookupEnv
 	Log       *slog.Logger                `kong:"-"` // nil means slog.Default
+
+	OpenTracing tracing.OpenFunc `kong:"-"` // called if the environment asks for traces; nil disables tracing
 }

@@ -27,7 +27,7 @@ import (
 
 // DatabaseConfig selects the database.
 type DatabaseConfig struct {
-	DatabaseURL         string `name:"database-url" setting:"" secret:"" placeholder:"URL" help:"URL of PostgreSQL 15 to 18, such as postgres://edigw@db.example/edigw. If omitted, the gateway starts the locally installed PostgreSQL and keeps its data in --data-dir."`
+	DatabaseURL         string `name:"database-url" setting:"" secret:"" placeholder:"URL" help:"URL of a PostgreSQL database (version 15 to 18), such as postgres://edigw@db.example/edigw. If omitted, the gateway starts the locally installed PostgreSQL and keeps its data in --data-dir."`
 	DatabaseConnections int32  `setting:"" default:"20" help:"Maximum number of pooled database connections. One additional connection is used for monitoring."`
 }
 

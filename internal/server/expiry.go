@@ -34,7 +34,7 @@ const expiryCheckInterval = time.Hour
 func (w expiryMonitor) run(ctx context.Context) {
 	periodic.Run(ctx, expiryCheckInterval, func() {
 		if _, err := w.publish(ctx); err != nil && ctx.Err() == nil {
-			w.log.Error("publishing certificate expiry events failed", "err", err)
+			w.log.Error("failed to publish certificate expiry events", "err", err)
 		}
 	})
 }

@@ -17,9 +17,11 @@ type receiveFunc func(context.Context, *gateway.Delivery) (*gateway.Receipt, err
 // the API uses for dry runs.
 func (s *Server) newIngress(receive receiveFunc) (http.Handler, *as2.Handler) {
 	overAS2 := s.newAS2Handler(receive)
-	routes := httpin.Routes(s.newHTTPHandler(receive))
-	routes.Handle("/as2", overAS2)
-	routes.Method(http.MethodPost, "/as4", s.newAS4Handler(receive))
+	overHTTP := s.newHTTPHandler(receive)
+	routes := httpin.Routes(overHTTP)
+	routes.Method(http.MethodPost, httpin.Pattern, s.traced(httpin.Transport, overHTTP))
+	routes.Handle("/as2", s.traced(as2.Transport, overAS2))
+	routes.Method(http.MethodPost, "/as4", s.traced(as4.Transport, s.newAS4Handler(receive)))
 	return routes, overAS2
 }
 

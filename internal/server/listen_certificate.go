@@ -87,7 +87,7 @@ func (c *reloadingCertificate) reloadIfChanged() {
 	if err := c.load(); err != nil {
 		if stamp != c.failed {
 			c.failed = stamp
-			c.log.Error("reloading the TLS certificate failed; keeping the previous one", "error", err)
+			c.log.Error("failed to reload the TLS certificate; keeping the previous one", "error", err)
 		}
 		return
 	}

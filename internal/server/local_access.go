@@ -103,7 +103,7 @@ func readDataDirID(file string) (string, error) {
 func (s *Server) keepLocalToken(ctx context.Context) {
 	periodic.RunDelayed(ctx, localTokenRenewInterval, func() {
 		if err := s.renewLocalToken(ctx); err != nil && ctx.Err() == nil {
-			s.log.Warn("renewing the local command-line token failed", "error", err)
+			s.log.Warn("failed to renew the local command-line token", "error", err)
 		}
 	})
 }

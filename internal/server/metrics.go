@@ -31,5 +31,5 @@ func (s *Server) registerCollectors(checks []web.Check) {
 
 // collectFailed returns a function that logs a collector's error.
 func (s *Server) collectFailed(collector string) func(error) {
-	return func(err error) { s.log.Warn("collecting metrics failed", "collector", collector, "err", err) }
+	return func(err error) { s.log.Warn("failed to collect metrics", "collector", collector, "err", err) }
 }

@@ -11,13 +11,13 @@ type poolCollector struct {
 }
 
 var (
-	poolConnections = prometheus.NewDesc("edigw_database_connections", "Connections to the database by state.",
+	poolConnections = prometheus.NewDesc("edigw_database_connections", "Database connections, by state.",
 		[]string{"state"}, nil)
 	poolLimit = prometheus.NewDesc("edigw_database_connections_max", "Maximum number of database connections.", nil, nil)
 	poolWaits = prometheus.NewDesc("edigw_database_waits_total",
 		"Number of times a request waited for a database connection.", nil, nil)
 	poolWaited = prometheus.NewDesc("edigw_database_wait_seconds_total",
-		"Total time spent waiting for a database connection.", nil, nil)
+		"Total time spent waiting for a database connection, in seconds.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.

@@ -13,7 +13,7 @@ func registerPurge(registry prometheus.Registerer, p *purge.Purger, fail func(er
 	rows := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "edigw_purge_rows_total",
 		Help: "Rows deleted by purges in this process."}, []string{"kind"})
 	bytes := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "edigw_purge_bytes_total",
-		Help: "Stored size of the rows deleted by purges in this process."}, []string{"kind"})
+		Help: "Storage size, in bytes, of the rows deleted by purges in this process."}, []string{"kind"})
 	for _, kind := range purge.Kinds {
 		rows.WithLabelValues(kind)
 		bytes.WithLabelValues(kind)
@@ -44,9 +44,9 @@ var (
 	purgeFailed  = prometheus.NewDesc("edigw_purge_failed", "1 if the last purge failed, otherwise 0.", nil, nil)
 	purgeSuccess = prometheus.NewDesc("edigw_purge_last_success_timestamp_seconds",
 		"Unix time at which the last complete purge ended, or 0 if there has been none.", nil, nil)
-	purgeTook = prometheus.NewDesc("edigw_purge_last_run_seconds", "Duration of the last finished purge.", nil, nil)
+	purgeTook = prometheus.NewDesc("edigw_purge_last_run_seconds", "Duration of the last finished purge, in seconds.", nil, nil)
 	purgeLate = prometheus.NewDesc("edigw_purge_oldest_due_seconds",
-		"Time since the oldest expired key became due for purging, or 0 if there is none.", nil, nil)
+		"Seconds since the oldest expired deduplication key became due for purging, or 0 if no key is due.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.

@@ -21,7 +21,7 @@ var (
 		"1 if the partner has been silent for longer than usual, otherwise 0.", []string{"partner"}, nil)
 	partnerExpectedBy = prometheus.NewDesc("edigw_partner_expected_by_timestamp_seconds",
 		"Unix time after which the partner is considered silent if no further delivery arrives.", []string{"partner"}, nil)
-	sequenceGaps = prometheus.NewDesc("edigw_sequence_gaps", "Open gaps in the partner's control references.",
+	sequenceGaps = prometheus.NewDesc("edigw_sequence_gaps", "Unresolved gaps in the partner's sequence of control references.",
 		[]string{"partner"}, nil)
 )
 

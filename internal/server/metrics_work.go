@@ -26,26 +26,26 @@ var (
 	deferredFailed = prometheus.NewDesc("edigw_deferred_failed",
 		"Payloads awaiting deferred processing after a failed attempt, across all processes.", nil, nil)
 	deferredOldest = prometheus.NewDesc("edigw_deferred_oldest_seconds",
-		"Age of the oldest payload awaiting deferred processing, or 0 if there is none.", nil, nil)
+		"Age in seconds of the oldest payload awaiting deferred processing, or 0 if there is none.", nil, nil)
 	effectsWaiting = prometheus.NewDesc("edigw_effects_waiting", "Pending outbound delivery tasks, across all processes.",
 		[]string{"target"}, nil)
 	effectsStuck = prometheus.NewDesc("edigw_effects_stuck", "Outbound delivery tasks that need an operator's attention.",
 		[]string{"target"}, nil)
 	effectsOldest = prometheus.NewDesc("edigw_effects_oldest_seconds",
-		"Age of the oldest pending outbound delivery task, or 0 if there is none.", []string{"target"}, nil)
+		"Age in seconds of the oldest pending outbound delivery task, or 0 if there is none.", []string{"target"}, nil)
 
-	driftOpen = prometheus.NewDesc("edigw_drift_open", "Undecided drift alerts, across all processes.",
+	driftOpen = prometheus.NewDesc("edigw_drift_open", "Drift alerts awaiting a decision, across all processes.",
 		[]string{"class", "severity"}, nil)
 	driftOldest = prometheus.NewDesc("edigw_drift_oldest_seconds",
-		"Age of the oldest undecided drift alert, or 0 if there is none.", nil, nil)
-	deadLetters = prometheus.NewDesc("edigw_dead_letters", "Message IDs that have a dead letter, across all processes.", nil, nil)
+		"Age in seconds of the oldest drift alert awaiting a decision, or 0 if there is none.", nil, nil)
+	deadLetters = prometheus.NewDesc("edigw_dead_letters", "Message IDs with at least one message that could not be processed (a dead letter), across all processes.", nil, nil)
 
 	acknowledgementsWaiting = prometheus.NewDesc("edigw_acknowledgements_waiting",
 		"Functional acknowledgements awaiting delivery, across all processes.", []string{"by"}, nil)
 	acknowledgementsStuck = prometheus.NewDesc("edigw_acknowledgements_stuck",
 		"Functional acknowledgements that were abandoned or whose delivery status is unknown.", []string{"by"}, nil)
 	acknowledgementsOldest = prometheus.NewDesc("edigw_acknowledgements_oldest_seconds",
-		"Age of the oldest functional acknowledgement awaiting delivery, or 0 if there is none.", []string{"by"}, nil)
+		"Age in seconds of the oldest functional acknowledgement awaiting delivery, or 0 if there is none.", []string{"by"}, nil)
 )
 
 // collectTimeout bounds a collector's database queries.

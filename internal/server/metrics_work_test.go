@@ -13,7 +13,8 @@ func TestEffectsByTarget(t *testing.T) {
 	t.Parallel()
 	none := taskStats{}
 	t.Run("where nothing is open every target says so", func(t *testing.T) {
-		want := map[string]taskStats{"folder": none, "acknowledgement-webhook": none, "acknowledgement-folder": none, "acknowledgement-as2": none, "acknowledgement-as4": none, "as2-mdn": none}
+		want := map[string]taskStats{"folder": none, "acknowledgement-webhook": none, "acknowledgement-folder": none, "acknowledgement-as2": none, "acknowledgement-as4": none, "as2-mdn": none,
+			"acknowledgement-source": none}
 		if diff := cmp.Diff(want, taskStatsByTarget(nil), cmp.AllowUnexported(taskStats{})); diff != "" {
 			t.Error(diff)
 		}
@@ -33,6 +34,7 @@ func TestEffectsByTarget(t *testing.T) {
 			"acknowledgement-folder":  none,
 			"acknowledgement-as2":     none,
 			"acknowledgement-as4":     none,
+			"acknowledgement-source":  none,
 			"as2-mdn":                 {waiting: 1, oldest: 3 * time.Hour},
 		}
 		if diff := cmp.Diff(want, taskStatsByTarget(open), cmp.AllowUnexported(taskStats{})); diff != "" {

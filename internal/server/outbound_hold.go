@@ -41,7 +41,7 @@ func (s *Server) prepareOutgoing(ctx context.Context) error {
 		return err
 	}
 	if !sees {
-		s.log.Warn("a file-level restore into another cluster cannot be detected; restoring a dump is still detected", "because",
+		s.log.Warn("a file-level restore into another cluster cannot be detected; a restore from a dump can still be detected", "because",
 			"the database role lacks permission to execute pg_control_system()")
 	}
 	logIfHeld(ctx, s.log, o)
@@ -60,7 +60,7 @@ func logIfHeld(ctx context.Context, log *slog.Logger, o outbox.Outgoing) {
 	switch {
 	case err != nil:
 		if ctx.Err() == nil {
-			log.Error("checking the outbound hold failed", "err", err)
+			log.Error("failed to check whether outbound delivery is on hold", "err", err)
 		}
 	case h.Held:
 		log.Error("outbound delivery of events, acknowledgements and documents is held", "because", h.Reason, "since", h.Since,
@@ -75,7 +75,7 @@ func (s *Server) watchForRestore(ctx context.Context) {
 	periodic.RunDelayed(ctx, restoreCheckInterval, func() {
 		restored, err := o.Look(ctx)
 		if err != nil && ctx.Err() == nil {
-			s.log.Warn("checking for a database restore failed", "err", err)
+			s.log.Warn("failed to check whether the database was restored", "err", err)
 		}
 		if checks++; restored || checks%60 == 0 {
 			logIfHeld(ctx, s.log, o)

@@ -46,7 +46,7 @@ func (s *Server) prepareSubscriptions() error {
 	}
 	open := sinkOpener{secrets: secrets, guard: s.egress, now: s.clock.Now, console: s.ConsoleURL}
 	s.runner = &outbox.Runner{
-		Pool: pool, Open: open.sink, Workers: c.EventWorkers, NewID: s.clock.NewID, Log: s.log,
+		Pool: pool, Open: open.sink, Workers: c.EventWorkers, NewID: s.clock.NewID, Log: s.log, Tracer: s.tracer,
 		Partners: func() []string { return eventOwners(s.Admin.directory.Partners()) },
 		Sent:     func(_, _ string, n int) { sent.Add(float64(n)) },
 		Restored: outboundControl(pool).Restored,
@@ -75,6 +75,9 @@ func (o *sinkOpener) sink(spec outbox.Spec) (outbox.Sink, error) {
 	case spec.Kafka != nil:
 		k := &targets.Kafka{Spec: *spec.Kafka, Secret: o.secrets.Secret, Guard: o.guard}
 		return k.Open()
+	case spec.RabbitMQ != nil:
+		q := &targets.RabbitMQ{Spec: *spec.RabbitMQ, Secret: o.secrets.Secret, Guard: o.guard}
+		return q.Open()
 	case spec.Mail != nil:
 		every, err := time.ParseDuration(spec.Mail.Every)
 		if err != nil {
@@ -99,7 +102,7 @@ type subscriptionCollector struct {
 
 var (
 	eventStreamsFailing = prometheus.NewDesc("edigw_event_streams_failing",
-		"Partner event streams whose delivery to a subscription is failing, across all processes.", nil, nil)
+		"Number of event streams (one per subscription and partner) whose delivery is failing, across all processes.", nil, nil)
 	eventsSetAside = prometheus.NewDesc("edigw_events_set_aside",
 		"Events that a target rejected and that need an operator's attention.", nil, nil)
 	eventsOldest = prometheus.NewDesc("edigw_events_oldest_seconds",

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/periodic"
+	"github.com/edigw/edigw/internal/source/store"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
 	"github.com/edigw/edigw/outbox"
@@ -79,7 +80,7 @@ func (f *partitionPlanner) create(ctx context.Context, list []*partners.Partner,
 	}
 	for table, months := range needed {
 		if err := journal.EnsureMonths(ctx, f.pool, table, months); err != nil && !errors.Is(ctx.Err(), context.Canceled) {
-			f.log.Warn("creating partitions for long retention failed; affected rows will be purged individually",
+			f.log.Warn("failed to create partitions for long retention periods; affected rows will be purged individually",
 				"table", table, "err", err)
 		}
 	}
@@ -98,14 +99,15 @@ func (s *Server) runDailyMaintenance(ctx context.Context) {
 	first := true
 	periodic.Run(ctx, maintenanceInterval, func() {
 		if !first { // Migrate has just created them
-			report("creating upcoming partitions failed", journal.EnsurePartitions(ctx, pool, PartitionedTables...))
+			report("failed to create upcoming partitions", journal.EnsurePartitions(ctx, pool, PartitionedTables...))
 		}
 		first = false
-		report("indexing older partitions failed; queries on them may be slow", migrations.IndexPartitions(ctx, pool))
+		report("failed to index older partitions; queries on them may be slow", migrations.IndexPartitions(ctx, pool))
 		_, err := outbox.Effects{Pool: pool}.Forget(ctx)
-		report("pruning completed outbound tasks failed", err)
+		report("failed to prune completed outbound tasks", err)
 		_, err = outbox.Subscriptions{Pool: pool}.ForgetAttempts(ctx)
-		report("pruning the event delivery log failed", err)
+		report("failed to prune the event delivery log", err)
+		report("failed to prune rejected records and source status entries", store.Store{Pool: pool}.Prune(ctx))
 	})
 }
 

@@ -118,7 +118,7 @@ func (p *purgeScheduler) run(ctx context.Context) {
 	rested := time.Now().Add(purgeStartDelay)
 	periodic.Run(ctx, purgeCheckInterval, func() {
 		if err := p.Look(ctx); err != nil && ctx.Err() == nil {
-			p.log.Error("checking the database clock failed", "err", err)
+			p.log.Error("failed to check the database clock", "err", err)
 		}
 		if p.every > 0 && time.Now().After(rested) {
 			p.runIfDue(ctx)
@@ -131,7 +131,7 @@ func (p *purgeScheduler) runIfDue(ctx context.Context) {
 	at, err := p.Standing(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
-			p.log.Error("checking whether a purge is due failed", "err", err)
+			p.log.Error("failed to check whether a purge is due", "err", err)
 		}
 		return
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
@@ -27,6 +28,7 @@ import (
 	"github.com/edigw/edigw/internal/faults"
 	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/internal/periodic"
+	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
@@ -62,6 +64,8 @@ type Server struct {
 	gateway  *gateway.Gateway
 	egress   *targets.Guard
 	proxies  proxy.Rule
+	traces   tracing.Provider
+	tracer   trace.Tracer // nil if tracing is off
 
 	ingress, operations         *listener
 	spoolVolume, databaseVolume *volume // databaseVolume is nil for a remote database
@@ -73,6 +77,7 @@ type Server struct {
 	purger                      *purgeScheduler
 
 	stopping  chan struct{}   // closed by Stop to end the console's live pages, which would delay the shutdown
+	sourceJob *periodic.Group // stopped first, like the listeners
 	jobs      *periodic.Group // maintenance
 	markerJob *periodic.Group // stopped last, after the final commit
 	stop      sync.Once
@@ -87,8 +92,9 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 	s := &Server{
 		config: c, log: cmp.Or(c.Log, slog.Default()), registry: prometheus.NewRegistry(),
 		failed: make(chan error, 2), stopping: make(chan struct{}),
-		jobs: periodic.NewGroup(ctx), markerJob: periodic.NewGroup(ctx),
+		sourceJob: periodic.NewGroup(ctx), jobs: periodic.NewGroup(ctx), markerJob: periodic.NewGroup(ctx),
 	}
+	s.startTracing(ctx)
 	if err := s.start(ctx); err != nil {
 		return nil, errors.Join(err, s.Stop(time.Second))
 	}
@@ -141,6 +147,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err := s.prepareSubscriptions(); err != nil {
 		return err
 	}
+	sources := s.prepareSources(receive)
 	ingress = faults.Inject(c.LookupEnv, s.gateway, ingress)
 	s.startMaintenance()
 	if err := s.listen(c.ListenConfig, ingress, api.Handler()); err != nil {
@@ -151,6 +158,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	}
 	s.jobs.Go(s.keepLocalToken)
 	s.startWork()
+	s.sourceJob.Go(sources.Run)
 	s.jobs.Go(s.purger.run)
 	return nil
 }
@@ -206,7 +214,7 @@ func (s *Server) newGateway() (err error) {
 		Partner: directory.Partner, Sender: directory.BySender, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(directory.Counter()) },
 		Audit:          s.Admin.recordAct, Numbers: &journal.Numbers{Pool: pool}, Later: s.journal,
-		Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log,
+		Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log, Tracer: s.tracer,
 	}
 	return nil
 }
@@ -245,21 +253,26 @@ func (s *Server) Failed() <-chan error { return s.failed }
 func (s *Server) Reload(ctx context.Context) {
 	s.reloadCertificates()
 	if err := s.Admin.directory.Reload(ctx); err != nil {
-		s.log.Error("reloading partners failed", "error", err)
+		s.log.Error("failed to reload partners", "error", err)
 	}
 	if err := s.Admin.ring.Load(ctx); err != nil {
-		s.log.Error("reloading private keys failed", "error", err)
+		s.log.Error("failed to reload private keys", "error", err)
 	}
 }
 
-// Stop shuts down in dependency order: listeners, workers, background jobs, the journal and the database. Deliveries
+// Stop shuts down in dependency order: listeners and sources, workers, background jobs, the journal and the database. Deliveries
 // and tasks in progress get timeout to finish. Later calls do nothing.
 func (s *Server) Stop(timeout time.Duration) (err error) {
 	s.stop.Do(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		defer cancel()
 		close(s.stopping)
+		sourcesStopped := make(chan bool)
+		go func() { sourcesStopped <- s.sourceJob.StopWithin(max(timeout, time.Second)) }()
 		err = errors.Join(s.ingress.stop(ctx), s.operations.stop(ctx))
+		if !<-sourcesStopped {
+			s.log.Warn("sources did not stop in time; their unacknowledged records will be received again")
+		}
 		s.stopWork(ctx)
 		s.purger.stop()
 		if !s.jobs.StopWithin(jobStopTimeout) {
@@ -272,6 +285,7 @@ func (s *Server) Stop(timeout time.Duration) (err error) {
 		if s.database != nil {
 			err = errors.Join(err, s.closeMarker(ctx), s.database.Close(context.Background()))
 		}
+		s.stopTracing()
 	})
 	return err
 }

@@ -43,6 +43,6 @@ func (s *Server) feedWatchdog(ctx context.Context, interval time.Duration) {
 
 func (s *Server) notify(state string) {
 	if _, err := daemon.SdNotify(false, state); err != nil {
-		s.log.Warn("notifying systemd failed", "state", state, "error", err)
+		s.log.Warn("failed to notify systemd", "state", state, "error", err)
 	}
 }

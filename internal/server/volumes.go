@@ -81,7 +81,7 @@ func (v *volume) watch(ctx context.Context, log *slog.Logger) {
 		if err != nil {
 			v.full.Store(nil)
 			if !logged {
-				log.Warn("measuring disk space failed; the volume may fill up unnoticed", "volume", v.name, "dir", v.dir, "err", err)
+				log.Warn("failed to measure disk space; the volume may fill up unnoticed", "volume", v.name, "dir", v.dir, "err", err)
 			}
 		}
 		logged = err != nil

@@ -27,6 +27,9 @@ var moduleRoot = sync.OnceValues(func() (string, error) {
 	return "", errors.New("testkit: no go.mod in or above " + workDir)
 })
 
+// ModuleRoot returns the absolute path of the repository, for callers that are not tests.
+func ModuleRoot() (string, error) { return moduleRoot() }
+
 // Root returns the absolute path of a slash-separated path in the repository. Root(t, ".") is the repository itself.
 func Root(t testing.TB, path string) string {
 	t.Helper()

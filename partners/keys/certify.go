@@ -53,7 +53,7 @@ func (s *Store) CertifyTx(ctx context.Context, tx pgx.Tx, c Certification) (*Key
 	given := Certificate{Chain: c.Chain, From: now, By: c.By, Added: now}
 	if !c.UseFrom.IsZero() {
 		if c.UseFrom.Before(leaf.NotBefore) {
-			return nil, unfit("the certificate is not valid before %s; it cannot be used from %s", told(leaf.NotBefore), told(c.UseFrom))
+			return nil, unfit("the certificate is not valid before %s, so it cannot be used starting at %s", told(leaf.NotBefore), told(c.UseFrom))
 		}
 		if c.UseFrom.After(now) {
 			given.From = c.UseFrom
@@ -61,7 +61,7 @@ func (s *Store) CertifyTx(ctx context.Context, tx pgx.Tx, c Certification) (*Key
 	}
 	from, until := given.Window()
 	if !from.Before(until) {
-		return nil, unfit("the certificate cannot be used from %s: it expires at %s", told(from), told(leaf.NotAfter))
+		return nil, unfit("the certificate cannot be used starting at %s: it expires at %s", told(from), told(leaf.NotAfter))
 	}
 	if i := k.has(leaf); i >= 0 {
 		k.Certificates = slices.Delete(k.Certificates, i, i+1)
@@ -129,7 +129,7 @@ func readCertificates(ctx context.Context, q querier, keys map[uuid.UUID]*Key) e
 		select key_id, chain, use_from, added_by, added_at
 		from private_key_certificate where key_id = any($1) order by organisation_id, key_id, added_at, sha256`, slices.Collect(maps.Keys(keys)))
 	if err != nil {
-		return fmt.Errorf("read certificates of keys: %w", err)
+		return fmt.Errorf("read the key certificates: %w", err)
 	}
 	var id uuid.UUID
 	var chain [][]byte
@@ -149,7 +149,7 @@ func readCertificates(ctx context.Context, q querier, keys map[uuid.UUID]*Key) e
 		}
 		return nil
 	}); err != nil {
-		return fmt.Errorf("read certificates of keys: %w", err)
+		return fmt.Errorf("read the key certificates: %w", err)
 	}
 	for _, k := range keys {
 		k.sortCertificates()

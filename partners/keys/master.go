@@ -93,11 +93,11 @@ func (m *Master) seal(plain, bound []byte) (sealed, under []byte, err error) {
 func (m *Master) open(sealed, under, bound []byte) ([]byte, error) {
 	i := slices.IndexFunc(m.keys, func(k masterKey) bool { return string(k.id[:]) == string(under) })
 	if i < 0 {
-		return nil, fmt.Errorf("%w: it is sealed under master key %x; configured master keys: %s", ErrNoMaster, under, m.ids())
+		return nil, fmt.Errorf("%w: it is encrypted with master key %x; configured master keys: %s", ErrNoMaster, under, m.ids())
 	}
 	k := m.keys[i]
 	if len(sealed) < k.aead.NonceSize() {
-		return nil, errors.New("the sealed key is truncated")
+		return nil, errors.New("the encrypted key is truncated")
 	}
 	plain, err := k.aead.Open(nil, sealed[:k.aead.NonceSize()], sealed[k.aead.NonceSize():], bound)
 	if err != nil {

@@ -78,7 +78,7 @@ func (r *Ring) load(ctx context.Context) error {
 		h.private, h.err = r.Store.unseal(k, sealed[i])
 		old := before[k.ID]
 		if h.err != nil && (old == nil || old.err == nil || old.err.Error() != h.err.Error()) {
-			r.log().ErrorContext(ctx, "a private key cannot be opened", "organisation", k.Organisation, "key", k.Label, "for", strings.Join(k.Purposes, " "),
+			r.log().ErrorContext(ctx, "failed to decrypt a private key", "organisation", k.Organisation, "key", k.Label, "for", strings.Join(k.Purposes, " "),
 				"still_open", old != nil && old.private != nil, "error", h.err, "see", "docs/operations/keys.md")
 		}
 		if h.private == nil && old != nil && old.SPKI == k.SPKI {
@@ -287,5 +287,5 @@ func (r *Ring) Check(context.Context) error {
 	if !slices.ContainsFunc(closed, func(c Closed) bool { return errors.Is(c.Err, ErrNoMaster) }) {
 		text = "they were changed in the database"
 	}
-	return fmt.Errorf("%d of %d private keys cannot be opened (%s): see `edigw keys list`", len(closed), len(r.hanging()), text)
+	return fmt.Errorf("%d of %d private keys are unusable (%s): see `edigw keys list`", len(closed), len(r.hanging()), text)
 }

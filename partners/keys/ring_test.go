@@ -148,7 +148,7 @@ func TestCertify(t *testing.T) {
 	}{
 		"one that has ended":           {a.issue(t, made, start, start.Add(30*day), nil), time.Time{}, "expired at"},
 		"a day before it holds":        {a.issue(t, made, start.Add(60*day), start.Add(90*day), nil), start.Add(50 * day), "is not valid before"},
-		"a day on which it has ended":  {a.issue(t, made, start, start.Add(90*day), nil), start.Add(91 * day), "cannot be used from"},
+		"a day on which it has ended":  {a.issue(t, made, start, start.Add(90*day), nil), start.Add(91 * day), "cannot be used starting at"},
 		"one that may not sign":        {a.issue(t, made, start, start.Add(90*day), func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageKeyEncipherment }), time.Time{}, "as2_sign needs digitalSignature or nonRepudiation"},
 		"one that may not encrypt":     {a.issue(t, made, start, start.Add(90*day), func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageDigitalSignature }), time.Time{}, "as2_decrypt needs keyEncipherment"},
 		"a chain of who did not issue": {append(slices.Clone(now), own), time.Time{}, "did not issue the preceding one"},
@@ -314,7 +314,7 @@ func TestRing(t *testing.T) {
 		if _, err := r.Signer("north", keys.AS2Sign, clock.Time); !errors.Is(err, keys.ErrNoMaster) {
 			t.Errorf("got %v", err)
 		}
-		if err := r.Check(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "1 of 2 private keys cannot be opened (the master key cannot decrypt them)") || strings.Contains(err.Error(), "new") {
+		if err := r.Check(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "1 of 2 private keys are unusable (the master key cannot decrypt them)") || strings.Contains(err.Error(), "new") {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -346,7 +346,7 @@ func TestALostMasterKey(t *testing.T) {
 	s.Master = master(t, second)
 	t.Run("beside keys that it does not open, a master key seals none", func(t *testing.T) {
 		_, err := tryCreate(t, s, "next", "ec-p256", keys.AS2Sign)
-		if !errors.Is(err, keys.ErrNoMaster) || !strings.Contains(err.Error(), `key "lost" of north is sealed under`) || !strings.Contains(err.Error(), "keys retire") {
+		if !errors.Is(err, keys.ErrNoMaster) || !strings.Contains(err.Error(), `key "lost" of north is encrypted with master key`) || !strings.Contains(err.Error(), "keys retire") {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -196,7 +196,7 @@ func (s *Store) beside(ctx context.Context, tx pgx.Tx, n New) ([]*Key, error) {
 	var own []*Key
 	for _, k := range all {
 		if len(s.Master.keys) > 0 && !s.Master.has(k.Under) {
-			return nil, fmt.Errorf("%w: key %q of %s is sealed under master key %x; configured master keys: %s. "+
+			return nil, fmt.Errorf("%w: key %q of %s is encrypted with master key %x; configured master keys: %s. "+
 				"Configure that master key or, if it is lost, retire the key first with `edigw keys retire`",
 				ErrNoMaster, k.Label, k.Organisation, k.Under, s.Master.ids())
 		}
@@ -320,7 +320,7 @@ func (s *Store) unseal(k *Key, sealed []byte) (crypto.Signer, error) {
 		return nil, fmt.Errorf("key %q of %s: %w", k.Label, k.Organisation, err)
 	}
 	if spki, err := spkiOf(key.Public()); err != nil || spki != k.SPKI {
-		return nil, fmt.Errorf("key %q of %s: the sealed key does not match its public key", k.Label, k.Organisation)
+		return nil, fmt.Errorf("key %q of %s: the stored private key does not match its public key", k.Label, k.Organisation)
 	}
 	return key, nil
 }

@@ -38,7 +38,7 @@ func TestDriftEachDecision(t *testing.T) {
 		{"keep_original", despatch("1", driftFewer...), "No document is posted or changed. The drift is closed.", 0},
 		{"replace", despatch("2", driftFewer...), "1 document is posted. 1 earlier document is superseded.", 1},
 		{"process_as_new", despatch("3", "LS-3", "LS-31"), "1 document is posted. The drift is closed.", 1},
-		{"complete", despatch("4", "UNZ+1", second+"UNZ+2"), "1 document is posted. 1 message is already known", 1},
+		{"complete", despatch("4", "UNZ+1", second+"UNZ+2"), "1 document is posted. 1 message is a duplicate", 1},
 		{"reject_and_notify", despatch("5", driftFewer...), "1 rejection notice", 0},
 		{"keep_original", held("81"), "1 rejection notice", 0},
 		{"replace", held("82"), "1 document is posted. 1 earlier document is superseded.", 1},
@@ -149,7 +149,7 @@ func TestDriftByKeyboardAlone(t *testing.T) {
 	b.pressOn("w\tnot the agreed price\r")
 	b.pressOn("e")
 	b.pressOn("5\r")
-	b.sees("Reject and notify Wrong content, or not agreed · not the agreed price")
+	b.sees("Reject and notify Content is wrong or was not agreed · not the agreed price")
 	if b.pressOn("y"); b.at() != older+"?show=all&view=unified" {
 		t.Errorf("the next one is %s, want %s in the same view", b.at(), older)
 	}
@@ -178,7 +178,7 @@ func TestDriftSeveralAtOnceAndARule(t *testing.T) {
 	b.open(page)
 	b.follow("#alike")
 	b.submit("#several", "decision", "keep_original", "reason", "other")
-	b.sees("add a note to explain", "One decision for 3 drifts")
+	b.sees("add a note that explains", "One decision for 3 drifts")
 	b.submit("#several", "note", "their system stamps every retry")
 	b.sees("The decision applies to 3 of 3")
 

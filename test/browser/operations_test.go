@@ -27,7 +27,7 @@ func operationsTour(t *testing.T) {
 	s := newSite(t, append(env, "EDIGW_FAULT_HANDLER=RE-9*")...)
 	b := s.signedIn("ada", "admin")
 	b.open("/")
-	b.sees("First steps", "Nothing is waiting for you")
+	b.sees("First steps", "Nothing needs your attention")
 	b.look("overview-empty")
 	for _, list := range []string{"deadletters", "acknowledgements", "gaps", "outbox"} {
 		b.open("/" + list)

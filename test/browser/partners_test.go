@@ -110,7 +110,7 @@ func partnersSecured(t *testing.T, s *site, b *browser) {
 	b.submit("#add", "label", "successor", "from", "2999-01-01")
 	b.sees("would never be used")
 	b.submit("#add", "from", "") // the file need not be dropped again
-	b.sees("Expires in 12 days", "Overlaps with successor")
+	b.sees("Expires in 12 days", "overlaps with that of successor")
 	b.click(".partners-certificate summary")
 	b.look("partner-certificates")
 	b.follow("[value=retire]")
@@ -241,7 +241,7 @@ func partnersFromFiles(t *testing.T, s *site, b *browser) {
 	b.click("#take-over summary")
 	b.look("partner-take-over")
 	b.follow("#take-over [value=partner]")
-	b.sees("papierwerk is now managed here", "Managed here")
+	b.sees("papierwerk is now managed in the console", "Managed here")
 	b.click("#take-over summary")
 	b.follow("#take-over [value=organisation]")
 	b.lacks("instead of in a file")

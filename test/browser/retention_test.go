@@ -61,7 +61,7 @@ func retentionTour(t *testing.T) {
 	b.sees("Retry window: 30d is longer than dedup_window")
 	b.look("partner-retention")
 	b.submit("#windows", "dedup_window", "40", "retry_window", "10", "reuse_after", "35")
-	b.sees("400 days → 40 days", "Forever → 45 days", "has resent a message as much as 24 days after the original", "Due for removal even without the change: nothing",
+	b.sees("400 days → 40 days", "Forever → 45 days", "has resent messages up to 24 days after the original", "Data due to be purged even without this change: nothing",
 		"Message keys muster-kaffee 3", "A drift is undecided", "Under a legal hold", "at least 7 days")
 	b.look("retention-preview")
 	s.api("PATCH", "/partners/muster-kaffee", `{"name": "Muster Kaffee AG"}`, nil, "If-Match", `"1"`)

@@ -37,7 +37,7 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: 'Several versions are running'
+          summary: 'Several gateway versions are running'
           description: 'Gateway processes have been running different versions for an hour. An upgrade may be incomplete.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwMixedVersions.md
       - alert: EdigwNotReady
@@ -99,7 +99,7 @@ groups:
           sum by (partner) (edigw_deliveries_total{outcome="crowded"} unless edigw_deliveries_total{outcome="crowded"} offset 10m) > 0
         labels: {severity: warning}
         annotations:
-          summary: 'A partner has exceeded its capacity share or rate limit'
+          summary: 'A partner has exceeded its rate limit or its share of gateway capacity'
           description: 'Deliveries from {{ $labels.partner }} were refused with HTTP 503 and a Retry-After header.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCrowded.md
       - alert: EdigwPartnerRefused
@@ -109,11 +109,29 @@ groups:
           summary: 'A partner''s messages are being rejected'
           description: 'More than 10 deliveries from {{ $labels.partner }} were rejected in the last hour because of their content.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerRefused.md
+      - alert: EdigwDuplicatesRising
+        expr: |
+          sum by (transport) (increase(edigw_verdicts_total{verdict="duplicate"}[1h])) > 50
+          and
+          sum by (transport) (increase(edigw_verdicts_total{verdict="duplicate"}[1h]))
+            / sum by (transport) (increase(edigw_verdicts_total[1h]))
+          > 0.2 + (
+            sum by (transport) (increase(edigw_verdicts_total{verdict="duplicate"}[1d] offset 1h))
+              / (sum by (transport) (increase(edigw_verdicts_total[1d] offset 1h)) > 0)
+            or
+            0 * sum by (transport) (increase(edigw_verdicts_total[1h]))
+          )
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The share of duplicates is rising'
+          description: 'The share of duplicates over {{ $labels.transport }} is more than 20 percentage points higher than it was during the previous 24 hours.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDuplicatesRising.md
       - alert: EdigwStrangers
         expr: 'sum(increase(edigw_deliveries_total{partner="unknown"}[10m])) > 100'
         labels: {severity: warning}
         annotations:
-          summary: 'Many requests are unauthenticated'
+          summary: 'Many requests are failing authentication'
           description: 'More than 100 requests failed authentication in the last 10 minutes.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwStrangers.md
       - alert: EdigwSignaturesFail
@@ -165,7 +183,7 @@ groups:
         expr: 'max by (partner) (edigw_partner_quarantine_full) > 0'
         labels: {severity: warning}
         annotations:
-          summary: 'A partner''s daily quarantine is full'
+          summary: 'A partner has reached its daily quarantine quota'
           description: 'For the rest of the day, messages from {{ $labels.partner }} that fail verification will be rejected without being stored.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwQuarantineFull.md
   - name: edigw-people
@@ -183,7 +201,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'A drift alert has been open for two days'
-          description: 'The oldest undecided drift alert is more than two days old.'
+          description: 'At least one drift alert has been awaiting a decision for more than two days.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDriftWaits.md
       - alert: EdigwDeadLetters
         expr: 'max(edigw_dead_letters) > 0'
@@ -191,7 +209,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'A message could not be processed'
-          description: 'A dead letter is waiting for an operator to replay or discard it.'
+          description: 'The message is stored as a dead letter until an operator replays or discards it.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDeadLetters.md
       - alert: EdigwDeferredLate
         expr: 'max(edigw_deferred_oldest_seconds) > 600'
@@ -217,7 +235,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Acknowledgement delivery has failed'
-          description: 'Functional acknowledgements sent by {{ $labels.by }} could not be delivered, or their delivery could not be confirmed.'
+          description: 'Functional acknowledgements on the {{ $labels.by }} channel could not be delivered, or their delivery could not be confirmed.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwAcknowledgementsStuck.md
       - alert: EdigwAcknowledgementsLate
         expr: 'max by (by) (edigw_acknowledgements_oldest_seconds) > 3600'
@@ -225,7 +243,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'An acknowledgement has been pending for an hour'
-          description: 'The oldest functional acknowledgement to be sent by {{ $labels.by }} is more than an hour old.'
+          description: 'The oldest functional acknowledgement queued on the {{ $labels.by }} channel is more than an hour old.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwAcknowledgementsLate.md
       - alert: EdigwMDNsLate
         expr: |
@@ -244,7 +262,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'An operator must confirm whether the ERP received an exported file'
-          description: 'A document file could not be written, or the gateway cannot tell whether it was written.'
+          description: 'The gateway failed to write a document file, or cannot determine whether the file was written.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverStuck.md
       - alert: EdigwHandOverLate
         expr: 'max(edigw_effects_oldest_seconds{target="folder"}) > 1800'
@@ -252,7 +270,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Document files are not being written'
-          description: 'The oldest document has been waiting for more than 30 minutes.'
+          description: 'At least one document has been waiting for more than 30 minutes to be written to a file.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwHandOverLate.md
       - alert: EdigwEventsLate
         expr: 'max(edigw_events_oldest_seconds) > 900'
@@ -271,7 +289,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'A subscription has parked events or is misconfigured'
-          description: 'Parked events are not retried automatically.'
+          description: 'Events that are parked after failed delivery are not retried automatically.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwEventsSetAside.md
       - alert: EdigwSubscriptionPaused
         expr: 'max(edigw_subscriptions_paused) > 0'
@@ -315,6 +333,40 @@ groups:
           summary: 'Your certificate expires within three days'
           description: '{{ $labels.organisation }} has no replacement key for {{ $labels.purpose }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwKeyEnds.md
+  - name: edigw-sources
+    rules:
+      - alert: EdigwSourceFailing
+        expr: |
+          max by (source) (avg_over_time(edigw_source_failing[10m])) > 0.5
+          unless
+          max by (source) (edigw_source_paused) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'A source is failing'
+          description: '{{ $labels.source }} has been failing for most of the last 10 minutes. Run "edigw sources list" to see the error.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceFailing.md
+      - alert: EdigwSourceStalled
+        expr: |
+          max by (source) (edigw_source_lag) > 0
+          unless
+          sum by (source) (increase(edigw_source_records_total[15m])) > 0
+          unless
+          max by (source) (edigw_source_paused) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: 'A source is not consuming its backlog'
+          description: 'Records or files are waiting at source {{ $labels.source }}, but none has been consumed in the last 15 minutes.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceStalled.md
+      - alert: EdigwSourcePaused
+        expr: 'max by (source) (edigw_source_paused) > 0'
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: 'A source has been paused for six hours'
+          description: 'Nothing is read from source {{ $labels.source }} until it is resumed. Meanwhile, its broker may delete old records.'
+          runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourcePaused.md
   - name: edigw-watch
     rules:
       - alert: EdigwWatchFileWaits
@@ -334,7 +386,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'A drop folder is unreadable'
-          description: 'The folder of {{ $labels.partner }} has not been scanned successfully for 5 minutes.'
+          description: 'The drop folder for partner {{ $labels.partner }} has not been scanned successfully for 5 minutes.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwWatchBlind.md
   - name: edigw-retention
     rules:
@@ -362,7 +414,7 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: 'The purge is two days behind'
+          summary: 'The purge is more than two days behind schedule'
           description: 'Some deduplication keys were due to be purged more than two days ago, and no purge run has completed in the last two days.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPurgeLate.md
       - alert: EdigwPurgePaused
@@ -389,5 +441,5 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'A control reference is missing'
-          description: 'At least one number is missing from the control references of {{ $labels.partner }}.'
+          description: 'At least one number is missing from the sequence of control references received from {{ $labels.partner }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSequenceGap.md

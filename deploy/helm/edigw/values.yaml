@@ -22,6 +22,10 @@ settings: {}
 #   master_key: {name: edigw-master-key, key: key}
 secrets: {}
 
+# Further environment variables of the container, such as those that turn tracing on:
+#   - {name: OTEL_EXPORTER_OTLP_ENDPOINT, value: "http://collector:4318"}
+extraEnv: []
+
 # A kubernetes.io/tls Secret for the ingress. Leave empty if a proxy terminates TLS.
 tls:
   secret: ""

@@ -53,17 +53,17 @@ drift.told.refused: The partner received a rejection.
 drift.told.received: The partner received a positive receipt.
 drift.to_list: Back to the list
 drift.skip: Next drift
-drift.no_next: No other drift in this list is waiting for you.
+drift.no_next: No other drift in this list needs your decision.
 drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new payload.
 drift.outdated: Another payload has replaced the original since this drift was opened. The comparison still uses the original payload.
-drift.setting: "This drift occurs repeatedly. Consider using this setting for the partner:"
+drift.setting: "This kind of drift occurs repeatedly. Consider using this setting for the partner:"
 drift.several_payloads: "{0} different payloads arrived after the original (still undecided: {1}). The comparison and the decision apply to the payload selected below."
 
 drift.comparison: Comparison
 drift.interchanges: "There are several interchanges: {0} with differences, {1} unchanged."
 drift.interchanges_differing: Interchanges with differences
 drift.interchange: "{0} of {1}"
-drift.no_counterpart: There is nothing to compare with.
+drift.no_counterpart: There is no matching content to compare.
 drift.view.side: Side by side
 drift.view.unified: Unified
 drift.view.raw: Raw bytes
@@ -117,6 +117,9 @@ drift.older_receptions: Older deliveries are not listed here
 drift.transport.http: HTTP
 drift.transport.as2: AS2
 drift.transport.as4: AS4
+drift.transport.kafka: Kafka
+drift.transport.rabbitmq: RabbitMQ
+drift.transport.sftp: SFTP
 drift.verdict.first: first delivery
 drift.verdict.duplicate: exact duplicate
 drift.verdict.drift: drift
@@ -144,7 +147,7 @@ drift.hint.formatting: The documents are the same, so nothing is lost if you kee
 drift.hint.envelope: The documents are the same, so nothing is lost if you keep the original.
 drift.hint.different_document: This is a different document. If it is genuine, process it as new.
 drift.hint.unparseable: The two payloads cannot be compared. Look at the raw bytes, or ask the partner.
-drift.hint.original_purged: There is no original to compare with. Check whether your own system already has this document.
+drift.hint.original_purged: There is no original to compare with. Check whether your ERP system already has this document.
 drift.decision: Decision
 drift.decision.keep_original: Keep the original
 drift.decision.replace: Replace the original
@@ -155,7 +158,7 @@ drift.decision.process: Process the payload
 drift.decision.reject: Reject the payload
 drift.means.interchange.keep_original: The new payload is not processed.
 drift.means.interchange.replace: The new payload replaces the original.
-drift.means.interchange.process_as_new: Both payloads are processed. Choose this if the reference was reused.
+drift.means.interchange.process_as_new: Both payloads are processed. Choose this option if the partner reused the control reference.
 drift.means.interchange.complete: The documents that were missing from the original are added.
 drift.means.interchange.reject_and_notify: The original is kept. The preview shows who is notified.
 drift.means.document.keep_original: The new document is not posted.
@@ -170,7 +173,7 @@ drift.reason.sent_by_mistake: Sent by mistake
 drift.reason.corrected: Corrected by the partner
 drift.reason.number_reused: Number used for another message
 drift.reason.already_processed: Already processed
-drift.reason.wrong_content: Wrong content, or not agreed
+drift.reason.wrong_content: Content is wrong or was not agreed
 drift.reason.confirmed_with_partner: Confirmed with the partner
 drift.reason.our_fault: Gateway failure
 drift.reason.other: Other, explained in the note
@@ -179,7 +182,7 @@ drift.for_all: Apply to all {0} undecided payloads
 drift.for_all_hint: Available only if you keep the original or reject the new payloads.
 drift.preview: Preview the effect
 drift.alike: Decide {0} similar drifts together
-drift.will: What this will do
+drift.will: Effects of this decision
 drift.confirm: Confirm
 drift.propose: Ask for approval
 drift.change: Change
@@ -196,11 +199,11 @@ drift.effect.superseded.one: 1 earlier document is superseded.
 drift.effect.superseded.other: "{0} earlier documents are superseded."
 drift.effect.cancelled.one: 1 document is cancelled because it is not in the new payload.
 drift.effect.cancelled.other: "{0} documents are cancelled because they are not in the new payload."
-drift.effect.absorbed.one: 1 message is already known and is not posted again.
-drift.effect.absorbed.other: "{0} messages are already known and are not posted again."
+drift.effect.absorbed.one: 1 message is a duplicate and is not posted again.
+drift.effect.absorbed.other: "{0} messages are duplicates and are not posted again."
 drift.effect.notices.one: 1 rejection notice is recorded.
 drift.effect.notices.other: "{0} rejection notices are recorded."
-drift.effect.advices.one: The partner is notified by APERAK or 824.
+drift.effect.advices.one: The partner is notified with an APERAK or 824 message.
 drift.effect.advices.other: "{0} APERAK or 824 messages are sent."
 drift.effect.no_advice: The partner is not notified automatically. Contact the partner yourself, unless a subscription forwards rejection notices.
 drift.effect.untold: No subscription forwards the rejection to this partner, so contact the partner yourself.
@@ -219,11 +222,11 @@ drift.other_payload: The proposal concerns a different payload. Show that payloa
 drift.withdraw: Withdraw the proposal
 drift.withdraw_why: Reason for withdrawing (optional)
 
-drift.rule.make: Accept such drifts automatically from now on
+drift.rule.make: Accept similar drifts automatically from now on
 drift.rule.formatting: If this partner resends an accepted interchange and only the formatting differs, the copy is acknowledged without being processed or reviewed.
 drift.rule.envelope: If this partner resends an accepted interchange and only the envelope differs, the copy is acknowledged without being processed or reviewed.
 drift.rule.add: Add the rule
-drift.rule.in_file: "This partner is managed in a file. Add this line to the file and apply it again:"
+drift.rule.in_file: "This partner is managed in a file. Add this line, then apply the file again:"
 drift.rule.by_admin: After the decision, an administrator can add the rule on this drift's page.
 
 drift.several.title: Decide several drifts
@@ -232,18 +235,18 @@ drift.several.unlike: Drifts can be decided together only if they are of the sam
 drift.several.go_on: Continue with the selected drifts
 drift.several.picked.one: One decision for 1 drift
 drift.several.picked.other: One decision for {0} drifts
-drift.several.count: The decision applies to {0} of {1}
+drift.several.count: The decision applies to {0} of {1} selected drifts
 drift.several.confirm.one: Decide 1 drift
 drift.several.confirm.other: Decide {0} drifts
 drift.several.left_out: Left out
 drift.several.alone: this drift has several payloads; review it separately
 drift.several.further: another payload arrived after you selected this drift
-drift.several.waits.one: 1 of them affects an invoice and must first be approved by a second person.
-drift.several.waits.other: "{0} of them affect an invoice and must first be approved by a second person."
+drift.several.waits.one: 1 drift affects an invoice, so its decision must first be approved by a second person.
+drift.several.waits.other: "{0} drifts affect an invoice, so their decisions must first be approved by a second person."
 drift.several.closes.one: 1 drift will be closed. This cannot be undone.
 drift.several.closes.other: "{0} drifts will be closed. This cannot be undone."
-drift.several.stays.one: 1 of them stays open because it has other undecided payloads.
-drift.several.stays.other: "{0} of them stay open because they have other undecided payloads."
+drift.several.stays.one: 1 drift will stay open because it has other undecided payloads.
+drift.several.stays.other: "{0} drifts will stay open because they have other undecided payloads."
 drift.several.done.one: 1 drift was decided.
 drift.several.done.other: "{0} drifts were decided."
 drift.several.proposed.one: 1 is awaiting approval.
@@ -259,11 +262,11 @@ drift.done.more: This drift has another payload that needs a decision.
 drift.done.withdrawn: The proposal was withdrawn.
 drift.done.assigned: Assigned to {0}.
 drift.done.unassigned: The drift is no longer assigned to anyone.
-drift.done.rule: "{0} drifts from {1} are accepted automatically from now on."
+drift.done.rule: "{0} drifts from {1} will be accepted automatically from now on."
 drift.done.no_rule: "The rule was not added: {0}"
 drift.error.unchosen: Choose a decision and a reason.
 drift.error.further: Another payload arrived after you opened this page. Review it before you apply a decision to all payloads.
-drift.error.note: If you choose “Other” as the reason, add a note to explain.
+drift.error.note: If you choose “Other” as the reason, add a note that explains your decision.
 drift.error.person: There is no active user named {0}. Choose someone else.
 drift.error.many: At most {0} drifts can be decided together.
 drift.error.no_rule: No rule can be created from this decision, or the partner already has the rule.
@@ -272,20 +275,20 @@ drift.error.in_file: "This partner is managed in a file. Add this line to the fi
 # By the code of a refusal; {0} is the gateway's own account.
 drift.refused.not-applicable: That decision does not apply to this drift. Choose one of the listed decisions.
 drift.refused.no-reason: Choose one of the listed reasons. If you choose “Other”, add a note.
-drift.refused.already-decided: A decision has been made in the meantime, so nothing was changed. The drift's page shows its current state.
+drift.refused.already-decided: This drift has already been decided, so nothing was changed. The drift's page shows its current state.
 drift.refused.awaits-approval: A decision has already been proposed. It has to be approved or withdrawn before another can be made.
 drift.refused.nothing-proposed: The proposal no longer exists. The drift needs a new decision.
 drift.refused.same-person: "You cannot approve this decision, because {0}."
 drift.refused.still-pending: An earlier message with this ID is still being processed. Wait for processing to finish before you make a decision. The message's page shows its progress.
 drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can reject the new payload instead."
-drift.refused.in-the-books: "This would change a document that your ERP system has already booked: {0}. After that, make the decision again."
+drift.refused.in-the-books: "This decision would change a document that your ERP system has already booked: {0}. Then make the decision again."
 drift.refused.facts-changed: "Nothing was done, because {0}."
-drift.refused.which-payload: Select one undecided payload. A decision can apply to several payloads only if none of them will be processed and no new payload has arrived in the meantime.
+drift.refused.which-payload: Select one undecided payload. A decision can apply to several payloads only if none of them will be processed and no new payload has arrived since you opened the page.
 drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner's configuration and retention periods, or ask the partner to resend the message."
 
 drift.keys.changes: Go to the next or previous change
 drift.keys.views: Switch to the side-by-side, unified or raw view
 drift.keys.all: Show all segments or only the changes
 drift.keys.decide: Choose a decision, then a reason
-drift.keys.confirm: Confirm the preview, or change the decision
+drift.keys.confirm: Confirm or change the previewed decision
 drift.keys.on: Go to the next drift, or return to the list

@@ -7,7 +7,7 @@ messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
 messages.none_by_number: The search does not find references that have been purged, or the numbers of rejected or held documents. Try filtering by partner and time.
-messages.none_by_digest: The search matches the digest of a single interchange. A file with a trailing line break or several interchanges has a different digest. Try searching by control reference.
+messages.none_by_digest: The search uses the digests of individual interchanges. A file with a trailing line break or several interchanges has a different digest. Try searching by control reference.
 messages.bad_digest: A SHA-256 digest has 64 hexadecimal digits (0 to 9 and a to f). Paste the full digest.
 messages.bad_time: "“{0}” is not a valid time. Use the format 2026-11-27T14:30."
 messages.unknown: This partner has no message with this key. It may have been purged.
@@ -32,15 +32,19 @@ messages.certificate: Certificate
 messages.answer: Response
 messages.status: HTTP {0}
 messages.ms: "{0} ms"
-messages.rule: Row {0} of the outcome table in the documentation
+messages.rule: Rule {0} in the outcome table (see the documentation)
 
 messages.transport: Transport
 messages.transport.http: HTTP
 messages.transport.as2: AS2
 messages.transport.as4: AS4
+messages.transport.kafka: Kafka
+messages.transport.rabbitmq: RabbitMQ
+messages.transport.sftp: SFTP
 messages.transport.worker: Deferred processing
 messages.transport.webhook: Webhook
 messages.transport.folder: Folder
+messages.transport.source: Reply to the message source
 messages.verdict: Recognised as
 messages.verdict.first: New
 messages.verdict.duplicate: Duplicate
@@ -95,7 +99,7 @@ messages.raw: Download raw bytes
 messages.request: Download with headers
 messages.evidence: Download evidence
 messages.open: Open the message
-messages.drift: A drift on this message is waiting for a decision.
+messages.drift: A drift for this message is waiting for a decision.
 messages.drift_review: Review the drift
 messages.stale: The settings have changed since this message was rejected. You can re-evaluate the message; the result of a dry run is shown first.
 messages.re_evaluate: Re-evaluate…
@@ -105,7 +109,7 @@ messages.variants: Contents
 messages.carried: Interchanges
 messages.in_all: "{0} in all"
 messages.kept: Key kept until
-messages.kept_longer: or longer while related work is unfinished
+messages.kept_longer: or longer if work on the message is still unfinished
 messages.withheld: Values from the payload are hidden. An administrator can give you permission to see them.
 messages.more: This page is truncated. Download the evidence for the full record.
 messages.cut: Only the beginning is shown. Download the evidence for the full text.
@@ -129,7 +133,7 @@ messages.step.drift: Drift found
 messages.step.decided: Drift decided by {0}
 messages.step.queued: "{0} queued"
 messages.step.sent: "{0} delivered"
-messages.step.unsent: Stopped trying to deliver the {0}
+messages.step.unsent: The gateway stopped trying to deliver the {0}
 messages.step.answered: "The partner answered the {0}: {1}"
 
 messages.findings: Findings
@@ -156,7 +160,7 @@ messages.refused_cause: Details to pass on to the partner
 messages.refused_agreed: View this partner's connection details
 messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can resend the message with the same ID.
 messages.all_receptions: Only the latest deliveries are listed. Show all deliveries
-messages.no_receptions: The journal has no deliveries of this message.
+messages.no_receptions: No deliveries of this message are recorded in the journal.
 messages.receipt: Receipt as sent
 messages.receipt_part: Stored result for this interchange
 messages.queued: Queued
@@ -176,7 +180,7 @@ messages.no_attempts: No attempts have been logged.
 messages.no_events: No events were found for this message.
 messages.more_events: Only the first {0} events are shown. The rest are available from the event feed.
 messages.no_audit: The audit log has no entries for this message.
-messages.no_documents: No document is stored under this key.
+messages.no_documents: No document is stored for this message.
 
 messages.class.invoice: Invoice
 messages.class.despatch: Despatch advice
@@ -204,7 +208,7 @@ messages.document.price: Price
 messages.document.amount: Amount
 messages.document.packages: Packages
 messages.document.sscc: SSCC
-messages.document.more: Only the first {0} of {1} are shown. Download the message’s evidence to see all of them.
+messages.document.more: Only the first {0} of {1} entries are shown. Download the message’s evidence to see all of them.
 messages.report.taken: Taken
 messages.report.posted: Posted
 messages.report.paid: Paid

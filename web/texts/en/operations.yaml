@@ -1,7 +1,7 @@
 # The overview, dead letters, outbound delivery, gaps and settings.
 errand.no_reason: Enter a reason. It will be recorded in the audit log.
 
-overview.calm: Nothing is waiting for you.
+overview.calm: Nothing needs your attention.
 overview.certificates: Certificates
 overview.chart: Bar chart of deliveries per hour, by outcome. The same data is shown in the table below.
 overview.check.database: Database
@@ -14,7 +14,7 @@ overview.check.volume of the database: Database disk
 overview.check.volume of the spool: Spool disk
 overview.check.writes: Writes
 overview.clear: "None at present:"
-overview.counting: Earlier hours are still being counted.
+overview.counting: The totals for earlier hours are still being calculated.
 overview.day: Deliveries in the last 24 hours
 overview.duplicates.one: "{0} was a duplicate and was not processed again"
 overview.duplicates.other: "{0} were duplicates and were not processed again"
@@ -99,20 +99,20 @@ letters.message: Message
 letters.no_reason: Choose a reason for discarding. If you choose “Something else”, also add a note.
 letters.none_chosen: "Select between 1 and {0} dead letters first."
 letters.note: Note
-letters.notice: The partner received a positive receipt, so a notice is sent to subscribers.
+letters.notice: The partner has already received a positive receipt, so a rejection notice is sent to subscribers.
 letters.of: "{0} of {1}"
 letters.posted.one: "{0} document was posted."
 letters.posted.other: "{0} documents were posted."
 letters.re_evaluate: Re-evaluate
 letters.reason: Reason
-letters.reason.already_processed: It was already processed, here or elsewhere
+letters.reason.already_processed: The message was already processed, here or elsewhere
 letters.reason.confirmed_with_partner: Agreed with the partner
-letters.reason.corrected: The partner has corrected it
+letters.reason.corrected: The partner has corrected the message
 letters.reason.number_reused: The partner reused a number
 letters.reason.other: Something else, explained in the note
 letters.reason.our_fault: Processing failed on our side
-letters.reason.sent_by_mistake: The partner sent it by mistake
-letters.reason.wrong_content: Its content is wrong
+letters.reason.sent_by_mistake: The partner sent the message by mistake
+letters.reason.wrong_content: The content of the message is wrong
 letters.refused: Not possible
 letters.replay.one: "Replay {0} dead letter"
 letters.replay.other: "Replay {0} dead letters"
@@ -127,7 +127,7 @@ letters.told: Response to partner
 letters.try: Replay selected…
 letters.try_all: Replay all on this page…
 letters.try_discard: Discard selected…
-letters.unchanged: Nothing has been changed yet. This is what would happen.
+letters.unchanged: Nothing has been changed yet. The expected results are shown below.
 
 acks.about: For message
 acks.acceptance.accepted: Accepted
@@ -158,7 +158,7 @@ outbox.confirm.why: How did you verify that it is safe to send the backlog from 
 outbox.effects: Documents and acknowledgements
 outbox.empty: There are no items in this state.
 outbox.events_for: "Events for {0}"
-outbox.held: Nothing is sent until an administrator resumes sending.
+outbox.held: Nothing will be sent until an administrator resumes sending.
 outbox.hold: Hold all sending
 outbox.hold.done: Sending is on hold. Receiving continues.
 outbox.hold.why: Reason for the hold. Only an administrator can resume sending.
@@ -168,7 +168,7 @@ outbox.mark: Mark as delivered
 outbox.mark.why: How did you confirm that this item was delivered?
 outbox.more: "More than {0} waiting"
 outbox.next: Next attempt
-outbox.no_subscriptions: There are no subscriptions. An administrator can add a webhook, email or Kafka subscription with “edigw subscriptions apply”.
+outbox.no_subscriptions: There are no subscriptions. An administrator can add a webhook, email, Kafka or RabbitMQ subscription with “edigw subscriptions apply”.
 outbox.repeat: Send again
 outbox.repeat.why: How did you confirm that this item was not delivered?
 outbox.resolved.done: Marked as delivered.
@@ -185,6 +185,7 @@ outbox.subscriptions: Event subscriptions
 outbox.target.acknowledgement-as2: Acknowledgement over AS2
 outbox.target.acknowledgement-as4: Acknowledgement over AS4
 outbox.target.acknowledgement-folder: Acknowledgement file
+outbox.target.acknowledgement-source: Reply to a source
 outbox.target.acknowledgement-webhook: Acknowledgement by webhook
 outbox.target.as2-mdn: MDN over AS2
 outbox.target.folder: Document file
@@ -203,6 +204,8 @@ subscription.done.resume: Resumed.
 subscription.event: Event
 subscription.events: Events
 subscription.kafka: "Kafka topic {0}"
+subscription.rabbitmq_queue: "RabbitMQ queue {0}"
+subscription.rabbitmq_exchange: "RabbitMQ exchange {0}"
 subscription.last: Last sent
 subscription.mail: "Mail to {0}"
 subscription.name: Subscription
@@ -225,9 +228,9 @@ subscription.webhook: "Webhook {0}"
 gaps.between: "between {0} and {1}"
 gaps.dismiss: Dismiss
 gaps.dismiss.done: The gap has been dismissed.
-gaps.dismiss.why: What happened to these references?
+gaps.dismiss.why: Why are these control references missing?
 gaps.empty: No gaps to show.
-gaps.lead: Control references that are missing from a partner's sequence, which may mean that files were lost. A gap closes automatically when the missing interchanges arrive.
+gaps.lead: A gap is a range of control references missing from a partner's sequence. It may mean that files were lost. A gap closes automatically when the missing interchanges arrive.
 gaps.missing: Missing
 gaps.since: Since
 gaps.state.arrived: Arrived later

@@ -1,8 +1,8 @@
 # Words of the pages about partners. field, hint and option go by the keys of the YAML.
 partners.lead: The partners that may send to this gateway, and the status of each connection.
-partners.none: No partners yet. An administrator can add one by completing a single form.
+partners.none: No partners yet. An administrator can add a partner by completing a single form.
 partners.none_match: No partner matches these filters.
-partners.unknown: There is no partner {0}.
+partners.unknown: There is no partner with the ID {0}.
 partners.identifier: Identifier
 partners.in_all: "{0} in all"
 partners.last: Last delivery
@@ -11,12 +11,12 @@ partners.managed.file: From a file, read-only
 partners.managed.console: Managed here
 partners.in_file: This partner is managed in a file, so its settings are read-only here. Change the file and apply it again, or use the Status tab to manage the partner in the console instead. Administrators can still pause the partner and manage its tokens here.
 partners.read_only: The configuration of {0} is managed in a file and cannot be changed here. Change the file and apply it again.
-partners.take_over: Manage here instead of in a file
-partners.take_over.only_organisation: Manage its organisation here instead of in a file
-partners.take_over.means: The settings stay as they are and become editable here. Also remove the entry from your file; otherwise, applying the file again will undo the changes made here.
-partners.take_over.partner: Manage this partner here
-partners.take_over.organisation: Manage the organisation {0} here
-partners.take_over.done: "{0} is now managed here. Remember to remove it from your file."
+partners.take_over: Manage this partner in the console instead of in a file
+partners.take_over.only_organisation: Manage the organisation in the console instead of in a file
+partners.take_over.means: The settings stay as they are and become editable in the console. Also remove the entry from your file; otherwise, applying the file again will undo the changes made here.
+partners.take_over.partner: Manage this partner in the console
+partners.take_over.organisation: Manage the organisation {0} in the console
+partners.take_over.done: "{0} is now managed in the console. Remember to remove it from your file."
 partners.state.active: Active
 partners.state.paused: Paused
 partners.health: Health
@@ -27,8 +27,8 @@ partners.health.waiting: No messages yet
 partners.health.no_certificate: Lacks a valid certificate
 partners.health.ending.one: Certificate expires within a day
 partners.health.ending.other: Certificate expires in {0} days
-partners.health.gaps.one: 1 gap in its numbering
-partners.health.gaps.other: "{0} gaps in its numbering"
+partners.health.gaps.one: 1 gap in control references
+partners.health.gaps.other: "{0} gaps in control references"
 
 partners.tab.status: Status
 partners.tab.settings: Settings
@@ -58,7 +58,7 @@ partners.moved: Someone changed this partner after you opened the page, so nothi
 partners.raced: Someone changed the configuration at the same moment, so nothing was saved. Submit the form again.
 partners.bad_day: "{0} is not a valid date. Use the format 2027-12-31."
 partners.more_in_yaml: All other settings are on the YAML tab.
-partners.file: Or choose a file, or drop it here
+partners.file: Or choose a file or drag one here
 partners.file_hint: If you choose a file, the text above is ignored.
 partners.group.who: Who sends
 partners.group.ours: Who receives
@@ -71,9 +71,9 @@ partners.transport.http: HTTP
 partners.transport.as2: AS2
 partners.transport.as4: AS4
 partners.transport.worker: Deferred processing
-partners.transport_means.http: A plain POST with a token.
+partners.transport_means.http: Messages are sent in a POST request and authenticated with a token.
 partners.transport_means.as2: Messages are signed, and are acknowledged with an MDN.
-partners.transport_means.as4: Signed and encrypted, with an eDelivery or Peppol message profile.
+partners.transport_means.as4: Messages are signed and encrypted, and follow an eDelivery or Peppol profile.
 
 partners.field.name: Name
 partners.hint.name: The name by which the company is commonly known.
@@ -85,11 +85,11 @@ partners.field.types: Message types
 partners.hint.types: Separated by commas. Other types are rejected.
 partners.field.preset: Kind of partner
 partners.hint.preset: Sets the defaults for how strictly messages are parsed.
-partners.option.preset.standard: Standard, suitable for most partners
-partners.option.preset.strict: Strict, rejects any deviation from the syntax
-partners.option.preset.lenient: Lenient, for legacy systems that reuse references
+partners.option.preset.standard: Standard (suitable for most partners)
+partners.option.preset.strict: Strict (rejects any deviation from the syntax)
+partners.option.preset.lenient: Lenient (for legacy systems that reuse control references)
 partners.option.preset.edelivery: Access point of an eDelivery network
-partners.option.preset.van: Network (VAN) that delivers on behalf of other senders
+partners.option.preset.van: Value-added network (VAN) that delivers on behalf of other senders
 partners.field.organisation: Our organisation
 partners.field.our.name: Our company's name
 partners.hint.our.name: Shown in the connection details.
@@ -100,8 +100,8 @@ partners.hint.our.identifiers: The recipient IDs used in UNB or ISA, one per lin
 partners.field.our.as2.names: Our AS2 name
 partners.hint.our.as2.names: The value that the partner sends as AS2-To. Leave empty if the organisation already has an AS2 name.
 partners.field.silence: Report silence after
-partners.hint.silence: Enter a duration such as 72h, “auto” to learn the partner's usual schedule, or “off”.
-partners.field.on_drift: When a known reference has new content
+partners.hint.silence: Enter a duration (such as “72h”) or “off”. Enter “auto” to let the gateway learn the partner's usual schedule.
+partners.field.on_drift: When a control reference is reused with different content
 partners.hint.on_drift: With either option, the message is held for drift review.
 partners.option.on_drift.reject: Tell the partner that the message was rejected
 partners.option.on_drift.hold: Tell the partner that the message was received
@@ -127,7 +127,7 @@ partners.option.http.credentials.token: Token only
 partners.option.http.credentials.certificate: Client certificate only
 partners.option.http.credentials.both: Token and client certificate
 partners.field.as2.names: Their AS2 names
-partners.hint.as2.names: The values that the partner sends as AS2-From, one per line. AS2 is disabled if this is empty.
+partners.hint.as2.names: The values that the partner sends as AS2-From, one per line. AS2 is disabled if this field is empty.
 partners.field.as2.signature: Signature
 partners.hint.as2.signature: Without a signature, anyone who knows the AS2 names can send as this partner.
 partners.option.as2.signature.required: Required
@@ -160,7 +160,7 @@ partners.field.from: First day
 partners.field.until: Last day
 partners.hint.label: Optional. A name that distinguishes this certificate from others.
 partners.field.payload: Interchange
-partners.hint.payload: EDIFACT or X12. Pasted text is sent as UTF-8; a file keeps its exact bytes.
+partners.hint.payload: EDIFACT or X12. Pasted text is sent as UTF-8; an uploaded file is sent unchanged.
 
 partners.waiting: Waiting for the first message
 partners.waiting_means: Nothing has arrived from this partner yet. Delivery attempts appear here as they happen, and failed attempts show the cause.
@@ -170,10 +170,10 @@ partners.strangers_means: These attempts were made in the last hour. They may ha
 partners.came: Transport
 partners.times: "{0} times"
 partners.open_message: Open the message
-partners.unseen: Missing a message that the partner says it sent?
+partners.unseen: Is a message from this partner missing?
 partners.unseen.network: "Requests that fail before they reach the endpoint cannot be shown. Possible causes: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask the partner which URL it used and what response it received."
 partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient, or that come from a paused partner, are not listed under any partner. Check that the partner's AS2 names or party IDs match the connection details.
-partners.unseen.process: Some failed attempts, such as those with a wrong token, are not stored in the database. Only the gateway process that refused them can show them, and only until it restarts. If you run several processes, check the log of each one.
+partners.unseen.process: Some failed attempts, such as those with a wrong token, are not stored in the database. They are shown only by the gateway process that refused them, and only until that process restarts. If you run several processes, check the log of each one.
 partners.connection: Connection
 partners.since: Added on
 partners.no_key: "{0} is missing a key that it needs to sign receipts or to decrypt this partner's messages. An administrator can create the key here. A self-signed certificate for the key, valid for two years, will then appear in the connection details."
@@ -182,7 +182,7 @@ partners.no_key_peppol: The Peppol network accepts only certificates that it has
 partners.make_key: Create our key
 partners.key_made: Our key is ready, and its certificate is shown here. Next, send these details to the partner.
 partners.other_keys: "Our AS4 keys were created for a different profile: eDelivery 2.0 uses elliptic curve keys, and the other profiles use RSA keys. Add keys of the right type with “edigw keys create”."
-partners.no_way: This partner has no way to connect yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
+partners.no_way: This partner cannot connect yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
 partners.pause.title: Pause and resume
 partners.pause.means: While a partner is paused, the gateway refuses its messages and does not store them. The partner must resend those messages after you resume it.
 partners.pause.file: You can also pause a partner that is managed in a file, but applying the file again restores the state set in the file.
@@ -210,12 +210,12 @@ partners.cause.certificate-needed: This partner must present a client certificat
 partners.cause.unknown-certificate: The certificate is not configured for this partner and purpose.
 partners.cause.expired-certificate: The certificate has expired or was retired.
 partners.cause.certificate-not-yet-valid: The certificate is not valid yet.
-partners.cause.certificate-not-for-this: The certificate's key usage does not allow this purpose.
+partners.cause.certificate-not-for-this: The certificate's key usage does not permit it to be used for this purpose.
 partners.cause.key-too-short: The certificate's key is too short.
 partners.cause.content-too-large: The message is larger than the gateway accepts.
 partners.cause.incomplete-body: The connection ended before the whole message had arrived.
 partners.cause.request-timeout: The message arrived too slowly.
-partners.cause.digest-mismatch: The body does not match its Content-Digest.
+partners.cause.digest-mismatch: The body does not match the Content-Digest header.
 partners.cause.rate-exceeded: The partner exceeded its rate limit.
 partners.cause.sender-not-allowed: The interchange's sender or recipient is not among the configured identifiers.
 partners.cause.no-as2-names: The AS2-From or AS2-To header is missing or malformed.
@@ -251,7 +251,7 @@ partners.certificate.ending.other: Expires in {0} days
 partners.certificate.today: Today
 partners.certificate.horizon: In two years
 partners.certificate.window: In use
-partners.certificate.overlaps: Overlaps with {0}, so the partner can switch without interruption.
+partners.certificate.overlaps: The validity period overlaps with that of {0}, so the partner can switch without interruption.
 partners.certificate.add: Add a certificate
 partners.certificate.add_means: Add the replacement before the old certificate expires. Both are accepted while their validity periods overlap.
 partners.certificate.first_day: First day (UTC)
@@ -284,7 +284,7 @@ partners.sheet.speaks_for: You may also send on behalf of
 partners.sheet.qualifier: with qualifier {0}
 partners.sheet.size: Largest message
 partners.sheet.acknowledgements: CONTRL, 997 or 999
-partners.sheet.by.response: Only over plain HTTP, in the response
+partners.sheet.by.response: Returned in the response (plain HTTP only)
 partners.sheet.by.webhook: Sent to your webhook
 partners.sheet.by.folder: Written to a folder
 partners.sheet.by.as2: Sent to you over AS2
@@ -292,7 +292,7 @@ partners.sheet.by.as4: Sent to you over AS4
 partners.sheet.by.none: Not sent
 partners.sheet.refusing: Checks that cause a message to be rejected
 partners.sheet.retries: If you get no response
-partners.sheet.retries_mean: Send the same bytes again within {0} days. Duplicates are recognised for {1} days and are not processed twice.
+partners.sheet.retries_mean: Resend the identical message within {0} days. Duplicates are recognised for {1} days and are not processed twice.
 partners.sheet.server: Our TLS certificate
 partners.sheet.url: URL
 partners.sheet.example: Example
@@ -303,7 +303,7 @@ partners.sheet.rsa: RSA keys must be at least {0} bits long.
 partners.sheet.old: Old algorithms accepted
 partners.sheet.mdn: MDN
 partners.sheet.mdn_sync: Synchronous
-partners.sheet.mdn_async: Synchronous, or asynchronous to {0}
+partners.sheet.mdn_async: Synchronous, or sent asynchronously to {0}
 partners.sheet.we_send: We send to
 partners.sheet.as4_from: Your party (eb:From)
 partners.sheet.as4_to: Our party (eb:To)
@@ -320,13 +320,13 @@ partners.test.lead: See what would happen if this partner sent an interchange or
 partners.test.run: Run the test
 partners.test.nothing: Provide an interchange, a certificate or both.
 partners.test.payload: Expected result for this interchange
-partners.test.certificate: Accepted uses of this certificate
+partners.test.certificate: Purposes for which this certificate would be accepted
 partners.test.disposition: MDN disposition
 partners.test.status: HTTP status
 partners.test.answer: The response that the partner would get
 
 partners.yaml.label: All settings as YAML
-partners.yaml.hint: This is the format that “edigw partners apply” reads. If you apply it as a file, the partner and its organisation become read-only here.
+partners.yaml.hint: This is the format that “edigw partners apply” reads. If you apply these settings from a file, the partner and its organisation become read-only here.
 partners.yaml.preview: Preview the changes
 partners.yaml.changes: What would change
 partners.yaml.apply: Apply these changes
@@ -346,5 +346,5 @@ partners.revision.current: Current
 partners.revision.created: Created with these settings
 partners.revision.back: Restore this revision
 partners.revision.again: Nothing was restored, because the configuration changed after the preview. Review the updated preview.
-partners.revision.back_means: This undoes every later change, including pauses and retention changes, and creates a new revision. Certificates and tokens stay as they are now.
+partners.revision.back_means: Restoring this revision undoes every later change, including pauses and retention changes, and creates a new revision. Certificates and tokens stay as they are now.
 partners.revision.restore: Restore revision {0}

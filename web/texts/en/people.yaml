@@ -37,9 +37,9 @@ role.consumer: Consumer
 role.operator: Operator
 role.approver: Approver
 role.admin: Administrator
-role_means.viewer: Can view messages, documents and drift, but cannot change anything.
+role_means.viewer: Can view messages, documents and drifts, but cannot change anything.
 role_means.consumer: A viewer who can also export documents and report their status. Intended for the API token of an ERP system.
-role_means.operator: A consumer who can also read payloads, make decisions on drift and replay dead letters.
+role_means.operator: A consumer who can also read payloads, make decisions on drifts and replay dead letters.
 role_means.approver: An operator who can also approve decisions proposed by another user.
 role_means.admin: An approver who can also manage partners, retention, users and tokens.
 right.by_role: By role
@@ -47,7 +47,7 @@ right.granted: Granted
 right.withheld: Withheld
 
 users.lead: People who may use the console and the API. The user “local” represents commands run on the gateway's own machine.
-users.alone: A decision that posts an invoice requires two people, one of whom must be an approver or administrator. There is not yet a second user who can approve decisions.
+users.alone: A decision that posts an invoice requires two people, one of whom must be an approver or administrator. No second user can approve decisions yet.
 users.name: Name
 users.role: Role
 users.payloads: Sees payloads
@@ -62,7 +62,7 @@ users.changed: The changes for {0} have been saved and take effect immediately.
 users.tokens.one: "{0} API token"
 users.tokens.other: "{0} API tokens"
 users.rights: Role and rights
-users.rights_hint: With “By role”, operators, approvers and administrators can view payloads. Opening or downloading a payload here is recorded in the audit log.
+users.rights_hint: If you choose “By role”, the user can view payloads only if they are an operator, approver or administrator. The audit log records each time a payload is opened or downloaded in the console.
 users.save_role: Save role
 users.save_right: Save right
 users.access: Access

@@ -1,14 +1,14 @@
 # Partners' windows, the purge and legal holds.
 retention.admin_only: Only an administrator can save this change.
 retention.advice: "Suggested: {0}, because {1}."
-retention.anyway: Due for removal even without the change
+retention.anyway: Data due to be purged even without this change
 retention.bad_days: "{0}: “{1}” is not a number of days from 1 to 36500."
 retention.by_partner: Retention by partner
 retention.change: "Change retention for {0}"
 retention.choose: Choose a partner to see how long its data is kept, or to preview a change.
 retention.column.in_force: In force
 retention.column.origin: Set by
-retention.column.own: Partner's value, in days
+retention.column.own: Value for this partner (days)
 retention.column.seen: Observed traffic
 retention.column.window: Period
 retention.days.one: "{0} day"
@@ -33,7 +33,7 @@ retention.means.documents.invoice: Invoices and credit notes, including their li
 retention.means.documents.other: Documents of any other type.
 retention.means.grace: How long the old value still applies after a retention period is shortened.
 retention.means.legal_hold: Prevents any of this partner's data from being purged.
-retention.means.payloads: The messages exactly as they were received. They are needed to show what changed in a drift.
+retention.means.payloads: The messages exactly as they were received. They are needed to compare payloads when a drift occurs.
 retention.means.quarantine: Rejected payloads, and requests that failed verification.
 retention.means.retry_window: How long the partner may keep resending a message.
 retention.means.reuse_after: How soon a control reference may be reused for a new interchange.
@@ -57,7 +57,7 @@ retention.seen.repeat: "The longest time between a message and its duplicate was
 retention.seen.reuse: "The shortest time before a control reference was reused was {0}."
 retention.then: "{0} after the grace period"
 retention.to_runs: Purge runs
-retention.too_short: "{0} would be set to {1}, but this partner has resent a message as much as {2} after the original."
+retention.too_short: "{0} would be set to {1}, but this partner has resent messages up to {2} after the original."
 retention.unchanged: These are the current values. Change a value to see a preview.
 retention.window.acknowledgements: Stored responses
 retention.window.class: Retention class
@@ -72,7 +72,7 @@ retention.window.payloads: Payloads
 retention.window.quarantine: Quarantine
 retention.window.retry_window: Retry window
 retention.window.reuse_after: Reference reuse
-retention.would: Due for removal under the new periods
+retention.would: Data due to be purged under the new periods
 
 purge.all: All runs
 purge.back: Back to retention
@@ -82,11 +82,11 @@ purge.clock: Confirm the clock
 purge.clock.done: The clock has been confirmed as correct.
 purge.clock.why: How did you verify that the database clock is correct?
 purge.counted: These counts are based on the retention periods currently in force. Nothing has been removed.
-purge.due: Oldest expired key became due for purging on
+purge.due: Oldest expired message key was due to be purged on
 purge.ended: Ended
 purge.excluded: Expired data that is kept, and why
 purge.final: Purged data cannot be recovered.
-purge.jumped: The database clock has jumped, or no gateway has been running for a long time. Nothing is purged until an administrator confirms that the clock is correct.
+purge.jumped: The database clock has jumped, or no gateway has been running for a long time. Nothing will be purged until an administrator confirms that the clock is correct.
 purge.kind.acknowledgements: Stored responses
 purge.kind.alerts: Decided drifts
 purge.kind.answers: Partners' answers
@@ -114,12 +114,12 @@ purge.preview: Preview a purge
 purge.previewed: Preview of a purge
 purge.reason.dead_message: A dead letter is waiting to be replayed or discarded
 purge.reason.held_message: A message is held for review
-purge.reason.key_stands: Its message key has not been purged yet
+purge.reason.key_stands: The related message key has not been purged yet
 purge.reason.legal_hold: Under a legal hold
 purge.reason.open_drift: A drift is undecided
-purge.reason.pending: Still to be processed
-purge.reason.undelivered_acknowledgement: Its acknowledgement has not been delivered
-purge.reason.undelivered_effect: Still in the outbox
+purge.reason.pending: A message is waiting to be processed
+purge.reason.undelivered_acknowledgement: An acknowledgement has not been delivered
+purge.reason.undelivered_effect: An item is still in the outbox
 purge.reason.undelivered_event: A subscriber rejected the event
 purge.reason.unread_event: The event has not yet been sent to a subscriber
 purge.reason.window_in_force: A longer retention period is in force

@@ -66,6 +66,9 @@ spec:
         - {name: EDIGW_TLS_CERT, value: /run/secrets/tls/tls.crt}
         - {name: EDIGW_TLS_KEY, value: /run/secrets/tls/tls.key}
         {{- end }}
+        {{- with .Values.extraEnv }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- /* Allow time for database recovery, since interrupting it makes the next start slower. */}}
       startupProbe:
         httpGet: {path: /livez, port: operations}

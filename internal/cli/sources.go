@@ -1,0 +1,278 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/source"
+	"github.com/edigw/edigw/partners"
+)
+
+type sourcesCommand struct {
+	List     sourcesList     `cmd:"" help:"List sources with their state, lag and current error."`
+	Show     sourcesShow     `cmd:"" help:"Print a source as YAML, with its status in comments."`
+	Apply    sourcesApply    `cmd:"" help:"Create or update sources from YAML."`
+	Pause    sourcesPause    `cmd:"" help:"Stop receiving from a source."`
+	Resume   sourcesResume   `cmd:"" help:"Resume a source."`
+	Delete   sourcesDelete   `cmd:"" help:"Delete a source."`
+	Rejected sourcesRejected `cmd:"" help:"List rejected broker records."`
+	Raw      sourcesRaw      `cmd:"" help:"Print a rejected record as it was received."`
+}
+
+type sourcesList struct{ fullListing }
+
+func (c *sourcesList) Run(a *app) error {
+	titles := []string{"NAME", "TYPE", "STATE", "LAG", "PARTNERS", "FROM", "ERROR"}
+	l := c.listing()
+	return list(a, l, "/sources", l.filters(), titles, func(s source.Source) []string {
+		lag, failure := "-", "-"
+		if s.Lag != nil {
+			lag = strconv.FormatInt(*s.Lag, 10)
+		}
+		if s.State == source.StateFailing {
+			failure = s.LastError
+		}
+		return []string{s.Name, s.Type(), s.State, lag, strings.Join(s.PartnerIDs(), ","), s.Traits().Address, failure}
+	})
+}
+
+// sourceNamed holds the arguments of the commands that act on one source.
+type sourceNamed struct {
+	Name string `arg:"" help:"Source name."`
+	connection
+}
+
+func sourcePath(name string) string { return "/sources/" + url.PathEscape(name) }
+
+// post performs an action and confirms it.
+func (n *sourceNamed) post(a *app, action, done string, body any) error {
+	api, err := a.client(n.connection)
+	if err != nil {
+		return err
+	}
+	var s source.Source
+	if _, err := api.Call(a.ctx, http.MethodPost, sourcePath(n.Name)+action, nil, body, &s); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(a.stdout, "%s: %s\n", s.Name, done)
+	return err
+}
+
+// sourceSummary confirms that a source was applied.
+func sourceSummary(s *source.Source) string {
+	state := "applied"
+	if s.Paused != nil {
+		state = "applied and still paused"
+	}
+	return fmt.Sprintf("%s: %s, from %s %s", s.Name, state, s.Type(), display.Printable(s.Traits().Address))
+}
+
+type sourcesShow struct {
+	sourceNamed
+	Output string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml or json."`
+}
+
+func (c *sourcesShow) Run(a *app) error {
+	api, err := a.client(c.connection)
+	if err != nil {
+		return err
+	}
+	var s source.Source
+	text, err := api.Call(a.ctx, http.MethodGet, sourcePath(c.Name), nil, nil, &s)
+	if err != nil {
+		return err
+	}
+	if c.Output == "json" {
+		return a.rawJSON(text)
+	}
+	status := fmt.Sprintf("# state: %s\n# gateways: %d\n", s.State, s.Gateways)
+	if s.Paused != nil {
+		status += fmt.Sprintf("# paused by %s at %s: %s\n", display.Printable(s.PausedBy), formatTime(*s.Paused), display.Printable(s.Reason))
+	}
+	if s.Lag != nil {
+		status += fmt.Sprintf("# lag: %d\n", *s.Lag)
+	}
+	if s.LastError != "" {
+		status += fmt.Sprintf("# last error at %s: %s\n", formatOptionalTime(s.LastErrorAt), display.Printable(s.LastError))
+	}
+	if text, err = yaml.MarshalWithOptions(s.Spec, yaml.IndentSequence(true)); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(a.stdout, "%s%s", status, text)
+	return err
+}
+
+type sourcesApply struct {
+	File string `short:"f" required:"" placeholder:"FILE" help:"YAML file with one document per source, or - for standard input."`
+	connection
+}
+
+func (c *sourcesApply) Run(a *app) error {
+	specs, err := a.readSources(c.File)
+	if err != nil {
+		return err
+	}
+	api, err := a.client(c.connection)
+	if err != nil {
+		return err
+	}
+	for i, spec := range specs {
+		var s source.Source
+		if _, err := api.Call(a.ctx, http.MethodPut, sourcePath(spec.Name), nil, spec, &s); err != nil {
+			if i == 0 {
+				return err
+			}
+			return &exit{exitPartly, fmt.Errorf("%w; of the %d sources in the file, only those before %s were applied",
+				err, len(specs), spec.Name)}
+		}
+		if _, err := fmt.Fprintln(a.stdout, sourceSummary(&s)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readSources reads and validates the whole file before anything is changed.
+func (a *app) readSources(file string) (specs []source.Spec, err error) {
+	var text []byte
+	if file == "-" {
+		text, err = io.ReadAll(a.stdin)
+	} else {
+		text, err = os.ReadFile(file)
+	}
+	if err != nil {
+		return nil, err
+	}
+	seen := map[string]bool{}
+	for _, document := range partners.Documents(text) {
+		var labelled struct {
+			Kind        string `yaml:"kind"` // optional, for files that follow the style of partners.yaml
+			source.Spec `yaml:",inline"`
+		}
+		if err := yaml.UnmarshalWithOptions(document, &labelled, yaml.DisallowUnknownField()); err != nil {
+			return nil, fmt.Errorf("%s: %w", file, explainSourceYAML(document, err))
+		}
+		if labelled.Kind != "" && labelled.Kind != "Source" {
+			return nil, fmt.Errorf("%s: kind must be \"Source\" or omitted, not %q", file, labelled.Kind)
+		}
+		spec := labelled.Spec
+		if err := spec.Complete(); err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+		if seen[spec.Name] {
+			return nil, fmt.Errorf("%s: source %s is defined twice", file, spec.Name)
+		}
+		seen[spec.Name] = true
+		specs = append(specs, spec)
+	}
+	if len(specs) == 0 {
+		return nil, fmt.Errorf("%s: no sources found", file)
+	}
+	return specs, nil
+}
+
+// explainSourceYAML adds a remedy to the error for a misspelt key or a list of partners under partner.
+func explainSourceYAML(document []byte, err error) error {
+	if unknown, ok := errors.AsType[*yaml.UnknownFieldError](err); ok {
+		key, at := unknown.Token.Value, unknown.Token.Position.Line
+		keys := yamlKeys(reflect.TypeFor[source.Spec]())
+		if slices.Contains(keys, key) {
+			return fmt.Errorf("line %d: key %q does not belong here; check its indentation and the source type", at, key)
+		}
+		if near := partners.Nearest(key, keys); near != "" {
+			return fmt.Errorf("line %d: unknown key %q; did you mean %s?", at, key, near)
+		}
+	}
+	var loose struct {
+		Partner []string `yaml:"partner"`
+	}
+	if yaml.Unmarshal(document, &loose) == nil && loose.Partner != nil {
+		return errors.New(`"partner" must be a single partner ID; use "partners" for a list`)
+	}
+	return err
+}
+
+// yamlKeys returns the keys of a struct type and of all structs within it.
+func yamlKeys(t reflect.Type) (keys []string) {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t.Kind() != reflect.Struct {
+		return nil
+	}
+	for field := range t.Fields() {
+		if key, _, _ := strings.Cut(field.Tag.Get("yaml"), ","); key != "" {
+			keys = append(keys, key)
+		}
+		keys = append(keys, yamlKeys(field.Type)...)
+	}
+	return keys
+}
+
+type sourcesPause struct {
+	sourceNamed
+	Reason string `placeholder:"TEXT" help:"Reason for the pause, shown with the source and recorded in the audit log."`
+}
+
+func (c *sourcesPause) Run(a *app) error {
+	return c.post(a, "/pause", "paused", map[string]any{"reason": c.Reason})
+}
+
+type sourcesResume struct{ sourceNamed }
+
+func (c *sourcesResume) Run(a *app) error { return c.post(a, "/resume", "resumed", nil) }
+
+type sourcesDelete struct{ sourceNamed }
+
+func (c *sourcesDelete) Run(a *app) error {
+	api, err := a.client(c.connection)
+	if err != nil {
+		return err
+	}
+	_, err = api.Call(a.ctx, http.MethodDelete, sourcePath(c.Name), nil, nil, nil)
+	return err
+}
+
+type sourcesRejected struct {
+	Name string `arg:"" help:"Source name."`
+	listing
+}
+
+func (c *sourcesRejected) Run(a *app) error {
+	titles := []string{"RECEIVED", "RECORD", "REASON", "BYTES", "ORIGIN", "DETAIL"}
+	return list(a, c.listing, sourcePath(c.Name)+"/rejected", c.filters(), titles, func(r source.Rejected) []string {
+		return []string{formatTime(r.Received), r.ID.String(), r.Reason, strconv.FormatInt(r.Bytes, 10), r.Origin, r.Detail}
+	})
+}
+
+type sourcesRaw struct {
+	sourceNamed
+	Record string `arg:"" help:"Record ID, as shown by \"sources rejected\"."`
+}
+
+func (c *sourcesRaw) Run(a *app) error {
+	api, err := a.client(c.connection)
+	if err != nil {
+		return err
+	}
+	resp, err := api.Do(a.ctx, http.MethodGet, sourcePath(c.Name)+"/rejected/"+url.PathEscape(c.Record)+"/raw", nil, "", nil)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = resp.Body.Close() }() // the copy reports a broken download
+	if _, err := io.Copy(a.stdout, resp.Body); err != nil {
+		return fmt.Errorf("the download was interrupted: %w; try again", err)
+	}
+	return nil
+}

@@ -1,0 +1,9 @@
+// Package sftp fetches files from a directory on an SFTP server and uploads replies to it.
+//
+// Nothing on the server changes until a file's content is committed. The file is then renamed to NAME.edigw-XXXXXXXX,
+// compared with the one that was read, and archived or deleted. The rename takes it out of the way of a new upload
+// with the same name, which could otherwise be removed unread. The new name is still eligible for polling, so a crash
+// at any step causes at most a duplicate delivery, which the gateway deduplicates.
+//
+// The rules for complete files and the archive layout are those of package dropfolder.
+package sftp

@@ -1,0 +1,202 @@
+package sftp
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"path"
+	"slices"
+	"time"
+
+	"github.com/edigw/edigw/internal/dropfolder"
+	"github.com/edigw/edigw/lease"
+)
+
+const (
+	// unfinishedGrace is how long a file without a trailer must stay unchanged. An upload can stall for longer than the
+	// settle time, and its remainder would be lost if the file were moved.
+	unfinishedGrace = 10 * time.Minute
+
+	// Bounds of the delay before a failed file is tried again.
+	minRetryDelay = time.Second
+	maxRetryDelay = 15 * time.Minute
+
+	// maxFailuresInRow ends a poll, because the cause is then probably not in the files.
+	maxFailuresInRow = 5
+)
+
+// errLost reports a server that removes files when they are read. Polling on could lose more of them.
+var errLost = errors.New("the server removed the file during the download, and the gateway did not store it. " +
+	"Polling has stopped. Ask the partner to resend the file and to keep files on the server after they are " +
+	"downloaded, then pause and resume the source")
+
+// File is a remote file that is passed to the gateway.
+type File struct {
+	Name    string // as uploaded; untrusted
+	Size    int64  // according to the directory listing
+	Content io.Reader
+}
+
+// Result is the gateway's final decision on a file.
+type Result struct {
+	Stored    bool                  // the gateway has a durable copy, so the file may be deleted
+	Receipt   []byte                // of an accepted file
+	Rejection *dropfolder.Rejection // nil if the file was accepted
+}
+
+// Poller receives the files of one directory. It is not safe for concurrent use, and only one Poller may work on a
+// directory at a time.
+type Poller struct {
+	Account   *Account
+	Directory string
+	MoveTo    string // the directory in which archive/ and error/ are created
+	Delete    bool   // delete stored files instead of moving them
+	Settle    time.Duration
+	Ready     bool // take only files that have a NAME.ready marker
+
+	// Receive stores a file. After an error, the file is tried again later.
+	Receive func(context.Context, File) (Result, error)
+	Backlog func(files int)    // reports the number of files that are waiting
+	Hook    func(point string) // fault injection; may be nil
+	Now     func() time.Time
+
+	scanner dropfolder.Scanner
+	pending map[string]*pendingFile // by current name
+	lost    error                   // wraps errLost, and ends polling
+}
+
+// pendingFile is a complete file that has not been archived or deleted yet.
+type pendingFile struct {
+	dropfolder.Upload
+	result   *Result // set once the gateway has decided, so that a file that stays is not delivered again
+	err      error   // of the last attempt
+	failures int
+	due      time.Time
+}
+
+// Poll connects, and receives the complete files, oldest first. A file that fails does not block the others; it is
+// retried with backoff, and Poll returns its error until it succeeds, changes or disappears.
+func (p *Poller) Poll(ctx context.Context) error {
+	if p.lost != nil {
+		return p.lost
+	}
+	c, err := p.Account.connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer c.close()
+	files, err := p.scan(c)
+	if err != nil {
+		return err
+	}
+	failuresInRow := 0
+	for _, f := range files {
+		if c.broken() || failuresInRow == maxFailuresInRow {
+			break
+		}
+		if p.Now().Before(f.due) {
+			continue
+		}
+		if p.attempt(ctx, c, f); f.err == nil {
+			failuresInRow = 0
+		} else if f.result == nil {
+			failuresInRow++
+		}
+		if errors.Is(f.err, errLost) {
+			p.lost = fmt.Errorf("file %q: %w", f.Name, f.err)
+			return p.lost
+		}
+		p.reportBacklog()
+	}
+	failed := slices.DeleteFunc(files, func(f *pendingFile) bool { return f.err == nil })
+	switch {
+	case len(failed) == 1:
+		return fmt.Errorf("file %q: %w", failed[0].Name, failed[0].err)
+	case len(failed) > 1:
+		return fmt.Errorf("%d files failed, including %q: %w", len(failed), failed[0].Name, failed[0].err)
+	}
+	return nil
+}
+
+// NextSettled returns the time at which a file seen by the last poll will have settled, or zero if there is none.
+func (p *Poller) NextSettled(polled time.Time) time.Time { return p.scanner.NextSettled(polled) }
+
+// scan lists the directory and returns the complete files in the order of processing.
+func (p *Poller) scan(c *conn) ([]*pendingFile, error) {
+	p.scanner.Settle, p.scanner.Ready, p.scanner.Unmarked = p.Settle, p.Ready, isStaged
+	uploads, err := p.scanner.Scan(dropfolder.Dir{FS: c, Path: p.Directory}, p.Now())
+	if err != nil {
+		return nil, fmt.Errorf("%w; check sftp.directory and the account's permissions", err)
+	}
+	p.reportBacklog()
+	current := make(map[string]*pendingFile, len(uploads))
+	for _, u := range uploads {
+		f := p.pending[u.Name]
+		if f == nil || f.Size != u.Size || !f.ModTime.Equal(u.ModTime) || f.Marked != u.Marked && f.result == nil {
+			f = &pendingFile{Upload: u}
+		}
+		current[u.Name] = f
+	}
+	p.pending = current
+	return slices.SortedFunc(maps.Values(current), func(a, b *pendingFile) int {
+		// A file that keeps failing goes last, because it may take the connection down with it.
+		return cmp.Or(cmp.Compare(a.failures/2, b.failures/2), a.ModTime.Compare(b.ModTime), cmp.Compare(a.Name, b.Name))
+	}), nil
+}
+
+func (p *Poller) reportBacklog() {
+	files, _ := p.scanner.Backlog()
+	p.Backlog(files)
+}
+
+// attempt receives and removes one file, and records the outcome in f.
+func (p *Poller) attempt(ctx context.Context, c *conn, f *pendingFile) {
+	f.err = p.receive(ctx, c, f)
+	if f.err == nil {
+		f.err = p.retire(c, f)
+	}
+	switch {
+	case f.err == nil:
+		p.scanner.Forget(f.Name)
+		delete(p.pending, f.Name)
+	case errors.Is(f.err, errChanged): // the next scan sees it as a new file
+		f.err = nil
+		delete(p.pending, f.Name)
+	case errors.Is(f.err, errUnfinished):
+		f.err, f.due = nil, f.Since.Add(unfinishedGrace)
+	default:
+		f.failures++
+		f.due = p.Now().Add(lease.Backoff(f.failures, minRetryDelay, maxRetryDelay))
+	}
+}
+
+// receive passes f to the gateway, unless that has been done.
+func (p *Poller) receive(ctx context.Context, c *conn, f *pendingFile) error {
+	if f.result != nil {
+		return nil
+	}
+	content := &download{
+		conn: c, path: path.Join(p.Directory, f.Name), upload: f.Upload,
+		needsTrailer: !f.Marked && p.Now().Before(f.Since.Add(unfinishedGrace)),
+	}
+	result, err := p.Receive(ctx, File{Name: uploadedName(f.Name), Size: f.Size, Content: content})
+	content.close()
+	if stored := err == nil && result.Stored; !stored && !errors.Is(err, errChanged) && content.consumed() {
+		return errLost
+	}
+	if err != nil {
+		return err
+	}
+	f.result = &result
+	p.reached("sftp committed")
+	return nil
+}
+
+func (p *Poller) reached(point string) {
+	if p.Hook != nil {
+		p.Hook(point)
+	}
+}

@@ -1,0 +1,304 @@
+package sftp
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/edigw/edigw/internal/dropfolder"
+)
+
+// fixture is a poller with a manual clock and a gateway that decides by a file's content.
+type fixture struct {
+	*Poller
+	t        *testing.T
+	home     string
+	now      time.Time
+	received []string // NAME=CONTENT
+	backlog  int
+	writes   int
+}
+
+var errTransient = errors.New("transient")
+
+func newFixture(t *testing.T) *fixture {
+	t.Helper()
+	s := newServer(t)
+	f := &fixture{t: t, home: s.home, now: time.Now()}
+	f.Poller = &Poller{
+		Account: s.account(t), Directory: ".", MoveTo: ".", Settle: time.Minute,
+		Now: func() time.Time { return f.now }, Backlog: func(n int) { f.backlog = n },
+		Receive: func(_ context.Context, file File) (Result, error) {
+			content, err := io.ReadAll(file.Content)
+			if err != nil {
+				return Result{}, err
+			}
+			f.received = append(f.received, file.Name+"="+string(content))
+			switch string(content) {
+			case "failing":
+				return Result{}, errTransient
+			case "invalid", "refused":
+				return Result{Stored: string(content) == "invalid", Rejection: &dropfolder.Rejection{Reason: "no"}}, nil
+			}
+			return Result{Stored: true, Receipt: content}, nil
+		},
+	}
+	return f
+}
+
+// put writes a file with a later modification time than all previous ones.
+func (f *fixture) put(name, content string) {
+	f.t.Helper()
+	f.writes++
+	path := filepath.Join(f.home, name)
+	check(f.t, os.WriteFile(path, []byte(content), 0o644))
+	check(f.t, os.Chtimes(path, time.Time{}, time.Unix(1e9+int64(f.writes), 0)))
+}
+
+// poll advances the clock, polls, and checks what the gateway received.
+func (f *fixture) poll(after time.Duration, want ...string) error {
+	f.t.Helper()
+	f.now, f.received = f.now.Add(after), nil
+	err := f.Poll(f.t.Context())
+	if diff := cmp.Diff(want, f.received); diff != "" {
+		f.t.Fatalf("received files (error: %v):\n%s", err, diff)
+	}
+	return err
+}
+
+// settle polls twice, the settle time apart.
+func (f *fixture) settle(want ...string) error {
+	f.t.Helper()
+	_ = f.poll(0) // the second poll repeats any error
+	return f.poll(f.Settle, want...)
+}
+
+// once runs do the first time that the poller reaches a point.
+func (f *fixture) once(point string, do func()) {
+	f.Hook = func(at string) {
+		if at == point {
+			f.Hook = nil
+			do()
+		}
+	}
+}
+
+// expect checks the files on the server, apart from receipts and reasons.
+func (f *fixture) expect(want map[string]string) {
+	f.t.Helper()
+	sidecars := cmpopts.IgnoreMapEntries(func(name, _ string) bool {
+		return strings.HasSuffix(name, ".receipt.json") || strings.HasSuffix(name, ".reason.txt")
+	})
+	if diff := cmp.Diff(want, tree(f.t, f.home), sidecars, cmpopts.EquateEmpty()); diff != "" {
+		f.t.Errorf("files on the server:\n%s", diff)
+	}
+}
+
+var day = regexp.MustCompile(`\d{4}/\d\d/\d\d/`)
+
+// tree returns the regular files below dir by path, without the date of the archive.
+func tree(t *testing.T, dir string) map[string]string {
+	t.Helper()
+	files := map[string]string{}
+	check(t, filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+		if err != nil || !e.Type().IsRegular() {
+			return err
+		}
+		content, err := os.ReadFile(path)
+		files[day.ReplaceAllString(strings.TrimPrefix(path, dir+"/"), "")] = string(content)
+		return err
+	}))
+	return files
+}
+
+func TestOnlyCompleteFilesAreReceivedOldestFirst(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	for _, name := range []string{"z", "a", "growing", ".hidden", "b.part", "c.FILEPART"} {
+		f.put(name, "one")
+	}
+	check(t, os.Symlink(".hidden", filepath.Join(f.home, "link")))
+	check(t, f.poll(0))
+	f.put("growing", "one two")
+	check(t, f.poll(time.Minute, "z=one", "a=one"))
+	if f.backlog != 1 {
+		t.Errorf("backlog %d, want 1", f.backlog)
+	}
+	check(t, f.poll(time.Minute, "growing=one two"))
+	f.expect(map[string]string{
+		"archive/z": "one", "archive/a": "one", "archive/growing": "one two", ".hidden": "one", "b.part": "one", "c.FILEPART": "one",
+	})
+}
+
+func TestReadyMarkerIsRequiredAndRemoved(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.Ready = true
+	f.put("a", "one")
+	check(t, f.settle())
+	f.put("a.ready", "")
+	check(t, f.poll(0, "a=one"))
+	f.expect(map[string]string{"archive/a": "one"})
+}
+
+func TestStalledUploadWaitsForItsTrailer(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.put("slow", "UNB+1'")
+	f.put("truncated", "ISA*00")
+	check(t, f.settle())
+	f.put("slow", "UNB+1'UNZ+0+1'")
+	check(t, f.settle("slow=UNB+1'UNZ+0+1'"))
+	check(t, f.poll(unfinishedGrace, "truncated=ISA*00"))
+}
+
+func TestLooksUnfinished(t *testing.T) {
+	t.Parallel()
+	for content, want := range map[string]bool{
+		"": true, "UN": true, "\ufeffUNA:+.? 'UNB+": true, "ISA*00~GE*1*1~": true,
+		"UNB+1'UNZ+1+1'UNB+UNOC:3+SENDER:14+RECIPIENT:14+261225:1200+2'":          true,
+		"UNB+1'UN\r\nZ+999999+12345678901234'" + strings.Repeat(" ", 79) + "\x1a": false,
+		"ISA*00~IEA*1*000000001~\r\n":                                             false, "<Invoice>": false,
+	} {
+		if got := looksUnfinished([]byte(content), []byte(content)); got != want {
+			t.Errorf("%q: got %t, want %t", content, got, want)
+		}
+	}
+}
+
+func TestFileThatChangesDuringTheDownloadIsNotReceived(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.put("a", "one")
+	receive := f.Receive
+	f.Receive = func(ctx context.Context, file File) (Result, error) {
+		f.Receive = receive
+		f.put("a", "two")
+		return receive(ctx, file)
+	}
+	check(t, f.settle())
+	check(t, f.settle("a=two"))
+}
+
+func TestFileThatReplacesACommittedOneIsNotLost(t *testing.T) {
+	t.Parallel()
+	for _, point := range []string{"sftp committed", "sftp checked", "sftp staged"} {
+		t.Run(point, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t)
+			f.Delete = true
+			f.put("a", "one")
+			f.once(point, func() { f.put("a", "two") })
+			check(t, f.settle("a=one"))
+			check(t, f.settle("a=two"))
+			f.expect(nil)
+		})
+	}
+}
+
+func TestStagedFileOfACrashedGatewayIsArchivedUnderItsName(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.Ready = true
+	f.put("a.edi.edigw-0123abcd", "one")
+	check(t, f.settle("a.edi=one"))
+	f.expect(map[string]string{"archive/a.edi": "one"})
+}
+
+func TestBadFilesDoNotBlockLaterOnes(t *testing.T) {
+	t.Parallel()
+	for _, deleting := range []bool{false, true} {
+		f := newFixture(t)
+		f.Delete = deleting
+		for _, name := range []string{"failing", "invalid", "refused", "valid"} {
+			f.put(name, name)
+		}
+		if err := f.settle("failing=failing", "invalid=invalid", "refused=refused", "valid=valid"); !errors.Is(err, errTransient) {
+			t.Errorf("got %v, want %v", err, errTransient)
+		}
+		if err := f.poll(0); !errors.Is(err, errTransient) {
+			t.Errorf("during the backoff: got %v, want %v", err, errTransient)
+		}
+		if deleting { // only stored files may go
+			f.expect(map[string]string{"failing": "failing", "refused": "refused"})
+		} else {
+			f.expect(map[string]string{
+				"failing": "failing", "error/invalid": "invalid", "error/refused": "refused", "archive/valid": "valid",
+			})
+		}
+	}
+}
+
+func TestRefusedFileIsDeliveredAgainOnlyWhenItChanges(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.Delete = true
+	f.put("a", "refused")
+	if f.settle("a=refused") == nil || f.poll(2*maxRetryDelay) == nil {
+		t.Error("the refused file is not reported")
+	}
+	f.put("a", "valid")
+	check(t, f.settle("a=valid"))
+	f.expect(nil)
+}
+
+func TestPollingStopsWhenTheServerRemovesAnUnstoredFile(t *testing.T) {
+	t.Parallel()
+	for _, content := range []string{"failing", "refused"} {
+		f := newFixture(t)
+		receive := f.Receive
+		f.Receive = func(ctx context.Context, file File) (Result, error) {
+			defer func() { check(t, os.Remove(filepath.Join(f.home, file.Name))) }()
+			return receive(ctx, file)
+		}
+		f.put("a", "valid")
+		f.put("b", content)
+		f.put("c", "valid")
+		for _, err := range []error{f.settle("a=valid", "b="+content), f.poll(time.Hour)} {
+			if !errors.Is(err, errLost) {
+				t.Errorf("%s: got %v, want %v", content, err, errLost)
+			}
+		}
+		f.expect(map[string]string{"c": "valid"})
+	}
+}
+
+func TestFailedMoveIsRetriedWithoutAnotherDelivery(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	check(t, os.Symlink(".", filepath.Join(f.home, "error")))
+	f.put("a", "invalid")
+	if f.settle("a=invalid") == nil {
+		t.Error("a file was moved through a symbolic link")
+	}
+	check(t, os.Remove(filepath.Join(f.home, "error")))
+	check(t, f.poll(time.Minute))
+	f.expect(map[string]string{"error/a": "invalid"})
+}
+
+func TestUnusualNamesAreArchived(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	var want []string
+	for _, name := range []string{"-rf *", "line\nbreak\x1b[2J", "M\xfcller.edi", `a\b`, strings.Repeat("n", 255)} {
+		f.put(name, "one")
+		want = append(want, name+"=one")
+	}
+	f.put(`..\outside`, "one")
+	check(t, f.settle(want...))
+	for name := range tree(t, f.home) {
+		if filepath.Dir(name) != "archive" && name != `..\outside` {
+			t.Errorf("%q was not archived", name)
+		}
+	}
+}

@@ -1,0 +1,61 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// Source is a configured source with its status across all gateways.
+type Source struct {
+	Spec
+	Revision int        `json:"revision"` // incremented when the spec changes
+	Paused   *time.Time `json:"paused_at,omitempty"`
+	PausedBy string     `json:"paused_by,omitempty"`
+	Reason   string     `json:"reason,omitempty"` // of the pause
+	Created  time.Time  `json:"created_at"`
+	Changed  time.Time  `json:"changed_at"`
+
+	State       string     `json:"state"`
+	Gateways    int        `json:"gateways"`                    // processes that run it
+	Lag         *int64     `json:"lag,omitempty"`               // records or files waiting
+	Retention   *int64     `json:"retention_seconds,omitempty"` // see Env.SetRetention
+	LastError   string     `json:"last_error,omitempty"`
+	LastErrorAt *time.Time `json:"last_error_at,omitempty"`
+}
+
+// The values of Source.State.
+const (
+	StateActive  = "active"
+	StateFailing = "failing" // a gateway is retrying after LastError
+	StatePaused  = "paused"
+	StateWaiting = "waiting" // no gateway has connected yet
+)
+
+// Rejected is a broker record that is stored outside the journal, because it has no partner or could not be processed.
+type Rejected struct {
+	ID       uuid.UUID `json:"record_id"`
+	Source   string    `json:"source"`
+	Origin   string    `json:"origin"`
+	Reason   string    `json:"reason"`
+	Detail   string    `json:"detail"`
+	Bytes    int64     `json:"bytes"`
+	Received time.Time `json:"received_at"`
+	Payload  []byte    `json:"-"`
+}
+
+// Errors of a Store.
+var (
+	ErrNotFound = errors.New("no such source")
+	ErrNoRecord = errors.New("the rejected record does not exist or has been deleted")
+)
+
+// Store is the part of package store that running sources need.
+type Store interface {
+	List(ctx context.Context) ([]*Source, error)
+	Get(ctx context.Context, name string) (*Source, error)
+	Report(ctx context.Context, of *Source, process uuid.UUID, h Health, term time.Duration) error
+	Lease(ctx context.Context, name string, holder uuid.UUID, term time.Duration) (bool, error)
+}

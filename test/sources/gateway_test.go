@@ -1,0 +1,202 @@
+//go:build integration
+
+// Package sources_test runs the edigw binary against real brokers and servers, configured through its CLI.
+package sources_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/pgtest"
+)
+
+// timeout bounds every wait for a condition.
+const timeout = 3 * time.Minute
+
+// partner is the partner in docs/examples/partners.yaml, which every gateway has.
+const partner = "muster-kaffee"
+
+// gateway is an edigw process with its own database. It may connect to 127.0.0.1.
+type gateway struct {
+	t       *testing.T
+	db      *pgxpool.Pool
+	ingress string // host:port
+	dir     string
+	env     []string
+	process *testkit.Process
+	starts  int
+}
+
+// newGateway starts a gateway. Each env is a setting such as EDIGW_FAULT=…, which applies until the next start.
+func newGateway(t *testing.T, env ...string) *gateway {
+	t.Helper()
+	url := pgtest.URL(t)
+	g := &gateway{t: t, db: pgtest.Pool(t, url), ingress: reserve(t), dir: t.TempDir()}
+	g.env = []string{
+		"PATH=" + os.Getenv("PATH"), "TMPDIR=" + os.TempDir(), "EDIGW_DATABASE_URL=" + url, "EDIGW_DATABASE_CONNECTIONS=8",
+		"EDIGW_LISTEN=" + g.ingress, "EDIGW_OPS_LISTEN=" + reserve(t), "EDIGW_DATA_DIR=" + filepath.Join(g.dir, "data"),
+		"EDIGW_SECRETS_DIR=" + g.dir, "EDIGW_ALLOW_TARGETS=127.0.0.1",
+	}
+	t.Cleanup(func() {
+		if g.process == nil {
+			return
+		}
+		if g.kill(); t.Failed() {
+			t.Logf("gateway log:\n%s", g.process.Output())
+		}
+	})
+	g.start(env...)
+	g.apply("partners", string(example(t, "partners.yaml")))
+	return g
+}
+
+func reserve(t *testing.T) string {
+	t.Helper()
+	address, err := testkit.ReserveAddress()
+	check(t, err)
+	return address
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// example returns a file from docs/examples.
+func example(t *testing.T, name string) []byte {
+	t.Helper()
+	b, err := os.ReadFile(testkit.Root(t, "docs/examples/"+name))
+	check(t, err)
+	return b
+}
+
+func (g *gateway) command(args ...string) *exec.Cmd {
+	cmd := exec.Command(testkit.FaultBinary(g.t), args...)
+	cmd.Env = g.env
+	return cmd
+}
+
+// start starts the process and waits until it is ready.
+func (g *gateway) start(env ...string) {
+	g.t.Helper()
+	g.starts++
+	log := filepath.Join(g.dir, fmt.Sprintf("%d.log", g.starts))
+	cmd := g.command("serve")
+	cmd.Env = append(cmd.Environ(), env...)
+	var err error
+	g.process, err = testkit.StartProcess(cmd, log)
+	check(g.t, err)
+	eventually(g.t, "the gateway is ready", func() bool {
+		exited := g.exited()
+		text, err := os.ReadFile(log)
+		check(g.t, err)
+		ready := bytes.Contains(text, []byte("msg=ready"))
+		if exited && !ready {
+			g.t.Fatal("the gateway exited during startup")
+		}
+		return ready
+	})
+}
+
+func (g *gateway) exited() bool {
+	select {
+	case <-g.process.Exited():
+		return true
+	default:
+		return false
+	}
+}
+
+func (g *gateway) kill() {
+	g.t.Helper()
+	check(g.t, g.process.Kill())
+}
+
+// secret creates or replaces a secret.
+func (g *gateway) secret(name, value string) {
+	g.t.Helper()
+	path := filepath.Join(g.dir, name)
+	testkit.WriteFile(g.t, path+".new", []byte(value))
+	check(g.t, os.Rename(path+".new", path))
+}
+
+// run runs a CLI command, which must succeed, and returns its standard output.
+func (g *gateway) run(stdin string, args ...string) []byte {
+	g.t.Helper()
+	var stderr bytes.Buffer
+	cmd := g.command(args...)
+	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		g.t.Fatalf("edigw %s: %v\n%s%s", strings.Join(args, " "), err, out, &stderr)
+	}
+	return out
+}
+
+// apply applies YAML for partners, sources or subscriptions.
+func (g *gateway) apply(kind, yaml string) {
+	g.t.Helper()
+	g.run(yaml, kind, "apply", "-f", "-")
+}
+
+// sourceStatus is an item of `edigw sources list`.
+type sourceStatus struct {
+	Name, State string
+	Lag         *int64
+	LastError   string `json:"last_error"`
+}
+
+// awaitSource waits until the status of the gateway's only source satisfies a condition.
+func (g *gateway) awaitSource(what string, holds func(sourceStatus) bool) {
+	g.t.Helper()
+	eventually(g.t, what, func() bool {
+		var list struct{ Items []sourceStatus }
+		check(g.t, json.Unmarshal(g.run("", "sources", "list", "-o", "json"), &list))
+		if len(list.Items) == 1 && holds(list.Items[0]) {
+			return true
+		}
+		time.Sleep(300 * time.Millisecond) // each attempt starts a process
+		return false
+	})
+}
+
+// count returns the number of rows in `select from` followed by rows.
+func (g *gateway) count(rows string, args ...any) (n int) {
+	g.t.Helper()
+	check(g.t, g.db.QueryRow(g.t.Context(), "select count(*) from "+rows, args...).Scan(&n))
+	return n
+}
+
+// awaitCount waits for at least want rows, and fails if there are more.
+func (g *gateway) awaitCount(want int, rows string, args ...any) {
+	g.t.Helper()
+	var n int
+	eventually(g.t, fmt.Sprintf("%d rows in %s", want, rows), func() bool {
+		n = g.count(rows, args...)
+		return n >= want
+	})
+	if n != want {
+		g.t.Fatalf("%d rows in %s, want %d", n, rows, want)
+	}
+}
+
+func eventually(t *testing.T, what string, holds func() bool) {
+	t.Helper()
+	for end := time.Now().Add(timeout); !holds(); time.Sleep(30 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("timed out waiting until: %s", what)
+		}
+	}
+}

@@ -1,0 +1,177 @@
+package web
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/source"
+	"github.com/edigw/edigw/internal/source/store"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
+)
+
+func (c *call) listSources() error {
+	list, err := c.api.Sources.List(c.ctx())
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, pageByName(&c.query, list, func(s *source.Source) string { return s.Name }))
+}
+
+func (c *call) showSource() error {
+	name, err := c.path("source")
+	if err != nil {
+		return err
+	}
+	s, err := c.api.Sources.Get(c.ctx(), name)
+	if err != nil {
+		return sourceProblem(err)
+	}
+	return c.reply(http.StatusOK, s)
+}
+
+func (c *call) putSource() error {
+	name, err := c.path("source")
+	if err != nil {
+		return err
+	}
+	var spec source.Spec
+	if err := c.decode(&spec); err != nil {
+		return err
+	}
+	if spec.Name == "" {
+		spec.Name = name
+	}
+	if spec.Name != name {
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+			Detail: "the body names source " + spec.Name + ", but the URL names " + name}
+	}
+	if err := c.checkSource(&spec); err != nil {
+		return sourceProblem(err)
+	}
+	if err := c.changeSource("source.applied", name, map[string]any{"spec": spec}, store.Put(spec)); err != nil {
+		return err
+	}
+	return c.showSource()
+}
+
+// checkSource completes a spec and checks it against the partners and the egress policy.
+func (c *call) checkSource(spec *source.Spec) error {
+	if err := spec.Complete(); err != nil {
+		return err
+	}
+	known, err := c.api.Partners.List(c.ctx())
+	if err != nil {
+		return err
+	}
+	for _, id := range spec.PartnerIDs() {
+		if !slices.ContainsFunc(known, func(p *partners.Partner) bool { return p.ID == id }) {
+			return &source.SpecError{Name: spec.Name, Key: spec.PartnersKey(),
+				Text: fmt.Sprintf("unknown partner %q: create it with `edigw partners apply` first", id)}
+		}
+	}
+	return c.api.RefuseSource(spec)
+}
+
+func (c *call) deleteSource() error {
+	name, err := c.path("source")
+	if err != nil {
+		return err
+	}
+	if err := c.changeSource("source.deleted", name, struct{}{}, store.Delete(name)); err != nil {
+		return err
+	}
+	c.w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+func (c *call) pauseSource() error {
+	name, err := c.path("source")
+	if err != nil {
+		return err
+	}
+	var request struct {
+		Reason string `json:"reason"`
+	}
+	if err := c.decode(&request); err != nil {
+		return err
+	}
+	if err := c.changeSource("source.paused", name, request, store.Pause(name, c.who.Person, request.Reason)); err != nil {
+		return err
+	}
+	return c.showSource()
+}
+
+func (c *call) resumeSource() error {
+	name, err := c.path("source")
+	if err != nil {
+		return err
+	}
+	if err := c.changeSource("source.resumed", name, struct{}{}, store.Resume(name)); err != nil {
+		return err
+	}
+	return c.showSource()
+}
+
+// changeSource makes a change and writes its audit entry.
+func (c *call) changeSource(action, name string, detail any, do outbox.Change) error {
+	return sourceProblem(c.api.Change(c.ctx(), c.who, accounts.Entry{Action: action, Subject: name}, detail, do))
+}
+
+// listRejectedRecords also works for a source that has been deleted.
+func (c *call) listRejectedRecords() error {
+	name, err := c.path("source")
+	if err != nil {
+		return err
+	}
+	before, err := c.cursorID()
+	if err != nil {
+		return err
+	}
+	list, err := c.api.Sources.Rejected(c.ctx(), name, before, c.limit+1)
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, pageOf(&c.query, list, func(r *source.Rejected) string { return r.ID.String() }))
+}
+
+func (c *call) rawRejectedRecord() error {
+	name, err := c.path("source")
+	if err != nil {
+		return err
+	}
+	id, err := c.pathID("record_id")
+	if err != nil {
+		return err
+	}
+	payload, err := c.api.Sources.RejectedPayload(c.ctx(), name, id)
+	if err != nil {
+		return sourceProblem(err)
+	}
+	sum := sha256.Sum256(payload)
+	record := stored{length: int64(len(payload)), sha256: sum[:]} // it belongs to no partner
+	digest, err := c.recordRead("source-record:"+id.String(), record)
+	if err != nil {
+		return err
+	}
+	record.partner = name // names the file
+	c.attachment(record, digest, ".bin", record.length)
+	_, _ = c.w.Write(payload) // the client has disconnected
+	return nil
+}
+
+// sourceProblem maps the errors of package source to problems.
+func sourceProblem(err error) error {
+	if invalid, ok := errors.AsType[*source.SpecError](err); ok {
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "invalid-configuration", Detail: invalid.Error(),
+			Faults: []fault{{Key: invalid.Key, Detail: invalid.Text}}}
+	}
+	if errors.Is(err, source.ErrNotFound) || errors.Is(err, source.ErrNoRecord) {
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: err.Error()}
+	}
+	return err
+}
