@@ -581,6 +581,6 @@ func TestReferenceOfFindings(t *testing.T) {
 		return
 	}
 	if diff := cmp.Diff(want, strings.TrimRight(got, "\n")+"\n"); diff != "" {
-		t.Errorf("write it anew with -update (-want +got):\n%s", diff)
+		t.Errorf("the table of findings is out of date; run with -update (-want +got):\n%s", diff)
 	}
 }

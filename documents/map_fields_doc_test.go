@@ -27,7 +27,8 @@ func TestFieldsDoc(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("go test ./documents -run TestFieldsDoc -update writes it anew\n%s", diff)
+		t.Errorf("%s is out of date; run `go test ./documents -run TestFieldsDoc -update` (-page +generated):\n%s",
+			page, diff)
 	}
 }
 

@@ -294,7 +294,7 @@ func TestSchema(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(b), string(is)); diff != "" {
-		t.Errorf("the types (-) and schema.json (+) differ; `go test ./documents -run TestSchema -update` writes it anew:\n%s", diff)
+		t.Errorf("the types (-) and schema.json (+) differ; `go test ./documents -run TestSchema -update` regenerates the file:\n%s", diff)
 	}
 	t.Run("what it names is there", func(t *testing.T) {
 		for _, ref := range regexp.MustCompile(`"#/\$defs/([A-Za-z]+)"`).FindAllSubmatch(b, -1) {

@@ -148,6 +148,6 @@ func TestTheYearIsPlotted(t *testing.T) {
 		t.Fatalf("%v: `make year` writes it", err)
 	}
 	if n := strings.Count(string(text), "<polyline"); n != 6 || !strings.Contains(string(text), fmt.Sprintf("over %d weeks", yearLong.length/7)) {
-		t.Errorf("docs/images/year.svg has %d lines, or is not of the whole year: `make year` writes it anew", n)
+		t.Errorf("docs/images/year.svg has %d lines, or does not cover the whole year; run `make year` to regenerate it", n)
 	}
 }

@@ -79,9 +79,9 @@ func (m answersMade) check(t *testing.T) {
 	if err := json.Unmarshal(text, &shown); err != nil {
 		t.Fatal(err)
 	}
-	const anew = "`go test ./web -run TestAnswersFitTheirSchemas -update` writes it anew"
+	const hint = "run `go test ./web -run TestAnswersFitTheirSchemas -update` to regenerate the file"
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(m)), slices.Sorted(maps.Keys(shown))); diff != "" {
-		t.Errorf("answered (-) and in answers.json (+); %s:\n%s", anew, diff)
+		t.Errorf("answered (-) and in answers.json (+); %s:\n%s", hint, diff)
 	}
 	operations, document := described(t)
 	for name, example := range shown {
@@ -95,7 +95,7 @@ func (m answersMade) check(t *testing.T) {
 			t.Errorf("the example of %s: %s", name, f)
 		}
 		if diff := cmp.Diff(shape(m[name]), shape(example)); diff != "" {
-			t.Errorf("%s is answered in another shape (-) than answers.json shows (+); %s:\n%s", name, anew, diff)
+			t.Errorf("%s is answered in another shape (-) than answers.json shows (+); %s:\n%s", name, hint, diff)
 		}
 	}
 }

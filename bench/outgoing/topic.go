@@ -37,7 +37,7 @@ func readTopic(ctx context.Context, address, topic string) (list []arrival, err 
 				return nil, err
 			}
 			if a.Partner != string(r.Key) {
-				return nil, fmt.Errorf("event %s of %s stands under the key %s", a.ID, a.Partner, r.Key)
+				return nil, fmt.Errorf("event %s of partner %s has the wrong record key %s", a.ID, a.Partner, r.Key)
 			}
 			list = append(list, a)
 		}

@@ -150,7 +150,7 @@ func TestKeys(t *testing.T) {
 			t.Errorf("%v %s", err, detail)
 		}
 	})
-	t.Run("that the master key cannot decrypt them is told by list and doctor, and a retired one is no matter", func(t *testing.T) {
+	t.Run("list and doctor report keys that the master key cannot decrypt, except retired keys", func(t *testing.T) {
 		other := filepath.Join(dir, "other")
 		testkit.WriteFile(t, other, []byte(strings.Repeat("cd", 32)))
 		env := []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_MASTER_KEY_FILE=" + other}

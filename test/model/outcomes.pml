@@ -160,7 +160,7 @@ bit first;
 #ifndef NO_DIGEST_COMPARED
 #define FOUND(d) STATE(d)
 #define WHOSE(d) d
-#else /* what stands under the key is what came */
+#else /* assume that the stored payload matches the incoming one */
 #define FOUND(d) (STATE(d) || STATE(OTHER(d)))
 #define WHOSE(d) (STATE(d) || d == D3 -> d : OTHER(d))
 #endif

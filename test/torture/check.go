@@ -120,7 +120,7 @@ func (c *checker) postedOnce() {
 		k := ref{d.partner, d.key}
 		h := c.histories[k]
 		if h == nil {
-			c.add("1", k, "document %s stands under a key that nobody sent", d.number)
+			c.add("1", k, "document %s is stored under a key that no partner sent", d.number)
 			continue
 		}
 		sent := false
