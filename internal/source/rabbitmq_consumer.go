@@ -14,10 +14,16 @@ import (
 	"github.com/edigw/edigw/internal/rabbitmq"
 )
 
-// rabbitTimeout bounds one request to the broker.
-const rabbitTimeout = 30 * time.Second
+const (
+	// rabbitTimeout bounds one request to the broker.
+	rabbitTimeout = 30 * time.Second
+	// renewAfter is how long a subscription may be idle before it is replaced. When a quorum queue is deleted and
+	// declared again, RabbitMQ 3 can move the subscription to the new queue and then deliver nothing. The client cannot
+	// tell that from an empty queue.
+	renewAfter = 15 * time.Second
+)
 
-// queueConsumer is one subscription to the queue, on its own connection.
+// queueConsumer is one subscription to the queue, on its own channel.
 type queueConsumer struct {
 	*rabbit
 	conn       *rabbitmq.Conn
@@ -29,6 +35,7 @@ type queueConsumer struct {
 	received atomic.Uint64 // tag of the last message from the broker
 	settled  atomic.Uint64 // all messages up to this tag may be acknowledged
 	advanced chan struct{} // signals that settled has grown
+	renewing atomic.Bool   // the subscription was cancelled because it was idle
 }
 
 // Run consumes the queue, and acknowledges a message only when it and all earlier ones are stored.
@@ -42,21 +49,33 @@ func (q *rabbit) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c := &queueConsumer{rabbit: q, conn: conn, advanced: make(chan struct{}, 1)}
 	var workers sync.WaitGroup
 	defer workers.Wait()
 	defer conn.Shutdown()
-	if err := c.request(ctx, c.subscribe); err != nil {
-		return err
+	for first := true; ctx.Err() == nil; first = false {
+		c := &queueConsumer{rabbit: q, conn: conn, advanced: make(chan struct{}, 1)}
+		if err := c.request(ctx, c.subscribe); err != nil {
+			return err
+		}
+		if first {
+			q.env.Healthy()
+		}
+		if err := c.consume(ctx, &workers); err != nil {
+			return err
+		}
 	}
-	q.env.Healthy()
+	return nil
+}
 
+// consume stores the subscription's messages. It returns nil if ctx is done or the subscription is due for renewal.
+func (c *queueConsumer) consume(ctx context.Context, workers *sync.WaitGroup) error {
 	reporting, stopReporting := context.WithCancel(ctx)
 	defer stopReporting()
 	workers.Go(func() { c.reportLag(reporting) })
+	workers.Go(func() { c.cancelWhenIdle(reporting) })
 
 	// The broker sends at most Prefetch unacknowledged messages, so all of them fit.
-	records := make(chan *Record, q.spec.Prefetch)
+	records := make(chan *Record, c.spec.Prefetch)
 	workers.Go(func() {
 		defer close(records)
 		for d := range c.deliveries {
@@ -73,7 +92,7 @@ func (q *rabbit) Run(ctx context.Context) error {
 		defer close(acknowledged)
 		c.acknowledge()
 	})
-	q.env.Consume(ctx, records)
+	c.env.Consume(ctx, records)
 	close(c.advanced)
 	select {
 	case <-acknowledged:
@@ -85,12 +104,31 @@ func (q *rabbit) Run(ctx context.Context) error {
 	select {
 	case reason := <-c.closed:
 		if reason != nil {
-			return fmt.Errorf("consume queue %s: %w", q.spec.Queue, reason)
+			return fmt.Errorf("consume queue %s: %w", c.spec.Queue, reason)
 		}
 	default:
 	}
-	return fmt.Errorf("the broker stopped delivering from queue %s: check whether the queue was deleted", q.spec.Queue)
+	if c.renewing.Load() {
+		return queueError(c.spec.Queue, c.request(context.WithoutCancel(ctx), c.channel.Close))
+	}
+	return fmt.Errorf("the broker stopped delivering from queue %s: check whether the queue was deleted", c.spec.Queue)
 }
+
+// cancelWhenIdle cancels the subscription once it has held no message for renewAfter, which ends the deliveries.
+func (c *queueConsumer) cancelWhenIdle(ctx context.Context) {
+	var settled uint64
+	since := time.Now()
+	periodic.Run(ctx, lagInterval, func() {
+		if c.received.Load() != settled {
+			settled, since = c.settled.Load(), time.Now()
+		} else if time.Since(since) >= renewAfter && c.renewing.CompareAndSwap(false, true) {
+			// If this fails, the channel is closed, and consume reports the cause.
+			_ = c.request(context.WithoutCancel(ctx), func() error { return c.channel.Cancel(c.tag(), false) })
+		}
+	})
+}
+
+func (c *queueConsumer) tag() string { return "edigw-" + c.env.Spec.Name }
 
 // request runs calls to the broker, and aborts the connection if they outlast ctx or rabbitTimeout.
 func (c *queueConsumer) request(ctx context.Context, calls func() error) error {
@@ -116,7 +154,7 @@ func (c *queueConsumer) subscribe() (err error) {
 	}
 	c.closed = c.channel.NotifyClose(make(chan *amqp.Error, 1))
 	if err = c.channel.Qos(c.spec.Prefetch, 0, false); err == nil {
-		c.deliveries, err = c.channel.Consume(c.spec.Queue, "edigw-"+c.env.Spec.Name, false, false, false, false, nil)
+		c.deliveries, err = c.channel.Consume(c.spec.Queue, c.tag(), false, false, false, false, nil)
 	}
 	return queueError(c.spec.Queue, err)
 }
