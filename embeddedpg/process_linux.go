@@ -36,6 +36,24 @@ func processes() map[int]string {
 	return all
 }
 
+// backendsIn returns the postmaster's children that work in the cluster directory data. Each of them has its own
+// session, so after the death of the postmaster only the title and the working directory identify them.
+func backendsIn(data string) (pids []int) {
+	cluster, err := os.Stat(data)
+	if err != nil {
+		return nil
+	}
+	for pid, title := range processes() {
+		if !strings.HasPrefix(title, "postgres: ") {
+			continue
+		}
+		if cwd, err := os.Stat(fmt.Sprintf("/proc/%d/cwd", pid)); err == nil && os.SameFile(cwd, cluster) {
+			pids = append(pids, pid)
+		}
+	}
+	return pids
+}
+
 // dieWithUs makes the kernel send SIGINT (fast shutdown) to the child when the thread that started it ends. The caller
 // keeps that thread locked.
 func dieWithUs(attr *syscall.SysProcAttr) { attr.Pdeathsig = syscall.SIGINT }

@@ -18,6 +18,9 @@ func commandLine(pid int) []string {
 	return strings.Fields(string(out))
 }
 
+// backendsIn finds nothing without /proc, so orphaned backends must exit by themselves.
+func backendsIn(string) []int { return nil }
+
 // dieWithUs does nothing without a parent-death signal. The postgres of a killed gateway keeps running, and the next
 // start reports it.
 func dieWithUs(*syscall.SysProcAttr) {}

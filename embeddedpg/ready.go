@@ -17,6 +17,7 @@ import (
 
 // ready waits until the server accepts connections to Database.
 func (s *Server) ready(ctx context.Context) error {
+	c := s.child.Load()
 	deadline := time.Now().Add(silence)
 	nextLog := time.Now().Add(time.Second)
 	for {
@@ -40,9 +41,9 @@ func (s *Server) ready(ctx context.Context) error {
 			return fmt.Errorf("no response within %s: %w", silence, err)
 		}
 		select {
-		case <-s.child.exited:
-			s.child.settle()
-			return s.child.failure()
+		case <-c.exited:
+			c.settle()
+			return c.failure()
 		case <-ctx.Done():
 			return fmt.Errorf("waiting for PostgreSQL to start: %w", ctx.Err())
 		case <-time.After(5 * time.Millisecond):

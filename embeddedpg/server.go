@@ -19,6 +19,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -53,12 +54,16 @@ type Server struct {
 	dir    string
 	data   string // the cluster: dir/data, except during an upgrade
 	url    string
-	child  *child
+	child  atomic.Pointer[child] // replaced by a restart
 	lock   *os.File
 	socket socketDir
 	log    *slog.Logger
 
-	created bool // Start has just run initdb
+	created bool                        // Start has just run initdb
+	boot    func(context.Context) error // starts postgres on the existing cluster
+
+	launching sync.Mutex  // held during a restart and by Stop
+	closed    atomic.Bool // Stop has been called
 
 	stopping sync.Once
 	stopped  error
@@ -129,19 +134,22 @@ func (s *Server) start(ctx context.Context, opts Options) (err error) {
 	if err := initCluster(ctx, s.dir, bin, acct, opts.Unsafe); err != nil {
 		return err
 	}
-	if s.socket, err = makeSocketDir(s.dir, acct); err != nil {
+	if s.url, err = connection(s.dir, socketPath(s.dir)); err != nil {
 		return err
 	}
-	if s.url, err = connection(s.dir, s.socket.path); err != nil {
-		return err
+	s.boot = func(ctx context.Context) (err error) {
+		if s.socket, err = makeSocketDir(s.dir, acct); err != nil {
+			return err
+		}
+		if err := clearStalePid(ctx, s.data, s.log); err != nil {
+			return err
+		}
+		if err := s.socket.clear(); err != nil {
+			return err
+		}
+		return s.launch(ctx, bin, acct, opts)
 	}
-	if err := clearStalePid(ctx, s.data, s.log); err != nil {
-		return err
-	}
-	if err := s.socket.clear(); err != nil {
-		return err
-	}
-	return s.launch(ctx, bin, acct, opts)
+	return s.boot(ctx)
 }
 
 // find gives the installation that fits the cluster.
@@ -157,24 +165,31 @@ func (s *Server) find(bin string) (binaries, error) {
 	return found, err
 }
 
-// launch starts postgres, again if need be: backends of a postmaster that was
-// killed take a moment to notice, and until then the new one refuses.
+// launch starts postgres and waits until it is ready. postgres refuses to start while backends of a killed postmaster
+// are attached to the shared memory, and a busy backend does not notice the death of its parent. launch kills such
+// backends and retries; crash recovery then restores every committed transaction.
 func (s *Server) launch(ctx context.Context, bin binaries, acct account, opts Options) error {
 	args := append([]string{"-D", s.data, "-k", s.socket.path}, settings(opts)...)
 	for begun := time.Now(); ; {
-		var err error
-		s.child, err = startChild(bin.postgres(), args, s.data, acct, s.log)
+		c, err := startChild(bin.postgres(), args, s.data, acct, s.log)
 		if err != nil {
 			return err
 		}
+		s.child.Store(c)
 		err = s.ready(ctx)
 		if err == nil {
 			return nil
 		}
-		s.child.kill()
-		orphans := strings.Contains(s.child.tail.String(), "shared memory block")
+		c.kill()
+		orphans := strings.Contains(c.tail.String(), "shared memory block")
 		if !orphans || time.Since(begun) > stopping || ctx.Err() != nil {
 			return err
+		}
+		for _, pid := range backendsIn(s.data) {
+			s.log.Warn("killing an orphaned PostgreSQL process", "pid", pid)
+			if err := syscall.Kill(pid, syscall.SIGKILL); err != nil && !signalled(err) {
+				return fmt.Errorf("kill orphaned PostgreSQL process %d: %w", pid, err)
+			}
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
@@ -184,16 +199,17 @@ func (s *Server) launch(ctx context.Context, bin binaries, acct account, opts Op
 func (s *Server) URL() string { return s.url }
 
 // Pid returns the process ID of the postmaster.
-func (s *Server) Pid() int { return s.child.cmd.Process.Pid }
+func (s *Server) Pid() int { return s.child.Load().cmd.Process.Pid }
 
-// Exited returns a channel that is closed when postgres exits for any reason.
-func (s *Server) Exited() <-chan struct{} { return s.child.exited }
+// Exited returns a channel that is closed when the current postgres process exits for any reason.
+func (s *Server) Exited() <-chan struct{} { return s.child.Load().exited }
 
 // Err returns the reason why postgres exited. It is nil while postgres runs and after a clean stop.
 func (s *Server) Err() error {
+	c := s.child.Load()
 	select {
-	case <-s.child.exited:
-		return s.child.failure()
+	case <-c.exited:
+		return c.failure()
 	default:
 		return nil
 	}
@@ -204,8 +220,12 @@ func (s *Server) Err() error {
 // and after the server has exited.
 func (s *Server) Stop(ctx context.Context) error {
 	s.stopping.Do(func() {
-		err := s.child.stop(ctx)
-		s.child.settle()
+		s.closed.Store(true)
+		s.launching.Lock()
+		defer s.launching.Unlock()
+		c := s.child.Load()
+		err := c.stop(ctx)
+		c.settle()
 		s.stopped = errors.Join(err, s.socket.remove())
 		if s.lock != nil { // else who moves the cluster holds it
 			s.stopped = errors.Join(s.stopped, s.lock.Close())
