@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"regexp"
 	"strings"
 )
 
-// certificateIn parses the certificate in a proxy's header. It returns nil if the client presented none.
-func certificateIn(value string) (*x509.Certificate, error) {
+// certificateIn parses the certificate in a proxy's header. It returns nil if the client presented none. If chain
+// is set, further PEM certificates may follow the client's.
+func certificateIn(value string, chain bool) (*x509.Certificate, error) {
 	value = strings.TrimSpace(value)
 	switch {
 	// QUIRK: Apache writes (null) for a variable that has no value.
@@ -22,7 +24,7 @@ func certificateIn(value string) (*x509.Certificate, error) {
 	case elementOf(value):
 		return elementIn(value)
 	}
-	return encodedIn(value)
+	return encodedIn(value, chain)
 }
 
 // itemIn parses Client-Cert (RFC 9440 §2.2): a DER certificate as an RFC 8941 §3.3.5 byte sequence.
@@ -83,7 +85,7 @@ func elementIn(value string) (*x509.Certificate, error) {
 		return nil, errors.New("no Cert key; configure the proxy to send the certificate (Envoy: " +
 			"set_current_client_cert_details: {cert: true})")
 	}
-	return encodedIn(cert)
+	return encodedIn(cert, false)
 }
 
 // quoted cuts one value off s, up to ; or , outside quotes.
@@ -113,22 +115,32 @@ func quoted(s string) (value, rest string, err error) {
 	return "", "", errors.New("unterminated quote")
 }
 
+const pemBegin, pemEnd = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
+
+// pemCertificates matches any number of PEM certificates separated by white space. It excludes commas, with which a
+// proxy appends its value to a header that the client sent (RFC 9110 §5.3).
+var pemCertificates = regexp.MustCompile(`^\s*(?:` + pemBegin + `[A-Za-z0-9+/=\s]+` + pemEnd + `\s*)*$`)
+
 // encodedIn parses base64 DER, or PEM that is percent-encoded or has spaces in place of line breaks.
-func encodedIn(value string) (*x509.Certificate, error) {
+func encodedIn(value string, chain bool) (*x509.Certificate, error) {
 	// Not QueryUnescape: nginx and AWS leave the + of base64 as it is.
 	text, err := url.PathUnescape(value)
 	if err != nil {
 		return nil, fmt.Errorf("percent-encoding: %w", err)
 	}
-	const begin, end = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
-	body, isPEM := strings.CutPrefix(strings.TrimSpace(text), begin)
+	body, isPEM := strings.CutPrefix(strings.TrimSpace(text), pemBegin)
 	if isPEM {
-		inner, behind, ok := strings.Cut(body, end)
+		inner, behind, ok := strings.Cut(body, pemEnd)
 		if !ok {
 			return nil, errors.New("PEM has no END line")
 		}
-		if strings.Contains(behind, begin) {
-			return nil, errors.New("more than one certificate; configure the proxy to send only the client's certificate")
+		switch {
+		case chain && !pemCertificates.MatchString(behind):
+			return nil, errors.New("the first certificate is not followed by a PEM chain; configure the proxy to " +
+				"overwrite the client's header")
+		case !chain && strings.Contains(behind, pemBegin):
+			return nil, errors.New("more than one certificate; configure the proxy to send only the client's " +
+				"certificate, or set --client-cert-chain")
 		}
 		body = inner
 	} else {

@@ -22,6 +22,7 @@ import (
 type Rule struct {
 	Trusted []netip.Prefix // addresses of the proxies
 	Header  string         // header that carries the client certificate; empty for none
+	Chain   bool           // the header may hold a PEM chain, whose first certificate is the client's
 }
 
 // Client is the originator of a request.
@@ -68,7 +69,7 @@ func (rule Rule) Of(r *http.Request) (Client, error) {
 		// The proxy appended to a header that the client sent.
 		return c, fmt.Errorf("%w: %s occurs %d times; configure the proxy to overwrite the client's header", ErrDoubtful, rule.Header, len(told))
 	}
-	if c.Certificate, err = certificateIn(told[0]); err != nil {
+	if c.Certificate, err = certificateIn(told[0], rule.Chain); err != nil {
 		return c, fmt.Errorf("%w: %s from %s: %w", ErrDoubtful, rule.Header, c.Proxy, err)
 	}
 	return c, nil
