@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -136,50 +134,6 @@ func (d *doctor) dataDir() {
 	default:
 		d.pass("disk", "%s has %s free", dir, sizeText(free))
 	}
-}
-
-func (d *doctor) listeners(f server.ListenConfig) {
-	running := d.running()
-	for _, l := range []struct{ what, address, flag string }{{"ingress port", f.Listen, "--listen"},
-		{"operations port", f.OpsListen, "--ops-listen"}} {
-		ln, err := net.Listen("tcp", l.address)
-		switch {
-		case err == nil:
-			err = ln.Close()
-			if err != nil {
-				d.fail(l.what, "try again", "%s: %v", l.address, err)
-				continue
-			}
-			d.pass(l.what, "%s is free", l.address)
-		case running:
-			d.pass(l.what, "%s is in use; the gateway for this data directory is running", l.address)
-		default:
-			d.fail(l.what, "stop the process that uses the port, or choose another address with "+l.flag, "%v", err)
-		}
-	}
-}
-
-// running reports whether the gateway for this data directory responds.
-func (d *doctor) running() bool {
-	at, err := client.ReadLocalAccess(d.grammar.DataDir)
-	if err != nil {
-		return false
-	}
-	c, err := client.NewHTTP(at.Certificate)
-	if err != nil {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(d.ctx, 3*time.Second)
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, at.URL+"/livez", nil)
-	if err != nil {
-		return false
-	}
-	resp, err := c.Do(r)
-	if err != nil {
-		return false
-	}
-	return resp.Body.Close() == nil && resp.StatusCode == http.StatusOK
 }
 
 func (d *doctor) database(f server.DatabaseConfig, m server.MasterKeyConfig) {

@@ -17,7 +17,8 @@ func (d *doctor) unencrypted(f server.ListenConfig) {
 	}
 }
 
-// exposedSecrets describes each file that holds a secret and is accessible to users other than its owner.
+// exposedSecrets describes each file that holds a secret and is accessible to other users or writable by its group.
+// The group may read it: that is how Kubernetes (fsGroup) and systemd credentials give a service its secrets.
 //
 // This is a warning rather than an error, because Docker and Kubernetes mount secrets with mode 0444 and 0644 by
 // default.
@@ -43,11 +44,11 @@ func (a *app) exposedSecrets() (problems []string) {
 			continue
 		}
 		st, err := os.Stat(file)
-		if err != nil || st.Mode().Perm()&0o077 == 0 || seen[file] {
+		if err != nil || st.Mode().Perm()&0o037 == 0 || seen[file] {
 			continue
 		}
 		seen[file] = true
-		problems = append(problems, fmt.Sprintf("%s has mode %04o and holds %s: chmod 600 %s", file, st.Mode().Perm(), key, file))
+		problems = append(problems, fmt.Sprintf("%s has mode %04o and holds %s: chmod g-wx,o-rwx %s", file, st.Mode().Perm(), key, file))
 	}
 	return problems
 }

@@ -65,7 +65,7 @@ func TestReadableSecretsAreReported(t *testing.T) {
 		t.Fatalf("exit %d %s%s", r.code, r.out, r.stderr)
 	}
 	for _, name := range []string{file, config} {
-		for mode, known := range map[os.FileMode]bool{0o600: false, 0o400: false, 0o640: true, 0o604: true, 0o602: true} {
+		for mode, known := range map[os.FileMode]bool{0o600: false, 0o400: false, 0o440: false, 0o640: false, 0o660: true, 0o444: true, 0o604: true, 0o602: true} {
 			if err := os.Chmod(name, mode); err != nil {
 				t.Fatal(err)
 			}
