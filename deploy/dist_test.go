@@ -72,7 +72,8 @@ func TestDist(t *testing.T) {
 			t.Errorf("%v: %s", err, out)
 		}
 		for _, name := range []string{"LICENSE", "edigw.service", "edigw.sysusers", "edigw.rules.yaml", "edigw.dashboard.json", "Containerfile",
-			"docs/README.md", "docs/examples/invoice.edi", "examples/consumer/main.go", "deploy/helm/edigw/Chart.yaml"} {
+			"docs/README.md", "docs/examples/invoice.edi", "examples/consumer/main.go", "deploy/helm/edigw/Chart.yaml",
+			"deploy/nginx/edigw.conf", "deploy/systemd/edigw.socket"} {
 			if _, err := os.Stat(filepath.Join(dir, name)); err != nil {
 				t.Error(err)
 			}

@@ -8,17 +8,25 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/usage"
 )
 
 // serveCommand runs the gateway until it is interrupted.
 type serveCommand struct {
 	server.Config
 	logFlags
+	DrainDelay  time.Duration `setting:"" default:"0s" help:"How long to keep accepting deliveries at shutdown while /readyz fails, so that load balancers can react."`
 	StopTimeout time.Duration `setting:"" default:"30s" help:"How long to wait for deliveries in progress at shutdown."`
 }
 
-// Run serves until the context is cancelled or a listener fails. SIGHUP reloads certificates, partners and keys.
-func (c *serveCommand) Run(a *app) error {
+// Run serves until the context is cancelled or the server fails. SIGHUP reloads certificates, partners and keys.
+func (c *serveCommand) Run(a *app) (err error) {
+	if c.DrainDelay < 0 {
+		return usage.Errorf("--drain-delay %s is negative; use a duration such as 10s, or 0s for no delay", c.DrainDelay)
+	}
+	if c.Sockets, err = server.ActivatedSockets(); err != nil {
+		return err
+	}
 	log := a.logger(c.LogFormat, c.LogLevel)
 	s, err := a.startServer(c.Config, log)
 	if err != nil {
@@ -46,6 +54,10 @@ func (c *serveCommand) Run(a *app) error {
 		}
 	}
 	stopping()
+	if err == nil && c.DrainDelay > 0 {
+		log.Info("draining before the listeners close", "delay", c.DrainDelay.String())
+		err = s.Drain(c.DrainDelay)
+	}
 	return errors.Join(err, s.Stop(c.StopTimeout))
 }
 

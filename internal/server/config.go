@@ -57,6 +57,7 @@ type Config struct {
 	Settings  func() []web.Setting        `kong:"-"` // effective settings, for the console; may be nil
 	LookupEnv func(string) (string, bool) `kong:"-"` // source of subscription secrets; nil means os.LookupEnv
 	Log       *slog.Logger                `kong:"-"` // nil means slog.Default
+	Sockets   Sockets                     `kong:"-"` // used instead of Listen and OpsListen
 
 	OpenTracing tracing.OpenFunc `kong:"-"` // called if the environment asks for traces; nil disables tracing
 }

@@ -35,6 +35,7 @@ type ListenConfig struct {
 	TLSSuites        string   `setting:"" name:"tls-suites" enum:"modern,compatible" default:"modern" help:"TLS 1.2 cipher suites for --listen: modern (ECDHE with GCM or ChaCha20), or compatible, which adds CBC for Windows Server 2012."`
 	TrustedProxies   []string `setting:"" placeholder:"NETWORK" help:"Comma-separated addresses and networks of the proxies whose X-Forwarded-For header is trusted, such as 10.0.0.0/24."`
 	ClientCertHeader string   `setting:"" placeholder:"NAME" help:"Header in which trusted proxies forward the client certificate, such as X-Forwarded-Client-Cert. Requests that contain this header are rejected unless they come from a trusted proxy."`
+	ClientCertChain  bool     `setting:"" help:"Accept a PEM certificate chain in --client-cert-header and use its first certificate."`
 	OpsListen        string   `setting:"" default:"127.0.0.1:8081" placeholder:"ADDRESS" help:"Listen address for the console, API, metrics and health checks."`
 	OpsTLSCert       string   `setting:"" name:"ops-tls-cert" placeholder:"FILE" help:"PEM certificate chain for --ops-listen."`
 	OpsTLSKey        string   `setting:"" name:"ops-tls-key" placeholder:"FILE" help:"PEM private key for --ops-tls-cert."`
@@ -50,22 +51,31 @@ func (f ListenConfig) Proxies() (proxy.Rule, error) {
 		return proxy.Rule{}, usage.Errorf("--trusted-proxies: %w", err)
 	}
 	switch {
+	case f.ClientCertHeader == "" && f.ClientCertChain:
+		return proxy.Rule{}, usage.Errorf("--client-cert-chain requires --client-cert-header")
 	case f.ClientCertHeader == "":
 	case len(trusted) == 0:
 		return proxy.Rule{}, usage.Errorf("--client-cert-header %s requires --trusted-proxies", f.ClientCertHeader)
 	case !fieldName.MatchString(f.ClientCertHeader):
 		return proxy.Rule{}, usage.Errorf("--client-cert-header: %q is not a valid header name; use a name such as X-Forwarded-Client-Cert", f.ClientCertHeader)
 	}
-	return proxy.Rule{Trusted: trusted, Header: f.ClientCertHeader}, nil
+	return proxy.Rule{Trusted: trusted, Header: f.ClientCertHeader, Chain: f.ClientCertChain}, nil
 }
 
 // listen binds both addresses and starts serving. The ingress requests a client certificate, which handlers verify
 // against the partner's pins.
 func (s *Server) listen(f ListenConfig, ingress, operations http.Handler) (err error) {
-	if s.ingress, err = listen("--listen", f.Listen, ingress, f.TLSCert, f.TLSKey, s.log); err != nil {
+	passed := s.config.Sockets
+	if passed.Ingress != nil {
+		f.Listen = passed.Ingress.Addr().String()
+	}
+	if passed.Operations != nil {
+		f.OpsListen = passed.Operations.Addr().String()
+	}
+	if s.ingress, err = listen("--listen", f.Listen, passed.Ingress, ingress, f.TLSCert, f.TLSKey, s.log); err != nil {
 		return err
 	}
-	if s.operations, err = listen("--ops-listen", f.OpsListen, operations, f.OpsTLSCert, f.OpsTLSKey, s.log); err != nil {
+	if s.operations, err = listen("--ops-listen", f.OpsListen, passed.Operations, operations, f.OpsTLSCert, f.OpsTLSKey, s.log); err != nil {
 		return err
 	}
 	if s.ingress.secure {
@@ -117,9 +127,11 @@ type listener struct {
 	ended  chan struct{}         // closed when serving ends; nil before it starts
 }
 
-// listen loads the certificate and binds the address. Without certFile and keyFile, it uses plain HTTP.
-func listen(flag, address string, h http.Handler, certFile, keyFile string, to *slog.Logger) (*listener, error) {
-	l := &listener{flag: flag, server: &http.Server{
+// listen loads the certificate and, if socket is nil, binds the address. Without certFile and keyFile, it uses plain
+// HTTP.
+func listen(flag, address string, socket net.Listener, h http.Handler, certFile, keyFile string,
+	to *slog.Logger) (*listener, error) {
+	l := &listener{flag: flag, socket: socket, server: &http.Server{
 		Handler:           h,
 		ReadHeaderTimeout: readHeaderTimeout,
 		IdleTimeout:       idleTimeout,
@@ -136,6 +148,9 @@ func listen(flag, address string, h http.Handler, certFile, keyFile string, to *
 		}
 		l.pair, l.secure = c, true
 		l.server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, CipherSuites: modernSuites, GetCertificate: c.get}
+	}
+	if socket != nil {
+		return l, nil
 	}
 	var err error
 	if l.socket, err = net.Listen("tcp", address); err != nil {

@@ -34,7 +34,7 @@ func serveFor(t *testing.T, h http.Handler, files ...string) *served {
 	leaks := goleak.IgnoreCurrent()
 	s := &served{log: &testkit.LogBuffer{}, failed: make(chan error, 1)}
 	files = append(files, "", "")
-	l, err := listen("--listen", "127.0.0.1:0", h, files[0], files[1], slog.New(slog.NewTextHandler(s.log, &slog.HandlerOptions{Level: slog.LevelDebug})))
+	l, err := listen("--listen", "127.0.0.1:0", nil, h, files[0], files[1], slog.New(slog.NewTextHandler(s.log, &slog.HandlerOptions{Level: slog.LevelDebug})))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -189,7 +189,7 @@ func TestListenTLS(t *testing.T) {
 			{s.socket.Addr().String(), "", "", "--listen " + s.socket.Addr().String()},
 			{"127.0.0.1:not-a-port", "", "", "--listen 127.0.0.1:not-a-port"},
 		} {
-			l, err := listen("--listen", c.address, nil, c.certFile, c.keyFile, slog.Default())
+			l, err := listen("--listen", c.address, nil, nil, c.certFile, c.keyFile, slog.Default())
 			if err == nil {
 				t.Errorf("%+v: no error", c)
 				err = l.stop(within(t, time.Second))
@@ -474,4 +474,16 @@ func TestACertificateChangesUnderConnections(t *testing.T) {
 			t.Errorf("the connection is %s's", name)
 		}
 	})
+}
+
+func TestClientCertChainSetting(t *testing.T) {
+	t.Parallel()
+	f := ListenConfig{TrustedProxies: []string{"10.0.0.1"}, ClientCertChain: true}
+	if _, err := f.Proxies(); err == nil {
+		t.Error("the setting was accepted without a header")
+	}
+	f.ClientCertHeader = "X-Amzn-Mtls-Clientcert"
+	if rule, err := f.Proxies(); err != nil || !rule.Chain {
+		t.Errorf("got %+v, %v; want a rule that accepts chains", rule, err)
+	}
 }

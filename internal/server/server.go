@@ -13,6 +13,7 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -80,6 +81,8 @@ type Server struct {
 	sourceJob *periodic.Group // stopped first, like the listeners
 	jobs      *periodic.Group // maintenance
 	markerJob *periodic.Group // stopped last, after the final commit
+	postgres  *periodic.Group // supervises the embedded server until the database is closed
+	draining  atomic.Bool
 	stop      sync.Once
 }
 
@@ -91,8 +94,9 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 	}
 	s := &Server{
 		config: c, log: cmp.Or(c.Log, slog.Default()), registry: prometheus.NewRegistry(),
-		failed: make(chan error, 2), stopping: make(chan struct{}),
+		failed: make(chan error, 3), stopping: make(chan struct{}),
 		sourceJob: periodic.NewGroup(ctx), jobs: periodic.NewGroup(ctx), markerJob: periodic.NewGroup(ctx),
+		postgres: periodic.NewGroup(ctx),
 	}
 	s.startTracing(ctx)
 	if err := s.start(ctx); err != nil {
@@ -134,6 +138,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 		return err
 	}
 	api := s.newAPI(overAS2)
+	api.Checks = append(api.Checks, s.shutdownCheck())
 	s.registerCollectors(api.Checks)
 	if err := s.openMarker(ctx); err != nil {
 		return err
@@ -150,7 +155,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	sources := s.prepareSources(receive)
 	ingress = faults.Inject(c.LookupEnv, s.gateway, ingress)
 	s.startMaintenance()
-	if err := s.listen(c.ListenConfig, ingress, api.Handler()); err != nil {
+	if err := s.listen(c.ListenConfig, s.closeWhenDraining(ingress), api.Handler()); err != nil {
 		return err
 	}
 	if err := s.writeLocalAccess(ctx); err != nil {
@@ -222,6 +227,13 @@ func (s *Server) newGateway() (err error) {
 // startMaintenance starts the periodic jobs that do not depend on the listeners.
 func (s *Server) startMaintenance() {
 	pool, directory, ring := s.database.Pool, s.Admin.directory, s.Admin.ring
+	if embedded := s.database.Embedded; embedded != nil {
+		s.postgres.Go(func(ctx context.Context) {
+			if err := embedded.Supervise(ctx); err != nil {
+				s.failed <- err
+			}
+		})
+	}
 	s.jobs.Go(func(ctx context.Context) { s.clock.Run(ctx, pool) })
 	for _, v := range []*volume{s.spoolVolume, s.databaseVolume} {
 		if v != nil {
@@ -245,7 +257,8 @@ func (s *Server) Pool() *pgxpool.Pool { return s.database.Pool }
 // Keys returns the private keys that the server signs and decrypts with.
 func (s *Server) Keys() *keys.Ring { return s.Admin.ring }
 
-// Failed receives an error if a listener stops unexpectedly. The caller should then stop the server.
+// Failed receives an error if a listener stops unexpectedly or the embedded PostgreSQL cannot be restarted. The caller
+// should then stop the server.
 func (s *Server) Failed() <-chan error { return s.failed }
 
 // Reload rereads the TLS certificates, partners and private keys. If one of them cannot be read, the error is logged
@@ -282,6 +295,7 @@ func (s *Server) Stop(timeout time.Duration) (err error) {
 			s.journal.Stop()
 		}
 		err = errors.Join(err, s.receipts.Close())
+		s.postgres.Stop()
 		if s.database != nil {
 			err = errors.Join(err, s.closeMarker(ctx), s.database.Close(context.Background()))
 		}

@@ -26,6 +26,7 @@ const patience = 30 * time.Second
 
 // program is one running gateway.
 type program struct {
+	path                string // of the binary
 	ingress, operations string // URLs
 
 	process *os.Process
@@ -64,7 +65,7 @@ func startProgram(t testing.TB, path, dataDir string, env ...string) *program {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &program{exited: make(chan struct{})}
+	p := &program{path: path, exited: make(chan struct{})}
 	ready, started := make(chan struct{}), make(chan error)
 	go func() {
 		runtime.LockOSThread() // Linux sends Pdeathsig when the thread ends that forked
