@@ -176,3 +176,19 @@ func TestEveryAlertHasItsPage(t *testing.T) {
 		}
 	}
 }
+
+// TestCountingRulesSeeAFirstBurst rejects a rule that relies on increase() alone, which ignores the value that a
+// series first appears with.
+func TestCountingRulesSeeAFirstBurst(t *testing.T) {
+	increase := regexp.MustCompile(`increase\((edigw_\w+(?:\{[^}]*\})?)\[`)
+	for _, r := range rules(t) {
+		if r.Alert == "EdigwSourceStalled" { // it fires on the absence of an increase, and its series start at zero
+			continue
+		}
+		for _, m := range increase.FindAllStringSubmatch(r.Expr, -1) {
+			if !strings.Contains(r.Expr, m[1]+" unless ") {
+				t.Errorf("%s ignores new series of %s", r.Alert, m[1])
+			}
+		}
+	}
+}

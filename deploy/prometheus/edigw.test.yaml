@@ -214,6 +214,27 @@ tests:
               summary: 'A partner''s messages are being rejected'
               description: 'More than 10 deliveries from acme were rejected in the last hour because of their content.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerRefused.md
+  - name: EdigwPartnerRefused, fires on a first burst
+    interval: 1m
+    input_series:
+      - {series: 'edigw_deliveries_total{outcome="rejected",partner="acme",transport="http",job="edigw",instance="a:8081"}', values: '_x72 500x10'}
+    alert_rule_test:
+      - alertname: EdigwPartnerRefused
+        eval_time: 75m
+        exp_alerts:
+          - exp_labels: {partner: 'acme', severity: 'warning'}
+            exp_annotations:
+              summary: 'A partner''s messages are being rejected'
+              description: 'More than 10 deliveries from acme were rejected in the last hour because of their content.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerRefused.md
+  - name: EdigwPartnerRefused, is quiet after a failed scrape
+    interval: 1m
+    input_series:
+      - {series: 'edigw_deliveries_total{outcome="rejected",partner="acme",transport="http",job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+    alert_rule_test:
+      - alertname: EdigwPartnerRefused
+        eval_time: 75m
+        exp_alerts: []
   - name: EdigwPartnerRefused, is quiet
     interval: 1m
     input_series:
@@ -235,6 +256,27 @@ tests:
               summary: 'Many requests are failing authentication'
               description: 'More than 100 requests failed authentication in the last 10 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwStrangers.md
+  - name: EdigwStrangers, fires on a first burst
+    interval: 1m
+    input_series:
+      - {series: 'edigw_deliveries_total{outcome="refused",partner="unknown",transport="http",job="edigw",instance="a:8081"}', values: '_x72 500x10'}
+    alert_rule_test:
+      - alertname: EdigwStrangers
+        eval_time: 75m
+        exp_alerts:
+          - exp_labels: {severity: 'warning'}
+            exp_annotations:
+              summary: 'Many requests are failing authentication'
+              description: 'More than 100 requests failed authentication in the last 10 minutes.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwStrangers.md
+  - name: EdigwStrangers, is quiet after a failed scrape
+    interval: 1m
+    input_series:
+      - {series: 'edigw_deliveries_total{outcome="refused",partner="unknown",transport="http",job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+    alert_rule_test:
+      - alertname: EdigwStrangers
+        eval_time: 25m
+        exp_alerts: []
   - name: EdigwStrangers, is quiet
     interval: 1m
     input_series:
@@ -256,6 +298,27 @@ tests:
               summary: 'A partner''s signatures are invalid'
               description: 'Messages claiming to be from acme are being rejected: authentication-failed.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSignaturesFail.md
+  - name: EdigwSignaturesFail, fires on a first burst
+    interval: 1m
+    input_series:
+      - {series: 'edigw_rejections_total{transport="as2",partner="acme",reason="authentication-failed",job="edigw",instance="a:8081"}', values: '_x72 500x10'}
+    alert_rule_test:
+      - alertname: EdigwSignaturesFail
+        eval_time: 75m
+        exp_alerts:
+          - exp_labels: {partner: 'acme', reason: 'authentication-failed', severity: 'warning'}
+            exp_annotations:
+              summary: 'A partner''s signatures are invalid'
+              description: 'Messages claiming to be from acme are being rejected: authentication-failed.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSignaturesFail.md
+  - name: EdigwSignaturesFail, is quiet after a failed scrape
+    interval: 1m
+    input_series:
+      - {series: 'edigw_rejections_total{transport="as2",partner="acme",reason="authentication-failed",job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+    alert_rule_test:
+      - alertname: EdigwSignaturesFail
+        eval_time: 75m
+        exp_alerts: []
   - name: EdigwSignaturesFail, is quiet
     interval: 1m
     input_series:
@@ -277,6 +340,27 @@ tests:
               summary: 'A partner''s messages cannot be decrypted'
               description: 'acme may be encrypting messages with the wrong certificate or a retired one.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDecryptionFails.md
+  - name: EdigwDecryptionFails, fires on a first burst
+    interval: 1m
+    input_series:
+      - {series: 'edigw_rejections_total{transport="as2",partner="acme",reason="decryption-failed",job="edigw",instance="a:8081"}', values: '_x72 500x10'}
+    alert_rule_test:
+      - alertname: EdigwDecryptionFails
+        eval_time: 75m
+        exp_alerts:
+          - exp_labels: {partner: 'acme', reason: 'decryption-failed', severity: 'warning'}
+            exp_annotations:
+              summary: 'A partner''s messages cannot be decrypted'
+              description: 'acme may be encrypting messages with the wrong certificate or a retired one.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDecryptionFails.md
+  - name: EdigwDecryptionFails, is quiet after a failed scrape
+    interval: 1m
+    input_series:
+      - {series: 'edigw_rejections_total{transport="as2",partner="acme",reason="decryption-failed",job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+    alert_rule_test:
+      - alertname: EdigwDecryptionFails
+        eval_time: 75m
+        exp_alerts: []
   - name: EdigwDecryptionFails, is quiet
     interval: 1m
     input_series:
@@ -298,6 +382,27 @@ tests:
               summary: 'Messages from a partner do not meet the security policy'
               description: 'Messages from acme are being rejected: policy-noncompliance.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSecurityRefused.md
+  - name: EdigwSecurityRefused, fires on a first burst
+    interval: 1m
+    input_series:
+      - {series: 'edigw_rejections_total{transport="as4",partner="acme",reason="policy-noncompliance",job="edigw",instance="a:8081"}', values: '_x72 500x10'}
+    alert_rule_test:
+      - alertname: EdigwSecurityRefused
+        eval_time: 75m
+        exp_alerts:
+          - exp_labels: {partner: 'acme', reason: 'policy-noncompliance', severity: 'warning'}
+            exp_annotations:
+              summary: 'Messages from a partner do not meet the security policy'
+              description: 'Messages from acme are being rejected: policy-noncompliance.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSecurityRefused.md
+  - name: EdigwSecurityRefused, is quiet after a failed scrape
+    interval: 1m
+    input_series:
+      - {series: 'edigw_rejections_total{transport="as4",partner="acme",reason="policy-noncompliance",job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+    alert_rule_test:
+      - alertname: EdigwSecurityRefused
+        eval_time: 75m
+        exp_alerts: []
   - name: EdigwSecurityRefused, is quiet
     interval: 1m
     input_series:
@@ -953,6 +1058,27 @@ tests:
               summary: 'The receipt log cannot be written'
               description: 'a:8081 cannot write its receipt log. After a restore, the recovery report would be incomplete.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwReceiptsNotNoted.md
+  - name: EdigwReceiptsNotNoted, fires on a first burst
+    interval: 1m
+    input_series:
+      - {series: 'edigw_receipt_log_lost_total{job="edigw",instance="a:8081"}', values: '_x72 500x10'}
+    alert_rule_test:
+      - alertname: EdigwReceiptsNotNoted
+        eval_time: 75m
+        exp_alerts:
+          - exp_labels: {severity: 'warning', instance: 'a:8081'}
+            exp_annotations:
+              summary: 'The receipt log cannot be written'
+              description: 'a:8081 cannot write its receipt log. After a restore, the recovery report would be incomplete.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwReceiptsNotNoted.md
+  - name: EdigwReceiptsNotNoted, is quiet after a failed scrape
+    interval: 1m
+    input_series:
+      - {series: 'edigw_receipt_log_lost_total{job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+    alert_rule_test:
+      - alertname: EdigwReceiptsNotNoted
+        eval_time: 25m
+        exp_alerts: []
   - name: EdigwReceiptsNotNoted, is quiet
     interval: 1m
     input_series:
@@ -982,6 +1108,20 @@ tests:
     input_series:
       - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x20'}
       - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '_x9 100+100x11'}
+    alert_rule_test:
+      - alertname: EdigwDuplicatesRising
+        eval_time: 100m
+        exp_alerts:
+          - exp_labels: {transport: 'kafka', severity: 'warning'}
+            exp_annotations:
+              summary: 'The share of duplicates is rising'
+              description: 'The share of duplicates over kafka is more than 20 percentage points higher than it was during the previous 24 hours.'
+              runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDuplicatesRising.md
+  - name: EdigwDuplicatesRising, fires on a first burst
+    interval: 5m
+    input_series:
+      - {series: 'edigw_verdicts_total{verdict="first",transport="kafka",job="edigw",instance="a:8081"}', values: '0+100x20'}
+      - {series: 'edigw_verdicts_total{verdict="duplicate",transport="kafka",job="edigw",instance="a:8081"}', values: '_x12 5000x8'}
     alert_rule_test:
       - alertname: EdigwDuplicatesRising
         eval_time: 100m

@@ -1,8 +1,9 @@
 # Alerts for edigw. Critical alerts should page someone, warnings can wait until working hours, and info alerts can wait
 # for a weekly review. Each alert has a runbook in docs/runbook and test cases in edigw.test.yaml.
 #
-# A labelled counter first appears with a non-zero value, which increase() misses. Rules that must fire on a single
-# event therefore also match series that did not exist earlier.
+# A labelled counter first appears with a non-zero value, which increase() misses. Rules that count events therefore
+# take the whole value of a series that did not exist at the start of the window. last_over_time() keeps a failed scrape
+# from making an old series look new.
 groups:
   - name: edigw-process
     rules:
@@ -103,7 +104,11 @@ groups:
           description: 'Deliveries from {{ $labels.partner }} were refused with HTTP 503 and a Retry-After header.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerCrowded.md
       - alert: EdigwPartnerRefused
-        expr: 'sum by (partner) (increase(edigw_deliveries_total{outcome="rejected",partner!="unknown"}[1h])) > 10'
+        expr: |
+          sum by (partner) (
+            (edigw_deliveries_total{outcome="rejected",partner!="unknown"} unless last_over_time(edigw_deliveries_total{outcome="rejected",partner!="unknown"}[10m] offset 1h))
+            or increase(edigw_deliveries_total{outcome="rejected",partner!="unknown"}[1h])
+          ) > 10
         labels: {severity: warning}
         annotations:
           summary: 'A partner''s messages are being rejected'
@@ -111,15 +116,19 @@ groups:
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerRefused.md
       - alert: EdigwDuplicatesRising
         expr: |
-          sum by (transport) (increase(edigw_verdicts_total{verdict="duplicate"}[1h])) > 50
-          and
-          sum by (transport) (increase(edigw_verdicts_total{verdict="duplicate"}[1h]))
-            / sum by (transport) (increase(edigw_verdicts_total[1h]))
+          (sum by (transport) (
+            (edigw_verdicts_total{verdict="duplicate"} unless last_over_time(edigw_verdicts_total{verdict="duplicate"}[10m] offset 1h))
+            or increase(edigw_verdicts_total{verdict="duplicate"}[1h])
+          ) > 50)
+          / sum by (transport) (
+            (edigw_verdicts_total unless last_over_time(edigw_verdicts_total[10m] offset 1h))
+            or increase(edigw_verdicts_total[1h])
+          )
           > 0.2 + (
             sum by (transport) (increase(edigw_verdicts_total{verdict="duplicate"}[1d] offset 1h))
               / (sum by (transport) (increase(edigw_verdicts_total[1d] offset 1h)) > 0)
             or
-            0 * sum by (transport) (increase(edigw_verdicts_total[1h]))
+            0 * sum by (transport) (edigw_verdicts_total)
           )
         for: 15m
         labels: {severity: warning}
@@ -128,28 +137,44 @@ groups:
           description: 'The share of duplicates over {{ $labels.transport }} is more than 20 percentage points higher than it was during the previous 24 hours.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDuplicatesRising.md
       - alert: EdigwStrangers
-        expr: 'sum(increase(edigw_deliveries_total{partner="unknown"}[10m])) > 100'
+        expr: |
+          sum (
+            (edigw_deliveries_total{partner="unknown"} unless last_over_time(edigw_deliveries_total{partner="unknown"}[10m] offset 10m))
+            or increase(edigw_deliveries_total{partner="unknown"}[10m])
+          ) > 100
         labels: {severity: warning}
         annotations:
           summary: 'Many requests are failing authentication'
           description: 'More than 100 requests failed authentication in the last 10 minutes.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwStrangers.md
       - alert: EdigwSignaturesFail
-        expr: 'sum by (partner, reason) (increase(edigw_rejections_total{transport=~"as2|as4",reason=~"authentication-failed|integrity-check-failed|failed-authentication"}[1h])) > 3'
+        expr: |
+          sum by (partner, reason) (
+            (edigw_rejections_total{transport=~"as2|as4",reason=~"authentication-failed|integrity-check-failed|failed-authentication"} unless last_over_time(edigw_rejections_total{transport=~"as2|as4",reason=~"authentication-failed|integrity-check-failed|failed-authentication"}[10m] offset 1h))
+            or increase(edigw_rejections_total{transport=~"as2|as4",reason=~"authentication-failed|integrity-check-failed|failed-authentication"}[1h])
+          ) > 3
         labels: {severity: warning}
         annotations:
           summary: 'A partner''s signatures are invalid'
           description: 'Messages claiming to be from {{ $labels.partner }} are being rejected: {{ $labels.reason }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSignaturesFail.md
       - alert: EdigwDecryptionFails
-        expr: 'sum by (partner, reason) (increase(edigw_rejections_total{transport=~"as2|as4",reason=~"decryption-failed|failed-decryption"}[1h])) > 3'
+        expr: |
+          sum by (partner, reason) (
+            (edigw_rejections_total{transport=~"as2|as4",reason=~"decryption-failed|failed-decryption"} unless last_over_time(edigw_rejections_total{transport=~"as2|as4",reason=~"decryption-failed|failed-decryption"}[10m] offset 1h))
+            or increase(edigw_rejections_total{transport=~"as2|as4",reason=~"decryption-failed|failed-decryption"}[1h])
+          ) > 3
         labels: {severity: warning}
         annotations:
           summary: 'A partner''s messages cannot be decrypted'
           description: '{{ $labels.partner }} may be encrypting messages with the wrong certificate or a retired one.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDecryptionFails.md
       - alert: EdigwSecurityRefused
-        expr: 'sum by (partner, reason) (increase(edigw_rejections_total{transport=~"as2|as4",reason=~"insufficient-message-security|policy-noncompliance"}[1h])) > 3'
+        expr: |
+          sum by (partner, reason) (
+            (edigw_rejections_total{transport=~"as2|as4",reason=~"insufficient-message-security|policy-noncompliance"} unless last_over_time(edigw_rejections_total{transport=~"as2|as4",reason=~"insufficient-message-security|policy-noncompliance"}[10m] offset 1h))
+            or increase(edigw_rejections_total{transport=~"as2|as4",reason=~"insufficient-message-security|policy-noncompliance"}[1h])
+          ) > 3
         labels: {severity: warning}
         annotations:
           summary: 'Messages from a partner do not meet the security policy'
@@ -173,7 +198,11 @@ groups:
           description: 'The {{ $labels.volume }} volume of {{ $labels.instance }} is nearly full. Deliveries are being refused with HTTP 503.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwVolumeLow.md
       - alert: EdigwReceiptsNotNoted
-        expr: 'sum by (instance) (increase(edigw_receipt_log_lost_total[10m])) > 0'
+        expr: |
+          sum by (instance) (
+            (edigw_receipt_log_lost_total unless last_over_time(edigw_receipt_log_lost_total[10m] offset 10m))
+            or increase(edigw_receipt_log_lost_total[10m])
+          ) > 0
         labels: {severity: warning}
         annotations:
           summary: 'The receipt log cannot be written'
