@@ -94,3 +94,24 @@ func execForm(t *testing.T, s stage, keyword string) (command []string) {
 	}
 	return command
 }
+
+// TestSpoolIsNotInMemory checks every shipped deployment, because files on a tmpfs count towards the memory limit.
+func TestSpoolIsNotInMemory(t *testing.T) {
+	t.Parallel()
+	for _, s := range stages(t, "Containerfile")[1:] {
+		if volumes := slices.Concat(s.instructions["VOLUME"]...); !slices.Contains(volumes, "/tmp") {
+			t.Errorf("%s: the volumes are %v", s.name, volumes)
+		}
+	}
+	if guide := readFile(t, "docs/operations/deploy.md"); strings.Contains(guide, "--tmpfs") || !strings.Contains(guide, "--volume edigw-spool:/tmp") {
+		t.Error("the documented container command does not mount a volume at /tmp")
+	}
+	if !strings.Contains(readFile(t, unitFile), "\nEnvironment=TMPDIR=/var/tmp\n") {
+		t.Error("the systemd unit spools to /tmp")
+	}
+	volumes := at(render(t, `{}`)["Deployment edigw"], "spec", "template", "spec", "volumes").([]any)
+	i := slices.IndexFunc(volumes, func(v any) bool { return at(v, "name") == "spool" })
+	if i < 0 || at(volumes[i], "emptyDir", "medium") != nil {
+		t.Errorf("the chart's volumes are %v", volumes)
+	}
+}

@@ -53,13 +53,16 @@ resources:
 # Go heap target. Keep the memory limit at least twice as high; see docs/operations/deploy.md.
 goMemLimit: 512MiB
 
-# The value of --stop-timeout. The termination grace period is a minute longer.
+# How long a terminating pod keeps accepting deliveries while it is removed from the Service (--drain-delay).
+# External mode only. Raise it if a cloud load balancer takes longer to deregister a pod.
+drainSeconds: 10
+# The value of --stop-timeout. The termination grace period is a minute longer than both together.
 stopSeconds: 30
 
 networkPolicy:
   enabled: true
   # NetworkPolicy peers for each listener; an empty list denies everything. These defaults match only pods.
-  # Add an ipBlock for a LoadBalancer Service, and a namespaceSelector for Prometheus in another namespace.
+  # A LoadBalancer or NodePort Service requires an ipBlock in ingressFrom, such as {ipBlock: {cidr: 0.0.0.0/0}}.
   ingressFrom:
     - namespaceSelector: {}
   operationsFrom:
@@ -73,6 +76,8 @@ serviceMonitor:
   enabled: false
   labels: {}
   interval: 30s
+  # The namespace of Prometheus, whose pods the NetworkPolicy then admits to the operations listener.
+  prometheusNamespace: ""
 prometheusRule:
   enabled: false
   labels: {}

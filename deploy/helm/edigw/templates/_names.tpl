@@ -20,6 +20,8 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 
 {{- /* Pod template shared by the Deployment and the StatefulSet. */ -}}
 {{- define "edigw.pod" -}}
+{{- /* A single embedded pod has no peer to take over, so a drain would only prolong the outage. */ -}}
+{{- $drain := ternary (int .Values.drainSeconds) 0 (eq .Values.database.mode "external") -}}
 metadata:
   labels:
     {{- include "edigw.labels" . | nindent 4 }}
@@ -28,7 +30,7 @@ metadata:
 spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
-  terminationGracePeriodSeconds: {{ add .Values.stopSeconds 60 }}
+  terminationGracePeriodSeconds: {{ add $drain .Values.stopSeconds 60 }}
   {{- with .Values.image.pullSecrets }}
   imagePullSecrets:
     {{- range . }}
@@ -54,6 +56,7 @@ spec:
       env:
         - {name: GOMEMLIMIT, value: {{ .Values.goMemLimit | quote }}}
         - {name: EDIGW_CONFIG, value: /etc/edigw/edigw.yaml}
+        - {name: EDIGW_DRAIN_DELAY, value: "{{ $drain }}s"}
         - {name: EDIGW_STOP_TIMEOUT, value: "{{ .Values.stopSeconds }}s"}
         - {name: EDIGW_SPOOL_DIR, value: /tmp}
         {{- if eq .Values.database.mode "external" }}

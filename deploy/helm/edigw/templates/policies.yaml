@@ -1,4 +1,16 @@
 {{- if .Values.networkPolicy.enabled }}
+{{- /* Pod and namespace selectors never match traffic from outside the cluster. */}}
+{{- $admitsExternal := false }}
+{{- range .Values.networkPolicy.ingressFrom }}
+{{- if hasKey . "ipBlock" }}{{ $admitsExternal = true }}{{ end }}
+{{- end }}
+{{- if and (has .Values.ingress.type (list "LoadBalancer" "NodePort")) (not $admitsExternal) }}
+{{- fail (printf "ingress.type is %s, but the NetworkPolicy admits only pods and would block partners outside the cluster. Add {ipBlock: {cidr: 0.0.0.0/0}} or narrower ranges to networkPolicy.ingressFrom, or set networkPolicy.enabled to false." .Values.ingress.type) }}
+{{- end }}
+{{- $operationsFrom := .Values.networkPolicy.operationsFrom | default list }}
+{{- with .Values.serviceMonitor.prometheusNamespace }}
+{{- $operationsFrom = append $operationsFrom (dict "namespaceSelector" (dict "matchLabels" (dict "kubernetes.io/metadata.name" .))) }}
+{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -10,14 +22,14 @@ spec:
     matchLabels:
       {{- include "edigw.selector" . | nindent 6 }}
   policyTypes: [Ingress]
-  {{- if or .Values.networkPolicy.ingressFrom .Values.networkPolicy.operationsFrom }}
+  {{- if or .Values.networkPolicy.ingressFrom $operationsFrom }}
   ingress:
     {{- with .Values.networkPolicy.ingressFrom }}
     - ports: [{port: ingress}]
       from:
         {{- toYaml . | nindent 8 }}
     {{- end }}
-    {{- with .Values.networkPolicy.operationsFrom }}
+    {{- with $operationsFrom }}
     - ports: [{port: operations}]
       from:
         {{- toYaml . | nindent 8 }}
