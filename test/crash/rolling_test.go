@@ -4,10 +4,12 @@ package crash_test
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"net/http"
 	"net/url"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -18,6 +20,8 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/pgtest"
 )
+
+var rollingLoad = flag.Int("load", 5, "deliveries that each gateway must acknowledge at each step of the rolling upgrade")
 
 // cluster is what stands behind a balancer: the programs that take deliveries now.
 type cluster struct {
@@ -34,15 +38,16 @@ func (c *cluster) pick() *program {
 	return c.list[c.next%len(c.list)]
 }
 
-// replace takes one out and puts another in.
-func (c *cluster) replace(out, in *program) {
+func (c *cluster) add(p *program) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for i := range c.list {
-		if c.list[i] == out {
-			c.list[i] = in
-		}
-	}
+	c.list = append(c.list, p)
+}
+
+func (c *cluster) remove(p *program) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.list = slices.DeleteFunc(c.list, func(other *program) bool { return other == p })
 }
 
 // traffic is what one partner sends over a cluster until it is told to end, one
@@ -52,7 +57,8 @@ type traffic struct {
 	keyed   bool
 	sent    []string // bodies of the receipts
 	fault   error
-	by      *sync.Map // *program → *atomic.Int64 of acknowledged deliveries
+	broken  atomic.Int64 // requests that got no response
+	by      *sync.Map    // *program → *atomic.Int64 of acknowledged deliveries
 }
 
 func (x *traffic) run(c *cluster, end <-chan struct{}) {
@@ -119,6 +125,7 @@ func (x *traffic) until(c *cluster, payload, key string) (answer, error) {
 		to := c.pick()
 		a, err := x.partner.send(to, payload, key)
 		if err != nil { // it is being replaced
+			x.broken.Add(1)
 			continue
 		}
 		if err := a.wellFormed(); err != nil {
@@ -160,7 +167,7 @@ func TestRollingRestart(t *testing.T) {
 }
 
 func rolling(t *testing.T, l *ledger, old, way string, end func(*program)) {
-	const partners = 4
+	partners := min(max(*rollingLoad/50, 4), 16)
 	site := emptySite(t)
 	dir := t.TempDir()
 	one := startProgram(t, old, dir, "EDIGW_DATABASE_URL="+site.url)
@@ -179,8 +186,10 @@ func rolling(t *testing.T, l *ledger, old, way string, end func(*program)) {
 	}
 	more := func(p *program, what string) {
 		t.Helper()
-		had := by(p)
-		eventually(t, what, func() bool { return by(p) >= had+5 })
+		for goal := by(p) + int64(*rollingLoad); by(p) < goal; { // the deadline applies to progress
+			had := by(p)
+			eventually(t, what, func() bool { return by(p) > had })
+		}
 	}
 	stop, all := make(chan struct{}), make([]*traffic, partners)
 	var wg sync.WaitGroup
@@ -194,7 +203,7 @@ func rolling(t *testing.T, l *ledger, old, way string, end func(*program)) {
 	}
 	more(one, "the old ones take deliveries")
 	more(two, "the old ones take deliveries")
-	l.say("two gateways of the release before, on schema %d, take what %d partners send", before, partners)
+	l.say("two gateways of release %.7s, on schema %d, receive from %d partners", testkit.PreviousRelease, before, partners)
 
 	three := start(t, site.url) // migrates
 	if now := site.version(t); now < before {
@@ -203,26 +212,30 @@ func rolling(t *testing.T, l *ledger, old, way string, end func(*program)) {
 	more(one, "an old one takes deliveries on the new schema")
 	more(two, "an old one takes deliveries on the new schema")
 	l.say("a gateway of this release starts beside them: schema %d; the old ones go on", site.version(t))
-	behind.replace(one, three)
+	// The old gateway stays behind the balancer while it ends, so that it is interrupted with deliveries in flight.
+	behind.add(three)
 	end(one)
+	behind.remove(one)
 	more(three, "the new one takes deliveries beside the old one")
 	more(two, "the old one takes deliveries beside the new one")
 	l.say("one of the old ones is %s: the new one and the other old one go on", way)
 	four := start(t, site.url)
-	behind.replace(two, four)
+	behind.add(four)
 	end(two)
+	behind.remove(two)
 	more(three, "the new ones take deliveries")
 	more(four, "the new ones take deliveries")
 	l.say("a second new one starts, and the last old one is %s: the new ones go on", way)
 	ended()
 	wg.Wait()
 
-	total := 0
+	total, broken := 0, int64(0)
 	for _, x := range all {
 		if x.fault != nil {
 			t.Error(x.fault)
 		}
 		total += len(x.sent)
+		broken += x.broken.Load()
 		rows := x.partner.rows(t, site.pool)
 		if x.fault == nil && rows["document"] != len(x.sent) {
 			t.Errorf("%s: %d documents of %d messages", x.partner.id(), rows["document"], len(x.sent))
@@ -239,8 +252,11 @@ func rolling(t *testing.T, l *ledger, old, way string, end func(*program)) {
 			}
 		}
 	}
-	l.say("%d answers that stand: by the old ones %d and %d, by the new ones %d and %d", by(one)+by(two)+by(three)+by(four), by(one), by(two), by(three), by(four))
-	l.say("%d messages, each sent four times: one effect each, one answer each, to the byte", total)
+	l.say("final responses: %d and %d from the old gateways, %d and %d from the new ones; %d requests failed and were retried",
+		by(one), by(two), by(three), by(four), broken)
+	if !t.Failed() {
+		l.say("%d invoices, each sent four times: none lost, none doubled, and identical receipts", total)
+	}
 	three.noPanic(t)
 	four.noPanic(t)
 }
