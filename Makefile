@@ -102,7 +102,7 @@ crash: setup postgresql-next ## Kill the gateway, cut its connections and stop i
 	$(LONG_TEST) ./test/crash -runs $(RUNS) | grep -vE '^=== |^ *--- PASS'
 
 drill-upgrade: setup ## Upgrade two gateways from the previous release under load
-	$(LONG_TEST) -run '^TestRollingRestart$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
+	$(LONG_TEST) -run '^TestRollingRestart$$' ./test/crash -say -load 1000 | grep -vE '^(=== |---|PASS)|^ *---'
 
 drill-postgres: postgresql-next ## Upgrade the embedded PostgreSQL server to a new major version, interrupting the upgrade at each step
 	$(LONG_TEST) -run '^TestPostgresMoves$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
@@ -178,6 +178,9 @@ bench-outgoing: setup kafka ## Compare the Kafka event rate with that of a plain
 
 bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption rates with the HTTP receive rate, and measure peak memory (ARGS='-rounds 1')
 	go run ./bench/sources -what rate $(ARGS)
+
+bench-cost: setup ## Measure the CPU time, WAL and disk space per invoice (ARGS='-invoices 50000')
+	go run ./bench/receive -what cost $(ARGS)
 
 bench-keys: setup ## Measure how 10 million stored keys affect the receive rate; needs 15 GB of disk space (ARGS='-keys 1000000')
 	go run ./bench/receive -what keys $(ARGS)

@@ -1,0 +1,27 @@
+//go:build integration
+
+package main
+
+import (
+	"testing"
+
+	"github.com/edigw/edigw/internal/testkit"
+)
+
+func TestCostsCoverEveryTableOfADelivery(t *testing.T) {
+	c, err := measureCosts(t.Context(), testkit.Binary(t), 200)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var heap int64
+	for _, table := range []string{"inbox", "payload", "acknowledgement", "delivery", "outbox", "document", "document_key", "document_line"} {
+		if c.growth[table].heap <= 0 {
+			t.Errorf("%s did not grow: %v", table, c.growth)
+		}
+		heap += c.growth[table].heap
+	}
+	// Every row is also written to the WAL. The factor allows for free space in the pages.
+	if c.concurrent.wal < heap/4 || c.concurrent.gateway <= 0 || c.concurrent.database <= 0 {
+		t.Errorf("implausible costs for %d bytes of rows: %+v", heap, c.concurrent)
+	}
+}
