@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -87,6 +88,7 @@ func (b *batcher[T]) needed(limit int) int {
 }
 
 func (b *batcher[T]) work(workers int, process func([]T)) {
+	growStack()
 	for items := b.take(workers); len(items) > 0; items = b.take(workers) {
 		values := make([]T, len(items))
 		for i, item := range items {
@@ -100,6 +102,15 @@ func (b *batcher[T]) work(workers int, process func([]T)) {
 			close(item.done)
 		}
 	}
+}
+
+// growStack enlarges a new goroutine's stack while it is empty. Otherwise the database driver's deep calls would have
+// the runtime copy it several times.
+//
+//go:noinline
+func growStack() {
+	var frame [12 << 10]byte
+	runtime.KeepAlive(&frame)
 }
 
 // take returns the next batch. If there is none, or the other workers are enough, the caller must exit.

@@ -111,5 +111,8 @@ func (l *Line) Write(ctx context.Context, log *slog.Logger) {
 	add(slog.Int64("bytes", l.Bytes))
 	add(slog.Duration("took", l.Took))
 	add(slog.String("remote", l.Remote))
-	log.LogAttrs(ctx, level, "delivery", attrs...)
+	// Logger.LogAttrs would also walk the stack to find its caller.
+	record := slog.NewRecord(time.Now(), level, "delivery", 0)
+	record.AddAttrs(attrs...)
+	_ = log.Handler().Handle(ctx, record) // as Logger does
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"os/signal"
+	"runtime"
 	"runtime/debug"
 	"syscall"
 
@@ -17,7 +18,7 @@ import (
 var version string
 
 // gcPercent trades memory below the limit for CPU. At Go's default of 100, collection takes an eighth of the CPU.
-const gcPercent = 300
+const gcPercent = 600
 
 func main() {
 	tuneGC()
@@ -32,6 +33,7 @@ func main() {
 // tuneGC applies the defaults for GOMEMLIMIT and GOGC. The memory limit is soft: a burst is collected more often, not
 // rejected.
 func tuneGC() {
+	runtime.MemProfileRate = 0 // nothing reads the heap profile
 	if _, set := os.LookupEnv("GOMEMLIMIT"); !set {
 		debug.SetMemoryLimit(admission.DefaultMemory)
 	}
