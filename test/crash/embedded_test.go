@@ -41,15 +41,13 @@ func TestKillWithItsDatabase(t *testing.T) {
 				p := s.partner(t)
 				payload := p.interchange("REF1", numbers(invoices)...)
 				killed := startIn(t, dir, "EDIGW_FAULT="+point+"=stop:1m")
-				postmaster := postmaster(t, dir)
 				answered := make(chan error, 1)
 				go func() {
 					_, err := p.send(killed, payload, "key")
 					answered <- err
 				}()
 				killed.reached(t, point, 1)
-				signalAll(t, postmaster, syscall.SIGKILL)
-				killed.kill(t)
+				killed.killWithDatabase(t, dir)
 				if err := <-answered; err == nil {
 					t.Fatal("a whole answer came out of a killed process")
 				}
@@ -99,6 +97,17 @@ func TestTwoOnOneFolder(t *testing.T) {
 	if status := startIn(t, dir).ready(t); status != http.StatusOK {
 		t.Errorf("the one after it: %d", status)
 	}
+}
+
+// killWithDatabase kills the gateway and its embedded PostgreSQL as a power failure would. The gateway is frozen
+// first, so that it cannot restart the server in between.
+func (p *program) killWithDatabase(t *testing.T, dataDir string) {
+	t.Helper()
+	if err := p.process.Signal(syscall.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	signalAll(t, postmaster(t, dataDir), syscall.SIGKILL)
+	p.kill(t)
 }
 
 // postmaster is the process id of the PostgreSQL in a gateway's data folder.

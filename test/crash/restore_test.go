@@ -63,8 +63,7 @@ func (d *drill) embedded(t *testing.T) {
 			t.Error(told)
 		}
 	})
-	signalAll(t, postmaster(t, d.dir), syscall.SIGKILL)
-	gateway.kill(t)
+	gateway.killWithDatabase(t, d.dir)
 	data := filepath.Join(d.dir, "postgres", "data")
 	command(t, "rm", "-r", filepath.Join(data, "base")) // a disk that lost it
 	d.refuses(t, kept, parent)
