@@ -7,7 +7,7 @@ import (
 
 // Disposition is the result that an MDN reports (RFC 8098 §3.2.6, RFC 4130 §7.4.3).
 type Disposition struct {
-	Kind     string // processed or failed
+	Kind     string // processed, failed, deleted or denied
 	Modifier string // "error: decryption-failed", "warning: …", "failure: …" or empty
 }
 
@@ -42,7 +42,8 @@ func ParseDisposition(value string) (Disposition, error) {
 	d := Disposition{strings.ToLower(strings.TrimSpace(kind)), plainModifier(modifier)}
 	switch {
 	case d.Kind == "processed" || d.Kind == "failed":
-	case d.Kind == "displayed", d.Kind == "dispatched", d.Kind == "deleted": // RFC 2298; some mail software
+	case d.Kind == "deleted" || d.Kind == "denied": // not evidence of processing (RFC 2298 §3.2.6.2)
+	case d.Kind == "displayed", d.Kind == "dispatched": // RFC 2298; some mail software
 		d.Kind = "processed"
 	default:
 		if m := plainModifier(text); strings.HasPrefix(m, "error") || strings.HasPrefix(m, "failure") || strings.HasPrefix(m, "warning") {

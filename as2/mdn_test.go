@@ -3,6 +3,7 @@ package as2
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -147,6 +148,8 @@ func TestParseDisposition(t *testing.T) {
 		"automatic-action/MDN-sent-automatically; failed/Failure: unsupported format":               {"failed", "failure: unsupported format"},
 		"automatic-action/MDN-sent-automatically; error: authentication-failed":                     {"processed", "error: authentication-failed"},
 		"manual-action/MDN-sent-manually; displayed":                                                {"processed", ""},
+		"automatic-action/MDN-sent-automatically; Deleted":                                          {"deleted", ""},
+		"manual-action/MDN-sent-manually; denied":                                                   {"denied", ""},
 		"processed": {"processed", ""},
 	} {
 		d, err := ParseDisposition(value)
@@ -214,7 +217,7 @@ func FuzzParseReport(f *testing.F) {
 	f.Add(r.ContentType, r.Body)
 	f.Fuzz(func(t *testing.T, contentType string, body []byte) {
 		n, err := ParseReport(received(Composed{ContentType: contentType, Body: body}))
-		if err == nil && n.Disposition.Kind != "processed" && n.Disposition.Kind != "failed" {
+		if err == nil && !slices.Contains([]string{"processed", "failed", "deleted", "denied"}, n.Disposition.Kind) {
 			t.Fatalf("%+v", n)
 		}
 	})
