@@ -94,9 +94,12 @@ var importRules = []importRule{
 	{"as4/wssec", pure, []string{"as4/infoset", "as4/c14n"}},
 	{"as4", httpOnly, slices.Concat(core, []string{"entity", "proxy", "wire"})},
 	{"internal/rabbitmq", httpOnly, []string{"outbox"}},
-	{"targets", httpOnly, slices.Concat(core, []string{"internal/rabbitmq"})},
+	{"internal/kafka", httpOnly, nil},
+	{"targets", httpOnly, slices.Concat(core, []string{"internal/kafka", "internal/rabbitmq"})},
 	{"internal/source/store", sqlOnly, []string{"internal/source"}},
-	{"internal/source", httpOnly, slices.Concat(core, []string{"httpin", "internal/dropfolder", "internal/pgtx", "internal/rabbitmq", "targets"})},
+	{"internal/source", httpOnly, slices.Concat(core, []string{
+		"httpin", "internal/dropfolder", "internal/kafka", "internal/pgtx", "internal/rabbitmq", "targets",
+	})},
 	{"web", httpOnly, slices.Concat(core, []string{
 		"documents/ubl", "habits", "internal/source", "internal/source/store", "node", "proxy", "wire",
 	})},

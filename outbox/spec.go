@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"fmt"
 	"net/mail"
 	"net/netip"
@@ -52,7 +53,15 @@ type KafkaSpec struct {
 	CA          string `json:"ca,omitempty" yaml:"ca,omitempty"`                   // PEM; replaces the system's root certificates
 	Certificate string `json:"certificate,omitempty" yaml:"certificate,omitempty"` // PEM client certificate, followed by its chain
 	Key         string `json:"key,omitempty" yaml:"key,omitempty"`                 // name of the secret that holds the PEM private key
+
+	// Compression is none, gzip, snappy, lz4 or zstd. If it is empty, a subscription uses lz4.
+	Compression string `json:"compression,omitempty" yaml:"compression,omitempty"`
+	// MaxBatchBytes limits the size of a record batch before compression. If it is 0, a subscription uses 1,000,012.
+	MaxBatchBytes int `json:"max_batch_bytes,omitempty" yaml:"max_batch_bytes,omitempty"`
 }
+
+// MaxKafkaBatchBytes is the largest value of KafkaSpec.MaxBatchBytes.
+const MaxKafkaBatchBytes = 64 << 20
 
 // MailSpec configures email delivery, which combines several events in one message.
 type MailSpec struct {
@@ -64,6 +73,11 @@ type MailSpec struct {
 	To     []string `json:"to" yaml:"to"`
 	Every  string   `json:"every" yaml:"every"`               // minimum interval between messages about one partner
 	CA     string   `json:"ca,omitempty" yaml:"ca,omitempty"` // PEM; replaces the system's root certificates
+
+	// Token names the secret that holds an OAuth 2.0 access token for XOAUTH2. It is preferred to the password.
+	Token string `json:"token,omitempty" yaml:"token,omitempty"`
+	// HelloName is the EHLO argument. The default is the fully qualified host name, or else the local address.
+	HelloName string `json:"hello_name,omitempty" yaml:"hello_name,omitempty"`
 }
 
 // Starting positions of a new subscription.
@@ -87,6 +101,7 @@ func (f *SpecFault) Error() string {
 var (
 	plainName  = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,39}$`)
 	kafkaTopic = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,249}$`)
+	domainName = regexp.MustCompile(`^[a-zA-Z0-9]+(-+[a-zA-Z0-9]+)*(\.[a-zA-Z0-9]+(-+[a-zA-Z0-9]+)*)*$`)
 )
 
 const (
@@ -192,6 +207,12 @@ func (k *KafkaSpec) complete(fault faultOf) error {
 	if err := clientTLS("kafka", k.TLS, k.CA, k.Certificate, k.Key, fault); err != nil {
 		return err
 	}
+	if !slices.Contains([]string{"", "none", "gzip", "snappy", "lz4", "zstd"}, k.Compression) {
+		return fault("kafka.compression", `must be "none", "gzip", "snappy", "lz4" or "zstd", not %q`, k.Compression)
+	}
+	if k.MaxBatchBytes != 0 && (k.MaxBatchBytes < 1024 || k.MaxBatchBytes > MaxKafkaBatchBytes) {
+		return fault("kafka.max_batch_bytes", "must be between 1024 and %d, not %d", MaxKafkaBatchBytes, k.MaxBatchBytes)
+	}
 	if k.Mechanism == "" && (k.User != "" || k.Secret != "") {
 		k.Mechanism = "scram-sha-512"
 	}
@@ -231,13 +252,21 @@ func (m *MailSpec) complete(fault faultOf) error {
 	if !slices.Contains([]string{"starttls", "tls", "none"}, m.TLS) {
 		return fault("mail.tls", "must be \"starttls\", \"tls\" or \"none\", not %q", m.TLS)
 	}
+	if m.Token != "" && (m.User == "" || !plainName.MatchString(m.Token)) {
+		return fault("mail.token", `"user" and "token" (the name of the secret that holds the access token) must be set together`)
+	}
 	if m.User != "" || m.Secret != "" {
 		if m.TLS == "none" {
-			return fault("mail.tls", "\"none\" would send the password unencrypted; use \"starttls\" or \"tls\", or remove \"user\" and \"secret\"")
+			return fault("mail.tls", `"none" would send the credentials unencrypted; use "starttls" or "tls", `+
+				`or remove "user", "secret" and "token"`)
 		}
-		if err := login(m.User, m.Secret, "mail", fault); err != nil {
+		if err := login(m.User, cmp.Or(m.Secret, m.Token), "mail", fault); err != nil {
 			return err
 		}
+	}
+	if m.HelloName != "" && !validHelloName(m.HelloName) {
+		return fault("mail.hello_name", "must be a host name like edi.north.example or an address like [192.0.2.1], not %q",
+			m.HelloName)
 	}
 	if err := trusted(m.CA, "mail.ca", m.TLS != "none", "set tls to \"starttls\" or \"tls\"", fault); err != nil {
 		return err
@@ -254,6 +283,17 @@ func (m *MailSpec) complete(fault faultOf) error {
 		}
 	}
 	return duration(&m.Every, defaultEvery, time.Second, 24*time.Hour, "mail.every", fault)
+}
+
+// validHelloName reports whether s is a domain or an address literal (RFC 5321 §4.1.2 and §4.1.3).
+func validHelloName(s string) bool {
+	if !strings.HasPrefix(s, "[") || !strings.HasSuffix(s, "]") {
+		_, err := netip.ParseAddr(s) // an address needs brackets
+		return err != nil && len(s) <= 255 && domainName.MatchString(s)
+	}
+	literal, tagged := strings.CutPrefix(s[1:len(s)-1], "IPv6:")
+	ip, err := netip.ParseAddr(literal)
+	return err == nil && ip.Zone() == "" && ip.Is6() == tagged
 }
 
 func login(user, secret, where string, fault faultOf) error {

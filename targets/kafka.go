@@ -1,6 +1,7 @@
 package targets
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -8,12 +9,12 @@ import (
 	"net"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"github.com/edigw/edigw/internal/kafka"
 	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/outbox"
 )
@@ -26,25 +27,24 @@ type Kafka struct {
 	Secret func(name string) (string, error)
 	Guard  *Guard
 
-	secure *tls.Config // nil: without TLS
-	client *kgo.Client
+	producer *kafka.Producer
 }
 
-// kafkaBatch is how many events are on their way at once for one partner.
-const kafkaBatch = 2000
+const (
+	// kafkaBatch is the maximum number of events in one Send.
+	kafkaBatch = 2000
+	// kafkaBatchBytes is the default of max_batch_bytes. It fits the default max.message.bytes of every Kafka version.
+	kafkaBatchBytes = 1_000_012
+)
 
-// kafkaTime is how long a batch may take until what is not under way is given up; what
-// is under way is waited for, since it may have arrived.
-const kafkaTime = 30 * time.Second
-
-// Options returns the client options for the brokers, TLS and SASL in k.Spec. It reads the secrets that k.Spec names.
+// Options returns the client options for the brokers, TLS and SASL in k.Spec. It checks that the secrets are
+// available. The password is read again for each authentication.
 func (k *Kafka) Options() (opts []kgo.Opt, err error) {
-	opts = []kgo.Opt{kgo.SeedBrokers(k.Spec.Brokers...), kgo.ClientID("edigw"), kgo.Dialer(k.dial)}
-	if k.Spec.TLS {
-		if k.secure, err = k.identity(); err != nil {
-			return nil, err
-		}
+	dial, err := k.dialer()
+	if err != nil {
+		return nil, err
 	}
+	opts = []kgo.Opt{kgo.SeedBrokers(k.Spec.Brokers...), kgo.ClientID("edigw"), kgo.Dialer(dial)}
 	if k.Spec.Mechanism != "" {
 		m, err := k.mechanism()
 		if err != nil {
@@ -55,26 +55,17 @@ func (k *Kafka) Options() (opts []kgo.Opt, err error) {
 	return opts, nil
 }
 
-// Open creates the client, which connects on first use.
+// Open checks the secrets and returns the sink, which connects on first use.
 func (k *Kafka) Open() (outbox.Sink, error) {
-	opts, err := k.Options()
-	if err != nil {
+	if _, err := k.Options(); err != nil {
 		return outbox.Sink{}, err
 	}
-	opts = append(opts,
-		kgo.DefaultProduceTopic(k.Spec.Topic),
-		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProducerLinger(0), kgo.UnknownTopicRetries(2),
-		kgo.MaxBufferedRecords(16*kafkaBatch), kgo.ProducerBatchCompression(kgo.Lz4Compression(), kgo.NoCompression()),
-	)
-	client, err := kgo.NewClient(opts...)
-	if err != nil {
-		return outbox.Sink{}, err
-	}
-	k.client = client
-	return outbox.Sink{Send: k.send, Batch: kafkaBatch, Close: client.Close}, nil
+	k.producer = kafka.NewProducer(k.Options, cmp.Or(k.Spec.Compression, "lz4"),
+		cmp.Or(k.Spec.MaxBatchBytes, kafkaBatchBytes))
+	return outbox.Sink{Send: k.send, Batch: kafkaBatch, Close: k.producer.Close}, nil
 }
 
-// identity is by what brokers are known, and we by them.
+// identity returns the TLS configuration: the trusted CAs and the client certificate.
 func (k *Kafka) identity() (*tls.Config, error) {
 	c, err := trusting(k.Spec.CA)
 	if err != nil {
@@ -96,92 +87,88 @@ func (k *Kafka) identity() (*tls.Config, error) {
 }
 
 func (k *Kafka) mechanism() (sasl.Mechanism, error) {
-	password, err := k.Secret(k.Spec.Secret)
-	if err != nil {
+	if _, err := k.Secret(k.Spec.Secret); err != nil {
 		return nil, err
+	}
+	scramAuth := func(context.Context) (scram.Auth, error) {
+		password, err := k.Secret(k.Spec.Secret)
+		return scram.Auth{User: k.Spec.User, Pass: password}, err
 	}
 	switch k.Spec.Mechanism {
 	case "plain":
-		return plain.Auth{User: k.Spec.User, Pass: password}.AsMechanism(), nil
+		return plain.Plain(func(context.Context) (plain.Auth, error) {
+			password, err := k.Secret(k.Spec.Secret)
+			return plain.Auth{User: k.Spec.User, Pass: password}, err
+		}), nil
 	case "scram-sha-256":
-		return scram.Auth{User: k.Spec.User, Pass: password}.AsSha256Mechanism(), nil
+		return scram.Sha256(scramAuth), nil
 	case "scram-sha-512":
-		return scram.Auth{User: k.Spec.User, Pass: password}.AsSha512Mechanism(), nil
+		return scram.Sha512(scramAuth), nil
 	}
 	return nil, fmt.Errorf("unknown SASL mechanism %q", k.Spec.Mechanism)
 }
 
-// dial goes where the guard lets it: to the brokers that are named, and to those that
-// they name.
-func (k *Kafka) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	conn, err := k.Guard.DialContext(ctx, network, address)
-	if err != nil || k.secure == nil {
-		return conn, err
+type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// dialer returns a dial function that applies the egress policy, both to the configured brokers and to those that they
+// advertise.
+func (k *Kafka) dialer() (dialFunc, error) {
+	if !k.Spec.TLS {
+		return k.Guard.DialContext, nil
 	}
-	host, _, err := net.SplitHostPort(address)
+	identity, err := k.identity()
 	if err != nil {
-		return nil, errors.Join(err, conn.Close())
+		return nil, err
 	}
-	config := k.secure.Clone()
-	config.ServerName = host
-	secure := tls.Client(conn, config)
-	if err := secure.HandshakeContext(ctx); err != nil {
-		return nil, errors.Join(err, conn.Close())
-	}
-	return secure, nil
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		config := identity.Clone()
+		var err error
+		if config.ServerName, _, err = net.SplitHostPort(address); err != nil {
+			return nil, err
+		}
+		conn, err := k.Guard.DialContext(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		secure := tls.Client(conn, config)
+		if err := secure.HandshakeContext(ctx); err != nil {
+			return nil, errors.Join(err, conn.Close())
+		}
+		return secure, nil
+	}, nil
 }
 
 // kafkaContentType is a header of every record.
 var kafkaContentType = []byte(outbox.CloudEventType + "; charset=UTF-8")
 
 func (k *Kafka) send(ctx context.Context, batch []*outbox.Record) (int, []outbox.Attempt, error) {
-	// No RecordDeliveryTimeout: the client counts it from a record's own time, and that is
-	// the event's.
-	within, cancel := context.WithTimeout(ctx, kafkaTime)
-	defer cancel()
-	results := make([]error, len(batch))
-	ended := make(chan struct{}, len(batch))
 	size := 0
 	for _, r := range batch {
 		size += len(r.Body) + len(r.Subject) + len(r.Traceparent) + 400
 	}
-	values := make([]byte, 0, size) // of all records, one behind the other
+	values := make([]byte, 0, size) // one allocation for the values of all records
+	records := make([]*kgo.Record, len(batch))
 	for i, r := range batch {
 		from := len(values)
 		values = r.AppendCloudEvent(values)
-		record := &kgo.Record{Key: []byte(r.Partner), Value: values[from:len(values):len(values)], Timestamp: r.At, Headers: []kgo.RecordHeader{
-			{Key: "content-type", Value: kafkaContentType}, {Key: "ce_id", Value: []byte(r.ID.String())}, {Key: "ce_type", Value: []byte(outbox.TypePrefix + r.Type)}}}
+		records[i] = &kgo.Record{
+			Topic: k.Spec.Topic, Key: []byte(r.Partner), Value: values[from:len(values):len(values)], Timestamp: r.At,
+			Headers: []kgo.RecordHeader{
+				{Key: "content-type", Value: kafkaContentType},
+				{Key: "ce_id", Value: []byte(r.ID.String())},
+				{Key: "ce_type", Value: []byte(outbox.TypePrefix + r.Type)},
+			},
+		}
 		if traceparent := r.TraceHeader(); traceparent != "" {
-			record.Headers = append(record.Headers, kgo.RecordHeader{Key: tracing.Header, Value: []byte(traceparent)})
-		}
-		k.client.Produce(within, record, func(_ *kgo.Record, err error) {
-			results[i] = err
-			ended <- struct{}{}
-		})
-	}
-	for range batch {
-		select {
-		case <-ended:
-		case <-ctx.Done(): // what is under way may arrive; it comes again under the same ids
-			return 0, nil, ctx.Err()
+			records[i].Headers = append(records[i].Headers, kgo.RecordHeader{Key: tracing.Header, Value: []byte(traceparent)})
 		}
 	}
-	for i, err := range results {
-		if err != nil {
-			return i, []outbox.Attempt{{Event: batch[i].ID, At: time.Now(), Failure: kafkaFault(err).Error()}}, kafkaFault(err)
-		}
+	sent, err := k.producer.Write(ctx, records...)
+	if err == nil {
+		return sent, nil, nil
 	}
-	return len(batch), nil, nil
-}
-
-// kafkaFault says what an error means: only a record that is too large, or that the
-// broker finds invalid or too old, is refused for its content.
-func kafkaFault(err error) error {
-	switch {
-	case errors.Is(err, kerr.MessageTooLarge), errors.Is(err, kerr.RecordListTooLarge), errors.Is(err, kerr.InvalidRecord), errors.Is(err, kerr.InvalidTimestamp):
-		return fmt.Errorf("%w: %w", outbox.ErrRefused, err)
-	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		return fmt.Errorf("%w; create the topic, and give it several partitions if you want to consume different partners' events in parallel", err)
+	if kafka.Rejected(err) {
+		err = fmt.Errorf("%w: %w", outbox.ErrRefused, err)
 	}
-	return err
+	return sent, []outbox.Attempt{{Event: batch[sent].ID, At: time.Now(), Failure: err.Error()}}, err
 }

@@ -1,6 +1,7 @@
 package targets
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -62,8 +63,11 @@ func (m *Mail) Open() (outbox.Sink, error) {
 		}
 		m.to = append(m.to, to)
 	}
-	if m.Spec.Secret != "" {
-		if _, err := m.Secret(m.Spec.Secret); err != nil {
+	for _, name := range []string{m.Spec.Secret, m.Spec.Token} {
+		if name == "" {
+			continue
+		}
+		if _, err := m.Secret(name); err != nil {
 			return outbox.Sink{}, err
 		}
 	}
@@ -149,7 +153,7 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message 
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := c.Hello(helloName(conn.LocalAddr())); err != nil {
+	if err := c.Hello(cmp.Or(m.Spec.HelloName, helloName(conn.LocalAddr()))); err != nil {
 		return nil, nil, err
 	}
 	if m.Spec.TLS == "starttls" {
@@ -205,20 +209,39 @@ func (m *Mail) deliver(ctx context.Context, recipients []*mail.Address, message 
 	return omitted, later, nil
 }
 
-// authenticate logs in with PLAIN, or with LOGIN if the server offers only that. Both refuse to send the password
-// without TLS, except to localhost.
+// authenticate logs in with the first mechanism that the server offers and the configured secrets allow: XOAUTH2,
+// PLAIN or LOGIN. The secret is read each time, so another program can refresh a token. A token is never sent without
+// TLS, and a password only to localhost.
 func (m *Mail) authenticate(c *smtp.Client, host string) error {
-	password, err := m.Secret(m.Spec.Secret)
-	if err != nil {
-		return err
-	}
 	_, offered := c.Extension("AUTH")
 	mechanisms := strings.Fields(strings.ToUpper(offered))
-	if slices.Contains(mechanisms, "LOGIN") && !slices.Contains(mechanisms, "PLAIN") {
-		return c.Auth(smtp.LoginAuth(m.Spec.User, password, host, false))
+	offers := func(name string) bool { return slices.Contains(mechanisms, name) }
+	switch {
+	case m.Spec.Token != "" && offers("XOAUTH2"):
+		if _, encrypted := c.TLSConnectionState(); !encrypted {
+			return errors.New("XOAUTH2 requires TLS")
+		}
+		token, err := m.Secret(m.Spec.Token)
+		if err != nil {
+			return err
+		}
+		return c.Auth(smtp.XOAuth2Auth(m.Spec.User, token))
+	// QUIRK: some servers accept PLAIN without advertising any mechanism.
+	case m.Spec.Secret != "" && (offers("PLAIN") || offers("LOGIN") || len(mechanisms) == 0):
+		password, err := m.Secret(m.Spec.Secret)
+		if err != nil {
+			return err
+		}
+		if offers("LOGIN") && !offers("PLAIN") {
+			return c.Auth(smtp.LoginAuth(m.Spec.User, password, host, false))
+		}
+		return c.Auth(smtp.PlainAuth("", m.Spec.User, password, host, false))
 	}
-	return c.Auth(smtp.PlainAuth("", m.Spec.User, password, host, false))
+	return fmt.Errorf("%w: the server offers %.200q; PLAIN and LOGIN need mail.secret, and XOAUTH2 needs mail.token",
+		errNoMechanism, offered)
 }
+
+var errNoMechanism = errors.New("no usable authentication mechanism")
 
 // helloName returns the EHLO argument: the host name if it is fully qualified, otherwise the address literal of the
 // connection (RFC 5321 §4.1.4). Some relays reject "localhost".

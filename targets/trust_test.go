@@ -124,7 +124,11 @@ func TestKafkaBrokersOfAnIssuerOfTheirOwn(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer sink.Close()
-			conn, err := k.dial(t.Context(), "tcp", l.Addr().String())
+			dial, err := k.dialer()
+			if err != nil {
+				t.Fatal(err)
+			}
+			conn, err := dial(t.Context(), "tcp", l.Addr().String())
 			if err == nil {
 				defer func() { _ = conn.Close() }() // the broker has ended it
 			}

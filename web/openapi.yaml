@@ -3217,6 +3217,8 @@ components:
             from: {type: string, description: "Where a new group starts: `beginning` or `now`"}
             dead_letter_topic: {type: string}
             reply_topic: {type: string}
+            compression: {type: string, description: "`none`, `gzip`, `snappy`, `lz4` or `zstd`"}
+            max_batch_bytes: {type: integer, description: The size limit of a record batch before compression}
             tls: {type: boolean}
             mechanism: {type: string}
             user: {type: string}
@@ -3339,6 +3341,8 @@ components:
           properties:
             brokers: {type: array, items: {type: string}}
             topic: {type: string}
+            compression: {type: string, description: "`none`, `gzip`, `snappy`, `lz4` or `zstd`"}
+            max_batch_bytes: {type: integer, description: The size limit of a record batch before compression}
             tls: {type: boolean}
             mechanism: {type: string}
             user: {type: string}
@@ -3374,6 +3378,8 @@ components:
             from: {type: string}
             to: {type: array, items: {type: string}}
             every: {type: string}
+            token: {type: string, description: The name of the secret that contains an OAuth 2.0 access token}
+            hello_name: {type: string, description: The name sent in EHLO}
             ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
     Subscription:
       type: object

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/edigw/edigw/internal/kafka"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -18,7 +19,7 @@ const adminTimeout = 10 * time.Second
 
 // checkTopics verifies the connection and the topics, which the consumer would retry without reporting an error. It
 // also reads the topic's retention.
-func (k *kafka) checkTopics(ctx context.Context) error {
+func (k *kafkaConnector) checkTopics(ctx context.Context) error {
 	client, err := k.newClient(kgo.RequestRetries(1))
 	if err != nil {
 		return err
@@ -47,7 +48,7 @@ func partitionsOf(ctx context.Context, client *kgo.Client, topic string) (ids []
 	}
 	for _, t := range response.Topics {
 		if err := kerr.ErrorForCode(t.ErrorCode); err != nil {
-			return nil, topicError(topic, err)
+			return nil, kafka.TopicError(topic, err)
 		}
 		for _, p := range t.Partitions {
 			ids = append(ids, p.Partition)
@@ -57,7 +58,7 @@ func partitionsOf(ctx context.Context, client *kgo.Client, topic string) (ids []
 }
 
 // readRetention reports how long the topic keeps records. It stays unknown without the DescribeConfigs permission.
-func (k *kafka) readRetention(ctx context.Context, client *kgo.Client) {
+func (k *kafkaConnector) readRetention(ctx context.Context, client *kgo.Client) {
 	request := kmsg.NewPtrDescribeConfigsRequest()
 	request.Resources = []kmsg.DescribeConfigsRequestResource{{
 		ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: k.spec.Topic, ConfigNames: []string{"retention.ms", "cleanup.policy"},
@@ -83,7 +84,7 @@ func (k *kafka) readRetention(ctx context.Context, client *kgo.Client) {
 }
 
 // lag returns the number of records in all partitions that the group has not committed.
-func (k *kafka) lag(ctx context.Context, client *kgo.Client) (lag int64, err error) {
+func (k *kafkaConnector) lag(ctx context.Context, client *kgo.Client) (lag int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	defer cancel()
 	partitions, err := partitionsOf(ctx, client, k.spec.Topic)
@@ -96,16 +97,16 @@ func (k *kafka) lag(ctx context.Context, client *kgo.Client) (lag int64, err err
 	}
 	starts, err := k.listOffsets(ctx, client, partitions, earliestOffset)
 	if err != nil {
-		return 0, topicError(k.spec.Topic, err)
+		return 0, kafka.TopicError(k.spec.Topic, err)
 	}
 	ends, err := k.listOffsets(ctx, client, partitions, latestOffset)
 	if err != nil {
-		return 0, topicError(k.spec.Topic, err)
+		return 0, kafka.TopicError(k.spec.Topic, err)
 	}
 	initial := starts // where a partition without a committed offset begins; -1 is its end
 	if k.spec.From == outbox.FromNow && len(committed) < len(partitions) {
 		if initial, err = k.listOffsets(ctx, client, partitions, k.env.Created.UnixMilli()); err != nil {
-			return 0, topicError(k.spec.Topic, err)
+			return 0, kafka.TopicError(k.spec.Topic, err)
 		}
 	}
 	for id, end := range ends {
@@ -130,7 +131,7 @@ const (
 )
 
 // listOffsets returns the offset of each partition at a timestamp, excluding open transactions.
-func (k *kafka) listOffsets(ctx context.Context, client *kgo.Client, partitions []int32, at int64) (map[int32]int64, error) {
+func (k *kafkaConnector) listOffsets(ctx context.Context, client *kgo.Client, partitions []int32, at int64) (map[int32]int64, error) {
 	topic := kmsg.ListOffsetsRequestTopic{Topic: k.spec.Topic}
 	for _, id := range partitions {
 		p := kmsg.NewListOffsetsRequestTopicPartition()
@@ -156,7 +157,7 @@ func (k *kafka) listOffsets(ctx context.Context, client *kgo.Client, partitions 
 }
 
 // committedOffsets returns the group's offsets for the partitions that have one.
-func (k *kafka) committedOffsets(ctx context.Context, client *kgo.Client, partitions []int32) (map[int32]int64, error) {
+func (k *kafkaConnector) committedOffsets(ctx context.Context, client *kgo.Client, partitions []int32) (map[int32]int64, error) {
 	request := kmsg.NewPtrOffsetFetchRequest()
 	request.Group, request.Topics = k.spec.Group, []kmsg.OffsetFetchRequestTopic{{Topic: k.spec.Topic, Partitions: partitions}}
 	response, err := request.RequestWith(ctx, client)

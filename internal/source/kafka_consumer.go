@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/edigw/edigw/internal/kafka"
 	"github.com/edigw/edigw/internal/periodic"
 	"github.com/edigw/edigw/outbox"
 )
@@ -42,7 +43,7 @@ const (
 
 // consumer is one membership in the consumer group. It runs one worker for each assigned partition.
 type consumer struct {
-	*kafka
+	*kafkaConnector
 	client  *kgo.Client
 	backlog atomic.Int64  // bytes that wait in all partitions
 	drained chan struct{} // signals that backlog has decreased
@@ -67,11 +68,11 @@ type partition struct {
 
 // Run consumes the topic as a member of the group. It commits an offset only when that record and all earlier ones of
 // its partition are stored.
-func (k *kafka) Run(ctx context.Context) error {
+func (k *kafkaConnector) Run(ctx context.Context) error {
 	if err := k.checkTopics(ctx); err != nil {
 		return err
 	}
-	c := &consumer{kafka: k, drained: make(chan struct{}, 1), partitions: map[int32]*partition{}}
+	c := &consumer{kafkaConnector: k, drained: make(chan struct{}, 1), partitions: map[int32]*partition{}}
 	start := kgo.NewOffset().AtStart()
 	if k.spec.From == outbox.FromNow {
 		// Not the end of the log: a partition without a committed offset would skip records after every restart.
@@ -137,7 +138,7 @@ func (c *consumer) poll(ctx context.Context) (failure error) {
 			case session || truncated:
 				c.env.Fail(err) // the client recovers by itself
 			default:
-				failure = topicError(c.spec.Topic, err)
+				failure = kafka.TopicError(c.spec.Topic, err)
 			}
 		})
 		c.client.AllowRebalance()

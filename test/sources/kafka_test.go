@@ -149,7 +149,8 @@ func TestKafkaSourceStoresEveryKindOfRecordOverTLS(t *testing.T) {
 
 	g.secret("broker", "wrong")
 	g.apply("sources", fmt.Sprintf("{kind: Source, name: topic, partner: %s, kafka: {brokers: [%q], topic: %s, group: %[3]s, "+
-		"tls: true, ca: %q, user: %s, secret: broker, dead_letter_topic: %s, reply_topic: %s}}",
+		"tls: true, ca: %q, user: %s, secret: broker, dead_letter_topic: %s, reply_topic: %s, "+
+		"compression: gzip, max_batch_bytes: 1000000}}",
 		partner, b.TLSAddress, in.name, b.CA, broker.User, dead.name, replies.name))
 	g.awaitSource("the login fails", func(s sourceStatus) bool { return s.State == "failing" && strings.Contains(s.LastError, "SASL") })
 	g.secret("broker", broker.Password)
@@ -166,6 +167,9 @@ func TestKafkaSourceStoresEveryKindOfRecordOverTLS(t *testing.T) {
 	got := []string{kafkaHeader(letters[0], "edigw-reason"), kafkaHeader(letters[0], "tenant"), kafkaHeader(letters[1], "edigw-reason")}
 	if diff := cmp.Diff([]string{"payload-drift", "north", "unreadable-interchange"}, got); diff != "" || !bytes.Equal(letters[0].Value, changed) {
 		t.Errorf("dead letters (-want +got):\n%s%s", diff, letters[0].Value)
+	}
+	if codec := letters[0].Attrs.CompressionType(); codec != uint8(kgo.CodecGzip) {
+		t.Errorf("the dead letter has compression type %d, want gzip", codec)
 	}
 	g.awaitCount(1, "drift_alert where alert_id::text = $1", kafkaHeader(letters[0], "edigw-alert-id"))
 	for _, r := range replies.read(2) {
