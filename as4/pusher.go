@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/edigw/edigw/as4/wssec"
@@ -26,6 +27,7 @@ type Outgoing struct {
 	Conversation string
 	Service      partners.AS4Service // defaults to the partner's as4.reply
 	Payloads     []Payload
+	Properties   []Property // added to the partner's as4.properties, replacing those of the same name
 }
 
 // ErrNotConfigured reports missing send settings, a missing certificate or a missing key.
@@ -78,9 +80,20 @@ func (s Pusher) Compose(ctx context.Context, p *partners.Partner, o Outgoing) (*
 		To:          Party{p.AS4.From.ID, p.AS4.From.Type, orRole(p.AS4.From.Role, ResponderRole)},
 		Collaboration: CollaborationInfo{Agreement: Agreement{Value: p.AS4.Agreement, Type: p.AS4.AgreementType},
 			Service: service.Service, ServiceType: service.Type, Action: service.Action, ConversationID: cmp.Or(o.Conversation, o.MessageID)},
+		Properties: messageProperties(p.AS4.Properties, o.Properties),
 	}
 	c, err := Compose(u, o.Payloads, signing, encrypting)
 	return c, signers, err
+}
+
+// messageProperties returns the configured properties that are not overridden, followed by the overrides.
+func messageProperties(configured []partners.AS4Property, overrides []Property) (list []Property) {
+	for _, p := range configured {
+		if !slices.ContainsFunc(overrides, func(o Property) bool { return o.Name == p.Name }) {
+			list = append(list, Property{Name: p.Name, Type: p.Type, Value: p.Value})
+		}
+	}
+	return append(list, overrides...)
 }
 
 // orRole swaps the two standard roles, because the sender is always the initiator. A custom role stays with its party.

@@ -21,6 +21,10 @@ func (s AS4Spec) value() *AS4 {
 	for i := range v.Services {
 		v.Services[i].Type, v.Services[i].Action = unless(v.Services[i].Type, AS4None), unless(v.Services[i].Action, AS4None)
 	}
+	v.Properties = slices.Clone(s.Properties)
+	for i := range v.Properties {
+		v.Properties[i].Type = unless(v.Properties[i].Type, AS4None)
+	}
 	return v
 }
 

@@ -34,6 +34,17 @@ type AS4Spec struct {
 	Compression string     `yaml:"compression" json:"compression"`
 	URL         string     `yaml:"url" json:"url"`     // the partner's endpoint
 	Reply       AS4Service `yaml:"reply" json:"reply"` // service and action of outbound messages
+
+	// Properties are the eb:MessageProperties of outbound messages.
+	Properties []AS4Property `yaml:"properties,omitempty" json:"properties,omitempty"`
+}
+
+// AS4Property is a message property (ebMS 3.0 core §5.2.2.11), such as originalSender or finalRecipient in the
+// four-corner profile of eDelivery. The type "none" is treated as absent.
+type AS4Property struct {
+	Name  string `yaml:"name" json:"name"`
+	Type  string `yaml:"type" json:"type"`
+	Value string `yaml:"value" json:"value"`
 }
 
 // AS4Party is an eb:From or eb:To element (ebMS 3.0 core §5.2.2.3). A field with the value "none" is treated as
@@ -110,8 +121,9 @@ func AS4DefaultsOf(name string) AS4Spec {
 
 // What stands in an as4 mapping at most.
 const (
-	maxAS4Services = 20
-	maxAS4Value    = 255 // characters
+	maxAS4Services   = 20
+	maxAS4Properties = 20
+	maxAS4Value      = 255 // characters
 )
 
 // as4Value is what identifies a party, a service or an action: one word, so that no
@@ -148,6 +160,7 @@ func (d *document) as4(into *AS4Spec, at map[string]*token.Token) func(ast.Node,
 			field{"compression", d.oneOf(&into.Compression, "gzip", AS4None)},
 			field{"url", d.text(&into.URL, 2000)},
 			field{"reply", d.as4Service(&into.Reply)},
+			field{"properties", d.as4Properties(&into.Properties)},
 		)
 		for key, tok := range seen {
 			at[key] = tok
@@ -211,6 +224,29 @@ func (d *document) as4Services(into *[]AS4Service) func(ast.Node, string) {
 				d.fault(item.GetToken(), path, "%s with action %s is listed twice", s.Service, s.Action)
 			default:
 				*into = append(*into, s)
+			}
+		})
+	}
+}
+
+func (d *document) as4Properties(into *[]AS4Property) func(ast.Node, string) {
+	return func(n ast.Node, path string) {
+		*into = nil
+		d.sequence(n, path, maxAS4Properties, func(item ast.Node, path string) {
+			p := AS4Property{Type: AS4None}
+			before := len(d.faults)
+			d.mapping(item, path, field{"name", d.as4Value(&p.Name)}, field{"type", d.as4Value(&p.Type)},
+				field{"value", d.text(&p.Value, maxAS4Value)})
+			switch {
+			case len(d.faults) > before:
+			case p.Name == "":
+				d.fault(item.GetToken(), join(path, "name"), "is missing: expected a property name like originalSender")
+			case strings.TrimSpace(p.Value) == "":
+				d.fault(item.GetToken(), join(path, "value"), "is missing: expected the value of %s", p.Name)
+			case slices.ContainsFunc(*into, func(other AS4Property) bool { return other.Name == p.Name }):
+				d.fault(item.GetToken(), path, "%s is listed twice", p.Name)
+			default:
+				*into = append(*into, p)
 			}
 		})
 	}
@@ -299,5 +335,8 @@ func (s *AS4Spec) normalise() {
 	slices.SortFunc(s.Signatures, func(a, b string) int { return slices.Index(AS4Signatures, a) - slices.Index(AS4Signatures, b) })
 	if len(s.Services) == 0 {
 		s.Services = nil
+	}
+	if len(s.Properties) == 0 {
+		s.Properties = nil
 	}
 }

@@ -73,6 +73,7 @@ func TestReferenceOfPartners(t *testing.T) {
 				"as4.from.":            "kind: Partner\nas4:\n  from:\n    ",
 				"as4.to.":              "kind: Partner\nas4:\n  to:\n    ",
 				"as4.reply.":           "kind: Partner\nas4:\n  reply:\n    ",
+				"as4.properties[].":    "kind: Partner\nas4:\n  properties:\n    - name: x\n      ",
 				"as4.services[].":      "kind: Partner\nas4:\n  services:\n    - service: x\n      ",
 			},
 		} {

@@ -121,7 +121,8 @@ func anyAS4(t *rapid.T) map[string]any {
 			Unsigned: oneOf("refuse", "certificate", "accept"), UnsignedBody: oneOf("refuse", "accept"), Unencrypted: oneOf("refuse", "accept"),
 			Signatures: rapid.SampledFrom([][]string{{"ed25519"}, {"rsa-sha256", "ecdsa-sha512"}}).Draw(t, "signatures"), SHA1: oneOf("refuse", "accept"), CBC: oneOf("refuse", "accept"),
 			Errors: oneOf("signal", "fault"), Token: oneOf(partners.AS4Tokens...), Compression: oneOf("gzip", "none"), URL: oneOf("none", "http://10.0.0.1:8080/as4?a=b"),
-			Reply: rapid.SampledFrom([]partners.AS4Service{{"none", "none", "none"}, {"urn:s", "none", "A"}, {"1", "2", "~"}}).Draw(t, "reply")}
+			Reply:      rapid.SampledFrom([]partners.AS4Service{{"none", "none", "none"}, {"urn:s", "none", "A"}, {"1", "2", "~"}}).Draw(t, "reply"),
+			Properties: rapid.SampledFrom([][]partners.AS4Property{nil, {{"b", "none", "0123"}, {"a", "~", "x: #y"}}}).Draw(t, "properties")}
 	}
 	for key, value := range leaves(whole) {
 		if strings.HasPrefix(key, ".AS4.") {

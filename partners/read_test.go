@@ -129,7 +129,8 @@ func TestRead(t *testing.T) {
 				To: partners.AS4Party{ID: "POP000002", Type: "urn:varied:our-party", Role: "urn:varied:buyer"}, Agreement: "urn:varied:agreement", AgreementType: "urn:varied:agreements",
 				MPC: "urn:varied:channel", Services: []partners.AS4Service{{"urn:varied:anything", "none", "none"}, {"urn:varied:orders", "urn:varied:process", "urn:varied:invoice::2.1"}},
 				Unsigned: "certificate", UnsignedBody: "accept", Unencrypted: "accept", Signatures: []string{"rsa-sha512", "ed25519"}, SHA1: "accept", CBC: "accept",
-				Errors: "fault", Token: "ski", Compression: "none", URL: "https://varied.example/as4", Reply: partners.AS4Service{"urn:varied:answers", "urn:varied:process", "Acknowledge"}},
+				Errors: "fault", Token: "ski", Compression: "none", URL: "https://varied.example/as4", Reply: partners.AS4Service{"urn:varied:answers", "urn:varied:process", "Acknowledge"},
+				Properties: []partners.AS4Property{{"originalSender", "iso6523-actorid-upis", "0088:4012345000009"}, {"finalRecipient", "none", "Müller & Söhne"}}},
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)
@@ -171,7 +172,7 @@ func TestRead(t *testing.T) {
 		want := []string{
 			"testdata/varied.yaml:2 organisation north",
 			"testdata/varied.yaml:14 partner varied",
-			"testdata/varied.yaml:149 partner small",
+			"testdata/varied.yaml:152 partner small",
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)
@@ -275,6 +276,7 @@ func TestReadFaults(t *testing.T) {
 		p.AS4.Reply = partners.AS4Service{Service: long(1), Type: long(2), Action: long(3)}
 		for i := range 20 {
 			p.AS4.Services = append(p.AS4.Services, partners.AS4Service{Service: long(i), Type: long(i), Action: long(i)})
+			p.AS4.Properties = append(p.AS4.Properties, partners.AS4Property{Name: long(i), Type: long(i), Value: strings.Repeat("日", 255)})
 		}
 		partners.Normalise([]partners.Spec{{Partner: &p}})
 		text, err := partners.Write([]partners.Spec{{Partner: &p}})

@@ -145,6 +145,9 @@ as4:
   compression: none
   url: https://varied.example/as4
   reply: {service: "urn:varied:answers", type: urn:varied:process, action: Acknowledge}
+  properties:
+    - {name: originalSender, type: iso6523-actorid-upis, value: "0088:4012345000009"}
+    - {name: finalRecipient, value: Müller & Söhne}
 ---
 kind: Partner
 id: small
