@@ -1,5 +1,6 @@
 // Package as4 sends and receives ebMS 3.0 messages by AS4. It implements OASIS ebXML Messaging Services 3.0 Part 1
-// ("core"), the AS4 Profile 1.0, eDelivery AS4 1.15 and 2.0, and Peppol AS4.
+// ("core"), the AS4 Profile 1.0, and eDelivery AS4 1.15 and 2.0. It accepts Peppol's header values, but is not a Peppol
+// access point.
 //
 // A message is a SOAP 1.2 envelope with payloads as multipart/related attachments. [Handler] parses the ebMS and
 // WS-Security headers and finds the partner and its P-Mode. It then decrypts, verifies and decompresses the payloads,
