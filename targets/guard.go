@@ -18,6 +18,7 @@ import (
 type Guard struct {
 	hosts    []string // allowed by name, lower case
 	prefixes []netip.Prefix
+	proxy    *httpProxy // nil: HTTP requests are sent directly
 }
 
 // ErrGuarded reports a non-public address that is not on the allow-list.
@@ -86,7 +87,15 @@ func public(ip netip.Addr) bool {
 	return ip.IsGlobalUnicast() && !ip.IsPrivate() && !slices.ContainsFunc(reserved, func(p netip.Prefix) bool { return p.Contains(ip) })
 }
 
-// DialContext dials like net.Dialer. If the address is refused, the error wraps ErrGuarded.
+// checkAddress returns an error unless the policy permits ip, which is an address of host.
+func (g *Guard) checkAddress(host string, ip netip.Addr) error {
+	if !public(ip) && !g.named(ip) {
+		return fmt.Errorf("%s (%s) %w", host, ip, ErrGuarded)
+	}
+	return nil
+}
+
+// DialContext dials like net.Dialer, never through a proxy. If the address is refused, the error wraps ErrGuarded.
 func (g *Guard) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	d := net.Dialer{Timeout: 10 * time.Second, KeepAlive: 30 * time.Second}
 	host, _, err := net.SplitHostPort(address)
@@ -99,10 +108,7 @@ func (g *Guard) DialContext(ctx context.Context, network, address string) (net.C
 			if err != nil {
 				return err
 			}
-			if !public(to.Addr()) && !g.named(to.Addr()) {
-				return fmt.Errorf("%s (%s) %w", host, to.Addr(), ErrGuarded)
-			}
-			return nil
+			return g.checkAddress(host, to.Addr())
 		}
 	}
 	return d.DialContext(ctx, network, address)

@@ -77,7 +77,7 @@ func (g *Guard) Client(timeout time.Duration) *http.Client {
 // client makes one that trusts whom secure says.
 func (g *Guard) client(timeout time.Duration, secure *tls.Config) *http.Client {
 	transport := &http.Transport{
-		DialContext: g.DialContext, Proxy: nil, // a proxy would dial what the guard refuses
+		DialContext: g.dialHTTP, Proxy: nil, // with Proxy, the policy would check only the proxy's address
 		TLSClientConfig: secure, TLSHandshakeTimeout: 10 * time.Second, ForceAttemptHTTP2: true,
 		MaxIdleConnsPerHost: 4, IdleConnTimeout: 90 * time.Second, MaxResponseHeaderBytes: 64 << 10, DisableCompression: true,
 	}

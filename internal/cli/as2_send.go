@@ -11,7 +11,6 @@ import (
 
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/internal/server"
-	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners/keys"
 	"github.com/edigw/edigw/targets"
 )
@@ -29,6 +28,7 @@ type as2Send struct {
 	Timeout      time.Duration `default:"5m" placeholder:"TIME" help:"How long to wait for the partner's response."`
 	AllowTargets []string      `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may be contacted, such as as2.south.example,10.1.0.0/16."`
 	Output       string        `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
+	server.OutboundProxyConfig
 	keyFlags
 }
 
@@ -54,9 +54,9 @@ func (c *as2Send) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	guard, err := targets.NewGuard(c.AllowTargets)
+	guard, err := c.Guard(c.AllowTargets)
 	if err != nil {
-		return usage.Errorf("--allow-targets: %v", err)
+		return err
 	}
 	if c.MessageID == "" {
 		c.MessageID = uuid.Must(uuid.NewV7()).String() + "@edigw"

@@ -7,16 +7,20 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
@@ -46,6 +50,8 @@ type as4Send struct {
 	Agreement   string `placeholder:"AGREEMENT" help:"eb:AgreementRef."`
 	Ping        bool   `help:"Send to the AS4 test service, which returns a receipt without processing the message."`
 
+	Property []string `sep:"none" placeholder:"NAME[:TYPE]=VALUE" help:"Message property, such as originalSender. Repeatable; overrides as4.properties."`
+
 	MessageID    string `name:"message-id" placeholder:"ID" help:"eb:MessageId. Reusing an ID marks the message as a retry (default: a new ID)."`
 	Conversation string `placeholder:"ID" help:"eb:ConversationId (default: the message ID if --partner is set, otherwise empty)."`
 	MimeType     string `placeholder:"TYPE" default:"application/edifact" help:"Media type of the payloads."`
@@ -60,7 +66,10 @@ type as4Send struct {
 	Patience time.Duration `default:"2m" placeholder:"TIME" help:"How long to wait for the response after sending."`
 	Retries  int           `default:"3" help:"Number of times to retry if it is unknown whether the message was received."`
 	Output   string        `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
+	server.OutboundProxyConfig
 	keyFlags
+
+	properties []as4.Property // parsed from Property
 }
 
 // as4Prepared is a message that is ready to be sent.
@@ -173,6 +182,17 @@ func (c *as4Send) checkFlags() error {
 	case !c.Ping && len(c.Files) == 0:
 		return usage.Errorf("specify the files to send, or --ping")
 	}
+	for _, text := range c.Property {
+		key, value, _ := strings.Cut(text, "=")
+		name, typ, _ := strings.Cut(key, ":")
+		if name == "" || value == "" || !utf8.ValidString(text) || strings.ContainsFunc(text, unicode.IsControl) {
+			return usage.Errorf("--property must be NAME=VALUE or NAME:TYPE=VALUE on one line, not %q", text)
+		}
+		if slices.ContainsFunc(c.properties, func(p as4.Property) bool { return p.Name == name }) {
+			return usage.Errorf("--property %s is given twice", name)
+		}
+		c.properties = append(c.properties, as4.Property{Name: name, Type: typ, Value: value})
+	}
 	if c.MessageID == "" {
 		c.MessageID = uuid.NewString() + "@edigw"
 	}
@@ -219,6 +239,7 @@ func (c *as4Send) byFlags(a *app) (*as4Prepared, error) {
 		Collaboration: as4.CollaborationInfo{Agreement: as4.Agreement{Value: c.Agreement}, Service: c.Service,
 			ServiceType: c.ServiceType,
 			Action:      c.Action, ConversationID: c.Conversation},
+		Properties: c.properties,
 	}
 	if c.Ping {
 		u.Collaboration.Service, u.Collaboration.Action = as4.TestService, as4.TestAction
@@ -247,8 +268,28 @@ func (c *as4Send) byFlags(a *app) (*as4Prepared, error) {
 		}
 		signers = append(signers, by)
 	}
+	transport, err := c.transportToURL()
+	if err != nil {
+		return nil, err
+	}
 	composed, err := as4.Compose(u, payloads, signing, encrypting)
-	return &as4Prepared{c.URL, composed, signers, as4.Sender{HTTP: c.httpClient(http.DefaultTransport.(*http.Transport))}}, err
+	return &as4Prepared{c.URL, composed, signers, as4.Sender{HTTP: c.httpClient(transport)}}, err
+}
+
+// transportToURL returns the transport for use without --partner. The user chose the host, so it is always allowed.
+func (c *as4Send) transportToURL() (*http.Transport, error) {
+	if c.OutboundProxy == "" {
+		return http.DefaultTransport.(*http.Transport), nil
+	}
+	u, err := url.Parse(c.URL)
+	if err != nil || u.Hostname() == "" {
+		return nil, usage.Errorf("--url must be a URL like https://edi.example/as4, not %q", c.URL)
+	}
+	guard, err := c.Guard([]string{u.Hostname()})
+	if err != nil {
+		return nil, err
+	}
+	return guard.Client(0).Transport.(*http.Transport), nil
 }
 
 // httpClient returns an HTTP client that waits up to --patience for a response.

@@ -14,7 +14,6 @@ import (
 	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/targets"
 )
 
 // toPartner builds the message that the gateway would send to the partner, with keys from the database. It fails if
@@ -26,9 +25,9 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 	if err := c.checkFlags(); err != nil {
 		return nil, err
 	}
-	guard, err := targets.NewGuard(c.AllowTargets)
+	guard, err := c.Guard(c.AllowTargets)
 	if err != nil {
-		return nil, usage.Errorf("--allow-targets: %v", err)
+		return nil, err
 	}
 	service := partners.AS4Service{Service: c.Service, Type: c.ServiceType, Action: c.Action}
 	if c.Ping {
@@ -50,7 +49,8 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 		}
 		composed, signers, err := as4.Pusher{Signers: server.Keyring{Ring: ring, Now: time.Now}.AS4Signers,
 			Now: time.Now}.Compose(a.ctx, p,
-			as4.Outgoing{MessageID: c.MessageID, At: time.Now(), Conversation: c.Conversation, Service: service, Payloads: payloads})
+			as4.Outgoing{MessageID: c.MessageID, At: time.Now(), Conversation: c.Conversation, Service: service, Payloads: payloads,
+				Properties: c.properties})
 		if err != nil {
 			return err
 		}

@@ -136,6 +136,9 @@ func (c *configCheck) Run(a *app) error {
 	if _, err := a.tables(); err != nil {
 		d.fail("tables", "see docs/reference/structure.md", "%v", err)
 	}
+	if _, err := c.Guard(c.AllowTargets); err != nil {
+		d.fail("egress", "see docs/reference/events.md", "%v", err)
+	}
 	d.tls(c.ListenConfig)
 	d.unencrypted(c.ListenConfig)
 	d.secrets()

@@ -19,13 +19,33 @@ type SubscriptionConfig struct {
 	EventWorkers int      `setting:"" default:"4" placeholder:"N" help:"Number of partners whose events are sent concurrently, per subscription. 0 leaves event delivery to other processes."`
 	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory that contains the secrets used by subscriptions, one file per secret."`
 	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may receive events and acknowledgements, such as erp.north.example,10.1.0.0/16."`
+	OutboundProxyConfig
 }
 
-// guard returns the egress policy, which blocks private addresses that are not listed.
-func (c SubscriptionConfig) guard() (*targets.Guard, error) {
-	guard, err := targets.NewGuard(c.AllowTargets)
+// OutboundProxyConfig selects the HTTP proxy for webhooks, AS2 and AS4.
+type OutboundProxyConfig struct {
+	OutboundProxy            string   `setting:"" placeholder:"URL" help:"HTTP proxy for webhooks, AS2 and AS4."`
+	OutboundProxyCredentials string   `setting:"" placeholder:"FILE" help:"File containing the proxy's USER:PASSWORD."`
+	OutboundProxyBypass      []string `setting:"" placeholder:"HOST,…" help:"Hosts and networks to contact directly."`
+}
+
+// Guard returns the egress policy, which blocks private addresses that are not in allowTargets.
+func (c OutboundProxyConfig) Guard(allowTargets []string) (*targets.Guard, error) {
+	guard, err := targets.NewGuard(allowTargets)
 	if err != nil {
 		return nil, usage.Errorf("--allow-targets: %v", err)
+	}
+	if c.OutboundProxy == "" {
+		if c.OutboundProxyCredentials != "" || len(c.OutboundProxyBypass) > 0 {
+			return nil, usage.Errorf("--outbound-proxy-credentials and --outbound-proxy-bypass require --outbound-proxy")
+		}
+		return guard, nil
+	}
+	guard, err = guard.WithProxy(targets.Proxy{
+		URL: c.OutboundProxy, CredentialsFile: c.OutboundProxyCredentials, Bypass: c.OutboundProxyBypass,
+	})
+	if err != nil {
+		return nil, usage.Errorf("--outbound-proxy: %v", err)
 	}
 	return guard, nil
 }

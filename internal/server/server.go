@@ -113,7 +113,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if s.console, err = parseConsoleURL(c.ConsoleURL); err != nil {
 		return err
 	}
-	if s.egress, err = c.guard(); err != nil {
+	if s.egress, err = c.Guard(c.AllowTargets); err != nil {
 		return err
 	}
 	master, err := c.Master()
