@@ -33,9 +33,8 @@ func (m *Mark) Check(ctx context.Context, conn *pgx.Conn) error {
 	return m.settle(ctx, conn, m.known.Load()) // another connection may have seen to it
 }
 
-// settle looks again, with nobody else, and sees to it where the database went back. Of a
-// server that was started since it is looked whether what was acknowledged after the last
-// mark stands. The caller holds mu.
+// settle compares the database with the checkpoint and handles a restore. If the server has changed or restarted, it
+// also looks up the messages acknowledged since the checkpoint. The caller holds mu.
 func (m *Mark) settle(ctx context.Context, conn *pgx.Conn, k *known) error {
 	back, err := m.compare(ctx, conn, k)
 	if err == nil && !back.is && !back.server.Equal(k.server) {
@@ -52,21 +51,16 @@ func (m *Mark) settle(ctx context.Context, conn *pgx.Conn, k *known) error {
 	return nil
 }
 
-// lost reports whether something does not stand that was acknowledged since the last
-// mark, or just before.
+// lost reports whether a message that was acknowledged since the last checkpoint is missing from the database.
 func (m *Mark) lost(ctx context.Context, conn *pgx.Conn, k *known) (bool, error) {
-	if m.Receipts == "" || k.at.MarkedAt.IsZero() {
-		return false, nil
-	}
-	var last []*receiptlog.Entry
-	err := receiptlog.Last(m.Receipts, k.at.MarkedAt.Add(-time.Second), func(e *receiptlog.Entry) {
-		if e.Database == k.identity {
-			last = append(last, e)
+	since := k.at.uncovered()
+	last := m.recent.all()
+	if m.Receipts != "" {
+		if err := receiptlog.Last(m.Receipts, since, func(e *receiptlog.Entry) { last = append(last, e) }); err != nil {
+			return false, fmt.Errorf("read the receipt log: %w", err)
 		}
-	})
-	if err != nil {
-		return false, fmt.Errorf("read the receipt log: %w", err)
 	}
+	last = slices.DeleteFunc(last, func(e *receiptlog.Entry) bool { return e.Database != k.identity || e.At.Before(since) })
 	for batch := range slices.Chunk(last, lookedAtOnce) {
 		missing, err := absent(ctx, conn, batch)
 		if err != nil || len(missing) > 0 {
@@ -105,13 +99,15 @@ func (m *Mark) compare(ctx context.Context, conn *pgx.Conn, k *known) (b back, e
 	return b, nil
 }
 
-var errBack = errors.New("the database was restored to an earlier state")
-
-// wentBack holds all that leaves, lets control numbers skip ahead, notes it and marks the
-// database as it is now. backTo is the last mark that stands in it, nil if there is none.
+// wentBack holds outbound delivery, advances the control numbers, records the restore and brings the database's
+// checkpoint up to k. backTo is the time of the last checkpoint found in the database, or nil if there is none.
+//
+// The checkpoint keeps its number and token. The server may be a deposed primary that has not yet shut down, and a
+// checkpoint that only that server has would make the real primary look restored.
 func (m *Mark) wentBack(ctx context.Context, conn *pgx.Conn, k *known, backTo *time.Time) error {
+	m.distrusted = true
 	m.Stands(false)
-	next := mark{Node: k.at.Node, Number: k.at.Number + 1, Token: m.NewID(), Numbers: k.at.Numbers}
+	next := k.at
 	var seenAt *time.Time
 	if !k.at.MarkedAt.IsZero() {
 		seenAt = &k.at.MarkedAt

@@ -4,7 +4,11 @@
 // ahead in its acknowledgement control numbers, and clears its caches.
 //
 // The file is written only after the row's commit is durable, so failover to a synchronous standby is not mistaken for
-// a restore. The package owns the tables node, node_return and database_identity.
+// a restore. Whenever the server has changed or restarted, the messages acknowledged since the last checkpoint are
+// looked up as well. The WAL timeline is not used: it changes after a lossless promotion and after point-in-time
+// recovery alike.
+//
+// The package owns the tables node, node_return and database_identity.
 package node
 
 import (
@@ -31,8 +35,8 @@ type Options struct {
 	Conn  *pgx.ConnConfig // settings of the dedicated checkpoint connection
 	Log   *slog.Logger
 
-	// Receipts is the directory of the receipt log. It may be empty. If it is set, acknowledgements sent after the
-	// last checkpoint are also checked.
+	// Receipts is the directory of the receipt log. It may be empty. If it is set, acknowledgements that an earlier
+	// process sent after its last checkpoint are also checked.
 	Receipts string
 	// Numbers returns the control numbers leased by this process, which are saved in the checkpoint file.
 	Numbers func() []journal.Lease
@@ -53,7 +57,11 @@ type Mark struct {
 	known atomic.Pointer[known] // nil before begin
 
 	mu    sync.Mutex // who changes known, with the database and the file
-	tried uuid.UUID  // token of a mark whose COMMIT was not answered
+	tried uuid.UUID  // token of the next checkpoint, once an attempt to write it may have committed
+	// distrusted is set from the discovery of a restore until the next checkpoint. It is guarded by mu.
+	distrusted bool
+
+	recent recent
 
 	conn   *pgx.Conn // Run's
 	warned atomic.Bool
@@ -74,6 +82,10 @@ type mark struct {
 	MarkedAt time.Time       `json:"marked_at"`
 	Numbers  []journal.Lease `json:"numbers,omitempty"`
 }
+
+// uncovered returns the time from which acknowledgements may have been committed after the checkpoint. It allows for
+// the error in the gateway's estimate of the database clock.
+func (at mark) uncovered() time.Time { return at.MarkedAt.Add(-time.Second) }
 
 const (
 	every     = 5 * time.Second
@@ -162,7 +174,7 @@ func (m *Mark) begin(ctx context.Context) error {
 		}
 	}
 	if strange {
-		return m.wentBack(ctx, m.conn, &known{at: mark{Node: m.NewID()}, identity: identity}, nil)
+		return m.wentBack(ctx, m.conn, &known{at: mark{Node: m.NewID(), Token: m.NewID()}, identity: identity}, nil)
 	}
 	if len(others) > 0 {
 		m.Log.Warn("this data directory was previously used with a different database", "marks", others)
@@ -170,58 +182,82 @@ func (m *Mark) begin(ctx context.Context) error {
 	return m.anew(ctx, identity)
 }
 
-// anew makes this gateway one that was never seen.
+// anew registers this gateway under a new ID.
 func (m *Mark) anew(ctx context.Context, identity uuid.UUID) error {
 	k := &known{at: mark{Node: m.NewID(), Token: m.NewID()}, identity: identity}
-	_, err := m.conn.Exec(ctx, `insert into node (node_id, number, token, marked_at) values ($1, $2, $3, clock_timestamp())`, k.at.Node, k.at.Number, k.at.Token)
+	m.warned.Store(false)
+	err := m.conn.QueryRow(ctx, `
+		insert into node (node_id, number, token, marked_at) values ($1, $2, $3, clock_timestamp())
+		returning marked_at, pg_postmaster_start_time()`, k.at.Node, k.at.Number, k.at.Token).Scan(&k.at.MarkedAt, &k.server)
+	if err == nil && m.warned.Load() {
+		err = errUnconfirmed
+	}
 	if err != nil {
 		return fmt.Errorf("write the database checkpoint: %w", err)
 	}
 	m.known.Store(k)
+	m.tried = uuid.Nil
 	return nil
 }
 
-// beat marks the database, and then the file: what the file says was durable before.
+var (
+	errUnconfirmed = errors.New("the commit was not confirmed by the standby")
+	errChanged     = errors.New("the database changed while the checkpoint was being written")
+)
+
+// beat writes a checkpoint to the database and then, once it is durable, to the file.
 func (m *Mark) beat(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, beatTime)
-	defer cancel()
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, beatTime)
+	defer cancel()
+	// Behind a pooler, the connection can outlive its server. A checkpoint vouches for all earlier acknowledgements,
+	// so it must be written only to a server that has been checked for them.
+	if err := m.settle(ctx, m.conn, m.known.Load()); err != nil {
+		return err
+	}
 	k := m.known.Load()
-	next := mark{Node: k.at.Node, Number: k.at.Number + 1, Token: m.NewID(), Numbers: m.Numbers()}
-	tried := m.tried
-	m.tried = next.Token
+	if m.tried == uuid.Nil { // during a failover, any of several failed attempts may turn out to have committed
+		m.tried = m.NewID()
+	}
+	next := mark{Node: k.at.Node, Number: k.at.Number + 1, Token: m.tried, Numbers: m.Numbers()}
 	m.warned.Store(false)
 	err := m.conn.QueryRow(ctx, `
 		update node set number = $2 + 1, token = $3, marked_at = clock_timestamp()
-		where node_id = $1 and (number = $2 and token = $4 or number = $2 + 1 and token = $5)
-		returning marked_at`, k.at.Node, k.at.Number, next.Token, k.at.Token, tried).Scan(&next.MarkedAt)
-	switch {
-	case errors.Is(err, pgx.ErrNoRows):
+		where node_id = $1 and (number = $2 and token = $4 or number = $2 + 1 and token = $3)
+			and pg_postmaster_start_time() = $5
+		returning marked_at`, k.at.Node, k.at.Number, next.Token, k.at.Token, k.server).Scan(&next.MarkedAt)
+	if errors.Is(err, pgx.ErrNoRows) {
 		return m.displaced(ctx, k)
-	case err != nil:
+	}
+	if err == nil && m.warned.Load() {
+		err = errUnconfirmed
+	}
+	if err != nil {
 		return fmt.Errorf("write the database checkpoint: %w", err)
-	case m.warned.Load():
-		return errors.New("write the database checkpoint: the commit was not confirmed by the standby")
 	}
 	m.known.Store(&known{next, k.identity, k.server})
 	m.tried = uuid.Nil
-	if err := writeMark(m.file(k.identity), next); err != nil { // the database stands: what was written before still holds
+	m.recent.dropBefore(next.uncovered())
+	if m.distrusted {
+		m.distrusted = false
+		m.Stands(true)
+	}
+	if err := writeMark(m.file(k.identity), next); err != nil { // the previous file remains valid
 		m.Log.Error("failed to write the local checkpoint; a database restore to a point after the previous checkpoint will not be detected", "err", err)
 	}
 	return nil
 }
 
-// displaced: the row is not as this process left it. Where it stands ahead another
-// gateway goes by the same mark, since its data folder was copied: this one takes
-// another.
+// displaced handles a row that is not as this process left it. If the row is ahead, another gateway uses the same ID
+// because the data directory was copied, and this gateway takes a new one.
 func (m *Mark) displaced(ctx context.Context, k *known) error {
 	back, err := m.compare(ctx, m.conn, k)
 	if err != nil {
 		return err
 	}
-	if back.is {
-		return errors.Join(errBack, m.wentBack(ctx, m.conn, k, back.to))
+	if back.is || !back.server.Equal(k.server) {
+		return errChanged // the next check handles it
 	}
 	m.Log.Warn("another gateway uses this gateway ID, probably from a copied data directory; switching to a new ID", "dir", m.Dir)
 	return m.anew(ctx, k.identity)

@@ -20,13 +20,13 @@ type ReceiptLogConfig struct {
 }
 
 // openReceiptLog returns a receive function that logs each positive response after it commits and before it is sent.
+// The restore marker gets the same entries, so that it detects a lossy failover even if the log is off or fails.
 func (s *Server) openReceiptLog() (receiveFunc, error) {
 	f, g := &s.config, s.gateway
 	if f.ReceiptLogDays < 0 || f.ReceiptLogDays > 0 && f.ReceiptLogCap < 1 {
 		return nil, usage.Errorf("--receipt-log-days must not be negative, and --receipt-log-cap must be positive")
 	}
 	lost := func() float64 { return 0 }
-	receive := g.Receive
 	if f.ReceiptLogDays > 0 {
 		l := &receiptlog.Log{Dir: f.receiptLogDir(), Days: f.ReceiptLogDays, Cap: f.ReceiptLogCap, Log: s.log}
 		if err := l.Open(); err != nil {
@@ -35,15 +35,19 @@ func (s *Server) openReceiptLog() (receiveFunc, error) {
 		s.receipts = l
 		s.jobs.Go(l.Run)
 		lost = func() float64 { return float64(l.Lost()) }
-		receive = func(ctx context.Context, d *gateway.Delivery) (*gateway.Receipt, error) {
-			r, err := g.Receive(ctx, d)
-			if err == nil && r.Positive() {
-				if e := receiptEntry(g, r, s.database.mark.Load().Identity()); !r.Repeat || !l.Repeat(e) {
-					l.Append(e)
-				}
-			}
+	}
+	receive := func(ctx context.Context, d *gateway.Delivery) (*gateway.Receipt, error) {
+		r, err := g.Receive(ctx, d)
+		if err != nil || !r.Positive() {
 			return r, err
 		}
+		mark := s.database.mark.Load()
+		e := receiptEntry(g, r, mark.Identity())
+		mark.Acknowledged(e, r.Repeat)
+		if l := s.receipts; l != nil && (!r.Repeat || !l.Repeat(e)) {
+			l.Append(e)
+		}
+		return r, nil
 	}
 	return receive, s.registry.Register(prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "edigw_receipt_log_lost_total", Help: "Acknowledged messages that could not be written to the receipt log."}, lost))
