@@ -114,6 +114,10 @@ drill-restore: setup ## Destroy a test database and restore it by each documente
 drill-sources: setup kafka rabbitmq ## Consume 20,000 invoices per broker while killing the gateways, the broker and PostgreSQL
 	go run ./bench/sources -what drill $(ARGS)
 
+drill-cluster: setup ## Run deploy/cluster on loopback and fail PostgreSQL over ten times under load (ARGS='-failovers 3 -deliveries 3000')
+	@test/install cluster
+	go run ./bench/cluster $(ARGS)
+
 import-keys: setup ## Import a million keys, kill the client and the gateway midway, and check deduplication
 	$(LONG_TEST) -run '^TestImport$$' ./test/crash -keys 1000000 | grep -vE '^=== |^ *--- PASS'
 
