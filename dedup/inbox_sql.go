@@ -316,7 +316,8 @@ func QueueLastDelivery(b *pgx.Batch, refs []Ref) {
 			order by i.partner_id, i.message_id
 			for update of i skip locked)
 		update inbox i set last_at = now(),
-			purge_on = case when i.kind = 1 and i.carried is not null then i.purge_on else i.purge_on + (now()::date - i.last_at::date) end
+			purge_on = case when i.kind = 1 and i.carried is not null then i.purge_on
+				else i.purge_on + ((now() at time zone 'utc')::date - (i.last_at at time zone 'utc')::date) end
 		from older
 		where i.partner_id = older.partner_id and i.message_id = older.message_id`, partners, ids)
 }

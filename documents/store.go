@@ -49,13 +49,15 @@ type Page struct {
 	Next      string   `json:"next,omitempty"` // "" on the last page
 }
 
-// storedColumns are read by scan, in its order.
-const storedColumns = `d.partner_id, d.document_id, d.class, d.type_code, d.number, d.issue_date::text, d.function_code, d.test,
+// storedColumns are read by scan, in its order. Dates are formatted explicitly, because a cast to text follows DateStyle.
+const storedColumns = `d.partner_id, d.document_id, d.class, d.type_code, d.number,
+  to_char(d.issue_date::timestamp, 'YYYY-MM-DD'), d.function_code, d.test,
   d.state, d.revision, d.supersedes, d.superseded_by, d.cancelled_by, d.stamp, d.message_type, d.issuer_id, d.issuer_scheme,
-  d.supplier_id, d.supplier_name, d.buyer_id, d.buyer_name, d.order_reference, d.currency, d.due_date::text,
+  d.supplier_id, d.supplier_name, d.buyer_id, d.buyer_name, d.order_reference, d.currency,
+  to_char(d.due_date::timestamp, 'YYYY-MM-DD'),
   d.line_total, d.allowance_total, d.charge_total, d.tax_exclusive, d.tax_total, d.tax_inclusive, d.prepaid, d.rounding, d.payable,
   d.line_count, d.package_count, d.message_id, d.epoch, encode(d.message_sha256, 'hex'), d.message_reference, d.message_index,
-  d.received_at, d.purge_on::text, d.report, d.reported_at, d.reported_by, d.report_note`
+  d.received_at, to_char(d.purge_on::timestamp, 'YYYY-MM-DD'), d.report, d.reported_at, d.reported_by, d.report_note`
 
 func (s *Stored) scan(row pgx.CollectableRow, more ...any) error {
 	t := &s.Totals

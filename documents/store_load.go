@@ -63,7 +63,8 @@ order by d.document_id`, partner, ids)
 func (s Store) lines(ctx context.Context, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored) error {
 	rows, err := s.Pool.Query(ctx, `
 select document_id, line_no, sub_of, coalesce(package, 0), gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price,
-  price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch, best_before::text, rest
+  price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch,
+  to_char(best_before::timestamp, 'YYYY-MM-DD'), rest
 from document_line
 where partner_id = $1 and document_id = any($2)
 order by document_id, line`, partner, ids)

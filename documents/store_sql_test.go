@@ -22,7 +22,12 @@ import (
 // gateway's are.
 func testPool(t *testing.T) *pgxpool.Pool {
 	t.Helper()
-	config, err := pgxpool.ParseConfig(pgtest.URL(t))
+	return testPoolOn(t, pgtest.URL(t))
+}
+
+func testPoolOn(t *testing.T, url string) *pgxpool.Pool {
+	t.Helper()
+	config, err := pgxpool.ParseConfig(url)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -47,6 +47,14 @@ func EmptyURL(t testing.TB) string {
 	return createDatabase(t, srv, "template0")
 }
 
+// WithParameters appends query parameters, such as "lock_timeout=1s", to a connection URL.
+func WithParameters(url, parameters string) string {
+	if strings.Contains(url, "?") {
+		return url + "&" + parameters
+	}
+	return url + "?" + parameters
+}
+
 // Pool opens a pool on the database at url, configured in the same way as by New. The pool is closed when t ends.
 func Pool(t testing.TB, url string) *pgxpool.Pool {
 	t.Helper()
