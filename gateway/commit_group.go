@@ -159,7 +159,7 @@ func (g *Gateway) commitPlans(plans []*plan) ([]*rowSet, error) {
 		return nil, errAlone
 	}
 	// The writes wait for no key, but they may wait for another group that is extending the same table.
-	tx.Batch.Queue("reset lock_timeout")
+	tx.QueueResetLockTimeout()
 	tx.Point(ctx, "claim")
 	sets := make([]*rowSet, len(plans))
 	for i, pl := range plans {

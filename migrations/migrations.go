@@ -7,15 +7,17 @@ package migrations
 import (
 	"context"
 	"crypto/sha256"
-	"database/sql"
 	"embed"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"regexp"
+	"slices"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 	"github.com/pressly/goose/v3"
@@ -32,12 +34,12 @@ func Up(ctx context.Context, pool *pgxpool.Pool, log *slog.Logger) error {
 }
 
 func up(ctx context.Context, pool *pgxpool.Pool, fsys fs.FS, log *slog.Logger) (err error) {
-	p, db, err := provider(pool, fsys)
+	p, err := newProvider(ctx, pool, fsys)
 	if err != nil {
 		return fmt.Errorf("migrations: %w", err)
 	}
-	defer func() { err = errors.Join(err, db.Close()) }()
-	applied, err := p.Up(ctx)
+	defer func() { err = errors.Join(err, p.Close()) }()
+	applied, err := p.up(ctx)
 	for _, m := range applied {
 		log.Info("migration applied", "version", m.Source.Version, "file", m.Source.Path, "took", m.Duration)
 	}
@@ -60,11 +62,11 @@ type Migration struct {
 
 // Status lists the embedded migrations in version order.
 func Status(ctx context.Context, pool *pgxpool.Pool) (list []Migration, err error) {
-	p, db, err := provider(pool, files)
+	p, err := newProvider(ctx, pool, files)
 	if err != nil {
 		return nil, fmt.Errorf("migrations: %w", err)
 	}
-	defer func() { err = errors.Join(err, db.Close()) }()
+	defer func() { err = errors.Join(err, p.Close()) }()
 	states, err := p.Status(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("migrations: %w", err)
@@ -83,16 +85,43 @@ func Status(ctx context.Context, pool *pgxpool.Pool) (list []Migration, err erro
 // Version returns the newest applied version (0 for an empty database) and the newest embedded version. If a newer
 // release has migrated the database, the applied version is higher than the embedded version. This is not an error.
 func Version(ctx context.Context, pool *pgxpool.Pool) (database, program int64, err error) {
-	p, db, err := provider(pool, files)
+	names, err := fs.Glob(files, "*.sql")
 	if err != nil {
 		return 0, 0, fmt.Errorf("migrations: %w", err)
 	}
-	defer func() { err = errors.Join(err, db.Close()) }()
-	database, program, err = p.GetVersions(ctx)
+	if program, err = goose.NumericComponent(slices.Max(names)); err != nil {
+		return 0, 0, fmt.Errorf("migrations: %w", err)
+	}
+	var exists bool
+	err = pool.QueryRow(ctx, `select to_regclass($1) is not null`, goose.DefaultTablename).Scan(&exists)
+	if err == nil && exists {
+		err = pool.QueryRow(ctx, `select coalesce(max(version_id), 0) from `+goose.DefaultTablename).Scan(&database)
+	}
 	if err != nil {
 		return 0, 0, fmt.Errorf("migrations: %w", err)
 	}
 	return database, program, nil
+}
+
+var createTable = regexp.MustCompile(`(?im)^create (?:unlogged )?table (?:if not exists )?(\w+)`)
+
+// Tables returns the names of the tables that the migrations create, and of the table that records them.
+func Tables() ([]string, error) {
+	names, err := fs.Glob(files, "*.sql")
+	if err != nil {
+		return nil, err
+	}
+	tables := []string{goose.DefaultTablename}
+	for _, name := range names {
+		text, err := files.ReadFile(name)
+		if err != nil {
+			return nil, err
+		}
+		for _, match := range createTable.FindAllSubmatch(text, -1) {
+			tables = append(tables, string(match[1]))
+		}
+	}
+	return tables, nil
 }
 
 // Digest returns a hash of the embedded migrations, for use as the cache key of a migrated database.
@@ -112,23 +141,45 @@ func Digest() (string, error) {
 	return hex.EncodeToString(h.Sum(nil))[:16], nil
 }
 
-// provider opens connections outside the pool, because goose needs a *sql.DB, holds a session lock for a long time,
-// and must not be subject to the pool's timeouts.
-func provider(pool *pgxpool.Pool, fsys fs.FS) (*goose.Provider, *sql.DB, error) {
-	config := pool.Config().ConnConfig
-	for _, timeout := range []string{"lock_timeout", "statement_timeout", "idle_in_transaction_session_timeout"} {
-		delete(config.RuntimeParams, timeout)
+// provider runs goose on connections outside the pool, because goose needs a *sql.DB, holds a session lock for a long
+// time, and must not be subject to the pool's timeouts. Close closes them.
+type provider struct {
+	*goose.Provider
+	config *pgx.ConnConfig
+	pooled bool // behind a connection pooler, goose takes no lock
+}
+
+func newProvider(ctx context.Context, pool *pgxpool.Pool, fsys fs.FS) (p *provider, err error) {
+	p = &provider{}
+	if p.config, p.pooled, err = configWithoutTimeouts(ctx, pool); err != nil {
+		return nil, err
 	}
-	// Poll the lock every second, 300 times; the default interval is 5 s.
-	locker, err := lock.NewPostgresSessionLocker(lock.WithLockTimeout(1, 300))
-	if err != nil {
-		return nil, nil, err
+	options := []goose.ProviderOption{goose.WithAllowOutofOrder(true)}
+	if !p.pooled {
+		locker, err := lock.NewPostgresSessionLocker(lock.WithLockTimeout(uint64(lockInterval.Seconds()), lockAttempts))
+		if err != nil {
+			return nil, err
+		}
+		options = append(options, goose.WithSessionLocker(locker))
 	}
-	db := stdlib.OpenDB(*config)
-	p, err := goose.NewProvider(goose.DialectPostgres, db, fsys,
-		goose.WithSessionLocker(locker), goose.WithAllowOutofOrder(true))
-	if err != nil {
-		return nil, nil, errors.Join(err, db.Close())
+	db := stdlib.OpenDB(*p.config)
+	if p.Provider, err = goose.NewProvider(goose.DialectPostgres, db, fsys, options...); err != nil {
+		return nil, errors.Join(err, db.Close())
 	}
-	return p, db, nil
+	return p, nil
+}
+
+// up applies the pending migrations under the migration lock.
+func (p *provider) up(ctx context.Context) (applied []*goose.MigrationResult, err error) {
+	if !p.pooled {
+		return p.Up(ctx)
+	}
+	if pending, err := p.HasPending(ctx); err != nil || !pending {
+		return nil, err
+	}
+	err = withTransactionLock(ctx, p.config, func(ctx context.Context) (err error) {
+		applied, err = p.Up(ctx)
+		return err
+	})
+	return applied, err
 }

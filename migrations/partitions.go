@@ -16,13 +16,8 @@ import (
 // IndexPartitions does not block deliveries and is safe to interrupt. Indexing a large partition can take minutes, so
 // timeouts are disabled. Tables that another process is indexing are skipped.
 func IndexPartitions(ctx context.Context, pool *pgxpool.Pool) error {
-	conn, err := pool.Acquire(ctx)
-	if err != nil {
-		return fmt.Errorf("index partitions: %w", err)
-	}
-	defer conn.Release()
 	// outbox_order of outbox becomes outbox_202701_order.
-	rows, err := conn.Query(ctx, `
+	rows, err := pool.Query(ctx, `
 		select i.relname::text, c.relname::text, c.relname || regexp_replace(i.relname, '^' || t.relname || '_?', '_'), substring(pg_get_indexdef(i.oid) from ' USING .*$')
 		from pg_class i join pg_index x on x.indexrelid = i.oid join pg_class t on t.oid = x.indrelid
 			join pg_inherits h on h.inhparent = t.oid join pg_class c on c.oid = h.inhrelid
@@ -40,11 +35,11 @@ func IndexPartitions(ctx context.Context, pool *pgxpool.Pool) error {
 	if _, err := pgx.ForEachRow(rows, []any{&of, &partition, &index, &what}, func() error {
 		parent, table, name, definition := pgx.Identifier{of}.Sanitize(), pgx.Identifier{partition}.Sanitize(), pgx.Identifier{index}.Sanitize(), what
 		steps = append(steps, func() error {
-			err := withoutTimeouts(ctx, conn,
+			err := withoutTimeouts(ctx, pool,
 				`drop index concurrently if exists `+name, // an interrupted build leaves an invalid index
 				`create index concurrently `+name+` on `+table+definition)
 			if err == nil {
-				_, err = conn.Exec(ctx, `alter index `+parent+` attach partition `+name)
+				_, err = pool.Exec(ctx, `alter index `+parent+` attach partition `+name)
 			}
 			if err != nil {
 				return fmt.Errorf("index partition %s with %s: %w", table, name, err)
@@ -60,14 +55,14 @@ func IndexPartitions(ctx context.Context, pool *pgxpool.Pool) error {
 			return err
 		}
 	}
-	return rebuildInvalidIndexes(ctx, conn)
+	return rebuildInvalidIndexes(ctx, pool)
 }
 
 // rebuildInvalidIndexes rebuilds the invalid indexes that interrupted migrations leave, which are maintained but
 // never read, and drops the leftovers of interrupted rebuilds. It skips other roles' tables and continues after a
 // failure.
-func rebuildInvalidIndexes(ctx context.Context, conn *pgxpool.Conn) error {
-	rows, err := conn.Query(ctx, `
+func rebuildInvalidIndexes(ctx context.Context, pool *pgxpool.Pool) error {
+	rows, err := pool.Query(ctx, `
 		select c.relname::text, c.relname ~ '_cc(new|old)[0-9]*$'
 		from pg_index x join pg_class c on c.oid = x.indexrelid
 		where c.relkind = 'i' and c.relnamespace = 'public'::regnamespace and not x.indisvalid
@@ -86,7 +81,7 @@ func rebuildInvalidIndexes(ctx context.Context, conn *pgxpool.Conn) error {
 			statement = `drop index concurrently if exists `
 		}
 		steps = append(steps, func() error {
-			if err := withoutTimeouts(ctx, conn, statement+index); err != nil {
+			if err := withoutTimeouts(ctx, pool, statement+index); err != nil {
 				return fmt.Errorf("%s%s (invalid index): %w", statement, index, err)
 			}
 			return nil
@@ -107,13 +102,17 @@ func rebuildInvalidIndexes(ctx context.Context, conn *pgxpool.Conn) error {
 }
 
 // withoutTimeouts runs non-blocking statements with statement_timeout and lock_timeout disabled.
-func withoutTimeouts(ctx context.Context, conn *pgxpool.Conn, statements ...string) (err error) {
-	defer func() { // a closed connection needs no reset
-		if _, e := conn.Exec(context.WithoutCancel(ctx), `reset statement_timeout; reset lock_timeout`); !conn.Conn().IsClosed() {
-			err = errors.Join(err, e)
-		}
-	}()
-	for _, sql := range append([]string{`set statement_timeout = 0`, `set lock_timeout = 0`}, statements...) {
+func withoutTimeouts(ctx context.Context, pool *pgxpool.Pool, statements ...string) error {
+	config, _, err := configWithoutTimeouts(ctx, pool)
+	if err != nil {
+		return err
+	}
+	conn, err := pgx.ConnectConfig(ctx, config)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close(ctx) }() // each statement has committed or failed
+	for _, sql := range statements {
 		if _, err := conn.Exec(ctx, sql); err != nil {
 			return err
 		}
