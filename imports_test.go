@@ -42,7 +42,7 @@ var (
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
-		"internal/faults", "internal/source", "internal/source/store",
+		"internal/faults", "internal/pgconnect", "internal/source", "internal/source/store",
 	}, core)
 	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
@@ -60,10 +60,11 @@ var importRules = []importRule{
 	{"structure", pure, []string{"edi"}}, // the syntax packages receive it as a function
 
 	{"embeddedpg", sqlOnly, nil},
-	{"migrations", sqlOnly, nil},
+	{"migrations", sqlOnly, []string{"internal/pgtx"}},
 	{"columns", sqlOnly, nil},
 	{"months", sqlOnly, nil},
 	{"internal/pgtx", sqlOnly, nil},
+	{"internal/pgconnect", both, []string{"internal/pgtx"}}, // it dials the sockets for pgx
 
 	{"documents/roles", pure, []string{"edi"}},
 	{"documents/checks", pure, nil},

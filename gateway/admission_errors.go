@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -42,6 +43,10 @@ func (e *NoRoom) Error() string {
 	return fmt.Sprintf("the %s volume has only %d bytes free, and deliveries will resume when %d bytes are free: free some space or lower --disk-low",
 		e.Volume, e.Free, e.Until)
 }
+
+// ErrNotDurable reports a delivery that was refused because the database's settings could lose it after it has been
+// acknowledged. Nothing was stored, and the sender should retry.
+var ErrNotDurable = errors.New("the database does not write commits durably")
 
 // checkDisk calls an optional low-disk check.
 func checkDisk(check func() error) error {

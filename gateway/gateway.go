@@ -57,6 +57,7 @@ const RulesVersion int32 = 1
 
 // Gateway receives deliveries. It is safe for concurrent use; its fields must not change after the first delivery.
 type Gateway struct {
+	// Pool's sessions must have synchronous_commit on, and client_min_messages no higher than warning.
 	Pool     *pgxpool.Pool
 	Notices  *Notices // collects warnings on Pool's connections; may be nil unless replication is synchronous
 	Formats  []Format
@@ -110,7 +111,8 @@ type Gateway struct {
 	// operations uses its own Spool in SpoolDir.
 	Spool *Spool
 
-	// NoRoom returns a *NoRoom to refuse deliveries while the database volume is low on space. It may be nil.
+	// NoRoom returns a *NoRoom to refuse deliveries while the database volume is low on space, or ErrNotDurable while
+	// the database could lose them. It may be nil.
 	NoRoom func() error
 
 	// Hook, if set, is called at named points of a transaction after all earlier statements have run. It is for fault

@@ -35,6 +35,9 @@ type Options struct {
 	Conn  *pgx.ConnConfig // settings of the dedicated checkpoint connection
 	Log   *slog.Logger
 
+	// BeforeConnect may adjust a copy of Conn before each connection attempt, as in a pgxpool.Config. It may be nil.
+	BeforeConnect func(context.Context, *pgx.ConnConfig) error
+
 	// Receipts is the directory of the receipt log. It may be empty. If it is set, acknowledgements that an earlier
 	// process sent after its last checkpoint are also checked.
 	Receipts string
@@ -133,6 +136,11 @@ func (m *Mark) connect(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, checkTime)
 	defer cancel()
 	c := m.Conn.Copy()
+	if m.BeforeConnect != nil {
+		if err := m.BeforeConnect(ctx, c); err != nil {
+			return fmt.Errorf("connect to the database: %w", err)
+		}
+	}
 	c.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) {
 		if n.Code == "01000" && n.SeverityUnlocalized == "WARNING" {
 			m.warned.Store(true) // the wait for a standby was cancelled

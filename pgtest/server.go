@@ -34,7 +34,9 @@ var shared = sync.OnceValues(func() (server, error) {
 	if err != nil {
 		return server{}, fmt.Errorf("pgtest: %w", err)
 	}
-	pg, err := embeddedpg.Start(ctx, embeddedpg.Options{DataDir: dir, Unsafe: true})
+	// Without this setting, a gateway refuses deliveries on a server that has fsync off.
+	settings := map[string]string{"edigw.assume_durable": "on"}
+	pg, err := embeddedpg.Start(ctx, embeddedpg.Options{DataDir: dir, Unsafe: true, Settings: settings})
 	if err != nil {
 		return server{}, fmt.Errorf("pgtest: %w", err)
 	}

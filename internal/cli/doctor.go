@@ -174,12 +174,26 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 		}
 		settings[name] = v
 	}
-	d.pass("database", "connected to PostgreSQL %s", settings["server_version"])
-	summary := fmt.Sprintf("fsync %s, full_page_writes %s, synchronous_commit %s (set by each session)", settings["fsync"],
+	through := ""
+	if db.Pooled {
+		through = " through a connection pooler"
+	}
+	d.pass("database", "connected to PostgreSQL %s%s", settings["server_version"], through)
+	if db.Encoding != "UTF8" {
+		d.fail("encoding", "move the data to a UTF8 database; see docs/operations/postgresql.md#encoding",
+			"text is stored as %s; edigw reads it correctly, but other SQL clients may not", db.Encoding)
+	}
+	if err := db.CheckPrerequisites(ctx); err != nil {
+		d.fail("prerequisites", "", "%v", err)
+	}
+	summary := fmt.Sprintf("fsync %s, full_page_writes %s, synchronous_commit %s (set by edigw)", settings["fsync"],
 		settings["full_page_writes"], settings["synchronous_commit"])
-	if err := server.CheckDurability(ctx, db.Pool); err != nil {
+	switch err := server.CheckDurability(ctx, db.Pool); {
+	case err != nil:
 		d.fail("durability", "enable fsync and full_page_writes in postgresql.conf, then run: select pg_reload_conf()", "%s", summary)
-	} else {
+	case settings["fsync"] == "off" || settings["full_page_writes"] == "off":
+		d.pass("durability", "%s; accepted because %s is on", summary, server.AssumeDurable)
+	default:
 		d.pass("durability", "%s", summary)
 	}
 	d.clock(ctx, db.Pool)

@@ -36,7 +36,15 @@ type gatewayUnderTest struct {
 // serveGateway runs `edigw serve` on a database of its own.
 func serveGateway(t *testing.T, args ...string) *gatewayUnderTest {
 	t.Helper()
-	g := &gatewayUnderTest{t: t, dir: t.TempDir(), url: withMonths(t), log: &testkit.LogBuffer{}}
+	return serveGatewayOn(t, withMonths(t), args...)
+}
+
+// notDurable returns a URL with which a gateway notices that the tests' server has fsync off.
+func notDurable(url string) string { return pgtest.WithParameters(url, server.AssumeDurable+"=off") }
+
+func serveGatewayOn(t *testing.T, url string, args ...string) *gatewayUnderTest {
+	t.Helper()
+	g := &gatewayUnderTest{t: t, dir: t.TempDir(), url: url, log: &testkit.LogBuffer{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	code := make(chan int, 1)
 	args = append([]string{"serve", "--data-dir", g.dir, "--database-url", g.url, "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0"}, args...)
@@ -352,8 +360,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if status, text := g.get("/livez"); status != 200 || text != "ok\n" {
 			t.Errorf("%d %s", status, text)
 		}
-		// The tests' server flushes nothing to disk, which is what must turn it red.
-		if status, text := g.get("/readyz?verbose"); status != 503 || !strings.Contains(text, "[+] database\n[+] schema\n[-] durability: fsync and full_page_writes off: ") {
+		if status, text := g.get("/readyz?verbose"); status != 200 || !strings.Contains(text, "[+] database\n[+] schema\n[+] durability\n") {
 			t.Errorf("%d %s", status, text)
 		}
 		_, text := g.get("/metrics")
@@ -370,7 +377,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		}
 	})
 	t.Run("doctor finds that nothing is flushed, and what to do", func(t *testing.T) {
-		r := edigw(t, "", []string{"EDIGW_DATABASE_URL=" + g.url, "EDIGW_DATA_DIR=" + g.dir}, "doctor", "--listen", strings.TrimPrefix(g.at.Ingress, "http://"), "--ops-listen", "127.0.0.1:0")
+		r := edigw(t, "", []string{"EDIGW_DATABASE_URL=" + notDurable(g.url), "EDIGW_DATA_DIR=" + g.dir}, "doctor", "--listen", strings.TrimPrefix(g.at.Ingress, "http://"), "--ops-listen", "127.0.0.1:0")
 		for _, want := range []string{"FAIL  durability         fsync off, full_page_writes off", "→ enable fsync and full_page_writes in postgresql.conf", "ok    schema", "ok    partitions", "is in use; the gateway for this data directory is running"} {
 			if !strings.Contains(r.out, want) {
 				t.Errorf("%q is missing in\n%s", want, r.out)

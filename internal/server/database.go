@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/pgconnect"
 	"github.com/edigw/edigw/internal/usage"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
@@ -34,6 +34,9 @@ type DatabaseConfig struct {
 // The range of supported PostgreSQL major versions.
 const oldestPostgreSQL, NewestPostgreSQL = embeddedpg.Oldest, 18
 
+// openTimeout bounds the first connection, over all hosts, and the checks that follow it.
+const openTimeout = time.Minute
+
 // poolCloseTimeout is how long Close waits for connections that are in use.
 const poolCloseTimeout = 2 * time.Second
 
@@ -43,6 +46,8 @@ var PartitionedTables = []string{"payload", "evidence", "acknowledgement", "deli
 // Database is a connection pool for an embedded or external PostgreSQL server.
 type Database struct {
 	Pool     *pgxpool.Pool
+	Pooled   bool                      // a connection pooler is in between
+	Encoding string                    // "UTF8", unless an earlier release filled the database in another encoding
 	notices  *gateway.Notices          // of the pool's connections
 	mark     atomic.Pointer[node.Mark] // restore marker; nil unless a Server is running
 	Embedded *embeddedpg.Server        // nil unless this process started the server
@@ -87,13 +92,12 @@ func OpenDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *sl
 			db.Embedded, url = server, server.URL()
 		}
 	}
-	pool, err := Connect(ctx, url, f.DatabaseConnections, db.notices.Note, func(ctx context.Context, conn *pgx.Conn) error {
+	err := db.connect(ctx, url, f.DatabaseConnections, log, db.notices.Note, func(ctx context.Context, conn *pgx.Conn) error {
 		return db.mark.Load().Check(ctx, conn)
 	})
 	if err != nil {
 		return nil, errors.Join(err, db.Close(ctx))
 	}
-	db.Pool = pool
 	return db, nil
 }
 
@@ -101,31 +105,28 @@ func OpenDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *sl
 // for each new connection.
 func Connect(ctx context.Context, url string, connections int32, onNotice pgconn.NoticeHandler,
 	check func(context.Context, *pgx.Conn) error) (*pgxpool.Pool, error) {
-	config, err := pgxpool.ParseConfig(url)
+	var db Database
+	err := db.connect(ctx, url, connections, nil, onNotice, check)
+	return db.Pool, err
+}
+
+// connect opens db.Pool.
+func (db *Database) connect(ctx context.Context, url string, connections int32, log *slog.Logger,
+	onNotice pgconn.NoticeHandler, check func(context.Context, *pgx.Conn) error) error {
+	config, err := pgconnect.Parse(url, log)
 	if err != nil {
-		return nil, usage.Errorf("--database-url: %w; expected a URL such as postgres://user@host:5432/edigw", err)
+		return usage.Errorf("--database-url: %w; expected a URL such as postgres://user@host:5432/edigw", err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, openTimeout)
+	defer cancel()
+	if err := config.Detect(ctx); errors.Is(err, pgconnect.ErrStatementPooling) {
+		return err
+	} else if err != nil {
+		return connectionError(err)
 	}
 	config.MaxConns = max(connections, 4)
 	config.MinConns = 2
 	config.ConnConfig.OnNotice = onNotice
-	p := config.ConnConfig.RuntimeParams
-	p["application_name"] = "edigw"
-	p["timezone"] = "UTC"
-	// A message must be durable before it is acknowledged, whatever the server's default is.
-	p["synchronous_commit"] = "on"
-	// Plans are cached. One made while the inbox was nearly empty would scan the whole table for every key lookup.
-	p["enable_seqscan"] = "off"
-	// With enable_seqscan off, an unavoidable scan of a one-row table looks expensive enough for JIT compilation,
-	// which takes longer than the query.
-	p["jit"] = "off"
-	p["lock_timeout"] = "2s"
-	p["statement_timeout"] = "60s"
-	p["idle_in_transaction_session_timeout"] = "120s"
-	// By default the pool pings only connections that were idle for a second. After a quick restart or failover, each
-	// of the others would cause a 503.
-	config.ShouldPing = func(_ context.Context, p pgxpool.ShouldPingParams) bool {
-		return p.IdleDuration > time.Second || mayBeClosed(p.Conn.PgConn().Conn())
-	}
 	config.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
 		if err := documents.Register(conn); err != nil {
 			return err
@@ -135,37 +136,34 @@ func Connect(ctx context.Context, url string, connections int32, onNotice pgconn
 		}
 		return check(ctx, conn)
 	}
-	pool, err := pgxpool.NewWithConfig(ctx, config)
+	pool, err := pgxpool.NewWithConfig(ctx, config.Config)
 	if err != nil {
-		return nil, fmt.Errorf("connect to the database: %w", err)
+		return connectionError(err)
 	}
-	if err := checkServer(ctx, pool); err != nil {
+	if err = checkVersion(ctx, pool); err == nil {
+		db.Encoding, err = checkEncoding(ctx, pool, config.DefaultClientEncoding)
+	}
+	if err != nil {
 		pool.Close()
-		return nil, err
+		return err
 	}
-	return pool, nil
-}
-
-func checkServer(ctx context.Context, pool *pgxpool.Pool) error {
-	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
-	defer cancel()
-	major, err := serverVersion(ctx, pool)
-	if err != nil {
-		return fmt.Errorf("connect to the database: %w; check --database-url and that the server is running", err)
-	}
-	if major < oldestPostgreSQL || major > NewestPostgreSQL {
-		return fmt.Errorf("PostgreSQL %d is not supported; use a version from %d to %d", major, oldestPostgreSQL, NewestPostgreSQL)
-	}
+	db.Pool, db.Pooled = pool, config.Pooled
 	return nil
 }
 
-func serverVersion(ctx context.Context, pool *pgxpool.Pool) (major int, err error) {
-	err = pool.QueryRow(ctx, `select current_setting('server_version_num')::int / 10000`).Scan(&major)
-	return major, err
+func connectionError(err error) error {
+	return fmt.Errorf("connect to the database: %w; check --database-url and that the server is running", err)
 }
 
-// Migrate applies pending migrations and creates the partitions for the coming months.
+// Migrate checks the database's prerequisites, applies pending migrations and creates the partitions for the coming
+// months.
 func (db *Database) Migrate(ctx context.Context, log *slog.Logger) error {
+	if err := db.CheckPrerequisites(ctx); err != nil {
+		return err
+	}
+	if db.Encoding != "UTF8" {
+		log.Warn("the database does not store text as UTF8, so other SQL clients may show it garbled", "encoding", db.Encoding)
+	}
 	if err := migrations.Up(ctx, db.Pool, log); err != nil {
 		return err
 	}
@@ -204,25 +202,6 @@ func (db *Database) Close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second)
 	defer cancel()
 	return db.Embedded.Stop(ctx)
-}
-
-// CheckDurability returns an error if a server setting could lose acknowledged messages. It ignores
-// synchronous_commit, which each session sets.
-func CheckDurability(ctx context.Context, pool *pgxpool.Pool) error {
-	rows, err := pool.Query(ctx,
-		`select name from pg_settings where name in ('fsync', 'full_page_writes') and setting = 'off' order by name`)
-	if err != nil {
-		return err
-	}
-	off, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		return err
-	}
-	if len(off) > 0 {
-		return fmt.Errorf("%s off: a power failure could lose acknowledged messages; enable it in postgresql.conf and reload",
-			strings.Join(off, " and "))
-	}
-	return nil
 }
 
 // databaseChecks returns the database's readiness checks.

@@ -17,7 +17,8 @@ func (s *Server) openMarker(ctx context.Context) error {
 	c, g := &s.config, s.gateway
 	mark, err := node.Open(ctx, node.Options{
 		Dir: marksDir(c.DataDir), Alone: s.database.Embedded != nil, Conn: s.database.Pool.Config().ConnConfig,
-		Receipts: c.receiptLogDir(), Log: s.log,
+		BeforeConnect: s.database.Pool.Config().BeforeConnect,
+		Receipts:      c.receiptLogDir(), Log: s.log,
 		Numbers: g.Numbers.Leased, NewID: g.NewID,
 		Stands: func(reachable bool) {
 			if reachable {
@@ -33,6 +34,15 @@ func (s *Server) openMarker(ctx context.Context) error {
 	s.database.mark.Store(mark)
 	s.markerJob.Go(mark.Run)
 	return nil
+}
+
+// responseCacheSize returns the size of the response cache. The cache is valid only while the marker's connection proves
+// that the server has not been replaced. A connection to a pooler outlives the server, so there the cache is off.
+func (s *Server) responseCacheSize() int64 {
+	if s.database.Pooled {
+		return 0
+	}
+	return responseCacheBytes
 }
 
 // closeMarker writes the final marker. The process must not commit anything afterwards.

@@ -58,15 +58,16 @@ type Server struct {
 	tokenID uuid.UUID // of Access.Token; zero if there is none
 	failed  chan error
 
-	database *Database
-	clock    gateway.Clock
-	registry *prometheus.Registry
-	metrics  *gateway.Metrics
-	gateway  *gateway.Gateway
-	egress   *targets.Guard
-	proxies  proxy.Rule
-	traces   tracing.Provider
-	tracer   trace.Tracer // nil if tracing is off
+	database   *Database
+	notDurable atomic.Bool // the server's settings could lose a commit
+	clock      gateway.Clock
+	registry   *prometheus.Registry
+	metrics    *gateway.Metrics
+	gateway    *gateway.Gateway
+	egress     *targets.Guard
+	proxies    proxy.Rule
+	traces     tracing.Provider
+	tracer     trace.Tracer // nil if tracing is off
 
 	ingress, operations         *listener
 	spoolVolume, databaseVolume *volume // databaseVolume is nil for a remote database
@@ -176,6 +177,9 @@ func (s *Server) openDatabase(ctx context.Context) (err error) {
 	if err := s.database.Migrate(ctx, s.log); err != nil {
 		return err
 	}
+	if err := s.checkDurability(ctx); err != nil {
+		return err
+	}
 	return s.clock.Measure(ctx, s.database.Pool)
 }
 
@@ -212,9 +216,9 @@ func (s *Server) newGateway() (err error) {
 	s.journal = &journal.Batch{Pool: pool, Log: s.log, Also: gateway.LastDeliveries}
 	s.journal.Start()
 	s.gateway = &gateway.Gateway{
-		Pool: pool, Notices: s.database.notices, NoRoom: s.databaseVolume.NoRoom,
+		Pool: pool, Notices: s.database.notices, NoRoom: s.refuseDeliveries,
 		Spool:    &gateway.Spool{Dir: c.SpoolDir, Cap: c.SpoolCap, Gauge: s.metrics.SpoolBytes, NoRoom: s.spoolVolume.NoRoom},
-		SpoolDir: c.SpoolDir, Recent: responseCacheBytes,
+		SpoolDir: c.SpoolDir, Recent: s.responseCacheSize(),
 		Formats: formats.All(c.Tables), Handlers: documents.Handlers(),
 		Partner: directory.Partner, Sender: directory.BySender, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(directory.Counter()) },
@@ -240,6 +244,7 @@ func (s *Server) startMaintenance() {
 			s.jobs.Go(func(ctx context.Context) { v.watch(ctx, s.log) })
 		}
 	}
+	s.jobs.Go(s.watchDurability)
 	s.jobs.Go(directory.Watch)
 	s.jobs.Go(ring.Watch)
 	s.jobs.Go(s.runDailyMaintenance)

@@ -229,7 +229,8 @@ func (e *Env) isTransient(ctx context.Context, err error) bool {
 	}
 	_, noRoom := errors.AsType[*gateway.NoRoom](err)
 	return noRoom || pgtx.IsInfrastructure(err) || slices.ContainsFunc([]error{
-		errTryAgain, errPartnerUnavailable, errUnread, gateway.ErrBusy, gateway.ErrCrowded, pgtx.ErrUnknownCommit,
+		errTryAgain, errPartnerUnavailable, errUnread, gateway.ErrBusy, gateway.ErrCrowded, gateway.ErrNotDurable,
+		pgtx.ErrUnknownCommit,
 	}, func(transient error) bool { return errors.Is(err, transient) })
 }
 

@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package server
+package pgconnect
 
 import (
 	"crypto/tls"
@@ -14,11 +14,14 @@ func mayBeClosed(conn net.Conn) bool {
 	if secured, ok := conn.(*tls.Conn); ok {
 		conn = secured.NetConn()
 	}
-	socket, ok := conn.(syscall.Conn)
+	if watched, ok := conn.(*socket); ok {
+		conn = watched.Conn
+	}
+	file, ok := conn.(syscall.Conn)
 	if !ok {
 		return false
 	}
-	raw, err := socket.SyscallConn()
+	raw, err := file.SyscallConn()
 	if err != nil {
 		return true
 	}

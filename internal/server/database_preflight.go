@@ -1,0 +1,140 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/migrations"
+)
+
+func checkVersion(ctx context.Context, pool *pgxpool.Pool) error {
+	var major int
+	if err := pool.QueryRow(ctx, `select current_setting('server_version_num')::int / 10000`).Scan(&major); err != nil {
+		return connectionError(err)
+	}
+	if major < oldestPostgreSQL || major > NewestPostgreSQL {
+		return fmt.Errorf("PostgreSQL %d is not supported; use a version from %d to %d", major, oldestPostgreSQL, NewestPostgreSQL)
+	}
+	return nil
+}
+
+// Tables that show which releases have used a database.
+const (
+	// oldestTable has rows before anything can be received.
+	oldestTable = "organisation"
+	// firstUTF8Table was added by the first release that sets client_encoding.
+	firstUTF8Table = "document_lock"
+)
+
+// checkEncoding returns the encoding in which text is stored. Only a database that already has a schema may use one
+// other than UTF8. defaultClient is the client encoding of a session that does not set it.
+func checkEncoding(ctx context.Context, pool *pgxpool.Pool, defaultClient string) (string, error) {
+	var server, client string
+	var used, filledEarlier bool
+	err := pool.QueryRow(ctx, `
+		select current_setting('server_encoding'), current_setting('client_encoding'),
+			to_regclass($1) is not null, coalesce(pg_relation_size(to_regclass($1)) > 0, false) and to_regclass($2) is null`,
+		oldestTable, firstUTF8Table).Scan(&server, &client, &used, &filledEarlier)
+	if err != nil {
+		return "", fmt.Errorf("read the database encoding: %w", err)
+	}
+	converts := func(client string) bool { return client != "UTF8" && client != "SQL_ASCII" }
+	switch {
+	case server != "UTF8" && !used:
+		return "", fmt.Errorf("the database has the encoding %s, but edigw needs UTF8: "+
+			"create one with `create database NAME template template0 encoding 'UTF8' locale 'C'`", server)
+	case server != "UTF8":
+		return server, nil
+	case converts(client) && !used:
+		return "", fmt.Errorf("the database URL sets client_encoding=%s, but edigw needs UTF8: remove the parameter", client)
+	case converts(client):
+		return "UTF8 converted from " + client, nil
+	case converts(defaultClient) && filledEarlier:
+		// Text that was converted on its way in would be read back garbled, and keys would no longer match.
+		return "", fmt.Errorf("the previous release used this database with the default client_encoding %[1]s: add "+
+			"client_encoding=%[1]s to the database URL to read its text unchanged", defaultClient)
+	}
+	return server, nil
+}
+
+// CheckPrerequisites returns an error, with the remedy, if a gateway could not run safely on the database with this
+// role. It works on an empty database and changes nothing.
+func (db *Database) CheckPrerequisites(ctx context.Context) error {
+	tables, err := migrations.Tables()
+	if err != nil {
+		return err
+	}
+	return errors.Join(checkLZ4(ctx, db.Pool), checkOwnership(ctx, db.Pool, tables), checkNotDistributed(ctx, db.Pool, tables))
+}
+
+func checkLZ4(ctx context.Context, pool *pgxpool.Pool) error {
+	var supported bool
+	err := pool.QueryRow(ctx, `
+		select exists (select from pg_settings where name = 'default_toast_compression' and 'lz4' = any(enumvals))`).Scan(&supported)
+	if err != nil {
+		return fmt.Errorf("check for lz4 support: %w", err)
+	}
+	if !supported {
+		return errors.New("the PostgreSQL server was built without lz4, which edigw uses to compress payloads: " +
+			"install a build configured with --with-lz4, such as the packages from postgresql.org")
+	}
+	return nil
+}
+
+// checkOwnership checks that the role can create and drop partitions. Privileges alone suffice until the month changes,
+// so the lack of ownership would otherwise show weeks after the installation.
+func checkOwnership(ctx context.Context, pool *pgxpool.Pool, tables []string) error {
+	var role string
+	var schema, table, owner *string
+	var mayCreate bool
+	err := pool.QueryRow(ctx, `
+		with listed as (select to_regclass(name)::oid as oid from unnest($1::text[]) as name)
+		select current_user::text, current_schema()::text, coalesce(has_schema_privilege(current_schema(), 'create'), false),
+			other.relname, other.owner
+		from (select) as one left join (
+			select c.relname::text, pg_get_userbyid(c.relowner)::text as owner from pg_class c
+			where c.oid in (select oid from listed union all select inhrelid from pg_inherits join listed on oid = inhparent)
+				and not pg_has_role(c.relowner, 'usage')
+			order by 1 limit 1) as other on true`, tables).Scan(&role, &schema, &mayCreate, &table, &owner)
+	quote := func(name string) string { return pgx.Identifier{name}.Sanitize() }
+	switch {
+	case err != nil:
+		return fmt.Errorf("check the ownership of the tables: %w", err)
+	case table != nil:
+		return fmt.Errorf("table %s belongs to role %s, but role %s must own the tables to create and drop partitions: "+
+			"connect as the owner, run `grant %[2]s to %[3]s`, or transfer each table with `alter table %[1]s owner to %[3]s`",
+			quote(*table), quote(*owner), quote(role))
+	case schema == nil:
+		return fmt.Errorf("role %s has no usable schema in its search_path: create the schema, or grant usage and create on it",
+			quote(role))
+	case !mayCreate:
+		return fmt.Errorf("role %s cannot create tables and partitions in schema %s: run `grant create on schema %[2]s to %[1]s`",
+			quote(role), quote(*schema))
+	}
+	return nil
+}
+
+// checkNotDistributed refuses tables that Citus manages. Event delivery compares transaction IDs with a snapshot, and
+// on Citus the two come from different servers.
+func checkNotDistributed(ctx context.Context, pool *pgxpool.Pool, tables []string) error {
+	var citus bool
+	var table *string
+	err := pool.QueryRow(ctx, `select to_regclass('pg_dist_partition') is not null`).Scan(&citus)
+	if err == nil && citus {
+		err = pool.QueryRow(ctx, `
+			select min(name) from unnest($1::text[]) as name
+			where to_regclass(name) in (select logicalrelid from pg_dist_partition)`, tables).Scan(&table)
+	}
+	if err != nil {
+		return fmt.Errorf("check for Citus tables: %w", err)
+	}
+	if table != nil {
+		return fmt.Errorf("table %[1]s is distributed by Citus, where events would be lost silently: run "+
+			"`select undistribute_table('%[1]s', cascade_via_foreign_keys => true)` for each such table", *table)
+	}
+	return nil
+}
