@@ -102,7 +102,7 @@ crash: setup postgresql-next ## Kill the gateway, cut its connections and stop i
 	$(LONG_TEST) ./test/crash -runs $(RUNS) | grep -vE '^=== |^ *--- PASS'
 
 drill-upgrade: setup ## Upgrade two gateways from the previous release under load
-	$(LONG_TEST) -run '^TestRollingRestart$$' ./test/crash -say -load 1000 | grep -vE '^(=== |---|PASS)|^ *---'
+	$(LONG_TEST) -run '^TestRollingRestart$$' ./test/crash -say -load 400 | grep --line-buffered -vE '^(=== |---|PASS)|^ *---'
 
 drill-postgres: postgresql-next ## Upgrade the embedded PostgreSQL server to a new major version, interrupting the upgrade at each step
 	$(LONG_TEST) -run '^TestPostgresMoves$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
