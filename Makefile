@@ -14,6 +14,7 @@ RUNS        ?= 20
 MODEL_RUNS  ?= 10000
 SEEDS       ?= 20
 API_FUZZ    ?= 50
+POSTGRESQL  ?= 15 18
 ARGS        ?=
 
 # Runs selected tests of either tier, uncached and without a timeout.
@@ -50,6 +51,16 @@ test-integration: setup tools ## Run only the crash, browser, model, upgrade, do
 	@test/run integration $(PACKAGES)
 
 test-all: test test-integration interop ## Run the fast, integration and interoperability tests
+
+test-postgresql: ## Run the database tests on the oldest and newest supported PostgreSQL (POSTGRESQL=18 selects one)
+	@test/install pgbouncer $(POSTGRESQL:%=postgresql-%)
+	@packages=$$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $(PACKAGES) | awk '/\/pgtest[] ]/ { print $$1 }'); \
+	for version in $(POSTGRESQL); do \
+		export EDIGW_PG_BIN=$$(cd bin/postgresql-$$version/bin && pwd -P); \
+		"$$EDIGW_PG_BIN/postgres" --version; \
+		TESTFLAGS="-count=1 $${TESTFLAGS:-}" test/run fast $$packages; \
+		test/run integration ./test/postgres; \
+	done
 
 tools: ## Install the external tools that the integration tests need
 	@test/install

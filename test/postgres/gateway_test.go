@@ -1,0 +1,211 @@
+//go:build integration && linux
+
+// Package postgres_test runs the program on the kinds of PostgreSQL that production has: behind PgBouncer, with
+// unusual defaults and encodings, and during a failover.
+package postgres_test
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/testkit"
+)
+
+const token = "edigw_p_postgres_test"
+
+var partnersYAML = fmt.Sprintf(`kind: Organisation
+id: north
+identifiers: [{qualifier: "14", id: "9520002000019"}]
+---
+kind: Partner
+id: acme
+organisation: north
+identifiers: [{qualifier: "14", id: "9520001000010"}]
+http: {tokens: [{label: test, sha256: "%x"}]}
+retention: {dedup_window: 40d, retry_window: 10d, payloads: 20d, acknowledgements: 20d, quarantine: 20d, deliveries: 40d,
+  documents: {invoice: 30d}}
+`, sha256.Sum256([]byte(token)))
+
+// supplier is the name in every invoice. It has characters both inside and outside ISO 8859-1.
+const supplier = "Müller Łódź €"
+
+// started dates the interchanges, which must be younger than the deduplication window.
+var started = time.Now().UTC()
+
+// invoice returns an interchange whose control reference and invoice number are reference.
+func invoice(reference string) string {
+	return fmt.Sprintf("UNB+UNOW:4+9520001000010:14+9520002000019:14+%[3]s:1015+%[1]s'UNH+1+INVOIC:D:96A:UN:EAN008'"+
+		"BGM+380+%[1]s+9'DTM+137:20261127:102'NAD+SU+9520001000010::9++%[2]s'NAD+BY+9520002000019::9'CUX+2:EUR:4'"+
+		"LIN+1++9520000001018:EN'IMD+F++:::Kaffee'QTY+47:10'MOA+203:100.00'PRI+AAA:10.00'UNS+S'MOA+77:119.00'MOA+79:100.00'"+
+		"TAX+7+VAT+++:::19+S'MOA+124:19.00'UNT+17+1'UNZ+1+%[1]s'", reference, supplier, started.Format("20060102"))
+}
+
+// gateway is one installation of edigw: a binary, a data directory and a database URL.
+type gateway struct {
+	t                   *testing.T
+	binary, dir, url    string
+	ingress, operations string
+	process             *exec.Cmd
+}
+
+func newGateway(t *testing.T, url string) *gateway {
+	return &gateway{t: t, binary: testkit.Binary(t), dir: t.TempDir(), url: url}
+}
+
+func (g *gateway) command(args ...string) *exec.Cmd {
+	cmd := exec.Command(g.binary, args...)
+	cmd.Env = []string{
+		"TMPDIR=" + os.TempDir(), "EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_DATABASE_CONNECTIONS=8",
+		"EDIGW_SECRET_ERP=whsec_" + strings.Repeat("dGVzdHRlc3Qh", 4),
+	}
+	return cmd
+}
+
+// serve starts the gateway and applies partnersYAML.
+func (g *gateway) serve() *gateway {
+	g.t.Helper()
+	var log testkit.LogBuffer
+	g.process = g.command("serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--allow-targets", "127.0.0.1",
+		"--log-format", "json")
+	g.process.Stderr = &log
+	if err := g.process.Start(); err != nil {
+		g.t.Fatal(err)
+	}
+	g.t.Cleanup(func() {
+		if g.stop(); g.t.Failed() {
+			g.t.Logf("log of %s:\n%s", g.binary, log.String())
+		}
+	})
+	eventually(g.t, "the gateway to start", func() bool {
+		for line := range strings.Lines(log.String()) {
+			var record struct{ Msg, Ingress, Operations string }
+			if json.Unmarshal([]byte(line), &record) != nil && strings.HasSuffix(line, "\n") {
+				g.t.Fatalf("serve: %s", line)
+			}
+			if record.Msg == "ready" {
+				g.ingress, g.operations = record.Ingress, record.Operations
+				return true
+			}
+		}
+		return false
+	})
+	g.apply("partners", partnersYAML)
+	return g
+}
+
+func (g *gateway) stop() {
+	if g.process.ProcessState == nil {
+		_ = g.process.Process.Signal(os.Interrupt) // fails only if it has exited
+		_ = g.process.Wait()                       // the tests assert on its responses
+	}
+}
+
+// run returns the standard output of a command that must succeed.
+func (g *gateway) run(args ...string) string {
+	g.t.Helper()
+	var stderr bytes.Buffer
+	cmd := g.command(args...)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		g.t.Fatalf("edigw %s: %v\n%s%s", strings.Join(args, " "), err, out, &stderr)
+	}
+	return string(out)
+}
+
+// fails checks that a command fails and that its output mentions remedy.
+func (g *gateway) fails(remedy string, args ...string) {
+	g.t.Helper()
+	if out, err := g.command(args...).CombinedOutput(); err == nil || !strings.Contains(string(out), remedy) {
+		g.t.Errorf("edigw %s: got %v, want a failure that mentions %q\n%s", strings.Join(args, " "), err, remedy, out)
+	}
+}
+
+func (g *gateway) apply(command, yaml string) {
+	g.t.Helper()
+	file := filepath.Join(g.t.TempDir(), command+".yaml")
+	testkit.WriteFile(g.t, file, []byte(yaml))
+	g.run(command, "apply", "-f", file)
+}
+
+// post sends a payload once and returns the status, or 0 if there was no response.
+func (g *gateway) post(ctx context.Context, payload string) int {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, g.ingress+"/in/acme", strings.NewReader(payload))
+	if err != nil {
+		return 0
+	}
+	request.Header.Set("Authorization", "Bearer "+token)
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return 0
+	}
+	defer response.Body.Close()
+	if _, err := io.Copy(io.Discard, response.Body); err != nil {
+		return 0
+	}
+	return response.StatusCode
+}
+
+// deliver sends a payload as a partner does, retrying after 503, and checks the final status.
+func (g *gateway) deliver(payload string, want int) {
+	g.t.Helper()
+	var got int
+	eventually(g.t, "a final response", func() bool {
+		got = g.post(g.t.Context(), payload)
+		return got != http.StatusServiceUnavailable
+	})
+	if got != want {
+		g.t.Fatalf("got status %d, want %d for %s", got, want, payload)
+	}
+}
+
+const patience = 2 * time.Minute
+
+func eventually(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(patience); !done(); time.Sleep(25 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out waiting for %s", what)
+		}
+	}
+}
+
+func execute(t *testing.T, pool *pgxpool.Pool, sql string) {
+	t.Helper()
+	if _, err := pool.Exec(t.Context(), sql); err != nil {
+		t.Fatalf("%s: %v", sql, err)
+	}
+}
+
+func query[T any](t *testing.T, pool *pgxpool.Pool, sql string) (value T) {
+	t.Helper()
+	if err := pool.QueryRow(t.Context(), sql).Scan(&value); err != nil {
+		t.Fatalf("%s: %v", sql, err)
+	}
+	return value
+}
+
+// setDefaults changes the defaults of new sessions in the pool's database.
+func setDefaults(t *testing.T, pool *pgxpool.Pool, settings ...string) {
+	t.Helper()
+	for _, setting := range settings {
+		execute(t, pool, "alter database "+pgx.Identifier{pool.Config().ConnConfig.Database}.Sanitize()+" set "+setting)
+	}
+}
+
+// unsafeDefaults would each break a guarantee if a session inherited it.
+var unsafeDefaults = []string{"synchronous_commit = off", "datestyle = 'SQL, DMY'", "client_min_messages = error"}
