@@ -7,6 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 )
@@ -128,7 +130,7 @@ func (g *Gateway) confirmCommit(ctx context.Context, in *deliveryState, r *Recei
 	defer cancel()
 	committed, err := journal.Committed(ctx, g.Pool, in.Partner.ID, in.id)
 	if committed {
-		err = g.awaitDurability(ctx)
+		err = g.awaitDurability(ctx, func(b *pgx.Batch) { journal.QueueCommitted(b, in.Partner.ID, in.id, &committed) })
 	}
 	if !committed || err != nil {
 		return nil, errors.Join(lost, err)
@@ -138,12 +140,18 @@ func (g *Gateway) confirmCommit(ctx context.Context, in *deliveryState, r *Recei
 
 // awaitDurability commits an empty WAL record. When that returns, every earlier commit is as durable as the
 // configuration promises, including one whose own wait for a synchronous standby was interrupted.
-func (g *Gateway) awaitDurability(ctx context.Context) error {
+//
+// After a failover, the record is committed on a server that may lack those commits. A caller that relies on a row
+// must therefore read it again in the same transaction, by queueing the statement in reread, which may be nil.
+func (g *Gateway) awaitDurability(ctx context.Context, reread func(*pgx.Batch)) error {
 	tx, err := pgtx.Begin(ctx, g.Pool, (*pgtx.Notices)(g.Notices), nil)
 	if err != nil {
 		return err
 	}
 	defer tx.End()
+	if reread != nil {
+		reread(tx.Batch)
+	}
 	tx.Batch.Queue("select pg_logical_emit_message(true, 'edigw', '')")
 	return tx.Commit(ctx)
 }

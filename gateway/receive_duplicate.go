@@ -29,7 +29,7 @@ func (g *Gateway) answerDuplicate(ctx context.Context, in *deliveryState) (*Rece
 		err = g.query(ctx, func(b *pgx.Batch) { journal.QueueReadMoved(b, in.ackRefs(), in.acks) })
 	}
 	if err == nil && standby { // the original is visible even if its wait for the standby was cancelled
-		err = g.awaitDurability(ctx)
+		err = g.confirmOriginal(ctx, in)
 	}
 	if err != nil {
 		return nil, wrap("read acknowledgements", err)
@@ -39,6 +39,29 @@ func (g *Gateway) answerDuplicate(ctx context.Context, in *deliveryState) (*Rece
 		g.cacheResponse(in)
 	}
 	return r, err
+}
+
+// confirmOriginal waits until the accepted variants that the delivery repeats are durable. It fails if a failover has
+// lost one since it was read; the partner's next attempt is then a first delivery.
+func (g *Gateway) confirmOriginal(ctx context.Context, in *deliveryState) error {
+	asked, keys := in.digestsByKey(), map[dedup.Ref]*dedup.Key{}
+	if err := g.awaitDurability(ctx, func(b *pgx.Batch) { dedup.QueueReadFor(b, in.refs(), asked, keys) }); err != nil {
+		return err
+	}
+	for _, a := range asked {
+		read := in.variant(a.Ref, a.SHA256)
+		if read == nil || read.State != dedup.Accepted && read.State != dedup.Superseded {
+			continue
+		}
+		var now *dedup.Variant
+		if k := keys[a.Ref]; k != nil {
+			now = k.Find(a.SHA256)
+		}
+		if now == nil || now.State != dedup.Accepted && now.State != dedup.Superseded {
+			return pgtx.ErrNotDurable
+		}
+	}
+	return nil
 }
 
 // isAcceptedDuplicate reports whether rules T3 and I2 cover the whole delivery.

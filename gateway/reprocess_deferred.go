@@ -113,7 +113,7 @@ func (x *deferredJob) countsAsAttempt(ctx context.Context, err error) bool {
 		return false
 	case !pgtx.IsInfrastructure(err):
 		return true
-	case x.job.Passing+1 >= maxTransientErrors && x.g.awaitDurability(ctx) == nil: // other transactions do commit
+	case x.job.Passing+1 >= maxTransientErrors && x.g.awaitDurability(ctx, nil) == nil: // other transactions do commit
 		x.transientStreak = x.job.Passing + 1
 	}
 	return x.transientStreak > 0

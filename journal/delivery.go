@@ -91,11 +91,18 @@ func Committed(ctx context.Context, q interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 }, partner string, delivery uuid.UUID) (bool, error) {
 	var there bool
-	if err := q.QueryRow(ctx, `select exists (select 1 from delivery where partner_id = $1 and delivery_id = $2)`, partner, delivery).Scan(&there); err != nil {
+	if err := q.QueryRow(ctx, selectCommitted, partner, delivery).Scan(&there); err != nil {
 		return false, fmt.Errorf("look for delivery %s: %w", delivery, err)
 	}
 	return there, nil
 }
+
+// QueueCommitted is like Committed, but queues the query and stores its result in committed.
+func QueueCommitted(b *pgx.Batch, partner string, delivery uuid.UUID, committed *bool) {
+	b.Queue(selectCommitted, partner, delivery).QueryRow(func(row pgx.Row) error { return row.Scan(committed) })
+}
+
+const selectCommitted = `select exists (select 1 from delivery where partner_id = $1 and delivery_id = $2)`
 
 // Refused counts a partner's deliveries on one day that were refused before a key was recorded, because they failed
 // verification or their sender was not allowed.
