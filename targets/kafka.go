@@ -130,6 +130,9 @@ func (k *Kafka) dialer() (dialFunc, error) {
 		if err != nil {
 			return nil, err
 		}
+		// Without a limit, one frozen broker would use up the time in which the others are to be tried.
+		ctx, cancel := context.WithTimeout(ctx, kafkaHandshakeTimeout)
+		defer cancel()
 		secure := tls.Client(conn, config)
 		if err := secure.HandshakeContext(ctx); err != nil {
 			return nil, errors.Join(err, conn.Close())
@@ -137,6 +140,8 @@ func (k *Kafka) dialer() (dialFunc, error) {
 		return secure, nil
 	}, nil
 }
+
+const kafkaHandshakeTimeout = 10 * time.Second
 
 // kafkaContentType is a header of every record.
 var kafkaContentType = []byte(outbox.CloudEventType + "; charset=UTF-8")

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -136,6 +137,11 @@ func (g *Guard) tunnelHosts(ctx context.Context, host string) (hosts []string, e
 	}
 	if len(hosts) == 0 {
 		return nil, refusal
+	}
+	// The resolver's order reflects this host's routes, not the proxy's, so the other address family is tried second.
+	isIPv6 := func(host string) bool { return strings.Contains(host, ":") }
+	if i := slices.IndexFunc(hosts, func(h string) bool { return isIPv6(h) != isIPv6(hosts[0]) }); i > 1 {
+		hosts[1], hosts[i] = hosts[i], hosts[1]
 	}
 	return hosts, nil
 }

@@ -96,6 +96,17 @@ func (r *proxyRig) expect(received int32, tunnels ...string) {
 	}
 }
 
+func TestProxyIsOfferedBothAddressFamilies(t *testing.T) {
+	t.Parallel()
+	g := newProxyRig(t, (*httptest.Server).Start, (*httptest.Server).Start).guard([]string{"127.0.0.0/8", "::1"})
+	g.proxy.lookup = func(context.Context, string, string) ([]netip.Addr, error) {
+		return append(slices.Repeat([]netip.Addr{netip.IPv6Loopback()}, maxTunnelAttempts), netip.MustParseAddr("127.0.0.1")), nil
+	}
+	if hosts, err := g.tunnelHosts(t.Context(), "erp.example"); err != nil || !slices.Contains(hosts[:maxTunnelAttempts], "127.0.0.1") {
+		t.Errorf("got %q, %v; want the IPv4 address among the first %d", hosts, err, maxTunnelAttempts)
+	}
+}
+
 // The proxy is given the address that was checked, so a second DNS answer cannot redirect the request.
 func TestProxyTunnelsToTheCheckedAddress(t *testing.T) {
 	t.Parallel()
