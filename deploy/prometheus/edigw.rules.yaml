@@ -2,8 +2,8 @@
 # for a weekly review. Each alert has a runbook in docs/runbook and test cases in edigw.test.yaml.
 #
 # A labelled counter first appears with a non-zero value, which increase() misses. Rules that count events therefore
-# take the whole value of a series that did not exist at the start of the window. last_over_time() keeps a failed scrape
-# from making an old series look new.
+# take the whole value of a series that did not exist at the start of the window. last_over_time() keeps a gap of up to a
+# day in the scrapes from making an old series look new.
 groups:
   - name: edigw-process
     rules:
@@ -106,7 +106,7 @@ groups:
       - alert: EdigwPartnerRefused
         expr: |
           sum by (partner) (
-            (edigw_deliveries_total{outcome="rejected",partner!="unknown"} unless last_over_time(edigw_deliveries_total{outcome="rejected",partner!="unknown"}[10m] offset 1h))
+            (edigw_deliveries_total{outcome="rejected",partner!="unknown"} unless last_over_time(edigw_deliveries_total{outcome="rejected",partner!="unknown"}[1d] offset 1h))
             or increase(edigw_deliveries_total{outcome="rejected",partner!="unknown"}[1h])
           ) > 10
         labels: {severity: warning}
@@ -117,11 +117,11 @@ groups:
       - alert: EdigwDuplicatesRising
         expr: |
           (sum by (transport) (
-            (edigw_verdicts_total{verdict="duplicate"} unless last_over_time(edigw_verdicts_total{verdict="duplicate"}[10m] offset 1h))
+            (edigw_verdicts_total{verdict="duplicate"} unless last_over_time(edigw_verdicts_total{verdict="duplicate"}[1d] offset 1h))
             or increase(edigw_verdicts_total{verdict="duplicate"}[1h])
           ) > 50)
           / sum by (transport) (
-            (edigw_verdicts_total unless last_over_time(edigw_verdicts_total[10m] offset 1h))
+            (edigw_verdicts_total unless last_over_time(edigw_verdicts_total[1d] offset 1h))
             or increase(edigw_verdicts_total[1h])
           )
           > 0.2 + (
@@ -139,7 +139,7 @@ groups:
       - alert: EdigwStrangers
         expr: |
           sum (
-            (edigw_deliveries_total{partner="unknown"} unless last_over_time(edigw_deliveries_total{partner="unknown"}[10m] offset 10m))
+            (edigw_deliveries_total{partner="unknown"} unless last_over_time(edigw_deliveries_total{partner="unknown"}[1d] offset 10m))
             or increase(edigw_deliveries_total{partner="unknown"}[10m])
           ) > 100
         labels: {severity: warning}
@@ -150,7 +150,7 @@ groups:
       - alert: EdigwSignaturesFail
         expr: |
           sum by (partner, reason) (
-            (edigw_rejections_total{transport=~"as2|as4",reason=~"authentication-failed|integrity-check-failed|failed-authentication"} unless last_over_time(edigw_rejections_total{transport=~"as2|as4",reason=~"authentication-failed|integrity-check-failed|failed-authentication"}[10m] offset 1h))
+            (edigw_rejections_total{transport=~"as2|as4",reason=~"authentication-failed|integrity-check-failed|failed-authentication"} unless last_over_time(edigw_rejections_total{transport=~"as2|as4",reason=~"authentication-failed|integrity-check-failed|failed-authentication"}[1d] offset 1h))
             or increase(edigw_rejections_total{transport=~"as2|as4",reason=~"authentication-failed|integrity-check-failed|failed-authentication"}[1h])
           ) > 3
         labels: {severity: warning}
@@ -161,7 +161,7 @@ groups:
       - alert: EdigwDecryptionFails
         expr: |
           sum by (partner, reason) (
-            (edigw_rejections_total{transport=~"as2|as4",reason=~"decryption-failed|failed-decryption"} unless last_over_time(edigw_rejections_total{transport=~"as2|as4",reason=~"decryption-failed|failed-decryption"}[10m] offset 1h))
+            (edigw_rejections_total{transport=~"as2|as4",reason=~"decryption-failed|failed-decryption"} unless last_over_time(edigw_rejections_total{transport=~"as2|as4",reason=~"decryption-failed|failed-decryption"}[1d] offset 1h))
             or increase(edigw_rejections_total{transport=~"as2|as4",reason=~"decryption-failed|failed-decryption"}[1h])
           ) > 3
         labels: {severity: warning}
@@ -172,7 +172,7 @@ groups:
       - alert: EdigwSecurityRefused
         expr: |
           sum by (partner, reason) (
-            (edigw_rejections_total{transport=~"as2|as4",reason=~"insufficient-message-security|policy-noncompliance"} unless last_over_time(edigw_rejections_total{transport=~"as2|as4",reason=~"insufficient-message-security|policy-noncompliance"}[10m] offset 1h))
+            (edigw_rejections_total{transport=~"as2|as4",reason=~"insufficient-message-security|policy-noncompliance"} unless last_over_time(edigw_rejections_total{transport=~"as2|as4",reason=~"insufficient-message-security|policy-noncompliance"}[1d] offset 1h))
             or increase(edigw_rejections_total{transport=~"as2|as4",reason=~"insufficient-message-security|policy-noncompliance"}[1h])
           ) > 3
         labels: {severity: warning}
@@ -200,7 +200,7 @@ groups:
       - alert: EdigwReceiptsNotNoted
         expr: |
           sum by (instance) (
-            (edigw_receipt_log_lost_total unless last_over_time(edigw_receipt_log_lost_total[10m] offset 10m))
+            (edigw_receipt_log_lost_total unless last_over_time(edigw_receipt_log_lost_total[1d] offset 10m))
             or increase(edigw_receipt_log_lost_total[10m])
           ) > 0
         labels: {severity: warning}

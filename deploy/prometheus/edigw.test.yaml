@@ -227,10 +227,10 @@ tests:
               summary: 'A partner''s messages are being rejected'
               description: 'More than 10 deliveries from acme were rejected in the last hour because of their content.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwPartnerRefused.md
-  - name: EdigwPartnerRefused, is quiet after a failed scrape
+  - name: EdigwPartnerRefused, is quiet after a gap in the scrapes
     interval: 1m
     input_series:
-      - {series: 'edigw_deliveries_total{outcome="rejected",partner="acme",transport="http",job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+      - {series: 'edigw_deliveries_total{outcome="rejected",partner="acme",transport="http",job="edigw",instance="a:8081"}', values: '500x1 stale _x30 500x52'}
     alert_rule_test:
       - alertname: EdigwPartnerRefused
         eval_time: 75m
@@ -269,13 +269,13 @@ tests:
               summary: 'Many requests are failing authentication'
               description: 'More than 100 requests failed authentication in the last 10 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwStrangers.md
-  - name: EdigwStrangers, is quiet after a failed scrape
+  - name: EdigwStrangers, is quiet after a gap in the scrapes
     interval: 1m
     input_series:
-      - {series: 'edigw_deliveries_total{outcome="refused",partner="unknown",transport="http",job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+      - {series: 'edigw_deliveries_total{outcome="refused",partner="unknown",transport="http",job="edigw",instance="a:8081"}', values: '500x1 stale _x30 500x52'}
     alert_rule_test:
       - alertname: EdigwStrangers
-        eval_time: 25m
+        eval_time: 40m
         exp_alerts: []
   - name: EdigwStrangers, is quiet
     interval: 1m
@@ -311,10 +311,10 @@ tests:
               summary: 'A partner''s signatures are invalid'
               description: 'Messages claiming to be from acme are being rejected: authentication-failed.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSignaturesFail.md
-  - name: EdigwSignaturesFail, is quiet after a failed scrape
+  - name: EdigwSignaturesFail, is quiet after a gap in the scrapes
     interval: 1m
     input_series:
-      - {series: 'edigw_rejections_total{transport="as2",partner="acme",reason="authentication-failed",job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+      - {series: 'edigw_rejections_total{transport="as2",partner="acme",reason="authentication-failed",job="edigw",instance="a:8081"}', values: '500x1 stale _x30 500x52'}
     alert_rule_test:
       - alertname: EdigwSignaturesFail
         eval_time: 75m
@@ -353,10 +353,10 @@ tests:
               summary: 'A partner''s messages cannot be decrypted'
               description: 'acme may be encrypting messages with the wrong certificate or a retired one.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwDecryptionFails.md
-  - name: EdigwDecryptionFails, is quiet after a failed scrape
+  - name: EdigwDecryptionFails, is quiet after a gap in the scrapes
     interval: 1m
     input_series:
-      - {series: 'edigw_rejections_total{transport="as2",partner="acme",reason="decryption-failed",job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+      - {series: 'edigw_rejections_total{transport="as2",partner="acme",reason="decryption-failed",job="edigw",instance="a:8081"}', values: '500x1 stale _x30 500x52'}
     alert_rule_test:
       - alertname: EdigwDecryptionFails
         eval_time: 75m
@@ -395,10 +395,10 @@ tests:
               summary: 'Messages from a partner do not meet the security policy'
               description: 'Messages from acme are being rejected: policy-noncompliance.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSecurityRefused.md
-  - name: EdigwSecurityRefused, is quiet after a failed scrape
+  - name: EdigwSecurityRefused, is quiet after a gap in the scrapes
     interval: 1m
     input_series:
-      - {series: 'edigw_rejections_total{transport="as4",partner="acme",reason="policy-noncompliance",job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+      - {series: 'edigw_rejections_total{transport="as4",partner="acme",reason="policy-noncompliance",job="edigw",instance="a:8081"}', values: '500x1 stale _x30 500x52'}
     alert_rule_test:
       - alertname: EdigwSecurityRefused
         eval_time: 75m
@@ -1071,13 +1071,13 @@ tests:
               summary: 'The receipt log cannot be written'
               description: 'a:8081 cannot write its receipt log. After a restore, the recovery report would be incomplete.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwReceiptsNotNoted.md
-  - name: EdigwReceiptsNotNoted, is quiet after a failed scrape
+  - name: EdigwReceiptsNotNoted, is quiet after a gap in the scrapes
     interval: 1m
     input_series:
-      - {series: 'edigw_receipt_log_lost_total{job="edigw",instance="a:8081"}', values: '500x13 stale _ 500x70'}
+      - {series: 'edigw_receipt_log_lost_total{job="edigw",instance="a:8081"}', values: '500x1 stale _x30 500x52'}
     alert_rule_test:
       - alertname: EdigwReceiptsNotNoted
-        eval_time: 25m
+        eval_time: 40m
         exp_alerts: []
   - name: EdigwReceiptsNotNoted, is quiet
     interval: 1m
