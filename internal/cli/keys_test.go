@@ -163,14 +163,14 @@ func TestKeys(t *testing.T) {
 			t.Errorf("exit %d %s", r.code, r.out)
 		}
 	})
-	t.Run("a master key that others may read is told", func(t *testing.T) {
-		if err := os.Chmod(file, 0o640); err != nil {
+	t.Run("a world-readable master key file is reported", func(t *testing.T) {
+		if err := os.Chmod(file, 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if r := do("list"); r.code != 0 || r.stderr != "warning: "+file+" has mode 0640 and holds master_key: chmod 600 "+file+"\n" {
+		if r := do("list"); r.code != 0 || r.stderr != "warning: "+file+" has mode 0644 and holds master_key: chmod g-wx,o-rwx "+file+"\n" {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
-		if r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_MASTER_KEY_FILE=" + file}, "config", "check"); r.code != exitFindings || !strings.Contains(r.out, "has mode 0640 and holds master_key") {
+		if r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_MASTER_KEY_FILE=" + file}, "config", "check"); r.code != exitFindings || !strings.Contains(r.out, "has mode 0644 and holds master_key") {
 			t.Errorf("exit %d %s", r.code, r.out)
 		}
 	})
