@@ -146,6 +146,7 @@ func (x *traffic) until(c *cluster, payload, key string) (answer, error) {
 func TestRollingRestart(t *testing.T) {
 	t.Parallel()
 	old := testkit.PreviousBinary(t)
+	testkit.FaultBinary(t) // built now, so that the load does not run for the length of a build
 	for _, way := range []string{"stopped", "killed"} {
 		for n := range *runs {
 			run(t, fmt.Sprintf("the old ones are %s/%d", way, n+1), func(t *testing.T) {
