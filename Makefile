@@ -55,12 +55,12 @@ test-all: test test-integration interop ## Run the fast, integration and interop
 test-postgresql: ## Run the database tests on the oldest and newest supported PostgreSQL (POSTGRESQL=18 selects one)
 	@test/install pgbouncer $(POSTGRESQL:%=postgresql-%)
 	@packages=$$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $(PACKAGES) | awk '/\/pgtest[] ]/ { print $$1 }'); \
-	for version in $(POSTGRESQL); do \
+	status=0; for version in $(POSTGRESQL); do \
 		export EDIGW_PG_BIN=$$(cd bin/postgresql-$$version/bin && pwd -P); \
 		"$$EDIGW_PG_BIN/postgres" --version; \
-		TESTFLAGS="-count=1 $${TESTFLAGS:-}" test/run fast $$packages; \
-		test/run integration ./test/postgres; \
-	done
+		TESTFLAGS="-count=1 $${TESTFLAGS:-}" test/run fast $$packages || status=1; \
+		test/run integration ./test/postgres || status=1; \
+	done; exit $$status
 
 tools: ## Install the external tools that the integration tests need
 	@test/install

@@ -98,6 +98,7 @@ func shapeOf(t *testing.T, pool *pgxpool.Pool) shape {
 			left join pg_collation c on c.oid = a.attcollation and c.collname <> 'default'
 		union all
 		select 'rule ' || o.name || ': ' || pg_get_constraintdef(k.oid), '' from ours o join pg_constraint k on k.conrelid = o.oid
+		where k.contype <> 'n' -- PostgreSQL 18 also lists NOT NULL here; the column's own row covers it
 		union all
 		select 'rule ' || o.name || ': ' || regexp_replace(pg_get_indexdef(i.indexrelid), '^.* USING ', 'unique '), ''
 		from ours o join pg_index i on i.indrelid = o.oid and i.indisunique

@@ -51,13 +51,16 @@ func TestSchemaIsFresh(t *testing.T) {
 var (
 	comments = regexp.MustCompile(`(?m)^--.*\n`)
 	settings = regexp.MustCompile(`(?m)^(SET|SELECT pg_catalog\.set_config|\\restrict|\\unrestrict).*\n`)
-	blanks   = regexp.MustCompile(`\n{2,}`)
+	// PostgreSQL 18 names NOT NULL constraints, and shows the names that partitions inherit.
+	notNullNames = regexp.MustCompile(`CONSTRAINT \w+ (NOT NULL)`)
+	blanks       = regexp.MustCompile(`\n{2,}`)
 )
 
 // normalise leaves out what differs between versions of pg_dump.
 func normalise(dump []byte) []byte {
 	dump = comments.ReplaceAll(dump, nil)
 	dump = settings.ReplaceAll(dump, nil)
+	dump = notNullNames.ReplaceAll(dump, []byte("$1"))
 	dump = blanks.ReplaceAll(dump, []byte("\n\n"))
 	head := "-- What the migrations make: written by `make schema`, not by hand, and never executed.\n\n"
 	return append([]byte(head), append(bytes.TrimSpace(dump), '\n')...)
