@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -44,9 +44,22 @@ func TestReviewed(t *testing.T) {
 			values ('acme', $1, 2, '2030-01-01', 2, 1, '', gen_random_uuid())`, r.key("HELD")); err != nil {
 			t.Fatal(err)
 		}
+		// The held delivery begins twice: in a group, which gives up, and then alone. A free delivery that joined
+		// that group would have to commit alone too, and wait for the partner's only transaction.
+		var begun atomic.Int64
+		alone := make(chan struct{})
+		r.Hook = func(point string) {
+			if point == "begin" && begun.Add(1) == 2 {
+				close(alone)
+			}
+		}
 		held := make(chan error, 1)
 		go func() { _, err := r.deliver("acme", "", interchange("HELD", message{number: "HELD"})); held <- err }()
-		time.Sleep(50 * time.Millisecond)
+		select {
+		case <-alone:
+		case err := <-held:
+			t.Fatalf("the delivery did not wait for its key: %v", err)
+		}
 		free := make(chan struct{})
 		go func() {
 			r.must("", interchange("FREE", message{number: "FREE"}), gateway.First, gateway.ToldAccepted, "I1b")
