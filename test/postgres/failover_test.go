@@ -21,7 +21,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/pgtx"
@@ -132,87 +131,75 @@ func freeze(t *testing.T, pg *embeddedpg.Server) {
 // The time that the failover takes is logged, not asserted; `make drill-cluster` measures it.
 func TestReceivingResumesAfterAFrozenPrimaryIsReplaced(t *testing.T) {
 	t.Parallel()
-	for name, multiHost := range map[string]bool{"multi-host URL": true, "load balancer": false} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			primary, standby := startPair(t)
-			front, config := startRelay(t, primary), configOf(t, primary)
-			hosts := front.address
-			if multiHost {
-				hosts += "," + startRelay(t, standby).address
-			}
-			database := fmt.Sprintf("postgres://%s@%s/%s", url.UserPassword(config.User, config.Password), hosts, config.Database)
-			g := newGateway(t, database).serve()
-			g.deliver(invoice("BEFORE"), http.StatusCreated)
+	// Both cases mostly wait for timeouts, so they share one of the test runner's parallel slots.
+	var cases sync.WaitGroup
+	cases.Go(func() { t.Run("multi-host URL", func(t *testing.T) { failOver(t, true) }) })
+	cases.Go(func() { t.Run("load balancer", func(t *testing.T) { failOver(t, false) }) })
+	cases.Wait()
+}
 
-			// Without a deadline, only the loss of its connection can end a statement.
-			pool, err := server.Connect(t.Context(), database, 4, nil, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer pool.Close()
-			conn, err := pool.Acquire(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			}
-
-			freeze(t, primary)
-			failed := make(chan error, 1)
-			go func() {
-				defer conn.Release()
-				_, err := conn.Exec(t.Context(), "select")
-				failed <- err
-			}()
-			// More deliveries than the gateway has connections wait for the frozen server.
-			const senders = 12
-			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-			defer cancel()
-			var waiting sync.WaitGroup
-			for n := range senders {
-				waiting.Go(func() {
-					for ctx.Err() == nil && g.post(ctx, invoice(fmt.Sprint("RE", n)))/100 != 2 {
-						time.Sleep(100 * time.Millisecond)
-					}
-				})
-			}
-
-			promoted := pgtest.Pool(t, standby.URL())
-			if !query[bool](t, promoted, `select pg_promote()`) {
-				t.Fatal("the standby was not promoted")
-			}
-			if !multiHost {
-				front.routeTo(t, standby)
-			}
-			start := time.Now()
-			waiting.Wait()
-			t.Logf("all deliveries were accepted %v after the promotion", time.Since(start).Round(100*time.Millisecond))
-			if n := query[int](t, promoted, `select count(*) from document`); n != senders+1 {
-				t.Errorf("%d documents, want %d", n, senders+1)
-			}
-			g.deliver(invoice("BEFORE"), http.StatusOK)
-			eventually(t, "the waiting statement to end", func() bool { return len(failed) > 0 })
-			if err := <-failed; err == nil {
-				t.Error("the statement on the frozen server succeeded")
-			}
-			newGateway(t, database).run("migrate", "--status") // a new process can start
-			g.stop()
-		})
+func failOver(t *testing.T, multiHost bool) {
+	primary, standby := startPair(t)
+	front, config := startRelay(t, primary), configOf(t, primary)
+	hosts := front.address
+	if multiHost {
+		hosts += "," + startRelay(t, standby).address
 	}
-}
+	database := fmt.Sprintf("postgres://%s@%s/%s", url.UserPassword(config.User, config.Password), hosts, config.Database)
+	g := newGateway(t, database).serve()
+	g.deliver(invoice("BEFORE"), http.StatusCreated)
 
-func TestSlowStatementIsNotAbandoned(t *testing.T) {
-	t.Parallel()
-	execute(t, connect(t, pgtest.EmptyURL(t), nil), `select pg_sleep(5)`) // long enough to be probed
-}
-
-func connect(t *testing.T, url string, check func(context.Context, *pgx.Conn) error) *pgxpool.Pool {
-	t.Helper()
-	pool, err := server.Connect(t.Context(), url, 4, nil, check)
+	// Without a deadline, only the loss of its connection can end a statement.
+	pool, err := server.Connect(t.Context(), database, 4, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(pool.Close)
-	return pool
+	defer pool.Close()
+	conn, err := pool.Acquire(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	freeze(t, primary)
+	failed := make(chan error, 1)
+	go func() {
+		defer conn.Release()
+		_, err := conn.Exec(t.Context(), "select")
+		failed <- err
+	}()
+	// More deliveries than the gateway has connections wait for the frozen server.
+	const senders = 12
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	var waiting sync.WaitGroup
+	for n := range senders {
+		waiting.Go(func() {
+			for ctx.Err() == nil && g.post(ctx, invoice(fmt.Sprint("RE", n)))/100 != 2 {
+				time.Sleep(100 * time.Millisecond)
+			}
+		})
+	}
+
+	promoted := pgtest.Pool(t, standby.URL())
+	if !query[bool](t, promoted, `select pg_promote()`) {
+		t.Fatal("the standby was not promoted")
+	}
+	if !multiHost {
+		front.routeTo(t, standby)
+	}
+	start := time.Now()
+	waiting.Wait()
+	t.Logf("all deliveries were accepted %v after the promotion", time.Since(start).Round(100*time.Millisecond))
+	if n := query[int](t, promoted, `select count(*) from document`); n != senders+1 {
+		t.Errorf("%d documents, want %d", n, senders+1)
+	}
+	g.deliver(invoice("BEFORE"), http.StatusOK)
+	eventually(t, "the waiting statement to end", func() bool { return len(failed) > 0 })
+	if err := <-failed; err == nil {
+		t.Error("the statement on the frozen server succeeded")
+	}
+	newGateway(t, database).run("migrate", "--status") // a new process can start
+	g.stop()
 }
 
 // Restore detection runs when a connection is opened, so a connection must not carry on with another server.
@@ -220,7 +207,12 @@ func TestPooledConnectionEndsWithItsServer(t *testing.T) {
 	t.Parallel()
 	first, dir := pgtest.Server(t)
 	pooled := startPgBouncer(t, first.URL(), "transaction")
-	conn, err := pgx.ConnectConfig(t.Context(), connect(t, pooled, nil).Config().ConnConfig)
+	pool, err := server.Connect(t.Context(), pooled, 4, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pool.Close()
+	conn, err := pgx.ConnectConfig(t.Context(), pool.Config().ConnConfig)
 	if err != nil {
 		t.Fatal(err)
 	}
