@@ -18,8 +18,9 @@ type identity struct {
 	certPEM, keyPEM []byte
 }
 
-// newIdentity creates a client and server certificate for 127.0.0.1. Without an issuer it is a self-signed CA.
-func newIdentity(name string, issuer *identity) (*identity, error) {
+// newIdentity creates a certificate for 127.0.0.1, for any purpose unless usages are given. Without an issuer it is a
+// self-signed CA.
+func newIdentity(name string, issuer *identity, usages ...x509.ExtKeyUsage) (*identity, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, err
@@ -29,7 +30,7 @@ func newIdentity(name string, issuer *identity) (*identity, error) {
 		DNSNames:  []string{"localhost"}, // Patroni connects to a loopback address by this name
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().AddDate(1, 0, 0),
 		KeyUsage:              x509.KeyUsageDigitalSignature,
-		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+		ExtKeyUsage:           usages,
 		BasicConstraintsValid: true,
 	}
 	parent, signer := template, any(key)

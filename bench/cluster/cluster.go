@@ -63,18 +63,20 @@ func newCluster(ctx context.Context, dir string) (c *cluster, err error) {
 	newHost := func(name string, n int) *host {
 		return &host{name: name, ip: fmt.Sprint("10.0.0.", n), dir: filepath.Join(dir, name), services: map[string]*service{}}
 	}
+	const server, client = x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth
 	errs := []error{os.Chmod(dir, 0o711)} // PostgreSQL may use another account
 	for i := 1; i <= 3; i++ {
 		db, gw := newHost(fmt.Sprint("db", i), 10+i), newHost(fmt.Sprint("gw", i), 20+i)
 		c.databases, c.gateways = append(c.databases, db), append(c.gateways, gw)
 		errs = append(errs,
-			db.issue(c.ca, "/etc/etcd/tls"), db.issue(c.ca, "/etc/patroni/tls"), c.install("patroni.yml", db, patroniConfig),
+			db.issue(c.ca, "/etc/etcd/tls", server, client), db.issue(c.ca, "/etc/patroni/tls", server, client),
+			c.install("patroni.yml", db, patroniConfig),
 			os.MkdirAll(db.path("/run/postgresql"), 0o700), os.MkdirAll(db.path("/var/lib/postgresql"), 0o700), db.dropRoot(),
-			gw.issue(c.ca, "/etc/edigw/tls"), c.install("edigw.yaml", gw, "/etc/edigw/edigw.yaml"),
+			gw.issue(c.ca, "/etc/edigw/tls", server), c.install("edigw.yaml", gw, "/etc/edigw/edigw.yaml"),
 			gw.write("/etc/edigw/pgpass", []byte("*:*:edigw:edigw:"+c.password+"\n")))
 	}
 	c.balancer = newHost("lb", 31)
-	public, err := newIdentity("edi.example", c.ca)
+	public, err := newIdentity("edi.example", c.ca, server)
 	if err != nil {
 		return nil, err
 	}
@@ -191,7 +193,7 @@ func (c *cluster) connect(ctx context.Context, h *host, database string, use fun
 }
 
 // awaitHealthy waits until the cluster can survive a failover, and returns the primary: both standbys stream from it,
-// and Patroni has recorded one of them as synchronous.
+// and Patroni has recorded them as synchronous.
 func (c *cluster) awaitHealthy(ctx context.Context) (primary *host, err error) {
 	type member struct{ Name, Role, State string }
 	err = c.await(ctx, "a primary with two standbys", func() error {
@@ -199,21 +201,22 @@ func (c *cluster) awaitHealthy(ctx context.Context) (primary *host, err error) {
 		if err := c.get(ctx, c.endpoint(c.databases[0], 8008)+"/cluster", &state); err != nil {
 			return err
 		}
-		byRole := map[string]*host{}
+		byRole := map[string][]*host{}
 		for _, m := range state.Members {
 			i := slices.IndexFunc(c.databases, func(h *host) bool { return h.name == m.Name })
 			if i >= 0 && (m.State == "running" || m.State == "streaming") {
-				byRole[m.Role] = c.databases[i]
+				byRole[m.Role] = append(byRole[m.Role], c.databases[i])
 			}
 		}
-		if primary = byRole["leader"]; primary == nil || byRole["sync_standby"] == nil || byRole["replica"] == nil {
-			return fmt.Errorf("Patroni reports %v", state.Members)
+		if len(byRole["leader"]) != 1 || len(byRole["sync_standby"]) != 2 {
+			return fmt.Errorf("the members are %v", state.Members)
 		}
+		primary = byRole["leader"][0]
 		return c.connect(ctx, primary, "postgres", func(pool *pgxpool.Pool) error {
 			var n int
-			err := pool.QueryRow(ctx, `select count(*) from pg_stat_replication where state = 'streaming'`).Scan(&n)
+			err := pool.QueryRow(ctx, `select count(*) from pg_stat_replication where sync_state = 'sync'`).Scan(&n)
 			if err == nil && n != 2 {
-				err = fmt.Errorf("%d standbys are streaming", n)
+				err = fmt.Errorf("%d standbys are synchronous", n)
 			}
 			return err
 		})

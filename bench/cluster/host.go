@@ -1,6 +1,7 @@
 package main
 
 import (
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -51,8 +52,8 @@ func (h *host) write(path string, content []byte) error {
 }
 
 // issue writes a new host certificate, its key and the CA certificate to a directory.
-func (h *host) issue(ca *identity, dir string) error {
-	id, err := newIdentity(h.name, ca)
+func (h *host) issue(ca *identity, dir string, usages ...x509.ExtKeyUsage) error {
+	id, err := newIdentity(h.name, ca, usages...)
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,9 @@ ctl:
   keyfile: /etc/patroni/tls/host.key
   cacert: /etc/patroni/tls/ca.pem
 
-etcd3:
+# Do not change this to etcd3 with Patroni 3.0.2 (Debian 12). Its v3 client renews the leader key without checking the
+# owner, so a primary that resumes after a freeze can depose its successor, whose commits are then lost.
+etcd:
   hosts: 10.0.0.11:2379,10.0.0.12:2379,10.0.0.13:2379
   protocol: https
   cert: /etc/patroni/tls/host.pem
@@ -30,10 +32,13 @@ bootstrap:
     - locale: C.UTF-8
     - data-checksums
   dcs:
-    # Only the synchronous standby is promoted, and without one, commits wait. Do not turn either setting off:
+    # Only a synchronous standby is promoted, and without one, commits wait. Do not turn either setting off:
     # a failover could then lose acknowledged messages.
     synchronous_mode: true
     synchronous_mode_strict: true
+    # Both standbys are synchronous while they are healthy, so the more advanced one is promoted. Otherwise the other
+    # might be ahead of the new primary, and commits would wait until it has been rewound.
+    synchronous_node_count: 2
     # An unresponsive primary is replaced after ttl seconds. Keep loop_wait + 2 * retry_timeout <= ttl.
     ttl: 20
     loop_wait: 2
@@ -54,7 +59,7 @@ bootstrap:
         max_slot_wal_keep_size: 32GB
         # After a promotion, commits wait until a standby has connected to the new primary.
         wal_retrieve_retry_interval: 1s
-        # Stop waiting for an unresponsive standby, so that the other one takes its place.
+        # Stop waiting for an unresponsive standby, and continue with the other one.
         wal_sender_timeout: 10s
         wal_receiver_timeout: 10s
 
@@ -82,6 +87,6 @@ postgresql:
     ssl_cert_file: /etc/patroni/tls/host.pem
     ssl_key_file: /etc/patroni/tls/host.key
 
-# A deposed primary needs no fencing: it has lost its synchronous standby, so it cannot confirm a commit.
+# A deposed primary needs no fencing: the promoted standby no longer follows it, so it cannot confirm a commit.
 watchdog:
   mode: "off"
