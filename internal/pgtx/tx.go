@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -100,8 +99,9 @@ func (tx *Tx) Point(ctx context.Context, name string) {
 	}
 }
 
-// shutdownStates are the SQLSTATEs of a terminated backend, which may have committed first.
-var shutdownStates = []string{"57P01", "57P02", "57P03"}
+// disconnectStates are the SQLSTATE prefixes of a terminated backend and of a pooler that lost its server connection.
+// In both cases the transaction may have committed first.
+var disconnectStates = []string{"57P01", "57P02", "57P03", "08"}
 
 // Commit sends the queued statements and COMMIT. After ErrUnknownCommit or ErrNotDurable the transaction may have
 // taken effect. After any other error it has not.
@@ -117,7 +117,7 @@ func (tx *Tx) Commit(ctx context.Context) error {
 		tx.Hook("commit sent")
 	}
 	if err := results.Close(); err != nil {
-		if state := SQLState(err); state == "" || slices.Contains(shutdownStates, state) {
+		if SQLState(err) == "" || HasState(err, disconnectStates...) {
 			return errors.Join(ErrUnknownCommit, err)
 		}
 		return err // a statement failed, so the server skipped COMMIT
