@@ -180,8 +180,8 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 	}
 	d.pass("database", "connected to PostgreSQL %s%s", settings["server_version"], through)
 	if db.Encoding != "UTF8" {
-		d.fail("encoding", "move the data to a UTF8 database; see docs/operations/postgresql.md#encoding",
-			"text is stored as %s; edigw reads it correctly, but other SQL clients may not", db.Encoding)
+		d.pass("encoding", "warning: text is stored as %s; edigw reads it correctly, but other SQL clients may not; "+
+			"see docs/operations/postgresql.md#encoding", db.Encoding)
 	}
 	if err := db.CheckPrerequisites(ctx); err != nil {
 		d.fail("prerequisites", "", "%v", err)

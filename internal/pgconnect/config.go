@@ -62,13 +62,17 @@ const (
 // Config is a pool configuration for one database. The caller may set the pool size, OnNotice and AfterConnect.
 type Config struct {
 	*pgxpool.Config
+	// AllowStandby, if set before Detect, accepts a read-only server when no host is writable and the URL has no
+	// target_session_attrs. It is for commands that may only read.
+	AllowStandby bool
 	// Pooled reports that a connection pooler is in between. Consecutive transactions on a connection may then run in
 	// different server sessions, and a connection may outlive the server.
 	Pooled bool
 	// DefaultClientEncoding is the client encoding that results from the URL and the server's defaults alone.
 	DefaultClientEncoding string
 
-	watchdog *watchdog
+	watchdog      *watchdog
+	defaultTarget bool // the URL has no target_session_attrs
 }
 
 // Parse reads a connection URL or keyword/value string. Call [Config.Detect] before opening a pool. log may be nil.
@@ -94,7 +98,7 @@ func Parse(url string, log *slog.Logger) (*Config, error) {
 	c := &Config{Config: pool, watchdog: newWatchdog(conn, dialer, cmp.Or(log, slog.New(slog.DiscardHandler)))}
 	// pgx does not distinguish an explicit target_session_attrs=any from its default.
 	if conn.ValidateConnect == nil && !strings.Contains(url, "target_session_attrs") && os.Getenv("PGTARGETSESSIONATTRS") == "" {
-		conn.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
+		conn.ValidateConnect, c.defaultTarget = pgconn.ValidateConnectTargetSessionAttrsReadWrite, true
 	}
 	pool.BeforeConnect = c.watchdog.tryPrimaryFirst
 	pool.PingTimeout = cmp.Or(pool.PingTimeout, conn.ConnectTimeout)
@@ -127,6 +131,10 @@ func (c *Config) Detect(ctx context.Context) error {
 	config := c.ConnConfig.Copy()
 	maps.DeleteFunc(config.RuntimeParams, func(name, _ string) bool { return !poolerAccepts(name) })
 	conn, err := pgconn.ConnectConfig(ctx, &config.Config)
+	if c.AllowStandby && c.defaultTarget && errors.Is(err, pgconn.ErrReadOnlyConnection) {
+		config.ValidateConnect, c.ConnConfig.ValidateConnect = nil, nil
+		conn, err = pgconn.ConnectConfig(ctx, &config.Config)
+	}
 	if err != nil {
 		return err
 	}

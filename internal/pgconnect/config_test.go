@@ -200,6 +200,16 @@ func TestReadOnlyServerIsSkippedUnlessTheURLAllowsIt(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	exec(t, open(t, pgtest.WithParameters(url, "target_session_attrs=any"), false), "select")
+
+	for url, want := range map[string]bool{url: true, pgtest.WithParameters(url, "target_session_attrs=read-write"): false} {
+		if c, err = Parse(url, nil); err != nil {
+			t.Fatal(err)
+		}
+		c.AllowStandby = true
+		if err := c.Detect(t.Context()); (err == nil) != want {
+			t.Errorf("%s with AllowStandby: got %v", url, err)
+		}
+	}
 }
 
 func TestTimeoutsHaveDefaults(t *testing.T) {

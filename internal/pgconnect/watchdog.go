@@ -40,6 +40,7 @@ type watchdog struct {
 	registered int                 // sockets whose server is known
 	stop       context.CancelFunc  // ends the goroutine, which runs while registered is positive
 	primary    string              // address at which the primary was last reached
+	server     string              // serverID of that primary
 	resolved   map[string][]string // IP addresses by host name
 }
 
@@ -172,12 +173,13 @@ func (w *watchdog) register(conn *pgconn.PgConn, server string) {
 		w.stop = stop
 		go periodic.RunDelayed(ctx, watchInterval, func() { w.check(ctx) })
 	}
-	previous, closed := w.primary, 0
-	w.primary = s.address
+	// Several addresses may lead to one server, so a new address alone says nothing about the previous one.
+	previous, moved, closed := w.primary, w.server != "" && w.server != server && w.primary != s.address, 0
+	w.primary, w.server = s.address, server
 	for other := range w.sockets {
 		replaced := other.server != "" && other.server != server
 		// Connection attempts and cancel requests that wait for the previous primary also hold places in the pool.
-		pending := other.server == "" && other.address == previous && previous != s.address
+		pending := moved && other.server == "" && other.address == previous
 		if other.dial < s.dial && (replaced || pending) {
 			other.abandoned.Store(true)
 			_ = w.close(other) // its user sees the error

@@ -1,11 +1,47 @@
 package pgconnect
 
 import (
+	"net"
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/edigw/edigw/pgtest"
 )
+
+func TestConnectionAttemptIsAbandonedOnlyIfThePrimaryChanged(t *testing.T) {
+	t.Parallel()
+	var c *Config
+	pool := open(t, pgtest.WithParameters(pgtest.EmptyURL(t), "connect_timeout=600"), false, func(config *Config) { c = config })
+	exec(t, pool, "select")
+	w := c.watchdog
+	proxy, err := net.Listen("tcp", "127.0.0.1:0") // it never responds
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer proxy.Close()
+	attempt, err := w.dial(t.Context(), "tcp", proxy.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer attempt.Close()
+	for _, changed := range []bool{false, true} {
+		w.mu.Lock()
+		if w.primary = proxy.Addr().String(); changed {
+			w.server = "another server"
+		}
+		w.mu.Unlock()
+		conn, err := pgx.ConnectConfig(t.Context(), c.ConnConfig)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close(t.Context())
+		if abandoned := socketOf(attempt).abandoned.Load(); abandoned != changed {
+			t.Errorf("primary changed: %t, attempt abandoned: %t", changed, abandoned)
+		}
+	}
+}
 
 // Package test/postgres tests the watchdog with a frozen primary.
 func TestSlowStatementIsNotAbandoned(t *testing.T) {

@@ -52,15 +52,17 @@ type Database struct {
 	mark     atomic.Pointer[node.Mark] // restore marker; nil unless a Server is running
 	Embedded *embeddedpg.Server        // nil unless this process started the server
 	Joined   error                     // names the process that runs the embedded server, if it is another one
+
+	allowStandby bool
 }
 
 // node returns this gateway's ID.
 func (db *Database) node() uuid.UUID { return db.mark.Load().ID() }
 
-// OpenExclusiveDatabase is like [OpenDatabase], but fails if another process runs the embedded server. A gateway must
-// not depend on a server that stops with that process.
+// OpenExclusiveDatabase is like [OpenDatabase], but requires a primary, and fails if another process runs the embedded
+// server. A gateway must not depend on a server that stops with that process.
 func OpenExclusiveDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
-	db, err := OpenDatabase(ctx, dataDir, f, log)
+	db, err := openDatabase(ctx, &Database{}, dataDir, f, log)
 	if err != nil || db.Joined == nil {
 		return db, err
 	}
@@ -73,9 +75,14 @@ func OpenExclusiveDatabase(ctx context.Context, dataDir string, f DatabaseConfig
 func EmbeddedDir(dataDir string) string { return filepath.Join(dataDir, "postgres") }
 
 // OpenDatabase connects to the configured server. Without a URL it starts the embedded server in dataDir, or connects
-// to it if another process already runs it.
+// to it if another process already runs it. If no host is writable, it accepts a standby.
 func OpenDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
-	db, url := &Database{notices: &gateway.Notices{}}, f.DatabaseURL
+	return openDatabase(ctx, &Database{allowStandby: true}, dataDir, f, log)
+}
+
+func openDatabase(ctx context.Context, db *Database, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
+	db.notices = &gateway.Notices{}
+	url := f.DatabaseURL
 	if url == "" {
 		dir := EmbeddedDir(dataDir)
 		server, err := embeddedpg.Start(ctx, embeddedpg.Options{DataDir: dir, Log: log})
@@ -117,6 +124,7 @@ func (db *Database) connect(ctx context.Context, url string, connections int32, 
 	if err != nil {
 		return usage.Errorf("--database-url: %w; expected a URL such as postgres://user@host:5432/edigw", err)
 	}
+	config.AllowStandby = db.allowStandby
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
 	if err := config.Detect(ctx); errors.Is(err, pgconnect.ErrStatementPooling) {

@@ -22,23 +22,17 @@ func checkVersion(ctx context.Context, pool *pgxpool.Pool) error {
 	return nil
 }
 
-// Tables that show which releases have used a database.
-const (
-	// oldestTable has rows before anything can be received.
-	oldestTable = "organisation"
-	// firstUTF8Table was added by the first release that sets client_encoding.
-	firstUTF8Table = "document_lock"
-)
+// oldestTable exists in every database that has a schema.
+const oldestTable = "inbox"
 
 // checkEncoding returns the encoding in which text is stored. Only a database that already has a schema may use one
 // other than UTF8. defaultClient is the client encoding of a session that does not set it.
 func checkEncoding(ctx context.Context, pool *pgxpool.Pool, defaultClient string) (string, error) {
 	var server, client string
-	var used, filledEarlier bool
+	var used bool
 	err := pool.QueryRow(ctx, `
-		select current_setting('server_encoding'), current_setting('client_encoding'),
-			to_regclass($1) is not null, coalesce(pg_relation_size(to_regclass($1)) > 0, false) and to_regclass($2) is null`,
-		oldestTable, firstUTF8Table).Scan(&server, &client, &used, &filledEarlier)
+		select current_setting('server_encoding'), current_setting('client_encoding'), to_regclass($1) is not null`,
+		oldestTable).Scan(&server, &client, &used)
 	if err != nil {
 		return "", fmt.Errorf("read the database encoding: %w", err)
 	}
@@ -50,13 +44,14 @@ func checkEncoding(ctx context.Context, pool *pgxpool.Pool, defaultClient string
 	case server != "UTF8":
 		return server, nil
 	case converts(client) && !used:
-		return "", fmt.Errorf("the database URL sets client_encoding=%s, but edigw needs UTF8: remove the parameter", client)
+		return "", fmt.Errorf("the database URL sets client_encoding=%s, but edigw needs UTF8: change it", client)
 	case converts(client):
 		return "UTF8 converted from " + client, nil
-	case converts(defaultClient) && filledEarlier:
-		// Text that was converted on its way in would be read back garbled, and keys would no longer match.
-		return "", fmt.Errorf("the previous release used this database with the default client_encoding %[1]s: add "+
-			"client_encoding=%[1]s to the database URL to read its text unchanged", defaultClient)
+	case converts(defaultClient):
+		// Earlier releases used the default, and the database does not show which encoding its text was written with.
+		// A wrong guess would garble the text, and keys would no longer match.
+		return "", fmt.Errorf("the default client_encoding of the database or role is %[1]s: add client_encoding=UTF8 to "+
+			"the database URL, or client_encoding=%[1]s if an earlier release stored data with that default", defaultClient)
 	}
 	return server, nil
 }

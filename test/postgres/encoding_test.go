@@ -78,7 +78,9 @@ func TestPreviousReleaseInAnotherEncodingOpensIntact(t *testing.T) {
 		t.Parallel()
 		g := filledByPreviousRelease(t, emptyDatabase(t, "LATIN1"))
 		checkTextIsIntact(g, "RÖ2")
-		g.fails("FAIL  encoding", "doctor", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0")
+		if out := g.doctor(); !strings.Contains(out, "ok    encoding") || !strings.Contains(out, "LATIN1") {
+			t.Errorf("doctor does not pass with a warning:\n%s", out)
+		}
 
 		bin, err := embeddedpg.Bin()
 		if err != nil {
@@ -104,5 +106,6 @@ func TestPreviousReleaseInAnotherEncodingOpensIntact(t *testing.T) {
 		g.fails("client_encoding=LATIN1", "migrate")
 		g.url = pgtest.WithParameters(database, "client_encoding=LATIN1")
 		checkTextIsIntact(g, "RÖ2")
+		newGateway(t, database).fails("client_encoding=LATIN1", "migrate") // a second gateway, after the upgrade
 	})
 }

@@ -21,6 +21,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/pgtx"
@@ -150,15 +151,19 @@ func failOver(t *testing.T, multiHost bool) {
 	g.deliver(invoice("BEFORE"), http.StatusCreated)
 
 	// Without a deadline, only the loss of its connection can end a statement.
-	pool, err := server.Connect(t.Context(), database, 4, nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	var pool *pgxpool.Pool
+	var conn *pgxpool.Conn
+	eventually(t, "a connection within the default timeout", func() bool {
+		var err error
+		if pool == nil {
+			pool, err = server.Connect(t.Context(), database, 4, nil, nil)
+		}
+		if err == nil {
+			conn, err = pool.Acquire(t.Context())
+		}
+		return err == nil
+	})
 	defer pool.Close()
-	conn, err := pool.Acquire(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
 
 	freeze(t, primary)
 	failed := make(chan error, 1)
@@ -198,8 +203,19 @@ func failOver(t *testing.T, multiHost bool) {
 	if err := <-failed; err == nil {
 		t.Error("the statement on the frozen server succeeded")
 	}
-	newGateway(t, database).run("migrate", "--status") // a new process can start
+	eventually(t, "a new process to connect", func() bool { return g.command("migrate", "--status").Run() == nil })
 	g.stop()
+}
+
+func TestStandbyOpensForInspectionOnly(t *testing.T) {
+	t.Parallel()
+	_, standby := startPair(t)
+	g := newGateway(t, standby.URL())
+	g.run("migrate", "--status")
+	if out := g.doctor(); !strings.Contains(out, "ok    schema") {
+		t.Errorf("doctor did not read the schema:\n%s", out)
+	}
+	g.fails("read only", "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0")
 }
 
 // Restore detection runs when a connection is opened, so a connection must not carry on with another server.

@@ -56,10 +56,10 @@ func invoice(reference string) string {
 
 // gateway is one installation of edigw: a binary, a data directory and a database URL.
 type gateway struct {
-	t                   *testing.T
-	binary, dir, url    string
-	ingress, operations string
-	process             *exec.Cmd
+	t                *testing.T
+	binary, dir, url string
+	ingress          string
+	process          *exec.Cmd
 }
 
 func newGateway(t *testing.T, url string) *gateway {
@@ -78,6 +78,14 @@ func (g *gateway) command(args ...string) *exec.Cmd {
 // serve starts the gateway and applies partnersYAML.
 func (g *gateway) serve() *gateway {
 	g.t.Helper()
+	eventually(g.t, "a start without a connection timeout", g.start)
+	g.apply("partners", partnersYAML)
+	return g
+}
+
+// start reports false if connecting to the database timed out, as it may on an overloaded machine.
+func (g *gateway) start() (ready bool) {
+	g.t.Helper()
 	var log testkit.LogBuffer
 	g.process = g.command("serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--allow-targets", "127.0.0.1",
 		"--log-format", "json")
@@ -90,21 +98,30 @@ func (g *gateway) serve() *gateway {
 			g.t.Logf("log of %s:\n%s", g.binary, log.String())
 		}
 	})
-	eventually(g.t, "the gateway to start", func() bool {
+	eventually(g.t, "the gateway to start or fail", func() bool {
 		for line := range strings.Lines(log.String()) {
-			var record struct{ Msg, Ingress, Operations string }
+			var record struct{ Msg, Ingress string }
 			if json.Unmarshal([]byte(line), &record) != nil && strings.HasSuffix(line, "\n") {
-				g.t.Fatalf("serve: %s", line)
+				return true
 			}
-			if record.Msg == "ready" {
-				g.ingress, g.operations = record.Ingress, record.Operations
+			if ready, g.ingress = record.Msg == "ready", record.Ingress; ready {
 				return true
 			}
 		}
 		return false
 	})
-	g.apply("partners", partnersYAML)
-	return g
+	if !ready {
+		if g.stop(); !strings.Contains(log.String(), "timeout") {
+			g.t.Fatal("serve failed")
+		}
+	}
+	return ready
+}
+
+// doctor returns the report of `edigw doctor`. Its exit status also depends on the machine, such as its free space.
+func (g *gateway) doctor() string {
+	out, _ := g.command("doctor", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0").CombinedOutput()
+	return string(out)
 }
 
 func (g *gateway) stop() {
