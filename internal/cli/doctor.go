@@ -183,8 +183,9 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 		d.pass("encoding", "warning: text is stored as %s; edigw reads it correctly, but other SQL clients may not; "+
 			"see docs/operations/postgresql.md#encoding", db.Encoding)
 	}
-	if err := db.CheckPrerequisites(ctx); err != nil {
-		d.fail("prerequisites", "", "%v", err)
+	unmet := db.CheckPrerequisites(ctx)
+	if unmet != nil {
+		d.fail("prerequisites", "", "%v", unmet)
 	}
 	summary := fmt.Sprintf("fsync %s, full_page_writes %s, synchronous_commit %s (set by edigw)", settings["fsync"],
 		settings["full_page_writes"], settings["synchronous_commit"])
@@ -199,6 +200,9 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 	d.clock(ctx, db.Pool)
 	have, want, err := migrations.Version(ctx, db.Pool)
 	switch {
+	case err != nil && unmet != nil:
+		d.fail("schema", "fix the prerequisites first", "%v", err)
+		return
 	case err != nil:
 		d.fail("schema", "try again", "%v", err)
 		return

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -40,7 +41,7 @@ func checkEncoding(ctx context.Context, pool *pgxpool.Pool, defaultClient string
 	switch {
 	case server != "UTF8" && !used:
 		return "", fmt.Errorf("the database has the encoding %s, but edigw needs UTF8: "+
-			"create one with `create database NAME template template0 encoding 'UTF8' locale 'C'`", server)
+			"create one with `create database NAME owner ROLE template template0 encoding 'UTF8' locale 'C'`", server)
 	case server != "UTF8":
 		return server, nil
 	case converts(client) && !used:
@@ -84,25 +85,29 @@ func checkLZ4(ctx context.Context, pool *pgxpool.Pool) error {
 // so the lack of ownership would otherwise show weeks after the installation.
 func checkOwnership(ctx context.Context, pool *pgxpool.Pool, tables []string) error {
 	var role string
-	var schema, table, owner *string
+	var schema, table, tableSchema, owner *string
 	var mayCreate bool
 	err := pool.QueryRow(ctx, `
 		with listed as (select to_regclass(name)::oid as oid from unnest($1::text[]) as name)
 		select current_user::text, current_schema()::text, coalesce(has_schema_privilege(current_schema(), 'create'), false),
-			other.relname, other.owner
+			other.relname, other.nspname, other.owner
 		from (select) as one left join (
-			select c.relname::text, pg_get_userbyid(c.relowner)::text as owner from pg_class c
+			select c.relname::text, n.nspname::text, pg_get_userbyid(c.relowner)::text as owner
+			from pg_class c join pg_namespace n on n.oid = c.relnamespace
 			where c.oid in (select oid from listed union all select inhrelid from pg_inherits join listed on oid = inhparent)
 				and not pg_has_role(c.relowner, 'usage')
-			order by 1 limit 1) as other on true`, tables).Scan(&role, &schema, &mayCreate, &table, &owner)
+			order by 1 limit 1) as other on true`, tables).Scan(&role, &schema, &mayCreate, &table, &tableSchema, &owner)
+	literal := func(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 	quote := func(name string) string { return pgx.Identifier{name}.Sanitize() }
 	switch {
 	case err != nil:
 		return fmt.Errorf("check the ownership of the tables: %w", err)
 	case table != nil:
 		return fmt.Errorf("table %s belongs to role %s, but role %s must own the tables to create and drop partitions: "+
-			"connect as the owner, run `grant %[2]s to %[3]s`, or transfer each table with `alter table %[1]s owner to %[3]s`",
-			quote(*table), quote(*owner), quote(role))
+			"connect as the owner, or transfer all tables in the schema by running this in psql as a superuser: "+
+			"`select format('alter table %%s owner to %%I', oid::regclass, %s) from pg_class "+
+			"where relkind in ('r', 'p') and relnamespace = %s::regnamespace \\gexec`",
+			quote(*table), quote(*owner), quote(role), literal(role), literal(quote(*tableSchema)))
 	case schema == nil:
 		return fmt.Errorf("role %s has no usable schema in its search_path: create the schema, or grant usage and create on it",
 			quote(role))

@@ -52,8 +52,14 @@ func TestRoleMustOwnTheTables(t *testing.T) {
 	db := &Database{Pool: connected(t, pgtest.WithParameters(url, "role="+role))}
 	wantRefusal(t, db, "owner to")
 
-	ownerName := pgx.Identifier{owner.Config().ConnConfig.User}.Sanitize()
-	mustExec(t, owner, `grant `+ownerName+` to `+role)
+	// Run the suggested query and then its results, as psql's \gexec does.
+	_, remedy, _ := strings.Cut(db.CheckPrerequisites(t.Context()).Error(), "`")
+	rows, _ := owner.Query(t.Context(), strings.TrimSuffix(remedy, "\\gexec`"))
+	statements, err := pgx.CollectRows(rows, pgx.RowTo[string])
+	if err != nil {
+		t.Fatal(err)
+	}
+	mustExec(t, owner, strings.Join(statements, ";")+`; grant create on schema public to `+role)
 	wantPrerequisitesMet(t, db)
 
 	if err := checkOwnership(t.Context(), connected(t, pgtest.WithParameters(url, "role=pg_monitor")), nil); err == nil ||
