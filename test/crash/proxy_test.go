@@ -62,7 +62,7 @@ func newProxy(t *testing.T, s *site) (*proxy, string) {
 			go p.serve(c)
 		}
 	}()
-	u.Host, u.RawQuery = p.listener.Addr().String(), "sslmode=disable"
+	u.Host, u.RawQuery = p.listener.Addr().String(), "sslmode=disable&connect_timeout=60" // the machine may be overloaded
 	return p, u.String()
 }
 
