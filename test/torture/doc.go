@@ -11,5 +11,5 @@
 //
 // The checker never asks package gateway what is right: it judges histories. It
 // reads the names of states and the packed message records from package dedup
-// alone. docs/architecture/testing.md tells how to read what it says.
+// alone. CONTRIBUTING.md describes the violation report.
 package main
