@@ -125,7 +125,7 @@ drill-restore: setup ## Destroy a test database and restore it by each documente
 drill-sources: setup kafka rabbitmq ## Consume 20,000 invoices per broker while killing the gateways, the broker and PostgreSQL
 	go run ./bench/sources -what drill $(ARGS)
 
-drill-cluster: setup ## Run deploy/cluster on loopback and fail PostgreSQL over ten times under load (ARGS='-failovers 3 -deliveries 3000')
+drill-cluster: setup ## Run deploy/cluster on loopback and force ten PostgreSQL failovers under load (ARGS='-failovers 3 -deliveries 3000')
 	@test/install cluster
 	go run ./bench/cluster $(ARGS)
 

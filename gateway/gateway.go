@@ -112,7 +112,7 @@ type Gateway struct {
 	Spool *Spool
 
 	// NoRoom returns a *NoRoom to refuse deliveries while the database volume is low on space, or ErrNotDurable while
-	// the database could lose them. It may be nil.
+	// the database does not write commits durably. It may be nil.
 	NoRoom func() error
 
 	// Hook, if set, is called at named points of a transaction after all earlier statements have run. It is for fault

@@ -97,7 +97,7 @@ func Committed(ctx context.Context, q interface {
 	return there, nil
 }
 
-// QueueCommitted is like Committed, but queues the query and stores its result in committed.
+// QueueCommitted is like Committed, but queues the query and stores its result in *committed.
 func QueueCommitted(b *pgx.Batch, partner string, delivery uuid.UUID, committed *bool) {
 	b.Queue(selectCommitted, partner, delivery).QueryRow(func(row pgx.Row) error { return row.Scan(committed) })
 }

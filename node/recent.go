@@ -8,9 +8,9 @@ import (
 	"github.com/edigw/edigw/receiptlog"
 )
 
-// Acknowledged records a positive response, after its commit and before it is sent; repeat is true for a duplicate.
-// If the server changes before the next checkpoint, the message must exist on the new server. The caller must not
-// modify e afterwards.
+// Acknowledged records a positive response. Call it after the commit and before sending the response; repeat is true
+// for a duplicate. If the database server changes before the next checkpoint, m checks that the message exists on the
+// new server. The caller must not modify e after the call.
 func (m *Mark) Acknowledged(e *receiptlog.Entry, repeat bool) { m.recent.add(e, repeat) }
 
 // maxRecent limits each list of recent acknowledgements. A failover loses the end of the WAL, so the newest entries

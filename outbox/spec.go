@@ -56,7 +56,8 @@ type KafkaSpec struct {
 
 	// Compression is none, gzip, snappy, lz4 or zstd. If it is empty, a subscription uses lz4.
 	Compression string `json:"compression,omitempty" yaml:"compression,omitempty"`
-	// MaxBatchBytes limits the size of a record batch before compression. If it is 0, a subscription uses 1,000,012.
+	// MaxBatchBytes limits the size of a record batch before compression. If it is 0, a subscription uses a limit of
+	// 1,000,012 bytes.
 	MaxBatchBytes int `json:"max_batch_bytes,omitempty" yaml:"max_batch_bytes,omitempty"`
 }
 
@@ -211,7 +212,7 @@ func (k *KafkaSpec) complete(fault faultOf) error {
 		return fault("kafka.compression", `must be "none", "gzip", "snappy", "lz4" or "zstd", not %q`, k.Compression)
 	}
 	if k.MaxBatchBytes != 0 && (k.MaxBatchBytes < 1024 || k.MaxBatchBytes > MaxKafkaBatchBytes) {
-		return fault("kafka.max_batch_bytes", "must be between 1024 and %d, not %d", MaxKafkaBatchBytes, k.MaxBatchBytes)
+		return fault("kafka.max_batch_bytes", "must be between 1024 and %d bytes, not %d", MaxKafkaBatchBytes, k.MaxBatchBytes)
 	}
 	if k.Mechanism == "" && (k.User != "" || k.Secret != "") {
 		k.Mechanism = "scram-sha-512"

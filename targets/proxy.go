@@ -23,8 +23,8 @@ import (
 //
 // Every connection is a CONNECT tunnel (RFC 9110 §9.3.6), even for plain HTTP. The proxy's errors are therefore never
 // mistaken for a target's response, and its credentials never reach a target. The guard resolves the target's name,
-// checks the address and asks the proxy for that address, so DNS rebinding cannot bypass the policy. Only a host on the
-// allow-list is passed to the proxy by name.
+// checks the address and asks the proxy to connect to that address, so DNS rebinding cannot bypass the policy. Only a
+// host on the allow-list is passed to the proxy by name.
 type Proxy struct {
 	URL string // http://host:port or https://host:port
 	// CredentialsFile, if not empty, contains USER:PASSWORD for Basic authentication. It is read for each tunnel.

@@ -3218,7 +3218,7 @@ components:
             dead_letter_topic: {type: string}
             reply_topic: {type: string}
             compression: {type: string, description: "`none`, `gzip`, `snappy`, `lz4` or `zstd`"}
-            max_batch_bytes: {type: integer, description: The size limit of a record batch before compression}
+            max_batch_bytes: {type: integer, description: The maximum size of a record batch in bytes before compression}
             tls: {type: boolean}
             mechanism: {type: string}
             user: {type: string}
@@ -3342,7 +3342,7 @@ components:
             brokers: {type: array, items: {type: string}}
             topic: {type: string}
             compression: {type: string, description: "`none`, `gzip`, `snappy`, `lz4` or `zstd`"}
-            max_batch_bytes: {type: integer, description: The size limit of a record batch before compression}
+            max_batch_bytes: {type: integer, description: The maximum size of a record batch in bytes before compression}
             tls: {type: boolean}
             mechanism: {type: string}
             user: {type: string}

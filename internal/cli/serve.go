@@ -55,7 +55,7 @@ func (c *serveCommand) Run(a *app) (err error) {
 	}
 	stopping()
 	if err == nil && c.DrainDelay > 0 {
-		log.Info("draining before the listeners close", "delay", c.DrainDelay.String())
+		log.Info("waiting for the drain delay before closing the listeners", "delay", c.DrainDelay.String())
 		err = s.Drain(c.DrainDelay)
 	}
 	return errors.Join(err, s.Stop(c.StopTimeout))

@@ -56,7 +56,7 @@ func applyLibpqParameters(c *pgconn.Config, dialer *net.Dialer) error {
 		case "fallback_application_name", "sslcompression", "gsslib", "gssdelegation":
 		case "sslcrl", "sslcrldir", "requirepeer", "requiressl", "sslkeylogfile", "replication", "scram_client_key",
 			"scram_server_key", "oauth_issuer", "oauth_client_id", "oauth_client_secret", "oauth_scope":
-			err = errors.New("it is not supported: remove it")
+			err = errors.New("not supported: remove this parameter from the URL")
 		default:
 			continue // a server setting
 		}
@@ -84,7 +84,7 @@ func targets(c *pgconn.Config) []*pgconn.FallbackConfig {
 func setTLSVersion(c *pgconn.Config, value string, set func(*tls.Config, uint16)) error {
 	version, ok := tlsVersions[strings.ToLower(value)]
 	if !ok {
-		return fmt.Errorf("%q is not one of TLSv1, TLSv1.1, TLSv1.2 and TLSv1.3", value)
+		return fmt.Errorf("%q is not one of TLSv1, TLSv1.1, TLSv1.2 or TLSv1.3", value)
 	}
 	for _, target := range targets(c) {
 		if target.TLSConfig != nil {
@@ -99,14 +99,14 @@ func useHostAddresses(c *pgconn.Config, addresses []string) error {
 	var hosts []string
 	for _, target := range targets(c) {
 		if network, _ := pgconn.NetworkAddress(target.Host, target.Port); network == "unix" {
-			return errors.New("it needs a host name: give one, or use the address as the host")
+			return errors.New("a host name is required: specify one, or use the address as the host")
 		}
 		if !slices.Contains(hosts, target.Host) {
 			hosts = append(hosts, target.Host)
 		}
 	}
 	if len(hosts) != len(addresses) {
-		return fmt.Errorf("%d addresses for %d host names: give one address for each", len(addresses), len(hosts))
+		return fmt.Errorf("%d addresses for %d host names: specify one address per host", len(addresses), len(hosts))
 	}
 	for _, address := range addresses {
 		if _, err := netip.ParseAddr(address); err != nil && address != "" {

@@ -202,7 +202,7 @@ func (w *watchdog) check(ctx context.Context) {
 	_ = w.tryPrimaryFirst(ctx, config) // it never fails
 	conn, err := pgconn.ConnectConfig(ctx, &config.Config)
 	if err != nil {
-		w.log.Debug("the database does not respond, and no other primary was found", "err", err)
+		w.log.Debug("the database is not responding, and no other primary was found", "err", err)
 		return
 	}
 	_ = conn.Close(ctx) // connecting has registered the server

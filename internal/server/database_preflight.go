@@ -45,7 +45,8 @@ func checkEncoding(ctx context.Context, pool *pgxpool.Pool, defaultClient string
 	case server != "UTF8":
 		return server, nil
 	case converts(client) && !used:
-		return "", fmt.Errorf("the database URL sets client_encoding=%s, but edigw needs UTF8: change it", client)
+		return "", fmt.Errorf("the database URL sets client_encoding=%s, but edigw needs UTF8: "+
+			"change the value to UTF8", client)
 	case converts(client):
 		return "UTF8 converted from " + client, nil
 	case converts(defaultClient):

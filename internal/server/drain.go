@@ -25,7 +25,7 @@ func (s *Server) Drain(delay time.Duration) error {
 func (s *Server) shutdownCheck() web.Check {
 	return web.Check{Name: "shutdown", Run: func(context.Context) error {
 		if s.draining.Load() {
-			return errors.New("this process is shutting down; send requests to another one")
+			return errors.New("this process is shutting down; send requests to another gateway")
 		}
 		return nil
 	}}

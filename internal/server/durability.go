@@ -52,9 +52,9 @@ func (s *Server) checkDurability(ctx context.Context) error {
 	}
 	switch was := s.notDurable.Swap(unsafe); {
 	case unsafe && !was:
-		s.log.Error("the database settings could lose acknowledged messages", "err", err)
+		s.log.Error("with its current settings, the database could lose acknowledged messages", "err", err)
 	case was && !unsafe:
-		s.log.Info("the database settings are durable again; accepting deliveries")
+		s.log.Info("the database writes commits durably again; accepting deliveries")
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ type SubscriptionConfig struct {
 type OutboundProxyConfig struct {
 	OutboundProxy            string   `setting:"" placeholder:"URL" help:"HTTP proxy for webhooks, AS2 and AS4."`
 	OutboundProxyCredentials string   `setting:"" placeholder:"FILE" help:"File containing the proxy's USER:PASSWORD."`
-	OutboundProxyBypass      []string `setting:"" placeholder:"HOST,…" help:"Hosts and networks to contact directly."`
+	OutboundProxyBypass      []string `setting:"" placeholder:"HOST,…" help:"Hosts and networks that bypass the proxy."`
 }
 
 // Guard returns the egress policy, which blocks private addresses that are not in allowTargets.
