@@ -54,8 +54,9 @@ bootstrap:
         max_connections: 200
         wal_compression: lz4
         max_wal_size: 4GB
-        # Enough for a former primary to rejoin, without letting an absent standby fill the disk.
-        wal_keep_size: 1GB
+        # A host that has missed more WAL than this needs `patronictl reinit`. A larger value slows down pg_rewind, which
+        # copies all retained WAL.
+        wal_keep_size: 256MB
         max_slot_wal_keep_size: 32GB
         # After a promotion, commits wait until a standby has connected to the new primary.
         wal_retrieve_retry_interval: 1s
