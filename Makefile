@@ -112,7 +112,7 @@ promela: checker ## Model-check the receive protocol and each mutation of it wit
 crash: setup postgresql-next ## Kill the gateway, cut its connections and stop its database, RUNS times per case
 	$(LONG_TEST) ./test/crash -runs $(RUNS) | grep -vE '^=== |^ *--- PASS'
 
-drill-upgrade: setup ## Upgrade two gateways from the previous release under load
+drill-upgrade: setup ## Test a rolling upgrade of two gateways under load, starting from the previous release
 	$(LONG_TEST) -run '^TestRollingRestart$$' ./test/crash -say -load 400 | grep --line-buffered -vE '^(=== |---|PASS)|^ *---'
 
 drill-postgres: postgresql-next ## Upgrade the embedded PostgreSQL server to a new major version, interrupting the upgrade at each step

@@ -18,7 +18,7 @@ type Entry struct {
 	ID      uuid.UUID       `json:"id"`                // set by Audit
 	At      time.Time       `json:"at"`                // set by the database; in UTC
 	Who     string          `json:"who"`               // the user, or "command line" if unknown
-	Role    Role            `json:"role"`              // the role in which the user acted
+	Role    Role            `json:"role"`              // the user's role for this action
 	Action  string          `json:"action"`            // noun.verb: partner.applied, drift.decided, token.created
 	Subject string          `json:"subject"`           // ID or name of the affected object
 	Partner string          `json:"partner,omitempty"` // the affected partner, if there is exactly one

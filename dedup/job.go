@@ -124,7 +124,7 @@ func (s Jobs) Due(ctx context.Context) ([]string, error) {
 	return list, nil
 }
 
-// Take leases the partner's most overdue job for the given term. It returns nil if no job is due.
+// Take leases the partner's most overdue job. The lease expires after term. Take returns nil if no job is due.
 func (s Jobs) Take(ctx context.Context, partner string, lease uuid.UUID, term time.Duration) (*Job, error) {
 	rows, err := s.Pool.Query(ctx, `
 		with due as materialized ( -- once, whatever the plan: a subquery may be run again for each row

@@ -56,7 +56,7 @@ func (m *desadv) tellKin(all []kin) {
 		case tieMissing:
 			m.warn("package-parent", s.Location(2, 1), "parent package %s does not exist", shorten(p.HierarchyParent))
 		case tieLoop:
-			m.warn("package-parent", s.Location(2, 1), "parent package %s is the package itself or is nested inside it", shorten(p.HierarchyParent))
+			m.warn("package-parent", s.Location(2, 1), "circular package hierarchy: parent %s is this package or one of its descendants", shorten(p.HierarchyParent))
 		}
 		if k.again {
 			m.warn("package-repeated", s.Location(1, 1), "package %s occurs more than once", shorten(p.HierarchyID))

@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// Register makes conn transfer decimals as binary numeric values and preserves the scale of a zero Number. Call it
-// from the pool's AfterConnect.
+// Register configures conn to send and receive decimals in binary format. Scanning into a Number preserves the scale,
+// even for zero (0.00). Call Register from the pool's AfterConnect.
 func Register(conn *pgx.Conn) error {
 	m := conn.TypeMap()
 	pgxdecimal.Register(m)

@@ -93,7 +93,7 @@ var referenceKinds = map[string]string{ // 1153
 }
 
 var partyRoles = map[string]string{ // 3035
-	"BY": "buyer", "CA": "carrier", "CN": "consignee", "CZ": "consignor", "DP": "delivery party", "DS": "distributor", "II": "issuer of the invoice", "IV": "invoicee", "LC": "party declaring turnover tax",
+	"BY": "buyer", "CA": "carrier", "CN": "consignee", "CZ": "consignor", "DP": "delivery party", "DS": "distributor", "II": "issuer of the invoice", "IV": "invoicee", "LC": "party declaring VAT",
 	"PE": "payee", "PR": "payer", "PW": "despatch party", "RE": "party to receive payment", "SE": "seller", "SF": "ship from", "SN": "store", "ST": "ship to", "SU": "supplier", "UC": "ultimate consignee", "UD": "ultimate customer",
 }
 

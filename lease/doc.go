@@ -16,7 +16,7 @@ type Source struct {
 	Name string // used in logs
 	// Due returns the distinct partners that have a job due, in a stable order.
 	Due func(ctx context.Context) ([]string, error)
-	// Take leases the partner's most overdue job for the given term. It returns nil if no job is due.
+	// Take leases the partner's most overdue job. The lease expires after term. Take returns nil if no job is due.
 	Take func(ctx context.Context, partner string, term time.Duration) (Piece, error)
 }
 

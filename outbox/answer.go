@@ -86,7 +86,7 @@ func AnswersNoted(ctx context.Context, pool *pgxpool.Pool, partner, messageID st
 		select seq from functional_answer
 		where partner_id = $1 and answer_id = $2 and answer_sha256 = $3`, partner, messageID, sha256[:])
 	if err != nil {
-		return nil, fmt.Errorf("look up the responses recorded for interchange %s: %w", messageID, err)
+		return nil, fmt.Errorf("look up the acknowledgements recorded from interchange %s: %w", messageID, err)
 	}
 	noted := map[int]bool{}
 	var seq int
@@ -94,7 +94,7 @@ func AnswersNoted(ctx context.Context, pool *pgxpool.Pool, partner, messageID st
 		noted[seq] = true
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("look up the responses recorded for interchange %s: %w", messageID, err)
+		return nil, fmt.Errorf("look up the acknowledgements recorded from interchange %s: %w", messageID, err)
 	}
 	return noted, nil
 }

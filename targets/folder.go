@@ -78,8 +78,8 @@ func (f *Folder) same() error {
 		return err
 	}
 	if id := strings.TrimSpace(string(text)); id != f.id {
-		return fmt.Errorf("%s is no longer the original folder, because its ID changed from %s to %s: mount the "+
-			"original volume, or restart the gateway", f.Dir, f.id, id)
+		return fmt.Errorf("the folder ID in %s changed from %s to %s: mount the "+
+			"original volume, or restart the gateway to use the current folder", f.Dir, f.id, id)
 	}
 	return nil
 }

@@ -71,7 +71,7 @@ func (w *ublExport) write(d *documents.Stored) error {
 	line := ublLine{Partner: d.Partner, Document: d.ID.String(), Number: d.Number, Live: d.Live, Test: d.Test}
 	if w.e.count+w.e.leftOut >= w.most || w.manifest.Len() >= w.room {
 		w.e.next = w.before
-		line.LeftOut = "the zip file is full: export this and later invoices with after=" + w.before
+		line.LeftOut = "export limit reached: to export this invoice and the remaining ones, repeat the request with after=" + w.before
 		if err := w.lines.Encode(line); err != nil {
 			return err
 		}

@@ -1713,7 +1713,7 @@ paths:
   /deadletters/replay:
     post:
       operationId: replayDeadLetters
-      summary: Replay dead letters, and re-evaluate rejected messages under new settings
+      summary: Replay dead letters, and use the current settings to re-evaluate rejected messages
       x-role: operator
       requestBody:
         required: true

@@ -49,7 +49,7 @@ func (o *out) dueDate() string {
 	}
 	switch due := o.d.DueDate; {
 	case due != "" && len(days) == 0 && lesser:
-		o.tell(LeftOut, "BT-9", "the due date %s: it applies only to a discount or penalty", due)
+		o.tell(LeftOut, "BT-9", "the due date %s, which applies only to a discount or penalty", due)
 		return ""
 	case due == "" || len(days) < 2 && !parts:
 		if len(days) == 1 && due != "" {

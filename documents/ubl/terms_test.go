@@ -64,7 +64,7 @@ func TestTerms(t *testing.T) {
 		{"nor of a penalty", "PAT+20'DTM+13:20261207:102'PCD+15:9'PAT+1++5:3:D:30'", "",
 			"9 % penalty if paid later than 2026-12-07\npayable within 30 days after the date of the invoice", nil},
 		{"nor where nothing else is said, which is told", "PAT+22'DTM+13:20261207:102'PCD+12:2'", "", "2 % discount if paid until 2026-12-07",
-			[]string{"BT-9: the due date 2026-12-07: it applies only to a discount or penalty"}},
+			[]string{"BT-9: the due date 2026-12-07, which applies only to a discount or penalty"}},
 		{"when to pay, of a discount alone, gives way to the term's", "PAT+22'DTM+13:20261207:102'PCD+12:2'PAT+1'DTM+13:20261227:102'", "2026-12-27", "2 % discount if paid until 2026-12-07", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -172,7 +172,7 @@ func TestDueOfADiscountThatIsStored(t *testing.T) {
 		if got := leaves(t, file); got["DueDate"]+got["PaymentMeans/PaymentDueDate"] != "" {
 			t.Errorf("%s: due on %s%s", credit, got["DueDate"], got["PaymentMeans/PaymentDueDate"])
 		}
-		want := []string{"BT-9: the due date 2026-12-07: it applies only to a discount or penalty"}
+		want := []string{"BT-9: the due date 2026-12-07, which applies only to a discount or penalty"}
 		if diff := cmp.Diff(want, told(list, "BT-9")); diff != "" {
 			t.Errorf("%s: told: %s", credit, diff)
 		}
