@@ -112,5 +112,5 @@ func clientNetwork(remote string) netip.Prefix {
 func tooManyTries(wait time.Duration) *problem {
 	seconds := strconv.Itoa(int((wait + time.Second - 1) / time.Second))
 	return &problem{Status: http.StatusTooManyRequests, Type: "too-many-tries", RetryAfter: seconds,
-		Detail: "too many invalid tokens from your address; retry in " + seconds + " s with a token from `edigw tokens create`"}
+		Detail: "too many invalid tokens from your address; retry in " + seconds + " seconds with a valid token (see `edigw tokens create`)"}
 }

@@ -44,7 +44,7 @@ func (r *answering) application(b *edi.Body) {
 	}
 	for i := range r.Answer.Judgements {
 		if j := &r.Answer.Judgements[i]; j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
-			r.Find(edi.SeverityWarning, edi.AnswerContradicts, j.Objections[0].Reported, "%s is accepted (OTI01 = %s), but has errors", brief(j.Reference), j.Action)
+			r.Find(edi.SeverityWarning, edi.AnswerContradicts, j.Objections[0].Reported, "%s is accepted (OTI01 = %s), but errors are reported for it", brief(j.Reference), j.Action)
 		}
 	}
 }

@@ -138,7 +138,7 @@ func (r *answering) ak5(s edi.Segment, list string) {
 	j.Acceptance = r.acceptance(s, j.Action)
 	r.codes(s, 2, 6, edi.Objection{List: list})
 	if j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
-		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(1, 1), "transaction set %s is accepted (%s01 = A), but has errors", brief(j.Reference), s.Tag())
+		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(1, 1), "transaction set %s is accepted (%s01 = A), but errors are reported for it", brief(j.Reference), s.Tag())
 	}
 }
 
@@ -206,7 +206,7 @@ func (r *answering) agree(s edi.Segment) {
 		contradiction("the group is rejected (AK901 = %s), but %d of its transaction sets are accepted", j.Action, accepted)
 	}
 	if j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
-		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "the group is accepted (AK901 = A), but has errors")
+		r.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "the group is accepted (AK901 = A), but errors are reported for it")
 	}
 	g := r.group
 	differ := func(e int, text string, args ...any) {
@@ -225,7 +225,7 @@ func (r *answering) agree(s edi.Segment) {
 	case j.Acceptance == edi.Rejected && g.Accepted > 0:
 		differ(4, "the group is rejected (AK901 = %s), but AK904 counts %d transaction sets as accepted", j.Action, g.Accepted)
 	case g.Included != g.Received:
-		r.Find(edi.SeverityNote, edi.AnswerCountsDiffer, s.Location(2, 1), "GE01 declared %d transaction sets (AK902), but %d were received (AK903)", g.Included, g.Received)
+		r.Find(edi.SeverityNote, edi.AnswerCountsDiffer, s.Location(2, 1), "the acknowledged group declared %d transaction sets (AK902), but %d were received (AK903)", g.Included, g.Received)
 	}
 }
 

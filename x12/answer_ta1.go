@@ -34,7 +34,7 @@ func ta1Answer(ic *edi.Interchange, s edi.Segment) *edi.Answer {
 	case j.Acceptance == edi.Accepted && note != "" && note != "000":
 		a.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "TA1 accepts the interchange (TA104 = A), but reports an error (TA105 = %s)", brief(note))
 	case note == "000" && (j.Acceptance == edi.Rejected || j.Acceptance == edi.AcceptedWithErrors):
-		a.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "TA1 indicates an error (TA104 = %s), but its note code means no error (TA105 = 000)", j.Action)
+		a.Find(edi.SeverityWarning, edi.AnswerContradicts, s.Location(5, 1), "TA1 indicates an error (TA104 = %s), but its note code indicates none (TA105 = 000)", j.Action)
 	}
 	return &a.Answer
 }

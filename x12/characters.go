@@ -63,13 +63,13 @@ func (s *scan) high(i int, raw []byte, at func(int) edi.Location) (refused bool)
 		switch {
 		case raw[k] < utf8.RuneSelf || s.delimiter(raw[k]), c.UTF8 && (r != utf8.RuneError || n > 1):
 		case c.UTF8 && c.High == nil:
-			s.Report(i, edi.SeverityError, "character-invalid", "6", at(k), "byte 0x%02X is not valid UTF-8, the partner's configured character set", raw[k])
+			s.Report(i, edi.SeverityError, "character-invalid", "6", at(k), "byte 0x%02X is not valid in UTF-8, the partner's configured character set", raw[k])
 			return true
 		case c.ASCII || !c.UTF8 && c.High[raw[k]-0x80] == utf8.RuneError:
 			s.Report(i, edi.SeverityError, "character-invalid", "6", at(k), "byte 0x%02X is undefined in %s, the partner's configured character set", raw[k], c.Name)
 			return true
 		case s.assumed && s.Once("charset-assumed"):
-			s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(k), "byte 0x%02X is not valid UTF-8; such values are read as Windows-1252 unless reading.charset is set", raw[k])
+			s.Report(-1, edi.SeverityWarning, "charset-assumed", "", at(k), "byte 0x%02X is not valid UTF-8; values that contain such bytes are read as Windows-1252 unless reading.charset is set", raw[k])
 			return false
 		}
 		if !c.UTF8 {

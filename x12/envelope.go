@@ -78,7 +78,7 @@ func (s *scan) isa(seg *edi.Segment) error {
 		for e := 1; e < 16; e++ {
 			if len(h.element[e]) != isaWidths[e] {
 				s.Forgive(-1, edi.SeverityWarning, s.reader.RefuseUnpadded, "isa-width", "022", at(e),
-					"ISA%02d has %d characters instead of %d (X12.5); the elements were split at the element separator", e, len(h.element[e]), isaWidths[e])
+					"ISA%02d has %d characters instead of %d (X12.5); ISA was parsed by its element separators instead of by position", e, len(h.element[e]), isaWidths[e])
 				break
 			}
 		}
@@ -102,7 +102,7 @@ func (s *scan) isaValues(h *isa, at func(int) edi.Location) {
 			"%q (ISA11) is not a usable repetition separator for control version %s; elements are not split into repetitions", h.value(11), version)
 	}
 	if v := h.value(13); !edi.Digits(v) || len(v) > 9 {
-		s.Report(-1, edi.SeverityError, "isa-control-number-invalid", "018", at(13), "control number %q (ISA13) is not nine digits", edi.Clip([]byte(v)))
+		s.Report(-1, edi.SeverityError, "isa-control-number-invalid", "018", at(13), "invalid control number %q (ISA13): expected nine digits", edi.Clip([]byte(v)))
 	} else if len(v) < 9 {
 		s.Report(-1, edi.SeverityWarning, "isa-control-number-short", "018", at(13), "control number %s (ISA13) has fewer than nine digits; it is read as %s", v, ic.ControlReference)
 	}

@@ -27,7 +27,7 @@ func (s *scan) gs(seg *edi.Segment) {
 	}
 	switch {
 	case !edi.Digits(g.Reference) || len(g.Reference) > 9:
-		report(edi.SeverityError, "gs-control-number-invalid", "6", 6, "control number %q (GS06) is not one to nine digits", edi.Clip([]byte(g.Reference)))
+		report(edi.SeverityError, "gs-control-number-invalid", "6", 6, "invalid control number %q (GS06): expected one to nine digits", edi.Clip([]byte(g.Reference)))
 	case known:
 		report(edi.SeverityError, "gs-control-number-duplicate", "19", 6, "control number %s (GS06) occurs twice in the interchange", g.Reference)
 	}

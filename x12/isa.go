@@ -65,7 +65,7 @@ func (r Reader) readISA(b []byte) (h isa, d edi.Delimiters, fault *edi.Error) {
 	case edi.Alphanumeric(t) || t == 0 || t == ' ' || t == '\t':
 		return h, d, refuse("004", 0, "%q cannot be the segment terminator; ISA16 or the terminator is missing", t)
 	case t == d.Element || t == d.Component:
-		return h, d, refuse("004", 0, "%q is used for two delimiters", t)
+		return h, d, refuse("004", 0, "%q is both the segment terminator and the element or component separator", t)
 	case multibyte(rest):
 		return h, d, refuse("004", 0, "the segment terminator is a multi-byte character; it must be a single byte")
 	case componentMissing(rest, d):

@@ -58,7 +58,7 @@ var segmentNames = map[string]string{
 // elementNames lists the names by position.
 var elementNames = map[string][]string{
 	"ISA": {"authorisation type", "authorisation", "security type", "security", "sender identifier type", "sender",
-		"recipient identifier type", "recipient", "date of preparation", "time of preparation", "repetition separator or standard",
+		"recipient identifier type", "recipient", "date of preparation", "time of preparation", "repetition separator or standards identifier",
 		"control version", "interchange control number", "acknowledgement requested", "usage", "component separator"},
 	"IEA": {"count of groups", "interchange control number"},
 	"GS":  {"group type", "sending application", "receiving application", "date of preparation", "time of preparation", "group control number", "agency", "version"},
@@ -105,7 +105,7 @@ var elementNames = map[string][]string{
 	"SAC": {"allowance or charge", "service", "agency", "agency service code", "amount, two decimals implied", "basis of the percentage", "per cent",
 		"rate", "unit", "quantity", "second quantity", "handling", "reference", "option", "description"},
 	"SLN": {"sub-line number", "parent line", "relation", "quantity", "unit", "unit price"},
-	"TDS": {"invoice total, two decimals implied", "subject to discount, two decimals implied", "discounted total, two decimals implied", "discount, two decimals implied"},
+	"TDS": {"invoice total, two decimals implied", "amount subject to discount, two decimals implied", "discounted total, two decimals implied", "discount, two decimals implied"},
 	"CAD": {"mode", "equipment initial", "equipment number", "carrier", "routing", "status", "reference type", "reference"},
 	"ISS": {"units shipped", "unit", "weight", "unit of weight"},
 	"CTT": {"number of lines", "hash total"},

@@ -131,7 +131,7 @@ func (s *scan) binaryLength(seg *edi.Segment) {
 		e = 2
 	}
 	s.Report(s.Message(), edi.SeverityError, "binary-length", "7", seg.Location(e, 1),
-		"%s declares %q bytes of data, but no segment terminator follows them", seg.Tag(), edi.Clip(seg.RawElement(e)))
+		"%s declares a data length of %q, but no segment terminator follows that many bytes", seg.Tag(), edi.Clip(seg.RawElement(e)))
 }
 
 // orphan reports a segment outside transaction sets, the first of a run.

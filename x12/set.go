@@ -41,7 +41,7 @@ func (s *scan) functional(i int, seg *edi.Segment) {
 	group, t := s.IC.Groups[s.Group].FunctionalID, s.IC.Messages[i].Type.Type
 	if want, ok := functionalIDs[t]; ok && want != group {
 		s.Report(i, edi.SeverityWarning, "functional-id-mismatch", "", seg.Location(1, 1),
-			"transaction set %s belongs in a group of type %s (GS01), but this group is %s", t, want, edi.Clip([]byte(group)))
+			"a transaction set of type %s belongs in a group of type %s (GS01), but this group is of type %s", t, want, edi.Clip([]byte(group)))
 	}
 }
 

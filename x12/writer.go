@@ -62,7 +62,7 @@ func NewWriter(e Envelope) (*Writer, error) {
 		e.Delimiters.Repetition = 0
 	}
 	if !edi.Digits(e.Reference) || len(e.Reference) > 9 {
-		return nil, fmt.Errorf("control number %q (ISA13) is not one to nine digits", e.Reference)
+		return nil, fmt.Errorf("invalid control number %q (ISA13): expected one to nine digits", e.Reference)
 	}
 	w := &Writer{envelope: e}
 	d := e.Delimiters
@@ -134,7 +134,7 @@ func (w *Writer) Segment(tag string, elements ...Element) {
 				w.out = append(w.out, d.Repetition)
 			} else if i > 0 {
 				if w.err == nil {
-					w.err = fmt.Errorf("%s: an element occurs %d times, but the interchange (ISA12 %s) has no repetition separator", tag, len(e), w.envelope.Version)
+					w.err = fmt.Errorf("%s: an element occurs %d times, but the interchange (control version %s) has no repetition separator", tag, len(e), w.envelope.Version)
 				}
 				break
 			}

@@ -6,8 +6,8 @@ messages.after: From (UTC)
 messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
-messages.none_by_number: The search does not find references that have been purged, or the numbers of rejected or held documents. Try filtering by partner and time.
-messages.none_by_digest: The search uses the digests of individual interchanges. A file with a trailing line break or several interchanges has a different digest. Try searching by control reference.
+messages.none_by_number: You cannot search for purged references, or find rejected or held messages by document number. Try filtering by partner and time.
+messages.none_by_digest: The search matches the digest of a single interchange. A file has a different digest if it ends with a line break or contains several interchanges. Try searching by control reference.
 messages.bad_digest: A SHA-256 digest has 64 hexadecimal digits (0 to 9 and a to f). Paste the full digest.
 messages.bad_time: "“{0}” is not a valid time. Use the format 2026-11-27T14:30."
 messages.unknown: This partner has no message with this key. It may have been purged.
@@ -109,7 +109,7 @@ messages.variants: Contents
 messages.carried: Interchanges
 messages.in_all: "{0} in all"
 messages.kept: Key kept until
-messages.kept_longer: or longer if work on the message is still unfinished
+messages.kept_longer: or later if work on the message is unfinished
 messages.withheld: Values from the payload are hidden. An administrator can give you permission to see them.
 messages.more: This page is truncated. Download the evidence for the full record.
 messages.cut: Only the beginning is shown. Download the evidence for the full text.
@@ -134,7 +134,7 @@ messages.step.decided: Drift decided by {0}
 messages.step.queued: "{0} queued"
 messages.step.sent: "{0} delivered"
 messages.step.unsent: The gateway stopped trying to deliver the {0}
-messages.step.answered: "The partner answered the {0}: {1}"
+messages.step.answered: "Partner's answer to the {0}: {1}"
 
 messages.findings: Findings
 messages.findings_told: Findings in the response

@@ -91,7 +91,7 @@ letters.dry.replay: "Replay: dry run"
 letters.dry_first: The result of a dry run is shown first.
 letters.empty: No dead letters.
 letters.failed: Failed messages
-letters.final: "Discarding cannot be undone: these messages will never be posted from this payload."
+letters.final: "Discarding cannot be undone: these messages will not be posted and cannot be replayed."
 letters.instead: Discard instead
 letters.last: Last received
 letters.lead: Dead letters are messages that were received and stored but could not be processed. To find the cause, search the gateway's log for the message's key. Fix the cause, then replay the messages; nothing is posted twice.
@@ -99,7 +99,7 @@ letters.message: Message
 letters.no_reason: Choose a reason for discarding. If you choose “Something else”, also add a note.
 letters.none_chosen: "Select between 1 and {0} dead letters first."
 letters.note: Note
-letters.notice: The partner has already received a positive receipt, so a rejection notice is sent to subscribers.
+letters.notice: The partner has already received a positive receipt, so a rejection notice for the partner is sent to event subscribers.
 letters.of: "{0} of {1}"
 letters.posted.one: "{0} document was posted."
 letters.posted.other: "{0} documents were posted."
@@ -142,7 +142,7 @@ acks.by.as4: Over AS4
 acks.by.folder: Into the folder
 acks.by.webhook: By webhook
 acks.empty: No acknowledgements to show.
-acks.lead: "Acknowledgements sent separately by webhook, folder, AS2 or AS4. Acknowledgements returned in an HTTP response appear on the message's page."
+acks.lead: "Acknowledgements that are sent separately (by webhook, AS2 or AS4) or written to a folder. Acknowledgements returned in an HTTP response appear on the message's page."
 acks.named: "{0}, reference {1}"
 acks.one: Acknowledgement
 acks.reference: Our control reference
@@ -161,7 +161,7 @@ outbox.events_for: "Events for {0}"
 outbox.held: Nothing will be sent until an administrator resumes sending.
 outbox.hold: Hold all sending
 outbox.hold.done: Sending is on hold. Receiving continues.
-outbox.hold.why: Reason for the hold. Only an administrator can resume sending.
+outbox.hold.why: Reason for the hold (only an administrator can resume sending)
 outbox.idle: Nothing is waiting to be sent.
 outbox.lead: "Everything that the gateway sends: documents, acknowledgements and events."
 outbox.mark: Mark as delivered

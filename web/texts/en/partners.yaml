@@ -51,14 +51,14 @@ partners.http_certificate: If you leave the certificate field empty, a token wil
 partners.faults: "Nothing was changed. Please correct the following:"
 partners.needed: this is required
 partners.taken: "{0} already exists; choose another ID"
-partners.as2_name_in_file: "the organisation {0} is managed in a file, so a new AS2 name has to be added there. Its current names: {1}"
+partners.as2_name_in_file: "the organisation {0} is managed in a file, so add the new AS2 name to that file (current AS2 names: {1})"
 partners.saved: The change has been saved and is now in effect.
 partners.unchanged: No settings were changed.
 partners.moved: Someone changed this partner after you opened the page, so nothing was saved. Open the tab again and repeat your change.
 partners.raced: Someone changed the configuration at the same moment, so nothing was saved. Submit the form again.
 partners.bad_day: "{0} is not a valid date. Use the format 2027-12-31."
 partners.more_in_yaml: All other settings are on the YAML tab.
-partners.file: Or choose a file or drag one here
+partners.file: Alternatively, choose a file or drag one here
 partners.file_hint: If you choose a file, the text above is ignored.
 partners.group.who: Who sends
 partners.group.ours: Who receives
@@ -100,13 +100,13 @@ partners.hint.our.identifiers: The recipient IDs used in UNB or ISA, one per lin
 partners.field.our.as2.names: Our AS2 name
 partners.hint.our.as2.names: The value that the partner sends as AS2-To. Leave empty if the organisation already has an AS2 name.
 partners.field.silence: Report silence after
-partners.hint.silence: Enter a duration (such as “72h”) or “off”. Enter “auto” to let the gateway learn the partner's usual schedule.
+partners.hint.silence: Enter a duration (such as “72h”), “auto” to let the gateway learn the partner's usual schedule, or “off” to never report silence.
 partners.field.on_drift: When a control reference is reused with different content
 partners.hint.on_drift: With either option, the message is held for drift review.
 partners.option.on_drift.reject: Tell the partner that the message was rejected
 partners.option.on_drift.hold: Tell the partner that the message was received
 partners.field.absorb: Drift accepted without review
-partners.hint.absorb: Enter “formatting”, “envelope” or “formatting, envelope”. Leave empty to review every drift.
+partners.hint.absorb: The drift classes to treat as duplicates. Enter “formatting”, “envelope” or both, separated by a comma. Leave empty to review every drift.
 partners.field.four_eyes: Approval by a second person
 partners.hint.four_eyes: Applies to decisions that post, replace or cancel an invoice.
 partners.option.four_eyes.invoices: Required for invoices
@@ -119,7 +119,7 @@ partners.field.control_reference: Interchange references
 partners.hint.control_reference: Determines how a duplicate interchange is recognised.
 partners.option.control_reference.unique: Never reused
 partners.option.control_reference.unique_per_day: Unique within a day
-partners.option.control_reference.unreliable: Unreliable (compare the bytes instead)
+partners.option.control_reference.unreliable: Unreliable (duplicates are recognised by payload digest)
 partners.field.http.credentials: Authentication
 partners.hint.http.credentials: The credentials that a plain HTTP request must include.
 partners.option.http.credentials.any: Token or client certificate
@@ -182,7 +182,7 @@ partners.no_key_peppol: The Peppol network accepts only certificates that it has
 partners.make_key: Create our key
 partners.key_made: Our key is ready, and its certificate is shown here. Next, send these details to the partner.
 partners.other_keys: "Our AS4 keys were created for a different profile: eDelivery 2.0 uses elliptic curve keys, and the other profiles use RSA keys. Add keys of the right type with “edigw keys create”."
-partners.no_way: This partner cannot connect yet. It needs a token, a client certificate, AS2 names on both sides, or an AS4 profile.
+partners.no_way: This partner cannot connect yet. Set up a token, a client certificate, AS2 names for both the partner and your organisation, or an AS4 profile.
 partners.pause.title: Pause and resume
 partners.pause.means: While a partner is paused, the gateway refuses its messages and does not store them. The partner must resend those messages after you resume it.
 partners.pause.file: You can also pause a partner that is managed in a file, but applying the file again restores the state set in the file.
@@ -210,7 +210,7 @@ partners.cause.certificate-needed: This partner must present a client certificat
 partners.cause.unknown-certificate: The certificate is not configured for this partner and purpose.
 partners.cause.expired-certificate: The certificate has expired or was retired.
 partners.cause.certificate-not-yet-valid: The certificate is not valid yet.
-partners.cause.certificate-not-for-this: The certificate's key usage does not permit it to be used for this purpose.
+partners.cause.certificate-not-for-this: The certificate's key usage extension does not allow this purpose.
 partners.cause.key-too-short: The certificate's key is too short.
 partners.cause.content-too-large: The message is larger than the gateway accepts.
 partners.cause.incomplete-body: The connection ended before the whole message had arrived.
@@ -241,8 +241,8 @@ partners.purpose.as4_decrypt: AS4 encryption
 partners.subject: Subject
 partners.fingerprint: SHA-256
 partners.certificate.none: This partner has no certificates. No certificate is needed to send messages over HTTP with a token.
-partners.certificate.covered: Every purpose listed below is continuously covered by a valid certificate until
-partners.certificate.uncovered: At least one purpose listed below currently has no valid certificate. Ask the partner for a new certificate.
+partners.certificate.covered: For each purpose listed below, the partner has a valid certificate from now until
+partners.certificate.uncovered: The partner has no valid certificate for at least one of the purposes listed below. Ask the partner for a new certificate.
 partners.certificate.valid: Valid
 partners.certificate.coming: Not in use yet
 partners.certificate.ended: Ended
@@ -292,7 +292,7 @@ partners.sheet.by.as4: Sent to you over AS4
 partners.sheet.by.none: Not sent
 partners.sheet.refusing: Checks that cause a message to be rejected
 partners.sheet.retries: If you get no response
-partners.sheet.retries_mean: Resend the identical message within {0} days. Duplicates are recognised for {1} days and are not processed twice.
+partners.sheet.retries_mean: Resend the message unchanged within {0} days. Duplicates are recognised for {1} days and are not processed twice.
 partners.sheet.server: Our TLS certificate
 partners.sheet.url: URL
 partners.sheet.example: Example

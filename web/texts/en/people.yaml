@@ -47,7 +47,7 @@ right.granted: Granted
 right.withheld: Withheld
 
 users.lead: People who may use the console and the API. The user “local” represents commands run on the gateway's own machine.
-users.alone: A decision that posts an invoice requires two people, one of whom must be an approver or administrator. No second user can approve decisions yet.
+users.alone: A decision that posts an invoice requires two people, one of whom must be an approver or administrator. Too few users with the required roles can currently sign in.
 users.name: Name
 users.role: Role
 users.payloads: Sees payloads
@@ -69,7 +69,7 @@ users.access: Access
 users.link: Create a password link
 users.link_hint: The user opens the link to set or reset their password.
 users.link_title: Password link for {0}
-users.link_once: Give this link to this user and no one else. It can be used only once and will not be shown again.
+users.link_once: Share this link only with the user named above. It can be used only once and will not be shown again.
 users.link_url: Link
 users.back: Back to users
 users.disable: Disable this user
@@ -80,7 +80,7 @@ users.enable_hint: After you enable the user, they will need a new password link
 
 tokens.lead: API tokens give programs and the command line access to the API. Partner tokens are managed on each partner's page.
 tokens.label: Label
-tokens.label_hint: The program that will use the token.
+tokens.label_hint: For example, the name of the program that will use the token.
 tokens.role_hint: The token's role must not be higher than the user's role.
 tokens.expires: Expires
 tokens.used: Last used

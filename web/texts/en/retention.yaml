@@ -18,7 +18,7 @@ retention.from_file: This partner is managed in a file. You can preview a change
 retention.grace.one: "The purge continues to use the old values for a grace period of at least {0} day. During that time, you can undo the change without losing data."
 retention.grace.other: "The purge continues to use the old values for a grace period of at least {0} days. During that time, you can undo the change without losing data."
 retention.held: "A legal hold is in force: none of this partner's data is purged."
-retention.hint: Leave a field empty to inherit its value. Type “off” to keep documents forever.
+retention.hint: Leave a field empty to use the inherited value. Type “off” to keep documents forever.
 retention.hours.one: "{0} hour"
 retention.hours.other: "{0} hours"
 retention.in_grace: A change is in its grace period and can still be undone. It takes full effect on
@@ -27,7 +27,7 @@ retention.lead: How long data is kept, and what the purge has removed. Data that
 retention.means.acknowledgements: The stored responses that are sent again when a duplicate arrives.
 retention.means.class: A named set of retention periods defined by the organisation. Leave empty if no class applies.
 retention.means.dedup_window: How long duplicates are recognised after the original message arrives.
-retention.means.deliveries: The record of each delivery.
+retention.means.deliveries: The journal entry recorded for each delivery.
 retention.means.documents.despatch: Despatch advices, including their lines and packages.
 retention.means.documents.invoice: Invoices and credit notes, including their lines.
 retention.means.documents.other: Documents of any other type.
@@ -36,7 +36,7 @@ retention.means.legal_hold: Prevents any of this partner's data from being purge
 retention.means.payloads: The messages exactly as they were received. They are needed to compare payloads when a drift occurs.
 retention.means.quarantine: Rejected payloads, and requests that failed verification.
 retention.means.retry_window: How long the partner may keep resending a message.
-retention.means.reuse_after: How soon a control reference may be reused for a new interchange.
+retention.means.reuse_after: How long a control reference must be unused before it may be reused for a new interchange.
 retention.minutes.one: "{0} minute"
 retention.minutes.other: "{0} minutes"
 retention.moved: Someone changed this partner after your preview, so nothing was saved. Preview your change again.
@@ -48,7 +48,7 @@ retention.origin.organisation: Organisation
 retention.origin.partner: This partner
 retention.other: Try other values
 retention.preview: Preview the change
-retention.rests: "Suggestions are based on the following traffic: {0}."
+retention.rests: "Suggestions are based on this partner's traffic ({0})."
 retention.save: Save the change
 retention.saved: The retention settings have been saved.
 retention.seen.no_repeat: No duplicates have been seen.
@@ -57,7 +57,7 @@ retention.seen.repeat: "The longest time between a message and its duplicate was
 retention.seen.reuse: "The shortest time before a control reference was reused was {0}."
 retention.then: "{0} after the grace period"
 retention.to_runs: Purge runs
-retention.too_short: "{0} would be set to {1}, but this partner has resent messages up to {2} after the original."
+retention.too_short: "“{0}” would be set to {1}, but this partner has resent messages up to {2} after the original."
 retention.unchanged: These are the current values. Change a value to see a preview.
 retention.window.acknowledgements: Stored responses
 retention.window.class: Retention class
@@ -82,7 +82,7 @@ purge.clock: Confirm the clock
 purge.clock.done: The clock has been confirmed as correct.
 purge.clock.why: How did you verify that the database clock is correct?
 purge.counted: These counts are based on the retention periods currently in force. Nothing has been removed.
-purge.due: Oldest expired message key was due to be purged on
+purge.due: Purge due date of the oldest expired message key
 purge.ended: Ended
 purge.excluded: Expired data that is kept, and why
 purge.final: Purged data cannot be recovered.
@@ -109,7 +109,7 @@ purge.nothing: nothing
 purge.now: Purge now
 purge.pause: Pause the purge
 purge.pause.done: The purge is paused.
-purge.pause.why: Reason for pausing. Only an administrator can resume the purge.
+purge.pause.why: Reason for pausing (only an administrator can resume the purge)
 purge.preview: Preview a purge
 purge.previewed: Preview of a purge
 purge.reason.dead_message: A dead letter is waiting to be replayed or discarded
@@ -154,7 +154,7 @@ holds.add.done: The message is under a legal hold.
 holds.empty: No individual message is under a legal hold. A hold on all of a partner's data is shown with that partner's retention periods.
 holds.end: Release
 holds.end.done: The hold has been released. The message will be purged when its retention period ends.
-holds.end.why: Reason for releasing the hold. The next purge may remove the message.
+holds.end.why: Reason for releasing the hold (the next purge may then remove the message)
 holds.key: Message key
 holds.key_hint: Copy the key from the message's page.
 holds.submit: Place the hold
