@@ -59,7 +59,7 @@ func (r *answering) uci(ic *edi.Interchange, s edi.Segment) {
 	case sender.ID == ic.Sender.ID && recipient.ID == ic.Recipient.ID:
 		// QUIRK: some swap the parties of UCI as they do those of UNB.
 		r.subject.Sender, r.subject.Recipient = recipient, sender
-		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI lists the sender and recipient of the CONTRL instead of those of the original interchange; the two are treated as swapped")
+		r.Find(edi.SeverityWarning, edi.AnswerPartiesDiffer, s.Location(2, 1), "UCI lists the sender and recipient of the CONTRL instead of those of the original interchange; they are read in reverse order")
 	default:
 		r.Find(edi.SeverityNote, edi.AnswerPartiesDiffer, s.Location(2, 1), "the parties in UCI differ from those in the CONTRL's UNB")
 	}

@@ -103,7 +103,7 @@ func (s *scan) high(i int, segments []edi.Segment) {
 				s.invalid(i, seg, k, "byte 0x%02X is not valid UTF-8, the encoding declared by %s (0001)", raw[k], s.IC.SyntaxID)
 				return
 			case c.ASCII:
-				s.invalid(i, seg, k, "byte 0x%02X is not ASCII, the character set declared by %s (0001); declare UNOC or UNOW, or set reading.default_charset", raw[k], s.IC.SyntaxID)
+				s.invalid(i, seg, k, "byte 0x%02X is not ASCII, but %s (0001) allows only ASCII; declare UNOC or UNOW, or set reading.default_charset", raw[k], s.IC.SyntaxID)
 				return
 			case c.High[raw[k]-0x80] == utf8.RuneError:
 				s.invalid(i, seg, k, "byte 0x%02X is undefined in %s", raw[k], c.Name)

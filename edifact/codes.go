@@ -37,7 +37,7 @@ var codeLists = map[string]map[place]map[string]string{
 	"PIA": {{1, 1}: {"1": "additional", "5": "product"}, {2, 2}: itemNumbers, {3, 2}: itemNumbers, {4, 2}: itemNumbers},
 	"CPS": {{3, 1}: {"1": "inner", "2": "intermediate", "3": "outer", "4": "no hierarchy", "5": "shipment"}},
 	"GIN": {{1, 1}: {"BJ": "SSCC", "BN": "serial number", "BX": "batch number", "ML": "label number"}},
-	"PCI": {{1, 1}: {"24": "shipper assigned", "30": "mark serial", "33E": "marked with a serial shipping container code", "34": "carrier assigned", "36E": "marked with batch or expiry"}},
+	"PCI": {{1, 1}: {"24": "shipper assigned", "30": "mark serial", "33E": "marked with a serial shipping container code", "34": "carrier assigned", "36E": "marked with a batch number or expiry date"}},
 	"CNT": {{1, 1}: {"1": "total of quantities", "2": "number of lines", "11": "number of packages", "7": "total gross weight", "10": "number of consignments"}},
 	"FII": {{1, 1}: {"RB": "receiving bank", "RH": "seller's bank", "PB": "paying bank", "BF": "beneficiary's bank"}},
 	"COM": {{1, 2}: {"TE": "telephone", "FX": "fax", "EM": "e-mail", "AL": "mobile"}},
@@ -49,7 +49,7 @@ var partyIdentifiers = map[string]string{ // 0007
 }
 
 var actions = map[string]string{ // 0083
-	"4": "rejected, including lower levels", "7": "acknowledged, including lower levels not rejected", "8": "interchange received",
+	"4": "rejected, including lower levels", "7": "acknowledged, including lower levels unless explicitly rejected", "8": "interchange received",
 }
 
 var syntaxErrors = map[string]string{ // 0085
@@ -112,7 +112,7 @@ var quantityKinds = map[string]string{ // 6063
 }
 
 var taxCategories = map[string]string{ // 5305
-	"A": "mixed rate", "AA": "reduced rate", "AB": "exempt for resale", "AE": "reverse charge", "B": "transferred", "E": "exempt", "G": "export, not taxed", "H": "higher rate", "K": "supply within the Union", "L": "Canary Islands", "M": "Ceuta and Melilla", "O": "outside the scope of tax", "S": "standard rate", "Z": "zero rated",
+	"A": "mixed rate", "AA": "reduced rate", "AB": "exempt for resale", "AE": "reverse charge", "B": "transferred", "E": "exempt", "G": "export, not taxed", "H": "higher rate", "K": "supply within the EU", "L": "Canary Islands", "M": "Ceuta and Melilla", "O": "outside the scope of tax", "S": "standard rate", "Z": "zero rated",
 }
 
 var itemNumbers = map[string]string{ // 7143

@@ -32,7 +32,7 @@ func (s *scan) uno(seg *edi.Segment) error {
 		s.Stop("package-not-supported", "15", at, "packages (UNO) require syntax version 4, but the interchange uses version %s", s.IC.SyntaxVersion)
 		return nil
 	case s.Breaks != nil:
-		s.Stop("package-in-wrapped-text", "15", at, "a package (UNO) cannot be restored from line-wrapped text; send the file without line wrapping")
+		s.Stop("package-in-wrapped-text", "15", at, "a package (UNO) cannot be extracted from line-wrapped text; send the file without line wrapping")
 		return nil
 	case s.TooLong(seg) || s.Full(at):
 		return nil
@@ -40,7 +40,7 @@ func (s *scan) uno(seg *edi.Segment) error {
 	length, ok := octets(seg.Get(4, 1))
 	headers, known := octets(seg.Get(4, 2))
 	if !ok || !known && seg.Get(4, 2) != "" || headers > 999 {
-		s.Stop("package-length-invalid", "37", seg.Location(4, 1), "invalid package length: UNO 0810 is %q and 0814 is %q", edi.Clip(seg.RawValue(4, 1, 1)), edi.Clip(seg.RawValue(4, 1, 2)))
+		s.Stop("package-length-invalid", "37", seg.Location(4, 1), "invalid package length: in UNO, the object length (0810) is %q and the header segment count (0814) is %q", edi.Clip(seg.RawValue(4, 1, 1)), edi.Clip(seg.RawValue(4, 1, 2)))
 		return nil
 	}
 	i := s.begin(seg, edi.Message{Reference: s.Kept(referencePrefix + trim(seg.Get(1, 1))), Type: s.packageType(seg)})
@@ -123,7 +123,7 @@ func (s *scan) unp(seg *edi.Segment) error {
 	p := s.parcel
 	if p.headers > 0 {
 		uno := s.Lex.Segments[s.Open]
-		s.Stop("package-length-mismatch", "29", uno.Location(4, 2), "UNO 0814 declares %d more header segments, but UNP follows", p.headers)
+		s.Stop("package-length-mismatch", "29", uno.Location(4, 2), "UNP occurs too early: UNO 0814 declares %d more header segments", p.headers)
 		return nil
 	}
 	s.parcel = nil

@@ -241,7 +241,7 @@ func (s *scan) begin(seg *edi.Segment, m edi.Message) int {
 	}
 	if first >= 0 && !s.reader.UnreliableMessageReferences {
 		s.Report(i, edi.SeverityError, "message-reference-duplicate", "26", seg.Location(1, 1),
-			"reference %q (0062, 0800) is already used by message %d of the interchange", m.Reference, first+1)
+			"reference %q (0062 or 0800) is already used by message %d of the interchange", m.Reference, first+1)
 	}
 	return i
 }

@@ -84,7 +84,7 @@ func clearStalePid(ctx context.Context, data string, log *slog.Logger) error {
 			return nil
 		}
 		if time.Since(begun) > stopping {
-			return fmt.Errorf("postgres (process %d) is still running in %s after %s: stop it", pid, data, stopping)
+			return fmt.Errorf("postgres (process %d) is still running in %s after a wait of %s: stop that process and retry", pid, data, stopping)
 		}
 		select {
 		case <-ctx.Done():

@@ -193,7 +193,7 @@ func (m *move) run(ctx context.Context) (moved Moved, err error) {
 }
 
 func (m *move) none() error {
-	return errors.New("no embedded PostgreSQL cluster found: upgrade an external server with its own pg_upgrade")
+	return errors.New("no embedded PostgreSQL cluster found; to upgrade an external server, run pg_upgrade on that server")
 }
 
 // prepare creates the working directory. Only data and work belong to the server's account.

@@ -95,14 +95,14 @@ func (m *move) movable() error {
 	a, ok := above.Sys().(*syscall.Stat_t)
 	b, okToo := data.Sys().(*syscall.Stat_t)
 	if ok && okToo && a.Dev != b.Dev {
-		return fmt.Errorf("%s is a mount point and cannot be swapped with a new directory: mount %s instead", m.data, m.dir)
+		return fmt.Errorf("%s is a mount point and cannot be swapped with a new directory: mount the volume at %s instead", m.data, m.dir)
 	}
 	spaces, err := os.ReadDir(filepath.Join(m.data, "pg_tblspc"))
 	if err != nil {
 		return err
 	}
 	if len(spaces) > 0 {
-		return fmt.Errorf("the cluster has %d custom tablespaces: move their contents to pg_default and drop them", len(spaces))
+		return fmt.Errorf("the cluster has %d custom tablespaces: move their contents to pg_default, then drop the tablespaces", len(spaces))
 	}
 	return nil
 }

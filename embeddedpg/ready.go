@@ -45,7 +45,7 @@ func (s *Server) ready(ctx context.Context) error {
 			c.settle()
 			return c.failure()
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for PostgreSQL to start: %w", ctx.Err())
+			return fmt.Errorf("wait for PostgreSQL to start: %w", ctx.Err())
 		case <-time.After(5 * time.Millisecond):
 		}
 	}

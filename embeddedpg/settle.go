@@ -127,7 +127,7 @@ func settle(ctx context.Context, dir string, log *slog.Logger) (found leftover, 
 		}
 		found.kept = string(mark)
 	case here == 0:
-		return found, fmt.Errorf("%s is missing and %s holds an incomplete upgrade; nothing was changed: put the original cluster back", data, in)
+		return found, fmt.Errorf("%s is missing and %s holds an incomplete upgrade; nothing was changed: move the original cluster back to %[1]s", data, in)
 	case other > 0 && other < here:
 		if found.kept, err = keptName(dir, other); err != nil {
 			return found, err

@@ -49,7 +49,7 @@ func makeSocketDir(dir string, acct account) (socketDir, error) {
 	}
 	sys, ok := st.Sys().(*syscall.Stat_t)
 	if !st.IsDir() || st.Mode().Perm() != 0o700 || !ok || int(sys.Uid) != acct.uid {
-		return s, fmt.Errorf("socket directory %s must belong to the server's user and have mode 0700: remove it", s.path)
+		return s, fmt.Errorf("socket directory %s must belong to the user that runs PostgreSQL and have mode 0700: remove the directory so that it can be recreated", s.path)
 	}
 	return s, nil
 }

@@ -102,7 +102,7 @@ func (m *Reader) preamble() error {
 		begins := whole
 		whole = err != bufio.ErrBufferFull
 		if err == io.EOF && len(line) == 0 || read > maxPreamble {
-			return misframed("no part found: the body has no line --%s in its first %d bytes", m.delimiter[3:], maxPreamble)
+			return misframed("no part found: the body has no boundary line --%s in its first %d bytes", m.delimiter[3:], maxPreamble)
 		}
 		if err != nil && err != io.EOF && err != bufio.ErrBufferFull {
 			return err

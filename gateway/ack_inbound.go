@@ -67,7 +67,7 @@ func (p *part) readAnswers(in *deliveryState) error {
 		p.reportAckDefects(&a)
 		for i := range subjects {
 			if len(p.inboundAcks) == maxAckSubjects || objections > maxAckObjectionsTotal {
-				p.find(&a, edi.SeverityWarning, answersOmitted, fmt.Sprintf("The interchange acknowledges more than %d items, and the rest are ignored. Split it into several interchanges.", len(p.inboundAcks)))
+				p.find(&a, edi.SeverityWarning, answersOmitted, fmt.Sprintf("The interchange acknowledges more than %d items; those beyond that number are ignored. Split the acknowledgements across several interchanges.", len(p.inboundAcks)))
 				return errTooManyAcks
 			}
 			h := subjects[i]

@@ -287,7 +287,7 @@ func (s *Spool) Room(context.Context) error {
 	}
 	_, err = f.Write(make([]byte, 64<<10))
 	if err = errors.Join(err, f.Close()); err != nil {
-		return fmt.Errorf("cannot spool payloads over %d bytes: %w; free space on the --spool-dir volume", s.threshold(), err)
+		return fmt.Errorf("cannot spool payloads over %d bytes: %w; free some space on the --spool-dir volume", s.threshold(), err)
 	}
 	return nil
 }

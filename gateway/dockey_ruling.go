@@ -35,7 +35,7 @@ func (pl *plan) applyDecision(x *message, m match) *dedup.Guard {
 	switch {
 	case foreign && !ofHeld:
 		u.why[p.i] = fmt.Sprintf("document %s may already have been posted by a previous gateway or under another partner: "+
-			"ask the partner to send it under a new control reference, and review it when it arrives", x.Number)
+			"ask the sender to resend it under a new control reference, and review it when it arrives", x.Number)
 		return nil
 	case ofHeld && u.row.Choice != Replace && m.guard != m.own && (!sameContent || m.kind != matchKey):
 		// The operator has declared it a separate document, so it gets its own key.
@@ -104,7 +104,7 @@ func (u *ruling) pass(pl *plan, p post, content [32]byte, gd *dedup.Guard) bool 
 		if u.row.Choice != Replace && gd.MessageID == p.r.key.ID {
 			from, then = "the original", "if the new version is correct, replace the original"
 		}
-		u.why[p.i] = fmt.Sprintf("a different version of document %s was already posted from %s, so the document would be posted twice: %s", numberOf(p.r.p, p.i), from, then)
+		u.why[p.i] = fmt.Sprintf("a different version of document %s was already posted from %s, so this decision would post the document twice; %s", numberOf(p.r.p, p.i), from, then)
 		return false
 	case !newer:
 		pl.postOutdated(p, gd, content)

@@ -25,7 +25,7 @@ type namedUnit struct {
 }
 
 // errDuplicateSSCC restarts a delivery after messages were rejected for duplicate SSCCs.
-var errDuplicateSSCC = fmt.Errorf("SSCCs are used in other despatch advices: %w", errRestart)
+var errDuplicateSSCC = fmt.Errorf("some SSCCs are already used in other despatch advices: %w", errRestart)
 
 // noteSSCCs records the SSCCs of message i for the duplicate check, unless the check is off or the message is a
 // cancellation.

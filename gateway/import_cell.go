@@ -167,7 +167,7 @@ func typeCodeOf(class, s string) (string, error) {
 	case code == "":
 		return "", rowFault("type", "is missing: expected %s", expected)
 	case !valid || slices.Contains(mappedTypes, messageType):
-		return "", rowFault("type", "no document of class %s has type %q: expected %s", class, s, expected)
+		return "", rowFault("type", "%q is not a valid type for class %s: expected %s", s, class, expected)
 	}
 	return code, nil
 }

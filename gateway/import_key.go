@@ -23,7 +23,7 @@ func (k *importEntry) interchangeKey(id string, p *partners.Partner, check envel
 		case s.ControlReference != "unreliable": // the digest of an overlong key
 			return nil
 		case k.digest != nil && *k.digest != [32]byte(b):
-			return rowFault("payload_sha256", "differs from the key, which is the payload digest when control_reference is \"unreliable\"")
+			return rowFault("payload_sha256", "differs from the digest in message_id; the two must match when control_reference is \"unreliable\"")
 		}
 		k.digest = (*[32]byte)(b)
 		return nil

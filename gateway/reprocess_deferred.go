@@ -129,7 +129,7 @@ func (x *deferredJob) runRecovering(ctx context.Context) (err error) {
 		return fmt.Errorf("%w: partner %s", errNotConfigured, x.job.Partner)
 	}
 	if x.job.Lost >= maxLostLeases {
-		return fmt.Errorf("%d processes exited while working on this job", x.job.Lost)
+		return fmt.Errorf("the job was interrupted %d times because its process exited", x.job.Lost)
 	}
 	if err := x.run(ctx, x); !errors.Is(err, errNothingPending) {
 		return err

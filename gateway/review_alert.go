@@ -122,7 +122,7 @@ func undecidedState(a *dedup.Alert) string {
 func checkDecidable(a *dedup.Alert) error {
 	switch {
 	case a.State == awaitingApproval:
-		return refusal(AwaitsApproval, "%s has proposed the decision %s; approve or withdraw that proposal first", a.Proposed.By, a.Proposed.Decision)
+		return refusal(AwaitsApproval, "%s has proposed the decision %q; approve or withdraw that proposal first", a.Proposed.By, a.Proposed.Decision)
 	case !a.Undecided():
 		return alreadyDecided(a)
 	}
@@ -143,7 +143,7 @@ func checkApprovable(a *dedup.Alert, by Person) error {
 
 func alreadyDecided(a *dedup.Alert) *Refusal {
 	if a.Decided != nil {
-		return refusal(AlreadyDecided, "%s has already made the decision %s", a.Decided.By, a.Decided.Decision)
+		return refusal(AlreadyDecided, "%s has already made the decision %q", a.Decided.By, a.Decided.Decision)
 	}
 	return refusal(AlreadyDecided, "the alert is closed: %s", a.Reason)
 }

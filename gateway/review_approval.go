@@ -38,7 +38,7 @@ func checkIndependentApprover(a *dedup.Alert, approver Person) error {
 	behind := func(name string, p Person) bool {
 		return slices.ContainsFunc(p.Makers, func(m Maker) bool { return sameName(m.Name, name) && !m.At.Before(a.Opened) })
 	}
-	const gave = "%s gave %s access (a token or a sign-in link) after this drift alert was opened, so one person could be acting as both proposer and approver: %s"
+	const gave = "%s gave %s access (a token or a sign-in link) after this drift alert was opened, so one person could be acting as both proposer and approver; %s"
 	const otherAccess = "ask another approver, or get new access from another administrator"
 	switch {
 	case behind(proposer.Name, approver) && slices.ContainsFunc(approver.Makers, func(m Maker) bool { return m.Machine && sameName(m.Name, proposer.Name) }):

@@ -27,7 +27,7 @@ func (x *decisionTask) checkERPStatus(ctx context.Context, tx *pgtx.Tx) error {
 	}
 	refused := &Refusal{Code: InBooks}
 	documents.QueueInBooks(tx.Batch, x.ref.Partner, ids, func(_ uuid.UUID, number string, r documents.Report) {
-		refused.Why = append(refused.Why, fmt.Sprintf("document %s was reported as %s by %s on %s: reverse it in that system and report it as refused",
+		refused.Why = append(refused.Why, fmt.Sprintf("document %s was reported as %s by %s on %s: to allow this decision, reverse the document in the ERP system and report it as refused",
 			number, r.Is, r.By, r.At.UTC().Format(time.DateOnly)))
 	})
 	if err := tx.Flush(ctx); err != nil {

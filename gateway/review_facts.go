@@ -60,7 +60,7 @@ func (f *decisionFacts) checkUnchanged(p *dedup.Proposed) error {
 	if err := json.Unmarshal(p.Facts, &then); err != nil {
 		return fmt.Errorf("decode the state recorded with the proposal: %w", err)
 	}
-	refused := refusal(FactsChanged, "the data has changed since %s proposed this decision; withdraw it and decide again", p.By)
+	refused := refusal(FactsChanged, "the data has changed since %s proposed this decision; withdraw the proposal and decide again", p.By)
 	report := func(changed bool, what string) {
 		if changed {
 			refused.Why = append(refused.Why, what)

@@ -70,13 +70,13 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 		warnings = append(warnings, Warning{setting, fmt.Sprintf(format, args...)})
 	}
 
-	longest, seen := e.Transport, "under the same transport ID"
+	longest, seen := e.Transport, "same transport ID"
 	if e.Interchange.Longest > longest.Longest || longest.Count == 0 {
-		longest, seen = e.Interchange, "of the same interchange"
+		longest, seen = e.Interchange, "same interchange"
 	}
 	repeat := float64(longest.Longest) / 86400
 	need := 0 // days that cover the longest repeat, with a margin
-	repeated := fmt.Sprintf("the longest delay before a duplicate was %s (%s, on %s; %d duplicate transport IDs and %d "+
+	repeated := fmt.Sprintf("the longest delay before a duplicate arrived was %s (%s, on %s; %d duplicate transport IDs and %d "+
 		"duplicate interchanges seen)",
 		days(repeat), seen, longest.At.Format(time.DateOnly), e.Transport.Count, e.Interchange.Count)
 	if longest.Count > 0 {
@@ -95,12 +95,12 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 			warn("retry_window", "is %s, but %s", window(retry), repeated)
 		}
 		if float64(dedup) < repeat {
-			warn("dedup_window", "is %s, but %s: a duplicate that arrives this late would be processed again", window(dedup), repeated)
+			warn("dedup_window", "is %s, but %s. A duplicate that arrives this late would be processed again.", window(dedup), repeated)
 		} else if dedup < need {
-			warn("dedup_window", "is %s, but %s: the safety margin is too small", window(dedup), repeated)
+			warn("dedup_window", "is %s, but %s. The window leaves too small a safety margin.", window(dedup), repeated)
 		}
 		if reuse > 0 && float64(reuse) < repeat {
-			warn("reuse_after", "is %s, but %s: changed content that arrives this late would be treated as a new interchange", window(reuse), repeated)
+			warn("reuse_after", "is %s, but %s. Changed content that arrives this late would be treated as a new interchange.", window(reuse), repeated)
 		}
 	}
 	switch {
@@ -109,17 +109,17 @@ func advise(p *partners.Partner, e *Evidence, series map[string]*Series) (advice
 	case again:
 		within := int(math.Floor(c.days * 0.8))
 		if reuse > 0 && float64(reuse) > c.days {
-			warn("reuse_after", "is %s, but %s: a reference that is reused sooner than reuse_after is reported as drift", window(reuse), c.because)
+			warn("reuse_after", "is %s, but %s. References reused before reuse_after has elapsed are reported as drift.", window(reuse), c.because)
 		}
 		if reuse == 0 && float64(dedup) > c.days && p.Policy.ControlReference == "unique" {
-			warn("dedup_window", "is %s and reuse_after is off, but %s: reused references will match stored keys and be reported as drift", window(dedup), c.because)
+			warn("dedup_window", "is %s and reuse_after is off, but %s. Reused references will match stored keys and be reported as drift.", window(dedup), c.because)
 		}
 		if within > need && within > 0 && p.Policy.ControlReference == "unique" {
 			if reuse == 0 || float64(reuse) > c.days || float64(reuse) < repeat {
 				suggest("reuse_after", reuse, within, c.because)
 			}
 		} else if p.Policy.ControlReference == "unique" && within <= need {
-			advice = append(advice, Advice{"control_reference", p.Policy.ControlReference, "unique_per_day", c.because + ", and " + repeated + ": the date is needed to distinguish a reused reference from a duplicate"})
+			advice = append(advice, Advice{"control_reference", p.Policy.ControlReference, "unique_per_day", c.because + ", and " + repeated + ". The date is needed to distinguish a reused reference from a duplicate"})
 		}
 	}
 	if r := e.Reused; r.Soon >= 5 && r.Soon*5 > e.Deliveries && p.Policy.ControlReference != "unreliable" {

@@ -45,7 +45,7 @@ func wantedDigests(values []string) (digests, error) {
 		}
 	}
 	if !d.any() && len(others) > 0 {
-		return digests{}, &refusal{problem: "invalid-content-digest", detail: fmt.Sprintf("Content-Digest has only unsupported "+
+		return digests{}, &refusal{problem: "invalid-content-digest", detail: fmt.Sprintf("Content-Digest lists only unsupported "+
 			"algorithms: %q. Add sha-256 or sha-512, or omit the header.", shortened(strings.Join(others, ", ")))}
 	}
 	return d, nil

@@ -42,7 +42,7 @@ func parseMessageID(value string) (string, error) {
 		value = inner
 	}
 	if value == "" {
-		return "", fmt.Errorf("the ID is empty; omit the header if there is none")
+		return "", fmt.Errorf("the ID is empty; omit the header if the message has no ID")
 	}
 	if len(value) > longestID {
 		return "", fmt.Errorf("the ID has %d characters; the limit is %d", len(value), longestID)

@@ -39,7 +39,7 @@ func (h *Handler) journalAuthFailure(r *http.Request, remote string, refused err
 
 // journalDetails holds the journal text for each reason, addressed to operators.
 var journalDetails = map[string]string{
-	proxy.ReasonForged: "A client that is not a trusted proxy sent the client certificate header. If it " +
+	proxy.ReasonForged: "A client that is not a trusted proxy sent the client certificate header. If that client " +
 		"is your proxy, add its address to --trusted-proxies. Otherwise, someone may have tried to impersonate this " +
 		"partner.",
 	proxy.ReasonDoubtful: "The header from the trusted proxy does not contain exactly one client " +

@@ -32,7 +32,7 @@ func readSecrets(text string) (secrets [][]byte, err error) {
 	for s := range strings.FieldsSeq(text) {
 		key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(s, "whsec_"))
 		if err != nil || len(key) < 24 {
-			return nil, errors.New("WEBHOOK_SECRETS must be whsec_ followed by base64, as printed by `edigw subscriptions secret`")
+			return nil, errors.New("each secret in WEBHOOK_SECRETS must be \"whsec_\" followed by a base64 key, as printed by `edigw subscriptions secret`")
 		}
 		secrets = append(secrets, key)
 	}

@@ -23,7 +23,7 @@ type as2Command struct {
 type as2Send struct {
 	Partner      string        `arg:"" help:"Partner ID. The partner's as2.send settings supply the URL and security options."`
 	File         string        `arg:"" help:"File to send, or - for standard input."`
-	MessageID    string        `name:"message-id" placeholder:"ID" help:"AS2 Message-ID. Reuse the original ID when you resend (default: a new ID)."`
+	MessageID    string        `name:"message-id" placeholder:"ID" help:"AS2 Message-ID (default: a new ID). Reuse the original ID when you resend a message."`
 	Type         string        `placeholder:"TYPE" help:"Media type (default: detected from the content)."`
 	Timeout      time.Duration `default:"5m" placeholder:"TIME" help:"How long to wait for the partner's response."`
 	AllowTargets []string      `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may be contacted, such as as2.south.example,10.1.0.0/16."`

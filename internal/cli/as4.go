@@ -37,14 +37,14 @@ type as4Send struct {
 	Partner      string   `placeholder:"ID" help:"Send to this partner, using its configured settings and the gateway's keys."`
 	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"With --partner: private hosts, addresses and networks that may be contacted, such as as4.south.example,10.1.0.0/16."`
 
-	URL         string `placeholder:"URL" help:"Endpoint URL, such as https://edi.example/as4 (default with --partner: as4.url)."`
+	URL         string `placeholder:"URL" help:"Endpoint URL, such as https://edi.example/as4 (default with --partner: the partner's as4.url setting)."`
 	From        string `placeholder:"ID" help:"eb:PartyId of the sender."`
 	FromType    string `placeholder:"TYPE" help:"Type of the sender's eb:PartyId."`
 	FromRole    string `placeholder:"ROLE" help:"eb:Role of the sender (default: initiator)."`
 	To          string `placeholder:"ID" help:"eb:PartyId of the receiver."`
 	ToType      string `placeholder:"TYPE" help:"Type of the receiver's eb:PartyId."`
 	ToRole      string `placeholder:"ROLE" help:"eb:Role of the receiver (default: responder)."`
-	Service     string `placeholder:"SERVICE" help:"eb:Service. Required unless --ping is set (default with --partner: as4.reply)."`
+	Service     string `placeholder:"SERVICE" help:"eb:Service. Required unless --ping is set, or --partner names a partner whose as4.reply setting supplies it."`
 	ServiceType string `placeholder:"TYPE" help:"Type of eb:Service."`
 	Action      string `placeholder:"ACTION" help:"eb:Action. Required with --service."`
 	Agreement   string `placeholder:"AGREEMENT" help:"eb:AgreementRef."`
@@ -52,7 +52,7 @@ type as4Send struct {
 
 	Property []string `sep:"none" placeholder:"NAME[:TYPE]=VALUE" help:"Message property, such as originalSender. Repeatable; overrides as4.properties."`
 
-	MessageID    string `name:"message-id" placeholder:"ID" help:"eb:MessageId. Reusing an ID marks the message as a retry (default: a new ID)."`
+	MessageID    string `name:"message-id" placeholder:"ID" help:"eb:MessageId (default: a new ID). Reusing an ID marks the message as a retry."`
 	Conversation string `placeholder:"ID" help:"eb:ConversationId (default: the message ID if --partner is set, otherwise empty)."`
 	MimeType     string `placeholder:"TYPE" default:"application/edifact" help:"Media type of the payloads."`
 	Compress     bool   `default:"true" negatable:"" help:"Compress the payloads."`
@@ -60,7 +60,7 @@ type as4Send struct {
 	Key       string `placeholder:"FILE" help:"Signing key and its certificate, in PEM or PKCS#12 format. If omitted, the message is not signed."`
 	KeyPass   string `name:"key-password-file" placeholder:"FILE" help:"File that contains the PKCS#12 password."`
 	Token     string `name:"token-reference" placeholder:"WORD" help:"How the signature refers to its certificate: bst (default), pkipath, ski or issuer-serial."`
-	EncryptTo string `placeholder:"FILE" help:"Encrypt the message with this certificate. If omitted, the message is not encrypted."`
+	EncryptTo string `placeholder:"FILE" help:"Receiver's certificate, used to encrypt the message. If omitted, the message is not encrypted."`
 	Signer    string `placeholder:"FILE" help:"Certificate used to verify the receipt. If omitted, the receipt's signature is not verified."`
 
 	Patience time.Duration `default:"2m" placeholder:"TIME" help:"How long to wait for the response after sending."`
@@ -320,7 +320,7 @@ func (c *as4Send) signing() (*wssec.Signing, error) {
 		return nil, fmt.Errorf("%s: %w", c.Key, err)
 	}
 	if len(chain) == 0 {
-		return nil, fmt.Errorf("%s: the file contains no certificate for the key; combine them with `cat key.pem certificate.pem`", c.Key)
+		return nil, fmt.Errorf("%s: the file contains no certificate for the key; combine the key and its certificate with `cat key.pem certificate.pem`", c.Key)
 	}
 	return &wssec.Signing{Key: key, Certificate: chain[0], Chain: chain[1:], Token: as4.TokenForm(cmp.Or(c.Token, "bst"))}, nil
 }

@@ -77,7 +77,7 @@ func driftTour(t *testing.T) {
 	}
 	b.look("drift-review")
 	b.submit("#decide", "decision", "process_as_new", "reason", "corrected", "note", "New price list, confirmed by phone")
-	b.sees("would be posted twice: if the new version is correct, replace the original")
+	b.sees("would post the document twice; if the new version is correct, replace the original")
 	b.look("drift-refused")
 	b.submit("#decide", "decision", "replace")
 	b.sees("Corrected by the partner · New price list")
