@@ -263,7 +263,7 @@ func (p *passage) reconcile(ctx context.Context, s *Step) (again bool, err error
 		return false, p.end(ctx, Unknown, errors.New("the delivery was started, but the target cannot be queried for the result"))
 	}
 	if p.effect.Place != p.relay.Target.Place {
-		return false, p.end(ctx, Unknown, fmt.Errorf("the delivery was started at a %s other than the one that this process "+
+		return false, p.end(ctx, Unknown, fmt.Errorf("the delivery was started with a different %s from the one that this process "+
 			"uses, so the result is unknown", p.effect.Target))
 	}
 	outcome, err := p.relay.Target.Ask(ctx, s)

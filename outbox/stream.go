@@ -110,11 +110,11 @@ func (s *Streams) due(ctx context.Context) ([]string, error) {
 					and o.xid < pg_snapshot_xmin(pg_current_snapshot())
 					order by o.xid, o.event_id limit 1))`, s.Spec.Name, s.partners())
 	if err != nil {
-		return nil, fmt.Errorf("look up events of subscription %s: %w", s.Spec.Name, err)
+		return nil, fmt.Errorf("look up events for subscription %s: %w", s.Spec.Name, err)
 	}
 	list, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("look up events of subscription %s: %w", s.Spec.Name, err)
+		return nil, fmt.Errorf("look up events for subscription %s: %w", s.Spec.Name, err)
 	}
 	return list, nil
 }
@@ -413,7 +413,7 @@ func (p *passing) queue(b *pgx.Batch, sql string, args ...any) *bool {
 
 func (p *passing) send(ctx context.Context, b *pgx.Batch, lost *bool) error {
 	if err := p.streams.Pool.SendBatch(ctx, b).Close(); err != nil {
-		return fmt.Errorf("save the stream position of %s: %w", p, err)
+		return fmt.Errorf("save the stream position for partner %s: %w", p, err)
 	}
 	if *lost {
 		return lease.ErrLost

@@ -26,9 +26,9 @@ func Certificates(text string) (list []*x509.Certificate, err error) {
 		case block == nil:
 			return nil, errors.New("must contain PEM certificates, starting with -----BEGIN CERTIFICATE-----")
 		case strings.Contains(block.Type, "PRIVATE KEY"):
-			return nil, errors.New("contains a private key: remove it, and generate a new key, because this key was exposed when it was sent to the gateway")
+			return nil, errors.New("contains a private key, which was exposed by being sent to the gateway: remove the key and generate a new one")
 		case block.Type != "CERTIFICATE":
-			return nil, fmt.Errorf("contains %s: only certificates are allowed", block.Type)
+			return nil, fmt.Errorf("contains a PEM block of type %s: only certificates are allowed", block.Type)
 		}
 		c, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {

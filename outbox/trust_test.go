@@ -36,7 +36,7 @@ func TestSpecsSayWhoIsTrusted(t *testing.T) {
 		{"text that is no PEM", webhook("https://erp.example/", "ca.pem"), "webhook.ca: must contain PEM certificates"},
 		{"a certificate that is none", webhook("https://erp.example/", issuer), "webhook.ca: certificate 1 cannot be read"},
 		{"a private key", webhook("https://erp.example/", block("EC PRIVATE KEY", "x")), "webhook.ca: contains a private key"},
-		{"a request", webhook("https://erp.example/", block("CERTIFICATE REQUEST", "x")), "webhook.ca: contains CERTIFICATE REQUEST"},
+		{"a request", webhook("https://erp.example/", block("CERTIFICATE REQUEST", "x")), "webhook.ca: contains a PEM block of type CERTIFICATE REQUEST"},
 		{"text that no database keeps", webhook("https://erp.example/", "\x00"+block("CERTIFICATE", "x")), "webhook.ca: contains a NUL"},
 		{"a user's name that none keeps", kafka(outbox.KafkaSpec{TLS: true, User: "edi\x00", Secret: "kafka"}), "kafka.user: must be a name"},
 		{"white space", webhook("https://erp.example/", " \n"), "webhook.ca: contains no certificate"},

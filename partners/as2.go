@@ -229,7 +229,7 @@ func (c *configuration) checkAS2(spec Spec) (faults Faults) {
 	case send.From == onlyName && len(o.AS2.Names) > 1:
 		faults = append(faults, spec.fault("as2.send.from", "is missing: choose one of the organisation's AS2 names %v", o.AS2.Names))
 	case send.From != onlyName && !slices.Contains(o.AS2.Names, send.From):
-		faults = append(faults, spec.fault("as2.send.from", "%q is not one of the AS2 names %v of organisation %s", send.From, o.AS2.Names, o.ID))
+		faults = append(faults, spec.fault("as2.send.from", "%q is not an AS2 name of organisation %s; choose one of %v", send.From, o.ID, o.AS2.Names))
 	}
 	return faults
 }

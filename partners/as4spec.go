@@ -92,7 +92,7 @@ type AS4Profile struct {
 var AS4Profiles = []AS4Profile{
 	{AS4None, "the partner does not use AS4", func(*AS4Spec) {}},
 	{"edelivery-1.15", "eDelivery AS4 1.15 (Common Profile) and ENTSOG AS4 up to 3.6, with RSA keys", func(*AS4Spec) {}},
-	{"edelivery-2.0", "eDelivery AS4 2.0: Ed25519 or ECDSA, X25519 or ECDH; not compatible with 1.15", func(s *AS4Spec) {
+	{"edelivery-2.0", "eDelivery AS4 2.0: Ed25519 or ECDSA signatures, X25519 or ECDH key agreement; not compatible with 1.15", func(s *AS4Spec) {
 		s.Signatures = []string{"ecdsa-sha256", "ecdsa-sha384", "ecdsa-sha512", "ed25519"}
 	}},
 	{"peppol", "Peppol AS4 2.0 message profile: eDelivery 1.15 with the Peppol agreement and party types", func(s *AS4Spec) {
@@ -221,7 +221,7 @@ func (d *document) as4Services(into *[]AS4Service) func(ast.Node, string) {
 			case s.Service == AS4None:
 				d.fault(item.GetToken(), join(path, "service"), "is missing: expected the eb:Service that the partner sends")
 			case slices.Contains(*into, s):
-				d.fault(item.GetToken(), path, "%s with action %s is listed twice", s.Service, s.Action)
+				d.fault(item.GetToken(), path, "service %s with action %s is listed twice", s.Service, s.Action)
 			default:
 				*into = append(*into, s)
 			}

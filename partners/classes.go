@@ -159,9 +159,9 @@ func (c *configuration) inherit(specs []Spec) (faults Faults) {
 			}
 			class, ok := organisation.RetentionClasses[r.Class]
 			if !ok {
-				text := "it has none"
+				text := "the organisation defines no classes"
 				if known := slices.Sorted(maps.Keys(organisation.RetentionClasses)); len(known) > 0 {
-					text = "it has " + strings.Join(known, ", ")
+					text = "available classes are " + strings.Join(known, ", ")
 				}
 				fault(key, "class", "organisation %s has no retention class %s: %s", p.spec.Organisation, r.Class, text)
 				continue

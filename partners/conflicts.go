@@ -127,7 +127,7 @@ func (u uniqueValues) checkTokens(spec Spec) (faults Faults) {
 			fault("token %q is already used by partner %s; each partner needs its own token", t.Label, stored.Partner)
 		}
 		if issued, ok := u.issuedLabels[[2]string{p.ID, t.Label}]; ok && issued.hex() != t.SHA256 {
-			fault("label %q belongs to an issued token; use another label, or revoke that token", t.Label)
+			fault("label %q belongs to a token issued by the gateway; use another label, or revoke that token", t.Label)
 		}
 	}
 	return faults

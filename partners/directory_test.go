@@ -248,7 +248,7 @@ func TestDeclaredTokens(t *testing.T) {
 		issue(t, s, "acme", "a", time.Time{})
 		betas := issue(t, s, "beta", "b", time.Time{})
 		_, err := tryApply(t, s, declare(token("a", one), token("x", betas)))
-		want := `test.yaml:2:1: http.tokens: label "a" belongs to an issued token; use another label, or revoke that token
+		want := `test.yaml:2:1: http.tokens: label "a" belongs to a token issued by the gateway; use another label, or revoke that token
 test.yaml:2:1: http.tokens: token "x" is already used by partner beta; each partner needs its own token`
 		if err == nil || err.Error() != want {
 			t.Errorf("got %v", err)

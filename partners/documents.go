@@ -157,7 +157,7 @@ func (d *document) rolesOf(into *Roles, list *roles.List) func(ast.Node, string)
 			case at[key] != nil:
 				d.fault(tok, full, "duplicate key; the first is on line %d", d.before+at[key].Position.Line)
 			case !qualifier.MatchString(key):
-				d.fault(tok, full, "must be a qualifier of %s or %s: 1 to 3 capital letters or digits", list.EDIFACT, list.X12)
+				d.fault(tok, full, "must be a qualifier for %s or %s (1 to 3 upper-case letters or digits)", list.EDIFACT, list.X12)
 			default:
 				at[key] = tok
 				if word, ok := d.role(e.Value, full, list); ok {

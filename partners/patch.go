@@ -103,7 +103,7 @@ func objectOf(text []byte) (map[string]any, error) {
 			return object, nil
 		}
 	}
-	return nil, Faults{{Text: "the change must be a JSON object with the keys to change"}}
+	return nil, Faults{{Text: "the change must be a JSON object containing the settings to update"}}
 }
 
 // merge is MergePatch of RFC 7396 §2 for objects.

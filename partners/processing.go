@@ -83,7 +83,7 @@ func (d *document) processing(into *Processing, at map[string]*token.Token) func
 func (d *document) processed(s *PartnerSpec, at map[string]*token.Token) {
 	for _, key := range slices.Sorted(maps.Keys(at)) {
 		if key != otherKeys && !slices.Contains(s.Types, key) {
-			d.fault(at[key], join("processing", key), "is not among the partner's types %v", s.Types)
+			d.fault(at[key], join("processing", key), "is not one of the partner's message types %v", s.Types)
 		}
 	}
 }

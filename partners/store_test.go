@@ -373,7 +373,7 @@ func TestApplyFaults(t *testing.T) {
 			`test.yaml:2:1: as2.send.from: is missing: choose one of the organisation's AS2 names [M N]`},
 		"sending over AS2 under another's name": {
 			north + "as2: {names: [N]}\n", partner("acme", "as2: {names: [A], send: {url: 'https://acme.example', from: X}}"),
-			`test.yaml:2:1: as2.send.from: "X" is not one of the AS2 names [N] of organisation north`},
+			`test.yaml:2:1: as2.send.from: "X" is not an AS2 name of organisation north; choose one of [N]`},
 		"all at once": {
 			north + partner("acme", "identifiers: [{id: A}]"),
 			partner("beta", "identifiers: [{id: A}]", "speaks_for: [ghost]"),

@@ -44,7 +44,7 @@ func (d *document) token(item ast.Node, path string, into *HTTPSpec) {
 			s, ok := d.scalar(n, path)
 			t.SHA256 = strings.ToLower(s)
 			if b, err := hex.DecodeString(s); ok && (err != nil || len(b) != sha256.Size) {
-				d.fault(n.GetToken(), path, "must be the SHA-256 of the token as 64 hex digits")
+				d.fault(n.GetToken(), path, "must be the SHA-256 digest of the token, as 64 hex digits")
 			}
 		}},
 		field{"env", func(n ast.Node, path string) {

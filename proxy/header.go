@@ -77,12 +77,12 @@ func elementIn(value string) (*x509.Certificate, error) {
 		case end == "" || end[0] == ';':
 			rest = strings.TrimPrefix(end, ";")
 		default:
-			return nil, errors.New("more than one element; configure the proxy to overwrite the client's header " +
+			return nil, errors.New("the header has more than one element; configure the proxy to overwrite the client's header " +
 				"(Envoy: forward_client_cert_details: SANITIZE_SET)")
 		}
 	}
 	if !found {
-		return nil, errors.New("no Cert key; configure the proxy to send the certificate (Envoy: " +
+		return nil, errors.New("the header has no Cert field; configure the proxy to send the certificate (Envoy: " +
 			"set_current_client_cert_details: {cert: true})")
 	}
 	return encodedIn(cert, false)
@@ -132,11 +132,11 @@ func encodedIn(value string, chain bool) (*x509.Certificate, error) {
 	if isPEM {
 		inner, behind, ok := strings.Cut(body, pemEnd)
 		if !ok {
-			return nil, errors.New("PEM has no END line")
+			return nil, errors.New("the PEM block has no END line")
 		}
 		switch {
 		case chain && !pemCertificates.MatchString(behind):
-			return nil, errors.New("the first certificate is not followed by a PEM chain; configure the proxy to " +
+			return nil, errors.New("the text after the first certificate is not a PEM chain; configure the proxy to " +
 				"overwrite the client's header")
 		case !chain && strings.Contains(behind, pemBegin):
 			return nil, errors.New("more than one certificate; configure the proxy to send only the client's " +

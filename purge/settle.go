@@ -90,7 +90,7 @@ func (w *run) settle(ctx context.Context) error {
 			return err
 		}
 	}
-	w.busy, w.waits = append(w.busy, "frequently changing retention settings"), true
+	w.busy, w.waits = append(w.busy, "data whose retention settings kept changing"), true
 	return nil
 }
 

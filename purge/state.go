@@ -17,7 +17,7 @@ var (
 	ErrElsewhere = errors.New("another gateway is running the purge")
 	ErrPaused    = errors.New("the purge is paused")
 	ErrLost      = errors.New("the purge lease was lost")
-	ErrBusy      = errors.New("another session, such as a database dump, is using expired data; the next run will delete it")
+	ErrBusy      = errors.New("some expired data is in use by another session, such as a database dump, and was left for the next run")
 )
 
 // How far the clock may move between two looks before it is taken to have jumped: back a

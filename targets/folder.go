@@ -72,7 +72,7 @@ func (f *Folder) same() error {
 	}
 	text, err := os.ReadFile(filepath.Join(f.Dir, identity))
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s is no longer the original folder, because %s is missing: check that its volume is mounted", f.Dir, identity)
+		return fmt.Errorf("%s does not appear to be the original folder, because %s is missing: check that the folder's volume is mounted", f.Dir, identity)
 	}
 	if err != nil {
 		return err

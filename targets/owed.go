@@ -117,5 +117,5 @@ func notYet(later []unready) error {
 	for i, l := range later {
 		names[i] = l.to.Address
 	}
-	return fmt.Errorf("not yet sent to %s; already sent to the other recipients: %w", strings.Join(names, ", "), later[0].err)
+	return fmt.Errorf("sent to some recipients, but not yet to %s: %w", strings.Join(names, ", "), later[0].err)
 }

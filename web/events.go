@@ -41,7 +41,7 @@ func (c *call) listEvents() error {
 		var err error
 		if f.After, err = outbox.ParsePlace(c.cursor); err != nil {
 			return unfitParameter("parameter \"after\" is not a valid cursor for this feed: use \"next\" from the previous " +
-				"response, or omit it to start at the oldest event")
+				"response, or omit the parameter to start at the oldest event")
 		}
 	}
 	read, err := c.api.Feed.Read(c.ctx(), f)

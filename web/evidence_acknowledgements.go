@@ -59,7 +59,7 @@ func (e *evidence) sentAcknowledgements() error {
 		return nil
 	}
 	return e.json("acknowledgements.json", "the destination, delivery attempts and state of each acknowledgement "+
-		"that is sent separately from the response, and the partner's reply to it", list)
+		"that is sent separately from the response, and the partner's reply to each", list)
 }
 
 // withoutQuery is an address as it may be shown.
@@ -100,7 +100,7 @@ func (e *evidence) sentAcknowledgement(s *sentEvidence) error {
 			return fmt.Errorf("receipt %s: %w", s.Event, err)
 		}
 		s.File = "acknowledgements/" + s.Event.String() + ".json"
-		return e.file(s.File, "exact copy of the receipt for the message source (delivery state: "+s.State+")",
+		return e.file(s.File, "exact copy of the receipt addressed to the source of the message (delivery state: "+s.State+")",
 			bytes.NewReader(receipt.Content))
 	}
 	var body outbox.AcknowledgementBody

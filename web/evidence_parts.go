@@ -36,7 +36,7 @@ func (e *evidence) message() error {
 	for _, c := range e.key.Carried {
 		out.Carried = append(out.Carried, ref{c.Partner, c.ID, hexOf(c.SHA256), messagePath(c.Partner, c.ID)})
 	}
-	return e.json("message.json", "the state of each payload received with this message ID, and the response to it", out)
+	return e.json("message.json", "the state of each payload received with this message ID, and the response to each payload", out)
 }
 
 // payloads writes every payload that is kept, byte for byte as it was received
@@ -45,7 +45,7 @@ func (e *evidence) payloads() error {
 	for _, v := range e.key.Variants {
 		switch {
 		case v.NoDigest:
-			e.gap("the content and digest of one payload are unknown because it was processed by a previous gateway")
+			e.gap("the content and digest of one payload are unknown because the payload was processed by a previous gateway")
 			continue
 		case v.Payload.ID == uuid.Nil:
 			e.gap("payload %s was not stored under this message ID", hexOf(v.SHA256))

@@ -104,7 +104,7 @@ func (c *call) exportDocuments() error {
 	}
 	if !c.r.ProtoAtLeast(1, 1) {
 		// Whoever reads until the connection ends cannot know that it broke (RFC 9112 §8).
-		return &problem{Status: http.StatusHTTPVersionNotSupported, Type: "not-as-asked", Detail: "a response over " + c.r.Proto + " cannot signal that it is incomplete: " +
+		return &problem{Status: http.StatusHTTPVersionNotSupported, Type: "not-as-asked", Detail: "over " + c.r.Proto + ", the client cannot detect an incomplete export: " +
 			"use HTTP/1.1 or later (in nginx, `proxy_http_version 1.1`)"}
 	}
 	partners, err := c.partners()
@@ -153,7 +153,7 @@ func (c *call) behind(partners []string) ([]string, string, error) {
 	var unknown *problem
 	switch {
 	case errors.As(err, &unknown):
-		return nil, "", unfitParameter("parameter \"after\": document %s does not match the filter; use received_from instead", id)
+		return nil, "", unfitParameter("parameter \"after\": document %s does not match the filter; to resume the export from a given time, use received_from instead", id)
 	case err != nil:
 		return nil, "", err
 	}

@@ -88,7 +88,7 @@ func (c *call) beginImport() error {
 	case err != nil || len(sum) != 32:
 		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "file_sha256 must be the SHA-256 digest of the file, as 64 hex digits"}
 	case asked.Name == "" || utf8.RuneCountInString(asked.Name) > 200 || !printableText(asked.Name):
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "name must be the file's name, 1 to 200 printable characters"}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "name must be the name of the imported file (1 to 200 printable characters)"}
 	}
 	im, opened, err := c.api.BeginImport(c.ctx(), c.who, dedup.Import{FileSHA256: [32]byte(sum), Name: asked.Name, DryRun: asked.DryRun}, asked.Again)
 	if err != nil {

@@ -121,7 +121,7 @@ func TestKeys(t *testing.T) {
 		former := filepath.Join(dir, "former")
 		testkit.WriteFile(t, former, old)
 		testkit.WriteFile(t, file, []byte(strings.Repeat("ab", 32)))
-		if r := do("request", "north", "2027", "--name", "x"); r.code != exitFailed || !strings.Contains(r.stderr, "the master key is missing: it is encrypted with master key") {
+		if r := do("request", "north", "2027", "--name", "x"); r.code != exitFailed || !strings.Contains(r.stderr, "the master key is missing: the private key is encrypted with master key") {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
 		r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_MASTER_KEY_FILE=" + file, "EDIGW_FORMER_MASTER_KEYS_FILE=" + former}, "keys", "reseal")
@@ -155,7 +155,7 @@ func TestKeys(t *testing.T) {
 		testkit.WriteFile(t, other, []byte(strings.Repeat("cd", 32)))
 		env := []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_DATABASE_URL=" + g.url, "EDIGW_MASTER_KEY_FILE=" + other}
 		r := edigw(t, "", env, "keys", "list")
-		if r.code != 0 || strings.Count(r.out, "cannot be opened") != 3 || strings.Count(r.stderr, "the master key is missing: it is encrypted with master key") != 3 {
+		if r.code != 0 || strings.Count(r.out, "cannot be opened") != 3 || strings.Count(r.stderr, "the master key is missing: the private key is encrypted with master key") != 3 {
 			t.Errorf("exit %d %s%s", r.code, r.out, r.stderr)
 		}
 		r = edigw(t, "", env, "doctor")

@@ -60,7 +60,7 @@ func parseMasterKey(text string) (masterKey, error) {
 		key, err = base64.StdEncoding.DecodeString(text)
 	}
 	if err != nil || len(key) != 32 {
-		return masterKey{}, errors.New("must be 32 bytes in base64 or as 64 hex digits: create one with `openssl rand -base64 32`")
+		return masterKey{}, errors.New("must be 32 bytes, encoded in base64 or as 64 hex digits: create a key with `openssl rand -base64 32`")
 	}
 	block, err := aes.NewCipher(key)
 	if err != nil {
@@ -93,7 +93,7 @@ func (m *Master) seal(plain, bound []byte) (sealed, under []byte, err error) {
 func (m *Master) open(sealed, under, bound []byte) ([]byte, error) {
 	i := slices.IndexFunc(m.keys, func(k masterKey) bool { return string(k.id[:]) == string(under) })
 	if i < 0 {
-		return nil, fmt.Errorf("%w: it is encrypted with master key %x; configured master keys: %s", ErrNoMaster, under, m.ids())
+		return nil, fmt.Errorf("%w: the private key is encrypted with master key %x; configured master keys: %s", ErrNoMaster, under, m.ids())
 	}
 	k := m.keys[i]
 	if len(sealed) < k.aead.NonceSize() {

@@ -114,8 +114,8 @@ func TestImport(t *testing.T) {
 		"a key that is too short":   {file("short.key", "short.pem"), "", "too short"},
 		"a label that is in use":    {file("own.p12"), "geheim", "has a key"},
 		"a key that is cut short":   {[]byte("-----BEGIN PRIVATE KEY-----\nMAAA\n-----END PRIVATE KEY-----\n"), "", "cannot be read"},
-		"an issuer that is cut off": {append(file("own.key", "own.pem"), file("ca.pem")[:400]...), "", "1 of its 3 PEM blocks are truncated or damaged"},
-		"a damaged one between":     {append(append(file("own.key"), []byte("-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n")...), file("own.pem")...), "", "1 of its 3 PEM blocks"},
+		"an issuer that is cut off": {append(file("own.key", "own.pem"), file("ca.pem")[:400]...), "", "truncated or damaged PEM blocks (1 of 3)"},
+		"a damaged one between":     {append(append(file("own.key"), []byte("-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n")...), file("own.pem")...), "", "PEM blocks (1 of 3)"},
 		"a certificate of nothing":  {append(file("own.key"), []byte("-----BEGIN CERTIFICATE-----\nMAAA\n-----END CERTIFICATE-----\n")...), "", "cannot be read"},
 	} {
 		t.Run("what cannot be read is told: "+name, func(t *testing.T) {

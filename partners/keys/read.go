@@ -23,7 +23,7 @@ func Read(text []byte, password string) (crypto.Signer, []*x509.Certificate, err
 	case errors.Is(err, pkcs12.ErrIncorrectPassword):
 		return nil, nil, unfit("the password is wrong")
 	case err != nil:
-		return nil, nil, unfit("it is neither PEM nor PKCS#12: %w", err)
+		return nil, nil, unfit("the file is neither PEM nor PKCS#12: %w", err)
 	}
 	signer, err := usable(key)
 	if err != nil {
@@ -45,14 +45,14 @@ func readPEM(text []byte) (crypto.Signer, []*x509.Certificate, error) {
 		case block.Type == "CERTIFICATE":
 			c, err := x509.ParseCertificate(block.Bytes)
 			if err != nil {
-				return nil, nil, unfit("a certificate in it cannot be read: %w", err)
+				return nil, nil, unfit("a certificate in the file cannot be read: %w", err)
 			}
 			certificates = append(certificates, c)
 		case block.Type == "ENCRYPTED PRIVATE KEY" || block.Headers["DEK-Info"] != "":
 			return nil, nil, unfit("the key is encrypted: decrypt it with `openssl pkcs8 -in FILE`, or use a password-protected PKCS#12 file")
 		case strings.HasSuffix(block.Type, "PRIVATE KEY"):
 			if key != nil {
-				return nil, nil, unfit("it contains more than one private key")
+				return nil, nil, unfit("the file contains more than one private key")
 			}
 			k, err := parse(block)
 			if err != nil {
@@ -65,7 +65,7 @@ func readPEM(text []byte) (crypto.Signer, []*x509.Certificate, error) {
 		return nil, nil, err
 	}
 	if key == nil {
-		return nil, nil, unfit("it contains no private key")
+		return nil, nil, unfit("the file contains no private key")
 	}
 	own, err := spkiOf(key.Public())
 	if err != nil {
@@ -122,7 +122,7 @@ func ReadChain(text []byte) ([]*x509.Certificate, error) {
 		return nil, err
 	}
 	if len(list) == 0 {
-		return nil, unfit("it contains no PEM certificate")
+		return nil, unfit("the file contains no PEM certificate")
 	}
 	return chain(list[0], list), nil
 }
@@ -138,7 +138,7 @@ func entire(text []byte, read int) error {
 		}
 	}
 	if begun > read {
-		return unfit("%d of its %d PEM blocks are truncated or damaged: obtain a new copy of the file", begun-read, begun)
+		return unfit("the file has truncated or damaged PEM blocks (%d of %d): obtain a new copy", begun-read, begun)
 	}
 	return nil
 }

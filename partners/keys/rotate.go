@@ -40,7 +40,7 @@ func (s *Store) RotateTx(ctx context.Context, tx pgx.Tx, r Rotation) (*Key, erro
 	}
 	for _, o := range list {
 		if o.SuccessorOf != nil && *o.SuccessorOf == old.ID {
-			return nil, unfit("%q already has a successor, %q, created by %s on %s: rotate that key, or retire it first", r.Label, o.Label, o.By, told(o.Created))
+			return nil, unfit("%q already has a successor, %q, created by %s on %s: rotate the successor, or retire it first", r.Label, o.Label, o.By, told(o.Created))
 		}
 	}
 	if !slices.Contains(Algorithms, old.Algorithm) { // imported
@@ -99,7 +99,7 @@ func (s *Store) SignFromTx(ctx context.Context, tx pgx.Tx, organisation, label s
 		return nil, unfit("%s is not a signing key: it is used only for decryption, and can decrypt as soon as it is created", k)
 	}
 	if k.Shown(at) == nil {
-		return nil, unfit("its certificate is not valid at %s, when it would start signing", told(at))
+		return nil, unfit("the key's certificate is not valid at %s, when the key would start signing", told(at))
 	}
 	list, _, err := query(ctx, tx, `where organisation_id = $1 and retired_at is null order by key_id for update`, organisation)
 	if err != nil {

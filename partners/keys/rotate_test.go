@@ -95,7 +95,7 @@ func TestRotate(t *testing.T) {
 	t.Run("the old key signs until the day, and opens for the overlap after it", func(t *testing.T) { hold(t, signs) })
 	t.Run("a key has one successor, whoever asks for another", func(t *testing.T) {
 		_, err := rotate(t, s, keys.Rotation{Label: "old", Successor: "other", SignFrom: signs})
-		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "\"old\" already has a successor, \"new\", created by bert on") || !strings.Contains(err.Error(), "rotate that key, or retire it") {
+		if !errors.Is(err, keys.ErrUnfit) || !strings.Contains(err.Error(), "\"old\" already has a successor, \"new\", created by bert on") || !strings.Contains(err.Error(), "rotate the successor, or retire it") {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -214,8 +214,8 @@ func begins(k *Key, said time.Time, others []*Key, now time.Time) (time.Time, er
 	for _, o := range others {
 		for _, p := range k.Purposes {
 			if said.IsZero() && o.ID != k.ID && o.Signs(p, now) {
-				return from, unfit("%s is already the signing key for %s: choose when %q takes over, allowing time for partners to install its "+
-					"certificate, with --sign-from %s or --sign-from now",
+				return from, unfit("%s is already the signing key for %s: choose when %q takes over, with --sign-from %s or "+
+					"--sign-from now; allow time for partners to install the new certificate",
 					o, p, k.Label, now.AddDate(0, 1, 0).Format(time.DateOnly))
 			}
 		}
@@ -227,7 +227,7 @@ func begins(k *Key, said time.Time, others []*Key, now time.Time) (time.Time, er
 		from = said
 	}
 	if k.Shown(from) == nil {
-		return from, unfit("its certificate is not valid at %s, when it would start signing", from.UTC().Format(time.RFC3339))
+		return from, unfit("the key's certificate is not valid at %s, when the key would start signing", from.UTC().Format(time.RFC3339))
 	}
 	return from, nil
 }
