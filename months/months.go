@@ -253,11 +253,11 @@ func (t Table) PartnersHeld(ctx context.Context, q Querier) ([]string, error) {
 			from whose w where w.id is not null)
 		select id from whose where id is not null`)
 	if err != nil {
-		return nil, fmt.Errorf("list the partners that have held rows in table %s: %w", t.Name, err)
+		return nil, fmt.Errorf("list the partners that have rows on hold in table %s: %w", t.Name, err)
 	}
 	list, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	if err != nil {
-		return nil, fmt.Errorf("list the partners that have held rows in table %s: %w", t.Name, err)
+		return nil, fmt.Errorf("list the partners that have rows on hold in table %s: %w", t.Name, err)
 	}
 	return list, nil
 }

@@ -156,11 +156,11 @@ func reason(backTo, seenAt *time.Time) string {
 	where := "the database was copied, moved or replaced"
 	switch {
 	case seenAt != nil && backTo != nil && backTo.Equal(*seenAt):
-		where = fmt.Sprintf("the database was restored to an earlier state: it is missing messages that were acknowledged after %s", stamp(*seenAt))
+		where = fmt.Sprintf("the database was restored to an earlier state and is missing messages that were acknowledged after %s", stamp(*seenAt))
 	case seenAt != nil && backTo != nil:
-		where = fmt.Sprintf("the database was restored to an earlier state: from %s to %s", stamp(*seenAt), stamp(*backTo))
+		where = fmt.Sprintf("the database was restored to an earlier state (rolled back from %s to %s)", stamp(*seenAt), stamp(*backTo))
 	case seenAt != nil:
-		where = fmt.Sprintf("the database was restored to an earlier state: from %s to a time before this gateway's first checkpoint", stamp(*seenAt))
+		where = fmt.Sprintf("the database was restored to an earlier state (rolled back from %s to a time before this gateway's first checkpoint)", stamp(*seenAt))
 	}
 	return where + "; acknowledged messages may be missing (run `edigw recover report`) and messages already " +
 		"sent may be sent again; to resume outbound delivery, confirm that this is the production database"

@@ -115,8 +115,8 @@ as2: {names: [NORTH-AS2], encryption: required, mdn_hosts: ["%s"], send: {url: "
 	t.Run("the partner's sheet says where to send to, and under which names", func(t *testing.T) {
 		sheet := must("partners", "sheet", "north-company").out
 		for _, want := range []string{"| Endpoint | `POST " + g.at.Ingress + "/as2` |", "| Your AS2 IDs (AS2-From) | `NORTH-AS2` |", "| Our AS2 IDs (AS2-To) | `South \"Port\"` |",
-			"| Signature | required, with one of your AS2 signing certificates below. SHA-256, SHA-384, SHA-512; legacy algorithms accepted: SHA1. RSA (PKCS #1 v1.5 or PSS) with at least 2048 bits, or ECDSA",
-			"| Encryption | required, for our certificate \"as2\" below. AES-128, AES-192, AES-256 in CBC or GCM; legacy algorithms accepted: 3DES.",
+			"| Signature | required, with one of your AS2 signing certificates below. Digest: SHA-256, SHA-384, SHA-512; legacy algorithms accepted: SHA1. Signature algorithm: RSA (PKCS #1 v1.5 or PSS) with at least 2048 bits, or ECDSA",
+			"| Encryption | required, using our certificate \"as2\" below. Cipher: AES-128, AES-192 or AES-256 in CBC or GCM mode; legacy algorithms accepted: 3DES.",
 			"| MDN | request a signed MDN. It is signed with our certificate \"as2\" below", "| Received-content-MIC | for signed messages, the MIC uses the digest algorithm of your signature; for compressed unsigned messages, it covers the uncompressed content with its MIME headers (RFC 5402 §4.2) |",
 			"| Asynchronous MDN | allowed hosts: 127.0.0.1:", "| Messages from us | `POST " + g.at.Ingress + "/as2` with AS2-From `South \"Port\"` and AS2-To `NORTH-AS2`: signed with sha256; encrypted with aes128-cbc, key transport rsa-pkcs1; signed MDN |",
 			"with the same Message-ID after 5, 10, 20, 40 minutes and so on, for up to 30 days", "\"as2\" for as2_sign, as2_decrypt", "-----BEGIN CERTIFICATE-----", "No functional acknowledgements are sent."} {

@@ -90,7 +90,7 @@ func TestAS4(t *testing.T) {
 	})
 	t.Run("the sheet tells the partner what to send", func(t *testing.T) {
 		sheet := g.must(nil, "partners", "sheet", "ap").out
-		for _, want := range []string{"## AS4 (edelivery-1.15)", "/as4` |", "| eb:From | `their-ap`, type `urn:t`", "| eb:Service | `urn:s`, without a type, action `A` |", "| Encryption | required, for our certificate \"", "| Receipt | in the response, with non-repudiation information, signed with our certificate \"", "| Errors | an eb:Error, status 200 |",
+		for _, want := range []string{"## AS4 (edelivery-1.15)", "/as4` |", "| eb:From | `their-ap`, type `urn:t`", "| eb:Service | `urn:s`, without a type, action `A` |", "| Encryption | required, using our certificate \"", "| Receipt | in the response, with non-repudiation information, signed with our certificate \"", "| Errors | an eb:Error, status 200 |",
 			"| Connection test | service `http://docs.oasis-open.org/ebxml-msg/ebms/v3.0/ns/core/200704/service`", "503 with EBMS:0202", "for as4_sign, as4_decrypt"} {
 			if !strings.Contains(sheet, want) {
 				t.Errorf("%q is not in\n%s", want, sheet)

@@ -48,18 +48,19 @@ func (s *connectionSheet) as2(line func(format string, args ...any)) {
 	line("| Endpoint | `POST %s` |", v.URL)
 	line("| Your AS2 IDs (AS2-From) | %s |", quotedNames(v.From))
 	line("| Our AS2 IDs (AS2-To) | %s |", quotedNames(v.To))
-	line("| Signature | %s, with one of your AS2 signing certificates below. SHA-256, SHA-384, SHA-512%s. RSA (PKCS "+
-		"#1 v1.5 or PSS) with at least %d bits, or ECDSA%s |", v.Signature, still("sha1", "sha224", "md5"), v.RSABits, ended)
-	needed, modes := v.Encryption, "CBC or GCM"+still("3des")
+	line("| Signature | %s, with one of your AS2 signing certificates below. Digest: SHA-256, SHA-384, SHA-512%s. "+
+		"Signature algorithm: RSA (PKCS #1 v1.5 or PSS) with at least %d bits, or ECDSA%s |", v.Signature, still("sha1", "sha224", "md5"), v.RSABits, ended)
+	needed, modes := v.Encryption, "CBC or GCM mode"+still("3des")
 	if v.Encryption == "authenticated" {
 		needed, modes = "required", "GCM mode only"
 	}
-	line("| Encryption | %s, for %s. AES-128, AES-192, AES-256 in %s. Key transport: RSA PKCS #1 v1.5 or RSA-OAEP |",
+	line("| Encryption | %s, using %s. Cipher: AES-128, AES-192 or AES-256 in %s. "+
+		"Key transport: RSA PKCS #1 v1.5 or RSA-OAEP |",
 		needed, s.ourCertificate(keys.AS2Decrypt), modes)
 	line("| Compression | optional: zlib, before or after signing |")
 	line("| Content | `application/EDIFACT`, `application/EDI-X12` or any other type. Content-Transfer-Encoding " +
 		"defaults to binary. Put the file name in Content-Disposition |")
-	digest := "the first requested algorithm that we support (default SHA-256)"
+	digest := "the first digest algorithm in your request that we support (default SHA-256)"
 	if v.MDNDigest != partners.AS2Requested {
 		digest = strings.ToUpper(v.MDNDigest)
 	}
@@ -76,14 +77,15 @@ func (s *connectionSheet) as2(line func(format string, args ...any)) {
 	if len(v.MDNHosts) > 0 {
 		line("| Asynchronous MDN | allowed hosts: %s |", strings.Join(v.MDNHosts, ", "))
 	} else {
-		line("| Asynchronous MDN | not configured; tell us the host if you need it. Until a host is configured, the MDN is returned in the HTTP response |")
+		line("| Asynchronous MDN | not configured; if you need asynchronous MDNs, tell us which host receives them. " +
+			"Until a host is configured, the MDN is returned in the HTTP response |")
 	}
 	if w := v.Sends; w != nil {
 		line("| Messages from us | `POST %s` with AS2-From `%s` and AS2-To `%s`: %s |", w.URL, w.From, w.To, securedAS2(w, v.PSS))
 	}
 	line("\nWait at least two minutes for the response. If the connection fails, there is no response, or the "+
 		"status is 408 or 5xx, resend the same content with the same Message-ID after 5, 10, 20, 40 minutes "+
-		"and so on, for up to %d days. The message is processed once and receives the original response. An "+
+		"and so on, for up to %d days. The message is processed once, and each copy gets the original response. An "+
 		"MDN is final: after `processed/error`, send the corrected message with a new Message-ID.", s.Limits.RetryDays)
 }
 
@@ -174,18 +176,20 @@ func (s *connectionSheet) as4(line func(format string, args ...any)) {
 		old = "; SHA-1 is also accepted"
 	}
 	line("| Signature | with one of your AS4 signing certificates below, covering eb:Messaging, the Body and every "+
-		"attachment: %s. RSA keys of at least %d bits, EC keys of at least 256 bits%s |", strings.Join(v.Signatures, ", "), v.RSABits, old)
+		"attachment. Algorithms: %s%s. RSA keys must have at least %d bits, and EC keys at least 256 bits |",
+		strings.Join(v.Signatures, ", "), old, v.RSABits)
 	encrypted, by := "optional", "RSA-OAEP (SHA-256, MGF1 with SHA-256) for an RSA certificate, otherwise "+
 		"X25519 or ECDH-ES with HKDF and AES key wrap"
 	if v.Encrypted {
 		encrypted = "required"
 	}
 	if v.CBC {
-		by += "; CBC is also accepted"
+		by += ". AES-CBC is also accepted as the cipher"
 	}
-	line("| Encryption | %s, for %s: AES-GCM with at least 128 bits. Key transport: %s |", encrypted,
+	line("| Encryption | %s, using %s. Cipher: AES-GCM with a key of at least 128 bits. Key transport: %s |", encrypted,
 		s.ourCertificate(keys.AS4Decrypt), by)
-	line("| Receipt | in the response, with non-repudiation information, signed with %s, which is referenced by %s |",
+	line("| Receipt | in the response, with non-repudiation information, signed with %s. "+
+		"The signature identifies the certificate by %s |",
 		s.ourCertificate(keys.AS4Sign), as4Tokens[v.Token])
 	if v.Errors == partners.AS4AsFault {
 		line("| Errors | an eb:Error with a SOAP Fault, status 400 |")
@@ -196,13 +200,13 @@ func (s *connectionSheet) as4(line func(format string, args ...any)) {
 	if w := v.Sends; w != nil {
 		how := "uncompressed"
 		if w.Compression {
-			how = "with gzip"
+			how = "compressed with gzip"
 		}
-		line("| Messages from us | `POST %s`, with eb:From and eb:To reversed, service %s, signed and encrypted, %s |",
+		line("| Messages from us | `POST %s`, with eb:From and eb:To reversed; service %s; signed and encrypted; %s |",
 			w.URL, serviced(w.Reply), how)
 	}
 	line("\nWait at least two minutes for the response. If the connection fails, there is no response, or the "+
 		"status is 5xx (such as 503 with EBMS:0202), resend the message with the same eb:MessageId, for up "+
-		"to %d days. It is processed once, and each copy gets a receipt. Any other eb:Error is final: send "+
+		"to %d days. The message is processed once, and each copy gets a receipt. Any other eb:Error is final: send "+
 		"the corrected message with a new eb:MessageId.", s.Limits.RetryDays)
 }

@@ -55,8 +55,8 @@ func (c *recoverReport) Run(a *app) error {
 func printRecovery(a *app, r *node.Report) error {
 	var b strings.Builder
 	for _, t := range r.Returns {
-		fmt.Fprintf(&b, "%s: detected a restore to %s; the database was last seen at %s.\n", formatTime(t.FoundAt),
-			timeOr(t.BackTo, "a point before the first checkpoint"), timeOr(t.SeenAt, "an unknown time"))
+		fmt.Fprintf(&b, "%s: detected a restore to %s; before the restore, the database was last seen at %s.\n",
+			formatTime(t.FoundAt), timeOr(t.BackTo, "a point before the first checkpoint"), timeOr(t.SeenAt, "an unknown time"))
 	}
 	switch {
 	case len(r.Returns) == 0 && r.Since == nil:
@@ -75,8 +75,8 @@ func printRecovery(a *app, r *node.Report) error {
 		}
 	}
 	for _, h := range r.Holes {
-		fmt.Fprintf(&b, "The receipt log is incomplete from %s to %s (%s). More messages may be missing: ask all partners to "+
-			"resend what they sent in that period.\n",
+		fmt.Fprintf(&b, "The receipt log is incomplete from %s to %s (%s not logged). More messages may be missing: "+
+			"ask all partners to resend what they sent in that period.\n",
 			formatTime(h.From), formatTime(h.Until), display.Plural(h.Answers, "response"))
 	}
 	if r.Since != nil && len(r.Others) > 0 {

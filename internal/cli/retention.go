@@ -75,7 +75,7 @@ func printRun(a *app, r *purge.Report) error {
 		text += ": " + display.Printable(r.Reason)
 	}
 	if r.Resumes != nil {
-		text += fmt.Sprintf("; it resumed the interrupted run %s", r.Resumes)
+		text += fmt.Sprintf(". This run resumed the interrupted run %s", r.Resumes)
 	}
 	if _, err := fmt.Fprintln(a.stdout, text+"."); err != nil {
 		return err
@@ -218,8 +218,8 @@ func (c *retentionPurge) Run(a *app) error {
 	for printedAt := time.Now(); r.State == purge.Running && !c.NoWait; {
 		select {
 		case <-a.ctx.Done():
-			return fmt.Errorf("stopped waiting; run %s continues until it finishes or you run `edigw retention pause`: %w",
-				r.ID, context.Cause(a.ctx))
+			return fmt.Errorf("stopped waiting (%w); purge run %s continues until it finishes or you run `edigw retention pause`",
+				context.Cause(a.ctx), r.ID)
 		case <-time.After(poll):
 		}
 		poll = min(2*poll, 5*time.Second)

@@ -104,7 +104,7 @@ func (c *retentionHolds) Run(a *app) error {
 
 type retentionShow struct {
 	Partner string `arg:"" help:"Partner ID."`
-	With    string `placeholder:"JSON" help:"Preview a purge with other retention periods, given as a JSON merge patch of the retention settings."`
+	With    string `placeholder:"JSON" help:"Preview a purge with different retention periods, given as a JSON merge patch of the retention settings."`
 	Output  string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }

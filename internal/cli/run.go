@@ -18,7 +18,7 @@ import (
 type grammar struct {
 	Config      string      `placeholder:"FILE" help:"YAML configuration file. Its keys are the flag names, with underscores instead of hyphens."`
 	DataDir     string      `setting:"" placeholder:"DIR" help:"Directory for the embedded PostgreSQL, the receipt log and the local API token (default: ${data_dir})."`
-	Tables      string      `setting:"" placeholder:"PATH" help:"File or directory of *.txt files with additional message structure tables, for serve, inspect and validate."`
+	Tables      string      `setting:"" placeholder:"PATH" help:"Additional message structure tables for serve, inspect and validate: a file, or a directory of *.txt files."`
 	ShowVersion versionFlag `name:"version" help:"Print the version and exit."`
 
 	dataDirDefault bool // DataDir was not set

@@ -15,7 +15,7 @@ import (
 type serveCommand struct {
 	server.Config
 	logFlags
-	DrainDelay  time.Duration `setting:"" default:"0s" help:"How long to keep accepting deliveries at shutdown while /readyz fails, so that load balancers can react."`
+	DrainDelay  time.Duration `setting:"" default:"0s" help:"How long to keep accepting deliveries after shutdown begins. During this time /readyz fails, so that load balancers stop sending requests."`
 	StopTimeout time.Duration `setting:"" default:"30s" help:"How long to wait for deliveries in progress at shutdown."`
 }
 

@@ -32,7 +32,7 @@ const maxEvent = 1 << 20
 func (c *subscriptionsReceive) Run(a *app) error {
 	secret, err := os.ReadFile(c.Secret)
 	if err != nil {
-		return fmt.Errorf("%w; create one with `edigw subscriptions secret > %s`", err, c.Secret)
+		return fmt.Errorf("%w; create a secret file with `edigw subscriptions secret > %s`", err, c.Secret)
 	}
 	if c.Answer < 200 || c.Answer > 599 {
 		return usage.Errorf("--answer must be a status from 200 to 599, not %d", c.Answer)

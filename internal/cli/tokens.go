@@ -25,7 +25,7 @@ type tokensCommand struct {
 // tokensCreate normally uses the API. If no gateway is available, it creates the first token in the database.
 type tokensCreate struct {
 	Role    string        `required:"" enum:"viewer,consumer,operator,approver,admin" help:"Role of the token: viewer, consumer, operator, approver or admin. It must not be higher than the user's role."`
-	Person  string        `placeholder:"NAME" help:"User who owns the token (default: the operating system user)."`
+	Person  string        `placeholder:"NAME" help:"User who owns the token (default: the current operating system user)."`
 	Label   string        `default:"command line" help:"Name that distinguishes this token from the user's other tokens."`
 	Expires time.Duration `placeholder:"DURATION" help:"Lifetime, such as 2160h (default: no expiry)."`
 	Output  string        `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`

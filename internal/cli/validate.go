@@ -18,7 +18,7 @@ type validateCommand struct {
 	Structure string   `enum:"off,note,refuse" default:"refuse" help:"How to handle structure violations: \"off\", \"note\" or \"refuse\", as in the partner setting reading.structure."`
 	Guide     string   `help:"Validate against this implementation guide instead of the one named in each message."`
 	Profile   string   `default:"automatic" help:"Map documents with this profile instead of the one named in each message."`
-	Refuse    []string `placeholder:"CODE" help:"Findings in documents to treat as errors: comma-separated codes, or \"all\". This corresponds to the partner setting \"checks\"."`
+	Refuse    []string `placeholder:"CODE" help:"Document findings to treat as errors: comma-separated codes, or \"all\". This corresponds to the partner setting \"checks\"."`
 	Quiet     bool     `short:"q" help:"Show only errors and the files that contain them."`
 	Output    string   `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 }

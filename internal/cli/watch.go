@@ -13,11 +13,11 @@ import (
 
 // watchCommand submits the files that appear in a directory.
 type watchCommand struct {
-	Dir          string        `arg:"" help:"Directory with one subdirectory per partner ID. With --partner, it contains that partner's files directly."`
+	Dir          string        `arg:"" help:"Directory with one subdirectory per partner ID. With --partner, the directory itself contains the files."`
 	Partner      string        `placeholder:"ID" help:"Treat all files as coming from this partner."`
 	Once         bool          `help:"Send the existing files and then exit. This is useful with cron."`
-	Settle       time.Duration `setting:"" default:"2s" help:"How long a file's size and modification time must stay unchanged before it is sent."`
-	Ready        bool          `help:"Send a file only when NAME.ready exists next to it."`
+	Settle       time.Duration `setting:"" default:"2s" help:"How long a file's size and modification time must stay unchanged before the file is sent."`
+	Ready        bool          `help:"Send a file NAME only when the marker file NAME.ready exists in the same directory."`
 	Poll         time.Duration `setting:"" default:"1s" help:"Interval between directory scans."`
 	Ingress      string        `setting:"" placeholder:"URL" help:"URL of the gateway's ingress, such as http://127.0.0.1:8080 (default: the local gateway)."`
 	PartnerToken string        `setting:"" secret:"" placeholder:"TOKEN" help:"The partner's token; requires --partner. If omitted, temporary tokens are issued through the API, which requires the admin role."`

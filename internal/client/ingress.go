@@ -72,7 +72,7 @@ func OpenIngress(ctx context.Context, o IngressOptions) (*Ingress, error) {
 		return in, nil
 	}
 	if in.api, err = New(o.API); err != nil {
-		return nil, fmt.Errorf("a partner token is required: pass --partner-token, or provide API access so that a token can be issued: %w", err)
+		return nil, fmt.Errorf("a partner token is required (pass --partner-token, or provide API access so that a token can be issued): %w", err)
 	}
 	now := time.Now().UTC()
 	in.label = "ingest " + now.Format("2006-01-02T15:04:05.000000Z")

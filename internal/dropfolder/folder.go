@@ -145,7 +145,7 @@ func (f *folder) claim(u Upload) (*claimedFile, error) {
 	f.scanner.Forget(name)
 	switch {
 	case taken && err != nil:
-		return nil, fmt.Errorf("%w; %s is claimed and will be sent by the next watcher", err, name)
+		return nil, fmt.Errorf("%w; %s has already been picked up and will be sent by the next watcher", err, name)
 	case taken:
 		return d, nil
 	}

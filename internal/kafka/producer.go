@@ -115,9 +115,9 @@ func Rejected(err error) bool {
 func TopicError(topic string, err error) error {
 	switch {
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		return fmt.Errorf("topic %s does not exist; create it: %w", topic, err)
+		return fmt.Errorf("topic %s does not exist and must be created: %w", topic, err)
 	case errors.Is(err, kerr.MessageTooLarge):
-		return fmt.Errorf("topic %s: the record exceeds the topic's max.message.bytes or kafka.max_batch_bytes: %w", topic, err)
+		return fmt.Errorf("topic %s: the record exceeds kafka.max_batch_bytes or the topic's max.message.bytes: %w", topic, err)
 	case errors.Is(err, kerr.UnsupportedCompressionType), errors.Is(err, kerr.UnsupportedForMessageFormat):
 		return fmt.Errorf("topic %s: %w; try `compression: none`", topic, err)
 	}

@@ -198,7 +198,7 @@ func (c *Config) verify(ctx context.Context, conn *pgconn.PgConn) error {
 		return err
 	}
 	if len(results) != 1 || len(results[0].Rows) != 1 {
-		return errors.New("unexpected response to the check of the session settings")
+		return errors.New("unexpected response while checking the session settings")
 	}
 	row := results[0].Rows[0]
 	server, standby, lockTimeout, values := string(row[0]), string(row[1]) == "t", string(row[2]), row[3:]

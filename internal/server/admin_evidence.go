@@ -24,8 +24,8 @@ func (s *Admin) signEvidence(ctx context.Context, organisation string, manifest 
 			web.ErrUnsigned, organisation, organisation, keys.EvidenceSign)
 	}
 	if errors.Is(err, keys.ErrNoMaster) {
-		return nil, fmt.Errorf("%w: the gateway cannot decrypt the key of %s; start it with --master-key", web.ErrUnsigned,
-			organisation)
+		return nil, fmt.Errorf("%w: the gateway cannot decrypt the key of %s; start the gateway with --master-key",
+			web.ErrUnsigned, organisation)
 	}
 	if err != nil {
 		return nil, err

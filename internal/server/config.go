@@ -48,8 +48,8 @@ type Config struct {
 	OutboundConfig
 	ReceiptLogConfig
 	AS2Config
-	PublicURL  string `setting:"" name:"public-url" placeholder:"URL" help:"External URL of --listen, shown to partners in their connection details, such as https://edi.example."`
-	ConsoleURL string `setting:"" name:"console-url" placeholder:"URL" help:"External URL of --ops-listen, used in email and password links, such as https://edigw.example."`
+	PublicURL  string `setting:"" name:"public-url" placeholder:"URL" help:"External URL of --listen, such as https://edi.example. It is shown to partners in their connection details."`
+	ConsoleURL string `setting:"" name:"console-url" placeholder:"URL" help:"External URL of --ops-listen, such as https://edigw.example. It is used for links in emails and for password setup links."`
 
 	DataDir   string                      `kong:"-"` // holds the embedded database, the receipt log and api.json
 	Version   string                      `kong:"-"` // reported by the API and in metrics

@@ -170,7 +170,7 @@ func (db *Database) Migrate(ctx context.Context, log *slog.Logger) error {
 		return err
 	}
 	if db.Encoding != "UTF8" {
-		log.Warn("the database does not store text as UTF8, so other SQL clients may show it garbled", "encoding", db.Encoding)
+		log.Warn("the database does not store text as UTF8, so text may appear garbled in other SQL clients", "encoding", db.Encoding)
 	}
 	if err := migrations.Up(ctx, db.Pool, log); err != nil {
 		return err

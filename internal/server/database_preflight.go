@@ -41,7 +41,7 @@ func checkEncoding(ctx context.Context, pool *pgxpool.Pool, defaultClient string
 	switch {
 	case server != "UTF8" && !used:
 		return "", fmt.Errorf("the database has the encoding %s, but edigw needs UTF8: "+
-			"create one with `create database NAME owner ROLE template template0 encoding 'UTF8' locale 'C'`", server)
+			"create a new database with `create database NAME owner ROLE template template0 encoding 'UTF8' locale 'C'`", server)
 	case server != "UTF8":
 		return server, nil
 	case converts(client) && !used:
@@ -110,8 +110,8 @@ func checkOwnership(ctx context.Context, pool *pgxpool.Pool, tables []string) er
 			"where relkind in ('r', 'p') and relnamespace = %s::regnamespace \\gexec`",
 			quote(*table), quote(*owner), quote(role), literal(role), literal(quote(*tableSchema)))
 	case schema == nil:
-		return fmt.Errorf("role %s has no usable schema in its search_path: create the schema, or grant usage and create on it",
-			quote(role))
+		return fmt.Errorf("role %s has no usable schema in its search_path: create the schema, "+
+			"or grant the role USAGE and CREATE on it", quote(role))
 	case !mayCreate:
 		return fmt.Errorf("role %s cannot create tables and partitions in schema %s: run `grant create on schema %[2]s to %[1]s`",
 			quote(role), quote(*schema))

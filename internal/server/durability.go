@@ -38,8 +38,8 @@ func CheckDurability(ctx context.Context, pool *pgxpool.Pool) error {
 	if len(off) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%s off: %w, so deliveries are refused; enable it in postgresql.conf and reload, or, if the "+
-		"storage is durable without it, add %s=on to the database URL",
+	return fmt.Errorf("%s off: %w, so deliveries are refused; enable fsync and full_page_writes in postgresql.conf "+
+		"and reload PostgreSQL, or, if the storage is durable without them, add %s=on to the database URL",
 		strings.Join(off, " and "), gateway.ErrNotDurable, AssumeDurable)
 }
 

@@ -58,7 +58,7 @@ type quarantineCollector struct {
 }
 
 var quarantineFull = prometheus.NewDesc("edigw_partner_quarantine_full",
-	"1 if this process has reached the daily limit on storing the partner's deliveries that fail verification, otherwise 0.",
+	"1 if this process has reached the partner's daily quota for storing deliveries that fail verification, otherwise 0.",
 	[]string{"partner"}, nil)
 
 // Describe implements prometheus.Collector.

@@ -101,7 +101,7 @@ type outgoingCollector struct {
 }
 
 var outgoingHeld = prometheus.NewDesc("edigw_outgoing_held",
-	"1 if outbound delivery is held in all processes until an administrator confirms it, otherwise 0.", nil, nil)
+	"1 if outbound delivery is held in all processes until an administrator resumes it, otherwise 0.", nil, nil)
 
 // Describe implements prometheus.Collector.
 func (c outgoingCollector) Describe(to chan<- *prometheus.Desc) { to <- outgoingHeld }

@@ -17,7 +17,7 @@ import (
 // SubscriptionConfig controls event delivery.
 type SubscriptionConfig struct {
 	EventWorkers int      `setting:"" default:"4" placeholder:"N" help:"Number of partners whose events are sent concurrently, per subscription. 0 leaves event delivery to other processes."`
-	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory that contains the secrets used by subscriptions, one file per secret."`
+	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory that contains the secrets used by subscriptions and sources, one file per secret."`
 	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may receive events and acknowledgements, such as erp.north.example,10.1.0.0/16."`
 	OutboundProxyConfig
 }
@@ -126,7 +126,7 @@ var (
 	eventsSetAside = prometheus.NewDesc("edigw_events_set_aside",
 		"Events that a target rejected and that need an operator's attention.", nil, nil)
 	eventsOldest = prometheus.NewDesc("edigw_events_oldest_seconds",
-		"Age of the oldest event not yet delivered to a subscription, or 0 if there is none.", nil, nil)
+		"Age in seconds of the oldest event not yet delivered to a subscription, or 0 if there is none.", nil, nil)
 	subscriptionsShut   = prometheus.NewDesc("edigw_subscriptions_shut", "Number of subscriptions with an unusable destination.", nil, nil)
 	subscriptionsPaused = prometheus.NewDesc("edigw_subscriptions_paused", "Paused subscriptions.", nil, nil)
 )

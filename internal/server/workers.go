@@ -20,7 +20,7 @@ import (
 // WorkerConfig controls the work that follows a delivery's commit.
 type WorkerConfig struct {
 	Workers            int           `setting:"" default:"2" placeholder:"N" help:"Number of deferred messages to process concurrently. 0 leaves them to other processes."`
-	WorkLease          time.Duration `setting:"" default:"30s" placeholder:"TIME" help:"How long to wait before another process takes over the task of a process that has stopped responding."`
+	WorkLease          time.Duration `setting:"" default:"30s" placeholder:"TIME" help:"How long a process can be unresponsive before another process takes over its task."`
 	AcknowledgementDir string        `setting:"" placeholder:"DIR" help:"Directory for the functional acknowledgements of partners with \"acknowledge_by: folder\"."`
 	HandOverDir        string        `setting:"" placeholder:"DIR" help:"Directory to which posted documents are exported as JSON, for partners with \"hand_over: folder\"."`
 }

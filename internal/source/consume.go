@@ -242,7 +242,7 @@ func (e *Env) copyDeadLetter(ctx context.Context, r *Record, result Result) bool
 	return e.retry(ctx, func() error {
 		switch err := r.DeadLetter(ctx, result.deadLetterHeaders(e.Spec.Name, r.Origin)); {
 		case errors.Is(err, outbox.ErrFinal):
-			e.Log.Warn("the dead-letter destination rejected a record; it is stored in the database only", "origin", r.Origin, "err", err)
+			e.Log.Warn("the dead-letter destination rejected a record; the record is stored only in the database", "origin", r.Origin, "err", err)
 		case err != nil:
 			return fmt.Errorf("write a dead letter: %w", err)
 		default:

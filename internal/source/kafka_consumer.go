@@ -260,7 +260,7 @@ func (c *consumer) revoked(ctx context.Context, client *kgo.Client, partitions m
 	ctx, cancel := context.WithTimeout(ctx, leaveTimeout)
 	defer cancel()
 	if err := client.CommitMarkedOffsets(ctx); err != nil {
-		c.env.Log.Warn("failed to commit offsets; the last records will be received again as duplicates", "err", err)
+		c.env.Log.Warn("failed to commit offsets; the most recent records will be received again as duplicates", "err", err)
 	}
 }
 

@@ -178,7 +178,7 @@ func queueError(queue string, err error) error {
 	case err == nil:
 		return nil
 	case rabbitmq.HasCode(err, amqp.NotFound):
-		return fmt.Errorf("queue %s does not exist or is unavailable; create it: %w", queue, err)
+		return fmt.Errorf("queue %s does not exist or is unavailable (create it if it is missing): %w", queue, err)
 	}
 	return fmt.Errorf("queue %s: %w", queue, err)
 }

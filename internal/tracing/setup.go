@@ -47,7 +47,7 @@ func Enabled(lookup func(string) (string, bool)) (bool, error) {
 			protocolName, protocol)
 	case endpoint != "" && !isHTTPURL(endpoint):
 		// The value is not quoted, because it may contain a password.
-		return false, fmt.Errorf("%s is not an HTTP or HTTPS URL, such as http://collector:4318", endpointName)
+		return false, fmt.Errorf("%s must be an HTTP or HTTPS URL, such as http://collector:4318", endpointName)
 	}
 	return true, nil
 }

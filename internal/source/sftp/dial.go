@@ -139,7 +139,7 @@ func (a *Account) authMethods() (methods []ssh.AuthMethod, err error) {
 		case len(questions) == 1 && !echo[0]:
 			return []string{password}, nil
 		}
-		return nil, errors.New("the server requires login input other than a password")
+		return nil, errors.New("the server prompted for credentials other than a password")
 	}
 	return append(methods, ssh.Password(password), ssh.KeyboardInteractive(prompt)), nil
 }
@@ -164,7 +164,7 @@ func (a *Account) signer() (ssh.Signer, error) {
 		return nil, err
 	}
 	if signer, err = ssh.ParsePrivateKeyWithPassphrase([]byte(text), []byte(passphrase)); err != nil {
-		return nil, fmt.Errorf("decrypt the private key in secret %s with secret %s: %w", a.PrivateKey, a.Passphrase, err)
+		return nil, fmt.Errorf("decrypt the private key in secret %s with the passphrase in secret %s: %w", a.PrivateKey, a.Passphrase, err)
 	}
 	return signer, nil
 }
