@@ -44,7 +44,7 @@ setup: ## Install PostgreSQL if it is missing
 
 ##@ Test
 
-test: setup ## Run the fast tests, which need only Go and PostgreSQL (PACKAGES=./dedup, RACE=1)
+test: setup ## Run the fast tests, which need only Go and PostgreSQL (PACKAGES=./dedup selects packages; RACE=1 adds the race detector)
 	@test/run fast $(PACKAGES)
 
 test-integration: setup tools ## Run only the crash, browser, model, upgrade, docs and deployment tests
@@ -52,7 +52,7 @@ test-integration: setup tools ## Run only the crash, browser, model, upgrade, do
 
 test-all: test test-integration interop ## Run the fast, integration and interoperability tests
 
-test-postgresql: ## Run the database tests on the oldest and newest supported PostgreSQL (POSTGRESQL=18 selects one)
+test-postgresql: ## Run the database tests on the oldest and newest supported PostgreSQL versions (POSTGRESQL=18 selects one)
 	@test/install pgbouncer $(POSTGRESQL:%=postgresql-%)
 	@packages=$$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $(PACKAGES) | awk '/\/pgtest[] ]/ { print $$1 }'); \
 	status=0; for version in $(POSTGRESQL); do \
@@ -106,10 +106,10 @@ fuzz: xmlsec ## Run each fuzz target for the duration given by FUZZTIME
 model: setup ## Compare the gateway with its reference model on random sequences of operations (MODEL_RUNS sets the number)
 	EDIGW_MODEL_RUNS=$(MODEL_RUNS) $(LONG_TEST) -run '^TestModel$$' ./gateway
 
-promela: checker ## Model-check the receive protocol and each mutation of it with Spin
+promela: checker ## Use Spin to check the model of the receive protocol, and variants of the model that contain deliberate bugs
 	$(LONG_TEST) ./test/model | grep -v '^=== '
 
-crash: setup postgresql-next ## Kill the gateway, cut its connections and stop its database, RUNS times per case
+crash: setup postgresql-next ## Test recovery by killing the gateway, cutting its connections and stopping its database (RUNS sets the runs per case)
 	$(LONG_TEST) ./test/crash -runs $(RUNS) | grep -vE '^=== |^ *--- PASS'
 
 drill-upgrade: setup ## Test a rolling upgrade of two gateways under load, starting from the previous release
@@ -125,7 +125,7 @@ drill-restore: setup ## Destroy a test database and restore it by each documente
 drill-sources: setup kafka rabbitmq ## Consume 20,000 invoices per broker while killing the gateways, the broker and PostgreSQL
 	go run ./bench/sources -what drill $(ARGS)
 
-drill-cluster: setup ## Run deploy/cluster on loopback and force ten PostgreSQL failovers under load (ARGS='-failovers 3 -deliveries 3000')
+drill-cluster: setup ## Run deploy/cluster on loopback and force PostgreSQL failovers under load, ten by default (for fewer: ARGS='-failovers 3 -deliveries 3000')
 	@test/install cluster
 	go run ./bench/cluster $(ARGS)
 
@@ -167,43 +167,43 @@ interop-as4: setup ## Test AS4 against phase4 (ARGS=-peers-only tests phase4 aga
 interop-cms: ## Test every CMS algorithm against Bouncy Castle
 	go run ./bench/cms -interop -peers bin/peers
 
-outgoing: setup kafka ## Kill Kafka, a webhook receiver, a mail server and the gateways during delivery (ARGS='-events 20000')
+outgoing: setup kafka ## Test event delivery while killing Kafka, a webhook receiver, a mail server and the gateways (ARGS='-events 20000' sets the number of events)
 	go run ./bench/outgoing $(ARGS)
 
 ##@ Benchmarks
 
-bench: setup ## Measure the lexer speed, the receive rate relative to the database's maximum, and the cost of a retry storm (ARGS='-seconds 1 -rounds 1')
+bench: setup ## Measure the lexer speed, the receive rate relative to the database's maximum, and the cost of a retry storm (for a shorter run: ARGS='-seconds 1 -rounds 1')
 	go test -run '^$$' -bench '^BenchmarkRatios$$' ./edi ./edifact
 	go run ./bench/receive $(ARGS)
 
 bench-syntax: ## Compare lexing, parsing, validation and mapping speed (MB/s per core) with other parsers
 	go run ./bench/syntax -peers bin/peers $(ARGS)
 
-bench-as2: setup ## Compare the AS2 receive rate with its theoretical maximum and with the rates of phase2 and pyas2lib (ARGS='-rounds 1')
+bench-as2: setup ## Compare the AS2 receive rate with its theoretical maximum and with the rates of phase2 and pyas2lib (for a shorter run: ARGS='-rounds 1')
 	go run ./bench/as2 -rate $(ARGS)
 
-bench-as4: setup ## Compare the AS4 receive rate with its theoretical maximum and with the rate of phase4 (ARGS='-rounds 1')
+bench-as4: setup ## Compare the AS4 receive rate with its theoretical maximum and with the rate of phase4 (for a shorter run: ARGS='-rounds 1')
 	go run ./bench/as4 -rate $(ARGS)
 
-bench-cms: ## Measure the CPU and memory used to decrypt and verify 100 MB, compared with OpenSSL (ARGS='-mb 8 -rounds 1')
+bench-cms: ## Measure the CPU and memory used to decrypt and verify a message, compared with OpenSSL. The default size is 100 MB (for a shorter run: ARGS='-mb 8 -rounds 1')
 	go run ./bench/cms $(ARGS)
 
 bench-outgoing: setup kafka ## Compare the Kafka event rate with that of a plain producer, and measure the effect on the receive rate
 	go run ./bench/outgoing -what rate,receive $(ARGS)
 
-bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption rates with the HTTP receive rate, and measure peak memory (ARGS='-rounds 1')
+bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption rates with the HTTP receive rate, and measure peak memory (for a shorter run: ARGS='-rounds 1')
 	go run ./bench/sources -what rate $(ARGS)
 
-bench-cost: setup ## Measure the CPU time, WAL and disk space per invoice (ARGS='-invoices 50000')
+bench-cost: setup ## Measure the CPU time, WAL and disk space per invoice (ARGS='-invoices 50000' sets the number of invoices)
 	go run ./bench/receive -what cost $(ARGS)
 
-bench-keys: setup ## Measure how 10 million stored keys affect the receive rate; needs 15 GB of disk space (ARGS='-keys 1000000')
+bench-keys: setup ## Measure how stored keys affect the receive rate. The default, 10 million keys, needs 15 GB of disk space (for fewer: ARGS='-keys 1000000')
 	go run ./bench/receive -what keys $(ARGS)
 
 bench-search: setup ## Time list and search queries on 5 million messages; needs 10 GB of disk space (ARGS='-keep DIR' reuses the data)
 	go run ./bench/search $(ARGS)
 
-bench-purge: setup ## Measure the receive rate while a million keys are being purged (ARGS='-keys 20000 -seconds 1')
+bench-purge: setup ## Measure the receive rate while keys are being purged, a million by default (for a shorter run: ARGS='-keys 20000 -seconds 1')
 	go run ./bench/receive -what purge -keys 1000000 $(ARGS)
 
 big: setup ## Measure peak memory for a 1 GiB payload over HTTP

@@ -48,7 +48,7 @@ func (s *Store) NewLink(ctx context.Context, by Identity, person string) (Link, 
 		u := find(all, person)
 		switch {
 		case u == nil:
-			return fmt.Errorf("there is no user %q: %w", person, ErrUnknown)
+			return fmt.Errorf("%w user %q", ErrUnknown, person)
 		case u.Disabled != nil:
 			return fmt.Errorf("%w: %s is disabled; run `edigw users enable` first", ErrUnfit, u.Person)
 		}

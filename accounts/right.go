@@ -29,7 +29,7 @@ func (i Identity) SeesPayloads() bool {
 // wraps ErrUnknown if the user does not exist, and ErrUnfit if right is invalid.
 func (s *Store) SetPayloads(ctx context.Context, by Identity, person string, right Right) (User, error) {
 	if !slices.Contains(Rights, right) {
-		return User{}, fmt.Errorf("%w: %q is not one of %v", ErrUnfit, right, Rights)
+		return User{}, fmt.Errorf("%w: the payload access setting %q is not one of %q", ErrUnfit, right, Rights)
 	}
 	return s.change(ctx, by, person, "user.payloads", func(u *User) map[string]any {
 		before := u.Payloads

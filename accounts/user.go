@@ -103,7 +103,7 @@ func (s *Store) change(ctx context.Context, by Identity, person, action string, 
 	err := s.people(ctx, func(tx pgx.Tx, all []User) error {
 		found := find(all, person)
 		if found == nil {
-			return fmt.Errorf("there is no user %q: %w", person, ErrUnknown)
+			return fmt.Errorf("%w user %q", ErrUnknown, person)
 		}
 		before := *found
 		detail := edit(found)
@@ -173,7 +173,7 @@ func (s *Store) User(ctx context.Context, person string) (User, error) {
 	if u := find(users, person); u != nil {
 		return *u, nil
 	}
-	return User{}, fmt.Errorf("there is no user %q: %w", person, ErrUnknown)
+	return User{}, fmt.Errorf("%w user %q", ErrUnknown, person)
 }
 
 type querier interface {

@@ -94,8 +94,8 @@ func (o *opened) render(r *gateway.Receipt) (gateway.Rendered, error) {
 // mdn returns the fields common to all MDNs for this message.
 func (o *opened) mdn(d Disposition) MDN {
 	m := MDN{From: o.from, To: o.to, Original: o.id.Raw, Disposition: d,
-		Text: "The message was received intact. Acceptance of its content is reported by a functional " +
-			"acknowledgement (997, 999 or CONTRL), if one has been agreed."}
+		Text: "The message was received intact. A functional acknowledgement (997, 999 or CONTRL), if one has " +
+			"been agreed, reports whether the content was accepted."}
 	if o.m != nil {
 		m.MIC = o.m.MIC
 	}

@@ -23,7 +23,7 @@ const (
 var (
 	// ErrNoRoom reports that a message cannot be decoded because other messages are using the memory it needs. A retry
 	// may succeed.
-	ErrNoRoom = errors.New("AS2 decoding memory is in use by other messages")
+	ErrNoRoom = errors.New("the memory for decoding AS2 messages is in use by other messages")
 	// ErrTooMuch reports that the message needs more memory than a single message may use.
 	ErrTooMuch = errors.New("message exceeds the AS2 decoding memory limit")
 )

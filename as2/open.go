@@ -110,7 +110,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 func (h *Handler) identify(header http.Header, o *opened) error {
 	if header.Values("AS2-From") == nil || header.Values("AS2-To") == nil {
 		return &refusal{status: http.StatusBadRequest, reason: "no-as2-names", text: "The AS2-From and AS2-To headers are " +
-			"required (RFC 4130 §6.2). For plain HTTP, use /in/{partner}."}
+			"required (RFC 4130 §6.2). To send EDI without AS2, post it to /in/{partner}."}
 	}
 	// QUIRK: the first occurrence of a repeated header is used.
 	from, err := ParseName(header.Get("AS2-From"))

@@ -262,7 +262,7 @@ func (o *opening) attachments(e *entity.Entity) error {
 	m, err := e.Multipart()
 	switch {
 	case err != nil:
-		return malformed(err, "The boundary of a multipart body is missing or does not match its Content-Type.")
+		return malformed(err, "The boundary of a multipart body is missing or does not match the one in the Content-Type header.")
 	case !m.Closed:
 		return malformed(nil, "A multipart body has no closing boundary. The message may be truncated.")
 	}

@@ -111,7 +111,7 @@ func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Se
 	}
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	if err != nil {
-		return sent, fmt.Errorf("%w: read the MDN of %s: %w", ErrLost, p.ID, err)
+		return sent, fmt.Errorf("%w: read the MDN from partner %s: %w", ErrLost, p.ID, err)
 	}
 	// QUIRK: some partners return a synchronous MDN anyway.
 	if later && !strings.HasPrefix(outerEntity(resp.Header, nil).ContentType().Word, "multipart/") {
@@ -147,11 +147,11 @@ func (s *Sender) judge(p *partners.Partner, o Outgoing, sent *Sent, header http.
 func acknowledges(p *partners.Partner, n *Notification, signed bool, id string, checks []MIC) error {
 	switch positive := n.Disposition.Positive(); {
 	case n.Original != "" && !n.Is(id):
-		return fmt.Errorf("%w: the MDN refers to message %.80q", ErrUnproven, n.Original)
+		return fmt.Errorf("%w: the MDN refers to another message, %.80q", ErrUnproven, n.Original)
 	case p.AS2.Send.MDN == "signed" && !signed:
-		return fmt.Errorf("%w: the MDN (%.200s) is not signed; if the partner cannot sign MDNs, set as2.send.mdn to \"unsigned\"", ErrUnproven, n.Disposition)
+		return fmt.Errorf("%w: the MDN (disposition: %.200s) is not signed; if the partner cannot sign MDNs, set as2.send.mdn to \"unsigned\"", ErrUnproven, n.Disposition)
 	case !positive && n.Original == "":
-		return fmt.Errorf("%w: the MDN (%.200s) has no Original-Message-ID", ErrUnproven, n.Disposition)
+		return fmt.Errorf("%w: the MDN (disposition: %.200s) has no Original-Message-ID", ErrUnproven, n.Disposition)
 	case !positive:
 		return fmt.Errorf("%w: %.200s %.500s", n.Disposition.refusal(), n.Disposition, strings.Join(n.Errors, " "))
 	case n.MIC.Digest == nil && signed:

@@ -58,7 +58,7 @@ func (h *Handler) Try(ctx context.Context, p *partners.Partner, to string, paylo
 		if p.AS2.CBCRefused {
 			w.Envelope.Encryption = cms.AES128GCM
 		}
-		t.step("encrypted with AES to %s", keys[0].Certificate)
+		t.step("encrypted with AES; recipient: %s", keys[0].Certificate)
 	} else {
 		t.step("not encrypted: no as2_decrypt key is configured")
 	}
@@ -71,7 +71,7 @@ func (h *Handler) Try(ctx context.Context, p *partners.Partner, to string, paylo
 		return nil, err
 	}
 	if answer.Status != http.StatusOK {
-		t.step("HTTP %d: the sender would retry", answer.Status)
+		t.step("the response has HTTP status %d; the partner would retry", answer.Status)
 		return t, nil
 	}
 	return t, h.read(ctx, p, answer, mic, t)

@@ -20,7 +20,7 @@ func TestTry(t *testing.T) {
 		steps  string
 	}{
 		"as it should be": {nil, true, gateway.ToldAccepted, Tried{Disposition: "processed", Signed: true, Sound: true},
-			`signed with SHA-256|encrypted with AES to certificate|MDN signed with key "ours"|the MIC matches`},
+			`signed with SHA-256|encrypted with AES; recipient: certificate|MDN signed with key "ours"|the MIC matches`},
 		"without CBC":    {func(p *partners.Partner) { p.AS2.EncryptionNeeded, p.AS2.CBCRefused = true, true }, true, gateway.ToldAccepted, Tried{Disposition: "processed", Signed: true, Sound: true}, "signed|encrypted|MDN signed|the MIC matches"},
 		"refused":        {nil, true, gateway.ToldRejected, Tried{Disposition: "processed/error: unexpected-processing-error", Signed: true, Errors: []string{"It is not as it should be.", "BGM is missing."}}, "signed|encrypted|MDN signed|the MIC matches"},
 		"we have no key": {func(p *partners.Partner) { p.AS2.EncryptionNeeded = true }, false, gateway.ToldAccepted, Tried{Disposition: "processed/error: insufficient-message-security", Errors: []string{"The message must be encrypted."}}, "signed|not encrypted: no as2_decrypt key|MDN not signed|the MIC matches"},

@@ -302,7 +302,7 @@ func (r *reader) partInfo(e *etree.Element) (p PartInfo) {
 	switch {
 	case r.err != nil:
 	case p.Href == "" || strings.HasPrefix(p.Href, "#"): // core §5.2.2.12: a payload in the Body
-		r.fail(ExternalPayloadError, "an eb:PartInfo has no href to an attachment; send payloads as attachments, not in the SOAP Body")
+		r.fail(ExternalPayloadError, "an eb:PartInfo does not refer to an attachment; send payloads as attachments, not in the SOAP Body")
 	case !hasScheme(p.Href, "cid"):
 		r.fail(ExternalPayloadError, "href %.80q is not a cid: URL; external payloads are not supported", p.Href)
 	}
@@ -323,17 +323,17 @@ func (r *reader) partInfo(e *etree.Element) (p PartInfo) {
 		case characterSetProperty:
 			p.CharacterSet = property.Value
 			if !encName.MatchString(property.Value) {
-				r.fail(ValueInconsistent, "%s has invalid CharacterSet %.40q (XML 1.0 §4.3.3)", p.Href, property.Value)
+				r.fail(ValueInconsistent, "attachment %s has an invalid CharacterSet %.40q (XML 1.0 §4.3.3)", p.Href, property.Value)
 			}
 		case compressionTypeProperty:
 			p.CompressionType = property.Value
 			if property.Value != GZIP {
-				r.fail(ValueInconsistent, "%s has unsupported CompressionType %.40q; expected %s", p.Href, property.Value, GZIP)
+				r.fail(ValueInconsistent, "attachment %s has an unsupported CompressionType %.40q; expected %s", p.Href, property.Value, GZIP)
 			}
 		}
 	}
 	if p.CompressionType != "" && p.MimeType == "" { // AS4 profile §3.1
-		r.fail(ValueInconsistent, "%s has a CompressionType but no MimeType for the decompressed payload", p.Href)
+		r.fail(ValueInconsistent, "attachment %s has a CompressionType but no MimeType for the decompressed payload", p.Href)
 	}
 	return p
 }

@@ -140,7 +140,7 @@ func (a *Answered) judge(c *Composed, signers []*x509.Certificate, sha1 bool) er
 			return fmt.Errorf("%w: the response contains only warnings", ErrMissingReceipt)
 		}
 		if ref != "" && ref != c.MessageID {
-			return fmt.Errorf("%w: the errors refer to another message, %.120q", ErrMissingReceipt, ref)
+			return fmt.Errorf("%w: the errors in the response refer to another message, %.120q", ErrMissingReceipt, ref)
 		}
 		named := ref != "" || slices.ContainsFunc(refused.Errors, func(e ErrorSignal) bool { return e.RefToMessage == c.MessageID })
 		refused.Proven = named && (len(signers) == 0 || a.signed(signers, sha1) == nil)

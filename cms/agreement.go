@@ -103,7 +103,7 @@ func pointOf(c *Certificate, point []byte) (*ecdh.PublicKey, error) {
 	if len(point) > 0 && (point[0] == 2 || point[0] == 3) {
 		x, y := elliptic.UnmarshalCompressed(key.Curve, point)
 		if x == nil {
-			return nil, errors.New("the point is not on the curve")
+			return nil, errors.New("the sender's public key is not a point on the curve")
 		}
 		point = slices.Concat([]byte{4}, x.FillBytes(make([]byte, len(point)-1)), y.FillBytes(make([]byte, len(point)-1)))
 	}

@@ -18,7 +18,7 @@ func open(der []byte, l Limits, name string, read func(*reader) error, types ...
 			return err
 		}
 		if !anyEqual(types, id) {
-			return fmt.Errorf("%w: its content type is %s", ErrUnsupported, typeText(id))
+			return fmt.Errorf("%w: the CMS content type is %s", ErrUnsupported, typeText(id))
 		}
 		if err := r.enter(tagged(0)); err != nil {
 			return err

@@ -62,11 +62,11 @@ func (e *Enveloped) Decrypt(keys []Key) (*Decrypted, error) {
 	}
 	e.spent = true
 	if e.cipher.mode == cbc && (e.Size == 0 || e.Size%e.cipher.block() != 0) {
-		return nil, &decryptError{fmt.Sprintf("the length %d is not a multiple of the block size", e.Size)}
+		return nil, &decryptError{fmt.Sprintf("the length of the encrypted content, %d bytes, is not a positive multiple of the block size", e.Size)}
 	}
 	pairs := e.pairs(keys)
 	if len(pairs) == 0 {
-		return nil, &decryptError{"no gateway key matches: the message is encrypted to " + strings.Join(e.Recipients(), "; ")}
+		return nil, &decryptError{"no gateway key matches a recipient of the message; recipients: " + strings.Join(e.Recipients(), "; ")}
 	}
 	candidates, whys := make([][]byte, len(pairs)), make([]error, len(pairs))
 	for i, p := range pairs {

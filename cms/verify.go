@@ -299,7 +299,7 @@ func (s *Signed) check(a attempt, d *digested) (*Verified, error) {
 	}
 	if a.attributes == nil {
 		// Content and signature cannot be told apart: the one or the other was changed.
-		return nil, fmt.Errorf("%w, or the content was modified: %s", ErrSignature, named)
+		return nil, fmt.Errorf("%w, or the content was modified; signer: %s", ErrSignature, named)
 	}
 	return nil, fmt.Errorf("%w: it does not verify with %s", ErrSignature, named)
 }

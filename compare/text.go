@@ -50,7 +50,7 @@ func (r *Result) Text(w io.Writer, layout Layout, color bool) error {
 		}
 	}
 	if n := r.Counts; r.Class != Unparseable && r.Class != OriginalPurged {
-		p.line(faint, fmt.Sprintf("%d messages equal, %d changed, %d added, %d removed; segments: %d equal, %d changed, %d added, %d removed",
+		p.line(faint, fmt.Sprintf("messages: %d equal, %d changed, %d added, %d removed; segments: %d equal, %d changed, %d added, %d removed",
 			n.MessagesEqual, n.MessagesChanged, n.MessagesAdded, n.MessagesRemoved,
 			n.SegmentsEqual, n.SegmentsChanged, n.SegmentsAdded, n.SegmentsRemoved))
 		if n.ChangesLeftOut > 0 {

@@ -55,7 +55,7 @@ func (a Alerts) DeskOf(ctx context.Context, person string) (d Desk, err error) {
 			count(*) filter (where state = 'awaiting_approval' and proposed_by <> $1)
 		from drift_alert
 		where state in ('open', 'in_review', 'awaiting_approval')`, person).Scan(&d.Undecided, &d.Critical, &d.Assigned, &d.ToApprove); err != nil {
-		return d, fmt.Errorf("count drift alerts for %s: %w", person, err)
+		return d, fmt.Errorf("count drift alerts for user %s: %w", person, err)
 	}
 	return d, nil
 }

@@ -121,7 +121,7 @@ func (r *Reader) qname(of string) (prefix, local string, err error) {
 			return "", "", err
 		}
 		if r.has(":") {
-			return "", "", r.fault("the name %s:%s has a second colon", prefix, local)
+			return "", "", r.fault("the name that begins with %s:%s has a second colon", prefix, local)
 		}
 	}
 	return prefix, local, nil

@@ -105,7 +105,7 @@ func TestReaderRefuses(t *testing.T) {
 		{"<?xml version='1.0'?>\n<!doctype a><a/>", "line 2, byte 22: a markup declaration is not allowed"},
 		{`<a><!ENTITY x "y"></a>`, "line 1, byte 3: a markup declaration is not allowed"},
 		{`<a>&x;</a>`, "line 1, byte 4: the reference &x; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references"},
-		{`<a>&nbsp</a>`, "line 1, byte 4: a reference does not end with a semicolon"},
+		{`<a>&nbsp</a>`, "line 1, byte 4: an entity or character reference does not end with a semicolon"},
 		{`<a>&#0;</a>`, "line 1, byte 4: the reference &#0; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references"},
 		{`<a>&#xD800;</a>`, "line 1, byte 4: the reference &#xD800; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references"},
 		{`<a>&#x-1;</a>`, "line 1, byte 4: the reference &#x-1; is not allowed: use only &lt; &gt; &amp; &apos; &quot; and numeric character references"},
@@ -142,7 +142,7 @@ func TestReaderRefuses(t *testing.T) {
 		{`<a xmlns:p="http://www.w3.org/2000/xmlns/"/>`, "line 1, byte 44: the namespace of xmlns cannot be bound to a prefix"},
 		{`<a xmlns:xml="urn:p"/>`, "line 1, byte 22: the prefix \"xml\" and its namespace can only be bound to each other"},
 		{`<a xmlns="http://www.w3.org/XML/1998/namespace"/>`, "line 1, byte 49: the prefix \"xml\" and its namespace can only be bound to each other"},
-		{`<a:b:c xmlns:a="urn:a"/>`, "line 1, byte 4: the name a:b has a second colon"},
+		{`<a:b:c xmlns:a="urn:a"/>`, "line 1, byte 4: the name that begins with a:b has a second colon"},
 		{`<:a/>`, "line 1, byte 1: expected the name of an element, but found ':'"},
 		{`<1/>`, "line 1, byte 1: expected the name of an element, but found '1'"},
 		{`<a -b=""/>`, "line 1, byte 3: expected the name of an attribute, but found '-'"},
@@ -212,7 +212,7 @@ func TestReaderIsBounded(t *testing.T) {
 		{"a comment", io.MultiReader(strings.NewReader("<!--"), endless('x')), infoset.Limits{}, "a comment is longer than 16384 bytes"},
 		{"a declaration", io.MultiReader(strings.NewReader("<?xml "), endless('x')), infoset.Limits{}, "the XML declaration is longer than 16384 bytes"},
 		{"an instruction", io.MultiReader(strings.NewReader("<?p "), endless('x')), infoset.Limits{Instructions: true}, "a processing instruction is longer than 16384 bytes"},
-		{"a reference", io.MultiReader(strings.NewReader("<a>&"), endless('x')), infoset.Limits{}, "a reference is longer than 16 bytes"},
+		{"a reference", io.MultiReader(strings.NewReader("<a>&"), endless('x')), infoset.Limits{}, "an entity or character reference is longer than 16 bytes"},
 		{"namespaces in scope", strings.NewReader(declarations(300)), infoset.Limits{Depth: 1_000}, "more than 256 namespace declarations are in scope"},
 	} {
 		t.Run(c.what, func(t *testing.T) {

@@ -101,7 +101,7 @@ func (r *Reader) reference(to []byte) ([]byte, error) {
 		if b := r.window[r.from+n-1]; b == '#' || isName(rune(b)) {
 			continue
 		} else if b != ';' {
-			return nil, r.fault("a reference does not end with a semicolon")
+			return nil, r.fault("an entity or character reference does not end with a semicolon")
 		}
 		name := r.window[r.from : r.from+n-1]
 		c, ok := referred(name)
@@ -111,7 +111,7 @@ func (r *Reader) reference(to []byte) ([]byte, error) {
 		r.from += n
 		return utf8.AppendRune(to, c), nil
 	}
-	return nil, r.fault("a reference is longer than %d bytes", longest)
+	return nil, r.fault("an entity or character reference is longer than %d bytes", longest)
 }
 
 // referred is what the reference &name; stands for.

@@ -115,7 +115,7 @@ func parseHKDF(params *etree.Element) (derivation, error) {
 	}
 	h, ok := prfs[uri]
 	if !ok {
-		return nil, fmt.Errorf("the function %q is not allowed in HKDF; use HMAC with SHA-256, SHA-384 or SHA-512", uri)
+		return nil, fmt.Errorf("the pseudorandom function %q is not allowed in HKDF; use HMAC with SHA-256, SHA-384 or SHA-512", uri)
 	}
 	salt, err := optionalBase64(params, more("Salt"))
 	if err != nil {

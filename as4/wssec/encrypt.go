@@ -44,7 +44,7 @@ func (x *Encrypting) encrypt(security *etree.Element, parts []Part) ([]Part, err
 	}
 	c, ok := ciphers[data]
 	if !ok || c.cbc {
-		return nil, fmt.Errorf("%q is not supported for sending; use AES-GCM", data)
+		return nil, fmt.Errorf("the encryption algorithm %q is not supported for sending; use AES-GCM", data)
 	}
 	key := make([]byte, c.key)
 	if _, err := rand.Read(key); err != nil {
@@ -172,7 +172,7 @@ func (x *Encrypting) oaep(method *etree.Element, public *rsa.PublicKey, key []by
 	case RSAOAEPMGF1P:
 		options.MGFHash = digests[sha1URI]
 	default:
-		return nil, fmt.Errorf("%q cannot be used with an RSA key", uri)
+		return nil, fmt.Errorf("the algorithm %q cannot be used with an RSA key", uri)
 	}
 	method.CreateAttr("Algorithm", uri)
 	method.CreateElement("ds:DigestMethod").CreateAttr("Algorithm", SHA256)
@@ -192,7 +192,7 @@ func (x *Encrypting) agree(method, info, recipient *etree.Element, theirs *ecdh.
 		uri = X25519
 	}
 	if x.Method != "" && x.Method != uri {
-		return nil, fmt.Errorf("%q cannot be used with a key on the curve %v", x.Method, theirs.Curve())
+		return nil, fmt.Errorf("the algorithm %q cannot be used with a key on the curve %v", x.Method, theirs.Curve())
 	}
 	ours, err := theirs.Curve().GenerateKey(rand.Reader)
 	if err != nil {

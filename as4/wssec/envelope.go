@@ -54,7 +54,7 @@ func (e *Envelope) places() error {
 		case infoset.Is(child, e.soap("Body")) && e.Body == nil:
 			e.Body = child
 		default:
-			return malformed("the envelope contains %s, expected one Header followed by one Body", infoset.NameOf(child))
+			return malformed("the envelope contains an unexpected %s; expected one Header followed by one Body", infoset.NameOf(child))
 		}
 	}
 	if e.Body == nil {

@@ -294,7 +294,7 @@ func (w *wrapped) key(keys []DecryptionKey, length int) ([]byte, error) {
 	}
 	keys = slices.Clone(keys)
 	slices.SortStableFunc(keys, func(a, b DecryptionKey) int { return named(a) - named(b) })
-	faults := []error{fmt.Errorf("the content key is encrypted for the %v; the gateway has %d keys", w.token, len(keys))}
+	faults := []error{fmt.Errorf("the content key is encrypted for the %v; decryption keys available: %d", w.token, len(keys))}
 	for _, k := range keys {
 		key, err := w.open(k)
 		if err == nil && len(key) != length {

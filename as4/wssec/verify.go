@@ -245,7 +245,7 @@ func (s *signed) parseInfo(v Verification) error {
 	}
 	known, ok := signatures[s.method]
 	if !ok || known.hash == crypto.SHA1 && !v.SHA1 {
-		return nonCompliant("the signature method %q is not allowed; use RSA, RSA-PSS or ECDSA with SHA-256, SHA-384 or SHA-512, or Ed25519", s.method)
+		return nonCompliant("the signature method %q is not allowed; use RSA, RSA-PSS or ECDSA (with SHA-256, SHA-384 or SHA-512) or Ed25519", s.method)
 	}
 	for _, at := range infoset.Children(s.info, ds("Reference")) {
 		if len(s.references) == maxReferences {

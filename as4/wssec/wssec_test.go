@@ -341,9 +341,9 @@ func TestSecureRefuses(t *testing.T) {
 		{"two parts of one Content-ID", append(parts(), parts()[0]), nil, nil, "the Content-ID \"gzip@example\" is empty or duplicated; each part needs a unique Content-ID"},
 		{"a part without Content-ID", []wssec.Part{part("", "text/plain", nil)}, nil, nil, "the Content-ID \"\" is empty or duplicated; each part needs a unique Content-ID"},
 		{"no recipient", parts(), nil, &wssec.Encrypting{}, "encrypt: a recipient certificate is required"},
-		{"CBC", parts(), nil, &wssec.Encrypting{Recipient: rsa.certificate, Data: "http://www.w3.org/2001/04/xmlenc#aes128-cbc"}, "encrypt: \"http://www.w3.org/2001/04/xmlenc#aes128-cbc\" is not supported for sending; use AES-GCM"},
-		{"key transport to a key that agrees", parts(), nil, &wssec.Encrypting{Recipient: x.certificate, Method: wssec.RSAOAEP}, "encrypt: \"http://www.w3.org/2009/xmlenc11#rsa-oaep\" cannot be used with a key on the curve X25519"},
-		{"agreement with an RSA key", parts(), nil, &wssec.Encrypting{Recipient: rsa.certificate, Method: wssec.X25519}, "encrypt: \"http://www.w3.org/2021/04/xmldsig-more#x25519\" cannot be used with an RSA key"},
+		{"CBC", parts(), nil, &wssec.Encrypting{Recipient: rsa.certificate, Data: "http://www.w3.org/2001/04/xmlenc#aes128-cbc"}, "encrypt: the encryption algorithm \"http://www.w3.org/2001/04/xmlenc#aes128-cbc\" is not supported for sending; use AES-GCM"},
+		{"key transport to a key that agrees", parts(), nil, &wssec.Encrypting{Recipient: x.certificate, Method: wssec.RSAOAEP}, "encrypt: the algorithm \"http://www.w3.org/2009/xmlenc11#rsa-oaep\" cannot be used with a key on the curve X25519"},
+		{"agreement with an RSA key", parts(), nil, &wssec.Encrypting{Recipient: rsa.certificate, Method: wssec.X25519}, "encrypt: the algorithm \"http://www.w3.org/2021/04/xmldsig-more#x25519\" cannot be used with an RSA key"},
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			_, err := wssec.Outgoing{Messaging: messaging(t), Parts: c.parts}.Secure(c.signing, c.encrypting)

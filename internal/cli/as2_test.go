@@ -106,7 +106,7 @@ as2: {names: [NORTH-AS2], encryption: required, mdn_hosts: ["%s"], send: {url: "
 	t.Run("what the partner would see is told before he is there", func(t *testing.T) {
 		fifth := write("fifth.edi", fmt.Sprintf(as2Invoice, 5, 5, 5))
 		text := must("partners", "test", "north-company", fifth).out
-		for _, want := range []string{"the AS2 response would be processed", "encrypted with AES to certificate", `signed with key "as2"`, "the MIC matches", "dry run: nothing was stored"} {
+		for _, want := range []string{"the AS2 response would be processed", "encrypted with AES; recipient: certificate", `signed with key "as2"`, "the MIC matches", "dry run: nothing was stored"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%q is not in\n%s", want, text)
 			}
