@@ -12,7 +12,7 @@ type auditCommand struct {
 type auditList struct {
 	Person  string    `placeholder:"NAME" help:"Filter by user."`
 	Action  string    `placeholder:"WORD" help:"Filter by action, such as drift.decided, payload.read or partners.applied."`
-	Subject string    `placeholder:"ID" help:"Filter by subject: a name, or the ID of an alert, document or token."`
+	Subject string    `placeholder:"ID" help:"Filter by the subject of the action: its name, or the ID of an alert, document or token."`
 	Partner string    `placeholder:"ID" help:"Filter by partner."`
 	After   time.Time `placeholder:"TIME" help:"Show only entries made at or after this time, such as 2026-11-28T09:14:00Z."`
 	Before  time.Time `placeholder:"TIME" help:"Show only entries made before this time."`

@@ -191,7 +191,7 @@ func checkFreeSpace(to, from string) error {
 		return err
 	}
 	if need := uint64(size) + uint64(size)/10 + 64<<20; free < need { // allow for WAL written during the copy
-		return fmt.Errorf("%s has %d MB free, but %d MB are needed; nothing was changed: free some space or use another volume", dir, free>>20, need>>20)
+		return fmt.Errorf("%s has %d MB free, but %d MB are needed; nothing was changed. Free some space or use another volume", dir, free>>20, need>>20)
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ type completionCommand struct {
 	Bash  completionScript `cmd:"" help:"Print the bash script. Load it with: source <(edigw completion bash)"`
 	Zsh   completionScript `cmd:"" help:"Print the zsh script. Load it with: source <(edigw completion zsh)"`
 	Fish  completionScript `cmd:"" help:"Print the fish script. Load it with: edigw completion fish | source"`
-	Words completionWords  `cmd:"" help:"Print the completions of the last word, one per line. The completion scripts call this command."`
+	Words completionWords  `cmd:"" help:"Print the possible completions of the last word on a command line, one per line. The completion scripts call this command."`
 }
 
 // scripts call the program for candidates, so they work with any version. Without candidates they complete file names.

@@ -15,7 +15,7 @@ import (
 type deadlettersCommand struct {
 	List    deadlettersList    `cmd:"" help:"List payloads that contain a message that could not be processed."`
 	Replay  deadlettersReplay  `cmd:"" help:"Process dead letters again."`
-	Discard deadlettersDiscard `cmd:"" help:"Discard dead letters. A partner that has already received a positive response is notified."`
+	Discard deadlettersDiscard `cmd:"" help:"Discard dead letters. If the partner has already received a positive response, it is notified that they were discarded."`
 }
 
 type deadlettersList struct {

@@ -312,7 +312,7 @@ func (d *demo) drift() error {
 		return err
 	}
 	if len(page.Items) == 0 {
-		d.check(false, "an alert is open")
+		d.check(false, "expected an open drift alert, but found none")
 		return nil
 	}
 	alert := page.Items[0]

@@ -206,7 +206,7 @@ func (d *demo) overAS2() error {
 			d.line("   %v", err)
 		}
 		if sent == nil || sent.Notification == nil {
-			d.check(false, "an MDN is returned")
+			d.check(false, "expected an MDN, but received none")
 			return nil
 		}
 		d.line("   POST %s  AS2-From: LINDE-AS2  AS2-To: NORDHANDEL-AS2  →  %d", "/as2", sent.Status)

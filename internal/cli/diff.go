@@ -13,7 +13,7 @@ import (
 
 type diffCommand struct {
 	A          string `arg:"" help:"Original file, or - for standard input."`
-	B          string `arg:"" help:"Later file, or - for standard input."`
+	B          string `arg:"" help:"File to compare with the original, or - for standard input."`
 	Output     string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	SideBySide bool   `short:"y" help:"Show the files in two columns."`
 	Color      string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With \"auto\", setting NO_COLOR turns colour off."`

@@ -230,7 +230,7 @@ func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
 		d.fail("partitions", "try again", "%v", err)
 	case len(missing) > 0:
 		d.fail("partitions", "run `edigw migrate`; a running gateway also creates missing partitions once a day",
-			"%d partitions are missing for the next %d months: %s …", len(missing), journal.Ahead, missing[0])
+			"%d partitions needed for the next %d months are missing, including %s", len(missing), journal.Ahead, missing[0])
 	default:
 		d.pass("partitions", "exist for the next %d months", journal.Ahead)
 	}
@@ -260,7 +260,7 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 		d.fail("subscriptions", "run `edigw subscriptions list` to see the reason",
 			"subscriptions with an unusable destination: %d", h.Shut)
 	case h.SetAside > 0:
-		d.fail("subscriptions", "list them with `edigw subscriptions aside NAME`, then resend or dismiss them",
+		d.fail("subscriptions", "list the events with `edigw subscriptions aside NAME`, then resend or dismiss them",
 			"%d events were rejected by subscribers and need attention", h.SetAside)
 	case h.Failing > 0:
 		d.fail("subscriptions", "run `edigw subscriptions show NAME` to see the error",
@@ -270,9 +270,9 @@ func (d *doctor) subscriptions(ctx context.Context, pool *pgxpool.Pool) {
 		holder, err := outbox.Subscriptions{Pool: pool}.Holder(ctx)
 		switch {
 		case err != nil:
-			do += "; a long transaction can also delay events: " + err.Error()
+			do += "; a long transaction can also delay events, but the check for one failed: " + err.Error()
 		case holder != "":
-			do += "; a long transaction can also delay events; the oldest open one is " + holder
+			do += ". A long transaction can also delay events; the oldest open transaction is " + holder
 		}
 		d.fail("subscriptions", do, "events have been waiting for %s", h.Oldest.Round(time.Second))
 	default:

@@ -47,7 +47,7 @@ func (d *doctor) as2(ctx context.Context, pool *pgxpool.Pool) {
 		}
 		if len(o.AS2.Names) == 0 {
 			d.fail("AS2", "set as2: {names: […]} in the organisation's configuration",
-				"organisation %s has AS2 partners but no AS2 name, so their messages are rejected", o.ID)
+				"organisation %s has no AS2 name, so messages from its AS2 partners are rejected", o.ID)
 			ill++
 		}
 		for _, of := range []struct{ purpose, without string }{
@@ -57,7 +57,7 @@ func (d *doctor) as2(ctx context.Context, pool *pgxpool.Pool) {
 			if !slices.ContainsFunc(ours, func(k *keys.Key) bool {
 				return k.Organisation == o.ID && (k.Signs(of.purpose, now) || k.Opens(of.purpose, now))
 			}) {
-				d.fail("AS2", "create one with `edigw keys create`",
+				d.fail("AS2", "create a key with `edigw keys create`",
 					"organisation %s has no valid %s key: %s", o.ID, of.purpose, of.without)
 				ill++
 			}

@@ -43,7 +43,7 @@ func (d *doctor) as4(ctx context.Context, pool *pgxpool.Pool) {
 				return k.Organisation == p.Organisation && (k.Signs(purpose, now) || k.Opens(purpose, now))
 			}) {
 				missing[of] = true
-				d.fail("as4", "edigw keys create "+p.Organisation+" LABEL --for as4_sign,as4_decrypt, and send its certificate to the partners",
+				d.fail("as4", "run `edigw keys create "+p.Organisation+" LABEL --for as4_sign,as4_decrypt`, then send the certificate to the partners",
 					"%s has no valid %s key; "+without[purpose], p.Organisation, purpose, p.ID)
 			}
 		}
@@ -51,7 +51,7 @@ func (d *doctor) as4(ctx context.Context, pool *pgxpool.Pool) {
 		if slices.ContainsFunc(ours, signs) &&
 			!slices.ContainsFunc(ours,
 				func(k *keys.Key) bool { return signs(k) && supportsSignature(k.Algorithm, p.AS4.Signatures) }) {
-			d.fail("as4", "edigw keys create "+p.Organisation+" LABEL --for as4_sign --algorithm ALGORITHM, and send its certificate to the partner",
+			d.fail("as4", "run `edigw keys create "+p.Organisation+" LABEL --for as4_sign --algorithm ALGORITHM`, then send the certificate to the partner",
 				"%s has no as4_sign key for an algorithm "+
 					"agreed with partner %s (%s), so the partner cannot verify receipts", p.Organisation, p.ID, strings.Join(p.AS4.Signatures, ", "))
 		}

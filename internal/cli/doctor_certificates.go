@@ -25,9 +25,9 @@ func (d *doctor) tls(f server.ListenConfig) {
 	if rule, err := f.Proxies(); err != nil {
 		d.fail("proxies", "see docs/operations/tls.md", "%v", err)
 	} else if len(rule.Trusted) > 0 {
-		header := "no client certificate header"
+		header := "no client certificate header is configured"
 		if rule.Header != "" {
-			header = "client certificates from " + rule.Header
+			header = "client certificates are read from the header " + rule.Header
 		}
 		d.pass("proxies", "trusting %s; %s", strings.Join(f.TrustedProxies, ", "), header)
 	}
@@ -55,7 +55,7 @@ func (d *doctor) certificateValidity(what, where string, c *x509.Certificate, no
 	validity := fmt.Sprintf("%s is valid until %s", where, c.NotAfter.UTC().Format(time.DateOnly))
 	switch {
 	case now.Before(c.NotBefore):
-		d.fail(what, "wait, or use another certificate", "%s is not valid before %s", where, c.NotBefore.UTC().Format(time.RFC3339))
+		d.fail(what, "wait until the certificate is valid, or use another certificate", "%s is not valid before %s", where, c.NotBefore.UTC().Format(time.RFC3339))
 	case left < 0:
 		d.fail(what, "replace the certificate; until then, partners will refuse to connect", "%s expired on %s", where, c.NotAfter.UTC().Format(time.DateOnly))
 	case left < expiryWarning:

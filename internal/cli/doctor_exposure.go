@@ -48,7 +48,7 @@ func (a *app) exposedSecrets() (problems []string) {
 			continue
 		}
 		seen[file] = true
-		problems = append(problems, fmt.Sprintf("%s has mode %04o and holds %s: chmod g-wx,o-rwx %s", file, st.Mode().Perm(), key, file))
+		problems = append(problems, fmt.Sprintf("%s has mode %04o and contains the secret %s; to restrict access, run chmod g-wx,o-rwx %s", file, st.Mode().Perm(), key, file))
 	}
 	return problems
 }

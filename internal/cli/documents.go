@@ -18,7 +18,7 @@ type documentsCommand struct {
 	Show documentsShow `cmd:"" help:"Show a document with its lines and packages."`
 
 	Export documentsExport `cmd:"" help:"Export the documents that match a search as JSON Lines, CSV or UBL."`
-	Schema documentsSchema `cmd:"" help:"Print the JSON Schema of a document."`
+	Schema documentsSchema `cmd:"" help:"Print the JSON Schema for documents."`
 
 	Report documentsReport `cmd:"" help:"Record a document's ERP status."`
 }

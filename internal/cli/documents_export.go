@@ -17,11 +17,11 @@ import (
 // documentsExport streams all documents that match a search.
 type documentsExport struct {
 	documentSearch
-	Format string `enum:"jsonl,csv,ubl" default:"jsonl" help:"jsonl (one document per line), csv, or ubl (a zip of UBL 2.1 invoices)."`
+	Format string `enum:"jsonl,csv,ubl" default:"jsonl" help:"Export format: jsonl (one document per line), csv, or ubl (a zip archive of UBL 2.1 invoices)."`
 	Rows   string `placeholder:"WORD" help:"CSV row type: documents (default) or lines."`
 	Cells  string `placeholder:"WORD" help:"CSV escaping: guarded (default) adds an apostrophe before values that a spreadsheet would treat as formulas; as-sent leaves them unchanged."`
 	File   string `short:"o" placeholder:"FILE" help:"Output file, replaced only when the export is complete (default: standard output). To use a format name such as json as the file name, write ./json."`
-	After  string `placeholder:"ID" help:"Continue a truncated export after this document."`
+	After  string `placeholder:"ID" help:"Continue a truncated export, starting after the document with this ID."`
 
 	IncludeTests bool `help:"Also export test documents, which are labelled as tests."`
 	connection
@@ -160,7 +160,7 @@ func (c *documentsExport) done(a *app, file string, summary exportSummary) error
 			display.Plural(summary.count, "document"), summary.left)
 	}
 	if summary.next != "" {
-		a.progress("%sthe archive is full; to continue, repeat the command with --after %s", file, display.Printable(summary.next))
+		a.progress("%sthe archive has reached the maximum number of invoices; to continue, repeat the command with --after %s", file, display.Printable(summary.next))
 	}
 	if summary.left > 0 || summary.next != "" {
 		return &exit{exitPartly, nil}

@@ -211,7 +211,7 @@ func TestFullArchiveReportsHowToContinue(t *testing.T) {
 		return r
 	}
 	file := filepath.Join(t.TempDir(), "x.zip")
-	goesOn := file + ": 2 documents\n" + file + ": the archive is full; to continue, repeat the command with --after " + next + "\n"
+	goesOn := file + ": 2 documents\n" + file + ": the archive has reached the maximum number of invoices; to continue, repeat the command with --after " + next + "\n"
 	t.Run("by the gateway", func(t *testing.T) {
 		if r := export(t, file); r.code != exitPartly || r.stderr != goesOn {
 			t.Errorf("exit %d: %s", r.code, r.stderr)

@@ -18,7 +18,7 @@ type documentSearch struct {
 	Class          string `placeholder:"WORD" help:"Filter by class: invoice, despatch or generic."`
 	Live           bool   `help:"Exclude replaced, cancelled, held and test documents."`
 	ReceivedFrom   string `placeholder:"TIME" help:"Select documents received on or after this UTC date or time, such as 2026-11-28 or 2026-11-28T09:14:00Z."`
-	ReceivedTo     string `placeholder:"TIME" help:"Select documents received on or before this UTC date, or before this time."`
+	ReceivedTo     string `placeholder:"TIME" help:"Select documents received up to this UTC date (inclusive) or time (exclusive)."`
 	IssueFrom      string `placeholder:"DAY" help:"Select documents issued on or after this date."`
 	IssueTo        string `placeholder:"DAY" help:"Select documents issued on or before this date."`
 	TypeCode       string `placeholder:"CODE" help:"Filter by UNTDID 1001 type code, such as 380 or 381."`

@@ -94,7 +94,7 @@ func (c *driftList) Run(a *app) error {
 type driftShow struct {
 	Alert       string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
 	Digest      string `placeholder:"DIGEST" help:"SHA-256 digest of the payload to compare (default, in order of preference: the payload with a pending decision, the latest undecided payload, or the latest payload)."`
-	Interchange string `placeholder:"N" help:"Interchange to compare, if several differ (default: the first)."`
+	Interchange string `placeholder:"N" help:"Interchange to compare, if several interchanges in the payload differ (default: the first)."`
 	Output      string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	Color       string `enum:"auto,always,never" default:"auto" help:"Coloured output: auto, always or never. With \"auto\", setting NO_COLOR turns colour off."`
 	connection

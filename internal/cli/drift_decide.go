@@ -14,7 +14,7 @@ type driftAssign struct {
 
 type driftDecide struct {
 	Alert    string `arg:"" help:"Alert ID, as shown by \"drift list\"."`
-	Decision string `required:"" placeholder:"WORD" help:"Decision: keep_original, replace, process_as_new, complete or reject_and_notify. For a reused transport ID, use process or reject."`
+	Decision string `required:"" placeholder:"WORD" help:"Decision: keep_original, replace, process_as_new, complete or reject_and_notify. For a reused transport message ID, use \"process\" or \"reject\"."`
 	Reason   string `required:"" placeholder:"CODE" help:"Reason code: sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault or other."`
 	Note     string `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
 	Digest   string `placeholder:"DIGEST" help:"SHA-256 digest of the payload, if the alert has several payloads."`
@@ -86,7 +86,7 @@ func (c *actionFlags) send(a *app, alert, verb string, body map[string]any) erro
 	if did.Needs != "" {
 		a.progress("%s", did.Needs)
 	}
-	_, err = fmt.Fprintf(a.stdout, "%s: %d posted, %d superseded, %d cancelled, %d absorbed, %d notices\n",
+	_, err = fmt.Fprintf(a.stdout, "%s: %d posted, %d superseded, %d cancelled, %d treated as duplicates, %d partner notices queued\n",
 		did.State, did.Posted, did.Replaced, did.Cancelled, did.Absorbed, did.Notices)
 	return err
 }

@@ -12,7 +12,7 @@ import (
 
 type eventsCommand struct {
 	List eventsList `cmd:"" help:"List events in delivery order, oldest first."`
-	Show eventsShow `cmd:"" help:"Show an event and its delivery attempts in the last 30 days."`
+	Show eventsShow `cmd:"" help:"Show an event and its delivery attempts from the last 30 days."`
 }
 
 // cloudEvent is an item of GET /events.
@@ -63,7 +63,7 @@ func (c *eventsList) Run(a *app) error {
 	if page.More {
 		a.progress("more results: add --after %s", page.Next)
 	} else {
-		a.progress("to poll for new events: --after %s", page.Next)
+		a.progress("to poll for new events, repeat the command with --after %s", page.Next)
 	}
 	return nil
 }

@@ -53,7 +53,7 @@ func (c *partnersHabits) Run(a *app) error {
 		}
 	}
 	for _, x := range r.Advice {
-		if _, err := fmt.Fprintf(a.stdout, "\nadvice: %s: use %s instead of %s: %s\n", display.Printable(x.Setting),
+		if _, err := fmt.Fprintf(a.stdout, "\nadvice: set %s to %s instead of %s (%s)\n", display.Printable(x.Setting),
 			display.Printable(x.Suggest), display.Printable(x.Now), display.Printable(x.Because)); err != nil {
 			return err
 		}
@@ -130,7 +130,7 @@ func (c *gapsList) Run(a *app) error {
 type gapsDismiss struct {
 	Partner string `arg:"" help:"Partner ID."`
 	Gap     string `arg:"" help:"Gap ID, as shown by \"gaps list\"."`
-	Reason  string `required:"" placeholder:"TEXT" help:"Why the numbers are missing. The reason is recorded with the gap and in the audit log."`
+	Reason  string `required:"" placeholder:"TEXT" help:"Why the control references are missing. The reason is recorded with the gap and in the audit log."`
 	connection
 }
 

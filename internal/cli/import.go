@@ -21,7 +21,7 @@ type importCommand struct {
 type importKeys struct {
 	File   string `arg:"" help:"CSV file with a header row, or - for standard input."`
 	DryRun bool   `name:"dry-run" help:"Validate the rows without importing them."`
-	Again  bool   `help:"Process a file that was already imported, for example after correcting partner settings."`
+	Again  bool   `help:"Process the file even if it has already been imported, for example after correcting partner settings."`
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }
@@ -101,7 +101,7 @@ func (c *importKeys) print(a *app, im importState) error {
 		{strconv.FormatInt(im.Known, 10), "already known"},
 		{strconv.FormatInt(im.Differs, 10), "already known with a different digest (left unchanged)"},
 		{strconv.FormatInt(im.Expired, 10), "older than the partner's dedup_window (skipped)"},
-		{strconv.FormatInt(im.Faulty, 10), "faulty (not imported)"},
+		{strconv.FormatInt(im.Faulty, 10), "invalid (not imported)"},
 	}
 	if err := a.table([]string{"ROWS", fmt.Sprintf("of %d%s", im.Added+im.Known+im.Differs+im.Expired+im.Faulty, note)}, rows); err != nil {
 		return err

@@ -171,10 +171,10 @@ func (f *rowFile) next() (row gateway.ImportRow, line int, err error) {
 		switch v = strings.TrimSpace(v); {
 		case v == "":
 		case i >= len(f.columns):
-			unread = fmt.Sprintf("has %d values, but the header has %d columns: quote values that contain the separator",
+			unread = fmt.Sprintf("the row has %d values, but the header has %d columns: quote values that contain the separator",
 				len(values), len(f.columns))
 		case f.columns[i].Name == "":
-			unread = fmt.Sprintf("has a value in column %d, which has no name in the header", i+1)
+			unread = fmt.Sprintf("the row has a value in column %d, which has no name in the header", i+1)
 		case !utf8.ValidString(v):
 			unread = fmt.Sprintf("%s is not valid UTF-8: save the file as UTF-8", f.columns[i].Name)
 		case strings.ContainsRune(v, 0): // the API refuses a whole request for it

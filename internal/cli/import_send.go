@@ -85,7 +85,7 @@ func (s *importSender) all() error {
 // shorter describes a file that ended, or could not be read, before the position of the import.
 func (s *importSender) shorter(err error) error {
 	if errors.Is(err, io.EOF) {
-		return fmt.Errorf("the import is at row %d, but the file has only %d rows: it may have changed while it was being read", s.at.Rows, s.read)
+		return fmt.Errorf("the import is at row %d, but the file has only %d rows; the file may have changed while it was being read", s.at.Rows, s.read)
 	}
 	return err
 }
@@ -114,7 +114,7 @@ func (s *importSender) chunk() (c chunkOfRows, lines []int, err error) {
 			return c, nil, err
 		}
 		if len(text) > maxRowBytes {
-			row = gateway.ImportRow{Unread: fmt.Sprintf("is %d bytes long, which exceeds the size limit for a row", len(text))}
+			row = gateway.ImportRow{Unread: fmt.Sprintf("the row is %d bytes long, which exceeds the size limit", len(text))}
 			if text, err = json.Marshal(row); err != nil {
 				return c, nil, err
 			}

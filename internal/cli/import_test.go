@@ -181,7 +181,7 @@ func TestImportKeys(t *testing.T) {
 		path := importFile(t, envelopes, envelope("FORMER5", ""), strings.Replace(envelope("FORMER6", ""), "acme", "talquist", 1), "a,b,c,d,e,f,g,h,i,j,k,l")
 		im, stderr := imported(t, exitPartly, path)
 		counts(t, im, 1, 0, 0, 2, 0)
-		for _, want := range []string{path + `:3: partner: unknown partner "talquist"`, path + ":4: has 12 values, but the header has 10 columns"} {
+		for _, want := range []string{path + `:3: partner: unknown partner "talquist"`, path + ":4: the row has 12 values, but the header has 10 columns"} {
 			if !strings.Contains(stderr, want) {
 				t.Errorf("%q is missing in\n%s", want, stderr)
 			}

@@ -24,7 +24,7 @@ type ingestCommand struct {
 	Ingress      string `setting:"" placeholder:"URL" help:"URL of the gateway's ingress, such as http://127.0.0.1:8080 (default: the local gateway)."`
 	PartnerToken string `setting:"" secret:"" placeholder:"TOKEN" help:"The partner's token. If omitted, a temporary token is issued through the API, which requires the admin role."`
 	Jobs         int    `default:"4" help:"Number of concurrent uploads."`
-	Retries      int    `default:"5" help:"Number of retries after a connection error, 409 or 503."`
+	Retries      int    `default:"5" help:"Number of retries after a connection error or an HTTP 409 or 503 response."`
 	Output       string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
 }

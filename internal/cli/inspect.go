@@ -16,7 +16,7 @@ type inspectCommand struct {
 	Segments bool   `xor:"detail" help:"List every segment with its number, name and group."`
 	Tree     bool   `xor:"detail" help:"Show segments nested by group and level (CPS, HL), with the name and meaning of each value."`
 	Guide    string `help:"Validate against this implementation guide instead of the one named in each message."`
-	Profile  string `default:"automatic" help:"Map documents with this profile instead of the one named in each message."`
+	Profile  string `default:"automatic" help:"Map documents with this profile instead of selecting a profile automatically for each message."`
 	Output   string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 }
 

@@ -31,7 +31,7 @@ type keysCommand struct {
 
 	Retire  keysRetire  `cmd:"" help:"Retire a key permanently."`
 	Request keysRequest `cmd:"" help:"Print a certificate signing request for a key."`
-	Certify keysCertify `cmd:"" help:"Add an issued certificate to a key."`
+	Certify keysCertify `cmd:"" help:"Add a CA-issued certificate to a key."`
 	Show    keysShow    `cmd:"" help:"Print a key's certificate chain in PEM format."`
 	List    keysList    `cmd:"" help:"List all keys, including retired ones."`
 	Reseal  keysReseal  `cmd:"" help:"Re-encrypt all keys with the current master key."`

@@ -16,7 +16,7 @@ import (
 
 type keysRequest struct {
 	keyRef
-	Name string `required:"" placeholder:"NAME" help:"Common name to request."`
+	Name string `required:"" placeholder:"NAME" help:"Common name to include in the certificate signing request."`
 	keyFlags
 }
 

@@ -42,7 +42,7 @@ func (c *keysRotate) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	a.progress("send the new certificate to your partners: edigw keys show %s %s", display.Printable(c.Organisation),
+	a.progress("send the new certificate to your partners; to print it, run edigw keys show %s %s", display.Printable(c.Organisation),
 		display.Printable(c.To))
 	return printKey(a, c.Output, k)
 }

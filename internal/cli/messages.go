@@ -17,7 +17,7 @@ import (
 )
 
 type messagesCommand struct {
-	List messagesList `cmd:"" help:"List the journal, newest first, with one line for each interchange in each delivery."`
+	List messagesList `cmd:"" help:"List journal entries, newest first, with one line for each interchange in each delivery."`
 	Show messagesShow `cmd:"" help:"Show a message with its payload variants, deliveries, alerts, documents and acknowledgements."`
 	Raw  messagesRaw  `cmd:"" help:"Write a payload to standard output exactly as it was received."`
 
@@ -31,7 +31,7 @@ type messagesList struct {
 	Verdict   string    `placeholder:"WORD" help:"Filter by verdict: first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, or refused (failed verification)."`
 	Outcome   string    `placeholder:"WORD" help:"Filter by the response to the partner: accepted, partly, rejected, quarantined, received or dead."`
 	Document  string    `placeholder:"NUMBER" help:"Filter by document number."`
-	SHA256    string    `name:"sha256" placeholder:"DIGEST" help:"Filter by payload SHA-256 (64 hex digits)."`
+	SHA256    string    `name:"sha256" placeholder:"DIGEST" help:"Filter by the payload's SHA-256 digest (64 hex digits)."`
 	Ack       string    `name:"acknowledgement" placeholder:"WORD" help:"Filter by acknowledgement state: delivered, pending or failed."`
 	After     time.Time `placeholder:"TIME" help:"Show only messages received at or after this time, such as 2026-11-28T09:14:00Z."`
 	Before    time.Time `placeholder:"TIME" help:"Show only messages received before this time."`

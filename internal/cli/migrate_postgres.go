@@ -13,7 +13,7 @@ import (
 )
 
 type migratePostgres struct {
-	Bin      string `placeholder:"DIR" help:"Directory with the newer PostgreSQL's programs, such as /usr/lib/postgresql/17/bin (default: the newest supported version installed)."`
+	Bin      string `placeholder:"DIR" help:"Directory that contains the binaries of the newer PostgreSQL version, such as /usr/lib/postgresql/17/bin (default: the newest supported version installed)."`
 	Check    bool   `help:"Check versions, disk space and settings and run pg_upgrade --check, but do not upgrade."`
 	LogLevel string `enum:"debug,info,warn,error" default:"error" help:"Log level for the servers started during the upgrade: debug, info, warn or error."`
 }

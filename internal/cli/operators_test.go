@@ -92,7 +92,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.must(nil, "users", "role", "anna", "admin")
 	o.tokens["anna as admin"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "ANNA", "--role", "admin", "--label", "third").out)
 	o.expect("anna as admin", exitFailed, "a different person must approve", "drift", "approve", alert)
-	o.expect("bert", exitOK, "resolved: 1 posted, 1 superseded, 0 cancelled, 0 absorbed, 0 notices", "drift", "approve", alert)
+	o.expect("bert", exitOK, "resolved: 1 posted, 1 superseded, 0 cancelled, 0 treated as duplicates, 0 partner notices queued", "drift", "approve", alert)
 	o.expect("bert", exitFailed, `anna has already made the decision "replace"`, "drift", "approve", alert)
 
 	o.send("200     duplicate", "REF1", "RG-1", "129.01")

@@ -81,7 +81,7 @@ func (c *outgoingShow) Run(a *app) error {
 }
 
 type outgoingHold struct {
-	Reason string `required:"" placeholder:"TEXT" help:"Reason, shown in the status and recorded in the audit log."`
+	Reason string `required:"" placeholder:"TEXT" help:"Reason for the hold. It is shown by \"outgoing show\" and recorded in the audit log."`
 	connection
 }
 
@@ -98,7 +98,7 @@ func (c *outgoingHold) Run(a *app) error {
 }
 
 type outgoingConfirm struct {
-	Note string `required:"" placeholder:"TEXT" help:"Note explaining why it is safe to send from this database. It is recorded in the audit log."`
+	Note string `required:"" placeholder:"TEXT" help:"Note explaining why it is safe to resume outbound delivery from this database. The note is recorded in the audit log."`
 	connection
 }
 

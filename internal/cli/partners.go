@@ -23,7 +23,7 @@ import (
 
 type partnersCommand struct {
 	Apply  partnersApply  `cmd:"" help:"Create or update partners and organisations from YAML files."`
-	Diff   partnersDiff   `cmd:"" help:"Preview the changes from applying YAML files."`
+	Diff   partnersDiff   `cmd:"" help:"Preview the changes that applying YAML files would make."`
 	Export partnersExport `cmd:"" help:"Export partners and organisations as YAML."`
 	Set    partnersSet    `cmd:"" help:"Change individual settings of a partner."`
 

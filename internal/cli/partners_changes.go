@@ -71,7 +71,7 @@ func (a *app) sendPartners(c *client.Client, specs []partners.Spec, method, path
 
 // conflictError describes a concurrent change.
 func conflictError(p *client.Problem) error {
-	text := "nothing was changed: another user changed the configuration in the meantime; review it and apply again"
+	text := "nothing was changed: another user changed the configuration in the meantime; review their changes and apply again"
 	for _, f := range p.Errors {
 		text += "\n  " + display.Printable(f.Key+": "+f.Detail)
 	}
@@ -224,7 +224,7 @@ func put(into map[string]any, path []string, value string) error {
 }
 
 type partnersHistory struct {
-	ID           string `arg:"" help:"Partner ID, or organisation ID with --organisation."`
+	ID           string `arg:"" help:"Partner ID, or an organisation ID if --organisation is set."`
 	Organisation bool   `help:"Show an organisation's history."`
 	Revision     int    `placeholder:"N" help:"Show the partner's full configuration at this revision."`
 	fullListing

@@ -186,10 +186,10 @@ func (s *connectionSheet) markdown() string {
 	case s.Told.By == "none", s.Told.By == "response" && !s.usesHTTP(): // an MDN or AS4 receipt cannot carry one
 		line("No functional acknowledgements are sent.")
 	case s.Told.By == "response":
-		line("The functional acknowledgement is returned in the response. EDIFACT: CONTRL (action %d for an "+
+		line("The functional acknowledgement is returned in the response. EDIFACT: CONTRL (action code %d for an "+
 			"accepted interchange). X12: %s. TA1: %s.", s.Told.Receipt, functional[s.Told.Functional], ta1[s.Told.TA1])
 	default:
-		line("Functional acknowledgements are delivered by %s. EDIFACT: CONTRL (action %d for an accepted interchange). X12: %s. TA1: %s.",
+		line("Delivery channel for functional acknowledgements: %s. EDIFACT: CONTRL (action code %d for an accepted interchange). X12: %s. TA1: %s.",
 			s.Told.By, s.Told.Receipt, functional[s.Told.Functional], ta1[s.Told.TA1])
 	}
 	if s.Told.Acceptance == "message" {
@@ -198,7 +198,7 @@ func (s *connectionSheet) markdown() string {
 		line("\nIf an interchange contains an invalid message, the whole interchange is rejected.")
 	}
 	if len(s.Told.Refusing) > 0 {
-		line("\nThese findings also make a message invalid: %s.", strings.Join(s.Told.Refusing, ", "))
+		line("\nA message is also treated as invalid if validation reports any of these findings: %s.", strings.Join(s.Told.Refusing, ", "))
 	}
 	return b.String()
 }

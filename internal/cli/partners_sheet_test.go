@@ -50,7 +50,7 @@ func TestPartnersSheet(t *testing.T) {
 		"how it is answered in X12":      "997 or 999, depending on the version of the functional group",
 		"what a faulty message means":    "the whole interchange is rejected.",
 		"who it is for, and who we are":  "# Sending EDI to North\n\nFor ACME (`acme`).",
-		"the action of CONTRL":           "action 7",
+		"the action of CONTRL":           "action code 7",
 		"what the partner proves itself": "Use a token (`Authorization: Bearer …`, or as the Basic authentication password) or your client certificate.",
 	} {
 		t.Run("it says "+what, func(t *testing.T) {

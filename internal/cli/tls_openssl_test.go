@@ -250,7 +250,7 @@ func TestDoctorLooksAtCertificates(t *testing.T) {
 	withCertificates(t, g, dir, "label: a, file: "+month+", purposes: [tls_client]")
 	r := g.do("doctor", "--database-url", g.url, "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--tls-cert", certFile, "--tls-key", keyFile,
 		"--ops-tls-cert", certFile, "--ops-tls-key", certFile, "--trusted-proxies", "10.0.0.1", "--client-cert-header", "Client-Cert")
-	for _, want := range []string{"FAIL  ingress TLS", "FAIL  operations TLS", "ok    proxies            trusting 10.0.0.1; client certificates from Client-Cert",
+	for _, want := range []string{"FAIL  ingress TLS", "FAIL  operations TLS", "ok    proxies            trusting 10.0.0.1; client certificates are read from the header Client-Cert",
 		"FAIL  certificates       partner acme has no tls_client certificate valid after "} {
 		if !strings.Contains(r.out, want) {
 			t.Errorf("it does not say %q:\n%s", want, r.out)
