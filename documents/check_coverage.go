@@ -55,7 +55,7 @@ func (m *mapping) reportMissingTotal() {
 		}
 	}
 	if unused == nil {
-		m.warnAt("total-missing", m.head, "the invoice has no total (MOA+9, 77, 86, 39, 139 or 388 in the summary); map another qualifier in documents.roles.totals")
+		m.warnAt("total-missing", m.head, "the invoice has no total (MOA+9, 77, 86, 39, 139 or 388 in the summary); if the partner uses another qualifier for the total, map that qualifier in documents.roles.totals")
 		return
 	}
 	m.warnAt("total-missing", m.head, "the invoice has no total; if it is in %s, map that qualifier to payable or tax_inclusive in documents.roles.totals", strings.Join(unused, " or "))

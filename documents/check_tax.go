@@ -76,7 +76,7 @@ func (m *mapping) checkTax(i int) {
 	x := &m.doc.Detail.Invoice.Taxes[i]
 	at := m.places.taxes[i]
 	if untaxed(x.Category) && x.Amount.Sign() != 0 {
-		m.warn("tax-amount", at, "tax category %s is not taxed, but the tax amount is %s", shorten(x.Category), x.Amount)
+		m.warn("tax-amount", at, "no tax is due in category %s, but the tax amount is %s", shorten(x.Category), x.Amount)
 		return
 	}
 	if !x.Basis.Valid() || !x.Amount.Valid() || !x.Rate.Valid() {

@@ -165,7 +165,7 @@ func (m *mapping) checkTotals() {
 		}
 		m.compare(inclusive, said, "invoice-total", where, "lines, allowances, charges and taxes add up to %s, but the invoice total is %s")
 	case t.TaxInclusive.Valid():
-		m.compare(inclusive, t.TaxInclusive, "tax-inclusive-total", at[totalTaxInclusive], "the total without tax plus the tax comes to %s, but the total with tax is %s")
+		m.compare(inclusive, t.TaxInclusive, "tax-inclusive-total", at[totalTaxInclusive], "the total without tax and the tax amount add up to %s, but the total with tax is %s")
 	default:
 		m.compare(inclusive.add(open), t.Payable, "payable-total", at[totalPayable], payableText)
 	}

@@ -240,7 +240,7 @@ func (m *mapping) bgm(s *segment) {
 	}
 	d.Function = s.get(3, 1)
 	if d.Revision() == RevisionPartial {
-		m.warn("partial-function", s.Location(3, 1), "function %s indicates a partial document; it is stored as a separate document", d.Function)
+		m.warn("partial-function", s.Location(3, 1), "function %s indicates a partial document, which is stored as a separate document", d.Function)
 	}
 }
 

@@ -228,7 +228,7 @@ func (m *invoic) keepForeignTotals() {
 		}
 		kept[kind], t.Role = true, totalWords[kind]
 		m.invoice.ForeignTotals = append(m.invoice.ForeignTotals, t.Amount)
-		m.warn("currency-mismatch", t.at, "MOA+%s is %s %s, but the invoice currency is %s; it is stored in foreign_totals instead of totals.%s",
+		m.warn("currency-mismatch", t.at, "MOA+%s is %s %s, but the invoice currency is %s; the amount is stored in foreign_totals instead of totals.%s",
 			shorten(t.Qualifier), t.Amount.Amount, shorten(t.Currency), shorten(m.doc.Currency), t.Role)
 	}
 }

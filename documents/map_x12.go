@@ -115,7 +115,7 @@ func (m *mapping) dateX12(s *segment, date, clock int) (value string, ok bool) {
 		return "", false
 	}
 	if len(raw) == 6 && m.centuries() {
-		m.warn("date-format", s.Location(date, 1), "date %s has no century, which is required in version 004010 and later; it was read as %s", raw, value)
+		m.warn("date-format", s.Location(date, 1), "date %s has a two-digit year and was read as %s; version 004010 and later require a four-digit year", raw, value)
 	}
 	if clock == 0 {
 		return value, true
@@ -224,7 +224,7 @@ func (m *mapping) headAt(tag string) edi.Location {
 func (m *mapping) functionX12(s *segment, e int) {
 	m.doc.Function = functionOf(s.get(e, 1))
 	if m.doc.Revision() == RevisionPartial {
-		m.warn("partial-function", s.Location(e, 1), "purpose code %s indicates a partial document; it is stored as a separate document", s.get(e, 1))
+		m.warn("partial-function", s.Location(e, 1), "purpose code %s indicates a partial document, which is stored as a separate document", s.get(e, 1))
 	}
 	if strings.HasPrefix(m.doc.Function, "x12:") {
 		m.warn("function-unknown", s.Location(e, 1), "purpose code %s is unknown; the document is treated as an original", shorten(s.get(e, 1)))

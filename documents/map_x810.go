@@ -166,7 +166,7 @@ func (m *x810) big(s *segment) {
 	known := true
 	if d.TypeCode, known = invoiceType(raw); !known {
 		m.warn("type-unknown", s.Location(7, 1), "transaction type %s (BIG07) is not a known invoice, credit or "+
-			"debit type; it is stored as %s and needs review before payment", shorten(raw), shorten(d.TypeCode))
+			"debit type; the document is stored with type %s and needs review before payment", shorten(raw), shorten(d.TypeCode))
 	}
 	m.invoice.RawType = raw
 	m.functionX12(s, 8)

@@ -112,7 +112,7 @@ func PurgeOn(ctx context.Context, q months.Querier, partner string, ids []uuid.U
 	if _, err := q.Exec(ctx, `
 		update document d set purge_on = k.day from unnest($2::uuid[], $3::date[]) as k (document_id, day)
 		where d.partner_id = $1 and d.document_id = k.document_id and d.purge_on is distinct from k.day`, partner, ids, days); err != nil {
-		return fmt.Errorf("set the purge dates of the documents from %s: %w", partner, err)
+		return fmt.Errorf("set the purge dates of documents from partner %s: %w", partner, err)
 	}
 	return nil
 }
@@ -143,7 +143,7 @@ func OfMessage(ctx context.Context, q months.Querier, partner, messageID string)
 func NumbersOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]string, error) {
 	rows, err := q.Query(ctx, `select document_id, coalesce(number, '') from document where partner_id = $1 and document_id = any($2)`, partner, ids)
 	if err != nil {
-		return nil, fmt.Errorf("read the numbers of the documents from %s: %w", partner, err)
+		return nil, fmt.Errorf("read the document numbers for partner %s: %w", partner, err)
 	}
 	numbers := map[uuid.UUID]string{}
 	var id uuid.UUID
@@ -152,7 +152,7 @@ func NumbersOf(ctx context.Context, q months.Querier, partner string, ids []uuid
 		numbers[id] = number
 		return nil
 	}); err != nil {
-		return nil, fmt.Errorf("read the numbers of the documents from %s: %w", partner, err)
+		return nil, fmt.Errorf("read the document numbers for partner %s: %w", partner, err)
 	}
 	return numbers, nil
 }

@@ -73,7 +73,7 @@ for update`, partner, id).Scan(&was, &state, &over)
 		return false, nil
 	case r.Is == Refused:
 	case state != StateLive || over:
-		return false, fmt.Errorf("%w: document %s is no longer live; fetch it again, and report it as refused if it was already imported", ErrReport, id)
+		return false, fmt.Errorf("%w: document %s is no longer live; fetch it again, and report it as \"refused\" if it was already imported", ErrReport, id)
 	case was != Refused && slices.Index(Reports, r.Is) < slices.Index(Reports, was):
 		return false, fmt.Errorf("%w: document %s is already %s; to set an earlier status, first report the document as \"refused\"", ErrReport, id, was)
 	}

@@ -68,7 +68,7 @@ func (p *Pass) Full(at Location) bool {
 }
 
 func (p *Pass) tooManyMessages(at Location) {
-	p.Stop("too-many-messages", p.Dialect.TooMany, at, "the interchange has more than %d %ss; split it", p.Dialect.MaxMessages, p.Dialect.Message)
+	p.Stop("too-many-messages", p.Dialect.TooMany, at, "the interchange has more than %d %ss; split it into smaller interchanges", p.Dialect.MaxMessages, p.Dialect.Message)
 }
 
 // NewGroup opens g and reports whether an earlier group has the same reference.

@@ -126,10 +126,10 @@ func (r *answering) verdict(bgm edi.Segment, j *edi.Judgement) {
 		j.Acceptance = edi.Rejected
 	default:
 		j.Acceptance = edi.AcceptanceReceived
-		r.Find(edi.SeverityNote, edi.AnswerVerdictMissing, bgm.Location(0, 0), "APERAK has neither a response code (4343, 1225) nor an error; it is treated as a confirmation of receipt")
+		r.Find(edi.SeverityNote, edi.AnswerVerdictMissing, bgm.Location(0, 0), "APERAK has neither a response code (4343, 1225) nor an error, so the message is treated as a confirmation of receipt")
 	}
 	if j.Acceptance == edi.Accepted && len(j.Objections) > 0 {
-		r.Find(edi.SeverityNote, edi.AnswerContradicts, j.Objections[0].Reported, "APERAK accepts the document but contains ERC, which may mean acceptance with reservations")
+		r.Find(edi.SeverityNote, edi.AnswerContradicts, j.Objections[0].Reported, "APERAK accepts the document but also reports an error (ERC), so the acceptance may be subject to reservations")
 	}
 }
 

@@ -548,7 +548,7 @@ tests:
           - exp_labels: {severity: 'critical'}
             exp_annotations:
               summary: 'Outbound delivery is on hold'
-              description: 'The database was restored, or an operator put outbound delivery on hold.'
+              description: 'Either the database was restored from a backup, or an operator put outbound delivery on hold.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwOutgoingHeld.md
   - name: EdigwOutgoingHeld, is quiet
     interval: 1m
@@ -611,7 +611,7 @@ tests:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
               summary: 'Asynchronous MDNs are not being delivered'
-              description: 'An asynchronous MDN has failed or is more than an hour old. The partner may resend its message.'
+              description: 'An asynchronous MDN could not be delivered or has been pending for more than an hour. The partner may resend its message.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwMDNsLate.md
   - name: EdigwMDNsLate, is quiet
     interval: 1m
@@ -696,7 +696,7 @@ tests:
           - exp_labels: {severity: 'warning'}
             exp_annotations:
               summary: 'A subscription has parked events or is misconfigured'
-              description: 'Events that are parked after failed delivery are not retried automatically.'
+              description: 'Events that could not be delivered are parked and are not retried automatically.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwEventsSetAside.md
   - name: EdigwEventsSetAside, is quiet
     interval: 1m
@@ -1056,7 +1056,7 @@ tests:
           - exp_labels: {severity: 'warning', instance: 'a:8081'}
             exp_annotations:
               summary: 'The receipt log cannot be written'
-              description: 'a:8081 cannot write its receipt log. After a restore, the recovery report would be incomplete.'
+              description: 'a:8081 cannot write its receipt log. If the database is restored from a backup, the recovery report will be incomplete.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwReceiptsNotNoted.md
   - name: EdigwReceiptsNotNoted, fires on a first burst
     interval: 1m
@@ -1069,7 +1069,7 @@ tests:
           - exp_labels: {severity: 'warning', instance: 'a:8081'}
             exp_annotations:
               summary: 'The receipt log cannot be written'
-              description: 'a:8081 cannot write its receipt log. After a restore, the recovery report would be incomplete.'
+              description: 'a:8081 cannot write its receipt log. If the database is restored from a backup, the recovery report will be incomplete.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwReceiptsNotNoted.md
   - name: EdigwReceiptsNotNoted, is quiet after a gap in the scrapes
     interval: 1m
@@ -1228,7 +1228,7 @@ tests:
         exp_alerts:
           - exp_labels: {source: 'erp', severity: 'critical'}
             exp_annotations:
-              summary: 'A source is not consuming its backlog'
+              summary: 'A source backlog is not being consumed'
               description: 'Records or files are waiting at source erp, but none has been consumed in the last 15 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceStalled.md
   - name: EdigwSourceStalled, fires if nothing was ever consumed
@@ -1241,7 +1241,7 @@ tests:
         exp_alerts:
           - exp_labels: {source: 'erp', severity: 'critical'}
             exp_annotations:
-              summary: 'A source is not consuming its backlog'
+              summary: 'A source backlog is not being consumed'
               description: 'Records or files are waiting at source erp, but none has been consumed in the last 15 minutes.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceStalled.md
   - name: EdigwSourceStalled, is quiet while any process consumes
@@ -1283,7 +1283,7 @@ tests:
           - exp_labels: {source: 'erp', severity: 'warning'}
             exp_annotations:
               summary: 'A source has been paused for six hours'
-              description: 'Nothing is read from source erp until it is resumed. Meanwhile, its broker may delete old records.'
+              description: 'Nothing is read from source erp until it is resumed. Meanwhile, the broker may delete records that have not been read.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourcePaused.md
   - name: EdigwSourcePaused, is quiet
     interval: 5m

@@ -20,12 +20,12 @@ func (o *out) derive() error {
 		return err
 	}
 	if o.tree != nil && o.countsAll() {
-		o.tell(LeftOut, "", "the sub-line hierarchy: the line total includes the sub-lines, so each sub-line is written as an ordinary line")
+		o.tell(LeftOut, "", "the sub-line hierarchy (each sub-line is written as an ordinary line, because the line total includes the sub-lines)")
 		o.tree = nil
 	}
 	o.deriveTotals()
 	if !o.sums.payable.Valid() && o.foreignPayable() == nil {
-		return &Unfit{"it has no amount due, and none can be derived because its amounts are in different currencies"}
+		return &Unfit{"the amount due is missing and cannot be calculated, because the document's amounts are in different currencies"}
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func (o *out) deriveLines() error {
 			o.add(Derived, "BT-131", i, "the line amount, calculated from the quantity, price, allowances and charges")
 		case o.tree.detail(i):
 			o.nets[i] = documents.NumberOf(decimal.Zero)
-			o.add(Derived, "BT-131", i, "an amount of 0 for a sub-line without an amount")
+			o.add(Derived, "BT-131", i, "the line amount, set to 0 because the sub-line has no amount")
 		default:
 			return &Unfit{fmt.Sprintf("line %d has neither an amount nor a price with a quantity in the same unit", i+1)}
 		}
@@ -98,7 +98,7 @@ func (o *out) deriveTotals() {
 	t := o.d.Totals
 	s := sums{t.Lines, t.Allowances, t.Charges, t.TaxExclusive, t.Tax, t.TaxInclusive, t.Payable}
 	if o.mixedCurrencies() { // amounts in different currencies cannot be added
-		o.tell(Missing, "BT-5", "a common currency for all amounts: each amount keeps its original currency, so no total is derived")
+		o.tell(Missing, "BT-5", "a common currency for all amounts (each amount keeps its original currency, so the amounts are not added up)")
 		if !s.payable.Valid() && s.inclusive.Valid() &&
 			o.foreignTotal("payable") == nil && o.foreignTotal("prepaid") == nil && o.foreignTotal("rounding") == nil {
 			s.payable = documents.NumberOf(s.inclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))

@@ -80,7 +80,7 @@ func (o *out) leftOut(l *documents.Line, rest *documents.LineDetail, i int) {
 		{len(rest.Parties) > 0, "line-level parties"},
 		{len(rest.Locations) > 0, "line-level locations"},
 		{len(rest.Measures) > 0, "line-level measurements"},
-		{len(rest.Taxes) > 0, "additional line taxes: EN 16931 allows only one"},
+		{len(rest.Taxes) > 0, "additional line taxes, because EN 16931 allows only one tax per line"},
 		{len(rest.Terms) > 0, "line-level payment terms"},
 		{slices.ContainsFunc(rest.Amounts, func(a documents.Amount) bool { return a.Role != "line_net" }), "additional line amounts"},
 	} {

@@ -233,7 +233,7 @@ func (o *out) grossPrice(l *documents.Line, rest *documents.LineDetail, i int) (
 			continue
 		}
 		if !orOne(p.Basis).Equal(orOne(l.PriceBasis)) {
-			o.add(LeftOut, "BT-148", i, "the gross price: its base quantity differs from that of the net price")
+			o.add(LeftOut, "BT-148", i, "the gross price, because its base quantity differs from that of the net price")
 			continue
 		}
 		gross = p.Price
@@ -242,7 +242,7 @@ func (o *out) grossPrice(l *documents.Line, rest *documents.LineDetail, i int) (
 	if gross.Valid() && !less.Valid() {
 		less = documents.NumberOf(gross.Decimal().Sub(l.Price.Decimal()))
 		if less.Sign() < 0 {
-			o.add(LeftOut, "BT-148", i, "the gross price: it is below the net price")
+			o.add(LeftOut, "BT-148", i, "the gross price, because it is below the net price")
 			return documents.Number{}, documents.Number{}
 		}
 		o.add(Derived, "BT-147", i, "the price discount, calculated from the gross and net prices")

@@ -28,7 +28,7 @@ func (o *out) allowance(a *documents.AllowanceCharge, line int) {
 		if reason == "" {
 			reason = code
 		} else if code != "" {
-			o.add(LeftOut, "BT-98", line, "the allowance or charge code "+code+": it is not in the EN 16931 code list")
+			o.add(LeftOut, "BT-98", line, "the allowance or charge code "+code+", because it is not in the EN 16931 code list")
 		}
 		code = ""
 	}

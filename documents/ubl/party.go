@@ -162,7 +162,7 @@ func (o *out) scheme(id documents.Identifier, term string) string {
 		return id.Scheme
 	}
 	if id.Scheme != "" && id.Value != "" {
-		o.tell(LeftOut, term, "the identifier scheme %s: it is not an ISO 6523 code", id.Scheme)
+		o.tell(LeftOut, term, "the identifier scheme %s, because it is not an ISO 6523 code", id.Scheme)
 	}
 	return ""
 }
@@ -251,7 +251,7 @@ func (o *out) contact(p *documents.Party, who string) (contact *documents.Contac
 		case contact == nil:
 			contact = c
 		default:
-			o.tell(LeftOut, "", "additional contacts of the %s: EN 16931 allows only one", who)
+			o.tell(LeftOut, "", "additional contacts of the %s, because EN 16931 allows only one contact", who)
 		}
 	}
 	return contact, endpoint

@@ -19,10 +19,10 @@ func (o *out) payment() {
 	}
 	if code == "" && (reference != "" || len(accounts) > 0 || debited != nil || mandate != "" || dueHere != "") {
 		code = "1" // UNTDID 4461: not defined
-		o.tell(Derived, "BT-81", "payment means code 1 (not defined), because the schema requires a code")
+		o.tell(Derived, "BT-81", "the payment means code, set to 1 (not defined) because the schema requires a code")
 	}
 	if (code == "30" || code == "58") && len(accounts) == 0 { // BR-61
-		o.tell(Missing, "BT-84", "the payee's account for a credit transfer (%s)", code)
+		o.tell(Missing, "BT-84", "the payee's account for a credit transfer (payment means code %s)", code)
 	}
 	for i := range max(len(accounts), 1) {
 		if code == "" {
@@ -60,7 +60,7 @@ func (o *out) paymentCode() string {
 		case code == "":
 			code = means
 		case means != code:
-			o.tell(LeftOut, "BT-81", "additional payment means: EN 16931 allows only one")
+			o.tell(LeftOut, "BT-81", "additional payment means, because EN 16931 allows only one")
 		}
 	}
 	return code
@@ -87,11 +87,11 @@ func (o *out) accounts() (paid []documents.Account, debited *documents.Account) 
 		paid = sellers
 		o.tell(Derived, "BT-84", "the payee's account, taken from the seller's NAD group, as the EN 16931 binding of INVOIC specifies")
 	case len(paid) == 0:
-		o.tell(LeftOut, "BG-17", "the seller's account: the payee is another party and has no account")
-		o.tell(Missing, "BT-84", "the payee's account: the document gives only the seller's account")
+		o.tell(LeftOut, "BG-17", "the seller's account, because the payee is another party (the document gives no account for the payee)")
+		o.tell(Missing, "BT-84", "the payee's account (the document gives only the seller's account)")
 	case len(merged(paid, sellers)) > len(paid):
 		paid = merged(paid, sellers)[:len(paid)]
-		o.tell(LeftOut, "BG-17", "the seller's account: payment goes to the payee's account")
+		o.tell(LeftOut, "BG-17", "the seller's account, because payment goes to the payee's account")
 	default:
 		paid = merged(paid, sellers)
 	}
@@ -107,11 +107,11 @@ func (o *out) accounts() (paid []documents.Account, debited *documents.Account) 
 	for i := range buyer.Accounts {
 		switch a := &buyer.Accounts[i]; {
 		case strings.TrimSpace(a.Account) == "":
-			o.tell(LeftOut, "BT-91", "the buyer's bank: the document gives no account number at that bank")
+			o.tell(LeftOut, "BT-91", "the buyer's bank, because the document gives no account number at that bank")
 		case debited == nil:
 			debited = a
 		case a.Account != debited.Account:
-			o.tell(LeftOut, "BT-91", "an additional bank account for the buyer: EN 16931 allows only one")
+			o.tell(LeftOut, "BT-91", "an additional bank account for the buyer, because EN 16931 allows only one")
 		}
 	}
 	return paid, debited
@@ -127,7 +127,7 @@ func (o *out) paidTo(p *documents.Party) (list []documents.Account) {
 		case slices.Contains(othersBanks, a.Qualifier):
 			o.tell(LeftOut, "BG-17", "an intermediary bank or the buyer's bank (FII %s)", a.Qualifier)
 		case strings.TrimSpace(a.Account) == "":
-			o.tell(LeftOut, "BG-17", "a bank without an account")
+			o.tell(LeftOut, "BG-17", "a bank for which the document gives no account number")
 		default:
 			list = merged(list, []documents.Account{a})
 		}

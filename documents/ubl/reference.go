@@ -46,7 +46,7 @@ func (o *out) reference(term string, roles ...string) string {
 			case number == "":
 				number = r.Number
 			case r.Number != number:
-				o.tell(LeftOut, term, "additional %s references: EN 16931 allows only one", role)
+				o.tell(LeftOut, term, "additional %s references, because EN 16931 allows only one", role)
 			}
 		}
 		if number != "" {
@@ -62,13 +62,13 @@ func (o *out) order() {
 	order, sales := o.d.OrderReference, o.reference("BT-14", "supplier_order")
 	if order == "" {
 		if order = o.orderOfLines(); order != "" {
-			o.tell(Derived, "BT-13", "the order reference, taken from the lines because they all have the same one")
+			o.tell(Derived, "BT-13", "the order reference, taken from the lines because they all refer to the same order")
 		}
 	}
 	o.ordered = order
 	for i := range o.d.Detail.References {
 		if r := &o.d.Detail.References[i]; r.Role == "order" && r.Number != "" && r.Number != order {
-			o.tell(LeftOut, "BT-13", "additional document-level order references: EN 16931 allows only one; line-level order references are still written")
+			o.tell(LeftOut, "BT-13", "additional document-level order references, because EN 16931 allows only one (line-level order references are still written)")
 		}
 	}
 	o.x.group("OrderReference", func() {
@@ -130,7 +130,7 @@ func (o *out) supporting() {
 	for i := range o.invoice.Supporting {
 		s := &o.invoice.Supporting[i]
 		if s.ID == "" {
-			o.tell(Missing, "BT-122", "the identifier of a supporting document: without it, the supporting document is omitted")
+			o.tell(Missing, "BT-122", "the identifier of a supporting document (the supporting document is therefore omitted)")
 			continue
 		}
 		o.x.group("AdditionalDocumentReference", func() {

@@ -57,7 +57,7 @@ func (o *out) dueDate() string {
 		}
 		return due
 	default:
-		o.tell(LeftOut, "BT-9", "the due date %s: the payment terms specify partial payments or several dates", due)
+		o.tell(LeftOut, "BT-9", "the due date %s, because the payment terms specify partial payments or several dates", due)
 		return ""
 	}
 }

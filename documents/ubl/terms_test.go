@@ -23,7 +23,7 @@ func told(list []Remark, terms ...string) (texts []string) {
 }
 
 func TestTerms(t *testing.T) {
-	const parts = "BT-9: the due date 2026-12-27: the payment terms specify partial payments or several dates"
+	const parts = "BT-9: the due date 2026-12-27, because the payment terms specify partial payments or several dates"
 	unsaid := func(kind string, what ...string) (list []string) {
 		for _, w := range what {
 			list = append(list, fmt.Sprintf("BT-20: part of a payment term of type %q (UNTDID 4279): %s", kind, w))
@@ -48,13 +48,13 @@ func TestTerms(t *testing.T) {
 		{"a penalty without a day is left out", "PAT+20'PCD+15:9'", "", "", unsaid("20", `its percentage of type "15" (UNTDID 5245)`)},
 		{"a discount that is an amount is said", "PAT+22'DTM+12:20261207:102'MOA+52:5.00'", "", "5.00 EUR discount if paid until 2026-12-07", nil},
 		{"a discount on a part, with its amount, is said", "PAT+22++5:3:D:10'PCD+12:2'MOA+52:5.00'MOA+129:250.00'", "", "2 % discount (5.00 EUR) on 250.00 EUR if paid within 10 days after the date of the invoice", nil},
-		{"a discount without a deadline is left out", "PAT+22++66'PCD+12:2'", "", "", unsaid("22", `its percentage of type "12" (UNTDID 5245)`, `its period:  , relation "" (2009), event "66" (2475)`)},
-		{"a discount that is none is left out", "PAT+22++5:3:D:10'", "", "", unsaid("22", `its period: 10 D, relation "3" (2009), event "5" (2475)`)},
-		{"a percentage of another kind is no discount", "PAT+22++5:3:D:10'PCD+15:2'", "", "", unsaid("22", `its percentage of type "15" (UNTDID 5245)`, `its period: 10 D, relation "3" (2009), event "5" (2475)`)},
+		{"a discount without a deadline is left out", "PAT+22++66'PCD+12:2'", "", "", unsaid("22", `its percentage of type "12" (UNTDID 5245)`, `its period (length "", unit ""), time relation "" (UNTDID 2009) and reference event "66" (UNTDID 2475)`)},
+		{"a discount that is none is left out", "PAT+22++5:3:D:10'", "", "", unsaid("22", `its period (length "10", unit "D"), time relation "3" (UNTDID 2009) and reference event "5" (UNTDID 2475)`)},
+		{"a percentage of another kind is no discount", "PAT+22++5:3:D:10'PCD+15:2'", "", "", unsaid("22", `its percentage of type "15" (UNTDID 5245)`, `its period (length "10", unit "D"), time relation "3" (UNTDID 2009) and reference event "5" (UNTDID 2475)`)},
 		{"days from delivery are days from delivery", "PAT+1++29:3:D:30'", "", "payable within 30 days after delivery of the goods", nil},
 		{"one week is not one weeks", "PAT+1++9:3:W:1'", "", "payable within 1 week after receipt of the invoice", nil},
-		{"days from the end of the month are left out", "PAT+1++5:6:D:30'", "", "", unsaid("1", `its period: 30 D, relation "6" (2009), event "5" (2475)`)},
-		{"days of a term at the end of the month are left out", "PAT+2++5:3:D:30'", "", "", unsaid("2", "its type", `its period: 30 D, relation "3" (2009), event "5" (2475)`)},
+		{"days from the end of the month are left out", "PAT+1++5:6:D:30'", "", "", unsaid("1", `its period (length "30", unit "D"), time relation "6" (UNTDID 2009) and reference event "5" (UNTDID 2475)`)},
+		{"days of a term at the end of the month are left out", "PAT+2++5:3:D:30'", "", "", unsaid("2", "its type", `its period (length "30", unit "D"), time relation "3" (UNTDID 2009) and reference event "5" (UNTDID 2475)`)},
 		{"a code of terms is told", "PAT+1+08:::thirty days net'", "", "thirty days net", unsaid("1", "its code, 08")},
 		{"figures beside a text are said too", "PAT+1+:::net+5:3:D:30'", "", "net\npayable within 30 days after the date of the invoice", nil},
 		{"an amount without a day is left out", "PAT+1'MOA+9:5.00'", "", "", unsaid("1", "its amount 9")},
@@ -89,7 +89,7 @@ func itd810(itd string) string {
 func TestTermsX12(t *testing.T) {
 	for _, c := range []struct{ name, itd, due, words, left string }{
 		{"what is deferred is said", "ITD*04*3****20261227***20270127*10000", "", "payable until 2026-12-27\n100.00 EUR deferred until 2027-01-27", "BT-9"},
-		{"a day of the month is left out", "ITD*09*3*****30******10", "", "", "its period: 30 D"},
+		{"a day of the month is left out", "ITD*09*3*****30******10", "", "", `its period (length "30", unit "D")`},
 		{"days at the end of the month are left out", "ITD*02*3*****30", "", "", "its code, 02"},
 		{"the day of a discount is not when all is due", "ITD*08*3*2*20261207***30", "", "2 % discount if paid until 2026-12-07\npayable within 30 days after the date of the invoice", ""},
 		{"nor is it alone", "ITD*22*3*2*20261207", "", "2 % discount if paid until 2026-12-07", ""},
@@ -127,20 +127,20 @@ func TestAccounts(t *testing.T) {
 		left          []string
 	}{
 		{"the factor's account stands alone", "NAD+PE+++Factor AG+++++DE'FII+RB+" + factors + ":Factor AG'" + seller, factors,
-			[]string{"BG-17: the seller's account: payment goes to the payee's account"}},
+			[]string{"BG-17: the seller's account, because payment goes to the payee's account"}},
 		{"an account that both name is one", "NAD+PE+++Factor AG+++++DE'FII+RB+" + sellers + "'" + seller, sellers, nil},
 		{"the seller's is no account of a factor who names none", "NAD+PE+++Factor AG+++++DE'" + seller, "",
-			[]string{"BG-17: the seller's account: the payee is another party and has no account", "BT-84 missing: the payee's account: the document gives only the seller's account"}},
+			[]string{"BG-17: the seller's account, because the payee is another party (the document gives no account for the payee)", "BT-84 missing: the payee's account (the document gives only the seller's account)"}},
 		{"nor where his bank is said without an account", "NAD+PE+++Factor AG+++++DE'FII+RB++COBADEFF:25:5'" + seller, "",
-			[]string{"BG-17: a bank without an account", "BG-17: the seller's account: the payee is another party and has no account", "BT-84 missing: the payee's account: the document gives only the seller's account"}},
+			[]string{"BG-17: a bank for which the document gives no account number", "BG-17: the seller's account, because the payee is another party (the document gives no account for the payee)", "BT-84 missing: the payee's account (the document gives only the seller's account)"}},
 		{"by EN 16931 it stands beneath the seller, whoever is paid", "FTX+DOC++P1+urn?:cen.eu?:en16931?:2017'NAD+PE+++Factor AG+++++DE'" + seller, sellers,
 			[]string{"BT-84 derived: the payee's account, taken from the seller's NAD group, as the EN 16931 binding of INVOIC specifies"}},
 		{"a payee without an account, and a seller without", "NAD+PE+++Factor AG+++++DE'NAD+SU+1::9++Seller+++++DE'", "", nil},
 		{"a payee that is the seller leaves both", "NAD+PE+1::9++Seller+++++DE'FII+RB+" + factors + "'" + seller, factors + sellers, nil},
 		{"a bank between the two is none to pay to", seller + "FII+I1+" + factors + "'", sellers, []string{"BG-17: an intermediary bank or the buyer's bank (FII I1)"}},
-		{"a bank without an account is told", seller + "FII+RB++BYLADEM1001:25:5'", sellers, []string{"BG-17: a bank without an account"}},
+		{"a bank without an account is told", seller + "FII+RB++BYLADEM1001:25:5'", sellers, []string{"BG-17: a bank for which the document gives no account number"}},
 		{"a further account of the buyer is told", seller + "NAD+BY+2::9++Buyer+++++DE'FII+PB+" + debtors + "'FII+PB+" + factors + "'", sellers,
-			[]string{": the party buyer", "BT-91: an additional bank account for the buyer: EN 16931 allows only one"}},
+			[]string{": the party buyer", "BT-91: an additional bank account for the buyer, because EN 16931 allows only one"}},
 		{"an account of whom the goods go to is told", seller + "NAD+DP+++Depot'FII+RB+" + factors + "'", sellers, []string{": a bank account belonging to the party delivery"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

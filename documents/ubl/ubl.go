@@ -109,13 +109,13 @@ func (o *out) fit() error {
 	case d.Revision() == documents.RevisionCancel:
 		return &Unfit{"it is a cancellation, which UBL cannot express; if written as an invoice, it would request payment again"}
 	case !known(d.TypeCode):
-		return &Unfit{fmt.Sprintf("its type %q does not identify it as an invoice or a credit note", d.TypeCode)}
+		return &Unfit{fmt.Sprintf("its type %q is not a known invoice or credit note type", d.TypeCode)}
 	case d.Number == "":
 		return &Unfit{"it has no number"}
 	case d.IssueDate == "":
 		return &Unfit{"it has no document date"}
 	case d.Currency == "":
-		return &Unfit{"it has no currency; X12 messages omit CUR if the partners have agreed on a currency"}
+		return &Unfit{"it has no currency (an X12 invoice may omit the CUR segment if the partners have agreed on a currency)"}
 	case len(d.Lines) == 0:
 		return &Unfit{"it has no lines"}
 	}
@@ -123,7 +123,7 @@ func (o *out) fit() error {
 		return err
 	}
 	if d.Test {
-		o.tell(LeftOut, "", "the test indicator: UBL has no such field, so the document is marked as a test only in a note")
+		o.tell(LeftOut, "", "the test indicator, because UBL has no such field (a note marks the document as a test instead)")
 	}
 	switch d.Revision() {
 	case documents.RevisionReplace:

@@ -168,7 +168,7 @@ var events = map[string]string{
 	"11": " after receipt of the credit note",
 	"12": " after receipt of this document",
 	"21": " after receipt of the goods",
-	"24": " after the goods left the works",
+	"24": " after the goods left the factory",
 	"29": " after delivery of the goods",
 	"69": " after the invoice was sent",
 	"81": " after shipment of the goods",
@@ -238,7 +238,7 @@ func (w *wording) rest() {
 	if !w.days {
 		switch {
 		case t.Count != "" || t.Event != "" && t.Event != "5" || t.Relation != "" && t.Relation != "3":
-			w.leave("its period: %s %s, relation %q (2009), event %q (2475)", t.Count, t.Period, t.Relation, t.Event)
+			w.leave("its period (length %q, unit %q), time relation %q (UNTDID 2009) and reference event %q (UNTDID 2475)", t.Count, t.Period, t.Relation, t.Event)
 		case t.Day != "":
 			w.leave("its day of the month, %s", t.Day)
 		}

@@ -42,7 +42,7 @@ func TestUnfit(t *testing.T) {
 	for what, want := range map[string]struct{ text, reason string }{
 		"a despatch advice":           {"UNB+UNOC:3+A:14+B:14+261127:1015+1'UNH+1+DESADV:D:96A:UN'BGM+351+L1'DTM+137:20261127:102'UNT+4+1'UNZ+1+1'", "not an invoice"},
 		"a cancellation":              {strings.Replace(invoice("", line), "BGM+380+R1'", "BGM+380+R1+1'", 1), "is a cancellation"},
-		"an invoice without a type":   {strings.Replace(invoice("", line), "BGM+380+R1'", "BGM++R1'", 1), "does not identify it as an invoice"},
+		"an invoice without a type":   {strings.Replace(invoice("", line), "BGM+380+R1'", "BGM++R1'", 1), "is not a known invoice or credit note type"},
 		"an invoice without a date":   {strings.Replace(invoice("", line), "DTM+137:20261127:102'", "", 1), "no document date"},
 		"an invoice without currency": {strings.Replace(invoice("", line), "CUX+2:EUR:4'", "", 1), "no currency"},
 		"an invoice without lines":    {invoice("", ""), "no lines"},
@@ -144,7 +144,7 @@ func TestRemarks(t *testing.T) {
 		{"the tax breakdown is missing", "", line + "UNS+S'MOA+176:1.90'", []string{"BG-23 missing: the tax breakdown"}},
 		{"how goods come has no place", "TOD+3++CIF'", line, []string{"left_out: delivery terms, transport and locations"}},
 		{"other amounts have no place", "", line + "UNS+S'MOA+52:1.90'", []string{"left_out: document-level amounts other than the totals"}},
-		{"an order that all lines name is the document's", "", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{"BT-13 derived: the order reference, taken from the lines because they all have the same one"}},
+		{"an order that all lines name is the document's", "", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{"BT-13 derived: the order reference, taken from the lines because they all refer to the same order"}},
 		{"an order without its line is told", "RFF+ON:B1'", strings.Replace(line, "TAX+", "RFF+ON:B7'TAX+", 1), []string{
 			"BT-132 derived: line 1: the order line number, set to NA because the schema requires a line number in an order reference",
 		}},

@@ -206,7 +206,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The receipt log cannot be written'
-          description: '{{ $labels.instance }} cannot write its receipt log. After a restore, the recovery report would be incomplete.'
+          description: '{{ $labels.instance }} cannot write its receipt log. If the database is restored from a backup, the recovery report will be incomplete.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwReceiptsNotNoted.md
       - alert: EdigwQuarantineFull
         expr: 'max by (partner) (edigw_partner_quarantine_full) > 0'
@@ -256,7 +256,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Outbound delivery is on hold'
-          description: 'The database was restored, or an operator put outbound delivery on hold.'
+          description: 'Either the database was restored from a backup, or an operator put outbound delivery on hold.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwOutgoingHeld.md
       - alert: EdigwAcknowledgementsStuck
         expr: 'sum by (by) (max by (by, job) (edigw_acknowledgements_stuck)) > 0'
@@ -283,7 +283,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Asynchronous MDNs are not being delivered'
-          description: 'An asynchronous MDN has failed or is more than an hour old. The partner may resend its message.'
+          description: 'An asynchronous MDN could not be delivered or has been pending for more than an hour. The partner may resend its message.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwMDNsLate.md
       - alert: EdigwHandOverStuck
         expr: 'max(edigw_effects_stuck{target="folder"}) > 0'
@@ -318,7 +318,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'A subscription has parked events or is misconfigured'
-          description: 'Events that are parked after failed delivery are not retried automatically.'
+          description: 'Events that could not be delivered are parked and are not retried automatically.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwEventsSetAside.md
       - alert: EdigwSubscriptionPaused
         expr: 'max(edigw_subscriptions_paused) > 0'
@@ -385,7 +385,7 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: 'A source is not consuming its backlog'
+          summary: 'A source backlog is not being consumed'
           description: 'Records or files are waiting at source {{ $labels.source }}, but none has been consumed in the last 15 minutes.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourceStalled.md
       - alert: EdigwSourcePaused
@@ -394,7 +394,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'A source has been paused for six hours'
-          description: 'Nothing is read from source {{ $labels.source }} until it is resumed. Meanwhile, its broker may delete old records.'
+          description: 'Nothing is read from source {{ $labels.source }} until it is resumed. Meanwhile, the broker may delete records that have not been read.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSourcePaused.md
   - name: edigw-watch
     rules:
