@@ -340,7 +340,7 @@ func TestParametersAreStrict(t *testing.T) {
 		{"cursor=YQ", "bad-parameter", "parameter \"cursor\" is not valid for this list: use \"next\" from the previous page, or omit it"},
 		{"cursor=0w", "bad-parameter", "parameter \"cursor\" is not valid for this list: use \"next\" from the previous page, or omit it"}, // a byte that is no UTF-8
 		{"cursor=AA", "bad-parameter", "parameter \"cursor\" is not valid for this list: use \"next\" from the previous page, or omit it"}, // a NUL
-		{"partner=%00", "bad-parameter", `parameter "partner" is not valid text`},
+		{"partner=%00", "bad-parameter", `parameter "partner" is not valid text: it must be UTF-8 without NUL characters`},
 		{"a;b", "bad-parameter", "invalid query string: invalid semicolon separator in query"},
 	} {
 		t.Run(c.query, func(t *testing.T) {

@@ -5,9 +5,9 @@ info:
   summary: Manage partners, and inspect messages, documents and drift.
   description: >-
     The API is served on the operations listener under /api/v1. Every endpoint requires a bearer token, except those
-    that return this OpenAPI document and the document schema. x-role gives the minimum role for an endpoint: viewer,
-    consumer, operator, approver or admin. Each role includes the permissions of the roles before it. Lists are
-    paginated. If a response has a "next" field, its value is the cursor for the next page. Unknown parameters are
+    that return this OpenAPI document and the JSON Schemas. The x-role field gives the minimum role for an endpoint:
+    viewer, consumer, operator, approver or admin. Each role includes the permissions of the roles before it. Lists
+    are paginated. If a response has a "next" field, its value is the cursor for the next page. Unknown parameters are
     rejected. Errors are returned as application/problem+json (RFC 9457).
   license:
     name: Apache-2.0
@@ -32,7 +32,7 @@ paths:
   /schemas/document.json:
     get:
       operationId: documentSchema
-      summary: JSON Schema of a document
+      summary: Get the JSON Schema for business documents
       description: >-
         The schema uses JSON Schema draft 2020-12. Each field has a description, and the field's title is its EN
         16931 business term.
@@ -47,7 +47,7 @@ paths:
   /schemas/events.json:
     get:
       operationId: eventSchema
-      summary: JSON Schemas of event data
+      summary: Get the JSON Schemas for event data
       description: >-
         One JSON Schema (draft 2020-12) for each event type, under $defs. The dataschema attribute of an event is the
         $id of its schema.
@@ -73,7 +73,9 @@ paths:
           schema: {type: string, enum: [active, paused]}
         - name: identifier
           in: query
-          description: Filter by interchange ID, with or without the qualifier (for example, 14:9520001000010)
+          description: >-
+            Filter by the partner's interchange ID, with or without the qualifier (for example,
+            14:9520001000010)
           schema: {type: string, minLength: 1}
         - name: type
           in: query
@@ -218,7 +220,8 @@ paths:
       summary: Test a payload or certificate in a dry run
       description: >-
         Evaluates the payload as if the partner had just sent it over plain HTTP, including duplicate and drift
-        detection. Nothing is stored. A certificate is checked against every certificate purpose.
+        detection. Nothing is stored. For a certificate, the response shows whether it would be accepted for each
+        purpose.
       x-role: operator
       requestBody:
         required: true
@@ -256,7 +259,7 @@ paths:
       - {$ref: "#/components/parameters/revisionInPath"}
     get:
       operationId: showPartnerRevision
-      summary: Get a partner's configuration at one revision
+      summary: Get a partner's configuration at a given revision
       x-role: viewer
       responses:
         "200":
@@ -273,8 +276,8 @@ paths:
       operationId: restorePartner
       summary: Restore an earlier revision as a new revision
       description: >-
-        The current tokens and certificates are kept. The response lists the labels of any tokens and certificates
-        that were not restored.
+        By default, the current tokens and certificates are kept. The response lists the labels of any tokens and
+        certificates that were not restored.
       x-role: admin
       parameters:
         - name: credentials
@@ -285,7 +288,8 @@ paths:
           in: header
           required: false
           description: >-
-            The ETag from GET /configuration. If the configuration has changed since then, nothing is restored
+            The ETag from GET /configuration. If the configuration has changed since the ETag was retrieved, nothing
+            is restored
           schema: {type: string, pattern: '^"(0|[1-9][0-9]{0,17})"$'}
           example: '"3"'
       responses:
@@ -339,7 +343,7 @@ paths:
       summary: Export partners and organisations as YAML
       description: >-
         The export can be applied again without causing any changes. It includes the digests of tokens declared in
-        YAML, but does not include issued tokens.
+        YAML, but not tokens issued by the gateway.
       x-role: admin
       parameters:
         - name: partner
@@ -349,8 +353,8 @@ paths:
         - name: revision
           in: query
           description: >-
-            The partner revision to export; use together with the partner parameter. The export contains the
-            partner's current tokens and certificates. Applying it restores the revision
+            The partner revision to export; use together with the partner parameter. The export contains the partner's
+            current tokens and certificates. Applying the export restores the revision
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
@@ -364,7 +368,7 @@ paths:
   /configuration/diff:
     post:
       operationId: diffConfiguration
-      summary: Preview the changes that applying YAML would make
+      summary: Preview the changes that a YAML configuration would make
       x-role: admin
       requestBody:
         required: true
@@ -454,7 +458,7 @@ paths:
           schema: {enum: [first, duplicate, retry, re-evaluation, correction, completion, reuse, drift, refused]}
         - name: outcome
           in: query
-          description: The outcome reported to the partner
+          description: Filter by the outcome reported to the partner
           schema: {enum: [accepted, partly, rejected, quarantined, received, dead]}
         - name: document
           in: query
@@ -462,13 +466,14 @@ paths:
           schema: {type: string, minLength: 1}
         - name: reference
           in: query
-          description: A document number, Message-ID, eb:MessageId, Idempotency-Key or interchange control reference
+          description: >-
+            Filter by document number, Message-ID, eb:MessageId, Idempotency-Key or interchange control reference
           schema: {type: string, minLength: 1}
         - name: sha256
           in: query
           description: >-
-            Filter by the digest of the interchange as received (payload_sha256 in the response). This differs from
-            the digest of the file if the file also contains other data
+            Filter by the digest of the interchange as received (payload_sha256 in the response). If the received file
+            contained anything besides the interchange, this is not the digest of the file
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - name: acknowledgement
           in: query
@@ -479,11 +484,11 @@ paths:
           schema: {enum: [delivered, pending, failed]}
         - name: after
           in: query
-          description: Received at or after this time
+          description: Return only entries received at or after this time
           schema: {type: string, format: date-time}
         - name: before
           in: query
-          description: Received before this time
+          description: Return only entries received before this time
           schema: {type: string, format: date-time}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -588,14 +593,14 @@ paths:
         schema: {type: string, format: uuid}
     get:
       operationId: showDelivery
-      summary: Get a journal entry with its response
+      summary: Get a journal entry and the response sent to the partner
       x-role: viewer
       parameters:
         - name: seq
           in: query
           description: >-
-            The index of the interchange in the delivery. If the partner has no journal entry at this index, its next
-            entry in the delivery is returned
+            The index of the interchange in the delivery. If there is no journal entry for the partner at this index,
+            the partner's next entry in the delivery is returned
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
@@ -653,7 +658,7 @@ paths:
   /messages/refused:
     get:
       operationId: listRefused
-      summary: List payloads with messages that were rejected under earlier settings
+      summary: List payloads that contain messages rejected under earlier settings
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -663,8 +668,8 @@ paths:
       responses:
         "200":
           description: >-
-            A page of payloads, ordered by partner and key. The limit applies to the number of keys examined, so a
-            page may be empty
+            A page of payloads, ordered by partner and key. The limit parameter counts the message keys examined, not
+            the payloads returned, so a page may be empty
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RefusedPage"}
@@ -758,7 +763,8 @@ paths:
         - name: interchange
           in: query
           description: >-
-            Selects which of the differing interchanges to compare. They are numbered from 1, and the default is 1
+            If several interchanges differ, the number of the one to compare. The differing interchanges are numbered
+            from 1. Defaults to 1
           schema: {type: string, pattern: "^[0-9]{1,12}$"}
       responses:
         "200":
@@ -790,7 +796,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Ruling"}
         "202":
-          description: A proposed decision is still awaiting approval
+          description: The updated alert, which has a proposed decision that is still awaiting approval
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Ruling"}
@@ -837,12 +843,12 @@ paths:
         - name: proposed_at
           in: query
           description: >-
-            The `at` timestamp of the proposal to approve. If the current proposal has a different timestamp, it is
-            not approved
+            The `at` timestamp of the proposal to approve. If the current proposal has a different timestamp, nothing
+            is approved
           schema: {type: string, format: date-time}
         - name: dry_run
           in: query
-          description: Return the result without changing anything
+          description: Preview the result without changing anything
           schema: {enum: ["true", "false"]}
       responses:
         "200":
@@ -865,15 +871,15 @@ paths:
         - name: proposed_at
           in: query
           description: >-
-            The `at` timestamp of the proposal to withdraw. If the current proposal has a different timestamp, it is
-            not withdrawn
+            The `at` timestamp of the proposal to withdraw. If the current proposal has a different timestamp, nothing
+            is withdrawn
           schema: {type: string, format: date-time}
       requestBody:
         required: true
         content:
           application/json:
             schema: {$ref: "#/components/schemas/Withdrawal"}
-            example: {note: The partner looks into it}
+            example: {note: The partner is investigating}
       responses:
         "200":
           description: The updated alert
@@ -918,7 +924,7 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/GapDismissal"}
-            example: {reason: The partner drew the number for a test and never sent it}
+            example: {reason: The partner used this reference for a test that was never sent}
       responses:
         "204":
           description: The gap is closed
@@ -977,11 +983,11 @@ paths:
   /settings:
     get:
       operationId: showSettings
-      summary: Get the version and settings of this process
+      summary: Get the version and settings of the gateway process that handles the request
       x-role: admin
       responses:
         "200":
-          description: Every setting with its source
+          description: All settings and where each value comes from
           content:
             application/json:
               schema: {$ref: "#/components/schemas/ProcessSettings"}
@@ -1008,7 +1014,7 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/OutgoingHold"}
-            example: {reason: The ERP is restored from a backup}
+            example: {reason: The ERP system is being restored from a backup}
       responses:
         "200":
           description: The updated state
@@ -1029,7 +1035,7 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/OutgoingConfirmation"}
-            example: {note: The gateway that the backup was made of is switched off}
+            example: {note: The original gateway has been shut down}
       responses:
         "200":
           description: The updated state and the backlog
@@ -1113,9 +1119,8 @@ paths:
       operationId: previewPurge
       summary: Preview what a purge would delete and keep
       description: >-
-        Returns exact counts by applying the purge rules to a single database snapshot. The preview reads all
-        expired data. If it takes more than five minutes, the request fails with status 503 and no estimate is
-        returned.
+        Returns exact counts by applying the purge rules to a single database snapshot. The preview reads all expired
+        data. If counting takes more than five minutes, the request fails with status 503.
       x-role: operator
       responses:
         "200":
@@ -1128,10 +1133,10 @@ paths:
       operationId: previewConfiguration
       summary: Preview how a YAML configuration change would affect the purge
       description: >-
-        Lists each partner whose own or inherited retention periods would change. Each partner has two purge
-        previews: one for the current periods, and one for the new periods once the grace period has ended. Nothing
-        is changed. To apply the YAML only if the configuration has not changed since the preview, pass the returned
-        ETag to PUT /partners in If-Match.
+        Lists each partner whose own or inherited retention periods would change. For each partner, the response has
+        two purge previews: one for the current periods, and one for the new periods once the grace period has ended.
+        Nothing is changed. To apply the YAML only if the configuration has not changed since the preview, pass the
+        returned ETag to PUT /partners in If-Match.
       x-role: operator
       requestBody:
         required: true
@@ -1154,7 +1159,7 @@ paths:
   /retention/purge:
     post:
       operationId: beginPurge
-      summary: Start a purge run in this process
+      summary: Start a purge run in the gateway process that handles the request
       description: Returns the initial report of the run. Use GET /retention/runs/{run_id} to track its progress.
       x-role: admin
       responses:
@@ -1176,7 +1181,7 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/PurgePause"}
-            example: {reason: The auditors copy the archive this week}
+            example: {reason: The auditors are copying the archive this week}
       responses:
         "200":
           description: The updated status
@@ -1221,7 +1226,7 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/LegalHoldRequest"}
-            example: {partner: muster-kaffee, message_id: "unb:9520001000010:14:9520002000019:14:0001", reason: The tax audit of 2026}
+            example: {partner: muster-kaffee, message_id: "unb:9520001000010:14:9520002000019:14:0001", reason: Tax audit for 2026}
       responses:
         "200":
           description: The partner's holds
@@ -1291,7 +1296,7 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/ClockConfirmation"}
-            example: {note: The gateway was switched off for a week; the clock is that of our time server}
+            example: {note: The gateway was shut down for a week; the clock matches our time server}
       responses:
         "200":
           description: The updated purge status
@@ -1302,14 +1307,14 @@ paths:
   /acknowledgements:
     get:
       operationId: listAcknowledgements
-      summary: List functional acknowledgements delivered separately from the response
+      summary: List functional acknowledgements that are sent separately rather than in the response to a delivery
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
         - {$ref: "#/components/parameters/messageID"}
         - name: reference
           in: query
-          description: Control reference of the outgoing interchange
+          description: Filter by the control reference of the outgoing interchange
           schema: {type: string, minLength: 1}
         - name: state
           in: query
@@ -1317,7 +1322,7 @@ paths:
           schema: {enum: [undelivered]}
         - name: acceptance
           in: query
-          description: The overall result of the partner's responses
+          description: Filter by the overall result of the partner's responses to the acknowledgement
           schema: {enum: [unknown, received, accepted, accepted with errors, partly accepted, rejected]}
         - name: answer_message_id
           in: query
@@ -1438,7 +1443,7 @@ paths:
       - {$ref: "#/components/parameters/sourceInPath"}
     post:
       operationId: pauseSource
-      summary: Stop receiving from a source
+      summary: Pause receiving from a source
       x-role: operator
       requestBody:
         required: true
@@ -1577,7 +1582,7 @@ paths:
     delete:
       operationId: deleteSubscription
       summary: Delete a subscription and its state
-      description: If the If-Match header is set, the subscription is deleted only if the header matches its ETag.
+      description: If the If-Match header is set, it must match the subscription's ETag; otherwise nothing is deleted.
       x-role: admin
       parameters:
         - name: If-Match
@@ -1621,7 +1626,7 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/SubscriptionRequest"}
-            example: {partner: acme, reason: Their ERP moves}
+            example: {partner: acme, reason: ERP migration}
       responses:
         "200":
           description: The updated subscription
@@ -1692,7 +1697,7 @@ paths:
   /deadletters:
     get:
       operationId: listDeadLetters
-      summary: List payloads with dead letters, ordered by partner and key
+      summary: List payloads that contain dead letters, ordered by partner and key
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -1702,7 +1707,7 @@ paths:
       responses:
         "200":
           description: >-
-            A page of payloads. The limit applies to the number of keys, and each key may have several payloads
+            A page of payloads. The limit parameter counts message keys, and each key may have several payloads
           content:
             application/json:
               schema: {$ref: "#/components/schemas/DeadLetterPage"}
@@ -1713,7 +1718,7 @@ paths:
   /deadletters/replay:
     post:
       operationId: replayDeadLetters
-      summary: Replay dead letters, and use the current settings to re-evaluate rejected messages
+      summary: Replay dead letters, and re-evaluate rejected messages in the same payloads under the current settings
       x-role: operator
       requestBody:
         required: true
@@ -1753,10 +1758,10 @@ paths:
       description: >-
         If no partner is given, all partners are searched one after another. The filters number, number_prefix,
         message_id, order_reference and sscc use an index. The filters class and live can also be used on their own.
-        Any other filter must be combined with one of the filters above, or with a received_from that is at most 366
-        days before received_to (by default, now); otherwise the request fails with status 422. If no index applies,
-        or if a very large number of documents match a prefix, order reference or SSCC, at most 50,000 documents are
-        examined per page. A page may then be short or empty and still include a next cursor.
+        Any other filter must be combined with one of the filters above, or with a received_from value at most 366
+        days before received_to (which defaults to now); otherwise the request fails with status 422. If no index
+        applies, or if a very large number of documents match a prefix, order reference or SSCC, at most 50,000
+        documents are examined per page. A page may then be short or empty and still include a next cursor.
       x-role: viewer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -1799,12 +1804,13 @@ paths:
       operationId: exportDocuments
       summary: Export all matching documents in one streamed response
       description: >-
-        Documents are ordered by partner, oldest first. Each document that exists when the export starts appears
-        once; documents that arrive later are omitted. If the export fails, the connection is closed without
-        completing the response. The export is recorded in the audit log before the first byte is sent, and its
-        totals are recorded before the last byte is sent. The trailers Edigw-Documents and Edigw-Left-Out give the
-        number of documents exported and omitted. If a zip file reaches its limit, pass the Edigw-Next trailer in
-        the after parameter to continue. HTTP/1.0 is not supported.
+        Documents are ordered by partner, then from oldest to newest. Each document that exists when the export starts
+        appears once; documents that arrive later are omitted. If the export fails, the connection is closed without
+        completing the response. The export is recorded in the audit log before the first byte is sent, and its totals
+        are recorded before the last byte is sent. The trailers Edigw-Documents and Edigw-Left-Out give the number of
+        documents exported and the number that could not be converted to UBL. A UBL export stops when it reaches
+        100,000 invoices or its manifest reaches 32 MiB. To continue, pass the value of the Edigw-Next trailer in the
+        after parameter. HTTP/1.0 is not supported.
       x-role: consumer
       parameters:
         - {$ref: "#/components/parameters/partner"}
@@ -1846,8 +1852,8 @@ paths:
           in: query
           description: >-
             How CSV values are escaped. With "guarded" (the default), an apostrophe is inserted before text that a
-            spreadsheet would treat as a formula. This applies at the start of a value and wherever a spreadsheet
-            might split the value
+            spreadsheet would treat as a formula. This applies at the start of a value and after a semicolon, tab or
+            line break. With "as-sent", no apostrophes are inserted
           schema: {enum: [guarded, as-sent]}
         - name: include_tests
           in: query
@@ -1916,7 +1922,7 @@ paths:
   /imports:
     get:
       operationId: listImports
-      summary: List key imports, newest first
+      summary: List imports of deduplication keys, newest first
       x-role: admin
       parameters:
         - name: person
@@ -1928,7 +1934,7 @@ paths:
           schema: {type: string, enum: [unfinished, finished]}
         - name: file_sha256
           in: query
-          description: Digest of the file
+          description: Filter by the SHA-256 digest of the imported file
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -1944,7 +1950,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: beginImport
-      summary: Start or resume the import of a key file
+      summary: Start or resume importing deduplication keys from a file
       description: >-
         Files are identified by digest, not by name. Submitting the same content again resumes the existing import
         at row rows_done + 1. A dry run always starts a new import and stores no keys.
@@ -1957,7 +1963,7 @@ paths:
             example: {name: keys.csv, file_sha256: 0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f, dry_run: true}
       responses:
         "200":
-          description: The import exists; continue at row rows_done + 1 unless it is finished
+          description: An import of this file already exists. If it is unfinished, continue at row rows_done + 1
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Import"}
@@ -1989,8 +1995,8 @@ paths:
       summary: Import the next rows of a file
       description: >-
         The rows are imported in one transaction. If they are not the next rows expected, nothing is changed and the
-        request fails with a not-the-next-row error that includes rows_done. If a response is lost, use that value
-        to find where to continue.
+        request fails with a not-the-next-row error that includes rows_done. If a response is lost, use rows_done to
+        find where to continue.
       x-role: admin
       requestBody:
         required: true
@@ -2000,7 +2006,7 @@ paths:
             example: {first_row: 1, rows: [{partner: acme, kind: interchange, syntax: edifact, sender: "9520001000010", sender_qualifier: "14", recipient: "9520002000019", recipient_qualifier: "14", reference: "000708"}], last: true}
       responses:
         "200":
-          description: The progress of the import and any invalid rows
+          description: The progress of the import, with a list of any invalid rows
           content:
             application/json:
               schema: {$ref: "#/components/schemas/ImportedRows"}
@@ -2020,7 +2026,7 @@ paths:
           schema: {type: string, minLength: 1}
         - name: subject
           in: query
-          description: ID or name of the affected object
+          description: Filter by the ID or name of the affected object
           schema: {type: string, minLength: 1}
         - {$ref: "#/components/parameters/partner"}
         - name: after
@@ -2088,7 +2094,9 @@ paths:
     post:
       operationId: setUserRole
       summary: Change a user's role
-      description: The new role also limits the user's existing tokens. The last administrator cannot be demoted.
+      description: >-
+        The user's existing tokens are limited to the permissions of the new role. The last administrator cannot be
+        demoted.
       x-role: admin
       requestBody:
         required: true
@@ -2171,7 +2179,7 @@ paths:
     post:
       operationId: enableUser
       summary: Enable a disabled user
-      description: Revoked tokens stay revoked.
+      description: Tokens that were revoked when the user was disabled stay revoked.
       x-role: admin
       responses:
         "200":
@@ -2194,7 +2202,7 @@ paths:
           schema: {type: string, enum: [viewer, consumer, operator, approver, admin]}
         - name: state
           in: query
-          description: A revoked token is listed as revoked even if it has also expired
+          description: Filter by token state. A revoked token counts as revoked even if it has also expired
           schema: {type: string, enum: [valid, expired, revoked]}
         - {$ref: "#/components/parameters/cursor"}
         - {$ref: "#/components/parameters/limit"}
@@ -2242,7 +2250,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: Created by `edigw tokens create`
+      description: An API token created with `edigw tokens create`
   parameters:
     partnerInPath:
       name: partner
@@ -2321,7 +2329,7 @@ components:
     documentItem:
       name: item
       in: query
-      description: GTIN, supplier item number or buyer item number of a line
+      description: Filter by the GTIN, supplier item number or buyer item number of a line item
       schema: {type: string, minLength: 1}
     documentSscc:
       name: sscc
@@ -2341,22 +2349,22 @@ components:
     documentIssueFrom:
       name: issue_from
       in: query
-      description: Issued on or after this date
+      description: Return only documents issued on or after this date
       schema: {type: string, format: date}
     documentIssueTo:
       name: issue_to
       in: query
-      description: Issued on or before this date
+      description: Return only documents issued on or before this date
       schema: {type: string, format: date}
     documentReceivedFrom:
       name: received_from
       in: query
-      description: Received at or after this time
+      description: Return only documents received at or after this time
       schema: {type: string, format: date-time}
     documentReceivedTo:
       name: received_to
       in: query
-      description: Received before this time
+      description: Return only documents received before this time
       schema: {type: string, format: date-time}
     documentCurrency:
       name: currency
@@ -2365,12 +2373,16 @@ components:
     documentAmountFrom:
       name: amount_from
       in: query
-      description: The minimum amount due. For documents without an amount due, the total including tax is used
+      description: >-
+        Return only documents whose amount due is at least this value. For documents without an amount due, the total
+        including tax is used
       schema: {type: string, pattern: "^-?[0-9]{1,20}(\\.[0-9]{1,15})?$"}
     documentAmountTo:
       name: amount_to
       in: query
-      description: The maximum amount due. For documents without an amount due, the total including tax is used
+      description: >-
+        Return only documents whose amount due is at most this value. For documents without an amount due, the total
+        including tax is used
       schema: {type: string, pattern: "^-?[0-9]{1,20}(\\.[0-9]{1,15})?$"}
     documentState:
       name: state
@@ -2384,17 +2396,17 @@ components:
     documentReport:
       name: report
       in: query
-      description: Latest reported ERP status
+      description: Filter by the latest status reported by the ERP system
       schema: {enum: [none, taken, posted, paid, refused]}
     documentFinding:
       name: finding
       in: query
-      description: Code of a finding on the document
+      description: Return only documents that have a finding with this code
       schema: {type: string, minLength: 1}
     messageID:
       name: message_id
       in: query
-      description: An interchange or transport key
+      description: Filter by interchange key or transport key
       schema: {type: string, minLength: 1}
     cursor:
       name: cursor
@@ -2461,7 +2473,7 @@ components:
         dry_run: {type: boolean}
         started_at: {$ref: "#/components/schemas/Time"}
         finished_at: {$ref: "#/components/schemas/Time"}
-        rows_done: {type: integer, description: "Rows processed, from the start of the file"}
+        rows_done: {type: integer, description: "The number of rows processed so far, counted from the start of the file"}
         added: {type: integer}
         known: {type: integer, description: The number of keys that already existed}
         differs: {type: integer, description: The number of keys that already existed with a different digest. These keys were left unchanged}
@@ -2501,12 +2513,12 @@ components:
         last: {type: boolean, default: false, description: Whether these are the last rows of the file}
     ImportRow:
       type: object
-      description: A row of the key file, with one field per column. See docs/partners/import-keys.md
+      description: A row of the import file, with one field per column. See docs/partners/import-keys.md
       additionalProperties: false
       properties:
         partner: {type: string}
         kind: {type: string, description: "One of interchange, transport or document. Any other value makes the row invalid."}
-        message_id: {type: string, description: The key in edigw's notation}
+        message_id: {type: string, description: "The complete deduplication key, in the format that edigw displays"}
         syntax: {type: string, description: Either edifact or x12. Any other value makes the row invalid.}
         sender: {type: string}
         sender_qualifier: {type: string}
@@ -2533,7 +2545,7 @@ components:
       required: [qualifier, id]
       properties:
         qualifier: {type: string, description: The ID qualifier (EDIFACT 0007 or X12 ISA05)}
-        id: {type: string, description: "0004, ISA06"}
+        id: {type: string, description: "The interchange sender ID (EDIFACT 0004 or X12 ISA06)"}
     PartnerItem:
       type: object
       required: [id, name, state, organisation, managed_by, revision, connected_on, identifiers, types]
@@ -2561,15 +2573,15 @@ components:
       required: [last_try_refused, silent, open_gaps]
       properties:
         last_delivery_at: {type: string, format: date-time, description: The time of the partner's latest journal entry}
-        last_try_refused: {type: boolean, description: "Whether the latest request from this partner was refused or rejected. Unauthenticated requests that claim to be from the partner are included"}
+        last_try_refused: {type: boolean, description: "Whether the latest request from this partner failed verification or was rejected. Unauthenticated requests that claim to be from the partner are included"}
         silent: {type: boolean}
         open_gaps: {type: integer}
-        certificates_end_at: {type: string, format: date-time, description: The earliest time at which the partner will have no valid certificate for one of its certificate purposes}
+        certificates_end_at: {type: string, format: date-time, description: The earliest time at which the partner will lack a valid certificate for a purpose such as signing or encryption}
         turned_away: {type: array, items: {$ref: "#/components/schemas/TurnedAway"}}
         strangers: {type: array, description: Rejected requests that could not be matched to any partner. Omitted when listing partners, items: {$ref: "#/components/schemas/TurnedAway"}}
     TurnedAway:
       type: object
-      description: Requests that this gateway process has rejected without a receipt since it started
+      description: Requests rejected without a receipt since this gateway process started
       additionalProperties: false
       required: [transport, reason, count, last_at, remote]
       properties:
@@ -2689,11 +2701,11 @@ components:
               type: array
               items: {type: object, additionalProperties: false, required: [service, type, action], properties: {service: {type: string}, type: {type: string}, action: {type: string}}}
             signatures: {type: array, items: {type: string}}
-            rsa_bits: {type: integer, description: Minimum size of an RSA signing key}
+            rsa_bits: {type: integer, description: "The minimum size of an RSA signing key, in bits"}
             token: {enum: [bst, pkipath, ski, issuer-serial], description: How the gateway's signatures reference the signing certificate}
             encrypted: {type: boolean, description: Whether payload parts must be encrypted}
             mpc: {type: string}
-            sha1: {type: boolean, description: SHA-1 signatures are accepted}
+            sha1: {type: boolean, description: Whether SHA-1 signatures are accepted}
             cbc: {type: boolean, description: Whether CBC encryption is accepted}
             errors: {enum: [signal, fault], description: "How errors are returned: as an error signal only, or with a SOAP Fault"}
             we_send:
@@ -2785,11 +2797,11 @@ components:
             encryption: {enum: [required, optional, authenticated]}
             mdn_hosts: {type: array, items: {type: string}, description: Hosts allowed as asynchronous MDN destinations}
             old_algorithms: {type: array, items: {type: string}, description: Accepted legacy algorithms}
-            rsa_bits: {type: integer, description: Minimum size of an RSA signing key}
+            rsa_bits: {type: integer, description: "The minimum size of an RSA signing key, in bits"}
             expired_certificates_accepted: {type: boolean, description: Whether signatures made with an expired partner certificate are accepted}
             compressed_mic: {enum: [entity, body, compressed], description: "The data over which the MIC of a compressed, unsigned message is computed"}
             rsa_pss: {type: boolean, description: Whether the gateway uses RSASSA-PSS when it signs MDNs and messages with an RSA key}
-            mic: {enum: [signature, requested], description: Whether the MIC of a signed message uses the signature's algorithm or the requested one}
+            mic: {enum: [signature, requested], description: Whether the MIC of a signed message uses the signature's algorithm or the algorithm requested by the partner}
             mdn_digest: {enum: [requested, sha256, sha384, sha512, sha1], description: Digest algorithm of MDN signatures}
             we_send:
               type: object
@@ -2804,8 +2816,8 @@ components:
                 encryption: {type: string}
                 key_encryption: {type: string}
                 compression: {type: boolean}
-                mdn: {type: string, description: The as2.send.mdn setting}
-                mdn_to: {type: string, description: URL for asynchronous MDNs; absent for synchronous ones}
+                mdn: {type: string, description: The kind of MDN that the gateway requests (the as2.send.mdn setting)}
+                mdn_to: {type: string, description: The URL to which asynchronous MDNs are sent; absent if MDNs are synchronous}
     Trial:
       type: object
       additionalProperties: false
@@ -2908,7 +2920,7 @@ components:
         delivery_id: {$ref: "#/components/schemas/UUID"}
         seq: {type: integer, description: "Index of the interchange in the delivery, from 0"}
         received_at: {$ref: "#/components/schemas/Time"}
-        transport: {type: string, description: "The transport used for the delivery, or worker if the entry records the completion of deferred processing"}
+        transport: {type: string, description: "The transport used for the delivery, or `worker` if the entry records the completion of deferred processing"}
         next_try: {type: string, format: date-time, description: "The time of the next attempt, if processing is pending"}
         transport_id: {type: string, description: The transport key}
         message_id: {type: string, description: The interchange key; absent if no interchange could be read}
@@ -2917,7 +2929,7 @@ components:
         outcome: {type: string}
         rule: {type: string, description: The rule applied; see docs/reference/outcomes.md}
         status: {type: integer, description: HTTP status of the response}
-        bytes: {type: integer, description: Size of the whole payload}
+        bytes: {type: integer, description: The size of the whole payload in bytes}
         took_us: {type: integer, description: The processing time in microseconds}
         payload_id: {$ref: "#/components/schemas/UUID"}
         acknowledgement_id: {$ref: "#/components/schemas/UUID"}
@@ -2944,7 +2956,7 @@ components:
       required: [delivery]
       properties:
         delivery: {$ref: "#/components/schemas/Delivery"}
-        acknowledgement: {type: object, description: "The acknowledgement, in the same format as in a payload variant. Present only if it is still stored and the user has permission to view payloads"}
+        acknowledgement: {type: object, description: "The acknowledgement, in the same format as in a payload variant. Present only if the acknowledgement is still stored and the user has permission to view payloads"}
     MessageEvents:
       type: object
       additionalProperties: false
@@ -2966,10 +2978,10 @@ components:
       additionalProperties: false
       required: [bytes, parsed, segments]
       properties:
-        bytes: {type: integer, description: Size of the whole payload}
+        bytes: {type: integer, description: The size of the whole payload in bytes}
         parsed: {type: boolean}
         next_offset: {type: integer, description: The byte offset of the next page of segments; absent at the end of the payload}
-        findings: {type: array, items: {type: object}, description: "Findings for the whole payload, in the format of a receipt"}
+        findings: {type: array, items: {type: object}, description: "Findings for the whole payload, in the same format as the findings in a receipt"}
         findings_omitted: {type: integer}
         segments:
           type: array
@@ -3038,7 +3050,7 @@ components:
         documents: {type: array, items: {$ref: "#/components/schemas/DocumentItem"}}
         documents_continued: {type: string}
         sent_acknowledgements: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: The functional acknowledgements for this message that are delivered separately from the response}
-        answers: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: "If this interchange is a response, the outgoing acknowledgements to which it responds"}
+        answers: {type: array, items: {$ref: "#/components/schemas/SentAcknowledgement"}, description: "If this interchange is a partner's response, the acknowledgements that it refers to"}
     Variant:
       type: object
       additionalProperties: false
@@ -3104,7 +3116,7 @@ components:
         event_id: {$ref: "#/components/schemas/UUID"}
         reference: {type: string, description: Control reference of the outgoing interchange}
         type: {type: string, description: "CONTRL, TA1, 997 or 999; APERAK or 824 for an application advice"}
-        by: {type: string, description: "The partner's acknowledge_by or advise_by setting, or `source` for a reply sent to a source"}
+        by: {type: string, description: "How the acknowledgement is sent: the value of the partner's acknowledge_by or advise_by setting, or `source` if it is sent back through the source that received the message"}
         message_id: {type: string, description: Key of the acknowledged interchange}
         created_at: {type: string, format: date-time}
         state: {enum: [pending, started, done, given_up, unknown]}
@@ -3120,8 +3132,8 @@ components:
         answers:
           type: array
           description: >-
-            Up to 20 responses from the partner, newest first. The response fields of the parent object describe the
-            newest response
+            Up to 20 responses from the partner, newest first. The answered_by, acceptance, answer_message_id and
+            answered_at fields describe the newest response
           items:
             type: object
             additionalProperties: false
@@ -3154,7 +3166,7 @@ components:
         more: {type: boolean, description: Whether more events may be available immediately}
     CloudEvent:
       type: object
-      description: CloudEvents 1.0 in its JSON format
+      description: An event in the CloudEvents 1.0 JSON format
       required: [specversion, id, source, type, subject, time, partnerid, datacontenttype, data]
       properties:
         specversion: {enum: ["1.0"]}
@@ -3187,7 +3199,7 @@ components:
               status: {type: integer, description: "The status returned by the destination, or 0 if there was no response"}
               took_ms: {type: integer}
               failure: {type: string}
-              answer: {type: string, description: The start of the response}
+              answer: {type: string, description: The first part of the destination's response}
     SourcePage:
       type: object
       additionalProperties: false
@@ -3203,7 +3215,7 @@ components:
         name: {type: string}
         partner: {type: string}
         partners: {type: array, items: {type: string}}
-        partner_header: {type: string, description: The header that selects an entry in `partners`; used instead of the interchange sender}
+        partner_header: {type: string, description: "The header that identifies which of the `partners` sent a record. If set, the interchange sender is not used to select the partner"}
         id_header: {type: string, description: The header that holds the producer's message ID}
         replies: {type: array, items: {enum: [acknowledgements, receipts]}}
         kafka:
@@ -3214,7 +3226,7 @@ components:
             brokers: {type: array, items: {type: string}}
             topic: {type: string}
             group: {type: string}
-            from: {type: string, description: "Where a new group starts: `beginning` or `now`"}
+            from: {type: string, description: "Where a new consumer group starts reading: `beginning` or `now`"}
             dead_letter_topic: {type: string}
             reply_topic: {type: string}
             compression: {type: string, description: "`none`, `gzip`, `snappy`, `lz4` or `zstd`"}
@@ -3248,19 +3260,19 @@ components:
           additionalProperties: false
           required: [host, host_keys, user, directory]
           properties:
-            host: {type: string, description: "The server, with an optional port"}
+            host: {type: string, description: "The host name or address of the SFTP server, with an optional port"}
             host_keys: {type: array, items: {type: string}, description: SHA256 fingerprints or public keys of the server}
             user: {type: string}
             private_key_secret: {type: string}
             passphrase_secret: {type: string}
             password_secret: {type: string}
             directory: {type: string}
-            after: {type: string, description: "What happens to a stored file: `archive` or `delete`"}
+            after: {type: string, description: "What happens to a file on the server after the gateway has stored it: `archive` or `delete`"}
             move_to: {type: string, description: The directory in which the archive and error directories are created}
             reply_directory: {type: string}
             poll: {type: string, description: "The interval between polls, such as 1m"}
-            settle: {type: string, description: How long a file must stay unchanged}
-            ready: {type: boolean, description: Fetch a file only when NAME.ready exists}
+            settle: {type: string, description: How long a file's size and modification time must stay unchanged before the file is fetched}
+            ready: {type: boolean, description: Whether to wait for a marker file called NAME.ready before fetching the file NAME}
     Source:
       type: object
       additionalProperties: false
@@ -3279,9 +3291,9 @@ components:
         state:
           enum: [active, failing, paused, waiting]
           description: The state is `failing` while any gateway is retrying the source, and `waiting` until a gateway has connected
-        gateways: {type: integer, description: The number of processes that run the source}
-        lag: {type: integer, description: Records or files waiting}
-        retention_seconds: {type: integer, description: "How long the topic keeps records, or -1 for no time limit"}
+        gateways: {type: integer, description: The number of gateway processes that are running this source}
+        lag: {type: integer, description: The number of records or files waiting to be received}
+        retention_seconds: {type: integer, description: "How many seconds the Kafka topic keeps records, or -1 for no time limit"}
         last_error: {type: string}
         last_error_at: {type: string, format: date-time}
         paused_at: {type: string, format: date-time}
@@ -3365,7 +3377,7 @@ components:
             key: {type: string, description: The name of the secret that contains the client certificate's private key}
             queue: {type: string}
             exchange: {type: string}
-            routing_key: {type: string, description: The default is the event type}
+            routing_key: {type: string, description: The routing key of published events. Defaults to the event type}
         mail:
           type: object
           additionalProperties: false
@@ -3479,7 +3491,7 @@ components:
             additionalProperties: false
             required: [series, test, counts, numbers, settle_seconds, last_at]
             properties:
-              series: {type: string, description: "The interchange key with # in place of the number"}
+              series: {type: string, description: "The interchange key with # in place of the sequence number"}
               test: {type: boolean}
               counts: {type: boolean, description: Whether the references are sequential}
               last: {type: string, description: The highest reference}
@@ -3496,7 +3508,7 @@ components:
                   properties:
                     at: {type: string, format: date-time}
                     numbers: {type: integer, description: The highest number reached before the counter wrapped around}
-                    days: {type: number, description: The number of days between two uses of the same number}
+                    days: {type: number, description: The number of days that the counter takes to return to the same value}
         silence:
           type: object
           additionalProperties: false
@@ -3535,7 +3547,7 @@ components:
       required: [count, longest_seconds]
       properties:
         count: {type: integer}
-        longest_seconds: {type: integer, description: Longest delay between a first delivery and its duplicate}
+        longest_seconds: {type: integer, description: The longest delay in seconds between a first delivery and its duplicate}
         longest_at: {type: string, format: date-time}
     GapPage:
       type: object
@@ -3551,7 +3563,7 @@ components:
       properties:
         partner: {type: string}
         gap_id: {$ref: "#/components/schemas/UUID"}
-        series: {type: string, description: "The interchange key with # in place of the number"}
+        series: {type: string, description: "The interchange key with # in place of the sequence number"}
         test: {type: boolean}
         references: {type: array, items: {type: string}, description: All references that were originally missing}
         missing: {type: array, items: {type: string}, description: References still missing}
@@ -3604,8 +3616,8 @@ components:
             undecided: {type: integer}
             critical: {type: integer}
             assigned: {type: integer, description: The number of alerts assigned to the authenticated user}
-            to_approve: {type: integer, description: "The number of decisions proposed by other users, if the authenticated user has permission to approve them"}
-        dead_letters: {type: integer, description: The number of keys that have a dead letter}
+            to_approve: {type: integer, description: "The number of decisions proposed by other users that are awaiting approval; 0 if the authenticated user does not have permission to approve decisions"}
+        dead_letters: {type: integer, description: The number of message keys that have a dead letter}
         undelivered_acknowledgements: {type: integer}
         stuck_effects: {type: integer}
         events_set_aside: {type: integer}
@@ -3660,7 +3672,7 @@ components:
               failure: {type: string}
               vital: {type: boolean, description: Whether the process is reported as not ready when this check fails}
         purge: {enum: [none, running, done, refused, failed, stopped, paused]}
-        purged_at: {type: string, format: date-time, description: End of the latest complete purge run}
+        purged_at: {type: string, format: date-time, description: The time when the latest complete purge run ended}
         version: {type: string}
     ProcessSettings:
       type: object
@@ -3680,7 +3692,7 @@ components:
             properties:
               key: {type: string}
               value: {type: string, description: "The value of the setting. For a secret, shows only whether it is set"}
-              origin: {type: string, description: "The source of the value: flag, an environment variable ($NAME), the configuration file, or default"}
+              origin: {type: string, description: "The source of the value: `flag`, an environment variable ($NAME), the configuration file, or `default`"}
               secret: {type: boolean}
     Outgoing:
       type: object
@@ -3691,7 +3703,7 @@ components:
         held_since: {type: string, format: date-time}
         held_by: {type: string, description: The user who placed the hold; absent if the gateway placed it automatically}
         reason: {type: string}
-        confirmed_at: {type: string, format: date-time, description: The time of the most recent confirmation}
+        confirmed_at: {type: string, format: date-time, description: The time when outbound delivery was last resumed}
         confirmed_by: {type: string}
         waiting:
           type: array
@@ -3740,7 +3752,7 @@ components:
               marked_at: {type: string, format: date-time}
         since: {type: string, format: date-time, description: Start of the checked interval; absent if nothing was checked}
         until: {type: string, format: date-time}
-        log_begins: {type: string, format: date-time, description: The time when the receipt log begins. Acknowledgements sent before this time cannot be checked}
+        log_begins: {type: string, format: date-time, description: The start of the period covered by the receipt log. Acknowledgements sent before this time cannot be checked}
         log_off: {type: boolean, description: Whether the receipt log is disabled}
         holes:
           type: array
@@ -3756,7 +3768,7 @@ components:
               answers: {type: integer}
         looked: {type: integer, description: The number of acknowledged messages that were checked}
         missing: {type: integer, description: The number of checked messages that are missing}
-        expired: {type: integer, description: The number of checked messages that are assumed to have been purged after their dedup_window. These are not counted as missing}
+        expired: {type: integer, description: The number of checked messages that are assumed to have been purged because they are older than dedup_window. These are not counted as missing}
         partners:
           type: array
           items:
@@ -3768,7 +3780,7 @@ components:
               missing: {type: integer}
               first_at: {type: string, format: date-time}
               last_at: {type: string, format: date-time}
-              more: {type: integer, description: Number of messages not listed}
+              more: {type: integer, description: The number of missing messages that are not listed}
               text: {type: string, description: "Text to send to the partner, asking it to resend the missing messages"}
               messages:
                 type: array
@@ -3800,7 +3812,7 @@ components:
       additionalProperties: false
       required: [refuses]
       properties:
-        run_id: {type: string, format: uuid, description: The run in progress}
+        run_id: {type: string, format: uuid, description: The ID of the purge run in progress}
         node: {type: string, description: The process that is running the purge}
         lease_until: {type: string, format: date-time, description: The time when another process may take over the purge unless the lease is renewed}
         paused_at: {type: string, format: date-time}
@@ -3808,9 +3820,9 @@ components:
         paused_for: {type: string, description: Reason for the pause}
         clock_jumped_from: {type: string, format: date-time, description: The time on the database clock before it jumped; present until the jump is confirmed}
         clock_jumped_to: {type: string, format: date-time}
-        oldest_due: {type: string, format: date-time, description: The time when the oldest expired key became due for purging}
+        oldest_due: {type: string, format: date-time, description: The time when the oldest expired message key became due for purging}
         refuses: {type: boolean, description: Whether the purge is blocked until an operator intervenes; see last_run or clock_jumped_from}
-        last_success_at: {type: string, format: date-time, description: End of the latest complete run}
+        last_success_at: {type: string, format: date-time, description: The time when the latest complete purge run ended}
         last_run: {$ref: "#/components/schemas/PurgeRun"}
     PurgeRun:
       type: object
@@ -3829,7 +3841,7 @@ components:
             run continues where it stopped.
         node: {type: string, description: The process that ran the purge}
         started_by: {type: string, description: The user who started the run; absent for a scheduled run}
-        resumes: {type: string, format: uuid, description: The interrupted run that this one continues}
+        resumes: {type: string, format: uuid, description: The ID of the interrupted run that this run continues}
         reason: {type: string}
         steps:
           type: array
@@ -3844,7 +3856,7 @@ components:
         kind: {type: string, description: "The kind of data, such as keys, payloads or deliveries"}
         reason: {type: string, description: The reason why these expired rows were kept; absent if they were deleted}
         rows: {type: integer}
-        bytes: {type: integer, description: Stored size of the column data in bytes}
+        bytes: {type: integer, description: "The stored size of the data in these rows, in bytes"}
     LegalHolds:
       type: object
       additionalProperties: false
@@ -3984,7 +3996,7 @@ components:
         event_id: {$ref: "#/components/schemas/UUID"}
         target: {type: string, description: "The destination of the delivery task. Optional when resending an acknowledgement or MDN, because these have only one destination. Acknowledgements and MDNs can be resent in any state"}
         as: {enum: [done, repeat]}
-        note: {type: string, minLength: 1, description: How the result was verified}
+        note: {type: string, minLength: 1, description: How the result of the delivery was verified}
     AuditPage:
       type: object
       additionalProperties: false
@@ -3999,7 +4011,7 @@ components:
       properties:
         entry_id: {$ref: "#/components/schemas/UUID"}
         at: {$ref: "#/components/schemas/Time"}
-        person: {type: string, description: "The user, or the gateway component for an automatic action"}
+        person: {type: string, description: "The user who performed the action or, for an automatic action, the gateway component"}
         role: {type: string, description: The role in which the user acted}
         action: {type: string}
         subject: {type: string}
@@ -4019,7 +4031,7 @@ components:
         severity: {enum: [info, low, medium, high, critical]}
         headline: {type: string, description: Summary of the changes}
         original_sha256: {$ref: "#/components/schemas/SHA256"}
-        digests: {type: array, items: {$ref: "#/components/schemas/SHA256"}, description: Digests of the differing payloads; at most the first 50 and the last 50}
+        digests: {type: array, items: {$ref: "#/components/schemas/SHA256"}, description: "Digests of the differing payloads. If there are more than 100, only the first 50 and the last 50 are listed"}
         digests_seen: {type: integer, description: Number of differing payloads}
         documents: {type: array, items: {type: string}}
         proposal: {type: string, description: A recommended setting}
@@ -4054,7 +4066,7 @@ components:
         severity: {enum: [info, low, medium, high, critical]}
         headline: {type: string, description: Summary of the changes}
         original_sha256: {$ref: "#/components/schemas/SHA256"}
-        digests: {type: array, items: {$ref: "#/components/schemas/SHA256"}, description: Digests of the differing payloads; at most the first 50 and the last 50}
+        digests: {type: array, items: {$ref: "#/components/schemas/SHA256"}, description: "Digests of the differing payloads. If there are more than 100, only the first 50 and the last 50 are listed"}
         digests_seen: {type: integer, description: Number of differing payloads}
         documents: {type: array, items: {type: string}}
         proposal: {type: string, description: A recommended setting}
@@ -4079,13 +4091,15 @@ components:
         assignees: {type: array, items: {type: string}, description: The users who can decide the alert. Shown to operators and higher roles while the alert is undecided}
         interchanges:
           type: object
-          description: Present if the alert is for a transport ID and a payload contains several interchanges
+          description: >-
+            A summary of the interchanges in the two payloads. Present only if the alert is for a transport ID and a
+            payload contains several interchanges
           additionalProperties: false
           required: [differing, same, compared]
           properties:
             differing: {type: integer}
             same: {type: integer}
-            compared: {type: integer, description: "Indicates which of the differing interchanges was compared. They are numbered from 1; 0 means that none differ"}
+            compared: {type: integer, description: "The number of the interchange that was compared. The differing interchanges are numbered from 1; 0 means that none differ"}
             original: {$ref: "#/components/schemas/ByteRange"}
             later: {$ref: "#/components/schemas/ByteRange"}
     ByteRange:
@@ -4138,7 +4152,7 @@ components:
         payloads: {type: integer, minimum: 1, maximum: 2147483647, description: "The number of undecided payloads that you reviewed. If this matches the current number and payload_sha256 is omitted, the decision applies to all undecided payloads. Allowed only for decisions that do not post any documents"}
         reason: {enum: [sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault, other]}
         note: {type: string, description: Required if reason is "other"}
-        dry_run: {type: boolean, description: Return the result without changing anything}
+        dry_run: {type: boolean, description: Preview the result without changing anything}
         basis: {type: string, description: The basis value returned by a dry run. The decision is rejected if the state has changed since that dry run}
     Ruling:
       type: object
@@ -4147,10 +4161,10 @@ components:
       properties:
         alert_id: {$ref: "#/components/schemas/UUID"}
         state: {enum: [open, in_review, awaiting_approval, resolved]}
-        posted: {type: integer, description: Documents}
-        superseded: {type: integer, description: Documents}
-        cancelled: {type: integer, description: Documents}
-        absorbed: {type: integer, description: Messages}
+        posted: {type: integer, description: The number of documents posted}
+        superseded: {type: integer, description: The number of documents superseded}
+        cancelled: {type: integer, description: The number of documents cancelled}
+        absorbed: {type: integer, description: The number of messages treated as duplicates}
         notices: {type: integer, description: The number of notices queued for the partner}
         documents: {type: array, items: {$ref: "#/components/schemas/UUID"}}
         advices: {type: integer, description: The number of APERAK or 824 messages queued for the partner}
@@ -4209,7 +4223,7 @@ components:
       properties:
         letters:
           type: array
-          description: 1 to 100
+          description: The messages to act on (1 to 100)
           items:
             type: object
             additionalProperties: false
@@ -4220,7 +4234,7 @@ components:
               payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: The digest of the payload. Defaults to the current payload}
         reason: {type: string, description: The reason for discarding the dead letters. Accepts the same values as the reason for a drift decision}
         note: {type: string}
-        dry_run: {type: boolean, description: Return the result without changing anything}
+        dry_run: {type: boolean, description: Preview the result without changing anything}
     Replayed:
       type: object
       additionalProperties: false
@@ -4237,7 +4251,7 @@ components:
               payload_sha256: {$ref: "#/components/schemas/SHA256"}
               verdict: {enum: [retry, re-evaluation]}
               state: {type: string}
-              posted: {type: integer, description: Documents posted by this request}
+              posted: {type: integer, description: The number of documents posted by this request}
               held: {type: integer}
               refused: {type: integer}
               dead: {type: integer}
@@ -4328,19 +4342,19 @@ components:
       description: An error that the partner reported in a message sent by the gateway
       required: [list, code, place, reported]
       properties:
-        list: {type: string, description: "The data element that defines the code: 0085, 9321, I18, 723, …"}
+        list: {type: string, description: "The data element that defines the code, such as 0085, 9321, I18 or 723"}
         code: {type: string}
         meaning: {type: string, description: Description of the code}
         agency: {type: string, description: Agency responsible for the code list}
         text: {type: string, description: The error text provided by the partner}
-        place: {$ref: "#/components/schemas/Location", description: Location in the outgoing message}
+        place: {$ref: "#/components/schemas/Location", description: The location of the error in the outgoing message}
         loop: {type: string}
         element: {type: string, description: Number of the data element}
-        value: {type: string, description: Copy of the value that was sent}
+        value: {type: string, description: "The value that the gateway sent, as quoted by the partner"}
         new_value: {type: string, description: The value that the partner used instead}
         context: {type: array, items: {type: string}}
         about: {type: array, items: {$ref: "#/components/schemas/AnsweredReference"}}
-        reported: {$ref: "#/components/schemas/Location", description: Location in the response}
+        reported: {$ref: "#/components/schemas/Location", description: The location in the partner's response where the error is reported}
     AnsweredReference:
       type: object
       additionalProperties: false
@@ -4357,7 +4371,7 @@ components:
       additionalProperties: false
       required: [offset, segment]
       properties:
-        offset: {type: integer, description: Bytes from the start of the payload}
+        offset: {type: integer, description: The offset in bytes from the start of the payload}
         segment: {type: integer}
         tag: {type: string}
         element: {type: integer}
@@ -4378,7 +4392,7 @@ components:
         partner: {type: string}
         class: {enum: [invoice, despatch, generic]}
         message_type: {type: string}
-        type_code: {type: string, description: "UNTDID 1001: 380 invoice, 381 credit note, 351 despatch advice"}
+        type_code: {type: string, description: "The UNTDID 1001 document type code, such as 380 (invoice), 381 (credit note) or 351 (despatch advice)"}
         number: {type: string}
         issue_date: {$ref: "#/components/schemas/Date"}
         state: {enum: [live, held]}
@@ -4420,7 +4434,7 @@ components:
         supersedes: {$ref: "#/components/schemas/UUID"}
         superseded_by: {$ref: "#/components/schemas/UUID"}
         cancelled_by: {$ref: "#/components/schemas/UUID"}
-        stamp: {type: string, description: A value used to sort the revisions of a document}
+        stamp: {type: string, description: A value that sorts the revisions of a document into the order in which the partner sent them}
         report:
           type: object
           additionalProperties: false
@@ -4461,7 +4475,7 @@ components:
         lines: {type: array, items: {$ref: "#/components/schemas/Line"}}
         packages: {type: array, items: {$ref: "#/components/schemas/Package"}}
         detail: {type: object, description: "Parties, references, dates, texts and other data without a dedicated field"}
-        segments: {type: array, description: The document's segments if there is no mapping for its type}
+        segments: {type: array, description: The document's segments; present only if there is no mapping for the document type}
         message_id: {type: string, description: The key of the interchange that contained the document}
         epoch: {type: integer}
         message_sha256: {$ref: "#/components/schemas/SHA256"}
@@ -4570,7 +4584,7 @@ components:
       required: [token_id, person, role, label, created_at]
       properties:
         token_id: {$ref: "#/components/schemas/UUID"}
-        person: {type: string, description: The user who owns the token. Tokens that belong to the same user count as one person}
+        person: {type: string, description: The user who owns the token. A decision proposed with one token cannot be approved with another token of the same user}
         role: {$ref: "#/components/schemas/Role"}
         label: {type: string}
         created_at: {$ref: "#/components/schemas/Time"}

@@ -146,7 +146,7 @@ func (q *query) set(p Parameter, v string) error {
 			return badParameter("parameter %q must be one of %s, not %q", p.Name, strings.Join(p.Values, ", "), v)
 		}
 		if !utf8.ValidString(v) || strings.ContainsRune(v, 0) {
-			return badParameter("parameter %q is not valid text", p.Name)
+			return badParameter("parameter %q is not valid text: it must be UTF-8 without NUL characters", p.Name)
 		}
 		q.text[p.Name] = v
 	}

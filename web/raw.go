@@ -71,7 +71,7 @@ func (c *call) attachRequest(subject string, p stored) error {
 	}
 	i := slices.IndexFunc(list, func(x journal.ExhibitReader) bool { return x.Name == gateway.RequestExhibit })
 	if i < 0 {
-		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "the headers were not stored; request the body without headers instead"}
+		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "the request's headers were not stored; download the body without them instead"}
 	}
 	text, err := io.ReadAll(list[i])
 	if err != nil {
@@ -160,7 +160,7 @@ func chosen(k *dedup.Key, digest []byte) (*dedup.Variant, error) {
 		v = k.Find([32]byte(digest))
 	}
 	if v == nil || v.NoDigest {
-		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("message %s has no payload with that digest", k.ID)}
+		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf("message %s has no payload with the requested digest", k.ID)}
 	}
 	if v.Payload.ID == uuid.Nil {
 		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no payload is stored under this key; request each interchange in the delivery separately"}

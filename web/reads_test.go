@@ -471,7 +471,7 @@ func TestRawDeliveries(t *testing.T) {
 		if _, err := r.pool.Exec(t.Context(), `delete from evidence`); err != nil {
 			t.Fatal(err)
 		}
-		if a := r.ask(r.tokens[accounts.Operator], http.MethodGet, path+"?with=header", ""); a.status != http.StatusNotFound || !strings.Contains(a.body, "the headers were not stored") {
+		if a := r.ask(r.tokens[accounts.Operator], http.MethodGet, path+"?with=header", ""); a.status != http.StatusNotFound || !strings.Contains(a.body, "the request's headers were not stored") {
 			t.Errorf("%d %q", a.status, a.body)
 		}
 	})

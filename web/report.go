@@ -52,5 +52,5 @@ func (c *call) documentByID(id uuid.UUID) (*documents.Stored, error) {
 			return nil, err
 		}
 	}
-	return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "there is no document " + id.String()}
+	return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "there is no document with ID " + id.String()}
 }

@@ -48,7 +48,7 @@ func (c *call) putSource() error {
 	}
 	if spec.Name != name {
 		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
-			Detail: "the body names source " + spec.Name + ", but the URL names " + name}
+			Detail: "the source name is " + spec.Name + " in the request body, but " + name + " in the URL"}
 	}
 	if err := c.checkSource(&spec); err != nil {
 		return sourceProblem(err)

@@ -117,7 +117,7 @@ func (c *call) putSubscription() error {
 		spec.Name = name
 	}
 	if spec.Name != name {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "the body names subscription " + spec.Name + ", but the URL names " + name}
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "the subscription name is " + spec.Name + " in the request body, but " + name + " in the URL"}
 	}
 	if err := spec.Complete(); err != nil {
 		return subscriptionProblem(err)
@@ -209,7 +209,7 @@ func (c *call) resendEvents() error {
 			return outbox.ResendAll(name, a.Partner, &n), nil
 		}
 		if a.Partner == "" {
-			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "specify both partner and event_id, or omit both to resend all parked events"}
+			return nil, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "partner is required with event_id; to resend all parked events, omit event_id"}
 		}
 		return outbox.Resend(name, a.Partner, a.Event), nil
 	})

@@ -56,14 +56,14 @@ drift.skip: Next drift
 drift.no_next: No other drift in this list needs your decision.
 drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new payload.
 drift.outdated: Another payload has replaced the original since this drift was opened. The comparison still uses the original payload.
-drift.setting: "This kind of drift occurs repeatedly. Consider using this setting for the partner:"
+drift.setting: "This kind of drift has occurred repeatedly. Consider using this setting for the partner:"
 drift.several_payloads: "{0} different payloads arrived after the original (still undecided: {1}). The comparison and the decision apply to the payload selected below."
 
 drift.comparison: Comparison
 drift.interchanges: "There are several interchanges: {0} with differences, {1} unchanged."
 drift.interchanges_differing: Interchanges with differences
 drift.interchange: "{0} of {1}"
-drift.no_counterpart: There is no matching content to compare.
+drift.no_counterpart: This payload does not contain the selected interchange.
 drift.view.side: Side by side
 drift.view.unified: Unified
 drift.view.raw: Raw bytes
@@ -92,8 +92,8 @@ drift.equal_messages.one: One other message is the same in both payloads.
 drift.equal_messages.other: "{0} other messages are the same in both payloads."
 drift.same_documents: The documents themselves are the same in both payloads.
 drift.withheld: Only the locations of the changes are shown. To see values, ask an administrator for permission to view payloads.
-drift.cut: The comparison is too long to show in full, so its last part shows only changes to amounts, bank accounts and the payee. To see everything, download both payloads from the “Raw bytes” view and compare them with “edigw diff”.
-drift.raw_cut: Only the beginning is shown. Download the payload to see the rest.
+drift.cut: The comparison is too long to show in full, so the last part lists only changes to amounts, bank accounts and the payee. To see all changes, download both payloads from the “Raw bytes” view and compare them with “edigw diff”.
+drift.raw_cut: Only the beginning of the payload is shown. Download it to see the rest.
 drift.download: Download ({0})
 drift.not_kept: Not kept.
 
@@ -145,7 +145,7 @@ drift.assign: Assign
 drift.hint.business: Replace the original only if the change is genuine and you accept it. Otherwise keep the original or reject the new payload. If in doubt, ask the partner.
 drift.hint.formatting: The documents are the same, so nothing is lost if you keep the original.
 drift.hint.envelope: The documents are the same, so nothing is lost if you keep the original.
-drift.hint.different_document: This is a different document. If it is genuine, process it as new.
+drift.hint.different_document: The new payload contains a different document. If that document is genuine, process it as new.
 drift.hint.unparseable: The two payloads cannot be compared. Look at the raw bytes, or ask the partner.
 drift.hint.original_purged: There is no original to compare with. Check whether your ERP system already has this document.
 drift.decision: Decision
@@ -158,7 +158,7 @@ drift.decision.process: Process the payload
 drift.decision.reject: Reject the payload
 drift.means.interchange.keep_original: The new payload is not processed.
 drift.means.interchange.replace: The new payload replaces the original.
-drift.means.interchange.process_as_new: Both payloads are processed. Choose this option if the partner reused the control reference.
+drift.means.interchange.process_as_new: Both payloads are processed. Choose this option if the partner reused the control reference for an unrelated interchange.
 drift.means.interchange.complete: The documents that were missing from the original are added.
 drift.means.interchange.reject_and_notify: The original is kept. The preview shows who is notified.
 drift.means.document.keep_original: The new document is not posted.
@@ -226,7 +226,7 @@ drift.rule.make: Accept similar drifts automatically from now on
 drift.rule.formatting: If this partner resends an accepted interchange and only the formatting differs, the copy is acknowledged without being processed or reviewed.
 drift.rule.envelope: If this partner resends an accepted interchange and only the envelope differs, the copy is acknowledged without being processed or reviewed.
 drift.rule.add: Add the rule
-drift.rule.in_file: "This partner is managed in a file. Add this line, then apply the file again:"
+drift.rule.in_file: "This partner is managed in a file. Add the following line to the file, then apply the file again:"
 drift.rule.by_admin: After the decision, an administrator can add the rule on this drift's page.
 
 drift.several.title: Decide several drifts
@@ -281,14 +281,14 @@ drift.refused.nothing-proposed: The proposal no longer exists. The drift needs a
 drift.refused.same-person: "You cannot approve this decision, because {0}."
 drift.refused.still-pending: An earlier message with this ID is still being processed. Wait for processing to finish before you make a decision. The message's page shows its progress.
 drift.refused.does-not-post: "This decision cannot be applied, because {0}. You can reject the new payload instead."
-drift.refused.in-the-books: "This decision would change a document that your ERP system has already booked: {0}. Then make the decision again."
+drift.refused.in-the-books: "This decision would change a document that your ERP system has already booked. Specifically, {0}. Then make the decision again."
 drift.refused.facts-changed: "Nothing was done, because {0}."
-drift.refused.which-payload: Select one undecided payload. A decision can apply to several payloads only if none of them will be processed and no new payload has arrived since you opened the page.
+drift.refused.which-payload: Select one undecided payload. A decision can apply to several payloads only if it does not process any of them and no new payload has arrived since you opened the page.
 drift.refused.key-not-kept: "This decision cannot be applied, because {0}. Ask an administrator to check the partner's configuration and retention periods, or ask the partner to resend the message."
 
 drift.keys.changes: Go to the next or previous change
 drift.keys.views: Switch to the side-by-side, unified or raw view
-drift.keys.all: Show all segments or only the changes
+drift.keys.all: Switch between showing all segments and showing only the changes
 drift.keys.decide: Choose a decision, then a reason
 drift.keys.confirm: Confirm or change the previewed decision
 drift.keys.on: Go to the next drift, or return to the list
