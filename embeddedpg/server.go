@@ -59,8 +59,9 @@ type Server struct {
 	socket socketDir
 	log    *slog.Logger
 
-	created bool                        // Start has just run initdb
-	boot    func(context.Context) error // starts postgres on the existing cluster
+	created bool // Start has just run initdb
+	// boot starts postgres on the existing cluster. It is a pointer so that Server stays comparable.
+	boot *func(context.Context) error
 
 	launching sync.Mutex  // held during a restart and by Stop
 	closed    atomic.Bool // Stop has been called
@@ -137,7 +138,7 @@ func (s *Server) start(ctx context.Context, opts Options) (err error) {
 	if s.url, err = connection(s.dir, socketPath(s.dir)); err != nil {
 		return err
 	}
-	s.boot = func(ctx context.Context) (err error) {
+	boot := func(ctx context.Context) (err error) {
 		if s.socket, err = makeSocketDir(s.dir, acct); err != nil {
 			return err
 		}
@@ -149,7 +150,8 @@ func (s *Server) start(ctx context.Context, opts Options) (err error) {
 		}
 		return s.launch(ctx, bin, acct, opts)
 	}
-	return s.boot(ctx)
+	s.boot = &boot
+	return boot(ctx)
 }
 
 // find gives the installation that fits the cluster.

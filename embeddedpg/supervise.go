@@ -68,5 +68,5 @@ func (s *Server) relaunch(ctx context.Context) error {
 	if s.closed.Load() {
 		return nil
 	}
-	return s.boot(ctx)
+	return (*s.boot)(ctx)
 }
