@@ -48,7 +48,7 @@ type Record struct {
 	At      time.Time
 	Body    json.RawMessage // nil unless requested
 
-	Traceparent string // W3C trace context of the transaction that wrote it; "" if that was not traced
+	Traceparent string // W3C trace context of the transaction that wrote the record; "" if the transaction was not traced
 	attempt     string // trace context of the current attempt to send it
 }
 
@@ -110,8 +110,8 @@ const TypePrefix = "io.edigw."
 const CloudEventType = "application/cloudevents+json"
 
 // AppendCloudEvent appends the event in the CloudEvents 1.0.2 JSON format. The output is deterministic. The extension
-// attribute partnerid lets consumers order and route events, and traceparent is that of the distributed tracing
-// extension.
+// attribute partnerid lets consumers order and route events. The traceparent attribute is defined by the CloudEvents
+// distributed tracing extension.
 func (r *Record) AppendCloudEvent(b []byte) []byte {
 	b = append(b, `{"specversion":"1.0","id":"`...)
 	b = append(b, r.ID.String()...)

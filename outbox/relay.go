@@ -33,7 +33,7 @@ type Target struct {
 	// Failed, if not nil, returns the event to write when a task is abandoned or its result is unknown.
 	Failed func(s *Step) *Event
 
-	Attempts int           // failures before giving up; 0 means 12
+	Attempts int           // number of failed attempts after which a task is abandoned; 0 means 12
 	First    time.Duration // first retry delay, doubled each time; 0 means 2 seconds
 	Most     time.Duration // maximum retry delay; 0 means an hour
 }

@@ -44,9 +44,9 @@ func (r *RabbitMQSpec) complete(fault faultOf) error {
 	return nil
 }
 
-// Complete sets defaults and validates the broker settings. It also validates names, in which each pair holds a
-// setting's key and a queue name, exchange name or routing key. For the first invalid setting, Complete calls fault
-// with the key, prefixed with "rabbitmq.", and returns the result.
+// Complete sets defaults and validates the broker settings. It also validates the names argument, each element of
+// which pairs a setting's key with its value: a queue name, exchange name or routing key. For the first invalid
+// setting, Complete calls fault with the setting's key, prefixed with "rabbitmq.", and returns the result.
 func (b *RabbitMQBroker) Complete(fault func(key, format string, args ...any) error, names ...[2]string) error {
 	if len(b.Brokers) == 0 {
 		return fault("rabbitmq.brokers", "must name at least one broker, such as rabbitmq.example:5671")

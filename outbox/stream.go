@@ -40,7 +40,7 @@ var (
 	ErrGone    = errors.New("the target no longer accepts events")
 )
 
-// RetryError is a failure with the retry delay that the target requested.
+// RetryError is an error that carries the retry delay requested by the target.
 type RetryError struct {
 	Err   error
 	After time.Duration

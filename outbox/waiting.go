@@ -11,10 +11,10 @@ import (
 
 // Waiting is the outbound backlog of one target or subscription.
 type Waiting struct {
-	Target       string  `json:"target,omitempty"`       // such as folder; empty for a subscription
+	Target       string  `json:"target,omitempty"`       // target name, such as "folder"; empty for a subscription
 	Subscription string  `json:"subscription,omitempty"` // empty for delivery tasks
 	Count        int     `json:"count"`
-	More         bool    `json:"more,omitempty"` // the count was cut off at a limit
+	More         bool    `json:"more,omitempty"` // counting stopped at a limit, so the backlog may be larger
 	Oldest       float64 `json:"oldest_seconds"` // age of the oldest item
 	Paused       bool    `json:"paused,omitempty"`
 }

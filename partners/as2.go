@@ -72,7 +72,7 @@ const (
 // AS2CompressedMICs lists the possible MIC inputs for a compressed, unsigned message, with the default first.
 var AS2CompressedMICs = []string{AS2MICOfEntity, AS2MICOfBody, AS2MICOfCompressed}
 
-// AS2Requested is the MDNDigest value that signs each MDN with the algorithm that the message requests.
+// AS2Requested is the MDNDigest value that causes each MDN to be signed with the algorithm that the message requests.
 const AS2Requested = requested
 
 // OldAlgorithms lists the legacy algorithms that must be allowed explicitly for a partner. A message that uses an

@@ -2,7 +2,7 @@ package partners
 
 import "slices"
 
-// AS4 is the resolved form of an AS4Spec, in which absent values are empty strings.
+// AS4 is the resolved form of an AS4Spec. In this form, absent values are empty strings.
 type AS4 struct {
 	AS4Spec
 }

@@ -37,8 +37,8 @@ type Certificate struct {
 	AnyUsage bool              // ignore the key usage extensions
 	X509     *x509.Certificate // nil if Unread is set
 	Unread   error             // why a stored certificate cannot be parsed by this version
-	From     time.Time         // zero means the start of its validity
-	Until    time.Time         // zero means the end of its validity
+	From     time.Time         // zero means the start of the certificate's validity period
+	Until    time.Time         // zero means the end of the certificate's validity period
 }
 
 // Reasons for rejecting a certificate, for use with errors.Is.
@@ -176,8 +176,8 @@ func (p *Partner) CertificatesFor(purpose string, at time.Time) []*Certificate {
 	return list
 }
 
-// Recognises returns the configured certificate that matches the one presented for purpose. If none is acceptable, the
-// error gives the reason why the closest match was rejected.
+// Recognises returns the certificate configured for the given purpose that matches the presented certificate. If none
+// is acceptable, the error gives the reason why the closest match was rejected.
 func (p *Partner) Recognises(shown *x509.Certificate, purpose string, at time.Time) (*Certificate, error) {
 	err := error(ErrNotPinned)
 	for _, c := range p.Certificates {

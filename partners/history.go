@@ -124,7 +124,7 @@ func (s *Store) history(ctx context.Context, id, query string, before int32, lim
 	return list, nil
 }
 
-// Left lists the labels of the tokens and certificates that a restore did not bring back.
+// Left lists the labels of the tokens and certificates that were omitted when a revision was restored.
 type Left struct {
 	Tokens       []string `json:"tokens_left_out,omitempty"`
 	Certificates []string `json:"certificates_left_out,omitempty"`

@@ -25,13 +25,13 @@ type Partner struct {
 	Organisation string    // the organisation that receives its plain HTTP deliveries
 	Identifiers  []Identifier
 	SpeaksFor    []string // partners whose interchanges it may deliver, as a VAN does
-	Predecessors []string // IDs of partners that previously had one of Identifiers; their documents are included in duplicate detection
+	Predecessors []string // IDs of former owners of any of this partner's identifiers; their documents are included in duplicate detection
 	Types        []string // message types accepted: INVOIC, DESADV, …
 	Share        int      // percentage of a process's capacity that it may use, 1 to 100; 0 means DefaultShare
 	Rate         Rate     // delivery rate limit per process
 	Policy       Policy
 	Retention    Retention      // the periods in force; a reduction takes effect after its grace period
-	KnownSince   time.Time      // older messages may have been purged under a shorter dedup_window
+	KnownSince   time.Time      // keys older than this may have been purged under an earlier, shorter dedup_window
 	Credentials  string         // the credentials required on plain HTTP, such as AnyCredential
 	Certificates []*Certificate // ordered by label; see CertificatesFor and Recognises
 	AS2          AS2
@@ -73,7 +73,7 @@ type Policy struct {
 	TransportID            string            // "unique" or "unreliable"
 	ReuseAfter             time.Duration     // 0 means off
 	KeyIncludesApplication bool              // UNB 0026 is part of the key
-	OnKnownDocument        map[string]string // by class, "invoice" and "despatch": "hold" or "note"
+	OnKnownDocument        map[string]string // maps a document class ("invoice" or "despatch") to "hold" or "note"
 	Checks                 Checks            // the effect of each document finding
 	Roles                  *roles.Set        // documents: the roles of qualifiers
 	Form                   string            // functional_acknowledgement: "997", "999", or "" to choose by group version
@@ -85,7 +85,7 @@ type Policy struct {
 	HandOver               string            // hand_over: export of posted documents, "none" or "folder"
 	Silence                Silence           // time without a delivery after which the partner is reported as silent
 	Reading                edi.Tolerance     // reading: how strictly payloads are parsed
-	Previous               *KeySettings      // earlier key settings, kept for dedup_window
+	Previous               *KeySettings      // earlier key settings, kept for the duration of dedup_window
 }
 
 // AnswersInResponse reports whether functional acknowledgements are returned in the response to a delivery or to its

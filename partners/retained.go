@@ -293,7 +293,7 @@ func CounterLocked(ctx context.Context, tx pgx.Tx) (n int64, err error) {
 	return n, nil
 }
 
-// First returns the periods under which the partner's first rows were written.
+// First returns the retention periods that were in force when the partner's data was first stored.
 func (r *Retained) First() Retention { return r.history[0].Retention }
 
 // Spec returns the periods in configuration form.

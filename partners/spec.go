@@ -186,7 +186,7 @@ type TokenSpec struct {
 	Expires *time.Time `yaml:"expires,omitempty" json:"expires,omitempty"` // exclusive, UTC; nil means never
 }
 
-// Days is a duration in whole days, written as 400d. Zero is written as off.
+// Days is a duration in whole days, written in a form such as "400d". Zero is written as "off".
 type Days int
 
 // String returns text such as "400d", or "off".

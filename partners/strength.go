@@ -26,7 +26,7 @@ const oldRSA = "rsa-1024"
 var ErrWeak = errors.New("its key is too short for this purpose")
 
 // FewestRSA returns the minimum RSA key size, in bits, that the partner may use for a purpose. For TLS clients this is
-// the smallest size that crypto/tls accepts, since the certificate is pinned and its signatures are not kept as
+// the smallest size that crypto/tls accepts, since the certificate is pinned and TLS signatures are not kept as
 // evidence.
 func (p *Partner) FewestRSA(purpose string) int { return fewestRSA(purpose, p.AS2.OldAlgorithms) }
 

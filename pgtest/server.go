@@ -59,7 +59,8 @@ func Server(t testing.TB) (pg *embeddedpg.Server, dir string) {
 	return pg, dir
 }
 
-// Cluster returns a directory with a stopped, migrated cluster for t to start.
+// Cluster returns a directory that contains a migrated PostgreSQL cluster. The cluster is stopped; the test must start
+// it.
 func Cluster(t testing.TB) (dir string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)

@@ -3,9 +3,9 @@
 //
 // A proxy is trusted only if its address is in Rule.Trusted. It passes the client's address in X-Forwarded-For, and
 // the certificate in the header named by Rule.Header. The supported formats are RFC 9440, Envoy's
-// X-Forwarded-Client-Cert, escaped PEM and base64. If any other peer sends that header, it is treated as forged.
+// X-Forwarded-Client-Cert, escaped PEM and base64. A certificate header from any other peer is treated as forged.
 //
-// Package partners maps the certificate to a partner and validates it.
+// Package partners validates the certificate and maps it to a partner.
 package proxy
 
 import (
@@ -28,7 +28,7 @@ type Rule struct {
 // Client is the originator of a request.
 type Client struct {
 	Address     string            // without port
-	Certificate *x509.Certificate // nil if none was presented; TLS has proved possession of its key
+	Certificate *x509.Certificate // nil if none was presented; otherwise TLS has verified that the client holds the private key
 	Proxy       string            // address of the proxy that forwarded the request, if any
 }
 

@@ -28,7 +28,7 @@ type Purger struct {
 	Log      *slog.Logger
 	Batch    int                // keys per transaction; 0 means 500
 	Rest     int                // pause after each transaction, as a multiple of its duration; see Gently
-	Tries    int                // attempts to drop a partition in one run; 0 means 50, about half a minute
+	Tries    int                // attempts to drop a partition in one run; 0 means 50 attempts, which take about half a minute
 	Gone     func(Step)         // optional; called after data has been deleted
 	Hook     func(point string) // fault injection in tests; otherwise nil
 }

@@ -21,7 +21,7 @@ type Step struct {
 	Kind    string `json:"kind"`             // keys, variants, guards, payloads, …
 	Reason  string `json:"reason,omitempty"` // why the rows were kept; empty if they were deleted
 	Rows    int64  `json:"rows"`
-	Bytes   int64  `json:"bytes"` // stored column sizes, excluding row headers and indexes
+	Bytes   int64  `json:"bytes"` // total stored size of the columns, excluding row headers and indexes
 }
 
 // Kinds lists the kinds of data that appear in reports.

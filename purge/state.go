@@ -47,7 +47,7 @@ type State struct {
 	PausedFor  string     `json:"paused_for,omitempty"`
 	JumpedFrom *time.Time `json:"clock_jumped_from,omitempty"`
 	JumpedTo   *time.Time `json:"clock_jumped_to,omitempty"`
-	OldestDue  *time.Time `json:"oldest_due,omitempty"` // purge date of the oldest due key
+	OldestDue  *time.Time `json:"oldest_due,omitempty"` // purge date of the oldest key that is due for purging
 }
 
 // State returns the current state.

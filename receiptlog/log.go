@@ -37,12 +37,12 @@ type Entry struct {
 	Delivery     uuid.UUID     `json:"delivery_id"`
 	Database     uuid.UUID     `json:"database"`   // database identity; see package node
 	Partner      string        `json:"partner"`    // the sender
-	MessageID    string        `json:"message_id"` // transport key, interchange key or sha256: digest, in that order of preference
+	MessageID    string        `json:"message_id"` // transport key, interchange key or digest (prefixed with "sha256:"), in that order of preference
 	SHA256       Digest        `json:"payload_sha256"`
 	Verdict      string        `json:"verdict"`
 	Outcome      string        `json:"outcome"`
 	Interchanges []Interchange `json:"interchanges,omitempty"` // all accepted interchanges
-	More         int           `json:"more,omitempty"`         // interchanges omitted by older versions, which logged at most 50
+	More         int           `json:"more,omitempty"`         // number of interchanges omitted by older versions, which logged at most 50
 }
 
 // Interchange is an acknowledged interchange key.

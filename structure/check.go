@@ -8,7 +8,7 @@ import (
 )
 
 // MaxFindings is the maximum number of findings that Check returns for one message. A message with that many findings
-// is unlikely to be of its declared type.
+// probably declares the wrong message type.
 const MaxFindings = 100
 
 // check is the state of one pass over one message.

@@ -57,7 +57,7 @@ func (w *Webhook) Open() (outbox.Sink, error) {
 	return outbox.Sink{Send: w.send, Close: w.client.CloseIdleConnections}, nil
 }
 
-// Private returns an error if address does not use HTTPS, unless its host is on the allow-list.
+// Private returns an error if address does not use HTTPS and its host is not on the allow-list.
 func (g *Guard) Private(address string) error {
 	u, err := url.Parse(address)
 	if err != nil {

@@ -50,7 +50,7 @@ type API struct {
 	Sources          store.Store
 	Habits           habits.Store
 	Gateway          *gateway.Gateway // applies drift decisions, replays and discards
-	Purger           *purge.Purger    // reports purge status and previews
+	Purger           *purge.Purger    // reports the purge status and computes purge previews
 
 	// Apply applies partner YAML and writes the audit entry in one transaction. It records managedBy (partners.ByFile
 	// or partners.ByConsole) for each partner and organisation in the YAML. If the YAML is invalid, the error is of
@@ -83,9 +83,9 @@ type API struct {
 	// Report records the ERP status of a document and writes the audit entry in one transaction. The error wraps
 	// documents.ErrReport if the report is invalid.
 	Report func(ctx context.Context, by accounts.Identity, partner string, document uuid.UUID, r documents.Report) error
-	// BeginImport starts the import of a key file, or returns the existing import of that file. The opened result
-	// reports whether the import starts at the first row, in which case the audit entry is written in the same
-	// transaction.
+	// BeginImport starts importing deduplication keys from a file, or returns the existing import of that file. The
+	// boolean result reports whether the import starts at the first row, in which case the audit entry is written in
+	// the same transaction.
 	BeginImport func(ctx context.Context, by accounts.Identity, im dedup.Import, again bool) (begun dedup.Import, opened bool, err error)
 	// ImportRows imports the next rows of a file in one transaction. If they are the last rows of the file, it also
 	// writes the audit entry. The error is a *gateway.NotTheNextRow if the rows are out of order.
@@ -108,13 +108,13 @@ type API struct {
 	// Recover finds messages that were acknowledged since the given time, or since the last restore, and are missing
 	// from the database.
 	Recover func(ctx context.Context, since *time.Time) (*node.Report, error)
-	// Expiries returns the expiry times of gateway keys and of active partners' certificates, omitting those that have
-	// a replacement.
+	// Expiries returns the expiry times of gateway keys and of active partners' certificates. Keys and certificates
+	// that have a replacement are omitted.
 	Expiries func(ctx context.Context, now time.Time) ([]outbox.Expiry, error)
 	// Settings returns the settings of the process, without secret values.
 	Settings func() []Setting
-	// Outline splits text into segments starting at an offset, using the partner's reading settings. If p is nil, it
-	// splits the text into lines.
+	// Outline splits text into segments, starting at the given offset and using the partner's parsing settings. If p
+	// is nil, it splits the text into lines.
 	Outline func(p *partners.Partner, text []byte, from int64) (*Outline, error)
 	// Record writes an audit entry in its own transaction.
 	Record func(ctx context.Context, e accounts.Entry) error

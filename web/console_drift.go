@@ -75,7 +75,8 @@ func (d driftItem) Pick() string {
 // Decidable reports whether a decision can be made or proposed.
 func (d driftItem) Decidable() bool { return d.Undecided() && d.State != "awaiting_approval" }
 
-// Pickable reports whether the alert can be decided from the list, which shows only one payload per alert.
+// Pickable reports whether an operator can decide the alert directly from the list. The list shows only one payload
+// per alert, so an alert with several payloads is not pickable.
 func (d driftItem) Pickable() bool { return d.Decidable() && d.Seen == 1 }
 
 // Age returns the approximate time since the alert was opened.

@@ -116,7 +116,8 @@ func (d *driftView) Told() string {
 	return ""
 }
 
-// Hint returns a question that helps the operator review the displayed payload's class of drift, or "".
+// Hint returns a question that helps the operator review the displayed payload. The question depends on the drift
+// class, and is "" if there is none.
 func (d *driftView) Hint() string {
 	original := d.Sides[0].Variant
 	if d.Drift.Comparison == nil || d.Kind == dedup.KindTransport || original != nil && original.State != dedup.Accepted.String() {

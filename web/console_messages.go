@@ -111,7 +111,7 @@ func (d delivery) Advice() string {
 	return ""
 }
 
-// MessagePage returns the URL of the delivery's message, or "" if it has no key.
+// MessagePage returns the URL of the page for the delivered message, or "" if the delivery has no message key.
 func (d delivery) MessagePage() string {
 	switch d.key {
 	case "":

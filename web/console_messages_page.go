@@ -109,7 +109,7 @@ func (m *messageView) choose(digest string) {
 	}
 }
 
-// Told returns the interchange's part of the receipt.
+// Told returns the part of the receipt that concerns this interchange.
 func (a *acknowledgment) Told() (told gateway.InterchangeReceipt) {
 	if a != nil {
 		_ = json.Unmarshal(a.Answer, &told) // that of a transport id is a list, and its receipt says the same

@@ -51,8 +51,8 @@ func partnersOptions(name string) (options []string) {
 	return options
 }
 
-// PartnerField returns the data of the templates "partners-field" and "partners-drop". See Field for the meaning of
-// the otherwise argument.
+// PartnerField returns the data for the templates "partners-field" and "partners-drop". The argument named otherwise
+// has the same meaning as in Field.
 func (s screen) PartnerField(name string, otherwise ...any) partnersField {
 	f := partnersField{Name: name, Value: s.Field(name, otherwise...), Options: partnersOptions(name), Invalid: s.Invalid(name),
 		Lines: strings.HasSuffix(name, "identifiers") || name == "as2.names"}

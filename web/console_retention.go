@@ -38,7 +38,7 @@ func retentionWindows(s partners.RetentionSpec) []retentionWindow {
 	}
 }
 
-// Words formats d for display as the length of this retention period.
+// Words formats d, a value of this retention setting, for display.
 func (w retentionWindow) Words(d partners.Days) string {
 	switch {
 	case d > 0:

@@ -181,7 +181,7 @@ type evidenceWriter struct {
 	file   evidenceFile
 }
 
-// Write writes part of the current file.
+// Write appends b to the current file in the zip archive and updates the file's digest.
 func (w *evidenceWriter) Write(b []byte) (int, error) {
 	n, err := w.w.Write(b)
 	_, _ = w.digest.Write(b[:n]) // a hash takes all

@@ -28,9 +28,9 @@ var (
 	ErrLarge      = errors.New("the body exceeds the size limit")
 )
 
-// Body reads a request body and enforces a minimum throughput. The timeout applies to each 32 KiB block, because a
-// single timeout for the whole body would break large uploads, and a timeout per read would let a client trickle single
-// bytes.
+// Body reads a request body and enforces a minimum throughput. A timeout applies to each 32 KiB block, because a
+// single timeout for the whole body would make large uploads fail, and a timeout per read would let a client send one
+// byte at a time.
 type Body struct {
 	From   io.Reader
 	Limit  int64         // size in bytes beyond which Read returns ErrLarge

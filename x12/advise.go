@@ -19,9 +19,9 @@ const (
 )
 
 // Advise writes an 824 about a.Messages, or about every group of ic if that list is empty. It writes one AG group for
-// each pair of application sender and receiver, using the version of the first group concerned. Each message or group
-// gets an OTI that identifies it, followed by TED segments with the reason (647) and the errors. The result is nil if
-// ic has no groups.
+// each pair of application sender and receiver, using the version of the first inbound group for that pair. Each
+// message or group gets an OTI that identifies it, followed by TED segments with the reason code (data element 647)
+// and the errors. The result is nil if ic has no groups.
 func Advise(ic *edi.Interchange, a edi.Advice) (kind string, advice []byte, err error) {
 	if !edi.Digits(a.Reference) {
 		return "", nil, errNoReference

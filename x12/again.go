@@ -2,9 +2,9 @@ package x12
 
 import "github.com/edigw/edigw/edi"
 
-// Again returns a function that reparses transaction set i of a scanned interchange without reading the others. Reading
-// the sets in ascending order is fastest. The Body is valid until the next call, and an error means that the payload
-// cannot be read. The function is not safe for concurrent use.
+// Again returns a function that reparses transaction set i of a scanned interchange without reading the others.
+// Reading the sets in ascending order is fastest. The returned Body is valid until the next call. An error means that
+// the payload cannot be read. The function is not safe for concurrent use.
 func (r Reader) Again(p *edi.Payload, ic *edi.Interchange) func(i int) (*edi.Body, error) {
 	c, _ := r.charset()
 	lex := edi.NewLexer(ic.Delimiters, c.Decode)

@@ -7,10 +7,10 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Answers calls visit for each TA1, 997, 999 and 824 in a scanned interchange, in order. If the set, group or
-// interchange was rejected, the Answer has a finding that says so. An error from visit is returned unchanged; any
-// other error means that the payload cannot be read. Only the acknowledgements are read, with the same memory bound as
-// Scan.
+// Answers calls visit for each TA1, 997, 999 and 824 in a scanned interchange, in order. If the transaction set, group
+// or interchange that contains the acknowledgement was rejected, the Answer has a finding that says so. An error from
+// visit is returned unchanged; any other error means that the payload cannot be read. Only the acknowledgements are
+// read, with the same memory bound as Scan.
 func (r Reader) Answers(p *edi.Payload, ic *edi.Interchange, visit func(edi.Answer) error) error {
 	refused := func(a *edi.Answer, by bool) {
 		if by {

@@ -39,8 +39,8 @@ func (r Reader) messageLimit() int64 {
 	return MaxMessage
 }
 
-// Leads reports whether head starts with ISA, or with a GS or ST that Split will reject. A byte order mark and white
-// space may precede it.
+// Leads reports whether head starts with an ISA segment, or with a GS or ST segment (which Split will reject). A byte
+// order mark and white space may precede the segment.
 func Leads(head []byte) bool {
 	head = edi.SkipLead(head)
 	switch {

@@ -24,8 +24,8 @@ type Certificate struct {
 // Leaf returns the key's own certificate.
 func (c Certificate) Leaf() *x509.Certificate { return c.Chain[0] }
 
-// Window returns the interval in which the certificate is used unless a later one replaces it. The end is exclusive,
-// and the interval lies within the validity period (RFC 5280 §4.1.2.5).
+// Window returns the interval in which the certificate is used, unless a later certificate replaces it. The end is
+// exclusive, and the interval lies within the validity period (RFC 5280 §4.1.2.5).
 func (c Certificate) Window() (from, until time.Time) {
 	from, until = c.From, c.Leaf().NotAfter.Add(time.Second)
 	if c.Leaf().NotBefore.After(from) {
@@ -45,8 +45,8 @@ func (k *Key) Shown(at time.Time) *Certificate {
 	return nil
 }
 
-// Present returns the certificate to display for the key: the one in use, otherwise the next one, otherwise the last
-// one.
+// Present returns the certificate to display for the key. This is the certificate in use at the given time or, if
+// there is none, the next scheduled certificate. If neither exists, Present returns the key's last certificate.
 func (k *Key) Present(at time.Time) *Certificate {
 	if c := k.Shown(at); c != nil {
 		return c

@@ -25,9 +25,9 @@ type Certification struct {
 	By           string
 }
 
-// CertifyTx adds an issued certificate to a key. Earlier certificates are kept, so that messages encrypted to them can
-// still be decrypted and old signatures verified. Adding an earlier certificate again brings it back into use from
-// UseFrom.
+// CertifyTx adds an issued certificate to a key. Earlier certificates are kept, so that messages encrypted with them
+// can still be decrypted and old signatures can still be verified. Adding an earlier certificate again brings it back
+// into use, starting at c.UseFrom.
 func (s *Store) CertifyTx(ctx context.Context, tx pgx.Tx, c Certification) (*Key, error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err

@@ -71,11 +71,11 @@ type Key struct {
 	Purposes     []string
 	Algorithm    string
 	SPKI         [32]byte      // SHA-256 of its SubjectPublicKeyInfo
-	Under        []byte        // ID of the master key that seals it
+	Under        []byte        // ID of the master key with which this key is encrypted
 	Certificates []Certificate // all its certificates, in order of use
 	From         time.Time     // when the key starts to be used for signing or TLS; it can decrypt as soon as it is created
 	Until        *time.Time    // when the key stops being used for any purpose; nil if not set
-	SuccessorOf  *uuid.UUID    // the key that it replaces
+	SuccessorOf  *uuid.UUID    // the key that this key replaces
 	By           string
 	Created      time.Time
 	Retired      *time.Time

@@ -20,9 +20,10 @@ type Rotation struct {
 	By           string
 }
 
-// RotateTx creates a successor with the same purposes and algorithm, and a self-signed certificate with the same name
-// and lifetime. The new key can decrypt immediately and starts signing at SignFrom; partners must have its certificate
-// by then. The old key can still decrypt for the Overlap period after SignFrom.
+// RotateTx creates a successor with the same purposes and algorithm as the old key. The successor has a self-signed
+// certificate with the same name and lifetime as the old certificate. The new key can decrypt immediately and starts
+// signing at SignFrom; partners must have its certificate by then. The old key can still decrypt for the Overlap
+// period after SignFrom.
 func (s *Store) RotateTx(ctx context.Context, tx pgx.Tx, r Rotation) (*Key, error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err

@@ -15,9 +15,9 @@ import (
 const suppliedFor = 730 * 24 * time.Hour
 
 // SupplyTx creates and returns the keys that a partner's transports need but that its organisation does not yet have.
-// No key is created for a purpose that already has one, even if that key is not yet in use, since other partners rely
-// on the existing key. If that key does not fit the partner's AS4 profile, the error wraps ErrUnfit. Other errors are
-// those of CreateTx.
+// No key is created for a purpose that already has a key, even if that key is not yet in use, since other partners
+// rely on it. If the existing key is incompatible with the partner's AS4 profile, the error wraps ErrUnfit. SupplyTx
+// can also return the same errors as CreateTx.
 func (s *Store) SupplyTx(ctx context.Context, tx pgx.Tx, p *partners.Partner, by string) (made []*Key, err error) {
 	if err := alone(ctx, tx); err != nil {
 		return nil, err
