@@ -24,9 +24,9 @@ type LegalHold struct {
 var ErrNoSuchKey = errors.New("message not found")
 
 // HoldTx places a legal hold on a key. It returns false, and changes nothing, if the key is already under legal hold.
-// If the key does not exist, HoldTx calls the callback, left, to find out whether any of the key's data remains; if
-// none does, the error wraps ErrNoSuchKey. Locking the key prevents it from being purged concurrently, and package
-// purge protects the dependent data.
+// If the key does not exist, HoldTx calls the function passed as left to find out whether any of the key's data
+// remains; if none does, the error wraps ErrNoSuchKey. Locking the key prevents it from being purged concurrently, and
+// package purge protects the dependent data.
 func HoldTx(ctx context.Context, tx pgx.Tx, h LegalHold, left func(context.Context, pgx.Tx) (bool, error)) (bool, error) {
 	there, err := LockKey(ctx, tx, Ref{h.Partner, h.MessageID})
 	if err == nil && !there {

@@ -40,9 +40,9 @@ func (v *Variant) fromRow(b []byte) (err error) {
 	return err
 }
 
-// QueueMessages queues a query that reads the message_state records of the variants that were loaded without those
-// records. It reports whether there are any such variants. The Messages field of these variants is not valid until the
-// batch has run.
+// QueueMessages queues a query that reads the message_state records of any variants that were loaded without them. It
+// reports whether there are any such variants. The Messages field of these variants is not valid until the batch has
+// run.
 func QueueMessages(b *pgx.Batch, keys map[Ref]*Key) (queued bool) {
 	for _, k := range keys {
 		for _, v := range k.Variants {

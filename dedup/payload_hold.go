@@ -15,9 +15,9 @@ type HeldPayload struct {
 	ID      uuid.UUID
 }
 
-// Released returns payloads in the held partition whose keys no longer have a hold. The results are ordered by partner
-// and ID, and start after the given payload. Another key may still need such a payload, so lock the keys and check with
-// QueueHeldBy.
+// Released returns payloads that are still in the held partition although their keys no longer have a hold. The results
+// are ordered by partner and ID, and start after the given payload. Another key may still need such a payload, so lock
+// the keys and check with QueueHeldBy.
 func (s Inbox) Released(ctx context.Context, after HeldPayload, limit int) ([]HeldPayload, error) {
 	// Each branch has its own limit, because all payloads of a partner under legal hold are in the index.
 	rows, err := s.Pool.Query(ctx, `
@@ -45,8 +45,9 @@ func (s Inbox) Released(ctx context.Context, after HeldPayload, limit int) ([]He
 	return list, nil
 }
 
-// QueueHeldBy calls found for each variant that is stored in payload p. It passes the variant's key, delivery and
-// state, and whether the key has a hold. Call QueueHeldBy once to find the keys, and again after locking them.
+// QueueHeldBy calls found for each variant that is stored in payload p. The callback receives the variant's key,
+// delivery ID and state, and a flag that indicates whether the key has a hold. Call QueueHeldBy once to find the keys,
+// and again after locking them.
 func QueueHeldBy(b *pgx.Batch, p HeldPayload, found func(r Ref, delivery uuid.UUID, state State, holds bool)) {
 	b.Queue(`
 		select partner_id, message_id, delivery_id, state,

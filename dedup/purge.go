@@ -78,8 +78,8 @@ func collectDue(rows pgx.Rows, err error, what string) ([]Due, error) {
 
 // TakeDue locks and returns keys that are due for purging and have no hold, except those of the given partners. It
 // skips locked rows, so the order in which it acquires locks does not matter. The keys are read in a second statement,
-// which sees any holds and alerts that were committed during the first. The value of today must be the same date that
-// the caller uses to decide whether to delete a key; otherwise the same keys are returned forever.
+// which sees any holds and alerts that were committed while the locks were being acquired. The today argument must be
+// the same date that the caller uses to decide whether to delete a key; otherwise the same keys are returned forever.
 func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, `
 		select i.partner_id, i.message_id
@@ -332,7 +332,7 @@ func GuardsOn(ctx context.Context, tx pgx.Tx, refs []GuardRef, days []time.Time)
 // copyKept is how long the content of a drift takes part in copy detection.
 const copyKept = `interval '90 days'`
 
-// ForgetCopies deletes up to limit expired rows of drift_copy.
+// ForgetCopies deletes expired rows from the drift_copy table, up to the given limit.
 func ForgetCopies(ctx context.Context, q months.Querier, limit int) (map[string]map[string]months.Has, error) {
 	has := map[string]map[string]months.Has{}
 	rows, err := q.Query(ctx, `
@@ -512,8 +512,8 @@ func LegallyHeld(ctx context.Context, q months.Querier, partner string) ([]strin
 	return nil, fmt.Errorf("list the legal holds for partner %s: %w", partner, err)
 }
 
-// PointedAt reports which of the given payloads are recorded by one of the partner's keys as being in the held
-// partition. Such a payload is released when that key is released.
+// PointedAt reports which of the given payloads are in the held partition, according to at least one of the partner's
+// keys. Such a payload is released when that key is released.
 func PointedAt(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	rows, err := q.Query(ctx, `
 		select payload_id from inbox where partner_id = $1 and payload_id = any($2) and payload_month = '9999-01-01'

@@ -103,8 +103,8 @@ func HeldElsewhere(ctx context.Context, q months.Querier, month time.Time, moved
 	return held, nil
 }
 
-// LockPlaced locks the keys in order and returns the keys that it was able to lock. Unless wait is set, it skips keys
-// that are already locked.
+// LockPlaced locks the keys in order and returns the set of keys that it locked. Unless wait is true, it skips keys
+// that another transaction has locked.
 func LockPlaced(ctx context.Context, tx pgx.Tx, list []Placed, wait bool) (map[Ref]bool, error) {
 	how := "skip locked"
 	if wait {

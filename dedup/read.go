@@ -63,8 +63,8 @@ func (s Inbox) found(ctx context.Context, sql string, args ...any) (map[Ref]*Key
 }
 
 // Completed returns the stored keys that match refs. A key matches if it equals a ref, or consists of a ref followed by
-// the optional fields of a Shape. The last argument limits the number of these longer keys that are returned for each
-// ref.
+// the optional fields of a Shape. The last argument is the maximum number of keys with optional fields to return for
+// each ref.
 func (s Inbox) Completed(ctx context.Context, refs []Ref, most int) ([]Ref, error) {
 	partners, ids := split(refs)
 	// Most refs do not exist in any form, which one probe shows.

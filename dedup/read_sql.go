@@ -25,7 +25,7 @@ func QueueRead(b *pgx.Batch, refs []Ref, keys map[Ref]*Key) {
 	).Query(func(rows pgx.Rows) error { return scanVariants(rows, keys) })
 }
 
-// Asked is a payload or content digest to look for under a key.
+// Asked is a payload digest or content digest to look for among the variants of a key.
 type Asked struct {
 	Ref
 	SHA256 [32]byte

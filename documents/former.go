@@ -40,9 +40,9 @@ func anySpelling(id string) Identifier {
 	return Identifier{Value: strings.TrimLeft(fold(id), "0"), Scheme: "imported:spelling"}
 }
 
-// ImportProbes returns a few keys to look up before calling ImportedAs. If none of them is an imported key, none of the
-// keys from ImportedAs can exist either. The qualifier and id arguments are the address of the interchange sender.
-// Earlier releases used that address as the issuer if an imported row did not specify one.
+// ImportProbes returns a few keys to look up before calling ImportedAs. If none of them was imported, none of the keys
+// that ImportedAs returns was imported either. The qualifier and id arguments are the address of the interchange
+// sender. Earlier releases used that address as the issuer if an imported row did not specify one.
 func (p *Profile) ImportProbes(qualifier, id string) [][32]byte {
 	return p.importKeys(importMarker, Identifier{Value: id, Scheme: "unb:" + qualifier})
 }

@@ -58,7 +58,7 @@ func (m *mapping) issuedOn(date Date) {
 func (d *Document) GuardContent() [32]byte { return d.content }
 
 // ContentWithoutNumberAndDate is like GuardContent but also ignores the document number and the header dates. If two
-// documents have different numbers but this digest is the same for both, the finding possible_copy is reported.
+// documents have different numbers but this digest is the same for both, a possible_copy finding is reported.
 func (d *Document) ContentWithoutNumberAndDate() [32]byte { return d.contentOnly }
 
 // issuer returns the party that numbers the document: the first party in one of the roles that has an identifier,
@@ -135,7 +135,7 @@ func SameTime(a, b string) bool {
 	return a == b
 }
 
-// Stamp returns a string that sorts the revisions of a document into the order in which the partner sent them: by
+// Stamp returns a sort key that puts the revisions of a document in the order in which the partner sent them: by
 // interchange date and time, then by control reference, then by the message's index i. Stamps are compared bytewise,
 // both in Go and under COLLATE "C". Numeric references sort by value; among other references, shorter ones sort first.
 func Stamp(ic *edi.Interchange, i int) string {

@@ -169,9 +169,9 @@ func (p *Profile) Names(o *Profile) bool {
 	return p.datesOriginal() && p.PrecedingDate == o.IssueDate
 }
 
-// NamesOtherThan reports whether p is a correction or copy whose stated original is dated in a different year from o.
-// The result is false if o is itself a correction or copy, because o's date then says nothing about the date of the
-// original.
+// NamesOtherThan reports whether p is a correction or copy that refers to an original from a year other than the year
+// of o's date. The result is false if o is itself a correction or copy, because o's date then says nothing about the
+// date of the original.
 func (p *Profile) NamesOtherThan(o *Profile) bool {
 	return p.datesOriginal() && o.IssueDate != "" && yearOf(p.PrecedingDate) != yearOf(o.IssueDate) && !o.RefersBack()
 }

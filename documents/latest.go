@@ -17,7 +17,8 @@ func (f Filter) Plain() bool {
 }
 
 // Latest returns the given partners' documents that match a plain filter (see Filter.Plain), newest first. The last
-// argument limits the number of results. If before is not zero, only documents older than that ID are returned.
+// argument limits the number of results. If before is not zero, only documents older than the document with that ID are
+// returned.
 func (s Store) Latest(ctx context.Context, partners []string, f Filter, before uuid.UUID, most int) ([]Stored, error) {
 	var q columns.Search
 	order := latestOf(&q, partners, f.Number)

@@ -116,8 +116,8 @@ func (l *Line) Currencies() (netAmount, price string) {
 	return l.Detail.NetAmountCurrency, l.Detail.PriceCurrency
 }
 
-// PricedQuantity returns the line's quantity in the unit that its price refers to. The result is absent if the price
-// refers to a different unit from Quantity and the line states no quantity in that unit.
+// PricedQuantity returns the line's quantity in the unit that its price refers to. The result is absent if Quantity is
+// in a different unit and the line states no other quantity in the price's unit.
 func (l *Line) PricedQuantity() Number { return l.quantityIn(l.PriceUnit) }
 
 func (l *Line) quantityIn(unit string) Number {

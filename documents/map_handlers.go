@@ -22,7 +22,7 @@ type Reading struct {
 	Checks map[string]string // the action for each finding code; see package checks
 }
 
-// Handlers lists the mapped message types. Other types that a partner is allowed to send go to Generic.
+// Handlers lists the mapped message types. Generic handles any other types that a partner is allowed to send.
 func Handlers() []Handler {
 	return []Handler{
 		{Type: "INVOIC", Class: ClassInvoice, Map: mapInvoic},

@@ -32,7 +32,8 @@ func scanDue(row pgx.CollectableRow) (d Due, err error) {
 	return d, row.Scan(&d.Partner, &d.ID, &d.Class, &d.MessageID, &d.Number, &d.Received, &d.State)
 }
 
-// TakeDue locks up to limit documents whose purge date has passed. It skips locked rows and the partners in except.
+// TakeDue locks and returns documents whose purge date has passed, up to the given limit. It skips locked rows and the
+// documents of the partners listed in except.
 func TakeDue(ctx context.Context, tx pgx.Tx, today time.Time, except []string, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, dueDocument+` and d.partner_id <> all($3) order by d.purge_on limit $2 for update of d skip locked`, today, limit, append([]string{}, except...))
 	if err != nil {
@@ -117,7 +118,8 @@ func PurgeOn(ctx context.Context, q months.Querier, partner string, ids []uuid.U
 	return nil
 }
 
-// PageOf locks up to limit of a partner's documents in ID order, starting after the given ID.
+// PageOf locks and returns a partner's documents in ID order, starting after the given ID. The limit argument is the
+// maximum number of documents.
 func PageOf(ctx context.Context, tx pgx.Tx, partner string, after uuid.UUID, limit int) ([]Due, error) {
 	rows, err := tx.Query(ctx, `
 		select `+dueColumns+` from document d
@@ -139,7 +141,7 @@ func OfMessage(ctx context.Context, q months.Querier, partner, messageID string)
 	return there, nil
 }
 
-// NumbersOf returns the document numbers for the given IDs of a partner's documents.
+// NumbersOf returns the document number of each of the partner's documents whose ID is in ids.
 func NumbersOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]string, error) {
 	rows, err := q.Query(ctx, `select document_id, coalesce(number, '') from document where partner_id = $1 and document_id = any($2)`, partner, ids)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// State is the state of a document row. A document is in effect if its state is live and it has not been superseded or
-// cancelled, and is neither a cancellation nor a test.
+// State is the state of a document row. A document is in effect if its state is live, it has not been superseded or
+// cancelled, and it is neither a cancellation nor a test.
 type State string
 
 // The states.
@@ -41,8 +41,8 @@ type Row struct {
 // statements in the same round trip.
 const linesAtOnce = 20_000
 
-// Queue adds three statements to b that insert one partner's documents, lines and packages. Every Document must have
-// an ID that is unique among rows. If Queue returns an error, nothing was queued.
+// Queue adds three statements to b. They insert one partner's documents, lines and packages. Every Document in rows
+// must have a distinct ID. If Queue returns an error, nothing was queued.
 func Queue(b *pgx.Batch, partnerID string, rows []Row) error {
 	if len(rows) == 0 {
 		return nil

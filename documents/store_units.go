@@ -35,9 +35,10 @@ type Carried struct {
 	Received time.Time
 }
 
-// QueueCarried finds the partner's latest despatch advice for each SSCC and passes it to the callback. QueueCarried
-// considers only live documents from the past year whose test flag equals test. For ssccs[i], it skips documents whose
-// number is numbers[i], because they are revisions of the same despatch advice.
+// QueueCarried finds, for each SSCC, the partner's latest despatch advice that contains it, and passes that despatch
+// advice to the callback. QueueCarried considers only live documents from the past year whose test flag matches the
+// test argument. For ssccs[i], it skips documents whose number is numbers[i], because they are revisions of the same
+// despatch advice.
 //
 // It examines only the latest maxCarried packages with each SSCC, using the index alone. This limits the cost of a
 // placeholder SSCC that occurs in every document.

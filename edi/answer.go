@@ -65,8 +65,9 @@ type AnsweredReference struct {
 	Document  bool   `json:"document,omitempty"` // the reference came from DOC
 }
 
-// Objection is an error that the partner reports in outbound data. List names the data element that defines Code: 0085
-// in CONTRL; 9321 in APERAK; I18 in TA1; 716, 718, 720 or 723 in 997; 716, 618, 620 or 621 in 999; 647 or 1271 in 824.
+// Objection is an error that the partner found in outbound data and reported in an acknowledgement. List names the data
+// element that defines Code: 0085 in CONTRL; 9321 in APERAK; I18 in TA1; 716, 718, 720 or 723 in 997; 716, 618, 620 or
+// 621 in 999; 647 or 1271 in 824.
 type Objection struct {
 	List     string              `json:"list"`
 	Code     string              `json:"code"`

@@ -45,9 +45,9 @@ const (
 	lookAhead   = 24 // bytes of a segment, enough to tell what it is
 )
 
-// Find sets the length and digest of ic. The caller must have set ic.Offset, and body is the payload offset at which
-// the header ends. If the trailer or its terminator is missing, the interchange extends to the last non-blank byte of
-// the payload.
+// Find sets the length and digest of ic. The caller must have set ic.Offset. The body argument is the payload offset at
+// which the header ends. If the trailer or its terminator is missing, the interchange extends to the last non-blank
+// byte of the payload.
 func (f *Bounds) Find(ic *Interchange, body int64) error {
 	f.begin(ic)
 	if err := f.digest(body); err != nil {

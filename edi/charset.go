@@ -85,8 +85,8 @@ func highOf(m *charmap.Charmap) *[128]rune {
 	return &t
 }
 
-// IsWindows reports whether bytes 0x80 to 0x9F are read as Windows-1252, even if the declared set has control
-// characters there.
+// IsWindows reports whether bytes 0x80 to 0x9F are read as Windows-1252, even if the declared character set defines
+// them as control characters.
 func (c Charset) IsWindows() bool { return c.High == windows }
 
 // Decode converts b to valid UTF-8.

@@ -30,7 +30,7 @@ func SkipLead(b []byte) []byte {
 }
 
 // Lead starts at the given payload offset and skips the bytes that SkipLead would remove. It returns the offset of the
-// next byte and the data that starts there. That data is at least as long as the last argument specifies, unless the
+// next byte and the data that starts there. The last argument is the minimum number of bytes to return, unless the
 // payload ends first. Lead returns io.EOF if nothing remains.
 func Lead(p *Payload, from int64, enough int) (at int64, head []byte, err error) {
 	for at = from; at < p.Size(); {
@@ -197,7 +197,7 @@ func (s *skipped) describe(fault *Error, length int64, headers string) {
 
 // SkipText extends ic to the next interchange header or the end of the payload, sets the digest of ic and returns
 // fault. If fault.Code is CodeText, SkipText first makes the fault's code and text more specific, according to what the
-// skipped bytes contain. Any other error means that p cannot be read.
+// skipped bytes contain. An error other than fault means that p cannot be read.
 func SkipText(p *Payload, ic *Interchange, fault *Error, h Headers) error {
 	sum := sha256.New()
 	s := skipped{marks: true}

@@ -119,7 +119,7 @@ func (l *Lexer) Window(raw []byte, base int64) {
 	l.text.raw, l.text.base = raw, base
 }
 
-// Held returns the number of bytes and delimiters read since the start of segment n. The segment may be incomplete.
+// Held returns the number of bytes and delimiters read since the start of segment n. Segment n may be incomplete.
 func (l *Lexer) Held(n int) (size, marks int) {
 	from, first := l.Start(n)
 	return l.done - from, len(l.text.marks) - first
@@ -392,8 +392,8 @@ var blank = [256]bool{'\r': true, '\n': true, ' ': true, '\t': true, 0: true}
 // Blank reports whether b is allowed before and between segments.
 func Blank(b byte) bool { return blank[b] }
 
-// End marks the end of the text. If the last segment has no terminator, End appends it without trailing blanks and
-// returns true for open. The dangling result is true if the text ends with a release character.
+// End marks the end of the text. If the last segment has no terminator, End appends it without trailing blanks, and the
+// open result is true. The dangling result is true if the text ends with a release character.
 func (l *Lexer) End() (open, dangling bool) {
 	t := l.text
 	to := uint32(len(t.raw))

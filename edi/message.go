@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// OpenMessage starts message m with header seg. It returns the message's index and the index of an earlier message with
-// the same reference. The second result is -1 if there is no such message.
+// OpenMessage starts message m, whose header segment is seg. It returns the message's index and the index of an earlier
+// message with the same reference. The second result is -1 if there is no such message.
 func (p *Pass) OpenMessage(seg *Segment, m Message) (i, first int) {
 	p.grow(seg)
 	p.Open, p.Before = p.Next, p.IC.Segments-1
@@ -49,7 +49,7 @@ func (p *Pass) Kept(t string) string {
 	return p.text.String()[from:] // what a Builder holds never moves while it fits
 }
 
-// TooLong stops the scan and returns true if the header seg exceeds the size limit.
+// TooLong reports whether seg, a header segment, exceeds the size limit. If so, it stops the scan.
 func (p *Pass) TooLong(seg *Segment) bool {
 	if len(seg.Raw()) <= p.Dialect.MaxHeader {
 		return false
@@ -58,7 +58,7 @@ func (p *Pass) TooLong(seg *Segment) bool {
 	return true
 }
 
-// Full stops the scan and returns true if the interchange already has the maximum number of messages.
+// Full reports whether the interchange already has the maximum number of messages. If so, it stops the scan.
 func (p *Pass) Full(at Location) bool {
 	if len(p.IC.Messages) < p.Dialect.MaxMessages {
 		return false

@@ -46,8 +46,8 @@ const (
 	segmentRoom = 1_000_000
 )
 
-// Begin prepares to scan ic, and must be paired with End. The decode and digested functions convert values to UTF-8:
-// decode for reading, and digested for the content digest. Either may be nil if no conversion is needed.
+// Begin prepares to scan ic, and must be paired with End. The decode function converts values to UTF-8 for reading, and
+// the digested function does the same for the content digest. Either may be nil if no conversion is needed.
 func (p *Pass) Begin(ic *Interchange, d *Dialect, decode, digested func([]byte) string) {
 	ic.Groups, ic.Messages, ic.Errors, ic.MessageErrors = nil, nil, nil, nil
 	ic.DroppedErrors, ic.DroppedRefusals, ic.Segments, ic.Complete = 0, 0, 0, false
@@ -65,7 +65,7 @@ func (p *Pass) End() { p.buffers.giveBack() }
 
 // Read scans the payload, starting at the given offset. It calls the segments function whenever the lexer has produced
 // more segments, and the finish function at the end of the text. If the scan is stopped, ContentSHA256 is derived from
-// PayloadSHA256, so that it matches no other text.
+// PayloadSHA256, so that only a byte-identical interchange has the same digest.
 func (p *Pass) Read(from int64, segments, finish func() error) error {
 	if err := p.lead(); err != nil {
 		return err

@@ -34,7 +34,8 @@ type Tolerance struct {
 	SplitSimpleElements bool // ignore the Layout, so that a separator ends any value
 }
 
-// Structure selects how a message is treated if it violates the structure defined in its directory.
+// Structure selects how a message is treated if it violates the structure that the standard's directory defines for its
+// message type.
 type Structure uint8
 
 // Structure violations can be reported as warnings, reported as errors, or not checked at all.

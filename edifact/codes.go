@@ -1,7 +1,7 @@
 package edifact
 
-// CodeText describes a code in component c of element e of a segment, for example "invoice" for BGM, 1, 1, 380. It
-// returns "" for an unknown code.
+// CodeText describes a code in component c of element e of a segment. For example, CodeText("BGM", 1, 1, "380") returns
+// "invoice". It returns "" for an unknown code.
 func CodeText(tag string, e, c int, code string) string {
 	list, ok := codeLists[tag][place{e, c}]
 	if !ok {

@@ -15,8 +15,8 @@ const (
 	maxUCD = 99
 )
 
-// Acknowledge writes the CONTRL for ic, using the syntax version and character set of ic and the default service
-// characters. The CONTRL has a UCI for the interchange, UCF and UCM for a.Messages, and UCS and UCD for errors in user
+// Acknowledge writes the CONTRL for ic, using the default service characters and the same syntax version and character
+// set as ic. The CONTRL has a UCI for the interchange, UCF and UCM for a.Messages, and UCS and UCD for errors in user
 // segments. Each level reports its first error that has a 0085 code; warnings and notes are omitted.
 //
 // The caller must not acknowledge an interchange that contains only CONTRL messages.

@@ -10,8 +10,8 @@ func SegmentName(tag string) string {
 	return tag
 }
 
-// ElementName describes component c of element e of a segment, for example "document number" for BGM, 2, 1. For an
-// unknown position it returns "element 2" or "element 2, component 3".
+// ElementName describes component c of element e of a segment. For example, ElementName("BGM", 2, 1) returns "document
+// number". For an unknown position it returns text such as "element 2" or "element 2, component 3".
 func ElementName(tag string, e, c int) string {
 	if n, ok := elementNames[tag][place{e, c}]; ok {
 		return n

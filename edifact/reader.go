@@ -10,8 +10,8 @@ type Reader struct {
 	// in every message.
 	UnreliableMessageReferences bool
 
-	// Undigested disables digest computation, which takes as long as parsing does. Set Undigested if you only need to
-	// validate the input.
+	// Undigested disables digest computation. Computing the digests takes as long as parsing the input. Set Undigested
+	// if you only need to validate the input.
 	Undigested bool
 
 	// Check, if not nil, validates the content of message i; see structure.Tables.Checker. Its findings are added to

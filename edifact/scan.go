@@ -9,9 +9,9 @@ import "github.com/edigw/edigw/edi"
 // complete at that point, but ic.Errors is not complete until Scan returns. The Body is valid until visit returns. An
 // error from visit ends the scan and is returned unchanged; any other error means that the payload cannot be read.
 //
-// Memory use is bounded by the size of the largest message, or by the size of the interchange if it is wrapped across
-// lines. An interchange that exceeds a limit is rejected and not read further. Its ContentSHA256 is then derived from
-// PayloadSHA256.
+// Memory use is bounded by the size of the largest message, or, if the interchange is wrapped across lines, by the size
+// of the whole interchange. An interchange that exceeds a limit is rejected and not read further. Its ContentSHA256 is
+// then derived from PayloadSHA256.
 func (r Reader) Scan(p *edi.Payload, ic *edi.Interchange, visit func(i int, b *edi.Body) error) error {
 	s := r.pass(p, ic, visit)
 	defer s.End()

@@ -110,8 +110,8 @@ func newWriter(e Envelope) *Writer {
 func (w *Writer) Bytes() []byte { return w.out }
 
 // Segment writes one segment. A character outside the character set becomes a question mark. A control character
-// becomes a space, and so does a delimiter if there is no release character. Repeating an element is an error unless
-// the interchange has a repetition separator (syntax version 4).
+// becomes a space, as does a delimiter if the interchange has no release character. Repeating an element is an error
+// unless the interchange has a repetition separator (syntax version 4).
 func (w *Writer) Segment(tag string, elements ...Element) {
 	d := w.delimiters
 	w.out = append(w.out, tag...)

@@ -34,7 +34,7 @@ type Check struct {
 // of the policy.
 func (c Check) Settable() bool { return c.Severity != "error" && c.Code != More }
 
-// More is the code of the note that counts the findings that were not listed.
+// More is the code of the note that states how many further findings were omitted.
 const More = "more-findings"
 
 // Find returns the check with the given code.

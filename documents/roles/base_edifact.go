@@ -1,6 +1,7 @@
 package roles
 
-// BaseEDIFACT assigns UN/EDIFACT qualifiers the roles they have in the directory and in most guides.
+// BaseEDIFACT assigns UN/EDIFACT qualifiers the roles they have in the UN/EDIFACT directory and in most implementation
+// guides.
 var BaseEDIFACT = Entries{
 	Parties: {
 		{"SU", "supplier", 2}, {"SE", "supplier", 1},

@@ -1,6 +1,6 @@
 package roles
 
-// BaseX12 assigns X12 qualifiers the roles they have in most 810 and 856 guides.
+// BaseX12 assigns X12 qualifiers the roles they have in most implementation guides for the 810 and 856.
 var BaseX12 = Entries{
 	Parties: {
 		{"SU", "supplier", 3}, {"SE", "supplier", 2}, {"VN", "supplier", 1},

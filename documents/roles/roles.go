@@ -42,8 +42,8 @@ const RankUnlessAdjusted = 1
 // RankOfSettings is the rank of a partner's settings, which outrank every table.
 const RankOfSettings = 255
 
-// A Set holds a partner's profile and role settings. It is immutable and may be shared. A nil Set uses the Automatic
-// profile with no settings.
+// A Set holds a partner's role settings and choice of Profile. It is immutable and may be shared. A nil Set uses the
+// Automatic profile with no settings.
 type Set struct {
 	profile *Profile      // nil: by what each message says of itself
 	own     *[kinds]index // of the settings; nil: there are none
@@ -106,7 +106,7 @@ type Guide struct {
 	Profile   string // the profile's name; empty for the base table
 }
 
-// For returns the Guide for a message of type t, which may be nil.
+// For returns the Guide for a message of type t. The argument t may be nil.
 func (s *Set) For(syntax string, t *edi.MessageType) Guide {
 	var g Guide
 	var p *Profile
