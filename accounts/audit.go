@@ -18,7 +18,7 @@ type Entry struct {
 	ID      uuid.UUID       `json:"id"`                // set by Audit
 	At      time.Time       `json:"at"`                // set by the database; in UTC
 	Who     string          `json:"who"`               // the user, or "command line" if unknown
-	Role    Role            `json:"role"`              // the user's role for this action
+	Role    Role            `json:"role"`              // the role in which the user acted
 	Action  string          `json:"action"`            // noun.verb: partner.applied, drift.decided, token.created
 	Subject string          `json:"subject"`           // ID or name of the affected object
 	Partner string          `json:"partner,omitempty"` // the affected partner, if there is exactly one
@@ -104,7 +104,7 @@ func (f AuditFilter) statement(s *columns.Search, limit int) string {
 	if f.Partner == "" {
 		return entries + `audit_entry` + s.Where() + s.Bind(` order by `+latest, limit)
 	}
-	s.If(true, `partner_id is not null and partner_id = any(array[?])`, f.Partner) // the partner index has the time as its last column
+	s.If(true, `partner_id is not null and partner_id = any(array[?])`, f.Partner) // the index on partner_id ends with the time column
 	return entries + `(select * from audit_entry` + s.Where() + s.Bind(` order by partner_id desc, at desc fetch first ? rows with ties) e order by `+latest, limit, limit)
 }
 

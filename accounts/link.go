@@ -21,9 +21,10 @@ type Link struct {
 	Expires time.Time
 }
 
-// SetupLink creates the link with which the first administrator signs up. The link is written to a log that many people
-// can read, so it is created only once per database, and only if there is no administrator other than the user named by
-// the machine parameter. If no link is created, the result's Secret field is empty.
+// SetupLink creates the link with which the first administrator signs up. Because the link is written to a log that
+// many people can read, it is created only once per database. It is created only if no user has a password and there is
+// no administrator other than the user named by the machine parameter. If no link is created, the result's Secret field
+// is empty.
 func (s *Store) SetupLink(ctx context.Context, machine string) (Link, error) {
 	l := Link{Secret: rand.Text(), Expires: s.now().Add(LinkLife)}
 	tag, err := s.Pool.Exec(ctx, `
@@ -39,9 +40,9 @@ func (s *Store) SetupLink(ctx context.Context, machine string) (Link, error) {
 	return l, nil
 }
 
-// NewLink creates a link for a user, and invalidates the user's earlier link and the setup link. The current password
-// remains valid until the link is used. The error wraps ErrUnknown if the user does not exist, and ErrUnfit if the
-// user is disabled.
+// NewLink creates a link for a user, and invalidates both the setup link and any earlier link for that user. The
+// current password remains valid until the link is used. The error wraps ErrUnknown if the user does not exist, and
+// ErrUnfit if the user is disabled.
 func (s *Store) NewLink(ctx context.Context, by Identity, person string) (Link, error) {
 	l := Link{Secret: rand.Text(), Expires: s.now().Add(LinkLife).Truncate(time.Second)}
 	err := s.people(ctx, func(tx pgx.Tx, all []User) error {

@@ -12,9 +12,9 @@ import (
 // Local is the user whose token the gateway stores in its data directory.
 const Local = "local"
 
-// Makers lists the users who could know a credential: whoever created the token or password link, whoever created that
-// user's credential, and so on. It maps each of these users to the time at which they last created such a credential.
-// Dual approval uses this information to detect one person acting under two names.
+// Makers lists the users who could know a credential: the user who created the token or password link, the user who
+// created that creator's credential, and so on. It maps each of these users to the time at which they last created such
+// a credential. Dual approval uses this information to detect one person acting under two names.
 type Makers map[string]time.Time
 
 // makersOf gives, as JSON, those of what by makes now. The time is the database's, as that of

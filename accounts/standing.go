@@ -13,9 +13,9 @@ import (
 )
 
 // StandingToken maintains the single token that is stored in a location such as a data directory. The token's label
-// identifies the location, and known holds the token currently stored there. If that token is still valid, its expiry
-// is extended to n.Expires and the token is returned; otherwise a new token is created. All other tokens with the same
-// user and label are revoked. In other respects StandingToken behaves like FirstToken.
+// identifies the location, and the known parameter is the token currently stored there. If that token is still valid,
+// its expiry is extended to n.Expires and the token is returned; otherwise a new token is created. All other tokens
+// with the same user and label are revoked. In other respects StandingToken behaves like FirstToken.
 func (s *Store) StandingToken(ctx context.Context, by Identity, n NewToken, known string) (plain string, id uuid.UUID, err error) {
 	if err := s.first(ctx, by, n); err != nil {
 		return "", id, err
@@ -76,7 +76,8 @@ func (s *Store) standing(ctx context.Context, tx pgx.Tx, person string, n NewTok
 	return others, err
 }
 
-// ProlongToken extends a valid token. The error wraps ErrUnknown if the token is no longer valid.
+// ProlongToken sets the expiry of a valid token to the given time. The error wraps ErrUnknown if the token is no longer
+// valid.
 func (s *Store) ProlongToken(ctx context.Context, id uuid.UUID, until time.Time) error {
 	err := s.Pool.QueryRow(ctx, `
 		update api_token set expires_at = $2

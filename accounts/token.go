@@ -77,8 +77,8 @@ type NewToken struct {
 // attributes the action to the user passed as by.
 //
 // The error wraps ErrUnfit if the request is invalid. The user must exist, so that a typo does not create a new user.
-// The label must be unused, so that a retry after a lost response does not leave behind a valid token that nobody
-// knows about.
+// The label must not already be in use, so that a retry after a lost response does not leave behind a valid token that
+// nobody knows about.
 func (s *Store) CreateToken(ctx context.Context, by Identity, n NewToken) (plain string, t Token, err error) {
 	return s.createToken(ctx, by, n, true)
 }

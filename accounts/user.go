@@ -62,8 +62,8 @@ func (s *Store) addUser(ctx context.Context, tx pgx.Tx, all []User, by Identity,
 	return u, s.auditUser(ctx, tx, by, "user.added", u.Person, map[string]any{"role": role})
 }
 
-// SetRole changes a user's role, which also limits their existing tokens. The error wraps ErrUnknown for an unknown
-// user, ErrUnfit for an unknown role, and ErrLastAdmin if no administrator would remain.
+// SetRole changes a user's role, which also limits the permissions of their existing tokens. The error wraps ErrUnknown
+// for an unknown user, ErrUnfit for an unknown role, and ErrLastAdmin if no administrator would remain.
 func (s *Store) SetRole(ctx context.Context, by Identity, person string, role Role) (User, error) {
 	if _, err := ParseRole(string(role)); err != nil {
 		return User{}, fmt.Errorf("%w: %w", ErrUnfit, err)
@@ -75,8 +75,8 @@ func (s *Store) SetRole(ctx context.Context, by Identity, person string, role Ro
 	})
 }
 
-// Disable disables a user immediately and revokes their tokens and password, so a re-enabled user needs new ones. It
-// returns the same errors as SetRole.
+// Disable disables a user immediately and revokes their tokens and password. A user who is re-enabled needs a new
+// password and new tokens. Disable returns the same errors as SetRole.
 func (s *Store) Disable(ctx context.Context, by Identity, person string) (User, error) {
 	return s.change(ctx, by, person, "user.disabled", func(u *User) map[string]any {
 		if u.Disabled == nil {
@@ -274,9 +274,9 @@ func least(a, b Role) Role {
 	return a
 }
 
-// FirstToken creates a token, first creating the user if necessary. It is intended for callers with direct database
-// access. It returns the same errors as CreateToken, but it allows a label to be reused so that a lost token can be
-// replaced.
+// FirstToken creates a token, and also creates its user if the user does not exist. It is intended for callers with
+// direct database access. It returns the same errors as CreateToken, but it allows a label to be reused so that a lost
+// token can be replaced.
 func (s *Store) FirstToken(ctx context.Context, by Identity, n NewToken) (string, Token, error) {
 	if err := s.first(ctx, by, n); err != nil {
 		return "", Token{}, err

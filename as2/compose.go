@@ -44,7 +44,7 @@ type Wrapping struct {
 }
 
 // Wrap builds a message and returns the MIC that its MDN must report (RFC 4130 §7.3.1). If the message is unsigned, the
-// MIC is computed with the requested hash function, asked.
+// MIC is computed with the hash function given by the asked parameter.
 func (w Wrapping) Wrap(content Composed, asked crypto.Hash) (Composed, MIC, error) {
 	c, mics, err := w.wrap(content, asked)
 	if err != nil {

@@ -17,8 +17,8 @@ import (
 // mdnAttempts covers about two days at intervals of up to 15 minutes. Partners wait for an MDN for at least a day.
 const mdnAttempts = 200
 
-// Deliverer posts asynchronous MDNs (RFC 4130 §7.3) to the URL that the sender requested, provided that its host is
-// in the partner's mdn_hosts.
+// Deliverer posts asynchronous MDNs (RFC 4130 §7.3) to the URL that the sender requested, provided that the URL's host
+// is in the partner's mdn_hosts.
 type Deliverer struct {
 	Partner func(id string) *partners.Partner
 	// Client must enforce an egress policy, because the sender chooses the URL; see targets.Guard.Client.

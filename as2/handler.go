@@ -35,13 +35,13 @@ type Handler struct {
 	Leads func(text []byte) bool
 	// Notify handles an asynchronous MDN. The first result reports whether the MDN was expected. If the MDN does not
 	// acknowledge the message, the second result gives the reason. The third result, if it is not nil, indicates a
-	// server error. If Notify is nil, no MDN is expected.
+	// server error. If Notify is nil, every asynchronous MDN is treated as unexpected.
 	Notify func(context.Context, *partners.Partner, *Notification, *Opened) (awaited bool, why, err error)
 	// Admit and Reserve apply admission control; see gateway.Gateway.AdmitUnproved and ReserveUnproved. Either may be
 	// nil.
 	Admit   func(p *partners.Partner, address string) (*gateway.Entry, bool)
 	Reserve func(partner, transportKey string) (release func(), ok bool)
-	// UnknownBy403 makes the handler respond to unknown AS2 names with HTTP 403 instead of an unsigned MDN.
+	// UnknownBy403 makes the handler respond with HTTP 403 instead of an unsigned MDN when the AS2 names are unknown.
 	UnknownBy403 bool
 
 	Spool   *gateway.Spool
@@ -65,7 +65,7 @@ type Limits struct {
 	MaxOpened int64         // maximum size of a message decoded in memory; default 256 MiB, capped by Memory
 	Memory    int64         // total memory for decoding large messages, in bytes; default 1 GiB
 	Wait      time.Duration // how long a message may wait for memory to become available; default 2 s
-	Pace      time.Duration // timeout for each 32 KiB of the body; default 30 s
+	Pace      time.Duration // timeout for reading each 32 KiB of the body; default 30 s
 }
 
 func (l Limits) withDefaults() Limits {

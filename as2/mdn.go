@@ -29,7 +29,7 @@ type MDN struct {
 	Text        string   // human-readable text that precedes Errors
 }
 
-// Render returns the MDN with its header fields. If s is not nil, the MDN is signed with it (RFC 4130 §7.3). Rendering
+// Render returns the MDN with its header fields. If s is not nil, it is used to sign the MDN (RFC 4130 §7.3). Rendering
 // the same MDN with the same signature always produces the same bytes.
 func (m MDN) Render(s *cms.Signature) (gateway.Rendered, error) {
 	report := m.report()

@@ -13,8 +13,8 @@ type MessageID struct {
 
 // ParseMessageID parses a Message-ID value. ok is false if the value is empty, too long or contains control characters.
 //
-// QUIRK: some senders omit the angle brackets or the @, or include spaces. RFC 5322 §3.6.4 forbids this, but it is
-// harmless because the gateway does not interpret IDs and only compares them.
+// QUIRK: some senders omit the angle brackets or the @, or include spaces. RFC 5322 §3.6.4 forbids such IDs, but they
+// are harmless because the gateway only compares IDs and never interprets them.
 func ParseMessageID(raw string) (id MessageID, ok bool) {
 	id.Raw = strings.Trim(raw, " \t")
 	id.Plain = id.Raw

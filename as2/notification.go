@@ -12,7 +12,7 @@ import (
 type Notification struct {
 	Original    string // Original-Message-ID as received
 	Disposition Disposition
-	MIC         MIC // zero if the MDN has none
+	MIC         MIC // zero if the MDN has no MIC
 	Reporter    string
 	Errors      []string // values of the Error, Warning and Failure fields
 	Text        string   // the human-readable part

@@ -50,7 +50,7 @@ type Sent struct {
 	Checks       []MIC         // all acceptable MICs: the MIC field and its alternatives
 	Notification *Notification // nil if no MDN was requested
 	Signed       bool          // the MDN is signed with one of the partner's certificates
-	Certificate  string        // label of that certificate
+	Certificate  string        // label of the certificate that signed the MDN
 }
 
 // Errors returned by Sender.Send, for use with errors.Is.
@@ -72,9 +72,9 @@ var (
 	ErrAwaited = errors.New("the message was delivered; waiting for the asynchronous MDN")
 )
 
-// Send makes one attempt to send a message. If the partner responded, Sent describes the response even when there is
-// an error. An error that wraps none of the errors above means that the message was not delivered. The message may be
-// resent after any error except ErrRefused.
+// Send makes one attempt to send a message. If the partner responded, Sent describes the response even when there is an
+// error. An error that wraps none of the sentinel errors listed with [ErrRefused] means that the message was not
+// delivered. The message may be resent after any error except ErrRefused.
 func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Sent, error) {
 	r, checks, err := s.compose(ctx, p, o)
 	if err != nil {

@@ -35,9 +35,9 @@ type Tried struct {
 // errNoNames reports that the partner or the organisation has no AS2 name.
 var errNoNames = errors.New("the partner or its organisation has no AS2 name")
 
-// Try simulates a delivery from p without using the network. It signs the payload with a temporary key, encrypts it to
-// the organisation's certificate, decodes it, passes it to the receive function and verifies the resulting MDN. The
-// message is addressed to the AS2 name passed as to.
+// Try simulates a delivery from p without using the network. It signs the payload with a temporary key and encrypts it
+// with the organisation's certificate. It then decodes the message, passes the delivery to the receive function and
+// verifies the resulting MDN. The "to" parameter is the AS2 name of the recipient.
 func (h *Handler) Try(ctx context.Context, p *partners.Partner, to string, payload []byte, receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)) (*Tried, error) {
 	if len(p.AS2.Names) == 0 || to == "" {
 		return nil, errNoNames

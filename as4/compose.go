@@ -43,8 +43,8 @@ type Composed struct {
 	secured  *wssec.Secured
 }
 
-// Compose builds a message. It compresses, signs and encrypts the payloads, in that order (eDelivery AS4 1.15
-// §1.4.3.1). If signing or encrypting is nil, the corresponding step is skipped.
+// Compose builds a message. It compresses, signs and encrypts the payloads, in that order (eDelivery AS4
+// 1.15 §1.4.3.1). If the signing or encrypting argument is nil, the corresponding step is skipped.
 func Compose(u *UserMessage, payloads []Payload, signing *wssec.Signing, encrypting *wssec.Encrypting) (*Composed, error) {
 	if u.MessageInfo.MessageID == "" {
 		return nil, errors.New("MessageId is required")

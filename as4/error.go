@@ -26,7 +26,7 @@ func (e *Error) Error() string {
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Cause }
 
-// Row returns the standard definition of the code.
+// Row returns the definition of the error's code in the standard.
 func (e *Error) Row() ErrorRow {
 	if i := slices.IndexFunc(Errors, func(r ErrorRow) bool { return r.Code == e.Code }); i >= 0 {
 		return Errors[i]

@@ -186,7 +186,7 @@ func (c *Certificate) extension(id []byte, in *reader) {
 // mostUsages is how many extended key usages are read.
 const mostUsages = 64
 
-// String returns the serial number, in hexadecimal as openssl prints it, and the subject.
+// String returns the serial number and the subject. The serial number is in hexadecimal, as openssl prints it.
 func (c *Certificate) String() string {
 	return "certificate " + hexSerial(c.Serial) + " of " + nameText(c.Subject)
 }

@@ -11,8 +11,8 @@
 // Every decryption failure returns [ErrDecrypt] through the same code path, to resist padding oracle attacks (RFC
 // 3218; Vaudenay's attack on CBC). No input causes a panic.
 //
-// The algorithms DES, RC2, RC4, Camellia and DSA are not supported. Neither are password-based and symmetric-key
-// recipients, CRLs, countersignatures or timestamps.
+// The algorithms DES, RC2, RC4, Camellia and DSA are not supported. Password-based and symmetric-key recipients, CRLs,
+// countersignatures and timestamps are also unsupported.
 package cms
 
 import (

@@ -67,8 +67,8 @@ func (c *Compressed) read(r *reader) error {
 // kept, so that it stands in memory once.
 const twice = 1 << 20
 
-// Measure returns the decompressed size without storing the content. The size is limited to the given number of bytes.
-// Measure returns the same errors as Decompress.
+// Measure returns the decompressed size without storing the content. It stops with an error if the size exceeds the
+// given number of bytes. Measure returns the same errors as Decompress.
 func (c *Compressed) Measure(most int64) (size int64, err error) {
 	if size, err = c.inflate(io.Discard, most); err == nil {
 		c.measured = size

@@ -46,16 +46,17 @@ type pair struct {
 // mostPairs bounds how often a private key works for one message.
 const mostPairs = 4
 
-// Decrypt decrypts the content in place. It overwrites the input bytes even if it fails, and a second call fails. Every
-// failure is reported as ErrDecrypt; use Detail to obtain the cause.
+// Decrypt decrypts the content in place. It overwrites the input bytes even if decryption fails. A second call always
+// fails. Every failure is reported as ErrDecrypt; use Detail to obtain the cause.
 //
 // If CBC decryption fails, Decrypt returns the garbled plaintext along with the error. The caller should process that
 // plaintext as usual and then discard the result, so that the response time does not reveal whether the padding was
 // valid (RFC 3218 §2.3).
 //
-// A key that cannot be unwrapped is replaced by a random one and the whole content is still decrypted. A failure
-// therefore takes the same time whether its cause is invalid key padding, a wrong key, invalid content padding or a
-// wrong authentication tag. Decrypt returns early only for reasons that anyone can see in the message without a key.
+// If the content key cannot be unwrapped, Decrypt substitutes a random key and still decrypts the whole content. A
+// failure therefore takes the same time whether its cause is invalid key padding, a wrong key, invalid content padding
+// or a wrong authentication tag. Decrypt returns early only for errors that anyone could detect in the message without
+// a key.
 func (e *Enveloped) Decrypt(keys []Key) (*Decrypted, error) {
 	if e.spent {
 		return nil, &decryptError{"the message was already decrypted"}

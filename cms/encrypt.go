@@ -16,7 +16,7 @@ import (
 // Envelope holds the recipients and algorithms for encryption.
 type Envelope struct {
 	Recipients []*Certificate // RSA, or EC on P-256, P-384 or P-521
-	Encryption Encryption     // defaults to AES128CBC, which is most widely supported; GCM and CCM produce an AuthEnvelopedData
+	Encryption Encryption     // defaults to AES128CBC, the most widely supported; GCM and CCM produce an AuthEnvelopedData
 	OAEP       crypto.Hash    // for RSA keys, the hash function for RSA-OAEP; 0 means PKCS #1 v1.5
 	KDF        crypto.Hash    // for EC keys, the key derivation hash, SHA1 to SHA512; 0 means SHA256
 

@@ -74,7 +74,7 @@ func (p *pieces) ReadByte() (byte, error) {
 	return b, nil
 }
 
-// Write writes the bytes to w. It can be used as a Content.
+// Write writes the bytes to w. The method value can be used as a Content.
 func (o Octets) Write(w io.Writer) error {
 	for piece := range o.Pieces() {
 		if _, err := w.Write(piece); err != nil {

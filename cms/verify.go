@@ -20,7 +20,7 @@ import (
 // SHA3-256, SHA3-384 and SHA3-512, and RSA keys of 2048 bits or more.
 type Policy struct {
 	Old []crypto.Hash // additional digests to allow: MD5, SHA1, SHA224, SHA512_224, SHA3_224
-	RSA int           // minimum RSA key size; 0 means 2048, and keys under 1024 bits are always rejected
+	RSA int           // minimum RSA key size in bits; 0 means 2048, and keys under 1024 bits are always rejected
 }
 
 // Match describes how the signer was matched to one of the candidate certificates.
@@ -46,9 +46,9 @@ type Verified struct {
 	SigningTime time.Time   // the time claimed by the signer, or zero if absent; not trustworthy
 }
 
-// Verify checks that one of the candidates signed exactly the given content. Pass nil if the content is embedded in the
-// message. If several signers match a candidate, one valid signature is enough, and the signature with the strongest
-// digest is tried first.
+// Verify checks that one of the candidates signed exactly the given content. The content argument should be nil if the
+// content is embedded in the message. If several signers match a candidate, one valid signature is enough, and the
+// signature with the strongest digest is tried first.
 //
 // The error wraps ErrUnknownSigner if no candidate matches, ErrForbidden if the policy forbids the algorithm, ErrDigest
 // if the content differs from what was signed, and ErrSignature if the signature is invalid. It may also wrap

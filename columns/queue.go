@@ -5,9 +5,10 @@
 //
 // When unnest is in the select list, the server streams the rows; if it were in the FROM clause, the server would
 // materialise each column first. Rows keep their order. An all-null column is sent as an empty array, which the select
-// list pads with nulls, so at least one column must have a value in every row.
+// list pads with nulls. There must therefore be at least one column that has a value in every row.
 //
-// The package also builds the conditions of paginated list queries and controls how they are planned; see [Search].
+// The package also builds the conditions of paginated list queries and controls how those queries are planned; see
+// [Search].
 package columns
 
 import (

@@ -12,7 +12,7 @@ import (
 type Aligned struct {
 	Kind                 Kind // empty if both sides are equal
 	Tag, Name, Qualifier string
-	Before, After        string // empty if that side lacks the segment or values are withheld
+	Before, After        string // empty if that side lacks the segment, or if values are withheld
 	Article              string // description of the article on the enclosing line item
 	Changes              []Change
 }

@@ -35,7 +35,7 @@ const (
 type Builder struct {
 	Envelope *edi.Interchange
 	Payload  *edi.Payload     // source of the header as sent; if nil, Envelope is used
-	Other    *edi.Interchange // the other side, if already scanned; messages that are byte-identical to it are not stored
+	Other    *edi.Interchange // the other side, if already scanned; messages that are byte-identical on both sides are not stored
 	Limits   Limits
 
 	messages []Message

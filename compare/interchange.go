@@ -67,7 +67,7 @@ func (v *Value) before(w *Value) bool {
 }
 
 // Unreadable returns an Interchange that represents a payload that could not be parsed. Comparing it yields the class
-// Unparseable. The text in fault is shown to the user.
+// Unparseable. The fault parameter describes the parse error and is shown to the user.
 func Unreadable(fault string) *Interchange {
 	if fault == "" {
 		fault = "no interchange was found"

@@ -24,7 +24,7 @@ type Result struct {
 	names    Names
 }
 
-// Words returns a one-line summary, with the most severe change first.
+// Words returns a one-line summary of the differences, with the most severe change first.
 func (r *Result) Words() string { return r.Headline }
 
 // WithoutValues returns a redacted copy of r for users who are not allowed to view payloads. The copy keeps the class,
@@ -118,7 +118,7 @@ type Change struct {
 	Name  string `json:"name,omitempty"` // segment name
 
 	Package string `json:"package,omitempty"` // number of the enclosing package or level
-	Line    string `json:"line,omitempty"`    // number of the enclosing line; the later payload takes precedence
+	Line    string `json:"line,omitempty"`    // number of the enclosing line, preferably from the later payload
 	Item    string `json:"item,omitempty"`    // item number of an added, removed or moved line
 	Group   string `json:"group,omitempty"`   // segment group, such as NAD+PE
 

@@ -31,7 +31,7 @@ type Alert struct {
 	Headline   string          `json:"headline"`
 	Original   []byte          `json:"-"`
 	Digests    [][]byte        `json:"-"`
-	Documents  []string        `json:"documents,omitempty"` // numbers of the held documents, for kind document
+	Documents  []string        `json:"documents,omitempty"` // numbers of the held documents, if the kind is "document"
 	Proposal   string          `json:"proposal,omitempty"`  // a partner setting that would prevent this drift
 	Reason     string          `json:"reason,omitempty"`    // why the alert was closed
 	Receptions int             `json:"receptions"`
@@ -52,8 +52,8 @@ type heldDetail struct {
 	Originals map[int]uuid.UUID `json:"originals,omitempty"`
 }
 
-// SetHeld records two things on an alert of kind document: the class of the held documents, and the posted document
-// that each held message was matched with. The originals map is keyed by the message's index in its interchange. Set
+// SetHeld records the class of the held documents, and the posted document that each held message was matched with. It
+// applies to alerts of kind "document". The originals map is keyed by the message's index in its interchange. Set
 // a.Class before calling SetHeld.
 func (a *Alert) SetHeld(class string, originals map[int]uuid.UUID) {
 	if b, err := json.Marshal(heldDetail{[]string{a.Class}, class, originals}); err == nil { // cannot fail
@@ -72,7 +72,7 @@ func (a *Alert) HeldOriginal(message int) (uuid.UUID, bool) {
 	return id, ok
 }
 
-// HeldClass returns the class of the held documents in an alert of kind document. Document numbers alone are
+// HeldClass returns the class of the held documents in an alert of kind "document". Document numbers alone are
 // ambiguous, because an invoice and a despatch advice can have the same number.
 func (a *Alert) HeldClass() string {
 	var d heldDetail
@@ -102,8 +102,8 @@ func QueueAlert(b *pgx.Batch, a *Alert) {
 		a.Original, a.Digests, docs, a.Proposal, a.Reason, a.Test, detail)
 }
 
-// QueueAlertReception counts another delivery of a payload that is already part of an alert. The key must be locked.
-// If the alert does not exist, the returned query affects no row, and the caller must restart its transaction.
+// QueueAlertReception counts another delivery of a payload that is already part of an alert. The alert's key must be
+// locked. If the alert does not exist, the returned query affects no row, and the caller must restart its transaction.
 func QueueAlertReception(b *pgx.Batch, partner string, alert uuid.UUID) *pgx.QueuedQuery {
 	return b.Queue(`update drift_alert set receptions = receptions + 1, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert)
 }
@@ -194,8 +194,8 @@ func QueueOpenDrifts(b *pgx.Batch, refs []Ref, open func(r Ref, a *Alert)) {
 	})
 }
 
-// Copy identifies a drift alert whose content has arrived again: either as a document with another number or as an
-// interchange with another transport ID.
+// Copy identifies a drift alert whose content has arrived again, either as a document with a different number or as an
+// interchange with a different transport ID.
 type Copy struct {
 	Content   [32]byte
 	Alert     uuid.UUID
@@ -204,7 +204,7 @@ type Copy struct {
 	State     string
 }
 
-// QueueCopies finds the drift alerts of the last 90 days that contain one of the given content digests.
+// QueueCopies finds the drift alerts from the last 90 days that contain one of the given content digests.
 func QueueCopies(b *pgx.Batch, partner string, contents [][]byte, found func(Copy)) {
 	b.Queue(`
 		select c.content, c.alert_id, a.kind, a.message_id, a.state
@@ -223,7 +223,7 @@ func QueueCopies(b *pgx.Batch, partner string, contents [][]byte, found func(Cop
 	})
 }
 
-// QueueCopySeen records on a drift alert that its content arrived again under the given key and was reported with the
+// QueueCopySeen records that the content of a drift alert arrived again under the given key and was reported with the
 // finding possible_copy. Only the first 50 and the last 50 keys are stored, along with the total count.
 func QueueCopySeen(b *pgx.Batch, partner string, alert uuid.UUID, key string) {
 	b.Queue(`
@@ -234,7 +234,8 @@ func QueueCopySeen(b *pgx.Batch, partner string, alert uuid.UUID, key string) {
 		where partner_id = $1 and alert_id = $2`, partner, alert, key)
 }
 
-// DigestsSeen returns the number of payloads in the alert. Digests lists only the first 50 and the last 50.
+// DigestsSeen returns the number of payloads in the alert. The Digests field lists only the first 50 and the last 50 of
+// them.
 func (a *Alert) DigestsSeen() int {
 	var d struct {
 		Seen int `json:"digests_seen"`

@@ -48,7 +48,8 @@ type Desk struct {
 	ToApprove int `json:"to_approve"` // alerts with a decision proposed by another user
 }
 
-// DeskOf returns the counts for a user. Like the alert list, it includes test interchanges.
+// DeskOf returns the counts of undecided alerts for a user. Like the alert list, the counts include alerts about test
+// interchanges.
 func (a Alerts) DeskOf(ctx context.Context, person string) (d Desk, err error) {
 	if err := a.Pool.QueryRow(ctx, `
 		select count(*), count(*) filter (where severity = 'critical'), count(*) filter (where assignee = $1),
@@ -60,7 +61,7 @@ func (a Alerts) DeskOf(ctx context.Context, person string) (d Desk, err error) {
 	return d, nil
 }
 
-// DeadKeys counts the keys of all partners that have a dead message, as listed by `edigw deadletters list`.
+// DeadKeys counts, across all partners, the keys that have a dead message, as listed by `edigw deadletters list`.
 func DeadKeys(ctx context.Context, pool *pgxpool.Pool) (count int, err error) {
 	// The condition matches that of the partial index.
 	if err := pool.QueryRow(ctx, `select count(*) from inbox where (hold::int & 8) <> 0`).Scan(&count); err != nil {

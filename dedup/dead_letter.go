@@ -62,7 +62,7 @@ func (s Inbox) keys(ctx context.Context, sql string, q *columns.Search) ([]*Key,
 	return slices.SortedFunc(maps.Values(keys), func(a, b *Key) int { return a.Compare(b.Ref) }), err
 }
 
-// Dead returns the number of dead messages in v, and the highest number of failed attempts among them.
+// Dead returns the number of dead messages in v, and the highest number of failed attempts of any of those messages.
 func (v *Variant) Dead() (messages int, attempts uint8) {
 	for i := range v.Messages {
 		if v.Messages[i].Fate.IsDead() {

@@ -101,7 +101,7 @@ func (g *Guard) Over(document uuid.UUID, end End) {
 	g.Ends[document] = end
 }
 
-// Latest returns the newest revision. The key must have a document.
+// Latest returns the newest revision. The key must have at least one document.
 func (g *Guard) Latest() uuid.UUID { return g.Documents[len(g.Documents)-1] }
 
 // Post appends a document.
@@ -114,14 +114,14 @@ func (g *Guard) Post(content [32]byte, document uuid.UUID, stamp string) {
 // Changed reports whether the row has to be written.
 func (g *Guard) Changed() bool { return g.dirty }
 
-// PostStale adds a revision that arrived after a newer one. Latest does not change.
+// PostStale adds a revision that arrived after a newer one. The result of Latest does not change.
 func (g *Guard) PostStale(content [32]byte, document uuid.UUID) {
 	last := len(g.Documents) - 1
 	g.Contents, g.Documents = slices.Insert(g.Contents, last, content), slices.Insert(g.Documents, last, document)
 	g.dirty = true
 }
 
-// KeepUntil postpones the purge date to day. It never makes the purge date earlier.
+// KeepUntil postpones the purge date to the given day. It never makes the purge date earlier.
 func (g *Guard) KeepUntil(day time.Time) {
 	if day.After(g.PurgeOn) {
 		g.PurgeOn, g.dirty = day, true
@@ -131,8 +131,8 @@ func (g *Guard) KeepUntil(day time.Time) {
 // guardBatch bounds the document keys in one statement. Consecutive statements preserve the lock order.
 const guardBatch = 20_000
 
-// QueueGuards inserts document keys, each with its first document. The keys must be sorted and distinct. The inserted
-// function is called for each key that did not exist.
+// QueueGuards inserts document keys, each with its first document. The keys must be sorted and distinct. The "inserted"
+// callback is called for each key that did not already exist.
 func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 	for part := range slices.Chunk(guards, guardBatch) {
 		var partner, key, contents, document, messageID, stamp, purgeOn columns.Column

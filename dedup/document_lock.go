@@ -21,9 +21,9 @@ func (l NumberLock) Compare(o NumberLock) int {
 	return cmp.Or(cmp.Compare(l.Partner, o.Partner), cmp.Compare(l.Hash, o.Hash))
 }
 
-// QueueNumberLocks takes the locks and holds them until the transaction ends. It also looks up the keys in probes, and
-// calls imported with the index of each one that is an imported key. Locking and lookup share a statement because
-// every delivery needs both.
+// QueueNumberLocks takes the locks and holds them until the transaction ends. It also looks up each key in probes; if
+// the key was imported, it passes the key's index to the "imported" callback. Locking and lookup share a statement
+// because every delivery needs both.
 //
 // A lock is taken by inserting a row and deleting it again. PostgreSQL makes a conflicting insert wait until the
 // transaction ends, by which time the row has been deleted.
@@ -52,7 +52,8 @@ func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, impor
 	).Query(places(imported))
 }
 
-// QueueImported calls imported with the index of each key in refs that was imported from a former gateway.
+// QueueImported calls the "imported" callback with the index of each key in refs that was imported from a former
+// gateway.
 func QueueImported(b *pgx.Batch, refs []GuardRef, imported func(i int)) {
 	if len(refs) > 0 {
 		partner, key := guardRefColumns(refs)

@@ -30,8 +30,8 @@ func FirstSeen(ctx context.Context, q interface {
 	return seen, nil
 }
 
-// SeenSince reports which of the given interchange keys of a partner were received at or after the given time. A key
-// also matches longer keys that have further fields, because unique_per_day appends the date to the key.
+// SeenSince reports which of the given interchange keys of a partner were received at or after the given time. A given
+// key also matches stored keys that extend it with further fields, because unique_per_day appends the date to the key.
 func SeenSince(ctx context.Context, q interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }, partner string, keys []string, since time.Time) (map[string]bool, error) {

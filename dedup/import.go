@@ -18,7 +18,7 @@ type Import struct {
 	FileSHA256 [32]byte
 	Name       string // name of the file
 	Person     string // who started the import
-	DryRun     bool   // only this row is written; no keys are imported
+	DryRun     bool   // only the key_import row is written; no keys are imported
 	Started    time.Time
 	Finished   time.Time // zero while unfinished
 	Rows       int64     // rows of the file processed so far
@@ -47,8 +47,8 @@ func (c *ImportCounts) Add(o ImportCounts) {
 var ErrNoImport = errors.New("import not found")
 
 // BeginImportTx registers a file for import, or returns the existing import of the same file. If again is set, a
-// finished import is reset to its first row, with zero counts. A dry run always creates a new import. The opened result
-// reports whether the import starts at the first row.
+// finished import is reset to its first row, with zero counts. A dry run always creates a new import. The boolean
+// result reports whether the import starts at the first row.
 func BeginImportTx(ctx context.Context, tx pgx.Tx, im Import, again bool) (_ Import, opened bool, err error) {
 	tag, err := tx.Exec(ctx, `
 		insert into key_import (import_id, file_sha256, name, person, dry_run, started_at)
@@ -181,8 +181,9 @@ func QueueImportedKeys(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	})
 }
 
-// QueueKnown calls found with the index of each key that exists. The differs argument is true if both the given key and
-// the stored key have digests, and no stored variant has the digest of the given key's first variant.
+// QueueKnown calls the "found" callback with the index of each key that exists. The callback's differs argument is true
+// if both the given key and the stored key have digests, and no stored variant has the digest of the given key's first
+// variant.
 func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
 	var partner, id, sha columns.Column
 	for _, k := range keys {
@@ -210,7 +211,7 @@ func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
 }
 
 // QueueImportedGuards inserts document keys from a former gateway. The keys must be sorted and distinct, and firstAt
-// must have one entry for each of them. The inserted function is called for each key that did not exist.
+// must have one entry for each of them. The "inserted" callback is called for each key that did not already exist.
 func QueueImportedGuards(b *pgx.Batch, guards []*Guard, firstAt []time.Time, inserted func(GuardRef)) {
 	for from := 0; from < len(guards); from += guardBatch {
 		var partner, key, purgeOn, at columns.Column
@@ -229,7 +230,7 @@ func QueueImportedGuards(b *pgx.Batch, guards []*Guard, firstAt []time.Time, ins
 	}
 }
 
-// QueueKnownGuards calls found for each document key that exists.
+// QueueKnownGuards calls the "found" callback for each document key that exists.
 func QueueKnownGuards(b *pgx.Batch, guards []*Guard, found func(GuardRef)) {
 	for from := 0; from < len(guards); from += guardBatch {
 		var partner, key columns.Column

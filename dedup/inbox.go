@@ -18,7 +18,7 @@ const (
 	Interchange Kind = 2
 )
 
-// Ref identifies a key by its owning partner and its text.
+// Ref identifies a key by the partner that owns it and by the key's text.
 type Ref struct {
 	Partner, ID string
 }
@@ -136,7 +136,7 @@ func (k *Key) SetCurrent(v *Variant) {
 	}
 }
 
-// Find returns the variant with digest d, in any epoch, or nil.
+// Find returns the variant with digest d, in any epoch, or nil if there is none.
 func (k *Key) Find(d [32]byte) *Variant {
 	for _, v := range k.Variants {
 		if !v.NoDigest && v.SHA256 == d {
@@ -146,7 +146,7 @@ func (k *Key) Find(d [32]byte) *Variant {
 	return nil
 }
 
-// Imported returns the imported variant that has no digest yet, or nil.
+// Imported returns the imported variant that has no digest yet, or nil if there is none.
 func (k *Key) Imported() *Variant {
 	for _, v := range k.Variants {
 		if v.NoDigest {

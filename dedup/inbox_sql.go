@@ -97,8 +97,8 @@ func (k *Key) carried() pgtype.Text {
 }
 
 // QueueClaim inserts new keys in one statement. The keys must be sorted and distinct. Only the first variant of each
-// key is written. The inserted function is called for each key that did not exist; the caller must lock the other keys.
-// A concurrent claim of the same key blocks until the first transaction ends.
+// key is written. The "inserted" callback is called for each key that did not already exist; the caller must lock the
+// other keys. A concurrent claim of the same key blocks until the first transaction ends.
 func QueueClaim(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	var c rowColumns
 	for _, k := range keys {
@@ -128,8 +128,8 @@ func QueueClaim(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	})
 }
 
-// QueueLock locks the rows of refs, which must be sorted, and calls found for each row that exists. Read the rows in a
-// later statement, because the snapshot of this statement is taken before it waits for the locks.
+// QueueLock locks the rows of refs, which must be sorted, and calls the "found" callback for each row that exists. Read
+// the rows in a later statement, because the snapshot of this statement is taken before it waits for the locks.
 func QueueLock(b *pgx.Batch, refs []Ref, found func(Ref)) {
 	partners, ids := split(refs)
 	b.Queue(`
@@ -302,9 +302,9 @@ func QueueDelete(b *pgx.Batch, refs []Ref) {
 }
 
 // QueueLastDelivery extends the retention period of keys under which a duplicate arrived. Each key is updated at most
-// once a day. It skips keys that another transaction has locked; the next duplicate extends their retention. The purge
-// date of a transport key that carried interchanges does not change, because that key must not outlive the
-// interchanges.
+// once a day. Keys that another transaction has locked are skipped; their retention is extended when the next duplicate
+// arrives. The purge date of a transport key that carried interchanges does not change, because that key must not
+// outlive the interchanges.
 func QueueLastDelivery(b *pgx.Batch, refs []Ref) {
 	partners, ids := split(refs)
 	b.Queue(`

@@ -52,8 +52,8 @@ func QueueJobs(b *pgx.Batch, jobs []Job) {
 		partner, message, sha, traceparent)
 }
 
-// QueueJobLock locks a job and, if the job exists, passes it to found. The caller must lock the job's key first.
-// Because Jobs.Take skips locked rows, this statement waits at most for a lease renewal to finish.
+// QueueJobLock locks a job and, if the job exists, passes it to the "found" callback. The caller must lock the job's
+// key first. Because Jobs.Take skips locked rows, this statement waits at most for a lease renewal to finish.
 func QueueJobLock(b *pgx.Batch, r Ref, sha [32]byte, found func(*Job)) {
 	b.Queue(`
 		select `+jobColumns+` from job j
@@ -73,8 +73,8 @@ func QueueJobEnd(b *pgx.Batch, r Ref, sha [32]byte) {
 	b.Queue(`delete from job where partner_id = $1 and message_id = $2 and payload_sha256 = $3`, r.Partner, r.ID, sha[:])
 }
 
-// QueueJobFailed increments the failure count of a locked job and reschedules the job. The passing argument is the new
-// value of Job.Passing.
+// QueueJobFailed increments the failure count of a locked job and reschedules the job. The last argument is the new
+// value of Job.Passing, the number of consecutive transient failures.
 func QueueJobFailed(b *pgx.Batch, r Ref, sha [32]byte, after time.Duration, failure string, passing int) {
 	b.Queue(`
 		update job set due_at = now() + $4, lease_id = null, failures = failures + 1, failure = left($5, 1000), passing = least($6::int, 32767)
@@ -124,7 +124,8 @@ func (s Jobs) Due(ctx context.Context) ([]string, error) {
 	return list, nil
 }
 
-// Take leases the partner's most overdue job. The lease expires after term. Take returns nil if no job is due.
+// Take leases the partner's most overdue job. The term parameter is the duration of the lease. Take returns nil if no
+// job is due.
 func (s Jobs) Take(ctx context.Context, partner string, lease uuid.UUID, term time.Duration) (*Job, error) {
 	rows, err := s.Pool.Query(ctx, `
 		with due as materialized ( -- once, whatever the plan: a subquery may be run again for each row
@@ -149,8 +150,8 @@ func (s Jobs) Take(ctx context.Context, partner string, lease uuid.UUID, term ti
 	return j, nil
 }
 
-// Renew extends j's lease to the current time plus term, and reports whether the caller still holds the lease. A job
-// whose row is locked is being completed, so its lease needs no extension.
+// Renew extends j's lease to the current time plus term, and reports whether the caller still holds the lease. If the
+// job's row is locked, the job is being completed, so its lease does not need to be extended.
 func (s Jobs) Renew(ctx context.Context, j *Job, term time.Duration) (kept bool, err error) {
 	var b pgx.Batch
 	b.Queue(`
@@ -226,7 +227,7 @@ type Waiting struct {
 	Oldest  time.Duration // age of the oldest job
 }
 
-// Waiting returns the backlog of each partner that has one.
+// Waiting returns the backlog of each partner that has jobs.
 func (s Jobs) Waiting(ctx context.Context) ([]Waiting, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select partner_id, count(*), count(*) filter (where failures > 0 or passing > 0), now() - min(since)

@@ -12,8 +12,9 @@ import (
 	"github.com/edigw/edigw/as4/infoset"
 )
 
-// Element writes e and its content in the context of its ancestors (Canonical XML §2.4, Exclusive XML Canonicalization
-// §3). It returns an error if writing to w fails or if a namespace URI is relative (Canonical XML §1.3).
+// Element writes the canonical form of e and its content, taking into account the context inherited from e's ancestors
+// (Canonical XML §2.4, Exclusive XML Canonicalization §3). It returns an error if writing to w fails or if a namespace
+// URI is relative (Canonical XML §1.3).
 func (m Method) Element(w io.Writer, e *etree.Element) error {
 	c := m.on(w)
 	c.context(e.Parent())

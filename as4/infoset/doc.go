@@ -4,9 +4,9 @@
 // the size of the document and of each construct in it.
 //
 // The standard package encoding/xml is not used because it discards prefixes, keeps line breaks in attribute values and
-// has no size limits. It also accepts duplicate attributes, multiple root elements and trailing text. Trees are built
-// from the types of package etree. Query a tree by expanded name with [Child], [Only], [Attr] and [Text], never by
-// prefix.
+// has no size limits. That package also accepts duplicate attributes, multiple root elements and trailing text. In
+// infoset, trees are built from the types of package etree. Query a tree by expanded name with [Child], [Only], [Attr]
+// and [Text], never by prefix.
 //
 // DTDs and XML 1.1 are not supported, and only the five predefined entities are resolved (XML 1.0 §4.6). Encodings
 // other than UTF-8 must be enabled in [Limits].

@@ -29,8 +29,8 @@ type Attribute struct {
 	Space                string // the namespace of the attribute; "" for a declaration
 }
 
-// Declares returns the prefix that a namespace declaration binds, which is empty for the default namespace. ok is
-// false for an ordinary attribute.
+// Declares returns the prefix that a namespace declaration binds, or "" for the default namespace. The boolean result
+// is false for an ordinary attribute.
 func (a *Attribute) Declares() (prefix string, ok bool) {
 	switch {
 	case a.Prefix == "xmlns":

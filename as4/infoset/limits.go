@@ -4,7 +4,7 @@ import "math"
 
 // Limits bounds the size of a document. A field that is zero defaults to the corresponding field of [Header].
 type Limits struct {
-	Bytes      int64 // size of the document
+	Bytes      int64 // size of the document in bytes
 	Depth      int   // nesting depth
 	Items      int64 // total elements, attributes, comments, instructions and CDATA sections
 	Attributes int   // number of attributes per element, including namespace declarations

@@ -6,7 +6,7 @@ import (
 )
 
 // CID returns the cid: URL of a part (RFC 2392). It escapes every reserved character, including the plus sign, which
-// WSS4J reads as a space.
+// WSS4J would otherwise read as a space.
 func CID(contentID string) string {
 	const hex = "0123456789ABCDEF"
 	var b strings.Builder

@@ -46,7 +46,7 @@ type Decryption struct {
 	Required bool            // every part must be encrypted
 
 	// CBC allows AES-CBC in addition to AES-GCM. It applies only to signed messages, because AES-CBC provides no
-	// integrity protection of its own. If the field is false, AES-CBC is rejected before any private key is used, which
+	// integrity protection of its own. If CBC is false, AES-CBC is rejected before any private key is used, which
 	// prevents a downgrade attack on GCM ciphertext.
 	CBC bool
 }
@@ -64,14 +64,14 @@ func (e *Envelope) Encrypted() bool {
 	return e.Security != nil && len(infoset.Children(e.Security, xenc("EncryptedData"))) > 0
 }
 
-// Decrypt returns the decrypted parts in the given order. A part without an xenc:EncryptedData is unchanged. Every
-// other part takes its MimeType from its EncryptedData, and its Open function decrypts the content as it is read.
-// Before returning, Decrypt verifies all authentication tags in one pass over the ciphertext.
+// Decrypt returns the decrypted parts in the order in which they were passed. A part without an xenc:EncryptedData is
+// unchanged. Every other part takes its MimeType from its EncryptedData, and its Open function decrypts the content as
+// it is read. Before returning, Decrypt verifies all authentication tags in one pass over the ciphertext.
 //
 // If the message is rejected, the error is a *Fault with the reason Undecryptable, NonCompliant or Malformed. All
 // faults with the reason Undecryptable have the same Detail. NonCompliant means that an algorithm is not allowed, that
-// a part is unencrypted although encryption is required, or that something other than a part is encrypted. Any other
-// error means that a part could not be read.
+// a part is unencrypted although encryption is required, or that something other than a part is encrypted. An error
+// that is not a *Fault means that a part could not be read.
 func (e *Envelope) Decrypt(parts []Part, d Decryption) ([]Part, error) {
 	data, err := e.encryptedParts(parts, d)
 	if err != nil {

@@ -36,9 +36,9 @@ const (
 	partIDs     = "part-%d"   // xenc:EncryptedData, from 1
 )
 
-// Secure builds the envelope, signs eb:Messaging, the Body and every part, and encrypts every part. If signing or
-// encrypting is nil, the corresponding step is skipped. Signed parts are read twice: once by Secure and again when they
-// are sent.
+// Secure builds the envelope. It signs eb:Messaging, the Body and every part, and then encrypts every part. If the
+// signing or encrypting argument is nil, the corresponding step is skipped. Signed parts are read twice: once by Secure
+// and again when they are sent.
 //
 // wsse:Security lists its children in processing order, as WSS4J expects: key, encrypted parts, signature (WSS 1.1
 // §5). The envelope is written as canonical XML.

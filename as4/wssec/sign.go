@@ -28,8 +28,8 @@ type TokenForm int
 const (
 	BinarySecurityToken TokenForm = iota // the certificate, as X509v3
 	PKIPath                              // the certificate and its chain, as X509PKIPathv1
-	SubjectKeyID                         // its subject key identifier
-	IssuerSerial                         // its issuer's name and its serial number
+	SubjectKeyID                         // the certificate's subject key identifier
+	IssuerSerial                         // the certificate's issuer name and serial number
 )
 
 // Signing holds the key and algorithm for signing an outbound message.

@@ -29,7 +29,7 @@ const (
 	typeEncryptedKey = security11 + "EncryptedKey"
 )
 
-// Token is a reference to a certificate in a message. It identifies the certificate in exactly one of the ways below.
+// Token is a message's reference to a certificate. It identifies the certificate in exactly one of the ways below.
 type Token struct {
 	Certificate *x509.Certificate   // included as a BinarySecurityToken or ds:X509Certificate
 	Chain       []*x509.Certificate // the other certificates in a PKIPath, root first; not verified

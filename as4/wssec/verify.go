@@ -86,10 +86,10 @@ func (e *Envelope) signature() (*etree.Element, error) {
 	return nil, nonCompliant("the wsse:Security header contains %d signatures; only one is allowed", len(found))
 }
 
-// Authenticate verifies the signer and the digests of eb:Messaging and the Body, so that a signature copied from
-// another message is rejected. It ignores parts. Call it before spooling or decrypting parts, so that no work is done
-// for an unauthenticated sender. The envelope must not change between Authenticate and Verify. Authenticate returns the
-// same errors as Verify.
+// Authenticate verifies the signer, and verifies the digests of eb:Messaging and the Body, so that a signature copied
+// from another message is rejected. It ignores parts. Call it before spooling or decrypting parts, so that no work is
+// done for an unauthenticated sender. The envelope must not change between Authenticate and Verify. Authenticate
+// returns the same errors as Verify.
 func (e *Envelope) Authenticate(v Verification) error {
 	s, _, err := e.authenticate(v)
 	if err != nil {
@@ -166,14 +166,14 @@ type proved struct {
 	minRSA      int
 }
 
-// Verify verifies the envelope's single signature over the parts returned by Decrypt. The signature must cover
-// eb:Messaging, the Body and every part. The signature value is checked before the digests, so only the key holder can
-// make the gateway hash data.
+// Verify verifies the envelope's single signature. The parts must be those returned by Decrypt. The signature must
+// cover eb:Messaging, the Body and every part. The signature value is checked before the digests, so only the holder of
+// the signing key can make the gateway hash data.
 //
 // If the message is rejected, the error is a *Fault. Its reason is Unauthenticated if the signer, a digest or the
-// signature value is wrong, but Undecryptable if the wrong digest belongs to a part encrypted with AES-CBC. The reason
-// is NonCompliant if the signature is missing or incomplete, or if an algorithm is not allowed. Any other error means
-// that a part could not be read.
+// signature value is invalid, except that a digest mismatch in a part encrypted with AES-CBC is reported as
+// Undecryptable. The reason is NonCompliant if the signature is missing or incomplete, or if an algorithm is not
+// allowed. An error that is not a *Fault means that a part could not be read.
 func (e *Envelope) Verify(parts []Part, v Verification) (*Signature, error) {
 	s, certificate, err := e.authenticate(v)
 	if err != nil {

@@ -61,7 +61,7 @@ func (t *Template) Set(n int64) []byte {
 	return t.text
 }
 
-// From sets the sender. The address must have the same length as Sender.
+// From sets the sender's address. The address must have the same length as Sender.
 func (t *Template) From(address string) {
 	for rest := t.text; ; {
 		at := bytes.Index(rest, []byte(Sender))

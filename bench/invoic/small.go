@@ -52,7 +52,8 @@ func gtin(item int64) string {
 const messagesAtMost = 999_999
 
 // Write writes interchanges of small invoices until at least size bytes have been written, and returns the number of
-// messages and interchanges. If from is 1, the control references start at REF000000001.
+// messages and interchanges. The from parameter is the number of the first control reference; for example, 1 produces
+// REF000000001.
 func Write(to io.Writer, size int64, from int) (messages, interchanges int, err error) {
 	w := bufio.NewWriterSize(to, 1<<20)
 	written, block := int64(0), make([]byte, 0, 4<<10)

@@ -1,5 +1,5 @@
-// Package peers runs third-party EDI parsers for comparison. They are fetched on demand from Maven, PyPI and npm, and
-// run as separate processes through the wrappers in programs/. None of their code is linked or committed.
+// Package peers runs third-party EDI parsers for comparison. The parsers are fetched on demand from Maven, PyPI and
+// npm, and run as separate processes through the wrappers in programs/. None of their code is linked or committed.
 package peers
 
 import (

@@ -11,8 +11,8 @@ import (
 	"sync"
 )
 
-// Process is a running wrapper program that gives access to a peer through a line-based protocol. It exits when its
-// input closes, so it never outlives the caller.
+// Process is a running wrapper program that gives access to a peer through a line-based protocol. The program exits
+// when its input is closed, so it never outlives the caller.
 type Process struct {
 	name   string
 	cmd    *exec.Cmd

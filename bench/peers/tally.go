@@ -5,7 +5,7 @@ import (
 	"io"
 )
 
-// Tally counts and prints the results of test combinations, one per line.
+// Tally counts the results of test combinations and prints each result on its own line.
 type Tally struct {
 	Out        io.Writer
 	Columns    int // width of the name column

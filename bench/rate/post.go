@@ -51,7 +51,7 @@ const posts = "post"
 
 // Main must be the first call in a benchmark's main function. The load generator runs as a child process, so that its
 // CPU time is measured separately. In the child process, Main runs the load generator and does not return. The function
-// positive reports whether a response body acknowledges the message.
+// passed as the positive parameter reports whether a response body acknowledges the message.
 func Main(positive func(body []byte) bool) {
 	if len(os.Args) != 2 || os.Args[1] != posts {
 		return

@@ -37,7 +37,7 @@ type Load struct {
 	Invoices int // invoices per message
 	// Make returns message n, which differs from all other messages. It is called concurrently.
 	Make func(n int) (Message, error)
-	// Crypto performs only the cryptography of one message. It is called concurrently.
+	// Crypto performs only the cryptographic operations needed for one message. It is called concurrently.
 	Crypto func() error
 	// Bar is the fraction of the upper bound that the first receiver must reach. Times is the minimum ratio of the
 	// first receiver's rate to the second receiver's rate. A zero value disables the corresponding check.
@@ -60,7 +60,7 @@ type Bench struct {
 // cryptoMessages are how many messages' cryptography each core does for a figure.
 const cryptoMessages = 100
 
-// Run measures each load and prints its table.
+// Run measures each load and prints a table of its results.
 func (b *Bench) Run(ctx context.Context, loads []Load) error {
 	number := 1
 	for i, l := range loads {

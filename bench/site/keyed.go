@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// Keyed is a Site with a master key and a built binary.
+// Keyed is a Site with a master key and a compiled edigw binary.
 type Keyed struct {
 	Site    *Site
 	Running *Gateway // nil before Start
@@ -21,8 +21,8 @@ type Keyed struct {
 	env     []string
 }
 
-// OpenKeyed opens a site with the partners given in YAML, builds the binary and writes a master key into folder. The
-// env parameter holds additional environment variables for the binary, in the form name=value.
+// OpenKeyed opens a site with the partners given in YAML, builds the binary and writes a master key into the given
+// folder. The env parameter holds additional environment variables for the binary, in the form name=value.
 func OpenKeyed(ctx context.Context, partners, folder string, env ...string) (_ *Keyed, err error) {
 	k := &Keyed{}
 	if k.Site, err = OpenWith(ctx, Options{Partners: partners}); err != nil {

@@ -17,7 +17,7 @@ import (
 	"time"
 )
 
-// Build builds edigw in the site's directory and returns its path.
+// Build builds edigw in the site's directory and returns the path of the binary.
 func (s *Site) Build(ctx context.Context) (string, error) {
 	path := filepath.Join(s.Dir, "edigw")
 	return path, Build(ctx, path)
@@ -45,7 +45,7 @@ type Gateway struct {
 	log    string
 }
 
-// Start runs the binary at path against the site's database and waits until it is ready.
+// Start runs the binary at path against the site's database and waits until the gateway is ready.
 func (s *Site) Start(ctx context.Context, path string, env ...string) (*Gateway, error) {
 	data, err := os.MkdirTemp(s.Dir, "gateway-")
 	if err != nil {
@@ -240,7 +240,7 @@ func Runs(group int, name string) (bool, error) {
 	return false, nil
 }
 
-// OwnCPU returns the CPU time of this process, with finer resolution than CPU.
+// OwnCPU returns the CPU time of this process, with finer resolution than the [CPU] function.
 func OwnCPU() (time.Duration, error) {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

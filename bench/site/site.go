@@ -38,7 +38,7 @@ var settings = map[string]string{
 	"shared_buffers": "1GB", "max_wal_size": "8GB", "wal_compression": "lz4", "max_connections": "200",
 }
 
-// Site is a database that is stored in a temporary directory and has partners configured.
+// Site is a benchmark database in a temporary directory, with its partners already configured.
 type Site struct {
 	Dir  string
 	Pool *pgxpool.Pool
@@ -55,7 +55,7 @@ type Options struct {
 	Partners string                                             // YAML of organisations and partners; "" means the default partner
 }
 
-// Open creates a site with additional server parameters. Close removes it.
+// Open creates a site, passing the given additional parameters to PostgreSQL. Close removes it.
 func Open(ctx context.Context, more map[string]string) (*Site, error) {
 	return OpenWith(ctx, Options{Settings: more})
 }
@@ -112,7 +112,7 @@ func (s *Site) StartServer(ctx context.Context) error {
 	return nil
 }
 
-// KillServer sends SIGKILL to PostgreSQL and all its backends, and waits for it to exit.
+// KillServer sends SIGKILL to PostgreSQL and all its backends, and waits for the server to exit.
 func (s *Site) KillServer() error {
 	children, err := Children(s.Postmaster())
 	if err != nil {
