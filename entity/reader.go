@@ -29,8 +29,8 @@ func (m *Misframed) Error() string { return m.Text }
 func misframed(format string, args ...any) error { return &Misframed{fmt.Sprintf(format, args...)} }
 
 // Reader streams the parts of a multipart body (RFC 2046 §5.1). Errors from the underlying reader are returned
-// unchanged, and EOF before the closing boundary is reported as a *Misframed error. Unlike Split, it rejects input that
-// two parsers could read differently.
+// unchanged, and EOF before the closing boundary is reported as a *Misframed error. Unlike Split, Reader rejects input
+// that two parsers could read differently.
 //
 // mime/multipart is not used because it allows 10 MB of headers per part, hides duplicate fields and rejects
 // boundaries that contain spaces.
@@ -61,7 +61,7 @@ type Part struct {
 	ended  bool              // behind them stands a boundary
 }
 
-// Get returns an unfolded header field, or "".
+// Get returns the unfolded value of the named header field, or "" if it is absent.
 func (p *Part) Get(name string) string { return p.fields[strings.ToLower(name)] }
 
 // Decoded returns a reader that removes the transfer encoding. It returns the same errors as Decoder.

@@ -36,8 +36,8 @@ func Decode(encoding string, body []byte) ([]byte, error) {
 	return text.Bytes(), nil
 }
 
-// Decoder returns a reader that removes a transfer encoding, using a few kilobytes of memory. Invalid input is reported
-// as ErrEncoding, and errors from the underlying reader are returned unchanged.
+// Decoder returns a reader that removes a transfer encoding. The reader uses a few kilobytes of memory. Invalid input
+// is reported as ErrEncoding, and errors from the underlying reader are returned unchanged.
 func Decoder(encoding string, from io.Reader) (io.Reader, error) {
 	switch codingOf(encoding) {
 	case identity:

@@ -21,7 +21,7 @@ type Value struct {
 	Doubt string
 }
 
-// Get returns a parameter, or "".
+// Get returns the value of the named parameter, or "" if it is absent.
 func (v Value) Get(name string) string { return v.Parameters[name] }
 
 // ParseValue parses s and skips anything that it cannot understand.

@@ -12,7 +12,7 @@ import (
 // Anyone can claim to be any partner, so serving requests in order of arrival would let a slow client lock that
 // partner out. Instead, when the resource is exhausted, the Crowd evicts a request that is still uploading. It picks
 // the client address that uses the most of the resource and evicts that address's largest request, or the oldest if
-// several are the same size. A fast upload is therefore safe, because it finishes before it becomes the oldest
+// several are the same size. A fast upload is safe from eviction because it finishes before it becomes the oldest
 // request.
 //
 // The zero value is ready to use.
@@ -35,9 +35,9 @@ type Guest struct {
 	left   bool
 }
 
-// Enter returns an empty reservation for a request from address. The total number of units that all requests may hold
-// is given by most, and the number that requests claiming to be from p may hold is given by share. If p is nil, share
-// is ignored.
+// Enter returns an empty reservation for a request from address. The parameter named most limits the units held by all
+// requests together, and the share parameter limits the units held by requests that claim to be from p. If p is nil,
+// share is ignored.
 func (c *Crowd) Enter(p *partners.Partner, address string, share, most int64) *Guest {
 	u := &Guest{crowd: c, share: share, total: most, address: address}
 	if p != nil {

@@ -42,8 +42,8 @@ func (g *Gateway) AdmitUnproved(p *partners.Partner, address string) (*Entry, bo
 	return &Entry{gateway: g, partner: p, address: address, guests: []*Guest{slot}}, true
 }
 
-// ReserveUnproved is like Reserve, but for a sender that is not yet authenticated. It allows a few concurrent copies
-// of a message.
+// ReserveUnproved is like Reserve, but for a sender that is not yet authenticated. It allows a few copies of the same
+// message to be received concurrently.
 func (g *Gateway) ReserveUnproved(partner, key string) (release func(), ok bool) {
 	return g.limiters.keys.Reserve(dedup.Ref{Partner: partner, ID: key}, maxUnauthenticatedCopies)
 }

@@ -44,8 +44,8 @@ func (e *NoRoom) Error() string {
 		e.Volume, e.Free, e.Until)
 }
 
-// ErrNotDurable reports a delivery that was refused because the database's settings could lose it after it has been
-// acknowledged. Nothing was stored, and the sender should retry.
+// ErrNotDurable reports a delivery that was refused because, with its current settings, the database could lose the
+// delivery after it has been acknowledged. Nothing was stored, and the sender should retry.
 var ErrNotDurable = errors.New("the database does not write commits durably")
 
 // checkDisk calls an optional low-disk check.

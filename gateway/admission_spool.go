@@ -39,9 +39,9 @@ const (
 	freeBuffer = 32 << 10
 )
 
-// Spool buffers request bodies. Small ones stay in memory while the memory budget allows; all others go to unnamed
-// files, so that nothing is left on disk after a crash. One Spool serves all transports, and each partner has a share
-// of its memory and disk space. The zero value is ready to use.
+// Spool buffers request bodies. Small ones stay in memory while the memory budget allows; all others are written to
+// temporary files. The files are unnamed, so nothing is left on disk after a crash. One Spool serves all transports,
+// and each partner has a share of its memory and disk space. The zero value is ready to use.
 type Spool struct {
 	Dir       string           // directory for spool files; "" means the system's temporary directory
 	Threshold int64            // largest payload kept in memory, in bytes; 0 means 1 MiB

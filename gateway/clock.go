@@ -12,9 +12,9 @@ import (
 	"github.com/edigw/edigw/internal/periodic"
 )
 
-// Clock provides the database's time without running a query each time. It measures the offset from the database
-// periodically and uses the monotonic clock in between, so stored times are not affected by changes to the system
-// clock or by skew between nodes.
+// Clock provides the current time according to the database, without running a query for each call. It periodically
+// measures the offset from the database's clock and uses the monotonic clock between measurements, so stored times are
+// not affected by changes to the system clock or by skew between nodes.
 type Clock struct {
 	at   atomic.Pointer[reading]
 	last atomic.Int64 // of NewID: milliseconds since 1970 with 12 more bits

@@ -17,8 +17,8 @@ type Exhibit = journal.Exhibit
 // RequestExhibit is the name of the exhibit that holds a request that could not be verified or decoded.
 const RequestExhibit = "request.eml"
 
-// AsRequest returns the evidence for a Delivery with a Fault: the request header followed by the payload. The header
-// is included because the payload cannot be interpreted without it.
+// AsRequest returns the evidence for a Delivery whose Fault is set. The evidence is the request header followed by the
+// payload. The header is included because the payload cannot be interpreted without it.
 func AsRequest(header []byte, payload *edi.Payload) Exhibit {
 	return Exhibit{Name: RequestExhibit, MediaType: "message/rfc822", Body: edi.Bytes(header),
 		Stretches: []journal.Stretch{{At: int64(len(header)), Offset: 0, Length: payload.Size()}}}

@@ -16,9 +16,9 @@ const (
 var ErrOutOfTurn = errors.New("an earlier delivery in the sequence failed")
 
 // Sequence orders deliveries that are received concurrently, such as the records of one Kafka partition. They are
-// parsed in parallel, but a delivery takes effect only after all earlier ones have, or in the same transaction as them.
-// An accepted duplicate has no effect and is answered at once. The zero value is ready to use; after a failure, start a
-// new Sequence.
+// parsed in parallel, but a delivery takes effect only after all earlier deliveries have taken effect, or together with
+// them in one transaction. An accepted duplicate has no effect and is answered at once. The zero value is ready to use;
+// after a failure, start a new Sequence.
 //
 // Deliveries also lock their keys in sequence order. This prevents deadlock: a delivery that holds a lock never waits,
 // directly or through another sequence, for a delivery that needs the same lock.

@@ -49,8 +49,8 @@ type Delivery struct {
 
 	// Render encodes the response. It is called before the commit, so that the exact bytes are stored.
 	Render func(*Receipt) (Rendered, error)
-	// Signs indicates that Render is expensive and caches its result. Render is then called early with the expected
-	// receipt, before a database connection is acquired.
+	// Signs indicates that Render is expensive and that Render caches its own result. Render is then called early with
+	// the expected receipt, before a database connection is acquired.
 	Signs bool
 	// Binding identifies the properties of the request that the response depends on; the sender verifies the response
 	// against them. For AS2 these are the MIC, its algorithm and the requested receipt options. For AS4 they are the
@@ -85,7 +85,7 @@ type Fields = journal.Fields
 // Receipt is the committed result of one delivery.
 type Receipt struct {
 	Partner   string
-	MessageID string // the transport key, or else the interchange key, or else "sha256:" and the payload digest
+	MessageID string // the transport key, or else the interchange key, or else "sha256:" followed by the payload digest
 	SHA256    [32]byte
 	Answer    Answer // the overall response, computed from the items by Overall
 	Items     []Item
@@ -240,7 +240,7 @@ func FindingOf(e *edi.Error) Finding {
 	return f
 }
 
-// Refuses reports whether the finding is an error, which causes its message or interchange to be rejected.
+// Refuses reports whether the finding is an error. An error causes its message or interchange to be rejected.
 func (f Finding) Refuses() bool { return f.Severity == edi.SeverityError.String() }
 
 // Rejection is an error that the sender must correct. Other errors are internal failures.
@@ -280,8 +280,8 @@ type Format struct {
 	// Advise returns the type and content of an application advice (APERAK or 824). The content is nil if the advice
 	// has nothing to refer to. If Advise itself is nil, no application advice is sent.
 	Advise func(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err error)
-	// Answers calls visit for each acknowledgement in a scanned interchange that responds to an interchange sent by
-	// the gateway: CONTRL or APERAK in EDIFACT, and TA1, 997, 999 or 824 in X12. It reads nothing if there are no such
+	// Answers calls visit for each acknowledgement in a scanned interchange that is a response to something the gateway
+	// sent: CONTRL or APERAK in EDIFACT, and TA1, 997, 999 or 824 in X12. It reads nothing if there are no such
 	// acknowledgements. Answers may be nil.
 	Answers func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(edi.Answer) error) error
 	// NeverAcknowledged lists the message types that are acknowledgements themselves.

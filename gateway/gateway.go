@@ -72,8 +72,8 @@ type Gateway struct {
 	// IsOurs reports whether an address belongs to the organisation.
 	IsOurs func(organisation string, p edi.Party) bool
 
-	// ConfigRevision returns a counter that increases whenever the configuration changes. If a payload was rejected
-	// before its key could be determined, it is validated again when it is resent after the counter has increased.
+	// ConfigRevision returns a counter that increases whenever the configuration changes. A payload that was rejected
+	// before its key could be determined is validated again if the partner resends it after the counter has increased.
 	ConfigRevision func() int32
 
 	// Partner returns the partner with the given ID, or nil. Decisions and replays require this function.
@@ -92,7 +92,7 @@ type Gateway struct {
 	// two seconds.
 	Wait time.Duration
 	// Patience is the timeout for one delivery. It prevents an unresponsive database from keeping the partner waiting.
-	// The default is 30 seconds. One second is added for each 128 KiB of payload.
+	// The default is 30 seconds. The timeout is extended by one second for each 128 KiB of payload.
 	Patience time.Duration
 	// Retained is the size in bytes of the largest payload whose documents stay in memory between validation and
 	// COMMIT. Larger payloads are parsed twice. The default is 4 MiB.
@@ -125,7 +125,8 @@ type Gateway struct {
 	// Wake is called when a delivery has queued work for Deferred. It is nil if this process runs no workers.
 	Wake func()
 
-	// Tracer records spans for deferred jobs. It may be nil. Receive instead adds its spans to the trace in its context.
+	// Tracer records spans for deferred jobs. It may be nil. Receive does not use Tracer; it adds spans to the trace in
+	// the caller's context.
 	Tracer trace.Tracer
 
 	Rules int32 // overrides RulesVersion if positive

@@ -41,8 +41,8 @@ type ImportRows struct {
 	Last  bool // the file ends with this batch
 }
 
-// Importer imports the keys and document numbers that a previous gateway has processed, so that resends are treated as
-// duplicates.
+// Importer imports the keys and document numbers that a previous gateway has processed, so that resent messages are
+// treated as duplicates.
 type Importer struct {
 	Partner func(id string) *partners.Partner
 	Now     func() time.Time

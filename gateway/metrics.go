@@ -10,7 +10,7 @@ import (
 )
 
 // UnknownPartner is the partner label of unauthenticated requests. All other values of the label are configured
-// partner IDs, so a client cannot create time series.
+// partner IDs, so a client cannot cause arbitrary time series to be created.
 const UnknownPartner = "unknown"
 
 // Metrics holds the Prometheus metrics for inbound deliveries. The methods of a nil *Metrics do nothing.

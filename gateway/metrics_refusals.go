@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// TurnedAway counts the requests that this process refused without a receipt for one particular reason. Most such
-// requests are not recorded in the journal, so that unauthenticated clients cannot put load on the database. Operators
-// still need to see them when setting up a partner's connection.
+// TurnedAway counts the requests that this process refused for one particular reason and for which it issued no
+// receipt. Most such requests are not recorded in the journal, so that unauthenticated clients cannot put load on the
+// database. Operators still need to see them when setting up a partner's connection.
 type TurnedAway struct {
 	Transport string    `json:"transport"`
 	Reason    string    `json:"reason"`

@@ -84,8 +84,8 @@ type Arrival struct {
 	KnownTransport bool
 }
 
-// Row is a rule of the outcome table. Name identifies the rule in the journal; Found, Then and Answer describe it in
-// the documentation.
+// Row is a rule of the outcome table. Name identifies the rule in the journal; the fields Found, Then and Answer
+// describe it in the documentation.
 type Row struct {
 	Name    string
 	Found   string

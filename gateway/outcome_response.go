@@ -2,8 +2,8 @@ package gateway
 
 import "github.com/edigw/edigw/edi"
 
-// Answer identifies the response to an interchange or a delivery. The values are stored, so add new ones only at the
-// end.
+// Answer identifies the response to an interchange or a delivery. The numeric values are stored in the database, so add
+// new constants only at the end.
 type Answer int16
 
 // The responses; see "Responses" in docs/reference/outcomes.md.
@@ -15,7 +15,7 @@ const (
 	ToldDrift                              // the payload was quarantined as drift and reported as an error (on_drift: reject)
 	ToldDriftHeld                          // the payload was quarantined as drift and acknowledged as received (on_drift: hold)
 	ToldDeferred                           // the payload was stored for deferred processing
-	ToldDead                               // processing of a message failed, and it is held for an operator (on_dead: hold)
+	ToldDead                               // processing failed, and the message is held for an operator (on_dead: hold)
 	ToldTryAgain                           // processing of a message failed, and the partner should retry (on_dead: refuse)
 	ToldDeadRefused                        // processing of a message failed, and no attempts remain (on_dead: refuse)
 	ToldSenderNotAllowed                   // the authenticated partner may not use this sender address

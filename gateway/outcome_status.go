@@ -6,9 +6,9 @@ import (
 	"github.com/edigw/edigw/dedup"
 )
 
-// Settle assigns a status to each message of v, which must already be a variant of k. The slice found holds the result
-// of validating each message. If again is set, Settle changes only the messages that rule I4 reprocesses. A message
-// that was already posted, absorbed or held under the key, in any epoch, is absorbed as a duplicate.
+// Settle assigns a status to each message of v, which must already be a variant of k. The found parameter holds the
+// result of validating each message. If again is set, Settle changes only the messages that rule I4 reprocesses. A
+// message that was already posted, absorbed or held under the key, in any epoch, is treated as a duplicate.
 //
 // A valid message becomes Pending if its processing is deferred, or if its handler failed in a worker and attempts
 // remain. A message that becomes Posted must still pass the document key check.

@@ -20,7 +20,7 @@ type TransportThen int
 const (
 	ToInterchanges TransportThen = iota // apply the interchange rules
 	SameTransport                       // apply the interchange rules, but never treat an interchange as new
-	Noted                               // apply the interchange rules, and record the difference in a resolved alert
+	Noted                               // apply the interchange rules, and record the difference in an automatically resolved alert
 	JoinTransport                       // count the delivery on the open alert and return the stored response
 	StoredAnswer                        // return the stored response
 	AdoptTransport                      // record the digest, and treat unknown interchanges as imported

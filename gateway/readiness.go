@@ -31,8 +31,8 @@ func (g *Gateway) updateReadiness(err error) error {
 	return err
 }
 
-// Failing is a readiness check. After the database fails to store a delivery, Failing returns that error for one
-// minute or until the next successful write.
+// Failing is a readiness check. If the database fails to store a delivery, Failing returns the database error for one
+// minute or until the next successful write, whichever comes first.
 func (g *Gateway) Failing(context.Context) error {
 	if f := g.lastFailure.Load(); f != nil && time.Since(f.at) <= unreadyFor {
 		return fmt.Errorf("the last delivery could not be stored: %w", f.err)

@@ -21,9 +21,9 @@ const (
 	maxDecodings    = 3        // layers, such as UTF-16 inside gzip
 )
 
-// Decode decodes a payload that contains gzip data or UTF-16 interchanges, so that Walk reads the same text as Receive
-// would. The caller must close the result. Decode returns nil if p needs no decoding, and an *edi.Error if p is
-// damaged or expands beyond the size limit.
+// Decode decodes a payload that contains gzip data or UTF-16 interchanges, so that Walk reads the same text that
+// Receive would read. The caller must close the result. Decode returns nil if p needs no decoding, and an *edi.Error if
+// p is damaged or expands beyond the size limit.
 func Decode(p *edi.Payload, formats []Format, o Reading) (*Spooled, error) {
 	d := decoder{formats: formats, read: o, spool: &Spool{}, limit: decodedLimit(p.Size(), 0)}
 	text, _, err := d.decode(p, nil)

@@ -78,9 +78,9 @@ var (
 	errNothingPending = errors.New("the job has no pending messages")
 )
 
-// Do runs the job. A failure counts as an attempt for each pending message, and when the last attempt fails, the
-// messages become dead letters. A transient error reschedules the job without counting an attempt, unless the error
-// persists even though other database operations succeed.
+// Do runs the job. A failure counts as one attempt for each pending message. When the last attempt fails, the messages
+// become dead letters. A transient error reschedules the job without counting an attempt, unless the error persists
+// even though other database operations succeed.
 func (x *deferredJob) Do(ctx context.Context) error {
 	ctx, span := x.trace(ctx)
 	defer span.End()

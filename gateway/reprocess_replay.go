@@ -33,7 +33,7 @@ type Replayed struct {
 }
 
 // Replay reprocesses the dead messages of an interchange, together with those that were rejected under older settings.
-// It applies rule I4, but ignores the limit on attempts and does not count as an attempt. If dry is set, Replay
+// It applies rule I4, but ignores the limit on attempts and does not increase the attempt count. If dry is set, Replay
 // reports the result and changes nothing. If the interchange cannot be replayed, the error is a *Refusal that gives
 // the reason.
 func (g *Gateway) Replay(ctx context.Context, l Letter, by Person, dry bool) (*Replayed, error) {

@@ -29,8 +29,8 @@ func (g *Gateway) Assign(ctx context.Context, alert uuid.UUID, to string, by Per
 	})
 }
 
-// Withdraw removes the proposal that awaits approval, on behalf of its proposer or of someone who declines to approve
-// it. The note gives the reason.
+// Withdraw removes a proposed decision that is awaiting approval. The caller is either the proposer or someone who
+// declines to approve the decision. The note gives the reason.
 func (g *Gateway) Withdraw(ctx context.Context, alert uuid.UUID, note string, by Person) (*Ruling, error) {
 	return g.WithdrawSeen(ctx, alert, nil, note, by)
 }

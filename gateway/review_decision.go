@@ -37,7 +37,7 @@ type DecisionRow struct {
 	Copies  string // response to later duplicates
 
 	Posts           bool // the choice is allowed only if every message can be posted or is a duplicate
-	Notifies        bool // if true, the partner is always notified; if false, only if it got a positive response
+	Notifies        bool // if true, the partner is always notified; otherwise it is notified only if it got a positive response
 	WithoutOriginal bool // also applies if the original has been purged (rule I1)
 }
 
@@ -148,7 +148,7 @@ type Person struct {
 type Decision struct {
 	Alert  uuid.UUID
 	Choice Choice
-	// Digest selects one of the alert's payloads. nil selects the only undecided one.
+	// Digest selects one of the alert's payloads. If Digest is nil, the only undecided payload is selected.
 	Digest []byte
 	// Payloads is the number of undecided payloads that the operator saw. A rejection without a Digest applies to all
 	// of them, provided that the alert still has that number of undecided payloads.
@@ -156,7 +156,7 @@ type Decision struct {
 	Reason   string // a code from DecisionReasons
 	Note     string
 	By       Person
-	// DryRun performs the decision and rolls it back, even if it would need approval.
+	// DryRun causes the decision to be applied and then rolled back, even if the decision would need approval.
 	DryRun bool
 	// Basis is the Ruling.Basis of an earlier dry run. When Basis is set, the decision is refused if the state has
 	// changed since that dry run.
@@ -186,7 +186,7 @@ type Ruling struct {
 	Documents []uuid.UUID `json:"documents,omitempty"` // the first 100 posted documents
 	Needs     string      `json:"needs,omitempty"`     // a human-readable description of the next step
 	DryRun    bool        `json:"dry_run,omitempty"`   // nothing was changed; the counts assume that any required approval is given
-	Basis     string      `json:"basis,omitempty"`     // for a dry run, a digest of the state that it found
+	Basis     string      `json:"basis,omitempty"`     // for a dry run, a digest of the state on which the result is based
 }
 
 // RefusalCode classifies a Refusal.
@@ -204,7 +204,7 @@ const (
 	DoesNotPost    RefusalCode = "does-not-post"     // a message cannot be posted
 	InBooks        RefusalCode = "in-the-books"      // a document that would be replaced or cancelled has been reported as posted or paid
 	FactsChanged   RefusalCode = "facts-changed"     // the state has changed since the proposal or preview
-	WhichPayload   RefusalCode = "which-payload"     // the payload is ambiguous or unknown
+	WhichPayload   RefusalCode = "which-payload"     // the payload selection is ambiguous, or the payload is unknown
 	NoLongerKept   RefusalCode = "key-not-kept"      // the key, payload or partner no longer exists
 	NoLongerFits   RefusalCode = "no-longer-fits"    // replay: different content has since been accepted under the key
 	NothingToDo    RefusalCode = "nothing-to-replay" // replay: no message is dead or was rejected under older settings

@@ -2,7 +2,7 @@ package habits
 
 import "time"
 
-// Evidence summarises all deliveries of a partner.
+// Evidence summarises all deliveries from a partner.
 type Evidence struct {
 	Deliveries int64     `json:"deliveries"`
 	Days       int       `json:"days"` // number of days (UTC) with at least one delivery

@@ -23,13 +23,13 @@ var (
 	trailing = regexp.MustCompile(`[0-9]+$`)
 )
 
-// ReferenceOf parses an interchange key (see dedup.InterchangeKey). It returns false if the key has no sequence
-// number, which is the case for a digest, for a file without an interchange, and for a reference that does not end in
-// a digit.
+// ReferenceOf parses an interchange key (see dedup.InterchangeKey). It returns false if the key has no sequence number.
+// This is the case if the key is a digest, if it identifies a file without an interchange, or if its reference does not
+// end in a digit.
 //
-// The application reference (UNB 0026) is part of the series, because a partner with key_includes_application numbers
-// each application's interchanges separately. A trailing date is not part of the series; whether the numbers restart
-// each day is inferred from the traffic.
+// The application reference (UNB 0026) is part of the series, because a partner that has the key_includes_application
+// setting uses a separate counter for each application. A trailing date is not part of the series; whether the numbers
+// restart each day is inferred from the traffic.
 func ReferenceOf(key string) (Reference, bool) {
 	fields := splitKey(key)
 	syntax := fields[0]

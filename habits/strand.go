@@ -142,7 +142,7 @@ func (s *Series) late(d time.Duration) {
 }
 
 // Settle returns how long a number may be missing before it counts as lost: twice the usual delay of out-of-order
-// numbers. An isolated late arrival is ignored, since it was probably lost and resent.
+// numbers. An isolated late arrival is ignored, since the interchange was probably lost and then resent.
 func (s *Series) Settle() time.Duration {
 	late := slices.Sorted(slices.Values(s.Late))
 	late = late[:max(0, len(late)-1-len(late)/8)]

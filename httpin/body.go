@@ -21,7 +21,7 @@ import (
 type Limits struct {
 	MaxBody  int64         // largest payload after decompression, in bytes; 0 means 2 GiB
 	MaxRatio int64         // largest compression ratio after the first 16 MiB of output; 0 means 200
-	Pace     time.Duration // timeout for each 32 KiB of the body; 0 means 30 seconds
+	Pace     time.Duration // timeout for reading each 32 KiB of the body; 0 means 30 seconds
 }
 
 // Default values for Limits.

@@ -35,7 +35,7 @@ const Pattern = "/in/{partner}"
 type Handler struct {
 	// ByToken returns the partner that owns a token; see partners.Directory.ByToken.
 	ByToken func(plain string) (*partners.Partner, bool)
-	// ByCertificate authenticates the partner with the given ID by its client certificate; see
+	// ByCertificate uses the client certificate to authenticate the partner that has the given ID; see
 	// partners.Directory.ByCertificate. If ByCertificate is nil, certificates are not accepted.
 	ByCertificate func(shown *x509.Certificate, id string) (*partners.Partner, *partners.Certificate, error)
 	// Client identifies the client of a request; see proxy.Rule.Of. If it is nil, no proxy is trusted.

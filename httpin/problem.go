@@ -14,7 +14,7 @@ import (
 // The names are documented in docs/reference/problems.md.
 const ProblemBase = "https://edigw.dev/problems/"
 
-// Problem is a type of error response.
+// Problem describes one kind of error response.
 type Problem struct {
 	Name   string // stable; the type URI is ProblemBase + Name
 	Status int

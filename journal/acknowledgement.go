@@ -12,7 +12,7 @@ import (
 )
 
 // Acknowledgement is a stored response. For a transport key it is the rendered receipt exactly as sent; for an
-// interchange key it is that interchange's part of the receipt.
+// interchange key it is the part of the receipt that concerns that interchange.
 type Acknowledgement struct {
 	Partner     string
 	ID          uuid.UUID

@@ -51,8 +51,8 @@ func Fresh(ctx context.Context, q rowsQueryer, marks []Mark, before time.Time) (
 	return list, nil
 }
 
-// Behind returns the rows that follow mark m and were received before the given time, in order of arrival. The maximum
-// number of rows is given by most. Deliveries that failed verification are omitted.
+// Behind returns the rows that follow mark m and were received before the given time, in order of arrival. The
+// parameter named most limits the number of rows. Deliveries that failed verification are omitted.
 func Behind(ctx context.Context, q rowsQueryer, m Mark, before time.Time, most int) ([]Arrival, error) {
 	rows, err := q.Query(ctx, `
 		select delivery_id, seq, received_at, coalesce(transport_id, ''), coalesce(message_id, ''), payload_sha256, verdict

@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/columns"
 )
 
-// Delivery is one row of the journal. A delivery with several interchanges has one row for each.
+// Delivery is one row of the journal. A delivery with several interchanges has one row for each interchange.
 type Delivery struct {
 	Partner     string     `json:"partner"`
 	ID          uuid.UUID  `json:"delivery_id"`
@@ -104,8 +104,8 @@ func QueueCommitted(b *pgx.Batch, partner string, delivery uuid.UUID, committed 
 
 const selectCommitted = `select exists (select 1 from delivery where partner_id = $1 and delivery_id = $2)`
 
-// Refused counts a partner's deliveries on one day that were refused before a key was recorded, because they failed
-// verification or their sender was not allowed.
+// Refused holds one day's count of a partner's deliveries that were refused before a key was recorded. Such deliveries
+// either failed verification or had a sender that was not allowed.
 type Refused struct {
 	Day   time.Time // the database's current date in UTC
 	Rows  int       // capped at the requested maximum
@@ -124,8 +124,8 @@ const countRefusedToday = `
 		select (now() at time zone 'utc')::date, count(*), coalesce(sum(r.bytes) filter (where r.payload_id is not null), 0)
 		from (select bytes, payload_id` + refusedToday + ` limit $2) r`
 
-// RefusedToday counts the deliveries from the partner that were refused today before a key was recorded. Counting
-// stops at the limit given by most.
+// RefusedToday counts the deliveries from the partner that were refused today before a key was recorded. The parameter
+// named most caps the count.
 func RefusedToday(ctx context.Context, q interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 }, partner string, most int) (Refused, error) {

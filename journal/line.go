@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Line looks up the partner's delivery that the position refers to, and returns its first journal row at or after that
-// position. It returns nil if there is no such row.
+// Line returns the first journal row of the partner's delivery at.ID whose interchange number is at least at.Seq. It
+// returns nil if there is no such row.
 func (r Reader) Line(ctx context.Context, partner string, at Position) (*Delivery, error) {
 	rows, err := r.Pool.Query(ctx, `
 		select `+deliveryColumns+`

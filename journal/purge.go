@@ -25,7 +25,8 @@ func DeliveriesOf(ctx context.Context, q months.Querier, partner, messageID stri
 	return ids, nil
 }
 
-// OfMessages returns the subset of the given deliveries that contained any of the partner's specified messages.
+// OfMessages filters a list of the partner's deliveries. It returns those that contained at least one of the given
+// messages.
 func OfMessages(ctx context.Context, q months.Querier, partner string, messages []string, among []uuid.UUID) ([]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `
 		select distinct delivery_id from delivery where partner_id = $1 and delivery_id = any($2) and message_id = any($3)`, partner, among, messages)

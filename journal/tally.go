@@ -46,8 +46,8 @@ func (s *span) due(now time.Time) bool {
 }
 
 // Day returns the counts for the current hour and the 23 hours before it, oldest first. It counts the most recent hour
-// first, and skips the remaining hours once the timeout given by patience has elapsed. The result complete reports
-// whether every hour was counted.
+// first, and skips the remaining hours once the timeout has elapsed; the patience parameter sets that timeout. The
+// boolean result reports whether every hour was counted.
 func (t *Tally) Day(ctx context.Context, r Reader, partners []string, now time.Time, patience time.Duration) (hours []Hour, complete bool, err error) {
 	if t.spans == nil {
 		t.spans = map[time.Time]*span{}

@@ -10,7 +10,7 @@ import (
 )
 
 // Twice returns the path of the first duplicate key, such as http.tokens[2].label, with array indexes counted from
-// one. The result ok is false if there is no duplicate key or if text is not valid JSON.
+// one. The boolean result is false if there is no duplicate key or if text is not valid JSON.
 func Twice(text []byte) (path string, ok bool) {
 	if !json.Valid(text) { // which bounds the nesting too
 		return "", false

@@ -16,7 +16,8 @@ type Source struct {
 	Name string // used in logs
 	// Due returns the distinct partners that have a job due, in a stable order.
 	Due func(ctx context.Context) ([]string, error)
-	// Take leases the partner's most overdue job. The lease expires after term. Take returns nil if no job is due.
+	// Take leases the partner's most overdue job. The term parameter is the duration of the lease. Take returns nil if
+	// no job is due.
 	Take func(ctx context.Context, partner string, term time.Duration) (Piece, error)
 }
 
@@ -25,8 +26,8 @@ type Piece interface {
 	// Do runs the job, and finishes or reschedules it. If ctx ends first, Do leaves the job unchanged. Do logs its own
 	// errors; the returned error is only for tests.
 	Do(ctx context.Context) error
-	// Renew extends the lease by the given term, measured from the current time, and reports whether the lease is
-	// still held.
+	// Renew sets the lease to expire after the given duration, measured from the current time. It reports whether the
+	// lease is still held.
 	Renew(ctx context.Context, term time.Duration) (kept bool, err error)
 	// Return releases the lease of an unfinished job, so that it can be taken immediately.
 	Return(ctx context.Context) error
@@ -34,9 +35,9 @@ type Piece interface {
 	String() string
 }
 
-// Backoff returns the delay after the nth failure. The delay starts at the value of first and doubles with each
-// failure, up to the limit given by most. Half of the delay is random, so that jobs that failed together are not
-// retried together.
+// Backoff returns the delay after the nth failure. The delay doubles with each failure. The parameter named first is
+// the initial delay, and the parameter named most is the maximum. Half of the delay is random, so that jobs that failed
+// together are not retried together.
 func Backoff(n int, first, most time.Duration) time.Duration {
 	d := first
 	for range n - 1 {

@@ -105,7 +105,8 @@ func Version(ctx context.Context, pool *pgxpool.Pool) (database, program int64, 
 
 var createTable = regexp.MustCompile(`(?im)^create (?:unlogged )?table (?:if not exists )?(\w+)`)
 
-// Tables returns the names of the tables that the migrations create, and of the table that records them.
+// Tables returns the names of the tables that the migrations create, and of the table that records the applied
+// migrations.
 func Tables() ([]string, error) {
 	names, err := fs.Glob(files, "*.sql")
 	if err != nil {

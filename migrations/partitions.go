@@ -9,9 +9,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// IndexPartitions builds the indexes of partitioned tables on any partitions that were created before those indexes,
-// and rebuilds invalid indexes. A migration cannot do this, because it does not know the partition names and
-// PostgreSQL cannot index a partitioned table concurrently.
+// IndexPartitions builds the missing indexes on partitions that already existed when an index was added to their table.
+// It also rebuilds invalid indexes. A migration cannot build these indexes, because it does not know the partition
+// names and PostgreSQL cannot index a partitioned table concurrently.
 //
 // IndexPartitions does not block deliveries and is safe to interrupt. Indexing a large partition can take minutes, so
 // timeouts are disabled. Tables that another process is indexing are skipped.

@@ -36,7 +36,7 @@ type Table struct {
 
 func (t Table) sanitized() string { return pgx.Identifier{t.Name}.Sanitize() }
 
-// Partition is one month of a table.
+// Partition identifies the part of a table that holds one month's rows.
 type Partition struct {
 	Table Table
 	Name  string
@@ -51,7 +51,7 @@ type Querier interface {
 }
 
 // Passed returns the partitions whose month ended before now, oldest first. If a month's rows are in the default
-// partition, that month is included with the name of the default partition.
+// partition, the result has an entry for that month that names the default partition.
 func Passed(ctx context.Context, q Querier, t Table, now time.Time) (list []Partition, err error) {
 	this := Of(now, 0)
 	rows, err := q.Query(ctx, `
@@ -201,7 +201,7 @@ type Row struct {
 	Has
 }
 
-// Page returns the IDs of a partner's rows that sort after the given ID, in order, together with their purge months.
+// Page returns the IDs and purge months of a partner's rows in ID order, starting after the given ID.
 // If month is not zero, only that month's partition is read.
 func (t Table) Page(ctx context.Context, q Querier, partner string, month time.Time, after uuid.UUID, limit int) ([]Row, error) {
 	where, args := `partner_id = $1 and `+t.ID+` > $2`, []any{partner, after, limit}

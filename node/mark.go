@@ -4,9 +4,9 @@
 // ahead in its acknowledgement control numbers, and clears its caches.
 //
 // The file is written only after the row's commit is durable, so failover to a synchronous standby is not mistaken for
-// a restore. Whenever the server has changed or restarted, the messages acknowledged since the last checkpoint are
-// looked up as well. The WAL timeline is not used: it changes after a lossless promotion and after point-in-time
-// recovery alike.
+// a restore. Whenever the server has changed or restarted, the gateway also checks that the database contains the
+// messages acknowledged since the last checkpoint. The WAL timeline is not used, because it changes both after a
+// lossless promotion and after point-in-time recovery.
 //
 // The package owns the tables node, node_return and database_identity.
 package node
@@ -99,7 +99,7 @@ const (
 	staleAfter = 90 * 24 * time.Hour
 )
 
-// Open compares the database with the checkpoint of an earlier process, handles a restore if it finds one, and writes
+// Open compares the database with the checkpoint of an earlier process, handles any restore that it detects, and writes
 // a new checkpoint.
 func Open(ctx context.Context, o Options) (*Mark, error) {
 	if o.Every == 0 {

@@ -34,15 +34,15 @@ type Report struct {
 	// Since and Until bound the interval that was checked. They are nil if nothing was checked.
 	Since *time.Time `json:"since,omitempty"`
 	Until *time.Time `json:"until,omitempty"`
-	// LogBegins is the start of the receipt log. Earlier acknowledgements are unknown.
+	// LogBegins is the start of the receipt log. Acknowledgements sent before that time cannot be checked.
 	LogBegins *time.Time `json:"log_begins,omitempty"`
 	LogOff    bool       `json:"log_off,omitempty"`
 	// Holes are the intervals for which the log is incomplete.
 	Holes []receiptlog.Hole `json:"holes,omitempty"`
 
 	Looked   int       `json:"looked"`            // acknowledged messages checked
-	Missing  int       `json:"missing"`           // how many of them are missing
-	Expired  int       `json:"expired,omitempty"` // how many were purged after their dedup_window; not counted as missing
+	Missing  int       `json:"missing"`           // checked messages that are missing
+	Expired  int       `json:"expired,omitempty"` // messages purged after their dedup_window; not counted as missing
 	Partners []Partner `json:"partners"`
 
 	listed int // interchanges

@@ -54,7 +54,7 @@ func (f Feed) About(ctx context.Context, partner string, subjects []string, duri
 }
 
 // Unsent returns the worst state among the undelivered acknowledgements of each key, or 0 for a key that has none. The
-// keys are given by the parallel slices partners and ids. A non-nil digest restricts the result to the
+// partners and ids parameters are parallel slices that specify the keys. A non-nil digest restricts the result to the
 // acknowledgements of that payload.
 func (s Acknowledgements) Unsent(ctx context.Context, partners, ids []string, digests [][]byte) ([]State, error) {
 	rows, err := s.Pool.Query(ctx, `

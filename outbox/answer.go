@@ -25,7 +25,7 @@ type Answer struct {
 	MessageID  string    `json:"message_id"`     // key of the interchange that contained the response
 	SHA256     [32]byte  `json:"-"`              // digest of that interchange
 	Seq        int       `json:"-"`              // position among the responses in that interchange
-	Part       string    `json:"part,omitempty"` // what the response refers to: empty (the interchange), GS06 (a group) or GS06/ST02 (a set)
+	Part       string    `json:"part,omitempty"` // subject of the response: empty (the interchange), GS06 (a group) or GS06/ST02 (a transaction set)
 	At         time.Time `json:"at"`
 }
 
@@ -51,8 +51,8 @@ type Sent struct {
 	MessageID string // key of the acknowledged interchange
 }
 
-// SentAs returns the latest acknowledgement sent to the partner under each of the control references, which are
-// numbers without leading zeros.
+// SentAs returns the latest acknowledgement sent to the partner under each of the given control references. The
+// references must be numbers without leading zeros.
 func SentAs(ctx context.Context, pool *pgxpool.Pool, partner string, references []string) (map[string]Sent, error) {
 	rows, err := pool.Query(ctx, `
 		select distinct on (reference) event_id, reference, group_reference, message_reference, type, message_id, groups

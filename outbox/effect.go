@@ -40,7 +40,7 @@ func (s State) String() string {
 	return fmt.Sprintf("state %d", int16(s))
 }
 
-// StateOf returns the state with the given name, or 0.
+// StateOf returns the state with the given name, or 0 if there is none.
 func StateOf(word string) State {
 	for s, name := range stateNames {
 		if name == word && s > 0 {
@@ -179,7 +179,7 @@ func (s Effects) Open(ctx context.Context) ([]Standing, error) {
 	return list, nil
 }
 
-// ErrNotStuck reports that a task does not exist or does not need an operator.
+// ErrNotStuck reports that a task does not exist or does not require operator action.
 var ErrNotStuck = errors.New("the delivery task does not exist or does not require operator action")
 
 // QueueResolve queues the statement that applies an operator's decision to a task: the task is either marked as done
@@ -214,7 +214,8 @@ func QueueResolve(b *pgx.Batch, r EffectRef, repeat bool, resolved func(was Stat
 	}
 }
 
-// Forget deletes, in batches, the finished tasks whose event has been purged. Tasks that need an operator are kept.
+// Forget deletes, in batches, the finished tasks whose event has been purged. Tasks that require operator action are
+// kept.
 func (s Effects) Forget(ctx context.Context) (n int64, err error) {
 	for {
 		tag, err := s.Pool.Exec(ctx, `

@@ -14,8 +14,8 @@ const (
 )
 
 // End wraps err in the error that Send should return for a failure of the given class. If an earlier attempt may have
-// been accepted, a TryOn failure is reported as an unknown result, because it does not prove that the earlier attempt
-// failed.
+// been accepted, a TryOn failure is reported as an unknown result, because the new failure does not prove that the
+// earlier attempt failed.
 func (s *Step) End(err error, how Ending) error {
 	switch {
 	case err == nil:

@@ -14,7 +14,7 @@ import (
 // ExpiryDays lists the warning thresholds, in days before a certificate expires, in descending order.
 var ExpiryDays = []int{30, 7, 1}
 
-// Expiry describes an expiring certificate that has no replacement for the given purposes.
+// Expiry describes an expiring certificate that has no replacement for the uses listed in Purposes.
 type Expiry struct {
 	Whose       string // partner or organisation ID
 	Ours        bool   // the certificate belongs to a key of the organisation

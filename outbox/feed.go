@@ -35,8 +35,8 @@ type FeedPage struct {
 //
 // The list of partners is read in the same query, so that a process that has not yet loaded a new partner does not
 // skip its events. Each partner's events are read from its own index range and merged. To bound the work, a query
-// orders the partners by their next event and reads from at most Limit of them. If it reaches that number, it stops at
-// the last partner's next event.
+// orders the partners by their next event and reads from at most Limit of them. If that many partners have events, the
+// page ends no later than the next event of the last such partner.
 func (f Feed) Read(ctx context.Context, a FeedFilter) (FeedPage, error) {
 	rows, err := f.Pool.Query(ctx, `
 		with recursive whose as (

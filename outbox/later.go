@@ -90,10 +90,10 @@ func (s Awaited) Find(ctx context.Context, r EffectRef) (*Step, error) {
 	return NewStep(*e, *caused, nil), nil
 }
 
-// Settle records the result that the target reported, which is passed in the said parameter. If the result is nil, the
+// Settle records the result that the target reported. The parameter named said holds that result. If it is nil, the
 // task is marked as done. If it is ErrFinal, the task is abandoned, and if it is ErrUnexplained, the task is retried a
 // limited number of times. Any other error is recorded, and the task keeps waiting. If the task ends unsuccessfully
-// and tell is not nil, Settle writes that event to the outbox. A finished task is never changed.
+// and tell is not nil, Settle writes the event in tell to the outbox. A finished task is never changed.
 func (s Awaited) Settle(ctx context.Context, step *Step, said error, tell *Event) error {
 	err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		switch {

@@ -24,7 +24,7 @@ type Needed struct {
 
 // NeededIn returns the events in a partition that cannot be purged yet: events with an unfinished delivery task,
 // parked events, and events that a subscription has not yet read. The results are ordered by partner and ID, and start
-// after the given position. The configured argument lists the partners whose events the subscriptions read.
+// after the given position. The parameter named configured lists the partners whose events the subscriptions read.
 //
 // NeededIn runs while the lock for dropping the partition is held, so it must be quick. It therefore reads the outbox
 // in lateral subqueries with an ORDER BY or LIMIT clause, which the planner cannot turn into a join.
@@ -111,7 +111,7 @@ func NeededOf(ctx context.Context, q months.Querier, partner string, configured 
 // Key identifies the interchange or transport message that an acknowledgement answers.
 type Key struct{ Partner, ID string }
 
-// Undelivered reports which of the keys have an acknowledgement that is still being sent or needs an operator.
+// Undelivered reports which of the keys have an acknowledgement that is still being sent or requires operator action.
 func Undelivered(ctx context.Context, q months.Querier, keys []Key) (map[Key]bool, error) {
 	partners, ids := splitKeys(keys)
 	rows, err := q.Query(ctx, `
@@ -147,8 +147,8 @@ type OldAcknowledgement struct {
 	MessageID string
 }
 
-// OldAcknowledgements returns a partner's finished acknowledgements that are older than the given time. The results
-// are ordered by ID and start after the given ID.
+// OldAcknowledgements returns the acknowledgements to a partner that were created before the given time and have no
+// unfinished delivery task. The results are ordered by ID and start after the given ID.
 func OldAcknowledgements(ctx context.Context, q months.Querier, partner string, before time.Time, after uuid.UUID, limit int) ([]OldAcknowledgement, error) {
 	rows, err := q.Query(ctx, `
 		select f.event_id, f.message_id from functional_acknowledgement f
@@ -166,7 +166,7 @@ func OldAcknowledgements(ctx context.Context, q months.Querier, partner string, 
 	return nil, fmt.Errorf("list the old acknowledgements for partner %s: %w", partner, err)
 }
 
-// ForgetSent deletes the records of a partner's acknowledgements and of the responses to them. If dry is set, it
+// ForgetSent deletes the records of acknowledgements sent to a partner and of the responses to them. If dry is set, it
 // counts the records without deleting them.
 func ForgetSent(ctx context.Context, q months.Querier, partner string, events []uuid.UUID, dry bool) (acks, answers months.Has, err error) {
 	for _, t := range []struct {
