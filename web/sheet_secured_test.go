@@ -11,6 +11,7 @@ import (
 
 // unsaid are settings that the sheet leaves out, and why.
 var unsaid = map[string]string{
+	"AS4.Properties":   "they address parties behind the access point, and are not part of its P-Mode",
 	"AS4.Unsigned":     "it takes more than was agreed on, of a partner who tries or has a client certificate",
 	"AS4.UnsignedBody": "it takes more than was agreed on, of a product that can do no other",
 }
