@@ -9,7 +9,7 @@ type TransportArrival struct {
 	SHA256       [32]byte
 	First        bool // the payload contains an interchange with an unknown key
 	Interchanges int  // number of interchanges that have a key
-	Effect       bool // under this ID, a message was posted, absorbed, held, deferred or acknowledged positively
+	Effect       bool // under this ID, a message was posted, absorbed, held or acknowledged positively, and none is pending
 	Unreliable   bool // transport_id: unreliable
 }
 
@@ -78,7 +78,7 @@ var Transports = []TransportRow{
 		id:    ruleImportedTransportID,
 		fits:  func(_ *TransportArrival, k *dedup.Key, v *dedup.Variant) bool { return v == nil && k.Imported() != nil }},
 	{Name: "T4",
-		Found: "no message under T was posted, absorbed, held, deferred or acknowledged positively",
+		Found: "no message under T was posted, absorbed, held or acknowledged positively, and none is pending",
 		Then:  ToInterchanges,
 		Text:  "treat the payload as a correction, and apply the interchange rules",
 		id:    ruleTransportCorrection,
