@@ -38,7 +38,7 @@ func fieldsPage() []byte {
 
 This page gives the source of each [document](documents.md) field. Fields are listed by JSON name and EN 16931 business
 term. A row with a profile name in parentheses applies only under that profile. If a field is inside a list, its mapping
-applies to each element. References, dates, texts and further amounts are identified by their [role](#roles).
+applies to each element. References, dates, notes and amounts without a field of their own are identified by their [role](#roles).
 `)
 	for _, part := range []struct {
 		heading string

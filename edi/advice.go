@@ -22,8 +22,8 @@ type Advice struct {
 	Omitted  int // number of further messages that are not listed
 }
 
-// ErrNoneNamed is returned if an advice concerns individual messages but lists none of them. The partner would take
-// such an advice to apply to the whole interchange.
+// ErrNoneNamed is returned if an advice concerns individual messages but lists none of them. The partner would
+// interpret such an advice as applying to the whole interchange.
 var ErrNoneNamed = errors.New("an application advice that concerns individual messages must list at least one message")
 
 // AdvisedMessage is a message that is listed in an advice.

@@ -9,7 +9,7 @@ type TransportArrival struct {
 	SHA256       [32]byte
 	First        bool // the payload contains an interchange with an unknown key
 	Interchanges int  // number of interchanges that have a key
-	Effect       bool // under this ID, a message was posted, absorbed, held or acknowledged positively, and none is pending
+	Effect       bool // under this ID, a message is pending or was posted, absorbed, held or acknowledged positively
 	Unreliable   bool // transport_id: unreliable
 }
 

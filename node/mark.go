@@ -187,11 +187,11 @@ func (m *Mark) begin(ctx context.Context) error {
 	if len(others) > 0 {
 		m.Log.Warn("this data directory was previously used with a different database", "marks", others)
 	}
-	return m.anew(ctx, identity)
+	return m.register(ctx, identity)
 }
 
-// anew registers this gateway under a new ID.
-func (m *Mark) anew(ctx context.Context, identity uuid.UUID) error {
+// register records this gateway under a new ID.
+func (m *Mark) register(ctx context.Context, identity uuid.UUID) error {
 	k := &known{at: mark{Node: m.NewID(), Token: m.NewID()}, identity: identity}
 	m.warned.Store(false)
 	err := m.conn.QueryRow(ctx, `
@@ -268,7 +268,7 @@ func (m *Mark) displaced(ctx context.Context, k *known) error {
 		return errChanged // the next check handles it
 	}
 	m.Log.Warn("another gateway uses this gateway ID, probably from a copied data directory; switching to a new ID", "dir", m.Dir)
-	return m.anew(ctx, k.identity)
+	return m.register(ctx, k.identity)
 }
 
 // Run writes checkpoints until ctx ends. As long as the checkpoint connection stays open, the database cannot have

@@ -34,7 +34,7 @@ paths:
       operationId: documentSchema
       summary: Get the JSON Schema for business documents
       description: >-
-        The schema uses JSON Schema draft 2020-12. Each field has a description, and the field's title is its EN
+        The schema uses JSON Schema draft 2020-12. Each field has a description, and its title, if any, is its EN
         16931 business term.
       security: []
       responses:

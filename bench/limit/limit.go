@@ -48,7 +48,7 @@ type Program struct {
 	Seconds int    // duration of each workload in seconds; at least 1
 	Lines   int    // invoice lines per message, about 200 bytes each; 0 means 20
 	Server  int    // process ID of the postmaster, for Measured.CPU
-	Alone   bool   // run only the workload Single
+	Alone   bool   // run only the Single workload
 }
 
 // Measured is the result of a measurement.

@@ -469,6 +469,6 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: 'A control reference is missing'
+          summary: 'A partner''s control references have a gap'
           description: 'At least one number is missing from the sequence of control references received from {{ $labels.partner }}.'
           runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSequenceGap.md

@@ -971,7 +971,7 @@ tests:
         exp_alerts:
           - exp_labels: {partner: 'acme', severity: 'warning'}
             exp_annotations:
-              summary: 'A control reference is missing'
+              summary: 'A partner''s control references have a gap'
               description: 'At least one number is missing from the sequence of control references received from acme.'
               runbook_url: https://github.com/edigw/edigw/blob/main/docs/runbook/EdigwSequenceGap.md
   - name: EdigwSequenceGap, is quiet

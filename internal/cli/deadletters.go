@@ -48,7 +48,7 @@ func (c *deadlettersList) Run(a *app) error {
 // messageSelection selects one message, all of a partner's messages, or all messages.
 type messageSelection struct {
 	Partner string `arg:"" optional:"" help:"Partner ID."`
-	Key     string `arg:"" optional:"" help:"Message ID (default: all of the partner's messages)."`
+	Key     string `arg:"" optional:"" help:"Message ID (default: all of the partner's eligible messages)."`
 	All     bool   `help:"Select the messages of all partners."`
 	Digest  string `placeholder:"DIGEST" help:"SHA-256 digest of the payload, if the message has several payloads (default: the current payload)."`
 	DryRun  bool   `help:"Show the result without changing anything."`

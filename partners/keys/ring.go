@@ -164,7 +164,7 @@ type Signing struct {
 // fallback to an older key, since partners may have removed its certificate.
 func (r *Ring) Signer(organisation, purpose string, at time.Time) (*Signing, error) {
 	if !signs(purpose) {
-		return nil, fmt.Errorf("%s is not a signing or TLS purpose", purpose)
+		return nil, fmt.Errorf("%s is not a key purpose for signing or TLS", purpose)
 	}
 	var next *hanging
 	for _, h := range r.hanging() { // the one that begins last comes first
