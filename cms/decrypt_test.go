@@ -73,12 +73,12 @@ func TestFailuresOfDecryptionAreOne(t *testing.T) {
 	mine := certified(t, "us", own)
 	content := bytes.Repeat([]byte("UNB+UNOC:3+A+B'"), 100)
 	seal := func(c Encryption, to Key, oaep crypto.Hash) func() *Enveloped {
-		der, err := Envelope{Recipients: []*Certificate{to.Certificate}, Encryption: c, OAEP: oaep}.Encrypt(content)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return func() *Enveloped {
-			e, err := ParseEnveloped(bytes.Clone(der), Limits{})
+		return func() *Enveloped { // each call encrypts again, so that a retry gets a different ciphertext
+			der, err := Envelope{Recipients: []*Certificate{to.Certificate}, Encryption: c, OAEP: oaep}.Encrypt(content)
+			if err != nil {
+				t.Fatal(err)
+			}
+			e, err := ParseEnveloped(der, Limits{})
 			if err != nil {
 				t.Fatal(err)
 			}
