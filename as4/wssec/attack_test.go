@@ -150,7 +150,7 @@ func TestWrapping(t *testing.T) {
 			reason: wssec.Malformed, want: "Body; expected one Header followed by one Body"},
 		{what: "a Body of another SOAP before the one that is signed",
 			soap:   swap(t, body, `<x:Body xmlns:x="`+wssec.SOAP11+`"/>`+body),
-			reason: wssec.Malformed, want: "{http://schemas.xmlsoap.org/soap/envelope/}Body, expected"},
+			reason: wssec.Malformed, want: "{http://schemas.xmlsoap.org/soap/envelope/}Body; expected"},
 		{what: "a Header after the Body",
 			soap:   swap(t, body, body+`<S12:Header/>`),
 			reason: wssec.Malformed, want: "Header; expected one Header followed by one Body"},

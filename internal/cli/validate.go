@@ -16,7 +16,7 @@ import (
 type validateCommand struct {
 	Files     []string `arg:"" help:"Files to read, or - for standard input."`
 	Structure string   `enum:"off,note,refuse" default:"refuse" help:"How to handle structure violations: \"off\", \"note\" or \"refuse\", as in the partner setting reading.structure."`
-	Guide     string   `help:"Validate against this implementation guide instead of selecting a profile automatically for each message."`
+	Guide     string   `help:"Validate against this implementation guide instead of the one named in each message."`
 	Profile   string   `default:"automatic" help:"Map documents with this profile instead of selecting a profile automatically for each message."`
 	Refuse    []string `placeholder:"CODE" help:"Document findings to treat as errors: comma-separated codes, or \"all\". This corresponds to the partner setting \"checks\"."`
 	Quiet     bool     `short:"q" help:"Show only errors and the files that contain them."`
