@@ -146,7 +146,7 @@ func TestDriftByKeyboardAlone(t *testing.T) {
 		check(t, err)
 	}
 	reason("2")
-	b.pressOn("w\tnot the agreed price\r")
+	b.pressOn("cont\tnot the agreed price\r")
 	b.pressOn("e")
 	b.pressOn("5\r")
 	b.sees("Reject and notify Content is wrong or was not agreed · not the agreed price")

@@ -29,7 +29,7 @@ func TestDrainBeforeShutdown(t *testing.T) {
 		}
 
 		gateway.terminate(t)
-		eventually(t, "the drain begins", func() bool { return strings.Contains(gateway.said(), "draining") })
+		eventually(t, "the drain begins", func() bool { return strings.Contains(gateway.said(), "drain delay") })
 		eventually(t, "the gateway is not ready", func() bool { return gateway.ready(t) == http.StatusServiceUnavailable })
 		p.retry(t, gateway, p.interchange("REF1", "RG-1"), "key").is(t, http.StatusCreated, "first")
 		p.once(t, site.pool, 1, "key")

@@ -84,7 +84,7 @@ func (l limitsSite) insideAS2(t *testing.T, p partner) {
 		{"elements of CMS in each other", compressed(small, 33), decompression, "is malformed"},
 		{"a million elements of CMS in each other", compressed(small, 1_000_000), decompression, "is malformed"},
 		{"the ratio of zlib", compressed(deflated(t, 2, mebibyte(0)), 0), decompression, "200 times"},
-		{"the total of zlib", compressed(deflated(t, securedBody>>20+1, mebibyte(16<<10)), 0), decompression, fmt.Sprintf("exceeds %d bytes", securedBody)},
+		{"the total of zlib", compressed(deflated(t, securedBody>>20+1, mebibyte(16<<10)), 0), decompression, fmt.Sprintf("larger than %d bytes", securedBody)},
 		{"a bomb of zlib", compressed(deflated(t, zlibBomb>>20, mebibyte(0)), 0), decompression, "200 times"},
 	} {
 		run(t, "AS2: "+c.name, func(t *testing.T) {
