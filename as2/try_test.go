@@ -24,7 +24,7 @@ func TestTry(t *testing.T) {
 		"without CBC":    {func(p *partners.Partner) { p.AS2.EncryptionNeeded, p.AS2.CBCRefused = true, true }, true, gateway.ToldAccepted, Tried{Disposition: "processed", Signed: true, Sound: true}, "signed|encrypted|MDN signed|the MIC matches"},
 		"refused":        {nil, true, gateway.ToldRejected, Tried{Disposition: "processed/error: unexpected-processing-error", Signed: true, Errors: []string{"It is not as it should be.", "BGM is missing."}}, "signed|encrypted|MDN signed|the MIC matches"},
 		"we have no key": {func(p *partners.Partner) { p.AS2.EncryptionNeeded = true }, false, gateway.ToldAccepted, Tried{Disposition: "processed/error: insufficient-message-security", Errors: []string{"The message must be encrypted."}}, "signed|not encrypted: no as2_decrypt key|MDN not signed|the MIC matches"},
-		"try again":      {nil, true, gateway.ToldTryAgain, Tried{}, "signed|encrypted|HTTP status 503"},
+		"try again":      {nil, true, gateway.ToldTryAgain, Tried{}, "signed|encrypted|the response has HTTP status 503"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := newIngress(t)
