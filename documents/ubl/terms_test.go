@@ -138,10 +138,10 @@ func TestAccounts(t *testing.T) {
 		{"a payee without an account, and a seller without", "NAD+PE+++Factor AG+++++DE'NAD+SU+1::9++Seller+++++DE'", "", nil},
 		{"a payee that is the seller leaves both", "NAD+PE+1::9++Seller+++++DE'FII+RB+" + factors + "'" + seller, factors + sellers, nil},
 		{"a bank between the two is none to pay to", seller + "FII+I1+" + factors + "'", sellers, []string{"BG-17: an intermediary bank or the buyer's bank (FII I1)"}},
-		{"a bank without an account is told", seller + "FII+RB++BYLADEM1001:25:5'", sellers, []string{"BG-17: a bank for which the document gives no account number"}},
+		{"a bank without an account is reported", seller + "FII+RB++BYLADEM1001:25:5'", sellers, []string{"BG-17: a bank for which the document gives no account number"}},
 		{"a further account of the buyer is told", seller + "NAD+BY+2::9++Buyer+++++DE'FII+PB+" + debtors + "'FII+PB+" + factors + "'", sellers,
 			[]string{": the party buyer", "BT-91: an additional bank account for the buyer, because EN 16931 allows only one"}},
-		{"an account of whom the goods go to is told", seller + "NAD+DP+++Depot'FII+RB+" + factors + "'", sellers, []string{": a bank account belonging to the party delivery"}},
+		{"the delivery party's account is reported", seller + "NAD+DP+++Depot'FII+RB+" + factors + "'", sellers, []string{": a bank account belonging to the party delivery"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			text := strings.Replace(invoice("", line), "NAD+SU+1::9++Seller+++++DE'", c.parties, 1)

@@ -122,8 +122,8 @@ func (c *queueConsumer) cancelWhenIdle(ctx context.Context) {
 		if c.received.Load() != settled {
 			settled, since = c.settled.Load(), time.Now()
 		} else if time.Since(since) >= renewAfter && c.renewing.CompareAndSwap(false, true) {
-			// If this fails, the channel is closed, and consume reports the cause.
-			_ = c.request(context.WithoutCancel(ctx), func() error { return c.channel.Cancel(c.tag(), false) })
+			cancel := func() error { return c.channel.Cancel(c.tag(), false) }
+			_ = c.request(context.WithoutCancel(ctx), cancel) // a failure closes the channel, and consume reports it
 		}
 	})
 }

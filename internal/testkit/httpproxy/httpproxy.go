@@ -75,7 +75,7 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	go func() {
 		_, _ = io.Copy(server, client) // either side may hang up at any time
-		_ = server.Close()
+		_ = server.Close()             // the tunnel is finished, so a close error changes nothing
 	}()
 	_, _ = io.Copy(client, server)
 }
