@@ -56,11 +56,7 @@ func backup(ctx context.Context, dataDir, to string) error {
 	if err := bin.run(ctx, "", "pg_verifybackup", "-q", data); err != nil {
 		return err
 	}
-	password, err := os.ReadFile(passwordFile(dataDir))
-	if err != nil {
-		return err
-	}
-	if err := os.WriteFile(passwordFile(to), password, 0o600); err != nil {
+	if err := copySecrets(dataDir, to); err != nil {
 		return err
 	}
 	return syncDir(to)

@@ -108,11 +108,7 @@ func (a account) bring(from, to string) error {
 	if err != nil {
 		return err
 	}
-	password, err := os.ReadFile(passwordFile(from))
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(passwordFile(to), password, 0o600) // owned by the gateway, not the server
+	return copySecrets(from, to)
 }
 
 func (a account) copyFile(from, to string) (err error) {

@@ -87,6 +87,9 @@ func (c *backupCommand) Run(a *app) (err error) {
 	_, err = fmt.Fprintf(a.stdout, "Backed up to %s and verified (schema version %d, %d MB). The backup contains "+
 		"everything acknowledged before %s.\n",
 		c.Dir, note.Schema, note.Bytes>>20, formatTime(note.BegunAt))
+	if _, absent := os.Stat(embeddedpg.MasterKeyFile(c.Dir)); absent == nil {
+		a.progress("The backup includes the generated master key; protect it as you would a private key.")
+	}
 	return err
 }
 

@@ -155,14 +155,14 @@ func (d *doctor) database(f server.DatabaseConfig, m server.MasterKeyConfig) {
 		d.fail("database", "", "%v", err)
 		return
 	}
-	d.databaseState(db, m)
+	d.databaseState(db, keyFlags{m, f})
 	if err := db.Close(d.ctx); err != nil {
 		d.fail("database", "check the PostgreSQL log", "stop: %v", err)
 	}
 }
 
 // databaseState runs the checks that need a database connection.
-func (d *doctor) databaseState(db *server.Database, m server.MasterKeyConfig) {
+func (d *doctor) databaseState(db *server.Database, m keyFlags) {
 	ctx, cancel := context.WithTimeout(d.ctx, 30*time.Second)
 	defer cancel()
 	settings := map[string]string{}

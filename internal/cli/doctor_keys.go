@@ -8,13 +8,12 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners/keys"
 )
 
 // privateKeys checks that the private keys can be decrypted and that none expires soon without a successor.
-func (d *doctor) privateKeys(ctx context.Context, pool *pgxpool.Pool, f server.MasterKeyConfig) {
-	master, err := keys.ParseMaster(f.MasterKey, f.FormerMasterKeys...)
+func (d *doctor) privateKeys(ctx context.Context, pool *pgxpool.Pool, f keyFlags) {
+	master, err := f.Master(d.grammar.DataDir, f.DatabaseConfig)
 	if err != nil {
 		d.fail("private keys", "see docs/operations/keys.md", "%v", err)
 		return

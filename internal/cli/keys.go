@@ -51,7 +51,7 @@ type keyRef struct {
 
 // with opens the key store and calls do.
 func (f keyFlags) with(a *app, do func(s *keys.Store) error) (err error) {
-	master, err := f.Master()
+	master, err := f.Master(a.grammar.DataDir, f.DatabaseConfig)
 	if err != nil {
 		return err
 	}

@@ -4,25 +4,14 @@ import (
 	"log/slog"
 
 	"github.com/edigw/edigw/internal/tracing"
-	"github.com/edigw/edigw/internal/usage"
-	"github.com/edigw/edigw/partners/keys"
 	"github.com/edigw/edigw/structure"
 	"github.com/edigw/edigw/web"
 )
 
 // MasterKeyConfig holds the keys that encrypt private keys at rest.
 type MasterKeyConfig struct {
-	MasterKey        string   `setting:"" secret:"" placeholder:"KEY" help:"Key that encrypts private keys at rest: 32 random bytes in base64 or hex, such as the output of \"openssl rand -base64 32\". It is safer to put the key in a file and set EDIGW_MASTER_KEY_FILE."`
+	MasterKey        string   `setting:"" secret:"" placeholder:"KEY" help:"Key that encrypts private keys at rest: 32 random bytes in base64 or hex, such as the output of \"openssl rand -base64 32\". It is safer to put the key in a file and set EDIGW_MASTER_KEY_FILE. With the embedded PostgreSQL, the gateway generates a key by default."`
 	FormerMasterKeys []string `setting:"" secret:"" placeholder:"KEY" help:"Comma-separated previous master keys, needed until \"edigw keys reseal\" has run."`
-}
-
-// Master parses the master keys.
-func (f MasterKeyConfig) Master() (*keys.Master, error) {
-	m, err := keys.ParseMaster(f.MasterKey, f.FormerMasterKeys...)
-	if err != nil {
-		return nil, usage.Errorf("%w", err)
-	}
-	return m, nil
 }
 
 // IntakeConfig limits payload size and disk use.

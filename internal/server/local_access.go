@@ -140,6 +140,10 @@ func WritePrivateJSON(path string, v any) error {
 	if err != nil {
 		return err
 	}
+	return writePrivateFile(path, text)
+}
+
+func writePrivateFile(path string, text []byte) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}

@@ -117,11 +117,14 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if s.egress, err = c.Guard(c.AllowTargets); err != nil {
 		return err
 	}
-	master, err := c.Master()
-	if err != nil {
+	if _, err := c.Master(c.DataDir, c.DatabaseConfig); err != nil { // before a database is created
 		return err
 	}
 	if err := s.openDatabase(ctx); err != nil {
+		return err
+	}
+	master, err := s.openMasterKey(ctx)
+	if err != nil {
 		return err
 	}
 	if err := s.loadPartners(ctx, master); err != nil {
