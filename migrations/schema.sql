@@ -159,7 +159,8 @@ CREATE TABLE public.delivery (
     remote text DEFAULT ''::text NOT NULL,
     filename text DEFAULT ''::text NOT NULL,
     detail text DEFAULT ''::text NOT NULL,
-    signer text
+    signer text,
+    diagnosis jsonb
 )
 PARTITION BY RANGE (purge_month);
 
@@ -187,7 +188,8 @@ CREATE TABLE public.delivery_default (
     remote text DEFAULT ''::text NOT NULL,
     filename text DEFAULT ''::text NOT NULL,
     detail text DEFAULT ''::text NOT NULL,
-    signer text
+    signer text,
+    diagnosis jsonb
 );
 
 CREATE TABLE public.delivery_held (
@@ -214,7 +216,8 @@ CREATE TABLE public.delivery_held (
     remote text DEFAULT ''::text NOT NULL,
     filename text DEFAULT ''::text NOT NULL,
     detail text DEFAULT ''::text NOT NULL,
-    signer text
+    signer text,
+    diagnosis jsonb
 );
 
 CREATE TABLE public.document (
@@ -899,7 +902,8 @@ CREATE TABLE public.source_status (
     last_error text NOT NULL,
     last_error_at timestamp with time zone,
     reported_at timestamp with time zone DEFAULT now() NOT NULL,
-    running_until timestamp with time zone NOT NULL
+    running_until timestamp with time zone NOT NULL,
+    stalled boolean DEFAULT false NOT NULL
 );
 
 CREATE TABLE public.subscription (
