@@ -74,6 +74,8 @@ var owners = map[string]string{
 	"private_key":                "partners/keys",
 	"private_key_certificate":    "partners/keys",
 	"account":                    "accounts",
+	"account_authorization":      "accounts",
+	"account_identity":           "accounts",
 	"account_link":               "accounts",
 	"account_session":            "accounts",
 	"api_token":                  "accounts",

@@ -20,9 +20,22 @@ const (
 // Rights lists every value of a Right.
 var Rights = []Right{ByRole, Granted, Withheld}
 
-// SeesPayloads reports whether the user may view payloads and the values taken from them.
+// SeesPayloads reports whether the user may view payloads and the values taken from them. Payloads contain amounts, so
+// the result is false if amounts are withheld.
 func (i Identity) SeesPayloads() bool {
-	return i.Payloads == Granted || i.Payloads != Withheld && i.Role.AtLeast(Operator)
+	return i.SeesAmounts() && (i.Payloads == Granted || i.Payloads != Withheld && i.Role.AtLeast(Operator))
+}
+
+// SeesAmounts reports whether the user may view monetary amounts.
+func (i Identity) SeesAmounts() bool { return !i.AmountsWithheld }
+
+// WithholdAmounts withholds amounts from a user or restores access to them, with immediate effect on sessions and
+// tokens. An administrator whose amounts are withheld cannot manage users, so the errors are those of Disable.
+func (s *Store) WithholdAmounts(ctx context.Context, by Identity, person string, withheld bool) (User, error) {
+	return s.change(ctx, by, person, "user.amounts", func(u *User) map[string]any {
+		u.AmountsWithheld = withheld
+		return map[string]any{"withheld": withheld}
+	})
 }
 
 // SetPayloads grants or withholds the right to view payloads, with immediate effect on sessions and tokens. The error

@@ -119,10 +119,11 @@ func (s *Store) Session(ctx context.Context, session string, used bool) (who Ide
 	now := s.now()
 	var last time.Time
 	err = s.Pool.QueryRow(ctx, `
-		select a.person, a.role, a.payloads, a.password_makers, s.last_used_at
+		select a.person, a.role, a.payloads, a.amounts_withheld, coalesce(s.makers, a.password_makers), s.last_used_at
 		from account_session s join account a on a.person = s.person
 		where s.sha256 = $1 and s.created_at > $2 and s.last_used_at > $3 and a.disabled_at is null`,
-		digest(session), now.Add(-SessionLife), now.Add(-SessionIdle)).Scan(&who.Person, &who.Role, &who.Payloads, &who.Makers, &last)
+		digest(session), now.Add(-SessionLife), now.Add(-SessionIdle)).
+		Scan(&who.Person, &who.Role, &who.Payloads, &who.AmountsWithheld, &who.Makers, &last)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return Identity{}, fmt.Errorf("%w: no session", ErrNotAuthenticated)
 	}

@@ -51,6 +51,8 @@ type Identity struct {
 	TokenID  uuid.UUID // zero if no token was used
 	Payloads Right
 	Makers   Makers // the users who could know the token or password
+
+	AmountsWithheld bool
 }
 
 // Token describes an API token. The secret itself is never stored.
@@ -256,9 +258,11 @@ func (s *Store) Authenticate(ctx context.Context, plain string) (Identity, error
 	var mayBe *Role // the person's
 	var expires, lastUsed, revoked, disabled *time.Time
 	err := s.Pool.QueryRow(ctx, `
-		select t.token_id, t.person, t.role, t.expires_at, t.last_used_at, t.revoked_at, a.role, a.disabled_at, coalesce(a.payloads, ''), t.makers
+		select t.token_id, t.person, t.role, t.expires_at, t.last_used_at, t.revoked_at, a.role, a.disabled_at, coalesce(a.payloads, ''), t.makers,
+			coalesce(a.amounts_withheld, false)
 		from api_token t left join account a on a.person = t.person collate "C" where t.sha256 = $1`, sum[:]).
-		Scan(&who.TokenID, &who.Person, &who.Role, &expires, &lastUsed, &revoked, &mayBe, &disabled, &who.Payloads, &who.Makers)
+		Scan(&who.TokenID, &who.Person, &who.Role, &expires, &lastUsed, &revoked, &mayBe, &disabled, &who.Payloads, &who.Makers,
+			&who.AmountsWithheld)
 	switch {
 	case errors.Is(err, pgx.ErrNoRows):
 		return Identity{}, fmt.Errorf("%w: unknown token", ErrNotAuthenticated)

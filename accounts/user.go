@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 )
 
@@ -23,7 +25,14 @@ type User struct {
 	Disabled *time.Time `json:"disabled,omitempty"`
 	Tokens   int        `json:"tokens"` // number of valid tokens
 	Payloads Right      `json:"payloads"`
-	Password string     `json:"-"` // argon2id hash; empty if the user cannot sign in
+	Password string     `json:"-"` // argon2id hash; empty if the user has no password
+
+	AmountsWithheld bool `json:"amounts_withheld,omitempty"`
+
+	// Issuer and Subject are the user's single sign-on identity, if they have one.
+	Issuer      string `json:"issuer,omitempty"`
+	Subject     string `json:"subject,omitempty"`
+	Provisioned bool   `json:"provisioned,omitempty"` // a single sign-on created the user
 }
 
 // AddUser creates a user. The audit log attributes the action to the user passed as by. The error wraps ErrUnfit if the
@@ -97,7 +106,7 @@ func (s *Store) Enable(ctx context.Context, by Identity, person string) (User, e
 	})
 }
 
-// change writes what edit makes of a person, unless it leaves him as he is.
+// change applies edit to the named user in a transaction of its own.
 func (s *Store) change(ctx context.Context, by Identity, person, action string, edit func(*User) (detail map[string]any)) (User, error) {
 	var u User
 	err := s.people(ctx, func(tx pgx.Tx, all []User) error {
@@ -105,38 +114,66 @@ func (s *Store) change(ctx context.Context, by Identity, person, action string, 
 		if found == nil {
 			return fmt.Errorf("%w user %q", ErrUnknown, person)
 		}
-		before := *found
-		detail := edit(found)
-		if u = *found; u == before {
-			return nil
-		}
-		if before.mayAdd() && !anyAdmin(all) {
-			return fmt.Errorf("%s: %w; add another administrator first", u.Person, ErrLastAdmin)
-		}
-		if _, err := tx.Exec(ctx, `update account set role = $2, disabled_at = $3, payloads = $4 where person = $1`, u.Person, string(u.Role), u.Disabled, string(u.Payloads)); err != nil {
-			return err
-		}
-		if u.Disabled != nil {
-			if _, err := tx.Exec(ctx, `update api_token set revoked_at = $2 where person = $1 and revoked_at is null`, u.Person, *u.Disabled); err != nil {
-				return err
-			}
-			if err := replacePassword(ctx, tx, u.Person, ""); err != nil {
-				return err
-			}
-		}
-		if u.mayAdd() {
-			if err := endSetup(ctx, tx); err != nil {
-				return err
-			}
-		} else if _, err := tx.Exec(ctx, `delete from account_link where made_by = $1`, u.Person); err != nil { // he has seen them
-			return err
-		}
-		return s.auditUser(ctx, tx, by, action, u.Person, detail)
+		u = *found
+		detail := edit(&u)
+		return s.update(ctx, tx, all, by, action, u, detail)
 	})
 	if err != nil {
 		return User{}, fmt.Errorf("%s: %w", action, err)
 	}
 	return u, nil
+}
+
+// update stores and audits the new state of one of all, unless it is unchanged. If it returns ErrLastAdmin, it has
+// written nothing.
+func (s *Store) update(ctx context.Context, tx pgx.Tx, all []User, by Identity, action string, u User, detail map[string]any) error {
+	before := *find(all, u.Person)
+	if u == before {
+		return nil
+	}
+	if locksOut(all, by, u) {
+		return fmt.Errorf("%s: %w; add another administrator who can sign in first", u.Person, ErrLastAdmin)
+	}
+	if _, err := tx.Exec(ctx, `update account set role = $2, disabled_at = $3, payloads = $4, amounts_withheld = $5 where person = $1`,
+		u.Person, string(u.Role), u.Disabled, string(u.Payloads), u.AmountsWithheld); err != nil {
+		return err
+	}
+	if before.Linked() && !u.Linked() {
+		if err := unlink(ctx, tx, u.Person); err != nil {
+			return err
+		}
+	}
+	if u.Disabled != nil {
+		if _, err := tx.Exec(ctx, `update api_token set revoked_at = $2 where person = $1 and revoked_at is null`, u.Person, *u.Disabled); err != nil {
+			return err
+		}
+		if err := replacePassword(ctx, tx, u.Person, ""); err != nil {
+			return err
+		}
+	}
+	if u.mayAdd() {
+		if err := endSetup(ctx, tx); err != nil {
+			return err
+		}
+	} else if _, err := tx.Exec(ctx, `delete from account_link where made_by = $1`, u.Person); err != nil { // the user knows these links
+		return err
+	}
+	return s.auditUser(ctx, tx, by, action, u.Person, detail)
+}
+
+// locksOut reports whether changing one of all to u would leave no administrator, or none who can sign in. The latter
+// is allowed to an administrator who acts with a token and keeps it, because they can create a password link.
+func locksOut(all []User, by Identity, u User) bool {
+	before := find(all, u.Person)
+	if !before.mayAdd() {
+		return false
+	}
+	return !slices.ContainsFunc(all, func(other User) bool {
+		if other.Person == u.Person {
+			other = u
+		}
+		return other.mayAdd() && (!before.CanSignIn() || other.CanSignIn() || other.Person == by.Person && by.TokenID != uuid.Nil)
+	})
 }
 
 // people runs a change of who may act with all people at hand. Changes wait for
@@ -183,13 +220,15 @@ type querier interface {
 func (s *Store) readUsers(ctx context.Context, q querier) ([]User, error) {
 	rows, err := q.Query(ctx, `
 		select a.person, a.role, a.created_at, a.disabled_at, a.payloads, coalesce(a.password, ''),
+			a.amounts_withheld, a.provisioned, coalesce(i.issuer, ''), coalesce(i.subject, ''),
 			(select count(*) from api_token t where t.person = a.person and t.revoked_at is null and (t.expires_at is null or t.expires_at > $1))
-		from account a order by a.person`, s.now())
+		from account a left join account_identity i on i.person = a.person order by a.person`, s.now())
 	if err != nil {
 		return nil, err
 	}
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (u User, err error) {
-		err = row.Scan(&u.Person, &u.Role, &u.Created, &u.Disabled, &u.Payloads, &u.Password, &u.Tokens)
+		err = row.Scan(&u.Person, &u.Role, &u.Created, &u.Disabled, &u.Payloads, &u.Password,
+			&u.AmountsWithheld, &u.Provisioned, &u.Issuer, &u.Subject, &u.Tokens)
 		u.Created = u.Created.UTC()
 		if u.Disabled != nil {
 			*u.Disabled = u.Disabled.UTC()
@@ -213,16 +252,14 @@ func find(all []User, person string) *User {
 	return nil
 }
 
-func (u User) mayAdd() bool { return u.Role == Admin && u.Disabled == nil }
+// mayAdd reports whether the user can manage users.
+func (u User) mayAdd() bool { return u.Role == Admin && u.Disabled == nil && !u.AmountsWithheld }
 
-func anyAdmin(all []User) bool {
-	for _, u := range all {
-		if u.mayAdd() {
-			return true
-		}
-	}
-	return false
-}
+// Linked reports whether the user has a single sign-on identity.
+func (u User) Linked() bool { return u.Issuer != "" }
+
+// CanSignIn reports whether the user is enabled and has a password or a single sign-on identity.
+func (u User) CanSignIn() bool { return u.Disabled == nil && (u.Password != "" || u.Linked()) }
 
 // String returns the name, role and state of the user.
 func (u User) String() string {

@@ -17,8 +17,24 @@ CREATE TABLE public.account (
     password text,
     payloads text DEFAULT 'by_role'::text NOT NULL,
     password_makers jsonb DEFAULT '{}'::jsonb NOT NULL,
+    amounts_withheld boolean DEFAULT false NOT NULL,
+    provisioned boolean DEFAULT false NOT NULL,
     CONSTRAINT account_person_check CHECK ((person <> ''::text)),
     CONSTRAINT account_role_check CHECK ((role = ANY (ARRAY['viewer'::text, 'consumer'::text, 'operator'::text, 'approver'::text, 'admin'::text])))
+);
+
+CREATE TABLE public.account_authorization (
+    sha256 bytea NOT NULL,
+    person text NOT NULL COLLATE pg_catalog."C",
+    next text NOT NULL,
+    expires_at timestamp with time zone NOT NULL
+);
+
+CREATE TABLE public.account_identity (
+    person text NOT NULL COLLATE pg_catalog."C",
+    issuer text NOT NULL COLLATE pg_catalog."C",
+    subject text NOT NULL COLLATE pg_catalog."C",
+    makers jsonb DEFAULT '{}'::jsonb NOT NULL
 );
 
 CREATE TABLE public.account_link (
@@ -33,7 +49,8 @@ CREATE TABLE public.account_session (
     sha256 bytea NOT NULL,
     person text NOT NULL COLLATE pg_catalog."C",
     created_at timestamp with time zone NOT NULL,
-    last_used_at timestamp with time zone NOT NULL
+    last_used_at timestamp with time zone NOT NULL,
+    makers jsonb
 );
 
 CREATE TABLE public.acknowledgement (
@@ -1001,6 +1018,15 @@ ALTER TABLE ONLY public.outbox ATTACH PARTITION public.outbox_held FOR VALUES FR
 ALTER TABLE ONLY public.payload ATTACH PARTITION public.payload_default DEFAULT;
 
 ALTER TABLE ONLY public.payload ATTACH PARTITION public.payload_held FOR VALUES FROM ('9999-01-01') TO (MAXVALUE);
+
+ALTER TABLE ONLY public.account_authorization
+    ADD CONSTRAINT account_authorization_pkey PRIMARY KEY (sha256);
+
+ALTER TABLE ONLY public.account_identity
+    ADD CONSTRAINT account_identity_issuer_subject_key UNIQUE (issuer, subject);
+
+ALTER TABLE ONLY public.account_identity
+    ADD CONSTRAINT account_identity_pkey PRIMARY KEY (person);
 
 ALTER TABLE ONLY public.account_link
     ADD CONSTRAINT account_link_pkey PRIMARY KEY (person);
