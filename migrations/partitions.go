@@ -25,7 +25,7 @@ func IndexPartitions(ctx context.Context, pool *pgxpool.Pool) error {
 			and not exists (
 				select from pg_index y join pg_inherits k on k.inhrelid = y.indexrelid
 				where y.indrelid = c.oid and k.inhparent = i.oid)
-			and not exists (select from pg_stat_progress_create_index p where p.relid = c.oid)
+			and not exists (select from pg_stat_progress_create_index p where p.datname = current_database() and p.relid = c.oid)
 		order by c.relname, i.relname`)
 	if err != nil {
 		return fmt.Errorf("find partitions with missing indexes: %w", err)
@@ -67,7 +67,7 @@ func rebuildInvalidIndexes(ctx context.Context, pool *pgxpool.Pool) error {
 		from pg_index x join pg_class c on c.oid = x.indexrelid
 		where c.relkind = 'i' and c.relnamespace = 'public'::regnamespace and not x.indisvalid
 			and pg_has_role(c.relowner, 'usage') -- only the owner can reindex
-			and not exists (select from pg_stat_progress_create_index p where p.relid = x.indrelid)
+			and not exists (select from pg_stat_progress_create_index p where p.datname = current_database() and p.relid = x.indrelid)
 		order by 1`)
 	if err != nil {
 		return fmt.Errorf("find invalid indexes: %w", err)

@@ -1,6 +1,7 @@
 package migrations_test
 
 import (
+	"errors"
 	"log/slog"
 	"strings"
 	"testing"
@@ -98,7 +99,7 @@ func TestPartitionsThatWereThereGetTheOrder(t *testing.T) {
 				t.Fatalf("it ended before the delivery that it has to wait for: %v", err)
 			default:
 			}
-			if err := pool.QueryRow(t.Context(), `select exists (select from pg_stat_progress_create_index where phase like 'waiting%'), pg_sleep(0.2)::text`).Scan(&waits, nil); err != nil {
+			if err := pool.QueryRow(t.Context(), `select exists (select from pg_stat_progress_create_index where datname = current_database() and phase like 'waiting%'), pg_sleep(0.2)::text`).Scan(&waits, nil); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -218,5 +219,45 @@ func TestMigrationsThatWereBrokenOff(t *testing.T) {
 	var n int
 	if err := pool.QueryRow(t.Context(), `select count(*) from pg_index where indisvalid and indexrelid::regclass::text = any($1)`, indexes).Scan(&n); err != nil || n != len(indexes) {
 		t.Errorf("%d of %d are valid, %v", n, len(indexes), err)
+	}
+}
+
+// A database and its copy have the same object IDs, and the server reports the index builds of both.
+func TestIndexBuildInACopyOfTheDatabaseIsIgnored(t *testing.T) {
+	t.Parallel()
+	pool, other := pgtest.New(t), pgtest.New(t)
+	if _, err := pool.Exec(t.Context(), `
+		drop index outbox_order;
+		create index outbox_order on only outbox (partner_id, xid, event_id)`); err != nil {
+		t.Fatal(err)
+	}
+	writer, err := other.Begin(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := writer.Exec(t.Context(), `lock table outbox_held in row exclusive mode`); err != nil {
+		t.Fatal(err)
+	}
+	built := make(chan error, 1)
+	go func() {
+		_, err := other.Exec(t.Context(), `create index concurrently on outbox_held (subject)`)
+		built <- err
+	}()
+	for building := false; !building && len(built) == 0; {
+		if err := other.QueryRow(t.Context(), `
+			select exists (select from pg_stat_progress_create_index where datname = current_database()), pg_sleep(0.01)::text`,
+		).Scan(&building, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := migrations.IndexPartitions(t.Context(), pool); err != nil {
+		t.Error(err)
+	}
+	var indexed bool
+	if err := pool.QueryRow(t.Context(), `select to_regclass('outbox_held_order') is not null`).Scan(&indexed); err != nil || !indexed {
+		t.Errorf("the partition was not indexed: %v", err)
+	}
+	if err := errors.Join(writer.Rollback(t.Context()), <-built); err != nil {
+		t.Error(err)
 	}
 }
