@@ -43,6 +43,7 @@ type limiters struct {
 type partnerState struct {
 	rate       admission.Rate
 	keyWaiters atomic.Int64
+	newInARow  atomic.Int64 // consecutive lookups that found no key
 }
 
 func (l *limiters) partner(id string) *partnerState {

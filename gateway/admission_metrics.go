@@ -13,21 +13,24 @@ var (
 	partnerMemory      = partnerDesc("edigw_partner_memory_bytes", "Bytes of memory reserved for processing and comparing the partner's documents.")
 	partnerWaiting     = partnerDesc("edigw_partner_waiting", "Deliveries from the partner that are waiting for an earlier copy of "+
 		"the message (copy), a CPU slot or connection (turn), memory (memory) or a group commit (commit).", "for")
+	groupSize = prometheus.NewDesc("edigw_commit_group_size", "Deliveries per group commit.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (g *Gateway) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{partnerConnections, partnerDeliveries, partnerPreAuth, partnerMemory, partnerWaiting} {
+	for _, d := range []*prometheus.Desc{partnerConnections, partnerDeliveries, partnerPreAuth, partnerMemory, partnerWaiting, groupSize} {
 		to <- d
 	}
 }
 
-// Collect implements prometheus.Collector. It reports the resources that each partner is using in this process.
+// Collect implements prometheus.Collector. It reports the size of commit groups, and the resources that each partner
+// is using in this process.
 func (g *Gateway) Collect(to chan<- prometheus.Metric) {
 	l, committing := &g.limiters, g.committers.queued()
 	gauge := func(d *prometheus.Desc, n int64, labels ...string) {
 		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(n), labels...)
 	}
+	to <- prometheus.MustNewConstSummary(groupSize, g.committers.groups.Load(), float64(g.committers.members.Load()), nil)
 	for key, state := range l.partners.Range {
 		id := key.(string)
 		conns, queued := int64(0), l.cpu.Usage(id).Waiting+l.bulkCPU.Usage(id).Waiting

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"math"
 	"runtime"
 	"slices"
 	"sync"
@@ -15,11 +16,13 @@ import (
 const (
 	maxBatchItems = 64
 	maxBatchBytes = 1 << 20 // a batch closes once its items reach this size
-	minBatchShare = 16      // items that one partner may put into a batch while others are waiting
 
-	// minBacklog is the number of waiting items that justifies more than one worker. Most of the cost of a small batch is
-	// fixed, so two workers that split a short queue do less than one.
-	minBacklog = 4
+	// While partners compete, each may have minShare items in batches at a time, or as many as the least busy one needs.
+	// A partner still competes for competeFor after its last batch, because its next request is usually on the way.
+	minShare   = 8
+	competeFor = 50 * time.Millisecond
+
+	maxFillWait = 25 * time.Millisecond // for a batch to reach its target size
 
 	// A batch that runs longer than overdue is probably waiting for a lock. A relief worker replaces its worker, so that
 	// one stuck delivery does not stall other partners. Each worker holds a connection, hence the small limit.
@@ -30,13 +33,24 @@ const (
 // errAlone tells a caller that its item was not processed in a batch and must be processed individually.
 var errAlone = errors.New("not processed in a batch")
 
-// batcher combines concurrent requests into batches, for key lookups and for group commit. It never waits for a batch
-// to fill: a free worker takes whatever is queued, round robin by partner. The zero value is ready to use.
+// batcher combines concurrent requests into batches, for key lookups and for group commit. A free worker takes the
+// queued items, round robin by partner. The zero value is ready to use.
+//
+// Most of the cost of a small batch is fixed, so a worker that has a colleague does not start on the first item to
+// arrive. It waits for its part of the load that was seen when the previous batch ended, but no longer than that batch
+// took. A lone client never waits.
 type batcher[T any] struct {
-	mu      sync.Mutex
-	waiting admission.Queue[*batchItem[T]]
-	running int // workers
-	stalled int // workers whose batch is overdue
+	mu       sync.Mutex
+	waiting  admission.Queue[*batchItem[T]]
+	inFlight map[string]int // items in running batches, by partner
+	running  int            // workers
+	stalled  int            // workers whose batch is overdue
+
+	target      int // batch size to wait for
+	targetUntil time.Time
+	fillTimer   *time.Timer // fires at targetUntil
+
+	competingUntil time.Time
 }
 
 // batchItem is one request. done is closed when no worker can use value any more.
@@ -69,39 +83,82 @@ func (b *batcher[T]) do(ctx context.Context, item *batchItem[T], workers int, ma
 	}
 }
 
-// update applies a change under the lock, then starts a worker if one is needed and allowed.
+// update applies a change under the lock, then starts a worker if one is allowed and a batch is ready.
 func (b *batcher[T]) update(workers int, process func([]T), change func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if change(); b.waiting.Len() > 0 && b.running < min(b.needed(workers)+b.stalled, workers+relief) {
-		b.running++
-		go b.work(workers, process)
-	}
-}
-
-// needed returns the number of workers, out of limit, that the queue justifies. The caller holds b.mu.
-func (b *batcher[T]) needed(limit int) int {
-	if b.waiting.Items() < minBacklog {
-		return 1
-	}
-	return limit
-}
-
-func (b *batcher[T]) work(workers int, process func([]T)) {
-	growStack()
-	for items := b.take(workers); len(items) > 0; items = b.take(workers) {
-		values := make([]T, len(items))
-		for i, item := range items {
-			values[i] = item.value
+	change()
+	for b.running < workers+min(b.stalled, relief) {
+		items := b.take()
+		if len(items) == 0 {
+			return
 		}
-		stall := time.AfterFunc(overdue, func() { b.update(workers, process, func() { b.stalled++ }) })
-		if process(values); !stall.Stop() {
-			b.update(workers, process, func() { b.stalled-- })
+		b.running++
+		go b.work(items, workers, process)
+	}
+}
+
+// work processes one batch and plans the next.
+func (b *batcher[T]) work(items []*batchItem[T], workers int, process func([]T)) {
+	growStack()
+	values := make([]T, len(items))
+	for i, item := range items {
+		values[i] = item.value
+	}
+	started := time.Now()
+	stall := time.AfterFunc(overdue, func() { b.update(workers, process, func() { b.stalled++ }) })
+	process(values)
+	stalled := !stall.Stop()
+	b.update(workers, process, func() {
+		if b.running--; stalled {
+			b.stalled--
+		}
+		if workers > 1 {
+			b.setTarget(workers, min(time.Since(started), maxFillWait), func() { b.update(workers, process, func() {}) })
 		}
 		for _, item := range items {
-			close(item.done)
+			if b.inFlight[item.partner]--; b.inFlight[item.partner] == 0 {
+				delete(b.inFlight, item.partner)
+			}
 		}
+	})
+	for _, item := range items {
+		close(item.done)
 	}
+}
+
+// setTarget divides the current load between the workers. The target lapses after wait, and expired is then called.
+// The caller holds b.mu.
+func (b *batcher[T]) setTarget(workers int, wait time.Duration, expired func()) {
+	load, share := b.load()
+	total := 0
+	for _, n := range load {
+		total += min(n, share)
+	}
+	if b.fillTimer != nil {
+		b.fillTimer.Stop()
+	}
+	if b.target, b.targetUntil = min(total/workers, maxBatchItems), time.Now().Add(wait); b.target > 1 {
+		b.fillTimer = time.AfterFunc(wait, expired)
+	}
+}
+
+// load returns each partner's items, waiting or in flight, and the number that one partner may have in flight. Every
+// item waits for its whole batch and for the CPU, so an unlimited partner would slow down all others. The caller holds
+// b.mu.
+func (b *batcher[T]) load() (load map[string]int, share int) {
+	load = b.waiting.Lengths()
+	for partner, n := range b.inFlight {
+		load[partner] += n
+	}
+	switch now := time.Now(); {
+	case len(load) > 1:
+		b.competingUntil = now.Add(competeFor)
+		return load, max(minShare, slices.Min(slices.Collect(maps.Values(load))))
+	case now.Before(b.competingUntil):
+		return load, minShare
+	}
+	return load, math.MaxInt
 }
 
 // growStack enlarges a new goroutine's stack while it is empty. Otherwise the database driver's deep calls would have
@@ -113,26 +170,29 @@ func growStack() {
 	runtime.KeepAlive(&frame)
 }
 
-// take returns the next batch. If there is none, or the other workers are enough, the caller must exit.
-func (b *batcher[T]) take(workers int) (items []*batchItem[T]) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	// Every item waits for the whole batch, so a busy partner gets no more places than the least busy one needs.
-	share, taken := maxBatchItems, map[string]int{}
-	if b.waiting.Len() > 1 {
-		share = max(minBatchShare, slices.Min(slices.Collect(maps.Values(b.waiting.Lengths()))))
+// take returns the next batch, or nil if too few items are waiting. The caller holds b.mu.
+func (b *batcher[T]) take() (items []*batchItem[T]) {
+	if b.waiting.Len() == 0 {
+		return nil
 	}
-	redundant := b.running > b.needed(workers)+b.stalled
-	for size := int64(0); !redundant && len(items) < maxBatchItems && size < maxBatchBytes; {
-		item, ok := b.waiting.Next(func(item *batchItem[T]) bool { return taken[item.partner] < share })
+	load, share := b.load()
+	eligible := 0
+	for partner, n := range load {
+		eligible += max(0, min(n, share)-b.inFlight[partner])
+	}
+	if eligible < b.target && time.Now().Before(b.targetUntil) {
+		return nil
+	}
+	if b.inFlight == nil {
+		b.inFlight = map[string]int{}
+	}
+	for size := int64(0); len(items) < maxBatchItems && size < maxBatchBytes; {
+		item, ok := b.waiting.Next(func(item *batchItem[T]) bool { return b.inFlight[item.partner] < share })
 		if !ok {
 			break
 		}
-		taken[item.partner]++
+		b.inFlight[item.partner]++
 		items, size = append(items, item), size+item.size
-	}
-	if len(items) == 0 {
-		b.running--
 	}
 	return items
 }

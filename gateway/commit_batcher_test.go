@@ -18,15 +18,15 @@ func TestBatchesAreFair(t *testing.T) {
 		name   string
 		queued counts
 		size   int64
-		want   []counts
+		want   []counts // batches that run at the same time
 	}{
-		{"a partner behind a hundred items of another joins the next batch", counts{"acme": 100, "bolt": 2}, 4000,
-			[]counts{{"acme": minBatchShare, "bolt": 2}, {"acme": maxBatchItems}, {"acme": 100 - minBatchShare - maxBatchItems}}},
+		{"a lone partner fills every batch", counts{"acme": 100}, 4000, []counts{{"acme": maxBatchItems}, {"acme": 100 - maxBatchItems}}},
+		{"a busy partner is limited while another competes", counts{"acme": 100, "bolt": 2}, 4000, []counts{{"acme": minShare, "bolt": 2}, {}}},
 		{"two busy partners share equally", counts{"acme": 40, "bolt": 40}, 4000, []counts{{"acme": 32, "bolt": 32}, {"acme": 8, "bolt": 8}}},
 		{"large items make small batches", counts{"acme": 20}, groupPayload, []counts{{"acme": maxBatchBytes / groupPayload}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			b := &batcher[int]{running: 1}
+			var b batcher[int]
 			for partner, n := range c.queued {
 				for range n {
 					b.waiting.Push(partner, &batchItem[int]{partner: partner, size: c.size})
@@ -34,7 +34,7 @@ func TestBatchesAreFair(t *testing.T) {
 			}
 			for _, want := range c.want {
 				got := counts{}
-				for _, item := range b.take(1) {
+				for _, item := range b.take() {
 					got[item.partner]++
 				}
 				if diff := cmp.Diff(want, got); diff != "" {
@@ -45,28 +45,56 @@ func TestBatchesAreFair(t *testing.T) {
 	}
 }
 
-func TestSecondWorkerStartsOnlyForABacklog(t *testing.T) {
+// simulateClients runs clients that each send 100 items in turn to two workers, in simulated time. Preparing an item
+// takes one of two CPUs for 1 ms, and a batch takes 4 ms plus 0.5 ms per item. It returns the mean batch size and each
+// partner's mean latency.
+func simulateClients(t *testing.T, clients map[string]int) (size float64, latency map[string]time.Duration) {
+	const rounds = 100
+	var b batcher[int]
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	batches, items, cpus := 0, 0, make(chan struct{}, 2)
+	latency = map[string]time.Duration{}
+	process := func(batch []int) {
+		time.Sleep(4*time.Millisecond + time.Duration(len(batch))*time.Millisecond/2)
+		mu.Lock()
+		defer mu.Unlock()
+		batches, items = batches+1, items+len(batch)
+	}
+	for partner, n := range clients {
+		for range n {
+			wg.Go(func() {
+				start := time.Now()
+				for range rounds {
+					cpus <- struct{}{}
+					time.Sleep(time.Millisecond)
+					<-cpus
+					if err := b.do(t.Context(), &batchItem[int]{partner: partner}, 2, time.Minute, process); err != nil {
+						t.Error(err)
+					}
+				}
+				mu.Lock()
+				defer mu.Unlock()
+				latency[partner] += time.Since(start) / time.Duration(rounds*n)
+			})
+		}
+	}
+	wg.Wait()
+	return float64(items) / float64(batches), latency
+}
+
+func TestBatchSizeFollowsTheLoad(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		var b batcher[int]
-		sizes, finish := make(chan int, minBacklog+1), make(chan struct{})
-		var wg sync.WaitGroup
-		for range 1 + minBacklog {
-			wg.Go(func() {
-				err := b.do(t.Context(), &batchItem[int]{partner: "acme"}, 2, time.Minute, func(batch []int) {
-					sizes <- len(batch)
-					<-finish
-				})
-				if err != nil {
-					t.Error(err)
-				}
-			})
-			synctest.Wait()
+		if _, latency := simulateClients(t, map[string]int{"acme": 1}); latency["acme"] != 5500*time.Microsecond {
+			t.Errorf("a lone client takes %s, want 5.5ms: it must not wait", latency["acme"])
 		}
-		close(finish)
-		wg.Wait()
-		if got := [2]int{<-sizes, <-sizes}; got != [2]int{1, minBacklog} {
-			t.Errorf("batch sizes %v, want the first item at once and then the whole backlog", got)
+		if size, _ := simulateClients(t, map[string]int{"acme": 8}); size < 2.5 {
+			t.Errorf("the mean batch of 8 clients has %.1f items, want at least 2.5", size)
+		}
+		_, latency := simulateClients(t, map[string]int{"acme": 8, "flood": 64})
+		if latency["acme"] > latency["flood"]/2 {
+			t.Errorf("latencies %v: a flood should mostly delay its own partner", latency)
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/edigw/edigw/internal/pgtx"
@@ -26,6 +27,13 @@ const (
 type committers struct {
 	batcher[*member]
 	excluded sync.Map // partner ID to the time.Time until which it commits alone
+
+	groups, members atomic.Uint64 // committed
+}
+
+func (c *committers) excludes(partner string) bool {
+	until, ok := c.excluded.Load(partner)
+	return ok && time.Now().Before(until.(time.Time))
 }
 
 // member is a delivery in a group, with its result.
@@ -40,11 +48,14 @@ type member struct {
 // commitInGroupOrAlone commits a prepared delivery in its turn, together with others if it is eligible.
 func (g *Gateway) commitInGroupOrAlone(ctx context.Context, in *deliveryState) (*Receipt, error) {
 	groupable := in.groupable()
-	if until, ok := g.committers.excluded.Load(in.Partner.ID); groupable && (!ok || time.Now().After(until.(time.Time))) {
+	if groupable && !g.committers.excludes(in.Partner.ID) {
 		if r, err := g.commitInGroup(ctx, in); !errors.Is(err, errAlone) {
 			return r, err
 		}
 		in.discardPlan()
+	}
+	if in.assumedNew {
+		return nil, errRestart
 	}
 	if err := in.Turn.Wait(ctx); err != nil {
 		return nil, err
@@ -83,8 +94,7 @@ func (g *Gateway) commitInGroup(ctx context.Context, in *deliveryState) (*Receip
 
 // groupable reports whether a delivery is small, in memory, and had no known key at the lookup.
 func (in *deliveryState) groupable() bool {
-	_, inMemory := in.Payload.InMemory()
-	if !inMemory || len(in.keys)+len(in.alsoLock) > 0 || in.Payload.Size()+in.evidenceSize() > groupPayload {
+	if !in.smallEnoughForGroup() || len(in.keys)+len(in.alsoLock) > 0 {
 		return false
 	}
 	messages := 0
@@ -95,6 +105,11 @@ func (in *deliveryState) groupable() bool {
 		messages += len(p.results)
 	}
 	return messages > 0 && messages <= groupMessages
+}
+
+func (in *deliveryState) smallEnoughForGroup() bool {
+	_, inMemory := in.Payload.InMemory()
+	return inMemory && in.Payload.Size()+in.evidenceSize() <= groupPayload
 }
 
 // discardPlan discards the keys and alerts that planning added to a delivery with no known keys.
@@ -129,6 +144,8 @@ func (g *Gateway) commitGroup(members []*member) {
 	}
 	sets, err := g.commitPlans(plans)
 	if err == nil || errors.Is(err, pgtx.ErrUnknownCommit) || errors.Is(err, pgtx.ErrNotDurable) {
+		g.committers.groups.Add(1)
+		g.committers.members.Add(uint64(len(grouped)))
 		for i, m := range grouped {
 			m.receipt, m.err = sets[i].receipt, err
 			m.in.trace.span.SetInt("edigw.group_size", int64(len(grouped)))

@@ -16,6 +16,11 @@ import (
 // lookUpAndAnswerDuplicate reads the delivery's keys within the partner's connection share. It returns the stored
 // receipt of an accepted duplicate, and nil for any other delivery.
 func (g *Gateway) lookUpAndAnswerDuplicate(ctx context.Context, in *deliveryState) (*Receipt, error) {
+	in.attempts++
+	if in.assumedNew = in.attempts == 1 && g.expectsNewKeys(in); in.assumedNew {
+		in.clearLookup()
+		return nil, nil
+	}
 	release, err := g.acquire(ctx, in, lookupConn)
 	if err != nil {
 		return nil, err
@@ -27,10 +32,29 @@ func (g *Gateway) lookUpAndAnswerDuplicate(ctx context.Context, in *deliveryStat
 	if err := g.lookUp(ctx, in); err != nil {
 		return nil, err
 	}
+	if newInARow := &g.limiters.partner(in.Partner.ID).newInARow; len(in.keys) > 0 {
+		newInARow.Store(0)
+	} else {
+		newInARow.Add(1)
+	}
 	if r, err := g.answerDuplicate(ctx, in); r != nil || err != nil {
 		return r, err
 	}
 	return nil, g.readMessages(ctx, in)
+}
+
+// newKeysToTrust is the number of consecutive lookups without a known key after which a partner's lookups are skipped.
+// A wrong guess rolls back a whole group, so it has to be rare.
+const newKeysToTrust = 200
+
+// expectsNewKeys reports whether the delivery should go to a group commit without a lookup. That is safe because the
+// group claims every key; if it does not commit the delivery, the delivery restarts with a lookup.
+func (g *Gateway) expectsNewKeys(in *deliveryState) bool {
+	return g.limiters.partner(in.Partner.ID).newInARow.Load() >= newKeysToTrust &&
+		in.Turn == nil && !in.dryRun && in.smallEnoughForGroup() && !g.committers.excludes(in.Partner.ID) &&
+		!slices.ContainsFunc(in.parts, func(p *part) bool {
+			return p.key.ID == "" || p.owner.ID != in.Partner.ID || len(p.earlierKeys(in.now)) > 0
+		})
 }
 
 // lookUp reads the delivery's keys without locks. That is enough to answer an accepted duplicate and to know which

@@ -36,6 +36,8 @@ type deliveryState struct {
 	unkeyed            dedup.Revision     // the revision recorded for parts without a key
 	overRejectionQuota bool               // the partner's daily quota of stored rejections is used up
 	lookedUp           map[dedup.Ref]bool // keys that have been looked up
+	attempts           int                // lookups, including a skipped one
+	assumedNew         bool               // the lookup was skipped; see expectsNewKeys
 	purged             []dedup.Ref        // keys that the transport ID carried but that no longer exist
 	written            []*journal.Acknowledgement
 	trace              commitTrace

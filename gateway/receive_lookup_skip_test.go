@@ -1,0 +1,65 @@
+package gateway_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/edigw/edigw/gateway"
+)
+
+// After many new deliveries in a row, a partner's keys are claimed without a lookup. Every outcome must stay the same.
+func TestOutcomesWithoutALookup(t *testing.T) {
+	t.Parallel()
+	m := newMeter(t)
+	r := newRigOn(t, withPartitions(t, m.pool))
+	original := interchange("A", message{number: "A"})
+	first, err := r.deliver("acme", "id-A", original)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		name, id, payload string
+		want              gateway.Verdict
+		posted            int
+	}{
+		{"a duplicate", "id-A", original, gateway.Duplicate, 1},
+		{"a duplicate under a new transport ID", "id-B", original, gateway.Duplicate, 1},
+		{"a drift", "id-C", interchange("A", message{number: "other"}), gateway.Drift, 1},
+		{"a known document in a new interchange", "id-D", interchange("D", message{number: "A"}), gateway.First, 1},
+		{"a new document", "id-E", interchange("E", message{number: "E"}), gateway.First, 2},
+	} {
+		r := newRigOn(t, m.pool) // with an empty response cache
+		r.SkipLookups("acme")
+		got, err := r.deliver("acme", c.id, c.payload)
+		if err != nil {
+			t.Fatalf("%s: %v", c.name, err)
+		}
+		if posted := r.posted(); got.Verdict != c.want || posted != c.posted {
+			t.Errorf("%s: verdict %s with %d documents, want %s with %d", c.name, got.Verdict, posted, c.want, c.posted)
+		}
+		if c.id == "id-A" && string(got.Rendered.Body) != string(first.Rendered.Body) {
+			t.Errorf("%s: the response differs from the original's", c.name)
+		}
+	}
+
+	roundTrips := func(id, payload string) int {
+		return m.count(func() {
+			if _, err := r.deliver("acme", id, payload); err != nil {
+				t.Fatal(err)
+			}
+		}).roundTrips
+	}
+	fresh := func(n int) (id, payload string) {
+		ref := fmt.Sprint("N", n)
+		return ref, interchange(ref, message{number: ref})
+	}
+	r.SkipLookups("acme")
+	roundTrips(fresh(0)) // prepares the statements
+	if n := roundTrips(fresh(1)); n != 2 {
+		t.Errorf("a new delivery takes %d round trips, want 2", n)
+	}
+	roundTrips("id-F", original)
+	if n := roundTrips(fresh(2)); n != 3 {
+		t.Errorf("after a duplicate, a new delivery takes %d round trips, want 3", n)
+	}
+}
