@@ -177,7 +177,9 @@ CREATE TABLE public.delivery (
     filename text DEFAULT ''::text NOT NULL,
     detail text DEFAULT ''::text NOT NULL,
     signer text,
-    diagnosis jsonb
+    diagnosis jsonb,
+    document_numbers text,
+    order_numbers text
 )
 PARTITION BY RANGE (purge_month);
 
@@ -206,7 +208,9 @@ CREATE TABLE public.delivery_default (
     filename text DEFAULT ''::text NOT NULL,
     detail text DEFAULT ''::text NOT NULL,
     signer text,
-    diagnosis jsonb
+    diagnosis jsonb,
+    document_numbers text,
+    order_numbers text
 );
 
 CREATE TABLE public.delivery_held (
@@ -234,7 +238,9 @@ CREATE TABLE public.delivery_held (
     filename text DEFAULT ''::text NOT NULL,
     detail text DEFAULT ''::text NOT NULL,
     signer text,
-    diagnosis jsonb
+    diagnosis jsonb,
+    document_numbers text,
+    order_numbers text
 );
 
 CREATE TABLE public.document (
@@ -1261,6 +1267,10 @@ CREATE INDEX delivery_digest ON ONLY public.delivery USING btree (substr(payload
 
 CREATE INDEX delivery_default_digest ON public.delivery_default USING btree (substr(payload_sha256, 1, 7));
 
+CREATE INDEX delivery_filename ON ONLY public.delivery USING btree (upper(filename) COLLATE "C", delivery_id, seq) WHERE (filename <> ''::text);
+
+CREATE INDEX delivery_default_filename ON public.delivery_default USING btree (upper(filename) COLLATE "C", delivery_id, seq) WHERE (filename <> ''::text);
+
 CREATE INDEX delivery_key ON ONLY public.delivery USING btree (COALESCE(message_id, "left"(transport_id, 200)));
 
 CREATE INDEX delivery_default_key ON public.delivery_default USING btree (COALESCE(message_id, "left"(transport_id, 200)));
@@ -1280,6 +1290,14 @@ CASE transport
     WHEN 'worker'::text THEN 3
     ELSE 0
 END), delivery_id, seq);
+
+CREATE INDEX delivery_numbers ON ONLY public.delivery USING gin (array_to_tsvector(array_remove(string_to_array(upper(((document_numbers || '
+'::text) || order_numbers)), '
+'::text), ''::text))) WITH (fastupdate=off) WHERE (document_numbers IS NOT NULL);
+
+CREATE INDEX delivery_default_numbers ON public.delivery_default USING gin (array_to_tsvector(array_remove(string_to_array(upper(((document_numbers || '
+'::text) || order_numbers)), '
+'::text), ''::text))) WITH (fastupdate=off) WHERE (document_numbers IS NOT NULL);
 
 CREATE INDEX delivery_outcome ON ONLY public.delivery USING btree (outcome, delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
 
@@ -1309,11 +1327,17 @@ CREATE INDEX delivery_transport ON ONLY public.delivery USING btree ((((partner_
 
 CREATE INDEX delivery_default_transport ON public.delivery_default USING btree ((((partner_id || ' '::text) || transport)), delivery_id, seq);
 
+CREATE INDEX delivery_unread ON ONLY public.delivery USING btree (delivery_id) WHERE ((document_numbers IS NULL) AND (outcome <> ALL (ARRAY['accepted'::text, 'received'::text])) AND (verdict <> 'refused'::text));
+
+CREATE INDEX delivery_default_unread ON public.delivery_default USING btree (delivery_id) WHERE ((document_numbers IS NULL) AND (outcome <> ALL (ARRAY['accepted'::text, 'received'::text])) AND (verdict <> 'refused'::text));
+
 CREATE INDEX delivery_verdict ON ONLY public.delivery USING btree (verdict, delivery_id, seq, transport, outcome) WHERE (verdict <> 'first'::text);
 
 CREATE INDEX delivery_default_verdict ON public.delivery_default USING btree (verdict, delivery_id, seq, transport, outcome) WHERE (verdict <> 'first'::text);
 
 CREATE INDEX delivery_held_digest ON public.delivery_held USING btree (substr(payload_sha256, 1, 7));
+
+CREATE INDEX delivery_held_filename ON public.delivery_held USING btree (upper(filename) COLLATE "C", delivery_id, seq) WHERE (filename <> ''::text);
 
 CREATE INDEX delivery_held_key ON public.delivery_held USING btree (COALESCE(message_id, "left"(transport_id, 200)));
 
@@ -1324,6 +1348,10 @@ CASE transport
     WHEN 'worker'::text THEN 3
     ELSE 0
 END), delivery_id, seq);
+
+CREATE INDEX delivery_held_numbers ON public.delivery_held USING gin (array_to_tsvector(array_remove(string_to_array(upper(((document_numbers || '
+'::text) || order_numbers)), '
+'::text), ''::text))) WITH (fastupdate=off) WHERE (document_numbers IS NOT NULL);
 
 CREATE INDEX delivery_held_outcome ON public.delivery_held USING btree (outcome, delivery_id, seq, transport, verdict) WHERE (outcome <> 'accepted'::text);
 
@@ -1339,9 +1367,15 @@ CREATE INDEX delivery_held_refused ON public.delivery_held USING btree (partner_
 
 CREATE INDEX delivery_held_transport ON public.delivery_held USING btree ((((partner_id || ' '::text) || transport)), delivery_id, seq);
 
+CREATE INDEX delivery_held_unread ON public.delivery_held USING btree (delivery_id) WHERE ((document_numbers IS NULL) AND (outcome <> ALL (ARRAY['accepted'::text, 'received'::text])) AND (verdict <> 'refused'::text));
+
 CREATE INDEX delivery_held_verdict ON public.delivery_held USING btree (verdict, delivery_id, seq, transport, outcome) WHERE (verdict <> 'first'::text);
 
 CREATE INDEX document_any_number ON public.document USING btree (((number || ''::text)), document_id NULLS FIRST);
+
+CREATE INDEX document_folded_number ON public.document USING btree (partner_id, upper(("left"(number, 140) COLLATE "default")) COLLATE "C");
+
+CREATE INDEX document_issued_apart ON public.document USING btree (partner_id, issue_date, document_id) WHERE (((((received_at AT TIME ZONE 'UTC'::text))::date - issue_date) < '-1'::integer) OR ((((received_at AT TIME ZONE 'UTC'::text))::date - issue_date) > 4));
 
 CREATE INDEX document_key_imported ON public.document_key USING btree (partner_id, document_key) WHERE imported;
 
@@ -1477,9 +1511,13 @@ ALTER INDEX public.acknowledgement_pkey ATTACH PARTITION public.acknowledgement_
 
 ALTER INDEX public.delivery_digest ATTACH PARTITION public.delivery_default_digest;
 
+ALTER INDEX public.delivery_filename ATTACH PARTITION public.delivery_default_filename;
+
 ALTER INDEX public.delivery_key ATTACH PARTITION public.delivery_default_key;
 
 ALTER INDEX public.delivery_latest ATTACH PARTITION public.delivery_default_latest;
+
+ALTER INDEX public.delivery_numbers ATTACH PARTITION public.delivery_default_numbers;
 
 ALTER INDEX public.delivery_outcome ATTACH PARTITION public.delivery_default_outcome;
 
@@ -1497,13 +1535,19 @@ ALTER INDEX public.delivery_refused ATTACH PARTITION public.delivery_default_ref
 
 ALTER INDEX public.delivery_transport ATTACH PARTITION public.delivery_default_transport;
 
+ALTER INDEX public.delivery_unread ATTACH PARTITION public.delivery_default_unread;
+
 ALTER INDEX public.delivery_verdict ATTACH PARTITION public.delivery_default_verdict;
 
 ALTER INDEX public.delivery_digest ATTACH PARTITION public.delivery_held_digest;
 
+ALTER INDEX public.delivery_filename ATTACH PARTITION public.delivery_held_filename;
+
 ALTER INDEX public.delivery_key ATTACH PARTITION public.delivery_held_key;
 
 ALTER INDEX public.delivery_latest ATTACH PARTITION public.delivery_held_latest;
+
+ALTER INDEX public.delivery_numbers ATTACH PARTITION public.delivery_held_numbers;
 
 ALTER INDEX public.delivery_outcome ATTACH PARTITION public.delivery_held_outcome;
 
@@ -1520,6 +1564,8 @@ ALTER INDEX public.delivery_pkey ATTACH PARTITION public.delivery_held_pkey;
 ALTER INDEX public.delivery_refused ATTACH PARTITION public.delivery_held_refused;
 
 ALTER INDEX public.delivery_transport ATTACH PARTITION public.delivery_held_transport;
+
+ALTER INDEX public.delivery_unread ATTACH PARTITION public.delivery_held_unread;
 
 ALTER INDEX public.delivery_verdict ATTACH PARTITION public.delivery_held_verdict;
 
