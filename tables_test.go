@@ -53,6 +53,7 @@ var owners = map[string]string{
 	"source":                     "internal/source/store",
 	"source_record":              "internal/source/store",
 	"source_status":              "internal/source/store",
+	"connection_secret":          "partners/keys",
 	"database_identity":          "node",
 	"node":                       "node",
 	"node_return":                "node",

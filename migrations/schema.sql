@@ -140,6 +140,14 @@ CREATE TABLE public.configuration (
     CONSTRAINT configuration_singleton_check CHECK (singleton)
 );
 
+CREATE TABLE public.connection_secret (
+    owner text NOT NULL COLLATE pg_catalog."C",
+    name text NOT NULL COLLATE pg_catalog."C",
+    endpoint bytea NOT NULL,
+    sealed bytea NOT NULL,
+    sealed_under bytea NOT NULL
+);
+
 CREATE TABLE public.control_number (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     scope text NOT NULL COLLATE pg_catalog."C",
@@ -1063,6 +1071,9 @@ ALTER TABLE ONLY public.audit_entry
 
 ALTER TABLE ONLY public.configuration
     ADD CONSTRAINT configuration_pkey PRIMARY KEY (singleton);
+
+ALTER TABLE ONLY public.connection_secret
+    ADD CONSTRAINT connection_secret_pkey PRIMARY KEY (owner, name);
 
 ALTER TABLE ONLY public.control_number
     ADD CONSTRAINT control_number_pkey PRIMARY KEY (partner_id, scope);
