@@ -114,6 +114,8 @@ type documentCreated struct {
 	Type          string    `json:"type"`
 	Class         string    `json:"class"`
 	MessageSHA256 string    `json:"message_sha256"`
+	Number        string    `json:"number"`
+	TypeCode      string    `json:"type_code"`
 }
 
 // appendCreated appends the document.created event of d, unless d is a test document.
@@ -123,7 +125,8 @@ func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outb
 		return events
 	}
 	e := g.newEvent(d.pl.in.now, p.owner, outbox.KindEvent, outbox.DocumentCreated, d.MessageID, documentCreated{
-		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, classes[p.results[i].class], hexOf(d.MessageSHA256)})
+		d.Document.ID, d.MessageID, p.ic.Messages[i].Type.Type, classes[p.results[i].class], hexOf(d.MessageSHA256),
+		d.Document.Number, d.Document.TypeCode})
 	e.Traceparent = d.pl.in.trace.traceparent
 	if to := p.owner.Policy.HandOver; to != "" && to != "none" {
 		e.Targets = []string{to}

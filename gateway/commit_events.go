@@ -59,7 +59,8 @@ func (g *Gateway) events(pl *plan) (events []outbox.Event) {
 	events = slices.Concat(events, g.sentAcknowledgements(pl), pl.advices, g.ackRejectedEvents(pl), g.alertNotices(pl))
 	for _, x := range pl.supersede {
 		if !x.test {
-			publish(x.partner, outbox.DocumentSuperseded, x.old.String(), map[string]any{"document_id": x.old, "by": x.new, "cancelled": x.cancel})
+			publish(x.partner, outbox.DocumentSuperseded, x.old.String(), map[string]any{"document_id": x.old, "by": x.new, "cancelled": x.cancel,
+				"number": x.document, "class": x.class})
 		}
 	}
 	for i := range events {

@@ -105,6 +105,8 @@ type supersession struct {
 	number   int    // revision number
 	cancel   bool
 	test     bool
+
+	document, class string // number and class of new, for the event
 }
 
 // apply decides a message, given what it matches. It returns the key under which the message is posted, or nil if
@@ -235,8 +237,10 @@ func (p post) post(gd *dedup.Guard, content [32]byte) {
 // replace voids document old of gd in favour of the message's, which replaces or cancels it.
 func (pl *plan) replace(p post, gd *dedup.Guard, old uuid.UUID, stamp string) {
 	cancel := p.revision() == documents.RevisionCancel
+	profile, _ := p.profile() // matching has already read it
 	pl.supersede = append(pl.supersede, supersession{partner: gd.Partner, old: old, new: p.documentID(), stamp: stamp,
-		sent: p.stamp(), number: len(gd.Documents) + 1, cancel: cancel, test: p.r.p.ic.Test})
+		sent: p.stamp(), number: len(gd.Documents) + 1, cancel: cancel, test: p.r.p.ic.Test,
+		document: profile.Number, class: classes[p.messageResult().class]})
 	gd.Over(old, dedup.End{Superseded: !cancel, Cancelled: cancel, Stamp: p.stamp()})
 }
 
