@@ -83,8 +83,17 @@ func (p *passing) sendAgain(ctx context.Context) error {
 		if err := p.sentAgain(ctx, a.ID, a.Attempts, log, err); err != nil {
 			return err
 		}
+		// A full list suggests a backfill. Back off, or every queued event would be tried against a target that is down.
+		if err != nil && !parks(err) && len(list) == asideAtOnce {
+			return p.failed(ctx, nil, err)
+		}
 	}
 	return nil
+}
+
+// parks reports whether a failed resend is left to an operator instead of being retried.
+func parks(why error) bool {
+	return errors.Is(why, ErrRefused) || errors.Is(why, ErrGone) || errors.Is(why, ErrNoSuchEvent)
 }
 
 // sentAgain notes what became of one.
@@ -97,9 +106,16 @@ func (p *passing) sentAgain(ctx context.Context, id uuid.UUID, attempts int, log
 			delete from subscription_event
 			where partner_id = $1 and subscription = $2 and event_id = $4
 				and exists (select from subscription_stream t where t.partner_id = $1 and t.subscription = $2 and t.lease_id = $3)`, id)
+		if p.refusals == 0 { // the target works, so an earlier failure to reach it no longer counts
+			p.attempts = 0
+		}
+		p.queue(&b, `
+			update subscription_stream set sent = sent + 1, sent_at = now(), attempts = $4,
+				failure = case when $4 > 0 then failure else '' end, failing_since = case when $4 > 0 then failing_since end
+			where partner_id = $1 and subscription = $2 and lease_id = $3`, p.attempts)
 	default:
 		state := ToBeSent
-		if errors.Is(why, ErrRefused) || errors.Is(why, ErrGone) || errors.Is(why, ErrNoSuchEvent) {
+		if parks(why) {
 			state = SetAside
 		}
 		lost = p.queue(&b, `

@@ -13,6 +13,29 @@ import (
 // Change is an operator action. The caller runs it in the transaction that writes its audit entry.
 type Change func(ctx context.Context, tx pgx.Tx) error
 
+// All returns a Change that runs steps in order until one fails.
+func All(steps ...Change) Change {
+	return func(ctx context.Context, tx pgx.Tx) error {
+		for _, do := range steps {
+			if err := do(ctx, tx); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+// Revise increments the revision of a subscription, if it exists, so that the gateways open its destination again.
+func Revise(name string) Change {
+	return func(ctx context.Context, tx pgx.Tx) error {
+		_, err := tx.Exec(ctx, `update subscription set revision = revision + 1, failure = '', changed_at = now() where name = $1`, name)
+		if err != nil {
+			return fmt.Errorf("subscription %s: %w", name, err)
+		}
+		return nil
+	}
+}
+
 // Put returns a Change that creates or updates a subscription and sets *changed to report whether anything changed.
 func Put(spec Spec, changed *bool) Change {
 	return func(ctx context.Context, tx pgx.Tx) (err error) {

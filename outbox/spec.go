@@ -29,6 +29,7 @@ type Spec struct {
 	Mail    *MailSpec    `json:"mail,omitempty" yaml:"mail,omitempty"`
 
 	RabbitMQ *RabbitMQSpec `json:"rabbitmq,omitempty" yaml:"rabbitmq,omitempty"`
+	Folder   *FolderSpec   `json:"folder,omitempty" yaml:"folder,omitempty"`
 }
 
 // WebhookSpec configures a Standard Webhooks receiver.
@@ -39,6 +40,11 @@ type WebhookSpec struct {
 	Secrets []string `json:"secrets" yaml:"secrets"`
 	Timeout string   `json:"timeout" yaml:"timeout"`           // per request
 	CA      string   `json:"ca,omitempty" yaml:"ca,omitempty"` // PEM; replaces the system's root certificates
+
+	// Headers names additional request headers, such as Authorization. Each value is the secret HeaderSecret(name).
+	Headers []string `json:"headers,omitempty" yaml:"headers,omitempty"`
+	// IncludeDocument adds the document, as it is at the time of sending, to the data of document events.
+	IncludeDocument bool `json:"include_document,omitempty" yaml:"include_document,omitempty"`
 }
 
 // KafkaSpec configures an Apache Kafka topic.
@@ -119,6 +125,9 @@ func (s *Spec) Complete() error {
 	if !plainName.MatchString(s.Name) {
 		return fault("name", "must be a short name such as \"erp\" (up to 40 lower-case letters, digits, dots, hyphens and underscores), not %q", s.Name)
 	}
+	if len(s.Types) == 0 && s.Folder != nil {
+		s.Types = []string{"document.*"}
+	}
 	if len(s.Types) == 0 {
 		s.Types = []string{"*"}
 	}
@@ -149,13 +158,13 @@ func (s *Spec) Complete() error {
 		return fault("refusals", "must be between 1 and 100, not %d", s.Refusals)
 	}
 	n := 0
-	for _, given := range []bool{s.Webhook != nil, s.Kafka != nil, s.RabbitMQ != nil, s.Mail != nil} {
+	for _, given := range []bool{s.Webhook != nil, s.Kafka != nil, s.RabbitMQ != nil, s.Mail != nil, s.Folder != nil} {
 		if given {
 			n++
 		}
 	}
 	if n != 1 {
-		return fault("webhook", "exactly one of \"webhook\", \"kafka\", \"rabbitmq\" and \"mail\" must be set; found %d", n)
+		return fault("webhook", "exactly one of \"webhook\", \"kafka\", \"rabbitmq\", \"mail\" and \"folder\" must be set; found %d", n)
 	}
 	switch {
 	case s.Webhook != nil:
@@ -164,6 +173,8 @@ func (s *Spec) Complete() error {
 		return s.Kafka.complete(fault)
 	case s.RabbitMQ != nil:
 		return s.RabbitMQ.complete(fault)
+	case s.Folder != nil:
+		return s.Folder.complete(s, fault)
 	}
 	return s.Mail.complete(fault)
 }
@@ -176,16 +187,19 @@ func (w *WebhookSpec) complete(fault faultOf) error {
 	case err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http":
 		return fault("webhook.url", "must be a URL like https://erp.example/edigw, not %q", w.URL)
 	case u.User != nil:
-		return fault("webhook.url", "must not contain a user name or password: requests are authenticated by their signature")
+		return fault("webhook.url", "must not contain a user name or password: use an Authorization header instead")
 	case u.Fragment != "":
 		return fault("webhook.url", "must not have a fragment (#…), because fragments are not sent to the server")
 	case len(w.Secrets) == 0 || len(w.Secrets) > 5:
 		return fault("webhook.secrets", "must name 1 to 5 secrets, not %d; create one with `edigw subscriptions secret`", len(w.Secrets))
 	}
 	for _, name := range w.Secrets {
-		if !plainName.MatchString(name) {
+		if !IsSecretName(name) {
 			return fault("webhook.secrets", "%q is not a valid secret name; use a name such as \"erp-2026\", not the secret itself", shortened(name))
 		}
+	}
+	if err := w.checkHeaders(fault); err != nil {
+		return err
 	}
 	if err := trusted(w.CA, "webhook.ca", u.Scheme == "https", "use an https:// URL", fault); err != nil {
 		return err
@@ -237,7 +251,7 @@ func clientTLS(where string, tls bool, ca, certificate, key string, fault faultO
 	if err := trusted(certificate, where+".certificate", tls, "set tls: true", fault); err != nil {
 		return err
 	}
-	if (certificate == "") != (key == "") || key != "" && !plainName.MatchString(key) {
+	if (certificate == "") != (key == "") || key != "" && !IsSecretName(key) {
 		return fault(where+".key", "\"certificate\" and \"key\" (the name of the secret that holds the private key) must be set together")
 	}
 	return nil
@@ -253,7 +267,7 @@ func (m *MailSpec) complete(fault faultOf) error {
 	if !slices.Contains([]string{"starttls", "tls", "none"}, m.TLS) {
 		return fault("mail.tls", "must be \"starttls\", \"tls\" or \"none\", not %q", m.TLS)
 	}
-	if m.Token != "" && (m.User == "" || !plainName.MatchString(m.Token)) {
+	if m.Token != "" && (m.User == "" || !IsSecretName(m.Token)) {
 		return fault("mail.token", `"user" and "token" (the name of the secret that holds the access token) must be set together`)
 	}
 	if m.User != "" || m.Secret != "" {
@@ -298,7 +312,7 @@ func validHelloName(s string) bool {
 }
 
 func login(user, secret, where string, fault faultOf) error {
-	if user == "" || !plainName.MatchString(secret) {
+	if user == "" || !IsSecretName(secret) {
 		return fault(where+".secret", "\"user\" and \"secret\" (the name of the secret that holds the password) must be set together")
 	}
 	if len(user) > 200 || strings.ContainsFunc(user, unicode.IsControl) {

@@ -58,8 +58,8 @@ type Attempt struct {
 	At      time.Time     `json:"at"`
 	Status  int           `json:"status"` // the protocol's status code; 0 if there was no response
 	Took    time.Duration `json:"-"`
-	Failure string        `json:"failure,omitempty"` // empty on success
-	Answer  string        `json:"answer,omitempty"`  // the start of the response
+	Failure string        `json:"failure,omitempty"`               // empty on success
+	Answer  string        `json:"answer,omitempty" amounts:"omit"` // the start of the response
 }
 
 // Streams delivers the events of one subscription. Each partner's events are sent in order: an event is sent only
@@ -181,7 +181,7 @@ func (p *passing) Do(ctx context.Context) (err error) {
 		}
 	}()
 	s := p.streams
-	if err := p.sendAgain(ctx); err != nil {
+	if err := p.sendAgain(ctx); err != nil || p.lease == uuid.Nil {
 		return err
 	}
 	hold, types := s.Hold, s.Spec.Wants()

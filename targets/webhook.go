@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -31,6 +32,11 @@ type Webhook struct {
 	Guard   *Guard
 	Now     func() time.Time
 
+	// Headers names additional request headers. Their values are secrets; see outbox.HeaderSecret.
+	Headers []string
+	// Data, if not nil, returns the data to send in place of the event's own.
+	Data func(context.Context, *outbox.Record) ([]byte, error)
+
 	client *http.Client
 }
 
@@ -47,6 +53,9 @@ func (w *Webhook) Open() (outbox.Sink, error) {
 		return outbox.Sink{}, err
 	}
 	if _, err := w.keys(); err != nil {
+		return outbox.Sink{}, err
+	}
+	if _, err := w.headers(); err != nil {
 		return outbox.Sink{}, err
 	}
 	secure, err := trusting(w.CA)
@@ -124,8 +133,19 @@ func (w *Webhook) post(ctx context.Context, r *outbox.Record, a *outbox.Attempt)
 	if err != nil {
 		return err
 	}
+	headers, err := w.headers()
+	if err != nil {
+		return err
+	}
+	if w.Data != nil {
+		extended := *r
+		if extended.Body, err = w.Data(ctx, r); err != nil {
+			return err
+		}
+		r = &extended
+	}
 	p := posting{url: w.URL, id: r.ID.String(), contentType: outbox.CloudEventType + "; charset=utf-8", at: a.At, body: r.AppendCloudEvent(nil), keys: keys,
-		traceparent: r.TraceHeader()}
+		traceparent: r.TraceHeader(), secret: headers}
 	a.Status, a.Answer, err = p.send(ctx, w.client)
 	return err
 }
@@ -136,7 +156,8 @@ type posting struct {
 	traceparent          string // may be empty
 	at                   time.Time
 	body                 []byte
-	keys                 [][]byte // it is signed with; none: it is not
+	keys                 [][]byte    // it is signed with; none: it is not
+	secret               http.Header // additional headers, whose values must not be logged
 }
 
 // send posts it and gives what was answered. The error is as judged says.
@@ -148,6 +169,7 @@ func (p *posting) send(ctx context.Context, client *http.Client) (status int, an
 	sign(req.Header, p.id, p.at, p.body, p.keys)
 	req.Header.Set("Content-Type", p.contentType)
 	req.Header.Set("User-Agent", "edigw")
+	maps.Copy(req.Header, p.secret)
 	if p.traceparent != "" {
 		req.Header.Set(tracing.Header, p.traceparent)
 	}
@@ -160,6 +182,10 @@ func (p *posting) send(ctx context.Context, client *http.Client) (status int, an
 	}
 	defer func() { _ = resp.Body.Close() }() // what matters of it was read
 	text, err := io.ReadAll(io.LimitReader(resp.Body, answerRead))
+	if len(p.secret) > 0 {
+		text = []byte(redact(string(text), p.secret))
+		resp.Header.Set("Location", redact(resp.Header.Get("Location"), p.secret))
+	}
 	if err != nil && resp.StatusCode/100 == 2 {
 		return resp.StatusCode, answerText(text), nil // it has taken it; the rest of what it says is of no use
 	}

@@ -99,6 +99,8 @@ type API struct {
 	RefuseTarget func(*outbox.Spec) error
 	// RefuseSource returns a *source.SpecError if the egress policy forbids a source's address.
 	RefuseSource func(*source.Spec) error
+	// Connections tests subscriptions and sources, and stores their secrets.
+	Connections Connections
 	// SignEvidence signs a manifest for an organisation. The error wraps ErrUnsigned if the organisation has no
 	// suitable key.
 	SignEvidence func(ctx context.Context, organisation string, manifest []byte) (*Signature, error)

@@ -160,6 +160,7 @@ var sections = []section{
 	{Name: "deadletters", Path: "/deadletters", Key: "l", Role: accounts.Viewer},
 	{Name: "acknowledgements", Path: "/acknowledgements", Key: "k", Role: accounts.Viewer},
 	{Name: "outbox", Path: "/outbox", Key: "b", Role: accounts.Viewer},
+	{Name: "connections", Path: "/connections", Key: "c", Role: accounts.Viewer},
 	{Name: "partners", Path: "/partners", Key: "p", Role: accounts.Viewer},
 	{Name: "retention", Path: "/retention", Key: "r", Role: accounts.Viewer},
 	{Name: "users", Path: "/users", Key: "u", Role: accounts.Admin},

@@ -1438,6 +1438,27 @@ paths:
         "204":
           description: Deleted
         default: {$ref: "#/components/responses/Problem"}
+  /sources/{source}/test:
+    parameters:
+      - {$ref: "#/components/parameters/sourceInPath"}
+    post:
+      operationId: testSource
+      summary: Test the settings of a source without saving them
+      description: Logs in and looks up the topics, queues or directory. Nothing is received.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/SourceSpec"}
+            example: {partner: muster-kaffee, kafka: {brokers: ["kafka.example:9092"], topic: edi.in, tls: true, user: edigw, secret: kafka}}
+      responses:
+        "200":
+          description: The result
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ConnectionTest"}
+        default: {$ref: "#/components/responses/Problem"}
   /sources/{source}/pause:
     parameters:
       - {$ref: "#/components/parameters/sourceInPath"}
@@ -1613,6 +1634,48 @@ paths:
               schema: {$ref: "#/components/schemas/AsidePage"}
           links:
             next: {operationId: listSetAside, parameters: {cursor: $response.body#/next, subscription: $request.path.subscription}}
+        default: {$ref: "#/components/responses/Problem"}
+  /subscriptions/{subscription}/test:
+    parameters:
+      - {$ref: "#/components/parameters/subscriptionInPath"}
+    post:
+      operationId: testSubscription
+      summary: Test the settings of a subscription without saving them
+      description: Sends an event of type `io.edigw.connection.test`, or for a folder writes and deletes a hidden file.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/SubscriptionSpec"}
+            example: {webhook: {url: "https://erp.example/edigw", secrets: [erp]}}
+      responses:
+        "200":
+          description: The result
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ConnectionTest"}
+        default: {$ref: "#/components/responses/Problem"}
+  /subscriptions/{subscription}/backfill:
+    parameters:
+      - {$ref: "#/components/parameters/subscriptionInPath"}
+    post:
+      operationId: backfillSubscription
+      summary: Queue the document events that precede a subscription
+      description: Queues the retained events from `since` onwards, at most 100,000 per request. No event is queued twice.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, additionalProperties: false, properties: {since: {type: string, format: date-time}}}
+            example: {since: "2026-01-01T00:00:00Z"}
+      responses:
+        "200":
+          description: The number of queued events
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: false, required: [queued], properties: {queued: {type: integer}}}
         default: {$ref: "#/components/responses/Problem"}
   /subscriptions/{subscription}/pause:
     parameters:
@@ -3207,6 +3270,20 @@ components:
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/Source"}}
         next: {type: string}
+    SecretValues:
+      type: object
+      additionalProperties: {type: string}
+      description: >-
+        Values of the secrets named `stored:NAME` in the settings, and of webhook headers (`header:` and the header name
+        in lower case). They are stored encrypted and never returned. An omitted secret keeps its value, unless the
+        address or TLS settings have changed.
+    ConnectionTest:
+      type: object
+      additionalProperties: false
+      required: [ok]
+      properties:
+        ok: {type: boolean}
+        failure: {type: string, description: The cause of the failure}
     SourceSpec:
       type: object
       additionalProperties: false
@@ -3218,6 +3295,7 @@ components:
         partner_header: {type: string, description: "The header that identifies which of the `partners` sent a record. If set, the interchange sender is not used to select the partner"}
         id_header: {type: string, description: The header that holds the producer's message ID}
         replies: {type: array, items: {enum: [acknowledgements, receipts]}}
+        secret_values: {$ref: "#/components/schemas/SecretValues"}
         kafka:
           type: object
           additionalProperties: false
@@ -3337,6 +3415,12 @@ components:
         partners: {type: array, items: {type: string}}
         from: {enum: [now, beginning]}
         refusals: {type: integer}
+        secret_values: {$ref: "#/components/schemas/SecretValues"}
+        folder:
+          type: object
+          additionalProperties: false
+          properties:
+            name: {type: string, description: A subdirectory of the export directory. Defaults to the subscription name}
         webhook:
           type: object
           additionalProperties: false
@@ -3344,6 +3428,8 @@ components:
           properties:
             url: {type: string}
             secrets: {type: array, items: {type: string}, description: Secret names}
+            headers: {type: array, items: {type: string}, description: Names of additional request headers}
+            include_document: {type: boolean, description: Whether document events include the document}
             timeout: {type: string}
             ca: {type: string, description: PEM-encoded CA certificates to trust instead of the system CA certificates}
         kafka:
@@ -3407,6 +3493,7 @@ components:
         kafka: {type: object}
         rabbitmq: {type: object}
         mail: {type: object}
+        folder: {type: object}
         revision: {type: integer}
         state: {enum: [active, paused, held, failing]}
         paused_at: {type: string, format: date-time}

@@ -81,7 +81,8 @@ func newRig(t *testing.T) *rig {
 		Journal: journal.Reader{Pool: r.pool}, Documents: documents.Store{Pool: r.pool}, Jobs: dedup.Jobs{Pool: r.pool}, Effects: outbox.Effects{Pool: r.pool},
 		Feed: outbox.Feed{Pool: r.pool}, Outgoing: outbox.Outgoing{Pool: r.pool}, Acknowledgements: outbox.Acknowledgements{Pool: r.pool}, Subscriptions: outbox.Subscriptions{Pool: r.pool}, Change: r.change,
 		Sources: sourcestore.Store{Pool: r.pool}, RefuseSource: func(*source.Spec) error { return nil },
-		Apply: r.applyOn, RefuseTarget: func(s *outbox.Spec) error {
+		Connections: offlineConnections{},
+		Apply:       r.applyOn, RefuseTarget: func(s *outbox.Spec) error {
 			if s.Webhook != nil && strings.HasPrefix(s.Webhook.URL, "http:") {
 				return &outbox.SpecFault{Name: s.Name, Key: "webhook.url", Text: "is not https"}
 			}

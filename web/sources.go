@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -34,26 +35,35 @@ func (c *call) showSource() error {
 	return c.reply(http.StatusOK, s)
 }
 
-func (c *call) putSource() error {
+// readSource reads and validates the source in the request.
+func (c *call) readSource() (spec source.Spec, secrets Secrets, err error) {
 	name, err := c.path("source")
 	if err != nil {
-		return err
+		return spec, secrets, err
 	}
-	var spec source.Spec
-	if err := c.decode(&spec); err != nil {
-		return err
+	var request sourceRequest
+	if err := c.decode(&request); err != nil {
+		return spec, secrets, err
 	}
-	if spec.Name == "" {
-		spec.Name = name
-	}
-	if spec.Name != name {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+	spec = request.Spec
+	if spec.Name = cmp.Or(spec.Name, name); spec.Name != name {
+		return spec, secrets, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
 			Detail: "the source name is " + spec.Name + " in the request body, but " + name + " in the URL"}
 	}
 	if err := c.checkSource(&spec); err != nil {
-		return sourceProblem(err)
+		return spec, secrets, sourceProblem(err)
 	}
-	if err := c.changeSource("source.applied", name, map[string]any{"spec": spec}, store.Put(spec)); err != nil {
+	secrets = SourceSecrets(&spec, request.SecretValues)
+	return spec, secrets, sourceProblem(secrets.check())
+}
+
+func (c *call) putSource() error {
+	spec, secrets, err := c.readSource()
+	if err != nil {
+		return err
+	}
+	do := c.withSecrets(store.Put(spec), secrets, store.Revise(spec.Name))
+	if err := c.changeSource("source.applied", spec.Name, secrets.audited(spec), do); err != nil {
 		return err
 	}
 	return c.showSource()
@@ -82,7 +92,8 @@ func (c *call) deleteSource() error {
 	if err != nil {
 		return err
 	}
-	if err := c.changeSource("source.deleted", name, struct{}{}, store.Delete(name)); err != nil {
+	do := c.withSecrets(store.Delete(name), SourceSecrets(&source.Spec{Name: name}, nil), nil)
+	if err := c.changeSource("source.deleted", name, struct{}{}, do); err != nil {
 		return err
 	}
 	c.w.WriteHeader(http.StatusNoContent)
@@ -173,5 +184,5 @@ func sourceProblem(err error) error {
 	if errors.Is(err, source.ErrNotFound) || errors.Is(err, source.ErrNoRecord) {
 		return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: err.Error()}
 	}
-	return err
+	return secretProblem(err)
 }

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -103,37 +104,43 @@ func (c *call) tellSubscription(name string, status int) error {
 	return c.reply(status, subscriptionOf(s, streams, hold.Held))
 }
 
-// putSubscription makes a subscription, or changes it.
-func (c *call) putSubscription() error {
+// readSubscription reads and validates the subscription in the request.
+func (c *call) readSubscription() (spec outbox.Spec, secrets Secrets, err error) {
 	name, err := c.path("subscription")
 	if err != nil {
-		return err
+		return spec, secrets, err
 	}
-	var spec outbox.Spec
-	if err := c.decode(&spec); err != nil {
-		return err
+	var request subscriptionRequest
+	if err := c.decode(&request); err != nil {
+		return spec, secrets, err
 	}
-	if spec.Name == "" {
-		spec.Name = name
-	}
-	if spec.Name != name {
-		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: "the subscription name is " + spec.Name + " in the request body, but " + name + " in the URL"}
+	spec = request.Spec
+	if spec.Name = cmp.Or(spec.Name, name); spec.Name != name {
+		return spec, secrets, &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked",
+			Detail: "the subscription name is " + spec.Name + " in the request body, but " + name + " in the URL"}
 	}
 	if err := spec.Complete(); err != nil {
-		return subscriptionProblem(err)
+		return spec, secrets, subscriptionProblem(err)
 	}
-	if err := c.api.RefuseTarget(&spec); err != nil {
-		return subscriptionProblem(err)
-	}
-	changed := false
-	do, err := c.onRevision(name, outbox.Put(spec, &changed))
+	secrets = SubscriptionSecrets(&spec, request.SecretValues)
+	return spec, secrets, subscriptionProblem(cmp.Or(c.api.RefuseTarget(&spec), secrets.check()))
+}
+
+// putSubscription creates or updates a subscription.
+func (c *call) putSubscription() error {
+	spec, secrets, err := c.readSubscription()
 	if err != nil {
 		return err
 	}
-	if err := c.change("subscription.applied", name, "", do, map[string]any{"spec": spec}); err != nil {
+	changed := false
+	do, err := c.onRevision(spec.Name, c.withSecrets(outbox.Put(spec, &changed), secrets, outbox.Revise(spec.Name)))
+	if err != nil {
 		return err
 	}
-	return c.tellSubscription(name, http.StatusOK)
+	if err := c.change("subscription.applied", spec.Name, "", do, secrets.audited(spec)); err != nil {
+		return err
+	}
+	return c.tellSubscription(spec.Name, http.StatusOK)
 }
 
 func (c *call) deleteSubscription() error {
@@ -141,7 +148,7 @@ func (c *call) deleteSubscription() error {
 	if err != nil {
 		return err
 	}
-	do, err := c.onRevision(name, outbox.Delete(name))
+	do, err := c.onRevision(name, c.withSecrets(outbox.Delete(name), SubscriptionSecrets(&outbox.Spec{Name: name}, nil), nil))
 	if err != nil {
 		return err
 	}
@@ -242,7 +249,10 @@ func subscriptionProblem(err error) error {
 			return &problem{Status: http.StatusNotFound, Type: "not-found", Detail: e.Error()}
 		}
 	}
-	return err
+	if errors.Is(err, outbox.ErrBackfill) {
+		return &problem{Status: http.StatusUnprocessableEntity, Type: "not-as-asked", Detail: err.Error()}
+	}
+	return secretProblem(err)
 }
 
 var asideFilters = append([]Parameter{{"partner", Text, nil}}, paging...)

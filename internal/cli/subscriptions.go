@@ -52,6 +52,8 @@ func (s *subscriber) at() string {
 		return "kafka " + s.Kafka.Topic
 	case s.RabbitMQ != nil:
 		return "rabbitmq " + s.RabbitMQ.Queue + s.RabbitMQ.Exchange // only one is set
+	case s.Folder != nil:
+		return "folder " + s.Folder.Name
 	case s.Mail != nil:
 		return "mail to " + strings.Join(s.Mail.To, ", ")
 	}

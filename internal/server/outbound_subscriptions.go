@@ -2,8 +2,6 @@ package server
 
 import (
 	"context"
-	"fmt"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/prometheus/client_golang/prometheus"
@@ -19,6 +17,7 @@ type SubscriptionConfig struct {
 	EventWorkers int      `setting:"" default:"4" placeholder:"N" help:"Number of partners whose events are sent concurrently, per subscription. 0 leaves event delivery to other processes."`
 	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory that contains the secrets used by subscriptions and sources, one file per secret."`
 	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may receive events and acknowledgements, such as erp.north.example,10.1.0.0/16."`
+	ExportDir    string   `setting:"" placeholder:"DIR" help:"Parent directory of folder destinations."`
 	OutboundProxyConfig
 }
 
@@ -64,49 +63,13 @@ func (s *Server) prepareSubscriptions() error {
 	if err := s.prepareAcknowledgements(secrets); err != nil || c.EventWorkers == 0 {
 		return err
 	}
-	open := sinkOpener{secrets: secrets, guard: s.egress, now: s.clock.Now, console: s.ConsoleURL}
 	s.runner = &outbox.Runner{
-		Pool: pool, Open: open.sink, Workers: c.EventWorkers, NewID: s.clock.NewID, Log: s.log, Tracer: s.tracer,
+		Pool: pool, Open: s.connections().sink, Workers: c.EventWorkers, NewID: s.clock.NewID, Log: s.log, Tracer: s.tracer,
 		Partners: func() []string { return eventOwners(s.Admin.directory.Partners()) },
 		Sent:     func(_, _ string, n int) { sent.Add(float64(n)) },
 		Restored: outboundControl(pool).Restored,
 	}
 	return nil
-}
-
-// sinkOpener creates the sink for a subscription.
-type sinkOpener struct {
-	secrets targets.Secrets
-	guard   *targets.Guard
-	now     func() time.Time
-	console func() string
-}
-
-func (o *sinkOpener) sink(spec outbox.Spec) (outbox.Sink, error) {
-	switch {
-	case spec.Webhook != nil:
-		timeout, err := time.ParseDuration(spec.Webhook.Timeout)
-		if err != nil {
-			return outbox.Sink{}, err
-		}
-		w := &targets.Webhook{URL: spec.Webhook.URL, Names: spec.Webhook.Secrets, Timeout: timeout, CA: spec.Webhook.CA,
-			Secret: o.secrets.Secret, Guard: o.guard, Now: o.now}
-		return w.Open()
-	case spec.Kafka != nil:
-		k := &targets.Kafka{Spec: *spec.Kafka, Secret: o.secrets.Secret, Guard: o.guard}
-		return k.Open()
-	case spec.RabbitMQ != nil:
-		q := &targets.RabbitMQ{Spec: *spec.RabbitMQ, Secret: o.secrets.Secret, Guard: o.guard}
-		return q.Open()
-	case spec.Mail != nil:
-		every, err := time.ParseDuration(spec.Mail.Every)
-		if err != nil {
-			return outbox.Sink{}, err
-		}
-		m := &targets.Mail{Spec: *spec.Mail, Every: every, Console: o.console(), Secret: o.secrets.Secret, Guard: o.guard, Now: o.now}
-		return m.Open()
-	}
-	return outbox.Sink{}, fmt.Errorf("subscription %s has no destination", spec.Name)
 }
 
 // change runs do and writes its audit entry.

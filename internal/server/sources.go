@@ -7,7 +7,7 @@ import (
 
 	"github.com/edigw/edigw/internal/source"
 	"github.com/edigw/edigw/internal/source/store"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/web"
 )
 
 // replyWorkers is the number of concurrent senders of replies to sources.
@@ -16,9 +16,12 @@ const replyWorkers = 8
 // prepareSources creates the runner for brokers and remote directories, and the workers that send their replies.
 func (s *Server) prepareSources(receive receiveFunc) *source.Runner {
 	c, sources := &s.config, store.Store{Pool: s.database.Pool}
-	secrets := &targets.Secrets{Dir: c.SecretsDir, Env: c.LookupEnv}
+	connections := s.connections()
+	secretsOf := func(spec *source.Spec) func(string) (string, error) {
+		return connections.secrets(web.SourceSecrets(spec, nil))
+	}
 	runner := &source.Runner{Store: sources, Term: c.WorkLease, Host: &source.Host{
-		Gateway: s.gateway, Receive: receive, Reject: sources.Reject, Secret: secrets.Secret, Guard: s.egress,
+		Gateway: s.gateway, Receive: receive, Reject: sources.Reject, SecretsOf: secretsOf, Guard: s.egress,
 		MaxBody: c.MaxBody, Metrics: s.metrics, Counters: source.NewCounters(s.registry), Log: s.log, Hook: s.hook,
 	}}
 	s.addAcknowledgementRelay(runner.Target(), replyWorkers)

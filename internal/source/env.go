@@ -23,6 +23,8 @@ type Host struct {
 	Reject func(context.Context, *Rejected) error
 	// Secret returns a named secret; see targets.Secrets. Call it for each connection, so that secrets can be rotated.
 	Secret func(name string) (string, error)
+	// SecretsOf, if not nil, returns the function that replaces Secret for one revision of a source.
+	SecretsOf func(*Spec) func(name string) (string, error)
 	// Guard is the egress policy. Every connection is made through its DialContext.
 	Guard    *targets.Guard
 	MaxBody  int64            // largest payload in bytes
@@ -61,6 +63,11 @@ type Health struct {
 // NewEnv returns the environment for a completed spec.
 func (h *Host) NewEnv(spec *Spec) *Env {
 	h.Counters.add(spec.Name)
+	if h.SecretsOf != nil {
+		own := *h
+		own.Secret = h.SecretsOf(spec)
+		h = &own
+	}
 	return &Env{
 		Host: h, Spec: spec, Log: h.Log.With("source", spec.Name),
 		inFlight: semaphore.NewWeighted(inFlightBytes), poisonAttempts: poisonAttempts,

@@ -19,7 +19,7 @@ const adminTimeout = 10 * time.Second
 
 // checkTopics verifies the connection and the topics, which the consumer would retry without reporting an error. It
 // also reads the topic's retention.
-func (k *kafkaConnector) checkTopics(ctx context.Context) error {
+func (k *kafkaConnector) checkTopics(ctx context.Context, more ...string) error {
 	client, err := k.newClient(kgo.RequestRetries(1))
 	if err != nil {
 		return err
@@ -27,7 +27,7 @@ func (k *kafkaConnector) checkTopics(ctx context.Context) error {
 	defer client.Close()
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	defer cancel()
-	for _, topic := range []string{k.spec.Topic, k.spec.DeadLetterTopic} {
+	for _, topic := range append([]string{k.spec.Topic, k.spec.DeadLetterTopic}, more...) {
 		if topic == "" {
 			continue
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/internal/display"
 	"github.com/edigw/edigw/internal/source/sftp"
+	"github.com/edigw/edigw/outbox"
 )
 
 // SFTPSpec configures a source that polls a directory on an SFTP server. Relative paths start at the account's login
@@ -100,7 +101,7 @@ func (f *SFTPSpec) checkLogin(fault faultFunc) error {
 	for _, setting := range []Header{
 		{"private_key_secret", f.PrivateKeySecret}, {"passphrase_secret", f.PassphraseSecret}, {"password_secret", f.PasswordSecret},
 	} {
-		if setting.Value != "" && !plainName.MatchString(setting.Value) { // not quoted: it might be the secret itself
+		if setting.Value != "" && !outbox.IsSecretName(setting.Value) { // not quoted: it might be the secret itself
 			return fault("sftp."+setting.Name, "must be the name of a file in --secrets-dir, such as acme-sftp, not a path "+
 				"or the secret itself")
 		}

@@ -7,7 +7,7 @@
 // and [Ring.Opener] finds a decryption key by any certificate that it has had. A key can decrypt as soon as it is
 // created, but starts signing only on a chosen date, so that partners can install its certificate first.
 //
-// The package owns the tables private_key and private_key_certificate.
+// The package owns the tables private_key, private_key_certificate and connection_secret.
 package keys
 
 import (

@@ -157,7 +157,7 @@ func (s *Store) RetireTx(ctx context.Context, tx pgx.Tx, organisation, label str
 	return k, nil
 }
 
-// ResealTx atomically re-encrypts all keys under the current master key and returns the number of keys changed.
+// ResealTx atomically re-encrypts all keys and stored secrets under the current master key and returns their number.
 // Retired keys whose master key is no longer available are left unchanged; their number is returned as the second
 // result.
 func (s *Store) ResealTx(ctx context.Context, tx pgx.Tx) (n, lost int, err error) {
@@ -190,5 +190,6 @@ func (s *Store) ResealTx(ctx context.Context, tx pgx.Tx) (n, lost int, err error
 		}
 		n++
 	}
-	return n, lost, nil
+	secrets, err := s.resealSecrets(ctx, tx)
+	return n + secrets, lost, err
 }

@@ -30,6 +30,7 @@ var looked sync.Map
 func TestEveryPage(t *testing.T) {
 	tours := map[string]func(*testing.T){
 		"people": peopleTour, "drift": driftTour, "messages": messagesTour, "partners": partnersTour, "operations": operationsTour, "retention": retentionTour,
+		"connections": connectionsTour,
 	}
 	left := len(tours) // by -run
 	t.Cleanup(func() {

@@ -121,6 +121,19 @@ func (p *Poller) Poll(ctx context.Context) error {
 	return nil
 }
 
+// Check logs in and lists the directory, without receiving any file.
+func (p *Poller) Check(ctx context.Context) error {
+	c, err := p.Account.connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer c.close()
+	if _, err := c.ReadDir(p.Directory); err != nil {
+		return fmt.Errorf("%w; check sftp.directory and the account's permissions", err)
+	}
+	return nil
+}
+
 // NextSettled returns the time at which a file seen by the last poll will have settled, or zero if there is none.
 func (p *Poller) NextSettled(polled time.Time) time.Time { return p.scanner.NextSettled(polled) }
 

@@ -192,3 +192,13 @@ func storable(text string) string {
 	runes := []rune(strings.ReplaceAll(text, "\x00", "")) // the conversion replaces invalid UTF-8
 	return string(runes[:min(len(runes), maxText)])
 }
+
+// Revise increments the revision of a source, if it exists, so that the gateways connect again.
+func Revise(name string) Change {
+	return func(ctx context.Context, tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, `update source set revision = revision + 1, changed_at = now() where name = $1`, name); err != nil {
+			return fmt.Errorf("store source %s: %w", name, err)
+		}
+		return nil
+	}
+}

@@ -168,7 +168,8 @@ outbox.mark: Mark as delivered
 outbox.mark.why: How did you confirm that this item was delivered?
 outbox.more: "More than {0} waiting"
 outbox.next: Next attempt
-outbox.no_subscriptions: There are no subscriptions. An administrator can add a webhook, email, Kafka or RabbitMQ subscription with “edigw subscriptions apply”.
+outbox.no_subscriptions: There are no subscriptions. An administrator can add a destination under Connections.
+outbox.add_destination: Add a destination
 outbox.repeat: Send again
 outbox.repeat.why: How did you confirm that this item was not delivered?
 outbox.resolved.done: Marked as delivered.
@@ -193,7 +194,7 @@ outbox.waiting: "{0} waiting"
 
 subscription.all: All
 subscription.aside: Parked
-subscription.aside_lead: Events that the destination repeatedly rejected. They have been set aside so that later events can be sent.
+subscription.aside_lead: Events that the destination repeatedly rejected. They have been set aside so that later events can be sent. Events queued by a resend or backfill are also listed until they are sent.
 subscription.current: Up to date
 subscription.dismiss: Dismiss
 subscription.dismiss.why: Why are you dismissing this event?

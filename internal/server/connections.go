@@ -1,0 +1,294 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/display"
+	"github.com/edigw/edigw/internal/source"
+	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners/keys"
+	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/web"
+)
+
+const (
+	// testEventType is the type of the event that tests a destination. It cannot be subscribed to.
+	testEventType = "connection.test"
+	// connectionTestTimeout bounds the test of a source or destination.
+	connectionTestTimeout = 45 * time.Second
+	// secretTimeout bounds the query for a stored secret.
+	secretTimeout = 10 * time.Second
+)
+
+// connections opens, tests and holds the secrets of subscriptions and sources. It implements web.Connections.
+type connections struct {
+	files     targets.Secrets
+	stored    *keys.Store
+	documents documents.Store
+	guard     *targets.Guard
+	exportDir string // empty if there is none
+	ownExport bool   // exportDir is the default, which the gateway creates
+	now       func() time.Time
+	console   func() string
+}
+
+func (s *Server) connections() *connections {
+	c := &connections{
+		files: targets.Secrets{Dir: s.config.SecretsDir, Env: s.config.LookupEnv}, stored: s.Admin.ring.Store,
+		documents: documents.Store{Pool: s.database.Pool}, guard: s.egress, exportDir: s.config.ExportDir,
+		now: s.clock.Now, console: s.ConsoleURL,
+	}
+	// With an external database there may be several gateways, which would scatter the files over their local disks.
+	if c.exportDir == "" && s.database.Embedded != nil {
+		c.exportDir, c.ownExport = filepath.Join(s.config.DataDir, "export"), true
+	}
+	return c
+}
+
+// ExportDir implements web.Connections.
+func (c *connections) ExportDir() string { return c.exportDir }
+
+// NewSigningSecret implements web.Connections.
+func (c *connections) NewSigningSecret() string { return targets.NewWebhookSecret() }
+
+// secrets returns the function that resolves the secrets of one revision of a subscription or source. It caches stored
+// secrets, because entering one creates a new revision.
+func (c *connections) secrets(of web.Secrets) func(name string) (string, error) {
+	var mu sync.Mutex
+	known := map[string]string{}
+	maps.Copy(known, of.Values)
+	return func(name string) (string, error) {
+		i := slices.IndexFunc(of.Uses, func(u outbox.SecretUse) bool { return u.Name == name })
+		if i < 0 || !outbox.IsStored(name) {
+			return c.files.Secret(name)
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		if value, ok := known[name]; ok {
+			return value, nil
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), secretTimeout)
+		defer cancel()
+		value, err := c.stored.Secret(ctx, of.Owner, name, of.Uses[i].Endpoint)
+		if err == nil {
+			known[name] = value
+		}
+		return value, err
+	}
+}
+
+// checkValues validates the entered secrets.
+func checkValues(of web.Secrets) error {
+	for _, use := range of.Uses {
+		if value, entered := of.Values[use.Name]; entered {
+			if err := targets.CheckSecret(use, value); err != nil {
+				return &web.SecretError{Key: use.Key, Text: err.Error()}
+			}
+		}
+	}
+	return nil
+}
+
+// StoreSecrets implements web.Connections.
+func (c *connections) StoreSecrets(of web.Secrets) outbox.Change {
+	return func(ctx context.Context, tx pgx.Tx) error {
+		if err := checkValues(of); err != nil {
+			return err
+		}
+		endpoints, settings := map[string]string{}, map[string]string{}
+		for _, use := range of.Uses {
+			if outbox.IsStored(use.Name) {
+				endpoints[use.Name], settings[use.Name] = use.Endpoint, use.Key
+			}
+		}
+		err := c.stored.SetSecretsTx(ctx, tx, of.Owner, endpoints, of.Values)
+		if missing, ok := errors.AsType[*keys.MissingSecretError](err); ok {
+			return &web.SecretError{Key: settings[missing.Name], Text: missing.Error()}
+		}
+		if errors.Is(err, keys.ErrNoMaster) {
+			return &web.SecretError{Key: "secret_values", Text: "secrets are stored encrypted, but " + err.Error()}
+		}
+		return err
+	}
+}
+
+// sink opens the destination of a stored subscription.
+func (c *connections) sink(spec outbox.Spec) (outbox.Sink, error) {
+	return c.open(spec, c.secrets(web.SubscriptionSecrets(&spec, nil)))
+}
+
+func (c *connections) open(spec outbox.Spec, secret func(string) (string, error)) (outbox.Sink, error) {
+	switch {
+	case spec.Webhook != nil:
+		timeout, err := time.ParseDuration(spec.Webhook.Timeout)
+		if err != nil {
+			return outbox.Sink{}, err
+		}
+		w := &targets.Webhook{URL: spec.Webhook.URL, Names: spec.Webhook.Secrets, Headers: spec.Webhook.Headers,
+			Timeout: timeout, CA: spec.Webhook.CA, Secret: secret, Guard: c.guard, Now: c.now}
+		if spec.Webhook.IncludeDocument {
+			w.Data = c.dataWithDocument
+		}
+		return w.Open()
+	case spec.Kafka != nil:
+		return (&targets.Kafka{Spec: *spec.Kafka, Secret: secret, Guard: c.guard}).Open()
+	case spec.RabbitMQ != nil:
+		return (&targets.RabbitMQ{Spec: *spec.RabbitMQ, Secret: secret, Guard: c.guard}).Open()
+	case spec.Mail != nil:
+		every, err := time.ParseDuration(spec.Mail.Every)
+		if err != nil {
+			return outbox.Sink{}, err
+		}
+		m := &targets.Mail{Spec: *spec.Mail, Every: every, Console: c.console(), Secret: secret, Guard: c.guard, Now: c.now}
+		return m.Open()
+	case spec.Folder != nil:
+		export, err := c.export(spec.Folder)
+		if err != nil {
+			return outbox.Sink{}, err
+		}
+		return export.Open()
+	}
+	return outbox.Sink{}, fmt.Errorf("subscription %s has no destination", spec.Name)
+}
+
+var errNoExportDir = errors.New("the gateway has no export directory: set --export-dir to a directory that all gateways share")
+
+func (c *connections) export(spec *outbox.FolderSpec) (*targets.Export, error) {
+	if c.exportDir == "" {
+		return nil, errNoExportDir
+	}
+	if c.ownExport {
+		if err := os.MkdirAll(c.exportDir, 0o770); err != nil {
+			return nil, err
+		}
+	}
+	return &targets.Export{Root: c.exportDir, Name: spec.Name, Content: c.exportFile}, nil
+}
+
+// refuse returns an *outbox.SpecFault if this gateway's settings do not permit a destination.
+func (c *connections) refuse(spec *outbox.Spec) error {
+	if spec.Folder != nil && c.exportDir == "" {
+		return &outbox.SpecFault{Name: spec.Name, Key: "folder.name", Text: errNoExportDir.Error()}
+	}
+	return c.guard.RefuseSpec(spec)
+}
+
+// document returns the document that an event refers to. If it has been purged, the error wraps outbox.ErrRefused, so
+// that the event is parked and does not block later ones.
+func (c *connections) document(ctx context.Context, r *outbox.Record) (*documents.Stored, error) {
+	var data struct {
+		Document uuid.UUID `json:"document_id"`
+	}
+	if err := json.Unmarshal(r.Body, &data); err != nil {
+		return nil, fmt.Errorf("event %s: %w", r.ID, err)
+	}
+	d, err := c.documents.Get(ctx, r.Partner, data.Document)
+	if errors.Is(err, documents.ErrNotFound) {
+		return nil, purgedError{data.Document}
+	}
+	return d, err
+}
+
+// dataWithDocument returns the data of an event, with the field "document" added if the event refers to one.
+func (c *connections) dataWithDocument(ctx context.Context, r *outbox.Record) ([]byte, error) {
+	if !slices.Contains(outbox.DocumentTypes, r.Type) {
+		return r.Body, nil
+	}
+	d, err := c.document(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	var data map[string]json.RawMessage
+	if err := json.Unmarshal(r.Body, &data); err != nil {
+		return nil, err
+	}
+	if data["document"], err = json.Marshal(d); err != nil {
+		return nil, err
+	}
+	return json.Marshal(data)
+}
+
+func (c *connections) exportFile(ctx context.Context, r *outbox.Record) ([]byte, error) {
+	d, err := c.document(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	return display.IndentedJSON(exportedDocument{r.ID, r.Type, r.At.UTC(), d})
+}
+
+// TestSubscription implements web.Connections.
+func (c *connections) TestSubscription(ctx context.Context, spec outbox.Spec, of web.Secrets) error {
+	if err := checkValues(of); err != nil {
+		return err
+	}
+	if spec.Folder != nil {
+		export, err := c.export(spec.Folder)
+		if err != nil {
+			return err
+		}
+		return export.Check()
+	}
+	if q := spec.RabbitMQ; q != nil && q.Exchange != "" { // take the route of a real event
+		routed := *q
+		routed.RoutingKey = cmp.Or(q.RoutingKey, spec.Wants()[0])
+		spec.RabbitMQ = &routed
+	}
+	sink, err := c.open(spec, c.secrets(of))
+	if err != nil {
+		return err
+	}
+	if sink.Close != nil {
+		defer sink.Close()
+	}
+	ctx, cancel := context.WithTimeout(ctx, connectionTestTimeout)
+	defer cancel()
+	_, log, err := sink.Send(ctx, []*outbox.Record{{
+		Partner: "test", ID: uuid.New(), Kind: outbox.KindEvent, Type: testEventType, Subject: spec.Name, At: c.now(),
+		Body: []byte(`{"test":true}`),
+	}})
+	answer := ""
+	if len(log) > 0 {
+		answer = strings.TrimSpace(log[0].Answer)
+	}
+	switch {
+	case err != nil && answer != "":
+		return fmt.Errorf("%w; response: %s", err, answer)
+	case spec.Mail != nil && answer != "": // it lists the rejected recipients
+		return errors.New(answer)
+	}
+	return err
+}
+
+// TestSource implements web.Connections.
+func (c *connections) TestSource(ctx context.Context, spec *source.Spec, of web.Secrets) error {
+	if err := checkValues(of); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, connectionTestTimeout)
+	defer cancel()
+	return (&source.Host{Secret: c.secrets(of), Guard: c.guard}).Check(ctx, spec)
+}
+
+// purgedError reports that the document of an event no longer exists.
+type purgedError struct{ document uuid.UUID }
+
+func (e purgedError) Error() string {
+	return fmt.Sprintf("document %s has been purged and cannot be sent; dismiss the event", e.document)
+}
+
+func (e purgedError) Unwrap() error { return outbox.ErrRefused }

@@ -1,0 +1,85 @@
+package outbox
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// MaxBackfill is the largest number of events that one Backfill queues.
+const MaxBackfill = 100_000
+
+// ErrBackfill reports a backfill that cannot be done as requested.
+var ErrBackfill = errors.New("nothing was queued")
+
+// Backfill returns a Change that queues the document events recorded between since and the start of a subscription,
+// and stores their number in *n. It moves the start back accordingly, so no event is queued twice, and none that the
+// subscription's streams deliver.
+func Backfill(name string, since time.Time, n *int64) Change {
+	return func(ctx context.Context, tx pgx.Tx) (err error) {
+		if *n, err = backfill(ctx, tx, name, since); err != nil && !errors.Is(err, ErrBackfill) {
+			return fmt.Errorf("backfill subscription %s: %w", name, err)
+		}
+		return err
+	}
+}
+
+func backfill(ctx context.Context, tx pgx.Tx, name string, since time.Time) (int64, error) {
+	var text []byte
+	var start uint64
+	err := tx.QueryRow(ctx, `select spec, from_xid from subscription where name = $1 for update`, name).Scan(&text, &start)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return 0, ErrNoSubscription
+	}
+	var spec Spec
+	if err == nil {
+		err = json.Unmarshal(text, &spec)
+	}
+	if err != nil {
+		return 0, err
+	}
+	types := spec.BackfillTypes()
+	if len(types) == 0 {
+		return 0, fmt.Errorf("%w: backfill requires a subscription to document events that is not sent by email", ErrBackfill)
+	}
+	const wanted = `type = any($1) and (coalesce(cardinality($2::text[]), 0) = 0 or partner_id = any($2)) and xid < $3`
+	var count int64
+	var first uint64
+	if err := tx.QueryRow(ctx, `
+		select count(*), coalesce(min(xid), '0')
+		from (select xid from outbox where `+wanted+` and created_at >= $4 limit $5) as o`,
+		types, spec.Partners, start, since, MaxBackfill+1).Scan(&count, &first); err != nil || count == 0 {
+		return 0, err
+	}
+	if count > MaxBackfill {
+		return 0, fmt.Errorf("%w: the period has more than %d events; choose a later date, then repeat with earlier ones",
+			ErrBackfill, MaxBackfill)
+	}
+	// A stream that does not exist yet would begin at the new start and repeat the queued events.
+	err = tx.QueryRow(ctx, `
+		with earlier as materialized (
+			select partner_id, event_id, purge_month from outbox where `+wanted+` and xid >= $4),
+		streams as (
+			insert into subscription_stream (partner_id, subscription, xid, event_id)
+			select distinct partner_id, $5::text, $3::xid8, '00000000-0000-0000-0000-000000000000'::uuid from earlier
+			on conflict do nothing),
+		moved as (update subscription set from_xid = $4 where name = $5),
+		queued as (
+			insert into subscription_event (partner_id, subscription, event_id, event_month, state)
+			select partner_id, $5, event_id, purge_month, 1 from earlier
+			on conflict do nothing
+			returning 1)
+		select count(*) from queued`, types, spec.Partners, start, first, name).Scan(&count)
+	return count, err
+}
+
+// BackfillTypes returns the event types that Backfill queues. There are none for email, which would get one message
+// per document.
+func (s *Spec) BackfillTypes() []string {
+	return slices.DeleteFunc(s.Wants(), func(typ string) bool { return s.Mail != nil || !slices.Contains(DocumentTypes, typ) })
+}

@@ -1,0 +1,208 @@
+# Sources and destinations.
+section.connections: Connections
+connections.lead: Destinations receive documents and events, for example in your ERP. Sources are brokers and SFTP servers from which the gateway fetches interchanges.
+connections.destinations: Destinations
+connections.sources: Sources
+connections.no_destinations: There are no destinations.
+connections.no_sources: There are no sources. Partners can still send over AS2, AS4 and HTTP.
+connections.add_destination: "Add a destination:"
+connections.add_source: "Add a source:"
+connections.server: Server settings
+connections.read_only: Read-only
+connections.server_lead: These settings are made when the gateway is started. A private address, or a URL without HTTPS, works only if it is among the allowed hosts.
+connections.not_set: Not set
+connections.setting.allow_targets: Allowed private hosts (--allow-targets)
+connections.setting.export_dir: Parent of folder destinations (--export-dir)
+connections.setting.hand_over_dir: Document export for partners with “hand_over” (--hand-over-dir)
+connections.setting.acknowledgement_dir: Acknowledgement files (--acknowledgement-dir)
+connections.setting.secrets_dir: Secret files (--secrets-dir)
+
+connection.kind.webhook: Webhook
+connection.kind.folder: Folder
+connection.kind.kafka: Kafka
+connection.kind.rabbitmq: RabbitMQ
+connection.kind.mail: Email
+connection.kind.sftp: SFTP
+connection.title.subscription: "Add a destination: {0}"
+connection.title.source: "Add a source: {0}"
+connection.title.edit: "Edit {0}"
+connection.lead.subscription.webhook: Each event is posted as signed JSON and retried until the receiver accepts it.
+connection.lead.subscription.folder: Each document is written as a JSON file, in one subfolder per partner.
+connection.lead.subscription.kafka: Each event is written to an existing topic.
+connection.lead.subscription.rabbitmq: Each event is published to an existing queue or exchange.
+connection.lead.subscription.mail: Events are summarised in one email per partner.
+connection.lead.source.sftp: The gateway polls a directory on an SFTP server and receives each file.
+connection.lead.source.kafka: The gateway receives each record of a topic.
+connection.lead.source.rabbitmq: The gateway receives each message of a queue.
+connection.settings: Settings
+connection.advanced: Advanced settings
+connection.manage: Configuration
+connection.edit: Edit or test
+connection.save: Save
+connection.saved: Saved. The settings take effect within seconds.
+connection.changed: These settings were changed by someone else while you were editing them. Open the form again.
+connection.exists: "The name {0} is already in use. Choose another name."
+connection.unknown_kind: This version of the gateway cannot edit this kind of connection.
+connection.not_a_number: "{0}: enter a whole number."
+connection.no_partner: Enter the ID of at least one partner.
+connection.enter_again: The address or its security settings have changed. Enter the marked secrets again; a saved secret is never sent to another address.
+connection.name_hint: Lower-case letters, digits, dots and hyphens, such as “erp”. It cannot be changed later.
+connection.earlier: Also send earlier documents
+connection.earlier_hint: Starts with the oldest retained event. You can also send earlier documents later, from a date of your choice.
+
+connection.test: Test connection
+connection.test.send: Send a test event
+connection.test.running: Testing…
+connection.test.failed: The test failed.
+connection.test.ok.subscription: The test succeeded. The settings have not been saved.
+connection.test.ok.source: The test succeeded. Nothing was received, and the settings have not been saved.
+
+connection.remove: Remove
+connection.removed: "{0} has been removed."
+connection.remove.subscription: Events that have not been sent to this destination will not be sent, and its saved secrets are deleted. Documents are kept.
+connection.remove.source: The gateway stops receiving from this source, and its saved secrets are deleted. Received messages are kept.
+
+connection.backfill: Send earlier documents
+connection.backfill.since: Received on or after (UTC)
+connection.backfill.hint: Leave empty for all. Sends the documents received before this destination was added, for as long as their originals are retained. Repeating this sends none of them twice.
+connection.backfill.bad_date: Enter a date such as 2026-01-31, or leave the field empty.
+connection.backfill.none: There are no earlier documents to send.
+connection.backfill.done.one: "{0} earlier document event is queued."
+connection.backfill.done.other: "{0} earlier document events are queued."
+
+connection.secret.set: A value is saved. Leave this empty to keep it.
+connection.secret.remove: "Remove the saved value of “{0}”"
+connection.secret.renew: Generate a new signing secret
+connection.secret.cleared: Secrets are never sent back to the browser. Enter them again before you save.
+connection.secret.title: "Signing secret of {0}"
+connection.secret.once: The webhook is saved. The receiver can verify each request with this Standard Webhooks secret. Copy it now; it will not be shown again.
+connection.secret.continue: Continue
+connection.header.lead: For example, the name “Authorization” with the value “Bearer …”. Values are stored encrypted and never shown again.
+connection.header.name: "Header {0} name"
+connection.header.value: "Header {0} value"
+connection.header.set: A value is saved. Leave this empty to keep it, or clear the name to remove the header.
+connection.header.unnamed: Enter a name for each header value.
+connection.header.no_value: Enter a value for each header.
+
+connection.option.: Default
+connection.option.starttls: STARTTLS
+connection.option.tls: TLS
+connection.option.none: None
+connection.option.plain: PLAIN
+connection.option.scram-sha-256: SCRAM-SHA-256
+connection.option.scram-sha-512: SCRAM-SHA-512
+connection.option.archive: Move it to the archive directory
+connection.option.delete: Delete it
+connection.option.beginning: The oldest record, including earlier documents
+connection.option.now: New records only
+
+connection.field.name: Name
+connection.field.types: Events
+connection.hint.types: Separated by commas. “document.*” means new, replaced and cancelled documents.
+connection.field.partners: Partners
+connection.hint.subscription.partners: Partner IDs, separated by commas. Leave empty for all partners.
+connection.hint.source.partners: IDs of the partners that send through this source, separated by commas.
+connection.field.refusals: Rejections before an event is parked
+connection.hint.refusals: "Default: 3."
+connection.field.ca: Trusted CA certificates
+connection.hint.ca: PEM. Leave empty to trust the system’s certificate authorities.
+connection.field.certificate: Client certificate
+connection.hint.certificate: PEM, followed by its chain.
+connection.field.key: Private key of the client certificate
+connection.hint.key: PEM.
+connection.field.user: User name
+connection.field.secret: Password
+connection.field.brokers: Brokers
+connection.hint.brokers: Host and port of each broker, separated by commas.
+connection.field.tls: Use TLS
+connection.field.webhook.url: URL
+connection.hint.webhook.url: Such as https://erp.example/edigw. A private address must be allowed with --allow-targets.
+connection.field.webhook.headers: Authentication headers
+connection.field.webhook.include_document: Include the document
+connection.hint.webhook.include_document: Adds the whole document, with lines and amounts, to document events.
+connection.field.webhook.secrets: Signing secret
+connection.hint.webhook.secrets: Starts with “whsec_”. Leave empty to generate one.
+connection.field.webhook.timeout: Timeout
+connection.hint.webhook.timeout: "Default: 15s."
+connection.field.folder.name: Folder name
+connection.hint.folder.name: "Created in the server’s export directory. Default: the name of the destination."
+connection.field.kafka.topic: Topic
+connection.field.kafka.mechanism: SASL mechanism
+connection.hint.kafka.mechanism: "Default: SCRAM-SHA-512 if there is a user name."
+connection.field.kafka.compression: Compression
+connection.field.kafka.max_batch_bytes: Maximum batch size in bytes
+connection.field.kafka.from: Start with
+connection.hint.kafka.from: Applies when the consumer group is new.
+connection.field.kafka.group: Consumer group
+connection.hint.kafka.group: "Default: “edigw-” and the name of the source."
+connection.field.kafka.dead_letter_topic: Dead-letter topic
+connection.hint.kafka.dead_letter_topic: Optional. Receives a copy of each record that was not accepted.
+connection.field.kafka.reply_topic: Reply topic
+connection.hint.kafka.reply_topic: Optional. Receives acknowledgements.
+connection.field.rabbitmq.vhost: Virtual host
+connection.hint.rabbitmq.vhost: "Default: /."
+connection.field.rabbitmq.queue: Queue
+connection.hint.subscription.rabbitmq.queue: Enter either a queue or an exchange.
+connection.field.rabbitmq.exchange: Exchange
+connection.field.rabbitmq.routing_key: Routing key
+connection.hint.rabbitmq.routing_key: "For an exchange. Default: the event type."
+connection.field.rabbitmq.dead_letter_queue: Dead-letter queue
+connection.hint.rabbitmq.dead_letter_queue: Optional. Receives a copy of each message that was not accepted.
+connection.field.rabbitmq.reply_queue: Reply queue
+connection.hint.rabbitmq.reply_queue: Optional. Receives acknowledgements.
+connection.field.rabbitmq.prefetch: Prefetch count
+connection.hint.rabbitmq.prefetch: "Default: 256."
+connection.field.mail.server: SMTP server
+connection.hint.mail.server: Host and port, such as mail.example:587.
+connection.field.mail.tls: Encryption
+connection.field.mail.from: Sender address
+connection.field.mail.to: Recipients
+connection.hint.mail.to: One address per line.
+connection.field.mail.every: Minimum interval between emails
+connection.hint.mail.every: "Per partner. Default: 5m."
+connection.field.mail.hello_name: EHLO name
+connection.field.mail.token: OAuth access token
+connection.field.sftp.host: Server
+connection.hint.sftp.host: Host with an optional port, such as sftp.example.com:2222.
+connection.field.sftp.host_keys: Host keys
+connection.hint.sftp.host_keys: One public key or SHA256 fingerprint per line. Ask the server’s operator for it.
+connection.field.sftp.password_secret: Password
+connection.hint.sftp.password_secret: Enter a password, a private key or both.
+connection.field.sftp.private_key_secret: Private key
+connection.field.sftp.passphrase_secret: Passphrase of the private key
+connection.field.sftp.directory: Remote directory
+connection.hint.sftp.directory: Such as “outbox”, or “.” for the login directory. Files that are already there are received too.
+connection.field.sftp.reply_directory: Remote reply directory
+connection.hint.sftp.reply_directory: Optional. Receives acknowledgements.
+connection.field.sftp.after: After a file is received
+connection.field.sftp.move_to: Parent of the archive and error directories
+connection.hint.sftp.move_to: "Default: the remote directory."
+connection.field.sftp.poll: Poll interval
+connection.hint.sftp.poll: "Default: 1m."
+connection.field.sftp.settle: Time for which a file must be unchanged
+connection.hint.sftp.settle: "Default: 30s."
+connection.field.sftp.ready: Wait for a NAME.ready marker file
+connection.field.partner_header: Header that names the partner
+connection.hint.partner_header: By default, the sender of the interchange selects the partner.
+connection.field.id_header: Header that holds the message ID
+connection.field.replies: Replies
+connection.hint.replies: “acknowledgements” (default), “receipts” or both, separated by a comma.
+
+source.state.active: Active
+source.state.failing: Failing
+source.state.paused: Paused
+source.state.stalled: Stalled
+source.state.waiting: Connecting
+source.paused: The source is paused. Records wait at the broker or server until it is resumed.
+source.lag: Waiting
+source.gateways: Connected gateways
+source.last_error: Last error
+source.rejected: Rejected records
+source.no_rejected: There are no rejected records.
+source.record: Record
+source.reason: Reason
+source.received: Received
+subscription.folder: "Folder {0}"
+subscription.content: Content
+subscription.with_document: The event and the whole document
+subscription.without_document: The event only
