@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -166,12 +167,12 @@ type storedPart struct {
 
 // keptParts returns the items stored for a transport ID's payload, or nil if they were purged or the only response was
 // 503.
-func (in *deliveryState) keptParts(t *dedup.Variant) []storedPart {
+func keptParts(acks map[uuid.UUID]*journal.Acknowledgement, t *dedup.Variant) []storedPart {
 	if t == nil {
 		return nil
 	}
 	var parts []storedPart
-	if ack := in.acks[t.Ack.ID]; ack == nil || json.Unmarshal(ack.Answer, &parts) != nil {
+	if ack := acks[t.Ack.ID]; ack == nil || json.Unmarshal(ack.Answer, &parts) != nil {
 		return nil
 	}
 	return parts

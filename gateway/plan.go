@@ -88,7 +88,7 @@ func (g *Gateway) planDelivery(in *deliveryState) (*plan, error) {
 		pl.transport = JudgeTransport(in.transportArrival(pl.transportKey), pl.transportKey)
 		if pl.transportKey != nil {
 			pl.transportVariant = pl.transportKey.Find(in.SHA256)
-			pl.kept = in.keptParts(pl.transportVariant)
+			pl.kept = keptParts(in.acks, pl.transportVariant)
 		}
 		if in.decided != nil { // an operator releases the payload: treat the ID as unknown
 			pl.transport, pl.kept = transportRule(ruleNewTransportID), nil

@@ -23,6 +23,11 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 		return nil, g.recordRejection(ctx, d)
 	}
 
+	key := cacheKeyOf(d)
+	if r, err := g.answerDuplicateFromCache(ctx, d, key); r != nil || err != nil {
+		return r, err
+	}
+
 	// Find the interchanges in the payload, with their keys and digests.
 	in, err := g.splitPayload(ctx, d)
 	if errors.As(err, &d.Fault) {
@@ -35,7 +40,7 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	defer g.releaseMemory(in) // reserved while preparing
 
 	wait := g.maxWait()
-	in.waitBudget = &wait
+	in.waitBudget, in.cacheKey, in.cacheGeneration = &wait, key, g.recent.currentGeneration()
 	if err := g.useFormerTransportID(ctx, in); err != nil {
 		return nil, err
 	}
@@ -46,7 +51,7 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 		return nil, err
 	}
 	defer unlock()
-	if r, err := g.answerDuplicateFromCache(ctx, in); r != nil || err != nil {
+	if r, err := g.answerDuplicateFromCache(ctx, d, key); r != nil || err != nil { // an earlier copy may have filled it
 		return r, err
 	}
 

@@ -4,12 +4,14 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -26,15 +28,27 @@ type responseCache struct {
 	generation int // incremented whenever the cache is disabled or enabled
 }
 
-// cacheKey identifies a payload by its transport ID or, without one, by the key of its only interchange.
+// cacheKey identifies a delivery by what its transport knows, so that a hit needs no parsing.
 type cacheKey struct {
-	ref    dedup.Ref
-	digest [32]byte
+	partner, transportID, formerIDs string
+	digest                          [32]byte
 }
 
+func cacheKeyOf(d *Delivery) cacheKey {
+	return cacheKey{d.Partner.ID, d.TransportID, strings.Join(d.FormerTransportIDs, "\n"), d.SHA256}
+}
+
+// cacheEntry is the state of an accepted delivery. It is shared and never modified.
 type cacheEntry struct {
+	// The configuration and the MIME parts determine the keys, and whether the partner may use them.
+	revision, partnerRevision int32
+	partEnds                  []int64
+
+	key     dedup.Ref
+	parts   []*part
 	keys    map[dedup.Ref]*dedup.Key
 	acks    map[uuid.UUID]*journal.Acknowledgement
+	kept    func() []storedPart // decoded on the first hit
 	expires time.Time
 	bytes   int64
 }
@@ -45,30 +59,23 @@ const (
 
 	// Estimated memory use in bytes.
 	cachedKeySize     = 1 << 10
+	cachedPartSize    = 1 << 10
 	cachedMessageSize = 44
 )
 
-func (in *deliveryState) cacheKey() (key cacheKey, ok bool) {
-	if in.key.ID == "" && len(in.parts) == 1 {
-		return cacheKey{in.parts[0].key, in.SHA256}, in.parts[0].key.ID != ""
-	}
-	return cacheKey{in.key, in.SHA256}, in.key.ID != ""
-}
-
 // answerDuplicateFromCache returns the receipt of a recently accepted duplicate, and nil for any other delivery.
-func (g *Gateway) answerDuplicateFromCache(ctx context.Context, in *deliveryState) (*Receipt, error) {
-	key, ok := in.cacheKey()
-	if g.Recent == 0 || !ok {
+func (g *Gateway) answerDuplicateFromCache(ctx context.Context, d *Delivery, key cacheKey) (*Receipt, error) {
+	e := g.recent.get(key)
+	if e == nil || e.partnerRevision != d.Partner.Revision || e.revision != g.ConfigRevision() || !slices.Equal(e.partEnds, d.Parts) {
 		return nil, nil
 	}
-	var e *cacheEntry
-	if e, in.cacheGeneration = g.recent.get(key); e == nil || in.now.After(e.expires) ||
-		slices.ContainsFunc(in.parts, func(p *part) bool { return p.key.ID == "" || len(p.earlierKeys(in.now)) > 0 }) {
+	wait := g.maxWait()
+	in := &deliveryState{Delivery: d, id: g.NewID(), started: time.Now(), now: g.Now(), waitBudget: &wait,
+		key: e.key, parts: e.parts, keys: e.keys, acks: e.acks}
+	if in.now.After(e.expires) {
 		return nil, nil
 	}
-	if in.keys, in.acks = e.keys, e.acks; !in.matchesFirstVariants() {
-		return nil, nil
-	}
+	d.TransportID = e.key.ID // may be one of its FormerTransportIDs
 	if in.Elsewhere != nil { // resending an asynchronous receipt needs a connection
 		release, err := g.acquire(ctx, in, transactionConn)
 		if err != nil {
@@ -76,16 +83,16 @@ func (g *Gateway) answerDuplicateFromCache(ctx context.Context, in *deliveryStat
 		}
 		defer release()
 	}
-	return g.repeatReceipt(ctx, in)
+	return g.repeatReceipt(ctx, in, e.kept())
 }
 
 // cacheResponse caches a delivery if it was accepted and all its acknowledgements are in memory.
 func (g *Gateway) cacheResponse(in *deliveryState) {
-	key, ok := in.cacheKey()
-	if g.Recent == 0 || !ok || !in.matchesFirstVariants() || len(in.keys) > 1+len(in.parts) {
+	if g.Recent == 0 || in.cacheKey == (cacheKey{}) || !in.matchesFirstVariants() || len(in.keys) > 1+len(in.parts) {
 		return
 	}
-	e := &cacheEntry{keys: in.keys, acks: maps.Clone(in.acks), expires: in.now.Add(cacheTTL)}
+	e := &cacheEntry{partnerRevision: in.Partner.Revision, revision: in.unkeyed.Partner, partEnds: in.receivedParts,
+		key: in.key, keys: in.keys, acks: maps.Clone(in.acks), expires: in.now.Add(cacheTTL)}
 	for _, k := range e.keys {
 		if k.HoldsMessage() {
 			return
@@ -98,9 +105,26 @@ func (g *Gateway) cacheResponse(in *deliveryState) {
 	for _, a := range e.acks {
 		e.bytes += int64(len(a.Receipt) + len(a.Answer) + len(a.Functional) + len(a.Binding) + a.Fields.Size())
 	}
-	if e.bytes <= maxCacheEntry && !slices.ContainsFunc(in.ackRefs(), func(r journal.AckRef) bool { return e.acks[r.ID] == nil }) {
-		g.recent.put(key, e, g.Recent, in.cacheGeneration)
+	if e.bytes += int64(len(in.parts)) * cachedPartSize; e.bytes > maxCacheEntry ||
+		slices.ContainsFunc(in.ackRefs(), func(r journal.AckRef) bool { return e.acks[r.ID] == nil }) {
+		return
 	}
+	for _, p := range in.parts {
+		if len(p.earlierKeys(in.now)) > 0 {
+			return
+		}
+		e.parts = append(e.parts, p.withoutContent())
+	}
+	transport := in.variant(in.key, in.SHA256)
+	e.kept = sync.OnceValue(func() []storedPart { return keptParts(e.acks, transport) })
+	g.recent.put(in.cacheKey, e, g.Recent, in.cacheGeneration)
+}
+
+// withoutContent returns as much of p as is needed to repeat its receipt.
+func (p *part) withoutContent() *part {
+	arrival := p.arrival
+	arrival.Messages = nil
+	return &part{owner: p.owner, key: p.key, arrival: arrival, ic: &edi.Interchange{Syntax: p.ic.Syntax, PayloadSHA256: p.ic.PayloadSHA256}}
 }
 
 // Doubt empties the response cache and disables it until Trust is called. Call Doubt when the database may have been
@@ -141,8 +165,14 @@ func (c *responseCache) put(key cacheKey, e *cacheEntry, limit int64, generation
 	}
 }
 
-func (c *responseCache) get(key cacheKey) (e *cacheEntry, generation int) {
+func (c *responseCache) get(key cacheKey) *cacheEntry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.entries[key], c.generation
+	return c.entries[key]
+}
+
+func (c *responseCache) currentGeneration() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.generation
 }

@@ -34,7 +34,7 @@ func (g *Gateway) answerDuplicate(ctx context.Context, in *deliveryState) (*Rece
 	if err != nil {
 		return nil, wrap("read acknowledgements", err)
 	}
-	r, err := g.repeatReceipt(ctx, in)
+	r, err := g.repeatReceipt(ctx, in, keptParts(in.acks, in.variant(in.key, in.SHA256)))
 	if r != nil {
 		g.cacheResponse(in)
 	}
@@ -110,9 +110,9 @@ func (in *deliveryState) ackRefs() (refs []journal.AckRef) {
 
 // repeatReceipt builds the receipt of an accepted duplicate from stored acknowledgements, and queues its journal rows
 // to be written after the response. It returns nil if an interchange got a newer response than the one in the transport
-// ID's stored receipt.
-func (g *Gateway) repeatReceipt(ctx context.Context, in *deliveryState) (*Receipt, error) {
-	pl := &plan{in: in}
+// ID's stored receipt, whose items are kept.
+func (g *Gateway) repeatReceipt(ctx context.Context, in *deliveryState, kept []storedPart) (*Receipt, error) {
+	pl := &plan{in: in, kept: kept}
 	for _, p := range in.parts {
 		k, v := in.keys[p.key], in.variant(p.key, p.ic.PayloadSHA256)
 		pl.results = append(pl.results, &result{
@@ -120,7 +120,6 @@ func (g *Gateway) repeatReceipt(ctx context.Context, in *deliveryState) (*Receip
 	}
 	if in.key.ID != "" {
 		pl.transportKey, pl.transportVariant, pl.transport = in.keys[in.key], in.variant(in.key, in.SHA256), transportRule(ruleKnownPayload)
-		pl.kept = in.keptParts(pl.transportVariant)
 		if pl.fromStore = pl.sameAnswers(); !pl.fromStore {
 			return nil, nil
 		}

@@ -2,6 +2,7 @@ package gateway_test
 
 import (
 	"fmt"
+	"math"
 	"testing"
 
 	"github.com/edigw/edigw/gateway"
@@ -24,7 +25,7 @@ func TestOutcomesWithoutALookup(t *testing.T) {
 	}{
 		{"a duplicate", "id-A", original, gateway.Duplicate, 1},
 		{"a duplicate under a new transport ID", "id-B", original, gateway.Duplicate, 1},
-		{"a drift", "id-C", interchange("A", message{number: "other"}), gateway.Drift, 1},
+		{"a drift", "id-C", interchange("A", message{number: "other", amount: "7.00"}), gateway.Drift, 1},
 		{"a known document in a new interchange", "id-D", interchange("D", message{number: "A"}), gateway.First, 1},
 		{"a new document", "id-E", interchange("E", message{number: "E"}), gateway.First, 2},
 	} {
@@ -42,24 +43,29 @@ func TestOutcomesWithoutALookup(t *testing.T) {
 		}
 	}
 
-	roundTrips := func(id, payload string) int {
-		return m.count(func() {
-			if _, err := r.deliver("acme", id, payload); err != nil {
+	// The lowest of several counts excludes preparing statements and leasing control numbers.
+	sent := 0
+	roundTrips := func() int {
+		least := math.MaxInt
+		for range 5 {
+			sent++
+			ref := fmt.Sprint("N", sent)
+			m.trips.all.Store(0)
+			if _, err := r.deliver("acme", ref, interchange(ref, message{number: ref})); err != nil {
 				t.Fatal(err)
 			}
-		}).roundTrips
-	}
-	fresh := func(n int) (id, payload string) {
-		ref := fmt.Sprint("N", n)
-		return ref, interchange(ref, message{number: ref})
+			least = min(least, int(m.trips.all.Load()))
+		}
+		return least
 	}
 	r.SkipLookups("acme")
-	roundTrips(fresh(0)) // prepares the statements
-	if n := roundTrips(fresh(1)); n != 2 {
+	if n := roundTrips(); n != 2 {
 		t.Errorf("a new delivery takes %d round trips, want 2", n)
 	}
-	roundTrips("id-F", original)
-	if n := roundTrips(fresh(2)); n != 3 {
+	if _, err := r.deliver("acme", "id-F", original); err != nil {
+		t.Fatal(err)
+	}
+	if n := roundTrips(); n != 3 {
 		t.Errorf("after a duplicate, a new delivery takes %d round trips, want 3", n)
 	}
 }

@@ -56,7 +56,9 @@ type deliveryState struct {
 	readAllVariants bool         // read keys with all their drift variants, as decisions and closing a drift require
 	decided         *dedup.Alert // the transport drift that an operator's decision is processing
 	stored          dedup.Stored // where that drift's payload is stored
-	cacheGeneration int          // generation of the response cache at lookup
+	cacheGeneration int          // generation of the response cache before the lookup
+	cacheKey        cacheKey     // zero unless the response may be cached
+	receivedParts   []int64      // Delivery.Parts before decoding
 }
 
 // part is one interchange of a delivery, or a range of bytes that should have been one.
@@ -146,7 +148,7 @@ func (p *part) doc(i int) *documents.Document {
 
 // split finds the interchanges of d with their keys and digests.
 func (g *Gateway) split(d *Delivery) (_ *deliveryState, err error) {
-	in := &deliveryState{Delivery: d, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(),
+	in := &deliveryState{Delivery: d, id: g.NewID(), payloadID: g.NewID(), started: time.Now(), now: g.Now(), receivedParts: d.Parts,
 		unkeyed: dedup.Revision{Partner: g.ConfigRevision(), Rules: g.rules()}}
 	stray, err := g.findParts(in)
 	if err == nil && slices.ContainsFunc(in.parts, func(p *part) bool { return decodable(p.fault) }) {
