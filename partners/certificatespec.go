@@ -1,12 +1,8 @@
 package partners
 
 import (
-	"bytes"
 	"crypto/x509"
 	"encoding/base64"
-	"encoding/pem"
-	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,8 +10,6 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
-
-	"github.com/edigw/edigw/cms"
 )
 
 // CertificateSpec configures one partner certificate. It never contains a private key.
@@ -138,47 +132,6 @@ func (d *document) decode(n ast.Node, path string, text []byte, into *Certificat
 
 // EncodeCertificate returns the DER encoding in base64, on one line.
 func EncodeCertificate(c *x509.Certificate) string { return base64.StdEncoding.EncodeToString(c.Raw) }
-
-// ParseCertificate parses a certificate in PEM, bare base64 or DER. Given a PEM chain, it returns the first
-// certificate. It rejects input that contains a private key, which a partner must never share.
-func ParseCertificate(text []byte) (*x509.Certificate, error) {
-	var der []byte
-	if bytes.Contains(text, []byte("-----BEGIN")) {
-		for rest := text; ; {
-			var block *pem.Block
-			if block, rest = pem.Decode(rest); block == nil {
-				break
-			}
-			if strings.HasSuffix(block.Type, "PRIVATE KEY") {
-				return nil, errors.New("contains a private key: supply only the certificate, and ask its owner to replace the key")
-			}
-			if block.Type == "CERTIFICATE" && der == nil {
-				der = block.Bytes
-			}
-		}
-		if der == nil {
-			return nil, errors.New("contains no PEM CERTIFICATE block")
-		}
-	} else if packed := bytes.Join(bytes.Fields(text), nil); len(packed) > 0 && packed[0] == 'M' {
-		plain, err := base64.StdEncoding.DecodeString(string(packed))
-		if err != nil {
-			return nil, errors.New("is not a base64-encoded certificate")
-		}
-		der = plain
-	} else {
-		der = text
-	}
-	cert, err := x509.ParseCertificate(der)
-	if err == nil {
-		return cert, nil
-	}
-	// QUIRK: authorities of partners have issued what crypto/x509 refuses, with an
-	// underscore in a PrintableString or a serial number below zero.
-	if read, other := cms.ParseCertificate(der); other == nil && read.PublicKey != nil && !read.NotBefore.IsZero() && !read.NotAfter.IsZero() {
-		return read.X509(), nil
-	}
-	return nil, fmt.Errorf("is not a valid certificate: %w", err)
-}
 
 // purposes reads the set of what a certificate is for.
 func (d *document) purposes(n ast.Node, path string, into *[]string) {
