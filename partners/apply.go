@@ -223,6 +223,7 @@ func (c *configuration) with(specs []Spec) (*configuration, Faults) {
 			after.partners[id] = p
 		}
 	}
+	after.inheritFourEyes(specs)
 	faults = append(faults, after.inherit(specs)...)
 	return after, append(faults, after.conflicts(specs)...)
 }

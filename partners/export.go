@@ -28,10 +28,14 @@ func Write(specs []Spec) ([]byte, error) {
 				OrganisationSpec `yaml:",inline"`
 			}{"Organisation", o}
 		case s.Partner != nil:
+			p := s.Partner.lists()
+			if s.inheritsFourEyes() {
+				p.FourEyes = "" // omitted
+			}
 			document = struct {
 				Kind        string `yaml:"kind"`
 				PartnerSpec `yaml:",inline"`
-			}{"Partner", s.Partner.lists()}
+			}{"Partner", p}
 		default:
 			return nil, fmt.Errorf("spec %d is neither an organisation nor a partner", i)
 		}

@@ -31,6 +31,7 @@ func (d *document) organisation(body ast.Node) *OrganisationSpec {
 		field{"name", d.text(&s.Name, 200)},
 		field{"identifiers", d.identifiers(&s.Identifiers)},
 		field{"as2", d.organisationAS2(&s.AS2)},
+		field{"four_eyes", d.oneOf(&s.FourEyes, "invoices", "off")},
 		field{"retention", d.everybodysRetention(&s.Retention, &classes)},
 		field{"retention_classes", d.retentionClasses(&s.RetentionClasses, &classes)},
 	)

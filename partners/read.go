@@ -183,6 +183,7 @@ func (d *document) spec(body ast.Node) *Spec {
 		spec.Organisation = d.organisation(body)
 	case strings.EqualFold(kind, "Partner"):
 		spec.Partner = d.partner(body)
+		spec.InheritsFourEyes = !slices.ContainsFunc(entriesOf(body), func(e *ast.MappingValueNode) bool { return keyOf(e) == "four_eyes" })
 	case kind == "" && len(d.faults) == 0:
 		d.fault(tok, "kind", "is missing: write `kind: Partner` or `kind: Organisation`")
 	case kind != "":

@@ -79,7 +79,7 @@ func TestRead(t *testing.T) {
 		got := specs(t, "small.yaml", "kind: Partner\nid: acme\norganisation: north\n")
 		want := partners.Defaults()
 		want.ID, want.Name, want.Organisation, want.Retention.Own = "acme", "acme", "north", []string{}
-		if diff := cmp.Diff([]partners.Spec{{Partner: &want, File: "small.yaml", Line: 1}}, got); diff != "" {
+		if diff := cmp.Diff([]partners.Spec{{Partner: &want, File: "small.yaml", Line: 1, InheritsFourEyes: true}}, got); diff != "" {
 			t.Error(diff)
 		}
 	})
@@ -171,8 +171,8 @@ func TestRead(t *testing.T) {
 		}
 		want := []string{
 			"testdata/varied.yaml:2 organisation north",
-			"testdata/varied.yaml:14 partner varied",
-			"testdata/varied.yaml:152 partner small",
+			"testdata/varied.yaml:15 partner varied",
+			"testdata/varied.yaml:153 partner small",
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)

@@ -24,6 +24,9 @@ type Spec struct {
 	// Revision is the revision from which the text was exported, according to its header comment, or zero if unknown.
 	Revision int32
 	Applied  time.Time
+
+	// InheritsFourEyes reports that the partner's document omits four_eyes, so the organisation's default applies.
+	InheritsFourEyes bool
 }
 
 // OrganisationSpec is a `kind: Organisation` document: a company that receives documents through the gateway.
@@ -33,6 +36,9 @@ type OrganisationSpec struct {
 	Identifiers []Identifier `yaml:"identifiers" json:"identifiers"`
 
 	AS2 OrganisationAS2 `yaml:"as2" json:"as2"`
+
+	// FourEyes is "off" if the organisation's partners need no dual approval by default, and otherwise empty.
+	FourEyes string `yaml:"four_eyes,omitempty" json:"four_eyes,omitempty"`
 
 	Retention        *RetentionClass           `yaml:"retention,omitempty" json:"retention,omitempty"`                 // defaults for periods that neither a partner nor its class sets
 	RetentionClasses map[string]RetentionClass `yaml:"retention_classes,omitempty" json:"retention_classes,omitempty"` // by name
@@ -57,7 +63,7 @@ type PartnerSpec struct {
 	OnDrift                string        `yaml:"on_drift" json:"on_drift"`
 	OnDead                 string        `yaml:"on_dead" json:"on_dead"`
 	DriftAcknowledgement   string        `yaml:"drift_acknowledgement" json:"drift_acknowledgement"`
-	FourEyes               string        `yaml:"four_eyes" json:"four_eyes"`
+	FourEyes               string        `yaml:"four_eyes,omitempty" json:"four_eyes"`
 	ReceiptAction          int           `yaml:"receipt_action" json:"receipt_action"`
 	AcceptsUCI8            bool          `yaml:"accepts_uci8" json:"accepts_uci8"`
 	Absorb                 []string      `yaml:"absorb" json:"absorb"`
@@ -309,6 +315,9 @@ func (s *PartnerSpec) normalise() {
 func (s *OrganisationSpec) normalise() {
 	sortIdentifiers(&s.Identifiers)
 	sortSet(&s.AS2.Names)
+	if s.FourEyes != "off" {
+		s.FourEyes = ""
+	}
 }
 
 func sortIdentifiers(ids *[]Identifier) {

@@ -108,7 +108,7 @@ func TestApply(t *testing.T) {
 			t.Errorf("got %v, %v", list, err)
 		}
 		organisations, err := s.Organisations(t.Context())
-		want3 := []partners.OrganisationSpec{{ID: "north", Name: "Nordwind Handels GmbH",
+		want3 := []partners.OrganisationSpec{{ID: "north", Name: "Nordwind Handels GmbH", FourEyes: "off",
 			Identifiers: []partners.Identifier{{ID: "NORDWIND"}, {Qualifier: "14", ID: "4012345000009"}}, AS2: partners.OrganisationAS2{Names: []string{"NORDWIND-AS2"}},
 			Retention:        &partners.RetentionClass{Windows: map[string]partners.Days{"quarantine": 100}, AtLeast: map[string]partners.Days{"deliveries": 50}},
 			RetentionClasses: map[string]partners.RetentionClass{"invoices-10y": {Windows: map[string]partners.Days{"payloads": 400}, AtLeast: map[string]partners.Days{"payloads": 60}}}}}

@@ -7,6 +7,7 @@ identifiers:
   - id: NORDWIND
 as2:
   names: [NORDWIND-AS2]
+four_eyes: off
 retention: {quarantine: 100d, at_least: {deliveries: 50d}}
 retention_classes:
   invoices-10y: {payloads: 400d, at_least: {payloads: 60d}}
