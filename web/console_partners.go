@@ -27,6 +27,7 @@ var partnersPages = []Page{
 	{Method: http.MethodGet, Path: "/partners/{partner}/tokens", Role: accounts.Viewer, do: (*visit).partnersTokens},
 	{Method: http.MethodPost, Path: "/partners/{partner}/tokens", Role: accounts.Admin, do: (*visit).partnersChangeTokens, again: (*visit).partnersTokens},
 	{Method: http.MethodGet, Path: "/partners/{partner}/sheet", Role: accounts.Viewer, do: (*visit).partnersSheet},
+	{Method: http.MethodGet, Path: "/partners/{partner}/our-certificate", Role: accounts.Viewer, do: (*visit).partnersOurCertificate},
 	{Method: http.MethodGet, Path: "/partners/{partner}/test", Role: accounts.Operator, do: (*visit).partnersTest},
 	{Method: http.MethodPost, Path: "/partners/{partner}/test", Role: accounts.Operator, do: (*visit).partnersTry, again: (*visit).partnersTest},
 	{Method: http.MethodGet, Path: "/partners/{partner}/yaml", Role: accounts.Admin, do: (*visit).partnersYAML},

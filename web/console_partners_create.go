@@ -18,13 +18,14 @@ var partnersTransports = map[string]struct {
 	proves, encrypts string
 }{
 	"http": {nil, partners.TLSClient, ""},
-	"as2":  {[]string{"as2.names", "as2.encryption", "as2.mdn_hosts"}, partners.AS2Sign, partners.AS2Encrypt},
-	"as4":  {[]string{"as4.profile", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type"}, partners.AS4Sign, partners.AS4Encrypt},
+	"as2":  {[]string{"as2.names", "as2.send.url", "as2.encryption", "as2.mdn_hosts"}, partners.AS2Sign, partners.AS2Encrypt},
+	"as4":  {[]string{"as4.profile", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type", "as4.url", "as4.reply.service", "as4.reply.action"}, partners.AS4Sign, partners.AS4Encrypt},
 }
 
 // partnersNewFields are those of partner_new.html, in its order.
 var partnersNewFields = []string{"name", "id", "identifiers", "types", "preset", "organisation", "our.name", "our.id", "our.identifiers",
-	"as2.names", "our.as2.names", "as2.encryption", "as2.mdn_hosts", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type", "as4.profile", "certificates"}
+	"as2.names", "our.as2.names", "as2.send.url", "as2.encryption", "as2.mdn_hosts", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type", "as4.profile",
+	"as4.url", "as4.reply.service", "as4.reply.action", "certificates"}
 
 func (v *visit) partnersNew() error {
 	v.sortFaults(partnersNewFields)
@@ -35,7 +36,10 @@ func (v *visit) partnersNew() error {
 	return v.show("partner_new", struct {
 		Organisations []organisationItem
 		Types         []string
-	}{organisations, partners.Defaults().Types})
+		SetUp         bool
+	}{organisations, partners.Defaults().Types, slices.ContainsFunc(organisations, func(o organisationItem) bool {
+		return o.ManagedBy == partners.ByFile || setupView{organisationItem: o}.Archive() > 0
+	})})
 }
 
 // partnersCreate applies the form as YAML, on the configuration as it was before anything was
@@ -85,6 +89,8 @@ type partnersDraft struct {
 	*visit
 	specs  []partners.Spec
 	faults partners.Faults
+
+	ourAS2Name string // the organisation's name towards this partner
 }
 
 // wrong notes the first fault of a field.
@@ -121,7 +127,7 @@ func (d *partnersDraft) add(document map[string]any, prefix string, keys ...stri
 		return err
 	}
 	for _, f := range faults {
-		if f.Key != "organisation" || len(d.faults) == 0 {
+		if f.Key != "organisation" && f.Key != "as4.reply" || len(d.faults) == 0 {
 			d.wrong(prefix+f.Key, f.Text)
 		}
 	}
@@ -137,6 +143,9 @@ func (d *partnersDraft) organisation() (string, error) {
 	const ourName = "our.as2.names"
 	id, overAS2 := orWord(d.field("organisation"), d.field("our.id")), d.field("transport") == "as2"
 	i := slices.IndexFunc(all, func(o organisationItem) bool { return o.ID == id })
+	if d.ourAS2Name = d.field(ourName); d.ourAS2Name == "" && i >= 0 && len(all[i].Configuration.AS2.Names) > 0 {
+		d.ourAS2Name = all[i].Configuration.AS2.Names[0]
+	}
 	if d.field("organisation") == "" {
 		if d.needs("our.id"); i >= 0 {
 			d.wrong("our.id", say("partners.taken", id))
@@ -185,5 +194,6 @@ func (d *partnersDraft) partner(organisation string, cert *x509.Certificate) err
 		}
 		document["certificates"] = []any{partnersCertificateEntry(cert, "", purposes)}
 	}
+	d.acknowledge(document)
 	return d.add(document, "", append([]string{"id", "name", "identifiers", "types", "preset"}, transport.keys...)...)
 }

@@ -43,6 +43,10 @@ func partnersOptions(name string) (options []string) {
 		return []string{"unique", "unique_per_day", "unreliable"}
 	case "http.credentials":
 		return []string{partners.AnyCredential, partners.TokenAlone, partners.CertificateAlone, partners.BothCredentials}
+	case "acknowledge_by":
+		return []string{"response", "as2", "as4", "webhook", "folder", "none"}
+	case "as2.send.encryption":
+		return []string{"aes128-cbc", "aes192-cbc", "aes256-cbc", "aes128-gcm", "aes192-gcm", "aes256-gcm", "3des", "none"}
 	case "as2.signature":
 		return []string{"required", "optional"}
 	case "as2.encryption":
@@ -132,6 +136,9 @@ func (p partnersView) Setting(key string) string {
 		value = object[part]
 	}
 	if text, ok := value.(string); ok {
+		if text == partnersUnset[key] {
+			return ""
+		}
 		return text
 	}
 	list, _ := value.([]any)
@@ -154,6 +161,7 @@ func (p partnersView) Groups() []partnersGroup {
 		{"handling", []string{"on_drift", "absorb", "four_eyes", "acceptance", "control_reference"}},
 		{"as2", []string{"as2.names", "as2.signature", "as2.encryption", "as2.mdn_hosts"}},
 		{"as4", []string{"as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type"}},
+		{"acknowledgements", p.acknowledgementKeys()},
 		{"http", []string{"http.credentials"}},
 	}, func(g partnersGroup) bool { return g.Name == "as4" && p.Spec.AS4.Profile == partners.AS4None })
 }
@@ -175,13 +183,19 @@ func (v *visit) partnersSave() error {
 	if err != nil {
 		return err
 	}
-	patch := map[string]any{}
+	patch, d := map[string]any{}, &partnersDraft{visit: v}
 	for _, group := range p.Groups() {
 		for _, key := range group.Keys {
 			if v.r.Form.Has(key) && strings.ReplaceAll(v.r.Form.Get(key), "\r", "") != p.Setting(key) {
 				partnersSet(patch, key, v.field(key))
+				if key == "as2.send.url" || key == "as4.url" {
+					d.checkEgress(key)
+				}
 			}
 		}
+	}
+	if len(d.faults) > 0 {
+		return d.faults
 	}
 	return v.partnersPatch(patch, "settings")
 }

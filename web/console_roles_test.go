@@ -86,6 +86,9 @@ var leastRoles = map[string]accounts.Role{
 	"POST /users":                                   accounts.Admin,
 	"GET /users/{person}":                           accounts.Admin,
 	"POST /users/{person}":                          accounts.Admin,
+	"GET /partners/{partner}/our-certificate":       accounts.Viewer,
+	"GET /setup":                                    accounts.Admin,
+	"POST /setup":                                   accounts.Admin,
 	"GET /welcome":                                  "",
 	"POST /welcome":                                 "",
 

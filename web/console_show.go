@@ -170,7 +170,7 @@ var sections = []section{
 }
 
 // sectionOf has the pages whose address does not begin with that of their section.
-var sectionOf = map[string]string{"documents": "messages", "deliveries": "messages", "gaps": "partners"}
+var sectionOf = map[string]string{"documents": "messages", "deliveries": "messages", "gaps": "partners", "setup": "settings"}
 
 // Sections returns the sections that the user may open.
 func (s screen) Sections() (list []section) {

@@ -115,11 +115,18 @@ func (v *visit) welcome() error {
 	if err != nil {
 		return err
 	}
+	invited, err := v.api.Accounts.LinkOf(v.ctx(), v.field("link"))
+	if err != nil {
+		return v.unproved(err, "welcome.gone")
+	}
 	session, err := v.api.Accounts.UseLink(v.ctx(), v.field("link"), v.field("person"), password, v.api.Client(v.r))
 	if err != nil {
 		return v.unproved(err, "welcome.gone")
 	}
 	v.begin(session)
+	if invited == "" { // the first administrator
+		return v.done("/setup", say("welcome.done"))
+	}
 	return v.done("/", say("welcome.done"))
 }
 

@@ -78,6 +78,9 @@ func (c *partnersSheet) Run(a *app) error {
 	if err != nil {
 		return err
 	}
+	if host := web.LoopbackHost(s.URL); host != "" && c.Output != "json" {
+		a.progress("warning: partners cannot reach the loopback address %s; start the gateway with --public-url", host)
+	}
 	if c.Output == "json" {
 		return a.rawJSON(body)
 	}

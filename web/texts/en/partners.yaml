@@ -153,7 +153,7 @@ partners.hint.as4.to.id: The PartyId in eb:To.
 partners.field.as4.to.type: Our party type
 partners.hint.as4.to.type: Leave empty for the profile's default.
 partners.field.certificates: Their certificate
-partners.hint.certificates: Paste the certificate as PEM or base64, or upload a PEM, base64 or DER file. Do not include a private key.
+partners.hint.certificates: Paste the certificate as PEM or base64, or upload a .pem, .cer, .crt or .p7b file. A chain is accepted. Do not include a private key.
 partners.field.label: Label
 partners.field.purposes: Used for
 partners.field.from: First day
@@ -180,7 +180,7 @@ partners.no_key: "{0} is missing a key that it needs to sign receipts or to decr
 partners.no_key_import: If your partners already use one of your certificates, import its private key with “edigw keys import” instead.
 partners.no_key_peppol: The Peppol network accepts only certificates that it has issued. Import your certificate with “edigw keys import”, or create a key here and generate a certificate request for it with “edigw keys request”.
 partners.make_key: Create our key
-partners.key_made: Our key is ready, and its certificate is shown here. Next, send these details to the partner.
+partners.key_made: Our key is ready. Next, download our certificate below and send it to the partner with these details.
 partners.other_keys: "Our AS4 keys were created for a different profile: eDelivery 2.0 uses elliptic curve keys, and the other profiles use RSA keys. Add keys of the right type with “edigw keys create”."
 partners.no_way: This partner cannot connect yet. Set up a token, a client certificate, AS2 names for both the partner and your organisation, or an AS4 profile.
 partners.pause.title: Pause and resume

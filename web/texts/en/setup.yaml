@@ -1,0 +1,76 @@
+# First-run setup, and the steps of connecting a partner.
+setup.title: Setup
+setup.lead: The answers become the defaults for your organisation's partners. You can return here from Settings.
+setup.link: Archive period and second approver
+setup.unanswered: Original messages are deleted after 90 days unless you choose a longer period.
+setup.unknown: There is no organisation with the ID {0}.
+setup.in_file: "The organisation {0} is managed in a file. In that file, set “payloads”, “acknowledgements”, “dedup_window” and “deliveries” under “retention” to the archive period, and add “four_eyes: off” if there is no second approver."
+setup.company: Your company
+setup.archive: How long must originals be archived?
+setup.archive.why: By default, original messages and their acknowledgements are deleted after only 90 days. Tax law usually requires invoices to be kept in their original form for several years.
+setup.archive.choose: Choose a period
+setup.archive.hint: Counted from receipt. If your legal period starts at the end of the year, add one year. Choose 90 days only if another system archives the originals.
+setup.archive.keys: Control references are remembered for at least as long. If a partner restarts its numbering, allow reuse on that partner's Retention tab.
+setup.archive.shorter: a shorter period deletes data, so change the organisation's retention on a partner's YAML tab, which previews the purge
+setup.years.one: 1 year
+setup.years.other: "{0} years"
+setup.approver: Is there a second approver?
+setup.approver.why: When a partner resends an invoice with different content, a decision to post, replace or cancel the invoice can require approval by a second person.
+setup.approver.yes: Yes, a colleague will approve
+setup.approver.no: No, one person decides
+setup.approver_means.yes: These decisions wait until another user with the approver or administrator role approves them.
+setup.approver_means.no: These decisions take effect immediately and are recorded in the audit log.
+setup.existing.one: Apply this answer to the existing partner too
+setup.existing.other: Apply this answer to the {0} existing partners too
+setup.continue: Save and add a partner
+setup.skip: Skip for now
+setup.saved: Originals will be kept for {0}.
+setup.saved.yes: Invoice decisions require a second approver; invite that person under Users before the first invoice arrives.
+setup.saved.no: Invoice decisions require no second approver.
+setup.shorter: "These partners have a shorter period of their own; see their Retention tab: {0}."
+setup.differing: "These partners keep their own approval setting; change it on their Settings tab or in their file: {0}."
+partners.field.archive: Keep originals for
+partners.field.approver: Second approver
+
+partners.group.acknowledgements: Where 997, 999 and CONTRL are sent
+partners.field.acknowledge_by: Send acknowledgements
+partners.hint.acknowledge_by: An MDN or AS4 receipt confirms only the transport. The 997, 999 or CONTRL is a separate message.
+partners.option.acknowledge_by.response: In the response (plain HTTP only)
+partners.option.acknowledge_by.as2: Over AS2
+partners.option.acknowledge_by.as4: Over AS4
+partners.option.acknowledge_by.webhook: To the partner's webhook
+partners.option.acknowledge_by.folder: To the folder set by --acknowledgement-dir
+partners.option.acknowledge_by.none: Never (the partner expects none)
+partners.field.acknowledge_url: Their webhook URL
+partners.hint.acknowledge_url: Only if acknowledgements are sent to the partner's webhook.
+partners.field.as2.send.url: Their AS2 URL
+partners.hint.as2.send.url: The 997, 999 or CONTRL is sent to this URL. Without it, the partner receives only the MDN.
+partners.field.as2.send.from: Send from our AS2 name
+partners.hint.as2.send.from: Required if your organisation has several AS2 names.
+partners.field.as2.send.to: Send to their AS2 name
+partners.hint.as2.send.to: Required if the partner has several AS2 names.
+partners.field.as2.send.encryption: Encrypt acknowledgements with
+partners.hint.as2.send.encryption: Requires a partner certificate for AS2 encryption.
+partners.option.as2.send.encryption.aes128-cbc: AES-128-CBC
+partners.option.as2.send.encryption.aes192-cbc: AES-192-CBC
+partners.option.as2.send.encryption.aes256-cbc: AES-256-CBC
+partners.option.as2.send.encryption.aes128-gcm: AES-128-GCM
+partners.option.as2.send.encryption.aes192-gcm: AES-192-GCM
+partners.option.as2.send.encryption.aes256-gcm: AES-256-GCM
+partners.option.as2.send.encryption.3des: 3DES (legacy)
+partners.option.as2.send.encryption.none: No encryption
+partners.field.as4.url: Their AS4 URL
+partners.hint.as4.url: The 997, 999 or CONTRL is sent to this URL. Without it, the partner receives only the AS4 receipt.
+partners.field.as4.reply.service: Service of acknowledgements
+partners.hint.as4.reply.service: The eb:Service agreed for messages to the partner.
+partners.field.as4.reply.action: Action of acknowledgements
+partners.hint.as4.reply.action: The eb:Action agreed for messages to the partner.
+partners.egress: "{0}. To allow it, restart the gateway with “--allow-targets {1}”"
+partners.unacknowledged: This partner receives no 997, 999 or CONTRL, because they cannot be returned in an AS2 or AS4 response.
+partners.unacknowledged.link: Choose where to send them
+partners.unencryptable: Acknowledgements cannot be sent, because the partner has no certificate for AS2 encryption. Add one on the Certificates tab, or turn off their encryption on the Settings tab.
+partners.loopback: "{0} is a loopback address, which partners cannot reach. Before sending the connection details, set the gateway's external URL with “--public-url”, and make sure that “--listen” or a proxy accepts outside connections."
+partners.download.pem: Download as PEM
+partners.download.der: Download as DER (.cer)
+partners.download.unknown: This certificate is no longer in use. Open the connection details again.
+partners.sheet.try: Test a sample file
