@@ -31,6 +31,7 @@ func TestEveryPage(t *testing.T) {
 	tours := map[string]func(*testing.T){
 		"people": peopleTour, "drift": driftTour, "messages": messagesTour, "partners": partnersTour, "operations": operationsTour, "retention": retentionTour,
 		"connections": connectionsTour,
+		"onboarding":  onboardingTour,
 	}
 	left := len(tours) // by -run
 	t.Cleanup(func() {

@@ -45,6 +45,7 @@ type site struct {
 	t                *testing.T
 	pool             *pgxpool.Pool
 	database, dir    string
+	binary           string            // default: the build with fault injection
 	ingress, console string            // URLs
 	setup            string            // the link that the last start printed
 	admin            string            // the token of its command line
@@ -77,7 +78,10 @@ func (s *site) start(env ...string) {
 	log, err := os.Create(filepath.Join(s.dir, "log"))
 	check(s.t, err)
 	defer log.Close()
-	s.cmd = exec.Command(testkit.FaultBinary(s.t), "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--log-format", "json")
+	if s.binary == "" {
+		s.binary = testkit.FaultBinary(s.t)
+	}
+	s.cmd = exec.Command(s.binary, "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--log-format", "json")
 	s.cmd.Env = append([]string{"EDIGW_DATA_DIR=" + s.dir, "EDIGW_DATABASE_URL=" + s.database, "EDIGW_DATABASE_CONNECTIONS=8"}, env...)
 	s.cmd.Stderr, s.cmd.SysProcAttr = log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	check(s.t, s.cmd.Start())
