@@ -46,7 +46,7 @@ func (o *opening) enveloped(der []byte) error {
 			return err // internal error
 		}
 	}
-	o.sealed = e.Encryption.Authenticates()
+	o.sealed, o.envelope, o.keys = e.Encryption.Authenticates(), e, keys
 	d, err := e.Decrypt(keys)
 	if d == nil {
 		return cannotDecrypt(err)

@@ -31,6 +31,7 @@ func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) error
 	if f := o.fault; f != nil {
 		d.Filename = outerEntity(r.Header, nil).Filename()
 		d.Evidence = []gateway.Exhibit{gateway.AsRequest(wire.ReadingHeader(r.Header), d.Payload)}
+		d.Diagnosis = o.diagnosis()
 		d.Fault = &gateway.Rejection{Answer: gateway.ToldFaulty, Reason: f.Reason, Detail: f.Detail}
 		switch f.Reason {
 		case authenticationFailed:

@@ -15,7 +15,9 @@ type Fault struct {
 	Detail string // a sentence for the partner
 	Cause  error  // logged, never sent to the partner
 
-	structural bool // could be the result of a failed decryption
+	structural bool               // could be the result of a failed decryption
+	cause      string             // for operators, if it is more specific than Reason
+	diagnosis  *gateway.Diagnosis // set by Opener.Open
 }
 
 // Error implements error. The text includes Cause, so it must not be sent to the partner.

@@ -171,6 +171,7 @@ func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
 	} else {
 		line.Status, line.Lost = h.refuse(w, r, d, err, unread)
 		line.Reason, line.Err = reasonOf(err)
+		line.Diagnosis = d.diagnosis()
 	}
 	line.Took = time.Since(start)
 	if d.notified != nil && err == nil { // an MDN is not a delivery, and is already logged

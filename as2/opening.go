@@ -90,8 +90,11 @@ func (o *Opener) Open(outer *entity.Entity, wanted Wanted) (*Opened, error) {
 	if micErr := op.check(outer, wanted); micErr != nil && err == nil {
 		err = micErr
 	}
-	if f := faultOf(err); f != nil && f.Reason == decryptionFailed {
-		op.m = &Opened{Encrypted: true} // reveal nothing, not even the MIC
+	if f := faultOf(err); f != nil {
+		f.diagnosis = op.diagnose(f)
+		if f.Reason == decryptionFailed {
+			op.m = &Opened{Encrypted: true} // reveal nothing, not even the MIC
+		}
 	}
 	return op.m, err
 }
@@ -106,6 +109,11 @@ type opening struct {
 	sealed bool  // the encryption is authenticated (GCM, CCM)
 	proved bool  // the signature was made with a partner's key, whatever else is wrong
 	among  bool  // inside one of several attachments, where no security layer may start
+
+	// For the diagnosis of a fault.
+	envelope  *cms.Enveloped
+	keys      []cms.Key
+	signature *cms.Signed
 }
 
 // layer decodes an entity recursively.

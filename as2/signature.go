@@ -117,6 +117,7 @@ func (o *opening) verify(s *cms.Signed, content cms.Content) error {
 	if o.m.Signed {
 		return fault(unexpected, nil, "The message is signed more than once.")
 	}
+	o.signature = s
 	candidates, owners := o.signers()
 	policy := cms.Policy{RSA: o.Partner.FewestRSA(partners.AS2Sign)}
 	for name, hash := range legacyHashes {
@@ -128,7 +129,7 @@ func (o *opening) verify(s *cms.Signed, content cms.Content) error {
 	o.proved = err == nil || errors.Is(err, cms.ErrDigest)
 	switch {
 	case errors.Is(err, cms.ErrUnknownSigner):
-		return fault(authenticationFailed, err, "The message is signed with an unregistered certificate.")
+		return fault(authenticationFailed, err, "The message is signed with an unregistered certificate.").because(unknownSigner)
 	case errors.Is(err, cms.ErrForbidden):
 		return fault(insufficientSecurity, err, "The signature algorithm or key size is not permitted for this "+
 			"partner. Use SHA-256 and a key of at least 2048 bits.")
@@ -183,7 +184,7 @@ func (o *opening) recognise(c *partners.Certificate, v *cms.Verified) error {
 		switch shown := v.Shown; {
 		case !c.PinsKey:
 			return fault(authenticationFailed, nil, "The signing certificate has the same key as your registered "+
-				"certificate %q, but is not itself registered. Please send us the new certificate.", c.Label)
+				"certificate %q, but is not itself registered. Please send us the new certificate.", c.Label).because(unknownSigner)
 		case shown != nil && !shown.NotAfter.IsZero() && o.Now.After(shown.NotAfter.Add(time.Second)):
 			err = partners.ErrExpired
 		case shown != nil:
@@ -201,9 +202,10 @@ func (o *opening) recognise(c *partners.Certificate, v *cms.Verified) error {
 		o.note(fmt.Sprintf("signed with expired certificate %q", c.Label))
 		return nil
 	case errors.Is(err, partners.ErrExpired):
-		return fault(authenticationFailed, err, "Your signing certificate %q has expired. Send us your new certificate, then use it to sign your messages.", c.Label)
+		return fault(authenticationFailed, err, "Your signing certificate %q has expired. Send us your new certificate, then use it to sign your messages.", c.Label).
+			because(partners.WhyNot(err))
 	}
-	return fault(authenticationFailed, err, "Your signing certificate %q cannot be used: %s.", c.Label, partners.WhyNot(err))
+	return fault(authenticationFailed, err, "Your signing certificate %q cannot be used: %s.", c.Label, partners.WhyNot(err)).because(partners.WhyNot(err))
 }
 
 // keep saves the signed entity as evidence, with the content headers if they came from HTTP.

@@ -13,6 +13,8 @@ type Error struct {
 	Reason string
 	// Cause is logged but never sent to the partner.
 	Cause error
+
+	signer *rejectedSigner // set if the signing certificate is not accepted
 }
 
 // Error returns the code, the detail and the cause.

@@ -89,6 +89,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		err = h.quarantine(r.Context(), o, client, err)
 		line.Reason, line.Err = reasonOf(err)
+		line.Diagnosis = o.diagnosis(err)
 		answer, err = o.refusal(r.Context(), err)
 	}
 	o.close() // release before responding, because the sender may resend at once

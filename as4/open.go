@@ -23,6 +23,7 @@ import (
 // opened is the state of one request. Fields stay zero until their stage is reached.
 type opened struct {
 	answering
+	from, to   Party             // as named in the header
 	key        string            // transport key
 	formerKeys []string          // see transportKeys
 	proved     *partners.Partner // set once the message is verified
@@ -125,6 +126,7 @@ func (o *opened) identify(ctx context.Context, client proxy.Client) (*wssec.Enve
 		return nil, nil, unexpected(head.signal)
 	}
 	u := head.user
+	o.from, o.to = u.From, u.To
 	if o.partner, err = o.h.sender(u.From, u.To); err != nil {
 		return nil, nil, err
 	}
@@ -137,6 +139,7 @@ func (o *opened) claimed(head *header) {
 	if head == nil || head.from.ID == "" {
 		return
 	}
+	o.from, o.to = head.from, head.to
 	p, err := o.h.sender(head.from, head.to)
 	if err != nil {
 		return // an unknown sender gets the error, and nothing is recorded

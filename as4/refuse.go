@@ -94,7 +94,8 @@ func (h *Handler) quarantine(ctx context.Context, o *opened, client proxy.Client
 		return refused
 	}
 	d := &gateway.Delivery{Transport: Transport, Partner: o.partner, TransportID: o.key, Received: h.now(), Remote: client.Address, Signer: o.signer,
-		Fault: &gateway.Rejection{Answer: answer, Reason: e.reason(), Detail: e.Code + ": " + e.Detail}, Refusal: o.refused}
+		Fault: &gateway.Rejection{Answer: answer, Reason: e.reason(), Detail: e.Code + ": " + e.Detail}, Refusal: o.refused,
+		Diagnosis: o.diagnosis(refused)}
 	if len(o.request.kept) > 0 && o.request.ended {
 		d.Payload, d.SHA256 = edi.Bytes(o.request.kept), sha256.Sum256(o.request.kept)
 		d.Evidence = []gateway.Exhibit{gateway.AsRequest(wire.ReadingHeader(o.request.header), d.Payload)}

@@ -37,10 +37,7 @@ func (h *Handler) authenticate(p *partners.Partner, env *wssec.Envelope, parts i
 	if !isSigned(env) {
 		return unsigned(p, env, parts, shown, now)
 	}
-	if err := env.Authenticate(verification(p, now)); err != nil {
-		return securityFault(err)
-	}
-	return nil
+	return verifyHeader(p, env, now)
 }
 
 // secure decrypts and verifies the attachments of an authenticated message. A policy violation is an *Error.

@@ -40,7 +40,7 @@ func (g *Gateway) isolateFailure(ctx context.Context, pl *plan, cause error) int
 	type failure struct {
 		p       *part
 		message int
-		invalid bool
+		err     error
 	}
 	var failures []failure
 	tried, states := 0, map[string]bool{}
@@ -54,7 +54,7 @@ func (g *Gateway) isolateFailure(ctx context.Context, pl *plan, cause error) int
 			return errors.Join(bisect(docs[:half]), bisect(docs[half:]))
 		}
 		d := docs[0]
-		failures, states[pgtx.SQLState(rejected)] = append(failures, failure{d.r.p, d.MessageIndex, pgtx.IsDataError(rejected)}), true
+		failures, states[pgtx.SQLState(rejected)] = append(failures, failure{d.r.p, d.MessageIndex, rejected}), true
 		if len(failures) <= maxLoggedFailures {
 			g.Log.Error("a document could not be stored",
 				"partner", d.r.p.owner.ID, "message_id", d.MessageID, "message", d.r.p.ic.Messages[d.MessageIndex].Reference, "err", rejected)
@@ -70,7 +70,11 @@ func (g *Gateway) isolateFailure(ctx context.Context, pl *plan, cause error) int
 		return 0
 	}
 	for _, f := range failures {
-		f.p.markUnstorable(f.message, f.invalid)
+		invalid := pgtx.IsDataError(f.err)
+		if !invalid {
+			f.p.noteFailure(causeStorage, f.message, f.err)
+		}
+		f.p.markUnstorable(f.message, invalid)
 	}
 	return len(failures)
 }

@@ -39,6 +39,8 @@ type Delivery struct {
 	// Fault is set if the request names a known partner but could not be verified or decoded. The delivery is then
 	// refused and recorded in the journal, and no key is stored.
 	Fault *Rejection
+	// Diagnosis is the actual cause of Fault, which the response may conceal. It is stored in the journal.
+	Diagnosis *Diagnosis
 	// Refusal returns the HTTP status that the transport sends for a Rejection, so that the status can be recorded in
 	// the journal. If Refusal is nil, the status that the plain HTTP transport would send is recorded.
 	Refusal func(*Rejection) int

@@ -30,6 +30,8 @@ type Line struct {
 	Reason  string   // the transport's rejection reason, from a fixed set
 	Err     error    // a *Rejection, ErrBusy, ErrCrowded or an internal error
 	Lost    error    // error writing the response
+
+	Diagnosis *Diagnosis // of a failed request that names its sender; otherwise nil
 }
 
 // maxLoggedKeys bounds the keys and rules listed in a log line.
@@ -97,6 +99,11 @@ func (l *Line) Write(ctx context.Context, log *slog.Logger) {
 	}
 	if l.Err != nil {
 		add(slog.String("error", l.Err.Error()))
+	}
+	if d := l.Diagnosis; d != nil {
+		bounded := d.Bounded()
+		add(slog.String("from", bounded.From))
+		add(slog.String("to", bounded.To))
 	}
 	if l.Signer != "" {
 		add(slog.String("signer", l.Signer))

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"context"
 	"errors"
 	"runtime"
 	"runtime/debug"
@@ -24,6 +25,7 @@ type Metrics struct {
 	seconds    *prometheus.HistogramVec
 	last       *prometheus.GaugeVec
 	refusals   refusalCounters
+	senders    unknownSenders
 }
 
 // NewMetrics creates the metrics and registers them with r.
@@ -87,6 +89,11 @@ func (m *Metrics) Count(l *Line, now time.Time) {
 		if l.Receipt == nil {
 			m.refusals.note(l, reason, now)
 		}
+		if l.Diagnosis != nil && l.attributedPartner() == UnknownPartner {
+			m.senders.note(l, reason, now)
+		}
+	} else if l.Err != nil && l.Outcome() == "failed" && !errors.Is(l.Err, context.Canceled) {
+		m.refusals.note(l, internalError, now)
 	}
 	if l.Partner == UnknownPartner {
 		return // fast rejections of unauthenticated clients would distort the latency

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -15,7 +16,12 @@ type TurnedAway struct {
 	Count     int64     `json:"count"`
 	Last      time.Time `json:"last_at"`
 	Remote    string    `json:"remote"` // client address of the latest request
+
+	Diagnosis *Diagnosis `json:"-"` // of the latest request; may be nil
 }
+
+// internalError is the reason of a request that failed in the gateway and that the sender must retry.
+const internalError = "internal-error"
 
 // refusalCounters holds the counters. It is bounded because its keys are configured partners and fixed reasons.
 type refusalCounters struct {
@@ -24,6 +30,7 @@ type refusalCounters struct {
 }
 
 func (t *refusalCounters) note(l *Line, reason string, now time.Time) {
+	diagnosis := l.diagnosis(reason)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.by == nil {
@@ -34,8 +41,20 @@ func (t *refusalCounters) note(l *Line, reason string, now time.Time) {
 	if i < 0 {
 		i, list = len(list), append(list, TurnedAway{})
 	}
-	list[i] = TurnedAway{l.Transport, reason, list[i].Count + 1, now.UTC(), l.Remote}
+	list[i] = TurnedAway{l.Transport, reason, list[i].Count + 1, now.UTC(), l.Remote, diagnosis}
 	t.by[l.attributedPartner()] = list
+}
+
+// diagnosis returns a bounded diagnosis of a request that failed for reason.
+func (l *Line) diagnosis(reason string) *Diagnosis {
+	var d Diagnosis
+	if l.Diagnosis != nil {
+		d = *l.Diagnosis
+	}
+	if d.Cause = cmp.Or(d.Cause, reason); d.Detail == "" && l.Err != nil {
+		d.Detail = firstLine(l.Err)
+	}
+	return new(d.Bounded())
 }
 
 // TurnedAway returns the counts of refused requests that claimed to be from partner, with the most recent first. The

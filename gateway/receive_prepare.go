@@ -221,6 +221,7 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *
 	}
 	doc, found, err := g.mapMessage(p, i, b)
 	if err != nil {
+		p.noteFailure(causeHandler, i, err)
 		g.Log.Error("handler failed", "partner", p.owner.ID, "message_id", p.key.ID, "message", m.Reference, "type", m.Type.Type, "err", err)
 		p.addFindings(i, []*edi.Error{{Code: "not-processed", Severity: edi.SeverityNote,
 			Text: "The message was stored, but an internal error prevented its processing.", Location: b.Segments[0].Location(0, 0)}})

@@ -91,6 +91,8 @@ type part struct {
 	compared           *comparison
 	moved              bool // the original's payload has moved once, which caused a restart
 
+	failure *Diagnosis // why the first dead message failed
+
 	duplicateSSCCs map[int][]*edi.Error // duplicate-SSCC findings by message
 
 	waivable       map[int][]*edi.Error // messages rejected only by policy, with the findings to report if that is waived

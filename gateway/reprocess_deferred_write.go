@@ -43,7 +43,7 @@ func (x *deferredJob) apply(ctx context.Context, tx *pgtx.Tx) error {
 	}
 	x.g.write(ctx, tx, &rowSet{plan: x.pl, acks: acks})
 	failed := slices.DeleteFunc(unprocessed(x.v), func(i int) bool { return x.v.Messages[i].Attempts == 0 })
-	x.finish(tx, fmt.Sprintf("processing failed for %d of %d messages; see the log for the cause", len(failed), len(x.v.Messages)))
+	x.finish(tx, fmt.Sprintf("processing failed for %d of %d messages", len(failed), len(x.v.Messages)))
 	tx.Check(x.notifyRejected(tx, r))
 	return nil
 }
@@ -99,7 +99,7 @@ func (x *deferredJob) finish(tx *pgtx.Tx, failure string) {
 		d.Ack, d.AckIn = &x.v.Ack.ID, &x.v.Ack.Month
 	}
 	if !x.done() || countDead(x.v) > 0 {
-		d.Detail = failure
+		d.Detail, d.Diagnosis = failure, x.diagnosis(failure)
 	}
 	journal.QueueDeliveries(tx.Batch, []*journal.Delivery{d})
 }

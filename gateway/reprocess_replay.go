@@ -30,6 +30,8 @@ type Replayed struct {
 	Discarded int    `json:"discarded"`
 	Notices   int    `json:"notices"`           // queued for the partner
 	Dry       bool   `json:"dry_run,omitempty"` // nothing was changed
+
+	Diagnosis *Diagnosis `json:"-"` // why messages are still dead after a replay
 }
 
 // Replay reprocesses the dead messages of an interchange, together with those that were rejected under older settings.
@@ -126,6 +128,7 @@ func (x *replayTask) apply(ctx context.Context, tx *pgtx.Tx) error {
 		return err
 	}
 	x.summarize()
+	x.result.Diagnosis = r.p.deadCause(x.v)
 	if x.result.Verdict, x.result.Posted = string(r.verdict), len(r.posts); x.dryRun {
 		return nil
 	}

@@ -37,6 +37,8 @@ type Delivery struct {
 	Filename    string     `json:"filename,omitempty"`
 	Detail      string     `json:"detail,omitempty"`
 	Signer      string     `json:"signer,omitempty"` // label of the partner certificate that signed the message
+
+	Diagnosis *Diagnosis `json:"-"` // nil unless verification or processing failed
 }
 
 // QueueDeliveries inserts journal rows in one statement. Text fields are sanitised and truncated.
@@ -84,6 +86,7 @@ func queueDeliveries(b *pgx.Batch, ds []*Delivery, onConflict string) {
 		`+onConflict,
 		&partner, &id, &seq, &month, &received, &transport, &transportID, &messageID, &sha, &verdict, &outcome, &rule, &status,
 		&bytes, &took, &payload, &payloadIn, &ack, &ackIn, &alert, &remote, &filename, &detail, &signer)
+	queueDiagnoses(b, ds)
 }
 
 // Committed reports whether the journal has a row for the delivery.

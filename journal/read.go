@@ -17,7 +17,8 @@ type Reader struct {
 }
 
 const deliveryColumns = `partner_id, delivery_id, seq, received_at, transport, transport_id, message_id, payload_sha256,
-	verdict, outcome, rule, status, bytes, took_us, payload_id, payload_month, ack_id, ack_month, alert_id, remote, filename, detail, signer`
+	verdict, outcome, rule, status, bytes, took_us, payload_id, payload_month, ack_id, ack_month, alert_id, remote, filename, detail, signer,
+	diagnosis`
 
 // Refused returns the delivery with the given ID if it failed verification, and nil otherwise.
 func (r Reader) Refused(ctx context.Context, partner string, id uuid.UUID) (*Delivery, error) {
@@ -44,7 +45,7 @@ func scanDelivery(row pgx.CollectableRow) (*Delivery, error) {
 	var transportID, messageID, signer *string
 	err := row.Scan(&d.Partner, &d.ID, &d.Seq, &d.Received, &d.Transport, &transportID, &messageID, &d.SHA256,
 		&d.Verdict, &d.Outcome, &d.Rule, &d.Status, &d.Bytes, &d.Took, &d.Payload, &d.PayloadIn, &d.Ack, &d.AckIn,
-		&d.Alert, &d.Remote, &d.Filename, &d.Detail, &signer)
+		&d.Alert, &d.Remote, &d.Filename, &d.Detail, &signer, &d.Diagnosis)
 	if transportID != nil {
 		d.TransportID = *transportID
 	}

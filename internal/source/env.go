@@ -44,6 +44,7 @@ type Env struct {
 	inFlight       *semaphore.Weighted // see inFlightBytes
 	poisonAttempts int
 	retrying       atomic.Int32 // records that are being retried
+	backlog        backlog
 
 	mu     sync.Mutex
 	health Health
@@ -56,6 +57,7 @@ type Health struct {
 	Lag         *int64 // records or files waiting; nil if unknown
 	Retention   *int64 // seconds for which the broker can replay a record, or Forever; nil if unknown
 	Failing     bool   // nothing has succeeded since LastError
+	Stalled     bool   // records have waited for stallAfter, and this process has consumed none
 	LastError   string
 	LastErrorAt time.Time
 }
@@ -88,6 +90,7 @@ func (e *Env) SetLag(n int64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.health.Lag = &n
+	e.backlog.observe(n, time.Now())
 }
 
 // Forever is the retention of a broker that never deletes records by age.
@@ -136,5 +139,6 @@ func (e *Env) Health() Health {
 	defer e.mu.Unlock()
 	h := e.health
 	h.Failing = h.Failing || e.retrying.Load() > 0
+	h.Stalled = e.backlog.stalled(time.Now())
 	return h
 }

@@ -47,6 +47,7 @@ func (e *Env) Receive(ctx context.Context, r *Record) (Result, error) {
 	line.Receipt, line.Err = e.deliver(ctx, r, line)
 	if refused, ok := errors.AsType[*RefusedError](line.Err); ok {
 		line.Reason = refused.Reason
+		e.backlog.progress()
 		e.Counters.record(e.Spec.Name, resultRejected)
 	}
 	if line.Receipt != nil {
@@ -66,6 +67,7 @@ func (e *Env) Receive(ctx context.Context, r *Record) (Result, error) {
 	case line.Receipt.Answer == gateway.ToldTryAgain:
 		return Result{}, errTryAgain
 	}
+	e.backlog.progress()
 	result := Result{Reason: reasonOf(line.Receipt), Partner: line.Partner, Receipt: line.Receipt}
 	switch {
 	case result.Reason != "":

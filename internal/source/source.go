@@ -22,6 +22,7 @@ type Source struct {
 	Gateways    int        `json:"gateways"`                    // processes that run it
 	Lag         *int64     `json:"lag,omitempty"`               // records or files waiting
 	Retention   *int64     `json:"retention_seconds,omitempty"` // see Env.SetRetention
+	Stalled     bool       `json:"stalled,omitempty"`           // no gateway has consumed the backlog for 15 minutes
 	LastError   string     `json:"last_error,omitempty"`
 	LastErrorAt *time.Time `json:"last_error_at,omitempty"`
 }

@@ -45,10 +45,11 @@ func notFound(name string) error { return fmt.Errorf("%w: %.60q", source.ErrNotF
 func (s Store) read(ctx context.Context, name *string) ([]*source.Source, error) {
 	rows, err := s.Pool.Query(ctx, `
 		select s.spec, s.revision, s.paused_at, s.paused_by, s.reason, s.created_at, s.changed_at,
-			t.gateways, t.failing, t.lag, t.retention, t.last_error, t.last_error_at
+			t.gateways, t.failing, t.lag, t.retention, t.last_error, t.last_error_at, t.stalled
 		from source s, lateral (
 			select count(*) filter (where running_until > now()) as gateways,
 				coalesce(bool_or(failing and running_until > now()), false) as failing,
+				coalesce(bool_and(stalled) filter (where running_until > now()), false) as stalled,
 				(array_agg(lag order by reported_at desc) filter (where lag is not null and running_until > now()))[1] as lag,
 				(array_agg(retention_seconds order by reported_at desc) filter (where retention_seconds is not null))[1] as retention,
 				coalesce((array_agg(last_error order by last_error_at desc nulls last))[1], '') as last_error,
@@ -70,7 +71,7 @@ func scanSource(row pgx.CollectableRow) (*source.Source, error) {
 	var s source.Source
 	var failing bool
 	if err := row.Scan(&s.Spec, &s.Revision, &s.Paused, &s.PausedBy, &s.Reason, &s.Created, &s.Changed,
-		&s.Gateways, &failing, &s.Lag, &s.Retention, &s.LastError, &s.LastErrorAt); err != nil {
+		&s.Gateways, &failing, &s.Lag, &s.Retention, &s.LastError, &s.LastErrorAt, &s.Stalled); err != nil {
 		return nil, err
 	}
 	switch {
@@ -159,13 +160,14 @@ func (s Store) Report(ctx context.Context, of *source.Source, process uuid.UUID,
 	}
 	_, err := s.Pool.Exec(ctx, `
 		insert into source_status (source, process_id, revision, lag, retention_seconds, failing, last_error, last_error_at,
-			running_until)
-		select name, $2, $3, $4, $5, $6, $7, now() - $8::interval, now() + $9::interval
+			running_until, stalled)
+		select name, $2, $3, $4, $5, $6, $7, now() - $8::interval, now() + $9::interval, $11
 		from source where name = $1 and created_at = $10
 		for key share
 		on conflict (source, process_id) do update set revision = $3, lag = $4, retention_seconds = $5, failing = $6,
-			last_error = $7, last_error_at = excluded.last_error_at, reported_at = now(), running_until = excluded.running_until`,
-		of.Name, process, of.Revision, h.Lag, h.Retention, h.Failing, storable(h.LastError), errorAge, term, of.Created)
+			last_error = $7, last_error_at = excluded.last_error_at, reported_at = now(), running_until = excluded.running_until,
+			stalled = $11`,
+		of.Name, process, of.Revision, h.Lag, h.Retention, h.Failing, storable(h.LastError), errorAge, term, of.Created, h.Stalled)
 	if err != nil {
 		return fmt.Errorf("save the status of source %s: %w", of.Name, err)
 	}

@@ -1,0 +1,104 @@
+package gateway
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/pgtx"
+	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/outbox"
+)
+
+// The refusal codes of SendAcknowledgement.
+const (
+	NoChannel     RefusalCode = "no-channel"      // the partner has no channel for functional acknowledgements
+	NothingToSend RefusalCode = "nothing-to-send" // no acknowledgement is stored, or it is outdated
+	AlreadyQueued RefusalCode = "already-queued"  // the acknowledgement is in the outbox
+)
+
+// SendAcknowledgement queues the stored functional acknowledgement of an interchange on the partner's current channel,
+// and returns its outbox ID. It is for acknowledgements that were stored for the response, which AS2 and AS4 cannot
+// carry. The stored bytes are sent unchanged, and are queued at most once. If nothing can be sent, the error is a
+// *Refusal.
+func (g *Gateway) SendAcknowledgement(ctx context.Context, l Letter, by Person) (uuid.UUID, error) {
+	x := g.newDeadLetterTask(l, by, false)
+	if x.owner == nil {
+		return uuid.Nil, refusal(NoLongerKept, "partner %s is not configured", l.Partner)
+	}
+	channel := x.owner.Policy.Acknowledge
+	if outbox.AcknowledgementTargets[channel] == "" {
+		return uuid.Nil, refusal(NoChannel, "partner %s has no channel for acknowledgements: set acknowledge_by to as2, as4, "+
+			"webhook or folder, with the partner's address, and try again", l.Partner)
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), defaultTimeout)
+	defer cancel()
+	tx, err := g.begin(ctx)
+	if err != nil {
+		return uuid.Nil, err
+	}
+	defer tx.End()
+	dedup.QueueLock(tx.Batch, []dedup.Ref{x.ref}, func(dedup.Ref) {}) // serialises concurrent requests
+	if err := tx.Flush(ctx); err != nil {
+		return uuid.Nil, fmt.Errorf("lock message %s: %w", l.MessageID, err)
+	}
+	keys, err := dedup.Load(ctx, tx.Conn, []dedup.Ref{x.ref})
+	if err != nil {
+		return uuid.Nil, err
+	}
+	v, err := x.selectVariant(keys[x.ref])
+	if err != nil {
+		return uuid.Nil, err
+	}
+	stored, err := unsentAcknowledgement(ctx, tx, x.ref, v)
+	if err != nil {
+		return uuid.Nil, err
+	}
+	text := edi.Bytes(stored.bytes())
+	format, err := formatAt(text, g.Formats, 0)
+	if err != nil {
+		return uuid.Nil, fmt.Errorf("read the stored %s: %w", stored.Type, err)
+	}
+	envelope, err := format.Split(text, 0, Reading{Undigested: true})
+	if err != nil {
+		return uuid.Nil, fmt.Errorf("read the stored %s: %w", stored.Type, err)
+	}
+	p := &part{owner: x.owner, format: format, key: x.ref, ic: &edi.Interchange{Syntax: envelope.Syntax, PayloadSHA256: v.SHA256}}
+	e := g.acknowledgementEvent(p, g.Now(), channel, strings.TrimLeft(envelope.ControlReference, "0"), stored)
+	tx.Check(outbox.QueueEvents(tx.Batch, []outbox.Event{e}))
+	g.audit(ctx, tx, Act{By: by, Action: "acknowledgement.sent", Subject: x.ref.ID, Partner: x.ref.Partner,
+		Detail: map[string]any{"payload_sha256": hexOf(v.SHA256), "type": stored.Type, "by": channel, "event_id": e.ID}})
+	return e.ID, tx.Commit(ctx)
+}
+
+// unsentAcknowledgement returns the stored functional acknowledgement of v, or a *Refusal if it must not be queued.
+func unsentAcknowledgement(ctx context.Context, tx *pgtx.Tx, ref dedup.Ref, v *dedup.Variant) (*FunctionalAcknowledgement, error) {
+	if v == nil {
+		return nil, refusal(WhichPayload, "this message has no current payload: select one by its digest")
+	}
+	if v.State == dedup.Superseded {
+		return nil, refusal(NothingToSend, "this payload has been replaced, so its acknowledgement is out of date")
+	}
+	queued, err := outbox.ReadProgress(ctx, tx.Conn, []string{ref.Partner}, []string{ref.ID}, [][]byte{v.SHA256[:]})
+	if err != nil {
+		return nil, err
+	}
+	if queued[0].Functional != 0 {
+		return nil, refusal(AlreadyQueued, "the %s has already been queued: to send it again, use `edigw acknowledgements resend`", queued[0].Type)
+	}
+	acks, err := journal.ReadAcknowledgements(ctx, tx.Conn, []journal.AckRef{{Partner: ref.Partner, ID: v.Ack.ID, Month: v.Ack.Month}})
+	if err != nil {
+		return nil, err
+	}
+	var receipt InterchangeReceipt
+	if a := acks[v.Ack.ID]; a == nil || json.Unmarshal(a.Answer, &receipt) != nil ||
+		receipt.Acknowledgement == nil || len(receipt.Acknowledgement.bytes()) == 0 {
+		return nil, refusal(NothingToSend, "no functional acknowledgement is stored for this message: none was due, or it has been purged")
+	}
+	return receipt.Acknowledgement, nil
+}

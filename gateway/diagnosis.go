@@ -1,0 +1,46 @@
+package gateway
+
+import (
+	"cmp"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/journal"
+)
+
+// Diagnosis is the actual cause of a failure. It is shown to operators and never sent to the partner.
+type Diagnosis = journal.Diagnosis
+
+// The causes of dead letters.
+const (
+	causeHandler    = "handler-failed"    // mapping the message failed
+	causeStorage    = "storage-failed"    // the database rejected the document
+	causeProcessing = "processing-failed" // deferred processing failed as a whole
+)
+
+// noteFailure records why a message of p could not be processed. The first cause is kept.
+func (p *part) noteFailure(cause string, message int, err error) {
+	if p.failure == nil {
+		p.failure = &Diagnosis{Cause: cause, Detail: "message " + p.ic.Messages[message].Reference + ": " + firstLine(err)}
+	}
+}
+
+// deadCause returns the cause of v's dead messages if they failed while p was processed, and nil otherwise.
+func (p *part) deadCause(v *dedup.Variant) *Diagnosis {
+	if p == nil || p.failure == nil || v == nil || countDead(v) == 0 {
+		return nil
+	}
+	return p.failure
+}
+
+// failureCause returns the first failure noted for the task's interchange, or nil.
+func (x *reprocessing) failureCause() *Diagnosis {
+	if len(x.in.parts) == 0 {
+		return nil
+	}
+	return x.in.parts[0].failure
+}
+
+// diagnosis returns the cause of a failed attempt. failure is used if no single message caused it.
+func (x *deferredJob) diagnosis(failure string) *Diagnosis {
+	return cmp.Or(x.failureCause(), &Diagnosis{Cause: causeProcessing, Detail: failure})
+}
