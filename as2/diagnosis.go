@@ -37,7 +37,7 @@ func (o *opening) diagnose(f *Fault) *gateway.Diagnosis {
 	if f.Reason == decryptionFailed {
 		d.Cause, d.Detail = undecryptable, "The encrypted data is malformed."
 	}
-	if f.Cause != nil {
+	if f.Cause != nil && f.cause == "" { // a specific cause is complete without the underlying error
 		d.Detail = cmp.Or(cms.Detail(f.Cause), d.Detail+" ("+f.Cause.Error()+")")
 	}
 	// A wrong key can yield valid padding around garbage, so malformed content counts as a failed decryption.

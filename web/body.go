@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/jsontext"
@@ -151,11 +150,11 @@ func findNUL(value any, at string) (string, bool) {
 	return "", false
 }
 
-func orZero(t *time.Time) time.Time {
-	if t == nil {
-		return time.Time{}
+func orZero[T any](p *T) (value T) {
+	if p != nil {
+		value = *p
 	}
-	return *t
+	return value
 }
 
 // strict reads one JSON value, all of it.

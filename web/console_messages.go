@@ -103,14 +103,6 @@ func messagesTime(text string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// Advice explains to an operator why a delivery was rejected, or returns "".
-func (d delivery) Advice() string {
-	if text, err := textOf("partners.cause." + d.Outcome); err == nil {
-		return text
-	}
-	return ""
-}
-
 // MessagePage returns the URL of the page for the delivered message, or "" if the delivery has no message key.
 func (d delivery) MessagePage() string {
 	switch d.key {
@@ -134,13 +126,13 @@ func (d delivery) TookMS() float64 { return float64(d.Took/100) / 10 }
 type messageBadge struct{ Of, Word, Tone string }
 
 var messageTones = map[string]string{
-	"valid": "good", "processed": "good", "delivered": "good", "pending": "info", "partly": "warn", "held": "warn",
+	"valid": "good", "processed": "good", "sent": "good", "not_sent": "warn", "pending": "info", "partly": "warn", "held": "warn",
 	"invalid": "bad", "unverified": "bad", "dead": "bad", "failed": "bad",
 }
 
 // Badges returns the known states in display order.
 func (s messageStates) Badges() (list []messageBadge) {
-	for _, x := range [][2]string{{"messages.validation", s.Validation}, {"messages.processing", s.Processing}, {"messages.acknowledgement", s.Acknowledgement}} {
+	for _, x := range [][2]string{{"messages.validation", s.Validation}, {"messages.processing", s.Processing}, {"messages.acknowledgement", s.acknowledgementSummary()}} {
 		if x[1] != "" {
 			list = append(list, messageBadge{say(x[0]), wordOf(x[0], x[1]), messageTones[x[1]]})
 		}

@@ -22,6 +22,8 @@ type messageView struct {
 	Shown     variant                    // the content that the head speaks of
 	Told      gateway.InterchangeReceipt // of that content
 
+	Status messageStatus // of that content
+
 	Stale bool // refused under settings that have changed since
 
 	Steps    []messageStep
@@ -46,6 +48,9 @@ func (v *visit) messagePage() (err error) {
 		return err
 	}
 	m.choose(strings.ToLower(v.field("sha256")))
+	if m.Status, err = get[messageStatus](v, link(m.Path+"/status", "sha256", m.Shown.SHA256)); err != nil {
+		return err
+	}
 	if m.Shown.State != "accepted" && v.who.Role.AtLeast(accounts.Operator) {
 		refused, err := get[page[refusedLetter]](v, link("/messages/refused", "partner", m.Partner, "message_id", m.MessageID))
 		if err != nil {
@@ -95,15 +100,15 @@ func (m *messageView) choose(digest string) {
 	m.Shown = m.Variants[max(i, 0)]
 	m.Told = m.Shown.Acknowledgement.Told()
 	m.States = m.Shown.states // the journal may be kept for a shorter time than the key
-	worse := []string{"delivered", "pending", "failed"}
 	for _, d := range slices.Backward(m.Receptions) {
 		its := d.SHA256 == m.Shown.SHA256 || m.Kind == "transport" && d.ID == m.Shown.Delivery
-		if its && d.Verdict != "refused" && slices.Index(worse, d.States.Acknowledgement) >= slices.Index(worse, m.States.Acknowledgement) {
+		if its && d.Verdict != "refused" {
 			m.standing = d.standing
 		}
 	}
-	if len(m.Carried) > 1 { // each has its own
-		m.standing = standing{States: messageStates{Acknowledgement: m.States.Acknowledgement}}
+	m.States.Acknowledgement = "" // Status has each acknowledgement separately
+	if len(m.Carried) > 1 {       // each has its own
+		m.standing = standing{}
 	} else if len(m.Numbers) == 0 && len(m.Told.Documents) > 0 && m.Told.Documents[0].Number != "" { // what is refused makes no document
 		m.Numbers, m.NumbersOmitted = []string{m.Told.Documents[0].Number}, len(m.Told.Documents) > 1
 	}
@@ -159,6 +164,9 @@ func (m *messageView) addSteps() {
 			add(orZero(a.Ended), "bad", to, say("messages.step.unsent", a.Type))
 		}
 		add(orZero(a.Answered), "info", to, say("messages.step.answered", a.Type, a.Acceptance))
+	}
+	for _, d := range m.Status.ERP {
+		add(orZero(d.At), "good", d.DestinationPage(), say("status.step.erp", d.Channel))
 	}
 	m.More = m.More || m.ReceptionsOmitted || len(m.Documents) > maxFollowed
 	slices.SortStableFunc(m.Steps, func(a, b messageStep) int { return a.At.Compare(b.At) })

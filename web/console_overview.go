@@ -12,6 +12,7 @@ import (
 type overviewView struct {
 	overview
 	Needs, Clear []overviewNeed
+	CheckFailed  bool
 	Chart        overviewChart
 }
 
@@ -28,15 +29,20 @@ func (v *visit) overview() error {
 		return err
 	}
 	view := overviewView{overview: o, Chart: overviewChartOf(o.Hours)}
+	failing := func(kind, tone string) overviewNeed {
+		return overviewNeed{kind, o.Failures[kind], tone, link("/failures", "kind", kind)}
+	}
 	for _, n := range []overviewNeed{
 		{"critical", o.Drift.Critical, "bad", "/drift?severity=critical"},
 		{"approve", o.Drift.ToApprove, "warn", link("/drift", "state", "awaiting_approval", "not_proposed_by", v.who.Person)},
 		{"assigned", o.Drift.Assigned, "info", link("/drift", "assignee", v.who.Person)},
 		{"undecided", o.Drift.Undecided, "info", "/drift"},
 		{"dead", o.DeadLetters, "bad", "/deadletters"},
+		failing("partner", "bad"), failing("source", "bad"), failing("rejection", "warn"),
+		failing("unknown_sender", "warn"), failing("unsent_acknowledgement", "warn"),
 		{"undelivered", o.Undelivered, "warn", "/acknowledgements?state=undelivered"},
 		{"stuck", o.StuckEffects, "bad", "/outbox#effects"},
-		{"failing", o.Failing, "warn", "/outbox#subscriptions"},
+		{"failing", o.Failures["subscription"], "bad", "/failures?kind=subscription"},
 		{"aside", o.SetAside, "warn", "/outbox#subscriptions"},
 		{"certificates", len(o.Certificates), "warn", "#certificates"},
 		{"silent", len(o.Silent), "warn", "#silent"},
@@ -48,6 +54,7 @@ func (v *visit) overview() error {
 			view.Clear = append(view.Clear, n)
 		}
 	}
+	view.CheckFailed = slices.ContainsFunc(o.Checks, func(c overviewCheck) bool { return c.Failure != "" && c.Vital })
 	return v.show("overview", view)
 }
 

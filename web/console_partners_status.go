@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -21,7 +22,8 @@ type partnersAttempt struct {
 	partnersSign
 	At                time.Time
 	Transport, Remote string
-	Cause, Detail     string
+	Detail            string
+	Diagnosis         *diagnosis
 	Message           string // its page
 	Count             int64
 }
@@ -72,7 +74,7 @@ func (v *visit) partnersConnection(p partnersView) (c partnersConnection, err er
 	for _, a := range p.Health.Strangers {
 		if !c.Arrived && time.Since(a.Last) < partnersStrangersFor {
 			if a.Transport == "http" { // whatever it showed, the address had no partner's id
-				a.Reason = "unknown-address"
+				a.Reason, a.Diagnosis = "unknown-address", nil
 			}
 			c.Strangers = append(c.Strangers, partnersTurnedAway(a))
 		}
@@ -82,12 +84,13 @@ func (v *visit) partnersConnection(p partnersView) (c partnersConnection, err er
 
 func partnersJournalled(d delivery) partnersAttempt {
 	a := partnersAttempt{partnersSign: partnersSign{"warn", wordOf("partners.outcome", d.Outcome)},
-		At: d.Received, Transport: d.Transport, Remote: d.Remote, Detail: d.Detail, Message: strings.TrimPrefix(d.Self, Prefix)}
+		At: d.Received, Transport: d.Transport, Remote: d.Remote, Detail: d.Detail, Diagnosis: d.Diagnosed,
+		Message: strings.TrimPrefix(d.Self, Prefix)}
 	switch {
 	case d.Verdict == "refused":
-		a.Tone, a.Text, a.Cause = "bad", say("partners.outcome.refused"), wordOf("partners.cause", d.Outcome)
+		a.Tone, a.Text = "bad", say("partners.outcome.refused")
 	case d.Outcome == "rejected":
-		a.Tone, a.Cause = "bad", say("partners.cause.rejected")
+		a.Tone = "bad"
 	case d.Outcome == "accepted", d.Outcome == "received":
 		a.Tone = "good"
 	}
@@ -96,7 +99,8 @@ func partnersJournalled(d delivery) partnersAttempt {
 
 func partnersTurnedAway(a gateway.TurnedAway) partnersAttempt {
 	return partnersAttempt{partnersSign: partnersSign{"bad", say("partners.outcome.refused")},
-		At: a.Last, Transport: a.Transport, Remote: a.Remote, Cause: wordOf("partners.cause", a.Reason), Count: a.Count}
+		At: a.Last, Transport: a.Transport, Remote: a.Remote, Count: a.Count,
+		Diagnosis: diagnosisOf(cmp.Or(a.Diagnosis, &gateway.Diagnosis{Cause: a.Reason}))}
 }
 
 func (v *visit) partnersTest() error { return v.partnersTab("test", nil) }

@@ -170,13 +170,16 @@ var sections = []section{
 }
 
 // sectionOf has the pages whose address does not begin with that of their section.
-var sectionOf = map[string]string{"documents": "messages", "deliveries": "messages", "gaps": "partners", "setup": "settings"}
+var sectionOf = map[string]string{"documents": "messages", "deliveries": "messages", "gaps": "partners", "failures": "", "setup": "settings"}
 
 // Sections returns the sections that the user may open.
 func (s screen) Sections() (list []section) {
 	first, _, _ := strings.Cut(strings.TrimPrefix(s.visit.r.URL.Path, "/"), "/")
+	if other, ok := sectionOf[first]; ok {
+		first = other
+	}
 	for _, x := range sections {
-		if x.Current = x.Path == "/"+cmp.Or(sectionOf[first], first); s.May(x.Role) {
+		if x.Current = x.Path == "/"+first; s.May(x.Role) {
 			list = append(list, x)
 		}
 	}

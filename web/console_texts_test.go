@@ -19,7 +19,7 @@ func TestAllWordsStandInTheTexts(t *testing.T) {
 		actions = regexp.MustCompile(`(?s)\{\{-? ?/\*.*?\*/ ?-?\}\}|\{\{.*?\}\}|&\w+;`)
 		words   = regexp.MustCompile(`(?:>[^<]*|\b(?:title|alt|placeholder|label)="[^"]*)\pL{2}`)
 	)
-	for _, pattern := range []string{"templates/*.html", "console*.go", "drift*.go", "letters.go"} {
+	for _, pattern := range []string{"templates/*.html", "console*.go", "drift*.go", "letters.go", "diagnosis.go", "failures.go", "message_status.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatal(pattern, err)

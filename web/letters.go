@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/journal"
 )
 
 var letterFilters = append([]Parameter{{"partner", Text, nil}, {"message_id", Text, nil}}, paging...)
@@ -35,20 +36,37 @@ type deadLetter struct {
 	letter
 	Dead     int `json:"dead"`
 	Attempts int `json:"attempts"` // of the worst, by the partner's copies
+
+	Diagnosis *diagnosis `json:"diagnosis,omitempty"`
 }
 
 func (c *call) listDeadLetters() error {
-	return listLetters(c, c.api.Inbox.Dead, func(k *dedup.Key, v *dedup.Variant) (deadLetter, bool) {
+	var subjects []journal.Subject
+	out, err := lettersPage(c, c.api.Inbox.Dead, func(k *dedup.Key, v *dedup.Variant) (deadLetter, bool) {
 		dead, attempts := v.Dead()
-		return deadLetter{letterOf(k, v), dead, int(attempts)}, dead > 0
+		if dead > 0 {
+			subjects = append(subjects, journal.Subject{Partner: k.Partner, ID: k.ID, SHA256: v.SHA256[:]})
+		}
+		return deadLetter{letter: letterOf(k, v), Dead: dead, Attempts: int(attempts)}, dead > 0
 	})
-}
-
-// listLetters answers with a page of keys: those of their variants that are letters.
-func listLetters[T any](c *call, list func(context.Context, dedup.LetterFilter) ([]*dedup.Key, error), is func(*dedup.Key, *dedup.Variant) (T, bool)) error {
-	keys, next, err := c.letterKeys(list)
 	if err != nil {
 		return err
+	}
+	causes, err := c.api.Journal.Diagnoses(c.ctx(), subjects)
+	if err != nil {
+		return err
+	}
+	for i, cause := range causes {
+		out.Items[i].Diagnosis = c.recorded(cause)
+	}
+	return c.reply(http.StatusOK, out)
+}
+
+// lettersPage reads a page of keys and returns those of their variants that are letters.
+func lettersPage[T any](c *call, list func(context.Context, dedup.LetterFilter) ([]*dedup.Key, error), is func(*dedup.Key, *dedup.Variant) (T, bool)) (page[T], error) {
+	keys, next, err := c.letterKeys(list)
+	if err != nil {
+		return page[T]{}, err
 	}
 	out := page[T]{Items: []T{}, Next: next}
 	for _, k := range keys {
@@ -58,7 +76,7 @@ func listLetters[T any](c *call, list func(context.Context, dedup.LetterFilter) 
 			}
 		}
 	}
-	return c.reply(http.StatusOK, out)
+	return out, nil
 }
 
 // letterKeys reads a page of keys, and gives the cursor of the next one.
@@ -81,10 +99,14 @@ type refusedLetter struct {
 }
 
 func (c *call) listRefused() error {
-	return listLetters(c, c.api.Inbox.Unfinished, func(k *dedup.Key, v *dedup.Variant) (refusedLetter, bool) {
+	out, err := lettersPage(c, c.api.Inbox.Unfinished, func(k *dedup.Key, v *dedup.Variant) (refusedLetter, bool) {
 		refused, again := c.api.Gateway.Judged(k, v)
 		return refusedLetter{letterOf(k, v), refused}, again
 	})
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, out)
 }
 
 // maxLetters bounds what one request replays: each is a transaction.
@@ -105,7 +127,8 @@ type letters struct {
 // replayResult is what came of one letter: either of the two.
 type replayResult struct {
 	*gateway.Replayed
-	Refused *letterRefusal `json:"refused_because,omitempty"`
+	Refused   *letterRefusal `json:"refused_because,omitempty"`
+	Diagnosed *diagnosis     `json:"diagnosis,omitempty"` // of the messages that are still dead
 }
 
 type letterRefusal struct {
@@ -160,7 +183,7 @@ func (c *call) eachLetter(do func(gateway.Letter, *letters) (*gateway.Replayed, 
 			c.api.Log.ErrorContext(c.ctx(), "failed to perform the requested action on a dead letter", "partner", l.Partner, "message_id", l.MessageID, "err", err)
 			out.Items = append(out.Items, replayResult{Refused: &letterRefusal{l.Partner, l.MessageID, "failed", []string{say("replayed.failed")}}})
 		default:
-			out.Items = append(out.Items, replayResult{Replayed: did})
+			out.Items = append(out.Items, replayResult{Replayed: did, Diagnosed: c.recorded(did.Diagnosis)})
 		}
 	}
 	return c.reply(http.StatusOK, out)

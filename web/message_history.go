@@ -70,13 +70,21 @@ type messageEvent struct {
 	At   time.Time `json:"at"`
 }
 
-// listMessageEvents looks for events around each step that is recorded of a key: an event is
-// written in the transaction of its cause.
 func (c *call) listMessageEvents() error {
 	m, err := c.gatherMessage()
 	if err != nil {
 		return err
 	}
+	events, err := c.eventsOf(m)
+	if err != nil {
+		return err
+	}
+	return c.reply(http.StatusOK, events)
+}
+
+// eventsOf looks for events around each recorded step of a key, since an event is written in the transaction of its
+// cause.
+func (c *call) eventsOf(m *message) (messageEvents, error) {
 	var during []outbox.Stretch
 	around := func(took time.Duration, times ...time.Time) {
 		for _, t := range times {
@@ -100,7 +108,7 @@ func (c *call) listMessageEvents() error {
 	for _, subject := range m.auditSubjects() {
 		acts, err := c.api.Accounts.ListAudit(c.ctx(), accounts.AuditFilter{Partner: m.Partner, Subject: subject, Since: m.FirstAt, Limit: maxLimit})
 		if err != nil {
-			return err
+			return messageEvents{}, err
 		}
 		for _, act := range acts {
 			if act.Action != "payload.read" {
@@ -114,13 +122,13 @@ func (c *call) listMessageEvents() error {
 	}
 	list, err := c.api.Feed.About(c.ctx(), m.Partner, subjects, during, maxMessageEvents+1)
 	if err != nil {
-		return err
+		return messageEvents{}, err
 	}
 	out := messageEvents{Items: []messageEvent{}, Omitted: len(list) > maxMessageEvents}
 	for _, r := range list[:min(len(list), maxMessageEvents)] {
 		out.Items = append(out.Items, messageEvent{r.ID, r.Type, r.At.UTC()})
 	}
-	return c.reply(http.StatusOK, out)
+	return out, nil
 }
 
 // maxFollowed bounds the alerts, transport ids and acknowledgements of a key that are each read

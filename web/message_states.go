@@ -18,7 +18,9 @@ const maxNumbers = 3
 type messageStates struct {
 	Validation      string `json:"validation"`
 	Processing      string `json:"processing"`
-	Acknowledgement string `json:"acknowledgement"`
+	Acknowledgement string `json:"acknowledgement"` // "delivered" means only that none is queued or failed
+	Receipt         string `json:"receipt,omitempty"`
+	Functional      string `json:"functional_acknowledgement,omitempty"`
 }
 
 // standing is what a line of the journal does not know itself.
@@ -27,7 +29,10 @@ type standing struct {
 	Numbers        []string      `json:"document_numbers,omitempty"` // of documents under its key
 	NumbersOmitted bool          `json:"document_numbers_omitted,omitempty"`
 
-	key string // "" where it took none, or that is purged
+	Diagnosed *diagnosis `json:"diagnosis,omitempty"`
+
+	key            string // "" where it took none, or that is purged
+	functionalType string // 997, CONTRL and so on; "" if there is none
 }
 
 // addStates says of lines of the journal where they stand. The number of its statements does not
@@ -48,7 +53,7 @@ func (c *call) addStates(lines []delivery) error {
 	if err != nil {
 		return err
 	}
-	unsent, err := c.api.Acknowledgements.Unsent(c.ctx(), partners, ids, digests)
+	progress, err := c.api.Acknowledgements.Progress(c.ctx(), partners, ids, digests)
 	if err != nil {
 		return err
 	}
@@ -63,7 +68,7 @@ func (c *call) addStates(lines []delivery) error {
 		d.States = statesOf(d.Outcome, nil)
 		switch k := keys[d.content().Ref]; {
 		case d.Verdict == "refused": // the key that it names may be another's
-			d.States = messageStates{"unverified", "none", "delivered"}
+			d.States = messageStates{Validation: "unverified", Processing: "none", Acknowledgement: "delivered"}
 			continue
 		case k != nil:
 			d.key = k.ID
@@ -73,7 +78,10 @@ func (c *call) addStates(lines []delivery) error {
 				d.States.Processing = "decided"
 			}
 		}
-		d.States.Acknowledgement = acknowledgementState(max(unsent[2*i], unsent[2*i+1], carried[i]))
+		d.States.Acknowledgement = acknowledgementState(max(progress[2*i].Unsent, progress[2*i+1].Unsent, carried[i]))
+	}
+	if err := c.addDeliveryStates(lines, keys, progress, carried); err != nil {
+		return err
 	}
 	numbers, err := c.api.Documents.Numbers(c.ctx(), origins, maxNumbers+1)
 	for i, some := range numbers {

@@ -539,6 +539,26 @@ paths:
           content:
             application/octet-stream: {}
         default: {$ref: "#/components/responses/Problem"}
+  /messages/{partner}/{message_id}/status:
+    parameters:
+      - {$ref: "#/components/parameters/partnerInPath"}
+      - {$ref: "#/components/parameters/messageIDInPath"}
+    get:
+      operationId: showMessageStatus
+      summary: Get the state of a message's transport receipt, functional acknowledgement and ERP delivery
+      x-role: viewer
+      parameters:
+        - name: sha256
+          in: query
+          description: The digest of the payload variant. Defaults to the current variant
+          schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
+      responses:
+        "200":
+          description: The three states
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MessageStatus"}
+        default: {$ref: "#/components/responses/Problem"}
   /messages/{partner}/{message_id}/segments:
     parameters:
       - {$ref: "#/components/parameters/partnerInPath"}
@@ -967,6 +987,54 @@ paths:
       responses:
         "204":
           description: Resolved
+        default: {$ref: "#/components/responses/Problem"}
+  /failures:
+    get:
+      operationId: listFailures
+      summary: List current failures with their causes and remedies
+      description: >-
+        Returns up to 100 failures of each kind. Rejections and unknown senders cover the last 24 hours. Unknown senders
+        and requests that left no journal entry are known only to the gateway process that refused them.
+      x-role: viewer
+      parameters:
+        - name: kind
+          in: query
+          description: Return only failures of this kind
+          schema: {type: string, enum: [partner, unknown_sender, rejection, unsent_acknowledgement, acknowledgement, subscription, source]}
+      responses:
+        "200":
+          description: The failures, ordered by kind
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Failures"}
+        default: {$ref: "#/components/responses/Problem"}
+  /acknowledgements/send:
+    post:
+      operationId: sendAcknowledgement
+      summary: Send a stored functional acknowledgement over the partner's current channel
+      description: >-
+        For an acknowledgement that was stored while the partner had no channel. The stored bytes are queued once; a
+        second request is refused with 409.
+      x-role: operator
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [partner, message_id]
+              properties:
+                partner: {type: string}
+                message_id: {type: string, description: The interchange key}
+                payload_sha256: {type: string, description: Defaults to the current payload}
+            example: {partner: acme, message_id: "unb:9520001000010:14:9520002000019:14:1"}
+      responses:
+        "202":
+          description: The acknowledgement is queued
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/QueuedAcknowledgement"}
         default: {$ref: "#/components/responses/Problem"}
   /overview:
     get:
@@ -2642,6 +2710,71 @@ components:
         certificates_end_at: {type: string, format: date-time, description: The earliest time at which the partner will lack a valid certificate for a purpose such as signing or encryption}
         turned_away: {type: array, items: {$ref: "#/components/schemas/TurnedAway"}}
         strangers: {type: array, description: Rejected requests that could not be matched to any partner. Omitted when listing partners, items: {$ref: "#/components/schemas/TurnedAway"}}
+    Diagnosis:
+      type: object
+      description: The cause of a failure and its remedy. Recorded causes require permission to view payloads
+      additionalProperties: false
+      required: [cause, summary, remedy]
+      properties:
+        cause: {type: string, description: "A code, such as unknown-signer"}
+        summary: {type: string}
+        remedy: {type: string}
+        detail: {type: string, description: The underlying error}
+        from: {type: string, description: The AS2-From or eb:From of the request}
+        to: {type: string, description: The AS2-To or eb:To of the request}
+        signer: {type: string, description: The certificate that the signature names; it may be unverified}
+    Failures:
+      type: object
+      additionalProperties: false
+      required: [items, counts]
+      properties:
+        counts: {type: object, additionalProperties: {type: integer}, description: The number of failures of each kind}
+        items:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [kind, diagnosis]
+            properties:
+              kind: {enum: [partner, unknown_sender, rejection, unsent_acknowledgement, acknowledgement, subscription, source]}
+              partner: {type: string, description: "For an unknown sender, the partner with a similar ID"}
+              name: {type: string, description: "The source, subscription or type of acknowledgement"}
+              message_id: {type: string}
+              transport: {type: string}
+              remote: {type: string}
+              at: {$ref: "#/components/schemas/Time"}
+              count: {type: integer, description: The number of requests or attempts}
+              diagnosis: {$ref: "#/components/schemas/Diagnosis"}
+              console_path: {type: string}
+    MessageStatus:
+      type: object
+      additionalProperties: false
+      required: [receipt, functional_acknowledgement, erp]
+      properties:
+        receipt: {$ref: "#/components/schemas/StatusItem"}
+        functional_acknowledgement: {$ref: "#/components/schemas/StatusItem"}
+        erp: {type: array, items: {$ref: "#/components/schemas/StatusItem"}}
+        diagnosis: {$ref: "#/components/schemas/Diagnosis"}
+    StatusItem:
+      type: object
+      additionalProperties: false
+      required: [state]
+      properties:
+        state: {enum: [returned, delivered, pending, retrying, paused, failed, not_sent, unknown, none]}
+        type: {type: string}
+        channel: {type: string, description: The transport or the name of the destination}
+        explanation: {type: string}
+        failure: {type: string}
+        remedy: {type: string}
+        delivered_at: {$ref: "#/components/schemas/Time"}
+        message_id: {type: string, description: Present if the acknowledgement can be sent now}
+        payload_sha256: {$ref: "#/components/schemas/SHA256"}
+    QueuedAcknowledgement:
+      type: object
+      additionalProperties: false
+      required: [event_id]
+      properties:
+        event_id: {$ref: "#/components/schemas/UUID"}
     TurnedAway:
       type: object
       description: Requests rejected without a receipt since this gateway process started
@@ -3010,7 +3143,10 @@ components:
           properties:
             validation: {enum: [valid, partly, invalid, undecided, unverified]}
             processing: {enum: [processed, partly, pending, held, decided, dead, superseded, none]}
-            acknowledgement: {enum: [delivered, pending, failed]}
+            acknowledgement: {enum: [delivered, pending, failed], description: "`delivered` means only that no acknowledgement is queued or has failed"}
+            receipt: {enum: [returned, delivered, pending, failed, unknown, none]}
+            functional_acknowledgement: {enum: [returned, delivered, pending, failed, not_sent, unknown, none]}
+        diagnosis: {$ref: "#/components/schemas/Diagnosis"}
         document_numbers: {type: array, items: {type: string}, description: The numbers of up to three documents received under the same key}
         document_numbers_omitted: {type: boolean}
     Reception:
@@ -3374,6 +3510,7 @@ components:
         retention_seconds: {type: integer, description: "How many seconds the Kafka topic keeps records, or -1 for no time limit"}
         last_error: {type: string}
         last_error_at: {type: string, format: date-time}
+        stalled: {type: boolean, description: Whether a backlog has waited for 15 minutes without progress}
         paused_at: {type: string, format: date-time}
         paused_by: {type: string}
         reason: {type: string, description: The reason for the pause}
@@ -3710,6 +3847,7 @@ components:
         events_set_aside: {type: integer}
         failing_streams: {type: integer, description: "The number of event streams whose next event could not be delivered, plus the number of unusable destinations"}
         gaps: {type: integer, description: "The number of open gaps, excluding gaps in test interchanges"}
+        failures: {type: object, additionalProperties: {type: integer}, description: The number of failures of each kind; see GET /failures}
         certificates:
           type: array
           description: Certificates that expire within 30 days and have no replacement
@@ -4278,6 +4416,7 @@ components:
               messages: {type: integer}
               dead: {type: integer}
               attempts: {type: integer, description: The highest number of failed attempts for any message in the payload}
+              diagnosis: {$ref: "#/components/schemas/Diagnosis"}
               last_at: {$ref: "#/components/schemas/Time"}
               message: {type: string, description: URL of the message}
         next: {type: string}
@@ -4344,6 +4483,7 @@ components:
               dead: {type: integer}
               discarded: {type: integer}
               notices: {type: integer}
+              diagnosis: {$ref: "#/components/schemas/Diagnosis"}
               dry_run: {type: boolean}
               refused_because:
                 type: object

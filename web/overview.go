@@ -24,6 +24,8 @@ type overview struct {
 	Failing      int        `json:"failing_streams"`
 	Gaps         int        `json:"gaps"`
 
+	Failures map[string]int `json:"failures"` // by kind; see failureKinds
+
 	Certificates []overviewEnd     `json:"certificates"`
 	Silent       []overviewSilence `json:"silent_partners"`
 
@@ -69,7 +71,7 @@ type overviews struct {
 }
 
 func (c *call) showOverview() error {
-	o, err := c.api.sharedOverview(c.ctx())
+	o, err := c.sharedOverview()
 	if err != nil {
 		return err
 	}
@@ -83,14 +85,15 @@ func (c *call) showOverview() error {
 }
 
 // sharedOverview is good for ten times as long as it took, between one second and ten.
-func (a *API) sharedOverview(ctx context.Context) (overview, error) {
+func (c *call) sharedOverview() (overview, error) {
+	a := c.api
 	a.overviews.Lock()
 	defer a.overviews.Unlock()
 	began := time.Now()
 	if began.Before(a.overviews.until) {
 		return a.overviews.last, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Minute) // others wait behind it
+	ctx, cancel := context.WithTimeout(c.ctx(), time.Minute) // others wait behind it
 	defer cancel()
 	o := overview{Version: a.Version, Certificates: []overviewEnd{}, Silent: []overviewSilence{}, Checks: []overviewCheck{}}
 	now, err := o.readSystem(ctx, a)
@@ -102,6 +105,9 @@ func (a *API) sharedOverview(ctx context.Context) (overview, error) {
 	}
 	if err == nil {
 		err = o.readJournal(ctx, a, now)
+	}
+	if err == nil {
+		err = o.countFailures(&call{api: a, r: c.r.WithContext(ctx)})
 	}
 	if err == nil {
 		a.overviews.last, a.overviews.until = o, time.Now().Add(min(max(10*time.Since(began), time.Second), 10*time.Second))
@@ -195,4 +201,19 @@ func (o *overview) readJournal(ctx context.Context, a *API, now time.Time) error
 	}
 	o.Hours, o.Complete, err = a.overviews.tally.Day(ctx, a.Journal, ids, now, time.Second)
 	return err
+}
+
+// countFailures must follow readJournal, whose totals are not limited to the length of a list.
+func (o *overview) countFailures(c *call) error {
+	found, err := c.failures("")
+	if err != nil {
+		return err
+	}
+	o.Failures = found.Counts
+	rejected := 0
+	for _, h := range o.Hours {
+		rejected += h.Outcomes["refused"] + h.Outcomes["rejected"] + h.Outcomes["partly"]
+	}
+	o.Failures["rejection"] = max(o.Failures["rejection"], rejected)
+	return nil
 }

@@ -33,7 +33,7 @@ func (c *call) healthOf(p *partners.Partner, standings []habits.Standing) (*part
 	if err != nil {
 		return nil, err
 	}
-	h := &partnerHealth{TurnedAway: c.api.Receiving.TurnedAway(p.ID)}
+	h := &partnerHealth{TurnedAway: c.turnedAway(p.ID)}
 	if len(last) > 0 {
 		h.Last, h.Failing = &last[0].Received, notTaken(last[0])
 	}
@@ -49,6 +49,17 @@ func (c *call) healthOf(p *partners.Partner, standings []habits.Standing) (*part
 		}
 	}
 	return h, nil
+}
+
+// turnedAway returns the refused requests in a partner's name, with the recorded causes if the user may see them.
+func (c *call) turnedAway(partner string) []gateway.TurnedAway {
+	list := c.api.Receiving.TurnedAway(partner)
+	if !c.who.SeesPayloads() {
+		for i := range list {
+			list[i].Diagnosis = nil
+		}
+	}
+	return list
 }
 
 // notTaken reports whether a delivery failed verification, or nothing in it was sound.

@@ -115,7 +115,7 @@ func (c *call) showPartner() error {
 	}
 	detail := partnerDetail{partnerItem: one[0], Tokens: []partnerToken{}}
 	if detail.Health != nil {
-		detail.Health.Strangers = c.api.Receiving.TurnedAway(gateway.UnknownPartner)
+		detail.Health.Strangers = c.turnedAway(gateway.UnknownPartner)
 	}
 	managed, err := c.api.Partners.Managed(c.ctx())
 	if err != nil {

@@ -46,6 +46,7 @@ var Routes = []Route{
 	{http.MethodGet, "/messages/{partner}/{message_id}/raw", accounts.Operator, []Parameter{{"sha256", Digest, nil}}, (*call).rawMessage},
 	{http.MethodGet, "/messages/{partner}/{message_id}/segments", accounts.Operator, []Parameter{{"sha256", Digest, nil}, {"offset", Whole, nil}}, (*call).messageSegments},
 	{http.MethodGet, "/messages/{partner}/{message_id}/events", accounts.Viewer, nil, (*call).listMessageEvents},
+	{http.MethodGet, "/messages/{partner}/{message_id}/status", accounts.Viewer, []Parameter{{"sha256", Digest, nil}}, (*call).showMessageStatus},
 
 	{http.MethodGet, "/deliveries/{partner}/{delivery_id}", accounts.Viewer, []Parameter{{"seq", Whole, nil}}, (*call).showDelivery},
 	{http.MethodGet, "/deliveries/{partner}/{delivery_id}/raw", accounts.Operator, []Parameter{{"with", Text, []string{"header"}}}, (*call).rawDelivery},
@@ -74,6 +75,7 @@ var Routes = []Route{
 	{http.MethodPost, "/effects/resolve", accounts.Operator, nil, (*call).resolveEffect},
 
 	{http.MethodGet, "/overview", accounts.Viewer, nil, (*call).showOverview},
+	{http.MethodGet, "/failures", accounts.Viewer, failureFilters, (*call).listFailures},
 	{http.MethodGet, "/settings", accounts.Admin, nil, (*call).showSettings},
 
 	{http.MethodGet, "/outgoing", accounts.Viewer, nil, (*call).showOutgoing},
@@ -97,6 +99,7 @@ var Routes = []Route{
 	{http.MethodPost, "/retention/resume", accounts.Admin, nil, (*call).resumePurge},
 
 	{http.MethodGet, "/acknowledgements", accounts.Viewer, acknowledgementFilters, (*call).listAcknowledgements},
+	{http.MethodPost, "/acknowledgements/send", accounts.Operator, nil, (*call).sendAcknowledgement},
 
 	{http.MethodGet, "/events", accounts.Viewer, feedFilters, (*call).listEvents},
 	{http.MethodGet, "/events/{partner}/{event_id}", accounts.Viewer, nil, (*call).showEvent},

@@ -8,6 +8,7 @@ import (
 
 type acknowledgementsCommand struct {
 	List   acknowledgementsList   `cmd:"" help:"List outbound acknowledgements with their delivery state and the partner's response."`
+	Send   acknowledgementsSend   `cmd:"" help:"Send acknowledgements that were stored while the partner had no channel for them."`
 	Resend acknowledgementsResend `cmd:"" help:"Resend an acknowledgement or MDN unchanged, regardless of its delivery state."`
 }
 

@@ -35,13 +35,14 @@ type deadLetter struct {
 	Dead      int       `json:"dead"`
 	Attempts  int       `json:"attempts"`
 	Last      time.Time `json:"last_at"`
+	Diagnosis diagnosis `json:"diagnosis"`
 }
 
 func (c *deadlettersList) Run(a *app) error {
 	return list(a, c.listing, "/deadletters", c.filters("partner", c.Partner, "message_id", c.MessageID),
-		[]string{"LAST", "PARTNER", "STATE", "RESPONSE", "DEAD", "MESSAGES", "ATTEMPTS", "MESSAGE ID"}, func(d deadLetter) []string {
+		[]string{"LAST", "PARTNER", "STATE", "RESPONSE", "DEAD", "MESSAGES", "ATTEMPTS", "MESSAGE ID", "CAUSE"}, func(d deadLetter) []string {
 			return []string{formatTime(d.Last), d.Partner, d.State, d.Told, strconv.Itoa(d.Dead), strconv.Itoa(d.Messages),
-				strconv.Itoa(d.Attempts), d.MessageID}
+				strconv.Itoa(d.Attempts), d.MessageID, d.Diagnosis.Detail}
 		})
 }
 
@@ -75,16 +76,17 @@ func (c *deadlettersDiscard) Run(a *app) error {
 
 // reprocessResult is the outcome for one message.
 type reprocessResult struct {
-	Partner   string `json:"partner,omitempty"`
-	MessageID string `json:"message_id,omitempty"`
-	SHA256    string `json:"payload_sha256,omitempty"`
-	State     string `json:"state,omitempty"`
-	Posted    int    `json:"posted"`
-	Held      int    `json:"held"`
-	Refused   int    `json:"refused"`
-	Dead      int    `json:"dead"`
-	Discarded int    `json:"discarded"`
-	Notices   int    `json:"notices"`
+	Partner   string     `json:"partner,omitempty"`
+	MessageID string     `json:"message_id,omitempty"`
+	SHA256    string     `json:"payload_sha256,omitempty"`
+	State     string     `json:"state,omitempty"`
+	Posted    int        `json:"posted"`
+	Held      int        `json:"held"`
+	Refused   int        `json:"refused"`
+	Dead      int        `json:"dead"`
+	Discarded int        `json:"discarded"`
+	Notices   int        `json:"notices"`
+	Diagnosis *diagnosis `json:"diagnosis,omitempty"`
 	Because   *struct {
 		Partner   string   `json:"partner"`
 		MessageID string   `json:"message_id"`
@@ -184,6 +186,9 @@ func (c *messageSelection) show(a *app, results []reprocessResult) error {
 				a.progress("%s of %s: %s", display.Printable(b.MessageID), display.Printable(b.Partner), display.Printable(why))
 			}
 			continue
+		}
+		if d := r.Diagnosis; d != nil {
+			a.progress("%s of %s: %s", display.Printable(r.MessageID), display.Printable(r.Partner), display.Printable(d.Detail))
 		}
 		rows[i] = []string{r.Partner, r.State, strconv.Itoa(r.Posted), strconv.Itoa(r.Held), strconv.Itoa(r.Refused),
 			strconv.Itoa(r.Dead), strconv.Itoa(r.Discarded), strconv.Itoa(r.Notices), r.MessageID}

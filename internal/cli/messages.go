@@ -21,6 +21,8 @@ type messagesCommand struct {
 	Show messagesShow `cmd:"" help:"Show a message with its payload variants, deliveries, alerts, documents and acknowledgements."`
 	Raw  messagesRaw  `cmd:"" help:"Write a payload to standard output exactly as it was received."`
 
+	Status     messagesStatus     `cmd:"" help:"Show the state of a message's receipt, functional acknowledgement and ERP delivery."`
+	Failures   messagesFailures   `cmd:"" help:"List rejections, failing connections and unknown senders, with causes and remedies."`
 	ReEvaluate messagesReEvaluate `cmd:"" name:"re-evaluate" help:"Validate rejected messages again with the current settings."`
 }
 
@@ -55,7 +57,8 @@ type delivery struct {
 	Detail      string    `json:"detail"`
 	Signer      string    `json:"signer"`
 
-	NextTry *time.Time `json:"next_try"`
+	NextTry   *time.Time `json:"next_try"`
+	Diagnosis *diagnosis `json:"diagnosis"`
 }
 
 func (d delivery) key() string {
@@ -225,6 +228,11 @@ func (m *message) table(a *app) error {
 	}
 	if err := a.section("Receptions", titles, rows); err != nil {
 		return err
+	}
+	if i := slices.IndexFunc(m.Receptions, func(d delivery) bool { return d.Diagnosis != nil }); i >= 0 {
+		if err := m.Receptions[i].Diagnosis.print(a, "Latest failure"); err != nil {
+			return err
+		}
 	}
 	rows = nil
 	for _, d := range m.Alerts {

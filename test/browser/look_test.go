@@ -29,7 +29,8 @@ var looked sync.Map
 
 func TestEveryPage(t *testing.T) {
 	tours := map[string]func(*testing.T){
-		"people": peopleTour, "drift": driftTour, "messages": messagesTour, "partners": partnersTour, "operations": operationsTour, "retention": retentionTour,
+		"failures": failuresTour,
+		"people":   peopleTour, "drift": driftTour, "messages": messagesTour, "partners": partnersTour, "operations": operationsTour, "retention": retentionTour,
 		"connections": connectionsTour,
 		"onboarding":  onboardingTour,
 	}

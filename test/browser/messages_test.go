@@ -84,7 +84,7 @@ func messagesTour(t *testing.T) {
 	b.look("messages")
 
 	b.pressOn("j\r")
-	b.sees("failed verification", "Sender could not be verified", "Check that the fingerprint of the partner's signing certificate")
+	b.sees("failed verification", "Sender could not be verified", "CN=forger.example", "confirm the fingerprint")
 	b.look("message-refused")
 	if got := b.messagesDownload("#request"); !strings.Contains(got, "LINDE-AS2") {
 		t.Errorf("the request is %q", got)

@@ -80,7 +80,7 @@ func replaysDeadLetters(b *browser) {
 	}
 	b.open("/deadletters")
 	b.follow("[value=replay]")
-	b.sees("Select between 1 and 100", "To find the cause, search the gateway's log")
+	b.sees("Select between 1 and 100", "The gateway failed while mapping the message")
 	b.look("deadletters")
 	b.pressOn("jxr")
 	b.sees("dry run", "Would be posted: 1")

@@ -68,7 +68,7 @@ messages.outcome.superseded: Replaced
 messages.outcome.imported: Imported
 messages.outcome.digest-mismatch: Body does not match its digest
 messages.outcome.authentication-failed: Sender could not be verified
-messages.outcome.decryption-failed: Could not be decrypted
+messages.outcome.decryption-failed: Could not be decrypted or verified
 messages.outcome.decompression-failed: Could not be decompressed
 messages.outcome.integrity-check-failed: Changed after signing
 messages.outcome.insufficient-message-security: Not signed or encrypted as agreed
@@ -90,7 +90,7 @@ messages.processing.dead: Dead letter
 messages.processing.superseded: Replaced
 messages.processing.none: Not processed
 messages.acknowledgement: Acknowledgement
-messages.acknowledgement.delivered: Delivered
+messages.acknowledgement.delivered: None queued or failed
 messages.acknowledgement.refusal: Refusal
 messages.acknowledgement.pending: Pending
 messages.acknowledgement.failed: Failed
@@ -103,7 +103,7 @@ messages.drift: A drift for this message is waiting for a decision.
 messages.drift_review: Review the drift
 messages.stale: The settings have changed since this message was rejected. You can re-evaluate the message; the result of a dry run is shown first.
 messages.re_evaluate: Re-evaluate…
-messages.dead: Processing failed in the gateway. To find the cause, search the gateway's log for this message's key. Once the cause is fixed, replay the message from
+messages.dead: Processing failed in the gateway. Once the cause is fixed, replay the message from
 messages.next_try: "Waiting to be processed. Next attempt:"
 messages.variants: Contents
 messages.carried: Interchanges
@@ -156,7 +156,7 @@ messages.no_content: No payload is stored under this key. The payload has been p
 
 messages.reception: Delivery
 messages.refused: Delivery that failed verification
-messages.refused_cause: Details to pass on to the partner
+messages.refused_cause: Error sent to the partner
 messages.refused_agreed: View this partner's connection details
 messages.refused_lead: Nothing was processed. Once the cause is fixed, the partner can resend the message with the same ID.
 messages.all_receptions: Only the latest deliveries are listed. Show all deliveries

@@ -94,7 +94,7 @@ letters.failed: Failed messages
 letters.final: "Discarding cannot be undone: these messages will not be posted and cannot be replayed."
 letters.instead: Discard instead
 letters.last: Last received
-letters.lead: Dead letters are messages that were received and stored but could not be processed. To find the cause, search the gateway's log for the message's key. Fix the cause, then replay the messages; nothing is posted twice.
+letters.lead: Dead letters are messages that were received and stored but could not be processed. Fix the cause shown below, then replay the messages; nothing is posted twice.
 letters.message: Message
 letters.no_reason: Choose a reason for discarding. If you choose “Something else”, also add a note.
 letters.none_chosen: "Select between 1 and {0} dead letters first."
@@ -121,8 +121,8 @@ letters.result.discard: Result of discarding
 letters.result.re-evaluate: Result of the re-evaluation
 letters.result.replay: Result of the replay
 letters.select: "Select {0}"
-letters.still.one: "{0} message still fails. See the gateway's log for the cause."
-letters.still.other: "{0} messages still fail. See the gateway's log for the cause."
+letters.still.one: "{0} message still fails."
+letters.still.other: "{0} messages still fail."
 letters.told: Response to partner
 letters.try: Replay selected…
 letters.try_all: Replay all on this page…

@@ -172,7 +172,7 @@ partners.times: "{0} times"
 partners.open_message: Open the message
 partners.unseen: Is a message from this partner missing?
 partners.unseen.network: "Requests that fail before they reach the endpoint cannot be shown. Possible causes: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask the partner which URL it used and what response it received."
-partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient, or that come from a paused partner, are not listed under any partner. Check that the partner's AS2 names or party IDs match the connection details.
+partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient, or that come from a paused partner, are listed as unknown senders on the overview. Check that the partner's AS2 names or party IDs match the connection details.
 partners.unseen.process: Some failed attempts, such as those with a wrong token, are not stored in the database. They are shown only by the gateway process that refused them, and only until that process restarts. If you run several processes, check the log of each one.
 partners.connection: Connection
 partners.since: Added on
@@ -222,11 +222,11 @@ partners.cause.no-as2-names: The AS2-From or AS2-To header is missing or malform
 partners.cause.unknown-trading-partner: No partner has this pair of AS2-From and AS2-To values. Check that the values are spelled correctly and are not swapped.
 partners.cause.authentication-failed: The sender could not be verified. Check that the fingerprint of the partner's signing certificate matches the one configured here.
 partners.cause.integrity-check-failed: The content does not match its signature. It may have been modified in transit.
-partners.cause.decryption-failed: The message could not be decrypted. The partner must encrypt messages with our certificate, which is in the connection details.
+partners.cause.decryption-failed: The message could not be decrypted, or its signature could not be verified.
 partners.cause.insufficient-message-security: The message is not signed or encrypted as agreed.
 partners.cause.unknown-sender: No active partner has this pair of AS4 party IDs and types.
 partners.cause.failed-authentication: The signature could not be verified. Check that the fingerprint of the partner's signing certificate matches the one configured here.
-partners.cause.failed-decryption: The message could not be decrypted. The partner must encrypt messages with our certificate, which is in the connection details.
+partners.cause.failed-decryption: The message could not be decrypted with any of our keys.
 partners.cause.policy-noncompliance: The message is not signed or encrypted as agreed.
 partners.cause.processing-mode-mismatch: The message header does not match the connection details.
 
