@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/google/uuid"
-	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
 )
@@ -25,11 +24,8 @@ func (s Store) Latest(ctx context.Context, partners []string, f Filter, before u
 	q.If(!f.ReceivedFrom.IsZero(), `d.received_at >= ? and d.document_id >= ?`, f.ReceivedFrom, idAt(f.ReceivedFrom.Add(-idSlack)))
 	q.If(!f.ReceivedTo.IsZero(), `d.received_at < ? and d.document_id < ?`, f.ReceivedTo, idAt(f.ReceivedTo.Add(idSlack)))
 	q.If(before != uuid.Nil, `d.document_id < ?`, before)
-	sql := `select ` + storedColumns + ` from document d` + q.Where() + q.Bind(order+` limit ?`, most)
-	list, err := columns.Page(ctx, s.Pool, sql, q.Args, func(row pgx.CollectableRow) (d Stored, err error) {
-		err = d.scan(row)
-		return d, err
-	})
+	sql := `select ` + listedColumns + ` from document d` + q.Where() + q.Bind(order+` limit ?`, most)
+	list, err := columns.Page(ctx, s.Pool, sql, q.Args, scanListed)
 	if err != nil {
 		return nil, fmt.Errorf("list the latest documents: %w", err)
 	}

@@ -40,6 +40,7 @@ type Stored struct {
 	ReceivedAt       time.Time  `json:"received_at"`
 	PurgeOn          string     `json:"purge_on,omitempty"` // CCYY-MM-DD
 	Report           *Report    `json:"report,omitempty"`   // the latest status report, or nil
+	Severities       []string   `json:"-"`                  // of the findings; set only by List and Latest
 	Document
 }
 
@@ -58,6 +59,14 @@ const storedColumns = `d.partner_id, d.document_id, d.class, d.type_code, d.numb
   d.line_total, d.allowance_total, d.charge_total, d.tax_exclusive, d.tax_total, d.tax_inclusive, d.prepaid, d.rounding, d.payable,
   d.line_count, d.package_count, d.message_id, d.epoch, encode(d.message_sha256, 'hex'), d.message_reference, d.message_index,
   d.received_at, to_char(d.purge_on::timestamp, 'YYYY-MM-DD'), d.report, d.reported_at, d.reported_by, d.report_note`
+
+// listedColumns are read by scanListed.
+const listedColumns = storedColumns + `, jsonb_path_query_array(d.detail, '$.findings[*].severity')`
+
+func scanListed(row pgx.CollectableRow) (d Stored, err error) {
+	err = d.scan(row, &d.Severities)
+	return d, err
+}
 
 func (s *Stored) scan(row pgx.CollectableRow, more ...any) error {
 	t := &s.Totals
@@ -103,13 +112,27 @@ func (s Store) list(ctx context.Context, f Filter) (page Page, err error) {
 			return page, fmt.Errorf("invalid cursor %q", f.After)
 		}
 	}
+	limit := min(cmp.Or(max(f.Limit, 0), 50), 500)
 	few := false
+	var issued []uuid.UUID
 	if f.sifts() {
 		look := cmp.Or(f.Look, defaultLook)
 		if few, err = s.few(ctx, &f, look); err != nil {
 			return page, err
 		}
-		if !few {
+		switch {
+		case few:
+		case f.byIssueDate():
+			if other := (Filter{Partner: f.Partner, IssueFrom: f.IssueFrom, IssueTo: f.IssueTo, After: f.After, Limit: f.Limit, Look: f.Look}); f == other {
+				look = limit + 1 // every candidate matches
+			}
+			if issued, err = s.issued(ctx, &f, uuid.Nil, cmp.Or(after, uuid.Max), true, look); err != nil || len(issued) == 0 {
+				return page, err
+			}
+			if few = true; len(issued) == look {
+				page.Next = issued[look-1].String()
+			}
+		default:
 			f.last = after
 			if f.first, err = s.reach(ctx, f, look); err != nil {
 				return page, err
@@ -124,15 +147,15 @@ func (s Store) list(ctx context.Context, f Filter) (page Page, err error) {
 		c.add("d.document_id >= ?", f.first)
 		page.Next = f.first.String()
 	}
-	limit := min(cmp.Or(max(f.Limit, 0), 50), 500)
+	if issued != nil {
+		c.add("d.document_id = any(?)", issued)
+	}
 	sql, args := listSQL(c, limit+1, few)
 	rows, err := s.Pool.Query(ctx, sql, args...)
 	if err != nil {
 		return page, err
 	}
-	page.Documents, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (d Stored, err error) {
-		return d, d.scan(row)
-	})
+	page.Documents, err = pgx.CollectRows(rows, scanListed)
 	if len(page.Documents) > limit {
 		page.Documents = page.Documents[:limit]
 		page.Next = page.Documents[limit-1].ID.String()
@@ -149,7 +172,7 @@ func listSQL(c *conditions, limit int, few bool) (sql string, args []any) {
 	if few {
 		order = "uuid_send(d.document_id)" // whose bytes are in the same order
 	}
-	return `select ` + storedColumns + `
+	return `select ` + listedColumns + `
 from document d
 where ` + c.String() + `
 order by ` + order + ` desc

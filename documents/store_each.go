@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/google/uuid"
@@ -18,8 +19,8 @@ const (
 )
 
 // Each calls visit with the documents that f selects, in small batches, oldest first. If whole is true, the documents
-// include their detail, lines and packages; otherwise the detail has only the totals in foreign currencies. No
-// connection is held while visit runs, and visit may receive an empty batch during a long scan. f.After is the ID to
+// include their detail, lines and packages; otherwise the detail has only allowances, charges and foreign totals.
+// No connection is held while visit runs, and visit may receive an empty batch during a long scan. f.After is the ID to
 // continue from, and f.Limit is ignored.
 //
 // Each document that existed when the scan began is visited once, if it matches f when the scan reaches it. Documents
@@ -66,6 +67,8 @@ type each struct {
 	after uuid.UUID // the last document that was looked at
 	until uuid.UUID // the last one that this statement looks at
 	last  uuid.UUID // the last one that there was when it began
+
+	issued []uuid.UUID // with a range of issue dates: the documents in that range, from after to until
 }
 
 // begin finds the partner's last document.
@@ -89,9 +92,25 @@ func (e *each) next(ctx context.Context) (ids []uuid.UUID, err error) {
 			return nil, err
 		}
 	}
-	e.f.first, e.f.last = e.after, e.until
+	until := e.until
+	var candidates []uuid.UUID
+	if e.f.byIssueDate() {
+		for len(e.issued) > 0 && laterID(e.after, e.issued[0]) == e.after {
+			e.issued = e.issued[1:]
+		}
+		if candidates = e.issued[:min(len(e.issued), eachDocuments)]; len(candidates) == 0 {
+			e.after = e.until
+			return nil, nil
+		}
+		until = candidates[len(candidates)-1]
+	}
+	e.f.first, e.f.last = e.after, until
 	c := e.f.conditions()
-	c.add("d.document_id > ? and d.document_id <= ?", e.after, e.until)
+	if candidates != nil {
+		c.add("d.document_id = any(?)", candidates)
+	} else {
+		c.add("d.document_id > ? and d.document_id <= ?", e.after, until)
+	}
 	rows, err := e.s.Pool.Query(ctx, `select d.document_id,
   d.line_count + d.package_count + (coalesce(pg_column_size(d.detail), 0) + coalesce(pg_column_size(d.segments), 0)) / 256
 from document d
@@ -118,7 +137,7 @@ limit $`+strconv.Itoa(len(c.args)+1), append(c.args, eachDocuments)...)
 	case full || found == eachDocuments:
 		e.after = ids[len(ids)-1]
 	default:
-		e.after = e.until
+		e.after = until
 	}
 	return ids, nil
 }
@@ -126,6 +145,14 @@ limit $`+strconv.Itoa(len(c.args)+1), append(c.args, eachDocuments)...)
 // reach finds how far the following statements look.
 func (e *each) reach(ctx context.Context) error {
 	e.until = e.last
+	if e.f.byIssueDate() {
+		ids, err := e.s.issued(ctx, &e.f, e.after, uuid.Max, false, eachLook)
+		e.issued = slices.DeleteFunc(ids, func(id uuid.UUID) bool { return laterID(e.last, id) != e.last })
+		if len(e.issued) == eachLook {
+			e.until = e.issued[eachLook-1]
+		}
+		return err
+	}
 	c := e.f.window()
 	c.add("d.document_id > ? and d.document_id <= ?", e.after, e.last)
 	// The key alone is read.

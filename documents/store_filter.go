@@ -25,6 +25,9 @@ type Filter struct {
 	// ReceivedFrom is inclusive and ReceivedTo is exclusive. IDs are ordered by time, so the range limits the scan.
 	ReceivedFrom, ReceivedTo time.Time
 
+	// IssueFrom and IssueTo are inclusive dates, CCYY-MM-DD. They are indexed, and so they also limit the scan.
+	IssueFrom, IssueTo string
+
 	// Conditions that typically match many documents.
 	Class        string
 	WithoutTests bool // omit test documents
@@ -32,7 +35,6 @@ type Filter struct {
 
 	// Conditions that need a scan; see Wide.
 	TypeCode             string
-	IssueFrom, IssueTo   string // CCYY-MM-DD, inclusive
 	Supplier, Buyer      string // the ID, or a case-insensitive part of the name
 	LineOrder            string // order reference of a line
 	Item                 string // a line's GTIN, supplier item number or buyer item number
@@ -64,7 +66,7 @@ type WideError struct {
 // Error names the conditions and explains how to narrow the search.
 func (e *WideError) Error() string {
 	return fmt.Sprintf("searching by %s needs a narrower filter: add received_from (and received_to, for a range "+
-		"of at most %d days), or one of number, number_prefix, message_id, order_reference or sscc",
+		"of at most %d days), such a range of issue dates, or one of number, number_prefix, message_id, order_reference or sscc",
 		strings.Join(e.Conditions, ", "), MaxWindow/(24*time.Hour))
 }
 
@@ -75,7 +77,7 @@ func (f *Filter) Wide(now time.Time) error {
 	if to.IsZero() {
 		to = now
 	}
-	if f.indexed() || !f.ReceivedFrom.IsZero() && to.Sub(f.ReceivedFrom) <= MaxWindow {
+	if f.indexed() || !f.ReceivedFrom.IsZero() && to.Sub(f.ReceivedFrom) <= MaxWindow || f.issuedWithin(MaxWindow, now) {
 		return nil
 	}
 	e := &WideError{}
@@ -84,7 +86,7 @@ func (f *Filter) Wide(now time.Time) error {
 		asked bool
 	}{
 		{"order_reference of more than " + strconv.Itoa(maxIndexed) + " bytes", len(f.OrderReference) > maxIndexed},
-		{"type_code", f.TypeCode != ""}, {"issue_from", f.IssueFrom != ""}, {"issue_to", f.IssueTo != ""},
+		{"type_code", f.TypeCode != ""},
 		{"supplier", f.Supplier != ""}, {"buyer", f.Buyer != ""}, {"line_order", f.LineOrder != ""}, {"item", f.Item != ""},
 		{"currency", f.Currency != ""}, {"amount_from", f.AmountFrom.Valid()}, {"amount_to", f.AmountTo.Valid()},
 		{"state", f.State != ""}, {"report", f.Report != ""}, {"finding", f.Finding != ""},

@@ -243,9 +243,12 @@ func TestWhatIsTooWide(t *testing.T) {
 		"a currency of more than a year":        {Filter{Currency: "EUR", ReceivedFrom: now.Add(-MaxWindow - time.Second)}, "currency"},
 		"a currency of a month years ago":       {Filter{Currency: "EUR", ReceivedFrom: now.AddDate(-5, 0, 0), ReceivedTo: now.AddDate(-5, 1, 0)}, ""},
 		"a currency until a time":               {Filter{Currency: "EUR", ReceivedTo: now}, "currency"},
+		"issue dates alone":                     {Filter{IssueTo: "2026-11-01"}, ""},
+		"a currency and a month of issue dates": {Filter{Currency: "EUR", IssueFrom: "2026-11-01"}, ""},
+		"a currency and years of issue dates":   {Filter{Currency: "EUR", IssueFrom: "2020-11-01"}, "currency"},
 		"every one of them": {Filter{TypeCode: "x", IssueFrom: "x", IssueTo: "x", Supplier: "x", Buyer: "x", LineOrder: "x", Item: "x", Currency: "x",
 			AmountFrom: Number{valid: true}, AmountTo: Number{valid: true}, State: "x", Report: "x", Finding: "x"},
-			"type_code issue_from issue_to supplier buyer line_order item currency amount_from amount_to state report finding"},
+			"type_code supplier buyer line_order item currency amount_from amount_to state report finding"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var wide *WideError

@@ -26,8 +26,9 @@ func (s Store) Get(ctx context.Context, partner string, id uuid.UUID) (*Stored, 
 func (s Store) load(ctx context.Context, partner string, ids []uuid.UUID, whole bool) ([]Stored, error) {
 	rest := `d.detail, d.segments`
 	if !whole {
-		rest = `case when d.detail #> '{invoice,foreign_totals}' is null then '{}'::jsonb
-  else jsonb_build_object('invoice', jsonb_build_object('foreign_totals', d.detail #> '{invoice,foreign_totals}')) end, null::jsonb`
+		rest = `case when d.detail #> '{invoice,foreign_totals}' is null and d.detail #> '{invoice,allowance_charges}' is null then '{}'::jsonb
+  else jsonb_build_object('invoice', jsonb_build_object('foreign_totals', d.detail #> '{invoice,foreign_totals}',
+    'allowance_charges', d.detail #> '{invoice,allowance_charges}')) end, null::jsonb`
 	}
 	rows, err := s.Pool.Query(ctx, `select `+storedColumns+`, `+rest+`
 from document d

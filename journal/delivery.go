@@ -38,7 +38,8 @@ type Delivery struct {
 	Detail      string     `json:"detail,omitempty"`
 	Signer      string     `json:"signer,omitempty"` // label of the partner certificate that signed the message
 
-	Diagnosis *Diagnosis `json:"-"` // nil unless verification or processing failed
+	Diagnosis       *Diagnosis `json:"-"` // nil unless verification or processing failed
+	DocumentNumbers []string   `json:"-"` // of an interchange that was not accepted; see QueueSetNumbers
 }
 
 // QueueDeliveries inserts journal rows in one statement. Text fields are sanitised and truncated.

@@ -49,6 +49,10 @@ type Filter struct {
 	Before     time.Time // received before this time
 	From       *Position // last row of the previous page
 	Limit      int
+
+	Filename     string // in any letter case
+	Number       string // a number stored by QueueSetNumbers, in any letter case
+	NumberPrefix bool   // Number also matches longer numbers
 }
 
 // List returns journal rows, newest first. The interchanges of one delivery are listed from last to first.
@@ -58,7 +62,13 @@ func (r Reader) List(ctx context.Context, f Filter) ([]*Delivery, error) {
 	}
 	var s columns.Search
 	sql := f.statement(&s)
-	ds, err := columns.Page(ctx, r.Pool, sql, s.Args, scanDelivery)
+	var ds []*Delivery
+	var err error
+	if f.Number != "" {
+		ds, err = r.listByNumber(ctx, sql, s.Args)
+	} else {
+		ds, err = columns.Page(ctx, r.Pool, sql, s.Args, scanDelivery)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("list deliveries: %w", err)
 	}
@@ -82,6 +92,8 @@ func (f *Filter) statement(s *columns.Search) string {
 	f.window(s)
 	source, one := `delivery`, len(f.Partners) == 1
 	switch {
+	case f.Number != "":
+		source = s.Bind(`(`+lines+`delivery where `+hasNumber+` offset 0) as d`, f.numberQuery())
 	case f.SHA256 != nil:
 		source = s.Bind(`(`+lines+`delivery where substr(payload_sha256, 1, 7) = substr(?::bytea, 1, 7) offset 0) as d`, f.SHA256)
 	case one && f.Keys == nil && f.MessageIDs != nil:
@@ -104,6 +116,7 @@ func (f *Filter) statement(s *columns.Search) string {
 				where message_id is null and transport_id is null))`, f.Unkeyed)
 		}
 		source += ` as d`
+	case f.Filename != "": // the condition itself selects the index delivery_filename
 	case !one && f.Verdict != "" && f.Verdict != "first" && f.Outcome != "" && f.Outcome != "accepted":
 		s.If(true, `verdict <> 'first' and outcome <> 'accepted' and verdict || ' ' || outcome = ?`, f.Verdict+" "+f.Outcome)
 	// Duplicates far outnumber rejections, and every row of a deferred partner has the outcome "received".
@@ -151,6 +164,7 @@ func (f *Filter) conditions(s *columns.Search) {
 	}
 	s.Is(`transport_id`, f.Under)
 	s.If(f.Named != nil, `array[message_id, transport_id collate "C"] && ?::text[]`, f.Named)
+	s.If(f.Filename != "", `filename <> '' and upper(filename) collate "C" = upper(?::text)`, f.Filename)
 	s.Is(`transport`, f.Transport)
 	s.Is(`verdict || ''`, f.Verdict)
 	s.Is(`outcome || ''`, f.Outcome)

@@ -1,0 +1,135 @@
+package gateway
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/journal"
+)
+
+// maxIndexedPayload is the number of bytes at the start of an interchange in which IndexNumbers looks for numbers.
+const maxIndexedPayload = 4 << 20
+
+// IndexNumbers makes interchanges that were not accepted searchable by the document and order numbers in their stored
+// payloads. It handles the latest journal rows that have no numbers yet, at most limit, and returns their count. It is
+// not part of receiving, so it also covers rows that an earlier release wrote. Concurrent calls are safe.
+func (g *Gateway) IndexNumbers(ctx context.Context, limit int) (int, error) {
+	rows, err := journal.Reader{Pool: g.Pool}.WithoutNumbers(ctx, limit)
+	if err != nil {
+		return 0, err
+	}
+	for i, d := range rows {
+		text, err := g.payloadStart(ctx, d)
+		if err != nil {
+			return i, fmt.Errorf("read the payload of delivery %s: %w", d.ID, err)
+		}
+		found := g.numbersIn(d, text)
+		var b pgx.Batch // one transaction for each row, so that this cannot deadlock with a purge
+		journal.QueueSetNumbers(&b, d, found.documents, found.orders)
+		if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
+			return i, fmt.Errorf("store the document numbers of delivery %s: %w", d.ID, err)
+		}
+	}
+	return len(rows), nil
+}
+
+// payloadStart returns the start of the payload that a journal row describes, or nil if it is not stored.
+func (g *Gateway) payloadStart(ctx context.Context, d *journal.Delivery) ([]byte, error) {
+	var asked dedup.Asked
+	copy(asked.SHA256[:], d.SHA256)
+	asked.Ref = dedup.Ref{Partner: d.Partner, ID: cmp.Or(d.MessageID, d.TransportID, dedup.DigestKey(asked.SHA256))}
+	keys, err := dedup.Inbox{Pool: g.Pool}.Several(ctx, []dedup.Ref{asked.Ref}, []dedup.Asked{asked})
+	if err != nil {
+		return nil, err
+	}
+	var v *dedup.Variant
+	if k := keys[asked.Ref]; k != nil {
+		v = k.Find(asked.SHA256)
+	}
+	var text []byte
+	switch {
+	case v != nil && v.Payload.ID != uuid.Nil && v.Length > 0:
+		text, err = journal.ReadPayload(ctx, g.Pool, d.Partner, v.Payload.ID, v.Payload.Month, v.Offset, min(v.Length, maxIndexedPayload))
+	case d.Payload != nil && d.PayloadIn != nil && d.Bytes > 0:
+		text, err = journal.ReadPayload(ctx, g.Pool, d.Partner, *d.Payload, *d.PayloadIn, 0, min(d.Bytes, maxIndexedPayload))
+	}
+	if errors.Is(err, journal.ErrPurged) {
+		return nil, nil
+	}
+	return text, err
+}
+
+// foundNumbers collects the numbers of a payload without validating it.
+type foundNumbers struct{ documents, orders []string }
+
+// numbersIn returns the numbers of the interchange in text that has the digest of d. If there is none, d describes the
+// whole payload, and the result covers all interchanges.
+func (g *Gateway) numbersIn(d *journal.Delivery, text []byte) (all foundNumbers) {
+	defer func() { // otherwise one payload would block all rows behind it
+		if e := recover(); e != nil {
+			g.Log.Error("failed to read the document numbers of a payload", "partner", d.Partner, "delivery", d.ID, "panic", e)
+		}
+	}()
+	var read Reading
+	if p := g.Partner(d.Partner); p != nil {
+		read = readingOf(p)
+	}
+	payload := edi.Bytes(text)
+	// The payload is in memory, so the walk can fail only at a limit, and the numbers found until then are kept.
+	_ = Walk(payload, g.Formats, read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
+		own := string(ic.PayloadSHA256[:]) == string(d.SHA256)
+		if own {
+			all = foundNumbers{}
+		}
+		var found foundNumbers
+		visited := 0
+		if fault == nil {
+			if err := f.Scan(payload, ic, read, func(_ int, b *edi.Body) error { visited++; found.add(b); return nil }); err != nil {
+				return err
+			}
+		}
+		if (visited == 0 || visited < len(ic.Messages)) && ic.Delimiters != (edi.Delimiters{}) { // Scan skips messages without a trailer
+			var decode func([]byte) string
+			if f.Charset != nil {
+				decode = f.Charset(ic, read).Decode
+			}
+			found = foundNumbers{}
+			found.add(edi.NewBody(text[ic.Offset:ic.Offset+ic.Length], 0, 1, ic.Delimiters, decode))
+		}
+		all = foundNumbers{append(all.documents, found.documents...), append(all.orders, found.orders...)}
+		if own {
+			return errFoundInterchange
+		}
+		return nil
+	})
+	return all
+}
+
+var errFoundInterchange = errors.New("found the interchange")
+
+func (n *foundNumbers) add(b *edi.Body) {
+	for _, s := range b.Segments {
+		if len(n.documents) > journal.MaxNumbers {
+			return
+		}
+		switch s.Tag() {
+		case "BGM", "BSN":
+			n.documents = append(n.documents, s.Get(2, 1))
+		case "BIG":
+			n.documents, n.orders = append(n.documents, s.Get(2, 1)), append(n.orders, s.Get(4, 1))
+		case "PRF":
+			n.orders = append(n.orders, s.Get(1, 1))
+		case "RFF":
+			if s.Get(1, 1) == "ON" {
+				n.orders = append(n.orders, s.Get(1, 2))
+			}
+		}
+	}
+}

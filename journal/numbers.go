@@ -1,0 +1,75 @@
+package journal
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+)
+
+// Limits on the document numbers, and on the order numbers, that are stored with a row.
+const (
+	MaxNumbers     = 200
+	maxNumberBytes = 140
+)
+
+// WithoutNumbers returns the latest rows, at most limit, of interchanges that were not accepted and for which
+// SetNumbers has not been called. Deliveries that failed verification are excluded.
+func (r Reader) WithoutNumbers(ctx context.Context, limit int) ([]*Delivery, error) {
+	list, err := columns.Page(ctx, r.Pool, `select `+deliveryColumns+` from delivery
+		where document_numbers is null and outcome not in ('accepted', 'received') and verdict <> 'refused'
+		order by delivery_id desc limit $1`, []any{limit}, scanDelivery)
+	if err != nil {
+		return nil, fmt.Errorf("list deliveries without document numbers: %w", err)
+	}
+	return list, nil
+}
+
+// QueueSetNumbers stores the document and order numbers in the payload of d, so that Filter.Number finds d.
+func QueueSetNumbers(b *pgx.Batch, d *Delivery, documents, orders []string) {
+	b.Queue(`
+		update delivery set document_numbers = $4, order_numbers = $5
+		where partner_id = $1 and delivery_id = $2 and seq = $3`, d.Partner, d.ID, d.Seq, joinNumbers(documents), joinNumbers(orders))
+}
+
+func joinNumbers(numbers []string) string {
+	var list []string
+	for _, n := range numbers {
+		n = clean(strings.TrimSpace(lineBreaks.Replace(n)), maxNumberBytes)
+		if n != "" && len(list) < MaxNumbers && !slices.Contains(list, n) {
+			list = append(list, n)
+		}
+	}
+	return strings.Join(list, "\n")
+}
+
+var lineBreaks = strings.NewReplacer("\r", "", "\n", "")
+
+// numberQuery returns the tsquery that matches f.Number. Quoting keeps the text from being parsed as operators.
+func (f *Filter) numberQuery() string {
+	query := `'` + strings.NewReplacer(`'`, `''`, `\`, `\\`).Replace(clean(f.Number, maxNumberBytes)) + `'`
+	if f.NumberPrefix {
+		return query + ":*"
+	}
+	return query
+}
+
+// hasNumber matches the expression of the index delivery_numbers against a numberQuery.
+const hasNumber = `document_numbers is not null
+	and array_to_tsvector(array_remove(string_to_array(upper(document_numbers || E'\n' || order_numbers), E'\n'), '')) @@ upper(?::text)::tsquery`
+
+// listByNumber is columns.Page with bitmap scans enabled, because a GIN index supports no others.
+func (r Reader) listByNumber(ctx context.Context, sql string, args []any) (list []*Delivery, err error) {
+	b := columns.AsWritten()
+	b.Queue(`select set_config('enable_bitmapscan', 'on', true)`)
+	b.Queue(sql, args...).Query(func(rows pgx.Rows) (err error) {
+		list, err = pgx.CollectRows(rows, scanDelivery)
+		return err
+	})
+	err = r.Pool.SendBatch(ctx, b).Close()
+	return list, err
+}
