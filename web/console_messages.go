@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 )
 
 var messagesPages = []Page{
@@ -19,19 +18,19 @@ var messagesPages = []Page{
 	{Method: http.MethodGet, Path: "/messages/{partner}/{message_id}/evidence", Role: accounts.Viewer, do: (*visit).messageDownload},
 	{Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}", Role: accounts.Viewer, do: (*visit).messageReception},
 	{Method: http.MethodGet, Path: "/deliveries/{partner}/{delivery_id}/raw", Role: accounts.Viewer, do: (*visit).messageDownload},
-	{Method: http.MethodGet, Path: "/documents/{document_id}", Role: accounts.Viewer, do: (*visit).messageDocument},
 }
 
 // messagesView is the search form and what it found.
 type messagesView struct {
 	page[delivery]
-	Partners []partnerItem // to choose from
-	Filtered bool
+	Partners  []partnerItem // to choose from
+	Filtered  bool
+	Truncated bool // the reference matches more documents than were considered
 }
 
 // Choices returns the filters that have a fixed set of values.
 func (messagesView) Choices() []Parameter {
-	return slices.DeleteFunc(slices.Clone(messageFilters), func(p Parameter) bool { return p.Values == nil })
+	return slices.DeleteFunc(slices.Clone(messageFilters), func(p Parameter) bool { return p.Values == nil || p.Name == "match" })
 }
 
 func (v *visit) messagesForm() error { return v.show("messages", messagesView{}) }
@@ -45,6 +44,9 @@ func (v *visit) messagesList() error {
 		return v.done(link(v.r.URL.RequestURI(), "q", "", "cursor", "", name, value), "")
 	}
 	target := v.filtered("/messages", "partner", "transport", "message_id", "document", "reference", "sha256", "verdict", "outcome", "acknowledgement")
+	if v.field("reference") != "" && v.field("match") != "exact" {
+		target = link(target, "match", "prefix")
+	}
 	if digest := v.field("sha256"); digest != "" && !messagesIsDigest(digest) {
 		return objection(http.StatusBadRequest, "messages.bad_digest").about("sha256")
 	}
@@ -62,11 +64,12 @@ func (v *visit) messagesList() error {
 	if err != nil {
 		return err
 	}
+	truncated := v.answered.Get(truncatedHeader) != ""
 	known, err := get[page[partnerItem]](v, link("/partners", "limit", maxLimit))
 	if err != nil {
 		return err
 	}
-	return v.show("messages", messagesView{found, known.Items, target != "/messages"})
+	return v.show("messages", messagesView{found, known.Items, target != "/messages", truncated})
 }
 
 // messagesGuess says which filter the text of the search box is meant for.
@@ -170,19 +173,4 @@ func (v *visit) messageReception() error {
 		}
 	}
 	return v.show("message_reception", r)
-}
-
-// maxDocumentRows of its lines and of its packages are on a document's page.
-const maxDocumentRows = 500
-
-func (v *visit) messageDocument() error {
-	d, err := get[*documents.Stored](v, at("documents", v.param("document_id")))
-	if err != nil {
-		return err
-	}
-	if err := v.recordLook(d.Partner, d.MessageID, "document_id", d.ID); err != nil {
-		return err
-	}
-	d.Lines, d.Packages = d.Lines[:min(len(d.Lines), maxDocumentRows)], d.Packages[:min(len(d.Packages), maxDocumentRows)]
-	return v.show("message_document", d)
 }

@@ -157,6 +157,7 @@ var sections = []section{
 	{Name: "overview", Path: "/", Key: "o", Role: accounts.Viewer},
 	{Name: "drift", Path: "/drift", Key: "d", Role: accounts.Viewer},
 	{Name: "messages", Path: "/messages", Key: "m", Role: accounts.Viewer},
+	{Name: "documents", Path: "/documents", Key: "i", Role: accounts.Viewer},
 	{Name: "deadletters", Path: "/deadletters", Key: "l", Role: accounts.Viewer},
 	{Name: "acknowledgements", Path: "/acknowledgements", Key: "k", Role: accounts.Viewer},
 	{Name: "outbox", Path: "/outbox", Key: "b", Role: accounts.Viewer},
@@ -170,7 +171,7 @@ var sections = []section{
 }
 
 // sectionOf has the pages whose address does not begin with that of their section.
-var sectionOf = map[string]string{"documents": "messages", "deliveries": "messages", "gaps": "partners", "failures": "", "setup": "settings"}
+var sectionOf = map[string]string{"deliveries": "messages", "gaps": "partners", "failures": "", "setup": "settings"}
 
 // Sections returns the sections that the user may open.
 func (s screen) Sections() (list []section) {

@@ -91,6 +91,7 @@ var templateFuncs = template.FuncMap{
 	"t": textOf, "tn": sayCount, "word": wordOf, "unbroken": unbroken, "splitAfter": strings.SplitAfter,
 	"when": timeElement, "dated": wholeDays, "number": grouped, "size": sizeInWords, "json": indented,
 	"at": at, "link": link, "options": optionElements,
+	"roleLabel": roleLabel, "adjustmentLabel": adjustmentLabel,
 	"list":  func(values ...any) []any { return values },
 	"join":  func(between string, list []string) string { return strings.Join(list, between) },
 	"has":   slices.Contains[[]string],

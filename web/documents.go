@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"slices"
 	"strconv"
@@ -84,6 +85,8 @@ type documentItem struct {
 	Amount    documents.Number `json:"amount,omitzero"` // BT-115, where it is not said BT-112
 	Lines     int              `json:"line_count"`
 	Packages  int              `json:"package_count,omitempty"`
+	Warnings  int              `json:"warning_count,omitempty"`
+	Notes     int              `json:"note_count,omitempty"`
 	MessageID string           `json:"message_id"`
 	Received  string           `json:"received_at"`
 	Self      string           `json:"document"` // where to read more
@@ -94,7 +97,14 @@ func documentOf(d *documents.Stored) documentItem {
 	if !amount.Valid() {
 		amount = d.Totals.TaxInclusive
 	}
+	notes := 0
+	for _, severity := range d.Severities {
+		if severity == "note" {
+			notes++
+		}
+	}
 	return documentItem{
+		Warnings: len(d.Severities) - notes, Notes: notes,
 		ID: d.ID, Partner: d.Partner, Class: d.Class, Type: d.MessageType, TypeCode: d.TypeCode, Number: d.Number, IssueDate: d.IssueDate, State: d.State,
 		Live: d.Live, Test: d.Test, Revision: d.Revision, Supplier: d.Supplier, Buyer: d.Buyer, Currency: d.Currency, Amount: amount,
 		Lines: d.LineCount, Packages: d.PackageCount, MessageID: d.MessageID, Received: d.ReceivedAt.UTC().Format("2006-01-02T15:04:05.999999Z"),
@@ -187,6 +197,28 @@ func (c *call) brought(k *dedup.Key, m *message) error {
 		m.DocumentsContinued = documentsPath(k.Partner, k.ID)
 	}
 	return nil
+}
+
+// digestOfDocument returns the digest of the payload under k from which a document was made.
+func (c *call) digestOfDocument(k *dedup.Key, id uuid.UUID) (digest []byte, err error) {
+	d, err := c.api.Documents.Get(c.ctx(), k.Partner, id)
+	if err != nil && !errors.Is(err, documents.ErrNotFound) {
+		return nil, err
+	}
+	for _, v := range k.Variants {
+		if d == nil || d.MessageID != k.ID || d.MessageIndex >= len(v.Messages) {
+			continue
+		}
+		// Several payloads can have the same message. The one that posted it is preferred.
+		m := v.Messages[d.MessageIndex]
+		if hexOf(m.SHA256) == d.MessageSHA256 && (digest == nil || m.Fate == dedup.Posted && int(v.Epoch) == d.Epoch) {
+			digest = v.SHA256[:]
+		}
+	}
+	if digest == nil {
+		return nil, &problem{Status: http.StatusNotFound, Type: "not-found", Detail: "message " + k.ID + " has no stored payload that contains document " + id.String()}
+	}
+	return digest, nil
 }
 
 func (c *call) showDocument() error {

@@ -19,6 +19,9 @@ type csvRow struct {
 	*documents.Stored
 	line *documents.Line
 	at   int // position of the line, from 1
+
+	adjustments []documents.Adjustment  // of the document
+	figures     documents.BreakdownLine // of the line of an invoice
 }
 
 // csvColumn is a column. Its names are those of the tables, and never change their
@@ -202,9 +205,10 @@ type csvExport struct {
 }
 
 func newCSVExport(e *export, lines bool) *csvExport {
-	w := &csvExport{e: e, columns: slices.Concat(documentColumns, []csvColumn{foreignTotalsColumn}), lines: lines, guarded: e.text["cells"] != "as-sent"}
+	w := &csvExport{e: e, columns: slices.Concat(documentColumns, []csvColumn{foreignTotalsColumn}, adjustmentColumns), lines: lines, guarded: e.text["cells"] != "as-sent"}
 	if lines {
-		w.columns = slices.Concat(documentColumns, lineColumns, []csvColumn{foreignTotalsColumn}, lineCurrencyColumns)
+		w.columns = slices.Concat(documentColumns, lineColumns, []csvColumn{foreignTotalsColumn}, lineCurrencyColumns,
+			adjustmentColumns, lineAdjustmentColumns)
 	}
 	return w
 }
@@ -222,11 +226,19 @@ func (w *csvExport) write(d *documents.Stored) error {
 		return err
 	}
 	w.e.count++
+	row := csvRow{Stored: d, adjustments: d.Adjustments()}
 	if !w.lines || len(d.Lines) == 0 {
-		return w.document(csvRow{Stored: d})
+		return w.document(row)
+	}
+	var figures []documents.BreakdownLine
+	if d.Class == documents.ClassInvoice {
+		figures = d.Breakdown().Lines
 	}
 	for i := range d.Lines {
-		if err := w.document(csvRow{d, &d.Lines[i], i + 1}); err != nil {
+		if row.line, row.at = &d.Lines[i], i+1; figures != nil {
+			row.figures = figures[i]
+		}
+		if err := w.document(row); err != nil {
 			return err
 		}
 	}

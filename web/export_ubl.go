@@ -97,20 +97,24 @@ func (w *ublExport) write(d *documents.Stored) error {
 	return w.lines.Encode(line)
 }
 
-// ublName names an invoice's file by its number, as far as that can stand in a name
-// everywhere, and by its id.
-func ublName(d *documents.Stored) string {
+// fileSafeNumber returns the start of the document's number with only characters that are safe in any file name.
+func fileSafeNumber(d *documents.Stored) string {
 	number := strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '-' {
 			return r
 		}
 		return '_'
 	}, d.Number)
+	return number[:min(len(number), 40)]
+}
+
+// ublName returns the path of an invoice in the archive.
+func ublName(d *documents.Stored) string {
 	folder := d.Partner + "/"
 	if d.Test {
 		folder += "test/"
 	}
-	return folder + number[:min(len(number), 40)] + "." + d.ID.String() + ".xml"
+	return folder + fileSafeNumber(d) + "." + d.ID.String() + ".xml"
 }
 
 func (w *ublExport) file(name string, r io.Reader) error {

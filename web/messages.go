@@ -28,6 +28,7 @@ var messageFilters = append([]Parameter{
 	{"outcome", Text, outcomes},
 	{"document", Text, nil},
 	{"reference", Text, nil},
+	{"match", Text, []string{"exact", "prefix"}},
 	{"sha256", Digest, nil},
 	{"acknowledgement", Text, []string{"delivered", "pending", "failed"}},
 	{"after", Time, nil},
@@ -82,6 +83,7 @@ func (c *call) listMessages() error {
 	if f.From, err = position(c.cursor); err != nil {
 		return err
 	}
+	c.indexLatestNumbers()
 	if id := c.text["message_id"]; id != "" {
 		if err := c.searchByKey(&f, id); err != nil {
 			return err
@@ -92,21 +94,14 @@ func (c *call) listMessages() error {
 			return err
 		}
 	}
-	if text := c.text["reference"]; text != "" {
-		if err := c.searchByReference(&f, text); err != nil {
-			return err
-		}
-	}
 	if state := c.text["acknowledgement"]; state != "" {
 		if err := c.searchByAcknowledgement(&f, state); err != nil {
 			return err
 		}
 	}
-	var list []*journal.Delivery
-	if f.Keys == nil || len(f.Keys) > 0 {
-		if list, err = c.api.Journal.List(c.ctx(), f); err != nil {
-			return err
-		}
+	list, err := c.findDeliveries(f, c.text["reference"])
+	if err != nil {
+		return err
 	}
 	items := make([]delivery, len(list))
 	for i, d := range list {
@@ -115,6 +110,7 @@ func (c *call) listMessages() error {
 	if err := c.addStates(items); err != nil {
 		return err
 	}
+	addUnacceptedNumbers(items, c.text["reference"])
 	if err := c.addNextTries(items); err != nil {
 		return err
 	}

@@ -1,8 +1,11 @@
 package web
 
 import (
+	"errors"
 	"slices"
 	"strings"
+
+	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
@@ -10,12 +13,24 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// searchByReference narrows f to all that a partner may mean by a text: a document's number,
-// a transport's id, a control reference. The last two have no index, but the keys made of them do.
+// searchByReference narrows f to the keys that a text can refer to: by a document or order number, an alert ID, a
+// transport ID or a control reference. The last two have no index, but the keys that are made of them do.
 func (c *call) searchByReference(f *journal.Filter, text string) error {
 	transports, interchanges, err := c.searchCandidates(f, text)
 	if err != nil {
 		return err
+	}
+	var alerted []dedup.Ref
+	if id, err := uuid.Parse(text); err == nil {
+		switch alert, err := c.api.Alerts.Get(c.ctx(), "", id); {
+		case errors.Is(err, dedup.ErrNoAlert):
+		case err != nil:
+			return err
+		case alert.Kind == dedup.KindTransport:
+			transports = append(transports, dedup.Ref{Partner: alert.Partner, ID: alert.MessageID})
+		default:
+			alerted = append(alerted, dedup.Ref{Partner: alert.Partner, ID: alert.MessageID})
+		}
 	}
 	known, err := c.api.Inbox.GetAll(c.ctx(), transports)
 	if err != nil {
@@ -24,10 +39,14 @@ func (c *call) searchByReference(f *journal.Filter, text string) error {
 	if interchanges, err = c.api.Inbox.Completed(c.ctx(), interchanges, maxLimit); err != nil {
 		return err
 	}
-	brought, err := c.api.Documents.Bringers(c.ctx(), f.Partners, text, maxLimit)
+	brought, err := c.api.Documents.Search(c.ctx(), f.Partners, text, c.referenceMatch(), maxLimit+1)
 	if err != nil {
 		return err
 	}
+	if len(brought) > maxLimit {
+		c.w.Header().Set(truncatedHeader, "true")
+	}
+	interchanges = append(interchanges, alerted...)
 	for _, b := range brought {
 		interchanges = append(interchanges, dedup.Ref{Partner: b.Partner, ID: b.MessageID})
 	}

@@ -69,9 +69,13 @@ func searchKeysOf(k *dedup.Key) []journal.Key {
 // searchByDocument narrows f to the interchanges that brought documents of that number.
 func (c *call) searchByDocument(f *journal.Filter, number string) error {
 	brought, err := c.api.Documents.Bringers(c.ctx(), f.Partners, number, maxLimit)
-	keys := make([]journal.Key, len(brought))
-	for i, b := range brought {
-		keys[i] = journal.Key{Partner: b.Partner, ID: b.MessageID}
+	if err != nil {
+		return err
+	}
+	unaccepted, err := c.unacceptedKeys(f.Partners, number)
+	keys := append([]journal.Key{}, unaccepted...)
+	for _, b := range brought {
+		keys = append(keys, journal.Key{Partner: b.Partner, ID: b.MessageID})
 	}
 	searchWithin(f, keys)
 	return err

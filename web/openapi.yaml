@@ -467,8 +467,16 @@ paths:
         - name: reference
           in: query
           description: >-
-            Filter by document number, Message-ID, eb:MessageId, Idempotency-Key or interchange control reference
+            Filter by document number (also of rejected documents), order number, file name, alert ID, Message-ID,
+            eb:MessageId, Idempotency-Key or interchange control reference. If more than 500 documents match, only
+            some are considered, and the response has the header Edigw-Truncated
           schema: {type: string, minLength: 1}
+        - name: match
+          in: query
+          description: >-
+            With "prefix", reference matches document and order numbers in any letter case and, if it has at least
+            three characters, by their start
+          schema: {enum: [exact, prefix]}
         - name: sha256
           in: query
           description: >-
@@ -533,6 +541,10 @@ paths:
           in: query
           description: The digest of the payload variant. Defaults to the current variant
           schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
+        - name: document_id
+          in: query
+          description: Select the payload variant from which this document was made, instead of giving its digest
+          schema: {type: string, format: uuid}
       responses:
         "200":
           description: The payload
@@ -1888,9 +1900,9 @@ paths:
       summary: List invoices and despatch advices, newest first
       description: >-
         If no partner is given, all partners are searched one after another. The filters number, number_prefix,
-        message_id, order_reference and sscc use an index. The filters class and live can also be used on their own.
-        Any other filter must be combined with one of the filters above, or with a received_from value at most 366
-        days before received_to (which defaults to now); otherwise the request fails with status 422. If no index
+        message_id, order_reference and sscc use an index. Any filter other than these, class, live, issue_from and
+        issue_to must be combined with one of the indexed filters, or with a range of at most 366 days that starts
+        at received_from or issue_from (its end defaults to now); otherwise the request fails with status 422. If no index
         applies, or if a very large number of documents match a prefix, order reference or SSCC, at most 50,000
         documents are examined per page. A page may then be short or empty and still include a next cursor.
       x-role: viewer
@@ -4632,6 +4644,8 @@ components:
         amount: {$ref: "#/components/schemas/Number", description: "The amount due (BT-115) or, if that is absent, the total including tax (BT-112)"}
         line_count: {type: integer}
         package_count: {type: integer}
+        warning_count: {type: integer, description: Number of findings that are warnings}
+        note_count: {type: integer, description: Number of findings that are notes}
         message_id: {type: string}
         received_at: {$ref: "#/components/schemas/Time"}
         document: {type: string, description: URL of the document}

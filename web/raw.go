@@ -29,7 +29,16 @@ func (c *call) rawMessage() error {
 	if err != nil {
 		return err
 	}
-	v, err := chosen(k, c.digest)
+	digest := c.digest
+	if id := c.text["document_id"]; id != "" {
+		if digest != nil {
+			return unfitParameter("specify either \"sha256\" or \"document_id\", not both")
+		}
+		if digest, err = c.digestOfDocument(k, uuid.MustParse(id)); err != nil {
+			return err
+		}
+	}
+	v, err := chosen(k, digest)
 	if err != nil {
 		return err
 	}

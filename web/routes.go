@@ -43,7 +43,7 @@ var Routes = []Route{
 
 	{http.MethodGet, "/messages", accounts.Viewer, messageFilters, (*call).listMessages},
 	{http.MethodGet, "/messages/{partner}/{message_id}", accounts.Viewer, nil, (*call).showMessage},
-	{http.MethodGet, "/messages/{partner}/{message_id}/raw", accounts.Operator, []Parameter{{"sha256", Digest, nil}}, (*call).rawMessage},
+	{http.MethodGet, "/messages/{partner}/{message_id}/raw", accounts.Operator, []Parameter{{"sha256", Digest, nil}, {"document_id", ID, nil}}, (*call).rawMessage},
 	{http.MethodGet, "/messages/{partner}/{message_id}/segments", accounts.Operator, []Parameter{{"sha256", Digest, nil}, {"offset", Whole, nil}}, (*call).messageSegments},
 	{http.MethodGet, "/messages/{partner}/{message_id}/events", accounts.Viewer, nil, (*call).listMessageEvents},
 	{http.MethodGet, "/messages/{partner}/{message_id}/status", accounts.Viewer, []Parameter{{"sha256", Digest, nil}}, (*call).showMessageStatus},

@@ -7,7 +7,7 @@ import (
 )
 
 // documentSearch holds the document filters. A filter without an index must be combined with an indexed one or with
-// --received-from.
+// a date range.
 type documentSearch struct {
 	Partner        string `placeholder:"ID" help:"Filter by partner."`
 	Number         string `placeholder:"NUMBER" help:"Filter by document number."`

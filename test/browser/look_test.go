@@ -33,6 +33,7 @@ func TestEveryPage(t *testing.T) {
 		"people":   peopleTour, "drift": driftTour, "messages": messagesTour, "partners": partnersTour, "operations": operationsTour, "retention": retentionTour,
 		"connections": connectionsTour,
 		"onboarding":  onboardingTour,
+		"documents":   documentsTour,
 	}
 	left := len(tours) // by -run
 	t.Cleanup(func() {

@@ -40,7 +40,7 @@ section.settings: Settings
 layout.skip: Skip to the content
 layout.sections: Sections
 layout.search: Find a message
-layout.search_hint: Number, message ID or reference
+layout.search_hint: Number, order, file name or ID
 layout.sign_out: Sign out
 live.on: ● Live
 live.paused: ‖ Paused

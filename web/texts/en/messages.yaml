@@ -5,8 +5,10 @@ messages.clear: Clear
 messages.after: From (UTC)
 messages.before: Before (UTC)
 messages.none: No message has arrived yet.
-messages.none_found: No message matches. Document numbers, keys and digests must be complete and exact.
-messages.none_by_number: You cannot search for purged references, or find rejected or held messages by document number. Try filtering by partner and time.
+messages.none_found: No message matches.
+messages.none_by_number: The start of a document or order number needs at least three characters. Other references must be complete. Try filtering by partner and time.
+messages.truncated: More than 500 documents match, so some are not listed. Type more of the number or choose a partner.
+messages.exact: Exact match
 messages.none_by_digest: The search matches the digest of a single interchange. A file has a different digest if it ends with a line break or contains several interchanges. Try searching by control reference.
 messages.bad_digest: A SHA-256 digest has 64 hexadecimal digits (0 to 9 and a to f). Paste the full digest.
 messages.bad_time: "“{0}” is not a valid time. Use the format 2026-11-27T14:30."
@@ -16,7 +18,7 @@ messages.message: Message
 messages.number: Document number
 messages.no_number: No document
 messages.key: Key
-messages.quoted: Any ID or reference
+messages.quoted: Document or order number, file name or ID
 messages.interchange_digest: Interchange SHA-256
 messages.digest: SHA-256
 messages.id: ID
@@ -197,8 +199,6 @@ messages.document.report: Reported as
 messages.document.kept: Kept until
 messages.document.issued: Issue date
 messages.document.due: Due date
-messages.document.supplier: Supplier
-messages.document.buyer: Buyer
 messages.document.order: Order
 messages.document.lines: Lines
 messages.document.line: Line
@@ -208,12 +208,7 @@ messages.document.price: Price
 messages.document.amount: Amount
 messages.document.packages: Packages
 messages.document.sscc: SSCC
-messages.document.more: Only the first {0} of {1} entries are shown. Download the message’s evidence to see all of them.
 messages.report.taken: Taken
 messages.report.posted: Posted
 messages.report.paid: Paid
 messages.report.refused: Refused
-messages.total.net: Net total
-messages.total.tax: Tax
-messages.total.gross: Total with tax
-messages.total.payable: Payable
