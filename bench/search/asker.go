@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -18,6 +20,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
@@ -67,6 +70,8 @@ func newAsker(ctx context.Context, url string) (*asker, error) {
 		Alerts: dedup.Alerts{Pool: pool}, Journal: journal.Reader{Pool: pool}, Documents: documents.Store{Pool: pool}, Jobs: dedup.Jobs{Pool: pool},
 		Effects: outbox.Effects{Pool: pool}, Acknowledgements: outbox.Acknowledgements{Pool: pool}, Metrics: http.NotFoundHandler(), Log: slog.Default(),
 		Client: func(r *http.Request) string { return r.RemoteAddr }, ConsoleURL: func() string { return "http://127.0.0.1" }}
+	api.Gateway = &gateway.Gateway{Pool: pool}                              // a message search looks for rows that need their numbers
+	api.Record = func(context.Context, accounts.Entry) error { return nil } // exports must not change the audit searches
 	token, _, err := api.Accounts.FirstToken(ctx, accounts.Identity{Person: "bench", Role: accounts.Admin},
 		accounts.NewToken{Person: "bench", Role: accounts.Admin, Label: "search"})
 	if err != nil {
@@ -92,7 +97,17 @@ func (a *asker) ask(ctx context.Context, address string) (*answer, error) {
 		return nil, err
 	}
 	got.trips = slices.DeleteFunc(got.trips, func(t trip) bool { return !t.reads(large...) })
-	return got, json.Unmarshal(body, got)
+	if !strings.HasPrefix(address, exportPath) {
+		return got, json.Unmarshal(body, got)
+	}
+	rows, err := csv.NewReader(bytes.NewReader(body)).ReadAll()
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range rows[1:] {
+		got.Items = append(got.Items, map[string]any{"document_id": row[slices.Index(rows[0], "document_id")]})
+	}
+	return got, nil
 }
 
 // field gives one of each item.

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
@@ -22,9 +24,10 @@ var large = []string{"delivery", "inbox", "document", "drift_alert", "audit_entr
 // days. Partner p0 sends a third, over http alone; "gone" sent the first 60 and no more.
 // What is rare is so by a prime, so that it falls on every partner.
 const messages = `
-	create temp view m as
+	create view m as
 	select n, at, month, partner_id, transport, verdict, outcome, key, sha256(int8send(n)) as digest,
 		transport || ':us:' || n as transport_id,
+		case when transport <> 'as2' then '' when n %% 7 = 0 then 'invoice.edi' else 'inv-' || n || '.edi' end as filename,
 		encode(int8send(ms << 16 | 28672) || int8send(n), 'hex')::uuid as id
 	from (select generate_series(1, %[1]d::bigint) as n) as s,
 		lateral (select 1735689600000 + n * (31536000000 / %[1]d) as ms) as a,
@@ -36,23 +39,28 @@ const messages = `
 			case when n <= 5 then 'reuse' when n %% 199 = 0 then 'drift' when n %% 29 = 0 then 'duplicate' else 'first' end as verdict,
 			case when n %% 199 = 0 then 'quarantined' when n %% 4999 = 0 then 'dead' when n %% 101 = 0 then 'rejected' else 'accepted' end as outcome) as b`
 
+// loads fill the tables, the largest first. The statements of one table run in one transaction.
 var loads = []string{
 	`insert into delivery (partner_id, delivery_id, seq, purge_month, received_at, transport, transport_id, message_id, payload_sha256,
-		verdict, outcome, rule, status, bytes, payload_id, payload_month, ack_id, ack_month, remote)
-	select partner_id, id, 0, month, at, transport, transport_id, key, digest, verdict, outcome, 'I1', 200, 4000, id, month, id, month, '192.0.2.1'
-	from (select * from m offset 0) as m`,
-	`insert into delivery (partner_id, delivery_id, seq, purge_month, received_at, transport, transport_id, verdict, outcome, status)
+		verdict, outcome, rule, status, bytes, payload_id, payload_month, ack_id, ack_month, remote, filename, document_numbers, order_numbers)
+	select partner_id, id, 0, month, at, transport, transport_id, key, digest, verdict, outcome, 'I1', 200, 4000, id, month, id, month, '192.0.2.1', filename,
+		case when outcome <> 'accepted' then 'INV-' || n end, case when outcome <> 'accepted' then 'PO-' || n end
+	from (select * from m offset 0) as m;
+	insert into delivery (partner_id, delivery_id, seq, purge_month, received_at, transport, transport_id, verdict, outcome, status)
 	select partner_id, overlay(id::text placing '1' from 18)::uuid, 0, month, at, transport, transport || ':us:forged-' || n, 'refused', 'rejected', 400
 	from m where n % 61 = 0`,
 	`insert into inbox (partner_id, message_id, kind, first_at, last_at, purge_on, hold, payload_sha256, state, answer, messages, delivery_id)
 	select partner_id, key, 2, at, at, month, case outcome when 'dead' then 8 else 0 end, digest, case outcome when 'dead' then 5 when 'rejected' then 4 else 2 end, 1,
 		digest || case outcome when 'dead' then '\x05'::bytea when 'rejected' then '\x04' else '\x01' end || '\x0000000000000000000000'::bytea, id
-	from (select * from m offset 0) as m`,
-	`insert into inbox (partner_id, message_id, kind, purge_on, carried, payload_sha256, state, answer, messages, delivery_id)
+	from (select * from m offset 0) as m;
+	insert into inbox (partner_id, message_id, kind, purge_on, carried, payload_sha256, state, answer, messages, delivery_id)
 	select partner_id, transport_id, 1, month, array[partner_id || e'\t' || key || e'\t' || encode(digest, 'hex')], digest, 2, 1, '', id
 	from m where n % 100 = 0`,
-	`insert into document (partner_id, document_id, class, type_code, number, state, message_type, currency, payable, message_id, message_sha256, received_at)
-	select partner_id, id, 'invoice', '380', 'INV-' || n, 'live', 'INVOIC', 'EUR', 119, key, digest, at from m where outcome = 'accepted'`,
+	`insert into document (partner_id, document_id, class, type_code, number, state, message_type, currency, payable, message_id, message_sha256, received_at,
+		order_reference, issue_date)
+	select partner_id, id, 'invoice', '380', 'INV-' || n, 'live', 'INVOIC', 'EUR', 119, key, digest, at,
+		case when n % 11 = 0 then 'FRAME' else 'PO-' || n end, (at at time zone 'UTC')::date - case when n % 53 = 0 then 40 else n % 4 end::int
+	from m where outcome = 'accepted'`,
 	`insert into drift_alert (partner_id, alert_id, kind, message_id, state, class, severity, digests, opened_at)
 	select partner_id, id, 'interchange', key, case when n % 47 = 0 then 'open' else 'resolved' end, 'business',
 		case when n % 13 = 0 then 'critical' else 'high' end, array[digest], at
@@ -82,31 +90,48 @@ func fill(ctx context.Context, pool *pgxpool.Pool, n, senders int, progress io.W
 	if err := addPartners(ctx, pool, senders); err != nil {
 		return err
 	}
-	conn, err := pool.Acquire(ctx)
-	if err != nil {
-		return err
-	}
-	defer conn.Release()
 	var drops, makes []string
-	if err := conn.QueryRow(ctx, `
+	if err := pool.QueryRow(ctx, `
 		select array_agg(coalesce('alter table ' || x.indrelid::regclass || ' drop constraint ' || c.conname, 'drop index ' || x.indexrelid::regclass)),
 			array_agg(coalesce('alter table ' || x.indrelid::regclass || ' add ' || pg_get_constraintdef(c.oid), replace(pg_get_indexdef(x.indexrelid), ' ON ONLY ', ' ON ')))
 		from pg_index x left join pg_constraint c on c.conindid = x.indexrelid
 		where x.indrelid::regclass::text = any($1)`, large).Scan(&drops, &makes); err != nil {
 		return err
 	}
-	steps := append([]string{strings.Join(drops, "; "), fmt.Sprintf(messages, n, senders)}, loads...)
-	steps = append(append(steps, makes...), `vacuum (analyze) `+strings.Join(large, ", "),
-		fmt.Sprintf(`create table filled as select %d as messages, %d as partners`, n, senders))
-	for _, sql := range steps {
-		began := time.Now()
-		if _, err := conn.Exec(ctx, sql); err != nil {
-			return fmt.Errorf("%s: %w", sql, err)
+	var inserts, vacuums []string
+	for _, sql := range loads {
+		// With wal_level = minimal, rows are not logged if their transaction has truncated the table.
+		inserts = append(inserts, `truncate `+strings.Fields(sql)[2]+`; `+sql)
+	}
+	for _, table := range large {
+		vacuums = append(vacuums, `vacuum (analyze) `+table)
+	}
+	var printing sync.Mutex
+	for _, stage := range [][]string{{strings.Join(drops, "; ")}, {fmt.Sprintf(messages, n, senders)}, inserts, makes, vacuums,
+		{fmt.Sprintf(`drop view m; create table filled as select %d as messages, %d as partners`, n, senders)}} {
+		group, ctx := errgroup.WithContext(ctx)
+		group.SetLimit(fillSessions)
+		for _, sql := range stage {
+			group.Go(func() error {
+				began := time.Now()
+				if _, err := pool.Exec(ctx, sql); err != nil {
+					return fmt.Errorf("%s: %w", sql, err)
+				}
+				printing.Lock()
+				defer printing.Unlock()
+				fmt.Fprintf(progress, "%5.0f s  %.60s\n", time.Since(began).Seconds(), strings.Join(strings.Fields(sql), " "))
+				return nil
+			})
 		}
-		fmt.Fprintf(progress, "%5.0f s  %.60s\n", time.Since(began).Seconds(), strings.Join(strings.Fields(sql), " "))
+		if err := group.Wait(); err != nil {
+			return err
+		}
 	}
 	return nil
 }
+
+// fillSessions is the number of statements that fill runs at a time.
+const fillSessions = 2
 
 func addPartners(ctx context.Context, pool *pgxpool.Pool, n int) error {
 	const partner = "---\nkind: Partner\nid: %[1]s\norganisation: us\nidentifiers: [{qualifier: ZZZ, id: %[1]s}]\n"

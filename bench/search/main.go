@@ -23,6 +23,7 @@ var (
 	senders = flag.Int("partners", 50, "partners who sent them, at least 3")
 	keep    = flag.String("keep", "", "folder in which the database stays; one that is filled is measured as it is")
 	pairs   = flag.Int("pairs", 31, "pairs measured of each search")
+	scans   = flag.Bool("scans", false, "only check that no search scans a table; do not compare times with the baseline")
 	only    = flag.String("only", "", "measure only searches whose address holds this")
 )
 
@@ -54,7 +55,7 @@ func run(ctx context.Context) (err error) {
 	}
 	// Only reading is measured, so nothing needs to be flushed.
 	pg, err := embeddedpg.Start(ctx, embeddedpg.Options{DataDir: dir, Unsafe: true, Settings: map[string]string{
-		"shared_buffers": "1GB", "maintenance_work_mem": "1GB", "wal_level": "minimal", "max_wal_senders": "0",
+		"shared_buffers": "1GB", "maintenance_work_mem": "512MB", "wal_level": "minimal", "max_wal_senders": "0",
 		"autovacuum": "off", "max_parallel_maintenance_workers": "0"}})
 	if err != nil {
 		return err

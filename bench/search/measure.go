@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -21,7 +22,10 @@ func measure(ctx context.Context, url string) error {
 		return err
 	}
 	defer a.pool.Close()
-	fmt.Println("| Search | Items | Rows read | Pages read | Search, ms | By key, ms | Ratio | Index only, ms | Ratio | Request, ms |\n|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|")
+	if err := a.checkScans(ctx, os.Stdout, *count, slices.Concat(searches, unbounded)); err != nil || *scans {
+		return err
+	}
+	fmt.Println("\n| Search | Items | Rows read | Pages read | Search, ms | By key, ms | Ratio | Index only, ms | Ratio | Request, ms |\n|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|")
 	measured, missed := 0, 0
 	for _, s := range searches {
 		if !strings.Contains(s.address, *only) {
@@ -77,9 +81,6 @@ func (a *asker) measure(ctx context.Context, s search) (met bool, err error) {
 	read, err := a.explain(ctx, finding)
 	if err != nil {
 		return false, err
-	}
-	if read.sequential != nil {
-		return false, fmt.Errorf("scans %v", read.sequential)
 	}
 	fmt.Printf("| `%s` | %d | %d | %d | %.2f |", s.address, len(got.Items), read.rows, read.pages, median(ms[0]))
 	met = true

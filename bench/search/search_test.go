@@ -3,6 +3,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -76,6 +77,19 @@ func TestListsReadLittle(t *testing.T) {
 		})
 	}
 
+	t.Run("no search scans a table", func(t *testing.T) {
+		if err := a.checkScans(ctx, io.Discard, 30_000, unbounded); err != nil {
+			t.Error(err)
+		}
+	})
+	t.Run("a scan through an index is seen", func(t *testing.T) {
+		if _, err := pool.Exec(ctx, `drop index document_folded_number`); err != nil {
+			t.Fatal(err)
+		}
+		if err := a.checkScans(ctx, io.Discard, 30_000, []search{{"/messages?reference=none", nothing}}); !errors.Is(err, errScan) {
+			t.Errorf("got %v", err)
+		}
+	})
 	t.Run("a partner's key is found in months that wait for the indexes of an upgrade", func(t *testing.T) {
 		if _, err := pool.Exec(ctx, `drop index delivery_key`); err != nil {
 			t.Fatal(err)

@@ -18,6 +18,7 @@ var lists = map[string]list{
 	"/messages":  {"delivery", "delivery_id", "delivery_id", "uuid", "delivery_id desc", "t.*"},
 	"/drift":     {"drift_alert", "alert_id", "alert_id", "uuid", "alert_id desc", "t.*"},
 	"/documents": {"document", "document_id", "document_id", "uuid", "document_id desc", "t.*"},
+	exportPath:   {"document", "document_id", "document_id", "uuid", "partner_id, document_id", "t.*"},
 	"/audit":     {"audit_entry", "entry_id", "entry_id", "uuid", "at desc", "t.*"},
 	"/effects":   {"effect", "event_id", "event_id", "uuid", "event_id desc", "t.*"},
 	"/acknowledgements": {"functional_acknowledgement", "event_id", "event_id", "uuid", "event_id desc",
@@ -31,11 +32,12 @@ func (s search) list() list {
 }
 
 const (
-	key      = "unb:9520001000010:14:us:14:300" // an early one of p0
-	ofKey    = "message_id = '" + key + "'"
-	february = "2025-02-10T00:00:00Z"
-	p0, gone = "partner_id = 'p0'", "partner_id = 'gone'"
-	nothing  = "false"
+	exportPath = "/documents/export"
+	key        = "unb:9520001000010:14:us:14:300" // an early one of p0
+	ofKey      = "message_id = '" + key + "'"
+	february   = "2025-02-10T00:00:00Z"
+	p0, gone   = "partner_id = 'p0'", "partner_id = 'gone'"
+	nothing    = "false"
 )
 
 // searches has of each filter a common value, one that is rare and long ago, and one that is absent.
@@ -136,4 +138,36 @@ var searches = []search{
 
 	{"/deadletters", "hold = 8"},
 	{"/deadletters?partner=p0", p0 + " and hold = 8"},
+}
+
+// unbounded are searches that combine several indexes or read more than a page of rows. They are checked for scans and
+// results, but not timed against the baseline. If finds is empty, the search is truncated and must only find something.
+var unbounded = []search{
+	{"/messages?reference=INV-303", "message_id like '%:303'"}, // rejected
+	{"/messages?document=INV-303", "message_id like '%:303'"},
+	{"/messages?reference=PO-300", ofKey},
+	{"/messages?reference=PO-303", "message_id like '%:303'"},
+	{"/messages?reference=FRAME", ""},
+	{"/messages?reference=INV-304.EDI", "filename = 'inv-304.edi'"},
+	{"/messages?reference=invoice.edi", "filename = 'invoice.edi'"},
+	{"/messages?reference=invoice.edi&partner=p0", nothing},
+	{"/messages?reference={alert}", "message_id like '%:199'"},
+	{"/messages?match=prefix&reference=inv-9999", "message_id ~ ':9999[0-9]*$'"},
+	{"/messages?match=prefix&reference=po-9998", "message_id ~ ':9998[0-9]*$' and (outcome <> 'accepted' or split_part(message_id, ':', 6)::int % 11 > 0)"},
+	{"/messages?match=prefix&reference=inv", ""},
+	{"/messages?match=prefix&reference=po-&partner=p0", ""},
+	{"/messages?match=prefix&reference=none", nothing},
+
+	{"/documents?class=invoice&live=true", ""},
+	{"/documents?class=despatch", nothing},
+	{"/documents?number_prefix=INV-9999", "number like 'INV-9999%'"},
+	{"/documents?order_reference=PO-300", ofKey},
+	{"/documents?issue_from=2025-02-10&issue_to=2025-02-10", "issue_date = '2025-02-10'"},
+	{"/documents?issue_from=2025-02-01&issue_to=2025-02-28&partner=p0", p0 + " and issue_date between '2025-02-01' and '2025-02-28'"},
+	{"/documents?issue_from=2025-02-01&issue_to=2025-02-10&class=despatch", nothing},
+	{"/documents?issue_to=2024-12-15", "issue_date <= '2024-12-15'"},
+	{"/documents?issue_from=2026-06-01", nothing},
+	{exportPath + "?format=csv&issue_from=2025-02-10&issue_to=2025-02-10", "issue_date = '2025-02-10'"},
+	{exportPath + "?format=csv&issue_to=2024-12-15", "issue_date <= '2024-12-15'"},
+	{exportPath + "?format=csv&issue_from=2026-06-01", nothing},
 }
