@@ -42,7 +42,7 @@ var (
 	library = slices.Concat([]string{
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
-		"internal/faults", "internal/pgconnect", "internal/source", "internal/source/store",
+		"internal/xmldoc", "internal/faults", "internal/pgconnect", "internal/source", "internal/source/store",
 	}, core)
 	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
@@ -91,6 +91,7 @@ var importRules = []importRule{
 	{"httpin", httpOnly, slices.Concat(core, []string{"proxy", "wire"})},
 	{"as2", httpOnly, slices.Concat(core, []string{"cms", "entity", "proxy", "wire"})},
 	{"as4/infoset", pure, nil},
+	{"internal/xmldoc", pure, []string{"edi", "as4/infoset"}},
 	{"as4/c14n", pure, []string{"as4/infoset"}},
 	{"as4/wssec", pure, []string{"as4/infoset", "as4/c14n"}},
 	{"as4", httpOnly, slices.Concat(core, []string{"entity", "proxy", "wire"})},
@@ -105,7 +106,7 @@ var importRules = []importRule{
 		"documents/ubl", "habits", "internal/source", "internal/source/store", "node", "proxy", "wire",
 	})},
 
-	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure"})},
+	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure", "internal/xmldoc"})},
 	{"internal/faults", httpOnly, core},
 	{"internal/client", httpOnly, library},
 	{"internal/inspect", pure, library},

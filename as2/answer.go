@@ -164,7 +164,9 @@ func withLocation(f gateway.Finding) string {
 		return sentence(f.Message)
 	}
 	at := fmt.Sprintf("at byte %d", l.Offset)
-	if l.Segment > 0 {
+	if l.Line > 0 {
+		at = l.InXML()
+	} else if l.Segment > 0 {
 		at = strings.TrimSpace(fmt.Sprintf("segment %d %s", l.Segment, l.Tag)) + ", " + at
 	}
 	if f.MessageIndex > 0 {

@@ -231,7 +231,9 @@ func interchangeLine(ic *gateway.InterchangeReceipt, title string) string {
 			continue
 		}
 		text := f.Message
-		if l := f.Location; l != nil {
+		if l := f.Location; l != nil && l.Line > 0 {
+			text = fmt.Sprintf("%s (%s)", text, l.InXML())
+		} else if l != nil {
 			text = fmt.Sprintf("%s (segment %d %s, at byte %d)", text, l.Segment, l.Tag, l.Offset)
 		}
 		words = append(words, text)

@@ -20,7 +20,7 @@ const (
 	defaultSegments = 200_000
 	defaultBytes    = 64 << 20
 
-	segmentCost = 120 // bytes that a Segment and its slices take
+	segmentCost = 152 // bytes that a Segment and its slices take
 	valueCost   = 24
 
 	headerWindow = 4096 // a UNB or ISA is shorter
@@ -43,6 +43,7 @@ type Builder struct {
 	segments int
 	bytes    int
 	full     bool
+	sbdh     *Segment
 }
 
 // Visit stores message i. It always returns nil.
@@ -61,10 +62,10 @@ func (b *Builder) Visit(i int, body *edi.Body) error {
 		m.SHA256 = b.Envelope.Messages[i].SHA256
 	}
 	d := dialectOf(b.Envelope.Syntax)
-	if len(body.Segments) > 0 {
-		m.Location = body.Segments[0].Location(0, 0)
+	m.Location, m.Number = body.Start(), documentNumber(d, body)
+	if body.XML != nil {
+		b.sbdh = sbdhSegment(b.Envelope, body.XML.Header)
 	}
-	m.Number = documentNumber(d, body)
 	switch {
 	case m.SHA256 != [32]byte{} && b.same[m.SHA256]:
 		m.Same = true
@@ -77,6 +78,9 @@ func (b *Builder) Visit(i int, body *edi.Body) error {
 
 // documentNumber looks at the first segments only: it stands in the second.
 func documentNumber(d *dialect, body *edi.Body) string {
+	if body.XML != nil {
+		return body.XML.Number()
+	}
 	for _, s := range body.Segments[:min(len(body.Segments), 8)] {
 		if e, ok := d.number[s.Tag()]; ok {
 			return trimBlanks(s.Get(e, 1))
@@ -93,6 +97,11 @@ func (b *Builder) keep(m *Message, body *edi.Body) bool {
 	}
 	if limit.Bytes == 0 {
 		limit.Bytes = defaultBytes
+	}
+	if body.XML != nil {
+		var left int
+		m.Segments, left = flattenXML(body.XML.Root, limit.Bytes)
+		return left >= 0 && len(m.Segments) <= limit.Segments
 	}
 	if b.segments += len(body.Segments); b.segments > limit.Segments {
 		return false
@@ -160,6 +169,9 @@ func fault(ic *edi.Interchange) string {
 		return ""
 	}
 	for _, e := range ic.Errors {
+		if e.Severity == edi.SeverityError && e.Line > 0 {
+			return fmt.Sprintf("%s (%s)", e.Text, e.InXML())
+		}
 		if e.Severity == edi.SeverityError {
 			return fmt.Sprintf("%s (segment %d, byte %d)", e.Text, e.Segment, e.Offset)
 		}
@@ -170,6 +182,9 @@ func fault(ic *edi.Interchange) string {
 // header reads UNB or ISA as sent, to see what Envelope does not hold (0022,
 // 0029, ISA02 and so on). nil if there is no payload at hand.
 func (b *Builder) header() *Segment {
+	if b.Envelope.Syntax == edi.SyntaxXML {
+		return b.sbdh
+	}
 	if b.Payload == nil {
 		return nil
 	}

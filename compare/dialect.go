@@ -1,12 +1,16 @@
 package compare
 
-import "unicode/utf8"
+import (
+	"unicode/utf8"
+
+	"github.com/edigw/edigw/edi"
+)
 
 // dialect is what alignment has to know of one syntax: which tags open lines
 // and segment groups, and what identifies a segment among its like. It holds
 // for all message types; a tag it does not know is a segment like any other.
 type dialect struct {
-	x12 bool
+	x12, xml bool
 	// level of tags that open a line (2) or what holds lines (1): CPS, HL.
 	level map[string]int
 	// summary tags end the lines.
@@ -98,8 +102,11 @@ var x12 = dialect{
 }
 
 func dialectOf(syntax string) *dialect {
-	if syntax == "x12" {
+	switch syntax {
+	case "x12":
 		return &x12
+	case edi.SyntaxXML:
+		return &xmlDialect
 	}
 	return &edifact
 }
@@ -121,7 +128,7 @@ var unkeyed = tags("BGM", "PAC", "CPS", "LIN", "GID", "UNH", "UNT", "UNS",
 // key is what a segment is among its like: the tag and its qualifier. A
 // qualifier is at most three characters in both directories.
 func (d *dialect) key(s *Segment) string {
-	if unkeyed[s.Tag] {
+	if d.xml || unkeyed[s.Tag] {
 		return s.Tag
 	}
 	key := s.Tag
@@ -159,6 +166,9 @@ func (d *dialect) group(s *Segment) string {
 func (d *dialect) item(own []Segment) string {
 	if len(own) == 0 {
 		return ""
+	}
+	if d.xml {
+		return xmlItem(own)
 	}
 	head := &own[0]
 	switch head.Tag {

@@ -16,6 +16,9 @@ func sameWriting(a, b *edi.Interchange) bool {
 // foreign reports whether b is between other parties, or in another syntax. The
 // qualifiers do not count: the same party may be named under a new one.
 func foreign(a, b *edi.Interchange) bool {
+	if a.Syntax == edi.SyntaxXML && b.Syntax == a.Syntax && (a.Sender.ID == "" || b.Sender.ID == "") {
+		return false // one side has no SBDH
+	}
 	return a.Syntax != b.Syntax || trimBlanks(a.Sender.ID) != trimBlanks(b.Sender.ID) ||
 		trimBlanks(a.Recipient.ID) != trimBlanks(b.Recipient.ID)
 }
@@ -115,6 +118,9 @@ func headerOf(ic *edi.Interchange) *Segment {
 	if ic.AckRequested {
 		ack = "1"
 	}
+	if ic.Syntax == edi.SyntaxXML {
+		return sbdhSegment(ic, edi.Element{})
+	}
 	if ic.Syntax == "x12" {
 		usage := "P"
 		if ic.Test {
@@ -176,5 +182,7 @@ var headerNames = map[headerPlace]string{
 	{"ISA", 10, 1}: "interchange time", {"ISA", 13, 1}: "control number", {"ISA", 14, 1}: "acknowledgement request",
 	{"ISA", 15, 1}: "usage indicator",
 	{"GS", 4, 1}:   "group date", {"GS", 5, 1}: "group time", {"GS", 6, 1}: "group control number",
+	{sbdhTag, 1, 1}: "sender", {sbdhTag, 1, 2}: "sender scheme", {sbdhTag, 2, 1}: "receiver", {sbdhTag, 2, 2}: "receiver scheme",
+	{sbdhTag, 3, 1}: "instance identifier", {sbdhTag, 4, 1}: "creation time", {sbdhTag, 6, 1}: "other header values",
 	{"ST", 2, 1}: "control number", {"SE", 1, 1}: "segment count", {"SE", 2, 1}: "control number",
 }

@@ -66,6 +66,9 @@ func (d *dialect) facet(s *Segment, at place, element, component int) Facet {
 	if at.numbered && element == d.lineNumber[s.Tag] && element != 0 {
 		return Count
 	}
+	if d.xml {
+		return xmlFacet(s, element)
+	}
 	if d.x12 {
 		return d.facetX12(s, at, element)
 	}

@@ -3,6 +3,8 @@ package compare
 import (
 	"fmt"
 	"strings"
+
+	"github.com/edigw/edigw/edi"
 )
 
 // maxTold is how many messages or envelope elements a headline names.
@@ -16,7 +18,9 @@ func (r *Result) words(a, b *Interchange) string {
 		line = "no difference"
 	case Formatting:
 		line = "same segments: " + strings.Join(r.Formatting, ", ")
-		if len(r.Formatting) == 0 {
+		if r.syntax == edi.SyntaxXML {
+			line = "same elements: white space, comments, namespace prefixes or encoding"
+		} else if len(r.Formatting) == 0 {
 			line += "line breaks, padding or empty elements"
 		}
 	case Envelope:
@@ -98,6 +102,9 @@ func about(ic *Interchange) string {
 		if n := len(ic.Messages) - 1; n > 0 {
 			what += fmt.Sprintf(" and %d more", n)
 		}
+	}
+	if ic.Envelope.Syntax == edi.SyntaxXML && ic.Envelope.Sender.ID == "" {
+		return what
 	}
 	return fmt.Sprintf("%s from %s to %s", what, quoteNone(short(ic.Envelope.Sender.ID)), quoteNone(short(ic.Envelope.Recipient.ID)))
 }

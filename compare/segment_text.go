@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/edigw/edigw/edi"
 )
 
 // maxText bounds a written segment: a view, not evidence.
@@ -12,6 +14,9 @@ const maxText = 4096
 // Write formats s for display, with its syntax's default delimiters and no terminator, as in MOA+77:1670.76 or
 // IT1*1*10*EA*9.588. It does not escape control characters for display in a terminal; see Clean.
 func (s *Segment) Write(syntax string) string {
+	if syntax == edi.SyntaxXML {
+		return s.writeXML()
+	}
 	element, component, repetition := byte('+'), byte(':'), byte('*')
 	if syntax == "x12" {
 		element, component, repetition = '*', '>', '^'

@@ -201,7 +201,7 @@ func (p *printer) segment(s style, sign string, t *SegmentText) {
 	if t == nil || t.Text == "" {
 		return
 	}
-	p.line(s, fmt.Sprintf("%s %5d  %s", sign, t.Location.Segment, Clean(t.Text)))
+	p.line(s, fmt.Sprintf("%s %5d  %s", sign, max(t.Location.Segment, t.Location.Line), Clean(t.Text)))
 }
 
 // columns writes the rows that differ side by side, and counts equal ones.

@@ -20,6 +20,7 @@ type tally struct {
 	currencyB       string
 	lines, packages [3]int // added, removed, moved
 	rewritten       int
+	xml             bool
 }
 
 // moneyChange is an amount before and after, "" for none.
@@ -33,10 +34,13 @@ type textChange struct{ before, after string }
 
 // currencies finds the currency of both documents: CUX 6347 = 2, CUR.
 func (t *tally) currencies(d *dialect, a, b *Message) {
-	t.currencyA, t.currencyB = currency(d, a.Segments), currency(d, b.Segments)
+	t.currencyA, t.currencyB, t.xml = currency(d, a.Segments), currency(d, b.Segments), d.xml
 }
 
 func currency(d *dialect, segs []Segment) string {
+	if d.xml {
+		return xmlCurrency(segs)
+	}
 	first := ""
 	for i := range segs {
 		s := &segs[i]
@@ -108,6 +112,10 @@ func (t *tally) add(f Facet, kind Kind) {
 // detail keeps the values that a headline shows; a or b is nil for a segment
 // that one side lacks.
 func (t *tally) detail(f Facet, a, b *Segment, at place) {
+	if t.xml {
+		t.xmlDetail(f, a, b)
+		return
+	}
 	switch f {
 	case Total:
 		t.total.see(t, a, b, 1)
@@ -206,6 +214,11 @@ func (t *tally) accountOf(s *Segment) string {
 	if s.Tag == "RFF" {
 		account = s.value(1, 2)
 	}
+	return masked(account)
+}
+
+// masked hides the middle of an account number.
+func masked(account string) string {
 	r := []rune(strings.ReplaceAll(account, " ", ""))
 	if len(r) <= 8 {
 		return string(r)

@@ -25,18 +25,23 @@ type Shape struct {
 //
 //	unb:[test:]<0004>:<0007>:<0010>:<0007>:<0020>
 //	isa:[test:]<ISA05>:<ISA06>:<ISA07>:<ISA08>:<ISA13>
+//	sbdh:<sender>:<scheme>:<receiver>:<scheme>:<InstanceIdentifier>
 //
+// The key of an XML document without an InstanceIdentifier is its DigestKey.
 // A backslash escapes separators inside values. If s.IncludeApplication is set, UNB 0026 is appended. If
 // s.ControlReference is "unique_per_day", the date is appended last, as CCYYMMDD. If s.ControlReference is
 // "unreliable", the whole key is instead the DigestKey of the interchange's bytes.
 func InterchangeKey(ic *edi.Interchange, s Shape) string {
-	if s.ControlReference == "unreliable" {
+	if s.ControlReference == "unreliable" || ic.Syntax == edi.SyntaxXML && ic.ControlReference == "" {
 		return DigestKey(ic.PayloadSHA256)
 	}
 	var k strings.Builder
-	if ic.Syntax == "x12" {
+	switch ic.Syntax {
+	case "x12":
 		k.WriteString("isa")
-	} else {
+	case edi.SyntaxXML:
+		k.WriteString("sbdh")
+	default:
 		k.WriteString("unb")
 	}
 	if ic.Test {
@@ -54,7 +59,7 @@ func InterchangeKey(ic *edi.Interchange, s Shape) string {
 		field(&k, ic.Recipient.Qualifier)
 	}
 	field(&k, ic.ControlReference)
-	if s.IncludeApplication && ic.Syntax != "x12" {
+	if s.IncludeApplication && ic.Syntax != "x12" && ic.Syntax != edi.SyntaxXML {
 		field(&k, ic.ApplicationReference)
 	}
 	if s.ControlReference == "unique_per_day" {
@@ -146,7 +151,7 @@ func SenderOf(key string) string {
 		at++
 	}
 	switch fields[0] {
-	case "unb":
+	case "unb", "sbdh":
 		return fields[at]
 	case "isa":
 		return fields[at+1]

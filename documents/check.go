@@ -115,7 +115,7 @@ func Refuse(syntax string, e *edi.Error) *edi.Error {
 	if x.Tag == "UNH" { // what the message lacks stands behind UNH, which is not at fault; see missingBGM
 		x.Tag = ""
 	}
-	if x.Standard != "" {
+	if x.Standard != "" || syntax == edi.SyntaxXML {
 		return &x
 	}
 	if c, ok := checks.Find(e.Code); ok && len(c.EDIFACT) >= 2 {

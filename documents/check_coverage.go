@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/edi"
 )
 
 // checkCoverage reports essential values that are missing and values that no field took, so that a partner's unusual
@@ -44,6 +45,10 @@ func (d *Document) hasTotal() bool {
 }
 
 func (m *mapping) reportMissingTotal() {
+	if m.ic.Syntax == edi.SyntaxXML {
+		m.warnAt("total-missing", m.head, "the invoice has neither a total with tax nor an amount due")
+		return
+	}
 	if m.ic.Syntax == "x12" {
 		m.warnAt("total-missing", m.head, "the invoice has no total: TDS01 is missing, and no other element can be mapped to the total")
 		return
@@ -166,6 +171,9 @@ func (c *coverage) groups(allowances []AllowanceCharge, taxes []Tax, line int) {
 
 func (c *coverage) report() {
 	m := c.m
+	if m.ic.Syntax == edi.SyntaxXML { // it has no qualifiers
+		return
+	}
 	for _, u := range c.found {
 		code, at := "amount-unmapped", spot{"MOA", u.qualifier, 1, 2}
 		switch x12 := m.ic.Syntax == "x12"; {
@@ -269,6 +277,9 @@ const (
 // explain describes an obstacle, with the qualifier that was expected and the setting that maps others.
 func (m *mapping) explain(o obstacle) string {
 	expected := func(edifact, x12 string, kind roles.Kind) string {
+		if m.ic.Syntax == edi.SyntaxXML {
+			return ""
+		}
 		if m.ic.Syntax == "x12" {
 			return " (" + x12 + ")"
 		}

@@ -17,7 +17,10 @@ func (m *mapping) checkUnits() {
 		if seen == nil || u.SSCC == noSSCC {
 			continue
 		}
-		if first, ok := seen[u.SSCC]; ok {
+		if first, ok := seen[u.SSCC]; ok && u.At.Line > 0 {
+			m.warn("sscc-repeated", u.At, "SSCC %s already occurs in line %d", shorten(u.SSCC), units[first].At.Line)
+			continue
+		} else if ok {
 			m.warn("sscc-repeated", u.At, "SSCC %s already occurs in segment %d", shorten(u.SSCC), units[first].At.Segment)
 			continue
 		}

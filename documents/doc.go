@@ -1,4 +1,4 @@
-// Package documents maps INVOIC, DESADV, 810 and 856 messages to one syntax-neutral model, checks the result and
+// Package documents maps INVOIC, DESADV, 810, 856, UBL and CII messages to one syntax-neutral model, checks the result and
 // stores it.
 //
 // An invoice follows the business terms of EN 16931-1, such as BT-1 (invoice number) and BG-25 (invoice line). A

@@ -121,6 +121,7 @@ type Party struct {
 	References []Reference `json:"references,omitempty"`
 	Contacts   []Contact   `json:"contacts,omitempty"`
 	Accounts   []Account   `json:"accounts,omitempty"`
+	Endpoint   Identifier  `json:"endpoint,omitzero"` // BT-34, BT-49: the electronic address in an XML document
 }
 
 // Contact is a CTA segment with its COM segments.
@@ -281,9 +282,10 @@ type Tax struct {
 
 // Despatch holds the details that only despatch advices have.
 type Despatch struct {
-	DespatchDate      string      `json:"despatch_date,omitempty"` // CCYY-MM-DD, DTM+11
-	EstimatedDelivery string      `json:"estimated_delivery,omitempty"`
-	Transport         []Transport `json:"transport,omitempty"`
-	GrossWeight       Number      `json:"gross_weight,omitzero"`
-	WeightUnit        string      `json:"weight_unit,omitempty"`
+	DespatchDate      string       `json:"despatch_date,omitempty"` // CCYY-MM-DD, DTM+11
+	EstimatedDelivery string       `json:"estimated_delivery,omitempty"`
+	Transport         []Transport  `json:"transport,omitempty"`
+	GrossWeight       Number       `json:"gross_weight,omitzero"`
+	WeightUnit        string       `json:"weight_unit,omitempty"`
+	Supporting        []Supporting `json:"supporting,omitempty"` // the documents that accompany a UBL DespatchAdvice
 }

@@ -142,8 +142,11 @@ func (m *mapping) report(severity edi.Severity, code, standard string, at edi.Lo
 	if *count++; full {
 		return
 	}
-	if m.ic.Syntax == "x12" {
+	switch m.ic.Syntax {
+	case "x12":
 		standard = standardX12(code, standard, at)
+	case edi.SyntaxXML:
+		standard, at.Path = "", m.places.root.At(at.Offset).Path()
 	}
 	m.errs = append(m.errs, &edi.Error{Code: code, Standard: standard, Severity: severity, Text: text, Location: at})
 }

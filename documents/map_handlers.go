@@ -29,5 +29,9 @@ func Handlers() []Handler {
 		{Type: "DESADV", Class: ClassDespatch, Map: mapDesadv},
 		{Type: "810", Class: ClassInvoice, Map: mapX810},
 		{Type: "856", Class: ClassDespatch, Map: mapX856},
+		{Type: edi.UBLInvoice, Class: ClassInvoice, Map: mapUBLInvoice},
+		{Type: edi.UBLCreditNote, Class: ClassInvoice, Map: mapUBLInvoice},
+		{Type: edi.UBLDespatchAdvice, Class: ClassDespatch, Map: mapUBLDespatch},
+		{Type: edi.CIIInvoice, Class: ClassInvoice, Map: mapCII},
 	}
 }

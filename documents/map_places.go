@@ -17,6 +17,9 @@ type places struct {
 	totals [totalKinds]edi.Location
 	taxes  []edi.Location // of each of Invoice.Taxes
 	units  []Unit         // SSCCs, in the order of the message
+
+	root     edi.Element   // of an XML document
+	elements []edi.Element // of each of Document.Lines in an XML document
 }
 
 // somewhere is a place that is looked for only when it is told: to find it may take a
@@ -122,6 +125,9 @@ func (m *mapping) openedPackage() {
 // packageAt is where CPS or HL opens package i.
 func (m *mapping) packageAt(i int) somewhere {
 	return func() edi.Location {
+		if m.places.root.Exists() {
+			return m.at
+		}
 		return m.places.body.Segments[m.places.packs[i]].Location(1, 1)
 	}
 }
@@ -129,6 +135,9 @@ func (m *mapping) packageAt(i int) somewhere {
 // inLine is the first of spots that line i has, else where it is opened.
 func (m *mapping) inLine(i int, spots []spot) somewhere {
 	return func() edi.Location {
+		if m.places.root.Exists() {
+			return findElement(m.places.elements[i], spots).Location()
+		}
 		from, to := m.segmentsOf(i)
 		if at, ok := m.find(from, to, spots); ok {
 			return at
@@ -144,6 +153,9 @@ func (m *mapping) inLine(i int, spots []spot) somewhere {
 // opened.
 func (m *mapping) inMessage(spots []spot) somewhere {
 	return func() edi.Location {
+		if m.places.root.Exists() {
+			return findElement(m.places.root, spots).Location()
+		}
 		if at, ok := m.find(0, -1, spots); ok {
 			return at
 		}
@@ -172,6 +184,11 @@ func (m *mapping) dateAt(d *Date) somewhere {
 // findDate is where a date of the document stands: the first DTM that says it, or of X12
 // the element that its qualifier names, as BIG01.
 func (m *mapping) findDate(d *Date) edi.Location {
+	for e := range m.places.root.Descendants() {
+		if e.Text() == d.Raw && (e.Name() == d.Qualifier || e.Parent().Name() == d.Qualifier) {
+			return e.Location()
+		}
+	}
 	tag, element := "DTM", 0
 	if len(d.Qualifier) == 5 && isDigits(d.Qualifier[3:]) {
 		tag, element = d.Qualifier[:3], atoi(d.Qualifier[3:])

@@ -6,12 +6,29 @@ type Supporting struct {
 	Description string `json:"description,omitempty"` // BT-123
 	Location    string `json:"location,omitempty"`    // BT-124, its URL
 	File        string `json:"file,omitempty"`        // UNTDID 1508, its file name
+
+	// The file that an XML document embeds (BT-125). Its content stays in the payload.
+	Attachment int    `json:"attachment,omitempty"` // the number under which the file can be downloaded; 0 if there is none
+	MediaType  string `json:"media_type,omitempty"` // as declared by the partner
+	Size       int64  `json:"size,omitempty"`       // in bytes
+	SHA256     string `json:"sha256,omitempty"`     // hexadecimal
 }
 
 // Attribute is a property of an item (BG-32): FTX+ACF.
 type Attribute struct {
 	Name  string `json:"name,omitempty"`
 	Value string `json:"value,omitempty"`
+}
+
+// Supporting returns the documents that accompany d.
+func (d *Document) Supporting() []Supporting {
+	switch {
+	case d.Detail.Invoice != nil:
+		return d.Detail.Invoice.Supporting
+	case d.Detail.Despatch != nil:
+		return d.Detail.Despatch.Supporting
+	}
+	return nil
 }
 
 // IsCredit reports whether EN 16931 classifies d as a credit note (BR-CL-01).

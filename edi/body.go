@@ -4,10 +4,22 @@ package edi
 // copied, unescaped and decoded on access. A Body passed to a visitor is valid only until the visitor returns.
 type Body struct {
 	Segments []Segment
+	XML      *XML // set instead of Segments for a message in an XML syntax
 }
 
 // Len returns the number of segments, including header and trailer.
 func (b *Body) Len() int { return len(b.Segments) }
+
+// Start returns the location of the first segment, or of the root element.
+func (b *Body) Start() Location {
+	if b.XML != nil {
+		return b.XML.Root.Location()
+	}
+	if len(b.Segments) == 0 {
+		return Location{}
+	}
+	return b.Segments[0].Location(0, 0)
+}
 
 // Segment returns segment i, counting from 0.
 func (b *Body) Segment(i int) Segment { return b.Segments[i] }

@@ -13,6 +13,23 @@ type Location struct {
 	Element    int    `json:"element,omitempty"`    // numbered from 1, not counting the tag
 	Component  int    `json:"component,omitempty"`  // from 1
 	Repetition int    `json:"repetition,omitempty"` // from 1
+
+	// In XML, Segment is 0 and Tag is the name of the element, if the location is a start tag.
+	Line   int    `json:"line,omitempty"`   // from 1; 0 outside XML
+	Column int    `json:"column,omitempty"` // in characters, from 1
+	Path   string `json:"path,omitempty"`   // such as /Invoice/InvoiceLine[2]/ID
+}
+
+// InXML describes a location in XML, as in "line 12, column 3, /Invoice/ID". It returns "" for any other location.
+func (l Location) InXML() string {
+	if l.Line == 0 {
+		return ""
+	}
+	place := fmt.Sprintf("line %d, column %d", l.Line, l.Column)
+	if l.Path != "" {
+		place += ", " + l.Path
+	}
+	return place
 }
 
 // Severity is the severity of a finding.
@@ -59,6 +76,9 @@ type Error struct {
 
 // Error returns the code, location and text.
 func (e *Error) Error() string {
+	if e.Line > 0 {
+		return fmt.Sprintf("%s at %s: %s", e.Code, e.InXML(), e.Text)
+	}
 	if e.Segment == 0 {
 		return fmt.Sprintf("%s at byte %d: %s", e.Code, e.Offset, e.Text)
 	}

@@ -12,6 +12,9 @@ const (
 	FormatUTF16 = "UTF-16"
 )
 
+// FormatXML is the Value of a CodeFormat finding about an XML file that is not a supported document.
+const FormatXML = "XML"
+
 // foreignFormat is a file format other than EDI text.
 type foreignFormat struct {
 	name       string
@@ -23,8 +26,9 @@ type foreignFormat struct {
 }
 
 const (
-	sendPlain    = "send the EDIFACT or X12 file itself, uncompressed or compressed with gzip"
-	sendEDI      = "only EDIFACT and X12 are supported"
+	sendPlain    = "send the EDIFACT, X12 or XML file itself, uncompressed or compressed with gzip"
+	sendEDI      = "only EDIFACT, X12, UBL and CII are supported"
+	sendEmbedded = sendEDI + "; for Factur-X or ZUGFeRD, send the XML file that the PDF embeds"
 	sendAsText   = "convert it to ASCII, ISO 8859 or UTF-8"
 	ebcdicISA    = "\xC9\xE2\xC1"
 	ebcdicUNA    = "\xE4\xD5\xC1"
@@ -36,7 +40,7 @@ var (
 	utf16Format  = &foreignFormat{name: FormatUTF16, what: "UTF-16 text", remedy: sendAsText}
 	xmlWrapper   = &foreignFormat{name: "XML wrapper", what: "XML that contains EDI segments", remedy: "send the interchange without the XML around it"}
 	officeFormat = &foreignFormat{name: "office document", what: "an office document", remedy: sendEDI, attachment: true, trailer: "PK\x05\x06"}
-	xmlFormat    = &foreignFormat{name: "XML", what: "XML", remedy: sendEDI, attachment: true}
+	xmlFormat    = &foreignFormat{name: FormatXML, what: "XML", remedy: sendEDI, attachment: true}
 
 	foreignFormats = []*foreignFormat{
 		{name: FormatGzip, what: "gzip-compressed", remedy: "send one gzip file that contains only interchanges", magic: []string{"\x1F\x8B\x08"}},
@@ -48,7 +52,7 @@ var (
 		{name: "PGP", what: "a PGP message", remedy: "decrypt it before sending", magic: []string{"-----BEGIN PGP MESSAGE"}},
 		{name: "EBCDIC", what: "EBCDIC text with no declared code page", remedy: sendAsText, magic: []string{ebcdicISA, ebcdicUNA, ebcdicUNB}},
 		{name: "UTF-32", what: "UTF-32 text", remedy: sendAsText, magic: []string{"U\x00\x00\x00N\x00\x00\x00", "I\x00\x00\x00S\x00\x00\x00A"}},
-		{name: "PDF", what: "a PDF file", remedy: sendEDI, magic: []string{"%PDF-"}, attachment: true, trailer: "%%EOF"},
+		{name: "PDF", what: "a PDF file", remedy: sendEmbedded, magic: []string{"%PDF-"}, attachment: true, trailer: "%%EOF"},
 		{name: "PNG", what: "a PNG image", remedy: sendEDI, magic: []string{"\x89PNG"}, attachment: true, trailer: "IEND"},
 		{name: "JPEG", what: "a JPEG image", remedy: sendEDI, magic: []string{"\xFF\xD8\xFF"}, attachment: true, trailer: "\xFF\xD9"},
 		{name: "OLE", what: "an office document", remedy: sendEDI, magic: []string{"\xD0\xCF\x11\xE0"}, attachment: true},

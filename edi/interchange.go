@@ -7,10 +7,11 @@ type Party struct {
 	Qualifier string `json:"qualifier"`
 }
 
-// Interchange describes an EDIFACT interchange (UNB to UNZ) or an X12 interchange (ISA to IEA). Split sets the envelope
-// fields, the bounds and PayloadSHA256. Scan adds the messages, the content digest and the findings.
+// Interchange describes an EDIFACT interchange (UNB to UNZ) or an X12 interchange (ISA to IEA), or an XML document
+// with its optional SBDH. Split sets the envelope fields, the bounds and PayloadSHA256. Scan adds
+// the messages, the content digest and the findings.
 type Interchange struct {
-	Syntax        string // "edifact" or "x12"
+	Syntax        string // "edifact", "x12" or SyntaxXML
 	SyntaxID      string // 0001: UNOA…UNOY; empty in X12
 	SyntaxVersion string // 0002, or ISA12
 	Encoding      string // 0133, if present

@@ -2,6 +2,7 @@ package edi
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"os"
@@ -27,6 +28,21 @@ func File(f *os.File, size int64) *Payload { return &Payload{file: f, size: size
 func (p *Payload) Hashed(sum [32]byte) *Payload {
 	p.sum = &sum
 	return p
+}
+
+// Digest returns the SHA-256 of n bytes starting at offset off.
+func (p *Payload) Digest(off, n int64) (sum [32]byte, err error) {
+	switch {
+	case p.sum != nil && off == 0 && n == p.size:
+		return *p.sum, nil
+	case p.file == nil:
+		return sha256.Sum256(p.mem[off : off+n]), nil
+	}
+	h := sha256.New()
+	if _, err := io.Copy(h, p.Reader(off, n)); err != nil {
+		return sum, fmt.Errorf("read spool: %w", err)
+	}
+	return [32]byte(h.Sum(nil)), nil
 }
 
 // Until returns a view of the payload up to the given end offset. The view need not be closed.

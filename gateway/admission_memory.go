@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/admission"
 )
 
@@ -15,6 +16,8 @@ const (
 	retainedFactor = 8
 	// A streamed delivery needs streamedBase plus 1/streamedDivisor of its payload for message statuses.
 	streamedBase, streamedDivisor = 8 << 20, 16
+	// An XML document needs treeFactor bytes per payload byte for its elements and lines, up to maxTree.
+	treeFactor, maxTree = 2, 128 << 20
 	// compareFactor is the memory per byte of two compared interchanges (measured at 9.5).
 	compareFactor = 12
 )
@@ -28,6 +31,9 @@ func (g *Gateway) estimateMemory(in *deliveryState, parts []*part) int64 {
 	}
 	compared, earlier := int64(0), map[dedup.Ref]int64{}
 	for _, p := range parts {
+		if p.ic.Syntax == edi.SyntaxXML && size > g.maxRetained() { // one message, which cannot be streamed
+			n += min(p.ic.Length*treeFactor, maxTree)
+		}
 		other := earlier[p.key] // an earlier interchange of this delivery may become the original
 		if original := p.differsFrom(in.keys[p.key]); original != nil {
 			other = max(other, original.Length)

@@ -264,6 +264,9 @@ type Format struct {
 	Name string
 	// Leads reports whether head begins with this syntax's first service segment.
 	Leads func(head []byte) bool
+	// Supports reports whether a whole file that Leads recognises is a document of this format rather than an unrelated
+	// attachment. It is nil if Leads decides that.
+	Supports func(file []byte) bool
 	// Split reads the envelope of the interchange that starts at the given offset, and determines its length and
 	// payload digest without parsing its messages. An *edi.Error means that the envelope is unreadable; the returned
 	// interchange then identifies the bytes to skip.

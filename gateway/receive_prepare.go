@@ -130,7 +130,9 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 		return err
 	}
 	p.ic.Errors = append(p.ic.Errors, p.notes...)
-	if !g.IsOurs(p.owner.Organisation, p.ic.Recipient) {
+	if p.ic.Syntax == edi.SyntaxXML {
+		g.checkReceiver(p)
+	} else if !g.IsOurs(p.owner.Organisation, p.ic.Recipient) {
 		p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: "recipient-unknown", Standard: standardCode(p.ic, "7", "009"), Severity: edi.SeverityError,
 			Text:     fmt.Sprintf("Unknown recipient %s: it is not an address of the receiving organisation.", address(p.ic.Recipient)),
 			Location: edi.Location{Offset: p.ic.Offset, Segment: 1, Tag: headerTag(p.ic), Element: recipientElement(p.ic)}})
@@ -160,8 +162,11 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 
 // standardCode returns the error code for the syntax of ic.
 func standardCode(ic *edi.Interchange, edifact, x12 string) string {
-	if ic.Syntax == "x12" {
+	switch ic.Syntax {
+	case "x12":
 		return x12
+	case edi.SyntaxXML:
+		return ""
 	}
 	return edifact
 }
@@ -224,7 +229,7 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *
 		p.noteFailure(causeHandler, i, err)
 		g.Log.Error("handler failed", "partner", p.owner.ID, "message_id", p.key.ID, "message", m.Reference, "type", m.Type.Type, "err", err)
 		p.addFindings(i, []*edi.Error{{Code: "not-processed", Severity: edi.SeverityNote,
-			Text: "The message was stored, but an internal error prevented its processing.", Location: b.Segments[0].Location(0, 0)}})
+			Text: "The message was stored, but an internal error prevented its processing.", Location: b.Start()}})
 		return messageResult{status: dedup.DeadMsg}, nil
 	}
 	sound, errs := documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
@@ -243,9 +248,14 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body) (messageResult, *
 }
 
 func unsupported(p *part, m *edi.Message, b *edi.Body) *edi.Error {
-	at := b.Segments[0].Location(2, 1)
-	if p.ic.Syntax == "x12" {
+	var at edi.Location
+	switch p.ic.Syntax {
+	case edi.SyntaxXML:
+		at = b.Start()
+	case "x12":
 		at = b.Segments[0].Location(1, 1)
+	default:
+		at = b.Segments[0].Location(2, 1)
 	}
 	return &edi.Error{Code: unsupportedType, Standard: standardCode(p.ic, "14", "1"), Severity: edi.SeverityError,
 		Text: fmt.Sprintf("Message type %s is not accepted from %s; the accepted types are %v.", m.Type.Type, p.owner.ID, p.owner.Types), Location: at}

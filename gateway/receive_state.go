@@ -290,7 +290,7 @@ func (g *Gateway) keyOf(in *deliveryState, p *part) {
 	if p.fault != nil {
 		return
 	}
-	owner := g.Sender(p.ic.Sender)
+	owner := g.interchangeOwner(in, p.ic)
 	if owner == nil || !g.MaySpeakFor(in.Partner, owner) {
 		p.reject = &Rejection{ToldSenderNotAllowed, "sender-not-allowed",
 			fmt.Sprintf("Partner %s is not authorised to send interchanges from sender %s. If the address is yours, "+

@@ -197,6 +197,9 @@ func withLocation(f gateway.Finding, said string, several bool) string {
 	}
 	at = append(at, fmt.Sprintf("at byte %d", l.Offset))
 	place := strings.Join(at, ", ")
+	if l.Line > 0 {
+		place = l.InXML()
+	}
 	if text == "" {
 		return capital(place)
 	}

@@ -18,8 +18,8 @@ import (
 // and metric labels.
 var shortName = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,39}$`)
 
-// messageType is UNH 0065 or ST01.
-var messageType = regexp.MustCompile(`^[A-Z0-9]{1,6}$`)
+// messageType is UNH 0065, ST01 or the type of an XML document.
+var messageType = regexp.MustCompile(`^([A-Z0-9]{1,6}|` + strings.Join(xmlTypes, "|") + `)$`)
 
 func (d *document) organisation(body ast.Node) *OrganisationSpec {
 	s := &OrganisationSpec{}
@@ -244,7 +244,7 @@ func (d *document) list(into *[]string, allowed *regexp.Regexp, what string) fun
 }
 
 func (d *document) types(into *[]string) func(ast.Node, string) {
-	read := d.list(into, messageType, "an upper-case message type like INVOIC or 810")
+	read := d.list(into, messageType, "an upper-case message type like INVOIC or 810, or one of "+strings.Join(xmlTypes, ", "))
 	return func(n ast.Node, path string) {
 		before := len(d.faults)
 		read(n, path)

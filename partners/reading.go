@@ -38,15 +38,22 @@ const detectWraps = "detect"
 type storedSpec struct {
 	PartnerSpec
 	RefuseLineWraps bool `json:"refuse_line_wraps,omitempty"`
+	// WithoutXML marks a list of types that equals segmentTypes by choice, not as the default of an earlier release.
+	WithoutXML bool `json:"without_xml,omitempty"`
 }
 
 // stored returns s in its stored form.
-func (s PartnerSpec) stored() storedSpec { return storedSpec{s, s.Reading.LineWraps == "refuse"} }
+func (s PartnerSpec) stored() storedSpec {
+	return storedSpec{s, s.Reading.LineWraps == "refuse", slices.Equal(s.Types, segmentTypes)}
+}
 
 // spec undoes stored. Under the lenient preset, refuse was never a default and so was chosen.
 func (s storedSpec) spec() PartnerSpec {
 	if s.Reading.LineWraps == "refuse" && !s.RefuseLineWraps && DefaultsOf(s.Preset).Reading.LineWraps != "accept" {
 		s.Reading.LineWraps = detectWraps
+	}
+	if slices.Equal(s.Types, segmentTypes) && !s.WithoutXML {
+		s.Types = defaultTypes()
 	}
 	return s.PartnerSpec
 }

@@ -244,7 +244,7 @@ func Defaults() PartnerSpec {
 	return PartnerSpec{
 		State:                     "active",
 		Preset:                    Standard,
-		Types:                     []string{"810", "856", "DESADV", "INVOIC"},
+		Types:                     defaultTypes(),
 		Share:                     DefaultShare,
 		Rate:                      noRate,
 		Acceptance:                "interchange",

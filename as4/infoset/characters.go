@@ -76,8 +76,26 @@ func (r *Reader) rune(within string) (c rune, size int, err error) {
 	return c, size, nil
 }
 
+// asciiName holds isName for the ASCII characters.
+var asciiName = func() (table [256]bool) {
+	for c := range rune(utf8.RuneSelf) {
+		table[c] = isName(c)
+	}
+	return table
+}()
+
 // ncname reads a name without a colon: Namespaces in XML 1.0 §3 NCName.
 func (r *Reader) ncname(of string) (string, error) {
+	end := r.from
+	for end < r.to && asciiName[r.window[end]] {
+		end++
+	}
+	name := r.window[r.from:end]
+	if end < r.to && r.window[end] < utf8.RuneSelf && r.window[end] >= ' ' && len(name) > 0 &&
+		len(name) <= r.limits.Names && isNameStart(rune(name[0])) {
+		r.from = end
+		return r.intern(name), nil
+	}
 	r.scratch = r.scratch[:0]
 	for {
 		c, size, err := r.rune(of)
@@ -98,13 +116,15 @@ func (r *Reader) ncname(of string) (string, error) {
 	}
 }
 
+const maxInterned = 512
+
 // intern gives the same string for the same name, of which a document has few.
 func (r *Reader) intern(b []byte) string {
 	if s, ok := r.interned[string(b)]; ok {
 		return s
 	}
 	s := string(b)
-	if len(r.interned) < 512 {
+	if len(r.interned) < maxInterned {
 		r.interned[s] = s
 	}
 	return s

@@ -80,8 +80,10 @@ func (r *Reader) sniff() error {
 	case r.take("\xFF\xFE"), r.has("<\x00"):
 		r.recode("UTF-16LE", utf16LE)
 	default:
-		r.take("\xEF\xBB\xBF")
+		r.marked = r.take("\xEF\xBB\xBF")
 	}
+	r.Here()
+	r.at.Column = 1 // a byte order mark is not a character
 	return nil
 }
 
@@ -90,6 +92,8 @@ func (r *Reader) sniff() error {
 func (r *Reader) declared(name string) error {
 	upper := strings.ToUpper(name)
 	switch {
+	case r.limits.Lenient && (r.encoding != "" || r.marked || strings.HasPrefix(upper, "UTF-16") || upper == "UTF8"):
+		return nil
 	case r.encoding != "" && (upper == "UTF-16" || upper == r.encoding):
 		return nil
 	case r.encoding != "":
@@ -113,8 +117,11 @@ func (r *Reader) declared(name string) error {
 func (r *Reader) recode(name string, decode encoded) {
 	rest := bytes.Clone(r.window[r.from:r.to])
 	r.before += int64(r.from)
-	r.lines += bytes.Count(r.window[:r.from], []byte{'\n'})
-	r.from, r.to, r.encoding = 0, 0, name
+	r.Here()
+	r.from, r.to, r.counted, r.encoding, r.unit = 0, 0, 0, name, 1
+	if strings.HasPrefix(name, "UTF-16") {
+		r.unit = 2
+	}
 	r.in = &recoder{name: name, decode: decode, in: r.in, raw: rest, failed: r.failed}
 	r.failed = nil
 }

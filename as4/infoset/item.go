@@ -46,6 +46,7 @@ type SyntaxError struct {
 	Offset int64 // byte offset
 	Line   int   // counted from 1
 	What   string
+	Column int // in characters, counted from 1
 }
 
 func (e *SyntaxError) Error() string {

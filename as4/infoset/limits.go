@@ -16,6 +16,11 @@ type Limits struct {
 	Instructions bool
 	// Encodings allows UTF-16 and declared single-byte encodings in addition to UTF-8 (XML 1.0 §4.3.3).
 	Encodings bool
+	// Lenient allows white space before the XML declaration, and lets the first bytes override a declared encoding
+	// that contradicts them. Both faults are common in files that were edited or written through a string.
+	Lenient bool
+	// Positions enables [Reader.Position].
+	Positions bool
 }
 
 // maxBindings bounds the namespace declarations in scope: each name looks through

@@ -21,7 +21,10 @@ func (r *Reader) bind(prefix string) error {
 	if _, ok := r.resolve(prefix); !ok {
 		return r.fault("the prefix %s is not declared", prefix)
 	}
-	clear(r.seen)
+	several := len(r.attrs) > 1
+	if several {
+		clear(r.seen)
+	}
 	for i := range r.attrs {
 		a := &r.attrs[i]
 		key := Name{xmlnsNamespace, a.Local}
@@ -35,6 +38,9 @@ func (r *Reader) bind(prefix string) error {
 			key.Space = a.Space
 		} else if a.Prefix == "" {
 			key.Local = "" // xmlns itself, which xmlns:xmlns could not be
+		}
+		if !several {
+			break
 		}
 		if _, twice := r.seen[key]; twice {
 			return r.fault("an element has the attribute %s twice", opened{prefix: a.Prefix, local: a.Local}.name())
@@ -73,4 +79,10 @@ func (r *Reader) resolve(prefix string) (string, bool) {
 		}
 	}
 	return "", prefix == ""
+}
+
+// Namespace returns the namespace that prefix is bound to in the innermost open element, or "" if there is none.
+func (r *Reader) Namespace(prefix string) string {
+	space, _ := r.resolve(prefix)
+	return space
 }

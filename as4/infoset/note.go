@@ -7,6 +7,9 @@ func (r *Reader) begin() error {
 	if err := r.sniff(); err != nil {
 		return err
 	}
+	if r.limits.Lenient {
+		r.space()
+	}
 	if !r.has("<?xml ") && !r.has("<?xml\t") && !r.has("<?xml\n") && !r.has("<?xml\r") {
 		return nil
 	}

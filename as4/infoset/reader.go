@@ -1,7 +1,6 @@
 package infoset
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -13,10 +12,9 @@ type Reader struct {
 	in     io.Reader
 	limits Limits
 
-	window     [32 << 10]byte
+	window     *[32 << 10]byte
 	from, to   int   // what of the window is not consumed yet
 	before     int64 // bytes of the document before the window
-	lines      int   // line ends before the window
 	failed     error // what ended the input or the reading
 	begun      bool  // the byte order mark and the XML declaration are behind
 	rootOpened bool
@@ -24,6 +22,12 @@ type Reader struct {
 	inSection  bool   // a CDATA section goes on
 	encoding   string // that it is decoded from; "" is UTF-8
 	items      int64
+
+	at      Position // of window[counted]
+	counted int
+	unit    int      // bytes per code unit of a recoded input; 0 for UTF-8
+	marked  bool     // the input began with a UTF-8 byte order mark
+	tag     Position // of the last start tag
 
 	open     []opened
 	bindings []binding
@@ -43,7 +47,20 @@ type opened struct {
 
 // NewReader returns a Reader for r. The Reader buffers its input, so it may read more from r than it has parsed.
 func NewReader(r io.Reader, limits Limits) *Reader {
-	return &Reader{in: r, limits: limits.orHeader(), seen: map[Name]struct{}{}, interned: map[string]string{}}
+	return &Reader{in: r, limits: limits.orHeader(), window: new([32 << 10]byte), at: Position{Line: 1, Column: 1},
+		seen: map[Name]struct{}{}, interned: map[string]string{}}
+}
+
+// Reset makes r read a new document from in, with the same limits, reusing its memory.
+func (r *Reader) Reset(in io.Reader) {
+	if len(r.interned) >= maxInterned { // the next document may use other names
+		clear(r.interned)
+	}
+	if cap(r.text) > 4*chunk {
+		r.text = nil
+	}
+	*r = Reader{in: in, limits: r.limits, window: r.window, at: Position{Line: 1, Column: 1}, open: r.open[:0],
+		bindings: r.bindings[:0], attrs: r.attrs[:0], text: r.text, scratch: r.scratch, seen: r.seen, interned: r.interned}
 }
 
 // Next returns the next item, or io.EOF after the document. Any other error is either a *SyntaxError or an error from
@@ -147,10 +164,10 @@ func (r *Reader) more() bool {
 		return false
 	}
 	if r.from > 0 {
-		r.lines += bytes.Count(r.window[:r.from], []byte{'\n'})
+		r.Here()
 		r.before += int64(r.from)
 		r.to = copy(r.window[:], r.window[r.from:r.to])
-		r.from = 0
+		r.from, r.counted = 0, 0
 	}
 	for range 100 {
 		n, err := r.in.Read(r.window[r.to:])
@@ -211,11 +228,8 @@ func (r *Reader) cut(within string) error {
 
 // fault is a syntax error at the byte that comes next.
 func (r *Reader) fault(format string, a ...any) error {
-	return &SyntaxError{
-		Offset: r.before + int64(r.from),
-		Line:   1 + r.lines + bytes.Count(r.window[:r.from], []byte{'\n'}),
-		What:   fmt.Sprintf(format, a...),
-	}
+	at := r.Here()
+	return &SyntaxError{Offset: at.Offset, Line: at.Line, Column: at.Column, What: fmt.Sprintf(format, a...)}
 }
 
 // count is one item more.

@@ -11,6 +11,9 @@ func (r *Reader) startTag() (Item, error) {
 	if err := r.count(1); err != nil {
 		return Item{}, err
 	}
+	if r.limits.Positions {
+		r.tag = r.Here()
+	}
 	r.from++
 	prefix, local, err := r.qname("an element")
 	if err != nil {
@@ -133,6 +136,9 @@ func (r *Reader) endTag() (Item, error) {
 		return Item{}, r.fault("an end tag appears outside the root element")
 	}
 	r.from += len("</")
+	if r.takeEndTag(&r.open[len(r.open)-1]) {
+		return r.end(), nil
+	}
 	prefix, local, err := r.qname("an end tag")
 	if err != nil {
 		return Item{}, err
@@ -145,6 +151,23 @@ func (r *Reader) endTag() (Item, error) {
 		return Item{}, r.fault(`expected ">" in the end tag of %s`, local)
 	}
 	return r.end(), nil
+}
+
+// takeEndTag consumes the name of o and ">" if the window continues with exactly those bytes.
+func (r *Reader) takeEndTag(o *opened) bool {
+	rest := r.window[r.from:r.to]
+	if n := len(o.prefix); n > 0 {
+		if len(rest) <= n || rest[n] != ':' || string(rest[:n]) != o.prefix {
+			return false
+		}
+		rest = rest[n+1:]
+	}
+	n := len(o.local)
+	if len(rest) <= n || rest[n] != '>' || string(rest[:n]) != o.local {
+		return false
+	}
+	r.from = r.to - len(rest) + n + 1
+	return true
 }
 
 // end closes the innermost element.

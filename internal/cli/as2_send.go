@@ -108,6 +108,8 @@ func (c *as2Send) mediaType(text []byte) string {
 		return targets.MediaType("x12")
 	case strings.HasPrefix(head, "UNA"), strings.HasPrefix(head, "UNB"):
 		return targets.MediaType("edifact")
+	case strings.HasPrefix(strings.TrimPrefix(head, "\uFEFF"), "<"):
+		return "application/xml" // RFC 4130 §4.2
 	}
 	return "application/octet-stream"
 }

@@ -160,7 +160,9 @@ func (s Result) Warnings() (lines []string) {
 				continue
 			}
 			line := fmt.Sprintf("%s (%s)", f.Message, f.Code)
-			if f.Location != nil && f.Location.Segment > 0 {
+			if f.Location != nil && f.Location.Line > 0 {
+				line = fmt.Sprintf("line %d, column %d: %s", f.Location.Line, f.Location.Column, line)
+			} else if f.Location != nil && f.Location.Segment > 0 {
 				line = strings.TrimSpace(fmt.Sprintf("segment %d %s", f.Location.Segment, f.Location.Tag)) + ": " + line
 			}
 			if f.MessageReference != "" {

@@ -31,6 +31,8 @@ func (r Rejection) report(name string) string {
 				Tag       string `json:"tag"`
 				Element   int    `json:"element"`
 				Component int    `json:"component"`
+				Line      int    `json:"line"`
+				Column    int    `json:"column"`
 			} `json:"location"`
 			Reference string `json:"message_reference"`
 		} `json:"errors"`
@@ -52,6 +54,10 @@ func (r Rejection) report(name string) string {
 		fmt.Fprintf(&b, "\n- %s: %s\n  ", e.Severity, e.Message)
 		if e.Reference != "" {
 			fmt.Fprintf(&b, "message %s, ", e.Reference)
+		}
+		if e.Location.Line > 0 {
+			fmt.Fprintf(&b, "line %d, column %d\n", e.Location.Line, e.Location.Column)
+			continue
 		}
 		fmt.Fprintf(&b, "segment %d", e.Location.Segment)
 		if e.Location.Tag != "" {

@@ -1,18 +1,19 @@
-// Package formats registers the EDI syntaxes that edigw reads. It connects packages edifact and x12 to package
-// gateway, which imports neither.
+// Package formats registers the EDI syntaxes that edigw reads. It connects packages edifact, x12 and xmldoc to
+// package gateway, which imports none of them.
 package formats
 
 import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/xmldoc"
 	"github.com/edigw/edigw/structure"
 	"github.com/edigw/edigw/x12"
 )
 
 // All returns every supported format. Message structure is validated against tables, or not at all if tables is nil.
 func All(tables *structure.Tables) []gateway.Format {
-	return []gateway.Format{EDIFACT(tables), X12(tables)}
+	return []gateway.Format{EDIFACT(tables), X12(tables), XML()}
 }
 
 // EDIFACT returns the UN/EDIFACT format. See [All] for tables.
@@ -39,6 +40,23 @@ func X12(tables *structure.Tables) gateway.Format {
 	// NeverAcknowledged stays empty: x12.Acknowledge skips 997 and 999 groups itself and acknowledges the others.
 	f.Name, f.Leads, f.Acknowledge, f.Advise = "x12", x12.Leads, x12.Acknowledge, x12.Advise
 	return f
+}
+
+// XML returns the format of UBL and CII documents. They have no functional acknowledgement.
+func XML() gateway.Format {
+	other := EDIFACT(nil).Split // describes and skips bytes that belong to no interchange
+	return gateway.Format{
+		Name: edi.SyntaxXML, Leads: xmldoc.Leads, Supports: xmldoc.Supported,
+		Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
+			return xmldoc.Split(p, from, func() (*edi.Interchange, error) { return other(p, from, o) })
+		},
+		Scan: func(p *edi.Payload, ic *edi.Interchange, _ gateway.Reading, visit func(int, *edi.Body) error) error {
+			return xmldoc.Scan(p, ic, visit)
+		},
+		Again: func(p *edi.Payload, ic *edi.Interchange, _ gateway.Reading) func(int) (*edi.Body, error) {
+			return xmldoc.Again(p, ic)
+		},
+	}
 }
 
 // reader is implemented by edifact.Reader and x12.Reader.

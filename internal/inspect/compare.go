@@ -76,7 +76,7 @@ func readSides(p *edi.Payload, others []*compare.Interchange) (sides []*compare.
 }
 
 func sideKey(s *compare.Interchange) string {
-	if s.Envelope == nil || s.Envelope.ControlReference == "" {
+	if s.Envelope == nil || s.Envelope.ControlReference == "" && s.Envelope.Syntax != edi.SyntaxXML {
 		return ""
 	}
 	return dedup.InterchangeKey(s.Envelope, dedup.Shape{ControlReference: "unique"})

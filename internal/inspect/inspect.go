@@ -198,7 +198,7 @@ func (in *inspector) interchange(f *gateway.Format, ic *edi.Interchange, fault *
 		}
 	}
 	in.omitted, in.errors = in.omitted+ic.DroppedErrors, in.errors+ic.DroppedRefusals
-	if in.answers {
+	if in.answers && f.Answers != nil {
 		if err := f.Answers(in.p, ic, in.reading, func(a edi.Answer) error { return in.answer(ic, a) }); err != nil {
 			return err
 		}
@@ -249,7 +249,11 @@ func (in *inspector) report(ic *edi.Interchange, i int, b *edi.Body) error {
 	}
 	m := &ic.Messages[i]
 	described := Message{Reference: m.Reference, Segments: int(m.Segments), Tree: in.tree}
-	if b != nil {
+	if b != nil && b.XML != nil {
+		if described.DocumentNumber = b.XML.Number(); in.detail != nil {
+			described.Content = elementsOf(b.XML.Root, in.tree)
+		}
+	} else if b != nil {
 		described.DocumentNumber, described.Segments = documentNumber(b), b.Len()
 		if in.detail != nil {
 			described.Content = segmentsOf(ic.Syntax, b, in.detail.Outline(ic, i, b, in.reading.Guide))

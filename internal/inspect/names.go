@@ -10,6 +10,9 @@ import (
 
 // namesOf returns the segment, element and code dictionaries of a syntax.
 func namesOf(syntax string) compare.Names {
+	if syntax == edi.SyntaxXML { // elements are named by their tags
+		return compare.Names{}
+	}
 	if syntax == "x12" {
 		return compare.Names{Segment: x12.SegmentName, Element: x12.ElementName, Code: x12.CodeText}
 	}

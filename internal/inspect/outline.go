@@ -75,7 +75,7 @@ func (*outliner) findings([]Finding, int, int) error { return nil }
 
 // body records the segments of a message that are on the page, with their depth.
 func (o *outliner) body(ic *edi.Interchange, i int, b *edi.Body) {
-	if m := ic.Messages[i]; m.Offset+m.Length <= o.from || len(o.known) >= outlineRows {
+	if m := ic.Messages[i]; b.XML != nil || m.Offset+m.Length <= o.from || len(o.known) >= outlineRows {
 		return
 	}
 	var shown edi.Body
@@ -117,7 +117,8 @@ func (o *outliner) rows(placed []gateway.Finding) []web.OutlineSegment {
 	for at := o.from; at < min(size, o.from+web.OutlineBytes) && len(rows) < outlineRows; {
 		ic := &edi.Interchange{Delimiters: edi.Delimiters{Terminator: '\n'}}
 		if i := slices.IndexFunc(o.envelope,
-			func(ic *edi.Interchange) bool { return ic.Offset <= at && at < ic.Offset+ic.Length }); i >= 0 {
+			func(ic *edi.Interchange) bool { return ic.Offset <= at && at < ic.Offset+ic.Length }); i >= 0 &&
+			o.envelope[i].Syntax != edi.SyntaxXML { // XML is shown line by line
 			ic = o.envelope[i]
 		}
 		row, ok := o.known[at]

@@ -15,6 +15,7 @@ const maxListed = 40
 
 // tableReporter writes the report as text.
 type tableReporter struct {
+	unit             string // "segment" or "element"
 	w                io.Writer
 	listed           int
 	unlisted         int
@@ -31,10 +32,15 @@ func (t *tableReporter) interchange(ic *edi.Interchange, key string) error {
 	if ic.SyntaxID != "" {
 		syntax = ic.SyntaxID + ":" + ic.SyntaxVersion
 	}
-	_, err := fmt.Fprintf(t.w, "Interchange %s  %s  %s → %s  %s%s\n  message id      %s\n  payload sha256  %s\n",
-		display.Printable(ic.ControlReference), display.Printable(syntax), partyText(ic.Sender), partyText(ic.Recipient),
-		timestampText(ic), test,
-		display.Printable(key), digestText(ic.PayloadSHA256))
+	title := fmt.Sprintf("Interchange %s  %s  %s → %s  %s%s", display.Printable(ic.ControlReference),
+		display.Printable(syntax), partyText(ic.Sender), partyText(ic.Recipient), timestampText(ic), test)
+	if t.unit = "segment"; ic.Syntax == edi.SyntaxXML {
+		if t.unit = "element"; ic.ControlReference+ic.Sender.ID == "" {
+			title = "XML document without an SBDH"
+		}
+	}
+	_, err := fmt.Fprintf(t.w, "%s\n  message id      %s\n  payload sha256  %s\n", title, display.Printable(key),
+		digestText(ic.PayloadSHA256))
 	return err
 }
 
@@ -45,8 +51,8 @@ func (t *tableReporter) message(m Message) error {
 		return nil
 	}
 	t.listed++
-	_, err := fmt.Fprintf(t.w, "  %-8s %-16s ref %-14s %-20s %d segments\n",
-		display.Printable(m.Type), display.Printable(m.Version), display.Printable(m.Reference), display.Printable(m.DocumentNumber), m.Segments)
+	_, err := fmt.Fprintf(t.w, "  %-8s %-16s ref %-14s %-20s %d %ss\n",
+		display.Printable(m.Type), display.Printable(m.Version), display.Printable(m.Reference), display.Printable(m.DocumentNumber), m.Segments, t.unit)
 	switch {
 	case err != nil || m.Content == nil:
 		return err
@@ -64,7 +70,7 @@ func (t *tableReporter) end(ic *edi.Interchange) error {
 		}
 	}
 	_, err := fmt.Fprintf(t.w, "  content sha256  %s\n  %s, %s, %s\n", digestText(ic.ContentSHA256),
-		display.Plural(len(ic.Messages), "message"), display.Plural(ic.Segments, "segment"), display.Plural(int(ic.Length), "byte"))
+		display.Plural(len(ic.Messages), "message"), display.Plural(ic.Segments, t.unit), display.Plural(int(ic.Length), "byte"))
 	return err
 }
 
@@ -102,6 +108,9 @@ func (t *tableReporter) list(list []Finding, omitted int) error {
 
 // locationText formats a location, such as "segment 31 MOA, element 1.2, byte 1187".
 func locationText(l edi.Location) string {
+	if l.Line > 0 {
+		return display.Printable(l.InXML())
+	}
 	var b strings.Builder
 	if l.Segment > 0 {
 		fmt.Fprintf(&b, "segment %d", l.Segment)

@@ -20,10 +20,11 @@ type segment struct {
 	Values   []value    `json:"values"`
 	Children []*segment `json:"children,omitempty"` // in a tree, the rest of the group that it opens
 
-	raw    string
-	places []string // enclosing groups, outermost first
-	opens  bool
-	level  int // nesting depth of a CPS or HL level
+	raw     string
+	places  []string // enclosing groups, outermost first
+	opens   bool
+	element bool // it is an XML element
+	level   int  // nesting depth of a CPS or HL level
 }
 
 // maxLevels limits the nesting of CPS and HL levels. Deeper levels become siblings.
@@ -128,7 +129,10 @@ func writeSegments(w io.Writer, list []*segment) error {
 		if len(s.places) > 0 {
 			name = strings.TrimSpace(name + " [" + s.Group + "]")
 		}
-		if _, err := fmt.Fprintf(w, "  %5d  %-32s %s\n", s.Number, name, display.Printable(s.raw)); err != nil {
+		if !s.element {
+			name = fmt.Sprintf("%-32s ", name)
+		}
+		if _, err := fmt.Fprintf(w, "  %5d  %s%s\n", s.Number, name, display.Printable(s.raw)); err != nil {
 			return err
 		}
 	}

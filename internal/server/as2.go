@@ -50,7 +50,7 @@ func as2DryRun(over *as2.Handler, store *partners.Store, g *gateway.Gateway) fun
 func startsInterchange(formats []gateway.Format) func([]byte) bool {
 	return func(text []byte) bool {
 		for _, f := range formats {
-			if f.Leads(text) {
+			if f.Leads(text) && (f.Supports == nil || f.Supports(text)) {
 				return true
 			}
 		}

@@ -1,0 +1,57 @@
+package gateway
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/partners"
+)
+
+// interchangeOwner returns the partner under which an interchange is recorded, or nil if its sender is unknown. An XML document
+// belongs to the authenticated partner, unless its SBDH names another configured partner as the sender.
+func (g *Gateway) interchangeOwner(in *deliveryState, ic *edi.Interchange) *partners.Partner {
+	if ic.Syntax != edi.SyntaxXML {
+		return g.Sender(ic.Sender)
+	}
+	for _, address := range addressesOf(ic.Sender) {
+		if owner := g.Sender(address); owner != nil {
+			return owner
+		}
+	}
+	return in.Partner
+}
+
+// addressesOf returns the forms in which an SBDH identifier may be configured: under its ISO 6523 scheme, and under
+// the EDIFACT and X12 qualifiers for the same scheme.
+func addressesOf(p edi.Party) []edi.Party {
+	if p.ID == "" {
+		return nil
+	}
+	qualifiers := []string{p.Qualifier}
+	switch p.Qualifier {
+	case "0088": // GLN
+		qualifiers = append(qualifiers, "14", "07")
+	case "0060": // D-U-N-S
+		qualifiers = append(qualifiers, "1", "01")
+	case "":
+		qualifiers = append(qualifiers, "ZZZ", "ZZ")
+	}
+	list := make([]edi.Party, len(qualifiers))
+	for i, q := range qualifiers {
+		list[i] = edi.Party{ID: p.ID, Qualifier: q}
+	}
+	return list
+}
+
+// checkReceiver warns if the SBDH names a receiver that is not an address of the organisation. It is not an error,
+// because networks address a company by registration and VAT numbers that are rarely among its EDI identifiers.
+func (g *Gateway) checkReceiver(p *part) {
+	ours := func(a edi.Party) bool { return g.IsOurs(p.owner.Organisation, a) }
+	if p.ic.Recipient.ID == "" || slices.ContainsFunc(addressesOf(p.ic.Recipient), ours) {
+		return
+	}
+	p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: "recipient-unknown", Severity: edi.SeverityWarning,
+		Text:     fmt.Sprintf("The SBDH receiver %s is not an address of the receiving organisation.", address(p.ic.Recipient)),
+		Location: edi.Location{Offset: p.ic.Offset}})
+}

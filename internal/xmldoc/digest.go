@@ -1,0 +1,81 @@
+package xmldoc
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"sync"
+
+	"github.com/edigw/edigw/edi"
+)
+
+// digestVersion is hashed first. It changes whenever the canonical form does.
+const digestVersion = "edigw xml 1\n"
+
+var digestBuffers = sync.Pool{New: func() any { return new([32 << 10]byte) }}
+
+// digests returns edi.XML.Content and edi.XML.Undated.
+func digests(root edi.Element) (content, undated [32]byte) {
+	document := root.Child("ExchangedDocument")
+	identifying := []edi.Element{root.Child("ID"), root.Child("UUID"), root.Child("IssueDate"), root.Child("IssueTime"),
+		root.Child("DueDate")}
+	copied := root.Child("CopyIndicator")
+	if document.Exists() {
+		terms := root.Child("SupplyChainTradeTransaction", "ApplicableHeaderTradeSettlement", "SpecifiedTradePaymentTerms")
+		identifying = []edi.Element{document.Child("ID"), document.Child("IssueDateTime"), terms.Child("DueDateDateTime")}
+		copied = document.Child("CopyIndicator")
+	}
+	undated = digest(root, append(identifying, copied)...)
+	text := append(make([]byte, 0, 512), undated[:]...)
+	for _, e := range identifying {
+		text = appendElement(text, e, 0)
+		for d := range e.Descendants() {
+			text = appendElement(text, d, 1)
+		}
+	}
+	return sha256.Sum256(text), undated
+}
+
+// digest hashes the subtree of root without the omitted subtrees.
+func digest(root edi.Element, omitted ...edi.Element) (sum [32]byte) {
+	buffer := digestBuffers.Get().(*[32 << 10]byte)
+	defer digestBuffers.Put(buffer)
+	h, text := sha256.New(), append(buffer[:0], digestVersion...)
+	last := 0 // the highest index of an omitted element
+	for _, e := range omitted {
+		last = max(last, e.Index())
+	}
+	var walk func(e edi.Element, depth int)
+	walk = func(e edi.Element, depth int) {
+		for i := 0; i < len(omitted) && e.Index() <= last; i++ {
+			if omitted[i] == e {
+				return
+			}
+		}
+		if text = appendElement(text, e, depth); len(text) > len(buffer)/2 {
+			h.Write(text)
+			text = text[:0]
+		}
+		for c := range e.Children() {
+			walk(c, depth+1)
+		}
+	}
+	walk(root, 0)
+	h.Write(text)
+	h.Sum(sum[:0])
+	return sum
+}
+
+// appendElement appends the canonical form of e without its children. Every string has a length prefix, so no value
+// can imitate structure.
+func appendElement(text []byte, e edi.Element, depth int) []byte {
+	attributes := e.Attributes()
+	text = appendString(appendString(append(text, byte(depth), byte(len(attributes))), e.Name()), e.Token())
+	for _, a := range attributes {
+		text = appendString(appendString(text, a.Name), a.Value)
+	}
+	return text
+}
+
+func appendString(text []byte, s string) []byte {
+	return append(binary.AppendUvarint(text, uint64(len(s))), s...)
+}

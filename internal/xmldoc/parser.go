@@ -1,0 +1,218 @@
+package xmldoc
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/edigw/edigw/as4/infoset"
+	"github.com/edigw/edigw/edi"
+)
+
+// parser builds the tree of one document.
+type parser struct {
+	r          *infoset.Reader
+	tree       edi.TreeBuilder
+	base       int64    // payload offset of the document
+	spaces     []string // namespaces whose elements are known by their local names
+	attributes []edi.Attribute
+	extra      int // bytes of attribute values and foreign names
+	files      int
+}
+
+var readers = sync.Pool{New: func() any { return infoset.NewReader(nil, limits) }}
+
+// newParser returns a parser for length bytes of p. The caller must close it.
+func newParser(p *edi.Payload, from, length int64) *parser {
+	r := readers.Get().(*infoset.Reader)
+	r.Reset(p.Reader(from, length))
+	return &parser{r: r, base: from}
+}
+
+func (p *parser) close() {
+	p.r.Reset(nil)
+	readers.Put(p.r)
+}
+
+func (p *parser) location(at infoset.Position) edi.Location {
+	return edi.Location{Offset: p.base + at.Offset, Line: at.Line, Column: at.Column}
+}
+
+// fault returns an error at the most recent start tag.
+func (p *parser) fault(code, format string, args ...any) *edi.Error {
+	return &edi.Error{Code: code, Severity: edi.SeverityError, Text: fmt.Sprintf(format, args...),
+		Location: p.location(p.r.Position())}
+}
+
+// convert turns a syntax error into an *edi.Error, and returns any other error unchanged.
+func (p *parser) convert(err error) error {
+	if e, ok := errors.AsType[*infoset.SyntaxError](err); ok {
+		return &edi.Error{Code: CodeMalformed, Severity: edi.SeverityError, Text: "the XML cannot be read: " + e.What,
+			Location: p.location(infoset.Position{Offset: e.Offset, Line: e.Line, Column: e.Column})}
+	}
+	return err
+}
+
+// nextTag returns the next start or end tag, or io.EOF after the document.
+func (p *parser) nextTag() (infoset.Item, error) {
+	for {
+		item, err := p.r.Next()
+		if err != nil || item.Kind == infoset.Start || item.Kind == infoset.End {
+			return item, p.convert(err)
+		}
+	}
+}
+
+// start opens the element of a start tag in the tree, under the given name.
+func (p *parser) start(name string, item *infoset.Item) {
+	p.attributes = p.attributes[:0]
+	for i := range item.Attributes {
+		a := &item.Attributes[i]
+		if _, declaration := a.Declares(); declaration || a.Space == xsiSpace {
+			continue
+		}
+		kept := edi.Attribute{Name: a.Local, Value: strings.TrimSpace(a.Value)}
+		if a.Space != "" {
+			kept.Name = p.foreign(a.Space, a.Local)
+		}
+		p.attributes, p.extra = append(p.attributes, kept), p.extra+len(a.Value)
+	}
+	p.tree.Start(name, p.attributes, p.location(p.r.Position()))
+}
+
+// name returns the name of an element in the tree; see edi.Element.Name.
+func (p *parser) name(item *infoset.Item) string {
+	if space := p.r.Namespace(item.Prefix); !slices.Contains(p.spaces, space) {
+		return p.foreign(space, item.Local)
+	}
+	return item.Local
+}
+
+func (p *parser) foreign(space, local string) string {
+	name := "{" + space + "}" + local
+	p.extra += len(name)
+	return name
+}
+
+// content reads the content and end tag of the element that was opened last.
+func (p *parser) content() error {
+	for depth := p.tree.Depth(); p.tree.Depth() >= depth; {
+		item, err := p.r.Next()
+		if err != nil {
+			return p.convert(err)
+		}
+		switch item.Kind {
+		case infoset.Start:
+			name := p.name(&item)
+			if p.start(name, &item); embeds(name) {
+				if err := p.file(); err != nil {
+					return err
+				}
+			}
+		case infoset.Characters:
+			p.tree.Characters(item.Text)
+		case infoset.End:
+			p.tree.End()
+		}
+		if p.tree.TextSize()+p.extra > maxText {
+			return p.fault(CodeMalformed, "the document has more than %d bytes of text outside attachments", maxText)
+		}
+	}
+	return nil
+}
+
+// head is the start of a document, up to and including the start tag of the business document.
+type head struct {
+	enveloped bool
+	name      infoset.Name // of the business document
+	kind      *kind        // nil if it is not supported
+	at        edi.Location
+	header    edi.Element // set by readHead
+}
+
+// head reads the start of the document. If the business document is supported, its element is left open.
+func (p *parser) head() (h head, err error) {
+	item, err := p.nextTag()
+	if err != nil {
+		return h, err
+	}
+	name := func() infoset.Name { return infoset.Name{Space: p.r.Namespace(item.Prefix), Local: item.Local} }
+	if h.enveloped = name() == (infoset.Name{Space: sbdhSpace, Local: "StandardBusinessDocument"}); h.enveloped {
+		p.spaces = []string{sbdhSpace}
+		p.start(item.Local, &item)
+		if item, err = p.nextTag(); err != nil {
+			return h, err
+		}
+		if item.Kind == infoset.Start && name() == (infoset.Name{Space: sbdhSpace, Local: headerName}) {
+			p.start(item.Local, &item)
+			if err = p.content(); err != nil {
+				return h, err
+			}
+			if item, err = p.nextTag(); err != nil {
+				return h, err
+			}
+		}
+		if item.Kind == infoset.End {
+			return h, p.fault(CodeEnvelope, "the StandardBusinessDocument contains no business document")
+		}
+	}
+	h.name, h.at = name(), p.location(p.r.Position())
+	if h.kind = kindOf(h.name); h.kind != nil {
+		p.spaces = h.kind.components
+		p.start(item.Local, &item)
+	}
+	return h, nil
+}
+
+// readHead reads the start of the document at offset from.
+func readHead(payload *edi.Payload, from int64) (head, error) {
+	length := payload.Size() - from
+	p := newParser(payload, from, min(length, maxHeader))
+	defer p.close()
+	h, err := p.head()
+	if fault := edi.AsError(err); fault != nil && length > maxHeader && fault.Offset-from > maxHeader-16 {
+		fault.Text = fmt.Sprintf("the business document does not begin within the first %d bytes", maxHeader)
+	}
+	h.header = p.tree.Root().Child(headerName)
+	return h, err
+}
+
+// document reads up to the end tag of the root element.
+func (p *parser) document() (head, error) {
+	h, err := p.head()
+	if err != nil {
+		return h, err
+	}
+	if h.kind == nil {
+		return h, p.fault(edi.CodeFormat, "%s", unsupportedText(h))
+	}
+	if err := p.content(); err != nil || !h.enveloped {
+		return h, err
+	}
+	item, err := p.nextTag()
+	if err == nil && item.Kind == infoset.Start {
+		return h, p.fault(CodeEnvelope, "the StandardBusinessDocument contains a second document, %s; "+
+			"send each document in its own envelope", item.Local)
+	}
+	return h, err
+}
+
+// parse reads the whole input.
+func (p *parser) parse() (*edi.XML, error) {
+	h, err := p.document()
+	if err != nil {
+		return nil, err
+	}
+	if _, err := p.nextTag(); !errors.Is(err, io.EOF) { // the reader reports any further tag as an error
+		return nil, err
+	}
+	x := &edi.XML{Root: p.tree.Root()}
+	if h.enveloped {
+		x.Header, x.Root = x.Root.Child(headerName), x.Root.Child(h.kind.root)
+	}
+	x.Content, x.Undated = digests(x.Root)
+	return x, nil
+}

@@ -1,0 +1,56 @@
+package xmldoc
+
+import (
+	"crypto/sha256"
+
+	"github.com/edigw/edigw/edi"
+)
+
+// Scan parses the document that Split found, fills in the message, content digest and errors of ic, and calls visit
+// if the document is well-formed. An error means that the payload cannot be read, or comes from visit.
+func Scan(p *edi.Payload, ic *edi.Interchange, visit func(int, *edi.Body) error) error {
+	ic.Messages, ic.Errors, ic.MessageErrors, ic.Complete = nil, nil, nil, false
+	x, err := parse(p, ic)
+	if fault := edi.AsError(err); fault != nil {
+		ic.Errors, ic.ContentSHA256 = []*edi.Error{fault}, ic.PayloadSHA256
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	m := edi.Message{Reference: "1", Offset: ic.Offset, Length: ic.Length, SHA256: ic.PayloadSHA256,
+		Segments: int32(x.Root.Size()), Group: -1}
+	for i := range kinds {
+		if kinds[i].root == x.Root.Name() {
+			m.Type = &kinds[i].typ
+		}
+	}
+	ic.Messages, ic.Segments, ic.Complete = []edi.Message{m}, x.Root.Size()+x.Header.Size(), true
+	envelope := digest(x.Header, x.Header.Child("DocumentIdentification", "CreationDateAndTime"))
+	ic.ContentSHA256 = sha256.Sum256(append(envelope[:], x.Content[:]...))
+	if ic.Date == "" && m.Type.Type == edi.UBLDespatchAdvice { // revisions are ordered by the interchange's time
+		setTime(ic, x.Root.Child("IssueDate").Text(), x.Root.Child("IssueTime").Text())
+	}
+	if visit == nil {
+		return nil
+	}
+	return visit(0, &edi.Body{XML: x})
+}
+
+// Again returns a function that parses the message of a scanned interchange a second time.
+func Again(p *edi.Payload, ic *edi.Interchange) func(int) (*edi.Body, error) {
+	return func(int) (*edi.Body, error) {
+		x, err := parse(p, ic)
+		if err != nil {
+			return nil, err
+		}
+		return &edi.Body{XML: x}, nil
+	}
+}
+
+func parse(payload *edi.Payload, ic *edi.Interchange) (*edi.XML, error) {
+	p := newParser(payload, ic.Offset, ic.Length)
+	defer p.close()
+	p.tree.Grow(int(min(ic.Length, 4<<20))) // a larger document probably consists of attachments
+	return p.parse()
+}

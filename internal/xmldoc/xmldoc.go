@@ -1,0 +1,119 @@
+// Package xmldoc reads UBL 2.1 and UN/CEFACT CII documents, bare or inside a Standard Business Document Header (SBDH),
+// and presents each as an interchange with one message. Package infoset parses the XML; package documents maps the
+// resulting tree.
+package xmldoc
+
+import (
+	"bytes"
+
+	"github.com/edigw/edigw/as4/infoset"
+	"github.com/edigw/edigw/edi"
+)
+
+// Limits of one document. Embedded files are streamed, so they count only towards maxBytes.
+const (
+	maxBytes    = 256 << 20
+	maxItems    = 1_500_000 // elements, attributes and comments
+	maxDepth    = 64
+	maxText     = 32 << 20 // element text and attribute values
+	maxFiles    = 1_000
+	maxHeader   = 1 << 20 // bytes before the business document
+	maxEnvelope = 256     // bytes of an identifier in the SBDH
+)
+
+var limits = infoset.Limits{
+	Bytes: maxBytes, Depth: maxDepth, Items: maxItems, Attributes: 128, Names: 256, Values: 64 << 10, Notes: 1 << 20,
+	Instructions: true, Encodings: true, Lenient: true, Positions: true,
+}
+
+// Codes of findings.
+const (
+	CodeMalformed = "malformed-xml" // not well-formed, has a DTD, or exceeds a limit
+	CodeEnvelope  = "invalid-sbdh"
+)
+
+const (
+	ublSpace  = "urn:oasis:names:specification:ubl:schema:xsd:"
+	ciiSpace  = "urn:un:unece:uncefact:data:standard:"
+	sbdhSpace = "http://www.unece.org/cefact/namespaces/StandardBusinessDocumentHeader"
+	xsiSpace  = "http://www.w3.org/2001/XMLSchema-instance"
+)
+
+// kind is a supported root element.
+type kind struct {
+	space, root string
+	typ         edi.MessageType
+	components  []string // the namespaces of its descendants
+}
+
+var (
+	ublComponents = []string{
+		ublSpace + "CommonBasicComponents-2", ublSpace + "CommonAggregateComponents-2",
+		ublSpace + "CommonExtensionComponents-2",
+	}
+	ciiComponents = []string{
+		ciiSpace + "ReusableAggregateBusinessInformationEntity:100", ciiSpace + "UnqualifiedDataType:100",
+		ciiSpace + "QualifiedDataType:100", ciiSpace + "CrossIndustryInvoice:100",
+	}
+	kinds = []kind{
+		{ublSpace + "Invoice-2", "Invoice", edi.MessageType{Type: edi.UBLInvoice}, ublComponents},
+		{ublSpace + "CreditNote-2", "CreditNote", edi.MessageType{Type: edi.UBLCreditNote}, ublComponents},
+		{ublSpace + "DespatchAdvice-2", "DespatchAdvice", edi.MessageType{Type: edi.UBLDespatchAdvice}, ublComponents},
+		{ciiSpace + "CrossIndustryInvoice:100", "CrossIndustryInvoice", edi.MessageType{Type: edi.CIIInvoice}, ciiComponents},
+	}
+)
+
+// kindOf returns the kind with the given root element, or nil.
+func kindOf(name infoset.Name) *kind {
+	for i := range kinds {
+		if kinds[i].space == name.Space && kinds[i].root == name.Local {
+			return &kinds[i]
+		}
+	}
+	return nil
+}
+
+// Leads reports whether head looks like the start of an XML document of any kind, in any supported encoding.
+func Leads(head []byte) bool {
+	head = edi.SkipLead(head)
+	if wide(head) {
+		head = bytes.ReplaceAll(head[:min(len(head), 256)], []byte{0}, nil)
+		head = edi.SkipLead(bytes.TrimLeft(head, "\xFE\xFF"))
+	}
+	if len(head) < 2 || head[0] != '<' {
+		return false
+	}
+	c := head[1]
+	return c == '?' || c == '!' || c == '_' || c|0x20 >= 'a' && c|0x20 <= 'z'
+}
+
+// wide reports whether text begins like XML in UTF-16.
+func wide(text []byte) bool {
+	switch string(text[:min(len(text), 2)]) {
+	case "\xFF\xFE", "\xFE\xFF", "<\x00", "\x00<":
+		return true
+	}
+	return false
+}
+
+// Supported reports whether text is a supported document, or a damaged one, rather than some other XML file.
+func Supported(text []byte) bool {
+	p := edi.Bytes(text)
+	h, err := readHead(p, 0)
+	return h.kind != nil || err != nil && mentionsSupportedRoot(p, 0)
+}
+
+// mentionsSupportedRoot reports whether the text at offset from names the namespace of a supported root element.
+func mentionsSupportedRoot(p *edi.Payload, from int64) bool {
+	text, err := p.Slice(from, min(64<<10, p.Size()-from))
+	if err != nil {
+		return false // the error recurs when the bytes are skipped
+	}
+	text = bytes.ReplaceAll(text, []byte{0}, nil)
+	for i := range kinds {
+		if bytes.Contains(text, []byte(kinds[i].space)) {
+			return true
+		}
+	}
+	return bytes.Contains(text, []byte(sbdhSpace))
+}
