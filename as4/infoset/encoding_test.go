@@ -61,7 +61,7 @@ func TestEncodings(t *testing.T) {
 		}
 	})
 	for _, c := range []struct{ in, want string }{
-		{inUTF16("\ufeff"+`<?xml version="1.0" encoding="UTF-8"?><a/>`, true), "line 1, byte 40: the document is encoded in UTF-16BE, but declares the encoding \"UTF-8\""},
+		{inUTF16("\ufeff"+`<?xml version="1.0" encoding="UTF-8"?><a/>`, true), "line 1, byte 78: the document is encoded in UTF-16BE, but declares the encoding \"UTF-8\""},
 		{"\xfe\xff\x00<\x00a\x00>\xd8\x3d\x00<", "line 1, byte 2: the text is not valid UTF-16BE"},
 		{"\xfe\xff\x00<\x00a\x00>\xd8", "line 1, byte 2: the text is not valid UTF-16BE"},
 		{`<?xml version="1.0" encoding="ISO-8859-7"?><a>` + "\xae</a>", "line 1, byte 46: the text is not valid ISO-8859-7"},
