@@ -101,7 +101,10 @@ func fill(ctx context.Context, pool *pgxpool.Pool, n, senders int, progress io.W
 	var inserts, vacuums []string
 	for _, sql := range loads {
 		// With wal_level = minimal, rows are not logged if their transaction has truncated the table.
-		inserts = append(inserts, `truncate `+strings.Fields(sql)[2]+`; `+sql)
+		if table := strings.Fields(sql)[2]; table != "audit_entry" { // the audit log is append-only
+			sql = `truncate ` + table + `; ` + sql
+		}
+		inserts = append(inserts, sql)
 	}
 	for _, table := range large {
 		vacuums = append(vacuums, `vacuum (analyze) `+table)

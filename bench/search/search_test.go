@@ -86,7 +86,7 @@ func TestListsReadLittle(t *testing.T) {
 		if _, err := pool.Exec(ctx, `drop index document_folded_number`); err != nil {
 			t.Fatal(err)
 		}
-		if err := a.checkScans(ctx, io.Discard, 30_000, []search{{"/messages?reference=none", nothing}}); !errors.Is(err, errScan) {
+		if err := a.checkScans(ctx, io.Discard, 30_000, []search{{"/messages?match=prefix&reference=none", nothing}}); !errors.Is(err, errScan) {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -51,7 +51,9 @@ func documentsTour(t *testing.T) {
 	_, err := chromedp.Call(b.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "print"})
 	check(t, err)
 	b.sees("Line Item Quantity Price Tax Amount")
-	b.lacks("Download")
+	if strings.Contains(b.text("main"), "Download") {
+		t.Error("the download buttons are printed")
+	}
 	if *screenshots != "" {
 		check(t, os.WriteFile(filepath.Join(*screenshots, "document-print.png"), act(b, chromedp.FullScreenshot(100)), 0o644))
 	}
