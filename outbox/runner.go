@@ -41,6 +41,7 @@ type Runner struct {
 
 type runningSubscription struct {
 	revision int
+	created  time.Time // distinguishes a subscription from a deleted one with the same name
 	workers  *lease.Workers
 	sink     Sink
 }
@@ -120,7 +121,7 @@ func (r *Runner) follow(ctx context.Context) {
 	}
 	for _, name := range slices.Collect(maps.Keys(r.running)) {
 		run := r.running[name]
-		if s := there[name]; s != nil && s.Revision == run.revision && run.workers != nil {
+		if s := there[name]; s != nil && s.Revision == run.revision && s.Created.Equal(run.created) && run.workers != nil {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(ctx, stopTime)
@@ -165,5 +166,5 @@ func (r *Runner) open(ctx context.Context, s *Subscription) *runningSubscription
 	}
 	w := &lease.Workers{Source: streams.Source(), Count: count, Term: r.Term, Log: r.Log}
 	w.Start()
-	return &runningSubscription{revision: s.Revision, workers: w, sink: sink}
+	return &runningSubscription{revision: s.Revision, created: s.Created, workers: w, sink: sink}
 }

@@ -190,6 +190,7 @@ type Stream struct {
 	Next         *time.Time `json:"next_try,omitempty"` // set after a failure
 	Paused       *time.Time `json:"paused_at,omitempty"`
 	SetAside     int        `json:"set_aside"`
+	Queued       int        `json:"-"`                          // events awaiting a resend or backfill
 	OldestUnsent *time.Time `json:"oldest_unsent_at,omitempty"` // oldest unread event, of any type
 }
 
@@ -200,6 +201,7 @@ func (s Subscriptions) Streams(ctx context.Context, name string) ([]*Stream, err
 		select t.partner_id, t.subscription, t.sent, t.sent_at, t.attempts, t.failure, t.failing_since,
 			case when t.attempts > 0 then t.due_at end, t.paused_at,
 			(select count(*) from subscription_event e where e.partner_id = t.partner_id and e.subscription = t.subscription and e.state = 2),
+			(select count(*) from subscription_event e where e.partner_id = t.partner_id and e.subscription = t.subscription and e.state = 1),
 			(select o.created_at from outbox o where o.partner_id = t.partner_id and (o.xid, o.event_id) > (t.xid, t.event_id) order by o.xid, o.event_id limit 1)
 		from subscription_stream t
 		where $1 = '' or t.subscription = $1
@@ -209,7 +211,7 @@ func (s Subscriptions) Streams(ctx context.Context, name string) ([]*Stream, err
 	}
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*Stream, error) {
 		var t Stream
-		return &t, row.Scan(&t.Partner, &t.Subscription, &t.Sent, &t.SentAt, &t.Attempts, &t.Failure, &t.FailingSince, &t.Next, &t.Paused, &t.SetAside, &t.OldestUnsent)
+		return &t, row.Scan(&t.Partner, &t.Subscription, &t.Sent, &t.SentAt, &t.Attempts, &t.Failure, &t.FailingSince, &t.Next, &t.Paused, &t.SetAside, &t.Queued, &t.OldestUnsent)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("streams of %s: %w", name, err)

@@ -262,7 +262,24 @@ func (f *connectionForm) request(v *visit, name string) (request any, generated 
 	if err := r.Complete(); err != nil {
 		return nil, "", subscriptionProblem(err)
 	}
-	return r, generated, f.checkKeptSecrets(r.Secrets(), values)
+	return r, generated, cmp.Or(f.checkKeptSecrets(r.Secrets(), values), v.checkEventOwners(r.Partners))
+}
+
+// checkEventOwners rejects an ID that names no partner or organisation, because it would silently match no event.
+func (v *visit) checkEventOwners(ids []string) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	known, err := getAll[partnerItem](v, "/partners")
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		if !slices.ContainsFunc(known, func(p partnerItem) bool { return p.ID == id || p.Organisation == id }) {
+			return objection(http.StatusUnprocessableEntity, "connection.unknown_partner", id).about("partners")
+		}
+	}
+	return nil
 }
 
 // checkKeptSecrets requires that each secret is either entered or still goes to the same endpoint. The API enforces

@@ -81,7 +81,7 @@ func (c *call) checkSource(spec *source.Spec) error {
 	for _, id := range spec.PartnerIDs() {
 		if !slices.ContainsFunc(known, func(p *partners.Partner) bool { return p.ID == id }) {
 			return &source.SpecError{Name: spec.Name, Key: spec.PartnersKey(),
-				Text: fmt.Sprintf("unknown partner %q: create it with `edigw partners apply` first", id)}
+				Text: fmt.Sprintf("unknown partner %q: add it in the console or with `edigw partners apply` first", id)}
 		}
 	}
 	return c.api.RefuseSource(spec)

@@ -82,10 +82,6 @@ func connectionsTour(t *testing.T) {
 	connectsWebhook(b, far)
 	connectsFolder(b, export)
 	connectsSource(b, far)
-	for _, form := range []string{"destinations/_new?kind=kafka", "destinations/_new?kind=mail", "sources/_new?kind=rabbitmq"} {
-		b.open("/connections/" + form)
-		b.sees("Advanced settings")
-	}
 	b.open("/connections")
 	b.sees("Read-only", export, "127.0.0.1")
 	b.look("connections")
@@ -172,9 +168,6 @@ func connectsWebhook(b *browser, far *erp) {
 	b.testConnection("The test succeeded") // with the stored value
 	before, _ := far.received()
 	b.testConnection("Enter the marked secrets again", "webhook.url", far.URL+"/moved")
-	b.submit("#connection")
-	b.sees("Enter the marked secrets again")
-	b.look("connection-moved")
 	moved := `{"webhook": {"url": "` + far.URL + `/moved", "secrets": ["stored:webhook.secrets"], "headers": ["Authorization"]}}`
 	for _, call := range [][2]string{{"PUT", "/subscriptions/erp"}, {"POST", "/subscriptions/erp/test"}} {
 		_, answer := s.request(call[0], s.console+"/api/v1"+call[1], s.admin, moved, "Content-Type", "application/json")

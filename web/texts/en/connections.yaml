@@ -44,6 +44,7 @@ connection.changed: These settings were changed by someone else while you were e
 connection.exists: "The name {0} is already in use. Choose another name."
 connection.unknown_kind: This version of the gateway cannot edit this kind of connection.
 connection.not_a_number: "{0}: enter a whole number."
+connection.unknown_partner: "There is no partner with the ID “{0}”."
 connection.no_partner: Enter the ID of at least one partner.
 connection.enter_again: The address or its security settings have changed. Enter the marked secrets again; a saved secret is never sent to another address.
 connection.name_hint: Lower-case letters, digits, dots and hyphens, such as “erp”. It cannot be changed later.
@@ -53,7 +54,7 @@ connection.earlier_hint: Starts with the oldest retained event. You can also sen
 connection.test: Test connection
 connection.test.send: Send a test event
 connection.test.running: Testing…
-connection.test.failed: The test failed.
+connection.test.failed: "The test failed:"
 connection.test.ok.subscription: The test succeeded. The settings have not been saved.
 connection.test.ok.source: The test succeeded. Nothing was received, and the settings have not been saved.
 
