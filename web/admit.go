@@ -61,6 +61,8 @@ func (c *call) allowed() error {
 	case reads && c.who.SeesPayloads():
 	case rt.Role != "" && !c.who.Role.AtLeast(rt.Role):
 		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Shown: true, Needs: rt.Role, Detail: fmt.Sprintf("this operation requires the %s role, but the token has the %s role", rt.Role, c.who.Role)}
+	case reads && !c.who.SeesAmounts():
+		return amountsWithheld()
 	case reads:
 		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this operation requires the right to view payloads, which an administrator can grant"}
 	}

@@ -234,6 +234,8 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"POST /users/{person}/disable":  {{"POST", "/users/q/disable", "", ""}, {"POST", "/users/p.%20admin/disable", "", ""}, {"POST", "/users/nobody/disable", "", ""}},
 		"POST /users/{person}/enable":   {{"POST", "/users/q/enable", "", ""}},
 		"POST /users/{person}/payloads": {{"POST", "/users/p/payloads", "application/json", `{"payloads":"granted"}`}},
+		"POST /users/{person}/amounts":  {{"POST", "/users/p/amounts", "application/json", `{"amounts":"granted"}`}},
+		"POST /users/{person}/unlink":   {{"POST", "/users/p/unlink", "", ""}},
 		"POST /users/{person}/link":     {{"POST", "/users/p/link", "", ""}, {"POST", "/users/nobody/link", "", ""}},
 		"GET /tokens":                   {{"GET", "/tokens", "", ""}},
 		"POST /tokens":                  {{"POST", "/tokens", "application/json", `{"person":"p","role":"viewer","label":"l","expires_at":"` + expires + `"}`}, {"POST", "/tokens", "application/json", `{"person":"p"}`}},

@@ -82,7 +82,7 @@ func (v *visit) route(w http.ResponseWriter, method, target string, body any, he
 	if c.query, err = parseQuery(r.URL.RawPath, r.URL.RawQuery, c.route.Query); err != nil {
 		return err
 	}
-	return c.route.do(c)
+	return c.run()
 }
 
 // kept takes a route's answer in the place of a client.

@@ -29,7 +29,7 @@ type usersView struct {
 func (u usersView) FourEyes() bool {
 	deciders, approves := 0, false
 	for _, x := range u.Users {
-		if x.Password && x.Role.AtLeast(accounts.Operator) {
+		if x.signsIn && x.Role.AtLeast(accounts.Operator) {
 			deciders, approves = deciders+1, approves || x.Role.AtLeast(accounts.Approver)
 		}
 	}
@@ -38,7 +38,15 @@ func (u usersView) FourEyes() bool {
 
 // SeesPayloads reports whether the user's role and permissions allow them to view payloads.
 func (u userItem) SeesPayloads() bool {
-	return accounts.Identity{Role: u.Role, Payloads: u.Payloads}.SeesPayloads()
+	return accounts.Identity{Role: u.Role, Payloads: u.Payloads, AmountsWithheld: u.AmountsWithheld}.SeesPayloads()
+}
+
+// Amounts returns the user's access to amounts.
+func (u userItem) Amounts() accounts.Right {
+	if u.AmountsWithheld {
+		return accounts.Withheld
+	}
+	return accounts.Granted
 }
 
 func (v *visit) users() error {
@@ -76,10 +84,10 @@ func (v *visit) user() error {
 		return objection(http.StatusNotFound, "users.unknown", v.param("person"))
 	}
 	return v.show("user", struct {
-		User   userItem
-		Roles  []string
-		Rights []accounts.Right
-	}{users[i], roles, accounts.Rights})
+		User                 userItem
+		Roles                []string
+		Rights, AmountRights []accounts.Right
+	}{users[i], roles, accounts.Rights, []accounts.Right{accounts.Granted, accounts.Withheld}})
 }
 
 func (v *visit) changeUser() error {
@@ -88,9 +96,9 @@ func (v *visit) changeUser() error {
 	switch act {
 	case "link":
 		return v.inviteUser(person)
-	case "role", "payloads":
+	case "role", "payloads", "amounts":
 		body = map[string]any{act: v.field(act)}
-	case "disable", "enable":
+	case "disable", "enable", "unlink":
 	default:
 		return objection(http.StatusBadRequest, "error.form")
 	}

@@ -95,7 +95,7 @@ func (a *API) handle(rt *Route) http.HandlerFunc {
 		c := &call{api: a, route: rt, w: w, r: r}
 		err := c.admit()
 		if err == nil {
-			err = rt.do(c)
+			err = c.run()
 		}
 		if err != nil {
 			a.render(w, r, err)

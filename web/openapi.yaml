@@ -2279,6 +2279,53 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/User"}
         default: {$ref: "#/components/responses/Problem"}
+  /users/{person}/amounts:
+    parameters:
+      - {$ref: "#/components/parameters/personInPath"}
+    post:
+      operationId: setUserAmounts
+      summary: Withhold amounts from a user, or restore access to them
+      description: >-
+        Applies at once to the user's sessions and tokens. While amounts are withheld, responses omit them, and numbers
+        in findings, drift summaries and other text are masked. Operations that could reveal amounts return 403. These
+        include reading payloads, documents and events, searching by amount, dry runs, and changing users, tokens,
+        sources and subscriptions. Amounts cannot be withheld from the last administrator.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [amounts]
+              properties:
+                amounts: {type: string, enum: [granted, withheld]}
+            example: {amounts: withheld}
+      responses:
+        "200":
+          description: The user
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/User"}
+        default: {$ref: "#/components/responses/Problem"}
+  /users/{person}/unlink:
+    parameters:
+      - {$ref: "#/components/parameters/personInPath"}
+    post:
+      operationId: unlinkUser
+      summary: Remove a user's single sign-on identity
+      description: >-
+        Ends the sessions that the identity started. The identity can then be linked to another user. To deny a person
+        access, disable the user instead.
+      x-role: admin
+      responses:
+        "200":
+          description: The user
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/User"}
+        default: {$ref: "#/components/responses/Problem"}
   /users/{person}/link:
     parameters:
       - {$ref: "#/components/parameters/personInPath"}
@@ -4796,7 +4843,10 @@ components:
         disabled_at: {$ref: "#/components/schemas/Time"}
         tokens: {type: integer, minimum: 0, description: Number of valid tokens}
         payloads: {$ref: "#/components/schemas/PayloadRight"}
-        has_password: {type: boolean, description: Whether the user can sign in to the console}
+        has_password: {type: boolean, description: Whether the user can sign in to the console with a password}
+        amounts_withheld: {type: boolean, description: Present if amounts are withheld from the user}
+        oidc_issuer: {type: string, description: The issuer of the user's single sign-on identity}
+        oidc_subject: {type: string, description: The subject of the user's single sign-on identity}
     PayloadRight:
       type: string
       enum: [by_role, granted, withheld]

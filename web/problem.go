@@ -175,11 +175,18 @@ func (a *API) write(w http.ResponseWriter, r *http.Request, status int, v any) {
 }
 
 // reply sends what a route found.
-func (c *call) reply(status int, v any) error {
-	if to, ok := c.w.(*kept); ok { // the console asks
+func (c *call) reply(status int, v any) (err error) {
+	w := c.w
+	if redacting, ok := w.(*redactingWriter); ok {
+		if v, err = withoutAmounts(v); err != nil {
+			return err
+		}
+		w = redacting.to
+	}
+	if to, ok := w.(*kept); ok { // the console asks
 		to.value = v
 		return nil
 	}
-	c.api.write(c.w, c.r, status, v)
+	c.api.write(w, c.r, status, v)
 	return nil
 }

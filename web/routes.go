@@ -143,6 +143,8 @@ var Routes = []Route{
 	{http.MethodPost, "/users", accounts.Admin, nil, (*call).addUser},
 	{http.MethodPost, "/users/{person}/role", accounts.Admin, nil, (*call).setUserRole},
 	{http.MethodPost, "/users/{person}/payloads", accounts.Admin, nil, (*call).setUserPayloads},
+	{http.MethodPost, "/users/{person}/amounts", accounts.Admin, nil, (*call).setUserAmounts},
+	{http.MethodPost, "/users/{person}/unlink", accounts.Admin, nil, (*call).unlinkUser},
 	{http.MethodPost, "/users/{person}/link", accounts.Admin, nil, (*call).createUserLink},
 	{http.MethodPost, "/users/{person}/disable", accounts.Admin, nil, (*call).disableUser},
 	{http.MethodPost, "/users/{person}/enable", accounts.Admin, nil, (*call).enableUser},

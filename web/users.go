@@ -16,10 +16,17 @@ type userItem struct {
 	Tokens   int            `json:"tokens"` // that prove the person now
 	Payloads accounts.Right `json:"payloads"`
 	Password bool           `json:"has_password"`
+
+	AmountsWithheld bool   `json:"amounts_withheld,omitempty"`
+	Issuer          string `json:"oidc_issuer,omitempty"`
+	Subject         string `json:"oidc_subject,omitempty"`
+
+	signsIn bool
 }
 
 func userOf(u accounts.User) userItem {
-	return userItem{Person: u.Person, Role: u.Role, Created: u.Created, Disabled: u.Disabled, Tokens: u.Tokens, Payloads: u.Payloads, Password: u.Password != ""}
+	return userItem{Person: u.Person, Role: u.Role, Created: u.Created, Disabled: u.Disabled, Tokens: u.Tokens, Payloads: u.Payloads, Password: u.Password != "",
+		AmountsWithheld: u.AmountsWithheld, Issuer: u.Issuer, Subject: u.Subject, signsIn: u.CanSignIn()}
 }
 
 // roles are those of people and of their tokens.
@@ -82,6 +89,24 @@ func (c *call) setUserPayloads() error {
 	}
 	return c.changeUser(func(person string) (accounts.User, error) {
 		return c.api.Accounts.SetPayloads(c.ctx(), c.who, person, asked.Payloads)
+	})
+}
+
+func (c *call) setUserAmounts() error {
+	var asked struct {
+		Amounts accounts.Right `json:"amounts"`
+	}
+	if err := c.decode(&asked); err != nil {
+		return err
+	}
+	return c.changeUser(func(person string) (accounts.User, error) {
+		return c.api.Accounts.WithholdAmounts(c.ctx(), c.who, person, asked.Amounts == accounts.Withheld)
+	})
+}
+
+func (c *call) unlinkUser() error {
+	return c.changeUser(func(person string) (accounts.User, error) {
+		return c.api.Accounts.UnlinkIdentity(c.ctx(), c.who, person)
 	})
 }
 

@@ -121,6 +121,8 @@ var commandOf = map[string]string{
 	"POST /users":                                    "users add",
 	"POST /users/{person}/role":                      "users role",
 	"POST /users/{person}/payloads":                  "users payloads",
+	"POST /users/{person}/amounts":                   "users amounts",
+	"POST /users/{person}/unlink":                    "users unlink",
 	"POST /users/{person}/link":                      "users link",
 	"POST /users/{person}/disable":                   "users disable",
 	"POST /users/{person}/enable":                    "users enable",

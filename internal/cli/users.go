@@ -16,6 +16,8 @@ type usersCommand struct {
 	Role     usersRole     `cmd:"" help:"Change a user's role."`
 	Link     usersLink     `cmd:"" help:"Create a link for setting a console password."`
 	Payloads usersPayloads `cmd:"" help:"Grant or withhold access to payloads."`
+	Amounts  usersAmounts  `cmd:"" help:"Withhold amounts from a user, or restore access to them."`
+	Unlink   usersUnlink   `cmd:"" help:"Remove a user's single sign-on identity."`
 	Disable  usersDisable  `cmd:"" help:"Disable a user and revoke their tokens."`
 	Enable   usersEnable   `cmd:"" help:"Enable a disabled user. Revoked tokens stay revoked."`
 }
@@ -28,6 +30,8 @@ type person struct {
 	Disabled *time.Time `json:"disabled_at"`
 	Tokens   int        `json:"tokens"`
 	Payloads string     `json:"payloads"`
+
+	AmountsWithheld bool `json:"amounts_withheld"`
 }
 
 type usersList struct {
@@ -70,6 +74,13 @@ type usersPayloads struct {
 	Right string `arg:"" enum:"by_role,granted,withheld" help:"Payload access: granted, withheld, or by_role (granted to operators and higher roles)."`
 }
 
+type usersAmounts struct {
+	userRef
+	Right string `arg:"" enum:"granted,withheld" help:"Access to amounts: granted or withheld."`
+}
+
+type usersUnlink struct{ userRef }
+
 type usersLink struct{ userRef }
 
 type usersDisable struct{ userRef }
@@ -87,6 +98,12 @@ func (c *usersRole) Run(a *app) error {
 func (c *usersPayloads) Run(a *app) error {
 	return c.send(a, c.path("payloads"), map[string]any{"payloads": c.Right})
 }
+
+func (c *usersAmounts) Run(a *app) error {
+	return c.send(a, c.path("amounts"), map[string]any{"amounts": c.Right})
+}
+
+func (c *usersUnlink) Run(a *app) error { return c.send(a, c.path("unlink"), nil) }
 
 func (c *usersLink) Run(a *app) error {
 	api, err := a.client(c.connection)
@@ -135,6 +152,9 @@ func (c *userRef) send(a *app, path string, body any) error {
 	}
 	if u.Payloads == "granted" || u.Payloads == "withheld" {
 		state += ", payloads " + u.Payloads
+	}
+	if u.AmountsWithheld {
+		state += ", amounts withheld"
 	}
 	_, err = fmt.Fprintf(a.stdout, "%s: %s%s, %d tokens\n", display.Printable(u.Person), u.Role, state, u.Tokens)
 	return err

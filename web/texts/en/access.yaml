@@ -1,0 +1,28 @@
+# Withheld amounts and single sign-on.
+users.amounts: Sees amounts
+users.save_amounts: Save amounts
+users.amounts_hint: Withholding amounts also denies payloads, downloads, exports, events and dry runs, and masks numbers in findings. It applies to the user's tokens too. An administrator can then no longer change users, tokens, sources or destinations.
+
+sso.title: Single sign-on
+sso.sign_in: Sign in with single sign-on
+sso.or_password: "Or use a password:"
+sso.issuer: Provider
+sso.subject: Subject
+sso.role_hint: Each single sign-on resets the role to match the user's groups at the provider.
+sso.unlink: Unlink this identity
+sso.unlink_hint: Use this to link the identity to another user. It does not deny the person access; to do that, disable the user.
+sso.unlink_now: Unlink now
+sso.linked: This account is linked to your identity at {0}.
+sso.link_hint: Link this account before you use single sign-on, so that you keep one name for the audit log and for dual approval. Your groups will then determine your role.
+sso.link: Link my account
+sso.link_continue: Continue to the provider
+sso.link_done: Your account is linked. You can now use single sign-on.
+sso.off: Single sign-on is not configured. Sign in with a password.
+sso.unreachable: The identity provider cannot be reached or is misconfigured. Try again or sign in with a password. The gateway's log has the cause.
+sso.state: This sign-in was already used, has expired or was started in another browser. Start again.
+sso.denied: The identity provider did not sign you in. Try again, or ask its administrator for access to this application.
+sso.invalid: The identity provider's response was not accepted. Ask an administrator to check the client ID and secret; the gateway's log has the cause.
+sso.disabled: Your account is disabled. Ask an administrator to enable it.
+sso.no_role: None of your groups has access to this gateway. Ask an administrator to add you to a group that is listed in --oidc-roles.
+sso.name_taken: A user named “{0}” already exists. If that is you, sign in with your password and link the account under “Your account”. Otherwise, ask an administrator to create a user for you to link.
+sso.already_linked: That identity already belongs to another user, or your account has a different one. Ask an administrator to unlink it under “Users”.
