@@ -43,6 +43,7 @@ var (
 		"as2", "as4", "as4/wssec", "httpin", "targets", "web", "proxy", "cms", "edifact", "x12", "structure", "embeddedpg",
 		"migrations", "columns", "partners/keys", "habits", "node", "receiptlog", "internal/formats", "internal/pgtx",
 		"internal/xmldoc", "internal/faults", "internal/pgconnect", "internal/source", "internal/source/store",
+		"internal/sso",
 	}, core)
 	program = slices.Concat(library, []string{"internal/client", "internal/inspect", "internal/dropfolder", "internal/server"})
 )
@@ -102,8 +103,9 @@ var importRules = []importRule{
 	{"internal/source", httpOnly, slices.Concat(core, []string{
 		"httpin", "internal/dropfolder", "internal/kafka", "internal/pgtx", "internal/rabbitmq", "targets",
 	})},
+	{"internal/sso", httpOnly, []string{"accounts"}},
 	{"web", httpOnly, slices.Concat(core, []string{
-		"documents/ubl", "habits", "internal/source", "internal/source/store", "node", "proxy", "wire",
+		"documents/ubl", "habits", "internal/source", "internal/source/store", "internal/sso", "node", "proxy", "wire",
 	})},
 
 	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure", "internal/xmldoc"})},

@@ -26,6 +26,7 @@ import (
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/source"
 	"github.com/edigw/edigw/internal/source/store"
+	"github.com/edigw/edigw/internal/sso"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/outbox"
@@ -125,6 +126,8 @@ type API struct {
 
 	// ConsoleURL returns the public URL of this listener, without a trailing slash.
 	ConsoleURL func() string
+	// SSO is the OpenID provider for the console. It is nil if single sign-on is not configured.
+	SSO *sso.Provider
 	// Client returns the client address of a request, taking trusted proxies into account.
 	Client func(*http.Request) string
 	// Stopping is closed at shutdown, which ends live page updates. It may be nil.

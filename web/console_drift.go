@@ -24,6 +24,7 @@ var driftPages = []Page{
 	{Method: http.MethodPost, Path: "/drift/{alert_id}/decide", Role: accounts.Operator, do: (*visit).driftDecide, again: (*visit).driftReview},
 	{Method: http.MethodPost, Path: "/drift/{alert_id}/approve", Role: accounts.Approver, do: (*visit).driftApprove, again: (*visit).driftReview},
 	{Method: http.MethodPost, Path: "/drift/{alert_id}/withdraw", Role: accounts.Operator, do: (*visit).driftWithdraw, again: (*visit).driftReview},
+	{Method: http.MethodPost, Path: "/drift/{alert_id}/alone", Role: accounts.Admin, do: (*visit).driftDecideAlone, again: (*visit).driftReview},
 	{Method: http.MethodPost, Path: "/drift/{alert_id}/absorb", Role: accounts.Admin, do: (*visit).driftAbsorb, again: (*visit).driftReview},
 }
 

@@ -37,6 +37,9 @@ type driftView struct {
 	Obstacle string // why an approval would be refused
 	Rule     *driftRule
 
+	Unavailable   []driftObstacle // left out of Form
+	NeedsApproval bool            // one of the decisions in Form does
+
 	v *visit
 }
 
@@ -159,6 +162,7 @@ func (v *visit) driftReview() error {
 	if err != nil {
 		return err
 	}
+	d.tryChoices()
 	return v.show("drift_review", d)
 }
 

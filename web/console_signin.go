@@ -20,10 +20,13 @@ import (
 var signInPages = []Page{
 	{Method: http.MethodGet, Path: "/sign-in", do: (*visit).signInForm},
 	{Method: http.MethodPost, Path: "/sign-in", do: (*visit).signIn, again: (*visit).signInForm},
+	{Method: http.MethodGet, Path: "/sign-in/oidc", do: (*visit).beginSSO, again: (*visit).signInForm},
+	{Method: http.MethodGet, Path: SSOCallbackPath, do: (*visit).finishSSO, again: (*visit).afterRefusedSSO},
 	{Method: http.MethodGet, Path: "/welcome", do: (*visit).welcomeForm},
 	{Method: http.MethodPost, Path: "/welcome", do: (*visit).welcome, again: (*visit).welcomeForm},
 	{Method: http.MethodGet, Path: "/account", Role: accounts.Viewer, do: (*visit).account},
 	{Method: http.MethodPost, Path: "/account", Role: accounts.Viewer, do: (*visit).changePassword, again: (*visit).account},
+	{Method: http.MethodPost, Path: "/account/link", Role: accounts.Viewer, do: (*visit).beginLink, again: (*visit).account},
 	{Method: http.MethodPost, Path: "/account/theme", Role: accounts.Viewer, do: (*visit).chooseTheme},
 	{Method: http.MethodPost, Path: "/sign-out", Role: accounts.Viewer, do: (*visit).signOut},
 }
@@ -139,8 +142,20 @@ func (v *visit) newPassword(whose string) (string, error) {
 	return password, v.mayGuess(whose)
 }
 
-func (v *visit) account() error {
-	return v.show("account", passwordForm{v.who.Person, accounts.ShortestPassword})
+func (v *visit) account() error { return v.showAccount("") }
+
+// showAccount shows the user's own account. provider is the address at which linking continues, if it has begun.
+func (v *visit) showAccount(provider string) error {
+	u, err := v.api.Accounts.User(v.ctx(), v.who.Person)
+	if err != nil {
+		return err
+	}
+	return v.show("account", struct {
+		passwordForm
+		User     userItem
+		Linked   bool // to the configured provider
+		Provider string
+	}{passwordForm{u.Person, accounts.ShortestPassword}, userOf(u), v.api.SSO != nil && u.Issuer == v.api.SSO.Issuer, provider})
 }
 
 func (v *visit) changePassword() error {
@@ -182,15 +197,17 @@ const (
 	guessesOfName    = 60
 	guessesOfKnown   = 10
 	marksOfAddress   = 600 // each is looked up in the database
+	ssoOfAddress     = 600 // single sign-on requests; an office may share one address
 )
 
-type guesses struct{ ofAddress, ofBoth, ofName, ofKnown, marks *httprate.RateLimiter }
+type guesses struct{ ofAddress, ofBoth, ofName, ofKnown, marks, ofSSO *httprate.RateLimiter }
 
 func newGuesses() guesses {
 	limiter := func(n int) *httprate.RateLimiter {
 		return httprate.NewRateLimiter(n, time.Minute, httprate.WithResponseHeaders(httprate.ResponseHeaders{RetryAfter: "Retry-After"}))
 	}
-	return guesses{limiter(guessesOfAddress), limiter(guessesOfBoth), limiter(guessesOfName), limiter(guessesOfKnown), limiter(marksOfAddress)}
+	return guesses{limiter(guessesOfAddress), limiter(guessesOfBoth), limiter(guessesOfName), limiter(guessesOfKnown), limiter(marksOfAddress),
+		limiter(ssoOfAddress)}
 }
 
 // mayGuess counts a try before it is made: many at once count as many.

@@ -105,7 +105,36 @@ func (c *call) approveDrift() error {
 		return err
 	}
 	yes := gateway.Approval{Alert: id, Proposed: c.proposalSeen(), By: c.person(), DryRun: c.text["dry_run"] == "true"}
+	if err := c.checkIdentities(&yes); err != nil {
+		return err
+	}
 	return c.ruled(c.api.Gateway.ApproveSeen(c.ctx(), yes))
+}
+
+// checkIdentities refuses an approval if single sign-on may have given one person both users. It ties the approval to
+// the proposal that it checked.
+func (c *call) checkIdentities(yes *gateway.Approval) error {
+	a, err := c.api.Alerts.Get(c.ctx(), "", yes.Alert)
+	if err != nil {
+		return err
+	}
+	if a.Proposed == nil || yes.Proposed != nil && !yes.Proposed.Equal(a.Proposed.At) {
+		yes.Proposed = new(time.Time) // the gateway says why it refuses, even if a proposal is made meanwhile
+		return nil
+	}
+	yes.Proposed = &a.Proposed.At
+	proposer, err := c.api.Accounts.User(c.ctx(), a.Proposed.By)
+	if errors.Is(err, accounts.ErrUnknown) {
+		return nil // proposed through the Go API
+	} else if err != nil {
+		return err
+	}
+	approver, err := c.api.Accounts.User(c.ctx(), c.who.Person)
+	if err != nil || a.State != "awaiting_approval" || proposer.Person == approver.Person || !accounts.MayBeOnePerson(proposer, approver) {
+		return err
+	}
+	return &gateway.Refusal{Code: gateway.SamePerson, Why: []string{fmt.Sprintf("%s and %s could be the same person: one was created by "+
+		"single sign-on and the other is not linked to that provider; link it on the console's account page", proposer.Person, approver.Person)}}
 }
 
 // withdrawDrift drops a proposal.

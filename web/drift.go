@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -39,6 +40,10 @@ type alert struct {
 	Seen     int      `json:"digests_seen"` // how many drifted; of very many the first and the last are listed
 	Self     string   `json:"alert"`        // where to read more
 	Message  string   `json:"message"`      // the key's own page
+
+	// Set only in lists.
+	Numbers        []string `json:"document_numbers,omitempty"`
+	NumbersOmitted bool     `json:"document_numbers_omitted,omitempty"`
 }
 
 func alertOf(a *dedup.Alert) alert {
@@ -76,7 +81,26 @@ func (c *call) listDrift() error {
 	for i, a := range list {
 		items[i] = alertOf(a)
 	}
+	if err := c.addNumbers(items); err != nil {
+		return err
+	}
 	return c.reply(http.StatusOK, pageOf(&c.query, items, func(a alert) string { return a.ID.String() }))
+}
+
+// addNumbers names the documents that each alert holds or, failing that, those posted under its key.
+func (c *call) addNumbers(alerts []alert) error {
+	origins := make([]documents.Origin, len(alerts))
+	for i, a := range alerts {
+		origins[i] = documents.Origin{Partner: a.Partner, MessageID: a.MessageID, Epoch: a.Epoch}
+	}
+	posted, err := c.api.Documents.Numbers(c.ctx(), origins, maxNumbers+1)
+	for i, numbers := range posted {
+		if held := alerts[i].Documents; len(held) > 0 {
+			numbers = held
+		}
+		alerts[i].Numbers, alerts[i].NumbersOmitted = numbers[:min(len(numbers), maxNumbers)], len(numbers) > maxNumbers
+	}
+	return err
 }
 
 // driftDetail is a drift with the comparison of what came with what was there.
@@ -93,6 +117,8 @@ type driftDetail struct {
 
 	Interchanges *driftInterchanges `json:"interchanges,omitempty"`
 	Assignees    []string           `json:"assignees,omitempty"` // who could decide it; told to those who may assign it
+
+	approvers []string
 }
 
 // showDrift compares the digest that is at issue, or the one asked for, with
@@ -130,6 +156,9 @@ func (c *call) showDrift() error {
 		return err
 	}
 	if out.Assignees, err = c.assignees(a); err != nil {
+		return err
+	}
+	if out.approvers, err = c.approvers(a); err != nil {
 		return err
 	}
 	if err := c.mayCompare(a, &out); err != nil {

@@ -4317,6 +4317,8 @@ components:
         original_sha256: {$ref: "#/components/schemas/SHA256"}
         digests: {type: array, items: {$ref: "#/components/schemas/SHA256"}, description: "Digests of the differing payloads. If there are more than 100, only the first 50 and the last 50 are listed"}
         digests_seen: {type: integer, description: Number of differing payloads}
+        document_numbers: {type: array, items: {type: string}, description: "Up to three numbers of the held documents, or of the documents posted under the key. Present only in the list of alerts"}
+        document_numbers_omitted: {type: boolean, description: Whether there are more numbers}
         documents: {type: array, items: {type: string}}
         proposal: {type: string, description: A recommended setting}
         reason: {type: string, description: The reason why the alert was closed}

@@ -44,7 +44,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 	g, admin, pool := s.gateway, s.Admin, s.database.Pool
 	publicKeys := &keys.Store{Pool: pool, Master: &keys.Master{}} // cannot decrypt private keys
 	return &web.API{
-		ConsoleURL: s.ConsoleURL, Client: clientAddress(s.proxies), Front: s.publicEndpoint(publicKeys),
+		ConsoleURL: s.ConsoleURL, SSO: s.sso, Client: clientAddress(s.proxies), Front: s.publicEndpoint(publicKeys),
 		Settings: s.config.Settings, Version: s.config.Version, Stopping: s.stopping, Log: s.log,
 
 		// Stores.

@@ -37,6 +37,7 @@ type Config struct {
 	OutboundConfig
 	ReceiptLogConfig
 	AS2Config
+	OIDCConfig
 	PublicURL  string `setting:"" name:"public-url" placeholder:"URL" help:"External URL of --listen, such as https://edi.example. It is shown to partners in their connection details."`
 	ConsoleURL string `setting:"" name:"console-url" placeholder:"URL" help:"External URL of --ops-listen, such as https://edigw.example. It is used for links in emails and for password setup links."`
 

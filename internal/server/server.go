@@ -29,6 +29,7 @@ import (
 	"github.com/edigw/edigw/internal/faults"
 	"github.com/edigw/edigw/internal/formats"
 	"github.com/edigw/edigw/internal/periodic"
+	"github.com/edigw/edigw/internal/sso"
 	"github.com/edigw/edigw/internal/tracing"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/lease"
@@ -54,8 +55,9 @@ type Server struct {
 
 	config  Config
 	log     *slog.Logger
-	console string    // Config.ConsoleURL, normalised
-	tokenID uuid.UUID // of Access.Token; zero if there is none
+	console string        // Config.ConsoleURL, normalised
+	sso     *sso.Provider // nil without single sign-on
+	tokenID uuid.UUID     // of Access.Token; zero if there is none
 	failed  chan error
 
 	database   *Database
@@ -112,6 +114,9 @@ func (s *Server) start(ctx context.Context) (err error) {
 		return err
 	}
 	if s.console, err = parseConsoleURL(c.ConsoleURL); err != nil {
+		return err
+	}
+	if s.sso, err = c.provider(s.console); err != nil {
 		return err
 	}
 	if s.egress, err = c.Guard(c.AllowTargets); err != nil {

@@ -76,10 +76,10 @@ func driftTour(t *testing.T) {
 		t.Errorf("marked as new: %s", got)
 	}
 	b.look("drift-review")
-	b.submit("#decide", "decision", "process_as_new", "reason", "corrected", "note", "New price list, confirmed by phone")
+	b.click("#unavailable summary")
 	b.sees("would post the document twice; if the new version is correct, replace the original")
 	b.look("drift-refused")
-	b.submit("#decide", "decision", "replace")
+	b.submit("#decide", "decision", "replace", "reason", "corrected", "note", "New price list, confirmed by phone")
 	b.sees("Corrected by the partner · New price list")
 	b.look("drift-preview")
 	b.submit("#confirm")

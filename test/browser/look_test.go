@@ -31,6 +31,7 @@ func TestEveryPage(t *testing.T) {
 	tours := map[string]func(*testing.T){
 		"failures": failuresTour,
 		"people":   peopleTour, "drift": driftTour, "messages": messagesTour, "partners": partnersTour, "operations": operationsTour, "retention": retentionTour,
+		"access":      accessTour,
 		"connections": connectionsTour,
 		"onboarding":  onboardingTour,
 		"documents":   documentsTour,

@@ -81,8 +81,9 @@ func (s *site) start(env ...string) {
 	if s.binary == "" {
 		s.binary = testkit.FaultBinary(s.t)
 	}
-	s.cmd = exec.Command(s.binary, "serve", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--log-format", "json")
-	s.cmd.Env = append([]string{"EDIGW_DATA_DIR=" + s.dir, "EDIGW_DATABASE_URL=" + s.database, "EDIGW_DATABASE_CONNECTIONS=8"}, env...)
+	s.cmd = exec.Command(s.binary, "serve", "--listen", "127.0.0.1:0", "--log-format", "json")
+	s.cmd.Env = append([]string{"EDIGW_DATA_DIR=" + s.dir, "EDIGW_DATABASE_URL=" + s.database, "EDIGW_DATABASE_CONNECTIONS=8",
+		"EDIGW_OPS_LISTEN=127.0.0.1:0"}, env...)
 	s.cmd.Stderr, s.cmd.SysProcAttr = log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	check(s.t, s.cmd.Start())
 	s.setup = ""

@@ -26,3 +26,21 @@ sso.disabled: Your account is disabled. Ask an administrator to enable it.
 sso.no_role: None of your groups has access to this gateway. Ask an administrator to add you to a group that is listed in --oidc-roles.
 sso.name_taken: A user named “{0}” already exists. If that is you, sign in with your password and link the account under “Your account”. Otherwise, ask an administrator to create a user for you to link.
 sso.already_linked: That identity already belongs to another user, or your account has a different one. Ask an administrator to unlink it under “Users”.
+
+# Drifts that lack an approver, and decisions that cannot be applied.
+drift.alone.title: No second approver exists
+drift.alone.lead: A decision that changes an invoice needs another person's approval, and nobody can give it for this drift. You can still keep the original or reject the new payload.
+drift.alone.add: Add an approver instead
+drift.alone.invite: "To keep dual approval, run these commands for a colleague on the gateway's machine; a link from the proposer does not count for a drift that is already open. A colleague who uses single sign-on can approve once the proposer's account is linked."
+drift.alone.commands: "edigw users add NAME --role approver\nedigw users link NAME"
+drift.alone.off: To decide alone, turn off dual approval for {0}. It stays off until you turn it on in the partner's settings, and the change is audited.
+drift.alone.turn_off: Turn off dual approval
+drift.alone.ask_admin: To decide alone, ask an administrator to turn off dual approval for {0}. Then withdraw any proposal and decide again.
+drift.alone.in_file: "To decide alone, add this line to the YAML file of {0} and apply it. Then withdraw any proposal and decide again."
+drift.alone.no_longer: An approver is now available, so dual approval was left on.
+drift.alone.withdrawn: Dual approval was turned off because no second approver exists.
+drift.alone.done: Dual approval is off for {0}. You can now make the decision.
+drift.approvers: "Can approve:"
+drift.unavailable.one: 1 decision cannot be applied
+drift.unavailable.other: "{0} decisions cannot be applied"
+drift.numbers: Document
