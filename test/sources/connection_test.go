@@ -65,7 +65,7 @@ func TestConnectionTestsReportTheCause(t *testing.T) {
 		{"RabbitMQ source", "sources", from + rabbit(queue, broker.Password), ""},
 		{"RabbitMQ source without its queue", "sources", from + rabbit("absent", broker.Password), "NOT_FOUND"},
 		{"RabbitMQ destination", "subscriptions", rabbit(queue, broker.Password), ""},
-		{"RabbitMQ destination without its queue", "subscriptions", rabbit("absent", broker.Password), "NO_ROUTE"},
+		{"RabbitMQ destination without its queue", "subscriptions", rabbit("absent", broker.Password), `queue "absent"`},
 		{"SFTP", "sources", from + sftp("out"), ""},
 		{"SFTP without its directory", "sources", from + sftp("absent"), "does not exist"},
 	} {
