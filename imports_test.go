@@ -118,7 +118,7 @@ var importRules = []importRule{
 	{"cmd/edigw", both, slices.Concat(program, []string{"internal/cli"})},
 
 	// No product package may import the following.
-	{"pgtest", sqlOnly, []string{"embeddedpg", "migrations"}},
+	{"pgtest", both, []string{"embeddedpg", "migrations"}}, // it hands open sockets to pgx
 	{"internal/testkit", httpOnly, nil},
 	{"examples", both, nil}, // they use edigw from outside
 	{"bench", both, slices.Concat(program, []string{"internal/testkit", "internal/testkit/broker"})},

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/journal"
@@ -31,11 +32,16 @@ type aged struct {
 
 var wideTables = []string{"payload", "evidence", "acknowledgement", "delivery", "outbox"}
 
+// partitionedClock returns a database with a stopped clock and the partitions of the following months.
+var partitionedClock = pgtest.PreparedClock(func(ctx context.Context, pool *pgxpool.Pool) error {
+	return journal.EnsurePartitions(ctx, pool, wideTables...)
+})
+
 // newAged begins on a day with partner acme, whose retention is what is given in YAML.
 func newAged(t *testing.T, at time.Time, retention string) *aged {
 	t.Helper()
-	clock := pgtest.NewClock(t, at)
-	a := &aged{rig: newRigOn(t, withPartitions(t, clock.Pool)), clock: clock}
+	clock := partitionedClock(t, at)
+	a := &aged{rig: newRigOn(t, clock.Pool), clock: clock}
 	a.now = at
 	a.Now, a.NewID = clock.Now, clock.NewID
 	a.store = &partners.Store{Pool: clock.Pool, Now: clock.Now, NewID: clock.NewID}

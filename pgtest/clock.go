@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
@@ -28,27 +27,69 @@ type Clock struct {
 // NewClock creates a migrated database for t with its clock stopped at the given time.
 func NewClock(t testing.TB, at time.Time) *Clock {
 	t.Helper()
-	return ClockOn(t, URL(t), at)
+	return openClock(t, withClock(t), at)
 }
+
+var withClock = Prepared(installClock)
 
 // ClockOn stops the clock of an existing migrated database at the given time.
 func ClockOn(t testing.TB, url string, at time.Time) *Clock {
 	t.Helper()
-	c := &Clock{t: t, URL: url}
-	ctx := context.Background()
-	conn, err := pgx.Connect(ctx, c.URL)
-	if err != nil {
-		t.Fatal(err)
+	pool := Pool(t, url)
+	defer pool.Close()
+	if err := installClock(context.Background(), pool); err != nil {
+		t.Fatalf("pgtest: %v", err)
 	}
-	defer func() { _ = conn.Close(ctx) }() // it only prepared the database
+	return openClock(t, url, at)
+}
+
+// PreparedClock returns a function that works like NewClock, except that prepare has set up each database at some time
+// in the same calendar month (UTC). As with Prepared, it runs on a template, once for each month.
+func PreparedClock(prepare func(context.Context, *pgxpool.Pool) error) func(testing.TB, time.Time) *Clock {
+	var templates sync.Map
+	return func(t testing.TB, at time.Time) *Clock {
+		t.Helper()
+		template, _ := templates.LoadOrStore(at.UTC().Format("2006-01"), Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
+			if err := installClock(ctx, pool); err != nil {
+				return err
+			}
+			if _, err := pool.Exec(ctx, useClockSQL); err != nil {
+				return err
+			}
+			pool.Reset() // the search path applies to new sessions
+			if _, err := pool.Exec(ctx, `update clock.at set t = $1`, at); err != nil {
+				return err
+			}
+			return prepare(ctx, pool)
+		}))
+		return openClock(t, template.(func(testing.TB) string)(t), at)
+	}
+}
+
+// useClockSQL makes later sessions find the clock's functions. A copy of a database does not inherit the setting. The
+// schema public comes first, so that a program that migrates finds its tables there.
+const useClockSQL = `do $$ begin
+	execute format('alter database %I set search_path = public, clock, pg_catalog', current_database()); end $$`
+
+// openClock sets the clock of a database that installClock has prepared.
+func openClock(t testing.TB, url string, at time.Time) *Clock {
+	t.Helper()
+	c := &Clock{t: t, URL: url, Pool: Pool(t, url)}
+	if _, err := c.Pool.Exec(context.Background(), useClockSQL); err != nil {
+		t.Fatalf("pgtest: %v", err)
+	}
+	c.Pool.Reset()
+	c.Set(at)
+	return c
+}
+
+func installClock(ctx context.Context, pool *pgxpool.Pool) error {
 	for _, sql := range []string{
 		`create schema clock`,
 		`create table clock.at (t timestamptz not null)`,
 		`insert into clock.at values (clock_timestamp())`,
 		`create function clock.now() returns timestamptz language sql stable as 'select t from clock.at'`,
 		`create function clock.clock_timestamp() returns timestamptz language sql volatile as 'select t from clock.at'`,
-		// public comes first, so that a program that migrates finds its tables there.
-		`do $$ begin execute format('alter database %I set search_path = public, clock, pg_catalog', current_database()); end $$`,
 		// A default is bound to its function when it is defined, and existing partitions do not inherit a change.
 		`do $$ declare c record; begin
 			for c in select d.adrelid::regclass as tab, a.attname, pg_get_expr(d.adbin, d.adrelid) as was
@@ -57,13 +98,11 @@ func ClockOn(t testing.TB, url string, at time.Time) *Clock {
 				execute format('alter table %s alter column %I set default clock.now()', c.tab, c.attname);
 			end loop; end $$`,
 	} {
-		if _, err := conn.Exec(ctx, sql); err != nil {
-			t.Fatalf("pgtest: create the clock: %v\n%s", err, sql)
+		if _, err := pool.Exec(ctx, sql); err != nil {
+			return fmt.Errorf("create the clock: %w\n%s", err, sql)
 		}
 	}
-	c.Pool = Pool(t, c.URL)
-	c.Set(at)
-	return c
+	return nil
 }
 
 // Set moves the clock, forward or back.

@@ -1,4 +1,4 @@
-// Package pgtest gives each test its own migrated PostgreSQL database.
+// Package pgtest gives each test a migrated PostgreSQL database to itself.
 //
 // Each test process runs one server with durability turned off. Its cluster is a copy of a cached one, so packages
 // share no state and do not wait for initdb. Set EDIGW_TEST_DATABASE_URL to use an external server instead. If
@@ -20,11 +20,18 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// New returns a pool on a new migrated database, with the decimal type registered. The database is dropped when t
-// ends.
+// New returns a pool on a migrated database that only t uses, with the decimal type registered. When t ends, the pool
+// is closed and the database is either reset for another test or dropped.
 func New(t testing.TB) *pgxpool.Pool {
 	t.Helper()
-	return Pool(t, URL(t))
+	srv, err := shared()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if srv.initial == nil {
+		return Pool(t, URL(t))
+	}
+	return srv.reusedPool(t)
 }
 
 // URL creates a migrated database for t and returns its connection URL.
@@ -58,6 +65,16 @@ func WithParameters(url, parameters string) string {
 // Pool opens a pool on the database at url, configured in the same way as by New. The pool is closed when t ends.
 func Pool(t testing.TB, url string) *pgxpool.Pool {
 	t.Helper()
+	pool, err := pgxpool.NewWithConfig(context.Background(), poolConfig(t, url))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(pool.Close)
+	return pool
+}
+
+func poolConfig(t testing.TB, url string) *pgxpool.Config {
+	t.Helper()
 	config, err := pgxpool.ParseConfig(url)
 	if err != nil {
 		t.Fatal(err)
@@ -66,39 +83,49 @@ func Pool(t testing.TB, url string) *pgxpool.Pool {
 		pgxdecimal.Register(conn.TypeMap())
 		return nil
 	}
-	pool, err := pgxpool.NewWithConfig(context.Background(), config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(pool.Close)
-	return pool
+	return config
 }
 
+// createDatabase returns the URL of a copy of template, which is dropped when t ends.
 func createDatabase(t testing.TB, srv server, template string) string {
+	t.Helper()
+	name := srv.create(t, template)
+	t.Cleanup(func() { srv.drop(t, name) })
+	return srv.urlOf(t, name)
+}
+
+// create copies template and returns the name of the copy.
+func (s server) create(t testing.TB, template string) string {
 	t.Helper()
 	name := databaseName(t)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	create := fmt.Sprintf(`create database %s template %s strategy %s`, quote(name), quote(template), srv.strategy)
-	if err := srv.execute(ctx, create); err != nil {
+	create := fmt.Sprintf(`create database %s template %s strategy %s`, quote(name), quote(template), s.strategy)
+	if err := s.execute(ctx, create); err != nil {
 		t.Fatalf("pgtest: %v", err)
 	}
-	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		defer cancel()
-		// force closes any connection that the test left open.
-		if err := srv.execute(ctx, `drop database `+quote(name)+` with (force)`); err != nil {
-			t.Errorf("pgtest: %v", err)
-		}
-	})
-	u, err := withDatabase(srv.url, name)
+	return name
+}
+
+func (s server) drop(t testing.TB, name string) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	// force closes any connection that the test left open.
+	if err := s.execute(ctx, `drop database `+quote(name)+` with (force)`); err != nil {
+		t.Errorf("pgtest: %v", err)
+	}
+}
+
+func (s server) urlOf(t testing.TB, name string) string {
+	t.Helper()
+	url, err := withDatabase(s.url, name)
 	if err != nil {
 		t.Fatalf("pgtest: %v", err)
 	}
-	return u
+	return url
 }
 
-// databaseName returns a unique name that identifies the test in pg_stat_activity and fits the 63-byte limit.
+// databaseName returns a unique name of at most 63 bytes that identifies the database's first test.
 func databaseName(t testing.TB) string {
 	short := strings.Map(func(r rune) rune {
 		switch {

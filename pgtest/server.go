@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -21,6 +22,9 @@ type server struct {
 	strategy string // of create database: file_copy is twice as fast without fsync
 
 	idle chan *pgx.Conn // administrative connections; nil keeps none
+
+	// initial describes the template. It is nil on an external server, where a spare database would be left behind.
+	initial func() (snapshot, error)
 }
 
 // shared is this process's server. The kernel stops it when the process exits, and removeAfterUs removes its files.
@@ -34,6 +38,11 @@ var shared = sync.OnceValues(func() (server, error) {
 	if err != nil {
 		return server{}, fmt.Errorf("pgtest: %w", err)
 	}
+	// Only this user and the server's can open the socket, and SCRAM would cost every connection several milliseconds.
+	const trust = "local all all trust\nlocal replication all trust\n"
+	if err := os.WriteFile(filepath.Join(dir, "data", "pg_hba.conf"), []byte(trust), 0o600); err != nil {
+		return server{}, fmt.Errorf("pgtest: %w", err)
+	}
 	// Without this setting, a gateway refuses deliveries on a server that has fsync off.
 	settings := map[string]string{"edigw.assume_durable": "on"}
 	pg, err := embeddedpg.Start(ctx, embeddedpg.Options{DataDir: dir, Unsafe: true, Settings: settings})
@@ -41,7 +50,9 @@ var shared = sync.OnceValues(func() (server, error) {
 		return server{}, fmt.Errorf("pgtest: %w", err)
 	}
 	url, err := withDatabase(pg.URL(), "template1")
-	return server{url: url, template: embeddedpg.Database, strategy: "file_copy", idle: make(chan *pgx.Conn, 4)}, err
+	srv := server{url: url, template: embeddedpg.Database, strategy: "file_copy", idle: make(chan *pgx.Conn, 4)}
+	srv.initial = srv.snapshotOnce()
+	return srv, err
 })
 
 // Server starts a dedicated, migrated server with production settings, and returns it with its directory. The test may

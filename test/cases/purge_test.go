@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/pgtest"
@@ -22,6 +23,11 @@ import (
 // fortyDays is a short retention of all.
 const fortyDays = "retention: {dedup_window: 40d, retry_window: 10d, payloads: 20d, acknowledgements: 20d, quarantine: 20d, deliveries: 40d, documents: {invoice: 30d}}\n"
 
+// partitionedClock returns a database with a stopped clock and the partitions of the following months.
+var partitionedClock = pgtest.PreparedClock(func(ctx context.Context, pool *pgxpool.Pool) error {
+	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
+})
+
 // stand makes a database whose clock stands.
 func (r *rig) stand(from string) {
 	r.t.Helper()
@@ -29,7 +35,7 @@ func (r *rig) stand(from string) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	r.began, r.database = at, pgtest.NewClock(r.t, at)
+	r.began, r.database = at, partitionedClock(r.t, at)
 	r.pool = r.database.Pool
 	// It was migrated in our time.
 	if _, err := r.pool.Exec(r.t.Context(), `update purge set seen_at = now()`); err != nil {

@@ -105,9 +105,6 @@ func newRigFrom(t *testing.T, from, settings string) *rig {
 		r.pool = pgtest.New(t)
 	} else {
 		r.stand(from)
-		if err := journal.EnsurePartitions(t.Context(), r.pool, "payload", "evidence", "acknowledgement", "delivery", "outbox"); err != nil {
-			t.Fatal(err)
-		}
 	}
 	log := slog.New(slog.NewTextHandler(&lockedWriter{w: &r.log, mu: &r.mu}, nil))
 	r.directory = &partners.Directory{Store: &partners.Store{Pool: r.pool, Now: r.clock}, Log: log}
