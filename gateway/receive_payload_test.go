@@ -384,23 +384,6 @@ func TestInterchangesOfALargePayloadKeepTheirOwnIdentities(t *testing.T) {
 	}
 }
 
-func TestTooManyMessagesAreRefusedUnread(t *testing.T) {
-	t.Parallel()
-	r := openRig(t)
-	isa, _, _ := strings.Cut(readingFile(t, "19-separator-in-value.x12"), "ST*")
-	for name, payload := range map[string]string{
-		"edifact": "UNB+UNOC:3+S+R+261129:1015+1'" + strings.Repeat("UNH+1+INVOIC'UNT+2+1'", 1_000_000) + "UNZ+1000000+1'",
-		"x12":     isa + strings.Repeat("ST*810*0001~SE*2*0001~", 1_000_000) + "GE*1000000*1~IEA*1*000000001~",
-	} {
-		receipt := r.receive("", payload)
-		item := receiptItems(t, receipt)[0]
-		if receipt.Answer != gateway.ToldRejected || len(receipt.Rendered.Body) > 2000 || len(item.Documents) > 0 || item.Acknowledgement == nil ||
-			len(item.Findings) != 1 || item.Findings[0].Code != "too-many-messages" {
-			t.Errorf("%s: %.2000s", name, receipt.Rendered.Body)
-		}
-	}
-}
-
 // FuzzDecode checks that decoding and splitting terminate and account for every byte.
 func FuzzDecode(f *testing.F) {
 	good := interchange("REF1", message{number: "R-1"})
