@@ -25,7 +25,7 @@ func (s *Site) Build(ctx context.Context) (string, error) {
 
 // Build builds edigw at path, passing flags to go build.
 func Build(ctx context.Context, path string, flags ...string) error {
-	args := append(append([]string{"build", "-trimpath", "-o", path}, flags...), "github.com/edigw/edigw/cmd/edigw")
+	args := append(append([]string{"build", "-trimpath", "-ldflags=-w", "-o", path}, flags...), "github.com/edigw/edigw/cmd/edigw")
 	cmd := exec.CommandContext(ctx, "go", args...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build the program: %w\n%s", err, out)

@@ -35,12 +35,15 @@ func PreviousBinary(t testing.TB) string {
 	return must(t, previous)
 }
 
+// noDWARF halves the time to link. Stack traces and profiles do not need DWARF.
+const noDWARF = "-ldflags=-w"
+
 var (
 	current = buildOnce("edigw", func(root, out string) error {
-		return run(root, "go", "build", "-buildvcs=false", "-o", out, "./cmd/edigw")
+		return run(root, "go", "build", "-buildvcs=false", noDWARF, "-o", out, "./cmd/edigw")
 	})
 	withFaults = buildOnce("edigw-faults", func(root, out string) error {
-		return run(root, "go", "build", "-buildvcs=false", "-tags", "faults", "-o", out, "./cmd/edigw")
+		return run(root, "go", "build", "-buildvcs=false", noDWARF, "-tags", "faults", "-o", out, "./cmd/edigw")
 	})
 	previous = buildOnce("edigw-"+PreviousRelease[:7], buildPrevious)
 )
@@ -95,7 +98,7 @@ func buildPrevious(root, out string) (err error) {
 		return err
 	}
 	// -trimpath makes the build cache independent of the temporary directory.
-	if err := run(src, "go", "build", "-buildvcs=false", "-trimpath", "-o", out+".tmp", "./cmd/edigw"); err != nil {
+	if err := run(src, "go", "build", "-buildvcs=false", noDWARF, "-trimpath", "-o", out+".tmp", "./cmd/edigw"); err != nil {
 		return err
 	}
 	return os.Rename(out+".tmp", out)

@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 
 func TestTheInvariantsHoldInEveryState(t *testing.T) {
 	t.Parallel()
-	found := search(t, "-O2")
+	found := search(t, compiler(), "-O2")
 	if found.broken != "" {
 		t.Errorf("%s is broken:\n%s", found.broken, found.story())
 	}
@@ -54,7 +54,7 @@ func TestEachMutationIsCaught(t *testing.T) {
 			t.Parallel()
 			mutants.Add(1)
 			// One job of the back office is enough, and what is soon found needs no optimizer.
-			found := search(t, "-O0", "-D"+m.macro, "-DOFFICES=1")
+			found := search(t, quickCompiler(), "-O0", "-D"+m.macro, "-DOFFICES=1")
 			if found.broken == "" {
 				t.Fatalf("%s states, and nothing is wrong with them", found.states)
 			}
@@ -133,9 +133,19 @@ var (
 // answered", which is no invariant of the outcomes.
 const answered = "10"
 
+func compiler() string { return cmp.Or(os.Getenv("CC"), "gcc") }
+
+// quickCompiler prefers tcc, because most mutations take far longer to compile with gcc than to search.
+func quickCompiler() string {
+	if _, err := exec.LookPath("tcc"); err == nil && os.Getenv("CC") == "" {
+		return "tcc"
+	}
+	return compiler()
+}
+
 // search builds the model with spin's flags and searches its states until
 // something is wrong.
-func search(t *testing.T, optimize string, flags ...string) *result {
+func search(t *testing.T, cc, optimize string, flags ...string) *result {
 	t.Helper()
 	r := &result{t: t, dir: t.TempDir(), flags: flags}
 	if err := os.CopyFS(r.dir, os.DirFS(".")); err != nil {
@@ -143,7 +153,7 @@ func search(t *testing.T, optimize string, flags ...string) *result {
 	}
 	r.run("spin", append(slices.Clone(flags), "-a", "edigw.pml")...)
 	// Safety alone, 4 GB at most. Warnings are spin's.
-	r.run(cmp.Or(os.Getenv("CC"), "gcc"), "-w", optimize, "-DSAFETY", "-DNOFAIR", "-DMEMLIM=4000", "-o", "pan", "pan.c")
+	r.run(cc, "-w", optimize, "-DSAFETY", "-DNOFAIR", "-DMEMLIM=4000", "-o", "pan", "pan.c")
 	out := r.run("./pan", "-m10000", "-w22") // steps deep, 2^22 slots to begin with
 
 	switch found := assertion.FindStringSubmatch(out); {
