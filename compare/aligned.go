@@ -76,10 +76,13 @@ func bySegment(changes []Change) iter.Seq[Aligned] {
 	return func(yield func(Aligned) bool) {
 		for rest := changes; len(rest) > 0; {
 			c, n := &rest[0], 1
-			for c.Kind == Changed && n < len(rest) && rest[n].Tag == c.Tag && rest[n].locations() == c.locations() {
+			for c.Kind == Changed && c.Field == "" && n < len(rest) && rest[n].Tag == c.Tag && rest[n].locations() == c.locations() {
 				n++
 			}
 			a := Aligned{Kind: c.Kind, Tag: c.Tag, Name: c.Name, Qualifier: c.Qualifier, Changes: rest[:n]}
+			if c.Field != "" {
+				a.Before, a.After = c.Before, c.After
+			}
 			if c.BeforeSegment != nil {
 				a.Before = c.BeforeSegment.Text
 			}

@@ -15,6 +15,7 @@ type Result struct {
 	Fault      string          `json:"fault,omitempty"`      // why a side cannot be parsed
 	Partial    string          `json:"partial,omitempty"`    // describes any part that was compared only by its digest
 	Formatting []string        `json:"formatting,omitempty"` // formatting differences
+	Formats    []string        `json:"formats,omitempty"`    // the formats of both sides, if they were compared by business facts
 	Envelope   []Change        `json:"envelope,omitempty"`
 	Messages   []MessageResult `json:"messages,omitempty"` // the messages that differ
 	Counts     Counts          `json:"counts"`
@@ -116,6 +117,10 @@ type Change struct {
 	Facet Facet  `json:"facet"`
 	Tag   string `json:"tag"`
 	Name  string `json:"name,omitempty"` // segment name
+
+	// Field is set if a business fact was compared instead of a segment. It names the fact, such as totals.payable;
+	// Tag is then its EN 16931 business term.
+	Field string `json:"field,omitempty"`
 
 	Package string `json:"package,omitempty"` // number of the enclosing package or level
 	Line    string `json:"line,omitempty"`    // number of the enclosing line, preferably from the later payload

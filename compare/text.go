@@ -50,9 +50,13 @@ func (r *Result) Text(w io.Writer, layout Layout, color bool) error {
 		}
 	}
 	if n := r.Counts; r.Class != Unparseable && r.Class != OriginalPurged {
-		p.line(faint, fmt.Sprintf("messages: %d equal, %d changed, %d added, %d removed; segments: %d equal, %d changed, %d added, %d removed",
-			n.MessagesEqual, n.MessagesChanged, n.MessagesAdded, n.MessagesRemoved,
-			n.SegmentsEqual, n.SegmentsChanged, n.SegmentsAdded, n.SegmentsRemoved))
+		counts := fmt.Sprintf("messages: %d equal, %d changed, %d added, %d removed",
+			n.MessagesEqual, n.MessagesChanged, n.MessagesAdded, n.MessagesRemoved)
+		if r.Formats == nil {
+			counts += fmt.Sprintf("; segments: %d equal, %d changed, %d added, %d removed",
+				n.SegmentsEqual, n.SegmentsChanged, n.SegmentsAdded, n.SegmentsRemoved)
+		}
+		p.line(faint, counts)
 		if n.ChangesLeftOut > 0 {
 			p.line(faint, fmt.Sprintf("%d further changes are counted but not listed", n.ChangesLeftOut))
 		}
@@ -105,6 +109,11 @@ func (p *printer) part(s style, text string) {
 func (p *printer) changes(list []Change) {
 	for i := 0; i < len(list); {
 		c := &list[i]
+		if c.Field != "" {
+			p.field(c)
+			i++
+			continue
+		}
 		j := i + 1
 		for j < len(list) && c.sameSegments(&list[j]) {
 			j++

@@ -21,7 +21,7 @@ type Numbered struct {
 type NumberRef struct{ Partner, Number string }
 
 const numberedColumns = `document_id, test, class, type_code, number, issue_date, function_code, issuer_id, issuer_scheme,
-	supplier_name, detail, currency, payable, tax_inclusive, tax_exclusive, message_id, message_index, message_sha256`
+	supplier_name, detail, currency, payable, tax_inclusive, tax_exclusive, message_id, message_index, message_sha256, message_type`
 
 // QueueNumbered queues a lookup of every document, live or not, that has one of the given numbers. Line breaks in
 // stored numbers are ignored. QueueNumbered calls found for each document, in no particular order, with the index of
@@ -43,7 +43,8 @@ func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered
 		select k.place, d.document_id, d.test, d.class, d.type_code, d.number, coalesce(to_char(d.issue_date, 'YYYY-MM-DD'), ''),
 			d.function_code, coalesce(d.issuer_id, ''), coalesce(d.issuer_scheme, ''), coalesce(d.supplier_name, ''),
 			coalesce(jsonb_path_query_first(d.detail, '$.parties[*] ? (@.role == "supplier").tax_id') #>> '{}', ''),
-			coalesce(d.currency, ''), d.payable, d.tax_inclusive, d.tax_exclusive, d.message_id, d.message_index, d.message_sha256
+			coalesce(d.currency, ''), d.payable, d.tax_inclusive, d.tax_exclusive, d.message_id, d.message_index, d.message_sha256,
+			d.message_type
 		from unnest((select $1::text[]), (select $2::text[])) with ordinality as k (partner_id, number, place)
 		cross join lateral (
 			(select `+numberedColumns+` from document d
@@ -60,12 +61,13 @@ func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered
 			var place int
 			var d Numbered
 			var digest []byte
+			var messageType string
 			if err := rows.Scan(&place, &d.ID, &d.Test, &d.Class, &d.TypeCode, &d.Number, &d.IssueDate, &d.Function,
 				&d.Issuer.Value, &d.Issuer.Scheme, &d.SupplierName, &d.TaxID, &d.Currency, &d.payable, &d.taxInclusive,
-				&d.taxExclusive, &d.MessageID, &d.MessageIndex, &digest); err != nil {
+				&d.taxExclusive, &d.MessageID, &d.MessageIndex, &digest, &messageType); err != nil {
 				return err
 			}
-			d.Partner, d.formerDate = refs[place-1].Partner, d.IssueDate
+			d.Partner, d.formerDate, d.Format = refs[place-1].Partner, d.IssueDate, FormatOf(messageType)
 			copy(d.MessageSHA256[:], digest)
 			found(place-1, &d)
 		}

@@ -22,6 +22,7 @@ type Profile struct {
 	SupplierName string
 	TaxID        string // the supplier's VAT identifier
 	Currency     string
+	Format       Format
 
 	// The number and date of the preceding invoice (RFF+IV and DTM+171), if the document names one. They are not
 	// read back from stored documents.
@@ -36,7 +37,7 @@ func (d *Document) Profile() Profile {
 	p := Profile{Test: d.Test, Class: d.Class, TypeCode: d.TypeCode, Number: d.Number, IssueDate: d.IssueDate,
 		Function: d.Function, Issuer: d.Issuer, SupplierName: d.Supplier.Name, Currency: d.Currency,
 		payable: d.Totals.Payable, taxInclusive: d.Totals.TaxInclusive, taxExclusive: d.Totals.TaxExclusive,
-		formerDate: d.formerKeyDate()}
+		Format: FormatOf(d.MessageType), formerDate: d.formerKeyDate()}
 	for i := range d.Detail.Parties {
 		if party := &d.Detail.Parties[i]; party.Role == "supplier" && party.TaxID != "" {
 			p.TaxID = party.TaxID
@@ -367,9 +368,9 @@ func ParseProfile(b []byte) (p Profile, err error) {
 	return p, err
 }
 
-func (p *Profile) texts() [13]*string {
+func (p *Profile) texts() [14]*string {
 	return [...]*string{&p.Class, &p.TypeCode, &p.Number, &p.IssueDate, &p.Function, &p.Issuer.Value, &p.Issuer.Scheme,
-		&p.SupplierName, &p.TaxID, &p.Currency, &p.PrecedingNumber, &p.PrecedingDate, &p.formerDate}
+		&p.SupplierName, &p.TaxID, &p.Currency, &p.PrecedingNumber, &p.PrecedingDate, &p.formerDate, (*string)(&p.Format)}
 }
 
 func (p *Profile) amounts() [3]*Number {

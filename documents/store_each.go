@@ -49,7 +49,7 @@ func (s Store) Each(ctx context.Context, f Filter, whole bool, visit func([]Stor
 			}
 			continue
 		}
-		list, err := s.load(ctx, f.Partner, ids, whole)
+		list, err := load(ctx, s.Pool, f.Partner, ids, whole)
 		if err != nil {
 			return fmt.Errorf("documents of %s after %s: %w", f.Partner, e.after, err)
 		}

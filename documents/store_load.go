@@ -11,7 +11,7 @@ import (
 
 // Get returns one document with its lines and packages.
 func (s Store) Get(ctx context.Context, partner string, id uuid.UUID) (*Stored, error) {
-	list, err := s.load(ctx, partner, []uuid.UUID{id}, true)
+	list, err := load(ctx, s.Pool, partner, []uuid.UUID{id}, true)
 	if err != nil {
 		return nil, fmt.Errorf("document %s: %w", id, err)
 	}
@@ -21,16 +21,26 @@ func (s Store) Get(ctx context.Context, partner string, id uuid.UUID) (*Stored, 
 	return &list[0], nil
 }
 
+// Querier runs queries. It is implemented by pools, connections and transactions.
+type Querier interface {
+	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
+}
+
+// Load returns those of the given documents that exist, oldest first, with their lines and packages.
+func Load(ctx context.Context, q Querier, partner string, ids []uuid.UUID) ([]Stored, error) {
+	return load(ctx, q, partner, ids, true)
+}
+
 // load gives documents, the oldest first, those that are there; with detail, lines and
 // packages where they are to be whole.
-func (s Store) load(ctx context.Context, partner string, ids []uuid.UUID, whole bool) ([]Stored, error) {
+func load(ctx context.Context, q Querier, partner string, ids []uuid.UUID, whole bool) ([]Stored, error) {
 	rest := `d.detail, d.segments`
 	if !whole {
 		rest = `case when d.detail #> '{invoice,foreign_totals}' is null and d.detail #> '{invoice,allowance_charges}' is null then '{}'::jsonb
   else jsonb_build_object('invoice', jsonb_build_object('foreign_totals', d.detail #> '{invoice,foreign_totals}',
     'allowance_charges', d.detail #> '{invoice,allowance_charges}')) end, null::jsonb`
 	}
-	rows, err := s.Pool.Query(ctx, `select `+storedColumns+`, `+rest+`
+	rows, err := q.Query(ctx, `select `+storedColumns+`, `+rest+`
 from document d
 where d.partner_id = $1 and d.document_id = any($2)
 order by d.document_id`, partner, ids)
@@ -52,17 +62,17 @@ order by d.document_id`, partner, ids)
 	for i := range list {
 		of[list[i].ID] = &list[i]
 	}
-	if err := s.lines(ctx, partner, ids, of); err != nil {
+	if err := loadLines(ctx, q, partner, ids, of); err != nil {
 		return nil, fmt.Errorf("lines: %w", err)
 	}
-	if err := s.packages(ctx, partner, ids, of); err != nil {
+	if err := loadPackages(ctx, q, partner, ids, of); err != nil {
 		return nil, fmt.Errorf("packages: %w", err)
 	}
 	return list, nil
 }
 
-func (s Store) lines(ctx context.Context, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored) error {
-	rows, err := s.Pool.Query(ctx, `
+func loadLines(ctx context.Context, q Querier, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored) error {
+	rows, err := q.Query(ctx, `
 select document_id, line_no, sub_of, coalesce(package, 0), gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price,
   price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch,
   to_char(best_before::timestamp, 'YYYY-MM-DD'), rest
@@ -94,8 +104,8 @@ order by document_id, line`, partner, ids)
 	return rows.Err()
 }
 
-func (s Store) packages(ctx context.Context, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored) error {
-	rows, err := s.Pool.Query(ctx, `
+func loadPackages(ctx context.Context, q Querier, partner string, ids []uuid.UUID, of map[uuid.UUID]*Stored) error {
+	rows, err := q.Query(ctx, `
 select document_id, coalesce(parent, 0), hierarchy_id, hierarchy_parent, level, type, quantity, sscc, coalesce(sscc_valid, false), marks,
   gross_weight, weight_unit, rest
 from document_package

@@ -120,6 +120,9 @@ func (pl *plan) apply(x *message, m match) *dedup.Guard {
 	case m.kind == matchNone:
 		p.post(m.own, x.content)
 		return m.own
+	case m.kind == matchFactsEqual:
+		pl.absorbByFacts(x, m)
+		return nil
 	case m.kind == matchAbsorbed && m.guard != nil:
 		p.setStatus(dedup.Absorbed) // not linked: the document belongs to another partner
 		return nil

@@ -248,7 +248,8 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 // another supplier on another day.
 func mayRelate(p, stored *documents.Profile) bool {
 	days, _ := p.DaysFrom(stored)
-	return sameKind(p, stored) && (days == 0 || p.MayBeReadAlike(stored) || p.Match(stored) != documents.MatchNone)
+	return sameKind(p, stored) && (days == 0 || p.MayBeReadAlike(stored) || p.Match(stored) != documents.MatchNone ||
+		p.InOtherFormat(stored) && p.SameYear(stored))
 }
 
 func sameKind(a, b *documents.Profile) bool { return a.Class == b.Class && a.Test == b.Test }

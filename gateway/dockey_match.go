@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/facts"
 	"github.com/edigw/edigw/internal/pgtx"
 )
 
@@ -26,16 +27,20 @@ type candidate struct {
 	stored     bool // an earlier transaction posted it
 	reread     bool // its payload was read again, or that was tried
 	unverified bool // that failed, so it may have been read by rules that have since changed
+
+	posted post         // its message, unless it is stored
+	facts  *facts.Facts // set if it meets a message in another format
 }
 
 // matchKind says how a message relates to the documents that are already posted.
 type matchKind uint8
 
 const (
-	matchNone     matchKind = iota // a new document
-	matchKey                       // a document of match.guard, or a revision of one
-	matchProbable                  // possibly so; an operator must decide
-	matchAbsorbed                  // known for certain, but under a key that this partner cannot post to
+	matchNone       matchKind = iota // a new document
+	matchKey                         // a document of match.guard, or a revision of one
+	matchProbable                    // possibly so; an operator must decide
+	matchAbsorbed                    // known for certain, but under a key that this partner cannot post to
+	matchFactsEqual                  // match.with has the same business facts in another format
 )
 
 // match is the result of looking for a message among the posted documents.
@@ -48,6 +53,7 @@ type match struct {
 
 // matcher holds what is known about a batch of number groups.
 type matcher struct {
+	g          *Gateway
 	pl         *plan
 	groups     []int // indexes into keyCheck.groups
 	candidates map[int][]*candidate
@@ -61,7 +67,7 @@ func (g *Gateway) matchDocuments(ctx context.Context, s *pgtx.Tx, pl *plan) erro
 	originals := originalReader{g: g, s: s}
 	defer originals.close()
 	return pl.keyCheck.eachBatch(func(from, to int) error {
-		m := &matcher{pl: pl, candidates: map[int][]*candidate{}, guards: map[dedup.GuardRef]*dedup.Guard{},
+		m := &matcher{g: g, pl: pl, candidates: map[int][]*candidate{}, guards: map[dedup.GuardRef]*dedup.Guard{},
 			imported: map[dedup.GuardRef]bool{}}
 		for i := from; i < to; i++ {
 			if !pl.keyCheck.groups[i].free() {
@@ -72,6 +78,9 @@ func (g *Gateway) matchDocuments(ctx context.Context, s *pgtx.Tx, pl *plan) erro
 			return nil
 		}
 		if err := m.load(ctx, s); err != nil {
+			return err
+		}
+		if err := m.loadFacts(ctx, s); err != nil {
 			return err
 		}
 		if err := originals.refresh(ctx, m); err != nil {
@@ -91,6 +100,7 @@ type message struct {
 	documents.Profile
 	ref   postRef
 	group int
+	facts *facts.Facts // see matcher.prepareFacts
 }
 
 func (x *message) ownRef() dedup.GuardRef {
@@ -229,19 +239,23 @@ func queueEnds(b *pgx.Batch, guards map[dedup.GuardRef]*dedup.Guard) {
 
 // decide posts, absorbs or holds one message. A posted message becomes a candidate for those that follow it.
 func (m *matcher) decide(x *message) error {
+	if err := m.prepareFacts(x); err != nil {
+		return err
+	}
 	found := m.find(x)
 	postedTo := m.pl.apply(x, found)
 	if postedTo == nil {
+		x.noteFormatDrift(found)
 		x.r.drop(int(x.ref.post))
 		return nil
 	}
-	m.candidates[x.group] = append(m.candidates[x.group], &candidate{guard: postedTo, content: x.content,
+	m.candidates[x.group] = append(m.candidates[x.group], &candidate{guard: postedTo, content: x.content, posted: x.post,
 		Numbered: documents.Numbered{Profile: x.Profile, Partner: postedTo.Partner, ID: x.documentID(), MessageID: x.r.key.ID}})
 	return nil
 }
 
-// find looks for the message among the posted documents. Equal content counts most, then the original that the
-// message names, then the exact key, then an imported number, then similarity.
+// find looks for the message among the posted documents. Equal content counts most, then equal facts in another
+// format, then the original that the message names, then the exact key, then an imported number, then similarity.
 func (m *matcher) find(x *message) match {
 	own := m.guards[x.ownRef()]
 	if own == nil {
@@ -258,6 +272,9 @@ func (m *matcher) find(x *message) match {
 		if i, _ := gd.Find(x.content); gd.InForce(i) {
 			return match{kind: matchAbsorbed, own: own, guard: gd}
 		}
+	}
+	if c := m.sameFacts(x); c != nil {
+		return matchFacts(own, c)
 	}
 	for _, c := range slices.Backward(m.candidates[x.group]) {
 		if x.Names(&c.Profile) && x.similarity(c) == documents.MatchOriginal {
@@ -362,6 +379,9 @@ func (x *message) similarity(c *candidate) documents.Match {
 		return documents.MatchNone
 	}
 	how := x.Match(&c.Profile)
+	if how == documents.MatchNone && x.hasFacts(c) && facts.Related(c.facts, x.facts) {
+		how = documents.MatchProbable
+	}
 	switch {
 	case x.SameNumber(&c.Profile) && c.Partner == x.r.p.owner.ID:
 		return how

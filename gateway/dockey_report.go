@@ -30,6 +30,8 @@ const (
 	noteAlreadyVoid
 	noteImported
 	noteNoOriginal
+	noteFactsDiffer
+	noteAccountIgnored
 )
 
 // keyFindings gives the finding for each note. The text takes the document number.
@@ -56,6 +58,10 @@ var keyFindings = [...]struct{ code, text string }{
 		"Document %s was processed by a previous gateway, so this correction has no effect. Contact the recipient to apply it."},
 	noteNoOriginal: {"original-not-found",
 		"Document %s corrects, cancels or copies an earlier document, but no document with this number, supplier and type was found."},
+	noteFactsDiffer: {"document-held",
+		"Document %s differs from the document with that number that was received in another format. It is held for review."},
+	noteAccountIgnored: {"account-not-applied",
+		"Document %s was already posted from another format, without a bank account. The account in this duplicate has no effect."},
 }
 
 func (p post) note(n keyNote) {
@@ -116,10 +122,7 @@ func (g *Gateway) openHeldAlerts(pl *plan, r *result) error {
 	}
 	for _, class := range slices.Sorted(maps.Keys(byClass)) {
 		held := byClass[class]
-		severity := compare.High
-		if class == documents.ClassInvoice {
-			severity = compare.Critical
-		}
+		severity := r.heldSeverity(class, held)
 		numbers, err := g.documentNumbers(r.p, held[:min(len(held), dedup.NamedAtMost)])
 		if err != nil {
 			return err
@@ -135,6 +138,9 @@ func (g *Gateway) openHeldAlerts(pl *plan, r *result) error {
 		}
 		// The previous release takes the class from the headline's first word.
 		headline := class + " " + joinUpTo(numbers, len(held), 5) + " " + heldReasons[why]
+		if d, ok := r.formatDrifts[held[0]]; ok && len(held) == 1 {
+			headline = fmt.Sprintf("%s %s differs from its %s version: %s", class, numbers[0], d.format, d.words)
+		}
 		a := &dedup.Alert{Partner: r.p.owner.ID, ID: g.NewID(), Kind: dedup.KindDocument, MessageID: r.key.ID,
 			Epoch: r.key.Epoch, State: "open", Class: string(compare.Business), Severity: string(severity),
 			Documents: numbers, Test: r.p.ic.Test, Headline: headline, Digests: [][]byte{slices.Clone(r.p.ic.PayloadSHA256[:])}}
@@ -148,6 +154,7 @@ func (g *Gateway) openHeldAlerts(pl *plan, r *result) error {
 var heldReasons = map[keyNote]string{
 	noteHeld:         "received again with different content",
 	noteProbableHeld: "may duplicate an earlier document",
+	noteFactsDiffer:  "received in another format with different values",
 	noteUnordered:    "corrected at the same interchange time as the current version",
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/facts"
 	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
@@ -57,6 +58,9 @@ func (o *originalReader) refresh(ctx context.Context, m *matcher) error {
 		if own != nil && (own.Imported || slices.Contains(own.Contents, x.content)) || m.withSameContent(x) != nil {
 			return nil
 		}
+		if err := m.prepareFacts(x); err != nil || m.sameFacts(x) != nil {
+			return err
+		}
 		n := 0
 		for _, c := range slices.Backward(m.candidates[x.group]) {
 			if !sameKind(&x.Profile, &c.Profile) || !x.MayBeReadAlike(&c.Profile) {
@@ -101,6 +105,9 @@ func (o *originalReader) refreshOne(ctx context.Context, k *dedup.Key, r reread)
 		return err
 	case d != nil:
 		c.Profile, c.content = d.Profile(), d.GuardContent()
+		if c.facts != nil {
+			c.facts = facts.Of(d)
+		}
 	case c.MessageSHA256 == r.r.variant.Messages[r.i].SHA256: // the very same bytes
 		c.content = r.content
 	default:

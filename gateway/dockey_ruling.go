@@ -137,6 +137,11 @@ func (u *ruling) ends(number string) bool {
 	return false
 }
 
+// supersedes reports whether the decision supersedes the payload that a document came from.
+func (u *ruling) supersedes(document uuid.UUID) bool {
+	return u != nil && u.superseding[document] != nil
+}
+
 // touch records the state of gd. The text is stored with a proposal, so its format must not change.
 func (u *ruling) touch(gd *dedup.Guard) {
 	words := fmt.Sprintf("%x %x %v", gd.Key, gd.Contents, gd.Imported)

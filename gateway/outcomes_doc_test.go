@@ -112,6 +112,7 @@ that order, are greater than those of the last revision or cancellation. The fir
 | Earlier document | Message | Result |
 |---|---|---|
 | same content and live, or the last cancellation | any | absorbed, without an event |
+| [same facts in another format](#different-formats) | original or copy | absorbed, with ´document-void´ if that document was replaced; held if no version is live |
 | imported number | any | absorbed; a correction raises ´correction-without-effect´ |
 | same content, no longer live | not newer, or a copy (7, 31) | absorbed; raises ´document-void´ unless the message is a cancellation |
 | same key | correction with the same date and time, not newer | held |
@@ -150,6 +151,25 @@ identifiers, different names, or different identifiers in the same scheme. Type 
 except credit notes. Numbers are compared exactly, so a correction under a new number does not replace or cancel its
 original. Concurrent deliveries with the same document number are processed one at a time. A document that has been
 purged is recognised only by its exact key.
+
+### Different formats
+
+A message that matches a document in another format (EDIFACT, X12, UBL or CII) is compared with the stored document, so
+the original payload is not needed. If a fact differs, the message is treated as an original with different content. The
+alert and ´edigw diff´ list the fields.
+
+| Facts | Comparison | Severity for an invoice |
+|---|---|---|
+| Totals, line amounts | By value, in any line order; at least one total must be in both | critical |
+| Bank accounts | As sets, ignoring spaces | critical |
+| Type, currency | Exact | critical |
+| Supplier | Any shared identifier, name or account; VAT country prefix optional | critical |
+| Issue date | Exact | high |
+| Despatched items, quantities, SSCCs | By value, in any order | |
+
+A fact that only one format states is not a difference. If only the duplicate states a bank account, it raises
+´account-not-applied´. Across formats, the same number and date are a probable match unless VAT identifiers or GLNs
+differ. An invoice matches a credit note only if their totals have opposite signs.
 
 ### Changed parsing or mapping
 

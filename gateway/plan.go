@@ -60,6 +60,8 @@ type result struct {
 	originals map[int]uuid.UUID // the document that a held message matched, if its key differs
 	item      Item
 
+	formatDrifts map[int]formatDrift // how a held message differs from its document in another format
+
 	functional *FunctionalAcknowledgement // to be sent separately from the response
 }
 

@@ -242,16 +242,20 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 		out.Note = say("compared.payload_gone")
 		return nil
 	}
-	original, of, left, err := c.original(a, k, later, text)
+	original, of, left, err := c.original(a, k, later, text, out)
 	if err != nil {
 		return err
 	}
 	if original != nil {
 		out.With = &ref{of.Partner, of.ID, hexOf(original.SHA256), messagePath(of.Partner, of.ID)}
-		if original.Length > maxCompared {
-			out.Note = say("compared.original_too_large", maxCompared)
-			return nil
-		}
+	}
+	switch {
+	case out.Comparison != nil: // of business facts
+		out.Note, out.Incomplete = left, left != ""
+		return nil
+	case original != nil && original.Length > maxCompared:
+		out.Note = say("compared.original_too_large", maxCompared)
+		return nil
 	}
 	before, err := c.payload(k.Partner, original)
 	if err != nil {

@@ -3,12 +3,14 @@ package web
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/facts"
 )
 
 // maxUncompared bounds the documents that a comparison's note names, and the held ones
@@ -18,9 +20,10 @@ const maxUncompared = 50
 // original finds what the payload later differs from: the variant that the alert names, or,
 // where a document came again, the interchange of the one that stands. left says what a
 // comparison of the two leaves out.
-func (c *call) original(a *dedup.Alert, k *dedup.Key, later *dedup.Variant, text []byte) (v *dedup.Variant, of dedup.Ref, left string, err error) {
+// If the original is in another format, out receives a comparison of business facts.
+func (c *call) original(a *dedup.Alert, k *dedup.Key, later *dedup.Variant, text []byte, out *driftDetail) (v *dedup.Variant, of dedup.Ref, left string, err error) {
 	if a.Kind == dedup.KindDocument {
-		return c.originalOfHeld(a, later, text)
+		return c.originalOfHeld(a, later, text, out)
 	}
 	if len(a.Original) == 32 {
 		v = k.Find([32]byte(a.Original))
@@ -43,7 +46,7 @@ func uncompared(names []string) string {
 }
 
 // originalOfHeld takes the first original of a held document that is known.
-func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte) (v *dedup.Variant, of dedup.Ref, left string, err error) {
+func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte, out *driftDetail) (v *dedup.Variant, of dedup.Ref, left string, err error) {
 	var held []gateway.Carried
 	var names, rest []string
 	unread := c.api.Gateway.Carries(a.Partner, text, func(m gateway.Carried) {
@@ -62,12 +65,24 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte)
 	if unread != nil {
 		rest = append(rest, say("compared.unread"))
 	}
+	var pairs []facts.Pair
+	found := false
 	for _, m := range held {
 		d, err := c.standingFor(a, m.Index, m.Document)
 		if err != nil {
 			return nil, of, "", err
 		}
-		if d != nil && v == nil {
+		otherFormat := d != nil && documents.FormatOf(d.MessageType) != documents.FormatOf(m.Document.MessageType)
+		byFacts := otherFormat && d.Class != documents.ClassGeneric && (!found || pairs != nil)
+		if byFacts { // the stored document is compared, so the original payload is not needed
+			whole, err := c.api.Documents.Get(c.ctx(), d.Partner, d.ID)
+			if err != nil {
+				return nil, of, "", err
+			}
+			pairs = append(pairs, facts.Pair{Before: facts.Of(&whole.Document), After: facts.Of(m.Document),
+				Reference: strconv.Itoa(m.Index + 1)})
+		}
+		if d != nil && v == nil && (byFacts || pairs == nil) {
 			of = dedup.Ref{Partner: a.Partner, ID: d.MessageID}
 			k, err := c.api.Inbox.Get(c.ctx(), of)
 			if err != nil {
@@ -75,9 +90,13 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte)
 			}
 			v = variantThatBrought(k, d)
 		}
-		if d == nil || v == nil || v.SHA256 == later.SHA256 || !carriesDocument(v, d) {
+		found = v != nil
+		if !byFacts && (pairs != nil || d == nil || v == nil || v.SHA256 == later.SHA256 || !carriesDocument(v, d)) {
 			names = append(names, carriedName(m))
 		}
+	}
+	if pairs != nil {
+		out.Comparison = facts.Result(pairs[0].Before.Format, pairs[0].After.Format, pairs)
 	}
 	if names = append(names, rest...); len(names) > 0 {
 		left = say("compared.held", uncompared(names))

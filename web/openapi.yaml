@@ -4567,6 +4567,7 @@ components:
         fault: {type: string}
         partial: {type: string}
         formatting: {type: array, items: {type: string}}
+        formats: {type: array, items: {enum: [EDIFACT, X12, UBL, CII]}, description: "The formats of both sides, if business facts were compared instead of segments."}
         envelope: {type: array, items: {$ref: "#/components/schemas/Change"}}
         messages:
           type: array
@@ -4596,6 +4597,7 @@ components:
       properties:
         kind: {enum: [added, removed, changed, moved]}
         facet: {type: string}
+        field: {type: string, description: "The business fact that differs, if the documents are in different formats."}
         tag: {type: string}
         name: {type: string}
         package: {type: string}

@@ -29,6 +29,7 @@ func Compare(a, b *edi.Payload) ([]Pair, error) {
 		return nil, err
 	}
 	var pairs []Pair
+	factsA, factsB := &factReader{payload: a}, &factReader{payload: b}
 	for i := range max(len(as), len(bs), 1) {
 		x, y := compare.Unreadable("the first file has no interchange at this position"), compare.Unreadable("the second file has no interchange at this position")
 		if i < len(as) {
@@ -37,7 +38,11 @@ func Compare(a, b *edi.Payload) ([]Pair, error) {
 		if i < len(bs) {
 			y = bs[i]
 		}
-		pairs = append(pairs, Pair{sideKey(x), sideKey(y), compare.Diff(x, y, namesOf(syntaxOf(x, y)))})
+		result, err := diff(factsA, factsB, x, y)
+		if err != nil {
+			return nil, err
+		}
+		pairs = append(pairs, Pair{sideKey(x), sideKey(y), result})
 	}
 	return pairs, nil
 }
@@ -100,5 +105,9 @@ func CompareFirst(original, later []byte) *compare.Result {
 	}
 	a := side(original, nil)
 	b := side(later, []*compare.Interchange{a})
-	return compare.Diff(a, b, namesOf(syntaxOf(a, b)))
+	result, err := diff(&factReader{payload: edi.Bytes(original)}, &factReader{payload: edi.Bytes(later)}, a, b)
+	if err != nil {
+		return compare.Diff(a, compare.Unreadable(err.Error()), compare.Names{})
+	}
+	return result
 }

@@ -1,0 +1,73 @@
+package facts_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/shopspring/decimal"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/facts"
+)
+
+func number(s string) documents.Number { return documents.NumberOf(decimal.RequireFromString(s)) }
+
+func TestDiffNamesTheFieldsThatDiffer(t *testing.T) {
+	t.Parallel()
+	type doc = documents.Document
+	invoice := func() *doc {
+		return &doc{Class: documents.ClassInvoice, Number: "1", Totals: documents.Totals{TaxInclusive: number("30")},
+			Detail: documents.Detail{Parties: []documents.Party{
+				{Role: "supplier", Accounts: []documents.Account{{Account: "A1"}}}, {Role: "buyer", Accounts: []documents.Account{{Account: "B1"}}}}},
+			Lines: []documents.Line{{Description: "Salt", NetAmount: number("10")}, {Description: "Pepper", NetAmount: number("20")}}}
+	}
+	despatch := func() *doc {
+		return &doc{Class: documents.ClassDespatch, Number: "1", Packages: []documents.Package{{SSCC: "1"}, {SSCC: "2"}},
+			Lines: []documents.Line{{GTIN: "11", Quantity: number("5"), Unit: "PCE"}, {GTIN: "22", Quantity: number("7"), Unit: "PCE"}}}
+	}
+	for _, c := range []struct {
+		name   string
+		base   func() *doc
+		change func(*doc)
+		want   string
+	}{
+		{"amount due instead of a total", invoice, func(d *doc) { d.Totals = documents.Totals{Payable: number("30.0")} }, ""},
+		{"prepayment", invoice, func(d *doc) { d.Totals.Prepaid = number("5") }, "totals.payable"},
+		{"no total in common", invoice, func(d *doc) { d.Totals = documents.Totals{TaxExclusive: number("30")} },
+			"totals.payable totals.tax_inclusive totals.tax_exclusive"},
+		{"amounts swapped between items", invoice, func(d *doc) { d.Lines[0].NetAmount, d.Lines[1].NetAmount = number("20"), number("10") },
+			"lines.net_amount lines.net_amount"},
+		{"lines reordered", invoice, func(d *doc) { slices.Reverse(d.Lines) }, ""},
+		{"text line", invoice, func(d *doc) { d.Lines = append(d.Lines, documents.Line{Description: "Thanks"}) }, ""},
+		{"line removed", invoice, func(d *doc) { d.Lines = d.Lines[1:] }, "lines.net_amount"},
+		{"amount from price per 100", invoice, func(d *doc) {
+			d.Lines[0] = documents.Line{Quantity: number("300"), Price: number("3.333"), PriceBasis: number("100")}
+		}, ""},
+		{"second account", invoice, func(d *doc) { d.Detail.Parties[0].Accounts = []documents.Account{{Account: "A1"}, {Account: "A2"}} },
+			"parties.accounts"},
+		{"account under the payee", invoice, func(d *doc) { d.Detail.Parties[0].Role = "payee" }, ""},
+		{"debited account", invoice, func(d *doc) { d.Detail.Parties[1].Accounts[0].Account = "B2" }, "parties.debited_accounts"},
+
+		{"another code for pieces", despatch, func(d *doc) { d.Lines[0].Unit, d.Lines[0].GTIN = "C62", "011" }, ""},
+		{"no packages", despatch, func(d *doc) { d.Packages = nil }, ""},
+		{"unit", despatch, func(d *doc) { d.Lines[0].Unit = "CT" }, "lines.quantity"},
+		{"quantity", despatch, func(d *doc) { d.Lines[1].Quantity = number("8") }, "lines.quantity"},
+		{"item", despatch, func(d *doc) { d.Lines[1].GTIN = "33" }, "lines.gtin"},
+		{"no lines", despatch, func(d *doc) { d.Lines = nil }, "lines.quantity lines.quantity"},
+		{"SSCC", despatch, func(d *doc) { d.Packages[0].SSCC = "3" }, "packages.sscc"},
+	} {
+		changed := c.base()
+		c.change(changed)
+		a, b := facts.Of(c.base()), facts.Of(changed)
+		for _, pair := range [][2]*facts.Facts{{a, b}, {b, a}} {
+			var got []string
+			for _, change := range facts.Diff(pair[0], pair[1]) {
+				got = append(got, change.Field)
+			}
+			if !slices.Equal(got, strings.Fields(c.want)) {
+				t.Errorf("%s: %v, want %s", c.name, got, c.want)
+			}
+		}
+	}
+}

@@ -1,0 +1,105 @@
+package facts
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/edigw/edigw/documents"
+)
+
+// minIdentifier is the length from which equal identifiers show that two parties are the same, whatever their
+// schemes. Shorter ones, such as vendor number 1, are not unique.
+const minIdentifier = 7
+
+// supplier holds everything that identifies the issuer. Formats favour different identifiers: a GLN in EANCOM, a DUNS
+// number in X12, and a VAT identifier or electronic address in EN 16931.
+type supplier struct {
+	name, vat string
+	issuer    documents.Identifier // zero if the document identifies no issuer
+	ids       []string             // all identifiers, sorted
+}
+
+func supplierOf(d *documents.Document) supplier {
+	s := supplier{name: d.Supplier.Name}
+	add := func(id string) {
+		if id = strings.TrimLeft(compact(id), "0"); len(id) >= minIdentifier {
+			s.ids = append(s.ids, id)
+		}
+	}
+	for i := range d.Detail.Parties {
+		p := &d.Detail.Parties[i]
+		if p.Role != "supplier" && p.Role != "issuer" {
+			continue
+		}
+		s.vat, s.issuer = cmp.Or(s.vat, compact(p.TaxID)), cmp.Or(s.issuer, p.ID)
+		add(p.ID.Value)
+		add(p.TaxID)
+		for _, r := range p.References {
+			add(r.Number)
+		}
+	}
+	s.ids = set(s.ids)
+	return s
+}
+
+func (s *supplier) String() string {
+	return strings.Join(strings.Fields(s.name+" "+s.vat+" "+s.issuer.Value), " ")
+}
+
+// relation says whether two documents have the same supplier.
+type relation uint8
+
+const (
+	different relation = iota // their VAT identifiers or GLNs differ
+	doubtful                  // only their names can be compared, and differ; one may be a trading name
+	unknown
+	same
+)
+
+func (s *supplier) relationTo(o *supplier) relation {
+	sameName, named := documents.SameName(s.name, o.name)
+	const gln = "0088"
+	glns := s.issuer.Scheme == gln && o.issuer.Scheme == gln
+	switch {
+	case glns && s.issuer.Value == o.issuer.Value:
+		return same
+	case s.vat != "" && o.vat != "":
+		if sameVAT(s.vat, o.vat) {
+			return same
+		}
+		return different
+	case overlap(s.ids, o.ids), sameName:
+		return same
+	case glns:
+		return different
+	case named:
+		return doubtful
+	}
+	return unknown
+}
+
+// sameVAT allows one identifier to lack the country prefix, which EN 16931 requires and EDIFACT guides often omit.
+func sameVAT(a, b string) bool {
+	if len(a) < len(b) {
+		a, b = b, a
+	}
+	return a == b || len(a) == len(b)+2 && a[2:] == b && a[0] >= 'A' && a[1] >= 'A'
+}
+
+// Related reports whether two documents of one class and number may be the same document, so that the second must not
+// be posted unless an operator agrees.
+func Related(a, b *Facts) bool {
+	supplier := a.supplier.relationTo(&b.supplier)
+	sameDay := a.date == b.date || a.date == "" || b.date == ""
+	switch {
+	case supplier == different:
+		return false
+	case a.typeCode == b.typeCode || a.typeCode == "" || b.typeCode == "":
+		return sameDay || supplier == same && a.date[:4] == b.date[:4]
+	case documents.IsCreditNote(a.typeCode) == documents.IsCreditNote(b.typeCode):
+		return sameDay
+	}
+	// A credit note is not a version of an invoice, but one format may send it as an invoice with negative amounts.
+	x, y := a.totals.Payable, b.totals.Payable
+	return sameDay && x.Sign()*y.Sign() < 0
+}

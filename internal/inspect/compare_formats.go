@@ -1,0 +1,108 @@
+package inspect
+
+import (
+	"errors"
+
+	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/facts"
+	"github.com/edigw/edigw/internal/formats"
+)
+
+// formatOf returns the format of a side, or "" if it has no readable message.
+func formatOf(s *compare.Interchange) documents.Format {
+	if s.Fault != "" || len(s.Messages) == 0 {
+		return ""
+	}
+	return documents.FormatOf(s.Messages[0].Type.Type)
+}
+
+// mapped is an invoice or despatch advice of an interchange.
+type mapped struct {
+	*facts.Facts
+	reference string
+}
+
+// factReader maps the documents of a payload on first use.
+type factReader struct {
+	payload  *edi.Payload
+	byOffset map[int64][]mapped // by the offset of their interchange
+}
+
+func (r *factReader) documents(ic *edi.Interchange) (list []mapped, err error) {
+	if r.byOffset != nil {
+		return r.byOffset[ic.Offset], nil
+	}
+	r.byOffset = map[int64][]mapped{}
+	p, all, handlers := r.payload, formats.All(nil), documents.Handlers()
+	decoded, err := gateway.Decode(p, all, gateway.Reading{})
+	if err != nil {
+		return nil, err
+	}
+	if decoded != nil {
+		defer func() { err = errors.Join(err, decoded.Close()) }()
+		p = decoded.Payload
+	}
+	err = gateway.Walk(p, all, gateway.Reading{}, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+		if fault != nil {
+			return nil
+		}
+		return f.Scan(p, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
+			for _, h := range handlers {
+				if t := ic.Messages[i].Type; t == nil || t.Type != h.Type {
+					continue
+				}
+				if d, _ := h.Map(ic, i, b, nil); d != nil {
+					r.byOffset[ic.Offset] = append(r.byOffset[ic.Offset], mapped{facts.Of(d), ic.MessageReference(i)})
+				}
+			}
+			return nil
+		})
+	})
+	return r.byOffset[ic.Offset], err
+}
+
+// diff compares side x of payload a with side y of payload b: by business facts if they are in different formats and
+// have a document number in common, and otherwise by segments.
+func diff(a, b *factReader, x, y *compare.Interchange) (*compare.Result, error) {
+	if from, to := formatOf(x), formatOf(y); from != to && from != "" && to != "" {
+		before, errBefore := a.documents(x.Envelope)
+		after, errAfter := b.documents(y.Envelope)
+		if err := errors.Join(errBefore, errAfter); err != nil {
+			return nil, err
+		}
+		if pairs := pairDocuments(before, after); len(pairs) < len(before)+len(after) {
+			r := facts.Result(from, to, pairs)
+			if len(before)+len(after) < len(x.Messages)+len(y.Messages) {
+				r.Partial = "messages other than valid invoices and despatch advices were not compared"
+				r.Headline += " (" + r.Partial + ")"
+			}
+			return r, nil
+		}
+	}
+	return compare.Diff(x, y, namesOf(syntaxOf(x, y))), nil
+}
+
+// pairDocuments pairs documents by class and number.
+func pairDocuments(before, after []mapped) (pairs []facts.Pair) {
+	free, taken := map[[2]string][]int{}, make([]bool, len(before))
+	for i, d := range before {
+		key := [2]string{d.Class, d.Number}
+		free[key] = append(free[key], i)
+	}
+	for _, d := range after {
+		p, key := facts.Pair{After: d.Facts, Reference: d.reference}, [2]string{d.Class, d.Number}
+		if list := free[key]; len(list) > 0 {
+			p.Before, taken[list[0]], free[key] = before[list[0]].Facts, true, list[1:]
+		}
+		pairs = append(pairs, p)
+	}
+	for i, d := range before {
+		if !taken[i] {
+			pairs = append(pairs, facts.Pair{Before: d.Facts, Reference: d.reference})
+		}
+	}
+	return pairs
+}
