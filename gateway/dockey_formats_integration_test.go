@@ -38,6 +38,7 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 			number := fmt.Sprintf("P%d-%d", i+1, run)
 			renumber := strings.NewReplacer("BGM+380+"+c.number, "BGM+380+"+number, ">"+c.number+"<", ">"+number+"<", "87846595", number)
 			payloads := []string{renumber.Replace(invoic), renumber.Replace(ubl)}
+			accepted := r.count(`select count(*) from inbox where state = 2`)
 			if run == 2 {
 				everyone(t, 2, func(i int) error {
 					_, err := r.deliver("acme", "", payloads[i])
@@ -47,10 +48,15 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 				r.keyOutcome("acme", payloads[run])
 				r.keyOutcome("acme", payloads[1-run])
 			}
-			const alerts = `select count(*) from drift_alert where $1 = any(documents) and severity = 'critical' and strpos(headline, $2) > 0`
-			want := min(len(c.differs), 1)
-			if got := r.count(alerts, number, c.differs); got != want || r.live(number) != 1 {
-				t.Errorf("example %d, %s: %d live and %d critical alerts, want 1 and %d", i+1, name, r.live(number), got, want)
+			var alerts string
+			err := r.Pool.QueryRow(t.Context(), `select coalesce(string_agg(severity || ' ' || headline, '; '), '')
+				from drift_alert where strpos(headline, $1) > 0`, number).Scan(&alerts)
+			if err != nil || r.live(number) != 1 || (alerts == "") != (c.differs == "") ||
+				alerts != "" && !(strings.HasPrefix(alerts, "critical") && strings.Contains(alerts, c.differs)) {
+				t.Errorf("example %d, %s: %d live, alerts %q, %v", i+1, name, r.live(number), alerts, err)
+			}
+			if n := r.count(`select count(*) from inbox where state = 2`) - accepted; n != 2 {
+				t.Errorf("example %d, %s: %d of the two payloads were accepted", i+1, name, n)
 			}
 			for _, value := range []string{c.amount, c.account} {
 				if run != 0 || value == "" {

@@ -34,6 +34,7 @@ func supplierOf(d *documents.Document) supplier {
 		s.vat, s.issuer = cmp.Or(s.vat, compact(p.TaxID)), cmp.Or(s.issuer, p.ID)
 		add(p.ID.Value)
 		add(p.TaxID)
+		add(p.Endpoint.Value)
 		for _, r := range p.References {
 			add(r.Number)
 		}
