@@ -97,16 +97,17 @@ func (m *mapping) checkDates() {
 		}
 	}
 	start, end := "", ""
+	ruled := m.ic.Syntax == edi.SyntaxXML && d.Class == ClassInvoice // BR-29 reports a reversed period
 	for i := range d.Detail.Dates {
 		x := &d.Detail.Dates[i]
-		if x.Value != "" && x.End != "" && x.End < x.Value {
+		if !ruled && x.Value != "" && x.End != "" && x.End < x.Value {
 			m.warnAt("period-reversed", m.dateAt(x), "the period's end date %s is before its start date %s", x.End, x.Value)
 		}
 		switch x.Role {
 		case "period_start":
 			start = x.Day()
 		case "period_end":
-			if end = x.Day(); start != "" && end != "" && end < start {
+			if end = x.Day(); !ruled && start != "" && end != "" && end < start {
 				m.warnAt("period-reversed", m.dateAt(x), "the period's end date %s is before its start date %s", end, start)
 			}
 		case "delivery", "despatch", "estimated_delivery", "requested_delivery", "requested_despatch", "service_completion", "tax_point":

@@ -394,6 +394,7 @@ func twice(t testing.TB, second, more string) []byte {
 var elsewhere = map[string]string{
 	"currency-mismatch":  "TestPartnerDialects",
 	"total-missing":      "TestPartnerDialects",
+	"en16931-rule":       "TestRulesAreFindings of package en16931",
 	"lines-missing":      "TestPartnerDialects",
 	"amount-unmapped":    "TestPartnerDialects",
 	"quantity-unmapped":  "TestPartnerDialects",

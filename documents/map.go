@@ -3,6 +3,7 @@ package documents
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/documents/checks"
@@ -146,7 +147,9 @@ func (m *mapping) report(severity edi.Severity, code, standard string, at edi.Lo
 	case "x12":
 		standard = standardX12(code, standard, at)
 	case edi.SyntaxXML:
-		standard, at.Path = "", m.places.root.At(at.Offset).Path()
+		if at.Path = m.places.root.At(at.Offset).Path(); !strings.HasPrefix(standard, "BR-") { // an EN 16931 rule
+			standard = ""
+		}
 	}
 	m.errs = append(m.errs, &edi.Error{Code: code, Standard: standard, Severity: severity, Text: text, Location: at})
 }

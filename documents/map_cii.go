@@ -52,9 +52,7 @@ func (m *xmlMapping) ciiHead() {
 	}
 	m.setSpecification(context.Child("GuidelineSpecifiedDocumentContextParameter", "ID"),
 		context.Child("BusinessProcessSpecifiedDocumentContextParameter", "ID"))
-	if d.TypeCode = m.take(m.one(e, "TypeCode")); d.TypeCode == "" {
-		m.warn("type-missing", cmp.Or(e, m.root).Location(), "ExchangedDocument has no TypeCode")
-	}
+	d.TypeCode = m.take(m.one(e, "TypeCode"))
 	d.IssueDate = m.addDate(&d.Detail.Dates, m.one(e, "IssueDateTime"), "issue")
 	m.ciiNotes(&d.Detail.Texts, e)
 }

@@ -391,7 +391,7 @@ func (m *xmlMapping) finishInvoice() (*Document, []*edi.Error) {
 func (m *xmlMapping) finish() {
 	d := m.doc
 	d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
-	if d.IssueDate == "" && m.refused == 0 {
+	if d.IssueDate == "" && m.refused == 0 && m.invoice == nil { // BR-03 covers an invoice
 		m.warn("issue-date-missing", m.at, "the document has no issue date")
 	}
 	m.keepUnmapped()

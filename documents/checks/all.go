@@ -49,6 +49,7 @@ var All = []Check{
 	{"attachment-invalid", "warning", "12", incorrect, "An embedded attachment is not valid base64, so it cannot be downloaded."},
 	{"invalid-indicator", "error", "12", incorrect, "The ChargeIndicator of an XML allowance or charge is missing, or is neither true nor false."},
 
+	{"en16931-rule", "warning", "12", incorrect, "A UBL or CII invoice breaks an EN 16931 rule that has no code of its own."},
 	{"currency-missing", "warning", "13", missing, "An INVOIC message has amounts but no currency. X12 may omit CUR."},
 	{"currency-mismatch", "warning", "12", notMatching, "A line, total, allowance, charge or tax is stated only in a currency other than the invoice currency."},
 	{"total-missing", "warning", "13", missing, "The invoice has neither a total with tax nor an amount due. Cancellations are exempt."},
