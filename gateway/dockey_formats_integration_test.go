@@ -3,11 +3,13 @@
 package gateway_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/partners"
 )
@@ -38,15 +40,17 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 			number := fmt.Sprintf("P%d-%d", i+1, run)
 			renumber := strings.NewReplacer("BGM+380+"+c.number, "BGM+380+"+number, ">"+c.number+"<", ">"+number+"<", "87846595", number)
 			payloads := []string{renumber.Replace(invoic), renumber.Replace(ubl)}
-			accepted := r.count(`select count(*) from inbox where state = 2`)
+			send := func(i int) error {
+				rec, err := r.deliver("acme", "", payloads[i])
+				if err == nil && rec.Answer != gateway.ToldAccepted {
+					err = fmt.Errorf("example %s was not accepted: %s", number, rec.Items[0].JSON)
+				}
+				return err
+			}
 			if run == 2 {
-				everyone(t, 2, func(i int) error {
-					_, err := r.deliver("acme", "", payloads[i])
-					return err
-				})
-			} else {
-				r.keyOutcome("acme", payloads[run])
-				r.keyOutcome("acme", payloads[1-run])
+				everyone(t, 2, send)
+			} else if err := errors.Join(send(run), send(1-run)); err != nil {
+				t.Fatal(err)
 			}
 			var alerts string
 			err := r.Pool.QueryRow(t.Context(), `select coalesce(string_agg(severity || ' ' || headline, '; '), '')
@@ -54,9 +58,6 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 			if err != nil || r.live(number) != 1 || (alerts == "") != (c.differs == "") ||
 				alerts != "" && !(strings.HasPrefix(alerts, "critical") && strings.Contains(alerts, c.differs)) {
 				t.Errorf("example %d, %s: %d live, alerts %q, %v", i+1, name, r.live(number), alerts, err)
-			}
-			if n := r.count(`select count(*) from inbox where state = 2`) - accepted; n != 2 {
-				t.Errorf("example %d, %s: %d of the two payloads were accepted", i+1, name, n)
 			}
 			for _, value := range []string{c.amount, c.account} {
 				if run != 0 || value == "" {

@@ -79,6 +79,10 @@ drift.type.INVOIC: Invoice
 drift.type.810: Invoice
 drift.type.DESADV: Despatch advice
 drift.type.856: Ship notice
+drift.type.UBL-INVOICE: Invoice
+drift.type.UBL-CREDITNOTE: Credit note
+drift.type.UBL-DESPATCHADVICE: Despatch advice
+drift.type.CII-INVOICE: Invoice
 drift.package: Package {0}
 drift.element: Element {0}.{1}
 drift.value: "{0}: {1}"
