@@ -4,6 +4,7 @@ package browser_test
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
 	"os"
@@ -74,6 +75,12 @@ func onboardingTour(t *testing.T) {
 		t.Errorf("the partner did not receive a 997 that accepts group 41:\n%s", got)
 	}
 
+	b.open("/")
+	b.fill("form[role=search]", "q", "PO-55014")
+	b.click("form[role=search] input")
+	b.pressOn("\r")
+	b.sees("INV-41")
+
 	var events []erpEvent
 	eventually(t, "the webhook receives the invoice", func() bool { _, events = receiver.received(); return len(events) > 0 })
 	if got := events[0].Data; got.Number != "INV-41" || len(got.Document.Lines) != 2 {
@@ -84,11 +91,13 @@ func onboardingTour(t *testing.T) {
 // download fetches the target of a link with the browser's session.
 func (b *browser) download(selector string) []byte {
 	b.t.Helper()
-	return eval[[]byte](b, `async (selector) => {
+	content, err := base64.StdEncoding.DecodeString(eval[string](b, `async (selector) => {
 		const response = await fetch(document.querySelector(selector).href);
 		if (!response.headers.get("Content-Disposition")?.startsWith("attachment")) throw new Error("not a download: " + response.status);
 		return btoa(String.fromCharCode(...new Uint8Array(await response.arrayBuffer())));
-	}`, selector)
+	}`, selector))
+	check(b.t, err)
+	return content
 }
 
 // as2Partner is pyas2lib with a CA-issued certificate.
@@ -114,8 +123,10 @@ func startAS2Partner(s *site) *as2Partner {
 			t.Fatalf("%v: run `test/install pyas2lib`", err)
 		}
 		t.Cleanup(func() {
-			if err := process.Stop(); err != nil || t.Failed() {
-				t.Errorf("%s: %v\n%s", program, err, process.Said())
+			if err := process.Stop(); err != nil {
+				t.Error(err)
+			} else if said := process.Said(); said != "" {
+				t.Logf("%s: %s", program, said)
 			}
 		})
 		line, err := process.Line()

@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -82,8 +83,11 @@ func (s *site) start(env ...string) {
 		s.binary = testkit.FaultBinary(s.t)
 	}
 	s.cmd = exec.Command(s.binary, "serve", "--listen", "127.0.0.1:0", "--log-format", "json")
-	s.cmd.Env = append([]string{"EDIGW_DATA_DIR=" + s.dir, "EDIGW_DATABASE_URL=" + s.database, "EDIGW_DATABASE_CONNECTIONS=8",
+	s.cmd.Env = append([]string{"EDIGW_DATA_DIR=" + s.dir, "EDIGW_DATABASE_CONNECTIONS=8",
 		"EDIGW_OPS_LISTEN=127.0.0.1:0"}, env...)
+	if s.database != "" { // otherwise the gateway starts its own PostgreSQL
+		s.cmd.Env = slices.Insert(s.cmd.Env, 0, "EDIGW_DATABASE_URL="+s.database)
+	}
 	s.cmd.Stderr, s.cmd.SysProcAttr = log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	check(s.t, s.cmd.Start())
 	s.setup = ""
