@@ -3,7 +3,9 @@ package web
 import (
 	"errors"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
+	"os"
 	"strings"
 	"testing"
 
@@ -74,8 +76,12 @@ func TestAShortArchiveKeepsTheDefaultDeduplicationWindow(t *testing.T) {
 func TestPartnerFormsRouteAcknowledgements(t *testing.T) {
 	t.Parallel()
 	d := deskAt(newRig(t))
+	allowed, unlisted := httptest.NewServer(http.NotFoundHandler()), httptest.NewServer(http.NotFoundHandler())
+	defer allowed.Close()
+	defer unlisted.Close()
+	host := allowed.Listener.Addr().String()
 	d.api.Partners.Refuses = func(address string) error {
-		if !strings.HasPrefix(address, "https://") || strings.Contains(address, "10.0.0.1") {
+		if address != "https://"+host {
 			return errors.New("refused")
 		}
 		return nil
@@ -88,19 +94,36 @@ func TestPartnerFormsRouteAcknowledgements(t *testing.T) {
 	d.shown("/partners/bolt/sheet", nil, `id="unacknowledged"`)
 	form := inputsOf(d.shown(path, nil, `name="as2.send.url" value=""`), "settings")
 	form.Set("acknowledge_by", "as2")
-	for address, want := range map[string]string{"": "acknowledge_by", "http://10.0.0.1/as2": "as2.send.url", "bolt.example": "as2.send.url"} {
+	for address, want := range map[string]string{"": "acknowledge_by", unlisted.URL: "as2.send.url", "no-scheme": "as2.send.url"} {
 		if form.Set("as2.send.url", address); d.refusedFields(path, form) != want {
 			t.Errorf("the URL %q marks %q, want %q", address, d.refusedFields(path, form), want)
 		}
 	}
-	form.Set("as2.send.url", "http://bolt.example/as2")
+	form.Set("as2.send.url", allowed.URL)
 	d.taken(path, form)
-	if p := d.storedPartner("bolt"); p.Policy.Acknowledge != "as2" || p.AS2.Send.URL != "http://bolt.example/as2" {
+	if p := d.storedPartner("bolt"); p.Policy.Acknowledge != "as2" || p.AS2.Send.URL != allowed.URL {
 		t.Errorf("acknowledgements go by %s to %q", p.Policy.Acknowledge, p.AS2.Send.URL)
 	}
 	page := d.shown("/partners/bolt/sheet", nil, `id="unencryptable"`)
 	if strings.Contains(page, `id="unacknowledged"`) || strings.Contains(page, `id="loopback"`) {
 		t.Error("the connection details show a warning that does not apply")
+	}
+
+	certificate, err := os.ReadFile("../partners/testdata/varied.pem")
+	if err != nil {
+		t.Fatal(err)
+	}
+	form = url.Values{"id": {"fjord"}, "identifiers": {"ZZ:FJORD"}, "organisation": {"north"}, "transport": {"as4"},
+		"as4.profile": {"edelivery-1.15"}, "as4.from.id": {"urn:a"}, "as4.to.id": {"urn:b"}, "certificates": {string(certificate)},
+		"as4.url": {allowed.URL}, "as4.reply.service": {"urn:service"}}
+	if got := d.refusedFields("/partners/_new", form); got != "as4.url as4.reply.action" {
+		t.Errorf("AS4 over plain HTTP without an action marks %q", got)
+	}
+	form.Set("as4.url", "https://"+host)
+	form.Set("as4.reply.action", "Deliver")
+	d.taken("/partners/_new", form)
+	if p := d.storedPartner("fjord"); p.Policy.Acknowledge != "as4" || p.AS4.URL != "https://"+host {
+		t.Errorf("acknowledgements go by %s to %q", p.Policy.Acknowledge, p.AS4.URL)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -35,10 +36,13 @@ func onboardingTour(t *testing.T) {
 		"archive", "3660", "approver", "no")
 
 	b.sees("Originals will be kept for 10 years")
+	unlisted, err := net.Listen("tcp", "127.0.0.2:0") // not in the allow-list
+	check(t, err)
+	defer unlisted.Close()
 	b.partnersDrop("certificates", partner.bundle)
 	b.submit("#partner", "name", "Cedar Mill", "id", "cedar-mill", "identifiers", "ZZ:CEDARMILL", "transport", "as2",
 		"as2.names", "CEDARMILL-AS2", "our.as2.names", "NORDHANDEL-AS2", "as2.encryption", "required",
-		"as2.send.url", "http://127.0.0.2:4080/as2") // only validated: nothing connects to it
+		"as2.send.url", "http://"+unlisted.Addr().String()+"/as2")
 	b.sees("--allow-targets 127.0.0.2")
 	b.look("partner-new-as2")
 	b.submit("#partner", "as2.send.url", partner.url)
@@ -57,7 +61,7 @@ func onboardingTour(t *testing.T) {
 	}
 	b.look("partner-settings-as2")
 	b.open("/partners/cedar-mill/retention")
-	b.sees("3,660 days")
+	b.sees("3 660 days Organisation")
 	b.open("/partners/cedar-mill/test")
 	b.partnersDrop("payload", []byte(invoice))
 	b.submit("#test")
