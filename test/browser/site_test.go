@@ -5,6 +5,7 @@
 package browser_test
 
 import (
+	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -23,6 +24,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/pgtest"
 )
 
@@ -61,8 +63,13 @@ func newSite(t *testing.T, env ...string) *site {
 		durable, _ := pgtest.Server(t)
 		return newSiteOn(t, durable.URL(), env...)
 	}
-	return newSiteOn(t, pgtest.URL(t), env...)
+	return newSiteOn(t, partitioned(t), env...)
 }
+
+// partitioned returns a database with the monthly partitions that a gateway would create on its first start.
+var partitioned = pgtest.Prepared(func(ctx context.Context, pool *pgxpool.Pool) error {
+	return journal.EnsurePartitions(ctx, pool, "payload", "evidence", "acknowledgement", "delivery", "outbox")
+})
 
 func newSiteOn(t *testing.T, database string, env ...string) *site {
 	t.Helper()
