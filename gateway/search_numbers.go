@@ -115,6 +115,11 @@ func (g *Gateway) numbersIn(d *journal.Delivery, text []byte) (all foundNumbers)
 var errFoundInterchange = errors.New("found the interchange")
 
 func (n *foundNumbers) add(b *edi.Body) {
+	if x := b.XML; x != nil {
+		cii := x.Root.Child("SupplyChainTradeTransaction", "ApplicableHeaderTradeAgreement", "BuyerOrderReferencedDocument", "IssuerAssignedID")
+		n.documents = append(n.documents, x.Number())
+		n.orders = append(n.orders, cmp.Or(x.Root.Child("OrderReference", "ID").Text(), cii.Text()))
+	}
 	for _, s := range b.Segments {
 		if len(n.documents) > journal.MaxNumbers {
 			return

@@ -50,7 +50,7 @@ type Filter struct {
 	From       *Position // last row of the previous page
 	Limit      int
 
-	Filename     string // in any letter case
+	Filename     string // in any letter case; other conditions apply only to the next 2,000 rows with that name
 	Number       string // a number stored by QueueSetNumbers, in any letter case
 	NumberPrefix bool   // Number also matches longer numbers
 }
@@ -80,6 +80,9 @@ const lane = `case transport when 'as2' then 1 when 'as4' then 2 when 'worker' t
 
 var lanes = map[string]int32{"as2": 1, "as4": 2, "worker": 3}
 
+// maxSameFilename is the number of rows with the requested file name that are examined for one page.
+const maxSameFilename = 2000
+
 // lineKey is the expression of the index delivery_key.
 const lineKey = `coalesce(message_id, left(transport_id, 200))`
 
@@ -88,8 +91,10 @@ const lineKey = `coalesce(message_id, left(transport_id, 200))`
 func (f *Filter) statement(s *columns.Search) string {
 	const lines = `select ` + deliveryColumns + ` from `
 	latest := s.Bind(` order by delivery_id desc, seq desc limit ?`, f.Limit)
-	f.conditions(s)
 	f.window(s)
+	s.If(f.Filename != "", `filename <> '' and upper(filename) collate "C" = upper(?::text)`, f.Filename)
+	indexed := s.Where()
+	f.conditions(s)
 	source, one := `delivery`, len(f.Partners) == 1
 	switch {
 	case f.Number != "":
@@ -116,7 +121,8 @@ func (f *Filter) statement(s *columns.Search) string {
 				where message_id is null and transport_id is null))`, f.Unkeyed)
 		}
 		source += ` as d`
-	case f.Filename != "": // the condition itself selects the index delivery_filename
+	case f.Filename != "": // some senders give every file the same name
+		source = s.Bind(`(`+lines+`delivery`+indexed+` order by delivery_id desc, seq desc limit ?) as d`, maxSameFilename)
 	case !one && f.Verdict != "" && f.Verdict != "first" && f.Outcome != "" && f.Outcome != "accepted":
 		s.If(true, `verdict <> 'first' and outcome <> 'accepted' and verdict || ' ' || outcome = ?`, f.Verdict+" "+f.Outcome)
 	// Duplicates far outnumber rejections, and every row of a deferred partner has the outcome "received".
@@ -164,7 +170,6 @@ func (f *Filter) conditions(s *columns.Search) {
 	}
 	s.Is(`transport_id`, f.Under)
 	s.If(f.Named != nil, `array[message_id, transport_id collate "C"] && ?::text[]`, f.Named)
-	s.If(f.Filename != "", `filename <> '' and upper(filename) collate "C" = upper(?::text)`, f.Filename)
 	s.Is(`transport`, f.Transport)
 	s.Is(`verdict || ''`, f.Verdict)
 	s.Is(`outcome || ''`, f.Outcome)

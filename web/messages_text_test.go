@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/formats"
 )
 
 func TestMessagesAreFoundByNumbersFilesAndAlerts(t *testing.T) {
@@ -23,6 +24,13 @@ func TestMessagesAreFoundByNumbersFilesAndAlerts(t *testing.T) {
 	truncated, _, _ := strings.Cut(invoice{reference: "4", number: `O?'B\ & !x`, total: "1"}.text(), "UNS")
 	r.receive("acme", "", truncated)
 	r.receive("acme", "foreign", invoice{"5", "B-500", "119.00", "9520001000027"}.text())
+	r.gateway.Formats = formats.All(nil)
+	r.receive("acme", "x12", "ISA*00*          *00*          *ZZ*UNKNOWN        *ZZ*NORTH          *261128*0914*U*00401*000000001*1*P*>~"+
+		"GS*IN*A*B*20261128*0914*1*X*004010~ST*810*0001~BIG*20261127*X-810**ORD-12~SE*3*0001~GE*1*1~IEA*1*000000001~")
+	r.receive("acme", "ubl", `<Invoice xmlns="urn:oasis:names:specification:ubl:schema:xsd:Invoice-2"
+		xmlns:a="urn:oasis:names:specification:ubl:schema:xsd:CommonAggregateComponents-2"
+		xmlns:b="urn:oasis:names:specification:ubl:schema:xsd:CommonBasicComponents-2"><b:ID>U-380</b:ID><b:IssueDate>soon</b:IssueDate>
+		<a:OrderReference><b:ID>ORD-13</b:ID></a:OrderReference></Invoice>`)
 	alert := r.receive("acme", "", invoice{reference: "2", number: "XR-8", total: "119.00"}.text()).AlertID.String()
 	if _, err := r.pool.Exec(t.Context(), `update delivery set filename = 'Nov 27.edi' where message_id like '%:1' or message_id like '%:3'`); err != nil {
 		t.Fatal(err)
@@ -48,6 +56,7 @@ func TestMessagesAreFoundByNumbersFilesAndAlerts(t *testing.T) {
 	for query, want := range map[string]string{
 		"reference=RE-1003": "RE-1003", "document=RE-1003": "RE-1003", "reference=RE-1003&partner=bolt": "",
 		"reference=PO-55014": "RE-1001", "reference=PO-55020": "RE-1003", "document=PO-55020": "",
+		"reference=ORD-12": "X-810", "reference=ORD-13": "U-380",
 		"reference=B-500": "B-500", "reference=XR-8": "XR-8", "reference=" + alert: "XR-8,ÄR-7",
 		"reference=nov+27.EDI": "RE-1003,RE-1001", "reference=Nov+27.edi&outcome=rejected": "RE-1003",
 		"reference=" + url.QueryEscape(`O'B\ & !x`): `O'B\ & !x`, "match=prefix&reference=" + url.QueryEscape(`o'b\`): `O'B\ & !x`,
@@ -78,13 +87,13 @@ func TestMessagesAreFoundByNumbersFilesAndAlerts(t *testing.T) {
 	}
 	var counts []int
 	for range 3 {
-		n, err := r.gateway.IndexNumbers(t.Context(), 3)
+		n, err := r.gateway.IndexNumbers(t.Context(), 4)
 		if err != nil {
 			t.Fatal(err)
 		}
 		counts = append(counts, n)
 	}
-	if !slices.Equal(counts, []int{3, 1, 0}) {
+	if !slices.Equal(counts, []int{4, 2, 0}) {
 		t.Errorf("indexed %v rows", counts)
 	}
 }
