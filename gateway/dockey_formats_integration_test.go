@@ -35,10 +35,14 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 	})
 	for i, c := range pairs {
 		invoic := string(testkit.Sample(t, fmt.Sprintf("edi/en16931/EDIFACT_EXAMPLE%d.TXT", i+1)))
+		if at := strings.Index(invoic, "UNO+"); at >= 0 { // an attachment, which UNZ does not count
+			invoic = invoic[:at] + invoic[strings.LastIndex(invoic, "UNZ+"):]
+		}
 		ubl := string(testkit.Sample(t, fmt.Sprintf("edi/en16931/ubl-tc434-example%d.xml", i+1)))
 		for run, name := range []string{"INVOIC first", "UBL first", "concurrently"} {
 			number := fmt.Sprintf("P%d-%d", i+1, run)
-			renumber := strings.NewReplacer("BGM+380+"+c.number, "BGM+380+"+number, ">"+c.number+"<", ">"+number+"<", "87846595", number)
+			renumber := strings.NewReplacer("BGM+380+"+c.number, "BGM+380+"+number, ">"+c.number+"<", ">"+number+"<", "87846595", number,
+				"UNZ+1+"+c.number, "UNZ+1+"+number) // as published, UNZ does not repeat the reference of UNB
 			payloads := []string{renumber.Replace(invoic), renumber.Replace(ubl)}
 			send := func(i int) error {
 				rec, err := r.deliver("acme", "", payloads[i])

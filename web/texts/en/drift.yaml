@@ -72,6 +72,7 @@ drift.view.changed: Show changes only
 drift.side.original: Original
 drift.side.new: New
 drift.segment: Segment
+drift.field: Field
 drift.envelope: Envelope
 drift.line: Line {0}
 drift.line_of: Line {0} · {1}
