@@ -197,6 +197,9 @@ bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption ra
 bench-cost: setup ## Measure the CPU time, WAL and disk space per invoice (ARGS='-invoices 50000' sets the number of invoices)
 	go run ./bench/receive -what cost $(ARGS)
 
+bench-xml: setup ## Compare receiving UBL with receiving INVOIC, and measure CPU time and memory for large UBL invoices
+	go run ./bench/receive -what xml $(ARGS)
+
 bench-keys: setup ## Measure how stored keys affect the receive rate. The default, 10 million keys, needs 15 GB of disk space (for fewer: ARGS='-keys 1000000')
 	go run ./bench/receive -what keys $(ARGS)
 

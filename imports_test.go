@@ -106,7 +106,7 @@ var importRules = []importRule{
 	})},
 	{"internal/sso", httpOnly, []string{"accounts"}},
 	{"web", httpOnly, slices.Concat(core, []string{
-		"documents/ubl", "habits", "internal/source", "internal/source/store", "internal/sso", "node", "proxy", "wire",
+		"documents/ubl", "internal/xmldoc", "habits", "internal/source", "internal/source/store", "internal/sso", "node", "proxy", "wire",
 	})},
 
 	{"internal/formats", pure, slices.Concat(core, []string{"edifact", "x12", "structure", "internal/xmldoc"})},

@@ -52,7 +52,8 @@ var ofPayloads = []string{
 
 // ofDocuments are the routes by which programs take documents and events. The role is enough,
 // unless the right to see payloads is withheld. Pages may still ask them: they leave the values out.
-var ofDocuments = []string{"/documents/export", "/documents/{document_id}", "/documents/{document_id}/report", "/events", "/events/{partner}/{event_id}"}
+var ofDocuments = []string{"/documents/export", "/documents/{document_id}", "/documents/{document_id}/report",
+	"/documents/{document_id}/attachments/{attachment}", "/events", "/events/{partner}/{event_id}"}
 
 // allowed refuses who is known and may not.
 func (c *call) allowed() error {

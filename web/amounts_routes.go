@@ -126,4 +126,6 @@ var amountRules = map[string]amountRule{
 	"GET /tokens":                   noAmounts,
 	"POST /tokens":                  revealsAmounts,
 	"DELETE /tokens/{token_id}":     revealsAmounts,
+
+	"GET /documents/{document_id}/attachments/{attachment}": revealsAmounts,
 }

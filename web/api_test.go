@@ -193,6 +193,10 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"GET /schemas/document.json":   {{"GET", "/schemas/document.json", "", ""}},
 		"GET /schemas/events.json":     {{"GET", "/schemas/events.json", "", ""}},
 		"GET /documents/{document_id}": {{"GET", "/documents/" + uuid.NewString(), "", ""}},
+		"GET /documents/{document_id}/attachments/{attachment}": {
+			{"GET", r.receiveWithAttachment([]byte("scan")) + "/attachments/1", "", ""},
+			{"GET", "/documents/" + docs.Items[0].ID + "/attachments/1", "", ""},
+		},
 		"POST /documents/{document_id}/report": {
 			{"POST", "/documents/" + docs.Items[0].ID + "/report", "application/json", `{"is":"posted","note":"booked"}`},
 			{"POST", "/documents/" + docs.Items[0].ID + "/report", "application/json", `{"is":"taken"}`},

@@ -19,6 +19,7 @@ var documentsPages = []Page{
 	{Method: http.MethodGet, Path: "/documents/export", Role: accounts.Viewer, do: (*visit).documentsExport},
 	{Method: http.MethodGet, Path: "/documents/{document_id}", Role: accounts.Viewer, do: (*visit).documentPage},
 	{Method: http.MethodGet, Path: "/documents/{document_id}/download", Role: accounts.Viewer, do: (*visit).documentDownload},
+	{Method: http.MethodGet, Path: "/documents/{document_id}/attachments/{attachment}", Role: accounts.Viewer, do: (*visit).documentAttachment},
 }
 
 // documentsFields are the API filters that the list's form offers.

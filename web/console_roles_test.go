@@ -101,6 +101,8 @@ var leastRoles = map[string]accounts.Role{
 	"GET /welcome":                                      "",
 	"POST /welcome":                                     "",
 
+	"GET /documents/{document_id}/attachments/{attachment}": accounts.Operator,
+
 	"GET /connections":                                       accounts.Viewer,
 	"GET /connections/destinations/_new":                     accounts.Admin,
 	"GET /connections/destinations/{subscription}/edit":      accounts.Admin,

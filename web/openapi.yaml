@@ -2036,6 +2036,30 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Document"}
         default: {$ref: "#/components/responses/Problem"}
+  /documents/{document_id}/attachments/{attachment}:
+    parameters:
+      - name: document_id
+        in: path
+        required: true
+        schema: {type: string, format: uuid}
+      - name: attachment
+        in: path
+        required: true
+        description: The "attachment" number of an entry in the document's "supporting" list
+        schema: {type: integer, minimum: 1}
+    get:
+      operationId: downloadAttachment
+      summary: Download a file that an XML document embeds
+      description: >-
+        The file is decoded from the stored payload, so it is available until the payload is purged. The download is
+        recorded in the audit log.
+      x-role: consumer
+      responses:
+        "200":
+          description: The file
+          content:
+            application/octet-stream: {}
+        default: {$ref: "#/components/responses/Problem"}
   /documents/{document_id}/report:
     parameters:
       - name: document_id
@@ -4667,6 +4691,9 @@ components:
         element: {type: integer}
         component: {type: integer}
         repetition: {type: integer}
+        line: {type: integer, description: "In XML, the line, counted from 1"}
+        column: {type: integer, description: "In XML, the column in characters, counted from 1"}
+        path: {type: string, description: "In XML, the path of the element"}
     Name:
       type: object
       additionalProperties: false

@@ -131,6 +131,7 @@ var Routes = []Route{
 	{http.MethodGet, "/documents/{document_id}", accounts.Viewer, nil, (*call).showDocument},
 
 	{http.MethodPost, "/documents/{document_id}/report", accounts.Consumer, nil, (*call).reportDocument},
+	{http.MethodGet, "/documents/{document_id}/attachments/{attachment}", accounts.Consumer, nil, (*call).downloadAttachment},
 
 	{http.MethodGet, "/imports", accounts.Admin, importFilters, (*call).listImports},
 	{http.MethodPost, "/imports", accounts.Admin, nil, (*call).beginImport},

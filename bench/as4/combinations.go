@@ -69,6 +69,7 @@ var changes = map[string]func(*message){
 	"a payload as text/plain, lines": func(m *message) { m.Payloads = []payload{{Type: "text/plain", lines: true}} },
 	"a payload as octet-stream":      func(m *message) { m.Payloads = []payload{{Type: "application/octet-stream"}} },
 	"a payload as application/xml":   func(m *message) { m.Payloads = []payload{{Type: "application/xml"}} },
+	"a UBL invoice in an SBDH":       func(m *message) { m.Payloads = []payload{{Type: "application/xml", ubl: true}} },
 	"a payload of 1 MB":              func(m *message) { m.Payloads = []payload{{Type: "application/EDIFACT", copies: 256}} },
 	"a Content-ID with + and =": func(m *message) {
 		m.Payloads = []payload{{Type: "application/EDIFACT", ContentID: "in+voice=1@brennholm"}}
@@ -146,6 +147,8 @@ rsa: no payload
 rsa: the test service; no payload
 rsa: the test service; encrypted; compressed
 rsa: by Peppol's agreement and types; encrypted; compressed
+rsa: by Peppol's agreement and types; encrypted; compressed; a UBL invoice in an SBDH; again
+rsa: encrypted; a UBL invoice in an SBDH; again
 rsa: by Peppol's agreement and types; the test service; encrypted; compressed
 ed25519: signed
 ed25519: signed; compressed
@@ -184,6 +187,11 @@ func (c *combination) write(dir string, number int) error {
 
 // fill makes the content: interchanges of the partner's, the first with that number.
 func (p *payload) fill(first int64, partner string) {
+	if p.ubl {
+		p.content = []byte(addresses(partner).Replace(string(invoic.UBL(first, 20, nil))))
+		p.interchanges = [][]byte{p.content}
+		return
+	}
 	if p.Type == "application/xml" {
 		// What its canonical form is not: quotes, an empty element, an unordered pair.
 		p.content = fmt.Appendf(nil, "<?xml version='1.0'?>\n<!-- %d -->\n<a:order  z='1' a='2'\txmlns:a=\"urn:a\" xmlns:unused='urn:b'><a:line /></a:order>\n", first)

@@ -16,6 +16,7 @@ phase4 to edigw: rsa: encrypted; compressed; a payload as application/xml
 phase4 to edigw: rsa: no payload
 phase4 to edigw: rsa: the test service; encrypted; compressed
 phase4 to edigw: rsa: by Peppol's agreement and types; encrypted; compressed
+phase4 to edigw: rsa: by Peppol's agreement and types; encrypted; compressed; a UBL invoice in an SBDH; again
 phase4 to edigw: ed25519: encrypted; compressed; key by ski; signer by ski; again
 phase4 to edigw: p256: encrypted; compressed; key by issuer-serial; signer by issuer-serial
 edigw to phase4: rsa: signed

@@ -62,7 +62,7 @@ func (r *run) yaml() (string, error) {
 		fmt.Fprintf(&b, "kind: Organisation\nid: %s-%s\nidentifiers: [{qualifier: \"14\", id: %q}]\n---\n", receiver, keys, recipient)
 	}
 	for _, a := range agreements() {
-		fmt.Fprintf(&b, "kind: Partner\nid: %s-%s\norganisation: %s-%s\nidentifiers: [{qualifier: \"14\", id: %q}]\ntypes: [INVOIC, %s]\nprocessing: %s\n", sender, a.name, receiver, a.keys, a.sender, keptType, a.processing)
+		fmt.Fprintf(&b, "kind: Partner\nid: %s-%s\norganisation: %s-%s\nidentifiers: [{qualifier: \"14\", id: %q}]\ntypes: [INVOIC, UBL-INVOICE, %s]\nprocessing: %s\n", sender, a.name, receiver, a.keys, a.sender, keptType, a.processing)
 		fmt.Fprintf(&b, "as4:\n  profile: %s\n  from: {id: %s-%s, type: %q}\n  to: {id: %s-%s, type: %q}\n", a.profile, sender, a.name, a.partyType, receiver, a.keys, a.partyType)
 		fmt.Fprintf(&b, "  services: [{service: %q, type: %q, action: %s}]\n  unencrypted: accept\ncertificates:\n", service, serviceType, action)
 		for _, purpose := range []string{"sign", "encrypt"} {
@@ -138,7 +138,7 @@ func (g *gateway) holds(ctx context.Context, m message, before int64) error {
 		}
 	}
 	var held int
-	err := g.Site.Pool.QueryRow(ctx, `select count(distinct message_id) from inbox where partner_id = $1 and message_id like 'unb:%' and payload_sha256 = any($2)`,
+	err := g.Site.Pool.QueryRow(ctx, `select count(distinct message_id) from inbox where partner_id = $1 and message_id ~ '^(unb|sbdh):' and payload_sha256 = any($2)`,
 		m.From, digests).Scan(&held)
 	if err != nil {
 		return err

@@ -38,6 +38,7 @@ type payload struct {
 	ContentID string `json:"contentId,omitempty"`
 
 	lines        bool // a line break follows every segment
+	ubl          bool // it is a UBL invoice in an SBDH
 	copies       int  // interchanges in it, 1 where 0
 	content      []byte
 	interchanges [][]byte // those in it, from UNA or UNB through the last terminator

@@ -80,15 +80,24 @@ func (c *combination) toGateway(ctx context.Context, from client, g *gateway) (f
 	if err := a.acknowledged(m.MessageID); err != nil {
 		return fmt.Errorf("the second time: %w", err), nil
 	}
+	if m.Payloads[0].ubl { // an access point that resends uses a new MessageId, so the SBDH has to identify the invoice
+		m.MessageID = "again-" + m.MessageID
+		if a, err = from.send(m); err != nil {
+			return nil, err
+		}
+		if err := a.acknowledged(m.MessageID); err != nil {
+			return fmt.Errorf("under a new MessageId: %w", err), nil
+		}
+	}
 	return g.holds(ctx, m, before), nil
 }
 
 // refusal is the error that edigw has to answer with, "" where it has to take the
-// message. It takes EDI alone; where the signature did not hold, the code would be
+// message. It rejects unsupported XML; where the signature did not hold, the code would be
 // EBMS:0101.
 func (c *combination) refusal() string {
 	switch {
-	case slices.ContainsFunc(c.message.Payloads, func(p payload) bool { return p.Type == "application/xml" }) && !c.test:
+	case slices.ContainsFunc(c.message.Payloads, func(p payload) bool { return p.Type == "application/xml" && !p.ubl }) && !c.test:
 		return "EBMS:0004"
 	case len(c.message.Payloads) == 0 && !c.test:
 		return "EBMS:0010"

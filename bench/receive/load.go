@@ -34,6 +34,8 @@ type load struct {
 	First   int  // number of the first of Senders
 	Random  bool // Idempotency-Keys are random, as those of AS2 are, and do not rise
 	Lenient bool // "try again" is counted and does not end the run
+
+	UBLLines int // if positive, the site's only partner sends UBL invoices with this many lines
 }
 
 // figures are what came of it.
@@ -102,7 +104,10 @@ func (l load) client(end time.Time, number func() (int64, bool)) (took []time.Du
 		return nil, 0, err
 	}
 	defer func() { err = errors.Join(err, conn.Close()) }()
-	from := []*envelope{newEnvelope(theOne, l.Address)}
+	from := []interface{ request(n, key int64) []byte }{newEnvelope(theOne, l.Address)}
+	if l.UBLLines > 0 {
+		from[0] = newUBLRequest(l.Address, l.UBLLines)
+	}
 	if l.Senders > 0 {
 		from = from[:0]
 		for i := range l.Senders {

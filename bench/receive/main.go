@@ -8,6 +8,7 @@
 //	go run ./bench/receive -what storm
 //	go run ./bench/receive -what stalled
 //	go run ./bench/receive -what cost [-invoices 10000]
+//	go run ./bench/receive -what xml
 //	go run ./bench/receive -what keys [-keys 10000000]
 //	go run ./bench/receive -what purge [-keys 1000000]
 //	go run ./bench/receive -what compare -against PATH
@@ -58,7 +59,7 @@ func run(ctx context.Context, args []string) error {
 	rounds := flags.Float64("rounds", fromEnv("BENCH_ROUNDS", 5), "rounds of which the medians are shown (BENCH_ROUNDS)")
 	clients := flags.String("clients", "1,8,32,128", "numbers of clients")
 	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
-	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, cost, keys, purge, compare")
+	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, cost, xml, keys, purge, compare")
 	invoices := flags.Int64("invoices", 10_000, "number of invoices for -what cost")
 	against := flags.String("against", "", "the other edigw binary for -what compare")
 	flags.Int64Var(&b.keys, "keys", 10_000_000, "keys that stand in the inbox")
@@ -90,6 +91,8 @@ func run(ctx context.Context, args []string) error {
 			if c, err = measureCosts(ctx, b.program, *invoices); err == nil {
 				err = c.print(os.Stdout)
 			}
+		case "xml":
+			err = b.xml(ctx)
 		case "keys":
 			err = b.manyKeys(ctx)
 		case "purge":
@@ -97,7 +100,7 @@ func run(ctx context.Context, args []string) error {
 		case "compare":
 			err = b.compare(ctx, *against)
 		default:
-			err = fmt.Errorf("-what %q: expected rates, storm, stalled, cost, keys, purge or compare", one)
+			err = fmt.Errorf("-what %q: expected rates, storm, stalled, cost, xml, keys, purge or compare", one)
 		}
 		if err != nil {
 			return err

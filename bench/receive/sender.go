@@ -42,13 +42,19 @@ type envelope struct {
 	key  int // where its digits stand
 }
 
+const keyTemplate = "k000000000000"
+
+// requestHead returns the request line and header for a body of the given size.
+func requestHead(s sender, address string, size int) string {
+	return fmt.Sprintf("POST /in/%s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nIdempotency-Key: \"%s\"\r\nContent-Type: application/EDIFACT\r\nContent-Length: %d\r\n\r\n",
+		s.id, address, s.token, keyTemplate, size)
+}
+
 func newEnvelope(s sender, address string) *envelope {
-	const key = "k000000000000"
-	head := fmt.Sprintf("POST /in/%s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nIdempotency-Key: \"%s\"\r\nContent-Type: application/EDIFACT\r\nContent-Length: %d\r\n\r\n",
-		s.id, address, s.token, key, invoic.Size())
+	head := requestHead(s, address, invoic.Size())
 	text := invoic.NewTemplate(len(head))
 	text.From(s.address)
-	return &envelope{head, text, strings.Index(head, key) + 1}
+	return &envelope{head, text, strings.Index(head, keyTemplate) + 1}
 }
 
 // request is interchange n under that key, valid until the next.

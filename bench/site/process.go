@@ -110,6 +110,9 @@ func (g *Gateway) ready() error {
 // Exited returns a channel that is closed when the process exits.
 func (g *Gateway) Exited() <-chan struct{} { return g.exited }
 
+// DataDir returns the gateway's data directory, through which a command finds it and its token.
+func (g *Gateway) DataDir() string { return filepath.Dir(g.log) }
+
 // Log returns the log output so far.
 func (g *Gateway) Log() string {
 	text, err := os.ReadFile(g.log)

@@ -155,7 +155,7 @@ kind: Partner
 id: %[4]s
 organisation: nordhafen
 identifiers: [{qualifier: "%[1]s", id: "%[3]s"}]
-types: [INVOIC]
+types: [INVOIC, UBL-INVOICE]
 http:
   tokens: [{label: bench, sha256: %[5]s}]
 `, invoic.Qualifier, invoic.Recipient, invoic.Sender, Partner, hex.EncodeToString(digest[:]))

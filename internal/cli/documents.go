@@ -20,6 +20,8 @@ type documentsCommand struct {
 	Export documentsExport `cmd:"" help:"Export the documents that match a search as JSON Lines, CSV or UBL."`
 	Schema documentsSchema `cmd:"" help:"Print the JSON Schema for documents."`
 
+	Attachment documentsAttachment `cmd:"" help:"Write a file that an XML document embeds to standard output."`
+
 	Report documentsReport `cmd:"" help:"Record a document's ERP status."`
 }
 

@@ -129,6 +129,8 @@ var commandOf = map[string]string{
 	"GET /tokens":                                    "tokens list",
 	"POST /tokens":                                   "tokens create",
 	"DELETE /tokens/{token_id}":                      "tokens revoke",
+
+	"GET /documents/{document_id}/attachments/{attachment}": "documents attachment",
 }
 
 func TestEveryRouteHasItsCommand(t *testing.T) {

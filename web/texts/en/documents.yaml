@@ -72,6 +72,7 @@ documents.equipment: Equipment
 documents.seals: Seals {0}
 documents.weight: Gross weight
 documents.supporting: Supporting documents
+documents.attachment: Download the attachment
 
 documents.gtin: GTIN {0}
 documents.supplier_item: Supplier's item {0}

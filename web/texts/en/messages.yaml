@@ -146,6 +146,7 @@ messages.severity.error: Error
 messages.severity.warning: Warning
 messages.severity.note: Note
 messages.place: Segment {0} {1}
+messages.xml_place: Line {0}, column {1}
 messages.byte: Byte {0}
 messages.content_lead: The content is parsed with the partner’s current settings. Each view is recorded in the audit log.
 messages.unfold: Show all values
