@@ -76,26 +76,16 @@ func (r *Reader) rune(within string) (c rune, size int, err error) {
 	return c, size, nil
 }
 
-// asciiName holds isName for the ASCII characters.
+// asciiName marks the ASCII characters of a qualified name.
 var asciiName = func() (table [256]bool) {
 	for c := range rune(utf8.RuneSelf) {
-		table[c] = isName(c)
+		table[c] = isName(c) || c == ':'
 	}
 	return table
 }()
 
 // ncname reads a name without a colon: Namespaces in XML 1.0 §3 NCName.
 func (r *Reader) ncname(of string) (string, error) {
-	end := r.from
-	for end < r.to && asciiName[r.window[end]] {
-		end++
-	}
-	name := r.window[r.from:end]
-	if end < r.to && r.window[end] < utf8.RuneSelf && r.window[end] >= ' ' && len(name) > 0 &&
-		len(name) <= r.limits.Names && isNameStart(rune(name[0])) {
-		r.from = end
-		return r.intern(name), nil
-	}
 	r.scratch = r.scratch[:0]
 	for {
 		c, size, err := r.rune(of)
@@ -132,6 +122,30 @@ func (r *Reader) intern(b []byte) string {
 
 // qname reads a name with or without a prefix: Namespaces in XML 1.0 §4 QName.
 func (r *Reader) qname(of string) (prefix, local string, err error) {
+	rest := r.window[r.from:r.to]
+	n := 0
+	for n < len(rest) && asciiName[rest[n]] {
+		n++
+	}
+	if n == 0 || n == len(rest) || rest[n] < ' ' || rest[n] >= utf8.RuneSelf { // the name may go on, or be invalid
+		return r.parseQName(of)
+	}
+	known := &r.names[(n*31+int(rest[n-1])*7+int(rest[n/2])*3+int(rest[n/3]))%len(r.names)]
+	if known.text == string(rest[:n]) {
+		r.from += n
+		return known.prefix, known.local, nil
+	}
+	text := r.intern(rest[:min(n, 2*r.limits.Names+1)]) // before the window can move
+	if prefix, local, err = r.parseQName(of); err == nil {
+		*known = cachedName{text, prefix, local}
+	}
+	return prefix, local, err
+}
+
+// cachedName is a qualified name that has been validated. A document repeats few names many times.
+type cachedName struct{ text, prefix, local string }
+
+func (r *Reader) parseQName(of string) (prefix, local string, err error) {
 	if local, err = r.ncname(of); err != nil {
 		return "", "", err
 	}
@@ -147,11 +161,20 @@ func (r *Reader) qname(of string) (prefix, local string, err error) {
 	return prefix, local, nil
 }
 
+// SkipSpace discards the white space that follows the last tag. For a caller that ignores indentation, that is cheaper
+// than receiving it as an item.
+func (r *Reader) SkipSpace() { r.space() }
+
 // space consumes white space and tells whether there was any.
 func (r *Reader) space() (any bool) {
-	for (r.from < r.to || r.more()) && isSpace(r.window[r.from]) {
-		r.from++
-		any = true
+	for r.from < r.to || r.more() {
+		rest, n := r.window[r.from:r.to], 0
+		for n < len(rest) && isSpace(rest[n]) {
+			n++
+		}
+		if r.from, any = r.from+n, any || n > 0; n < len(rest) {
+			break
+		}
 	}
 	return any
 }

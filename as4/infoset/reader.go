@@ -37,6 +37,7 @@ type Reader struct {
 	scratch  []byte
 	seen     map[Name]struct{}
 	interned map[string]string
+	names    *[251]cachedName // indexed by a few of the name's bytes
 }
 
 // opened is an element that is open.
@@ -48,7 +49,7 @@ type opened struct {
 // NewReader returns a Reader for r. The Reader buffers its input, so it may read more from r than it has parsed.
 func NewReader(r io.Reader, limits Limits) *Reader {
 	return &Reader{in: r, limits: limits.orHeader(), window: new([32 << 10]byte), at: Position{Line: 1, Column: 1},
-		seen: map[Name]struct{}{}, interned: map[string]string{}}
+		seen: map[Name]struct{}{}, interned: map[string]string{}, names: new([251]cachedName)}
 }
 
 // Reset makes r read a new document from in, with the same limits, reusing its memory.
@@ -60,7 +61,8 @@ func (r *Reader) Reset(in io.Reader) {
 		r.text = nil
 	}
 	*r = Reader{in: in, limits: r.limits, window: r.window, at: Position{Line: 1, Column: 1}, open: r.open[:0],
-		bindings: r.bindings[:0], attrs: r.attrs[:0], text: r.text, scratch: r.scratch, seen: r.seen, interned: r.interned}
+		bindings: r.bindings[:0], attrs: r.attrs[:0], text: r.text, scratch: r.scratch, seen: r.seen, interned: r.interned,
+		names: r.names}
 }
 
 // Next returns the next item, or io.EOF after the document. Any other error is either a *SyntaxError or an error from

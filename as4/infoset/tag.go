@@ -92,7 +92,12 @@ func (r *Reader) attribute() error {
 // value reads an attribute value up to its quote, normalised: XML 1.0 §3.3.3. White
 // space becomes a space, save what stands as a character reference.
 func (r *Reader) value(quote byte) (string, error) {
-	r.text = r.text[:0]
+	rest, n := r.window[r.from:r.to], 0
+	for n < len(rest) && rest[n] != quote && rest[n] >= ' ' && classes[rest[n]] == ordinary {
+		n++
+	}
+	n = min(n, r.limits.Values-r.spent) // the loop below reports the excess
+	r.text, r.from = append(r.text[:0], rest[:n]...), r.from+n
 	for {
 		b, err := r.peek("the value of an attribute")
 		switch {

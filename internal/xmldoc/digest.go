@@ -26,10 +26,11 @@ func digests(root edi.Element) (content, undated [32]byte) {
 	}
 	undated = digest(root, append(identifying, copied)...)
 	text := append(make([]byte, 0, 512), undated[:]...)
+	var names nameTable
 	for _, e := range identifying {
-		text = appendElement(text, e, 0)
+		text = names.appendElement(text, e, 0)
 		for d := range e.Descendants() {
-			text = appendElement(text, d, 1)
+			text = names.appendElement(text, d, 1)
 		}
 	}
 	return sha256.Sum256(text), undated
@@ -44,6 +45,7 @@ func digest(root edi.Element, omitted ...edi.Element) (sum [32]byte) {
 	for _, e := range omitted {
 		last = max(last, e.Index())
 	}
+	var names nameTable
 	var walk func(e edi.Element, depth int)
 	walk = func(e edi.Element, depth int) {
 		for i := 0; i < len(omitted) && e.Index() <= last; i++ {
@@ -51,7 +53,7 @@ func digest(root edi.Element, omitted ...edi.Element) (sum [32]byte) {
 				return
 			}
 		}
-		if text = appendElement(text, e, depth); len(text) > len(buffer)/2 {
+		if text = names.appendElement(text, e, depth); len(text) > len(buffer)/2 {
 			h.Write(text)
 			text = text[:0]
 		}
@@ -67,13 +69,30 @@ func digest(root edi.Element, omitted ...edi.Element) (sum [32]byte) {
 
 // appendElement appends the canonical form of e without its children. Every string has a length prefix, so no value
 // can imitate structure.
-func appendElement(text []byte, e edi.Element, depth int) []byte {
+func (t *nameTable) appendElement(text []byte, e edi.Element, depth int) []byte {
 	attributes := e.Attributes()
-	text = appendString(appendString(append(text, byte(depth), byte(len(attributes))), e.Name()), e.Token())
+	text = appendString(t.appendName(append(text, byte(depth), byte(len(attributes))), e.Name()), e.Token())
 	for _, a := range attributes {
-		text = appendString(appendString(text, a.Name), a.Value)
+		text = appendString(t.appendName(text, a.Name), a.Value)
 	}
 	return text
+}
+
+// nameTable abbreviates repeated names, which would otherwise be most of the hashed bytes.
+type nameTable [127]string
+
+// appendName appends the slot of name if the slot holds it. Otherwise it appends a marker and the name, and fills the
+// slot. The text therefore still determines every name.
+func (t *nameTable) appendName(text []byte, name string) []byte {
+	slot := 0
+	if n := len(name); n > 0 {
+		slot = (n*31 + int(name[0])*7 + int(name[n/2])*3 + int(name[n-1])) % len(t)
+	}
+	if t[slot] == name {
+		return append(text, byte(slot))
+	}
+	t[slot] = name
+	return appendString(append(text, byte(len(t))), name)
 }
 
 func appendString(text []byte, s string) []byte {

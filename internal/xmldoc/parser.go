@@ -112,10 +112,12 @@ func (p *parser) content() error {
 					return err
 				}
 			}
+			p.r.SkipSpace()
 		case infoset.Characters:
 			p.tree.Characters(item.Text)
 		case infoset.End:
 			p.tree.End()
+			p.r.SkipSpace()
 		}
 		if p.tree.TextSize()+p.extra > maxText {
 			return p.fault(CodeMalformed, "the document has more than %d bytes of text outside attachments", maxText)
@@ -172,6 +174,7 @@ func readHead(payload *edi.Payload, from int64) (head, error) {
 	length := payload.Size() - from
 	p := newParser(payload, from, min(length, maxHeader))
 	defer p.close()
+	p.tree.Grow(1 << 10) // a typical SBDH
 	h, err := p.head()
 	if fault := edi.AsError(err); fault != nil && length > maxHeader && fault.Offset-from > maxHeader-16 {
 		fault.Text = fmt.Sprintf("the business document does not begin within the first %d bytes", maxHeader)

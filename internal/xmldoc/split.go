@@ -35,7 +35,7 @@ func Split(p *edi.Payload, from int64, skip func() (*edi.Interchange, error)) (*
 			Text: fmt.Sprintf("the document is longer than %d bytes", maxBytes)}
 	}
 	if fault == nil {
-		if ic.Length, err = length(p, from); err != nil {
+		if ic.Length, err = length(p, from, ic.ControlReference == ""); err != nil {
 			return nil, err
 		}
 	}
@@ -81,8 +81,9 @@ func unsupportedText(h head) string {
 }
 
 // length returns the length of the document at offset from, without trailing padding. The document is parsed only if
-// something other than markup ends the payload.
-func length(p *edi.Payload, from int64) (int64, error) {
+// something other than markup ends the payload. If the key is the digest, trailing white space is included, so that
+// the key is the digest of the partner's file.
+func length(p *edi.Payload, from int64, keyedByDigest bool) (int64, error) {
 	size := p.Size() - from
 	first, err := p.Slice(from, min(size, 2))
 	if err != nil || wide(first) {
@@ -93,6 +94,9 @@ func length(p *edi.Payload, from int64) (int64, error) {
 		return 0, err
 	}
 	if last := bytes.TrimRight(tail, " \t\r\n\x00\x1A"); bytes.HasSuffix(last, []byte(">")) {
+		if keyedByDigest && !bytes.ContainsAny(tail[len(last):], "\x00\x1A") {
+			return size, nil
+		}
 		return size - int64(len(tail)-len(last)), nil
 	}
 	parser := newParser(p, from, size)

@@ -288,7 +288,7 @@ func TestFaultsAreLocated(t *testing.T) {
 		{"mismatched tag", invoice("lagern</cbc:Note>", "lagern</cbc:Nota>"), xmldoc.CodeMalformed, "line 10, column 39", false},
 		{"the same in Latin-1", inLatin1(invoice("lagern</cbc:Note>", "lagern</cbc:Nota>")), xmldoc.CodeMalformed, "line 10, column 39", false},
 		{"DTD", invoice("<Invoice ", "<!DOCTYPE Invoice [<!ENTITY a 'b'>]><Invoice "), xmldoc.CodeMalformed, "line 2, column 1", false},
-		{"truncated", strings.SplitAfter(invoice(), "RE-2001</cbc:ID>\n")[0], xmldoc.CodeMalformed, "line 6, column 27", false},
+		{"truncated", strings.SplitAfter(invoice(), "RE-2001</cbc:ID>\n")[0], xmldoc.CodeMalformed, "line 7, column 1", false},
 		{"too deep", invoice("<cbc:ID>", nested+"<cbc:ID>"), xmldoc.CodeMalformed, "line 6, column 444", false},
 		{"two documents", invoice() + invoice(), xmldoc.CodeMalformed, "line 100, column 6", false},
 		{"an order", strings.ReplaceAll(invoice(), "Invoice", "Order"), edi.CodeFormat, "line 2, column 1", false},
