@@ -80,7 +80,8 @@ func (e Element) Name() string {
 	return e.t.nodes[e.i].name
 }
 
-// Text returns the text directly inside e, without leading and trailing white space.
+// Text returns the text directly inside e, without leading and trailing white space. It is in Unicode normalization
+// form C, and no-break spaces are ordinary spaces.
 func (e Element) Text() string {
 	if e.t == nil {
 		return ""

@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
 )
 
 // TreeBuilder assembles the elements of one XML document from the events of a parser. Offsets and text must stay
@@ -66,8 +69,11 @@ func (b *TreeBuilder) End() {
 	n := &b.t.nodes[o.index]
 	n.end, n.textFrom = int32(len(b.t.nodes)), uint32(b.text.Len())
 	if text := b.pending[o.pending:]; len(text) > 0 {
-		if text[len(text)-1] <= ' ' {
-			text = bytes.TrimRight(text, " \t\r\n")
+		if slices.ContainsFunc(text, func(c byte) bool { return c >= utf8.RuneSelf }) {
+			text = bytes.ReplaceAll(norm.NFC.Bytes(text), []byte("\u00A0"), []byte(" "))
+		}
+		if text[0] == ' ' || text[len(text)-1] <= ' ' {
+			text = bytes.Trim(text, " \t\r\n")
 		}
 		b.text.Write(text)
 	}

@@ -215,6 +215,8 @@ func TestFormattingDoesNotChangeTheDocument(t *testing.T) {
 		"one line":               regexp.MustCompile(`>\s+<`).ReplaceAllString(text, "><"),
 		"padded values":          regexp.MustCompile(`>([^<\s][^<]*)</`).ReplaceAllString(text, ">\n  $1\n</"),
 		"wrapped name":           sample(t, "invoice", "Handel KG", "Handel\n    KG"),
+		"no-break spaces":        sample(t, "invoice", "Handel KG", "Handel\u00A0KG\u00A0"),
+		"decomposed accents":     strings.ReplaceAll(text, "ü", "u\u0308"),
 		"other prefixes":         strings.NewReplacer("cbc:", "n1:", "xmlns:cbc", "xmlns:n1").Replace(text),
 		"attribute order":        sample(t, "invoice", `mimeCode="text/csv" filename="weights.csv"`, `filename='weights.csv' mimeCode='text/csv'`),
 		"comment and CDATA":      sample(t, "invoice", ">RE-2001<", ">RE<!-- x -->-<![CDATA[20]]>&#48;1<"),
