@@ -47,7 +47,8 @@ func backfill(ctx context.Context, tx pgx.Tx, name string, since time.Time) (int
 	if len(types) == 0 {
 		return 0, fmt.Errorf("%w: backfill requires a subscription to document events that is not sent by email", ErrBackfill)
 	}
-	const wanted = `type = any($1) and (coalesce(cardinality($2::text[]), 0) = 0 or partner_id = any($2)) and xid < $3`
+	const earlier = `(coalesce(cardinality($2::text[]), 0) = 0 or partner_id = any($2)) and xid < $3`
+	const wanted = `type = any($1) and ` + earlier
 	var count int64
 	var first uint64
 	if err := tx.QueryRow(ctx, `
@@ -60,18 +61,18 @@ func backfill(ctx context.Context, tx pgx.Tx, name string, since time.Time) (int
 		return 0, fmt.Errorf("%w: the period has more than %d events; choose a later date, then repeat with earlier ones",
 			ErrBackfill, MaxBackfill)
 	}
-	// A stream that does not exist yet would begin at the new start and repeat the queued events.
+	// A stream that does not exist yet would begin at the new start. It would repeat the queued events and send the
+	// earlier events of other types, so it is created at the old start even if its partner has nothing to queue.
 	err = tx.QueryRow(ctx, `
-		with earlier as materialized (
-			select partner_id, event_id, purge_month from outbox where `+wanted+` and xid >= $4),
-		streams as (
+		with streams as (
 			insert into subscription_stream (partner_id, subscription, xid, event_id)
-			select distinct partner_id, $5::text, $3::xid8, '00000000-0000-0000-0000-000000000000'::uuid from earlier
+			select distinct partner_id, $5::text, $3::xid8, '00000000-0000-0000-0000-000000000000'::uuid
+			from outbox where `+earlier+` and xid >= $4
 			on conflict do nothing),
 		moved as (update subscription set from_xid = $4 where name = $5),
 		queued as (
 			insert into subscription_event (partner_id, subscription, event_id, event_month, state)
-			select partner_id, $5, event_id, purge_month, 1 from earlier
+			select partner_id, $5, event_id, purge_month, 1 from outbox where `+wanted+` and xid >= $4
 			on conflict do nothing
 			returning 1)
 		select count(*) from queued`, types, spec.Partners, start, first, name).Scan(&count)

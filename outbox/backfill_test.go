@@ -52,6 +52,16 @@ func TestBackfillSendsEachEarlierDocumentOnce(t *testing.T) {
 	}
 }
 
+func TestBackfillSendsNoOtherEventsOfAPartnerWithoutDocuments(t *testing.T) {
+	p := newPost(t, hook(func(s *outbox.Spec) { s.Types = []string{"*"} }))
+	p.write("acme", "document")
+	write(t, p.pool, "bolt", outbox.MessageReceived, "not a document")
+	p.startNow()
+	p.backfill(time.Time{}, 1)
+	p.run()
+	p.arrived("acme document")
+}
+
 func TestBackfillBacksOffWhileTheTargetIsDown(t *testing.T) {
 	p := newPost(t, hook())
 	const n = 30
