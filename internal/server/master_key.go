@@ -61,19 +61,24 @@ func (s *Server) openMasterKey(ctx context.Context) (*keys.Master, error) {
 	return c.Master(c.DataDir, c.DatabaseConfig)
 }
 
-// generateMasterKey writes a new key to file, unless the file exists or the database has private keys in use. Their
-// master key is then missing, and a new one would be mistaken for it.
+// generateMasterKey writes a new key to file, unless the file exists or the database has private keys in use or stored
+// secrets. Their master key is then missing, and a new one would be mistaken for it.
 func (s *Server) generateMasterKey(ctx context.Context, file string) error {
 	if _, err := os.Lstat(file); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	stored, err := (&keys.Store{Pool: s.database.Pool, Master: &keys.Master{}}).List(ctx)
+	store := &keys.Store{Pool: s.database.Pool, Master: &keys.Master{}}
+	stored, err := store.List(ctx)
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(stored, func(k *keys.Key) bool { return k.Retired == nil }) {
-		s.log.Warn("the database has private keys, but their master key is missing; set EDIGW_MASTER_KEY_FILE, "+
-			"or copy the generated key from a backup", "file", file)
+	hasSecrets, err := store.HasSecrets(ctx)
+	if err != nil {
+		return err
+	}
+	if hasSecrets || slices.ContainsFunc(stored, func(k *keys.Key) bool { return k.Retired == nil }) {
+		s.log.Warn("the database has private keys or connection secrets, but their master key is missing; "+
+			"set EDIGW_MASTER_KEY_FILE, or copy the generated key from a backup", "file", file)
 		return nil
 	}
 	key := make([]byte, 32)

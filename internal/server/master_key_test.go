@@ -8,11 +8,29 @@ import (
 	"testing"
 )
 
-func TestNoMasterKeyIsGeneratedForAnExternalDatabase(t *testing.T) {
+func TestNoMasterKeyIsGeneratedForAnExternalDatabaseOrForOrphanedSecrets(t *testing.T) {
 	t.Parallel()
 	s := startServer(t)
-	if _, err := os.Stat(GeneratedMasterKeyFile(s.config.DataDir)); !errors.Is(err, fs.ErrNotExist) {
+	file := GeneratedMasterKeyFile(s.config.DataDir)
+	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the key file: %v, want none", err)
+	}
+	for _, step := range []struct {
+		sql       string
+		generates bool
+	}{
+		{`insert into connection_secret values ('subscription/erp', 'stored:token', '', '', '')`, false},
+		{`delete from connection_secret`, true},
+	} {
+		if _, err := s.Pool().Exec(t.Context(), step.sql); err != nil {
+			t.Fatal(err)
+		}
+		if err := s.generateMasterKey(t.Context(), file); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := os.Stat(file); (err == nil) != step.generates {
+			t.Errorf("the key file after %q: %v", step.sql, err)
+		}
 	}
 }
 

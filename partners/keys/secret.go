@@ -90,6 +90,14 @@ func (s *Store) openSecret(r sealedSecret) ([]byte, error) {
 	return plain, nil
 }
 
+// HasSecrets reports whether any subscription or source has a stored secret. It needs no master key.
+func (s *Store) HasSecrets(ctx context.Context) (found bool, err error) {
+	if err := s.Pool.QueryRow(ctx, `select exists (select from connection_secret)`).Scan(&found); err != nil {
+		return false, fmt.Errorf("read stored secrets: %w", err)
+	}
+	return found, nil
+}
+
 // SetSecretsTx makes endpoints, which maps secret names to the endpoints that receive them, the complete set of an
 // owner's secrets. A secret that has no entry in values keeps its stored value, provided that its endpoint is
 // unchanged; otherwise the error is a *MissingSecretError. Storing a value without a master key gives ErrNoMaster.
