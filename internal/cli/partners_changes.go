@@ -80,6 +80,7 @@ func conflictError(p *client.Problem) error {
 
 // print prints the changes, or the text nothing on standard error if there are none.
 func (c configChange) print(a *app, output, nothing string) error {
+	c.warnOfRemovedSetup(a)
 	if output == "json" {
 		return a.rawJSON(c.body)
 	}
@@ -97,6 +98,26 @@ func (c configChange) print(a *app, output, nothing string) error {
 		a.progress("%s", nothing)
 	}
 	return nil
+}
+
+// setupAnswers maps the organisation settings that the console's setup page stores to the effect of removing them.
+var setupAnswers = map[string]string{
+	"retention.windows.payloads": "without retention.payloads, the archive period for originals reverts from %s to the " +
+		"default, and older originals are purged after the grace period",
+	"four_eyes": "without `four_eyes: %s`, new partners require a second approver",
+}
+
+// warnOfRemovedSetup reports the setup answers that a file removes by omitting them, as a file that was written before
+// the setup does.
+func (c configChange) warnOfRemovedSetup(a *app) {
+	for _, ch := range c.Changes {
+		for _, f := range ch.Fields {
+			if effect, ok := setupAnswers[f.Key]; ok && ch.Kind == "Organisation" && f.After == "" {
+				a.progress("warning: organisation %s: "+effect+"; to keep the setting, add it to the file",
+					display.Printable(ch.ID), display.Printable(strings.Trim(f.Before, `"`)))
+			}
+		}
+	}
 }
 
 type partnersDiff struct {

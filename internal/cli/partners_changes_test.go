@@ -10,6 +10,24 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 )
 
+func TestAFileThatOmitsTheSetupAnswersCausesAWarning(t *testing.T) {
+	t.Parallel()
+	g := serveGateway(t)
+	const plain = "kind: Organisation\nid: north\n"
+	answered, omitted := filepath.Join(t.TempDir(), "answered.yaml"), filepath.Join(t.TempDir(), "omitted.yaml")
+	testkit.WriteFile(t, answered, []byte(plain+"four_eyes: off\nretention: {payloads: 366d}\n"))
+	testkit.WriteFile(t, omitted, []byte(plain))
+	if r := g.must(nil, "partners", "apply", "-f", answered); r.stderr != "" {
+		t.Errorf("setting the answers: %s", r.stderr)
+	}
+	for _, command := range []string{"diff", "apply"} {
+		r := g.do("partners", command, "-f", omitted, "-o", "json")
+		if !strings.Contains(r.stderr, "366d") || !strings.Contains(r.stderr, "four_eyes: off") {
+			t.Errorf("%s: %q", command, r.stderr)
+		}
+	}
+}
+
 func TestPartnersFromTheCommandLine(t *testing.T) {
 	t.Parallel()
 	g := serveGateway(t)
