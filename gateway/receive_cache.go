@@ -34,7 +34,12 @@ type cacheKey struct {
 	digest                          [32]byte
 }
 
+// cacheKeyOf returns the zero key, which is never cached, if the caller has not set the digest: different payloads
+// would share a key.
 func cacheKeyOf(d *Delivery) cacheKey {
+	if d.SHA256 == [32]byte{} {
+		return cacheKey{}
+	}
 	return cacheKey{d.Partner.ID, d.TransportID, strings.Join(d.FormerTransportIDs, "\n"), d.SHA256}
 }
 

@@ -70,6 +70,16 @@ func TestResponseCache(t *testing.T) {
 			t.Errorf("%d round trips, %s", n, again.Rendered.Body)
 		}
 	})
+	t.Run("deliveries without a digest do not share an entry", func(t *testing.T) {
+		for _, reference := range []string{"UNDIGESTED1", "UNDIGESTED2"} {
+			text := r.text(interchange(reference, message{number: reference}))
+			rec, err := r.Receive(t.Context(), &gateway.Delivery{Transport: "http", Partner: r.by["acme"],
+				Payload: edi.Bytes([]byte(text)), Received: time.Now(), Render: render})
+			if err != nil || rec.Verdict != gateway.First {
+				t.Errorf("%s: got %+v, %v", reference, rec, err)
+			}
+		}
+	})
 	t.Run("other content under the id is looked up, and a drift", func(t *testing.T) {
 		if rec := send("", interchange("R2", message{number: "N2", amount: "1.00"})); rec.Verdict != gateway.Drift {
 			t.Errorf("got %s", rec.Verdict)
