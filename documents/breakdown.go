@@ -89,12 +89,20 @@ func (d *Document) Breakdown() Breakdown {
 }
 
 // Adjustments returns the document-level allowances and charges. It does not need the lines, so a percentage without a
-// basis has an amount only if the document states its line total.
-func (d *Document) Adjustments() []Adjustment {
-	if d.Detail.Invoice == nil {
+// basis has an amount only if the document states its line total. As in Breakdown, the stated totals decide whether
+// such percentages compound.
+func (d *Document) Adjustments() (list []Adjustment) {
+	if d.Detail.Invoice == nil || len(d.Detail.Invoice.AllowanceCharges) == 0 {
 		return nil
 	}
-	return adjustmentsOf(d.Detail.Invoice.AllowanceCharges, d.Totals.Lines, Number{}, d.amountPlaces(), true)
+	summary := Document{Totals: d.Totals, Lines: []Line{{NetAmount: d.Totals.Lines}}}
+	summary.Detail.Invoice = &Invoice{AllowanceCharges: d.Detail.Invoice.AllowanceCharges}
+	for _, s := range summary.Breakdown().Steps {
+		if s.Adjustment != nil {
+			list = append(list, Adjustment{s.Figure, s.Adjustment})
+		}
+	}
+	return list
 }
 
 // amountPlaces returns the number of decimal places of derived amounts: two, or three if the total has three.
@@ -113,9 +121,12 @@ func roundTo(n Number, places int32) Number {
 }
 
 // adjustmentsOf prices each entry of list like adjust. If compound is true, a percentage applies to the result of the
-// entries before it.
+// entries before it. Each such percentage can multiply the result, so those beyond maxCompounded get no amount.
 func adjustmentsOf(list []AllowanceCharge, of, quantity Number, places int32, compound bool) (out []Adjustment) {
 	for i := range list {
+		if compound && i == maxCompounded {
+			of = Number{}
+		}
 		a := Adjustment{Figure{adjust(list[i:i+1], of, quantity).all, !list[i].Amount.Valid()}, &list[i]}
 		if a.Derived {
 			if inPrice(a.Source) {

@@ -65,3 +65,32 @@ func TestBreakdownExplainsTheAmountDue(t *testing.T) {
 		}
 	}
 }
+
+func TestAdjustmentsFollowTheStatedTotals(t *testing.T) {
+	t.Parallel()
+	for payable, want := range map[string]string{"138.00": "-2.00", "137.20": "-2.80"} {
+		var d Document
+		if err := json.Unmarshal([]byte(`{"totals":{"lines":"100.00","payable":"`+payable+`"},
+			"detail":{"invoice":{"allowance_charges":[{"charge":true,"amount":"40.00"},{"percent":"2"}]}}}`), &d); err != nil {
+			t.Fatal(err)
+		}
+		if got := d.Adjustments(); len(got) != 2 || got[1].Value.String() != want {
+			t.Errorf("payable %s: got %+v, want an allowance of %s", payable, got, want)
+		}
+	}
+}
+
+func TestBreakdownBoundsCompounding(t *testing.T) {
+	t.Parallel()
+	var d Document
+	charges := strings.Repeat(`{"charge":true,"percent":"999999"},`, 200)
+	if err := json.Unmarshal([]byte(`{"lines":[{"net_amount":"100.00"}],
+		"detail":{"invoice":{"allowance_charges":[`+charges+`{"amount":"1"}]}}}`), &d); err != nil {
+		t.Fatal(err)
+	}
+	for i, s := range d.Breakdown().Steps {
+		if n := len(s.Value.String()); n > 50 {
+			t.Fatalf("step %d has %d digits", i, n)
+		}
+	}
+}

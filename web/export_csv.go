@@ -20,7 +20,7 @@ type csvRow struct {
 	line *documents.Line
 	at   int // position of the line, from 1
 
-	adjustments []documents.Adjustment  // of the document
+	adjustments map[string]string       // the adjustmentCells of the document
 	figures     documents.BreakdownLine // of the line of an invoice
 }
 
@@ -226,7 +226,7 @@ func (w *csvExport) write(d *documents.Stored) error {
 		return err
 	}
 	w.e.count++
-	row := csvRow{Stored: d, adjustments: d.Adjustments()}
+	row := csvRow{Stored: d, adjustments: adjustmentCells(d.Adjustments())}
 	if !w.lines || len(d.Lines) == 0 {
 		return w.document(row)
 	}

@@ -11,8 +11,8 @@ import (
 
 // The columns for allowances and charges follow the currency columns. Those of the document repeat in each line's row.
 var (
-	adjustmentColumns     = adjustmentColumnsOf("", func(r csvRow) []documents.Adjustment { return r.adjustments })
-	lineAdjustmentColumns = append(adjustmentColumnsOf("line_", func(r csvRow) []documents.Adjustment { return r.figures.Adjustments }),
+	adjustmentColumns     = adjustmentColumnsOf("", func(r csvRow) map[string]string { return r.adjustments })
+	lineAdjustmentColumns = append(adjustmentColumnsOf("line_", func(r csvRow) map[string]string { return adjustmentCells(r.figures.Adjustments) }),
 		csvColumn{"derived_net_amount", func(r csvRow) string {
 			if !r.figures.Derived {
 				return ""
@@ -22,14 +22,23 @@ var (
 )
 
 // adjustmentColumnsOf returns a sum and an itemised list for charges, and the same for allowances.
-func adjustmentColumnsOf(prefix string, of func(csvRow) []documents.Adjustment) (list []csvColumn) {
-	for _, kind := range []string{"charge", "allowance"} {
-		charge := kind == "charge"
-		list = append(list,
-			csvColumn{prefix + kind + "_amount", func(r csvRow) string { return adjustmentSum(of(r), charge) }, false},
-			csvColumn{prefix + kind + "s", func(r csvRow) string { return adjustmentList(of(r), charge) }, true})
+func adjustmentColumnsOf(prefix string, cells func(csvRow) map[string]string) (list []csvColumn) {
+	for _, name := range []string{"charge_amount", "charges", "allowance_amount", "allowances"} {
+		isText := !strings.HasSuffix(name, "_amount")
+		list = append(list, csvColumn{prefix + name, func(r csvRow) string { return cells(r)[name] }, isText})
 	}
 	return list
+}
+
+// adjustmentCells returns the values of adjustmentColumnsOf by column name.
+func adjustmentCells(list []documents.Adjustment) map[string]string {
+	if len(list) == 0 {
+		return nil
+	}
+	return map[string]string{
+		"charge_amount": adjustmentSum(list, true), "charges": adjustmentList(list, true),
+		"allowance_amount": adjustmentSum(list, false), "allowances": adjustmentList(list, false),
+	}
 }
 
 // csvAmount returns the amount of a with the sign that the sender uses: an ordinary allowance is positive.
