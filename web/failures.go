@@ -258,24 +258,25 @@ func (s *failureSearch) unsentAcknowledgements() error {
 	rows := slices.DeleteFunc(slices.Clone(latest), func(d *journal.Delivery) bool {
 		return d.Transport == "http" || d.Verdict == "refused" || s.partners[d.Partner].Policy.Acknowledge == "none"
 	})
-	target := func(d *journal.Delivery) string {
-		return outbox.AcknowledgementTargets[s.partners[d.Partner].Policy.Acknowledge]
-	}
-	// Only maxFailures rows are examined, so partners without a channel come first.
-	slices.SortStableFunc(rows, func(a, b *journal.Delivery) int { return strings.Compare(target(a), target(b)) })
-	lines, err := s.withStates(rows)
-	for _, d := range lines {
-		if d.States.Functional != "not_sent" || d.Transport == "worker" && target(d.Delivery) == "" && !s.usesAS(d.Partner) {
-			continue
+	for batch := range slices.Chunk(rows, maxFailures) {
+		lines, err := s.withStates(batch)
+		if err != nil {
+			return err
 		}
-		f := deliveryFailure("unsent_acknowledgement", d)
-		f.Name, f.Diagnosis = d.functionalType, diagnosisOf(&journal.Diagnosis{Cause: "acknowledgement-not-sent"})
-		if target(d.Delivery) != "" {
-			f.Diagnosis.Remedy = say("status.functional.sendable")
+		for _, d := range lines {
+			hasChannel := outbox.AcknowledgementTargets[s.partners[d.Partner].Policy.Acknowledge] != ""
+			if d.States.Functional != "not_sent" || d.Transport == "worker" && !hasChannel && !s.usesAS(d.Partner) {
+				continue
+			}
+			f := deliveryFailure("unsent_acknowledgement", d)
+			f.Name, f.Diagnosis = d.functionalType, diagnosisOf(&journal.Diagnosis{Cause: "acknowledgement-not-sent"})
+			if hasChannel {
+				f.Diagnosis.Remedy = say("status.functional.sendable")
+			}
+			s.add(f)
 		}
-		s.add(f)
 	}
-	return err
+	return nil
 }
 
 // usesAS reports whether a partner can deliver over AS2 or AS4. An HTTP partner fetches the acknowledgement of deferred

@@ -2,6 +2,7 @@ package web
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -127,6 +128,38 @@ func TestMessageStatus(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestAcknowledgementIsNotSentAgainAfterAPurge(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.mustApply(cove + "acknowledge_by: folder\n")
+	r.receive("cove", "", strings.Replace(invoice{"1", "C-1", "119.00", "9520001000034"}.text(), "0914+1'", "0914+1++++1'", 1))
+	if n := r.one(`with purged as (delete from functional_acknowledgement returning 1) select count(*)::text from purged`); n != "1" {
+		t.Fatalf("%s acknowledgements were queued, want 1", n)
+	}
+	a := r.ask(r.tokens[accounts.Operator], "POST", "/acknowledgements/send", sendsCove, "Content-Type", "application/json")
+	if a.status != http.StatusConflict || !strings.Contains(a.body, string(gateway.NothingToSend)) {
+		t.Errorf("%d %s", a.status, a.body)
+	}
+}
+
+func TestOverviewFindsUnsentAcknowledgementsOfEveryPartner(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.unacknowledged()
+	var others []string
+	for i := range maxFailures {
+		others = append(others, fmt.Sprintf("kind: Partner\nid: p%d\norganisation: north\nidentifiers: [{qualifier: ZZZ, id: P%[1]d}]\n", i))
+	}
+	r.mustApply(strings.Join(others, "---\n"))
+	r.mustExec(`insert into delivery select (jsonb_populate_record(d, jsonb_build_object('partner_id', id,
+			'delivery_id', 'f' || substr(d.delivery_id::text, 2)))).*
+		from delivery d, (select 'p' || generate_series(0, 99)) as p (id)`)
+	var o overview
+	if r.get(accounts.Viewer, "/overview", &o); o.Failures["unsent_acknowledgement"] != 1 {
+		t.Errorf("failures: %v", o.Failures)
+	}
 }
 
 func TestIsTypoOf(t *testing.T) {
