@@ -12,7 +12,12 @@ import (
 
 // numbered adds that the number begins so: a range is served by the index whatever the
 // plan was made for.
-func (c *conditions) numbered(prefix string) {
+func (c *conditions) numbered(prefix string, ignoreCase bool) {
+	if ignoreCase {
+		number, sought := folded("d.number"), folded("?::text")
+		c.add(number+" >= "+sought+" and "+number+" < "+sought+" || ?", prefix, prefix, "\U0010ffff")
+		return
+	}
 	c.add("d.number >= ? and d.number < ?", prefix, prefix+"\U0010ffff")
 }
 
@@ -37,7 +42,7 @@ func (s Store) few(ctx context.Context, f *Filter, look int) (bool, error) {
 	}{
 		{f.SSCC != "", "document_package", func(c *conditions) { c.add("d.sscc = ?", trimSSCC(f.SSCC)) }},
 		{f.ofAnOrder(), "document", func(c *conditions) { c.ordered(f.OrderReference) }},
-		{f.NumberPrefix != "", "document", func(c *conditions) { c.numbered(f.NumberPrefix) }},
+		{f.NumberPrefix != "", "document", func(c *conditions) { c.numbered(f.NumberPrefix, f.IgnoreCase) }},
 	} {
 		if !by.asked {
 			continue

@@ -19,6 +19,7 @@ type Filter struct {
 	Number         string
 	MessageID      string // the interchange key
 	NumberPrefix   string // a prefix of the number
+	IgnoreCase     bool   // NumberPrefix matches in any letter case
 	OrderReference string // the order reference in the header; indexed up to 140 bytes
 	SSCC           string // a logistic unit of a despatch advice
 
@@ -174,7 +175,7 @@ func (f *Filter) conditions() *conditions {
 		c.add("d.message_id = ?", f.MessageID)
 	}
 	if f.NumberPrefix != "" {
-		c.numbered(f.NumberPrefix)
+		c.numbered(f.NumberPrefix, f.IgnoreCase)
 	}
 	switch {
 	case f.ofAnOrder():

@@ -93,6 +93,8 @@ func TestSearch(t *testing.T) {
 	}{
 		"by number":                             {Filter{Number: "RE-2"}, "RE-2"},
 		"by what numbers begin with":            {Filter{NumberPrefix: "RE-"}, "RE-1 RE-2"},
+		"by a prefix in any letter case":        {Filter{NumberPrefix: "re-", IgnoreCase: true}, "RE-1 RE-2"},
+		"by a prefix in the wrong letter case":  {Filter{NumberPrefix: "re-"}, ""},
 		"by a short beginning":                  {Filter{NumberPrefix: "R"}, "RE-1 RE-2 RX-3"},
 		"by order":                              {Filter{OrderReference: "PO-2"}, "RE-2"},
 		"by a line's order":                     {Filter{LineOrder: "PO-9"}, "RE-1"},
@@ -279,13 +281,14 @@ select 'acme', document_id, 1, lpad(substr(number, 4), 18, '0') from document`,
 		}
 	}
 	for index, f := range map[string]Filter{
-		"document_number":       {Number: "RE-77"},
-		"document_number ":      {NumberPrefix: "RE-777"},
-		"document_message":      {MessageID: "unb:77"},
-		"document_order":        {OrderReference: "PO-77"},
-		"document_package_unit": {SSCC: "000000000000000077"},
-		"document_pkey":         {Currency: "EUR", ReceivedFrom: time.Now().Add(-time.Hour)},
-		"document_pkey ":        {Class: ClassInvoice, Live: true},
+		"document_number":        {Number: "RE-77"},
+		"document_number ":       {NumberPrefix: "RE-777"},
+		"document_folded_number": {NumberPrefix: "re-777", IgnoreCase: true},
+		"document_message":       {MessageID: "unb:77"},
+		"document_order":         {OrderReference: "PO-77"},
+		"document_package_unit":  {SSCC: "000000000000000077"},
+		"document_pkey":          {Currency: "EUR", ReceivedFrom: time.Now().Add(-time.Hour)},
+		"document_pkey ":         {Class: ClassInvoice, Live: true},
 	} {
 		f.Partner = "acme"
 		c := f.conditions()

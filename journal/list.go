@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
 )
@@ -83,6 +84,25 @@ var lanes = map[string]int32{"as2": 1, "as4": 2, "worker": 3}
 // maxSameFilename is the number of rows with the requested file name that are examined for one page.
 const maxSameFilename = 2000
 
+// hasFilename matches the expression and predicate of the index delivery_filename.
+const hasFilename = `filename <> '' and upper(filename) collate "C" = upper(?::text)`
+
+// FilenameTruncated reports whether more rows have the file name of f than List examines for one page.
+func (r Reader) FilenameTruncated(ctx context.Context, f Filter) (bool, error) {
+	if f.Filename == "" || f.Number != "" || f.SHA256 != nil || f.Keys != nil || f.MessageIDs != nil {
+		return false, nil // List uses another index
+	}
+	var s columns.Search
+	f.window(&s)
+	s.If(true, hasFilename, f.Filename)
+	sql := `select true from delivery` + s.Where() + s.Bind(` order by delivery_id desc, seq desc offset ? limit 1`, maxSameFilename)
+	beyond, err := columns.Page(ctx, r.Pool, sql, s.Args, pgx.RowTo[bool])
+	if err != nil {
+		return false, fmt.Errorf("count deliveries by file name: %w", err)
+	}
+	return len(beyond) > 0, nil
+}
+
 // lineKey is the expression of the index delivery_key.
 const lineKey = `coalesce(message_id, left(transport_id, 200))`
 
@@ -92,7 +112,7 @@ func (f *Filter) statement(s *columns.Search) string {
 	const lines = `select ` + deliveryColumns + ` from `
 	latest := s.Bind(` order by delivery_id desc, seq desc limit ?`, f.Limit)
 	f.window(s)
-	s.If(f.Filename != "", `filename <> '' and upper(filename) collate "C" = upper(?::text)`, f.Filename)
+	s.If(f.Filename != "", hasFilename, f.Filename)
 	indexed := s.Where()
 	f.conditions(s)
 	source, one := `delivery`, len(f.Partners) == 1

@@ -36,7 +36,7 @@ type documentsView struct {
 func (v *visit) documentsForm() error { return v.show("documents", documentsView{}) }
 
 func (v *visit) documentsList() error {
-	target := v.filtered("/documents", documentsFields...)
+	target := v.documentsFiltered("/documents")
 	found, err := get[page[documentItem]](v, target)
 	if err != nil {
 		return err
@@ -50,7 +50,15 @@ func (v *visit) documentsList() error {
 
 // documentsExportURL is both the page and the API route that exports the filtered list.
 func (v *visit) documentsExportURL() string {
-	return link(v.filtered("/documents/export", slices.Concat(documentsFields, []string{"format", "rows"})...), "cursor", "")
+	return link(v.documentsFiltered("/documents/export", "format", "rows"), "cursor", "")
+}
+
+// documentsFiltered adds the form's filters, and any other named fields, to an API path.
+func (v *visit) documentsFiltered(target string, others ...string) string {
+	if v.field("number_prefix") != "" {
+		target = link(target, "ignore_case", "true")
+	}
+	return v.filtered(target, slices.Concat(documentsFields, others)...)
 }
 
 func (v *visit) documentsExport() error {

@@ -31,6 +31,8 @@ func TestDocumentPagesAndDownloads(t *testing.T) {
 		return a
 	}
 	shows("/documents?issue_from=2026-11-27&class=invoice", http.StatusOK, "RE/1", "136.00 EUR", sayCount("documents.warnings", 1))
+	shows("/documents?number_prefix=re/", http.StatusOK, "RE/1")
+	shows("/documents/export?format=csv&number_prefix=re/", http.StatusOK, "RE/1")
 	shows("/documents?issue_to=2026-11-26", http.StatusOK, say("documents.none_found"))
 	shows("/documents?issue_to=soon", http.StatusBadRequest, "aria-invalid")
 	shows(document, http.StatusOK, "derived</span> 100.00", "40.00 EUR", "-5.00 EUR", say("documents.step.unexplained"), "derived</span> 1.00 EUR")

@@ -20,6 +20,7 @@ var documentConditions = []Parameter{
 	{"partner", Text, nil},
 	{"number", Text, nil},
 	{"number_prefix", Text, nil},
+	{"ignore_case", Text, []string{"true"}},
 	{"class", Text, []string{documents.ClassInvoice, documents.ClassDespatch, documents.ClassGeneric}},
 	{"type_code", Text, nil},
 	{"message_id", Text, nil},
@@ -52,6 +53,7 @@ func (c *call) documentFilter() (f documents.Filter, err error) {
 		Class: c.text["class"], Live: c.text["live"] != "", TypeCode: c.text["type_code"], IssueFrom: c.text["issue_from"], IssueTo: c.text["issue_to"],
 		Supplier: c.text["supplier"], Buyer: c.text["buyer"], LineOrder: c.text["line_order"], Item: c.text["item"], Currency: c.text["currency"],
 		State: documents.State(c.text["state"]), Report: c.text["report"], Finding: c.text["finding"],
+		IgnoreCase: c.text["ignore_case"] != "" && c.text["number_prefix"] != "",
 	}
 	for name, into := range map[string]*documents.Number{"amount_from": &f.AmountFrom, "amount_to": &f.AmountTo} {
 		if v := c.text[name]; v != "" {

@@ -14,7 +14,7 @@ import (
 const (
 	// shortestPrefix is the number of characters from which a reference is matched as a prefix.
 	shortestPrefix = 3
-	// truncatedHeader is set if a reference matches more documents than a search considers.
+	// truncatedHeader is set if a reference matches more documents or files than a search considers.
 	truncatedHeader = "Edigw-Truncated"
 	// indexedPerSearch is the number of new rejections that a request indexes itself, ahead of the background job.
 	indexedPerSearch = 20
@@ -63,6 +63,15 @@ func (c *call) findDeliveries(f journal.Filter, reference string) (list []*journ
 			return nil, err
 		}
 		list = append(list, found...)
+		if len(found) < f.Limit {
+			truncated, err := c.api.Journal.FilenameTruncated(c.ctx(), f)
+			if err != nil {
+				return nil, err
+			}
+			if truncated {
+				c.w.Header().Set(truncatedHeader, "true")
+			}
+		}
 	}
 	newestFirst := func(a, b *journal.Delivery) int {
 		return cmp.Or(bytes.Compare(b.ID[:], a.ID[:]), cmp.Compare(b.Seq, a.Seq))

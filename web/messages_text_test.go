@@ -12,6 +12,20 @@ import (
 	"github.com/edigw/edigw/internal/formats"
 )
 
+func TestTruncatedFileNameSearchIsReported(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.receive("acme", "", invoice{reference: "1", number: "RE-1", total: "119.00"}.text())
+	r.mustExec(`update delivery set filename = 'out.edi';
+		insert into delivery select (jsonb_populate_record(d, jsonb_build_object('seq', n))).* from delivery d, generate_series(1, 2000) n`)
+	for query, want := range map[string]string{"out.edi&partner=bolt": "true", "out.edi&partner=acme&limit=1": "", "other.edi": ""} {
+		a := r.ask(r.tokens[accounts.Viewer], http.MethodGet, "/messages?reference="+query, "")
+		if got := a.header.Get(truncatedHeader); a.status != http.StatusOK || got != want {
+			t.Errorf("%s: status %d, %s is %q, want %q", query, a.status, truncatedHeader, got, want)
+		}
+	}
+}
+
 func TestMessagesAreFoundByNumbersFilesAndAlerts(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

@@ -468,8 +468,8 @@ paths:
           in: query
           description: >-
             Filter by document number (also of rejected documents), order number, file name, alert ID, Message-ID,
-            eb:MessageId, Idempotency-Key or interchange control reference. If more than 500 documents match, only
-            some are considered, and the response has the header Edigw-Truncated
+            eb:MessageId, Idempotency-Key or interchange control reference. If more than 500 documents or 2,000 file
+            names match, only some are considered, and the response has the header Edigw-Truncated
           schema: {type: string, minLength: 1}
         - name: match
           in: query
@@ -1910,6 +1910,7 @@ paths:
         - {$ref: "#/components/parameters/partner"}
         - {$ref: "#/components/parameters/documentNumber"}
         - {$ref: "#/components/parameters/documentNumberPrefix"}
+        - {$ref: "#/components/parameters/documentIgnoreCase"}
         - {$ref: "#/components/parameters/documentClass"}
         - {$ref: "#/components/parameters/documentTypeCode"}
         - {$ref: "#/components/parameters/messageID"}
@@ -1959,6 +1960,7 @@ paths:
         - {$ref: "#/components/parameters/partner"}
         - {$ref: "#/components/parameters/documentNumber"}
         - {$ref: "#/components/parameters/documentNumberPrefix"}
+        - {$ref: "#/components/parameters/documentIgnoreCase"}
         - {$ref: "#/components/parameters/documentClass"}
         - {$ref: "#/components/parameters/documentTypeCode"}
         - {$ref: "#/components/parameters/messageID"}
@@ -2520,6 +2522,11 @@ components:
       in: query
       description: Filter by document number prefix. An index is used if the prefix is at least three bytes long
       schema: {type: string, minLength: 1}
+    documentIgnoreCase:
+      name: ignore_case
+      in: query
+      description: Match number_prefix in any letter case
+      schema: {enum: ["true"]}
     documentClass:
       name: class
       in: query

@@ -7,7 +7,7 @@ messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches.
 messages.none_by_number: The start of a document or order number needs at least three characters. Other references must be complete. Try filtering by partner and time.
-messages.truncated: More than 500 documents match, so some are not listed. Type more of the number or choose a partner.
+messages.truncated: Too many documents or files match, so some may be missing. For a number, type more of it or choose a partner. For a file name, narrow the time range.
 messages.exact: Exact match
 messages.none_by_digest: The search matches the digest of a single interchange. A file has a different digest if it ends with a line break or contains several interchanges. Try searching by control reference.
 messages.bad_digest: A SHA-256 digest has 64 hexadecimal digits (0 to 9 and a to f). Paste the full digest.
