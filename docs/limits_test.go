@@ -102,11 +102,11 @@ var limitConstants = map[string]string{
 }
 
 // limitSources lists the files whose input limits must all be on the page. The values are exempt constants: they
-// limit output, or a small part of something that is limited as a whole.
+// limit output, a cache, a memory estimate, or a small part of something that is limited as a whole.
 var limitSources = map[string][]string{
-	"as2/*.go":                  {"maxErrors", "maxAnswer"},
+	"as2/*.go":                  {"maxErrors", "maxAnswer", "maxRecipientsShown"},
 	"as4/*.go":                  {"maxTold", "maxDetail", "maxProperties", "DefaultMaxUnproved"}, // see TestMemoryBudgetIsDocumented
-	"as4/infoset/*.go":          nil,
+	"as4/infoset/*.go":          {"maxInterned"},
 	"as4/c14n/*.go":             nil,
 	"as4/wssec/*.go":            {"longest"},
 	"cms/*.go":                  {"mostUsages", "mostKeyBytes", "mostSerial", "mostAttributes", "mostNameBytes", "mostNameText", "mostKeyInfo", "mostByKey", "mostSignedWhole"},
@@ -118,7 +118,7 @@ var limitSources = map[string][]string{
 	"edi/pass.go":               nil,
 	"gateway/receive_walk.go":   nil,
 	"gateway/receive_refuse.go": nil,
-	"gateway/admission*.go":     nil,
+	"gateway/admission*.go":     {"maxTree"},
 	"internal/server/listen.go": nil,
 }
 
