@@ -44,7 +44,7 @@ func InterchangeKey(ic *edi.Interchange, s Shape) string {
 	default:
 		k.WriteString("unb")
 	}
-	if ic.Test {
+	if ic.Test && ic.Syntax != edi.SyntaxXML { // XML has the flag in the document, which is read after the key is chosen
 		k.WriteString(":test")
 	}
 	if ic.Syntax == "x12" {

@@ -302,7 +302,7 @@ func (m *mapping) checkSign() {
 // credits reports whether a code of 1001 is a credit note (EN 16931, BR-CL-01).
 func credits(code string) bool {
 	switch code {
-	case "81", "83", "261", "262", "296", "308", "381", "396", "420", "458", "532":
+	case "81", "83", "261", "262", "296", "308", "381", "396", "420", "458", "502", "503", "532":
 		return true
 	}
 	return false

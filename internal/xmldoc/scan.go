@@ -6,8 +6,8 @@ import (
 	"github.com/edigw/edigw/edi"
 )
 
-// Scan parses the document that Split found, fills in the message, content digest and errors of ic, and calls visit
-// if the document is well-formed. An error means that the payload cannot be read, or comes from visit.
+// Scan parses the document that Split found, fills in the message, content digest, test flag and errors of ic, and
+// calls visit if the document is well-formed. An error means that the payload cannot be read, or comes from visit.
 func Scan(p *edi.Payload, ic *edi.Interchange, visit func(int, *edi.Body) error) error {
 	ic.Messages, ic.Errors, ic.MessageErrors, ic.Complete = nil, nil, nil, false
 	x, err := parse(p, ic)
@@ -26,6 +26,8 @@ func Scan(p *edi.Payload, ic *edi.Interchange, visit func(int, *edi.Body) error)
 		}
 	}
 	ic.Messages, ic.Segments, ic.Complete = []edi.Message{m}, x.Root.Size()+x.Header.Size(), true
+	test := x.Root.Child("ExchangedDocumentContext", "TestIndicator", "Indicator").Text()
+	ic.Test = m.Type.Type == edi.CIIInvoice && (test == "true" || test == "1")
 	envelope := digest(x.Header, x.Header.Child("DocumentIdentification", "CreationDateAndTime"))
 	ic.ContentSHA256 = sha256.Sum256(append(envelope[:], x.Content[:]...))
 	if ic.Date == "" && m.Type.Type == edi.UBLDespatchAdvice { // revisions are ordered by the interchange's time
