@@ -15,7 +15,8 @@ import (
 )
 
 // TestEN16931PairsLeaveOneLiveDocument sends the official examples in INVOIC and UBL. Several examples have the same
-// number, so each delivery of a pair gets its own.
+// number, so each delivery of a pair gets its own. As published, every INVOIC has an invalid UNZ, which does not repeat
+// the reference of UNB or count packages. The test shows that it is rejected, and then repairs that segment.
 func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 	t.Parallel()
 	pairs := []struct{ number, differs, amount, account string }{
@@ -30,19 +31,23 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 	r := newFormatsRig(t)
 	r.IsOurs = func(string, edi.Party) bool { return true }
 	r.set("acme", noAddress, func(p *partners.Partner) {
+		p.Types = append(p.Types, "UNO") // examples 2 and 5 have an attachment
 		p.Identifiers = append(p.Identifiers, partners.Identifier{ID: "4000001000005", Qualifier: "14"})
 		p.Connected, p.Retention.DedupWindow = r.now.AddDate(-20, 0, 0), r.now.Sub(r.now.AddDate(-20, 0, 0))
 	})
 	for i, c := range pairs {
 		invoic := string(testkit.Sample(t, fmt.Sprintf("edi/en16931/EDIFACT_EXAMPLE%d.TXT", i+1)))
-		if at := strings.Index(invoic, "UNO+"); at >= 0 { // an attachment, which UNZ does not count
-			invoic = invoic[:at] + invoic[strings.LastIndex(invoic, "UNZ+"):]
+		rec, err := r.deliver("acme", "", invoic)
+		if err != nil || rec.Answer == gateway.ToldAccepted || r.live(c.number) != 0 ||
+			!strings.Contains(string(rec.Items[0].JSON), "unz-reference-mismatch") {
+			t.Fatalf("example %d as published: %+v, %v", i+1, rec, err)
 		}
+		trailer := fmt.Sprintf("UNZ+%d+", 1+strings.Count(invoic, "UNO+"))
 		ubl := string(testkit.Sample(t, fmt.Sprintf("edi/en16931/ubl-tc434-example%d.xml", i+1)))
 		for run, name := range []string{"INVOIC first", "UBL first", "concurrently"} {
 			number := fmt.Sprintf("P%d-%d", i+1, run)
 			renumber := strings.NewReplacer("BGM+380+"+c.number, "BGM+380+"+number, ">"+c.number+"<", ">"+number+"<", "87846595", number,
-				"UNZ+1+"+c.number, "UNZ+1+"+number) // as published, UNZ does not repeat the reference of UNB
+				"UNZ+1+"+c.number, trailer+number)
 			payloads := []string{renumber.Replace(invoic), renumber.Replace(ubl)}
 			send := func(i int) error {
 				rec, err := r.deliver("acme", "", payloads[i])

@@ -192,6 +192,29 @@ func TestLifeOfAnInvoiceInTwoFormats(t *testing.T) {
 	})
 }
 
+func TestHeldInvoiceThatAddsAnAccountIsCritical(t *testing.T) {
+	t.Parallel()
+	r := newFormatsRig(t)
+	r.keyOutcome("acme", twin.Invoice{Number: "N"}.In("X12"))
+	if got := r.formatOutcome(twin.Invoice{Number: "N", Date: "2026-11-20"}.In("UBL")); got != heldCritical {
+		t.Error(got)
+	}
+}
+
+func TestCIITestInvoiceIsNotPublished(t *testing.T) {
+	t.Parallel()
+	r := newFormatsRig(t)
+	live := twin.Invoice{Number: "N"}.In("CII")
+	test := strings.Replace(live, "<r:ExchangedDocument>", "<r:ExchangedDocumentContext><TestIndicator>"+
+		"<u:Indicator>true</u:Indicator></TestIndicator></r:ExchangedDocumentContext><r:ExchangedDocument>", 1)
+	for want, payload := range []string{test, live} {
+		got := r.keyOutcome("acme", payload)
+		if n := r.count(`select count(*) from outbox where type = 'document.created'`); got != "posted" || n != want {
+			t.Errorf("delivery %d: %q with %d events, want %d", want+1, got, n, want)
+		}
+	}
+}
+
 func TestConcurrentFormatsLeaveOneLiveDocument(t *testing.T) {
 	t.Parallel()
 	r := newFormatsRig(t)

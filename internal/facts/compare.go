@@ -25,6 +25,8 @@ func (f field) change(before, after string) compare.Change {
 	return c
 }
 
+var accountField = field{"parties.accounts", "BT-84", "bank account", compare.Account}
+
 // totalFields are in the order of totalValues, most significant first.
 var totalFields = [...]field{
 	{"totals.payable", "BT-115", "amount due", compare.Due},
@@ -56,7 +58,7 @@ func Diff(a, b *Facts) []compare.Change {
 
 	if a.Class == documents.ClassInvoice {
 		changes = diffTotals(&a.totals, &b.totals)
-		list(field{"parties.accounts", "BT-84", "bank account", compare.Account}, a.accounts, b.accounts)
+		list(accountField, a.accounts, b.accounts)
 		list(field{"parties.debited_accounts", "BT-91", "debited account", compare.Account}, a.debited, b.debited)
 		text(field{"currency", "BT-5", "currency", compare.Currency}, a.currency, b.currency)
 	}
@@ -72,7 +74,12 @@ func Diff(a, b *Facts) []compare.Change {
 			changes = append(changes, sscc.change(x, y))
 		}
 	}
-	return append(changes, diffLines(a, b)...)
+	changes = append(changes, diffLines(a, b)...)
+	if len(changes) > 0 && a.Class == documents.ClassInvoice && AddsAccount(a, b) {
+		// If an operator accepts b, its account takes effect, so the review must show it.
+		changes = append(changes, accountField.change("", strings.Join(b.accounts, ", ")))
+	}
+	return changes
 }
 
 // missing lists the values of set a that set b lacks.

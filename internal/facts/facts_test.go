@@ -71,3 +71,26 @@ func TestDiffNamesTheFieldsThatDiffer(t *testing.T) {
 		}
 	}
 }
+
+func TestVATIdentifierMayBeWrittenInSeveralWays(t *testing.T) {
+	t.Parallel()
+	from := func(vat string) *facts.Facts {
+		return facts.Of(&documents.Document{Class: documents.ClassInvoice, Number: "1",
+			Detail: documents.Detail{Parties: []documents.Party{{Role: "supplier", TaxID: vat}}}})
+	}
+	for pair, want := range map[[2]string]bool{
+		{"NO999999999MVA", "999999999"}:             true,
+		{"NO999999999MVA", "NO 999 999 999"}:        true,
+		{"CHE-999.999.999 MWST", "CHE999999999TVA"}: true,
+		{"CHE999999999", "999999999"}:               true,
+		{"ATU99999999", "99999999"}:                 true,
+		{"NO999999999MVA", "NO999999998MVA"}:        false,
+		{"NO999999999MVA", "DE999999999"}:           false,
+		{"12999999999", "999999999"}:                false,
+	} {
+		a, b := from(pair[0]), from(pair[1])
+		if facts.Related(a, b) != want || facts.Related(b, a) != want {
+			t.Errorf("%q: want related = %t", pair, want)
+		}
+	}
+}

@@ -79,12 +79,23 @@ func (s *supplier) relationTo(o *supplier) relation {
 	return unknown
 }
 
-// sameVAT allows one identifier to lack the country prefix, which EN 16931 requires and EDIFACT guides often omit.
+// sameVAT allows one identifier to lack the country prefix, which EN 16931 requires and EDIFACT guides often omit. The
+// prefix has three letters in Austria (ATU) and Switzerland (CHE).
 func sameVAT(a, b string) bool {
-	if len(a) < len(b) {
+	if a, b = withoutRegister(a), withoutRegister(b); len(a) < len(b) {
 		a, b = b, a
 	}
-	return a == b || len(a) == len(b)+2 && a[2:] == b && a[0] >= 'A' && a[1] >= 'A'
+	prefix, found := strings.CutSuffix(a, b)
+	letters := len(prefix) == 2 && prefix[0] >= 'A' && prefix[1] >= 'A'
+	return found && (prefix == "" || letters || prefix == "ATU" || prefix == "CHE")
+}
+
+// withoutRegister removes the name of the VAT register, which may follow a Norwegian or Swiss identifier.
+func withoutRegister(vat string) string {
+	for _, suffix := range [...]string{"MVA", "MWST", "TVA", "IVA"} {
+		vat = strings.TrimSuffix(vat, suffix)
+	}
+	return vat
 }
 
 // Related reports whether two documents of one class and number may be the same document, so that the second must not
