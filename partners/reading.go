@@ -44,7 +44,11 @@ type storedSpec struct {
 
 // stored returns s in its stored form.
 func (s PartnerSpec) stored() storedSpec {
-	return storedSpec{s, s.Reading.LineWraps == "refuse", slices.Equal(s.Types, segmentTypes)}
+	withoutXML := slices.Equal(s.Types, segmentTypes)
+	if slices.Equal(s.Types, defaultTypes()) { // the previous release cannot edit a partner that lists XML types
+		s.Types = segmentTypes
+	}
+	return storedSpec{s, s.Reading.LineWraps == "refuse", withoutXML}
 }
 
 // spec undoes stored. Under the lenient preset, refuse was never a default and so was chosen.

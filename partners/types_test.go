@@ -22,3 +22,17 @@ func TestOnlyTheFormerDefaultTypesGainXML(t *testing.T) {
 		t.Error("the default of an earlier release does not accept UBL")
 	}
 }
+
+func TestDefaultTypesAreStoredAsThePreviousReleaseKnowsThem(t *testing.T) {
+	t.Parallel()
+	s, _ := newStore(t)
+	apply(t, s, north+partner("acme", "state: active"))
+	var stored []string
+	if err := s.Pool.QueryRow(t.Context(), `select spec::jsonb -> 'types' from partner`).Scan(&stored); err != nil {
+		t.Fatal(err)
+	}
+	loaded := load(t, s).Partner("acme").Types
+	if !slices.Equal(stored, []string{"810", "856", "DESADV", "INVOIC"}) || !slices.Contains(loaded, edi.UBLInvoice) {
+		t.Errorf("stored %v, loaded %v", stored, loaded)
+	}
+}
