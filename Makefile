@@ -172,9 +172,9 @@ outgoing: setup kafka ## Test event delivery while killing Kafka, a webhook rece
 
 ##@ Benchmarks
 
-bench: setup ## Measure the lexer speed, the receive rate relative to the database's maximum, and the cost of a retry storm (for a shorter run: ARGS='-seconds 1 -rounds 1')
+bench: setup ## Measure the lexer speed, the receive rate relative to the database's maximum, and the cost of a retry storm (to compare a build with -tags faults: ARGS='-against PATH')
 	go test -run '^$$' -bench '^BenchmarkRatios$$' ./edi ./edifact
-	go run ./bench/receive $(ARGS)
+	go run ./bench/receive -seconds $(or $(BENCH_SECONDS),1) -rounds $(or $(BENCH_ROUNDS),3) $(ARGS)
 
 bench-syntax: ## Compare lexing, parsing, validation and mapping speed (MB/s per core) with other parsers
 	go run ./bench/syntax -peers bin/peers $(ARGS)

@@ -22,13 +22,15 @@ type bench struct {
 	rounds  int
 	clients []int
 	limit   string
-	program string
+	program string // empty: built from this tree
+	against string // a second binary to measure in the same rounds, or empty
 	keys    int64
 
 	site    *site.Site
 	gateway *site.Gateway
 	bare    string // address of the bare handler
 	lim     string // URL of the database that pg-limit fills
+	next    int64  // the first interchange that has not been sent
 	result  results
 }
 
@@ -38,41 +40,35 @@ const limitClients = 8
 // knownMessages is how many are sent again.
 const knownMessages = 2000
 
-func (b *bench) run(ctx context.Context) (err error) {
-	if b.site, err = site.Open(ctx, nil); err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, b.site.Close(context.WithoutCancel(ctx))) }()
-	if b.lim, err = b.site.Database(ctx, "lim"); err != nil {
-		return err
-	}
-	if b.program == "" {
-		if b.program, err = b.site.Build(ctx); err != nil {
+// run measures the rates of new invoices and duplicates against their baselines.
+func (b *bench) run(ctx context.Context) error {
+	return b.withSides(ctx, func(sides []*bench) (err error) {
+		b.site = sides[0].site
+		if b.lim, err = b.site.Database(ctx, "lim"); err != nil {
 			return err
 		}
-	}
-	if b.gateway, err = b.site.Start(ctx, b.program); err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, b.gateway.Stop()) }()
-	stop, err := b.startBare(ctx)
-	if err != nil {
-		return err
-	}
-	defer stop()
-	b.result.clients = b.clients
-	next, err := b.warm(ctx)
-	if err != nil {
-		return err
-	}
-	for round := range b.rounds {
-		fmt.Fprintf(os.Stderr, "round %d of %d\n", round+1, b.rounds)
-		if err := b.round(ctx, &next); err != nil {
+		stop, err := b.startBare(ctx)
+		if err != nil {
 			return err
 		}
-	}
-	b.result.print(os.Stdout)
-	return nil
+		defer stop()
+		for round := range b.rounds {
+			fmt.Fprintf(os.Stderr, "round %d of %d\n", round+1, b.rounds)
+			if err := b.round(ctx, inTurn(sides, round)); err != nil {
+				return err
+			}
+		}
+		for i, s := range sides {
+			b.printHeading(i)
+			s.result.clients, s.result.limits = b.clients, b.result.limits
+			s.result.print(os.Stdout)
+		}
+		if len(sides) == 1 {
+			return nil
+		}
+		fmt.Println()
+		return b.printComparison(sides)
+	})
 }
 
 // warm opens the gateway's connections and has its statements planned. It gives the
@@ -86,11 +82,12 @@ func (b *bench) warm(ctx context.Context) (next int64, err error) {
 	return 1 + messages, nil
 }
 
-// round measures everything once: the limit before, between and after the rates
-// it divides.
-func (b *bench) round(ctx context.Context, next *int64) error {
-	if err := b.site.Empty(ctx); err != nil {
-		return err
+// round measures everything once. The database limit is measured before, between and after the rates that it divides.
+func (b *bench) round(ctx context.Context, sides []*bench) error {
+	for _, s := range sides {
+		if err := s.site.Empty(ctx); err != nil {
+			return err
+		}
 	}
 	for i, n := range b.clients {
 		if i%2 == 0 {
@@ -98,31 +95,52 @@ func (b *bench) round(ctx context.Context, next *int64) error {
 				return err
 			}
 		}
-		m, err := b.measure(ctx, load{Address: b.gateway.Address, Clients: n, Seconds: b.seconds, From: *next, Status: 201})
-		if err != nil {
-			return fmt.Errorf("new, %d clients: %w", n, err)
+		if err := b.measureNew(ctx, sides, n); err != nil {
+			return err
 		}
-		*next += m.Messages + int64(n)
-		b.result.fresh.add(n, m)
 	}
 	if err := b.measureLimit(ctx); err != nil {
 		return err
 	}
-	known := load{Address: b.gateway.Address, Clients: limitClients, Seconds: 60, Most: knownMessages, From: *next, Status: 201}
-	if _, err := b.measure(ctx, known); err != nil {
-		return fmt.Errorf("to be known: %w", err)
-	}
-	*next += knownMessages
-	for _, n := range b.clients {
-		m, err := b.measure(ctx, load{Address: b.gateway.Address, Clients: n, Seconds: b.seconds, From: known.From, Known: knownMessages, Status: 200})
+	return b.measureKnown(ctx, sides)
+}
+
+// measureNew measures each side's rate of new invoices from n clients.
+func (b *bench) measureNew(ctx context.Context, sides []*bench, n int) error {
+	for _, s := range sides {
+		m, err := s.measure(ctx, load{Address: s.gateway.Address, Clients: n, Seconds: b.seconds, From: s.next, Status: 201})
 		if err != nil {
-			return fmt.Errorf("known, %d clients: %w", n, err)
+			return fmt.Errorf("%s: new, %d clients: %w", s.program, n, err)
 		}
-		b.result.again.add(n, m)
-		if m, err = b.measure(ctx, load{Address: b.bare, Clients: n, Seconds: b.seconds, From: known.From, Known: knownMessages, Status: 200}); err != nil {
-			return fmt.Errorf("bare handler, %d clients: %w", n, err)
+		s.next += m.Messages + int64(n)
+		s.result.fresh.add(n, m)
+	}
+	return nil
+}
+
+// measureKnown measures each side's rate of duplicates, each time followed by that of the bare handler.
+func (b *bench) measureKnown(ctx context.Context, sides []*bench) error {
+	for _, s := range sides {
+		first := load{Address: s.gateway.Address, Clients: limitClients, Seconds: 60, Most: knownMessages, From: s.next, Status: 201}
+		if _, err := s.measure(ctx, first); err != nil {
+			return fmt.Errorf("%s: first copies: %w", s.program, err)
 		}
-		b.result.bare.add(n, m)
+		s.next += knownMessages
+	}
+	for _, n := range b.clients {
+		for _, s := range sides {
+			l := load{Address: s.gateway.Address, Clients: n, Seconds: b.seconds, From: s.next - knownMessages, Known: knownMessages, Status: 200}
+			m, err := s.measure(ctx, l)
+			if err != nil {
+				return fmt.Errorf("%s: known, %d clients: %w", s.program, n, err)
+			}
+			s.result.again.add(n, m)
+			l.Address = b.bare
+			if m, err = s.measure(ctx, l); err != nil {
+				return fmt.Errorf("bare handler, %d clients: %w", n, err)
+			}
+			s.result.bare.add(n, m)
+		}
 	}
 	return nil
 }

@@ -5,20 +5,38 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"text/tabwriter"
 
 	"github.com/edigw/edigw/bench/site"
 )
 
-// compare measures the gateway against another build of it, such as the previous release. Each has its own database
-// server. They take turns, and each round gives one ratio, so that changes in the machine's speed cancel out.
-func (b *bench) compare(ctx context.Context, against string) (err error) {
-	if against == "" {
-		return errors.New("-what compare needs -against, the path of the other edigw binary")
+// programs returns the binaries to measure: -program, which may be empty, and -against if it is set.
+func (b *bench) programs() []string {
+	if b.against == "" {
+		return []string{b.program}
 	}
-	sides := [2]*bench{{program: b.program}, {program: against}}
-	var next [2]int64
-	for i, s := range sides {
+	return []string{b.program, b.against}
+}
+
+// printHeading labels the results of programs()[i]. The first program's results have no label.
+func (b *bench) printHeading(i int) {
+	if i > 0 {
+		fmt.Printf("\nThe same rounds with %s\n", b.against)
+	}
+}
+
+// inTurn returns the sides in the order for a round, so that none always goes first.
+func inTurn[T any](sides []T, round int) []T {
+	first := round % len(sides)
+	return slices.Concat(sides[first:], sides[:first])
+}
+
+// withSides starts and warms up a gateway for each program, each with its own database server, and calls do.
+func (b *bench) withSides(ctx context.Context, do func(sides []*bench) error) (err error) {
+	var sides []*bench
+	for _, program := range b.programs() {
+		s := &bench{program: program}
 		if s.site, err = site.Open(ctx, nil); err != nil {
 			return err
 		}
@@ -32,26 +50,35 @@ func (b *bench) compare(ctx context.Context, against string) (err error) {
 			return err
 		}
 		defer func() { err = errors.Join(err, s.gateway.Stop()) }()
-		if next[i], err = s.warm(ctx); err != nil {
+		if s.next, err = s.warm(ctx); err != nil {
 			return err
 		}
+		sides = append(sides, s)
 	}
-	for round := range b.rounds {
-		for _, n := range b.clients {
-			for turn := range sides {
-				i := (round + turn) % len(sides) // neither always goes first
-				s := sides[i]
-				m, err := s.measure(ctx, load{Address: s.gateway.Address, Clients: n, Seconds: b.seconds, From: next[i], Status: 201})
-				if err != nil {
-					return fmt.Errorf("%s, %d clients: %w", s.program, n, err)
+	return do(sides)
+}
+
+// compare measures only new invoices against another build, such as the previous release. The builds take turns, and
+// each round gives one ratio, so that changes in the machine's speed cancel out.
+func (b *bench) compare(ctx context.Context) error {
+	if b.against == "" {
+		return errors.New("-what compare needs -against, the path of the other edigw binary")
+	}
+	return b.withSides(ctx, func(sides []*bench) error {
+		for round := range b.rounds {
+			for _, n := range b.clients {
+				if err := b.measureNew(ctx, inTurn(sides, round), n); err != nil {
+					return err
 				}
-				next[i] += m.Messages + int64(n)
-				s.result.fresh.add(n, m)
 			}
 		}
-	}
+		return b.printComparison(sides)
+	})
+}
 
-	fmt.Printf("New invoices, relative to %s; medians of %d rounds\n\n", against, b.rounds)
+// printComparison prints the first side's figures for new invoices as ratios to those of the second.
+func (b *bench) printComparison(sides []*bench) error {
+	fmt.Printf("New invoices, relative to %s; medians of %d rounds\n\n", b.against, b.rounds)
 	t := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(t, "clients\trate\tp50\tp99\tCPU per invoice\tgateway\tdatabase\t")
 	for _, n := range b.clients {

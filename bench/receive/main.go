@@ -4,8 +4,8 @@
 // against a bare net/http handler. Every message is an INVOIC of 20 lines whose
 // effect is committed with full durability before it is answered.
 //
-//	go run ./bench/receive [-seconds 3] [-rounds 5]
-//	go run ./bench/receive -what storm
+//	go run ./bench/receive [-seconds 3] [-rounds 5] [-against PATH]
+//	go run ./bench/receive -what storm [-against PATH]
 //	go run ./bench/receive -what stalled
 //	go run ./bench/receive -what cost [-invoices 10000]
 //	go run ./bench/receive -what xml
@@ -29,6 +29,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -61,7 +62,7 @@ func run(ctx context.Context, args []string) error {
 	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
 	what := flags.String("what", "rates,storm,stalled", "what is measured: rates, storm, stalled, cost, xml, keys, purge, compare")
 	invoices := flags.Int64("invoices", 10_000, "number of invoices for -what cost")
-	against := flags.String("against", "", "the other edigw binary for -what compare")
+	flags.StringVar(&b.against, "against", "", "a second edigw binary for rates, storm and compare; storm needs -tags faults")
 	flags.Int64Var(&b.keys, "keys", 10_000_000, "keys that stand in the inbox")
 	flags.StringVar(&b.program, "program", "", "the gateway to measure; empty: built from here")
 	if err := flags.Parse(args); errors.Is(err, flag.ErrHelp) {
@@ -77,7 +78,13 @@ func run(ctx context.Context, args []string) error {
 		}
 		b.clients = append(b.clients, n)
 	}
-	for one := range strings.SplitSeq(*what, ",") {
+	selected := strings.Split(*what, ",")
+	if slices.Contains(selected, "storm") {
+		if err := b.checkFaults(); err != nil {
+			return err
+		}
+	}
+	for _, one := range selected {
 		var err error
 		switch one {
 		case "rates":
@@ -98,7 +105,7 @@ func run(ctx context.Context, args []string) error {
 		case "purge":
 			err = b.purges(ctx)
 		case "compare":
-			err = b.compare(ctx, *against)
+			err = b.compare(ctx)
 		default:
 			err = fmt.Errorf("-what %q: expected rates, storm, stalled, cost, xml, keys, purge or compare", one)
 		}

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"debug/buildinfo"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -56,16 +58,42 @@ type weather struct {
 	connections  int // that the stormer held, at most
 }
 
-func (b *bench) openStorm(ctx context.Context) (_ *storm, err error) {
-	x := &storm{b: b, next: 1}
+// warmSeconds caps a warm-up, which would otherwise take minutes while a flood slows the measured partner.
+const warmSeconds = 2
+
+// openStorm creates a site for program. If program is empty, it is built from this tree.
+func (b *bench) openStorm(ctx context.Context, program string) (_ *storm, err error) {
+	x := &storm{b: b, built: program, next: 1}
 	if x.site, err = site.OpenWith(ctx, site.Options{Partners: partnersYAML(2)}); err != nil {
 		return nil, err
 	}
+	if program != "" {
+		return x, nil
+	}
 	x.built = filepath.Join(x.site.Dir, "edigw-faults")
 	if err := site.Build(ctx, x.built, "-tags", "faults"); err != nil {
-		return nil, errors.Join(err, x.site.Close(context.WithoutCancel(ctx)))
+		return nil, errors.Join(err, x.close(ctx))
 	}
 	return x, nil
+}
+
+// checkFaults returns an error if a given program lacks the fault points that the storm needs.
+func (b *bench) checkFaults() error {
+	for _, program := range b.programs() {
+		if program == "" {
+			continue
+		}
+		info, err := buildinfo.ReadFile(program)
+		if err != nil {
+			return err
+		}
+		if !slices.ContainsFunc(info.Settings, func(s debug.BuildSetting) bool {
+			return s.Key == "-tags" && slices.Contains(strings.Split(s.Value, ","), "faults")
+		}) {
+			return fmt.Errorf("%s has no fault points: build it with -tags faults, or omit storm from -what", program)
+		}
+	}
+	return nil
 }
 
 // round measures the calm and then the storm, of copies of one message and of
@@ -182,7 +210,7 @@ func (x *storm) blow(ctx context.Context, w *weather, g *site.Gateway, copies bo
 
 // other measures the partner that has no storm, warmed up.
 func (x *storm) other(ctx context.Context, g *site.Gateway) (rate float64, tryAgain int64, err error) {
-	l := load{Address: g.Address, Clients: limitClients, Seconds: 60, Most: 1000, From: x.next, Status: http.StatusCreated, Senders: 1, First: quiet, Lenient: true}
+	l := load{Address: g.Address, Clients: limitClients, Seconds: warmSeconds, Most: 1000, From: x.next, Status: http.StatusCreated, Senders: 1, First: quiet, Lenient: true}
 	if _, err := x.b.generated(ctx, l); err != nil {
 		return 0, 0, err
 	}
@@ -238,19 +266,28 @@ func (x *storm) print(w io.Writer) {
 
 func (x *storm) close(ctx context.Context) error { return x.site.Close(context.WithoutCancel(ctx)) }
 
-// storms runs the rounds of the storm on a site of their own.
+// storms runs the rounds of the storm. Each program has its own site, and the programs take turns.
 func (b *bench) storms(ctx context.Context) (err error) {
-	x, err := b.openStorm(ctx)
-	if err != nil {
-		return err
+	var sides []*storm
+	for _, program := range b.programs() {
+		var x *storm
+		if x, err = b.openStorm(ctx, program); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, x.close(ctx)) }()
+		sides = append(sides, x)
 	}
-	defer func() { err = errors.Join(err, x.close(ctx)) }()
 	for round := range b.rounds {
 		fmt.Fprintf(os.Stderr, "storm, round %d of %d\n", round+1, b.rounds)
-		if err := x.round(ctx); err != nil {
-			return fmt.Errorf("storm: %w", err)
+		for _, x := range inTurn(sides, round) {
+			if err := x.round(ctx); err != nil {
+				return fmt.Errorf("storm on %s: %w", x.built, err)
+			}
 		}
 	}
-	x.print(os.Stdout)
+	for i, x := range sides {
+		b.printHeading(i)
+		x.print(os.Stdout)
+	}
 	return nil
 }
