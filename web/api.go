@@ -132,6 +132,8 @@ type API struct {
 	Client func(*http.Request) string
 	// Stopping is closed at shutdown, which ends live page updates. It may be nil.
 	Stopping <-chan struct{}
+	// Profiling enables /debug/pprof/ for administrators.
+	Profiling bool
 
 	Checks  []Check      // for /readyz
 	Metrics http.Handler // for /metrics

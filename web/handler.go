@@ -43,6 +43,9 @@ func (a *API) Handler() http.Handler {
 	mux.Get("/livez", a.livez)
 	mux.Get("/readyz", a.readyz)
 	mux.Method(http.MethodGet, "/metrics", a.Metrics)
+	if a.Profiling {
+		mux.Get(profileRoute.Path, a.handle(&profileRoute))
+	}
 	for i := range Routes {
 		mux.MethodFunc(Routes[i].Method, Prefix+Routes[i].Path, a.handle(&Routes[i]))
 	}

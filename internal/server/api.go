@@ -74,7 +74,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 
 		// Monitoring.
 		Expiries: expiries(admin.directory.Partners, publicKeys), Receiving: s.metrics,
-		Metrics: promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{}),
+		Metrics: promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{}), Profiling: s.config.Pprof,
 		Checks: append(databaseChecks(s.database),
 			web.Check{Name: "writes", Run: g.Failing},
 			web.Check{Name: "spool", Run: g.Spool.Room},
