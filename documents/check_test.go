@@ -392,6 +392,7 @@ func twice(t testing.TB, second, more string) []byte {
 
 // elsewhere are the codes that other tests show.
 var elsewhere = map[string]string{
+	"document-too-large": "TestTooManyLinesOrPackagesAreRejected",
 	"currency-mismatch":  "TestPartnerDialects",
 	"total-missing":      "TestPartnerDialects",
 	"en16931-rule":       "TestRulesAreFindings of package en16931",

@@ -53,7 +53,7 @@ func (d *Document) addLine() *Line {
 	if n < cap(d.Lines) {
 		d.Lines = d.Lines[:n+1]
 	} else {
-		d.Lines = append(d.Lines, Line{})
+		d.Lines = appendUpTo(d.Lines, Line{}, maxLines)
 	}
 	return &d.Lines[n]
 }

@@ -31,6 +31,7 @@ type mapping struct {
 	places  places
 
 	totalSkipped bool // a check of the totals was reported as skipped
+	tooLarge     bool // see fits
 }
 
 // unh is where the message begins, for what is said of the message as a whole.
@@ -66,12 +67,20 @@ func (m *mapping) role(k roles.Kind, qualifier string) string {
 	return role
 }
 
-// read visits the segments of the message. Text that is not valid refuses it.
-func (m *mapping) read(b *edi.Body, visit func(s *segment, at int)) {
+// read visits the segments of the message. Text that is not valid refuses it. If the document becomes too large, read
+// skips the remaining segments and returns false.
+func (m *mapping) read(b *edi.Body, visit func(s *segment, at int)) bool {
 	m.places.body = b
-	if at := m.doc.read(m.ic, b, visit); at >= 0 {
+	at := m.doc.read(m.ic, b, func(s *segment, at int) {
+		if !m.tooLarge {
+			visit(s, at)
+			m.fits(len(m.doc.Lines), len(m.doc.Packages))
+		}
+	})
+	if at >= 0 {
 		m.report(edi.SeverityError, "invalid-characters", "21", b.Segments[at].Location(0, 0), "the text is not valid in the declared character set")
 	}
+	return !m.tooLarge
 }
 
 // end gives what a mapper returns.

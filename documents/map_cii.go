@@ -10,6 +10,9 @@ import (
 // mapCII reads a UN/CEFACT CrossIndustryInvoice, following the binding of CEN/TS 16931-3-3.
 func mapCII(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, []*edi.Error) {
 	m := beginXML(ic, i, b, ClassInvoice, by)
+	if !m.treeFits() {
+		return m.end()
+	}
 	m.cii = true
 	d, trade := m.doc, m.one(m.root, "SupplyChainTradeTransaction")
 	agreement, delivery := m.one(trade, "ApplicableHeaderTradeAgreement"), m.one(trade, "ApplicableHeaderTradeDelivery")

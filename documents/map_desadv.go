@@ -45,13 +45,13 @@ func mapDesadv(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document,
 	d := m.doc
 	d.Detail.Despatch = m.despatch
 	m.consignment = consignment{list: &m.despatch.Transport, doc: d}
-	if n := countSegments(b, "LIN"); n > 0 {
-		d.Lines = make([]Line, 0, n)
+	if !m.reserve(countSegments(b, "LIN"), countSegments(b, "CPS")) {
+		return m.end()
 	}
-	if n := countSegments(b, "CPS"); n > 0 {
-		d.Packages, m.nodes = make([]Package, 0, n), make([]int, 0, n)
+	m.nodes = make([]int, 0, cap(d.Packages))
+	if !m.read(b, m.segment) {
+		return m.end()
 	}
-	m.read(b, m.segment)
 	m.closeLine()
 	if !m.begun {
 		m.missingBGM()

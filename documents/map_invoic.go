@@ -77,10 +77,9 @@ func mapInvoic(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document,
 	d := m.doc
 	d.Detail.Invoice = m.invoice
 	m.consignment = consignment{list: &d.Detail.Transport, doc: d}
-	if n := countSegments(b, "LIN"); n > 0 {
-		d.Lines = make([]Line, 0, n)
+	if !m.reserve(countSegments(b, "LIN"), 0) || !m.read(b, m.segment) {
+		return m.end()
 	}
-	m.read(b, m.segment)
 	m.closeLine()
 	if !m.begun {
 		m.missingBGM()

@@ -66,7 +66,7 @@ func (m *desadv) tellKin(all []kin) {
 
 // inside adds a package inside or beside the CPS's own.
 func (m *desadv) inside(parent int) {
-	m.doc.Packages = append(m.doc.Packages, Package{Parent: parent})
+	m.doc.Packages = appendUpTo(m.doc.Packages, Package{Parent: parent}, maxPackages)
 	m.openedPackage()
 	m.current = len(m.doc.Packages)
 }

@@ -10,6 +10,9 @@ import (
 // mapUBLInvoice reads a UBL 2.1 Invoice or CreditNote, following the binding of CEN/TS 16931-3-2.
 func mapUBLInvoice(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, []*edi.Error) {
 	m := beginXML(ic, i, b, ClassInvoice, by)
+	if !m.treeFits() {
+		return m.end()
+	}
 	d, root := m.doc, m.root
 	m.ublHead()
 	m.ublType()

@@ -16,6 +16,9 @@ type ublDespatch struct {
 
 func mapUBLDespatch(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, []*edi.Error) {
 	m := ublDespatch{beginXML(ic, i, b, ClassDespatch, by), &Despatch{}, map[string]int{}}
+	if !m.treeFits() {
+		return m.end()
+	}
 	d, root := m.doc, m.root
 	d.TypeCode, d.Detail.Despatch = "351", m.despatch
 	m.ublHead()

@@ -28,6 +28,8 @@ func standardX12(code, standard string, at edi.Location) string {
 			return "5"
 		}
 		return "7"
+	case "18": // too many lines or packages: a loop occurs too often
+		return "4"
 	case "35": // segment repeated too often
 		return "5"
 	case "39":

@@ -35,10 +35,9 @@ func mapX810(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, [
 	m := x810{mapping: begin(ic, i, ClassInvoice, by), invoice: &Invoice{}, lines: -1}
 	d := m.doc
 	d.Detail.Invoice = m.invoice
-	if n := countSegments(b, "IT1") + countSegments(b, "SLN"); n > 0 {
-		d.Lines = make([]Line, 0, n)
+	if !m.reserve(countSegments(b, "IT1")+countSegments(b, "SLN"), 0) || !m.read(b, m.segment) {
+		return m.end()
 	}
-	m.read(b, m.segment)
 	if !m.begun {
 		m.report(edi.SeverityError, "big-missing", "13", m.headAt("BIG"), "the transaction set has no BIG segment and therefore no document number")
 	}

@@ -40,9 +40,14 @@ func mapX856(ic *edi.Interchange, i int, b *edi.Body, by *Reading) (*Document, [
 	d := m.doc
 	d.TypeCode = "351"
 	d.Detail.Despatch = m.despatch
+	if !m.reserveLevels(b) {
+		return m.end()
+	}
 	m.foresee(b)
 	m.structure("")
-	m.read(b, m.segment)
+	if !m.read(b, m.segment) {
+		return m.end()
+	}
 	if !m.begun {
 		m.report(edi.SeverityError, "bsn-missing", "13", m.headAt("BSN"), "the transaction set has no BSN segment and therefore no document number")
 	}

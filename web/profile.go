@@ -43,7 +43,7 @@ func (c *call) profile() error {
 	if err != nil {
 		return err
 	}
-	c.api.Log.InfoContext(c.ctx(), "profile taken", "profile", name, "person", c.who.Person)
+	c.api.Log.InfoContext(c.ctx(), "profile taken", "path", c.r.URL.Path, "person", c.who.Person)
 	c.w.Header().Set("Content-Type", "application/octet-stream")
 	_, _ = body.WriteTo(c.w) // fails only if the client has disconnected
 	return nil
