@@ -62,8 +62,12 @@ func (m *xmlMapping) ciiHead() {
 
 func (m *xmlMapping) ciiNotes(list *[]Text, e edi.Element) {
 	for note := range e.All("IncludedNote") {
+		subject := note.Child("SubjectCode")
+		code := repeatable(subject.Token())
 		for content := range note.All("Content") {
-			m.addText(list, "note", m.text(note, "SubjectCode"), content)
+			if m.addText(list, "note", code, content); code != "" {
+				m.take(subject)
+			}
 		}
 	}
 }
@@ -105,6 +109,7 @@ func (m *xmlMapping) ciiReferences(agreement, delivery, settlement edi.Element) 
 			m.attach(&entry, file)
 			m.addSupporting(entry)
 			file = file.Next()
+			s = Supporting{ID: repeatable(s.ID), Description: repeatable(s.Description), Location: repeatable(s.Location)}
 		}
 	}
 	m.addReference(list, "project", agreement.Child("SpecifiedProcuringProject", "ID"))
@@ -127,6 +132,7 @@ func (m *xmlMapping) ciiParties(agreement, delivery, settlement edi.Element) {
 		bank := m.identifier(means.Child("PayeeSpecifiedCreditorFinancialInstitution", "BICID"))
 		for account := range means.All("PayeePartyCreditorFinancialAccount") {
 			m.ciiAccount(paid, account, bank)
+			bank = Identifier{Value: repeatable(bank.Value), Scheme: repeatable(bank.Scheme)}
 		}
 		m.ciiAccount(&buyer, means.Child("PayerPartyDebtorFinancialAccount"), Identifier{})
 	}

@@ -100,7 +100,7 @@ func (m ublDespatch) unit(e edi.Element, parent int) int {
 	}
 	at := m.packages[p.HierarchyID]
 	if at == 0 {
-		if sscc := trimSSCC(p.HierarchyID); sscc != "" && (id.Attr("schemeID") == "SSCC" || validSSCC(sscc)) {
+		if sscc := trimSSCC(p.HierarchyID); validSSCC(sscc) || sscc != "" && len(sscc) <= maxIndexed && id.Attr("schemeID") == "SSCC" {
 			p.SSCC, p.SSCCValid = sscc, validSSCC(sscc)
 			m.places.units = append(m.places.units, Unit{SSCC: sscc, At: id.Location()})
 		}

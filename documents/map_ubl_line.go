@@ -45,7 +45,7 @@ func (m *xmlMapping) ublLine(e edi.Element, parent string) {
 	if !detailed {
 		return
 	}
-	number := cmp.Or(l.No, strconv.Itoa(len(m.doc.Lines)))
+	number := cmp.Or(repeatable(l.No), strconv.Itoa(len(m.doc.Lines)))
 	for sub := range e.All("Sub" + m.root.Name() + "Line") {
 		m.ublLine(sub, number)
 	}
@@ -114,7 +114,8 @@ func (m *xmlMapping) ublPrice(l *Line, detail *LineDetail, e edi.Element) {
 	for a := range e.All("AllowanceCharge") {
 		detail.addPriceDiscount(m.charges(a, a.Child("ChargeIndicator")), m.value(a, "Amount"))
 		if gross := m.value(a, "BaseAmount"); gross.Valid() {
-			detail.Prices = append(detail.Prices, Price{Role: "gross", Price: gross, Basis: l.PriceBasis, Unit: l.PriceUnit})
+			detail.Prices = append(detail.Prices,
+				Price{Role: "gross", Price: gross, Basis: l.PriceBasis, Unit: repeatable(l.PriceUnit)})
 		}
 	}
 }

@@ -62,6 +62,15 @@ func (m *xmlMapping) prose(e edi.Element) string {
 	return text
 }
 
+// repeatable returns a value that is to be copied into any number of entries, or "" if it is too long for a code or an
+// identifier. Otherwise a small payload could expand to gigabytes.
+func repeatable(value string) string {
+	if len(value) > maxIndexed {
+		return ""
+	}
+	return value
+}
+
 // one returns the element at a path, and warns if a step of the path is ambiguous.
 func (m *xmlMapping) one(e edi.Element, path ...string) edi.Element {
 	for _, name := range path {
