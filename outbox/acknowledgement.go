@@ -147,8 +147,11 @@ func (s Acknowledgements) List(ctx context.Context, f AcknowledgementFilter) ([]
 	sql := f.statement(&search)
 	list, err := columns.Page(ctx, s.Pool, sql, search.Args, func(row pgx.CollectableRow) (*Acknowledgement, error) {
 		var a Acknowledgement
-		return &a, row.Scan(&a.Partner, &a.Event, &a.Reference, &a.Type, &a.By, &a.MessageID, &a.Created, &a.State, &a.Attempts, &a.Failure, &a.Ended,
-			&a.AnsweredBy, &a.Acceptance, &a.AnswerID, &a.Answered, &a.Group, &a.Number)
+		var digest []byte
+		err := row.Scan(&a.Partner, &a.Event, &a.Reference, &a.Type, &a.By, &a.MessageID, &a.Created, &a.State, &a.Attempts, &a.Failure, &a.Ended,
+			&a.AnsweredBy, &a.Acceptance, &a.AnswerID, &a.Answered, &a.Group, &a.Number, &digest)
+		copy(a.SHA256[:], digest)
+		return &a, err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("list acknowledgements: %w", err)
