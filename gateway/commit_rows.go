@@ -132,6 +132,9 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 				d.Detail = res.p.fault.Error()
 			}
 		}
+		if res.answer == ToldSenderNotAllowed { // the status of an AS2 or AS4 response does not show the cause
+			d.Diagnosis = &Diagnosis{Cause: CauseSenderNotAllowed, Detail: d.Detail}
+		}
 		if v := res.variant; v != nil && len(pl.payloads) > 0 && v.DeliveryID == in.id && v.Payload.ID != uuid.Nil {
 			d.Payload, d.PayloadIn = &v.Payload.ID, &v.Payload.Month
 		}

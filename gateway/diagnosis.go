@@ -10,6 +10,9 @@ import (
 // Diagnosis is the actual cause of a failure. It is shown to operators and never sent to the partner.
 type Diagnosis = journal.Diagnosis
 
+// CauseSenderNotAllowed is the cause recorded for an interchange whose sender address the partner may not use.
+const CauseSenderNotAllowed = "sender-not-allowed"
+
 // The causes of dead letters.
 const (
 	causeHandler    = "handler-failed"    // mapping the message failed

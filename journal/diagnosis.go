@@ -84,6 +84,38 @@ func (r Reader) Latest(ctx context.Context, partners []string) ([]*Delivery, err
 	return list, nil
 }
 
+// PossiblyUnacknowledged examines the newest depth rows of each partner. It returns, newest first, those whose
+// functional acknowledgement was stored for a response although no HTTP response carried it, and those that were held,
+// because a decision creates their acknowledgement later. The outbox knows which of them have been sent since.
+func (r Reader) PossiblyUnacknowledged(ctx context.Context, partners []string, depth int) ([]*Delivery, error) {
+	// The answer is searched as bytes, because jsonb rejects \u0000. Quotes within its strings are escaped.
+	rows, err := r.Pool.Query(ctx, `
+		select d.* from unnest($1::text[]) as p (id) cross join lateral (
+			select `+deliveryColumns+` from delivery where partner_id = p.id collate "C"
+			order by delivery_id desc, seq desc limit $2) as d
+		where case
+			when d.transport = 'http' or d.verdict = 'refused' or d.message_id is null then false
+			when d.outcome = 'quarantined' or exists (
+				select from acknowledgement a
+				where a.partner_id = d.partner_id and a.ack_id = d.ack_id and a.purge_month = d.ack_month
+					and position('"acknowledgement":{'::bytea in a.answer) > 0 and position(',"by":"'::bytea in a.answer) = 0
+				offset 0)
+			then not exists (
+				select from delivery h
+				where h.partner_id = d.partner_id and h.message_id = d.message_id and h.ack_id = d.ack_id
+					and h.transport || '' = 'http' offset 0)
+			end
+		order by d.delivery_id desc, d.seq desc`, partners, depth)
+	if err != nil {
+		return nil, fmt.Errorf("find unacknowledged deliveries: %w", err)
+	}
+	list, err := pgx.CollectRows(rows, scanDelivery)
+	if err != nil {
+		return nil, fmt.Errorf("find unacknowledged deliveries: %w", err)
+	}
+	return list, nil
+}
+
 // Answers returns the Answer field of the given acknowledgements by ID, in one statement. Purged ones are omitted.
 func (r Reader) Answers(ctx context.Context, refs []AckRef) (map[uuid.UUID][]byte, error) {
 	var partners []string

@@ -30,6 +30,9 @@ func (c *call) admit() error {
 		}
 	}
 	if c.who.Payloads == accounts.Withheld && slices.Contains(ofDocuments, rt.Path) {
+		if !c.who.SeesAmounts() {
+			return amountsWithheld()
+		}
 		return &problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: "this user is not allowed to view payloads, including full documents and events; an administrator can grant that right"}
 	}
 	if err := c.acceptable(); err != nil {

@@ -46,7 +46,8 @@ func maskNumbers(text string) string {
 }
 
 // withoutAmounts returns a copy of a response without decimal values, without the fields that match omittedField or are
-// tagged `amounts:"omit"`, and with the numbers in its text masked. The original may be shared and is not modified.
+// tagged `amounts:"omit"`, and with the numbers in its text masked. A field that holds only the gateway's own wording
+// and nothing from a payload can be tagged `amounts:"keep"`. The original may be shared and is not modified.
 func withoutAmounts(response any) (any, error) {
 	err := redact(reflect.ValueOf(&response).Elem(), "")
 	return response, err
@@ -109,7 +110,7 @@ func redactFields(v reflect.Value) error {
 		name = cmp.Or(strings.TrimPrefix(name, "-"), strings.ToLower(f.Name))
 		if f.IsExported() && (f.Tag.Get("amounts") == "omit" || omittedField.MatchString(name)) {
 			v.Field(i).SetZero()
-		} else if f.IsExported() || f.Anonymous {
+		} else if (f.IsExported() || f.Anonymous) && f.Tag.Get("amounts") != "keep" {
 			if err := redact(v.Field(i), name); err != nil {
 				return err
 			}

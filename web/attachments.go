@@ -136,7 +136,7 @@ func attachmentName(s documents.Supporting) string {
 
 func (v *visit) documentAttachment() error {
 	if !v.who.SeesPayloads() {
-		return objection(http.StatusForbidden, "messages.withheld")
+		return v.payloadsWithheld()
 	}
 	return v.download(at("documents", v.param("document_id"), "attachments", v.param("attachment")))
 }

@@ -36,7 +36,7 @@ type connectionForm struct {
 	Headers         []headerInput
 	Backfills       bool // a new destination can start with earlier documents
 	Test            *connectionTest
-	SecretsCleared  bool // the submitted form had secrets, which are not sent back
+	Cleared         []string // the inputs whose submitted secrets are not sent back
 
 	side     *connectionSide
 	settings settingsTree
@@ -108,12 +108,18 @@ func (s *connectionSide) showWith(v *visit, test *connectionTest) error {
 	}
 	f.Test = test
 	posted, screen := v.r.Method == http.MethodPost, screen{Problem: v.problem}
+	warned := v.problem != nil && v.problem.Detail == say("connection.secret.missing") // the next save may omit them
+	noteCleared := func(input string) {
+		if v.r.PostForm.Get(input) != "" || !warned && slices.Contains(v.r.PostForm["cleared"], input) {
+			f.Cleared = append(f.Cleared, input)
+		}
+	}
 	for _, field := range s.fields(f.Kind) {
 		in := connectionInput{connectionField: field, Label: field.text("field", s), Hint: field.text("hint", s)}
 		switch value := f.settings.get(field.Key); {
 		case field.IsSecret():
 			in.IsSet = value != nil
-			f.SecretsCleared = f.SecretsCleared || v.r.PostForm.Get(field.Key) != ""
+			noteCleared(field.Key)
 		case posted:
 			in.Value = withoutPrivateKeys(v.r.PostForm.Get(field.Key))
 		case field.Input == inputList:
@@ -136,9 +142,9 @@ func (s *connectionSide) showWith(v *visit, test *connectionTest) error {
 		for i := range min(len(stored)+2, outbox.MaxHeaders) {
 			row := headerInput{Number: i + 1, IsSet: i < len(stored)}
 			if posted {
-				name, value := v.headerRow(row.Number)
+				name, _ := v.headerRow(row.Number)
 				row.Name, _, _ = strings.Cut(name, ":") // the value may have been pasted with the name
-				f.SecretsCleared = f.SecretsCleared || value != ""
+				noteCleared(fmt.Sprintf("header.%d.value", row.Number))
 			} else if row.IsSet {
 				row.Name = stored[i]
 			}
@@ -315,6 +321,10 @@ func (s *connectionSide) submit(v *visit) error {
 			return f.labelled(err)
 		}
 		return s.showWith(v, &result)
+	}
+	// Otherwise an old secret, or none, would silently take the place of the one that was entered.
+	if slices.ContainsFunc(v.r.PostForm["cleared"], func(input string) bool { return v.r.PostForm.Get(input) == "" }) {
+		return objection(http.StatusUnprocessableEntity, "connection.secret.missing")
 	}
 	var headers []string
 	if f.Name != "" {

@@ -63,7 +63,7 @@ func (v *visit) documentsFiltered(target string, others ...string) string {
 
 func (v *visit) documentsExport() error {
 	if !v.who.SeesPayloads() {
-		return objection(http.StatusForbidden, "messages.withheld")
+		return v.payloadsWithheld()
 	}
 	return v.download(v.documentsExportURL())
 }
@@ -88,7 +88,7 @@ func (v *visit) documentPage() error {
 // documentDownload sends one document as the interchange that contained it, or as JSON, CSV or UBL.
 func (v *visit) documentDownload() error {
 	if !v.who.SeesPayloads() {
-		return objection(http.StatusForbidden, "messages.withheld")
+		return v.payloadsWithheld()
 	}
 	d, err := v.document()
 	if err != nil {

@@ -110,6 +110,9 @@ func (v *visit) changeUser() error {
 	if u.Person == v.who.Person && u.Role != accounts.Admin {
 		to = "/account"
 	}
+	if act == "payloads" && u.AmountsWithheld {
+		return v.done(to, say("users.saved_without_effect"))
+	}
 	return v.done(to, say("users.changed", u.Person))
 }
 
@@ -188,4 +191,12 @@ func (v *visit) audit() error {
 		return err
 	}
 	return v.show("audit", entries)
+}
+
+// payloadsWithheld refuses a user who may not see payloads, and names the right that they lack.
+func (v *visit) payloadsWithheld() error {
+	if !v.who.SeesAmounts() {
+		return objection(http.StatusForbidden, "messages.withheld_amounts")
+	}
+	return objection(http.StatusForbidden, "messages.withheld")
 }

@@ -36,6 +36,7 @@ var leastRoles = map[string]accounts.Role{
 	"POST /drift/{alert_id}/withdraw":                   accounts.Operator,
 	"GET /failures":                                     accounts.Viewer,
 	"POST /messages/{partner}/{message_id}/acknowledge": accounts.Operator,
+	"POST /partners/{partner}/acknowledge":              accounts.Operator,
 	"GET /gaps":                                         accounts.Viewer,
 	"POST /gaps/dismiss":                                accounts.Operator,
 	"GET /messages":                                     accounts.Viewer,

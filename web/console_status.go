@@ -1,15 +1,22 @@
 package web
 
 import (
+	"errors"
 	"net/http"
+	"slices"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/journal"
 )
 
 var statusPages = []Page{
 	{Method: http.MethodGet, Path: "/failures", Role: accounts.Viewer, do: (*visit).failures},
 	{Method: http.MethodPost, Path: "/messages/{partner}/{message_id}/acknowledge", Role: accounts.Operator,
 		do: (*visit).sendAcknowledgement, again: (*visit).messagePage},
+	{Method: http.MethodPost, Path: "/partners/{partner}/acknowledge", Role: accounts.Operator,
+		do: (*visit).sendAllAcknowledgements, again: (*visit).failures},
 }
 
 // failureGroup holds the failures of one kind.
@@ -46,6 +53,49 @@ func (v *visit) sendAcknowledgement() error {
 		return err
 	}
 	return v.done(link(at("messages", partner, key), "sha256", digest), say("status.send.done"))
+}
+
+// Sendable reports whether the failure is one that sendAllAcknowledgements resolves.
+func (f failure) Sendable() bool { return f.sendable }
+
+// sendAllAcknowledgements sends a partner's recent unsent acknowledgements, oldest first. It stops at the first error,
+// and can be repeated.
+func (v *visit) sendAllAcknowledgements() error {
+	partner := v.param("partner")
+	rows, err := v.api.Journal.PossiblyUnacknowledged(v.ctx(), []string{partner}, maxUnsentDepth)
+	if err != nil {
+		return err
+	}
+	var lines []delivery
+	for _, d := range slices.Backward(rows) {
+		lines = append(lines, deliveryOf(d))
+	}
+	if err := (&call{api: v.api, r: v.r, who: v.who}).addStates(lines); err != nil {
+		return err
+	}
+	queued := map[dedup.Asked]bool{}
+	for _, d := range lines {
+		if queued[d.content()] || !d.awaitsAcknowledgement() {
+			continue
+		}
+		body := map[string]string{"partner": partner, "message_id": d.MessageID, "payload_sha256": d.SHA256}
+		_, err := post[any](v, "/acknowledgements/send", body)
+		if no, ok := errors.AsType[*gateway.Refusal](err); ok && no.Code == gateway.AlreadyQueued {
+			continue
+		} else if err != nil {
+			return err
+		}
+		queued[d.content()] = true
+	}
+	notice := sayCount("failures.send_all.done", len(queued))
+	recent, err := v.api.Journal.List(v.ctx(), journal.Filter{Partners: []string{partner}, Limit: maxUnsentDepth + 1})
+	if err != nil {
+		return err
+	}
+	if len(recent) > maxUnsentDepth {
+		notice += " " + say("failures.send_all.limit", grouped(maxUnsentDepth))
+	}
+	return v.done("/failures", notice)
 }
 
 var statusTones = map[string]string{

@@ -14,7 +14,7 @@ import (
 type diagnosis struct {
 	Cause   string `json:"cause"`
 	Summary string `json:"summary"`
-	Remedy  string `json:"remedy"`
+	Remedy  string `json:"remedy" amounts:"keep"`
 	Detail  string `json:"detail,omitempty" amounts:"omit"`
 	From    string `json:"from,omitempty"`
 	To      string `json:"to,omitempty"`
@@ -78,8 +78,9 @@ func (c *call) diagnoseDelivery(d *journal.Delivery, receipt gateway.Interchange
 			found.Cause = cause
 		}
 	}
-	if d.Status == http.StatusForbidden && d.Ack == nil { // such an interchange has no key, and so no stored response
-		found.Cause = "sender-not-allowed"
+	// Such an interchange has no key, and so no stored response. Earlier releases recorded only the status.
+	if orZero(d.Diagnosis).Cause == gateway.CauseSenderNotAllowed || d.Status == http.StatusForbidden && d.Ack == nil {
+		found.Cause = gateway.CauseSenderNotAllowed
 	}
 	if !c.who.SeesPayloads() {
 		found.Detail = ""

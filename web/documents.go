@@ -92,6 +92,9 @@ type documentItem struct {
 	MessageID string           `json:"message_id"`
 	Received  string           `json:"received_at"`
 	Self      string           `json:"document"` // where to read more
+
+	SupersededBy *uuid.UUID `json:"-"` // for the console
+	CancelledBy  *uuid.UUID `json:"-"`
 }
 
 func documentOf(d *documents.Stored) documentItem {
@@ -110,7 +113,7 @@ func documentOf(d *documents.Stored) documentItem {
 		ID: d.ID, Partner: d.Partner, Class: d.Class, Type: d.MessageType, TypeCode: d.TypeCode, Number: d.Number, IssueDate: d.IssueDate, State: d.State,
 		Live: d.Live, Test: d.Test, Revision: d.Revision, Supplier: d.Supplier, Buyer: d.Buyer, Currency: d.Currency, Amount: amount,
 		Lines: d.LineCount, Packages: d.PackageCount, MessageID: d.MessageID, Received: d.ReceivedAt.UTC().Format("2006-01-02T15:04:05.999999Z"),
-		Self: Prefix + "/documents/" + d.ID.String(),
+		Self: Prefix + "/documents/" + d.ID.String(), SupersededBy: d.SupersededBy, CancelledBy: d.CancelledBy,
 	}
 }
 

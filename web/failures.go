@@ -26,6 +26,13 @@ const (
 	sourceStartup = time.Minute    // how long a new or changed source may take to connect
 )
 
+// No index lists unsent acknowledgements, so the search examines the latest journal rows of each partner.
+const (
+	unsentBudget   = 5000 // rows, divided among the partners
+	minUnsentDepth = 10
+	maxUnsentDepth = 1000
+)
+
 // failure is something that is not working, with its cause and remedy.
 type failure struct {
 	Kind      string     `json:"kind"`
@@ -38,6 +45,8 @@ type failure struct {
 	Count     int64      `json:"count,omitempty"` // of requests or attempts
 	Diagnosis *diagnosis `json:"diagnosis"`
 	Page      string     `json:"console_path,omitempty"`
+
+	sendable bool // the partner has a channel for its unsent acknowledgements
 }
 
 // failureList holds up to maxFailures of each kind.
@@ -96,16 +105,6 @@ type failureSearch struct {
 	now      time.Time
 	partners map[string]*partners.Partner
 	ids      []string
-	latest   []*journal.Delivery // see latestDeliveries
-}
-
-// latestDeliveries returns the newest journal row of each active partner.
-func (s *failureSearch) latestDeliveries() (_ []*journal.Delivery, err error) {
-	if s.latest == nil {
-		active := slices.DeleteFunc(slices.Clone(s.ids), func(id string) bool { return !s.partners[id].Active })
-		s.latest, err = s.api.Journal.Latest(s.ctx(), active)
-	}
-	return s.latest, err
 }
 
 // withStates returns the first maxFailures rows with their states and diagnoses.
@@ -124,7 +123,8 @@ func deliveryFailure(kind string, d delivery) failure {
 
 // failingPartners finds the active partners whose latest attempt failed.
 func (s *failureSearch) failingPartners() error {
-	latest, err := s.latestDeliveries()
+	active := slices.DeleteFunc(slices.Clone(s.ids), func(id string) bool { return !s.partners[id].Active })
+	latest, err := s.api.Journal.Latest(s.ctx(), active)
 	if err != nil {
 		return err
 	}
@@ -181,7 +181,19 @@ func (s *failureSearch) rejections() error {
 
 // unknownSenders finds the AS2 and AS4 IDs of the last day that matched no active partner.
 func (s *failureSearch) unknownSenders() error {
-	for _, u := range s.api.Receiving.UnknownSenders() {
+	senders := s.api.Receiving.UnknownSenders()
+	if len(senders) == 0 {
+		return nil
+	}
+	organisations, err := s.api.Partners.Organisations(s.ctx())
+	if err != nil {
+		return err
+	}
+	ourAS2Names := map[string][]string{}
+	for _, o := range organisations {
+		ourAS2Names[o.ID] = o.AS2.Names
+	}
+	for _, u := range senders {
 		if s.now.Sub(u.Last) > failureWindow {
 			break
 		}
@@ -190,6 +202,7 @@ func (s *failureSearch) unknownSenders() error {
 			d.Cause = "unknown-sender"
 		}
 		f := failure{Kind: "unknown_sender", Transport: u.Transport, Remote: u.Remote, At: u.Last, Count: u.Count}
+		remedy := ""
 		if p, id, exact := s.resembling(u); p != nil {
 			f.Partner, f.Page = p.ID, at("partners", p.ID)
 			switch {
@@ -198,13 +211,35 @@ func (s *failureSearch) unknownSenders() error {
 			case !p.Active:
 				d.Cause = "paused"
 			default:
-				d.Detail = say("failures.known_sender", p.ID)
+				d.Detail, remedy = explainKnownSender(u, p, ourAS2Names[p.Organisation])
 			}
 		}
 		f.Diagnosis = diagnosisOf(d)
+		f.Diagnosis.Remedy = cmp.Or(remedy, f.Diagnosis.Remedy)
 		s.add(f)
 	}
 	return nil
+}
+
+// explainKnownSender says why a request with the sender ID of the active partner p matched no partner.
+func explainKnownSender(u gateway.UnknownSender, p *partners.Partner, ourAS2Names []string) (detail, remedy string) {
+	party := func(id, kind string) string { // as in the diagnosis of an AS4 request
+		if kind == "" {
+			return id
+		}
+		return id + " (" + kind + ")"
+	}
+	if u.Transport == "as4" {
+		switch from, to := party(p.AS4.From.ID, p.AS4.From.Type), party(p.AS4.To.ID, p.AS4.To.Type); {
+		case u.From != from:
+			return say("failures.sender_type", p.ID, from), say("remedy.as4-sender-type")
+		case u.To != to:
+			return say("failures.wrong_recipient", p.ID, to), say("remedy.as4-recipient")
+		}
+	} else if !slices.Contains(ourAS2Names, u.To) {
+		return say("failures.wrong_recipient", p.ID, strings.Join(ourAS2Names, "”, “")), say("remedy.as2-recipient")
+	}
+	return say("failures.known_sender", p.ID), say("remedy.now-known")
 }
 
 // resembling returns the partner whose ID equals or resembles the one that u names, with that ID. It may return nil.
@@ -248,35 +283,44 @@ func isTypoOf(a, b string) bool {
 	return same >= 3 && len(a) <= 2 && len(b) <= 2
 }
 
-// unsentAcknowledgements finds the partners whose latest interchange has a functional acknowledgement that was not
-// sent, because it came over a transport whose response cannot carry one.
+// unsentAcknowledgements finds the partners that have a recent interchange whose functional acknowledgement was not
+// sent, because it came over a transport whose response cannot carry one. It reports the latest for each partner.
 func (s *failureSearch) unsentAcknowledgements() error {
-	latest, err := s.latestDeliveries()
+	ids := slices.DeleteFunc(slices.Clone(s.ids), func(id string) bool {
+		return !s.partners[id].Active || s.partners[id].Policy.Acknowledge == "none"
+	})
+	depth := min(max(unsentBudget/max(len(ids), 1), minUnsentDepth), maxUnsentDepth)
+	rows, err := s.api.Journal.PossiblyUnacknowledged(s.ctx(), ids, depth)
 	if err != nil {
 		return err
 	}
-	rows := slices.DeleteFunc(slices.Clone(latest), func(d *journal.Delivery) bool {
-		return d.Transport == "http" || d.Verdict == "refused" || s.partners[d.Partner].Policy.Acknowledge == "none"
-	})
-	for batch := range slices.Chunk(rows, maxFailures) {
-		lines, err := s.withStates(batch)
+	found := map[string]bool{}
+	for len(rows) > 0 {
+		lines, err := s.withStates(rows)
 		if err != nil {
 			return err
 		}
 		for _, d := range lines {
 			hasChannel := outbox.AcknowledgementTargets[s.partners[d.Partner].Policy.Acknowledge] != ""
-			if d.States.Functional != "not_sent" || d.Transport == "worker" && !hasChannel && !s.usesAS(d.Partner) {
+			if found[d.Partner] || !d.awaitsAcknowledgement() || d.Transport == "worker" && !hasChannel && !s.usesAS(d.Partner) {
 				continue
 			}
 			f := deliveryFailure("unsent_acknowledgement", d)
 			f.Name, f.Diagnosis = d.functionalType, diagnosisOf(&journal.Diagnosis{Cause: "acknowledgement-not-sent"})
-			if hasChannel {
+			if f.sendable = hasChannel; hasChannel {
 				f.Diagnosis.Remedy = say("status.functional.sendable")
 			}
+			found[d.Partner] = true
 			s.add(f)
 		}
+		rows = slices.DeleteFunc(rows[len(lines):], func(d *journal.Delivery) bool { return found[d.Partner] })
 	}
 	return nil
+}
+
+// awaitsAcknowledgement reports whether d has a functional acknowledgement that was not sent and is still current.
+func (d delivery) awaitsAcknowledgement() bool {
+	return d.States.Functional == "not_sent" && d.States.Processing != "superseded"
 }
 
 // usesAS reports whether a partner can deliver over AS2 or AS4. An HTTP partner fetches the acknowledgement of deferred

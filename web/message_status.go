@@ -32,9 +32,9 @@ type statusItem struct {
 	State       string     `json:"state"`
 	Type        string     `json:"type,omitempty"`    // MDN, 997, CONTRL and so on
 	Channel     string     `json:"channel,omitempty"` // the transport, or the name of the destination
-	Explanation string     `json:"explanation,omitempty"`
+	Explanation string     `json:"explanation,omitempty" amounts:"keep"`
 	Failure     string     `json:"failure,omitempty" amounts:"omit"`
-	Remedy      string     `json:"remedy,omitempty"`
+	Remedy      string     `json:"remedy,omitempty" amounts:"keep"`
 	At          *time.Time `json:"delivered_at,omitempty"`
 
 	// Set if POST /acknowledgements/send can send the functional acknowledgement now.

@@ -1,7 +1,10 @@
 # Withheld amounts and single sign-on.
 users.amounts: Sees amounts
 users.save_amounts: Save amounts
-users.amounts_hint: Withholding amounts also denies payloads, downloads, exports, events and dry runs, and masks numbers in findings. It applies to the user's tokens too. An administrator can then no longer change users, tokens, sources or destinations.
+users.amounts_hint: Withholding amounts also denies payloads, the content of all documents (including despatch advices), downloads, exports, events and dry runs, and masks numbers in findings. It applies to the user's tokens too. An administrator can then no longer change users, tokens, sources or destinations.
+users.payloads_overridden: Amounts are withheld from {0}, so they see no payloads or document content, whatever “Sees payloads” is set to. Restore “Sees amounts” first.
+users.saved_without_effect: The setting is saved, but has no effect while amounts are withheld.
+messages.withheld_amounts: Amounts are withheld from you. This hides the content of all messages and documents, including despatch advices, because any text can contain an amount. An administrator can restore “Sees amounts”.
 
 sso.title: Single sign-on
 sso.sign_in: Sign in with single sign-on

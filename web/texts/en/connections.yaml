@@ -75,6 +75,7 @@ connection.secret.set: A value is saved. Leave this empty to keep it.
 connection.secret.remove: "Remove the saved value of “{0}”"
 connection.secret.renew: Generate a new signing secret
 connection.secret.cleared: Secrets are never sent back to the browser. Enter them again before you save.
+connection.secret.missing: Nothing was saved, because a secret that you entered earlier has been cleared from the form. Enter it again, or save again to continue without it.
 connection.secret.title: "Signing secret of {0}"
 connection.secret.once: The webhook is saved. The receiver can verify each request with this Standard Webhooks secret. Copy it now; it will not be shown again.
 connection.secret.continue: Continue

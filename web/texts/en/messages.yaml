@@ -7,6 +7,7 @@ messages.before: Before (UTC)
 messages.none: No message has arrived yet.
 messages.none_found: No message matches.
 messages.none_by_number: The start of a document or order number needs at least three characters. Other references must be complete. Try filtering by partner and time.
+messages.first_order_only: If a document has several order numbers, only its first order number is searched.
 messages.truncated: Too many documents or files match, so some may be missing. For a number, type more of it or choose a partner. For a file name, narrow the time range.
 messages.exact: Exact match
 messages.none_by_digest: The search matches the digest of a single interchange. A file has a different digest if it ends with a line break or contains several interchanges. Try searching by control reference.
@@ -190,7 +191,9 @@ messages.class.despatch: Despatch advice
 messages.class.generic: Document
 messages.document.live: Live
 messages.document.held: Held
-messages.document.ended: Void
+messages.document.state.replaced: Replaced
+messages.document.state.cancelled: Cancelled
+messages.document.state.cancellation: Cancellation
 messages.document.test: Test
 messages.document.superseded: A later revision has replaced this document.
 messages.document.cancelled: This document was cancelled.

@@ -16,7 +16,7 @@ failures.kind.source: Stalled sources
 failures.about.partner: The latest attempt in the name of each of these partners failed. A successful delivery clears the entry.
 failures.about.unknown_sender: AS2 and AS4 IDs that matched no active partner in the last 24 hours. Anyone can send any ID. Each gateway process keeps its own list until it restarts.
 failures.about.rejection: Deliveries that were rejected, wholly or in part, in the last 24 hours.
-failures.about.unsent_acknowledgement: The latest interchange of each of these partners has a functional acknowledgement that was not sent. Earlier ones may be affected too.
+failures.about.unsent_acknowledgement: Each of these partners has one or more recent interchanges whose functional acknowledgement was not sent. The latest one is shown.
 failures.about.acknowledgement: Acknowledgements and receipts that could not be delivered to the partner.
 failures.about.subscription: Subscriptions whose destination is not accepting events.
 failures.about.source: Sources that are not consuming records or files.
@@ -25,7 +25,13 @@ failures.to: Recipient ID
 failures.signer: Signed by
 failures.remedy: Remedy
 failures.similar: The sender ID resembles “{1}”, the ID of partner {0}.
-failures.known_sender: The sender ID now belongs to partner {0}. If requests still fail, compare the recipient ID (and for AS4 both types) with the connection details.
+failures.known_sender: These IDs now match partner {0}.
+failures.wrong_recipient: The sender is partner {0}, but the recipient ID is not “{1}”.
+failures.sender_type: The sender ID belongs to partner {0}, but its type differs from the configured “{1}”.
+failures.send_all: Send all unsent acknowledgements
+failures.send_all.done.one: 1 acknowledgement is queued for delivery.
+failures.send_all.done.other: "{0} acknowledgements are queued for delivery."
+failures.send_all.limit: Only the latest {0} deliveries were examined. For older ones, use “edigw acknowledgements send --after”.
 failures.backlog: "Records or files waiting: {0}"
 
 overview.need.partner.one: failing partner
@@ -67,7 +73,7 @@ status.functional.none: No 997, 999 or CONTRL was due for this payload.
 status.functional.unknown: The record of this acknowledgement is not available.
 status.functional.deferred: It is created when processing has finished.
 status.functional.superseded: This payload has been replaced, so its acknowledgement is out of date.
-status.functional.sendable: The partner now has a channel for acknowledgements, so an operator can send this one from the message's page. To send several, use “edigw acknowledgements send”.
+status.functional.sendable: The partner now has a channel for acknowledgements, so an operator can send this one from the message's page. To send all, use the button under Failures or “edigw acknowledgements send”.
 status.send: Send the {0} by {1}
 status.send.done: The acknowledgement is queued for delivery.
 status.settings: Open the partner's settings
@@ -136,6 +142,10 @@ remedy.policy-noncompliance: Ask the partner to sign and encrypt as the connecti
 remedy.processing-mode-mismatch: Ask the partner to use the service, action, roles and agreement in the connection details, or change the partner's AS4 settings.
 remedy.unknown-trading-partner: Ask the partner to correct its AS2 IDs, which are case-sensitive, or add the ID to the partner's AS2 names. Ignore senders that you do not know.
 remedy.unknown-sender: Ask the partner to correct its party IDs and their types, or change the partner's AS4 settings. Ignore senders that you do not know.
+remedy.as2-recipient: Ask the partner to correct AS2-To, which is case-sensitive, or add the ID to our organisation's AS2 names.
+remedy.as4-recipient: Ask the partner to correct the recipient's party ID and type, or change “Our party ID” and “Our party type” in the partner's settings.
+remedy.as4-sender-type: Ask the partner to correct its party type, or change “Their party type” in the partner's settings.
+remedy.now-known: Ask the partner to resend the message, unless it has already done so.
 remedy.paused: Resume the partner on its Status page, and ask it to resend.
 remedy.no-credentials: Send the partner its connection details, which show the Authorization header.
 remedy.token-needed: Issue a token under the partner's Tokens, and send it to the partner.
@@ -149,7 +159,7 @@ remedy.request-timeout: The partner must resend. If this recurs, check the netwo
 remedy.disk-low: Free space on the database's volume. The partner can then resend.
 remedy.internal-error: Fix the reported error, and check System on the overview. The partner can then resend.
 remedy.rejected: Send the partner the error, and ask it to correct the message and resend it. The message's page shows all findings.
-remedy.sender-not-allowed: Add the identifier to the partner's settings if it is correct. Otherwise, ask the partner to correct the interchange header.
+remedy.sender-not-allowed: If the sender address is the partner's own, add it under “Identifiers” in the partner's settings. Otherwise, ask the partner to correct the interchange header. The partner must then resend the message.
 remedy.recipient-unknown: Ask the partner to correct the recipient, or add the identifier to our organisation and re-evaluate the message.
 remedy.unsupported-message-type: Add the type to the partner's settings and re-evaluate the message, or ask the partner to stop sending it.
 remedy.handler-failed: This is a fault in the gateway. Report it with the details, install the fix, and replay the dead letter.
