@@ -121,7 +121,11 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 			return err
 		}
 		j, doc := g.classifyMessage(p, i, b)
-		return p.keep(j, doc)
+		err := p.keep(j, doc)
+		if doc == nil && b.XML != nil && i < len(p.listed) { // bare XML has no control reference to identify it
+			p.listed[i] = fmt.Sprintf("%.70s", b.XML.Number())
+		}
+		return err
 	})
 	if err != nil {
 		return fmt.Errorf("scan %s: %w", p.key.ID, err)
