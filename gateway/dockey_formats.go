@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -149,6 +150,12 @@ func (pl *plan) absorbByFacts(x *message, m match) {
 	}
 	if facts.AddsAccount(m.with.facts, x.facts) {
 		x.note(noteAccountIgnored)
+	}
+	if names := facts.Unapplied(m.with.facts, x.facts); len(names) > 0 {
+		if x.r.unapplied == nil {
+			x.r.unapplied = map[int]string{}
+		}
+		x.r.unapplied[x.i] = strings.Join(names, ", ")
 	}
 	if m.guard.Partner != m.own.Partner {
 		x.setStatus(dedup.Absorbed) // not linked: the document belongs to another partner

@@ -44,6 +44,7 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 		}
 		trailer := fmt.Sprintf("UNZ+%d+", 1+strings.Count(invoic, "UNO+"))
 		ubl := string(testkit.Sample(t, fmt.Sprintf("edi/en16931/ubl-tc434-example%d.xml", i+1)))
+		detailsDiffer := i == 1 // as published, in the quantity of line 1 and the GTIN of line 3
 		for run, name := range []string{"INVOIC first", "UBL first", "concurrently"} {
 			number := fmt.Sprintf("P%d-%d", i+1, run)
 			renumber := strings.NewReplacer("BGM+380+"+c.number, "BGM+380+"+number, ">"+c.number+"<", ">"+number+"<", "87846595", number,
@@ -53,6 +54,13 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 				rec, err := r.deliver("acme", "", payloads[i])
 				if err == nil && rec.Answer != gateway.ToldAccepted {
 					err = fmt.Errorf("example %s was not accepted: %s", number, rec.Items[0].JSON)
+				}
+				if err == nil {
+					item := string(rec.Items[0].JSON)
+					want := detailsDiffer && strings.Contains(item, `"absorbed"`)
+					if strings.Contains(item, `"difference-not-applied"`) != want {
+						err = fmt.Errorf("example %s: want a warning = %t: %s", number, want, item)
+					}
 				}
 				return err
 			}

@@ -167,6 +167,38 @@ func TestLifeOfAnInvoiceInTwoFormats(t *testing.T) {
 			t.Errorf("%+v, %v", rec, err)
 		}
 	})
+	t.Run("a detail that does not decide is reported", func(t *testing.T) {
+		v := twin.Invoice{Number: "D"}
+		r.keyOutcome("acme", v.In("EDIFACT"))
+		const payee = `<a:PayeeParty><a:PartyName><b:Name>Factor Bank</b:Name></a:PartyName></a:PayeeParty>`
+		for _, extra := range []string{"", payee} {
+			rec, err := r.deliver("acme", "", strings.Replace(v.In("UBL"), "<a:PaymentMeans>", extra+"<a:PaymentMeans>", 1))
+			if err != nil {
+				t.Fatal(err)
+			}
+			item := string(rec.Items[0].JSON)
+			warned := strings.Contains(item, `"difference-not-applied"`) && strings.Contains(item, ": payee.")
+			if warned != (extra != "") || !strings.Contains(item, `"absorbed"`) {
+				t.Errorf("with %q: %s", extra, item)
+			}
+		}
+	})
+	t.Run("any change within one format is critical", func(t *testing.T) {
+		for _, format := range twin.Formats {
+			r.keyOutcome("acme", twin.Invoice{Number: format}.In(format))
+			if got := r.formatOutcome(twin.Invoice{Number: format, Date: "2026-11-20"}.In(format)); got != heldCritical {
+				t.Errorf("%s: %q", format, got)
+			}
+		}
+	})
+	t.Run("a rejected XML invoice has its number in the receipt", func(t *testing.T) {
+		for _, format := range []string{"UBL", "CII"} {
+			rec, err := r.deliver("acme", "", twin.Invoice{Number: "R", Total: "150,00"}.In(format))
+			if err != nil || !strings.Contains(string(rec.Items[0].JSON), `"number":"R","state":"refused"`) {
+				t.Errorf("%s: %+v, %v", format, rec, err)
+			}
+		}
+	})
 	t.Run("an original that an earlier release misread is read again", func(t *testing.T) {
 		same.Number = "M"
 		r.keyOutcome("acme", same.In("EDIFACT"))

@@ -101,6 +101,18 @@ func (r *result) keyFinding(i int) *edi.Error {
 		Location: edi.Location{Offset: r.p.ic.Messages[i].Offset, Segment: 1}}
 }
 
+// unappliedFinding returns the warning for a duplicate whose details differ from the posted document, or nil.
+func (r *result) unappliedFinding(i int) *edi.Error {
+	names, ok := r.unapplied[i]
+	if !ok {
+		return nil
+	}
+	return &edi.Error{Code: "difference-not-applied", Severity: edi.SeverityWarning,
+		Text: fmt.Sprintf("Document %s was already posted from another format. These differences in this duplicate have no effect: %s.",
+			numberOf(r.p, i), names),
+		Location: edi.Location{Offset: r.p.ic.Messages[i].Offset, Segment: 1}}
+}
+
 // withKeyFinding returns the document of message i as it is stored: with the key check's finding, if there is one.
 // d is not changed, because the transaction may be retried.
 func (r *result) withKeyFinding(i int, d *documents.Document) *documents.Document {

@@ -168,7 +168,8 @@ alert and ´edigw diff´ list the fields.
 | Despatched items, quantities, SSCCs | By value, in any order | |
 
 A fact that only one format states is not a difference. If only the duplicate states a bank account, it raises
-´account-not-applied´. Across formats, the same number and date are a probable match unless VAT identifiers or GLNs
+´account-not-applied´. Another payee, buyer, due date, item, quantity or price raises ´difference-not-applied´.
+Across formats, the same number and date are a probable match unless VAT identifiers or GLNs
 differ. An invoice matches a credit note only if their totals have opposite signs.
 
 ### Changed parsing or mapping

@@ -61,6 +61,7 @@ type result struct {
 	item      Item
 
 	formatDrifts map[int]formatDrift // how a held message differs from its document in another format
+	unapplied    map[int]string      // the details in which a duplicate differs from its document in another format
 
 	functional *FunctionalAcknowledgement // to be sent separately from the response
 }

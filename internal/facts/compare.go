@@ -136,5 +136,9 @@ func Result(before, after documents.Format, pairs []Pair) *compare.Result {
 		m.Type, m.Number = f.messageType, f.Number
 		fields.Add(m, f.Class == documents.ClassInvoice)
 	}
-	return fields.Result()
+	r := fields.Result()
+	if names := unappliedIn(pairs); names != "" {
+		r.Headline += "; differences that do not affect deduplication: " + names
+	}
+	return r
 }

@@ -19,7 +19,8 @@ type Facts struct {
 	Class, Number string
 
 	messageType, typeCode, date, currency string
-	supplier                              supplier
+	due                                   string
+	supplier, buyer, payee                party
 	totals                                documents.Totals
 	lines                                 []line
 	accounts, debited, ssccs              []string // sorted and distinct
@@ -29,12 +30,15 @@ type Facts struct {
 type line struct {
 	no, gtin, item, description, unit string
 	value                             documents.Number
+	billed                            billed // of an invoice line
 }
 
 // Of returns the facts of d.
 func Of(d *documents.Document) *Facts {
 	f := &Facts{Format: documents.FormatOf(d.MessageType), Class: d.Class, Number: d.Number, typeCode: d.TypeCode,
-		date: d.IssueDate, currency: compact(d.Currency), supplier: supplierOf(d), totals: d.Totals}
+		date: d.IssueDate, currency: compact(d.Currency), due: d.DueDate, totals: d.Totals,
+		supplier: partyOf(d, d.Supplier.Name, "supplier", "issuer"), buyer: partyOf(d, d.Buyer.Name, "buyer", "invoicee"),
+		payee: partyOf(d, payeeName(d), "payee")}
 	f.messageType, _, _ = strings.Cut(d.MessageType, " ")
 	if t := &f.totals; !t.Payable.Valid() && t.TaxInclusive.Valid() {
 		t.Payable = documents.NumberOf(t.TaxInclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))
@@ -45,6 +49,8 @@ func Of(d *documents.Document) *Facts {
 			description: l.Description, value: netAmount(l)}
 		if d.Class == documents.ClassDespatch {
 			x.value, x.unit = l.Quantity, unit(l.Unit)
+		} else {
+			x.billed = billedOf(l)
 		}
 		if l.SubOf == "" || l.NetAmount.Valid() {
 			f.lines = append(f.lines, x)

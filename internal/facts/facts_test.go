@@ -94,3 +94,61 @@ func TestVATIdentifierMayBeWrittenInSeveralWays(t *testing.T) {
 		}
 	}
 }
+
+func TestUnappliedNamesOnlyComparableDifferences(t *testing.T) {
+	t.Parallel()
+	type doc = documents.Document
+	gln := func(id string) documents.Identifier { return documents.Identifier{Value: id, Scheme: "0088"} }
+	invoice := func() *doc {
+		return &doc{Class: documents.ClassInvoice, Number: "1", DueDate: "2027-01-19", Totals: documents.Totals{Payable: number("40")},
+			Supplier: documents.Name{Name: "Acme"}, Buyer: documents.Name{Name: "North"},
+			Detail: documents.Detail{Parties: []documents.Party{{Role: "supplier", ID: gln("9520001000010")},
+				{Role: "buyer", ID: gln("9520002000019"), TaxID: "DE987654321"}}},
+			Lines: []documents.Line{
+				{GTIN: "11", Quantity: number("10"), Unit: "PCE", Price: number("2"), NetAmount: number("20")},
+				{GTIN: "22", Quantity: number("4"), Price: number("5"), NetAmount: number("20")}}}
+	}
+	payee := func(p documents.Party) func(*doc) {
+		p.Role = "payee"
+		return func(d *doc) { d.Detail.Parties = append(d.Detail.Parties, p) }
+	}
+	factor := payee(documents.Party{Name: "Factor Bank"})
+	for name, c := range map[string]struct {
+		first, second func(*doc)
+		want          string
+	}{
+		"new payee":            {nil, factor, "payee"},
+		"new payee by GLN":     {nil, payee(documents.Party{ID: gln("9520009000014")}), "payee"},
+		"another payee":        {factor, payee(documents.Party{Name: "Other Bank"}), "payee"},
+		"same payee":           {factor, factor, ""},
+		"payee omitted":        {factor, nil, ""},
+		"supplier as payee":    {nil, payee(documents.Party{Name: "ACME GmbH"}), ""},
+		"another buyer":        {nil, func(d *doc) { d.Detail.Parties[1] = documents.Party{Role: "buyer", TaxID: "DE111111111"} }, "buyer"},
+		"buyer's trading name": {nil, func(d *doc) { d.Buyer.Name, d.Detail.Parties[1] = "Shop", documents.Party{Role: "buyer"} }, ""},
+		"another due date":     {nil, func(d *doc) { d.DueDate = "2026-12-28" }, "due date"},
+		"no due date":          {nil, func(d *doc) { d.DueDate = "" }, ""},
+		"another item":         {nil, func(d *doc) { d.Lines[0].GTIN = "33" }, "item"},
+		"half at twice the price": {nil, func(d *doc) {
+			d.Lines[0].Quantity, d.Lines[0].Unit, d.Lines[0].Price = number("5"), "H87", number("4")
+		}, "quantity, price"},
+		"cartons":                   {nil, func(d *doc) { d.Lines[0].Quantity, d.Lines[0].Unit, d.Lines[0].Price = number("1"), "CT", number("20") }, ""},
+		"price before an allowance": {nil, func(d *doc) { d.Lines[0].Price = number("2.50") }, ""},
+		"reordered without items":   {nil, func(d *doc) { d.Lines[0].GTIN, d.Lines[1].GTIN = "", ""; slices.Reverse(d.Lines) }, ""},
+	} {
+		var sides [2]*facts.Facts
+		for i, change := range []func(*doc){c.first, c.second} {
+			d := invoice()
+			if change != nil {
+				change(d)
+			}
+			sides[i] = facts.Of(d)
+		}
+		if got := strings.Join(facts.Unapplied(sides[0], sides[1]), ", "); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+		r := facts.Result("EDIFACT", "UBL", []facts.Pair{{Before: sides[0], After: sides[1]}})
+		if r.Counts.MessagesEqual != 1 || !strings.HasSuffix(r.Headline, c.want) {
+			t.Errorf("%s: comparison %+v", name, r)
+		}
+	}
+}

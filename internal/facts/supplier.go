@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/edigw/edigw/documents"
@@ -11,16 +12,17 @@ import (
 // schemes. Shorter ones, such as vendor number 1, are not unique.
 const minIdentifier = 7
 
-// supplier holds everything that identifies the issuer. Formats favour different identifiers: a GLN in EANCOM, a DUNS
+// party holds everything that identifies a party. Formats favour different identifiers: a GLN in EANCOM, a DUNS
 // number in X12, and a VAT identifier or electronic address in EN 16931.
-type supplier struct {
+type party struct {
 	name, vat string
-	issuer    documents.Identifier // zero if the document identifies no issuer
+	id        documents.Identifier // zero if the document gives none
 	ids       []string             // all identifiers, sorted
 }
 
-func supplierOf(d *documents.Document) supplier {
-	s := supplier{name: d.Supplier.Name}
+// partyOf merges the parties of d that have one of the roles.
+func partyOf(d *documents.Document, name string, roles ...string) party {
+	s := party{name: name}
 	add := func(id string) {
 		if id = strings.TrimLeft(compact(id), "0"); len(id) >= minIdentifier {
 			s.ids = append(s.ids, id)
@@ -28,10 +30,10 @@ func supplierOf(d *documents.Document) supplier {
 	}
 	for i := range d.Detail.Parties {
 		p := &d.Detail.Parties[i]
-		if p.Role != "supplier" && p.Role != "issuer" {
+		if !slices.Contains(roles, p.Role) {
 			continue
 		}
-		s.vat, s.issuer = cmp.Or(s.vat, compact(p.TaxID)), cmp.Or(s.issuer, p.ID)
+		s.vat, s.id = cmp.Or(s.vat, compact(p.TaxID)), cmp.Or(s.id, p.ID)
 		add(p.ID.Value)
 		add(p.TaxID)
 		add(p.Endpoint.Value)
@@ -43,11 +45,11 @@ func supplierOf(d *documents.Document) supplier {
 	return s
 }
 
-func (s *supplier) String() string {
-	return strings.Join(strings.Fields(s.name+" "+s.vat+" "+s.issuer.Value), " ")
+func (s *party) String() string {
+	return strings.Join(strings.Fields(s.name+" "+s.vat+" "+s.id.Value), " ")
 }
 
-// relation says whether two documents have the same supplier.
+// relation says whether two parties are the same.
 type relation uint8
 
 const (
@@ -57,12 +59,12 @@ const (
 	same
 )
 
-func (s *supplier) relationTo(o *supplier) relation {
+func (s *party) relationTo(o *party) relation {
 	sameName, named := documents.SameName(s.name, o.name)
 	const gln = "0088"
-	glns := s.issuer.Scheme == gln && o.issuer.Scheme == gln
+	glns := s.id.Scheme == gln && o.id.Scheme == gln
 	switch {
-	case glns && s.issuer.Value == o.issuer.Value:
+	case glns && s.id.Value == o.id.Value:
 		return same
 	case s.vat != "" && o.vat != "":
 		if sameVAT(s.vat, o.vat) {
