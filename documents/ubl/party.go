@@ -1,6 +1,7 @@
 package ubl
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -104,9 +105,10 @@ func (o *out) trader(p *documents.Party, who, nameTerm, countryTerm string, sell
 	if name == "" {
 		o.tell(Missing, nameTerm, "the name of the %s", who)
 	}
-	contact, endpoint := o.contact(p, who)
+	contact, email := o.contact(p, who)
+	endpoint := cmp.Or(p.Endpoint, documents.Identifier{Value: email, Scheme: "EM"})
 	x.group("Party", func() {
-		x.leaf("EndpointID", endpoint, "schemeID", "EM")
+		x.leaf("EndpointID", endpoint.Value, "schemeID", endpoint.Scheme)
 		o.identifier(p.ID, "")
 		x.group("PartyName", func() { x.leaf("Name", trading) })
 		if p.Country == "" {

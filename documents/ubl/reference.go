@@ -133,6 +133,9 @@ func (o *out) supporting() {
 			o.tell(Missing, "BT-122", "the identifier of a supporting document (the supporting document is therefore omitted)")
 			continue
 		}
+		if s.Attachment > 0 {
+			o.tell(LeftOut, "BT-125", "the content of embedded attachments; download it with `edigw documents attachment`")
+		}
 		o.x.group("AdditionalDocumentReference", func() {
 			o.x.leaf("ID", s.ID)
 			o.x.leaf("DocumentDescription", s.Description)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -235,5 +236,25 @@ func TestWriterBreaks(t *testing.T) {
 		if _, err := Write(&brokenWriter{n}, d); !errors.Is(err, errBroken) {
 			t.Errorf("after %d bytes: got %v", n, err)
 		}
+	}
+}
+
+func TestEndpointsAreWrittenAndAttachmentsRemarked(t *testing.T) {
+	d := of(t, invoice("", line))
+	d.Detail.Parties[0].Endpoint = documents.Identifier{Value: "9520001000010", Scheme: "0088"}
+	d.Detail.Parties[1].Endpoint = documents.Identifier{Value: "DE987654321", Scheme: "9930"}
+	d.Detail.Invoice.Supporting = []documents.Supporting{{ID: "SCAN", Attachment: 1}}
+	var b bytes.Buffer
+	remarks, err := Write(&b, d)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{`EndpointID schemeID="0088">9520001000010<`, `EndpointID schemeID="9930">DE987654321<`} {
+		if !strings.Contains(b.String(), want) {
+			t.Errorf("%s is missing from\n%s", want, &b)
+		}
+	}
+	if !slices.ContainsFunc(remarks, func(r Remark) bool { return r.Kind == LeftOut && r.Term == "BT-125" }) {
+		t.Errorf("remarks: %v", remarks)
 	}
 }
