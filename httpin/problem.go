@@ -128,4 +128,12 @@ var advice = map[string]string{
 	problem(gateway.ToldEmpty):       sendRawBody,
 }
 
+// xmlAdvice replaces the remedies that apply only to EDIFACT and X12.
+var xmlAdvice = map[string]string{
+	problem(gateway.ToldRejected):   nothingProcessed + " Fix the errors and resend.",
+	problem(gateway.ToldUnreadable): nothingProcessed + " Fix the errors and resend.",
+	problem(gateway.ToldDrift): nothingProcessed + " If this is a new message, send it with a new ID and, if it has an SBDH, " +
+		"a new InstanceIdentifier. If it is a retry, send the original bytes. Our operators have been notified.",
+}
+
 func problem(a gateway.Answer) string { return a.Told().Problem }

@@ -2,11 +2,13 @@ package httpin
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -118,7 +120,7 @@ func receiptID(rest []byte) uuid.UUID {
 // error list covers all of them.
 func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 	p := &problemReceipt{details: details{Type: ProblemBase + told.Problem, Title: told.Title, Status: told.HTTP}}
-	what := ""
+	what, remedy := "", advice[told.Problem]
 	for i, it := range r.Items {
 		if it.Answer.Told().Problem == "" {
 			continue
@@ -140,6 +142,9 @@ func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 		}
 		if what == "" && it.Answer == r.Answer {
 			what = ic.Detail
+			if isXML(&ic) {
+				remedy = cmp.Or(xmlAdvice[told.Problem], remedy)
+			}
 			if len(p.Errors) > listed {
 				what = join(what, withLocation(p.Errors[listed].Finding, ic.Detail, len(ic.Documents) > 1))
 			}
@@ -154,7 +159,7 @@ func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 	if what == "" {
 		what = told.Title
 	}
-	p.Detail = join(what, advice[told.Problem])
+	p.Detail = join(what, remedy)
 	if len(p.Errors) > 0 && (p.Errors[0].Code == edi.CodeFormat || p.Errors[0].Code == edi.CodeUnreadable) {
 		p.Detail = sentence(what) // the finding names its own remedy
 	}
@@ -169,6 +174,13 @@ func problemOf(r *gateway.Receipt, told gateway.Told) (*problemReceipt, error) {
 		p.Detail = join(p.Detail, "Support reference: "+r.AlertID.String())
 	}
 	return p, nil
+}
+
+// isXML reports whether ic describes an XML document. One that cannot be read has no syntax, but only findings about
+// XML have a line number.
+func isXML(ic *gateway.InterchangeReceipt) bool {
+	return ic.Syntax == edi.SyntaxXML ||
+		slices.ContainsFunc(ic.Findings, func(f gateway.Finding) bool { return f.Location != nil && f.Location.Line > 0 })
 }
 
 // withLocation formats a finding with its location, such as "segment 12 LIN, element 3, component 1, at byte 841", and names

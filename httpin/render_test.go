@@ -183,3 +183,19 @@ func TestRender(t *testing.T) {
 		}
 	})
 }
+
+func TestAdviceForXMLNamesNoEDIEnvelope(t *testing.T) {
+	malformed := []gateway.Finding{finding(edi.SeverityError, "malformed-xml", "the XML cannot be read", edi.Location{Line: 2, Column: 1})}
+	for answer, ic := range map[gateway.Answer]gateway.InterchangeReceipt{
+		gateway.ToldUnreadable: {Findings: malformed},
+		gateway.ToldRejected:   {Syntax: edi.SyntaxXML, Findings: malformed},
+		gateway.ToldDrift:      {Syntax: edi.SyntaxXML},
+	} {
+		got, err := Render(&gateway.Receipt{Answer: answer, Items: []gateway.Item{item(t, answer, ic)}})
+		body := string(got.Body)
+		if err != nil || strings.Contains(body, "UNB") || strings.Contains(body, "control reference") ||
+			!strings.Contains(body, nothingProcessed) || !strings.Contains(body, answer.Told().Title) {
+			t.Errorf("%s, %v", body, err)
+		}
+	}
+}
