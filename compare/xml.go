@@ -133,6 +133,19 @@ func sbdhSegment(ic *edi.Interchange, sbdh edi.Element) *Segment {
 	return s
 }
 
+// xmlElementName names an element of a flattened segment. The values of an SBDH are named with those of other envelopes.
+func xmlElementName(tag string, element int) string {
+	switch {
+	case tag == sbdhTag:
+		return ""
+	case element == 2:
+		return "attribute"
+	case xmlDialect.level[tag] > 0:
+		return "line number"
+	}
+	return "value"
+}
+
 // writeXML formats a segment of an XML document, as in Price/PriceAmount currencyID="EUR": 9.50.
 func (s *Segment) writeXML() string {
 	text, values := s.Tag, ""

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -125,12 +126,17 @@ type driftDetail struct {
 	Note       string          `json:"comparison_note"`
 	Copies     []delivery      `json:"copies"`
 
+	// With identifies the original of a held document, which the alert itself does not name.
+	With struct {
+		SHA256 string `json:"payload_sha256"`
+	} `json:"compared_with"`
 	Interchanges struct{ Differing, Compared int } `json:"interchanges"`
 }
 
 func (d *driftDetail) table(a *app, color bool) error {
 	_, err := fmt.Fprintf(a.stdout, "Drift %s  %s, %s, %s, %s\n  %s\n  partner %s, message id %s\n  original %s\n  compared %s\n",
-		d.ID, d.Kind, d.Class, d.Severity, d.State, display.Printable(d.Headline), display.Printable(d.Partner), display.Printable(d.MessageID), orDash(d.Original), d.Compared)
+		d.ID, d.Kind, d.Class, d.Severity, d.State, display.Printable(d.Headline), display.Printable(d.Partner), display.Printable(d.MessageID),
+		orDash(cmp.Or(d.Original, d.With.SHA256)), d.Compared)
 	if err != nil {
 		return err
 	}

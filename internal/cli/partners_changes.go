@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -81,6 +82,7 @@ func conflictError(p *client.Problem) error {
 // print prints the changes, or the text nothing on standard error if there are none.
 func (c configChange) print(a *app, output, nothing string) error {
 	c.warnOfRemovedSetup(a)
+	c.warnOfUnmappedTypes(a)
 	if output == "json" {
 		return a.rawJSON(c.body)
 	}
@@ -115,6 +117,28 @@ func (c configChange) warnOfRemovedSetup(a *app) {
 			if effect, ok := setupAnswers[f.Key]; ok && ch.Kind == "Organisation" && f.After == "" {
 				a.progress("warning: organisation %s: "+effect+"; to keep the setting, add it to the file",
 					display.Printable(ch.ID), display.Printable(strings.Trim(f.Before, `"`)))
+			}
+		}
+	}
+}
+
+// warnOfUnmappedTypes reports added message types that have no mapping. Any name is legal, but it may be a mistake,
+// such as UBL for UBL-INVOICE.
+func (c configChange) warnOfUnmappedTypes(a *app) {
+	mapped := partners.Defaults().Types
+	for _, ch := range c.Changes {
+		for _, f := range ch.Fields {
+			var types []string
+			if f.Key != "types" || json.Unmarshal([]byte(f.After), &types) != nil {
+				continue
+			}
+			types = slices.DeleteFunc(types, func(t string) bool {
+				acknowledgement := t == "CONTRL" || t == "997" || t == "999"
+				return acknowledgement || slices.Contains(mapped, t) || strings.Contains(f.Before, strconv.Quote(t))
+			})
+			if len(types) > 0 {
+				a.progress("warning: partner %s: no mapping for type %s; the mapped types are %s",
+					display.Printable(ch.ID), display.Printable(strings.Join(types, ", ")), strings.Join(mapped, ", "))
 			}
 		}
 	}

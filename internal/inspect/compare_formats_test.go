@@ -49,3 +49,21 @@ func TestFormatsAreComparedByFacts(t *testing.T) {
 		}
 	}
 }
+
+func TestXMLDifferencesAreNamedWithoutPositions(t *testing.T) {
+	t.Parallel()
+	pairs, err := inspect.Compare(edi.Bytes([]byte(twin.Invoice{Number: "N1"}.In("UBL"))),
+		edi.Bytes([]byte(twin.Invoice{Number: "N1", Currency: "USD"}.In("UBL"))))
+	if err != nil || len(pairs) != 1 {
+		t.Fatalf("%d pairs, %v", len(pairs), err)
+	}
+	var text strings.Builder
+	if err := pairs[0].Result.Text(&text, compare.Unified, false); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"DocumentCurrencyCode: value", "PayableAmount: attribute"} {
+		if !strings.Contains(text.String(), want) {
+			t.Errorf("%q is missing from\n%s", want, text.String())
+		}
+	}
+}

@@ -142,6 +142,9 @@ func timestampText(ic *edi.Interchange) string {
 	if len(d) == 8 {
 		d = d[:4] + "-" + d[4:6] + "-" + d[6:]
 	}
+	if len(c) == 6 {
+		c = c[:4] + ":" + c[4:]
+	}
 	if len(c) >= 4 {
 		c = c[:2] + ":" + c[2:]
 	}
