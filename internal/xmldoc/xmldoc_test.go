@@ -400,3 +400,12 @@ func FuzzValues(f *testing.F) {
 		}
 	})
 }
+
+func TestUnmappedElementsAreBounded(t *testing.T) {
+	t.Parallel()
+	r := read(t, sample(t, "invoice", "<cbc:Name>Salz", strings.Repeat("<cbc:Keyword>salt</cbc:Keyword>", 1200)+"<cbc:Name>Salz"))
+	noted := slices.ContainsFunc(r.findings, func(e *edi.Error) bool { return e.Code == "elements-omitted" })
+	if r.doc == nil || !noted || len(r.doc.Lines[1].Detail.Other) > 1000 {
+		t.Errorf("posted %t with findings %v; want at most 1000 elements and a note", r.doc != nil, r.findings)
+	}
+}
