@@ -74,6 +74,15 @@ lint: bin/staticcheck-$(STATICCHECK) ## Check formatting and go.mod; run go vet 
 	$< -tags integration ./...
 	$< -tags faults ./internal/faults
 
+# base.js and partners.js predate this check.
+CONSOLE_SCRIPTS = $(filter-out %/base.js %/partners.js,$(wildcard web/assets/*.js))
+
+lint-js: ## Run ESLint and the TypeScript checker on the console's JavaScript
+	@test/install javascript
+	bin/javascript/node_modules/.bin/eslint -c .ci/eslint.config.mjs $(CONSOLE_SCRIPTS) .ci/*.mjs internal/testkit/openid/testdata/*.mjs
+	bin/javascript/node_modules/.bin/tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
+		--lib es2022,dom,dom.iterable $(CONSOLE_SCRIPTS)
+
 verify: setup lint ## Run the lint target, then check the import rules, table ownership and schema.sql
 	go test -count=1 .
 	go test -count=1 -run '^TestSchemaIsFresh$$' ./migrations

@@ -138,7 +138,8 @@ func (s *Store) LinkIdentity(ctx context.Context, who Identity, e External) erro
 	return nil
 }
 
-// link stores an identity with the makers of the user's password: whoever could know it could have made the link.
+// link stores an identity. It also records the administrators who could know the user's password, because any of them
+// could have created the link.
 func (s *Store) link(ctx context.Context, tx pgx.Tx, by Identity, person string, e External) error {
 	if _, err := tx.Exec(ctx, `
 		insert into account_identity (person, issuer, subject, makers)

@@ -20,8 +20,15 @@ func TestRulesAgreeWithPhive(t *testing.T) {
 	if _, err := os.Stat(jars); err != nil {
 		t.Fatal("phive not found: run `test/install phive`")
 	}
+	classes := t.TempDir()
+	classPath := filepath.Join(jars, "*") + string(filepath.ListSeparator) + classes
+	javac := exec.CommandContext(t.Context(), "javac", "-Xlint:all,-classfile,-path", "-Werror", "-proc:none",
+		"-cp", classPath, "-d", classes, filepath.Join("testdata", "Rules.java"))
+	if out, err := javac.CombinedOutput(); err != nil {
+		t.Fatalf("javac: %v\n%s", err, out)
+	}
 	args := []string{"-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-		"-cp", filepath.Join(jars, "*"), filepath.Join("testdata", "Rules.java")}
+		"-cp", classPath, "Rules"}
 	invoices, dir := plantedInvoices(t), t.TempDir()
 	for i, p := range invoices {
 		path := filepath.Join(dir, fmt.Sprint(i, ".xml"))
