@@ -57,7 +57,8 @@ func TestEN16931PairsLeaveOneLiveDocument(t *testing.T) {
 				}
 				if err == nil {
 					item := string(rec.Items[0].JSON)
-					want := detailsDiffer && strings.Contains(item, `"absorbed"`)
+					invoice, _, _ := strings.Cut(item, `"type":"UNO"`) // an attachment is absorbed on its own
+					want := detailsDiffer && strings.Contains(invoice, `"absorbed"`)
 					if strings.Contains(item, `"difference-not-applied"`) != want {
 						err = fmt.Errorf("example %s: want a warning = %t: %s", number, want, item)
 					}

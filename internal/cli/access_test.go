@@ -60,7 +60,7 @@ func newDoors(t *testing.T) *doors {
 		"record_id": d.one(`
 			insert into source_record (record_id, source, origin, sha256, reason, detail, payload)
 			values (gen_random_uuid(), 'invoices', '', '', 'unknown-partner', '', 'text') returning record_id::text`),
-		"organisation": "north", "revision": "1",
+		"organisation": "north", "revision": "1", "attachment": "1",
 		"partner": "acme", "message_id": key, "label": "spare", "person": "dora", "token_id": d.spareToken(),
 		"event_id": d.one(`select event_id::text from outbox where partner_id = 'acme' limit 1`), "subscription": "erp",
 		"import_id":   d.one(`select import_id::text from key_import`),
@@ -179,6 +179,9 @@ func (d *doors) readRequests() {
 				}
 				if body == "" {
 					d.t.Errorf("%s: openapi.yaml gives no example of the request: what could be sent here?", name)
+				}
+				if strings.HasSuffix(name, "/test") { // a connection test must stay on loopback, where the allow-list stops it
+					body = strings.NewReplacer("kafka.example", "127.0.0.1", "erp.example", "127.0.0.1").Replace(body)
 				}
 				d.requests[name] = exampleRequest{contentType, body}
 			}
