@@ -1039,7 +1039,7 @@ paths:
               properties:
                 partner: {type: string}
                 message_id: {type: string, description: The interchange key}
-                payload_sha256: {type: string, description: Defaults to the current payload}
+                payload_sha256: {type: string, pattern: "^([0-9a-fA-F]{64})?$", description: Defaults to the current payload}
             example: {partner: acme, message_id: "unb:9520001000010:14:9520002000019:14:1"}
       responses:
         "202":
