@@ -116,7 +116,7 @@ model: setup ## Compare the gateway with its reference model on random sequences
 	EDIGW_MODEL_RUNS=$(MODEL_RUNS) $(LONG_TEST) -run '^TestModel$$' ./gateway
 
 promela: checker ## Use Spin to check the model of the receive protocol, and variants of the model that contain deliberate bugs
-	$(LONG_TEST) ./test/model | grep -v '^=== '
+	$(LONG_TEST) ./test/model -jobs 2 | grep -v '^=== '
 
 crash: setup postgresql-next ## Test recovery by killing the gateway, cutting its connections and stopping its database (RUNS sets the runs per case)
 	$(LONG_TEST) ./test/crash -runs $(RUNS) | grep -vE '^=== |^ *--- PASS'

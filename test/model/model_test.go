@@ -9,18 +9,22 @@ package model_test
 
 import (
 	"cmp"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	gocmp "github.com/google/go-cmp/cmp"
 )
+
+var backgroundJobs = flag.Int("jobs", 1, "background jobs in the exhaustive search; `make promela` uses 2")
 
 const page = "../../docs/architecture/testing.md"
 
@@ -34,7 +38,7 @@ func TestMain(m *testing.M) {
 
 func TestTheInvariantsHoldInEveryState(t *testing.T) {
 	t.Parallel()
-	found := search(t, compiler(), "-O2")
+	found := search(t, compiler(), "-O1", "-DOFFICES="+strconv.Itoa(*backgroundJobs))
 	if found.broken != "" {
 		t.Errorf("%s is broken:\n%s", found.broken, found.story())
 	}
