@@ -37,14 +37,6 @@ func (c *Column) Null() {
 	c.nulls = true
 }
 
-// Append adds the values of other, which is left unchanged. It also takes over an error that other has recorded.
-func (c *Column) Append(other *Column) {
-	c.cells = append(c.cells, other.cells...)
-	c.rows += other.rows
-	c.some, c.nulls = c.some || other.some, c.nulls || other.nulls
-	c.fail(other.err)
-}
-
 // cell begins a value of n bytes.
 func (c *Column) cell(n int) {
 	if c.cells == nil {

@@ -35,7 +35,6 @@ type Row struct {
 	SupersededBy     *uuid.UUID // a newer revision that arrived first
 	CancelledBy      *uuid.UUID
 	PurgeOn          *time.Time // nil keeps the document indefinitely
-	Encoded          *Encoded   // the result of Encode for Document; may be nil
 }
 
 // linesAtOnce bounds the arrays of one statement; a longer document takes several
@@ -136,7 +135,7 @@ func queueDocuments(b *pgx.Batch, partnerID string, rows []Row) error {
 		} else {
 			purgeOn.Date(*r.PurgeOn)
 		}
-		addDetail(&detail, r)
+		detail.Marshal(&d.Detail)
 		segments.JSON(d.Segments)
 	}
 	return queue(b, insertDocuments, partnerID, &id, &class, &typeCode, &number, &issueDate, &function, &test, &state, &revision,
@@ -167,10 +166,6 @@ type lineColumns struct {
 func queueLines(b *pgx.Batch, partnerID string, rows []Row) error {
 	c := &lineColumns{}
 	for i := range rows {
-		if e := rows[i].Encoded; e != nil && c.count+e.lines.count < linesAtOnce {
-			c.append(&e.lines)
-			continue
-		}
 		d := rows[i].Document
 		for at := range d.Lines {
 			c.add(d.ID, at+1, &d.Lines[at])
@@ -219,28 +214,10 @@ func (c *lineColumns) add(id uuid.UUID, position int, l *Line) {
 	}
 }
 
-// all returns the columns in the order of insertLines.
-func (c *lineColumns) all() [23]*columns.Column {
-	return [...]*columns.Column{&c.id, &c.line, &c.no, &c.subOf, &c.pack, &c.gtin, &c.supplierItem, &c.buyerItem,
-		&c.description, &c.quantity, &c.unit, &c.ordered, &c.price, &c.basis, &c.priceUnit, &c.net, &c.category, &c.rate,
-		&c.order, &c.orderLine, &c.batch, &c.bestBefore, &c.rest}
-}
-
-func (c *lineColumns) append(other *lineColumns) {
-	c.count += other.count
-	from := other.all()
-	for i, column := range c.all() {
-		column.Append(from[i])
-	}
-}
-
 func (c *lineColumns) queue(b *pgx.Batch, partnerID string) error {
-	all := c.all()
-	args := append(make([]any, 0, 1+len(all)), partnerID)
-	for _, column := range all {
-		args = append(args, column)
-	}
-	return queue(b, insertLines, args...)
+	return queue(b, insertLines, partnerID, &c.id, &c.line, &c.no, &c.subOf, &c.pack, &c.gtin, &c.supplierItem, &c.buyerItem,
+		&c.description, &c.quantity, &c.unit, &c.ordered, &c.price, &c.basis, &c.priceUnit, &c.net, &c.category, &c.rate,
+		&c.order, &c.orderLine, &c.batch, &c.bestBefore, &c.rest)
 }
 
 // insertPackages takes a column of the rows in each parameter.

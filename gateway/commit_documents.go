@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/pgtx"
 	"github.com/edigw/edigw/outbox"
@@ -18,26 +17,6 @@ const (
 	chunkDocuments = 500
 	chunkBytes     = 1 << 20 // of message text
 )
-
-// A delivery within these limits has its documents encoded before the transaction. A larger one would have to keep a
-// second copy of many rows in memory.
-const (
-	maxEncodedBytes     = 64 << 10
-	maxEncodedDocuments = 16 // per interchange
-)
-
-// encodeDocuments encodes the documents that p is expected to post, so that its commit group does not wait for that.
-func (in *deliveryState) encodeDocuments(p *part) {
-	if in.dryRun || in.Payload.Size() > maxEncodedBytes || len(p.docs) > maxEncodedDocuments {
-		return
-	}
-	p.encoded = make([]*documents.Encoded, len(p.docs))
-	for i, d := range p.docs {
-		if p.results[i].status == dedup.Posted {
-			p.encoded[i] = documents.Encode(d)
-		}
-	}
-}
 
 // postedDocument is a document row with the interchange that it came from.
 type postedDocument struct {
@@ -165,9 +144,6 @@ func (pl *plan) documentRow(r *result, i int, d *documents.Document, rev revisio
 		MessageSHA256: r.variant.Messages[i].SHA256, MessageReference: r.p.ic.MessageReference(i), MessageIndex: i,
 		Stamp: documents.Stamp(r.p.ic, i), Revision: max(1, rev.number),
 		Supersedes: rev.supersedes, SupersededBy: rev.supersededBy, CancelledBy: rev.cancelledBy,
-	}
-	if i < len(r.p.encoded) {
-		row.Encoded = r.p.encoded[i]
 	}
 	if keep := r.p.owner.Retention.Document(d.Class); keep != 0 { // a legal hold is checked on the day of the purge
 		on := purgeOn(pl.in.now, keep)

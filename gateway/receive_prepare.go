@@ -108,7 +108,7 @@ func needsPreparing(p *part, k *dedup.Key) bool {
 func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	p.retained = in.Payload.Size() <= g.maxRetained()
 	p.results, p.docs, p.errs, p.listed, p.tooMany, p.units, p.duplicateSSCCs = p.results[:0], nil, nil, nil, false, nil, nil
-	p.waivable, p.waiversChecked, p.encoded = nil, false, nil
+	p.waivable, p.waiversChecked = nil, false
 	p.base = g.NewID()
 	p.ids = identities{}
 	if !p.retained {
@@ -160,7 +160,6 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	}
 	p.arrival.Messages = p.ic.Messages
 	p.arrival.Content, p.arrival.ContentVersion = p.ic.ContentSHA256, edi.ContentVersion
-	in.encodeDocuments(p)
 	p.prepared = true
 	return nil
 }

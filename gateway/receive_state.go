@@ -79,7 +79,6 @@ type part struct {
 	results            []messageResult
 	ids                identities            // parallel to results
 	docs               []*documents.Document // parallel to results, if retained
-	encoded            []*documents.Encoded  // parallel to docs, if the delivery is small
 	errs               map[int][]*edi.Error  // mapping findings by message, in addition to ic.MessageErrors
 	referenceConflicts []int                 // messages rejected because their reference is already used
 	units              []namedUnit           // SSCCs to check against other despatch advices
