@@ -281,8 +281,10 @@ func (d *doors) rows(t *testing.T) map[string]string {
 		if name == "node" || strings.HasPrefix(name, "habit") {
 			continue
 		}
+		// Another job adds the numbers of rejected documents to the journal.
 		digests[name] = d.one(`select count(*) || ' ' || coalesce(md5(string_agg(r, '' order by r)), '')
-			from (select (to_jsonb(x) - 'last_used_at' - 'seen_at')::text as r from ` + pgx.Identifier{name}.Sanitize() + ` x) rows`)
+			from (select (to_jsonb(x) - '{last_used_at,seen_at,document_numbers,order_numbers}'::text[])::text as r
+				from ` + pgx.Identifier{name}.Sanitize() + ` x) rows`)
 	}
 	return digests
 }
