@@ -33,7 +33,7 @@ func TestDelimitersFillNoMemory(t *testing.T) {
 			wg.Go(func() {
 				head, tail, _ := strings.Cut(sender.interchange(fmt.Sprintf("REF%d", i), "RG-1"), "BGM+")
 				body := endless(head+"BGM+", mark, size, "'BGM+"+tail)
-				a, err := posted(sender.request(t, gateway, body))
+				a, err := postedWithin(5*patience, sender.request(t, gateway, body)) // one partner's large payloads take turns
 				if err != nil {
 					t.Errorf("%q: %v", mark, err)
 					return

@@ -36,8 +36,10 @@ func (p partner) send(to *program, payload, key string) (answer, error) {
 
 // posted sends a request on a connection of its own. An error says that there was no
 // whole answer; then answer is what of it came.
-func posted(request *http.Request) (answer, error) {
-	client := http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true}}
+func posted(request *http.Request) (answer, error) { return postedWithin(patience, request) }
+
+func postedWithin(timeout time.Duration, request *http.Request) (answer, error) {
+	client := http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true}}
 	begun := time.Now()
 	response, err := client.Do(request)
 	if err != nil {
