@@ -18,7 +18,7 @@ import (
 )
 
 // Fields are classified by their JSON name, so that typed values and stored JSON are treated alike. Amounts also occur
-// in findings, drift headlines, errors and notes, where they cannot be told from other numbers. Every string that
+// in findings, drift headlines, errors and notes, where they look like any other number. Every string that
 // contains a space is therefore masked, unless its field is known to be an identifier.
 var (
 	// omittedField holds an amount.

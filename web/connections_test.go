@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/outbox"
 )
 
-// offlineConnections stands in for the server's implementation, which test/browser exercises.
+// offlineConnections replaces the server's implementation, which test/browser exercises.
 type offlineConnections struct{}
 
 func (offlineConnections) StoreSecrets(Secrets) outbox.Change { return outbox.All() }
