@@ -5,7 +5,6 @@ import (
 	"context"
 	"os"
 	"os/signal"
-	"runtime"
 	"runtime/debug"
 	"syscall"
 
@@ -33,7 +32,6 @@ func main() {
 // tuneGC applies the defaults for GOMEMLIMIT and GOGC. The memory limit is soft: a burst is collected more often, not
 // rejected.
 func tuneGC() {
-	runtime.MemProfileRate = 0 // nothing reads the heap profile
 	if _, set := os.LookupEnv("GOMEMLIMIT"); !set {
 		debug.SetMemoryLimit(admission.DefaultMemory)
 	}
