@@ -49,6 +49,7 @@ func main() {
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
 	flag.IntVar(&r.messages, "messages", 400, "messages of 4 KB that -rate sends in a round, and a sixteenth of 1 MB")
 	flag.StringVar(&r.limit, "limit", "", "external program that measures the database limit (default: built in)")
+	flag.StringVar(&r.load, "load", "", "regular expression that selects the workloads of -rate by name, such as '4 KB'")
 	flag.Parse()
 	part := r.withGateway
 	switch {
@@ -75,6 +76,7 @@ func main() {
 
 type run struct {
 	peers.Tally
+	load       string // selects the workloads of -rate
 	dir        string // of the peers
 	by         string // the only sender, "" all
 	short      bool   // those of few alone, which are chosen

@@ -47,6 +47,7 @@ func main() {
 	flag.StringVar(&r.limit, "limit", "", "external program that measures the database limit (default: built in)")
 	flag.IntVar(&r.rounds, "rounds", 5, "rounds of which -rate shows the medians")
 	flag.IntVar(&r.messages, "messages", 400, "messages of 4 KB that -rate sends in a round, and a sixteenth of 1 MB")
+	flag.StringVar(&r.load, "load", "", "regular expression that selects the workloads of -rate by name, such as '4 KB'")
 	flag.Parse()
 	part := r.withGateway
 	if *short {
@@ -73,6 +74,7 @@ func main() {
 
 type run struct {
 	peers.Tally
+	load       string // selects the workloads of -rate
 	dir        string // of the peers
 	work, keys string // folders of this run
 	rsa        int    // bits of its keys

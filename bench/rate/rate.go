@@ -12,7 +12,9 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -53,7 +55,8 @@ type Bench struct {
 	Limit      limit.Program
 	Checkpoint func(context.Context) error // of edigw's database
 	Rounds     int
-	Warm       int // number of warm-up rounds, which use the first load
+	Warm       int    // number of warm-up rounds, which use the first load
+	Only       string // a regular expression that selects loads by name; "" selects all
 	Out        io.Writer
 }
 
@@ -62,6 +65,13 @@ const cryptoMessages = 100
 
 // Run measures each load and prints a table of its results.
 func (b *Bench) Run(ctx context.Context, loads []Load) error {
+	only, err := regexp.Compile(b.Only)
+	if err != nil {
+		return fmt.Errorf("-load: %w", err)
+	}
+	if loads = slices.DeleteFunc(slices.Clone(loads), func(l Load) bool { return !only.MatchString(l.Name) }); len(loads) == 0 {
+		return fmt.Errorf("-load %q matches no workload", b.Only)
+	}
 	number := 1
 	for i, l := range loads {
 		r := &result{load: l, receivers: make([]measurements, len(b.Receivers))}
