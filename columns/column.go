@@ -20,10 +20,10 @@ var ErrText = errors.New("the text cannot be stored in PostgreSQL")
 // Column holds the values of one column for many rows. The zero value is empty. Add each value with the method that
 // matches the type of the SQL parameter, or with Null.
 type Column struct {
-	cells []byte // each its length, -1 for null, and its bytes
+	cells []byte // each value's length, or -1 for null, and its bytes; nil while all values are null
 	rows  int32
-	some  bool // not all are null
 	nulls bool
+	room  int   // size of the statement's columns, if this is the first of them; see checked
 	err   error // the first
 }
 
@@ -32,20 +32,41 @@ func (c *Column) Rows() int { return int(c.rows) }
 
 // Null adds a null.
 func (c *Column) Null() {
-	c.cells = append(c.cells, 0xff, 0xff, 0xff, 0xff)
-	c.rows++
 	c.nulls = true
+	if c.cells == nil {
+		c.rows++
+		return
+	}
+	c.cell(-1)
 }
 
-// cell begins a value of n bytes.
+// cell begins a value of n bytes, or a null if n is -1.
 func (c *Column) cell(n int) {
-	if c.cells == nil {
-		c.cells = make([]byte, 0, 16*(n+4))
+	if size := 4 + max(n, 0); cap(c.cells)-len(c.cells) < size {
+		c.grow(size)
 	}
 	c.cells = binary.BigEndian.AppendUint32(c.cells, uint32(n))
 	c.rows++
-	c.some = true
 }
+
+// grow makes room for a cell. It doubles the buffer, because append's smaller steps would allocate five times the final
+// size in total.
+func (c *Column) grow(size int) {
+	if c.cells != nil {
+		c.cells = append(make([]byte, 0, 2*len(c.cells)+size), c.cells...)
+		return
+	}
+	c.cells = make([]byte, 4*c.rows, 4*int(c.rows)+max(size, min(8*size, 1<<10)))
+	for i := range c.cells {
+		c.cells[i] = 0xff // the nulls so far
+	}
+}
+
+// arrayHeader is the size of the header of a one-dimensional array.
+const arrayHeader = 20
+
+// EncodedLen returns an upper bound of the column's size as a statement parameter, in bytes.
+func (c *Column) EncodedLen() int { return arrayHeader + len(c.cells) }
 
 func (c *Column) fail(err error) {
 	if c.err == nil {

@@ -23,7 +23,6 @@ func (c *Column) Numeric(plain []byte) {
 	// Groups of four digits to base 10,000, the first with this weight; zeros
 	// before and behind are left out (PostgreSQL, numeric_recv).
 	before, behind := (len(whole)+3)/4, (len(places)+3)/4
-	at := len(c.cells)
 	c.cell(8 + 2*(before+behind))
 	head := len(c.cells)
 	c.cells = append(c.cells, 0, 0, 0, 0, 0, 0, 0, 0)
@@ -58,7 +57,7 @@ func (c *Column) Numeric(plain []byte) {
 		weight, sign = 0, 0
 	}
 	c.cells = c.cells[:head+8+2*count]
-	binary.BigEndian.PutUint32(c.cells[at:], uint32(8+2*count))
+	binary.BigEndian.PutUint32(c.cells[head-4:], uint32(8+2*count))
 	binary.BigEndian.PutUint16(c.cells[head:], uint16(count))
 	binary.BigEndian.PutUint16(c.cells[head+2:], uint16(int16(weight)))
 	binary.BigEndian.PutUint16(c.cells[head+4:], sign)

@@ -12,8 +12,10 @@
 package columns
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
@@ -36,8 +38,7 @@ func Err(args ...any) error {
 	return nil
 }
 
-// checked sees to it that the columns have no error, and that the connection can
-// encode them, whoever made it.
+// checked verifies that a statement's columns have no error, and prepares them and the connection for encoding.
 type checked struct{}
 
 // elements are the types a Column may have.
@@ -52,6 +53,7 @@ func (checked) RewriteQuery(_ context.Context, conn *pgx.Conn, sql string, args 
 	if err := Err(args...); err != nil {
 		return "", nil, err
 	}
+	measure(args)
 	m := conn.TypeMap()
 	if t, ok := m.TypeForOID(pgtype.TextArrayOID); ok {
 		if _, ok := t.Codec.(codec); ok {
@@ -70,6 +72,21 @@ func (checked) RewriteQuery(_ context.Context, conn *pgx.Conn, sql string, args 
 		m.RegisterType(&pgtype.Type{Name: array.Name, OID: array.OID, Codec: codec{array.Codec, e}})
 	}
 	return sql, args, nil
+}
+
+// measure stores the total size of the columns in the first one. pgx appends all parameters to one new buffer, which is
+// thus allocated only once.
+func measure(args []any) {
+	var first *Column
+	room := 0
+	for _, a := range args {
+		if c, ok := a.(*Column); ok {
+			first, room = cmp.Or(first, c), room+c.EncodedLen()
+		}
+	}
+	if first != nil {
+		first.room = room
+	}
 }
 
 // codec is that of an array, which takes a Column too.
@@ -95,8 +112,9 @@ type plan struct{ element uint32 }
 // length and lower bound of the single dimension.
 func (p plan) Encode(value any, buf []byte) ([]byte, error) {
 	c := value.(*Column) // PlanEncode saw that it is one
+	buf = slices.Grow(buf, c.room)
 	dimensions, nulls := uint32(1), uint32(0)
-	if !c.some {
+	if c.cells == nil {
 		dimensions = 0
 	}
 	if c.nulls {
@@ -105,7 +123,7 @@ func (p plan) Encode(value any, buf []byte) ([]byte, error) {
 	buf = binary.BigEndian.AppendUint32(buf, dimensions)
 	buf = binary.BigEndian.AppendUint32(buf, nulls)
 	buf = binary.BigEndian.AppendUint32(buf, p.element)
-	if !c.some {
+	if c.cells == nil {
 		return buf, nil
 	}
 	buf = binary.BigEndian.AppendUint32(buf, uint32(c.rows))

@@ -69,6 +69,7 @@ func (tx *Tx) Flush(ctx context.Context) error {
 func (tx *Tx) send(ctx context.Context) pgx.BatchResults {
 	b := *tx.Batch
 	*tx.Batch, tx.open = pgx.Batch{}, true
+	tx.Conn.Conn().PgConn().Frontend().Send(reserveFor(&b))
 	return tx.Conn.SendBatch(ctx, &b)
 }
 
