@@ -91,11 +91,16 @@ func fill(ctx context.Context, pool *pgxpool.Pool, n, senders int, progress io.W
 		return err
 	}
 	var drops, makes []string
+	// One session builds all indexes of a table. Two could generate the same name for a partition's index.
 	if err := pool.QueryRow(ctx, `
-		select array_agg(coalesce('alter table ' || x.indrelid::regclass || ' drop constraint ' || c.conname, 'drop index ' || x.indexrelid::regclass)),
-			array_agg(coalesce('alter table ' || x.indrelid::regclass || ' add ' || pg_get_constraintdef(c.oid), replace(pg_get_indexdef(x.indexrelid), ' ON ONLY ', ' ON ')))
-		from pg_index x left join pg_constraint c on c.conindid = x.indexrelid
-		where x.indrelid::regclass::text = any($1)`, large).Scan(&drops, &makes); err != nil {
+		select array_agg(drops), array_agg(makes) from (
+			select string_agg(coalesce('alter table ' || x.indrelid::regclass || ' drop constraint ' || c.conname,
+					'drop index ' || x.indexrelid::regclass), '; '),
+				string_agg(coalesce('alter table ' || x.indrelid::regclass || ' add ' || pg_get_constraintdef(c.oid),
+					replace(pg_get_indexdef(x.indexrelid), ' ON ONLY ', ' ON ')), '; ')
+			from pg_index x left join pg_constraint c on c.conindid = x.indexrelid
+			where x.indrelid::regclass::text = any($1)
+			group by x.indrelid) as tables (drops, makes)`, large).Scan(&drops, &makes); err != nil {
 		return err
 	}
 	var inserts, vacuums []string
