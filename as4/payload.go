@@ -49,7 +49,9 @@ func (h *Handler) unpack(p *partners.Partner, u *UserMessage, attachments []*att
 			return c, limits.spoolFault(err)
 		}
 		c.owned = append(c.owned, taken)
-		c.payload, sums = taken.Payload, r.sums
+		if c.payload, sums = taken.Payload, r.sums; len(parts) == 1 {
+			sums = [][32]byte{taken.SHA256}
+		}
 		if n := len(r.ends); n > 0 {
 			c.ends = r.ends[:n-1]
 		}
@@ -99,7 +101,7 @@ func (h *Handler) collectEvidence(p *partners.Partner, c *content, u *UserMessag
 	return nil
 }
 
-// joined concatenates the decompressed attachments and hashes each.
+// joined concatenates the decompressed attachments. If there are several, it also hashes each.
 type joined struct {
 	infos  []PartInfo
 	parts  []wssec.Part
@@ -124,7 +126,7 @@ func (j *joined) close() {
 func (j *joined) Read(b []byte) (int, error) {
 	for {
 		if j.at == nil {
-			if len(j.sums) == len(j.parts) {
+			if len(j.ends) == len(j.parts) {
 				return 0, io.EOF
 			}
 			if err := j.open(); err != nil {
@@ -132,10 +134,12 @@ func (j *joined) Read(b []byte) (int, error) {
 			}
 		}
 		n, err := j.at.Read(b)
-		j.sum.Write(b[:n])
-		j.read += int64(n)
+		if j.read += int64(n); len(j.parts) > 1 {
+			if j.sum.Write(b[:n]); err == io.EOF {
+				j.sums = append(j.sums, [32]byte(j.sum.Sum(nil)))
+			}
+		}
 		if err == io.EOF {
-			j.sums = append(j.sums, [32]byte(j.sum.Sum(nil)))
 			j.ends = append(j.ends, j.read)
 			j.close()
 			j.at, err = nil, nil
@@ -147,7 +151,7 @@ func (j *joined) Read(b []byte) (int, error) {
 }
 
 func (j *joined) open() error {
-	i := len(j.sums)
+	i := len(j.ends)
 	opened, err := j.parts[i].Open()
 	if err != nil {
 		return fmt.Errorf("open part %s: %w", j.parts[i].ContentID, err)

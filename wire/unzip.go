@@ -1,10 +1,11 @@
 package wire
 
 import (
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
+
+	"github.com/klauspost/compress/gzip"
 )
 
 // Errors returned by Unzip.Read, for use with errors.Is.
