@@ -1482,15 +1482,9 @@ CREATE INDEX job_due ON public.job USING btree (partner_id, due_at);
 
 CREATE UNIQUE INDEX key_import_file ON public.key_import USING btree (file_sha256) WHERE (NOT dry_run);
 
-CREATE INDEX outbox_pending ON ONLY public.outbox USING btree (next_at) WHERE (state = ANY (ARRAY[1, 2]));
-
-CREATE INDEX outbox_default_next_at_idx ON public.outbox_default USING btree (next_at) WHERE (state = ANY (ARRAY[1, 2]));
-
 CREATE INDEX outbox_order ON ONLY public.outbox USING btree (partner_id, xid, event_id);
 
 CREATE INDEX outbox_default_order ON public.outbox_default USING btree (partner_id, xid, event_id);
-
-CREATE INDEX outbox_held_next_at_idx ON public.outbox_held USING btree (next_at) WHERE (state = ANY (ARRAY[1, 2]));
 
 CREATE INDEX outbox_held_order ON public.outbox_held USING btree (partner_id, xid, event_id);
 
@@ -1584,13 +1578,9 @@ ALTER INDEX public.evidence_pkey ATTACH PARTITION public.evidence_default_pkey;
 
 ALTER INDEX public.evidence_pkey ATTACH PARTITION public.evidence_held_pkey;
 
-ALTER INDEX public.outbox_pending ATTACH PARTITION public.outbox_default_next_at_idx;
-
 ALTER INDEX public.outbox_order ATTACH PARTITION public.outbox_default_order;
 
 ALTER INDEX public.outbox_pkey ATTACH PARTITION public.outbox_default_pkey;
-
-ALTER INDEX public.outbox_pending ATTACH PARTITION public.outbox_held_next_at_idx;
 
 ALTER INDEX public.outbox_order ATTACH PARTITION public.outbox_held_order;
 
