@@ -206,6 +206,9 @@ bench-sources: setup kafka rabbitmq ## Compare Kafka and RabbitMQ consumption ra
 bench-cost: setup ## Measure the CPU time, WAL and disk space per invoice (ARGS='-invoices 50000' sets the number of invoices)
 	go run ./bench/receive -what cost $(ARGS)
 
+bench-indexes: setup build ## Measure the database CPU time that the search indexes add to an invoice
+	go run ./bench/receive -what indexes -program bin/edigw -rounds 10 $(ARGS)
+
 bench-xml: setup ## Compare receiving UBL with receiving INVOIC, and measure CPU time and memory for large UBL invoices
 	go run ./bench/receive -what xml $(ARGS)
 
