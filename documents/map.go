@@ -32,6 +32,7 @@ type mapping struct {
 
 	totalSkipped bool // a check of the totals was reported as skipped
 	tooLarge     bool // see fits
+	measureAt    int  // index of the segment after which checkExpansion runs next
 }
 
 // unh is where the message begins, for what is said of the message as a whole.
@@ -51,7 +52,8 @@ func begin(ic *edi.Interchange, i int, class string, by *Reading) mapping {
 	if by == nil {
 		by = &Reading{}
 	}
-	m := mapping{ic: ic, policy: by.Checks, at: unh(ic, i), doc: &Document{Class: class, Test: ic.Test, MessageType: messageType(ic, i)}}
+	m := mapping{ic: ic, policy: by.Checks, at: unh(ic, i), measureAt: freeExpansion / segmentExpansion,
+		doc: &Document{Class: class, Test: ic.Test, MessageType: messageType(ic, i)}}
 	if i >= 0 && i < len(ic.Messages) && ic.Messages[i].Type != nil {
 		m.release = ic.Messages[i].Type.Release
 		m.guide = by.Roles.For(ic.Syntax, ic.Messages[i].Type)
@@ -74,7 +76,9 @@ func (m *mapping) read(b *edi.Body, visit func(s *segment, at int)) bool {
 	at := m.doc.read(m.ic, b, func(s *segment, at int) {
 		if !m.tooLarge {
 			visit(s, at)
-			m.fits(len(m.doc.Lines), len(m.doc.Packages))
+			if m.fits(len(m.doc.Lines), len(m.doc.Packages)) && at >= m.measureAt {
+				m.checkExpansion(b, at)
+			}
 		}
 	})
 	if at >= 0 {

@@ -17,13 +17,16 @@ const (
 // mapper must stop.
 func (m *mapping) fits(lines, packages int) bool {
 	if !m.tooLarge && int64(lines)*maxPackages+int64(packages)*maxLines > maxLines*maxPackages {
-		m.tooLarge = true
-		m.refused = min(m.refused, maxFindings-1) // this finding is always listed
-		m.report(edi.SeverityError, "document-too-large", "18", m.at, fmt.Sprintf("the document has at least %d lines and "+
-			"%d packages; the limit is %d lines or %d packages, or a proportion of each; split it into several documents",
-			lines, packages, maxLines, maxPackages))
+		m.rejectAsTooLarge(fmt.Sprintf("the document has at least %d lines and %d packages; the limit is %d lines or %d "+
+			"packages, or a proportion of each; split it into several documents", lines, packages, maxLines, maxPackages))
 	}
 	return !m.tooLarge
+}
+
+func (m *mapping) rejectAsTooLarge(text string) {
+	m.tooLarge = true
+	m.refused = min(m.refused, maxFindings-1) // this finding is always listed
+	m.report(edi.SeverityError, "document-too-large", "18", m.at, text)
 }
 
 // reserve allocates the lines and packages that were counted in advance. It reports whether they fit.

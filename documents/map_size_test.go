@@ -27,6 +27,8 @@ func TestTooManyLinesOrPackagesAreRejected(t *testing.T) {
 		"DESADV of both":  {mapDesadv, "CPS'LIN'", maxLines*maxPackages/(maxLines+maxPackages) + 1},
 		"810 lines":       {mapX810, "IT1'SLN'", maxLines/2 + 1},
 		"856 item levels": {mapX856, "HL+++I'", maxLines + 1},
+		"empty parties":   {mapInvoic, "NAD'", 200_000},
+		"empty charges":   {mapInvoic, "LIN'ALC+A'", 70_000},
 	} {
 		t.Run(name, func(t *testing.T) {
 			delimiters := edi.Delimiters{Component: ':', Element: '+', Terminator: '\''}
@@ -63,5 +65,20 @@ func TestDocumentsAtTheSizeLimitFit(t *testing.T) {
 		if !m.fits(size[0], size[1]) || m.fits(size[0], size[1]+1) {
 			t.Errorf("%d lines and %d packages are not the limit", size[0], size[1])
 		}
+	}
+}
+
+func TestLargeDocumentsWithContentMayExceedTheFreeExpansion(t *testing.T) {
+	t.Parallel()
+	const line = "LIN+1++9520001001017:EN'IMD+F++:::Raeucherlachs in Scheiben, 200 g'QTY+47:6:PCE'MOA+203:57.54'" +
+		"PRI+AAA:9.59'ALC+A'PCD+3:2'"
+	delimiters := edi.Delimiters{Component: ':', Element: '+', Terminator: '\''}
+	b := edi.NewBody([]byte("BGM+380+R-1'"+strings.Repeat(line, 60_000)), 0, 1, delimiters, nil)
+	d, errs := mapInvoic(&edi.Interchange{Delimiters: delimiters}, 0, b, nil)
+	if d == nil {
+		t.Fatalf("findings: %v", codes(errs))
+	}
+	if size := d.footprint(); d.LineCount != 60_000 || size <= freeExpansion {
+		t.Errorf("%d lines take %d bytes", d.LineCount, size)
 	}
 }

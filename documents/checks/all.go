@@ -20,7 +20,7 @@ var All = []Check{
 	{"bsn-missing", "error", "13", missing, "No BSN."},
 	{"document-number-missing", "error", "13", missing, "1004, BIG02 or BSN02 is empty."},
 	{"document-number-too-long", "error, warning", "39", outOfRange, "The document number has more than 35 characters, or 140 bytes in XML. For unmapped message types, this is only a warning."},
-	{"document-too-large", "error", "18", outOfRange, "Too many lines or packages."},
+	{"document-too-large", "error", "18", outOfRange, "Too many lines, packages or empty segments."},
 	{"invalid-number", "error, warning", "37, 19, 39", incorrect, "A number contains letters, two decimal marks or more than 35 digits. EDIFACT also forbids an exponent. X12 forbids a comma, and type N2 forbids a decimal point. A plus sign, or a missing digit before or after the decimal mark, causes only a warning."},
 	{"invalid-date", "error", "12", invalidDate, "A date or time is impossible, or a value in format 101, 102, 201-204, 303, 304, 602, 610, 616, 713, 718 or RD8 is malformed."},
 	{"invalid-characters", "error", "21", incorrect, "The text is not valid in the declared character set."},
