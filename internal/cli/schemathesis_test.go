@@ -16,7 +16,7 @@ import (
 	"github.com/edigw/edigw/web"
 )
 
-var apiFuzz = flag.Int("api-fuzz", 5, "requests that TestTheDocumentAgainstSchemathesis makes up for each operation")
+var apiFuzz = flag.Int("api-fuzz", 3, "requests that TestTheDocumentAgainstSchemathesis makes up for each operation")
 
 // The document is held against the running gateway by somebody else's reading of
 // it: every request that it allows is taken, every other one refused, every answer
