@@ -13,7 +13,8 @@ const (
 	maxExpansion  = 20
 	freeExpansion = 128 << 20
 
-	segmentExpansion = 2 << 10 // the most that one segment adds to Document.footprint
+	segmentExpansion = 2 << 10 // roughly the most that one segment adds to Document.footprint
+	longList         = 1 << 10 // elements
 	minMeasureStep   = 4 << 10 // segments
 )
 
@@ -44,7 +45,7 @@ func (d *Document) footprint() int64 {
 		int64(len(d.Packages))*int64(reflect.TypeFor[Package]().Size()) + 2*details
 }
 
-// referencedBytes returns the size of the slices and pointers that are reachable from v.
+// referencedBytes returns the size of the slices and pointers that are reachable from v. Long lists count double.
 func referencedBytes(v reflect.Value) (n int64) {
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -52,7 +53,9 @@ func referencedBytes(v reflect.Value) (n int64) {
 			n = int64(v.Type().Elem().Size()) + referencedBytes(v.Elem())
 		}
 	case reflect.Slice:
-		n = int64(v.Len()) * int64(v.Type().Elem().Size())
+		if n = int64(v.Len()) * int64(v.Type().Elem().Size()); v.Len() > longList {
+			n *= 2 // its earlier copies are large enough to outlive a garbage collection
+		}
 		for i := 0; i < v.Len() && v.Type().Elem().Kind() == reflect.Struct; i++ {
 			n += referencedBytes(v.Index(i))
 		}
