@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"runtime"
 	"runtime/pprof"
 	"strconv"
 	"time"
@@ -34,6 +35,9 @@ func (c *call) profile() error {
 	case "heap", "allocs", "goroutine", "threadcreate":
 		if c.text["seconds"] != "" {
 			return badParameter("parameter \"seconds\" applies only to the CPU profile; omit it")
+		}
+		if name == "heap" || name == "allocs" {
+			runtime.GC() // these profiles end at the last collection
 		}
 		err = pprof.Lookup(name).WriteTo(&body, 0)
 	default:

@@ -15,6 +15,14 @@ import (
 	"testing"
 )
 
+// invoiceWith returns an invoice with more segments before its summary.
+func invoiceWith(sender partner, segments string) *text {
+	s := strings.Replace(sender.interchange("REF1", "RG-1"), "UNS+", segments+"UNS+", 1)
+	count := strings.Count(s[strings.Index(s, "UNH+"):strings.Index(s, "UNT+")], "'") + 1
+	s = regexp.MustCompile(`UNT\+\d+`).ReplaceAllString(s, fmt.Sprint("UNT+", count))
+	return &text{strings.NewReader(s), int64(len(s))}
+}
+
 // A fresh gateway receives each invoice, because its peak memory cannot be reset.
 func TestEmptySegmentsStayWithinTheMemoryLimit(t *testing.T) {
 	t.Parallel()
@@ -22,14 +30,11 @@ func TestEmptySegmentsStayWithinTheMemoryLimit(t *testing.T) {
 	site := newSite(t, 2)
 	for name, segments := range map[string]string{
 		"a million lines":   strings.Repeat("LIN+1'", 999_000),
-		"a million parties": strings.Repeat("LIN+1'"+strings.Repeat("NAD+SU'", 98), 10_000),
+		"a million parties": strings.Repeat("NAD+DP'", 999_000),
 	} {
 		run(t, name, func(t *testing.T) {
 			gateway, sender := start(t, site.url), site.partner(t)
-			text := strings.Replace(sender.interchange("REF1", "RG-1"), "UNS+", segments+"UNS+", 1)
-			message := text[strings.Index(text, "UNH+"):strings.Index(text, "UNT+")]
-			text = regexp.MustCompile(`UNT\+\d+`).ReplaceAllString(text, fmt.Sprint("UNT+", strings.Count(message, "'")+1))
-			a, err := postedWithin(5*patience, sender.request(t, gateway, endless(text, " ", 0, "")))
+			a, err := postedWithin(5*patience, sender.request(t, gateway, invoiceWith(sender, segments)))
 			if err != nil || a.status != http.StatusUnprocessableEntity || !strings.Contains(a.body, `"document-too-large"`) {
 				t.Errorf("got %d %.500s, %v; want 422 with document-too-large", a.status, a.body, err)
 			}
@@ -45,12 +50,12 @@ func TestTheAllocationProfileHasSamples(t *testing.T) {
 	site, dir := newSite(t, 1), t.TempDir()
 	gateway := startIn(t, dir, "EDIGW_DATABASE_URL="+site.url, "EDIGW_PPROF=true")
 	var access struct{ Token string }
-	text, err := os.ReadFile(filepath.Join(dir, "api.json"))
-	if err != nil || json.Unmarshal(text, &access) != nil {
+	file, err := os.ReadFile(filepath.Join(dir, "api.json"))
+	if err != nil || json.Unmarshal(file, &access) != nil {
 		t.Fatalf("read the API token: %v", err)
 	}
-	// A sample is published by a later garbage collection, so this allocates several times the heap.
-	if _, err := postedWithin(5*patience, site.partner(t).request(t, gateway, endless("UNB+UNOC:3+A+B+261129:0915+1'UNH+1+INVOIC:D:96A:UN'", "A'", 8<<20, ""))); err != nil {
+	sender := site.partner(t)
+	if _, err := postedWithin(patience, sender.request(t, gateway, invoiceWith(sender, strings.Repeat("LIN+1'", 30_000)))); err != nil {
 		t.Fatal(err)
 	}
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, gateway.operations+"/debug/pprof/allocs", nil)
