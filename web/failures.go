@@ -236,6 +236,8 @@ func explainKnownSender(u gateway.UnknownSender, p *partners.Partner, ourAS2Name
 		case u.To != to:
 			return say("failures.wrong_recipient", p.ID, to), say("remedy.as4-recipient")
 		}
+	} else if len(ourAS2Names) == 0 {
+		return say("failures.no_as2_name", p.ID), say("remedy.as2-recipient")
 	} else if !slices.Contains(ourAS2Names, u.To) {
 		return say("failures.wrong_recipient", p.ID, strings.Join(ourAS2Names, "”, “")), say("remedy.as2-recipient")
 	}

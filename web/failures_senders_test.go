@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/partners"
 )
 
 // resetRefusals gives the API empty counters of refused requests.
@@ -61,6 +62,16 @@ func TestUnknownSendersAreMatchedToPartners(t *testing.T) {
 	r.submit("/partners/dune/state", http.StatusSeeOther, "state", "paused")
 	if list := refuse("as2", "DUNE-AS2", "NORTH", time.Now()); len(list.Items) != 1 || list.Items[0].Diagnosis.Cause != "paused" {
 		t.Errorf("paused partner: %+v", list)
+	}
+}
+
+func TestAMissingAS2NameOfOursIsTheCause(t *testing.T) {
+	t.Parallel()
+	var sender gateway.UnknownSender
+	sender.Transport, sender.To = "as2", "NORTH"
+	detail, _ := explainKnownSender(sender, &partners.Partner{ID: "dune"}, nil)
+	if want := say("failures.no_as2_name", "dune"); detail != want {
+		t.Errorf("got %q, want %q", detail, want)
 	}
 }
 

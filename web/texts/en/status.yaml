@@ -26,6 +26,7 @@ failures.signer: Signed by
 failures.remedy: Remedy
 failures.similar: The sender ID resembles “{1}”, the ID of partner {0}.
 failures.known_sender: These IDs now match partner {0}.
+failures.no_as2_name: The sender is partner {0}, but our organisation has no AS2 name.
 failures.wrong_recipient: The sender is partner {0}, but the recipient ID is not “{1}”.
 failures.sender_type: The sender ID belongs to partner {0}, but its type differs from the configured “{1}”.
 failures.send_all: Send all unsent acknowledgements
