@@ -82,8 +82,7 @@ func (g *Gateway) numbersIn(d *journal.Delivery, text []byte) (all foundNumbers)
 		read = readingOf(p)
 	}
 	payload := edi.Bytes(text)
-	// The payload is in memory, so the walk can fail only at a limit, and the numbers found until then are kept.
-	_ = Walk(payload, g.Formats, read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
+	collect := func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
 		own := string(ic.PayloadSHA256[:]) == string(d.SHA256)
 		if own {
 			all = foundNumbers{}
@@ -108,7 +107,8 @@ func (g *Gateway) numbersIn(d *journal.Delivery, text []byte) (all foundNumbers)
 			return errFoundInterchange
 		}
 		return nil
-	})
+	}
+	_ = Walk(payload, g.Formats, read, collect) // in memory it stops only at a limit or a match; keep the numbers so far
 	return all
 }
 

@@ -39,7 +39,7 @@ func TestUnknownSendersAreMatchedToPartners(t *testing.T) {
 	}
 	const as2Cause, as4Cause = "unknown-trading-partner", "unknown-sender"
 	for _, c := range []struct{ name, transport, from, to, partner, cause, suggested string }{
-		{"unrelated ID", "as2", "STRANGER", "NORTH", "", as2Cause, ""},
+		{"unrelated ID", "as2", "UNKNOWN-AS2", "NORTH", "", as2Cause, ""},
 		{"letter case", "as2", "dune-as2", "NORTH", "dune", as2Cause, "DUNE-AS2"},
 		{"transposed letters", "as2", "DNUE-AS2", "NORTH", "dune", as2Cause, "DUNE-AS2"},
 		{"wrong AS2 recipient", "as2", "DUNE-AS2", "SOUTH", "dune", as2Cause, "NORTH"},
@@ -56,7 +56,7 @@ func TestUnknownSendersAreMatchedToPartners(t *testing.T) {
 			t.Errorf("%s: partner %q, diagnosis %+v", c.name, f.Partner, d)
 		}
 	}
-	if list := refuse("as2", "STRANGER", "NORTH", time.Now().Add(-25*time.Hour)); len(list.Items) != 0 {
+	if list := refuse("as2", "UNKNOWN-AS2", "NORTH", time.Now().Add(-25*time.Hour)); len(list.Items) != 0 {
 		t.Errorf("a request older than a day is listed: %+v", list)
 	}
 	r.submit("/partners/dune/state", http.StatusSeeOther, "state", "paused")
@@ -79,8 +79,8 @@ func TestRefusedRequestsAreReportedUntilADeliverySucceeds(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.resetRefusals()
-	const claimedFrom, strangerFrom = "192.0.2.7", "192.0.2.8"
-	for _, l := range []gateway.Line{{Claimed: "acme", Remote: claimedFrom}, {Claimed: "acme", Remote: claimedFrom}, {Remote: strangerFrom}} {
+	const claimedFrom, unknownFrom = "192.0.2.7", "192.0.2.8"
+	for _, l := range []gateway.Line{{Claimed: "acme", Remote: claimedFrom}, {Claimed: "acme", Remote: claimedFrom}, {Remote: unknownFrom}} {
 		l.Transport, l.Partner, l.Reason = "http", gateway.UnknownPartner, "unauthenticated"
 		r.api.Receiving.Count(&l, time.Now().Add(-time.Minute))
 	}
@@ -89,7 +89,7 @@ func TestRefusedRequestsAreReportedUntilADeliverySucceeds(t *testing.T) {
 	if f := before.Items; len(f) != 1 || f[0].Partner != "acme" || f[0].Count != 2 || f[0].Remote != claimedFrom {
 		t.Errorf("before a delivery: %+v", f)
 	}
-	if page := r.pageAs(accounts.Admin, "/partners/acme"); !strings.Contains(page, claimedFrom) || !strings.Contains(page, strangerFrom) {
+	if page := r.pageAs(accounts.Admin, "/partners/acme"); !strings.Contains(page, claimedFrom) || !strings.Contains(page, unknownFrom) {
 		t.Error("the status page of a new partner must list both its own and unattributed requests")
 	}
 
@@ -98,7 +98,7 @@ func TestRefusedRequestsAreReportedUntilADeliverySucceeds(t *testing.T) {
 	if len(after.Items) != 0 {
 		t.Errorf("after a delivery: %+v", after.Items)
 	}
-	if page := r.pageAs(accounts.Admin, "/partners/acme"); !strings.Contains(page, claimedFrom) || strings.Contains(page, strangerFrom) {
+	if page := r.pageAs(accounts.Admin, "/partners/acme"); !strings.Contains(page, claimedFrom) || strings.Contains(page, unknownFrom) {
 		t.Error("the status page of a connected partner must list only its own requests")
 	}
 }
